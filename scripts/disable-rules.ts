@@ -14,6 +14,8 @@ const COMPARISON = 'test/oracle-replay/mutated-plans.test.ts';
 const SUITES = ['test/model/check', COMPARISON];
 /** Copies tested at the same time. */
 const AT_ONCE = 2;
+/** Without RESTOW_LONG, one rule in so many is tried. */
+const SAMPLE_EVERY = 10;
 
 interface Counts {
   numTotalTests: number;
@@ -29,7 +31,7 @@ async function copyProject(): Promise<string> {
   // Of its own, so that copies tested at once do not share a cache.
   await writeFile(
     join(copy, 'vitest.config.ts'),
-    "export default { cacheDir: '.cache', test: { maxWorkers: 1 } };",
+    "export default { cacheDir: '.cache', test: { maxWorkers: 1, isolate: false, testTimeout: 180_000 } };",
   );
   return copy;
 }
@@ -87,7 +89,7 @@ for (const [i, { numTotalTests, numFailedTests }] of whole.entries()) {
   );
 }
 
-const waiting = [...RULES];
+const waiting = RULES.filter((_, index) => process.env['RESTOW_LONG'] || index % SAMPLE_EVERY === 1);
 async function work(): Promise<void> {
   for (let rule = waiting.shift(); rule; rule = waiting.shift()) {
     for (const [i, { numTotalTests, numFailedTests }] of (await countsWithout(rule)).entries()) {

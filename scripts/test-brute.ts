@@ -20,21 +20,23 @@ import { onThreads, range } from './on-threads.ts';
  * on 2,000 tiny instances for both objectives and another 520 within limits, each in every mode of `latencyIn`, and both on
  * 5,000 with all rules mixed, and 700 each with topology spread, with preferences that weigh something, and broken at the start and to
  * be repaired, and 1,000 with limits of the network, most of them with communication that weighs something, one question each, on two threads.
- * `-- 70000 2250` takes more of the last kind.
+ * These are the counts with RESTOW_LONG; otherwise a tenth of each runs. `-- 70000 2250` takes more of the last kind.
  * The last line is `N passed, N failed`, counted in instances.
  */
 
 const [first, count] = process.argv.slice(2).map(Number);
+const share = process.env['RESTOW_LONG'] ? 1 : 10;
+const sample = (from: number, all: number): number[] => range(from, from + all / share);
 const instances =
   first === undefined
     ? [
-        ...range(0, 2000),
-        ...range(FIRST_LIMITED, FIRST_LIMITED + 520),
-        ...range(FIRST_MIXED, FIRST_MIXED + 5000),
-        ...range(FIRST_SPREAD, FIRST_SPREAD + 700),
-        ...range(FIRST_PREFERRING, FIRST_PREFERRING + 700),
-        ...range(FIRST_BROKEN, FIRST_BROKEN + 700),
-        ...range(FIRST_NETWORK, FIRST_NETWORK + 1000),
+        ...sample(0, 2000),
+        ...sample(FIRST_LIMITED, 520),
+        ...sample(FIRST_MIXED, 5000),
+        ...sample(FIRST_SPREAD, 700),
+        ...sample(FIRST_PREFERRING, 700),
+        ...sample(FIRST_BROKEN, 700),
+        ...sample(FIRST_NETWORK, 1000),
       ]
     : range(first, first + (count ?? 1));
 

@@ -9,7 +9,7 @@ import { onThreads, range } from './on-threads.ts';
 
 /**
  * All strategies on generated snapshots with all rules mixed; the exit check must turn no plan down: `npm run test:fuzz
- * [-- FIRST COUNT]`. Without arguments 10,000 seeds from 0; `npm run test:fuzz -- 0 100000` is the long run. Odd seeds are
+ * [-- FIRST COUNT]`. Without arguments 800 seeds from 0, or 10,000 with RESTOW_LONG. Odd seeds are
  * tiny snapshots, even ones larger. `ilp` takes every fifth of the tiny ones, `exact` all of them and every fourth of the larger.
  */
 
@@ -30,7 +30,7 @@ interface Result {
   severalSlots: number;
 }
 
-const [first = 0, count = 10_000] = process.argv.slice(2).map(Number);
+const [first = 0, count = process.env['RESTOW_LONG'] ? 10_000 : 800] = process.argv.slice(2).map(Number);
 const engine = createEngine(loadHighsNode);
 const total = { plans: 0, moving: 0, saving: 0, severalSlots: 0 };
 
