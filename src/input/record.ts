@@ -1,0 +1,16 @@
+export type JsonRecord = Record<string, unknown>;
+
+export function isRecord(value: unknown): value is JsonRecord {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/** The object at a path, or an empty one where there is none. */
+export function recordAt(value: unknown, ...path: readonly string[]): JsonRecord {
+  const found = path.reduce((above, key) => (isRecord(above) ? above[key] : undefined), value);
+  return isRecord(found) ? found : {};
+}
+
+/** The objects of an array; none for any other value. */
+export function recordsIn(value: unknown): JsonRecord[] {
+  return Array.isArray(value) ? value.filter(isRecord) : [];
+}

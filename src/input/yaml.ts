@@ -1,0 +1,47 @@
+import { CORE_SCHEMA, loadAll, Type, YAMLException } from 'js-yaml';
+import { ReadError, TooLargeError } from './read-error.ts';
+
+/** With merge keys. Timestamps stay strings, as in JSON. */
+const schema = CORE_SCHEMA.extend({
+  implicit: [new Type('tag:yaml.org,2002:merge', { kind: 'scalar', resolve: (text) => text === '<<' })],
+});
+
+/** The non-empty documents of a YAML text. */
+export function parseYaml(text: string): unknown[] {
+  // `kubectl get -o yaml >> file` writes no separator between documents.
+  const isAppended = text.startsWith('apiVersion:') && !/^---/m.test(text);
+  let firstLine = 1;
+  return (isAppended ? text.split(/^(?=apiVersion:)/m) : [text]).flatMap((part) => {
+    const documents = load(part, firstLine);
+    refuseAliasExpansion(documents, 100_000 + 10 * part.length);
+    firstLine += countLines(part);
+    return documents.filter((document) => document !== null && document !== undefined);
+  });
+}
+
+export function countLines(text: string): number {
+  let lines = 0;
+  for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) lines++;
+  return lines;
+}
+
+function load(text: string, firstLine: number): unknown[] {
+  try {
+    return loadAll(text, null, { schema });
+  } catch (error) {
+    if (error instanceof RangeError) throw new ReadError('the YAML is nested too deeply');
+    if (!(error instanceof YAMLException)) throw error;
+    throw new ReadError(`line ${firstLine + (error.mark?.line ?? 0)}: invalid YAML: ${error.reason}`);
+  }
+}
+
+/** Aliases share memory, but every later walk visits each use. This also ends circular aliases. */
+function refuseAliasExpansion(root: object, maxValues: number): void {
+  const stack = [root];
+  let values = 0;
+  for (let next = stack.pop(); next; next = stack.pop())
+    for (const value of Object.values(next)) {
+      if (++values > maxValues) throw new TooLargeError('YAML aliases expand to too many values');
+      if (typeof value === 'object' && value !== null) stack.push(value);
+    }
+}

@@ -1,0 +1,131 @@
+import { readDocuments } from '../../input/documents.ts';
+import { INPUT_LIMITS, ReadError, TooLargeError } from '../../input/read-error.ts';
+import { isRecord, type JsonRecord, recordAt } from '../../input/record.ts';
+import { KINDS, type Kind, kindNamed } from '../kinds.ts';
+import { withoutContainerLogs } from './container-logs.ts';
+import { describesNodeGroups, prune } from './prune.ts';
+
+interface TypeMeta {
+  readonly kind?: unknown;
+  readonly apiVersion?: unknown;
+}
+
+/** Merges Kubernetes objects from any number of files and lists into one List. */
+export class ObjectSet {
+  readonly #objects = new Map<string, { object: JsonRecord; source: string }>();
+  /** Signs that objects are missing, for the `partial` field of `toSnapshot`. */
+  readonly partial = new Set<string>();
+
+  get size(): number {
+    return this.#objects.size;
+  }
+
+  get list(): { apiVersion: 'v1'; kind: 'List'; items: JsonRecord[] } {
+    return {
+      apiVersion: 'v1',
+      kind: 'List',
+      items: Array.from(this.#objects.values(), ({ object }) => object),
+    };
+  }
+
+  /**
+   * Reads one file.
+   * @param source its path, from which the kind is inferred where the objects omit it
+   * @returns the documents that are not Kubernetes objects, such as a snapshot
+   * @throws ReadError
+   */
+  async read(
+    text: AsyncIterable<string> | Iterable<string>,
+    source: string,
+    maxCharacters?: number,
+  ): Promise<unknown[]> {
+    const chunks = withoutContainerLogs(text, () =>
+      this.partial.add('`kubectl cluster-info dump` omits several kinds and, without -A, most namespaces'),
+    );
+    const others: unknown[] = [];
+    for await (const document of readDocuments(chunks, { mapItem: prune, maxCharacters }))
+      if (!this.add(document, source) && others.length < 2) others.push(document);
+    return others;
+  }
+
+  /** Adds an object, a list or an array, and prunes it in place. @returns false if the value is none of them */
+  add(value: unknown, source: string, implied: TypeMeta = { kind: kindOfPath(source) }): boolean {
+    if (Array.isArray(value)) {
+      const added = value.map((item) => this.add(item, source, implied));
+      if (added.includes(true) && added.includes(false))
+        throw new ReadError(
+          `item ${added.indexOf(false)} is not a Kubernetes object: it needs "kind" and "metadata"`,
+        );
+      return !added.includes(false);
+    }
+    if (!isRecord(value)) return false;
+    if ('items' in value) return this.#addList(value, source, implied);
+    const kind = value['kind'] || ('metadata' in value && implied.kind);
+    if (typeof kind !== 'string') return false;
+    const apiVersion = String(value['apiVersion'] || implied.apiVersion || defaultVersion(kind));
+    const object = Object.assign(value, { kind, apiVersion });
+    if (kindNamed(apiVersion, kind) || describesNodeGroups(object))
+      this.#put(prune(object) as JsonRecord, source);
+    return true;
+  }
+
+  #addList(list: JsonRecord, source: string, implied: TypeMeta): boolean {
+    if (recordAt(list, 'metadata')['continue']) this.partial.add(`${source} holds only one page of a list`);
+    const kind = /^(.+)List$/.exec(String(list['kind']))?.[1];
+    return this.add(list['items'] ?? [], source, kind ? { kind, apiVersion: list['apiVersion'] } : implied);
+  }
+
+  /** Bundles hold some objects twice. The later resourceVersion wins. */
+  #put(object: JsonRecord, source: string): void {
+    const { namespace, name, uid } = recordAt(object, 'metadata');
+    if (typeof name !== 'string') throw new ReadError(`a ${object['kind']} has no metadata.name`);
+    const key = `${object['kind']} ${namespace ? `${namespace}/` : ''}${name}`;
+    const known = this.#objects.get(key);
+    if (known) {
+      const [before, now] = [known.object, object].map(
+        (each) => Number(recordAt(each, 'metadata')['resourceVersion']) || 0,
+      );
+      const knownUid = recordAt(known.object, 'metadata')['uid'];
+      const isOtherCluster = key === 'Namespace kube-system' && uid && knownUid && uid !== knownUid;
+      if (isOtherCluster || (before + now === 0 && sortedText(known.object) !== sortedText(object)))
+        throw new ReadError(`${key} differs from the one in ${known.source}: give one dump of one cluster`);
+      if (now <= before) return;
+    }
+    this.#objects.set(key, { object, source });
+    if (this.size > INPUT_LIMITS.objects)
+      throw new TooLargeError(`the input has more than ${INPUT_LIMITS.objects} objects`);
+  }
+}
+
+function sortedText(object: JsonRecord): string {
+  return JSON.stringify(object, (_, value) =>
+    isRecord(value)
+      ? Object.fromEntries(
+          Object.keys(value)
+            .sort()
+            .map((key) => [key, value[key]]),
+        )
+      : value,
+  );
+}
+
+function defaultVersion(kind: string): string {
+  const group = KINDS[kind as Kind]?.group;
+  return group ? `${group}/v1` : 'v1';
+}
+
+const KIND_OF_NAME: ReadonlyMap<string, string> = new Map([
+  ...Object.keys(KINDS).flatMap((kind) =>
+    ['', 's', 'es'].map((end) => [kind.toLowerCase() + end, kind] as const),
+  ),
+  ['pvs', 'PersistentVolume'],
+  ['pvcs', 'PersistentVolumeClaim'],
+]);
+
+/** Older support bundles give the kind only in the path: `nodes.json`, `pods/NAMESPACE.json`. */
+function kindOfPath(path: string): string | undefined {
+  const parts = path.toLowerCase().split(/[/\\]/);
+  const root = parts.lastIndexOf('cluster-resources');
+  const names = root >= 0 ? parts.slice(root + 1, root + 2) : parts.slice(-2);
+  return names.map((name) => KIND_OF_NAME.get(name.replace(/\..*|[-_]/g, ''))).find(Boolean);
+}
