@@ -3,12 +3,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort } from '../../scripts/dev-server.ts';
 import { type Access, Api } from './api.ts';
-import { controlPlane, type Program } from './build/build.ts';
+import { binary, type KubernetesVersion, type Program } from './build/build.ts';
 import { Credentials, type User } from './credentials.ts';
 import { RunningProgram } from './programs.ts';
 import { STAGES } from './stages.ts';
 
 export interface ClusterOptions {
+  /** Default 1.36. */
+  readonly version?: KubernetesVersion;
   /** false: the API server knows no MutatingAdmissionPolicy, as before Kubernetes 1.36. */
   readonly admissionPolicies?: boolean;
   /** Of the scheduler's configuration. */
@@ -32,7 +34,6 @@ export const ALIVE = 'restow.test/alive';
  */
 export class Cluster {
   readonly folder = mkdtempSync(join(tmpdir(), 'restow-cluster-'));
-  readonly #binaries = controlPlane();
   readonly #running = new Map<string, RunningProgram>();
   readonly #credentials = new Credentials(this.folder);
   readonly #options: ClusterOptions;
@@ -135,8 +136,8 @@ export class Cluster {
   async stop(): Promise<void> {
     this.#api?.close();
     const running = [...this.#running.values()];
-    // The API server last but one, and etcd last: the others would complain of them.
-    for (const program of running.reverse()) await program.stop();
+    // Their data is deleted next, so a graceful shutdown would only cost time.
+    await Promise.all(running.map((program) => program.crash()));
     process.off('exit', this.#removeFolder);
     this.#removeFolder();
   }
@@ -194,6 +195,8 @@ export class Cluster {
       '--disable-admission-plugins=MutatingAdmissionPolicy',
       `--runtime-config=${group}/mutatingadmissionpolicies=false,${group}/mutatingadmissionpolicybindings=false`,
     ];
+    const withBeta = ['--feature-gates=MutatingAdmissionPolicy=true', `--runtime-config=${group}beta1=true`];
+    const [on, off] = this.#options.version === '1.34' ? [withBeta, []] : [[], withoutPolicies];
     return [
       ...[
         '--bind-address=127.0.0.1',
@@ -214,7 +217,7 @@ export class Cluster {
         '--enable-priority-and-fairness=false',
       ],
       ...[`--audit-policy-file=${policy}`, `--audit-log-path=${this.auditLog}`, '--audit-log-mode=blocking'],
-      ...((this.#options.admissionPolicies ?? true) ? [] : withoutPolicies),
+      ...((this.#options.admissionPolicies ?? true) ? on : off),
     ];
   }
 
@@ -224,7 +227,7 @@ export class Cluster {
   }
 
   #run(name: Program, args: readonly string[]): RunningProgram {
-    return this.runAlongside(name, join(this.#binaries, name), args);
+    return this.runAlongside(name, binary(name, this.#options.version), args);
   }
 }
 

@@ -1,70 +1,78 @@
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { join } from 'node:path';
 
-const CACHE = join(import.meta.dirname, '../../../node_modules/.cache/control-plane');
-const VERSION = 'v1.36.3';
+const CACHE = join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'restow/control-plane');
+const BUILT_VERSION = { gitVersion: 'v1.36.3', gitMajor: '1', gitMinor: '36' };
+const CONDA_PACKAGES = ['kubernetes-server=1.34.3', 'kubernetes-client=1.34.3', 'kubernetes-helm=4.2.0'];
+const SERVERS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
 
-/** What is built of which module. Each has its own: together their requirements don't agree. */
+/** What conda-forge lacks, or has only in old versions. Separate modules, because their requirements conflict. */
 const MODULES = {
   etcd: ['go.etcd.io/etcd/server/v3'],
   kwok: ['sigs.k8s.io/kwok/cmd/kwok'],
-  kubernetes: ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'].map(
-    (name) => `k8s.io/kubernetes/cmd/${name}`,
-  ),
+  karpenter: ['sigs.k8s.io/karpenter/kwok'],
+  kubernetes: SERVERS.map((name) => `k8s.io/kubernetes/cmd/${name}`),
 };
-const NAMES = ['etcd', 'kwok', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
-export type Program = (typeof NAMES)[number];
+type Module = keyof typeof MODULES;
 
-/**
- * The folder with the programs of a control plane. They are built from their Go modules when they are missing: some eight minutes on
- * two cores, and 5 GB in Go's caches. Other versions in go.mod get another folder.
- */
-export function controlPlane(): string {
-  const folder = join(CACHE, versions());
-  if (NAMES.every((name) => existsSync(join(folder, name)))) return folder;
-  if (spawnSync('go', ['version']).error)
-    throw new Error(
-      'Go is missing: the control plane is built from its modules (go.dev/dl, version 1.26 or later)',
+export type Program = (typeof SERVERS)[number] | 'etcd' | 'kwok' | 'karpenter' | 'helm' | 'kubectl';
+export type KubernetesVersion = '1.34' | '1.36';
+
+/** The path of a program, which is built or downloaded into the user's cache on first use. */
+export function binary(name: Program, version: KubernetesVersion = '1.36'): string {
+  if (name === 'etcd' || name === 'kwok' || name === 'karpenter') return join(built(name), name);
+  if (name === 'helm' || name === 'kubectl' || version === '1.34') return join(downloaded(), 'bin', name);
+  return join(built('kubernetes'), name);
+}
+
+/** Fills the cache with everything that `test:cluster` needs. */
+export function controlPlane(): void {
+  for (const name of ['helm', 'etcd', 'kwok', 'kube-apiserver'] as const) binary(name);
+}
+
+function downloaded(): string {
+  return cached('conda', CONDA_PACKAGES.join(), (folder) => {
+    const flags = ['--yes', '--quiet', '--no-deps', '--override-channels', '--channel', 'conda-forge'];
+    run('micromamba', ['create', ...flags, '--prefix', folder, ...CONDA_PACKAGES], CACHE);
+  });
+}
+
+function built(module: Module): string {
+  const source = join(import.meta.dirname, module);
+  return cached(module, readFileSync(join(source, 'go.mod'), 'utf8'), (folder) => {
+    // An API server that is built without a version reports a wrong one.
+    const version = Object.entries(module === 'kubernetes' ? BUILT_VERSION : {}).map(
+      ([key, value]) => `-X k8s.io/component-base/version.${key}=${value}`,
     );
-  console.log('building etcd, Kubernetes and kwok: minutes the first time');
+    const target = module === 'kubernetes' ? `${folder}/` : join(folder, module);
+    const flags = ['-trimpath', '-ldflags', ['-s', '-w', ...version].join(' ')];
+    run('go', ['build', ...flags, '-o', target, ...MODULES[module]], source);
+  });
+}
+
+function cached(name: string, key: string, fill: (folder: string) => void): string {
+  const folder = join(CACHE, `${name}-${createHash('sha256').update(key).digest('hex').slice(0, 12)}`);
+  if (existsSync(folder)) return folder;
+  console.log(`preparing ${folder}`);
   const unfinished = `${folder}.${process.pid}`;
-  mkdirSync(unfinished, { recursive: true });
-  for (const [module, packages] of Object.entries(MODULES)) build(module, packages, unfinished);
-  rmSync(folder, { recursive: true, force: true });
-  renameSync(unfinished, folder);
+  mkdirSync(CACHE, { recursive: true });
+  try {
+    fill(unfinished);
+    if (!existsSync(folder)) renameSync(unfinished, folder);
+  } finally {
+    rmSync(unfinished, { recursive: true, force: true });
+  }
   return folder;
 }
 
-function versions(): string {
-  const digest = createHash('sha256').update(VERSION);
-  for (const module of Object.keys(MODULES))
-    digest.update(readFileSync(join(import.meta.dirname, module, 'go.mod')));
-  return digest.digest('hex').slice(0, 12);
+function run(program: string, args: readonly string[], cwd: string): void {
+  const env = { ...process.env, CGO_ENABLED: '0' };
+  const { status, error } = spawnSync(program, args, { cwd, env, stdio: ['ignore', 'inherit', 'inherit'] });
+  if (error) throw new Error(`${program} is not installed. The cluster tests need Go 1.26 and micromamba.`);
+  if (status !== 0) throw new Error(`${program} ${args.join(' ')} failed`);
 }
 
-function build(module: string, packages: readonly string[], folder: string): void {
-  const [major, minor] = VERSION.slice(1).split('.');
-  const version = { gitVersion: VERSION, gitMajor: major, gitMinor: minor };
-  // Without a version of its own the API server takes itself for another one.
-  const stated = Object.entries(version).map(
-    ([key, value]) => `-X k8s.io/component-base/version.${key}=${value}`,
-  );
-  // One package ends in v3, and its program would be called server.
-  const target = module === 'etcd' ? join(folder, 'etcd') : `${folder}/`;
-  const flags = module === 'kubernetes' ? ['-s', '-w', ...stated] : ['-s', '-w'];
-  const { status } = spawnSync(
-    'go',
-    ['build', '-trimpath', '-ldflags', flags.join(' '), '-o', target, ...packages],
-    {
-      cwd: join(import.meta.dirname, module),
-      stdio: ['ignore', 'inherit', 'inherit'],
-      env: { ...process.env, CGO_ENABLED: '0' },
-    },
-  );
-  if (status !== 0) throw new Error(`${module} does not build`);
-}
-
-// `npm run cluster:build`, for whoever wants it to be there when it is needed.
 if (import.meta.main) controlPlane();
