@@ -3,7 +3,7 @@ import { snapshotDigest } from '../../src/model/canonical.ts';
 import { collect } from '../cluster/collect.ts';
 import type { Connection, Kube } from '../cluster/kube.ts';
 import { read } from '../cluster/source.ts';
-import { Journal } from '../execute/journal.ts';
+import { Journal } from '../execute/journal/journal.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { AgentConfig } from './config.ts';
 import { SNAPSHOT_SENT } from './counters.ts';

@@ -5,7 +5,7 @@ import { ErrorList } from '../../src/model/input/error-list.ts';
 import { structureOf } from '../../src/model/input/structure.ts';
 import { PlainName } from '../../src/model/names.ts';
 import { parseDuration } from '../between/duration.ts';
-import type { Terms } from '../between/terms.ts';
+import type { Terms } from '../between/run-policy.ts';
 import { parseWindow } from '../between/window.ts';
 import { type GivenPrices, Prices } from '../cluster/prices-file.ts';
 import { readFile } from '../cluster/source.ts';

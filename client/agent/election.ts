@@ -9,7 +9,7 @@ import {
   type LeaseObject,
   microTime,
   SELF,
-} from '../execute/lease-object.ts';
+} from '../execute/journal/lease-object.ts';
 
 /** How often whoever has won is to be heard of. */
 const RENEW_MS = 10_000;

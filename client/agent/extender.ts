@@ -3,7 +3,7 @@ import { MOVE } from '../../src/kubernetes/annotations.ts';
 import { type ExtenderArgs, hasNode, identify } from '../../src/kubernetes/extender.ts';
 import { byName } from '../../src/model/placement.ts';
 import type { Kube } from '../cluster/kube.ts';
-import { controllerOf, isLive, uidOf } from '../execute/pods.ts';
+import { controllerOf, isLive, uidOf } from '../execute/observe/pods.ts';
 import { Ledger, type Order } from './ledger.ts';
 
 const FRESH_MS = 5_000;

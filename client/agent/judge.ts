@@ -1,9 +1,9 @@
 import { answerCheck } from '../../src/model/check/answer.ts';
 import { Plan } from '../../src/model/plan.ts';
 import type { Seen } from '../cluster/source.ts';
-import { commissionOf } from '../execute/commission.ts';
-import type { Commission } from '../execute/journal.ts';
-import { lastingOptions, renamed } from '../execute/slot-check.ts';
+import type { Commission } from '../execute/journal/journal.ts';
+import { commissionOf } from '../execute/plan/commission.ts';
+import { lastingOptions, renamed } from '../execute/plan/slot-check.ts';
 import type { AgentConfig } from './config.ts';
 import type { Order } from './ledger.ts';
 import { objections } from './policy.ts';

@@ -1,8 +1,8 @@
 import type { Collected } from '../cluster/collect.ts';
 import type { Kube } from '../cluster/kube.ts';
-import { Gatekeeper } from '../execute/gatekeeper.ts';
-import { groupsOf } from '../execute/group.ts';
-import type { Commission } from '../execute/journal.ts';
+import { Gatekeeper } from '../execute/act/gatekeeper.ts';
+import type { Commission } from '../execute/journal/journal.ts';
+import { groupsOf } from '../execute/plan/group.ts';
 import { Failure } from '../terminal/failure.ts';
 import type { Policy } from './policy.ts';
 

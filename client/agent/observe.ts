@@ -1,7 +1,7 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import type { Kube } from '../cluster/kube.ts';
-import { Journal } from '../execute/journal.ts';
-import { isGated, isLive, podsWithoutNode } from '../execute/pods.ts';
+import { Journal } from '../execute/journal/journal.ts';
+import { isGated, isLive, podsWithoutNode } from '../execute/observe/pods.ts';
 import { COUNTED } from './counters.ts';
 import { Gauge, metricsText } from './metrics.ts';
 import { isSweeperAlive } from './sweeper-lease.ts';

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ApiError, throwUnlessOutdated } from '../cluster/api-error.ts';
 import type { Kube } from '../cluster/kube.ts';
-import { withoutGate } from '../execute/act.ts';
-import { armedGates, gateApi, openGates } from '../execute/gate.ts';
-import { Lease } from '../execute/lease.ts';
-import { isGated, isLive, podPath, podsWithoutNode } from '../execute/pods.ts';
+import { withoutGate } from '../execute/act/act.ts';
+import { armedGates, gateApi, openGates } from '../execute/act/gate.ts';
+import { Lease } from '../execute/journal/lease.ts';
+import { isGated, isLive, podPath, podsWithoutNode } from '../execute/observe/pods.ts';
 import { sweeperElection } from './sweeper-lease.ts';
 
 /**

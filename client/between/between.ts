@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { counted } from '../../src/model/counted.ts';
-import { pause } from '../execute/paused.ts';
+import { pause } from '../execute/journal/paused.ts';
 import type { Tools } from '../execute/run.ts';
+import { ofSlot, tell } from '../execute/status/events.ts';
 import { durationText } from './duration.ts';
-import { ofSlot, tell } from './events.ts';
 import { illness } from './health.ts';
+import type { Terms } from './run-policy.ts';
 import { soak } from './soak.ts';
-import type { Terms } from './terms.ts';
 import { nextOpening, parseWindow, type Window } from './window.ts';
 
 const LOOK_MS = 1_000;

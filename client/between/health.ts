@@ -2,7 +2,7 @@ import { exec } from 'node:child_process';
 import { promisify } from 'node:util';
 import { query } from '../cluster/prometheus.ts';
 import { Failure } from '../terminal/failure.ts';
-import type { Terms } from './terms.ts';
+import type { Terms } from './run-policy.ts';
 
 const COMMAND_MS = 600_000;
 

@@ -2,9 +2,9 @@ import type { Node, Pod } from 'kubernetes-types/core/v1';
 import type { Kube } from '../cluster/kube.ts';
 import { Mirror } from '../cluster/mirror.ts';
 import { listPath, objectPath } from '../cluster/resources.ts';
-import type { Group } from '../execute/group.ts';
-import { controllerOf } from '../execute/pods.ts';
-import { Steadiness } from './steadiness.ts';
+import { controllerOf } from '../execute/observe/pods.ts';
+import type { Group } from '../execute/plan/group.ts';
+import { Steadiness } from './pod-stability.ts';
 
 /**
  * Watches what a slot has moved, and all other pods of the same owners, which may suffer from it.

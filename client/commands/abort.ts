@@ -1,10 +1,10 @@
 import { collect } from '../cluster/collect.ts';
 import { Kube } from '../cluster/kube.ts';
+import { openAllGates } from '../execute/act/gate.ts';
 import { finish } from '../execute/finish.ts';
-import { openAllGates } from '../execute/gate.ts';
-import { Journal } from '../execute/journal.ts';
-import { Lease } from '../execute/lease.ts';
-import { remnantsOf, takeBack, titlesOf } from '../execute/remnants.ts';
+import { Journal } from '../execute/journal/journal.ts';
+import { Lease } from '../execute/journal/lease.ts';
+import { remnantsOf, takeBack, titlesOf } from '../execute/observe/remnants.ts';
 import { Failure } from '../terminal/failure.ts';
 import { readFlags } from '../terminal/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';

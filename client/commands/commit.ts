@@ -1,4 +1,4 @@
-import { endRun } from '../between/end-run.ts';
+import { endRun } from '../execute/end-run.ts';
 import { Failure } from '../terminal/failure.ts';
 import { readFlags } from '../terminal/flags.ts';
 import type { Command } from './command.ts';

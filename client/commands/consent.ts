@@ -1,7 +1,7 @@
-import { commandsOf, type TermsValues, termsOf } from '../between/terms.ts';
+import { commandsOf, type TermsValues, termsOf } from '../between/run-policy.ts';
 import type { Kube } from '../cluster/kube.ts';
-import type { Journal } from '../execute/journal.ts';
-import type { Lease } from '../execute/lease.ts';
+import type { Journal } from '../execute/journal/journal.ts';
+import type { Lease } from '../execute/journal/lease.ts';
 import { Failure } from '../terminal/failure.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { runOf, takenOver } from './executing.ts';

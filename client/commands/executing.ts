@@ -1,11 +1,11 @@
 import { Kube } from '../cluster/kube.ts';
 import { CONNECTION_FLAGS } from '../cluster/source.ts';
-import { Gatekeeper, type GateWishes } from '../execute/gatekeeper.ts';
-import { Journal } from '../execute/journal.ts';
-import { Interrupted, Lease, LeaseLost } from '../execute/lease.ts';
-import { throughOutages } from '../execute/outage.ts';
-import { Paused } from '../execute/paused.ts';
+import { Gatekeeper, type GateWishes } from '../execute/act/gatekeeper.ts';
+import { Journal } from '../execute/journal/journal.ts';
+import { Interrupted, Lease, LeaseLost } from '../execute/journal/lease.ts';
+import { Paused } from '../execute/journal/paused.ts';
 import { Run, type Tools } from '../execute/run.ts';
+import { throughOutages } from '../execute/wait/api-outage.ts';
 import { Failure } from '../terminal/failure.ts';
 import { wholeNumber } from '../terminal/question-arguments.ts';
 import { colour, type Terminal } from '../terminal/terminal.ts';

@@ -1,6 +1,6 @@
 import { Kube } from '../cluster/kube.ts';
 import { CONNECTION_FLAGS } from '../cluster/source.ts';
-import { Journal } from '../execute/journal.ts';
+import { Journal } from '../execute/journal/journal.ts';
 import { readFlags } from '../terminal/flags.ts';
 import type { Command } from './command.ts';
 import { runOf } from './executing.ts';

@@ -1,6 +1,6 @@
-import { endRun } from '../between/end-run.ts';
-import { TERMS_FLAGS, TERMS_HELP } from '../between/terms.ts';
-import { Journal } from '../execute/journal.ts';
+import { TERMS_FLAGS, TERMS_HELP } from '../between/run-policy.ts';
+import { endRun } from '../execute/end-run.ts';
+import { Journal } from '../execute/journal/journal.ts';
 import { readFlags } from '../terminal/flags.ts';
 import type { Command } from './command.ts';
 import { CONSENT_FLAGS, consented } from './consent.ts';

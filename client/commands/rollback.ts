@@ -1,9 +1,9 @@
 import { counted } from '../../src/model/counted.ts';
 import { collect } from '../cluster/collect.ts';
 import { read } from '../cluster/source.ts';
-import { reopen, uncordon } from '../execute/cordon.ts';
 import { finish } from '../execute/finish.ts';
-import { wayBack } from '../execute/way-back.ts';
+import { reopen, uncordon } from '../execute/nodes/cordon.ts';
+import { wayBack } from '../execute/plan/rollback.ts';
 import { readFlags } from '../terminal/flags.ts';
 import { colour } from '../terminal/terminal.ts';
 import type { Command } from './command.ts';

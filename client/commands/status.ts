@@ -1,10 +1,10 @@
 import type { Pod } from 'kubernetes-types/core/v1';
-import { reportOf, reportText } from '../between/report.ts';
 import { Kube } from '../cluster/kube.ts';
 import { listPath } from '../cluster/resources.ts';
 import { CONNECTION_FLAGS } from '../cluster/source.ts';
-import { Journal } from '../execute/journal.ts';
-import { Lease } from '../execute/lease.ts';
+import { Journal } from '../execute/journal/journal.ts';
+import { Lease } from '../execute/journal/lease.ts';
+import { reportOf, reportText } from '../execute/status/report.ts';
 import { readFlags } from '../terminal/flags.ts';
 import { formatOf, OUTPUT_FLAGS, OUTPUT_HELP } from '../terminal/format.ts';
 import type { Command } from './command.ts';

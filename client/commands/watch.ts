@@ -1,11 +1,11 @@
 import type { Pod } from 'kubernetes-types/core/v1';
-import { endOf, headline, reportOf, workloadLine } from '../between/report.ts';
 import { Kube } from '../cluster/kube.ts';
 import { Mirror } from '../cluster/mirror.ts';
 import { listPath } from '../cluster/resources.ts';
 import { CONNECTION_FLAGS } from '../cluster/source.ts';
-import { Journal } from '../execute/journal.ts';
-import { Lease } from '../execute/lease.ts';
+import { Journal } from '../execute/journal/journal.ts';
+import { Lease } from '../execute/journal/lease.ts';
+import { endOf, headline, reportOf, workloadLine } from '../execute/status/report.ts';
 import { Failure } from '../terminal/failure.ts';
 import { readFlags } from '../terminal/flags.ts';
 import type { Command } from './command.ts';

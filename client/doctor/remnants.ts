@@ -1,5 +1,5 @@
 import type { Collected } from '../cluster/collect.ts';
-import { remnantsOf, titlesOf } from '../execute/remnants.ts';
+import { remnantsOf, titlesOf } from '../execute/observe/remnants.ts';
 import type { Finding } from './finding.ts';
 import type { Server } from './server.ts';
 

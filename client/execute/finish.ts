@@ -1,6 +1,6 @@
-import { Claims } from '../between/claims.ts';
-import { cordonedBy, uncordon } from './cordon.ts';
-import { openAllGates } from './gate.ts';
+import { openAllGates } from './act/gate.ts';
+import { cordonedBy, uncordon } from './nodes/cordon.ts';
+import { Claims } from './nodes/run-once.ts';
 import type { Tools } from './run.ts';
 
 /** Ends a run, between slots or after all. Nodes that it has not emptied yet take pods again. @returns those that stay cordoned */

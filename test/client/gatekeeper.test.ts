@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { ApiError } from '../../client/cluster/api-error.ts';
 import type { Kube } from '../../client/cluster/kube.ts';
-import { Gatekeeper, type GateWishes } from '../../client/execute/gatekeeper.ts';
+import { Gatekeeper, type GateWishes } from '../../client/execute/act/gatekeeper.ts';
 
 /** An API server with our admission policy, or without, and somebody who was last heard to sweep so many seconds ago. */
 function keeper({

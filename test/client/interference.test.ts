@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { Group } from '../../client/execute/group.ts';
-import { nextSteps } from '../../client/execute/next-steps.ts';
-import { isReady, uidOf } from '../../client/execute/pods.ts';
-import type { Stage } from '../../client/execute/step.ts';
+import { nextSteps } from '../../client/execute/decide/next-steps.ts';
+import type { Stage } from '../../client/execute/decide/step.ts';
+import { isReady, uidOf } from '../../client/execute/observe/pods.ts';
+import type { Group } from '../../client/execute/plan/group.ts';
 import { random as drawn, type Random } from '../generate/random.ts';
 import { groupOf, World } from './world.ts';
 

@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { Kube } from '../../client/cluster/kube.ts';
-import { Away, Lease, LeaseLost } from '../../client/execute/lease.ts';
+import { Away, Lease, LeaseLost } from '../../client/execute/journal/lease.ts';
 import { served } from './served.ts';
 
 interface Stored {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { Group } from '../../client/execute/group.ts';
-import { nextSteps } from '../../client/execute/next-steps.ts';
-import type { Stage } from '../../client/execute/step.ts';
+import { nextSteps } from '../../client/execute/decide/next-steps.ts';
+import type { Stage } from '../../client/execute/decide/step.ts';
+import type { Group } from '../../client/execute/plan/group.ts';
 import { random as drawn, type Random } from '../generate/random.ts';
 import { groupOf, World } from './world.ts';
 

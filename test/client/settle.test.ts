@@ -7,10 +7,10 @@ import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { afterAll, expect, test } from 'vitest';
 import { Kube } from '../../client/cluster/kube.ts';
 import { Mirror } from '../../client/cluster/mirror.ts';
-import type { Hands } from '../../client/execute/act.ts';
-import type { Group } from '../../client/execute/group.ts';
-import { Interrupted, type Lease } from '../../client/execute/lease.ts';
-import { settleAll } from '../../client/execute/settle.ts';
+import type { Hands } from '../../client/execute/act/act.ts';
+import { settleAll } from '../../client/execute/control-loop.ts';
+import { Interrupted, type Lease } from '../../client/execute/journal/lease.ts';
+import type { Group } from '../../client/execute/plan/group.ts';
 import { MOVE } from '../../src/kubernetes/annotations.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'restow-settle-'));

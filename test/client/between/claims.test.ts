@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { Claims } from '../../../client/between/claims.ts';
+import { Claims } from '../../../client/execute/nodes/run-once.ts';
 
 let claims: Claims;
 let log: string;

@@ -1,8 +1,8 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import { describe, expect, test } from 'vitest';
-import { endOf, reportOf, reportText } from '../../../client/between/report.ts';
-import type { Group } from '../../../client/execute/group.ts';
-import type { Progress } from '../../../client/execute/journal.ts';
+import type { Progress } from '../../../client/execute/journal/journal.ts';
+import type { Group } from '../../../client/execute/plan/group.ts';
+import { endOf, reportOf, reportText } from '../../../client/execute/status/report.ts';
 import { MOVE } from '../../../src/kubernetes/annotations.ts';
 
 const NOW = Date.parse('2026-07-01T12:00:00Z');

@@ -1,6 +1,6 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import { expect, test } from 'vitest';
-import { Steadiness } from '../../../client/between/steadiness.ts';
+import { Steadiness } from '../../../client/between/pod-stability.ts';
 
 /** @param changed of the pod's status or metadata */
 function pod(uid: string, isReady: boolean, changed: { metadata?: object; status?: object } = {}): Pod {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { termsOf } from '../../../client/between/terms.ts';
+import { termsOf } from '../../../client/between/run-policy.ts';
 
 const prometheus = 'http://localhost:9090';
 

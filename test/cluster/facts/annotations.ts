@@ -1,4 +1,4 @@
-import { annotate } from '../../../client/execute/annotate.ts';
+import { annotate } from '../../../client/execute/act/annotate.ts';
 import type { Api, KubernetesObject } from '../api.ts';
 
 /** The client gives annotations to an object that it saw before others did: theirs stay, or it is refused and looks again. */

@@ -1,0 +1,28 @@
+import type { ObjectMeta } from 'kubernetes-types/meta/v1';
+import type { PatchOperation } from '../../cluster/kube.ts';
+
+export function annotationPath(name: string): string {
+  // RFC 6901: `~` and `/` within a step are escaped.
+  return `/metadata/annotations/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`;
+}
+
+/**
+ * Gives an object an annotation and leaves all others, also those that somebody has made since it was read: `add` replaces what is there,
+ * so a first map is only made where there still is none (to the API server, what is missing equals null).
+ * @param metadata as it was last seen
+ */
+export function annotate(
+  metadata: Pick<ObjectMeta, 'annotations'> | undefined,
+  name: string,
+  value: string,
+): readonly PatchOperation[] {
+  const path = '/metadata/annotations';
+  const first: PatchOperation[] = [
+    { op: 'test', path, value: null },
+    { op: 'add', path, value: {} },
+  ];
+  return [
+    ...(metadata?.annotations === undefined ? first : []),
+    { op: 'add', path: annotationPath(name), value },
+  ];
+}

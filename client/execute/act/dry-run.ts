@@ -1,0 +1,88 @@
+import type { Pod } from 'kubernetes-types/core/v1';
+import { ApiError } from '../../cluster/api-error.ts';
+import type { Collected } from '../../cluster/collect.ts';
+import type { Kube } from '../../cluster/kube.ts';
+import { Mirror } from '../../cluster/mirror.ts';
+import { objectPath } from '../../cluster/resources.ts';
+import { surgePatch } from '../decide/scale/surge-mark.ts';
+import { type Commission, Journal } from '../journal/journal.ts';
+import { cordon } from '../nodes/cordon.ts';
+import { uidOf } from '../observe/pods.ts';
+import type { Group } from '../plan/group.ts';
+import { evict, make } from './act.ts';
+import { Gate } from './gate.ts';
+
+/** What a write would have met. */
+export interface Objection {
+  readonly what: string;
+  readonly why: string;
+  /** Whether it would be otherwise by the time of the write: a budget that has no room yet has some once the new copies are Ready. */
+  readonly isPassing: boolean;
+}
+
+const RUN = 'dry-run';
+
+/**
+ * Sends what the first slot would write, for the API server to check and not to keep: rights, webhooks, quotas and budgets speak.
+ * @param kube that only makes dry runs
+ * @param api where admission policies are, if pods are to be gated
+ * @param mayMakePods whether we may make pods in a namespace, as only some moves need to
+ */
+export async function rehearse(
+  kube: Kube,
+  commission: Commission,
+  groups: readonly Group[],
+  collected: Collected,
+  api: string | undefined,
+  mayMakePods: (namespace: string) => Promise<boolean>,
+): Promise<Objection[]> {
+  const byUid = new Map(collected.all('Pod').map((pod) => [uidOf(pod), pod]));
+  const deployments = new Map(collected.all('Deployment').map((each) => [each.metadata?.uid, each]));
+  const objections: Objection[] = [];
+  const attempt = async (what: string, write: () => Promise<unknown>, isLater = false) => {
+    try {
+      await write();
+    } catch (error) {
+      if (!(error instanceof ApiError)) throw error;
+      const why = [error.message, ...error.causes].join(' ');
+      objections.push({ what, why, isPassing: isLater && error.status === 429 });
+    }
+  };
+  await attempt('write the journal', () => Journal.begin(kube, commission, { run: RUN, epoch: 0, slot: 0 }));
+  for (const node of commission.slots[0].emptied)
+    await attempt(`cordon ${node}`, () => cordon(kube, RUN, [node]));
+  if (api !== undefined) await attempt('gate new pods', () => new Gate(kube, api, RUN, groups).bind());
+  for (const group of groups) {
+    const { way, title, namespace, errands } = group;
+    const deployment = deployments.get(group.deployment);
+    if (way === 'scale' && deployment !== undefined) {
+      const path = objectPath('Deployment', namespace, deployment.metadata?.name ?? '');
+      const patch = surgePatch(deployment, { run: RUN, epoch: 0, extra: errands.length });
+      await attempt(`scale ${title}`, () => kube.patch(path, patch));
+    }
+    // Gated copies are made by the ReplicaSet. One of ours meets the same webhooks and quotas.
+    if (way === 'adopt' || (way === 'scale' && (await mayMakePods(namespace))))
+      await attempt(`make a new copy of ${title}`, () =>
+        make({ kube, pods: new Mirror<Pod>('', [], '0') }, group, errands[0]),
+      );
+    for (const { uid, name } of way === 'adopt' ? [] : errands) {
+      const pod = byUid.get(uid);
+      if (pod !== undefined)
+        await attempt(`evict ${namespace}/${name}`, () => evict(kube, pod), way === 'scale');
+    }
+  }
+  return objections;
+}
+
+export function rehearsalText(objections: readonly Objection[]): string {
+  const [later, refused] = [true, false].map((isPassing) =>
+    objections.filter((each) => each.isPassing === isPassing).map(({ what, why }) => `  ${what}: ${why}`),
+  );
+  return `${[
+    refused.length === 0
+      ? 'The API server would take what the first slot writes'
+      : 'The API server would refuse to',
+    ...refused,
+    ...(later.length === 0 ? [] : ['Allowed only once the new copies are Ready, as it should be:', ...later]),
+  ].join('\n')}\n`;
+}

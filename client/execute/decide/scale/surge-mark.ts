@@ -1,0 +1,44 @@
+import type { Deployment } from 'kubernetes-types/apps/v1';
+import { SURGE } from '../../../../src/kubernetes/annotations.ts';
+import type { PatchOperation } from '../../../cluster/kube.ts';
+import { annotate, annotationPath } from '../../act/annotate.ts';
+
+/**
+ * The annotation `restow.dev/surge` of a Deployment: `RUN/EPOCH WANTED+EXTRA`. It changes in the same write as the number of replicas, so that
+ * at any moment it says by how many replicas the Deployment is larger than its owner wants, and whose they are. Where replicas are not the
+ * sum, somebody has set them since, and knew nothing of us: then that is what the owner wants, and nothing is extra.
+ */
+export interface SurgeMark {
+  readonly run: string;
+  readonly epoch: number;
+  readonly extra: number;
+}
+
+export function surgeOf({ metadata, spec }: Deployment): SurgeMark | undefined {
+  const found = /^(\S+)\/(\d+) (\d+)\+(\d+)$/.exec(metadata?.annotations?.[SURGE] ?? '');
+  if (found === null) return undefined;
+  const [wanted, extra] = [Number(found[3]), Number(found[4])];
+  const isOurs = (spec?.replicas ?? 1) === wanted + extra;
+  return { run: found[1], epoch: Number(found[2]), extra: isOurs ? extra : 0 };
+}
+
+/**
+ * Makes the Deployment larger by `mark.extra` than it is without us. Tests both the replicas and the annotation that it was decided on:
+ * if an autoscaler, a user or another holder of the lease was there in between, nothing is written, and the next look decides.
+ */
+export function surgePatch(deployment: Deployment, mark: SurgeMark): PatchOperation[] {
+  const { metadata, spec } = deployment;
+  const replicas = spec?.replicas ?? 1;
+  const wanted = replicas - (surgeOf(deployment)?.extra ?? 0);
+  const text = metadata?.annotations?.[SURGE];
+  const path = annotationPath(SURGE);
+  const value = `${mark.run}/${mark.epoch} ${wanted}+${mark.extra}`;
+  const tests: PatchOperation[] = [
+    { op: 'test', path: '/metadata/uid', value: metadata?.uid },
+    { op: 'test', path: '/spec/replicas', value: replicas },
+    ...(text === undefined ? [] : [{ op: 'test' as const, path, value: text }]),
+  ];
+  const unmarked: PatchOperation[] = text === undefined ? [] : [{ op: 'remove', path }];
+  const marked = mark.extra === 0 ? unmarked : annotate(metadata, SURGE, value);
+  return [...tests, { op: 'replace', path: '/spec/replicas', value: wanted + mark.extra }, ...marked];
+}

@@ -1,0 +1,23 @@
+import { controllerOf, isGated, isLive, moveOf } from '../observe/pods.ts';
+import type { Group } from '../plan/group.ts';
+import { DONE, type Next, type Observed, type Stage, type Step, WAIT } from './step.ts';
+
+/**
+ * Somebody has deployed a new version: its pods are made by another ReplicaSet and go where the scheduler likes, and those that were to move
+ * are leaving anyway. What is ours is taken out of the way. During a rollout the Deployment keeps its size: made smaller, it would take
+ * replicas of both versions away, also Ready ones.
+ */
+export function superseded(
+  { errands }: Group,
+  stage: Stage,
+  { pods, extra, isMarked, rollout }: Observed,
+): Next {
+  const ids = new Set(errands.map(({ id }) => id));
+  const steps = pods.filter(isLive).flatMap((pod): Step[] => {
+    if (controllerOf(pod) === undefined && ids.has(moveOf(pod) ?? '')) return [{ do: 'delete', pod }];
+    return isGated(pod) ? [{ do: 'release', pod }] : [];
+  });
+  if (steps.length > 0) return { isDone: false, steps };
+  if (!isMarked || stage === 'arrive') return DONE;
+  return extra > 0 && rollout === 'under-way' ? WAIT : { isDone: false, steps: [{ do: 'scale', extra: 0 }] };
+}

@@ -1,0 +1,110 @@
+import type { Node, Pod } from 'kubernetes-types/core/v1';
+import { NO_AMOUNTS, ONE, plus } from '../../../src/kubernetes/amounts.ts';
+import { Claimed } from '../../../src/kubernetes/claimed.ts';
+import type { Known } from '../../../src/kubernetes/kinds.ts';
+import { type ClusterNode, readNode } from '../../../src/kubernetes/node.ts';
+import { type ClusterPod, readPod } from '../../../src/kubernetes/pod.ts';
+import { Warnings } from '../../../src/kubernetes/warnings.ts';
+import { portsConflict, takenPort } from '../../../src/model/host-ports.ts';
+import { ErrorList } from '../../../src/model/input/error-list.ts';
+import { matchesAnyTerm, untolerated } from '../../../src/model/node-selection.ts';
+import { formatUnits, unitsOf } from '../../../src/model/quantity.ts';
+
+/** Why a pod can't start on a node now. */
+export interface Obstacle {
+  readonly why: string;
+  /** It will be gone once pods have ended that are about to. */
+  readonly isPassing: boolean;
+}
+
+/**
+ * Whether a pod that is about to be let go can start on its node as it is, after all that admission has added to it (sidecars, defaults,
+ * tolerations), and without taking the place of another. The scheduler would preempt pods of lower priority; so all count, also those that end and
+ * those that have been promised the node.
+ * @param others pods on the node, and nominated for it
+ * @returns undefined when it can
+ */
+export function obstacleFor(pod: Pod, node: Node, others: readonly Pod[]): Obstacle | undefined {
+  const [own] = podsOf(pod);
+  const there = nodeOf(node);
+  const why = unwilling(there) ?? unwanted(own, there);
+  if (why !== undefined) return { why, isPassing: false };
+  const present = others.filter((other) => other.metadata?.uid !== pod.metadata?.uid).flatMap(podsOf);
+  const taken = noRoom(own, there, present) ?? noPort(own, present);
+  if (taken === undefined) return undefined;
+  const staying = present.filter(({ isTerminating }) => !isTerminating);
+  return { why: taken, isPassing: (noRoom(own, there, staying) ?? noPort(own, staying)) === undefined };
+}
+
+/** Labels of an old copy that its new one has not: admission may have changed its mind. But for those by which ReplicaSets tell pods. */
+export function lostLabels(pod: Pod, old: Pod): string[] {
+  const labels: Record<string, string | undefined> = {
+    ...pod.metadata?.labels,
+    'pod-template-hash': old.metadata?.labels?.['pod-template-hash'],
+  };
+  return Object.entries(old.metadata?.labels ?? {})
+    .filter(([key, value]) => labels[key] !== value)
+    .map((label) => label.join('='));
+}
+
+function unwilling({ ready, unschedulable }: ClusterNode): string | undefined {
+  if (!ready) return 'is not Ready';
+  return unschedulable ? 'is cordoned, or about to go' : undefined;
+}
+
+function unwanted({ demands }: ClusterPod, node: ClusterNode): string | undefined {
+  const taint = untolerated(node.taints, demands.tolerations);
+  if (taint !== undefined) return `has the taint ${taint.key}:${taint.effect}, which it does not tolerate`;
+  const label = [...demands.nodeSelector].find(([key, value]) => node.labels.get(key) !== value);
+  if (label !== undefined) return `has not the label ${label.join('=')}, which it selects nodes by`;
+  const isChosen = demands.terms === undefined || matchesAnyTerm(demands.terms, node);
+  return isChosen ? undefined : 'does not match its node affinity';
+}
+
+function noRoom(own: ClusterPod, node: ClusterNode, others: readonly ClusterPod[]): string | undefined {
+  const wanted = new Map([...own.requests, ['pods', ONE]]);
+  const used = others.reduce((sum, { requests }) => plus(sum, requests), NO_AMOUNTS);
+  const taken = new Map([...used, ['pods', ONE * BigInt(others.length)]]);
+  for (const [resource, nano] of wanted) {
+    const amount = unitsOf(resource, nano);
+    const free =
+      unitsOf(resource, node.allocatable.get(resource) ?? 0n) - unitsOf(resource, taken.get(resource) ?? 0n);
+    if (amount > 0n && amount > free)
+      return `has ${shown(resource, free < 0n ? 0n : free)} left, and it requests ${shown(resource, amount)}`;
+  }
+  return undefined;
+}
+
+function shown(resource: string, units: bigint): string {
+  const isBytes = resource === 'memory' || resource.endsWith('storage');
+  const amount = isBytes ? `${units / 2n ** 20n}Mi` : formatUnits(resource, units);
+  return `${amount} of ${resource}`;
+}
+
+function noPort({ hostPorts }: ClusterPod, others: readonly ClusterPod[]): string | undefined {
+  const taken = others.flatMap((other) => other.hostPorts.map(takenPort));
+  const port = hostPorts.map(takenPort).find((own) => taken.some((other) => portsConflict(own, other)));
+  return port && `has another pod on port ${port.hostPort}`;
+}
+
+/** Objects do not change; those of a watch are new ones. */
+const pods = new WeakMap<Pod, ClusterPod[]>();
+
+/** @returns none for a pod that has ended */
+function podsOf(pod: Pod): ClusterPod[] {
+  const known = pods.get(pod) ?? [readPod(knownAs('Pod', pod), new Warnings())].filter((read) => !!read);
+  pods.set(pod, known);
+  return known;
+}
+
+function nodeOf(node: Node): ClusterNode {
+  return readNode(knownAs('Node', node), new Warnings());
+}
+
+/** As the API server sends it, there is nothing to be found fault with. */
+function knownAs<T extends Node | Pod>(kind: 'Node' | 'Pod', object: T): Known<T> {
+  const { name = '', namespace = '', uid } = object.metadata ?? {};
+  const origin = { title: `${kind} ${name}`, errors: new ErrorList(), faulty: new Set<string>() };
+  const key = kind === 'Pod' ? `${namespace}/${name}` : name;
+  return { kind, namespace, name, key, uid, claimed: new Claimed<T>(object, origin, [], kind) };
+}

@@ -1,0 +1,251 @@
+import { gunzipSync, gzipSync } from 'node:zlib';
+import type { Target } from '../../../src/model/options/target.ts';
+import type { Options } from '../../../src/model/options.ts';
+import type { Move } from '../../../src/model/plan.ts';
+import type { Terms } from '../../between/run-policy.ts';
+import { ApiError, throwUnless } from '../../cluster/api-error.ts';
+import type { Kube, PatchOperation } from '../../cluster/kube.ts';
+import type { Network } from '../../cluster/network.ts';
+import type { GivenPrices } from '../../cluster/prices-file.ts';
+import { Failure } from '../../terminal/failure.ts';
+import type { Stage } from '../decide/step.ts';
+import { NAMESPACE } from '../names.ts';
+import type { Group } from '../plan/group.ts';
+import { LeaseLost } from './lease.ts';
+
+const PATH = `/api/v1/namespaces/${NAMESPACE}/configmaps`;
+const NAME = 'restow-run';
+
+/** What does not change while a run lasts. */
+export interface Commission {
+  readonly slots: readonly { readonly moves: readonly Move[]; readonly emptied: readonly string[] }[];
+  /** What the checker holds each slot to. */
+  readonly options: Options;
+  readonly prices: GivenPrices;
+  /** Latency limits and the like, which the cluster does not say of itself. */
+  readonly network?: Network;
+  /** Where the replicas of all workloads that move were at the start, for the way back. */
+  readonly start: Target;
+  readonly terms?: Terms;
+}
+
+/** How far a run is. Short, as `kubectl get configmap` shows it. */
+export interface Progress {
+  readonly run: string;
+  readonly epoch: number;
+  /** The slot that is under way, or comes next, from 0. */
+  readonly slot: number;
+  /** What the slot is at; absent between slots. */
+  readonly stage?: Stage | undefined;
+  /** When all this began to be so, as ISO 8601 has it. */
+  readonly since?: string | undefined;
+  /** What is waited for between slots. */
+  readonly waits?: { readonly for: 'soak' | 'window' | 'commit'; readonly until?: string } | undefined;
+  /** Why it does not go on by itself. */
+  readonly paused?: string | undefined;
+  /** Slots that have been seen to do well, where that is asked for. */
+  readonly proved?: number;
+  /** Whether it goes back to where it began. */
+  readonly isBack?: boolean;
+  readonly isCommitted?: boolean;
+  /** The run is about to end: nodes of its own that stay cordoned, and may have lost the mark that says so. */
+  readonly unmarked?: readonly string[];
+  /** Where it is known for which nodes a command has run: the name of `Claims`. */
+  readonly claims?: string;
+}
+
+/** A slot that is under way, or was the last: all that is needed to finish it, or to undo it. */
+export interface UnderWay {
+  readonly groups: readonly Group[];
+  /** Whether the API server gates pods for it. */
+  readonly isGated: boolean;
+}
+
+interface ConfigMap {
+  metadata: { name: string; resourceVersion: string };
+  data: { progress: string; commission: string; slot?: string; wish?: string };
+}
+
+/**
+ * The log of the run, in the cluster that it changes: written before what it speaks of is done, so that whoever comes next knows what may have
+ * been done. One run at a time: its name is always the same.
+ */
+export class Journal {
+  readonly #kube: Kube;
+  #commission: Commission;
+  #progress: Progress;
+  #underWay: UnderWay | undefined;
+  #isEnded = false;
+
+  private constructor(kube: Kube, commission: Commission, progress: Progress, underWay?: UnderWay) {
+    this.#kube = kube;
+    this.#commission = commission;
+    this.#progress = progress;
+    this.#underWay = underWay;
+  }
+
+  get commission(): Commission {
+    return this.#commission;
+  }
+
+  get progress(): Progress {
+    return this.#progress;
+  }
+
+  get underWay(): UnderWay | undefined {
+    return this.#underWay;
+  }
+
+  static async begin(kube: Kube, commission: Commission, begun: Progress): Promise<Journal> {
+    const progress = { ...begun, since: new Date().toISOString() };
+    const object = {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name: NAME },
+      data: { progress: JSON.stringify(progress), commission: packed(commission) },
+    };
+    try {
+      await kube.create(PATH, object);
+      return new Journal(kube, commission, progress);
+    } catch (error) {
+      if (!(error instanceof ApiError)) throw error;
+      // Without an answer it may have been made all the same.
+      const known = await Journal.read(kube).catch(() => undefined);
+      if (known?.progress.run === progress.run) return known;
+      if (error.status !== 409) throw error;
+      throw new Failure(
+        'a run is not finished: `kubectl restow status` says more, then resume, rollback or abort',
+      );
+    }
+  }
+
+  /** @returns undefined when there is no run */
+  static async read(kube: Kube): Promise<Journal | undefined> {
+    const object = await find(kube);
+    return object && Journal.#of(kube, object);
+  }
+
+  /** The journal as it is, and then whenever it changes, until the run has ended: what is yielded last `isEnded`. */
+  static async *follow(kube: Kube, signal: AbortSignal): AsyncGenerator<Journal> {
+    let last: Journal | undefined;
+    for (let object = await find(kube); object !== undefined; object = await find(kube)) {
+      last = Journal.#of(kube, object);
+      yield last;
+      for await (const { type, object: changed } of changesOf(kube, object, signal)) {
+        last = Journal.#of(kube, changed);
+        last.#isEnded = type === 'DELETED';
+        yield last;
+        if (last.isEnded) return;
+      }
+      if (signal.aborted) return;
+    }
+    if (last === undefined) return;
+    last.#isEnded = true;
+    yield last;
+  }
+
+  static #of(kube: Kube, { data }: ConfigMap): Journal {
+    const underWay = data.slot ? unpacked<UnderWay>(data.slot) : undefined;
+    return new Journal(kube, unpacked(data.commission), JSON.parse(data.progress), underWay);
+  }
+
+  /**
+   * Tests what was there: a holder that has lost its lease can't write over its successor. If there is no answer, nobody knows whether it was
+   * written: then the journal is to be read again.
+   * @param underWay left as it is when absent, dropped when null
+   */
+  async write(changed: Partial<Progress>, underWay?: UnderWay | null): Promise<void> {
+    const before = this.#progress;
+    const { paused: _, waits: __, ...kept } = before;
+    // Another holder alone changes nothing about the run.
+    const since = changed.epoch === undefined ? new Date().toISOString() : before.since;
+    const progress: Progress = { ...kept, ...changed, since };
+    if (underWay !== undefined) this.#underWay = underWay ?? undefined;
+    await this.#patch([
+      { op: 'test', path: '/data/progress', value: JSON.stringify(before) },
+      { op: 'replace', path: '/data/progress', value: JSON.stringify(progress) },
+      ...(underWay === undefined
+        ? []
+        : [{ op: 'add' as const, path: '/data/slot', value: underWay === null ? '' : packed(underWay) }]),
+    ]);
+    this.#progress = progress;
+  }
+
+  /** Another plan for the same run: the way back. */
+  async redirect(commission: Commission): Promise<void> {
+    const { proved, ...kept } = this.#progress;
+    await this.#replace(commission, { ...kept, slot: 0, isBack: true });
+  }
+
+  /** What the run is to keep to from now on. */
+  async amend(terms: Terms): Promise<void> {
+    await this.#replace({ ...this.#commission, terms }, this.#progress);
+  }
+
+  async #replace(commission: Commission, progress: Progress): Promise<void> {
+    const path = '/data/commission';
+    await this.#patch([
+      { op: 'test', path, value: packed(this.#commission) },
+      { op: 'replace', path, value: packed(commission) },
+      { op: 'replace', path: '/data/progress', value: JSON.stringify(progress) },
+    ]);
+    this.#commission = commission;
+    this.#progress = progress;
+  }
+
+  /** @throws LeaseLost when it is not as we left it, or gone */
+  async #patch(operations: readonly PatchOperation[]): Promise<void> {
+    await this.#kube.patch(`${PATH}/${NAME}`, operations).catch((error: unknown) => {
+      const isOther = error instanceof ApiError && (error.status === 422 || error.status === 404);
+      throw isOther ? new LeaseLost('another client has changed the run') : error;
+    });
+  }
+
+  /** Asks whoever is at work to stop after its slot. */
+  static async wish(kube: Kube, wish: 'pause' | ''): Promise<void> {
+    await kube.patch(`${PATH}/${NAME}`, [{ op: 'add', path: '/data/wish', value: wish }]);
+  }
+
+  async isPauseWished(): Promise<boolean> {
+    return (await this.#kube.get<ConfigMap>(`${PATH}/${NAME}`)).data.wish === 'pause';
+  }
+
+  async end(): Promise<void> {
+    await this.#kube.delete(`${PATH}/${NAME}`).catch(throwUnless(404));
+    this.#isEnded = true;
+  }
+
+  get isEnded(): boolean {
+    return this.#isEnded;
+  }
+}
+
+function find(kube: Kube): Promise<ConfigMap | undefined> {
+  return kube.get<ConfigMap>(`${PATH}/${NAME}`).catch(throwUnless(404));
+}
+
+/** Until the server ends the stream, or does not answer. */
+async function* changesOf(
+  kube: Kube,
+  { metadata }: ConfigMap,
+  signal: AbortSignal,
+): AsyncGenerator<{ type: string; object: ConfigMap }> {
+  try {
+    for await (const event of kube.watch(PATH, metadata.resourceVersion, signal)) {
+      const object = event.object as ConfigMap;
+      if (event.type === 'ERROR') return;
+      if (event.type !== 'BOOKMARK' && object.metadata.name === NAME) yield { type: event.type, object };
+    }
+  } catch (error) {
+    if (!signal.aborted && !(error instanceof ApiError && error.isPassing)) throw error;
+  }
+}
+
+/** A ConfigMap holds 1 MiB, and names repeat: 10,000 moves are some 200 KiB. */
+function packed(value: object): string {
+  return gzipSync(JSON.stringify(value)).toString('base64');
+}
+
+function unpacked<T>(text: string): T {
+  return JSON.parse(gunzipSync(Buffer.from(text, 'base64')).toString());
+}

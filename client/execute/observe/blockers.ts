@@ -1,0 +1,95 @@
+import type { Deployment } from 'kubernetes-types/apps/v1';
+import type { Node, Pod } from 'kubernetes-types/core/v1';
+import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1';
+import type { ApiError } from '../../cluster/api-error.ts';
+import type { Kube } from '../../cluster/kube.ts';
+import { RESOURCES } from '../../cluster/resources.ts';
+import type { Hands } from '../act/act.ts';
+import type { Observed, Stage } from '../decide/step.ts';
+import type { Group } from '../plan/group.ts';
+import { hopeless, isGated, isLive, isReady, moveOf, uidOf } from './pods.ts';
+
+/** Why a group gets no further, as far as the cluster says it. */
+export interface Hindrance {
+  readonly why: string;
+  /** Only what somebody does will end it: there is no use in waiting. */
+  readonly isLasting: boolean;
+}
+
+/** What pods wait for that are to be Ready: new copies at first, then all that are to stay. */
+export function hindranceOf(
+  { nodes, pods: known }: Pick<Hands, 'nodes' | 'pods'>,
+  { errands, way }: Group,
+  stage: Stage,
+  { pods, rollout }: Pick<Observed, 'pods' | 'rollout'>,
+  deployment: Deployment | undefined,
+): Hindrance | undefined {
+  if (deployment !== undefined && rollout !== undefined) return rolloutHindrance(deployment, known.all);
+  const failure = conditionOf(deployment, 'ReplicaFailure');
+  const isLacking = pods.filter(isLive).length < (deployment?.spec?.replicas ?? 1);
+  // Where old copies go, none has to be made for them.
+  const isNeeded = isLacking && (stage === 'arrive' || way === 'recreate');
+  if (isNeeded && failure?.status === 'True')
+    return { why: `its ReplicaSet can't make pods: ${failure.message}`, isLasting: true };
+  const ids = new Set(errands.map((errand) => (stage === 'arrive' ? errand.id : errand.uid)));
+  const counts = (pod: Pod) =>
+    stage === 'arrive' ? ids.has(moveOf(pod) ?? '') : !ids.has(uidOf(pod)) && !isGated(pod);
+  const waiting = pods.filter((pod) => isLive(pod) && !isReady(pod) && counts(pod));
+  const found = waiting.map(({ metadata, spec }) => {
+    const trouble = spec?.nodeName === undefined ? undefined : troubleOf(nodes.all, spec.nodeName);
+    const where =
+      spec?.nodeName === undefined ? 'has no node yet' : `is on ${spec.nodeName} and not Ready yet`;
+    const why = `${metadata?.name} ${trouble ? `is on ${spec?.nodeName}, which ${trouble}` : where}`;
+    return { why, isLasting: trouble !== undefined };
+  });
+  return found.find(({ isLasting }) => isLasting) ?? found[0];
+}
+
+function conditionOf(deployment: Deployment | undefined, type: string) {
+  return deployment?.status?.conditions?.find((condition) => condition.type === type);
+}
+
+/** A version that does not start is found long before the Deployment controller gives up on it (`progressDeadlineSeconds`). */
+function rolloutHindrance(deployment: Deployment, pods: Iterable<Pod>): Hindrance {
+  const { metadata, spec } = deployment;
+  const labels = Object.entries(spec?.selector.matchLabels ?? {});
+  const ill = [...pods].find(
+    (pod) =>
+      hopeless(pod) !== undefined &&
+      pod.metadata?.namespace === metadata?.namespace &&
+      labels.every(([name, value]) => pod.metadata?.labels?.[name] === value),
+  );
+  const why = ill ? `, and does not start: ${hopeless(ill)}` : '';
+  const isLasting = ill !== undefined || conditionOf(deployment, 'Progressing')?.status === 'False';
+  return { why: `a new version is being rolled out${why}`, isLasting };
+}
+
+export function nodeNamed(nodes: Iterable<Node>, name: string): Node | undefined {
+  for (const node of nodes) if (node.metadata?.name === name) return node;
+  return undefined;
+}
+
+/** Why nothing starts on a node, nor ends there. */
+export function troubleOf(nodes: Iterable<Node>, name: string): string | undefined {
+  const node = nodeNamed(nodes, name);
+  if (node === undefined) return 'is gone';
+  const ready = node.status?.conditions?.find(({ type }) => type === 'Ready');
+  return ready?.status === 'True' ? undefined : 'is not Ready';
+}
+
+/**
+ * The budget that has refused an eviction: some allow none, however many pods are Ready.
+ * @param refusal with status 429, or 500 where a pod has several budgets, which is never evicted
+ */
+export async function budgetHindrance(kube: Kube, namespace: string, refusal: ApiError): Promise<Hindrance> {
+  const { api, plural } = RESOURCES.PodDisruptionBudget;
+  const { items } = await kube.get<{ items: PodDisruptionBudget[] }>(
+    `${api}/namespaces/${namespace}/${plural}`,
+  );
+  const why = refusal.causes.join('; ') || refusal.message;
+  const isLasting = items.some(({ metadata, status }) => {
+    const { desiredHealthy = 0, expectedPods = 0 } = status ?? {};
+    return why.includes(` ${metadata?.name} `) && expectedPods > 0 && desiredHealthy >= expectedPods;
+  });
+  return { why, isLasting: isLasting || refusal.status === 500 };
+}

@@ -1,0 +1,28 @@
+import type { Deployment, StatefulSet } from 'kubernetes-types/apps/v1';
+import type { Kube } from '../../cluster/kube.ts';
+import { objectPath } from '../../cluster/resources.ts';
+import { Stuck } from '../errors.ts';
+import type { Group } from '../plan/group.ts';
+
+/** Whether an owner has as many replicas as it is to have, all of its current version and Ready. */
+export function isSettled({ metadata, spec, status }: Deployment | StatefulSet): boolean {
+  return (
+    (status?.observedGeneration ?? 0) >= (metadata?.generation ?? 0) &&
+    status?.replicas === (spec?.replicas ?? 1) &&
+    status?.updatedReplicas === status?.replicas &&
+    status?.readyReplicas === status?.replicas
+  );
+}
+
+/**
+ * One that is evicted while its StatefulSet has another version comes back with that.
+ * @returns false while its controller has not seen the last change
+ * @throws Stuck
+ */
+export async function isOfOneVersion(kube: Kube, { title, namespace, controller }: Group): Promise<boolean> {
+  const path = objectPath('StatefulSet', namespace, controller.name);
+  const { metadata, status } = await kube.get<StatefulSet>(path);
+  if ((status?.observedGeneration ?? 0) < (metadata?.generation ?? 0)) return false;
+  if (status?.currentRevision === status?.updateRevision) return true;
+  throw new Stuck(`${title}: a new version is being rolled out`);
+}

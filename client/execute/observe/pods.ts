@@ -1,0 +1,69 @@
+import type { Pod } from 'kubernetes-types/core/v1';
+import { MOVE } from '../../../src/kubernetes/annotations.ts';
+import type { Kube } from '../../cluster/kube.ts';
+import { listPath, objectPath } from '../../cluster/resources.ts';
+import { GATE } from '../names.ts';
+
+export function podPath({ metadata }: Pod): string {
+  return objectPath('Pod', metadata?.namespace ?? '', metadata?.name ?? '');
+}
+
+/** All of the cluster that wait for the scheduler, or for a gate to open. */
+export async function podsWithoutNode(kube: Kube): Promise<readonly Pod[]> {
+  return (await kube.get<{ items: Pod[] }>(`${listPath('Pod')}?fieldSelector=spec.nodeName%3D`)).items;
+}
+
+export function uidOf({ metadata }: Pod): string {
+  return metadata?.uid ?? '';
+}
+
+/** Neither about to go nor done with its work: what controllers count. */
+export function isLive({ metadata, status }: Pod): boolean {
+  const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';
+  return metadata?.deletionTimestamp === undefined && !hasEnded;
+}
+
+export function isReady({ status }: Pod): boolean {
+  return status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') ?? false;
+}
+
+/** `schedulingGates` is younger than the types. */
+export function isGated({ spec }: Pod): boolean {
+  const { schedulingGates = [] } = (spec ?? {}) as { schedulingGates?: { name: string }[] };
+  return schedulingGates.some(({ name }) => name === GATE);
+}
+
+/** The move whose new copy it is. */
+export function moveOf({ metadata }: Pod): string | undefined {
+  return metadata?.annotations?.[MOVE];
+}
+
+export function controllerOf({ metadata }: Pod) {
+  return metadata?.ownerReferences?.find(({ controller }) => controller);
+}
+
+/** What a container says when it will not start by itself; three restarts are more than bad luck. */
+const HOPELESS = new Set([
+  'ImagePullBackOff',
+  'ErrImagePull',
+  'InvalidImageName',
+  'CreateContainerConfigError',
+  'CreateContainerError',
+]);
+const RESTARTS = 3;
+
+/** Why the pod will not get Ready, where that is known already. */
+export function hopeless({ status }: Pod): string | undefined {
+  for (const { name, state, restartCount } of status?.containerStatuses ?? []) {
+    const { reason = '', message } = state?.waiting ?? {};
+    if (HOPELESS.has(reason) || (reason === 'CrashLoopBackOff' && restartCount >= RESTARTS))
+      return `container ${name}: ${reason}${message ? `, ${message}` : ''}`;
+  }
+  return undefined;
+}
+
+/** Why the scheduler finds no node for it. */
+export function unschedulable({ status }: Pod): string | undefined {
+  const condition = status?.conditions?.find(({ type }) => type === 'PodScheduled');
+  return condition?.reason === 'Unschedulable' ? (condition.message ?? 'unschedulable') : undefined;
+}

@@ -1,0 +1,34 @@
+import { countsOf } from '../../../src/model/placement.ts';
+import type { Plan } from '../../../src/model/plan.ts';
+import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { workloadKey } from '../../../src/model/snapshot.ts';
+import type { GivenPrices } from '../../cluster/prices-file.ts';
+import type { Commission } from '../journal/journal.ts';
+import { lastingOptions, renamed } from './slot-check.ts';
+
+/** What is to be carried out of a plan. @param snapshot of the cluster before the first move */
+export function commissionOf(
+  plan: Pick<Plan, 'options'> & {
+    readonly slots: readonly Pick<Plan['slots'][number], 'moves' | 'emptied'>[];
+  },
+  snapshot: Snapshot,
+  prices: GivenPrices,
+): Commission {
+  const moving = new Set(
+    renamed(
+      plan.slots.flatMap(({ moves }) => moves),
+      snapshot,
+    ).map(({ workload }) => workload),
+  );
+  return {
+    slots: plan.slots.map(({ moves, emptied }) => ({ moves, emptied })),
+    options: lastingOptions(plan),
+    prices,
+    start: snapshot.workloads
+      .filter((workload) => moving.has(workloadKey(workload)))
+      .map((workload) => ({
+        workload: workloadKey(workload),
+        nodes: Object.fromEntries(countsOf(workload)),
+      })),
+  };
+}

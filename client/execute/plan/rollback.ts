@@ -1,0 +1,52 @@
+import { countsOf } from '../../../src/model/placement.ts';
+import { type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
+import { embedded } from '../../planner/embedded.ts';
+import type { Commission } from '../journal/journal.ts';
+
+/**
+ * The way back to where a run began: planned anew on what there is now, because what the run has done need not be possible in reverse.
+ * @param allowRecreate whether what is recreated can be steered
+ * @returns what is to be carried out, and what can't be undone, with why
+ */
+export async function wayBack(
+  commission: Commission,
+  snapshot: Snapshot,
+  allowRecreate: boolean,
+): Promise<{ commission: Commission; lost: string[] }> {
+  const workloads = new Map(
+    snapshot.workloads.map((workload) => [workloadKey(workload), countsOf(workload)]),
+  );
+  const nodes = new Set(snapshot.nodes.map(({ name }) => name));
+  const lost: string[] = [];
+  const target = commission.start.filter(({ workload, nodes: wanted }) => {
+    const now = workloads.get(String(workload));
+    const counts = Object.entries(wanted);
+    const gone = counts.find(([node]) => !nodes.has(node));
+    if (now === undefined) lost.push(`${workload} is gone`);
+    else if (gone !== undefined) lost.push(`${workload}: the node ${gone[0]} is gone`);
+    else if (total(counts.map(([, count]) => count)) !== total([...now.values()]))
+      lost.push(`${workload} has been scaled`);
+    else return true;
+    return false;
+  });
+  const options = { strategy: 'target', target, allowRecreate, keepSpread: false };
+  const { slots, unreached = [] } = await embedded.plan({ snapshot, options });
+  lost.push(...unreached.map(({ message }) => message));
+  const { latencyIn, headroom, ...kept } = commission.options;
+  const { network, ...same } = commission;
+  return {
+    commission: {
+      ...same,
+      // Nothing is to be emptied on the way back.
+      slots: slots.map(({ moves }) => ({ moves, emptied: [] })),
+      options: { ...kept, allowRecreate, keepSpread: false },
+      // Whoever goes back does not wait.
+      terms: {},
+    },
+    lost,
+  };
+}
+
+function total(counts: readonly number[]): number {
+  return counts.reduce((sum, count) => sum + count, 0);
+}

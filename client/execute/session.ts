@@ -1,0 +1,65 @@
+import type { Kinds } from '../../src/kubernetes/kinds.ts';
+import { type Collected, collect } from '../cluster/collect.ts';
+import { Mirror } from '../cluster/mirror.ts';
+import { listPath, objectPath } from '../cluster/resources.ts';
+import type { Hands } from './act/act.ts';
+import { Gate } from './act/gate.ts';
+import { releaseStranded } from './act/release-gated.ts';
+import { surgeOf, surgePatch } from './decide/scale/surge-mark.ts';
+import { Stuck } from './errors.ts';
+import type { UnderWay } from './journal/journal.ts';
+import type { Group } from './plan/group.ts';
+import type { Tools } from './run.ts';
+
+/**
+ * Works on a slot with watches, and behind the gate where it was begun there. Whatever happens, no gate stays behind a client that lives.
+ * @param known lists that are new enough for watches to go on from them
+ */
+export async function within(
+  { kube, lease, journal, gatekeeper, say }: Tools,
+  { isGated, groups }: UnderWay,
+  known: Collected | undefined,
+  work: (hands: Hands, open: () => Promise<void>) => Promise<void>,
+): Promise<void> {
+  const { run, slot } = journal.progress;
+  const collected = known ?? (await collect(kube));
+  const mirror = <K extends 'Pod' | 'Deployment' | 'Node'>(kind: K) =>
+    new Mirror<Kinds[K]>(listPath(kind), collected.all(kind), collected.versionOf(kind));
+  const [pods, deployments, nodes] = [mirror('Pod'), mirror('Deployment'), mirror('Node')];
+  const seen = { pods, deployments, nodes, sentAway: new Set<string>(), steered: new Map<string, string>() };
+  const attachments = collected.all('VolumeAttachment');
+  const hands: Hands = { kube, lease, run, say, attachments, ...seen };
+  const end = new AbortController();
+  const following = [pods, deployments, nodes].map((each) => each.follow(kube, end.signal));
+  const { api } = gatekeeper;
+  const gate = isGated && api ? new Gate(kube, api, `${run}-${slot}-${lease.term}`, groups) : undefined;
+  try {
+    await takeOver(hands, groups);
+    lease.assert();
+    await gate?.arm();
+    await work(hands, async () => gate?.disarm());
+  } finally {
+    try {
+      // Without the lease it is another's to open.
+      if (lease.isHeld) {
+        await gate?.disarm();
+        await releaseStranded(hands, groups);
+      }
+    } finally {
+      end.abort();
+      await Promise.all(following);
+    }
+  }
+}
+
+/** A former holder may wake up: once each Deployment that it made larger has our epoch, no write of it is accepted any more. */
+async function takeOver({ kube, lease, run, deployments }: Hands, groups: readonly Group[]): Promise<void> {
+  for (const group of groups) {
+    const deployment = deployments.get(group.deployment ?? '');
+    const mark = deployment && surgeOf(deployment);
+    if (deployment === undefined || mark === undefined || mark.epoch === lease.epoch) continue;
+    if (mark.run !== run) throw new Stuck(`${group.title} is being moved by the run ${mark.run}`);
+    const path = objectPath('Deployment', group.namespace, deployment.metadata?.name ?? '');
+    deployments.put(await kube.patch(path, surgePatch(deployment, { ...mark, epoch: lease.epoch })));
+  }
+}

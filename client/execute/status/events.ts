@@ -1,0 +1,88 @@
+import { hostname } from 'node:os';
+import { counted } from '../../../src/model/counted.ts';
+import { ApiError } from '../../cluster/api-error.ts';
+import { microTime } from '../journal/lease-object.ts';
+import type { Group } from '../plan/group.ts';
+import type { Tools } from '../run.ts';
+
+/** What `kubectl describe` and `kubectl get events` say about a run: a line for each workload of a slot, and for each node. */
+interface Said {
+  readonly regarding: {
+    readonly apiVersion: string;
+    readonly kind: string;
+    readonly namespace?: string;
+    readonly name: string;
+    readonly uid: string;
+  };
+  readonly reason: 'Moved' | 'TakenBack' | 'Paused' | 'Emptied' | 'GivenBack';
+  readonly note: string;
+}
+
+const CONTROLLER = 'restow.dev/kubectl-restow';
+const NOTE_LENGTH = 1024;
+const PAIRS = 5;
+
+/** @param why the slot did not get to its end */
+export function ofSlot(groups: readonly Group[], reason: 'Moved' | 'TakenBack' | 'Paused', why = ''): Said[] {
+  return groups.map(({ title, namespace, deployment, controller, errands }) => ({
+    regarding: {
+      apiVersion: 'apps/v1',
+      kind: deployment === undefined ? controller.kind : 'Deployment',
+      namespace,
+      name: title.slice(namespace.length + 1),
+      uid: deployment ?? controller.uid,
+    },
+    reason,
+    note: reason === 'Moved' ? `${counted(errands.length, 'replicas')} moved: ${waysOf(errands)}` : why,
+  }));
+}
+
+/** `node-1 -> node-4 (2), node-2 -> node-4` */
+function waysOf(errands: Group['errands']): string {
+  const pairs = [...Map.groupBy(errands, ({ from, to }) => `${from} -> ${to}`)];
+  const named = pairs
+    .slice(0, PAIRS)
+    .map(([pair, { length }]) => (length > 1 ? `${pair} (${length})` : pair));
+  return [...named, ...(pairs.length > PAIRS ? [`${pairs.length - PAIRS} more`] : [])].join(', ');
+}
+
+export function ofNodes(names: readonly string[], reason: 'Emptied' | 'GivenBack', note: string): Said[] {
+  // As kubelets do, whose events have the name in place of the uid: `kubectl describe node` looks for both.
+  return names.map((name) => ({
+    regarding: { apiVersion: 'v1', kind: 'Node', name, uid: name },
+    reason,
+    note,
+  }));
+}
+
+/**
+ * Makes Events. Their names follow from what they say, so that none comes twice. That they can't be made is said, and changes nothing.
+ * @see https://kubernetes.io/docs/reference/kubernetes-api/cluster-resources/event-v1/
+ */
+export async function tell({ kube, journal, lease, say }: Tools, events: readonly Said[]): Promise<void> {
+  const { run, slot } = journal.progress;
+  const made = await Promise.allSettled(
+    events.map(({ regarding, reason, note }) => {
+      // Those of what has no namespace are in this one.
+      const { namespace = 'default', name } = regarding;
+      const isWarning = reason === 'TakenBack' || reason === 'Paused';
+      return kube.create(`/apis/events.k8s.io/v1/namespaces/${namespace}/events`, {
+        metadata: {
+          name: `${name.slice(0, 200)}.${run}-${lease.epoch}-${slot}-${reason.toLowerCase()}`,
+          namespace,
+        },
+        eventTime: microTime(),
+        reportingController: CONTROLLER,
+        reportingInstance: hostname(),
+        action: 'CarryOutPlan',
+        type: isWarning ? 'Warning' : 'Normal',
+        reason,
+        regarding,
+        note: `Restow run ${run}: ${note}`.slice(0, NOTE_LENGTH),
+      });
+    }),
+  );
+  const failed = made.flatMap((each) => (each.status === 'rejected' ? [each.reason as Error] : []));
+  const [unknown] = failed.filter((error) => !(error instanceof ApiError && error.status === 409));
+  if (unknown !== undefined) say(`Warning: no event could be made: ${unknown.message}`);
+}

@@ -1,0 +1,87 @@
+import type { Pod } from 'kubernetes-types/core/v1';
+import { counted } from '../../../src/model/counted.ts';
+import { durationText } from '../../between/duration.ts';
+import type { Stage } from '../decide/step.ts';
+import type { Journal, Progress } from '../journal/journal.ts';
+import { type Whereabouts, whereabouts } from './workloads.ts';
+
+/** How far a run is, as `kubectl restow status -o json` prints it. */
+export interface Report extends Progress {
+  readonly slots: number;
+  readonly moves: { readonly done: number; readonly total: number };
+  /** Whether a client holds the lease. */
+  readonly isWorkedOn: boolean;
+  /** Of the slot that is under way. */
+  readonly workloads?: readonly Whereabouts[];
+}
+
+const STAGES: Readonly<Record<Stage, string>> = {
+  arrive: 'new copies start',
+  leave: 'old copies go',
+  undo: 'new copies are taken back',
+};
+
+/** @param pods of the whole cluster; undefined when they are not to be looked at */
+export function reportOf(
+  { commission, progress, underWay }: Pick<Journal, 'commission' | 'progress' | 'underWay'>,
+  isWorkedOn: boolean,
+  pods: readonly Pod[] | undefined,
+): Report {
+  const { slots } = commission;
+  const count = (some: typeof slots) => some.reduce((sum, { moves }) => sum + moves.length, 0);
+  const { stage } = progress;
+  return {
+    ...progress,
+    slots: slots.length,
+    moves: { done: count(slots.slice(0, progress.slot)), total: count(slots) },
+    isWorkedOn,
+    ...(stage && underWay && pods && { workloads: whereabouts(underWay.groups, stage, pods) }),
+  };
+}
+
+/** What a person reads, without times, so that equal lines mean that nothing has changed. */
+export function headline(report: Report): string {
+  const { slot, slots, stage, waits, paused } = report;
+  if (paused !== undefined) return `Paused: ${paused}`;
+  if (stage !== undefined) return `Slot ${slot + 1} of ${slots}: ${STAGES[stage]}`;
+  if (waits?.for === 'soak') return `Slot ${slot} of ${slots}: watched for whether it does well`;
+  if (waits?.for === 'window') return `Slot ${slot + 1} of ${slots}: waits for its window`;
+  if (waits?.for === 'commit') return 'All slots are done: waits for kubectl restow commit, or rollback';
+  return slot < slots ? `Slot ${slot + 1} of ${slots}: about to begin` : 'All slots are done';
+}
+
+export function workloadLine({ workload, moves, ready, gone }: Whereabouts): string {
+  return `  ${workload}: ${ready} of ${moves} Ready, ${gone} old gone`;
+}
+
+/** How a run has ended for now, with the exit code that its client had; undefined while it goes on. */
+export function endOf(report: Report, isEnded: boolean): { code: 0 | 1; text: string } | undefined {
+  const { slot, slots, paused, waits, isBack } = report;
+  if (isEnded && isBack) return { code: 1, text: 'It was taken back' };
+  if (isEnded && slot < slots) return { code: 1, text: `Ended after ${slot} of ${counted(slots, 'slots')}` };
+  if (isEnded) return { code: 0, text: 'Done' };
+  if (paused !== undefined) return { code: 1, text: headline(report) };
+  return waits?.for === 'commit' ? { code: 0, text: headline(report) } : undefined;
+}
+
+/** @param now in milliseconds since 1970 */
+export function reportText(report: Report, now: number): string {
+  const { run, isBack, moves, since, waits, paused, isWorkedOn, workloads = [] } = report;
+  const ago = (time: string | undefined) =>
+    time === undefined ? '' : `, for ${durationText(now - Date.parse(time))}`;
+  const until = waits?.until === undefined ? '' : `, ${durationText(Date.parse(waits.until) - now)} to go`;
+  const isWaiting = paused !== undefined || waits?.for === 'commit';
+  return [
+    `Run ${run}${isBack ? ', on its way back' : ''}: ${moves.done} of ${counted(moves.total, 'moves')} done`,
+    `${headline(report)}${ago(since)}${until}`,
+    ...workloads.map((each) => {
+      const [wait, ...more] = each.waits;
+      const others = more.length > 0 ? ` (and ${more.length} more)` : '';
+      return `${workloadLine(each)}${wait ? `; ${wait.text}${others}${ago(wait.since)}` : ''}`;
+    }),
+    ...(isWorkedOn || isWaiting
+      ? []
+      : ['Nobody is at work: kubectl restow resume goes on, rollback or abort']),
+    '',
+  ].join('\n');
+}

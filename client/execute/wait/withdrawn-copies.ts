@@ -1,0 +1,41 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Node, Pod } from 'kubernetes-types/core/v1';
+import { type Collected, collect } from '../../cluster/collect.ts';
+import { listPath } from '../../cluster/resources.ts';
+import { troubleOf } from '../observe/blockers.ts';
+import { moveOf } from '../observe/pods.ts';
+import type { Tools } from '../run.ts';
+
+const PATIENCE_MS = 60_000;
+const INTERVAL_MS = 1_000;
+
+/**
+ * New copies that were taken back hold their room until they have ended, which would be in the way of the same slot begun anew.
+ * @returns the cluster without them, where they end in time
+ */
+export async function withoutEnding(
+  { kube, journal, say }: Pick<Tools, 'kube' | 'journal' | 'say'>,
+  known: Collected,
+): Promise<Collected> {
+  const { run } = journal.progress;
+  const nodes = known.all('Node');
+  let ending = endingOf(run, known.all('Pod'), nodes);
+  if (ending === undefined) return known;
+  say(`Waiting for ${ending.metadata?.namespace}/${ending.metadata?.name} to end`);
+  for (const end = performance.now() + PATIENCE_MS; ending && performance.now() < end; ) {
+    await sleep(INTERVAL_MS);
+    const { items } = await kube.get<{ items: Pod[] }>(listPath('Pod'));
+    ending = endingOf(run, items, nodes);
+  }
+  return collect(kube);
+}
+
+/** Nothing ends on a node that is not Ready. */
+function endingOf(run: string, pods: readonly Pod[], nodes: readonly Node[]): Pod | undefined {
+  return pods.find(
+    (pod) =>
+      moveOf(pod)?.startsWith(`${run}/`) &&
+      pod.metadata?.deletionTimestamp !== undefined &&
+      troubleOf(nodes, pod.spec?.nodeName ?? '') === undefined,
+  );
+}
