@@ -24,7 +24,7 @@ await build({
 // HiGHS looks for it beside itself.
 copyFileSync(join(root, 'node_modules/highs/build/highs.wasm'), join(folder, 'highs.wasm'));
 copyFileSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
-copyFileSync(join(root, 'docs/client.md'), join(folder, 'README.md'));
+copyFileSync(join(root, 'README.md'), join(folder, 'README.md'));
 chmodSync(join(folder, 'kubectl-restow.mjs'), 0o755);
 // kubectl runs this to complete what is typed after `kubectl restow`.
 const completion = join(folder, 'kubectl_complete-restow');

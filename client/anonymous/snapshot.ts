@@ -49,6 +49,9 @@ function renamed(snapshot: Snapshot, numbers: ReadonlySet<string>, rename: Renam
   const ref = (name: string) => renamedWorkload(rename, name);
   return fields<Snapshot>({
     currency: same,
+    assumptions: same,
+    // Their texts name objects.
+    warnings: () => [],
     nodes: list(nodeCopy(renameLabel)),
     workloads: list(workloadCopy(renameLabel)),
     resources: same,
@@ -89,6 +92,8 @@ function nodeCopy(rename: Rename): Copy<Node> {
     currency: same,
     allocatable: same,
     billedWhenEmpty: same,
+    removable: same,
+    removableReason: same,
     capacityType: same,
     labels: labels(rename),
     taints: list(keyed(rename)),

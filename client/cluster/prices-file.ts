@@ -24,7 +24,10 @@ export const Prices = z.strictObject({
 });
 const check = structureOf(Prices, AMOUNT_RULES);
 
-export type GivenPrices = Pick<Given, 'currency' | 'nodePrices' | 'prices' | 'nodeTotalHourlyCost'>;
+export type GivenPrices = Pick<
+  Given,
+  'currency' | 'nodePrices' | 'prices' | 'nodeTotalHourlyCost' | 'estimatePrices' | 'unpin' | 'emptyDirs'
+>;
 
 export function readPrices(value: unknown): GivenPrices | InputErrors {
   const given = Array.isArray(value) ? { prices: value } : value;

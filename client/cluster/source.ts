@@ -3,6 +3,7 @@ import { parse } from 'yaml';
 import { type ClusterSnapshot, toSnapshot } from '../../src/kubernetes/to-snapshot.ts';
 import { inDocumentOrder } from '../../src/model/input/document-order.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
+import type { Plan } from '../../src/model/plan.ts';
 import { Failure } from '../terminal/failure.ts';
 import { errorText } from '../terminal/input-errors.ts';
 import { wholeNumber } from '../terminal/question-arguments.ts';
@@ -39,10 +40,10 @@ export interface Seen extends ClusterSnapshot {
 }
 
 /** The snapshot of the cluster, or of the dump, that the flags name. */
-export async function seen(values: ClusterValues): Promise<Seen> {
+export async function seen(values: ClusterValues, assumed: GivenPrices = {}): Promise<Seen> {
   const network = values.network === undefined ? {} : readNetwork(readFile(values.network), values.network);
   const between = wholeNumber('--zone-latency', values['zone-latency']);
-  const prices = await pricesOf(values);
+  const prices = { ...assumed, ...(await pricesOf(values)) };
   const collected = await collectedBy(values);
   const cluster = read(collected, prices, values.objects ?? 'the cluster');
   const { snapshot } = cluster;
@@ -51,7 +52,9 @@ export async function seen(values: ClusterValues): Promise<Seen> {
   const known = { ...snapshot, ...measured, ...network };
   // An API server is asked for all kinds; a dump may lack some.
   const isDump = values.objects !== undefined;
-  const warnings = cluster.warnings.filter(({ code }) => isDump || code !== 'absent-kind');
+  const warnings = cluster.warnings.filter(
+    ({ code }) => isDump || (code !== 'absent-kind' && code !== 'partial-dump'),
+  );
   return {
     ...cluster,
     warnings,
@@ -100,4 +103,10 @@ export function readFile(file: string): unknown {
   } catch (error) {
     throw new Failure(`${file}: ${(error as Error).message}`, 2);
   }
+}
+
+/** The settings that read a cluster as it was read for this plan. */
+export function assumedBy({ assumptions = {} }: Pick<Plan, 'assumptions'>): GivenPrices {
+  const { estimatedPrices, unpin } = assumptions;
+  return { ...(estimatedPrices && { estimatePrices: true }), ...(unpin && { unpin }) };
 }

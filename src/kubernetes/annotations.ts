@@ -1,4 +1,5 @@
 import type { Kind } from './kinds.ts';
+import { parseDuration } from './pods/duration.ts';
 
 /** Annotations and labels by which people and other tools say what may be done. Only these are looked at, and no value of them is ever repeated. */
 
@@ -51,9 +52,10 @@ const YES_OR_NO: ReadonlyMap<string, readonly Kind[]> = new Map<string, readonly
 
 /** Whether an annotation is one of those that are looked at, or ours, and says nothing there with that value. */
 export function isSenseless(annotation: string, value: string, kind: Kind): boolean {
+  if (annotation === DO_NOT_DISRUPT[0] && kind === 'Pod' && parseDuration(value) !== undefined) return false;
   const kinds = YES_OR_NO.get(annotation);
   if (kinds?.includes(kind)) return value !== 'true' && value !== 'false';
-  if (OF_RUNS.has(annotation)) return false;
+  if (OF_RUNS.has(annotation) || annotation.startsWith(`${OURS}shielded`)) return false;
   return annotation.startsWith(OURS) && !(annotation === PRICE && kind === 'Node');
 }
 
@@ -67,6 +69,7 @@ export const LEAVING_TAINTS: ReadonlySet<string> = new Set([
 /** The first label that a node has, of names that came one after another. */
 export const LABELS = {
   instanceType: ['node.kubernetes.io/instance-type', 'beta.kubernetes.io/instance-type'],
+  os: ['kubernetes.io/os', 'beta.kubernetes.io/os'],
   region: ['topology.kubernetes.io/region', 'failure-domain.beta.kubernetes.io/region'],
   zone: ['topology.kubernetes.io/zone', 'failure-domain.beta.kubernetes.io/zone'],
 } as const;

@@ -1,14 +1,29 @@
-/**
- * How a node is paid for, by the labels of the clouds: `on-demand`, `spot`, `reserved`, or what the label says in lower case. A node
- * without any such label is paid for on demand.
- */
+/** Labels whose value is the capacity type, whatever it is. */
+const AUTHORITATIVE = ['karpenter.sh/capacity-type', 'eks.amazonaws.com/capacityType'];
+
+/** Labels of clouds, installers and common conventions that say "spot" in some spelling. */
+const LIFECYCLE =
+  /(^|\/)((node-|instance-)?life-?cycle|capacity-?(type)?|(scaleset)?priority|gke-provisioning)$/i;
+
+/** Labels that mark a spot node unless they say otherwise. */
+const SPOT_FLAG =
+  /(^|\/)((gke-|is-)?(spot|preemptible)|oke-is-preemptible|spot-(worker|instance)|interruptible(-instance)?)$/;
+
+/** `ON_DEMAND`, `OnDemand` and `Regular` are `on-demand`; `EC2Spot` and `Preemptible` are `spot`. */
+export function normalizeCapacityType(text: string): string {
+  const name = text.trim().toLowerCase().replaceAll(/[_ ]/g, '-');
+  if (/^(on-?demand|regular|standard|normal|pay-?as-?you-?go)$/.test(name)) return 'on-demand';
+  return /^((ec2-?)?spot|preemptible)$/.test(name) ? 'spot' : name;
+}
+
+/** How a node is paid for: `on-demand` unless a label says otherwise. */
 export function capacityTypeOf(labels: ReadonlyMap<string, string>): string {
-  const karpenter = labels.get('karpenter.sh/capacity-type') ?? labels.get('eks.amazonaws.com/capacityType');
-  if (karpenter !== undefined) return karpenter.toLowerCase().replaceAll('_', '-');
-  const isSpot =
-    labels.get('cloud.google.com/gke-spot') === 'true' ||
-    labels.get('cloud.google.com/gke-preemptible') === 'true' ||
-    ['spot', 'preemptible'].includes(labels.get('cloud.google.com/gke-provisioning') ?? '') ||
-    labels.get('kubernetes.azure.com/scalesetpriority') === 'spot';
+  const stated = AUTHORITATIVE.map((key) => labels.get(key)).find((value) => value !== undefined);
+  if (stated !== undefined) return normalizeCapacityType(stated);
+  const isSpot = [...labels].some(([key, value]) =>
+    LIFECYCLE.test(key)
+      ? normalizeCapacityType(value) === 'spot'
+      : SPOT_FLAG.test(key) && /^(true|yes|)$/i.test(value),
+  );
   return isSpot ? 'spot' : 'on-demand';
 }

@@ -1,5 +1,6 @@
 import type { Owner } from './owners.ts';
 import type { ClusterPod } from './pod.ts';
+import { readVolumes } from './volumes.ts';
 
 /** What becomes of pods with something in an emptyDir on disk, which a move loses. */
 export const EMPTY_DIR_POLICIES = ['by-owner', 'move', 'stay'] as const;
@@ -7,10 +8,18 @@ export type EmptyDirPolicy = (typeof EMPTY_DIR_POLICIES)[number];
 
 /** By default a StatefulSet is taken to need what it keeps, and nobody else. */
 export function keepsEmptyDirs(
-  { emptyDirs }: ClusterPod,
-  { kind }: Owner,
+  { emptyDirs, emptyDirNames }: ClusterPod,
+  { kind, template }: Owner,
   policy: EmptyDirPolicy = 'by-owner',
 ): boolean {
   if (emptyDirs === 0) return false;
-  return policy === 'by-owner' ? kind === 'StatefulSet' : policy === 'stay';
+  if (policy !== 'by-owner') return policy === 'stay';
+  if (kind !== 'StatefulSet') return false;
+  // Volumes that the template lacks were injected with a sidecar, and hold none of the application's data.
+  return (
+    !template?.isGiven ||
+    readVolumes(template.at('spec')).some(
+      (volume) => volume.kind === 'empty-dir' && emptyDirNames.includes(volume.name),
+    )
+  );
 }

@@ -1,3 +1,4 @@
+import type { PolicyPin } from '../model/assumptions.ts';
 import type { Quota } from '../model/namespace-rules.ts';
 import { plus } from './amounts.ts';
 import { budgetReasons, type CoveringBudget } from './budgets.ts';
@@ -14,7 +15,7 @@ import type { Platforms } from './platform.ts';
 import type { ClusterPod } from './pod.ts';
 import type { RulesBetweenPods } from './pod-rules.ts';
 import { readQuotas } from './quotas.ts';
-import type { Reason } from './reasons.ts';
+import { isPolicy, type Reason, type ReasonCode } from './reasons.ts';
 import { Templates } from './template.ts';
 import type { Warnings } from './warnings.ts';
 
@@ -31,14 +32,15 @@ export interface Cluster {
   readonly strangers: readonly ClusterPod[];
   readonly platforms: Platforms;
   readonly emptyDirs: EmptyDirPolicy | undefined;
+  readonly unpin?: readonly PolicyPin[];
 }
 
 export interface Judged {
   readonly placed: readonly PlacedPod[];
   readonly quotas: readonly Quota[];
+  /** Nodes that hold a local PersistentVolume. */
+  readonly localData: ReadonlySet<string>;
 }
-
-const SYSTEM = 'kube-system';
 
 /** What each pod takes and demands as a replica, and everything that speaks against moving it. */
 export function judge(
@@ -67,12 +69,16 @@ export function judge(
     const sharing = inVolumes.single.map(({ claim }) => taken.get(`${pod.namespace}/${claim}`)).find(Boolean);
     if ([...copy.requests].some(([resource, amount]) => amount > (pod.requests.get(resource) ?? 0n)))
       warnings.add('template-requests', `${owner.kind} ${pod.namespace}/${owner.name}`, pod.object.key);
-    const isCovered = budgets.has(pod) || pod.isSafeToEvict;
+    const lifted: ReasonCode[] = [...(cluster.unpin ?? []), ...consentOf(pod, budgets.has(pod))];
     const others: (Reason | false)[] = [
       owner.isDaemon && { code: 'daemon-kept' },
       keepsEmptyDirs(pod, owner, cluster.emptyDirs) && { code: 'empty-dir' },
-      pod.namespace === SYSTEM && !isCovered && { code: 'system-namespace' },
-      (node.isKept || bound.has(node.name)) && { code: 'node-kept', object: `Node ${node.name}` },
+
+      (node.isKept || bound.has(node.name)) && {
+        code: 'node-kept',
+        object: `Node ${node.name}`,
+        isFixed: bound.has(node.name),
+      },
       sharing !== undefined && { code: 'single-user-volume', object: `Pod ${sharing.object.key}` },
       ranges.refusalOf(pod.object.claimed.at('spec'), pod.namespace) ?? false,
       overhead.takesPortOf(pod) && { code: 'host-port-taken' },
@@ -98,10 +104,16 @@ export function judge(
         ...between.reasonsOf(pod),
         ...(budgets.get(pod) ?? []),
         ...others.filter((reason) => reason !== false),
-      ],
+      ].filter((reason) => !(isPolicy(reason) && lifted.includes(reason.code))),
     };
   });
-  return withQuotas(judged, dump, warnings);
+  return { ...withQuotas(judged, dump, warnings), localData: bound };
+}
+
+/** An annotation or a disruption budget shows that the pod's owner expects evictions. */
+function consentOf({ isSafeToEvict }: ClusterPod, hasBudget: boolean): PolicyPin[] {
+  if (isSafeToEvict) return ['job', 'owner-operated', 'owner-unknown'];
+  return hasBudget ? ['owner-operated'] : [];
 }
 
 /** Whose claims these are. */
@@ -116,7 +128,7 @@ function claimsOf(pods: readonly ClusterPod[]): Map<string, ClusterPod> {
 }
 
 /** Quotas come last: they ask what else could move. */
-function withQuotas(judged: readonly PlacedPod[], dump: Dump, warnings: Warnings): Judged {
+function withQuotas(judged: readonly PlacedPod[], dump: Dump, warnings: Warnings): Omit<Judged, 'localData'> {
   const movable = judged.filter(({ reasons }) => reasons.length === 0);
   const { quotas, reasons } = readQuotas(dump, new Map(movable.map((one) => [one.pod, one])), warnings);
   const keys = new Set(

@@ -1,10 +1,11 @@
 import type { Node } from 'kubernetes-types/core/v1';
 import { TAINT_EFFECTS, type Taint } from '../model/scheduling.ts';
 import { type Amounts, readAmounts } from './amounts.ts';
-import { DO_NOT_DISRUPT, LABELS, LEAVING_TAINTS, PRICE, SCALE_DOWN_DISABLED } from './annotations.ts';
+import { LABELS, LEAVING_TAINTS, PRICE } from './annotations.ts';
 import { capacityTypeOf } from './capacity-type.ts';
 import { type Known, metaOf } from './kinds.ts';
 import { warnOfNodeFields } from './known-fields.ts';
+import { isAnnotatedToStay } from './nodes/retention.ts';
 import type { Warnings } from './warnings.ts';
 
 /** What is read of a node. */
@@ -16,8 +17,11 @@ export interface ClusterNode {
   readonly allocatable: Amounts;
   readonly unschedulable: boolean;
   readonly ready: boolean;
-  /** Somebody asked not to take it away. */
+  /** Annotated against removal. */
   readonly isKept: boolean;
+  /** Total resources; allocatable where the node does not state them. */
+  readonly capacity: Amounts;
+  readonly os: string;
   readonly instanceType: string | undefined;
   readonly region: string | undefined;
   readonly zone: string | undefined;
@@ -63,9 +67,9 @@ export function readNode(object: Known<Node>, warnings: Warnings): ClusterNode {
     allocatable,
     unschedulable: (spec.at('unschedulable').flag() ?? false) || isLeaving,
     ready: isReady,
-    isKept:
-      DO_NOT_DISRUPT.some((name) => annotations.get(name) === 'true') ||
-      annotations.get(SCALE_DOWN_DISABLED) === 'true',
+    isKept: isAnnotatedToStay(object.claimed.raw as Node),
+    capacity: new Map([...allocatable, ...readAmounts(status.at('capacity'))]),
+    os: first(LABELS.os) ?? 'linux',
     instanceType: first(LABELS.instanceType),
     region: first(LABELS.region),
     zone: first(LABELS.zone),

@@ -1,7 +1,7 @@
 import type { ReplicaSet, StatefulSet } from 'kubernetes-types/apps/v1';
-import type { PodTemplateSpec } from 'kubernetes-types/core/v1';
+import type { Pod, PodTemplateSpec } from 'kubernetes-types/core/v1';
 import type { ObjectMeta } from 'kubernetes-types/meta/v1';
-import { ADDON_MODE, MOVABLE, spotSaid } from './annotations.ts';
+import { MOVABLE, spotSaid } from './annotations.ts';
 import type { Claimed } from './claimed.ts';
 import type { Dump } from './dump.ts';
 import { type Known, kindNamed, metaOf } from './kinds.ts';
@@ -11,6 +11,7 @@ import {
   hasUnknownStatefulSetFields,
 } from './known-objects.ts';
 import { type ClusterPod, type Controller, controllersOf } from './pod.ts';
+import { isDaemonPod } from './pods/daemons.ts';
 import type { Reason, ReasonCode } from './reasons.ts';
 import type { Warnings } from './warnings.ts';
 
@@ -35,7 +36,7 @@ export class Owners {
   readonly #dump: Dump;
   readonly #warnings: Warnings;
   readonly #known = new Map<string, Owner>();
-  /** Deployments by key, and the ReplicaSets of each that have pods. */
+  /** Owners by kind and key, and the ReplicaSets of each that have pods. */
   readonly #active = new Map<string, Set<string>>();
 
   constructor(dump: Dump, pods: readonly ClusterPod[], warnings: Warnings) {
@@ -45,7 +46,7 @@ export class Owners {
       const set = controllers.length === 1 ? this.#replicaSet(controllers[0], namespace) : undefined;
       const [above] = set ? controllersOf(metaOf(set).at('ownerReferences')) : [];
       if (set === undefined || above === undefined || isTerminating) continue;
-      const key = `${namespace}/${above.name}`;
+      const key = `${above.kind} ${namespace}/${above.name}`;
       this.#active.set(key, (this.#active.get(key) ?? new Set()).add(set.key));
     }
   }
@@ -54,6 +55,8 @@ export class Owners {
     const [controller, another] = pod.controllers;
     if (pod.isMirror || (controller?.kind === 'Node' && controller.apiVersion === 'v1'))
       return { kind: 'Node', name: pod.name, isDaemon: true, reasons: [] };
+    if (isDaemonPod(pod.object.claimed.raw as Pod))
+      return { kind: 'DaemonSet', name: controller?.name ?? pod.name, isDaemon: true, reasons: [] };
     if (controller === undefined)
       return { kind: 'Pod', name: pod.name, isDaemon: false, reasons: [{ code: 'bare-pod' }] };
     if (another !== undefined) return unknown(controller);
@@ -72,10 +75,8 @@ export class Owners {
   #follow(controller: Controller, namespace: string): Owner {
     const { name } = controller;
     switch (kindNamed(controller.apiVersion, controller.kind)) {
-      case 'DaemonSet':
-        return { kind: 'DaemonSet', name, isDaemon: true, reasons: [] };
       case 'Job':
-        return { kind: 'Job', name, isDaemon: false, reasons: [{ code: 'job' }] };
+        return { kind: 'Job', name, isDaemon: false, isRecreated: true, reasons: [{ code: 'job' }] };
       case 'StatefulSet': {
         const set = this.#dump.find('StatefulSet', namespace, name);
         return set && isSame(set.uid, controller.uid)
@@ -87,7 +88,7 @@ export class Owners {
         return set ? this.#ofReplicaSet(set) : unknown(controller);
       }
       default:
-        return unknown(controller);
+        return custom(controller);
     }
   }
 
@@ -99,28 +100,33 @@ export class Owners {
 
   #ofReplicaSet(set: Known<ReplicaSet>): Owner {
     const [above, another] = controllersOf(metaOf(set).at('ownerReferences'));
-    if (above === undefined) {
-      const spec = set.claimed.at('spec');
-      const replicas = spec.at('replicas').count() ?? 1;
-      const isSettled = (set.claimed.at('status').at('replicas').count() ?? 0) === replicas;
-      return {
-        kind: 'ReplicaSet',
-        name: set.name,
-        isDaemon: false,
-        reasons: [
-          ...optOut(metaOf(set)),
-          ...ifSo(hasUnknownReplicaSetFields(spec, this.#warnings), 'unknown-field'),
-          ...ifSo(!isSettled, 'rollout-under-way'),
-        ],
-        mayUseSpot: spotSaid(metaOf(set).at('annotations').texts()),
-        scale: { key: `ReplicaSet ${set.key}`, replicas },
-        template: spec.at('template'),
-      };
-    }
+    if (above === undefined) return this.#replicaSetOwner(set);
     this.#warnOfCycle(set, above);
-    if (another !== undefined || kindNamed(above.apiVersion, above.kind) !== 'Deployment')
-      return unknown(above);
-    return this.#deployment(above, set.namespace);
+    const kind = kindNamed(above.apiVersion, above.kind);
+    if (another !== undefined || (kind !== undefined && kind !== 'Deployment')) return unknown(above);
+    return kind === undefined ? this.#replicaSetOwner(set, above) : this.#deployment(above, set.namespace);
+  }
+
+  /** A ReplicaSet on its own, or under a custom controller such as an Argo Rollout. */
+  #replicaSetOwner(set: Known<ReplicaSet>, above?: Controller): Owner {
+    const spec = set.claimed.at('spec');
+    const replicas = spec.at('replicas').count() ?? 1;
+    const active = above && this.#active.get(`${above.kind} ${set.namespace}/${above.name}`);
+    const isSettled =
+      (set.claimed.at('status').at('replicas').count() ?? 0) === replicas && (active?.size ?? 0) <= 1;
+    return {
+      kind: above?.kind ?? 'ReplicaSet',
+      name: above?.name ?? set.name,
+      isDaemon: false,
+      reasons: [
+        ...optOut(metaOf(set)),
+        ...ifSo(hasUnknownReplicaSetFields(spec, this.#warnings), 'unknown-field'),
+        ...ifSo(!isSettled, 'rollout-under-way'),
+      ],
+      mayUseSpot: spotSaid(metaOf(set).at('annotations').texts()),
+      scale: { key: `ReplicaSet ${set.key}`, replicas },
+      template: spec.at('template'),
+    };
   }
 
   #deployment(reference: Controller, namespace: string): Owner {
@@ -130,15 +136,16 @@ export class Owners {
     const spec = deployment.claimed.at('spec');
     const status = deployment.claimed.at('status');
     const replicas = spec.at('replicas').count() ?? 1;
+    const maxSurge = spec.at('strategy').at('rollingUpdate').at('maxSurge').raw;
     const generation = meta.at('generation').count() ?? 0;
     const isSettled =
       (status.at('observedGeneration').count() ?? 0) >= generation &&
       (status.at('replicas').count() ?? 0) === replicas &&
       (status.at('updatedReplicas').count() ?? 0) === replicas &&
-      (this.#active.get(deployment.key)?.size ?? 0) <= 1 &&
+      (this.#active.get(`Deployment ${deployment.key}`)?.size ?? 0) <= 1 &&
       !meta.at('deletionTimestamp').isGiven;
     const reasons = [
-      ...reasonsOfOwner(meta),
+      ...optOut(meta),
       ...ifSo(hasUnknownDeploymentFields(spec, this.#warnings), 'unknown-field'),
       ...ifSo(!isSettled, 'rollout-under-way'),
     ];
@@ -148,7 +155,8 @@ export class Owners {
       isDaemon: false,
       reasons,
       mayUseSpot: spotSaid(meta.at('annotations').texts()),
-      isRecreated: spec.at('strategy').at('type').text() === 'Recreate',
+      isRecreated:
+        spec.at('strategy').at('type').text() === 'Recreate' || maxSurge === 0 || maxSurge === '0%',
       scale: { key: `Deployment ${deployment.key}`, replicas },
       template: spec.at('template'),
     };
@@ -185,14 +193,16 @@ function ofStatefulSet(set: Known<StatefulSet>, warnings: Warnings): Owner {
     (status.at('observedGeneration').count() ?? 0) >= (meta.at('generation').count() ?? 0) &&
     (status.at('replicas').count() ?? 0) === replicas &&
     (status.at('updatedReplicas').count() ?? 0) === replicas &&
-    status.at('currentRevision').text() === status.at('updateRevision').text() &&
+    // Under OnDelete, currentRevision lags even when every pod is updated.
+    (spec.at('updateStrategy').at('type').text() === 'OnDelete' ||
+      status.at('currentRevision').text() === status.at('updateRevision').text()) &&
     !meta.at('deletionTimestamp').isGiven;
   return {
     kind: 'StatefulSet',
     name: set.name,
     isDaemon: false,
     reasons: [
-      ...reasonsOfOwner(meta),
+      ...optOut(meta),
       ...operatorOf(meta),
       ...ifSo(hasUnknownStatefulSetFields(spec, warnings), 'unknown-field'),
       ...ifSo(!isSettled, 'rollout-under-way'),
@@ -208,12 +218,6 @@ function ifSo(holds: boolean, code: ReasonCode): Reason[] {
   return holds ? [{ code }] : [];
 }
 
-/** What an owner says itself, and whether an addon manager puts it back. */
-function reasonsOfOwner(meta: Claimed<ObjectMeta>): Reason[] {
-  const isManaged = meta.at('labels').texts().get(ADDON_MODE) === 'Reconcile';
-  return [...optOut(meta), ...(isManaged ? [{ code: 'owner-operated', object: ADDON_MODE } as const] : [])];
-}
-
 /** What keeps data may have to be handed over first, as operators of databases do. A Deployment's replicas are as good as one another. */
 function operatorOf(meta: Claimed<ObjectMeta>): Reason[] {
   const [operator] = controllersOf(meta.at('ownerReferences'));
@@ -221,7 +225,19 @@ function operatorOf(meta: Claimed<ObjectMeta>): Reason[] {
 }
 
 function unknown({ kind, name }: Controller): Owner {
-  return { kind, name, isDaemon: false, reasons: [{ code: 'owner-unknown', object: `${kind} ${name}` }] };
+  return {
+    kind,
+    name,
+    isDaemon: false,
+    reasons: [{ code: 'owner-unknown', object: `${kind} ${name}`, isFixed: true }],
+  };
+}
+
+/** A controller that Restow cannot scale. Its pods can only be evicted, trusting it to replace them. */
+function custom({ apiVersion, kind, name }: Controller): Owner {
+  const isTrusted = apiVersion === 'v1' && kind === 'ReplicationController';
+  const reasons: Reason[] = isTrusted ? [] : [{ code: 'owner-unknown', object: `${kind} ${name}` }];
+  return { kind, name, isDaemon: false, isRecreated: true, reasons };
 }
 
 /** An object of the name that has another uid is another object, made since. */

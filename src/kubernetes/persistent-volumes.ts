@@ -51,7 +51,7 @@ export class PersistentVolumes {
     const resources: string[] = [];
     let terms: VolumeDemands['terms'];
     for (const volume of distinct(pod.volumes)) {
-      const demands = this.#demands(volume, pod.namespace);
+      const demands = this.#demands(volume, pod);
       reasons.push(...demands.reasons);
       terms = both(terms, demands.terms);
       if (demands.single) single.push(demands.single);
@@ -62,7 +62,7 @@ export class PersistentVolumes {
       if (node !== undefined && !this.#drivers.isOn(demands.driver, node))
         reasons.push({ code: 'volume-driver' });
     }
-    if (single.length > LIMITS.volumes) reasons.push({ code: 'volume-other' });
+    if (single.length > LIMITS.volumes) reasons.push({ code: 'volume-other', isFixed: true });
     return { reasons, terms, single: single.slice(0, LIMITS.volumes), attached: attachments(resources) };
   }
 
@@ -71,7 +71,7 @@ export class PersistentVolumes {
     return this.demandsOf(pod, pod.nodeName ?? '').attached;
   }
 
-  #demands(volume: VolumeUse, namespace: string): ClaimDemands {
+  #demands(volume: VolumeUse, { namespace, name }: ClusterPod): ClaimDemands {
     switch (volume.kind) {
       case 'claim': {
         const key = `${namespace}/${volume.claim}`;
@@ -79,10 +79,12 @@ export class PersistentVolumes {
         this.#claims.set(key, known);
         return known;
       }
+      case 'ephemeral':
+        return ofEphemeral(this.#claimed(namespace, `${name}-${volume.name}`));
       case 'driver':
         return because(this.#drivers.isEverywhere(volume.driver) ? [] : [{ code: 'volume-driver' }]);
       case 'other':
-        return because([{ code: 'volume-other' }]);
+        return because([{ code: 'volume-other', isFixed: true }]);
       default:
         return because([]);
     }
@@ -110,9 +112,28 @@ export class PersistentVolumes {
       reasons: kindOf(volume).map((reason) => ({ ...reason, object })),
       terms: isSingle ? undefined : terms,
       ...(isSingle && { single: { claim: name, accessModes, ...(nodeAffinity && { nodeAffinity }) } }),
-      driver: readDriverName(spec.at('csi').at('driver')),
+      driver: readDriverName(spec.at('csi').at('driver')) ?? migratedDriver(volume),
     };
   }
+}
+
+/** In-tree disks, and the CSI drivers to which Kubernetes migrates them. */
+const MIGRATED = [
+  ['awsElasticBlockStore', 'ebs.csi.aws.com'],
+  ['azureDisk', 'disk.csi.azure.com'],
+  ['cinder', 'cinder.csi.openstack.org'],
+  ['gcePersistentDisk', 'pd.csi.storage.gke.io'],
+  ['portworxVolume', 'pxd.portworx.com'],
+  ['vsphereVolume', 'csi.vsphere.vmware.com'],
+] as const;
+
+function migratedDriver({ claimed }: Known<PersistentVolume>): string | undefined {
+  return MIGRATED.find(([kind]) => claimed.at('spec').at(kind).isGiven)?.[1];
+}
+
+/** The new pod gets its own volume, so it can surge. It stays where provisioning is known to work. */
+function ofEphemeral({ single, terms, ...rest }: ClaimDemands): ClaimDemands {
+  return { ...rest, terms: terms ?? single?.nodeAffinity?.required.nodeSelectorTerms };
 }
 
 /** Each claim once: a pod may mount one as several volumes. */
@@ -122,10 +143,12 @@ function distinct(volumes: readonly VolumeUse[]): VolumeUse[] {
 
 function kindOf(volume: Known<PersistentVolume>): Reason[] {
   const spec = volume.claimed.at('spec');
-  if (isLocal(volume)) return [{ code: 'local-volume' }];
+  if (isLocal(volume)) return [{ code: 'local-volume', isFixed: true }];
   if (spec.at('csi').isGiven)
     return spec.at('csi').needed('driver').text() === undefined ? [{ code: 'volume-driver' }] : [];
-  return NETWORK_FILES.some((kind) => spec.at(kind).isGiven) ? [] : [{ code: 'volume-other' }];
+  return migratedDriver(volume) || NETWORK_FILES.some((kind) => spec.at(kind).isGiven)
+    ? []
+    : [{ code: 'volume-other' }];
 }
 
 function because(reasons: readonly Reason[]): ClaimDemands {
@@ -134,7 +157,17 @@ function because(reasons: readonly Reason[]): ClaimDemands {
 
 function isLocal(volume: Known<PersistentVolume>): boolean {
   const spec = volume.claimed.at('spec');
-  return spec.at('local').isGiven || spec.at('hostPath').isGiven;
+  if (spec.at('local').isGiven || spec.at('hostPath').isGiven) return true;
+  // CSI drivers for local disks, such as TopoLVM and OpenEBS, tie a volume to one node by its affinity.
+  const required = spec.at('nodeAffinity').at('required');
+  const terms = spec.at('csi').isGiven && required.isGiven ? readTerms(required) : [];
+  return (
+    terms.length === 1 &&
+    (terms[0].matchExpressions ?? []).some(
+      ({ key, operator, values }) =>
+        /\/(hostname|node|nodename|nodeid)$/i.test(key) && operator === 'In' && values?.length === 1,
+    )
+  );
 }
 
 /** Nodes on which a bound volume lies: without the node its data are gone, whether a pod uses them now or not. */
@@ -143,7 +176,11 @@ export function nodesOfLocalVolumes(dump: Dump, nodes: readonly ClusterNode[]): 
   for (const volume of dump.all('PersistentVolume')) {
     const required = volume.claimed.at('spec').at('nodeAffinity').at('required');
     if (!isLocal(volume) || !required.isGiven) continue;
-    if (volume.claimed.at('status').at('phase').text() !== 'Bound') continue;
+    const phase = volume.claimed.at('status').at('phase').text();
+    const isRetained =
+      phase === 'Released' &&
+      volume.claimed.at('spec').at('persistentVolumeReclaimPolicy').text() === 'Retain';
+    if (phase !== 'Bound' && !isRetained) continue;
     const terms = readTerms(required);
     for (const node of nodes) if (matchesAnyTerm(terms, node)) found.add(node.name);
   }

@@ -2,14 +2,7 @@ import type { Pod, PodSpec } from 'kubernetes-types/core/v1';
 import type { OwnerReference } from 'kubernetes-types/meta/v1';
 import type { HostPort } from '../model/scheduling.ts';
 import type { Amounts } from './amounts.ts';
-import {
-  DO_NOT_DISRUPT,
-  MIRROR,
-  MOVABLE,
-  SAFE_TO_EVICT,
-  SAFE_TO_EVICT_VOLUMES,
-  spotSaid,
-} from './annotations.ts';
+import { MIRROR, MOVABLE, SAFE_TO_EVICT, SAFE_TO_EVICT_VOLUMES, spotSaid } from './annotations.ts';
 import type { Claimed } from './claimed.ts';
 import { runningRequests } from './container-requests.ts';
 import { type Known, metaOf } from './kinds.ts';
@@ -17,6 +10,7 @@ import { hasUnknownFields } from './known-fields.ts';
 import { type NodeDemands, readDemands } from './node-demands.ts';
 import { type PodSpread, readSpread } from './pod-spread.ts';
 import { type PodTerm, readPodTerms } from './pod-terms.ts';
+import { isDoNotDisrupt } from './pods/do-not-disrupt.ts';
 import { type Preferences, readPreferences } from './preferences.ts';
 import type { Reason, ReasonCode } from './reasons.ts';
 import { readVolumes, type VolumeUse } from './volumes.ts';
@@ -54,13 +48,15 @@ export interface ClusterPod {
   readonly preferences: Preferences;
   readonly volumes: readonly VolumeUse[];
   readonly emptyDirs: number;
+  /** Volumes on disk whose contents a move loses, unless an annotation allows that. */
+  readonly emptyDirNames: readonly string[];
   readonly priority: number;
   /** What the pod itself says against moving it. */
   readonly reasons: readonly Reason[];
 }
 
 /** @returns undefined for a pod that has ended: it uses nothing */
-export function readPod(object: Known<Pod>, warnings: Warnings): ClusterPod | undefined {
+export function readPod(object: Known<Pod>, warnings: Warnings, nowMs = 0): ClusterPod | undefined {
   const status = object.claimed.at('status');
   const phase = status.at('phase').text();
   if (phase === 'Succeeded' || phase === 'Failed') return undefined;
@@ -82,12 +78,13 @@ export function readPod(object: Known<Pod>, warnings: Warnings): ClusterPod | un
     .some((condition) => condition.at('type').text() === 'Ready' && condition.at('status').text() === 'True');
   const codes: (ReasonCode | false)[] = [
     annotations.get(MOVABLE) === 'false' && 'opted-out',
-    DO_NOT_DISRUPT.some((name) => annotations.get(name) === 'true') && 'do-not-disrupt',
+    isDoNotDisrupt(object.claimed.raw as Pod, nowMs) && 'do-not-disrupt',
     annotations.get(SAFE_TO_EVICT) === 'false' && 'not-safe-to-evict',
     ...reasonsOfSpec(spec, warnings),
     lost.some(({ kind }) => kind === 'host-path') && 'local-volume',
     !isReady && 'not-ready',
   ];
+  const emptyDirNames = lost.flatMap((volume) => (volume.kind === 'empty-dir' ? [volume.name] : []));
   const holder = { namespace: object.namespace, labels: meta.at('labels').texts() };
   return {
     object,
@@ -111,15 +108,23 @@ export function readPod(object: Known<Pod>, warnings: Warnings): ClusterPod | un
     preferences: readPreferences(spec, holder),
     volumes,
     priority: spec.at('priority').integer() ?? 0,
-    emptyDirs: lost.filter(({ kind }) => kind === 'empty-dir').length,
+    emptyDirs: emptyDirNames.length,
+    emptyDirNames,
     reasons: codes.filter((code) => code !== false).map((code) => ({ code })),
   };
 }
 
+/** Profiles of kube-scheduler that differ only in scoring. */
+const KUBE_SCHEDULERS = [
+  'default-scheduler',
+  'gke.io/default-scheduler',
+  'gke.io/optimize-utilization-scheduler',
+];
+
 /** What a spec says against moving, whoever runs it. */
 export function reasonsOfSpec(spec: Claimed<PodSpec>, warnings: Warnings): ReasonCode[] {
   const codes: (ReasonCode | false)[] = [
-    (spec.at('schedulerName').text() || 'default-scheduler') !== 'default-scheduler' && 'other-scheduler',
+    !KUBE_SCHEDULERS.includes(spec.at('schedulerName').text() || 'default-scheduler') && 'other-scheduler',
     spec.at('resourceClaims').list().length > 0 && 'resource-claims',
     hasUnknownFields(spec, warnings) && 'unknown-field',
   ];

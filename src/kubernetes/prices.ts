@@ -1,16 +1,14 @@
+import type { Node } from 'kubernetes-types/core/v1';
 import { decimalOfNumber, formatMoney, parseMoney } from '../model/decimal.ts';
+import { normalizeCapacityType } from './capacity-type.ts';
+import type { PriceRow as PriceRowSchema } from './input/settings.ts';
 import { type ClusterNode, locationOf } from './node.ts';
+import { estimatePrice } from './nodes/estimate.ts';
+import { retentionOf } from './nodes/retention.ts';
 import type { Warnings } from './warnings.ts';
 
 /** What an instance type costs per hour, somewhere and paid for somehow. */
-export interface PriceRow {
-  instanceType: string;
-  region?: string | undefined;
-  zone?: string | undefined;
-  /** `on-demand` when absent. */
-  capacityType?: string | undefined;
-  pricePerHour: string | number;
-}
+export type PriceRow = (typeof PriceRowSchema)['_output'];
 
 /** A sample of OpenCost's gauge `node_total_hourly_cost`, as Prometheus answers an instant query. */
 export interface CostSample {
@@ -23,6 +21,8 @@ export interface PriceSources {
   nodePrices?: Record<string, string | number> | undefined;
   prices?: readonly PriceRow[] | undefined;
   nodeTotalHourlyCost?: readonly CostSample[] | undefined;
+  /** Estimate from node sizes if there is no other source at all. */
+  estimatePrices?: boolean | undefined;
 }
 
 /** Prices of nodes, from the most particular source that has one: by name, by annotation, by type, by OpenCost. */
@@ -32,9 +32,23 @@ export class Prices {
   readonly #samples = new Map<string, Set<string>>();
   readonly #warnings: Warnings;
 
-  constructor({ nodePrices = {}, prices = [], nodeTotalHourlyCost = [] }: PriceSources, warnings: Warnings) {
-    this.#byName = new Map(Object.entries(nodePrices));
-    this.#rows = Map.groupBy(prices, ({ instanceType }) => instanceType);
+  readonly isEstimated: boolean;
+
+  /** @param nodes all of the cluster, to report entries that match none */
+  constructor(
+    { nodePrices = {}, prices = [], nodeTotalHourlyCost = [], estimatePrices = false }: PriceSources,
+    warnings: Warnings,
+    nodes?: readonly ClusterNode[],
+  ) {
+    this.#byName = new Map(Object.entries(nodePrices).map(([name, price]) => [name.trim(), price]));
+    this.#rows = Map.groupBy(prices, ({ instanceType }) => folded(instanceType));
+    this.isEstimated =
+      estimatePrices &&
+      this.#byName.size + prices.length + nodeTotalHourlyCost.length === 0 &&
+      !nodes?.some(({ statedPrice }) => statedPrice !== undefined);
+    const names = nodes && new Set(nodes.map(({ name }) => name));
+    for (const name of this.#byName.keys())
+      if (names?.has(name) === false) warnings.add('price-unused', name);
     this.#warnings = warnings;
     for (const { metric, value } of nodeTotalHourlyCost) {
       const node =
@@ -46,6 +60,9 @@ export class Prices {
 
   /** Canonical money; undefined, and a warning, when there is none. */
   of(node: ClusterNode): string | undefined {
+    // Virtual nodes advertise capacity that nobody pays for.
+    if (this.isEstimated && retentionOf(node.object.claimed.raw as Node) !== 'virtual')
+      return estimatePrice(node.capacity, node.capacityType, node.os);
     const named = this.#byName.get(node.name);
     if (named !== undefined) return this.#read([String(named)], node, 'nodePrices');
     if (node.statedPrice !== undefined)
@@ -60,17 +77,9 @@ export class Prices {
   }
 
   /** Prices of the rows that fit the node and say the most about it. */
-  #row({ instanceType, region, zone, capacityType }: ClusterNode): string[] {
-    const fits = (said: string | undefined, is: string | undefined) => said === undefined || said === is;
-    const rows = (instanceType === undefined ? undefined : this.#rows.get(instanceType))?.filter(
-      (row) =>
-        fits(row.region, region) &&
-        fits(row.zone, zone) &&
-        (row.capacityType ?? 'on-demand') === capacityType,
-    );
-    const said = (row: PriceRow) => Number(row.region !== undefined) + 2 * Number(row.zone !== undefined);
-    const most = Math.max(...(rows ?? []).map(said));
-    return (rows ?? []).filter((row) => said(row) === most).map(({ pricePerHour }) => String(pricePerHour));
+  #row(node: ClusterNode): string[] {
+    const rows = this.#rows.get(folded(node.instanceType ?? '')) ?? [];
+    return matchingRows(rows, node).map(({ pricePerHour }) => String(pricePerHour));
   }
 
   #read(prices: readonly (string | null)[], node: ClusterNode, source: string): string | undefined {
@@ -95,4 +104,25 @@ function rounded(value: string): string | null {
   if (text === null) return null;
   const [whole, fraction = ''] = text.split('.');
   return fraction.length <= 12 ? text : `${whole}.${fraction.slice(0, 12)}`;
+}
+
+export function folded(text: string): string {
+  return text.trim().toLowerCase();
+}
+
+/** The most specific of one instance type's rows that match a node. */
+export function matchingRows(
+  rows: readonly PriceRow[],
+  node: Pick<ClusterNode, 'region' | 'zone' | 'os' | 'capacityType'>,
+): PriceRow[] {
+  const fields = ['region', 'zone', 'os'] as const;
+  const matching = rows.filter(
+    (row) =>
+      fields.every((field) => row[field] === undefined || folded(row[field]) === folded(node[field] ?? '')) &&
+      normalizeCapacityType(row.capacityType ?? 'on-demand') === node.capacityType,
+  );
+  const rank = (row: PriceRow): number =>
+    fields.reduce((sum, field, i) => sum + (row[field] === undefined ? 0 : 2 ** i), 0);
+  const best = matching.reduce((most, row) => Math.max(most, rank(row)), 0);
+  return matching.filter((row) => rank(row) === best);
 }

@@ -1,5 +1,6 @@
 import type { HorizontalPodAutoscaler } from 'kubernetes-types/autoscaling/v2';
 import type { ManagedFieldsEntry, ObjectMeta } from 'kubernetes-types/meta/v1';
+import { ADDON_MODE } from './annotations.ts';
 
 /** Who sets `spec.replicas` of a workload again when somebody else has changed it. */
 export interface ReplicasOwner {
@@ -65,6 +66,7 @@ const FLUX_PAUSE = 'kustomize.toolkit.fluxcd.io/reconcile';
 const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
 function applierOf({ labels = {}, annotations = {}, managedFields }: ObjectMeta): string | undefined {
+  if (labels[ADDON_MODE] === 'Reconcile') return 'the addon manager';
   if (annotations[FLUX_PAUSE] === 'disabled') return undefined;
   const applying = managedFields?.find(
     (entry) => entry.operation === 'Apply' && setsReplicas(entry) && !BY_HAND.test(entry.manager ?? ''),

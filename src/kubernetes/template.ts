@@ -8,7 +8,7 @@ import type { Owner } from './owners.ts';
 import { type ClusterPod, readHostPorts, reasonsOfSpec } from './pod.ts';
 import { readSpread } from './pod-spread.ts';
 import { readPodTerms } from './pod-terms.ts';
-import type { Reason } from './reasons.ts';
+import { isPolicy, type Reason } from './reasons.ts';
 import { readVolumes } from './volumes.ts';
 import type { Warnings } from './warnings.ts';
 
@@ -49,7 +49,7 @@ export class Templates {
     const { template } = owner;
     const amounts = this.#amountsOf(pod, owner);
     // What stays anyhow needs no comparison.
-    if (!template?.isGiven || owner.reasons.length > 0)
+    if (!template?.isGiven || !owner.reasons.every(isPolicy))
       return { ...amounts, demands: pod.demands, reasons: [] };
     const { demands, reasons, others: known } = this.#demandsOf(owner, template);
     const object = `${owner.kind} ${pod.namespace}/${owner.name}`;
@@ -91,7 +91,10 @@ export class Templates {
     const spec = template.at('spec');
     const read = {
       demands: readDemands(spec, this.#warnings),
-      reasons: reasonsOfSpec(spec, this.#warnings).map((code) => ({ code })),
+      reasons: [
+        ...reasonsOfSpec(spec, this.#warnings),
+        ...(spec.at('nodeName').text() ? ['node-name' as const] : []),
+      ].map((code) => ({ code })),
       others: new Map<string, Others>(),
     };
     this.#demands.set(owner, read);

@@ -1,10 +1,7 @@
+import { assumptionsField, type PolicyPin } from '../model/assumptions.ts';
 import type { ErrorList } from '../model/input/error-list.ts';
 import { hasErrors, snapshotErrors } from '../model/input/snapshot-errors.ts';
-import { preferredTerms, requiredTerms } from '../model/node-selection.ts';
-import { byName } from '../model/placement.ts';
-import { podDemands, podPreferences, ZONE } from '../model/pod-selection.ts';
-import { formatUnits } from '../model/quantity.ts';
-import type { Node, Snapshot, Workload } from '../model/snapshot.ts';
+import type { Snapshot } from '../model/snapshot.ts';
 import { plus } from './amounts.ts';
 import { disruptionBudgetsOf, readBudgets } from './budgets.ts';
 import type { Claimed } from './claimed.ts';
@@ -12,8 +9,10 @@ import { CsiDrivers } from './csi-drivers.ts';
 import { readDump } from './dump.ts';
 import type { EmptyDirPolicy } from './empty-dirs.ts';
 import { type Immovable, immovableOf } from './immovable.ts';
+import { signsOfPartialDump } from './input/completeness.ts';
 import { judge } from './judge.ts';
-import { type ClusterNode, locationOf, readNode } from './node.ts';
+import { type ClusterNode, readNode } from './node.ts';
+import { isSpot, nodesOf, retainedNodes } from './nodes/snapshot-nodes.ts';
 import { Overhead } from './overhead.ts';
 import { Owners } from './owners.ts';
 import { pendingWorkloads } from './pending.ts';
@@ -21,6 +20,7 @@ import { PersistentVolumes } from './persistent-volumes.ts';
 import { Platforms } from './platform.ts';
 import { type ClusterPod, readPod } from './pod.ts';
 import { RulesBetweenPods } from './pod-rules.ts';
+import { timeOfDump } from './pods/do-not-disrupt.ts';
 import { PodsByLabels } from './pods-by-labels.ts';
 import { type PriceSources, Prices } from './prices.ts';
 import { type SnapshotWarning, Warnings } from './warnings.ts';
@@ -39,6 +39,10 @@ export interface ClusterSnapshot {
 export interface Given extends PriceSources {
   currency?: string | undefined;
   emptyDirs?: EmptyDirPolicy | undefined;
+  unpin?: readonly PolicyPin[] | undefined;
+
+  /** Signs of missing objects that the reader of the files found. */
+  partial?: readonly string[] | undefined;
 }
 
 /**
@@ -59,7 +63,12 @@ export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): C
       ];
     }),
   );
-  const pods = dump.all('Pod').flatMap((object) => readPod(object, warnings) ?? []);
+  const now = timeOfDump(dump);
+  const pods = dump.all('Pod').flatMap((object) => readPod(object, warnings, now) ?? []);
+  for (const sign of [...(given.partial ?? []), ...signsOfPartialDump(dump, pods)])
+    warnings.add('partial-dump', sign);
+  const { emptyDirs } = given;
+  const unpin = [...(given.unpin ?? []), ...(emptyDirs === 'move' ? ['empty-dir' as const] : [])];
   const following = new Owners(dump, pods, warnings);
   const owners = new Map(pods.map((pod) => [pod, following.of(pod)]));
   const byLabels = new PodsByLabels(pods);
@@ -72,7 +81,6 @@ export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): C
   const replicas = new Set(hosted.map(({ pod }) => pod));
   const strangers = present.filter((pod) => !replicas.has(pod));
   const between = new RulesBetweenPods(present, new Set(strangers), byLabels, dump);
-  const { emptyDirs } = given;
   const cluster = {
     dump,
     nodes,
@@ -84,20 +92,23 @@ export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): C
     volumes,
     strangers,
     emptyDirs,
+    unpin,
   };
-  const { placed, quotas } = judge(hosted, cluster, warnings);
+  const { placed, quotas, localData } = judge(hosted, cluster, warnings);
   const spotNodes = new Set([...nodes.values()].filter(isSpot).map(({ name }) => name));
   const taints = [...nodes.values()].flatMap((node) => node.taints);
   const workloads = toWorkloads(placed, { taints: distinct(taints), spotNodes, platforms }, warnings);
   const disruptionBudgets = disruptionBudgetsOf(budgets, workloads);
   const waiting = pendingWorkloads(pods, cluster, workloads);
+  const all = [...nodes.values()];
+  const prices = new Prices(given, warnings, all);
   const snapshot: Snapshot = {
-    ...(given.currency !== undefined && { currency: given.currency }),
+    ...(given.currency !== undefined && !prices.isEstimated && { currency: given.currency }),
+    ...assumptionsField({ estimatedPrices: prices.isEstimated, unpin }),
     nodes: nodesOf(
-      [...nodes.values()],
+      all,
       [...workloads, ...waiting],
-      overhead,
-      new Prices(given, warnings),
+      { overhead, prices, retained: retainedNodes(all, pods, localData, unpin) },
       warnings,
     ),
     workloads: workloads.map(({ workload }) => workload),
@@ -160,72 +171,6 @@ function isDisturbed({ isMirror, reasons }: ClusterPod): boolean {
 
 function distinct<T>(values: readonly T[]): T[] {
   return [...new Map(values.map((value) => [JSON.stringify(value), value])).values()];
-}
-
-function nodesOf(
-  nodes: readonly ClusterNode[],
-  workloads: readonly PlacedWorkload[],
-  overhead: Overhead,
-  prices: Prices,
-  warnings: Warnings,
-): Node[] {
-  const labels = labelsAskedFor(workloads);
-  const requested = new Set(workloads.flatMap(({ workload }) => Object.keys(workload.requests)));
-  const resources = [...requested.union(new Set(['cpu', 'memory', 'pods']))].sort(byName);
-  return nodes.map((node): Node => {
-    const location = locationOf(node);
-    const pricePerHour = prices.of(node);
-    const left = overhead.leftOn(node, resources, warnings);
-    const own = [...labels].filter((key) => node.labels.has(key)).map((key) => [key, node.labels.get(key)]);
-    return {
-      name: node.name,
-      ...(location !== undefined && { location }),
-      ...(pricePerHour !== undefined && { pricePerHour }),
-      allocatable: Object.fromEntries([...left].map(([name, units]) => [name, formatUnits(name, units)])),
-      ...(own.length > 0 && { labels: Object.fromEntries(own) }),
-      ...(node.taints.length > 0 && { taints: [...node.taints] }),
-      ...(isSpot(node) && { capacityType: 'spot' as const }),
-      ...(node.unschedulable && { unschedulable: true }),
-      ...(!node.ready && { ready: false }),
-    };
-  });
-}
-
-function isSpot({ capacityType }: ClusterNode): boolean {
-  return capacityType === 'spot';
-}
-
-/** Labels by which workloads choose nodes or prefer them, and the zone, over which `keepSpread` spreads: no other leaves this place. */
-function labelsAskedFor(workloads: readonly PlacedWorkload[]): string[] {
-  const keys = new Set<string>([ZONE]);
-  for (const { workload } of workloads) {
-    const [demanded, preferred] = [podDemands(workload), podPreferences(workload)];
-    const topologies = [
-      ...[...demanded.affinityTerms, ...demanded.antiAffinityTerms, ...demanded.constraints],
-      ...[...preferred.affinityTerms, ...preferred.antiAffinityTerms].map((term) => term.podAffinityTerm),
-      ...preferred.constraints,
-    ];
-    const terms = [
-      ...(requiredTerms(workload) ?? []),
-      ...preferredTerms(workload).map(({ preference }) => preference),
-    ];
-    for (const key of volumeKeys(workload)) keys.add(key);
-    for (const { topologyKey } of topologies) keys.add(topologyKey);
-    for (const key of Object.keys(workload.nodeSelector ?? {})) keys.add(key);
-    for (const { matchExpressions = [] } of terms) for (const { key } of matchExpressions) keys.add(key);
-  }
-  return [...keys].sort(byName);
-}
-
-function volumeKeys({ replicas }: Workload): string[] {
-  if (!Array.isArray(replicas)) return [];
-  return replicas.flatMap(({ volumes = [] }) =>
-    volumes.flatMap(({ nodeAffinity }) =>
-      (nodeAffinity?.required.nodeSelectorTerms ?? []).flatMap(({ matchExpressions = [] }) =>
-        matchExpressions.map(({ key }) => key),
-      ),
-    ),
-  );
 }
 
 /** What the format does not take is said of the object that it came from, without the value. */

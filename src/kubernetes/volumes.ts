@@ -8,6 +8,7 @@ export type VolumeUse =
   | { readonly kind: 'empty-dir'; readonly name: string }
   | { readonly kind: 'host-path'; readonly name: string }
   | { readonly kind: 'driver'; readonly driver: string }
+  | { readonly kind: 'ephemeral'; readonly name: string }
   | { readonly kind: 'other' };
 
 /** What is the same on every node, or was never meant to last. */
@@ -18,6 +19,7 @@ const HARMLESS: ReadonlySet<string> = new Set<keyof Volume | 'image'>([
   'projected',
   'image',
   'nfs',
+  'gitRepo',
   'cephfs',
   'glusterfs',
   'azureFile',
@@ -39,6 +41,8 @@ function readVolume(volume: Claimed<Volume>): VolumeUse[] {
       }
       case 'emptyDir':
         return isInMemory(volume.at('emptyDir').at('medium').text()) ? [] : [{ kind: 'empty-dir', name }];
+      case 'ephemeral':
+        return [{ kind: 'ephemeral', name }];
       case 'hostPath':
         return [{ kind: 'host-path', name }];
       case 'csi': {

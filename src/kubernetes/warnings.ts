@@ -1,30 +1,33 @@
 import { byName } from '../model/placement.ts';
 
+export const DUMP_COMMAND =
+  'kubectl get no,ns,po,deploy,rs,sts,pdb,hpa,pv,pvc,csinodes,quota,limits -A -o json';
+
 /** Stable codes of warnings, each with what it means. `subject` is what they are grouped by. */
 const MEANING = {
-  'absent-kind': 'There is none among the objects, so none is taken to exist. Was it asked for?',
-  'bound-volume':
-    'A volume that is bound lies on this node alone: what it hosts stays, and it should be kept even when it is empty.',
+  'absent-kind': 'The dump has none, so none is assumed to exist.',
+  'bound-volume': 'The node holds a local volume, so it cannot be removed and its pods stay.',
   'empty-dir': 'Moves lose what is in its emptyDir volumes.',
-  'leaving-pods':
-    'They are about to end: what they use is off the allocatable of their nodes, but they keep no node.',
-  'no-architecture': 'Nodes differ, and this label is missing: what runs here stays.',
+  'leaving-pods': 'Terminating pods still use capacity, but do not block node removal.',
+  'no-architecture': 'The cluster is mixed and this label is missing, so the pods on these nodes stay.',
   'no-price': 'No price was found: emptying saves nothing, and nothing moves there while it is empty.',
   'no-resource': 'status.allocatable does not name it, so nothing that requests it can arrive.',
   'node-not-ready': 'Not Ready: nothing leaves it and nothing arrives.',
-  'nominated-node': 'Room that the scheduler keeps for a pending pod is off the allocatable of its node.',
-  'overhead-too-large': 'What comes and goes with the node requests more than it has: nothing is left.',
+  'nominated-node': 'Capacity is reserved for a pending pod nominated to this node.',
+  'overhead-too-large': 'Daemon and terminating pods request more than the node has.',
   'owner-cycle': 'Its owners own each other.',
+  'partial-dump': `The dump looks partial. Take a full one before you remove any node: ${DUMP_COMMAND}`,
   'price-ambiguous': 'Prices contradict each other, so it has none.',
-  'price-unreadable': 'Not a plain decimal of zero or more, so it is no price.',
-  'split-workload': 'Its pods differ in what they request or demand, so it is several workloads.',
+  'price-unreadable': 'The price is not a plain decimal of zero or more, and is ignored.',
+  'price-unused': 'This name in nodePrices matches no node.',
+  'split-workload': 'Its pods differ in requests or constraints, so it is split into several workloads.',
   'template-requests':
-    'Its template and its pods request different amounts: each new copy is taken to request the most of them.',
-  'unknown-field': 'Not a field that is known here; left out.',
-  'unknown-kind': 'Not a kind that is known here; left out.',
-  'unknown-node': 'The node is not among the objects; what says it runs there is counted nowhere.',
-  'unknown-value': 'Not a value that is known here: it says nothing.',
-  'unknown-toleration': 'An operator that is not known here: the toleration is left out.',
+    'Its template and its pods request different amounts. New pods count with the largest.',
+  'unknown-field': 'Unknown field, ignored.',
+  'unknown-kind': 'Unknown kind, ignored.',
+  'unknown-node': 'The node is not in the dump, so its pods are ignored.',
+  'unknown-value': 'Unknown value, ignored.',
+  'unknown-toleration': 'Unknown operator, so the toleration is ignored.',
 } as const;
 export type SnapshotWarningCode = keyof typeof MEANING;
 export const SNAPSHOT_WARNING_CODES = Object.keys(MEANING).sort(byName) as SnapshotWarningCode[];

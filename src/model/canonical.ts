@@ -1,3 +1,4 @@
+import { assumptionsField } from './assumptions.ts';
 import { canonicalBandwidth } from './canonical-bandwidth.ts';
 import { canonicalNamespaceRules } from './canonical-namespaces.ts';
 import { canonicalPaths } from './canonical-paths.ts';
@@ -36,10 +37,15 @@ export function canonicalSnapshot(snapshot: Snapshot, options: Choice = {}): Sna
   const rules = Object.entries(snapshot.resources ?? {}).filter(([, { transient }]) => !transient);
   const latency = canonicalLatency(snapshot.latency);
   const calls = (snapshot.calls ?? []).map(canonicalCall);
+  const warnings = (snapshot.warnings ?? [])
+    .map(({ code, subject, message }) => ({ code, subject, message }))
+    .sort((a, b) => byName(a.code, b.code) || byName(a.subject, b.subject) || byName(a.message, b.message));
   const paths = canonicalPaths(snapshot);
   const bandwidth = canonicalBandwidth(snapshot.bandwidth);
   return {
     currency: snapshot.currency ?? DEFAULT_CURRENCY,
+    ...assumptionsField(snapshot.assumptions),
+    ...(warnings.length > 0 && { warnings }),
     nodes: snapshot.nodes.map((node) => canonicalNode(node, amounts)).sort((a, b) => byName(a.name, b.name)),
     workloads: snapshot.workloads
       .map((workload) => ({ key: workloadKey(workload), workload }))
@@ -101,6 +107,7 @@ function canonicalNode(node: Snapshot['nodes'][number], amounts: AmountTexts): S
     ...(node.billedWhenEmpty === false && { billedWhenEmpty: false }),
     ...(node.capacityType !== undefined &&
       node.capacityType !== 'on-demand' && { capacityType: node.capacityType }),
+    ...(node.removable === false && { removable: false }),
     ...canonicalNodeRules(node),
   };
 }

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { Amount } from './amounts.ts';
+import { Assumptions } from './assumptions.ts';
 import { Communication } from './communication.ts';
 import { LIMITS } from './limits.ts';
 import { NodeName } from './names.ts';
@@ -66,6 +67,8 @@ export const WARNING_CODES = [
   'all-pinned',
   'assumed-latency',
   'best-effort',
+  'conversion',
+  'estimated-prices',
   'no-bandwidth',
   'no-latency',
   'no-price',
@@ -218,7 +221,7 @@ export const Plan = z
     returnable: z
       .array(NodePrice)
       .describe(
-        'Nodes that host nothing at the start but are billed, sorted by name: they can be given back without a move. Not in any cost.',
+        'Billed nodes that are empty throughout the plan and not kept, sorted by name. They can be removed without a move, and are in no cost.',
       ),
     opened: z
       .array(NodePrice)
@@ -246,6 +249,7 @@ export const Plan = z
         'Where the snapshot has `pending` replicas: the workloads of which one would find a place once the plan is done, each by itself, and the first node by name that would take it. No plan depends on it.',
       ),
     warnings: z.array(Warning),
+    assumptions: Assumptions.optional(),
     violations: z
       .array(Violation)
       .optional()

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { Microseconds, Money, Quantity } from './amounts.ts';
+import { Assumptions, ConversionWarnings } from './assumptions.ts';
 import { Bandwidth } from './bandwidth.ts';
 import { LabelKey, Labels, LabelValue } from './labels.ts';
 import { LIMITS } from './limits.ts';
@@ -46,6 +47,16 @@ export const Node = z
       .describe(
         'Whether the node is paid for while it hosts nothing. An empty billed node is listed as returnable, and is in no cost. Default true.',
       ),
+    removable: z
+      .boolean()
+      .optional()
+      .describe(
+        'false: the node stays and is paid for even when empty, as if the option `keep` named it. Default true.',
+      ),
+    removableReason: z
+      .enum(['control-plane', 'virtual', 'annotation', 'local-data'])
+      .optional()
+      .describe('Why the node is not removable. For display only.'),
     capacityType: z
       .enum(CAPACITY_TYPES)
       .optional()
@@ -249,6 +260,8 @@ export const Snapshot = z
       .regex(/^[A-Z]{3}$/, 'not an ISO 4217 code such as USD')
       .optional()
       .describe('ISO 4217 code of every price. Default USD.'),
+    assumptions: Assumptions.optional(),
+    warnings: ConversionWarnings.optional(),
     nodes: z.array(Node).meta({ maxItems: LIMITS.nodes }),
     workloads: z.array(Workload).meta({ maxItems: LIMITS.workloads }),
     resources: z.record(ResourceName, ResourceRule).meta({ maxProperties: LIMITS.resources }).optional(),

@@ -22,9 +22,11 @@ export function warningsOf(given: Snapshot, ignorePriorityBelow?: number): Warni
     allPinned(snapshot),
     assumedLatencies(snapshot),
     bestEffort(snapshot),
+    (snapshot.warnings ?? []).map((warning): Warning => ({ ...warning, code: 'conversion' })),
     bandwidthWarnings(snapshot),
     unknownLatencies(snapshot),
     unknownPrices(snapshot),
+    estimatedPrices(snapshot),
     placeholders(given, ignorePriorityBelow),
     tinyMemory(snapshot),
     unusedLocations(snapshot),
@@ -33,6 +35,11 @@ export function warningsOf(given: Snapshot, ignorePriorityBelow?: number): Warni
   ];
   const sorted = byCode.flatMap((warnings) => warnings.sort((a, b) => byName(a.subject, b.subject)));
   return sorted.sort((a, b) => byName(a.code, b.code));
+}
+
+function estimatedPrices({ assumptions }: Snapshot): Warning[] {
+  const message = 'Prices are estimated from node sizes, so every amount in this plan is an estimate.';
+  return assumptions?.estimatedPrices ? [{ code: 'estimated-prices', subject: 'cost', message }] : [];
 }
 
 function unknownPrices(snapshot: Snapshot): Warning[] {

@@ -6,7 +6,7 @@ import { byName } from '../model/placement.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Question } from '../model/read-question.ts';
 import type { Engine } from '../solver/highs.ts';
-import { inTurn, solve } from '../solver/solve.ts';
+import { inTurn, type Solution, solve } from '../solver/solve.ts';
 import { Asker } from './asker.ts';
 import type { Demand } from './demand.ts';
 import {
@@ -47,14 +47,17 @@ const PARTS_FOR_STEPS = 5;
  * reasons. The same question gets the same bytes.
  *
  * @param question with its cross-references checked (`read-question.ts`)
+ * @param solved the question's solution, if the caller already has it
  */
 export async function explain(
   question: Question,
   request: ReasonsRequest,
   engine: Engine,
   solverVersion: string,
+  solved?: Solution,
 ): Promise<Explained> {
-  const { plan, rejected } = await solve(question.snapshot, question.options, engine, solverVersion);
+  const { plan, rejected } =
+    solved ?? (await solve(question.snapshot, question.options, engine, solverVersion));
   const explanation = await inTurn(() => reasonsFor(plan, normal(question, plan), request, engine));
   return { explanation, rejected };
 }

@@ -43,7 +43,7 @@ describe('what comes and goes with nodes', () => {
   });
 
   test('a static pod with a blocking budget keeps nothing', async () => {
-    const mirror = pod('etcd-n1', 'n1', {
+    const mirror = pod('proxy-n1', 'n1', {
       labels: { app: 'etcd' },
       annotations: { 'kubernetes.io/config.mirror': 'x' },
     });

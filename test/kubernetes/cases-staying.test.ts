@@ -53,12 +53,7 @@ describe('a pod stays', () => {
     ],
     ['rollout-under-way', 'a rollout', { deployment: { metadata: { generation: 2 } } }, {}],
     ['rollout-under-way', 'a scale-up', { deployment: { spec: { replicas: 2 } } }, {}],
-    [
-      'owner-operated',
-      'an addon manager',
-      { deployment: { metadata: { labels: { 'addonmanager.kubernetes.io/mode': 'Reconcile' } } } },
-      {},
-    ],
+
     [
       'other-scheduler',
       'schedulerName',
@@ -106,13 +101,6 @@ describe('a pod stays', () => {
       withSpec({ volumes: [{ name: 'v', projected: {} }] }),
     ],
     ['not-ready', 'not being Ready', { status: { conditions: [{ type: 'Ready', status: 'False' }] } }, {}],
-    ['system-namespace', 'kube-system', { namespace: 'kube-system' }, {}],
-    [
-      'system-namespace',
-      'kube-system',
-      { namespace: 'kube-system' },
-      { namespace: 'kube-system', annotations: { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'true' } },
-    ],
   ];
   test.each(keeping)('for %s: %s', async (reason, _, kept, free) => {
     const stays = await planned(list(two, web(kept)));
@@ -129,7 +117,7 @@ describe('a pod stays', () => {
     ['bare-pod', {}],
     ['owner-unknown', controller('argoproj.io/v1alpha1', 'Rollout', 'db')],
     ['owner-unknown', controller('apps/v1', 'ReplicaSet', 'gone')],
-    ['owner-unknown', controller('apps.kruise.io/v1alpha1', 'DaemonSet', 'db')],
+
     ['owner-unknown', controller('apps.example/v1', 'Deployment', 'db')],
   ])('for %s', async (reason, metadata) => {
     const { moves, answer } = await planned(list(two, [pod('db-0', 'n1', { metadata })]));

@@ -66,7 +66,6 @@ describe('the committed cluster', async () => {
       'not-ready',
       'other-scheduler',
       'owner-operated',
-      'system-namespace',
     ]);
     expect(answer.pending).toEqual(['batch/too-large']);
   });

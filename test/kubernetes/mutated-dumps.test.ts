@@ -88,8 +88,7 @@ function isHosted(
   if (status?.phase === 'Succeeded' || status?.phase === 'Failed') return false;
   if ((metadata.deletionTimestamp ?? null) !== null) return false;
   const owners = (metadata.ownerReferences ?? []).filter(({ controller }) => controller === true);
-  const isDaemon =
-    owners.length === 1 && owners[0].kind === 'DaemonSet' && owners[0].apiVersion.split('/')[0] === 'apps';
+  const isDaemon = owners[0]?.kind.includes('DaemonSet');
   return !isDaemon && (metadata.annotations?.['kubernetes.io/config.mirror'] ?? null) === null;
 }
 

@@ -72,9 +72,10 @@ export function deployment(
   const { namespace = 'shop', labels = { app: name } } = parts;
   const replicas = on.length;
   const metadata = { name, namespace, generation: 1 };
+  const { nodeName: _, ...unscheduled } = parts.template ?? (pod(name, undefined, parts)['spec'] as Json);
   const template = {
     metadata: { labels },
-    spec: parts.template ?? (pod(name, undefined, parts)['spec'] as Json),
+    spec: unscheduled,
   };
   return [
     {

@@ -129,9 +129,7 @@ describe('a claim', () => {
   });
 
   test('of an unknown kind of volume stays', async () => {
-    expect(await outcome(web(), claim('ReadWriteMany'), volume({ gcePersistentDisk: {} }))).toEqual([
-      'volume-other',
-    ]);
+    expect(await outcome(web(), claim('ReadWriteMany'), volume({ iscsi: {} }))).toEqual(['volume-other']);
   });
 });
 
@@ -162,6 +160,17 @@ test('an emptyDir is lost with a warning; in memory nothing was kept', async () 
   );
 });
 
-test('a volume made for each pod stays', async () => {
-  expect(await outcome(web({ ephemeral: { volumeClaimTemplate: {} } }))).toEqual(['volume-other']);
+test('a migrated cloud disk moves where its CSI driver is', async () => {
+  const disk = [claim('ReadOnlyMany'), volume({ gcePersistentDisk: {} }, ['a'])];
+  expect(await outcome(web(), disk)).toEqual(['volume-driver']);
+  expect(await outcome(web(), disk, drivers({ name: 'pd.csi.storage.gke.io' }))).toEqual([
+    'shop/web-0 n1>n3',
+  ]);
+});
+
+test('a pod with a generic ephemeral volume surges within the topology of that volume', async () => {
+  const pods = web({ ephemeral: { volumeClaimTemplate: {} } });
+  const own = claim('ReadWriteOnce', { metadata: { name: 'web-0-v', namespace: 'shop' } });
+  expect(await outcome(pods)).toEqual(['volume-unknown']);
+  expect(await outcome(pods, own, volume(csi, ['a']), drivers())).toEqual(['shop/web-0 n1>n3']);
 });

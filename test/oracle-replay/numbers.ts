@@ -150,7 +150,10 @@ export function numbersOf(deployed: Deployed): Numbers {
     returnable: snapshot.nodes
       .filter(
         ({ name, billedWhenEmpty }) =>
-          billedWhenEmpty !== false && !hosts(start, name) && !kept.includes(name),
+          billedWhenEmpty !== false &&
+          !hosts(start, name) &&
+          !kept.includes(name) &&
+          !slots.some(({ moves }) => moves.some(({ to }) => to === name)),
       )
       .sort((a, b) => byText(a.name, b.name))
       .map(({ name, pricePerHour }) =>

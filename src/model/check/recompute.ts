@@ -49,6 +49,7 @@ export function recompute(
   const moves = replay.reduce((sum, { stated }) => sum + stated.length, 0);
   const unmet = unmetDemands(deployment, options, replay);
   const kept = new Set(keep?.nodes);
+  const filled = new Set(replay.flatMap(({ carried }) => carried.map(({ to }) => to)));
   const preferences = preferenceCosts(deployment, options, replay);
   const bytes = communicationCosts(deployment, options, replay);
   const terms = {
@@ -94,8 +95,8 @@ export function recompute(
     calls: callsKept(deployment, replay, inherited),
     ...(talk && { communication: talk }),
     placement: finalPlacement(deployment, replay),
-    returnable: deployment.nodes.flatMap(({ name, price, billedWhenEmpty, hosted }) => {
-      if (hosted > 0 || !billedWhenEmpty || kept.has(name)) return [];
+    returnable: deployment.nodes.flatMap(({ name, price, billedWhenEmpty, hosted }, node) => {
+      if (hosted > 0 || !billedWhenEmpty || kept.has(name) || filled.has(node)) return [];
       return [price === undefined ? { node: name } : { node: name, pricePerHour: formatMoney(price) }];
     }),
     inherited,

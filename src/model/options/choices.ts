@@ -5,7 +5,7 @@ import { Budgets, type ResolvedBudgets, resolveBudgets } from './budgets.ts';
 import { CommunicationPrice } from './communication-price.ts';
 import { Headroom, resolveHeadroom } from './headroom.ts';
 import { MinimumSaving, type ResolvedMinimumSaving, resolveMinimumSaving } from './minimum-saving.ts';
-import { Drain, Keep, type ResolvedNodes } from './node-choice.ts';
+import { Drain, Keep, keptNodes, type ResolvedNodes } from './node-choice.ts';
 import { Openable, type OpenablePool, resolveOpenable } from './openable.ts';
 import { IgnorePriorityBelow } from './placeholders.ts';
 import { type Pool, Pools, resolvePools } from './pools.ts';
@@ -70,7 +70,7 @@ export function resolveChoices(snapshot: Snapshot, given: Choices, movable: numb
   const headroom = resolveHeadroom(given.headroom ?? {});
   const pools = resolvePools(snapshot, given.pools ?? []);
   const openable = resolveOpenable(given.openable ?? []);
-  const keep = chosenNodes(given.keep);
+  const keep = chosenNodes({ nodes: keptNodes(snapshot, given.keep?.nodes) });
   const drain = chosenNodes(given.drain);
   const preferencePrice = resolvePreferencePrice(given.preferencePrice);
   const communicationPrice = resolvePreferencePrice(given.communicationPrice);

@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import { LIMITS } from '../limits.ts';
 import { NodeName } from '../names.ts';
+import { byName } from '../placement.ts';
+import type { Snapshot } from '../snapshot.ts';
 
 const nodes = z.array(NodeName).meta({ maxItems: LIMITS.nodes });
 
@@ -22,3 +24,12 @@ export const ResolvedNodes = z
   .strictObject({ nodes: z.array(z.string()).meta({ maxItems: LIMITS.nodes }) })
   .meta({ id: 'ResolvedNodes', description: 'Sorted by name, each once.' });
 export type ResolvedNodes = z.infer<typeof ResolvedNodes>;
+
+/**
+ * A node can be removed if it is not kept and hosts nothing at the end of the plan.
+ * The resolved option `keep` lists the kept nodes, and costs, `returnable` and the checker all read it.
+ */
+export function keptNodes({ nodes }: Snapshot, chosen: readonly string[] = []): string[] {
+  const fixed = nodes.filter(({ removable }) => removable === false).map(({ name }) => name);
+  return [...new Set([...chosen, ...fixed])].sort(byName);
+}

@@ -135,8 +135,8 @@ test('nodes that are empty at the start and billed can be returned', () => {
   const snapshot = { nodes, workloads: [workloadOf('a', {}, { n1: 1 })] };
   const expected = [{ node: 'n3', pricePerHour: '2.5' }, { node: 'n4' }];
   expect(recomputed(snapshot, planOf()).returnable).toEqual(expected);
-  // They are what is empty before the plan, not after it.
-  expect(recomputed(snapshot, planOf(['a-0 n1>n3'])).returnable).toEqual(expected);
+  // A node that the plan fills is needed.
+  expect(recomputed(snapshot, planOf(['a-0 n1>n3'])).returnable).toEqual([{ node: 'n4' }]);
 });
 
 test('what is inherited are overcommitted nodes and calls beyond their plain limit', () => {

@@ -1,0 +1,48 @@
+import { recordAt } from '../../input/record.ts';
+import type { Dump } from '../dump.ts';
+import { type Kind, kindNamed, metaOf } from '../kinds.ts';
+import { type ClusterPod, controllersOf } from '../pod.ts';
+
+/** Signs that a dump lacks objects, so that nodes may look emptier than they are or pods less movable. */
+export function signsOfPartialDump(dump: Dump, pods: readonly ClusterPod[]): string[] {
+  if (!dump.has('Pod')) return ['There are no Pods'];
+  const missing = [...referencedKinds(dump, pods)].filter((kind) => !dump.has(kind)).sort();
+  const namespaces = new Set(dump.all('Pod').map(({ namespace }) => namespace));
+  const unseen = new Set(
+    [...dump.all('Deployment'), ...dump.all('StatefulSet'), ...dump.all('ReplicaSet')]
+      .filter(
+        ({ namespace, claimed }) =>
+          !namespaces.has(namespace) && Number(recordAt(claimed.raw, 'status')['readyReplicas']) > 0,
+      )
+      .map(({ namespace }) => namespace),
+  );
+  // A cluster with real kubelets has system pods as well as applications.
+  const hasKubelets = dump
+    .all('Node')
+    .some(({ claimed }) => recordAt(claimed.raw, 'status', 'nodeInfo')['kubeletVersion']);
+  const isOneNamespace = namespaces.size === 1 && (hasKubelets || namespaces.has('kube-system'));
+  return [
+    ...(missing.length > 0 ? [`There are no ${missing.map((kind) => `${kind}s`).join(', ')}`] : []),
+    ...(isOneNamespace ? [`All pods are in the namespace ${[...namespaces][0].slice(0, 63)}`] : []),
+    ...(unseen.size > 0
+      ? [`The pods of running workloads are missing in ${[...unseen].join(', ').slice(0, 200)}`]
+      : []),
+  ];
+}
+
+function referencedKinds(dump: Dump, pods: readonly ClusterPod[]): Set<Kind> {
+  const controllers = [
+    ...pods.flatMap((pod) => pod.controllers),
+    ...dump.all('ReplicaSet').flatMap((set) => controllersOf(metaOf(set).at('ownerReferences'))),
+  ];
+  const owners = new Set(controllers.map(({ apiVersion, kind }) => kindNamed(apiVersion, kind)));
+  const kinds = new Set<Kind>(
+    (['ReplicaSet', 'Deployment', 'StatefulSet'] as const).filter((kind) => owners.has(kind)),
+  );
+  if (kinds.has('ReplicaSet') && !dump.has('ReplicaSet')) kinds.add('Deployment');
+  if (pods.some(({ nodeName, volumes }) => nodeName && volumes.some(({ kind }) => kind === 'claim')))
+    kinds.add('PersistentVolumeClaim').add('PersistentVolume');
+  if (dump.all('PersistentVolume').some(({ claimed }) => 'csi' in recordAt(claimed.raw, 'spec')))
+    kinds.add('CSINode');
+  return kinds;
+}

@@ -1,0 +1,25 @@
+import { formatMoney, money } from '../../model/decimal.ts';
+import { type Amounts, ONE } from '../amounts.ts';
+
+/** USD per hour. 2 vCPUs and 8 GiB come to 0.096, the price of an AWS m5.large in us-east-1. */
+export const RATES = {
+  cpu: '0.032',
+  memoryGi: '0.004',
+  gpu: '1',
+  windowsCpu: '0.046',
+  spotPercent: 35n,
+} as const;
+
+export function estimatePrice(capacity: Amounts, capacityType: string, os: string): string | undefined {
+  // Kubelets report slightly less than the nominal size, and not the same on every node of a type.
+  const whole = (resource: string, unit = ONE): bigint => ((capacity.get(resource) ?? 0n) + unit - 1n) / unit;
+  const cpus = whole('cpu');
+  if (cpus === 0n) return undefined;
+  const gpus = [...capacity.keys()]
+    .filter((name) => name.endsWith('/gpu'))
+    .reduce((sum, name) => sum + whole(name), 0n);
+  const machine =
+    cpus * money(RATES.cpu) + whole('memory', ONE << 30n) * money(RATES.memoryGi) + gpus * money(RATES.gpu);
+  const licence = os === 'windows' ? cpus * money(RATES.windowsCpu) : 0n;
+  return formatMoney((capacityType === 'spot' ? (machine * RATES.spotPercent) / 100n : machine) + licence);
+}

@@ -1,0 +1,101 @@
+import type { Node as NodeObject, Pod } from 'kubernetes-types/core/v1';
+import type { PolicyPin } from '../../model/assumptions.ts';
+import { preferredTerms, requiredTerms } from '../../model/node-selection.ts';
+import { byName } from '../../model/placement.ts';
+import { podDemands, podPreferences, ZONE } from '../../model/pod-selection.ts';
+import { formatUnits } from '../../model/quantity.ts';
+import type { Node, Workload } from '../../model/snapshot.ts';
+import { type ClusterNode, locationOf } from '../node.ts';
+import type { Overhead } from '../overhead.ts';
+import type { ClusterPod } from '../pod.ts';
+import type { Prices } from '../prices.ts';
+import type { Warnings } from '../warnings.ts';
+import type { PlacedWorkload } from '../workloads.ts';
+import { retentionOf } from './retention.ts';
+
+type Retained = ReadonlyMap<string, Node['removableReason']>;
+
+/** Why each node cannot be removed; undefined for those that can. */
+export function retainedNodes(
+  nodes: readonly ClusterNode[],
+  pods: readonly ClusterPod[],
+  localData: ReadonlySet<string>,
+  unpin: readonly PolicyPin[],
+): Retained {
+  const byNode = Map.groupBy(pods, ({ nodeName }) => nodeName);
+  return new Map(
+    nodes.map(({ name, object }) => {
+      const own = (byNode.get(name) ?? []).map((pod) => pod.object.claimed.raw as Pod);
+      const reason = retentionOf(object.claimed.raw as NodeObject, own);
+      if (reason !== 'control-plane' && localData.has(name)) return [name, 'local-data'];
+      return [name, reason === 'annotation' && unpin.includes('node-kept') ? undefined : reason];
+    }),
+  );
+}
+
+export function nodesOf(
+  nodes: readonly ClusterNode[],
+  workloads: readonly PlacedWorkload[],
+  { overhead, prices, retained }: { overhead: Overhead; prices: Prices; retained: Retained },
+  warnings: Warnings,
+): Node[] {
+  const labels = labelsAskedFor(workloads);
+  const requested = new Set(workloads.flatMap(({ workload }) => Object.keys(workload.requests)));
+  const resources = [...requested.union(new Set(['cpu', 'memory', 'pods']))].sort(byName);
+  return nodes.map((node): Node => {
+    const location = locationOf(node);
+    const pricePerHour = prices.of(node);
+    const removableReason = retained.get(node.name);
+    const left = overhead.leftOn(node, resources, warnings);
+    const own = [...labels].filter((key) => node.labels.has(key)).map((key) => [key, node.labels.get(key)]);
+    return {
+      name: node.name,
+      ...(location !== undefined && { location }),
+      ...(pricePerHour !== undefined && { pricePerHour }),
+      allocatable: Object.fromEntries([...left].map(([name, units]) => [name, formatUnits(name, units)])),
+      ...(removableReason && { removable: false, removableReason }),
+      ...(own.length > 0 && { labels: Object.fromEntries(own) }),
+      ...(node.taints.length > 0 && { taints: [...node.taints] }),
+      ...(isSpot(node) && { capacityType: 'spot' as const }),
+      ...(node.unschedulable && { unschedulable: true }),
+      ...(!node.ready && { ready: false }),
+    };
+  });
+}
+
+export function isSpot({ capacityType }: ClusterNode): boolean {
+  return capacityType === 'spot';
+}
+
+/** Labels by which workloads choose nodes or prefer them, and the zone, over which `keepSpread` spreads: no other leaves this place. */
+function labelsAskedFor(workloads: readonly PlacedWorkload[]): string[] {
+  const keys = new Set<string>([ZONE]);
+  for (const { workload } of workloads) {
+    const [demanded, preferred] = [podDemands(workload), podPreferences(workload)];
+    const topologies = [
+      ...[...demanded.affinityTerms, ...demanded.antiAffinityTerms, ...demanded.constraints],
+      ...[...preferred.affinityTerms, ...preferred.antiAffinityTerms].map((term) => term.podAffinityTerm),
+      ...preferred.constraints,
+    ];
+    const terms = [
+      ...(requiredTerms(workload) ?? []),
+      ...preferredTerms(workload).map(({ preference }) => preference),
+    ];
+    for (const key of volumeKeys(workload)) keys.add(key);
+    for (const { topologyKey } of topologies) keys.add(topologyKey);
+    for (const key of Object.keys(workload.nodeSelector ?? {})) keys.add(key);
+    for (const { matchExpressions = [] } of terms) for (const { key } of matchExpressions) keys.add(key);
+  }
+  return [...keys].sort(byName);
+}
+
+function volumeKeys({ replicas }: Workload): string[] {
+  if (!Array.isArray(replicas)) return [];
+  return replicas.flatMap(({ volumes = [] }) =>
+    volumes.flatMap(({ nodeAffinity }) =>
+      (nodeAffinity?.required.nodeSelectorTerms ?? []).flatMap(({ matchExpressions = [] }) =>
+        matchExpressions.map(({ key }) => key),
+      ),
+    ),
+  );
+}

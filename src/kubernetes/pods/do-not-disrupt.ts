@@ -1,0 +1,30 @@
+import type { Pod } from 'kubernetes-types/core/v1';
+import { recordAt, recordsIn } from '../../input/record.ts';
+import { parseTimestamp } from '../../model/timestamp.ts';
+import { DO_NOT_DISRUPT } from '../annotations.ts';
+import type { Dump } from '../dump.ts';
+import { parseDuration } from './duration.ts';
+
+/** Karpenter's annotation is "true", or a duration from the pod's start. A duration holds unless it is known to be over. */
+export function isDoNotDisrupt({ metadata, status }: Pod, nowMs: number): boolean {
+  return DO_NOT_DISRUPT.some((key) => {
+    const value = metadata?.annotations?.[key];
+    const duration = typeof value === 'string' ? parseDuration(value) : undefined;
+    return duration === undefined
+      ? value === 'true'
+      : !(parseTimestamp(status?.startTime) + duration <= nowMs);
+  });
+}
+
+/** The latest node heartbeat or pod start: the dump is at least this recent, whatever the clock says. */
+export function timeOfDump(dump: Dump): number {
+  const times = [
+    ...dump
+      .all('Node')
+      .flatMap(({ claimed }) =>
+        recordsIn(recordAt(claimed.raw, 'status')['conditions']).map((each) => each['lastHeartbeatTime']),
+      ),
+    ...dump.all('Pod').map(({ claimed }) => recordAt(claimed.raw, 'status')['startTime']),
+  ];
+  return times.reduce<number>((latest, time) => Math.max(latest, parseTimestamp(time) || 0), 0);
+}

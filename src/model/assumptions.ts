@@ -1,0 +1,59 @@
+import { z } from 'zod';
+
+/** Reasons for pinning a pod that are policy, so a user may override them. */
+export const POLICY_PINS = [
+  'do-not-disrupt',
+  'empty-dir',
+  'job',
+  'local-volume',
+  'node-kept',
+  'not-ready',
+  'not-safe-to-evict',
+  'opted-out',
+  'other-scheduler',
+  'owner-operated',
+  'owner-unknown',
+  'volume-other',
+] as const;
+export type PolicyPin = (typeof POLICY_PINS)[number];
+
+export const Unpin = z.array(z.enum(POLICY_PINS)).meta({ maxItems: 100 });
+
+export const Assumptions = z
+  .strictObject({
+    estimatedPrices: z
+      .boolean()
+      .optional()
+      .describe('All prices are estimates from node sizes, so all amounts of money are too.'),
+    unpin: Unpin.optional().describe('Pin reasons that were overridden.'),
+  })
+  .meta({
+    id: 'Assumptions',
+    description:
+      'How a cluster was converted to the snapshot. Plans repeat it, so that `apply` reads the cluster the same way.',
+  });
+export type Assumptions = z.infer<typeof Assumptions>;
+
+/** The field in normal form, absent when it says nothing. */
+export function assumptionsField({ estimatedPrices, unpin = [] }: Assumptions = {}): {
+  assumptions?: Assumptions;
+} {
+  const assumptions = {
+    ...(estimatedPrices && { estimatedPrices }),
+    ...(unpin.length > 0 && { unpin: POLICY_PINS.filter((code) => unpin.includes(code)) }),
+  };
+  return Object.keys(assumptions).length > 0 ? { assumptions } : {};
+}
+
+export const ConversionWarnings = z
+  .array(
+    z
+      .strictObject({
+        code: z.string().max(100),
+        subject: z.string().max(2_000),
+        message: z.string().max(10_000),
+      })
+      .meta({ id: 'ConversionWarning' }),
+  )
+  .meta({ maxItems: 200 })
+  .describe('Warnings from converting a cluster. Plans repeat them with the code `conversion`.');
