@@ -1,28 +1,19 @@
 /** `npm run client:bundle [-- FOLDER]`: `kubectl restow` as one npm package, in `dist/client`, which needs nothing but Node. */
-import { chmodSync, copyFileSync, writeFileSync } from 'node:fs';
+
+import { chmodSync, copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { build } from 'vite';
 import own from '../package.json' with { type: 'json' };
+import { bundle } from './bundle.ts';
 
 const root = join(import.meta.dirname, '..');
 const folder = resolve(process.argv[2] ?? join(root, 'dist/client'));
 
-await build({
-  root,
-  configFile: false,
-  logLevel: 'warn',
-  publicDir: false,
-  ssr: { noExternal: true },
-  build: {
-    ssr: 'client/kubectl-restow.ts',
-    target: 'node22',
-    outDir: folder,
-    emptyOutDir: true,
-    rolldownOptions: { output: { entryFileNames: 'kubectl-restow.mjs', codeSplitting: false } },
-  },
-});
-// HiGHS looks for it beside itself.
-copyFileSync(join(root, 'node_modules/highs/build/highs.wasm'), join(folder, 'highs.wasm'));
+await bundle(folder);
+const versionCheck = readFileSync(join(root, 'bin/check-node.js'), 'utf8');
+writeFileSync(
+  join(folder, 'kubectl-restow.mjs'),
+  `#!/usr/bin/env node\n${versionCheck}import('./main.mjs');\n`,
+);
 copyFileSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
 copyFileSync(join(root, 'README.md'), join(folder, 'README.md'));
 chmodSync(join(folder, 'kubectl-restow.mjs'), 0o755);

@@ -1,9 +1,12 @@
+import type { ResolvedOptions } from '../../src/model/options.ts';
+import { byName } from '../../src/model/placement.ts';
 import type { Move, PlanClaim } from '../../src/model/plan.ts';
-import type { Asked, Planner } from '../planner/planner.ts';
+import type { Asked, Planner } from '../planner/types.ts';
 import { Failure } from '../terminal/failure.ts';
 import { fields, same } from './fields.ts';
 import { keepPseudonyms, revealed } from './pseudonyms.ts';
-import { anonymized, type Rename, renamedWorkload } from './snapshot.ts';
+import { labels } from './scheduling.ts';
+import { anonymized, nodeCopy, type Rename, renamedWorkload } from './snapshot.ts';
 
 /** Options that name nodes or workloads, as the command line has them. */
 const CHOICES = ['include', 'exclude', 'keep', 'drain'] as const;
@@ -29,7 +32,13 @@ export function anonymous(planner: Planner): Planner {
     }
   };
   return {
-    plan: (asked) => ask(asked, (rename) => ({ options: optionsOf(asked.options, rename) }), planner.plan),
+    isLocal: planner.isLocal,
+    plan: (asked, onProgress) =>
+      ask(
+        asked,
+        (rename) => ({ options: optionsOf(asked.options, rename) }),
+        (renamed) => planner.plan(renamed, onProgress),
+      ),
     explain: (asked) =>
       ask(
         asked,
@@ -62,16 +71,39 @@ function optionsOf<Options extends object>(options: Options, rename: Rename): Op
       ],
     ];
   });
-  return { ...options, ...Object.fromEntries(named) };
+  const { pools, openable } = options as Pick<ResolvedOptions, 'pools' | 'openable'>;
+  return {
+    ...options,
+    ...Object.fromEntries(named),
+    ...(pools && {
+      pools: pools
+        .map((pool) => ({
+          ...pool,
+          name: rename('object', pool.name),
+          selector: labels(rename)(pool.selector),
+        }))
+        .sort((a, b) => byName(a.name, b.name)),
+    }),
+    ...(openable && {
+      openable: openable
+        .map(({ count, ...node }) => ({ ...nodeCopy(rename)(node), count }))
+        .sort((a, b) => byName(a.name, b.name)),
+    }),
+  };
 }
 
 /** The moves and the options: what else a plan claims is not asked about. */
 function planOf({ slots, options }: PlanClaim, rename: Rename): PlanClaim {
+  const pools = new Set(options?.openable?.map(({ name }) => name));
+  const target = (name: string): string => {
+    const pool = name.replace(/-new-\d+$/, '');
+    return pools.has(pool) ? rename('node', pool) + name.slice(pool.length) : rename('node', name);
+  };
   const move = fields<Move>({
     workload: (ref) => renamedWorkload(rename, ref),
     replica: (name) => rename('pod', name),
     from: (name) => rename('node', name),
-    to: (name) => rename('node', name),
+    to: target,
     mode: same,
   });
   return {

@@ -84,7 +84,7 @@ function place({ nodes }: Snapshot, rename: Rename, name: string): string {
   return rename(isNode ? 'node' : 'place', name);
 }
 
-function nodeCopy(rename: Rename): Copy<Node> {
+export function nodeCopy(rename: Rename): Copy<Node> {
   return fields<Node>({
     name: (name) => rename('node', name),
     location: (name) => rename('place', name),

@@ -1,6 +1,8 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import type { ObjectMeta } from 'kubernetes-types/meta/v1';
+import { type JsonRecord, recordsIn } from '../../src/input/record.ts';
 import { groupOf, KINDS, type Kind, type Kinds } from '../../src/kubernetes/kinds.ts';
+import { ApiError, throwUnless } from './api-error.ts';
 import type { Kube } from './kube.ts';
 import { listPath } from './resources.ts';
 
@@ -76,4 +78,20 @@ export function collectedFrom(items: readonly Item[]): Collected {
   return new Collected(
     new Map([...byKind].map(([kind, some]) => [kind, { items: some, resourceVersion: '0' }])),
   );
+}
+
+/** Karpenter's NodePools and Cluster Autoscaler's status. Either may be absent or forbidden. */
+export async function collectNodeGroups(kube: Kube, warn: (text: string) => void): Promise<JsonRecord[]> {
+  const optional = (path: string): Promise<JsonRecord | undefined> =>
+    kube.get<JsonRecord>(path).catch((error) => {
+      if (error instanceof ApiError && error.status === 403)
+        warn(`Node group sizes may be incomplete: no permission to read ${path}.`);
+      return throwUnless(403, 404)(error);
+    });
+  const pools = await optional('/apis/karpenter.sh/v1/nodepools');
+  const status = await optional('/api/v1/namespaces/kube-system/configmaps/cluster-autoscaler-status');
+  return [
+    ...recordsIn(pools?.['items']).map((pool) => ({ ...pool, kind: 'NodePool' })),
+    ...(status ? [status] : []),
+  ];
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { PriceRow } from '../../src/kubernetes/input/settings.ts';
 import type { Given } from '../../src/kubernetes/to-snapshot.ts';
 import { Money } from '../../src/model/amounts.ts';
 import { AMOUNT_RULES } from '../../src/model/input/amount-rules.ts';
@@ -8,19 +9,11 @@ import { structureOf } from '../../src/model/input/structure.ts';
 import type { InputErrors } from '../../src/model/input-error.ts';
 import { Snapshot } from '../../src/model/snapshot.ts';
 
-const Row = z.strictObject({
-  instanceType: z.string(),
-  region: z.string().optional(),
-  zone: z.string().optional(),
-  capacityType: z.string().optional(),
-  pricePerHour: Money,
-});
-
 /** The price file: rows by instance type alone, or an object that may also say the currency and prices by the names of nodes. */
 export const Prices = z.strictObject({
   currency: Snapshot.shape.currency,
   nodePrices: z.record(z.string(), Money).optional(),
-  prices: z.array(Row).optional(),
+  prices: z.array(PriceRow).optional(),
 });
 const check = structureOf(Prices, AMOUNT_RULES);
 

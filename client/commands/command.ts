@@ -1,3 +1,7 @@
+import { ReadError } from '../../src/input/read-error.ts';
+import { ApiError } from '../cluster/api-error.ts';
+import { Failure } from '../terminal/failure.ts';
+import { UsageError } from '../terminal/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
 /** A command of `kubectl restow`. */
@@ -13,4 +17,48 @@ export interface Command {
    * @throws UsageError, Failure or ApiError, which are printed without a stack
    */
   run(argv: readonly string[], terminal: Terminal): Promise<0 | 1>;
+}
+
+/** Runs a command, and prints expected errors without a stack trace. @returns the exit code */
+export async function runCommand(
+  name: string,
+  command: Command,
+  argv: readonly string[],
+  terminal: Terminal,
+): Promise<0 | 1 | 2> {
+  if (argv.includes('--help') || argv.includes('-h')) {
+    terminal.out(`${command.help}\n`);
+    return 0;
+  }
+  try {
+    return await command.run(argv, terminal);
+  } catch (error) {
+    if (error instanceof Failure || error instanceof ReadError) {
+      terminal.say(`error: ${error.message}`);
+      return error instanceof Failure ? error.exitCode : 2;
+    }
+    if (error instanceof ApiError) {
+      const more = error.status === 403 ? '\n`kubectl restow doctor` says which rights are missing.' : '';
+      terminal.say(`error: ${error.message}${more}`);
+      return 1;
+    }
+    // Node's errors about files have a code and a usable message.
+    if (!(error instanceof UsageError) && !(error instanceof Error && 'code' in error)) throw error;
+    terminal.say(`error: ${error.message}\nSee 'restow ${name} --help'.`);
+    return 2;
+  }
+}
+
+/** The result of a command that ran in memory. */
+export interface Printed {
+  exitCode: 0 | 1 | 2;
+  stdout: string;
+  stderr: string;
+}
+
+export function print({ exitCode, stdout, stderr }: Printed, terminal: Terminal): 0 {
+  if (exitCode !== 0) throw new Failure(stderr.trimEnd(), exitCode);
+  terminal.out(stdout);
+  if (stderr !== '') terminal.say(stderr.trimEnd());
+  return 0;
 }

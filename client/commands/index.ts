@@ -9,11 +9,15 @@ import { explain } from './explain.ts';
 import { install, uninstall } from './install.ts';
 import { pause } from './pause.ts';
 import { plan } from './plan.ts';
+import { prices } from './prices.ts';
 import { resume } from './resume.ts';
 import { rollback } from './rollback.ts';
 import { snapshot } from './snapshot.ts';
 import { status } from './status.ts';
 import { sweep } from './sweep.ts';
+import { callGraph } from './tools/call-graph.ts';
+import { delays } from './tools/delays.ts';
+import { workload } from './tools/workload.ts';
 import { verify } from './verify.ts';
 import { watch } from './watch.ts';
 
@@ -24,6 +28,7 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map(
     plan,
     explain,
     check,
+    prices,
     doctor,
     apply,
     status,
@@ -38,5 +43,8 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map(
     agent,
     install,
     uninstall,
+    workload,
+    delays,
+    'call-graph': callGraph,
   }),
 );

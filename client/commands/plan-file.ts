@@ -1,6 +1,9 @@
+import { parseDocument } from '../../src/input/documents.ts';
+import { ReadError } from '../../src/input/read-error.ts';
+import { type JsonRecord, recordAt } from '../../src/input/record.ts';
 import { Plan } from '../../src/model/plan.ts';
 import { revealed } from '../anonymous/pseudonyms.ts';
-import { readFile } from '../cluster/source.ts';
+import { readText } from '../input/files.ts';
 import { Failure } from '../terminal/failure.ts';
 import { UsageError } from '../terminal/flags.ts';
 
@@ -12,8 +15,25 @@ export function onePlan([file, ...more]: readonly string[]): string {
 
 /** A plan that may be carried out, from a file, or from standard input as `-`. @throws Failure */
 export function planFrom(file: string): Plan {
-  const read = Plan.safeParse(revealed(readFile(file)));
-  if (!read.success) throw new Failure(`${file} is no plan: kubectl restow plan -o json prints one`, 2);
+  const read = Plan.safeParse(planDocument(file));
+  if (!read.success) throw noPlan(file);
   if (read.data.violations?.length) throw new Failure('the plan breaks rules, as it says itself');
   return read.data;
+}
+
+function noPlan(file: string, cause = ''): Failure {
+  return new Failure(`${file} is no plan: kubectl restow plan -o json prints one${cause}`, 2);
+}
+
+/** The plan in a file, which may also be a job or an explanation. Only its outline is checked. @throws Failure */
+export function planDocument(file: string): JsonRecord & { slots: unknown[] } {
+  let document: unknown;
+  try {
+    document = parseDocument(readText(file));
+  } catch (error) {
+    throw error instanceof ReadError ? noPlan(file, ` (${error.message})`) : error;
+  }
+  const plan = 'slots' in recordAt(document) ? recordAt(document) : recordAt(document, 'plan');
+  if (!Array.isArray(plan['slots'])) throw noPlan(file);
+  return revealed({ ...plan, slots: plan['slots'] });
 }

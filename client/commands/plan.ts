@@ -1,27 +1,126 @@
-import { seen } from '../cluster/source.ts';
+import { writeFileSync } from 'node:fs';
+import { MAX_WORK_LIMIT } from '../../src/model/options.ts';
+import type { Plan } from '../../src/model/plan.ts';
+import { type Seen, seenForPlanning } from '../cluster/source.ts';
 import { plannerFor } from '../planner/planner.ts';
-import { readFlags } from '../terminal/flags.ts';
+import { PLAN_FLAGS, type PlanValues, RUN_FLAGS, readPlanFlags, stopRulesOf } from '../planning/arguments.ts';
+import { findBlockers } from '../planning/blockers.ts';
+import { Search } from '../planning/progress.ts';
+import { planWithinLimits, prepareRequest } from '../planning/request.ts';
+import { flagHelp, UsageError } from '../terminal/flags.ts';
 import { formatOf } from '../terminal/format.ts';
-import { planTable } from '../terminal/plan-table.ts';
-import type { Command } from './command.ts';
-import { ASK_FLAGS, ASK_HELP, questionOf, sayWarnings } from './question.ts';
+import { labelled, shellCommand, widthOf } from '../terminal/layout.ts';
+import { blockersSummary, planSummary } from '../terminal/plan-summary.ts';
+import { optionsOf, reasonsOf } from '../terminal/question-arguments.ts';
+import { reasonsTable } from '../terminal/reasons-table.ts';
+import type { Terminal } from '../terminal/terminal.ts';
+import { type Command, type Printed, runCommand } from './command.ts';
+import { ASK_HELP, sayWarnings } from './question.ts';
 
 export const plan: Command = {
-  summary: 'Plan moves of running pods onto cheaper nodes; changes nothing',
-  help: `kubectl restow plan [options]
+  summary: 'Plan moves onto cheaper nodes; changes nothing',
+  help: `kubectl restow plan [FILE...] [options]
 
-Plans moves for the cluster as it is now. Nothing is changed: \`kubectl restow apply PLAN\` carries out what \`-o json\` prints.
+FILE is a snapshot or a cluster dump: JSON, YAML, a folder, a .tar.gz, or - for standard input.
+Without FILE, Restow reads the current cluster. Ctrl-C prints the best plan so far.
 
-${ASK_HELP}
-  --saving-curve       show what parts of the plan save`,
-  flags: ASK_FLAGS,
-  async run(argv, terminal) {
-    const { values } = readFlags(argv, ASK_FLAGS);
-    const format = formatOf(values);
-    const cluster = await seen(values);
-    sayWarnings(cluster, terminal);
-    const answer = await plannerFor(values, terminal.env).plan(questionOf(values, cluster));
-    terminal.out(format(answer, () => planTable(answer)));
-    return 0;
-  },
+${flagHelp(RUN_FLAGS)}
+${ASK_HELP}`,
+  flags: PLAN_FLAGS,
+  run: (argv, terminal) => runPlan(argv, terminal),
 };
+
+async function runPlan(
+  argv: readonly string[],
+  terminal: Terminal,
+  readText?: (file: string) => string,
+): Promise<0> {
+  const values = readPlanFlags(argv);
+  const format = formatOf(values);
+  const rules = stopRulesOf(values);
+  // Report a mistyped value before reading a large input.
+  optionsOf(values);
+  const planner = plannerFor(values, terminal.env);
+  if (!planner.isLocal && Object.keys(rules).length > 0)
+    throw new UsageError('--gap and --time-limit need the local solver: use --work-limit with --service');
+  const isTable = values.output !== 'json' && values.output !== 'yaml';
+  const isWide = values.output === 'wide';
+  const width = widthOf(terminal);
+
+  const hasPrices = values.prices ?? values.opencost ?? values.prometheus;
+  const source = { ...values, readText, ...(values.catalog && !hasPrices && { prices: values.catalog }) };
+  const request = await prepareRequest(values, await seenForPlanning(source, terminal), terminal);
+  const { cluster } = request;
+  sayWarnings(cluster, terminal, isTable && !isWide);
+  if (rules.milliseconds !== undefined) request.asked.options['workLimit'] ??= MAX_WORK_LIMIT;
+  const search = new Search(planner, rules, terminal);
+  const { answer, asked } = await planWithinLimits(request, (each) => search.plan(each));
+  if (search.stoppedBy && answer.stoppedBy === 'work-limit')
+    terminal.say(
+      `Stopped by ${search.stoppedBy}. --work-limit ${answer.options.workLimit} reproduces this plan.`,
+    );
+
+  if (isTable || !values.explain)
+    terminal.out(format(answer, () => planSummary(answer, asked.snapshot, width, isWide)));
+  if (values.out !== undefined) writeFileSync(values.out, `${JSON.stringify(answer, null, 2)}\n`);
+  if (values.explain) {
+    terminal.status?.('Explaining...');
+    const reasons = { ...reasonsOf(values), ...(search.stoppedBy === 'Ctrl-C' && { workLimit: 1 }) };
+    const explanation = await planner.explain(
+      { ...asked, options: { ...asked.options, workLimit: answer.options.workLimit }, reasons },
+      answer,
+    );
+    terminal.out(format(explanation, () => `\n${reasonsTable(explanation)}`));
+  } else if (isTable) {
+    terminal.status?.('Trying the plan without pins...');
+    const blockers = await findBlockers(cluster, asked, answer, !search.isOutOfTime);
+    const sections = [
+      blockersSummary(blockers, answer, width),
+      nextStep(argv, source, cluster, answer, width),
+    ];
+    terminal.out(sections.flatMap((text) => (text ? `\n${text}` : [])).join(''));
+  }
+  return 0;
+}
+
+function nextStep(
+  argv: readonly string[],
+  values: PlanValues,
+  cluster: Seen,
+  answer: Plan,
+  width: number,
+): string {
+  const step = (text: string, ...commands: string[][]): string =>
+    `${[labelled('Next', text, width), ...commands.map((words) => shellCommand(words, width))].join('\n')}\n`;
+  if (cluster.warnings.some(({ code }) => code === 'partial-dump'))
+    return step('the dump looks partial, so remove no node yet. Plan from the cluster:', ['restow', 'plan']);
+  // URLs may carry passwords.
+  const again = ['restow', 'plan', ...argv.map((arg) => arg.replace(/:\/\/[^/]*@/, '://'))];
+  if (answer.slots.length === 0) return step('see why each node stays:', [...again, '--explain']);
+  const shared = (['kubeconfig', 'context', 'prices', 'network'] as const).flatMap((flag) =>
+    values[flag] === undefined ? [] : [`--${flag}`, values[flag]],
+  );
+  const apply = ['restow', 'apply', values.out ?? 'plan.json', ...shared];
+  return values.out === undefined
+    ? step('save the plan and apply it:', [...again, '--out', 'plan.json'], apply)
+    : step('apply the plan:', apply);
+}
+
+/** Runs the command in memory. @param read the text of each FILE */
+export async function planCommand(argv: readonly string[], read: (file: string) => string): Promise<Printed> {
+  const stdout: string[] = [];
+  const stderr: string[] = [];
+  const terminal: Terminal = {
+    out: (text) => stdout.push(text),
+    say: (text) => stderr.push(`${text}\n`),
+    confirm: async () => false,
+    env: {},
+  };
+  const exitCode = await runCommand(
+    'plan',
+    { ...plan, run: () => runPlan(argv, terminal, read) },
+    argv,
+    terminal,
+  );
+  return { exitCode, stdout: stdout.join(''), stderr: stderr.join('') };
+}

@@ -1,19 +1,29 @@
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { CLUSTER_FLAGS, CLUSTER_HELP, type Seen } from '../cluster/source.ts';
 import { PLANNER_FLAGS, PLANNER_HELP } from '../planner/planner.ts';
+import type { Asked } from '../planner/types.ts';
 import { Failure } from '../terminal/failure.ts';
+import { flagHelp, valueFlag } from '../terminal/flags.ts';
 import { OUTPUT_FLAGS, OUTPUT_HELP } from '../terminal/format.ts';
+import { condensed, warner } from '../terminal/layout.ts';
 import { optionsOf, QUESTION_FLAGS, QUESTION_HELP } from '../terminal/question-arguments.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 
+const namespace = {
+  ...valueFlag('NAME', 'move only workloads of this namespace (default: all)'),
+  short: 'n',
+};
+
 /** What `plan` and `explain` have in common: a question about the cluster as it is now. */
 
-export const ASK_HELP = `${CLUSTER_HELP}
-  -n, --namespace NAME the only namespace whose workloads may move (default: all)
+export const ASK_HELP = `${OUTPUT_HELP}
 ${PLANNER_HELP}
-${OUTPUT_HELP}
 
-What is asked of the plan:
+Input:
+${CLUSTER_HELP}
+
+Planning:
+${flagHelp({ namespace })}
 ${QUESTION_HELP}`;
 
 export const ASK_FLAGS = {
@@ -21,17 +31,17 @@ export const ASK_FLAGS = {
   ...PLANNER_FLAGS,
   ...OUTPUT_FLAGS,
   ...QUESTION_FLAGS,
-  namespace: { type: 'string', short: 'n' },
+  namespace,
 } as const;
 
 type Values = Parameters<typeof optionsOf>[0] & { readonly namespace?: string | undefined };
 
 /** @throws UsageError or Failure */
-export function questionOf(values: Values, { snapshot }: Seen) {
-  const options = optionsOf(values);
+export function questionOf(values: Values, { snapshot, options: inFile }: Seen): Asked {
+  const options = { ...inFile, ...optionsOf(values) };
   const { namespace } = values;
   if (namespace === undefined) return { snapshot, options };
-  if (options['include'] !== undefined) throw new Failure('--namespace goes without --include-…', 2);
+  if (options['include'] !== undefined) throw new Failure('--namespace conflicts with --include-…', 2);
   return { snapshot, options: { ...options, include: { workloads: within(snapshot, namespace) } } };
 }
 
@@ -42,6 +52,7 @@ function within({ workloads }: Snapshot, namespace: string): string[] {
 }
 
 /** What one should know of the snapshot before one trusts a plan of it. */
-export function sayWarnings({ warnings }: Seen, terminal: Terminal): void {
-  for (const { message } of warnings) terminal.say(`Warning: ${message}`);
+export function sayWarnings({ warnings }: Seen, terminal: Terminal, isBrief = false): void {
+  if (isBrief) for (const text of condensed(warnings)) warner(terminal)(text);
+  else for (const { message } of warnings) terminal.say(`Warning: ${message}`);
 }

@@ -9,19 +9,32 @@ import { solve } from '../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../src/solver/version.ts';
 import { Failure } from '../terminal/failure.ts';
 import { errorText } from '../terminal/input-errors.ts';
-import type { Planner } from './planner.ts';
+import type { Planner } from './types.ts';
 
 /** The solver in this process. */
 export const embedded: Planner = {
-  async plan(asked) {
+  isLocal: true,
+  async plan(asked, onProgress) {
     const { snapshot, options } = valid(readQuestion(asked));
-    const { plan, rejected } = await solve(snapshot, options, createEngine(loadHighsNode), SOLVER_VERSION);
+    const { plan, rejected } = await solve(
+      snapshot,
+      options,
+      createEngine(loadHighsNode),
+      SOLVER_VERSION,
+      onProgress,
+    );
     return accepted(plan, rejected);
   },
-  async explain(asked) {
+  async explain(asked, plan) {
     const { reasons, ...question } = valid(readExplanationRequest(asked));
     const engine = createEngine(loadHighsNode);
-    const { explanation, rejected } = await explain(question, reasons, engine, SOLVER_VERSION);
+    const { explanation, rejected } = await explain(
+      question,
+      reasons,
+      engine,
+      SOLVER_VERSION,
+      plan && { plan, rejected: [] },
+    );
     return accepted(explanation, rejected);
   },
   async check({ snapshot, plan }) {
@@ -32,7 +45,7 @@ export const embedded: Planner = {
 };
 
 function valid<T extends object>(read: T | InputErrors): T {
-  if ('errors' in read) throw new Failure(errorText('the question', read), 2);
+  if ('errors' in read) throw new Failure(errorText('the request', read), 2);
   return read;
 }
 

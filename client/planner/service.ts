@@ -2,7 +2,7 @@ import type { CheckAnswer } from '../../src/model/check/answer.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import type { Explanation } from '../../src/reasons/explanation.ts';
 import { Failure, unreachable } from '../terminal/failure.ts';
-import type { Planner } from './planner.ts';
+import type { Planner } from './types.ts';
 
 /** RFC 9457, with the errors of an input. */
 interface Problem {

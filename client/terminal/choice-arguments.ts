@@ -1,38 +1,33 @@
-import { UsageError } from './flags.ts';
-
-/** The flags of the choices that are in force only when they are given. */
-
-export const CHOICE_HELP = `  --drain A,B          nodes to be emptied whatever it saves
-  --repair             put right what is broken at the start, whatever it costs
-  --keep A,B           nodes that are paid for, empty or not
-  --nodes-per-slot N       most nodes that replicas leave in a slot, or a percentage of those in use, such as 20%
-  --replicas-per-slot N    most replicas that move in a slot, or a percentage
-  --workload-per-slot N    most replicas of each workload that move in a slot, or a percentage
-  --headroom LIST      what stays free where something arrives: cpu=10%,memory=1Gi
-  --bandwidth-headroom N   percent of every bandwidth that traffic must leave free
-  --minimum-saving AMOUNT  what a plan must save per hour to be made, or a percentage of what is paid now
-  --preference-price AMOUNT  what it costs per hour that a replica ends where a preference of weight 1 is not kept
-  --communication-price AMOUNT  what it costs per hour that a byte is on its way between replicas in the end
-  --ignore-priority-below N  workloads of lower priority are placeholders, which count for nothing`;
+import type { Pool } from '../../src/model/options/pools.ts';
+import { type FlagValues, flagHelp, switchFlag, UsageError, valueFlag } from './flags.ts';
 
 export const CHOICE_FLAGS = {
-  drain: { type: 'string' },
-  repair: { type: 'boolean' },
-  keep: { type: 'string' },
-  'nodes-per-slot': { type: 'string' },
-  'replicas-per-slot': { type: 'string' },
-  'workload-per-slot': { type: 'string' },
-  headroom: { type: 'string' },
-  'bandwidth-headroom': { type: 'string' },
-  'minimum-saving': { type: 'string' },
-  'preference-price': { type: 'string' },
-  'communication-price': { type: 'string' },
-  'ignore-priority-below': { type: 'string' },
+  drain: valueFlag('A,B', 'empty these nodes regardless of cost'),
+  repair: switchFlag('fix rules that are already broken, regardless of cost'),
+  keep: valueFlag('A,B', 'never remove these nodes'),
+  'nodes-per-slot': valueFlag(
+    'N',
+    'most nodes disrupted per slot, or a percentage (default for a live cluster: 10%)',
+  ),
+  'replicas-per-slot': valueFlag('N', 'most replicas moved per slot, or a percentage'),
+  'workload-per-slot': valueFlag('N', 'the same for each workload'),
+  headroom: valueFlag('LIST', 'capacity to leave free on target nodes: cpu=10%,memory=1Gi'),
+  'bandwidth-headroom': valueFlag('N', 'percent of each link to leave free'),
+  'minimum-saving': valueFlag(
+    'AMOUNT',
+    'move nothing unless the plan saves this per hour, or this percentage',
+  ),
+  'preference-price': valueFlag('AMOUNT', 'hourly cost of an unmet scheduling preference of weight 1'),
+  'communication-price': valueFlag('AMOUNT', 'hourly cost of one byte in flight between replicas'),
+  'ignore-priority-below': valueFlag('N', 'treat pods of lower priority as placeholders'),
+  pool: {
+    ...valueFlag('LABEL=VALUE:MIN', 'minimum size of the node pool with this label; repeatable'),
+    multiple: true,
+  },
 } as const;
+export const CHOICE_HELP = flagHelp(CHOICE_FLAGS);
 
-type Values = {
-  readonly [Flag in keyof typeof CHOICE_FLAGS]?: (Flag extends 'repair' ? boolean : string) | undefined;
-};
+type Values = FlagValues<typeof CHOICE_FLAGS>;
 
 /** As in the request body; undefined where not given. @throws UsageError */
 export function choicesOf(values: Values): Record<string, unknown> {
@@ -46,6 +41,7 @@ export function choicesOf(values: Values): Record<string, unknown> {
     keep: values.keep === undefined ? undefined : { nodes: values.keep.split(',') },
     drain: values.drain === undefined ? undefined : { nodes: values.drain.split(',') },
     repair: values.repair,
+    pools: values.pool?.map(poolOf),
     headroom: values.headroom === undefined ? undefined : roomsOf(values.headroom),
     bandwidthHeadroom:
       values['bandwidth-headroom'] === undefined ? undefined : share(values['bandwidth-headroom']),
@@ -71,4 +67,15 @@ function roomsOf(text: string): Record<string, string> {
   if (pairs.some((pair) => pair.length !== 2))
     throw new UsageError(`--headroom is a list such as cpu=10%,memory=1Gi, not ${text}`);
   return Object.fromEntries(pairs);
+}
+
+function poolOf(text: string, index: number): Pool {
+  const [, labels, minimum] = /^([^=,]+=[^=,]*(?:,[^=,]+=[^=,]*)*):(\d{1,9})$/.exec(text) ?? [];
+  if (labels === undefined)
+    throw new UsageError(`--pool is LABEL=VALUE:MINIMUM, such as agentpool=web:3, not ${text}`);
+  return {
+    name: `pool-${index + 1}`,
+    selector: Object.fromEntries(labels.split(',').map((pair) => pair.split('='))),
+    minimum: Number(minimum),
+  };
 }

@@ -4,7 +4,7 @@ import { textTable } from './text-table.ts';
 const HOURS = 730;
 
 /** What will be different once a plan is carried out, in whichever slots: who moves from where to where, what gets empty, what that saves. */
-export function difference({ slots, cost, warnings }: Plan): string {
+export function difference({ slots, cost, warnings, options }: Plan): string {
   const moves = whole(slots.flatMap((slot) => slot.moves));
   if (moves.length === 0) return 'Nothing moves\n';
   const rows = [...Map.groupBy(moves, ({ workload, from, to }) => `${workload} ${from} ${to}`).values()].map(
@@ -14,14 +14,16 @@ export function difference({ slots, cost, warnings }: Plan): string {
       return [workload, String(some.length), from, to, down > 0 ? String(down) : ''];
     },
   );
-  const emptied = [...new Set(slots.flatMap((slot) => slot.emptied))];
+  const emptied = [...new Set(slots.flatMap((slot) => slot.emptied))].filter(
+    (node) => !options?.keep?.nodes.includes(node),
+  );
   const { saved, savedPercent, currency } = cost;
   const month = Math.round(Number(saved) * HOURS);
   return `${[
     ...textTable([['Workload', 'Replicas', 'From', 'To', 'Down once'], ...rows]),
     '',
     emptied.length === 0 ? 'No node gets empty' : `Gets empty: ${emptied.join(', ')}`,
-    `Saves ${saved} ${currency} per hour (${savedPercent} %), some ${month} a month`,
+    `Saves ${saved} ${currency} per hour${warnings.some(({ code }) => code === 'no-price') ? '' : ` (${savedPercent} %)`}, some ${month} a month`,
     ...warnings.map(({ message }) => `Warning: ${message}`),
   ].join('\n')}\n`;
 }

@@ -1,14 +1,17 @@
 import { stringify } from 'yaml';
-import { UsageError } from './flags.ts';
+import { flagHelp, UsageError, valueFlag } from './flags.ts';
 
-export const OUTPUT_HELP = '  -o, --output FORMAT  json, yaml or table (default)';
-export const OUTPUT_FLAGS = { output: { type: 'string', short: 'o' } } as const;
+export const OUTPUT_FLAGS = {
+  output: { ...valueFlag('FORMAT', 'table (default), wide, json or yaml'), short: 'o' },
+} as const;
+export const OUTPUT_HELP = flagHelp(OUTPUT_FLAGS);
 
 /** An answer as text; `table` makes what a person reads. */
 export type Format = (answer: object, table: () => string) => string;
 
 const FORMATS: ReadonlyMap<string, Format> = new Map<string, Format>([
   ['table', (_, table) => table()],
+  ['wide', (_, table) => table()],
   ['json', (answer) => `${JSON.stringify(answer, null, 2)}\n`],
   // Plans repeat nothing by reference, so no alias may appear.
   ['yaml', (answer) => stringify(answer, { aliasDuplicateObjects: false })],
@@ -19,6 +22,7 @@ export const FORMAT_NAMES = [...FORMATS.keys()];
 /** To be called before the work: a wrong format should not cost it. @throws UsageError */
 export function formatOf({ output = 'table' }: { readonly output?: string | undefined }): Format {
   const format = FORMATS.get(output);
-  if (format === undefined) throw new UsageError(`--output is json, yaml or table, not ${output}`);
+  if (format === undefined)
+    throw new UsageError(`--output is json, yaml or table, not ${output} (wide is the full table)`);
   return format;
 }

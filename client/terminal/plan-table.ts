@@ -4,10 +4,30 @@ import { textTable } from './text-table.ts';
 
 /** A plan as a person reads it: what is saved, how sure that is, what moves when, what else there is to know. */
 export function planTable(plan: Plan): string {
-  const sections = [
-    summary(plan),
-    slots(plan),
-    savingCurve(plan),
+  return paragraphs([summary(plan), slots(plan), ...remarks(plan, LISTED)]);
+}
+
+/** Every move and remark, for `-o wide`. */
+export function planDetails(plan: Plan): string {
+  const moves = plan.slots.flatMap((slot, i) =>
+    slot.moves.map(({ workload, replica, from, to, mode }) => [
+      `${i + 1}`,
+      workload,
+      replica,
+      from,
+      to,
+      mode,
+    ]),
+  );
+  return paragraphs([
+    [`Solver    ${statusOf(plan)}`, `Options   ${optionsOf(plan)}`],
+    moves.length > 0 ? textTable([['Slot', 'Workload', 'Replica', 'From', 'To', 'Mode'], ...moves]) : [],
+    ...remarks(plan, Number.POSITIVE_INFINITY),
+  ]);
+}
+
+function remarks(plan: Plan, most: number): string[][] {
+  const lists = [
     returnable(plan),
     pending(plan),
     listed('Broken by the plan', plan.violations ?? []),
@@ -16,6 +36,14 @@ export function planTable(plan: Plan): string {
     listed('Broken at the start', plan.inherited),
     listed('Warnings', plan.warnings),
   ];
+  const cut = (lines: string[]): string[] =>
+    lines.length > most + 1
+      ? [...lines.slice(0, most + 1), `  and ${lines.length - most - 1} more (--json lists them)`]
+      : lines;
+  return [savingCurve(plan), ...lists.map(cut)];
+}
+
+function paragraphs(sections: readonly string[][]): string {
   return `${sections
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join('\n'))
@@ -23,14 +51,28 @@ export function planTable(plan: Plan): string {
 }
 
 function summary(plan: Plan): string[] {
-  const { cost, objective, calls, communication, slots } = plan;
+  const { objective, slots } = plan;
   const lines = [
-    `Cost      ${cost.before} -> ${cost.after} ${cost.currency} per hour, saves ${cost.saved} (${cost.savedPercent} %)`,
+    `Cost      ${costLine(plan)}`,
     `Moves     ${moveCount(objective.moves, slots.length)}`,
     `Status    ${statusOf(plan)}`,
     `Options   ${optionsOf(plan)}`,
   ];
   if (plan.downtime > 0) lines.push(`Downtime  ${counted(plan.downtime, 'replicas')} down once`);
+  return [...lines, ...details(plan)];
+}
+
+/** A percentage is claimed only when every node has a price. */
+export function costLine({ cost, assumptions }: Plan, unpriced = 0, nodes = 0): string {
+  const share =
+    unpriced === 0
+      ? ` (${cost.savedPercent} %)`
+      : `; ${unpriced} of ${nodes} nodes ${unpriced === 1 ? 'has' : 'have'} no price`;
+  return `${cost.before} -> ${cost.after} ${cost.currency} per hour, saves ${cost.saved}${share}${assumptions?.estimatedPrices ? ', estimated' : ''}`;
+}
+
+export function details({ cost, objective, calls, communication }: Plan): string[] {
+  const lines: string[] = [];
   if (cost.peak !== cost.before) lines.push(`Peak      ${cost.peak} ${cost.currency} per hour on the way`);
   if (objective.preferences) {
     const { before, after } = objective.preferences;
@@ -73,7 +115,7 @@ function statusOf({ status, stoppedBy, strategy, work, objective, binding, viola
 }
 
 /** Per mille, rounded up: a gap is never shown smaller than it is. */
-function percent(gap: string): string {
+export function percent(gap: string): string {
   return `${Math.ceil(Math.round(Number(gap) * 1e6) / 1000) / 10} %`;
 }
 
@@ -128,7 +170,7 @@ function names(moves: readonly Move[]): string {
   return more > 0 ? `${named.join(', ')} and ${more} more` : named.join(', ');
 }
 
-function savingCurve({ savingCurve = [], cost }: Plan): string[] {
+export function savingCurve({ savingCurve = [], cost }: Plan): string[] {
   if (savingCurve.length === 0) return [];
   const rows = savingCurve.map((point) => [String(point.moves), String(point.slots), point.cost]);
   return ['Parts of this plan:', ...textTable([['Moves', 'Slots', `${cost.currency}/h after`], ...rows])];
@@ -139,13 +181,13 @@ function returnable({ returnable, cost }: Plan): string[] {
   const prices = returnable.map(({ node, pricePerHour }) => {
     return `  ${node}  ${pricePerHour === undefined ? 'unknown price' : `${pricePerHour} ${cost.currency}/h`}`;
   });
-  return ['Empty already, can be given back without a move:', ...firstOf(prices)];
+  return ['Empty already, can be given back without a move:', ...prices];
 }
 
 function pending({ wouldFit = [] }: Plan): string[] {
   if (wouldFit.length === 0) return [];
   const places = wouldFit.map(({ workload, node }) => `  ${workload} on ${node}`);
-  return ['Pending, and one replica of each by itself would fit in the end:', ...firstOf(places)];
+  return ['Pending, and one replica of each by itself would fit in the end:', ...places];
 }
 
 function withRule({ rule, message }: Unreached): { message: string } {
@@ -153,13 +195,8 @@ function withRule({ rule, message }: Unreached): { message: string } {
 }
 
 function listed(title: string, entries: readonly { message: string }[]): string[] {
-  return entries.length === 0 ? [] : [`${title}:`, ...firstOf(entries.map(({ message }) => `  ${message}`))];
+  return entries.length === 0 ? [] : [`${title}:`, ...entries.map(({ message }) => `  ${message}`)];
 }
 
 /** Lines of a list that a person still reads. */
 const LISTED = 20;
-
-function firstOf(lines: readonly string[]): string[] {
-  const more = lines.length - LISTED;
-  return more > 0 ? [...lines.slice(0, LISTED), `  and ${more} more (--json lists them)`] : [...lines];
-}

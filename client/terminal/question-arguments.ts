@@ -1,57 +1,39 @@
 import { LATENCY_MODES, STRATEGY_CHOICES } from '../../src/model/options.ts';
-import { CHOICE_FLAGS, CHOICE_HELP, choicesOf } from './choice-arguments.ts';
-import { UsageError } from './flags.ts';
+import { CHOICE_FLAGS, choicesOf } from './choice-arguments.ts';
+import { type FlagValues, flagHelp, switchFlag, UsageError, valueFlag } from './flags.ts';
 
-/** The flags that say what is asked of a plan, alike for every command that makes one. */
-
-export const QUESTION_HELP = `  --strategy NAME      ${STRATEGY_CHOICES.join(', ')} (default auto)
-  --alpha AMOUNT       what a move, and a slot, must save per hour (default: 1 % of the mean price of a node in use)
-  --lexicographic      minimise price, then moves, then slots, instead of price + alpha x (moves + slots)
-  --max-slots N        most slots
-  --max-moves N        most moves
-  --latency-in WHEN    when latency limits hold: ${LATENCY_MODES.join(', ')} (default slots)
-  --include-nodes A,B      the only nodes that take part, less those excluded
-  --include-workloads A,B  the only workloads that take part, as name or namespace/name
-  --exclude-nodes A,B      nodes that nothing leaves and nothing arrives on
-  --exclude-workloads A,B  workloads that stay, as name or namespace/name
-  --keep-spread        leave workloads of several nodes, or zones, on at least two (the default)
-  --pack               let them all go onto one
-  --allow-recreate     let workloads of mode recreate move, each replica being down once
-  --max-downtime N     most replicas that may be down once
-${CHOICE_HELP}
-  --work-limit N       most work units, about a microsecond each`;
-
+/** Planning options, shared by all commands that plan. */
 export const QUESTION_FLAGS = {
-  strategy: { type: 'string' },
-  alpha: { type: 'string' },
-  lexicographic: { type: 'boolean' },
-  'max-slots': { type: 'string' },
-  'max-moves': { type: 'string' },
-  'latency-in': { type: 'string' },
-  'work-limit': { type: 'string' },
-  'include-nodes': { type: 'string' },
-  'include-workloads': { type: 'string' },
-  'exclude-nodes': { type: 'string' },
-  'exclude-workloads': { type: 'string' },
-  'keep-spread': { type: 'boolean' },
-  pack: { type: 'boolean' },
-  'allow-recreate': { type: 'boolean' },
-  'max-downtime': { type: 'string' },
-  'saving-curve': { type: 'boolean' },
+  'allow-recreate': switchFlag('also move pods that must stop before their replacement starts'),
+  'max-downtime': valueFlag('N', 'most replicas that may be recreated'),
+  strategy: valueFlag('NAME', `${STRATEGY_CHOICES.join(', ')} (default: auto)`),
+  alpha: valueFlag(
+    'AMOUNT',
+    'hourly saving that justifies one move or slot (default: 1% of the mean node price)',
+  ),
+  lexicographic: switchFlag('minimize price, then moves, then slots'),
+  'max-slots': valueFlag('N', 'most slots'),
+  'max-moves': valueFlag('N', 'most moves'),
+  'latency-in': valueFlag('WHEN', `when latency limits hold: ${LATENCY_MODES.join(', ')} (default: slots)`),
+  'work-limit': valueFlag('N', 'most work units, about a microsecond each'),
+  'include-nodes': valueFlag('A,B', 'plan only for these nodes'),
+  'include-workloads': valueFlag('A,B', 'move only these workloads (name or namespace/name)'),
+  'exclude-nodes': valueFlag('A,B', 'move nothing from or to these nodes'),
+  'exclude-workloads': valueFlag('A,B', 'do not move these workloads'),
+  'keep-spread': switchFlag('keep spread workloads on at least two nodes and zones (default)'),
+  pack: switchFlag('allow all replicas of a workload on one node'),
+  'saving-curve': switchFlag('show what parts of the plan save'),
   ...CHOICE_FLAGS,
 } as const;
+export const QUESTION_HELP = flagHelp(QUESTION_FLAGS);
 
-type Values = {
-  readonly [Flag in keyof typeof QUESTION_FLAGS]?:
-    | ((typeof QUESTION_FLAGS)[Flag]['type'] extends 'boolean' ? boolean : string)
-    | undefined;
-};
+type Values = FlagValues<typeof QUESTION_FLAGS>;
 
 /** Options as in a request body; what is not given is left out, and values are checked with the snapshot. @throws UsageError */
 export function optionsOf(values: Values): Record<string, unknown> {
   if (values.lexicographic && values.alpha !== undefined)
-    throw new UsageError('--lexicographic has no --alpha');
-  if (values.pack && values['keep-spread']) throw new UsageError('--pack has no --keep-spread');
+    throw new UsageError('--lexicographic conflicts with --alpha');
+  if (values.pack && values['keep-spread']) throw new UsageError('--pack conflicts with --keep-spread');
   const objective = values.lexicographic
     ? { kind: 'lexicographic' }
     : { kind: 'weighted', alpha: values.alpha };
@@ -72,10 +54,11 @@ export function optionsOf(values: Values): Record<string, unknown> {
   });
 }
 
-export const REASONS_HELP = `  --empty A,B          what stops these nodes from all being emptied
-  --explain-limit N    most work units for the reasons`;
-
-export const REASONS_FLAGS = { empty: { type: 'string' }, 'explain-limit': { type: 'string' } } as const;
+export const REASONS_FLAGS = {
+  empty: valueFlag('A,B', 'explain what prevents emptying these nodes together'),
+  'explain-limit': valueFlag('N', 'most work units for the explanation'),
+} as const;
+export const REASONS_HELP = flagHelp(REASONS_FLAGS);
 
 /** What is to be explained, as in a request body. @throws UsageError */
 export function reasonsOf(values: {

@@ -8,12 +8,34 @@ export interface Terminal {
   say(text: string): void;
   /** @returns whether a person said yes; false where nobody can be asked */
   confirm(question: string): Promise<boolean>;
+  /** Width of standard output, if it is a terminal. */
+  readonly columns?: number | undefined;
+  /** Shows a line of progress until the next output. */
+  status?(text: string): void;
   readonly env: Readonly<Record<string, string | undefined>>;
 }
 
+let hasStatus = false;
+
+function status(text: string): void {
+  if (!process.stderr.isTTY || (!hasStatus && text === '')) return;
+  process.stderr.cursorTo(0);
+  process.stderr.write(text.slice(0, (process.stderr.columns || 80) - 1));
+  process.stderr.clearLine(1);
+  hasStatus = text !== '';
+}
+
 export const TERMINAL: Terminal = {
-  out: (text) => process.stdout.write(text),
-  say: (text) => process.stderr.write(`${text}\n`),
+  out(text) {
+    status('');
+    process.stdout.write(text);
+  },
+  say(text) {
+    status('');
+    process.stderr.write(`${text}\n`);
+  },
+  status,
+  columns: process.stdout.columns,
   async confirm(question) {
     if (!process.stdin.isTTY) return false;
     const lines = createInterface({ input: process.stdin, output: process.stderr });

@@ -61,7 +61,7 @@ function isHopeless({ operator, values = [] }: NodeSelectorRequirement): boolean
   return (operator === 'Gt' || operator === 'Lt') && integer(values[0]) === undefined;
 }
 
-function readRequirement(
+export function readRequirement(
   requirement: Claimed<{ key: string; operator: string; values?: string[] }>,
 ): NodeSelectorRequirement[] {
   const key = requirement.needed('key').text();

@@ -1,8 +1,12 @@
 import { type ErrorList, type Path, show } from '../model/input/error-list.ts';
+import { parseTimestamp } from '../model/timestamp.ts';
 import type { Measurements } from './measured-delays.ts';
 
 /** Microseconds in one unit of the column of that name. */
 const UNITS = { microseconds: 1, milliseconds: 1e3, seconds: 1e6 } as const;
+
+/** Spreadsheets may have titles above the header. */
+const TITLE_LINES = 20;
 
 interface Columns {
   from: number;
@@ -16,7 +20,7 @@ interface Columns {
 
 /**
  * Reads a table of latencies (CSV, RFC 4180 without line breaks in fields) as it arrives, piece by piece. Its first line names the columns
- * `from`, `to`, one of `microseconds`, `milliseconds` and `seconds`, and perhaps `time` (Unix seconds), in any order; others are
+ * `from`, `to`, one of `microseconds`, `milliseconds` and `seconds`, and perhaps `time` (Unix seconds or ISO 8601), in any order; others are
  * passed over. An empty latency is unknown.
  */
 export class DelayTable {
@@ -26,6 +30,8 @@ export class DelayTable {
   #columns: Columns | undefined;
   #rest = '';
   #line = 0;
+  #delimiter = ',';
+  #endsWithReturn = false;
 
   constructor(measurements: Measurements, path: Path, errors: ErrorList) {
     this.#measurements = measurements;
@@ -33,7 +39,11 @@ export class DelayTable {
     this.#errors = errors;
   }
 
-  push(text: string): void {
+  push(piece: string): void {
+    if (piece === '') return;
+    // A CRLF may be split between two pieces.
+    const text = (this.#endsWithReturn ? piece.replace(/^\n/, '') : piece).replaceAll(/\r\n?/g, '\n');
+    this.#endsWithReturn = piece.endsWith('\r');
     let start = 0;
     for (let end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', start)) {
       this.#readLine(this.#rest + text.slice(start, end));
@@ -48,15 +58,22 @@ export class DelayTable {
     if (this.#rest !== '') this.#readLine(this.#rest);
     this.#rest = '';
     if (this.#line === 0) this.#wrong('a table without a line that names its columns');
+    else if (!this.#columns)
+      this.#wrong(
+        `the first line must name the columns from, to and one of ${Object.keys(UNITS).join(', ')}`,
+        1,
+      );
   }
 
   #readLine(line: string): void {
     this.#line++;
-    const fields = fieldsOf(line.endsWith('\r') ? line.slice(0, -1) : line);
-    if (this.#line === 1) this.#columns = this.#readHeader(fields);
-    else if (this.#columns && line.trim() !== '') {
-      const fault = this.#readRow(fields, this.#columns);
+    if (this.#columns) {
+      if (/^[\s,;"]*$/.test(line)) return;
+      const fault = this.#readRow(fieldsOf(line, this.#delimiter), this.#columns);
       if (fault !== undefined) this.#wrong(fault);
+    } else if (this.#line <= TITLE_LINES) {
+      this.#delimiter = [',', ';', '\t', '|'].find((each) => this.#readHeader(fieldsOf(line, each))) ?? ',';
+      this.#columns = this.#readHeader(fieldsOf(line, this.#delimiter));
     }
   }
 
@@ -64,11 +81,7 @@ export class DelayTable {
     const names = fields.map((name) => name.trim().toLowerCase());
     const latencies = Object.entries(UNITS).filter(([name]) => names.includes(name));
     const [from, to, time] = ['from', 'to', 'time'].map((name) => names.indexOf(name));
-    if (from < 0 || to < 0 || latencies.length !== 1) {
-      const needed = `from, to and one of ${Object.keys(UNITS).join(', ')}`;
-      this.#wrong(`the first line must name the columns ${needed}`);
-      return undefined;
-    }
+    if (from < 0 || to < 0 || latencies.length !== 1) return undefined;
     const [[name, unit]] = latencies;
     return { from, to, latency: names.indexOf(name), unit, time, count: names.length };
   }
@@ -76,26 +89,28 @@ export class DelayTable {
   /** @returns what is wrong with the row */
   #readRow(fields: readonly string[], { from, to, latency, unit, time, count }: Columns): string | undefined {
     if (fields.length !== count) return `${fields.length} fields, but ${count} columns`;
-    const value = fields[latency].trim();
+    const [source, target, value] = [fields[from].trim(), fields[to].trim(), fields[latency].trim()];
+    if (source === '' || target === '') return `"${source === '' ? 'from' : 'to'}" is empty`;
+    if (this.#delimiter !== ';' && /^[1-9]\d{0,2},\d{3}$/.test(value))
+      return `${show(value)} is ambiguous: use a decimal point and no thousands separator`;
     const moment = time < 0 ? '' : fields[time].trim();
-    const microseconds = value === '' ? Number.NaN : Number(value) * unit;
-    const seconds = moment === '' ? undefined : Number(moment);
+    const microseconds = value === '' ? Number.NaN : Number(value.replace(',', '.')) * unit;
+    const seconds = moment === '' ? undefined : secondsOf(moment);
     if (value !== '' && !(microseconds >= 0)) return `${show(value)} is no latency`;
     if (seconds !== undefined && !(seconds >= 0 && seconds < 2 ** 32))
       return `${show(moment)} is no Unix time in seconds`;
-    this.#measurements.add([fields[from].trim()], [fields[to].trim()], microseconds, seconds);
+    this.#measurements.add([source], [target], microseconds, seconds);
     return undefined;
   }
 
-  #wrong(message: string): void {
-    const line = this.#line;
+  #wrong(message: string, line = this.#line): void {
     this.#errors.add(this.#path, 'format', () => `line ${line}: ${message}`);
   }
 }
 
 /** The fields of a line; one in quotes may hold commas, and quotes twice. */
-function fieldsOf(line: string): string[] {
-  if (!line.includes('"')) return line.split(',');
+function fieldsOf(line: string, delimiter: string): string[] {
+  if (!line.includes('"')) return line.split(delimiter);
   const fields: string[] = [];
   let field = '';
   let isQuoted = false;
@@ -103,10 +118,15 @@ function fieldsOf(line: string): string[] {
     if (line[i] === '"') {
       if (isQuoted && line[i + 1] === '"') field += line[i++];
       else isQuoted = !isQuoted;
-    } else if (line[i] === ',' && !isQuoted) {
+    } else if (line[i] === delimiter && !isQuoted) {
       fields.push(field);
       field = '';
     } else field += line[i];
   }
   return [...fields, field];
+}
+
+function secondsOf(moment: string): number {
+  const seconds = Number(moment);
+  return Number.isNaN(seconds) ? parseTimestamp(moment) / 1000 : seconds;
 }

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, test } from 'vitest';
-import { CALL_GRAPH_HELP, callGraphCommand } from '../../scripts/call-graph-command.ts';
+import { CALL_GRAPH_HELP, callGraphCommand } from '../../client/commands/tools/call-graph.ts';
 import { matrix, series } from '../network/answers.ts';
 
 const web = { from: 'shop/web', to: 'shop/cart' };

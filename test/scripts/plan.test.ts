@@ -2,9 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { planCommand } from '../../client/commands/plan.ts';
+import { readArguments } from '../../client/planning/arguments.ts';
 import { UsageError } from '../../client/terminal/flags.ts';
-import { readArguments } from '../../scripts/plan-arguments.ts';
-import { planCommand } from '../../scripts/plan-command.ts';
 import { Plan } from '../../src/model/plan.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -135,12 +135,12 @@ describe('npm run plan', () => {
   ])('prints the pointers of input errors in %s, with exit code 2', async (_, body, args, pointer) => {
     const { exitCode, stdout, stderr } = await plan(['-', ...args], JSON.stringify(body));
     expect([exitCode, stdout]).toEqual([2, '']);
-    expect(stderr).toMatch(/^-: 1 error\n/);
+    expect(stderr).toMatch(/^error: (-|the request): 1 error\n/);
     expect(stderr).toContain(`\n  ${pointer}`);
   });
 
   test.each([
-    ['text that is no JSON', ['-'], '{"nodes": [}', '1 error\n  (all of it): '],
+    ['text that is no JSON', ['-'], '{"nodes": [}', '-: line 1: '],
     ['a file that does not exist', ['nowhere.json'], '', 'ENOENT'],
     ['an unknown option', ['-', '--fast'], '', "Unknown option '--fast'"],
   ])('ends with exit code 2 for %s', async (_, args, input, message) => {
@@ -152,11 +152,11 @@ describe('npm run plan', () => {
   test('prints help', async () => {
     const { exitCode, stdout } = await plan(['--help']);
     expect(exitCode).toBe(0);
-    expect(stdout).toContain('npm run -s plan -- FILE [options]');
+    expect(stdout).toContain('restow plan [FILE...] [options]');
   });
 
   test('runs as a process, too, and passes its exit code on', () => {
-    const args = ['scripts/plan.ts', '-', '--json'];
+    const args = ['bin/restow.js', 'plan', '-', '--json'];
     const run = spawnSync(process.execPath, args, { cwd: root, input: '{}', encoding: 'utf8' });
     expect([run.status, run.stdout]).toEqual([2, '']);
     expect(run.stderr).toContain('"nodes" is missing');

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { planCommand } from '../../scripts/plan-command.ts';
-import { readRequest, workloadCommand } from '../../scripts/workload-command.ts';
+import { planCommand } from '../../client/commands/plan.ts';
+import { readRequest, workloadCommand } from '../../client/commands/tools/workload.ts';
 import { drawWorkload } from '../../src/workloads/draw-workload.ts';
 
 test('options become the request', () => {
@@ -49,8 +49,8 @@ test.each([
 });
 
 test('runs as a script', () => {
-  const script = join(import.meta.dirname, '../../scripts/workload.ts');
-  const run = spawnSync(process.execPath, [script, '--kind', 'planted'], { encoding: 'utf8' });
+  const script = join(import.meta.dirname, '../../bin/restow.js');
+  const run = spawnSync(process.execPath, [script, 'workload', '--kind', 'planted'], { encoding: 'utf8' });
   expect(run.status).toBe(0);
   expect(run.stderr).toMatch(/^A placement of \d+ per hour exists\.\n$/);
   expect(JSON.parse(run.stdout).nodes).toHaveLength(12);

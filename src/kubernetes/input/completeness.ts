@@ -3,6 +3,14 @@ import type { Dump } from '../dump.ts';
 import { type Kind, kindNamed, metaOf } from '../kinds.ts';
 import { type ClusterPod, controllersOf } from '../pod.ts';
 
+const ONE_NAMESPACE = 'All pods are in the namespace';
+const UNSEEN_PODS = 'The pods of running workloads are missing in';
+
+/** Whether a sign shows that the pods of applications are missing. */
+export function showsMissingPods(sign: string): boolean {
+  return sign === `${ONE_NAMESPACE} kube-system` || sign.startsWith(UNSEEN_PODS);
+}
+
 /** Signs that a dump lacks objects, so that nodes may look emptier than they are or pods less movable. */
 export function signsOfPartialDump(dump: Dump, pods: readonly ClusterPod[]): string[] {
   if (!dump.has('Pod')) return ['There are no Pods'];
@@ -23,10 +31,8 @@ export function signsOfPartialDump(dump: Dump, pods: readonly ClusterPod[]): str
   const isOneNamespace = namespaces.size === 1 && (hasKubelets || namespaces.has('kube-system'));
   return [
     ...(missing.length > 0 ? [`There are no ${missing.map((kind) => `${kind}s`).join(', ')}`] : []),
-    ...(isOneNamespace ? [`All pods are in the namespace ${[...namespaces][0].slice(0, 63)}`] : []),
-    ...(unseen.size > 0
-      ? [`The pods of running workloads are missing in ${[...unseen].join(', ').slice(0, 200)}`]
-      : []),
+    ...(isOneNamespace ? [`${ONE_NAMESPACE} ${[...namespaces][0].slice(0, 63)}`] : []),
+    ...(unseen.size > 0 ? [`${UNSEEN_PODS} ${[...unseen].join(', ').slice(0, 200)}`] : []),
   ];
 }
 

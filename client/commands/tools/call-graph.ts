@@ -1,11 +1,13 @@
-import { Failure, unreachable } from '../client/terminal/failure.ts';
-import { readFlags, UsageError } from '../client/terminal/flags.ts';
-import { type DrawnGraph, readCallGraphRequest } from '../src/api/call-graph-request.ts';
-import type { InputErrors } from '../src/model/input-error.ts';
-import { parseJson } from '../src/model/json-text.ts';
-import { COUNTERS } from '../src/network/traffic-series.ts';
+import { type DrawnGraph, readCallGraphRequest } from '../../../src/api/call-graph-request.ts';
+import type { InputErrors } from '../../../src/model/input-error.ts';
+import { parseJson } from '../../../src/model/json-text.ts';
+import { COUNTERS } from '../../../src/network/traffic-series.ts';
+import { readText } from '../../input/files.ts';
+import { Failure, unreachable } from '../../terminal/failure.ts';
+import { readFlags, UsageError } from '../../terminal/flags.ts';
+import { type Command, print as printResult } from '../command.ts';
 
-export const CALL_GRAPH_HELP = `npm run -s call-graph -- [FILE …] [options]
+export const CALL_GRAPH_HELP = `kubectl restow call-graph [FILE …] [options]
 
 Prints who calls whom with how many bytes per second: docs/call-graphs.md says what is read, and how.
 Files are answers of Prometheus to a query of counters, - is standard input. Or it is asked here:
@@ -20,6 +22,18 @@ Files are answers of Prometheus to a query of counters, - is standard input. Or 
   --replicas              splits calls over pairs of replicas
 
 Exit code: 0 with a graph, 1 when Prometheus can not be reached, 2 when options or input are wrong.`;
+
+const FLAGS = {
+  prometheus: { type: 'string' },
+  window: { type: 'string', default: '10m' },
+  at: { type: 'string' },
+  print: { type: 'string', default: 'json' },
+  before: { type: 'string' },
+  reporters: { type: 'string' },
+  namespace: { type: 'string' },
+  replicas: { type: 'boolean' },
+  help: { type: 'boolean' },
+} as const;
 
 const PRINTS = ['json', 'calls', 'svg', 'dot'] as const;
 
@@ -39,17 +53,7 @@ export async function callGraphCommand(
   ask: (url: URL) => Promise<string>,
 ): Promise<PrintedGraph> {
   try {
-    const { values, positionals } = readFlags(argv, {
-      prometheus: { type: 'string' },
-      window: { type: 'string', default: '10m' },
-      at: { type: 'string' },
-      print: { type: 'string', default: 'json' },
-      before: { type: 'string' },
-      reporters: { type: 'string' },
-      namespace: { type: 'string' },
-      replicas: { type: 'boolean' },
-      help: { type: 'boolean' },
-    });
+    const { values, positionals } = readFlags(argv, FLAGS);
     if (values.help) return { exitCode: 0, stdout: `${CALL_GRAPH_HELP}\n`, stderr: '' };
     const print = PRINTS.find((one) => one === values.print);
     if (print === undefined) throw new UsageError(`--print takes ${PRINTS.join(', ')}`);
@@ -115,3 +119,11 @@ function errorLines({ errors, total }: InputErrors): string {
 function refused(message: string): PrintedGraph {
   return { exitCode: 2, stdout: '', stderr: `${message}\n` };
 }
+
+export const callGraph: Command = {
+  summary: 'Build a call graph from service mesh metrics',
+  help: CALL_GRAPH_HELP,
+  flags: FLAGS,
+  run: async (argv, terminal) =>
+    printResult(await callGraphCommand(argv, readText, async (url) => (await fetch(url)).text()), terminal),
+};

@@ -1,11 +1,12 @@
-import { readFlags, UsageError } from '../client/terminal/flags.ts';
-import { type DrawnWorkload, drawWorkload } from '../src/workloads/draw-workload.ts';
-import { INSTANCE_TYPE_NAMES } from '../src/workloads/instance-types.ts';
-import type { ApplicationsRequest, PlantedRequest } from '../src/workloads/request.ts';
+import { type DrawnWorkload, drawWorkload } from '../../../src/workloads/draw-workload.ts';
+import { INSTANCE_TYPE_NAMES } from '../../../src/workloads/instance-types.ts';
+import type { ApplicationsRequest, PlantedRequest } from '../../../src/workloads/request.ts';
+import { readFlags, UsageError } from '../../terminal/flags.ts';
+import { type Command, print } from '../command.ts';
 
-export const WORKLOAD_HELP = `npm run -s workload -- [options]
+export const WORKLOAD_HELP = `kubectl restow workload [options]
 
-Prints the snapshot of a random deployment, always the same one for the same options: npm run -s plan -- - reads it.
+Prints the snapshot of a random deployment, always the same one for the same options: kubectl restow plan - reads it.
 
   --kind KIND                    applications (default) or planted
 
@@ -90,15 +91,17 @@ function flagOf(field: string): string {
   return field.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }
 
-/** The request that the options make; undefined when help is asked for. @throws UsageError, or a TypeError of parseArgs */
+const FLAGS: Command['flags'] = {
+  ...Object.fromEntries(
+    ['kind', ...Object.keys(READERS)].map((field) => [flagOf(field), { type: 'string' }]),
+  ),
+  help: { type: 'boolean' },
+};
+
+/** The request that the options make; undefined when help is asked for. @throws UsageError */
 export function readRequest(argv: readonly string[]): Record<string, unknown> | undefined {
   const fields = Object.entries(READERS);
-  const flags: Record<string, { type: 'string' | 'boolean' }> = {
-    kind: { type: 'string' },
-    help: { type: 'boolean' },
-  };
-  for (const [field] of fields) flags[flagOf(field)] = { type: 'string' };
-  const { values, positionals } = readFlags(argv, flags);
+  const { values, positionals } = readFlags(argv, FLAGS);
   if (values['help']) return undefined;
   if (positionals.length > 0) throw new UsageError(`${positionals[0]} is no option`);
   const request: Record<string, unknown> = { kind: values['kind'] ?? 'applications' };
@@ -134,3 +137,10 @@ export function workloadCommand(argv: readonly string[]): PrintedWorkload {
 function refused(messages: readonly string[]): PrintedWorkload {
   return { exitCode: 2, stdout: '', stderr: `${[...messages, 'Try --help.'].join('\n')}\n` };
 }
+
+export const workload: Command = {
+  summary: 'Generate a random snapshot from a seed',
+  help: WORKLOAD_HELP,
+  flags: FLAGS,
+  run: async (argv, terminal) => print(workloadCommand(argv), terminal),
+};

@@ -1,0 +1,111 @@
+/** `import { plan, check, toSnapshot } from 'restow'` */
+import { z } from 'zod';
+import { ByteBudget, decodeStream, decompressed } from '../src/input/bytes.ts';
+import { ReadError } from '../src/input/read-error.ts';
+import { isRecord } from '../src/input/record.ts';
+import { ObjectSet } from '../src/kubernetes/input/object-set.ts';
+import { SETTINGS } from '../src/kubernetes/input/settings.ts';
+import { type ClusterSnapshot, toSnapshot as convert } from '../src/kubernetes/to-snapshot.ts';
+import { answerCheck, type CheckAnswer } from '../src/model/check/answer.ts';
+import { AMOUNT_RULES } from '../src/model/input/amount-rules.ts';
+import { inDocumentOrder } from '../src/model/input/document-order.ts';
+import { ErrorList } from '../src/model/input/error-list.ts';
+import { structureOf } from '../src/model/input/structure.ts';
+import type { InputError, InputErrors } from '../src/model/input-error.ts';
+import type { Options } from '../src/model/options.ts';
+import type { Plan, PlanClaim } from '../src/model/plan.ts';
+import { readCheck, readQuestion } from '../src/model/read-question.ts';
+import type { Snapshot } from '../src/model/snapshot.ts';
+import { Prices } from './cluster/prices-file.ts';
+import { embedded } from './planner/embedded.ts';
+import { errorText } from './terminal/input-errors.ts';
+
+// biome-ignore lint/performance/noBarrelFile: the package's entry point
+export { nodesToRemove } from '../src/model/removable.ts';
+export type { CheckAnswer, ClusterSnapshot, InputError, Options, Plan, PlanClaim, Snapshot };
+
+const Settings = z.strictObject({ ...Prices.shape, ...SETTINGS });
+export type Settings = z.infer<typeof Settings>;
+const checkSettings = structureOf(Settings, AMOUNT_RULES);
+
+/** A snapshot, or an object that holds one, such as the result of `toSnapshot`. */
+export type Input = Snapshot | { readonly snapshot: Snapshot; readonly options?: Options };
+
+export class InvalidInputError extends Error {
+  override name = 'InvalidInputError';
+  /** The first 100, each with a JSON pointer. */
+  readonly errors: readonly InputError[];
+
+  constructor(found: InputErrors) {
+    super(errorText('invalid input', found));
+    this.errors = found.errors;
+  }
+}
+
+/** A checked plan. The same input gives the same plan. @throws InvalidInputError */
+export async function plan(input: Input, options?: Options): Promise<Plan> {
+  return embedded.plan(valid(readQuestion(requestOf(input, options))));
+}
+
+/** Checks a plan's moves and figures, by default under the options that it states. @throws InvalidInputError */
+export function check(
+  input: Input,
+  claim: PlanClaim,
+  options: Options | undefined = claim?.options,
+): CheckAnswer {
+  const request = valid(readCheck({ ...requestOf(input, options), plan: claim }));
+  return answerCheck(request.snapshot, request.options, request.plan);
+}
+
+/** Converts Kubernetes objects: a List, or an array of objects and lists. @throws InvalidInputError */
+export function toSnapshot(objects: unknown, settings: Settings = {}): ClusterSnapshot {
+  const set = new ObjectSet();
+  try {
+    set.add(structuredClone(objects), 'objects');
+  } catch (error) {
+    throw asInvalid(error);
+  }
+  return converted(set, settings);
+}
+
+/** As `toSnapshot`, from the text of a JSON or YAML dump or a stream of its bytes. @throws InvalidInputError */
+export async function readDump(
+  dump: string | AsyncIterable<Uint8Array>,
+  settings: Settings = {},
+): Promise<ClusterSnapshot> {
+  const set = new ObjectSet();
+  const text = typeof dump === 'string' ? [dump] : decodeStream(new ByteBudget().count(decompressed(dump)));
+  await set.read(text, 'the dump').catch((error) => {
+    throw asInvalid(error);
+  });
+  return converted(set, settings);
+}
+
+function converted({ list: objects, partial }: ObjectSet, settings: Settings): ClusterSnapshot {
+  const errors = new ErrorList();
+  checkSettings(settings, [], errors);
+  if (errors.total > 0) throw new InvalidInputError(inDocumentOrder(settings, '', [errors]));
+  if (!objects.items.some(({ kind }) => kind === 'Pod'))
+    errors.add(['objects'], 'required', () => 'there are no Pods');
+  const cluster = convert(objects, { ...settings, partial: [...partial] }, errors);
+  if (errors.total > 0) throw new InvalidInputError(inDocumentOrder({ objects }, '', [errors]));
+  return cluster;
+}
+
+function requestOf(input: Input, options: Options | undefined): { snapshot: unknown; options: Options } {
+  const request = isRecord(input) && 'snapshot' in input ? input : { snapshot: input, options: {} };
+  return { snapshot: request.snapshot, options: { ...request.options, ...options } };
+}
+
+function valid<T extends object>(read: T | InputErrors): T {
+  if ('errors' in read) throw new InvalidInputError(read);
+  return read;
+}
+
+function asInvalid(error: unknown): unknown {
+  if (!(error instanceof ReadError)) return error;
+  return new InvalidInputError({
+    errors: [{ pointer: '', code: 'format', message: error.message }],
+    total: 1,
+  });
+}

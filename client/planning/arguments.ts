@@ -1,0 +1,73 @@
+import { parseDuration } from '../../src/kubernetes/pods/duration.ts';
+import { ASK_FLAGS } from '../commands/question.ts';
+import { type FlagValues, readFlags, switchFlag, UsageError, valueFlag } from '../terminal/flags.ts';
+import { optionsOf, REASONS_FLAGS, reasonsOf } from '../terminal/question-arguments.ts';
+
+export const RUN_FLAGS = {
+  out: valueFlag('FILE', 'also save the plan as JSON, for `restow apply`'),
+  json: switchFlag('same as -o json'),
+  catalog: valueFlag('FILE', 'allow new nodes of these instance types; without FILE, those of --prices'),
+  gap: valueFlag('GAP', 'stop once the plan is proved this close to optimal, such as 1%'),
+  'time-limit': valueFlag('DURATION', 'stop the search after this time, such as 10s'),
+  explain: switchFlag('after the plan, print why each node and workload stays'),
+  ...REASONS_FLAGS,
+} as const;
+
+export const PLAN_FLAGS = { ...ASK_FLAGS, ...RUN_FLAGS, help: { type: 'boolean' } } as const;
+export type PlanValues = FlagValues<typeof PLAN_FLAGS> & { readonly files: string[] };
+
+/** @throws UsageError */
+export function readPlanFlags(argv: readonly string[]): PlanValues {
+  const args = argv.map((arg, i) =>
+    arg === '--catalog' && /^-./.test(argv[i + 1] ?? '--') ? '--catalog=' : arg,
+  );
+  const { values, positionals } = readFlags(args, PLAN_FLAGS);
+  if (!values.explain && Object.keys(reasonsOf(values)).length > 0)
+    throw new UsageError('--empty and --explain-limit need --explain');
+  if (values.catalog === '' && values.prices === undefined)
+    throw new UsageError('--catalog needs a FILE, or --prices');
+  if (values.json && (values.output ?? 'json') !== 'json')
+    throw new UsageError('--json conflicts with --output');
+  return { ...values, ...(values.json && { output: 'json' }), files: positionals };
+}
+
+export interface StopRules {
+  /** A fraction. */
+  readonly gap?: number;
+  readonly milliseconds?: number;
+}
+
+/** @throws UsageError */
+export function stopRulesOf({ gap, 'time-limit': time }: PlanValues): StopRules {
+  const rules = {
+    ...(gap !== undefined && { gap: gap.endsWith('%') ? Number(gap.slice(0, -1)) / 100 : Number(gap) }),
+    ...(time !== undefined && { milliseconds: parseDuration(time) ?? parseDuration(`${time}s`) ?? 0 }),
+  };
+  if (rules.gap !== undefined && !(rules.gap >= 0 && rules.gap < 1))
+    throw new UsageError(`--gap is a percentage such as 1%, or a fraction such as 0.01, not ${gap}`);
+  if (rules.milliseconds === 0)
+    throw new UsageError(`--time-limit is a duration such as 10s or 2m, not ${time}`);
+  return rules;
+}
+
+export interface PlanArguments {
+  help: boolean;
+  json: boolean;
+  file: string;
+  options: Record<string, unknown>;
+  reasons?: Record<string, unknown>;
+}
+
+/** The request that the arguments make for one snapshot file. @throws UsageError */
+export function readArguments(argv: readonly string[]): PlanArguments {
+  const values = readPlanFlags(argv);
+  const { help = false, json = false, files } = values;
+  if (!help && files.length !== 1) throw new UsageError(`one FILE is needed, ${files.length} given`);
+  return {
+    help,
+    json,
+    file: files[0] ?? '',
+    options: optionsOf(values),
+    ...(values.explain && { reasons: reasonsOf(values) }),
+  };
+}

@@ -1,0 +1,103 @@
+import type { JsonRecord } from '../../src/input/record.ts';
+import { buildCatalog, type Catalog } from '../../src/kubernetes/groups/catalog.ts';
+import { withinLimits } from '../../src/kubernetes/groups/limits.ts';
+import { groupMinimums, idleNodesNeeded } from '../../src/kubernetes/groups/minimums.ts';
+import { readNodes } from '../../src/kubernetes/groups/templates.ts';
+import { showsMissingPods } from '../../src/kubernetes/input/completeness.ts';
+import { Options } from '../../src/model/options.ts';
+import { occupiedNodes } from '../../src/model/placement.ts';
+import type { Plan } from '../../src/model/plan.ts';
+import { DEFAULT_CURRENCY } from '../../src/model/snapshot.ts';
+import { collectNodeGroups } from '../cluster/collect.ts';
+import { Kube } from '../cluster/kube.ts';
+import { pricesFrom, type Seen, withPoolLabels } from '../cluster/source.ts';
+import { questionOf } from '../commands/question.ts';
+import type { Asked } from '../planner/types.ts';
+import { Failure } from '../terminal/failure.ts';
+import { warner } from '../terminal/layout.ts';
+import type { Terminal } from '../terminal/terminal.ts';
+import type { PlanValues } from './arguments.ts';
+
+export interface PlanRequest {
+  readonly cluster: Seen;
+  readonly asked: Asked;
+  readonly catalog?: Catalog | undefined;
+}
+
+/** Karpenter's default disruption budget. */
+const LIVE_NODES_PER_SLOT = '10%';
+
+/** The flags' request, completed with what the cluster says about its node groups. */
+export async function prepareRequest(
+  values: PlanValues,
+  seen: Seen,
+  terminal: Terminal,
+): Promise<PlanRequest> {
+  const warn = warner(terminal);
+  const { options } = questionOf(values, seen);
+  const parsed = Options.safeParse(options);
+  if (values.catalog !== undefined && seen.origin === 'snapshot')
+    throw new Failure(
+      '--catalog needs a dump or a cluster. For a snapshot, give options.openable in the file.',
+      2,
+    );
+  // The planner reports invalid options.
+  if (!parsed.success || seen.origin === 'snapshot')
+    return { cluster: seen, asked: { snapshot: seen.snapshot, options } };
+  const { budgets, keep, exclude, drain, pools: chosen = [] } = parsed.data;
+  if (seen.origin === 'cluster') options['budgets'] = { nodesPerSlot: LIVE_NODES_PER_SLOT, ...budgets };
+
+  const groups = seen.nodeGroups ?? (await collectNodeGroups(new Kube(values), warn));
+  const selectors = new Set(chosen.map(({ selector }) => JSON.stringify(selector)));
+  const found = groupMinimums(groups, readNodes(seen.collected.all('Node')), warn);
+  const pools = [...chosen, ...found.filter(({ selector }) => !selectors.has(JSON.stringify(selector)))];
+  const cluster = withPoolLabels(seen, pools);
+  if (pools.length > 0) options['pools'] = pools;
+  // Also excluded: filling one would let the plan remove another node in its place.
+  const untouched = [...idleNodesNeeded(cluster.snapshot, pools), ...seeminglyEmpty(cluster)].filter(
+    (node) => !drain?.nodes.includes(node),
+  );
+  if (untouched.length > 0) {
+    options['keep'] = { nodes: [...(keep?.nodes ?? []), ...untouched] };
+    options['exclude'] = { ...exclude, nodes: [...(exclude?.nodes ?? []), ...untouched] };
+  }
+  const catalog = values.catalog === undefined ? undefined : catalogOf(values.catalog, cluster, groups, warn);
+  if (catalog) options['openable'] = catalog.offers.map(({ pool }) => pool);
+  return { cluster, catalog, asked: { snapshot: cluster.snapshot, options } };
+}
+
+/** In a dump that lacks pods, a node without any is probably not empty. It is neither removed nor filled. */
+function seeminglyEmpty({ snapshot, warnings }: Seen): string[] {
+  if (!warnings.some(({ code, subject }) => code === 'partial-dump' && showsMissingPods(subject))) return [];
+  const occupied = occupiedNodes(snapshot);
+  return snapshot.nodes.map(({ name }) => name).filter((name) => !occupied.has(name));
+}
+
+function catalogOf(
+  file: string,
+  { snapshot, collected, given = {} }: Seen,
+  groups: readonly JsonRecord[],
+  warn: (text: string) => void,
+): Catalog {
+  const { prices: rows = [], currency } = file === '' ? given : pricesFrom(file, warn);
+  const expected = snapshot.currency ?? DEFAULT_CURRENCY;
+  if (currency !== undefined && currency !== expected)
+    throw new Failure(`${file}: the catalog is in ${currency}, the node prices are in ${expected}`, 2);
+  return buildCatalog(
+    rows,
+    { snapshot, groups, nodes: collected.all('Node'), pods: collected.all('Pod') },
+    warn,
+  );
+}
+
+/** NodePool limits span instance types, which the solver cannot express. A plan beyond them is redone with fewer offers. */
+export async function planWithinLimits(
+  { asked, catalog }: PlanRequest,
+  plan: (asked: Asked) => Promise<Plan>,
+): Promise<{ answer: Plan; asked: Asked }> {
+  const answer = await plan(asked);
+  const openable = catalog && withinLimits(catalog.offers, answer.opened ?? []);
+  if (openable === undefined) return { answer, asked };
+  const narrowed = { ...asked, options: { ...asked.options, openable } };
+  return { answer: await plan(narrowed), asked: narrowed };
+}

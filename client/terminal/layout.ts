@@ -1,0 +1,57 @@
+import wrapAnsi from 'wrap-ansi';
+import type { Terminal } from './terminal.ts';
+
+const LABEL_WIDTH = 10;
+
+export function widthOf({ columns, env }: Terminal): number {
+  return Math.max(40, columns || Number(env['COLUMNS']) || 80);
+}
+
+/** A label, and a text that wraps beside it. */
+export function labelled(label: string, text: string, width: number, indent = LABEL_WIDTH): string {
+  return (
+    label.padEnd(indent) +
+    wrapAnsi(text, width - indent, { hard: true }).replaceAll('\n', `\n${' '.repeat(indent)}`)
+  );
+}
+
+/** As many names as fit in the given characters. */
+export function someOf(names: readonly string[], characters: number): string {
+  let length = 0;
+  const shown = names.filter((name, i) => {
+    length += name.length + 2;
+    return i === 0 || length <= characters;
+  });
+  return shown.join(', ') + (shown.length < names.length ? ` and ${names.length - shown.length} more` : '');
+}
+
+/** One message for each code. */
+export function condensed(warnings: readonly { code: string; subject: string; message: string }[]): string[] {
+  return [...Map.groupBy(warnings, ({ code }) => code).values()].map((group) => {
+    const [{ subject, message }] = group;
+    if (group.length === 1) return message;
+    if (!message.startsWith(`${subject}: `)) return `${message} (${group.length - 1} more like this)`;
+    return (
+      someOf(
+        group.map((each) => each.subject),
+        group[0].code === 'partial-dump' ? 400 : 70,
+      ) + message.slice(subject.length)
+    );
+  });
+}
+
+/** A command that can be pasted into a shell, continued over lines where it is too wide. */
+export function shellCommand(words: readonly string[], width: number): string {
+  const isWindows = process.platform === 'win32';
+  const quoted = (word: string): string => (isWindows ? `"${word}"` : `'${word.replaceAll("'", "'\\''")}'`);
+  const lines = [' '];
+  for (const word of words.map((each) => (/^[\w@%+=:,./-]+$/.test(each) ? each : quoted(each)))) {
+    if (!isWindows && `${lines.at(-1)} ${word} \\`.length > width) lines.push('   ');
+    lines[lines.length - 1] += ` ${word}`;
+  }
+  return lines.join(' \\\n');
+}
+
+export function warner(terminal: Terminal): (text: string) => void {
+  return (text) => terminal.say(labelled('Warning:', text, widthOf(terminal), 9));
+}

@@ -1,0 +1,164 @@
+import { RATES } from '../../src/kubernetes/nodes/estimate.ts';
+import { counted } from '../../src/model/counted.ts';
+import { money } from '../../src/model/decimal.ts';
+import type { Plan } from '../../src/model/plan.ts';
+import { nodesToRemove } from '../../src/model/removable.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
+import type { Blocker, Blockers } from '../planning/blockers.ts';
+import { condensed, labelled, someOf } from './layout.ts';
+import { costLine, details, percent, planDetails, savingCurve } from './plan-table.ts';
+import { textTable } from './text-table.ts';
+
+const HOURS_PER_MONTH = 730n;
+const MOVES_SHOWN = 8;
+
+type Line = readonly [label: string, text: string | false];
+
+function render(lines: readonly Line[], width: number): string {
+  return lines.flatMap(([label, text]) => (text ? `${labelled(label, text, width)}\n` : [])).join('');
+}
+
+function monthly(perHour: bigint, { cost, assumptions }: Plan): string {
+  const amount = Number(perHour * HOURS_PER_MONTH) / Number(money(1));
+  const text = amount.toLocaleString('en-US', { minimumFractionDigits: 2, maximumFractionDigits: 2 });
+  return `${assumptions?.estimatedPrices ? 'an estimated ' : ''}${text} ${cost.currency} per month`;
+}
+
+/** The first screen of a plan. @param isWide list every node, move and warning */
+export function planSummary(plan: Plan, snapshot: Snapshot, width: number, isWide: boolean): string {
+  const list = (names: readonly string[]): string =>
+    names.length === 0
+      ? ''
+      : `${counted(names.length, 'nodes')}: ${someOf(names, isWide ? Number.POSITIVE_INFINITY : 2 * width - 50)}`;
+  const idle = plan.returnable.reduce((sum, { pricePerHour = '0' }) => sum + money(pricePerHour), 0n);
+  const unpriced = snapshot.nodes
+    .filter(({ pricePerHour }) => pricePerHour === undefined)
+    .map(({ name }) => name);
+  const controlPlane = snapshot.nodes.filter(({ removableReason }) => removableReason === 'control-plane');
+  const head = render(
+    [
+      ['Cost', costLine(plan, unpriced.length, snapshot.nodes.length)],
+      [
+        'Saving',
+        monthly(money(plan.cost.saved), plan) +
+          (idle > 0n
+            ? `, plus ${monthly(idle, plan)} for ${counted(plan.returnable.length, 'already empty nodes')}`
+            : ''),
+      ],
+      ['Remove', list(nodesToRemove(plan)) || 'no nodes'],
+      ['Add', list((plan.opened ?? []).map(({ node }) => node))],
+      ['Keep', controlPlane.length > 0 && counted(controlPlane.length, 'control plane nodes')],
+      ['Moves', disruption(plan)],
+      ['Status', status(plan, unpriced.length > 0)],
+      ...details(plan).map((line): Line => [line.slice(0, 10), line.slice(10)]),
+      [
+        'Prices',
+        plan.assumptions?.estimatedPrices === true &&
+          `estimated at ${RATES.cpu} USD per vCPU, ${RATES.memoryGi} per GiB and ${RATES.gpu} per GPU an hour, spot at ${RATES.spotPercent} %. \`restow prices\` writes a file for --prices.`,
+      ],
+      [
+        'No price',
+        unpriced.length > 0 &&
+          `${list(unpriced)}. They count as free, so the plan may fill them. Add them to --prices; \`restow prices\` lists the rows.`,
+      ],
+    ],
+    width,
+  );
+  const rest = isWide
+    ? [planDetails(plan)]
+    : [
+        fewMoves(plan, width),
+        savingCurve(plan)
+          .map((line) => `${line}\n`)
+          .join(''),
+        notes(plan, width),
+      ];
+  return [head, ...rest].filter(Boolean).join('\n');
+}
+
+function disruption({ objective, downtime }: Plan): string {
+  if (objective.moves === 0) return 'none';
+  const down = downtime === 0 ? 'no downtime' : `${counted(downtime, 'replicas')} down once`;
+  return `${counted(objective.moves, 'moves')} in ${counted(objective.slots, 'slots')}, ${down}`;
+}
+
+function status(
+  { status, objective, binding, options, violations = [], assumptions }: Plan,
+  lacksPrices: boolean,
+): string {
+  if (violations.length > 0) return `infeasible: ${counted(violations.length, 'broken rules')}`;
+  const open = objective.levels.find(({ gap }) => Number(gap) > 0);
+  const proof =
+    status === 'optimal' || !open
+      ? 'proved optimal'
+      : `${open.name === 'weighted' ? '' : `${open.name} `}gap at most ${percent(open.gap)}`;
+  const prices = lacksPrices ? 'known' : assumptions?.estimatedPrices ? 'estimated' : 'given';
+  const limits = binding.length > 0 ? `; limited by ${binding.join(', ')}` : '';
+  return `checked; ${proof} for the existing ${options.openable ? 'and catalog ' : ''}nodes, the movable pods and the ${prices} prices${limits}`;
+}
+
+function fewMoves({ slots }: Plan, width: number): string {
+  const rows = slots.flatMap(({ moves }, i) =>
+    moves.map(({ workload, from, to }) => [`${i + 1}`, workload, from, to]),
+  );
+  if (rows.length === 0) return '';
+  const lines = textTable([['Slot', 'Workload', 'From', 'To'], ...rows.slice(0, MOVES_SHOWN)]);
+  const fits = rows.length <= MOVES_SHOWN && lines.every((line) => line.length <= width);
+  return fits ? `${lines.join('\n')}\n` : 'Use -o wide to list every move.\n';
+}
+
+function notes(plan: Plan, width: number): string {
+  const first = (entries: readonly { message: string }[] = []): string | false =>
+    entries.length > 0 &&
+    entries[0].message + (entries.length > 1 ? ` (and ${entries.length - 1} more)` : '');
+  // These have their own lines.
+  const warnings = plan.warnings.filter(
+    ({ code }) => !['no-price', 'estimated-prices', 'all-pinned'].includes(code),
+  );
+  return render(
+    [
+      ['Breaks', first(plan.violations)],
+      ['Unmet', first([...(plan.unmet ?? []), ...(plan.unreached ?? [])])],
+      ['Inherited', first(plan.inherited)],
+      [
+        'Would fit',
+        someOf(
+          (plan.wouldFit ?? []).map(({ workload }) => workload),
+          width - 25,
+        ),
+      ],
+      ...condensed(warnings).map((text): Line => ['Warning', text]),
+    ],
+    width,
+  );
+}
+
+/** What holds the saving back. */
+export function blockersSummary({ price, largest, combined }: Blockers, plan: Plan, width: number): string {
+  if (largest.length === 0) return '';
+  const bill = money(plan.cost.before);
+  const isPriced = bill > 0n && !plan.warnings.some(({ code }) => code === 'no-price');
+  const effect = ({ saving, price: held }: Blocker): string => {
+    if (saving === undefined) return `frees up to ${monthly(held, plan)}`;
+    return saving > 0n ? `saves ${monthly(saving, plan)} more` : 'gave no further saving on its own';
+  };
+  return render(
+    [
+      [
+        'Pinned',
+        `pins hold ${isPriced ? `${(price * 100n) / bill} % of the bill, ` : ''}${monthly(price, plan)}`,
+      ],
+      ...largest.map(
+        (one, i): Line => [
+          `       ${i + 1}.`,
+          `${one.cause} (${counted(one.nodes, 'nodes')}): ${one.remedy}; ${effect(one)}`,
+        ],
+      ),
+      [
+        'Together',
+        combined !== undefined && `${combined.remedy} saves ${monthly(combined.saving, plan)} more`,
+      ],
+    ],
+    width,
+  );
+}

@@ -1,0 +1,29 @@
+import { copyFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { build } from 'vite';
+
+export const ROOT = join(import.meta.dirname, '..');
+
+/** Bundles the command as `main.mjs`, with all that it needs at run time. @param entries further modules, by name */
+export async function bundle(folder: string, entries: Record<string, string> = {}): Promise<void> {
+  await build({
+    root: ROOT,
+    configFile: false,
+    logLevel: 'warn',
+    publicDir: false,
+    ssr: { noExternal: true },
+    build: {
+      ssr: true,
+      target: 'node22',
+      outDir: folder,
+      emptyOutDir: true,
+      license: { fileName: 'THIRD-PARTY-LICENSES.md' },
+      rolldownOptions: {
+        input: { main: 'client/kubectl-restow.ts', ...entries },
+        output: { entryFileNames: '[name].mjs', chunkFileNames: '[name]-[hash].mjs' },
+      },
+    },
+  });
+  // HiGHS looks for it beside itself.
+  copyFileSync(join(ROOT, 'node_modules/highs/build/highs.wasm'), join(folder, 'highs.wasm'));
+}

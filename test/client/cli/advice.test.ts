@@ -1,0 +1,213 @@
+import { expect, test } from 'vitest';
+import { nodesToRemove } from '../../../src/model/removable.ts';
+import { budget, controller, deployment, list, pod, statefulSet } from '../../kubernetes/objects.ts';
+import { big, harness, priced, small, web } from './harness.ts';
+
+const { file, restow, plan } = harness();
+const SAFE = { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'true' };
+const staticPod = pod('etcd-big', 'big', { annotations: { 'kubernetes.io/config.mirror': 'x' } });
+const volume = (source: object, key: string, phase = 'Bound') => ({
+  apiVersion: 'v1',
+  kind: 'PersistentVolume',
+  metadata: { name: 'data' },
+  status: { phase },
+  spec: {
+    ...source,
+    persistentVolumeReclaimPolicy: 'Retain',
+    nodeAffinity: {
+      required: { nodeSelectorTerms: [{ matchExpressions: [{ key, operator: 'In', values: ['big'] }] }] },
+    },
+  },
+});
+const labelled = (key: string, value = '') => priced('big', 10, { labels: { [key]: value } });
+
+test.each([
+  ['kubeadm', [labelled('node-role.kubernetes.io/control-plane')]],
+  ['RKE', [labelled('node-role.kubernetes.io/controlplane', 'true')]],
+  ['etcd', [labelled('node-role.kubernetes.io/etcd', 'true')]],
+  ['kOps', [labelled('kubernetes.io/role', 'master')]],
+  ['MicroK8s', [labelled('node.kubernetes.io/microk8s-controlplane', 'microk8s-controlplane')]],
+  [
+    'a taint',
+    [
+      priced('big', 10, {
+        spec: { taints: [{ key: 'node-role.kubernetes.io/master', effect: 'PreferNoSchedule' }] },
+      }),
+    ],
+  ],
+  ['a static pod', [big, staticPod]],
+  [
+    'an annotation',
+    [priced('big', 10, { annotations: { 'cluster-autoscaler.kubernetes.io/scale-down-disabled': 'true' } })],
+  ],
+  ['a retained volume', [labelled('host', 'big'), volume({ local: {} }, 'host', 'Released')]],
+  [
+    'a local CSI volume',
+    [
+      labelled('topology.topolvm.io/node', 'big'),
+      volume({ csi: { driver: 'topolvm.io' } }, 'topology.topolvm.io/node'),
+    ],
+  ],
+])('a node marked by %s stays paid for, with or without replicas', async (_, marked) => {
+  for (const pods of [[], web]) {
+    const result = await plan(file(list(marked, small, pods)));
+    expect([result.cost.before, result.cost.after, nodesToRemove(result)]).toEqual(['11', '10', ['small']]);
+  }
+});
+
+test('a node that the plan fills is not offered for removal', async () => {
+  const result = await plan(file(list(big, priced('small', 1), priced('spare', 5), web)));
+  expect(result.returnable).toEqual([{ node: 'spare', pricePerHour: '5' }]);
+  expect(nodesToRemove(result)).toEqual(['big', 'spare']);
+});
+
+test.each([
+  { 'node-lifecycle': 'spot' },
+  { lifecycle: 'Ec2Spot' },
+  { 'node-role.kubernetes.io/spot-worker': 'true' },
+])('%j marks a spot node', async (labels) => {
+  expect((await plan(file(list(big, priced('small', 1, { labels }), web)))).slots).toEqual([]);
+});
+
+const owned = (apiVersion: string, kind: string, annotations = {}) => [
+  pod('one', 'big', { metadata: controller(apiVersion, kind, 'one'), annotations }),
+];
+const operated = statefulSet('db', ['big'], {
+  set: { metadata: controller('db.example/v1', 'Database', 'db') },
+});
+const scratch = { spec: { volumes: [{ name: 'tmp', emptyDir: {} }] } };
+const rollout = (name: string) => [
+  {
+    ...web[1],
+    metadata: { name, namespace: 'shop', ...controller('argoproj.io/v1alpha1', 'Rollout', 'web') },
+    spec: web[0]['spec'],
+  },
+  pod(`${name}-0`, 'big', { labels: { app: 'web' }, metadata: controller('apps/v1', 'ReplicaSet', name) }),
+];
+const protectedFor = (duration: string) => [
+  ...deployment('web', ['big'], {
+    annotations: { 'karpenter.sh/do-not-disrupt': duration },
+    status: { startTime: '2026-01-01T00:00:00Z' },
+  }),
+  pod('later', 'small', { status: { phase: 'Succeeded', startTime: '2026-01-01T02:00:00Z' } }),
+];
+
+test.each([
+  ['kube-system', 'surge', deployment('dns', ['big'], { namespace: 'kube-system' })],
+  [
+    'an add-on',
+    'surge',
+    deployment('dns', ['big'], {
+      deployment: { metadata: { labels: { 'addonmanager.kubernetes.io/mode': 'Reconcile' } } },
+    }),
+  ],
+  [
+    "GKE's packing profile",
+    'surge',
+    deployment('web', ['big'], { spec: { schedulerName: 'gke.io/optimize-utilization-scheduler' } }),
+  ],
+  ['a node with a Kruise daemon', 'surge', [...web, ...owned('apps.kruise.io/v1alpha1', 'DaemonSet')]],
+  ['an Argo Rollout', 'surge', rollout('web-1')],
+  ['an expired protection', 'surge', protectedFor('1h30m')],
+  [
+    'maxSurge 0',
+    'recreate',
+    deployment('web', ['big'], { deployment: { spec: { strategy: { rollingUpdate: { maxSurge: 0 } } } } }),
+  ],
+  ['a consenting custom owner', 'recreate', owned('x.example/v1', 'Thing', SAFE)],
+  ['a ReplicationController', 'recreate', owned('v1', 'ReplicationController')],
+  [
+    'an operator with a budget',
+    'recreate',
+    [...operated, budget('db', { maxUnavailable: 1, selector: { matchLabels: { app: 'db' } } })],
+  ],
+  [
+    'an updated OnDelete set',
+    'recreate',
+    statefulSet('db', ['big'], {
+      set: { spec: { updateStrategy: { type: 'OnDelete' } }, status: { currentRevision: 'r0' } },
+    }),
+  ],
+  [
+    'a set with an injected emptyDir',
+    'recreate',
+    [statefulSet('db', ['big'])[0], statefulSet('db', ['big'], scratch)[1]],
+  ],
+])('a pod of %s moves by %s', async (_, mode, objects) => {
+  const { cost, slots } = await plan(file(list(big, small, objects)), '--allow-recreate');
+  expect([cost.after, slots[0].moves[0].mode]).toEqual(['1', mode]);
+});
+
+test.each([
+  ['job', owned('batch/v1', 'Job')],
+  ['owner-unknown', owned('x.example/v1', 'Thing')],
+  ['owner-operated', operated],
+  ['empty-dir', statefulSet('db', ['big'], scratch)],
+  ['do-not-disrupt', protectedFor('4h')],
+  ['other-scheduler', deployment('web', ['big'], { spec: { schedulerName: 'mine' } })],
+  ['local-volume', deployment('web', ['big'], { spec: { volumes: [{ name: 'v', hostPath: {} }] } })],
+])('the pin %s is priced, lifted by its flag, and remembered by the plan', async (pin, objects) => {
+  const dump = file(list(big, small, objects));
+  const { text } = await restow('plan', dump);
+  expect(text).toContain('pins hold 90 % of the bill');
+  const [, flags] =
+    new RegExp(`1. ${pin} \\(1 node\\): (.*?); saves 6,570.00 USD per month more`).exec(text) ?? [];
+  const lifted = await plan(dump, ...flags.split(' '));
+  expect(lifted.cost.after).toBe('1');
+  expect((await restow('check', file(lifted), dump)).code).toBe(0);
+  expect((await restow('check', file({ ...lifted, assumptions: undefined }), dump)).code).toBe(1);
+});
+
+test.each([
+  [
+    'node-name',
+    deployment('web', ['big'], {
+      deployment: { spec: { template: { spec: { nodeName: 'big', containers: [] } } } },
+    }),
+  ],
+  ['rollout-under-way', [...rollout('web-1'), ...rollout('web-2')]],
+  ['owner-unknown', owned('apps/v1', 'ReplicaSet', SAFE)],
+  ['bare-pod', [pod('one', 'big', { annotations: SAFE })]],
+])('no flag lifts the fact %s', async (pin, objects) => {
+  const { text } = await restow(
+    'plan',
+    file(list(big, small, objects)),
+    '--allow-recreate',
+    '--unpin',
+    'owner-unknown',
+  );
+  expect(text).toMatch(new RegExp(`11 -> 10 .* 1. ${pin} \\(1 node\\): [a-z].*frees up to 7,300.00`));
+});
+
+test('partial dumps are refused or named, with the command for a full one', async () => {
+  expect(await restow('plan', file(list(big)))).toMatchObject({
+    code: 2,
+    err: expect.stringMatching(/no Pods.*kubectl get/),
+  });
+  expect((await restow('plan', file(list(big, web[2])))).err).toMatch(
+    /no Deployments, ReplicaSets.*kubectl get/,
+  );
+  const system = file(
+    list(big, priced('small', 1), deployment('dns', ['big'], { namespace: 'kube-system' })),
+  );
+  expect((await restow('plan', system)).text).toMatch(/Remove no nodes.*looks partial/);
+});
+
+test('a large plan fits one screen, and -o wide lists every move', async () => {
+  const names = Array.from({ length: 60 }, (_, i) => `ip-10-0-0-${i}.eu-central-1.compute.internal`);
+  const args = [
+    file(list(...names.map((name, i) => [priced(name, 1), ...deployment(`app${i}`, [name])]))),
+    '--strategy',
+    'heuristic',
+  ];
+  const { out } = await restow('plan', ...args);
+  expect(out).toContain('32,850.00 USD per month\nRemove    45 nodes');
+  expect(out.split('\n').length).toBeLessThan(24);
+  expect(
+    out
+      .slice(0, out.indexOf('Next'))
+      .split('\n')
+      .filter((line) => line.length > 80),
+  ).toEqual([]);
+  expect((await restow('plan', ...args, '-o', 'wide')).out.match(/surge$/gm)).toHaveLength(45);
+});

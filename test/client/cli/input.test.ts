@@ -1,0 +1,163 @@
+import { truncateSync } from 'node:fs';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { gzipSync } from 'node:zlib';
+import fc from 'fast-check';
+import { pack } from 'tar-stream';
+import { describe, expect, test } from 'vitest';
+import { stringify } from 'yaml';
+import { JsonSplitter } from '../../../src/input/json-splitter.ts';
+import { ObjectSet } from '../../../src/kubernetes/input/object-set.ts';
+import { list } from '../../kubernetes/objects.ts';
+import { big, harness, priced, small, web } from './harness.ts';
+
+const { folder, file, restow, plan } = harness();
+const items = [big, ...small, ...web];
+const json = JSON.stringify(list(items), null, 2);
+const utf16 = (text: string) => Buffer.from(`\uFEFF${text}`, 'utf16le');
+const typed = [...Map.groupBy(items, ({ kind }) => `${kind}`)].map(([kind, own]) => ({
+  apiVersion: own[0]['apiVersion'],
+  items: own.map(({ kind: _, apiVersion: __, ...rest }) => rest),
+  kind: `${kind}List`,
+}));
+const LOG =
+  '\n==== START logs for container main of pod shop/web-0 ====\n{"cut": "off==== END logs for container main of pod shop/web-0 ====\n';
+const clusterInfo = typed.map((each) => JSON.stringify(each, null, 4)).join(LOG);
+const bundle = {
+  'bundle/app/broken.json': `{"a": oops}${' '.repeat(200_000)}`,
+  ...Object.fromEntries(
+    typed.map(({ kind, items }) => [
+      `bundle/cluster-resources/${kind.replace('List', 's').toLowerCase()}/jobs.json`,
+      JSON.stringify(items),
+    ]),
+  ),
+  'bundle/cluster-resources/pods-errors.json': '["forbidden"]',
+  'bundle/namespaces/shop/pods/web-0.yaml': stringify(web[2]),
+  'bundle/app.log': 'listening',
+};
+
+async function archive(files: Record<string, string>) {
+  const tar = pack();
+  for (const [name, text] of Object.entries(files)) tar.entry({ name }, text);
+  tar.finalize();
+  return buffer(tar);
+}
+const tar = await archive(bundle);
+const clean = await plan(file(json));
+
+test.each([
+  ['an array', items],
+  ['concatenated objects', items.map((each) => JSON.stringify(each)).join('')],
+  ['the same List twice', json + json],
+  ['typed lists', typed],
+  ['YAML documents', items.map((each) => stringify(each)).join('---\n')],
+  ['appended YAML', typed.map((each) => stringify(each)).join('')],
+  ['cluster-info dump', clusterInfo],
+  ['UTF-8 with a BOM and CRLF', `\uFEFF${json.replaceAll('\n', '\r\n')}`],
+  ['UTF-16LE', utf16(json)],
+  ['UTF-16BE', utf16(json).swap16()],
+  ['gzip', gzipSync(json)],
+  ['a tar', tar],
+  ['a tar.gz', gzipSync(tar)],
+])("%s gives the clean file's plan", async (_, content) => {
+  expect(await plan(file(content))).toEqual(clean);
+});
+
+test('so do a folder, several files, and the snapshot in any format', async () => {
+  expect(clean.cost).toMatchObject({ before: '11', after: '1' });
+  for (const [name, text] of Object.entries(bundle)) file(text, name);
+  expect(await plan(join(folder, 'bundle'))).toEqual(clean);
+  expect(await plan(...typed.map((each) => file(each)))).toEqual(clean);
+  for (const format of ['json', 'yaml'])
+    expect(await plan(file(utf16((await restow('snapshot', file(json), '-o', format)).out)))).toEqual(clean);
+});
+
+const aliases = Array.from({ length: 30 }, (_, i) => `a${i + 1}: &a${i + 1} [*a${i}, *a${i}]`).join('\n');
+
+test.each([
+  ['found no Nodes or Pods', ''],
+  ['truncated', json.slice(0, -20)],
+  ['line 3', '{"items": [\n{"kind": "Node"},\n{"kind": secret}]}'],
+  ['line 2: invalid YAML', 'a: 1\n b: 2'],
+  ['neither Kubernetes objects', 'NAME STATUS\nbig Ready'],
+  ['item 1 is not a Kubernetes object', [big, 7]],
+  ['Node big differs', [...items, priced('big', 3)]],
+  ['cannot be combined', `${json}{"nodes": [], "workloads": []}`],
+  ['json-duplicate-key', '{"nodes": [], "nodes": [], "workloads": []}'],
+  ['gzip data is damaged', gzipSync(json).subarray(0, 99)],
+  ['archive is damaged', tar.subarray(0, 3000)],
+  ['pods.json: line', await archive({ 'pods.json': json.slice(0, -20) })],
+  ['is not text', new Uint8Array(9)],
+  ['levels deep', '['.repeat(9999)],
+  ['aliases expand', `a0: &a0 [1]\n${aliases}`],
+])('bad input is refused: %s', async (message, content) => {
+  const result = await restow('plan', file(content));
+  expect(result).toMatchObject({ code: 2, out: '', err: expect.stringContaining(message) });
+  expect(result.err).not.toContain('secret');
+});
+
+test('oversized input is refused, packed or not', async () => {
+  const sparse = file('');
+  truncateSync(sparse, 5 * 2 ** 30);
+  expect((await restow('plan', sparse)).err).toContain('limit of 4096 MiB');
+  expect((await restow('plan', file(gzipSync(Buffer.alloc(70 * 2 ** 20, 'a'))))).err).toContain(
+    '500 times its size',
+  );
+});
+
+test('chunk boundaries change nothing', async () => {
+  fc.assert(
+    fc.property(fc.array(fc.jsonValue()), fc.integer({ min: 1, max: 9 }), (values, size) => {
+      const text = JSON.stringify({ note: '\\"items":[', objects: { items: values }, items: values });
+      const splitter = new JsonSplitter((item) => item);
+      const chunks = text.match(new RegExp(`.{1,${size}}`, 'gs')) ?? [];
+      expect(chunks.flatMap((chunk) => splitter.push(chunk))).toEqual([JSON.parse(text)]);
+    }),
+    { seed: 1, numRuns: 200 },
+  );
+  const set = new ObjectSet();
+  await set.read([...clusterInfo], 'dump');
+  expect([set.size, ...set.partial]).toEqual([items.length, expect.stringContaining('most namespaces')]);
+});
+
+test('check judges the plan inside a file, and nothing else passes for one', async () => {
+  const broken = JSON.stringify(clean).replace('web-0', 'gone');
+  const check = (content: unknown) => restow('check', file(content), file(json));
+  expect((await check({ plan: clean })).code).toBe(0);
+  for (const content of [utf16(broken), `{"id": "job", "plan": ${broken}}`])
+    expect((await check(content)).code).toBe(1);
+  for (const content of ['', [], { slots: [null] }, (await restow('plan', file(json))).out])
+    expect(await check(content)).toMatchObject({ code: 2, err: expect.stringContaining('is no plan') });
+});
+
+test('control characters of foreign text do not reach the terminal', async () => {
+  const { err } = await restow(
+    'plan',
+    file([{ kind: 'Pod', metadata: { name: 'a\u001b[2J\u0007\u202Eb' } }, big]),
+  );
+  expect(err).toContain('Pod default/ab');
+});
+
+describe('delays', () => {
+  test.each([
+    'from,to,milliseconds\ra,b,1.5\r',
+    'Latency\r\n\r\nfrom;to;milliseconds\r\na;b;1,5\r\n;;\r\n',
+    utf16('from\tto\tmilliseconds\na\tb\t1.5'),
+    'from,to,milliseconds,time\nb,a,9,2026-11-02T10:00:00+01:00\na,b,1.5,2026-11-02T10:00:00Z',
+  ])('reads table %#', async (content) => {
+    const { out } = await restow('delays', file(content), '--max-age', '3');
+    expect(JSON.parse(out).latency.pairs).toEqual([{ from: 'a', to: 'b', microseconds: 1500 }]);
+  });
+
+  test.each([
+    ['Total,,3', [], 'line 2: "to" is empty'],
+    ['a,b,x', [], 'line 2: "x" is no latency'],
+    ['a,b,"1,200"', [], 'ambiguous'],
+    ['', ['--by', 'zone'], '--by zone needs --nodes'],
+  ])('refuses %j %j', async (row, flags, message) => {
+    expect(await restow('delays', file(`from,to,seconds\n${row}`), ...flags)).toMatchObject({
+      code: 2,
+      err: expect.stringContaining(message),
+    });
+  });
+});

@@ -1,0 +1,113 @@
+import { join } from 'node:path';
+import { expect, test, vi } from 'vitest';
+import { RESOURCES } from '../../../client/cluster/resources.ts';
+import { nodesToRemove } from '../../../src/model/removable.ts';
+import { controller, deployment, list, pod } from '../../kubernetes/objects.ts';
+import { served } from '../served.ts';
+import { harness, priced, TYPE } from './harness.ts';
+
+const { folder, file, restow, plan } = harness();
+const ZONE = 'topology.kubernetes.io/zone';
+const GROUP = 'eks.amazonaws.com/nodegroup';
+const names = ['n1', 'n2', 'n3', 'n4'];
+const workers = (labels: object, spec = {}) =>
+  names.map((name) => priced(name, 10, { labels: { [TYPE]: 'm5.xlarge', [ZONE]: 'a', ...labels }, spec }));
+const apps = (spec = {}) => names.flatMap((name) => deployment(`app-${name}`, [name], { spec }));
+const status = (text: string) => ({
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  metadata: { name: 'cluster-autoscaler-status' },
+  data: { status: text },
+});
+const minimumOfThree = status('nodeGroups:\n- name: eks-web-1a2b\n  health: {minSize: 3}');
+
+test.each([
+  ['a flag', [], ['--pool', `${GROUP}=web:3`]],
+  ['the YAML status', [minimumOfThree], []],
+  [
+    'the text status',
+    [status('NodeGroups:\n  Name:   eks-web-1a2b\n  Health: Healthy (ready=4 (minSize=3, maxSize=9))')],
+    [],
+  ],
+])('a minimum from %s holds, also for empty nodes', async (_, objects, flags) => {
+  for (const pods of [apps(), deployment('one', ['n1'])]) {
+    const dump = file(list(workers({ [GROUP]: 'web' }), pods, objects));
+    const result = await plan(dump, ...flags);
+    expect(nodesToRemove(result)).toHaveLength(1);
+    expect((await restow('check', file(result), dump)).code).toBe(0);
+  }
+});
+
+const kubeconfig = served(({ url = '' }, response) => {
+  const [kind, resource] =
+    Object.entries(RESOURCES).find(([, { plural }]) => url.split('?')[0].endsWith(`/${plural}`)) ?? [];
+  const items = [...workers({ [GROUP]: 'web' }), ...apps()].filter((item) => item['kind'] === kind);
+  if (resource)
+    response.end(JSON.stringify({ apiVersion: resource.api.replace(/^\/apis?\//, ''), metadata: {}, items }));
+  else if (url.endsWith('autoscaler-status')) response.end(JSON.stringify(minimumOfThree));
+  else response.writeHead(404).end('{}');
+});
+
+test('a live cluster gets a budget of 10 % of its nodes, and its minimums', async () => {
+  expect((await plan('--kubeconfig', kubeconfig)).options).toMatchObject({
+    budgets: { nodesPerSlot: 1 },
+    pools: [{ minimum: 3 }],
+  });
+  expect((await plan('--kubeconfig', kubeconfig, '--nodes-per-slot', '100%')).options.budgets).toEqual({
+    nodesPerSlot: 4,
+  });
+});
+
+const catalog = file(
+  'instanceType,cpu,memory,pricePerHour\nc6i.large,2,4Gi,1\nc5.large,2,4Gi,0.9\nc7g.large,2,4Gi,0.1\nt3.large,2,8Gi,0.5',
+);
+const QUICK = ['--work-limit', '1000000'];
+
+test('new nodes have the labels, taints and daemons of their group', async () => {
+  const taints = [{ key: 'team', effect: 'NoSchedule' }];
+  const daemon = pod('logs', 'n1', { metadata: controller('apps/v1', 'DaemonSet', 'logs') });
+  const dump = file(
+    list(
+      workers({ team: 'shop' }, { taints }),
+      daemon,
+      apps({ nodeSelector: { team: 'shop' }, tolerations: [{ operator: 'Exists' }] }),
+    ),
+  );
+  const result = await plan(dump, '--catalog', catalog, ...QUICK);
+  expect(result.cost.after).toBe('2');
+  expect(result.options.openable?.map(({ name }) => name)).toEqual([
+    'c5-large-a',
+    'c6i-large-a',
+    't3-large-a',
+  ]);
+  expect(result.options.openable?.[2]).toMatchObject({
+    taints,
+    allocatable: { cpu: '1', pods: '54' },
+    labels: { team: 'shop', [ZONE]: 'a', [TYPE]: 't3.large' },
+  });
+  vi.stubEnv('RESTOW_NAMES', join(folder, 'names.json'));
+  expect((await plan(dump, '--prices', catalog, '--catalog', '--anonymize', ...QUICK)).opened).toEqual(
+    result.opened,
+  );
+  expect((await restow('check', file(result), dump, '--anonymize')).out).toContain('The plan holds');
+  vi.unstubAllEnvs();
+});
+
+test.each([
+  [100, '1.8'],
+  [18, '10'],
+  [16, '10'],
+])('a NodePool with a limit of %i vCPUs ends at %s', async (cpu, cost) => {
+  const requirements = [
+    { key: 'karpenter.k8s.aws/instance-category', operator: 'In', values: ['c'] },
+    { key: 'karpenter.k8s.aws/instance-generation', operator: 'Gte', values: ['5'] },
+  ];
+  const pool = {
+    apiVersion: 'karpenter.sh/v1',
+    kind: 'NodePool',
+    metadata: { name: 'main' },
+    spec: { limits: { cpu }, template: { spec: { requirements } } },
+  };
+  const dump = file(list(workers({ 'karpenter.sh/nodepool': 'main' }), apps(), pool));
+  expect((await plan(dump, '--catalog', catalog, ...QUICK)).cost.after).toBe(cost);
+});
