@@ -10,8 +10,9 @@ execFileSync(process.execPath, ['node_modules/typescript/bin/tsc', '-p', 'tsconf
   cwd: ROOT,
   stdio: 'inherit',
 });
-// tsc leaves the extensions of the sources in declarations.
+// Node's module resolution needs `.js` in declarations, where tsc leaves `.ts` or no extension.
 for (const name of globSync('types/**/*.d.ts', { cwd: folder })) {
   const file = join(folder, name);
-  writeFileSync(file, readFileSync(file, 'utf8').replaceAll(/(['"]\.[^'"]*)\.ts(['"])/g, '$1.js$2'));
+  const text = readFileSync(file, 'utf8').replaceAll(/(['"]\.[^'"]*)\.ts(['"])/g, '$1.js$2');
+  writeFileSync(file, text.replaceAll(/kubernetes-types\/[\w/]+/g, '$&.js'));
 }

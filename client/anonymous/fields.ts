@@ -1,3 +1,4 @@
+import type { NameKind } from './pseudonyms.ts';
 /** Ways to copy a value with other names in it. */
 export type Copy<T> = (value: T) => T;
 
@@ -29,3 +30,5 @@ export function fields<T extends object>(
       ]),
     ) as T;
 }
+
+export type Rename = (kind: NameKind, name: string) => string;

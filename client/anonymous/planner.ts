@@ -3,10 +3,10 @@ import { byName } from '../../src/model/placement.ts';
 import type { Move, PlanClaim } from '../../src/model/plan.ts';
 import type { Asked, Planner } from '../planner/types.ts';
 import { Failure } from '../terminal/failure.ts';
-import { fields, same } from './fields.ts';
+import { fields, type Rename, same } from './fields.ts';
 import { keepPseudonyms, revealed } from './pseudonyms.ts';
 import { labels } from './scheduling.ts';
-import { anonymized, nodeCopy, type Rename, renamedWorkload } from './snapshot.ts';
+import { anonymized, nodeCopy, renamedWorkload } from './snapshot.ts';
 
 /** Options that name nodes or workloads, as the command line has them. */
 const CHOICES = ['include', 'exclude', 'keep', 'drain'] as const;

@@ -12,8 +12,8 @@ import type {
   Taint,
   Toleration,
 } from '../../src/model/scheduling.ts';
+import type { Rename } from './fields.ts';
 import { fields, list, same } from './fields.ts';
-import type { Rename } from './snapshot.ts';
 
 /** Of nodes that have no such label, the name counts as its value. */
 const HOSTNAME = 'kubernetes.io/hostname';

@@ -11,11 +11,12 @@ import {
   type Workload,
 } from '../../src/model/snapshot.ts';
 import type { Volume } from '../../src/model/volumes.ts';
+import type { Rename } from './fields.ts';
 import { type Copy, fields, list, same } from './fields.ts';
 import type { NameKind, Pseudonyms } from './pseudonyms.ts';
 import { affinity, keyed, labels, nodeTerms, spread } from './scheduling.ts';
 
-export type Rename = (kind: NameKind, name: string) => string;
+export type { Rename };
 
 /**
  * A snapshot with pseudonyms in place of all names that somebody in the cluster has chosen, and of the values of labels. Amounts, prices, keys

@@ -15,7 +15,7 @@ import { readDocument } from '../input/files.ts';
 import { readPriceFile } from '../prices/file.ts';
 import { Failure } from '../terminal/failure.ts';
 import { type FlagValues, flagHelp, oneOf, UsageError, valueFlag } from '../terminal/flags.ts';
-import { errorText } from '../terminal/input-errors.ts';
+import { errorText, objectErrorText } from '../terminal/input-errors.ts';
 import { warner } from '../terminal/layout.ts';
 import { wholeNumber } from '../terminal/question-arguments.ts';
 import { sanitized } from '../terminal/sanitize.ts';
@@ -204,7 +204,8 @@ export function read(collected: Collected, prices: Given, title: string): Seen {
   const errors = new ErrorList();
   const { objects } = collected;
   const snapshot = toSnapshot(objects, prices, errors);
-  if (errors.total > 0) throw new Failure(errorText(title, inDocumentOrder({ objects }, '', [errors])), 2);
+  if (errors.total > 0)
+    throw new Failure(objectErrorText(title, inDocumentOrder({ objects }, '', [errors])), 2);
   return { ...snapshot, collected, given: prices };
 }
 

@@ -9,3 +9,13 @@ export function errorText(file: string, { errors, total }: InputErrors): string 
   const rest = total > errors.length ? [`  and ${total - errors.length} more`] : [];
   return [`${file}: ${counted(total, 'errors')}`, ...lines, ...rest].join('\n');
 }
+
+/** Errors in Kubernetes objects. Their messages name the object; its index in the merged list would mislead. */
+export function objectErrorText(file: string, { errors, total }: InputErrors): string {
+  const relative = errors.map(({ pointer, message, code }) => ({
+    code,
+    pointer: pointer.replace(/^\/objects(\/items\/\d+)?/, ''),
+    message: message.replace(/^objects\S*: /, ''),
+  }));
+  return errorText(file, { errors: relative, total });
+}

@@ -131,6 +131,8 @@ export class JsonSplitter {
 }
 
 function withLists(text: string, line: number, lists: readonly unknown[][]): unknown {
+  if (lists.length > 0 && 'errors' in parseJson(text))
+    throw new ReadError(`invalid JSON before or after the items of the list that starts at line ${line}`);
   const value = parse(text, line);
   // Snapshots are often edited by hand, so duplicate keys and lossy numbers are errors there.
   if (lists.length === 0) return 'metadata' in recordAt(value) ? value : parseStrictly(text, line);
@@ -153,6 +155,9 @@ function parseStrictly(text: string, firstLine: number): unknown {
   const parsed = parseJson(text);
   if ('value' in parsed) return parsed.value;
   const [{ message, code }] = parsed.errors;
-  const located = message.replace(/line (\d+)/, (_, line) => `line ${Number(line) + firstLine - 1}`);
+  // An item may start in the middle of a line, where its columns are not the file's.
+  const located = message
+    .replace(/line 1, column \d+/, 'line 1')
+    .replace(/line (\d+)/, (_, line) => `line ${Number(line) + firstLine - 1}`);
   throw new ReadError(`${located} [${code}]`);
 }

@@ -14,7 +14,6 @@ import { formatDecimal, formatMoney, money } from './decimal.ts';
 import { locationOf } from './latency-table.ts';
 import { weighsPreferences } from './options/preference-price.ts';
 import { canonicalShare } from './options/share.ts';
-import type { ResolvedOptions } from './options.ts';
 import { byName, countsOf, hasNames, sortedRecord } from './placement.ts';
 import { formatUnits, NANO_EXPONENT, parseQuantity, resourceUnits } from './quantity.ts';
 import { hasOwnReasons, replicasOf } from './replicas.ts';
@@ -81,9 +80,9 @@ export function snapshotDigest(snapshot: Snapshot, options?: Choice): Promise<st
 }
 
 /** Digest of everything that decides an answer: the key of a cached plan. */
-export function questionDigest(
+export function questionDigest<Resolved extends Choice>(
   snapshot: Snapshot,
-  options: ResolvedOptions,
+  options: Resolved,
   solverVersion: string,
 ): Promise<string> {
   const choices = [solverVersion, inOrder(options)];

@@ -1,8 +1,18 @@
 import { formatDecimal } from '../model/decimal.ts';
 import { byName } from '../model/placement.ts';
-import type { ReplicaStress } from './replicas.ts';
+
 import { type CountedSeries, RATE_SCALE, roundedRate, trafficOf, type Window } from './traffic.ts';
 import { BOTH_DIRECTIONS, type Ends, type Family } from './traffic-series.ts';
+
+type Share = 'counted' | 'even' | 'unknown';
+
+/** The stress of a call by pairs of replicas. No mesh says which two talked: a pair has the product of both shares. */
+export interface ReplicaStress {
+  from: Share;
+  to: Share;
+  /** They add up to the stress of the call. A replica that nobody knows is absent. */
+  pairs: { from?: string; to?: string; stress: string }[];
+}
 
 /** What is known of the calls of one workload to another. What is not known is absent, never zero. */
 export interface CallEdge {

@@ -1,5 +1,5 @@
 import { byName } from '../model/placement.ts';
-import type { Pair } from './edge.ts';
+import type { Pair, ReplicaStress } from './edge.ts';
 import type { Series } from './prometheus.ts';
 import type { Ends } from './traffic-series.ts';
 
@@ -7,13 +7,7 @@ import type { Ends } from './traffic-series.ts';
 export const SHARES = ['counted', 'even', 'unknown'] as const;
 type Share = (typeof SHARES)[number];
 
-/** The stress of a call by pairs of replicas. No mesh says which two talked: a pair has the product of both shares. */
-export interface ReplicaStress {
-  from: Share;
-  to: Share;
-  /** They add up to the stress of the call. A replica that nobody knows is absent. */
-  pairs: { from?: string; to?: string; stress: string }[];
-}
+export type { ReplicaStress };
 
 /** Pairs of replicas that an answer may have. */
 export const MOST_PAIRS = 100_000;

@@ -4,16 +4,11 @@ import { digits } from './names.ts';
 import { attemptsOf, NoDraw } from './no-draw.ts';
 import { makeNodes, type PlannedNode, planNodes } from './nodes.ts';
 import type { WorkloadParameters } from './parameters.ts';
+import type { Demand } from './place.ts';
 import { placeReplicas } from './place.ts';
 import { type Random, random } from './random.ts';
 
-/** What one replica of a microservice requests, and how many there are. */
-export interface Demand {
-  cpuMilli: number;
-  memoryMi: number;
-  devices: number;
-  replicas: number;
-}
+export type { Demand };
 
 /**
  * A fragmented deployment as the paper's evaluation draws it: random call trees on nodes of several locations, placed

@@ -1,4 +1,3 @@
-import type { Demand } from './generate.ts';
 import type { PlannedNode } from './nodes.ts';
 import type { WorkloadParameters } from './parameters.ts';
 import type { Random } from './random.ts';
@@ -38,4 +37,12 @@ export function placeReplicas(
     hosts.push(chosen);
   }
   return hosts;
+}
+
+/** What one replica of a microservice requests, and how many there are. */
+export interface Demand {
+  cpuMilli: number;
+  memoryMi: number;
+  devices: number;
+  replicas: number;
 }

@@ -1,4 +1,5 @@
 /** `npm run test:install`: installs the committed tree outside the checkout, from `npm pack` and from git. */
+
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import {
@@ -7,6 +8,7 @@ import {
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   rmSync,
   statSync,
   writeFileSync,
@@ -36,8 +38,8 @@ function test(name: string, body: () => void) {
 }
 
 const PROGRAM = `import { check, type Plan, plan, toSnapshot } from 'restow';
-import objects from './cluster/objects.json' with { type: 'json' };
-import small from './hand/snapshot.json' with { type: 'json' };
+import objects from './examples/cluster/objects.json' with { type: 'json' };
+import small from './examples/hand/snapshot.json' with { type: 'json' };
 const { snapshot } = toSnapshot(objects, { estimatePrices: true });
 const result: Plan = await plan(snapshot, { workLimit: 300_000 });
 // @ts-expect-error: money is a string
@@ -61,7 +63,7 @@ for (const [way, source] of Object.entries(SOURCES)) {
   test(`${way}: installs within 40 MB, without Node`, () => {
     mkdirSync(project);
     writeFileSync(join(project, 'package.json'), '{"type": "module"}');
-    cpSync(join(root, 'examples'), project, { recursive: true });
+    cpSync(join(root, 'examples'), join(project, 'examples'), { recursive: true });
     sh(project, 'npm', 'install', '--no-audit', '--prefer-offline', source());
     const bytes = readdirSync(modules, { recursive: true, encoding: 'utf8' }).reduce(
       (sum, file) => sum + statSync(join(modules, file)).size,
@@ -76,12 +78,11 @@ for (const [way, source] of Object.entries(SOURCES)) {
     assert.equal(sh(project, join(modules, '.bin/kubectl-restow'), '--version'), `${manifest.version}\n`);
     assert.match(sh(project, join(modules, '.bin/kubectl_complete-restow'), 'pl'), /^plan\t/);
   });
-  test(`${way}: plans and checks the example dump`, () => {
-    assert.match(
-      restow('plan', 'cluster/objects.json', '--out', 'plan.json', '--work-limit', '300000'),
-      /^Remove +\d+ node/m,
-    );
-    assert.match(restow('check', 'plan.json', 'cluster/objects.json'), /^The plan holds/);
+  test(`${way}: the example commands of the getting-started page work`, () => {
+    const commands =
+      readFileSync(join(root, 'docs/getting-started.md'), 'utf8').match(/^restow .*examples\/.*/gm) ?? [];
+    const output = commands.map((line) => restow(...line.split(' ').slice(1))).join('');
+    assert.match(output, /estimated.*Remove +\d+ node.*Remove +\d+ node.*The plan holds/s);
   });
   test(`${way}: the library has types, plans and checks`, () => {
     writeFileSync(join(project, 'program.ts'), PROGRAM);

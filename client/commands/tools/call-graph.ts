@@ -9,8 +9,8 @@ import { type Command, print as printResult } from '../command.ts';
 
 export const CALL_GRAPH_HELP = `kubectl restow call-graph [FILE …] [options]
 
-Prints who calls whom with how many bytes per second: docs/call-graphs.md says what is read, and how.
-Files are answers of Prometheus to a query of counters, - is standard input. Or it is asked here:
+Prints the traffic between workloads in bytes per second.
+FILE is a Prometheus response with counters, or - for standard input. To query Prometheus instead:
   --prometheus URL        such as http://localhost:9090
   --window DURATION       default 10m
   --at TIME               the end of the window, as Prometheus takes it; default now

@@ -6,7 +6,7 @@ import { type Command, print } from '../command.ts';
 
 export const WORKLOAD_HELP = `kubectl restow workload [options]
 
-Prints the snapshot of a random deployment, always the same one for the same options: kubectl restow plan - reads it.
+Prints a random snapshot for \`restow plan -\`. The same options give the same snapshot.
 
   --kind KIND                    applications (default) or planted
 
@@ -30,7 +30,7 @@ Applications are call trees on nodes of several locations, by default as in the 
   --limit-microseconds LOW-HIGH  of a call, default 20000-100000
   --start HOW                    feasible (default), overcommitted or latency-breaking
 
-Planted are nodes that are cut exactly into replicas, which are then scattered over all nodes:
+Planted instances cut some nodes exactly into replicas, then scatter these over all nodes:
   --seed N, --nodes N            default 1 and 12
   --kept N                       nodes that are cut, default 6
   --replicas-per-node LOW-HIGH   default 3-6

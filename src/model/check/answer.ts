@@ -2,8 +2,8 @@ import { type Options, resolveOptions } from '../options.ts';
 import type { PlanClaim } from '../plan.ts';
 import type { Snapshot } from '../snapshot.ts';
 import type { Violation } from '../violation.ts';
+import type { Recomputed } from './context.ts';
 import { checkPlan } from './index.ts';
-import type { Recomputed } from './recompute.ts';
 
 /** Violations that are shown; a plan can break a rule in every slot for every call. */
 export const MAX_VIOLATIONS = 1_000;

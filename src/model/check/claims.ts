@@ -1,10 +1,9 @@
 import type { PlanClaim } from '../plan.ts';
 import { gapOf, parseAmount } from '../score.ts';
 import type { Violation } from '../violation.ts';
-import type { CheckContext } from './context.ts';
+import type { CheckContext, Recomputed } from './context.ts';
 import { type Difference, differences } from './differences.ts';
 import { missingFrom } from './missing.ts';
-import type { Recomputed } from './recompute.ts';
 
 /** Claims that are compared as they stand. */
 const PLAIN = [

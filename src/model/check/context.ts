@@ -1,8 +1,7 @@
 import type { ResolvedOptions } from '../options.ts';
-import type { PlanClaim } from '../plan.ts';
+import type { Level, Plan, PlanClaim, Slot } from '../plan.ts';
 import type { Violation } from '../violation.ts';
 import type { Deployment } from './deployment.ts';
-import type { Recomputed } from './recompute.ts';
 import type { Replay } from './replay.ts';
 
 /** What every rule is given. */
@@ -17,4 +16,24 @@ export interface CheckContext {
   recomputed(): Recomputed;
   /** What another plan for the same question breaks. */
   violationsOf(plan: PlanClaim): Violation[];
+}
+
+/** Every claim of a plan that follows from the snapshot, the options and the moves. Amounts are canonical text. */
+export interface Recomputed {
+  cost: Plan['cost'];
+  slots: Omit<Slot, 'moves'>[];
+  objective: Omit<Plan['objective'], 'levels'> & { levels: Pick<Level, 'name' | 'value'>[] };
+  downtime: Plan['downtime'];
+  calls: Plan['calls'];
+  /** Absent where there is none. */
+  communication?: NonNullable<Plan['communication']>;
+  placement: Plan['placement'];
+  returnable: Plan['returnable'];
+  inherited: Plan['inherited'];
+  /** Absent where nothing may be opened. */
+  opened?: NonNullable<Plan['opened']>;
+  /** Absent where nothing is demanded. */
+  unmet?: Violation[];
+  /** Undefined where no replica is pending. */
+  readonly wouldFit?: Plan['wouldFit'];
 }

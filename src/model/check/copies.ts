@@ -1,5 +1,5 @@
 import type { Deployment } from './deployment.ts';
-import type { CarriedMove } from './replay.ts';
+import type { CarriedMove } from './facts.ts';
 
 /**
  * Copies of a workload as the rule latency sees them: replicas that started in the same location and are in the

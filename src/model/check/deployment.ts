@@ -1,25 +1,25 @@
 import { money } from '../decimal.ts';
-import { type TakenPort, takenPort } from '../host-ports.ts';
+import { takenPort } from '../host-ports.ts';
 import { preferredTerms, requiredTerms } from '../node-selection.ts';
 import { byName, countsOf } from '../placement.ts';
 import { replicasOf } from '../replicas.ts';
-import type { NodeSelectorTerm, PreferredSchedulingTerm, Taint, Toleration } from '../scheduling.ts';
-import type { MoveMode, Snapshot, Workload } from '../snapshot.ts';
+import type { Snapshot, Workload } from '../snapshot.ts';
 import { workloadKey } from '../snapshot.ts';
-import type { Spot } from '../spot.ts';
 import type { Volume } from '../volumes.ts';
 import { claimUsers } from './claim-users.ts';
-import { type TrafficFacts, trafficFacts } from './communication.ts';
+import type { NodeFacts, Placed, WorkloadFacts } from './facts.ts';
 import { type LimitedCall, limitedCalls } from './limited-calls.ts';
 import { type LimitedPath, limitedPaths } from './limited-paths.ts';
 import { type LinkFacts, linkFacts } from './link-loads.ts';
 import { type NamespaceFacts, namespaceFacts } from './namespace-facts.ts';
 import { type Network, network } from './network.ts';
-import type { Placed } from './outcome.ts';
 import { type PeakFacts, peakFacts } from './peak-facts.ts';
 import { type PodFacts, podFacts } from './pod-facts.ts';
 import { podPreferenceWeights } from './pod-preferences.ts';
 import { allocatableOf, type Requests, requestedResources, requestsOf, transience } from './requests.ts';
+import { type TrafficFacts, trafficFacts } from './traffic-facts.ts';
+
+export type { NodeFacts, WorkloadFacts };
 
 /**
  * A snapshot as the checker reads it, once for any number of plans. From the public format alone: this shares
@@ -70,41 +70,6 @@ export interface ReplicaFacts {
   readonly requests: Requests;
   /** Those of the workload too. */
   readonly volumes: readonly Volume[];
-}
-
-export interface NodeFacts {
-  readonly name: string;
-  readonly labels: ReadonlyMap<string, string>;
-  readonly taints: readonly Taint[];
-  readonly unschedulable: boolean;
-  readonly ready: boolean;
-  readonly isSpot: boolean;
-  /** 10⁻¹² of the currency per hour; undefined when unknown. */
-  readonly price: bigint | undefined;
-  readonly billedWhenEmpty: boolean;
-  /** Replicas at the start. */
-  readonly hosted: number;
-}
-
-export interface WorkloadFacts {
-  /** namespace/name */
-  readonly key: string;
-  /** How its replicas move. */
-  readonly mode: MoveMode;
-  /** Undefined: never on spot nodes. */
-  readonly spot: Spot | undefined;
-  /** What a replica demands of the node on which it arrives. */
-  readonly nodeSelector: readonly (readonly [key: string, value: string])[];
-  /** Alternatives; undefined when nothing is required. */
-  readonly nodeTerms: readonly NodeSelectorTerm[] | undefined;
-  /** What a replica prefers of its node. */
-  readonly preferredNodes: readonly PreferredSchedulingTerm[];
-  readonly tolerations: readonly Toleration[];
-  readonly hostPorts: readonly TakenPort[];
-  /** What one replica requests, without zeros: the resource and the amount in its own unit. */
-  readonly requests: Requests;
-  /** Replicas at the start per node, sorted by node. */
-  readonly counts: readonly { readonly node: number; readonly count: number }[];
 }
 
 export function readDeployment(snapshot: Snapshot): Deployment {

@@ -1,7 +1,7 @@
 import { matchesAnyTerm, untolerated } from '../node-selection.ts';
 import type { TopologySpreadConstraint } from '../pod-scheduling.ts';
 import { topologyValue, ZONE } from '../pod-selection.ts';
-import type { NodeFacts, WorkloadFacts } from './deployment.ts';
+import type { NodeFacts, WorkloadFacts } from './facts.ts';
 
 /** Sets of nodes that a rule sees as one place. */
 export interface DomainMap {

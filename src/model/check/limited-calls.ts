@@ -1,7 +1,7 @@
 import { byName } from '../placement.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { refKey } from '../snapshot.ts';
-import type { WorkloadFacts } from './deployment.ts';
+import type { WorkloadFacts } from './facts.ts';
 
 /** A call that the rule `latency` is about: it has a limit, and both workloads have replicas. */
 export interface LimitedCall {

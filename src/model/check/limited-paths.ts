@@ -2,7 +2,7 @@ import { pathName } from '../canonical-paths.ts';
 import { byName } from '../placement.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { refKey } from '../snapshot.ts';
-import type { WorkloadFacts } from './deployment.ts';
+import type { WorkloadFacts } from './facts.ts';
 import type { Network } from './network.ts';
 import { type Chains, worstChains } from './worst-chain.ts';
 

@@ -1,8 +1,7 @@
 import { loadOfPair } from '../bandwidth.ts';
 import { resourceUnits } from '../quantity.ts';
 import { refKey, type Snapshot } from '../snapshot.ts';
-import type { NodeFacts, WorkloadFacts } from './deployment.ts';
-import type { CarriedMove } from './replay.ts';
+import type { CarriedMove, NodeFacts, WorkloadFacts } from './facts.ts';
 
 /** A bandwidth that is given: from one node to another, or between a node and all others. */
 export interface LimitedLink {

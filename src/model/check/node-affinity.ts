@@ -1,7 +1,7 @@
 import { matchesAnyTerm } from '../node-selection.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
-import type { NodeFacts, WorkloadFacts } from './deployment.ts';
+import type { NodeFacts, WorkloadFacts } from './facts.ts';
 
 /**
  * Rule node-affinity: a replica arrives only on a node that has the labels of its `nodeSelector` and matches one of its

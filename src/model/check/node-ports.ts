@@ -2,7 +2,7 @@ import { counted } from '../counted.ts';
 import { portsConflict } from '../host-ports.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
-import type { WorkloadFacts } from './deployment.ts';
+import type { WorkloadFacts } from './facts.ts';
 import { walkHosted } from './hosted.ts';
 
 /**

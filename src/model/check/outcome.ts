@@ -2,13 +2,13 @@ import type { Plan } from '../plan.ts';
 import type { Violation } from '../violation.ts';
 import { moversOf, walkCopies } from './copies.ts';
 import type { Deployment } from './deployment.ts';
+import type { Placed } from './facts.ts';
 import { plainExcess } from './latency-excess.ts';
 import type { Replay } from './replay.ts';
 
-/** What the last placement comes to. */
+export type { Placed };
 
-/** Replicas of a workload per node, sorted by node; no zeros. */
-export type Placed = readonly { readonly node: number; readonly count: number }[];
+/** What the last placement comes to. */
 
 /** Replicas per node and workload in the end: all workloads, sorted by name; nodes without replicas left out. */
 export function finalPlacement(deployment: Deployment, replay: Replay): Plan['placement'] {

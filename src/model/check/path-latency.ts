@@ -1,8 +1,8 @@
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 import type { Deployment } from './deployment.ts';
+import type { CarriedMove } from './facts.ts';
 import type { LimitedPath } from './limited-paths.ts';
-import type { CarriedMove } from './replay.ts';
 import { worstChains } from './worst-chain.ts';
 
 /**

@@ -1,8 +1,8 @@
 import { peakedResources, peakOf } from '../peaks.ts';
 import { replicasOf } from '../replicas.ts';
 import type { Node, Snapshot, Workload } from '../snapshot.ts';
+import type { Counted } from './facts.ts';
 import { allocatableOf, amounts, type Requests, transience } from './requests.ts';
-import type { Counted } from './use.ts';
 
 /** What replicas use at peak, or request where that is more, of the resources of which any has an observed peak. */
 export interface PeakFacts extends Counted {

@@ -1,8 +1,8 @@
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 import type { Deployment } from './deployment.ts';
+import type { CarriedMove } from './facts.ts';
 import type { Near } from './pod-facts.ts';
-import type { CarriedMove } from './replay.ts';
 import { Tallies } from './tally.ts';
 
 /**

@@ -2,8 +2,8 @@ import { PodIndex } from '../pod-index.ts';
 import type { TopologySpreadConstraint } from '../pod-scheduling.ts';
 import { labelled, podDemands, selectorOfSpread, selectorOfTerm } from '../pod-selection.ts';
 import type { Workload } from '../snapshot.ts';
-import type { NodeFacts, WorkloadFacts } from './deployment.ts';
 import { type DomainMap, Domains } from './domains.ts';
+import type { NodeFacts, WorkloadFacts } from './facts.ts';
 
 /** What replicas demand of each other, as the checker reads it: who counts, and where. Workloads are positions. */
 export interface PodFacts {

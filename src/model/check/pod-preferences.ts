@@ -2,9 +2,8 @@ import { FULL_WEIGHT } from '../node-selection.ts';
 import { PodIndex } from '../pod-index.ts';
 import { labelled, podPreferences, selectorOfSpread, selectorOfTerm } from '../pod-selection.ts';
 import type { Workload } from '../snapshot.ts';
-import type { WorkloadFacts } from './deployment.ts';
 import type { DomainMap, Domains } from './domains.ts';
-import type { Placed } from './outcome.ts';
+import type { Placed, WorkloadFacts } from './facts.ts';
 
 /** Something that the replicas of a workload prefer of others. Workloads are positions. */
 interface PodPreference {

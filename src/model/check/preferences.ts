@@ -2,7 +2,8 @@ import { money } from '../decimal.ts';
 import { FULL_WEIGHT, matchesAnyTerm, unwelcoming } from '../node-selection.ts';
 import type { ResolvedOptions } from '../options.ts';
 import type { Deployment } from './deployment.ts';
-import { type Placed, placedInTheEnd } from './outcome.ts';
+import type { Placed } from './facts.ts';
+import { placedInTheEnd } from './outcome.ts';
 import type { Replay } from './replay.ts';
 
 /**

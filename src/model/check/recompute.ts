@@ -1,9 +1,10 @@
 import { formatMoney } from '../decimal.ts';
 import type { ResolvedOptions } from '../options.ts';
-import type { Level, Plan, Slot } from '../plan.ts';
+import type { Slot } from '../plan.ts';
 import { disruption, levelValues, savedPercent } from '../score.ts';
 import type { Violation } from '../violation.ts';
 import { communication, communicationCosts } from './communication.ts';
+import type { Recomputed } from './context.ts';
 import type { Deployment } from './deployment.ts';
 import { downtimeIn } from './max-downtime.ts';
 import { openedNodes } from './opened.ts';
@@ -15,25 +16,7 @@ import type { Replay } from './replay.ts';
 import { unmetDemands } from './unmet.ts';
 import { walkUse } from './use.ts';
 
-/** Every claim of a plan that follows from the snapshot, the options and the moves. Amounts are canonical text. */
-export interface Recomputed {
-  cost: Plan['cost'];
-  slots: Omit<Slot, 'moves'>[];
-  objective: Omit<Plan['objective'], 'levels'> & { levels: Pick<Level, 'name' | 'value'>[] };
-  downtime: Plan['downtime'];
-  calls: Plan['calls'];
-  /** Absent where there is none. */
-  communication?: NonNullable<Plan['communication']>;
-  placement: Plan['placement'];
-  returnable: Plan['returnable'];
-  inherited: Plan['inherited'];
-  /** Absent where nothing may be opened. */
-  opened?: NonNullable<Plan['opened']>;
-  /** Absent where nothing is demanded. */
-  unmet?: Violation[];
-  /** Undefined where no replica is pending. */
-  readonly wouldFit?: Plan['wouldFit'];
-}
+export type { Recomputed };
 
 export function recompute(
   deployment: Deployment,

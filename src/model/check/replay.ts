@@ -1,7 +1,10 @@
 import type { Move, PlanClaim } from '../plan.ts';
 import type { Volume } from '../volumes.ts';
 import type { Deployment } from './deployment.ts';
+import type { CarriedMove } from './facts.ts';
 import type { Requests } from './requests.ts';
+
+export type { CarriedMove };
 
 /**
  * What the moves of a plan do, slot by slot. All rules read this one replay.
@@ -38,22 +41,6 @@ interface ReplicaAt {
   /** What it requests just before the slot. */
   readonly requests: Requests;
   readonly volumes: readonly Volume[];
-}
-
-export interface CarriedMove {
-  readonly move: Move;
-  readonly workload: number;
-  /** Node of the replica at the start of the plan. */
-  readonly start: number;
-  /** Node just before the slot, whatever the plan states. */
-  readonly from: number;
-  readonly to: number;
-  readonly movable: boolean;
-  /** What the old copy requests: once moved, a replica requests what its workload says. */
-  readonly released: Requests;
-  readonly volumes: readonly Volume[];
-  /** False when a later move of this slot moves the same replica: the copy comes, but does not stay. */
-  last: boolean;
 }
 
 export function replay(deployment: Deployment, plan: PlanClaim): Replay {

@@ -1,6 +1,7 @@
 import type { Deployment } from './deployment.ts';
 import type { DomainMap } from './domains.ts';
-import type { CarriedMove, Replay } from './replay.ts';
+import type { CarriedMove } from './facts.ts';
+import type { Replay } from './replay.ts';
 
 /**
  * Copies of some workloads in each domain, walked slot by slot. The moves of a slot run at once, in any order: a new copy comes

@@ -1,7 +1,7 @@
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
+import type { CarriedMove } from './facts.ts';
 import type { Spread } from './pod-facts.ts';
-import type { CarriedMove } from './replay.ts';
 import { movedWorkloads, Tallies, type Tally } from './tally.ts';
 
 /** Rule topology-spread, of the constraints DoNotSchedule: who arrives, and what each slot leaves behind. */

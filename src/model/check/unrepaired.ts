@@ -2,12 +2,13 @@ import { type Misplacing, misplacedReplicas } from '../misplaced.ts';
 import { taintsByChoice, untolerated } from '../node-selection.ts';
 import { byName } from '../placement.ts';
 import type { Violation } from '../violation.ts';
-import type { Deployment, NodeFacts, ReplicaFacts, WorkloadFacts } from './deployment.ts';
+import type { Deployment, ReplicaFacts } from './deployment.ts';
+import type { Counted, NodeFacts, WorkloadFacts } from './facts.ts';
 import { choosesNode } from './node-affinity.ts';
 import { overCapacity } from './over-capacity.ts';
 import { AT_PEAK, atPeak } from './peak-usage.ts';
 import { type Replay, replicaId } from './replay.ts';
-import { type Counted, walkUse } from './use.ts';
+import { walkUse } from './use.ts';
 import { reachesVolumes } from './volume-node-affinity.ts';
 
 /**

@@ -1,5 +1,7 @@
-import type { WorkloadFacts } from './deployment.ts';
+import type { Counted } from './facts.ts';
 import type { ReplayedSlot } from './replay.ts';
+
+export type { Counted };
 
 /**
  * Use of every resource on every node, walked slot by slot: `enter` gives the use during a slot, `leave` the use
@@ -11,15 +13,6 @@ export interface UseWalk {
   readonly use: readonly bigint[];
   enter(slot: ReplayedSlot): void;
   leave(slot: ReplayedSlot): void;
-}
-
-/** What the rules of capacity look at. */
-export interface Counted {
-  /** What one replica counts where it arrives. */
-  readonly workloads: readonly Pick<WorkloadFacts, 'requests'>[];
-  readonly resources: readonly string[];
-  readonly transient: readonly boolean[];
-  readonly use: readonly bigint[];
 }
 
 export function walkUse({ workloads, resources, transient, use: atStart }: Counted): UseWalk {

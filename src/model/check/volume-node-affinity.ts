@@ -2,7 +2,7 @@ import { matchesAnyTerm } from '../node-selection.ts';
 import type { Violation } from '../violation.ts';
 import type { Volume } from '../volumes.ts';
 import type { CheckContext } from './context.ts';
-import type { NodeFacts } from './deployment.ts';
+import type { NodeFacts } from './facts.ts';
 
 /**
  * Rule volume-node-affinity: a replica arrives only on a node from which each of its volumes can be reached (Kubernetes: plugins

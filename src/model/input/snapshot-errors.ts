@@ -24,7 +24,8 @@ import { type Index, limitRange, peakRange, quantityRange } from './ranges.ts';
 import { nodesOf, workloadsOf } from './readable.ts';
 import { selectorRequirements, tolerationFields, tooManyArrivals } from './selection.ts';
 import { tooManyAmounts, tooManyLocations, tooManyReplicas } from './sizes.ts';
-import { type Check, structureOf } from './structure.ts';
+import { structureOf } from './structure.ts';
+import type { Check } from './value.ts';
 import { volumeRules } from './volumes.ts';
 
 const checkStructure = structureOf(Snapshot, AMOUNT_RULES);

@@ -1,14 +1,9 @@
 import { z } from 'zod';
 import { type ErrorList, kindOf, show } from './error-list.ts';
+import type { Check } from './value.ts';
 import { type ValueRules, valueCheck } from './value.ts';
 
-/**
- * Structural checks, made from the zod schemas of the public format. zod alone would do, but for three things: its
- * issues come in the order of the schema and in any number, while errors are reported in document order and only
- * counted beyond the first hundred; of a union it reports every branch; and it copies what it reads. So containers are
- * walked here, and single values are left to zod.
- */
-export type Check = (value: unknown, path: (string | number)[], errors: ErrorList) => void;
+export type { Check };
 
 /**
  * The check of a schema. Sizes are limited by `minItems`, `maxItems` and `maxProperties` in its `meta`.

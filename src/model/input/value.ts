@@ -1,9 +1,8 @@
 import { z } from 'zod';
 import type { InputErrorCode } from '../input-error.ts';
-import { kindOf } from './error-list.ts';
+import { type ErrorList, kindOf } from './error-list.ts';
 import { issueWords } from './issue-words.ts';
 import { obvious } from './obvious.ts';
-import type { Check } from './structure.ts';
 
 /** What this code knows of a schema that zod keeps for itself. */
 export interface ValueRule {
@@ -57,3 +56,11 @@ function codeOf(issue: z.core.$ZodIssue): InputErrorCode {
   if (issue.code === 'invalid_type') return 'type';
   return issue.code === 'too_big' || issue.code === 'too_small' ? 'range' : 'format';
 }
+
+/**
+ * Structural checks, made from the zod schemas of the public format. zod alone would do, but for three things: its
+ * issues come in the order of the schema and in any number, while errors are reported in document order and only
+ * counted beyond the first hundred; of a union it reports every branch; and it copies what it reads. So containers are
+ * walked here, and single values are left to zod.
+ */
+export type Check = (value: unknown, path: (string | number)[], errors: ErrorList) => void;
