@@ -1,4 +1,5 @@
 import type { OpenAPIHono } from '@hono/zod-openapi';
+import { databaseBytes } from '../store/is-answering.ts';
 import { countJobs } from '../store/job-counts.ts';
 import { JOB_STATES } from '../store/jobs.ts';
 import { storeOf } from './access.ts';
@@ -17,7 +18,10 @@ interface Metric {
  * GET /metrics, for Prometheus. All of it is read from the database, so that it is the same whichever isolate answers: there are many,
  * and counters of one alone would go up and down. Requests are counted by Cloudflare, and logged.
  */
-export function metrics(app: OpenAPIHono<AppEnv>, { now }: Pick<Service, 'now'>): void {
+export function metrics(
+  app: OpenAPIHono<AppEnv>,
+  { now, db }: Pick<Service, 'now'> & Partial<Pick<Service, 'db'>>,
+): void {
   operation(
     app,
     {
@@ -43,7 +47,8 @@ export function metrics(app: OpenAPIHono<AppEnv>, { now }: Pick<Service, 'now'>)
       const { states, waitingSince } = await countJobs(storeOf(context));
       const byState = new Map(states.map(({ state, jobs }) => [state, jobs]));
       const waiting = waitingSince === null ? 0 : (now() - waitingSince) / 1000;
-      return new Response(text([jobsMetric(byState), waitingMetric(waiting)]), {
+      const size = db ? [sizeMetric(await databaseBytes(db))] : [];
+      return new Response(text([jobsMetric(byState), waitingMetric(waiting), ...size]), {
         headers: { 'Content-Type': TYPE, 'Cache-Control': 'no-store' },
       });
     },
@@ -56,6 +61,13 @@ function jobsMetric(byState: ReadonlyMap<string, number>): Metric {
     value: byState.get(state) ?? 0,
   }));
   return { name: 'restow_jobs', help: 'Jobs that are stored, by state.', samples };
+}
+
+/** Rounded, so that a tenant cannot watch the single writes of others. */
+function sizeMetric(bytes: number): Metric {
+  const step = 10_000_000;
+  const help = 'Size of the database for all tenants, rounded up to 10 MB.';
+  return { name: 'restow_database_bytes', help, samples: [{ value: Math.ceil(bytes / step) * step }] };
 }
 
 function waitingMetric(value: number): Metric {

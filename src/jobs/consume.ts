@@ -1,13 +1,17 @@
 import type { StepMessage } from '../store/due-jobs.ts';
+import { LEASE } from '../store/job-steps.ts';
+import { delaySeconds } from './backoff.ts';
 import { runStep } from './run-step.ts';
 import type { Runner } from './runner.ts';
 
 /** Seconds until a step comes again that could not be begun. */
 const BUSY = 1;
-const BROKEN = 5;
 
-/** An isolate has 128 MB for all that it does at a time, so it does one step. */
-let isBusy = false;
+/**
+ * An isolate has 128 MB in total, so it runs one step at a time. The turn expires, because Cloudflare
+ * ends an invocation at a resource limit without running `finally`.
+ */
+let busyUntil = 0;
 
 /** The queue's messages are hints: what is lost here, the dispatcher sends again. */
 export async function consume(
@@ -16,19 +20,20 @@ export async function consume(
   { messages }: MessageBatch<StepMessage>,
 ): Promise<void> {
   for (const message of messages) {
-    if (isBusy) {
+    if (runner.now() < busyUntil) {
       message.retry({ delaySeconds: BUSY });
       continue;
     }
-    isBusy = true;
+    const until = runner.now() + LEASE;
+    busyUntil = until;
     try {
       const next = await runStep(runner, message.body);
-      if (next) await queue.send(next);
+      if (next) await queue.send(next, { delaySeconds: delaySeconds(next) });
     } catch (error) {
       runner.onFault(message.body, error);
-      message.retry({ delaySeconds: BROKEN });
+      message.retry({ delaySeconds: delaySeconds({ ...message.body, faults: message.attempts + 2 }) });
     } finally {
-      isBusy = false;
+      if (busyUntil === until) busyUntil = 0;
     }
   }
 }

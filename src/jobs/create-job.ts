@@ -14,5 +14,6 @@ export function createJob(
   job: Omit<NewJob, 'input' | 'progress'>,
 ): [Statement, ...Statement[]] {
   const progress: Progress = { state: 'queued', work: 0 };
-  return newJob(store, { ...job, input: JSON.stringify(question), progress: JSON.stringify(progress) });
+  const input = job.snapshotDigest === undefined ? question : { options: question.options };
+  return newJob(store, { ...job, input: JSON.stringify(input), progress: JSON.stringify(progress) });
 }

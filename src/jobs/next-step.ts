@@ -36,7 +36,7 @@ export async function nextStep(
   const isCareful = job.carefulUntil > before.work;
   if (job.attempts > (isCareful ? 0 : WHOLE) + ALONE) return giveUp(runner, job, before);
   const known = search ? null : await knownAnswer(runner, store, question);
-  if (known) return answered(runner, job, known);
+  if (known) return answered(runner, store, job, known);
 
   const isAlone = isCareful || job.attempts > WHOLE;
   const solved = await runner.solveStep(question, search, isAlone ? 1 : undefined);
@@ -53,6 +53,7 @@ function giveUp({ solverVersion }: Runner, { carefulUntil }: StoredJob, before: 
 }
 
 interface Known {
+  id: string;
   digest: string;
   json: string;
 }
@@ -65,19 +66,22 @@ async function knownAnswer(
 ): Promise<Known | null> {
   const digest = await questionDigest(snapshot, resolveOptions(snapshot, options), solverVersion);
   const plan = await planByQuestion(store, digest);
-  return plan && { digest, json: plan.chunks.join('') };
+  return plan && { id: plan.id, digest, json: plan.chunks.join('') };
 }
 
 function answered(
-  { solverVersion }: Runner,
+  { solverVersion, now }: Runner,
+  store: TenantStore,
   { carefulUntil }: StoredJob,
-  { digest: answers, json }: Known,
+  { id, digest: answers, json }: Known,
 ): Done {
   const plan: Plan = JSON.parse(json);
   const { strategy, work } = plan;
   const progress: Progress = { state: 'succeeded', strategy, work, best: bestOf(plan) };
   const done = { state: progress.state, search: undefined, plan: json, solverVersion, carefulUntil };
-  return { done: { ...done, progress: JSON.stringify(progress), answers }, others: [] };
+  // The job shares the cached text, so restore it if cleanup has deleted it since it was read.
+  const others = insertPlan(store, { id, questionDigest: answers, createdAt: now(), json }) ?? [];
+  return { done: { ...done, progress: JSON.stringify(progress), answers }, others };
 }
 
 async function toStore(

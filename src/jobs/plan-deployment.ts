@@ -25,7 +25,10 @@ export async function latestQuestion(
   });
 }
 
-/** Statements that make a job whose plan becomes one of the deployment, for one batch. Then the dispatcher is to be woken. */
+/**
+ * Statements that create a job and its deployment plan, for one batch. Wake the dispatcher afterwards.
+ * Set `sharesSnapshot` if the request has the latest snapshot unchanged: the job then stores no copy.
+ */
 export function planDeployment(
   store: TenantStore,
   { deployment, snapshot }: KnownDeployment,
@@ -36,8 +39,15 @@ export function planDeployment(
     createdAt,
     solverVersion,
   }: { plan: string; job: string; createdAt: number; solverVersion: string },
+  { sharesSnapshot = false }: { sharesSnapshot?: boolean } = {},
 ): [Statement, ...Statement[]] {
   const row = { id: plan, deployment: deployment.id, createdAt, snapshot: snapshot.id, job };
-  const made = { id: job, createdAt, solverVersion, deployment: deployment.name };
+  const made = {
+    id: job,
+    createdAt,
+    solverVersion,
+    deployment: deployment.name,
+    snapshotDigest: sharesSnapshot ? snapshot.digest : undefined,
+  };
   return [...createJob(store, question, made), addPlan(store, row)];
 }

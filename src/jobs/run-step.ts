@@ -1,8 +1,10 @@
 import type { Question } from '../model/read-question.ts';
 import type { StepMessage } from '../store/due-jobs.ts';
-import { claimStep, releaseStep, saveStep, searchState } from '../store/job-steps.ts';
-import { jobText } from '../store/jobs.ts';
+import { isTransientFault } from '../store/fault.ts';
+import { claimStep, refundAttempt, releaseStep, saveStep, searchState } from '../store/job-steps.ts';
+import { jobText, type StoredJob } from '../store/jobs.ts';
 import { openStore } from '../store/tenant-store.ts';
+import { delaySeconds, withRetries } from './backoff.ts';
 import { nextStep } from './next-step.ts';
 import type { Runner } from './runner.ts';
 
@@ -13,9 +15,12 @@ import type { Runner } from './runner.ts';
  */
 export async function runStep(runner: Runner, message: StepMessage): Promise<StepMessage | undefined> {
   const store = openStore(runner.db, message.tenant);
-  let job = await claimStep(store, message.job, message.step, runner.now());
-  if (!job) return undefined;
+  const at = (step: number): StepMessage => ({ tenant: message.tenant, job: message.job, step });
+  const claimedAt = [runner.now()];
+  let job: StoredJob | undefined;
   try {
+    job = await claimStep(store, message.job, message.step, claimedAt[0]);
+    if (!job) return undefined;
     const input = await jobText(store, job.id, 'input');
     // Erased since.
     if (input === null) return undefined;
@@ -25,15 +30,23 @@ export async function runStep(runner: Runner, message: StepMessage): Promise<Ste
       const isFirst = search === undefined;
       const { done, others } = await nextStep(runner, store, job, question, search);
       const goesOn = isFirst && done.search !== undefined;
-      const saved = await saveStep(store, job, done, runner.now(), goesOn, others);
+      const now = runner.now();
+      claimedAt.push(now);
+      const saved: StoredJob | undefined = await saveStep(store, job, done, now, goesOn, others);
       if (!saved || done.search === undefined) return undefined;
-      if (!goesOn) return { ...message, step: saved.step };
+      if (!goesOn) return at(saved.step);
       job = saved;
       search = done.search;
     }
   } catch (error) {
     runner.onFault(message, error);
-    await releaseStep(store, job);
-    return { ...message, step: job.step };
+    if (job && !isTransientFault(error)) {
+      await releaseStep(store, job);
+      return at(job.step);
+    }
+    const retry = { ...at(job?.step ?? message.step), faults: (message.faults ?? 0) + 1 };
+    const retryAt = runner.now() + 1_000 * delaySeconds(retry);
+    await withRetries(() => refundAttempt(store, message.job, claimedAt, retryAt));
+    return retry;
   }
 }

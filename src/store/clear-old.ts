@@ -1,55 +1,99 @@
-import { type SQL, sql } from 'drizzle-orm';
-import { drizzle } from 'drizzle-orm/d1';
+import { FULL_RETENTION, type Retention } from './retention.ts';
 
 const DAY = 24 * 3600 * 1000;
 
-const IS_LATEST = sql`EXISTS (SELECT 1 FROM deployments AS d
-  WHERE d.tenant = deployment_snapshots.tenant AND d.snapshot = deployment_snapshots.id)`;
-const IS_ANSWERED = sql`EXISTS (SELECT 1 FROM deployment_plans AS p
-  WHERE p.tenant = deployment_snapshots.tenant AND p.snapshot = deployment_snapshots.id)`;
-/** Whether a text of a deployment is that of a snapshot, of its options or of a plan that is there. */
-const IS_NEEDED = sql.join(
-  [
-    sql`SELECT digest FROM deployment_snapshots AS s WHERE s.tenant = deployment_texts.tenant AND s.deployment = deployment_texts.deployment`,
-    sql`SELECT options FROM deployments AS d WHERE d.tenant = deployment_texts.tenant AND d.id = deployment_texts.deployment`,
-    sql`SELECT id FROM deployment_plans AS p WHERE p.tenant = deployment_texts.tenant AND p.deployment = deployment_texts.deployment`,
-  ].map((keys) => sql`key IN (${keys})`),
-  sql` OR `,
-);
+/** Rows per statement. D1 runs one query at a time, so each must be short. */
+const BATCH = 500;
 
-/**
- * How long rows are kept, and in which table. What hangs on them goes with them. A plan is found again by whoever asks its question
- * again; a key that is no good any more stays as long as the log that names it.
- */
-const KEPT: readonly { table: string; days: number; since: SQL }[] = [
-  { table: 'idempotency_keys', days: 2, since: sql`created_at` },
-  { table: 'job_tickets', days: 0, since: sql`expires_at` },
-  { table: 'jobs', days: 30, since: sql`ended_at` },
-  { table: 'events', days: 30, since: sql`created_at` },
-  // Longer than an alert that is told again is known to be a duplicate.
-  { table: 'webhook_deliveries', days: 30, since: sql`created_at` },
-  { table: 'plans', days: 90, since: sql`created_at` },
-  // What was carried out counts for the savings.
-  { table: 'deployment_plans', days: 90, since: sql`iif(state = 'applied', NULL, changed_at)` },
+/** An expiry rule. In its SQL, `t` is the row and `?` is the cutoff time. */
+interface Rule {
+  table: string;
+  days: number | keyof Retention;
+  /** Must be a range of an index, so that only expired rows are read. */
+  expired: string;
+  /** Rows that are still in use are marked `held` and stay. */
+  inUse?: string;
+  /** Updates the row in place of deleting it. */
+  set?: string;
+}
+
+/** Rows come before the rows they refer to. Foreign keys and triggers remove what a row owns. */
+const RULES: readonly Rule[] = [
+  { table: 'idempotency_keys', days: 2, expired: 'created_at < ?' },
+  { table: 'job_tickets', days: 0, expired: 'expires_at < ?' },
+  { table: 'jobs', days: 'jobs', expired: 'ended_at < ?' },
+  { table: 'events', days: 'events', expired: 'created_at < ?' },
+  // Must outlast the 14 days in which a repeated alert is a duplicate.
+  { table: 'webhook_deliveries', days: 30, expired: 'created_at < ?' },
+  {
+    table: 'deployment_plans',
+    days: 'plans',
+    expired: `state IN ('planning', 'proposed', 'approved', 'rejected', 'lapsed', 'claimed', 'failed')
+      AND pruned = 0 AND changed_at < ?`,
+  },
+  {
+    table: 'deployment_plans',
+    days: 'superseded',
+    expired: `state IN ('proposed', 'lapsed') AND pruned = 0 AND changed_at < ?
+      AND EXISTS (SELECT 1 FROM deployment_plans WHERE tenant = t.tenant AND deployment = t.deployment
+        AND created_at > t.created_at AND summary IS NOT NULL)`,
+  },
+  {
+    table: 'deployment_plans',
+    days: 'applied',
+    expired: `state = 'applied' AND pruned = 0 AND changed_at < ?`,
+    set: 'pruned = 1, cached_plan = NULL',
+  },
+  {
+    table: 'plans',
+    days: 'cache',
+    expired: 'held = 0 AND created_at < ?',
+    inUse: `EXISTS (SELECT 1 FROM jobs WHERE plan_id = t.id)
+      OR EXISTS (SELECT 1 FROM deployment_plans WHERE cached_plan = t.id)`,
+  },
   {
     table: 'deployment_snapshots',
-    days: 14,
-    since: sql`iif(${IS_ANSWERED} OR ${IS_LATEST}, NULL, confirmed_at)`,
+    days: 'snapshots',
+    expired: 'held = 0 AND confirmed_at < ?',
+    inUse: `EXISTS (SELECT 1 FROM deployments WHERE tenant = t.tenant AND id = t.deployment AND snapshot = t.id)
+      OR EXISTS (SELECT 1 FROM deployment_plans WHERE tenant = t.tenant AND snapshot = t.id AND pruned = 0)`,
   },
-  { table: 'deployment_texts', days: 0, since: sql`iif(${IS_NEEDED}, NULL, 0)` },
-  { table: 'audit_entries', days: 400, since: sql`created_at` },
-  { table: 'api_keys', days: 400, since: sql`coalesce(revoked_at, expires_at)` },
+  { table: 'audit_entries', days: 'audit', expired: 'created_at < ?' },
+  // A key stays as long as the audit entries that name it.
+  { table: 'api_keys', days: 'audit', expired: 'revoked_at < ?' },
+  { table: 'api_keys', days: 'audit', expired: 'revoked_at IS NULL AND expires_at < ?' },
 ];
 
-/** Rows of a table that are deleted at a time, so that no statement takes long. */
-const MOST = 500;
+const RELEASED = `FROM released_texts ORDER BY rowid LIMIT ${BATCH}`;
+const COLLECT_TEXTS = [
+  `DELETE FROM deployment_texts WHERE rowid IN (
+    SELECT chunk.rowid FROM (SELECT * ${RELEASED}) AS t CROSS JOIN deployment_texts AS chunk USING (tenant, deployment, key)
+    WHERE NOT EXISTS (SELECT 1 FROM deployment_snapshots WHERE tenant = t.tenant AND deployment = t.deployment AND digest = t.key)
+      AND NOT EXISTS (SELECT 1 FROM deployments WHERE tenant = t.tenant AND id = t.deployment AND options = t.key)
+      AND NOT EXISTS (SELECT 1 FROM deployment_plans WHERE tenant = t.tenant AND id = t.key AND pruned = 0))`,
+  `DELETE FROM released_texts WHERE rowid IN (SELECT rowid ${RELEASED})`,
+];
 
-/** Deletes what is past its time, of all tenants. The rest is left to the next call. */
-export async function clearOld(db: D1Database, now: number): Promise<void> {
-  const store = drizzle(db);
-  for (const { table, days, since } of KEPT) {
-    const name = sql.identifier(table);
-    const old = sql`SELECT rowid FROM ${name} WHERE ${since} < ${now - days * DAY} LIMIT ${MOST}`;
-    await store.run(sql`DELETE FROM ${name} WHERE rowid IN (${old})`);
+function statementsOf({ table, expired, inUse, set }: Rule): string[] {
+  const due = `rowid IN (SELECT rowid FROM ${table} AS t WHERE ${expired} LIMIT ${BATCH})`;
+  if (set) return [`UPDATE ${table} SET ${set} WHERE ${due}`];
+  if (!inUse) return [`DELETE FROM ${table} WHERE ${due}`];
+  return [
+    `UPDATE ${table} AS t SET held = 1 WHERE ${due} AND (${inUse})`,
+    `DELETE FROM ${table} AS t WHERE ${due} AND NOT (${inUse})`,
+  ];
+}
+
+/** Deletes one batch of expired rows of each kind, for all tenants. The next call continues. */
+export async function clearOld(
+  db: D1Database,
+  now: number,
+  retention: Retention = FULL_RETENTION,
+): Promise<void> {
+  for (const rule of RULES) {
+    const days = typeof rule.days === 'number' ? rule.days : retention[rule.days];
+    if (days === Infinity) continue;
+    await db.batch(statementsOf(rule).map((text) => db.prepare(text).bind(now - days * DAY)));
   }
+  await db.batch(COLLECT_TEXTS.map((text) => db.prepare(text)));
 }

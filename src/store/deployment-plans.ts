@@ -1,7 +1,6 @@
 import {
   and,
   asc,
-  desc,
   eq,
   exists,
   gt,
@@ -48,36 +47,53 @@ export function stateNow(
   return approvedFor === snapshot ? 'approved' : 'lapsed';
 }
 
-/** The same for the database. */
-function isNow(wanted: PlanState, { snapshot }: StoredDeployment, now: number): SQL | undefined {
+/** The same in SQL, as alternatives. Each names one stored state, so that it can use the index on the state. */
+function isNow(wanted: PlanState, { snapshot }: StoredDeployment, now: number): (SQL | undefined)[] {
   const { state, claimedUntil, approvedFor } = deploymentPlans;
   const ranOut = and(eq(state, 'claimed'), lte(claimedUntil, now));
-  if (wanted === 'claimed') return and(eq(state, 'claimed'), gt(claimedUntil, now));
-  if (wanted === 'approved') return or(eq(state, 'approved'), and(ranOut, eq(approvedFor, snapshot)));
-  if (wanted === 'lapsed') return or(eq(state, 'lapsed'), and(ranOut, ne(approvedFor, snapshot)));
-  return eq(state, wanted);
+  if (wanted === 'claimed') return [and(eq(state, 'claimed'), gt(claimedUntil, now))];
+  if (wanted === 'approved') return [eq(state, 'approved'), and(ranOut, eq(approvedFor, snapshot))];
+  if (wanted === 'lapsed') return [eq(state, 'lapsed'), and(ranOut, ne(approvedFor, snapshot))];
+  return [eq(state, wanted)];
 }
 
-export function listPlans(
+/** For each condition, the newest plans of a deployment that meet it. One round trip. */
+function newestWhere(
   { db, tenant }: TenantStore,
+  deployment: string,
+  conditions: readonly (SQL | undefined)[],
+  page: Page = { limit: 1 },
+): Promise<StoredDeploymentPlan[][]> {
+  const inPage = and(
+    eq(deploymentPlans.tenant, tenant),
+    eq(deploymentPlans.deployment, deployment),
+    from(deploymentPlans, page),
+  );
+  const [first, ...others] = conditions.map((condition) =>
+    db
+      .select()
+      .from(deploymentPlans)
+      .where(and(inPage, condition))
+      .orderBy(...newestFirst(deploymentPlans))
+      .limit(page.limit),
+  );
+  return db.batch([first, ...others]);
+}
+
+function byNewest(a: StoredDeploymentPlan, b: StoredDeploymentPlan): number {
+  return b.createdAt - a.createdAt || (a.id < b.id ? 1 : -1);
+}
+
+export async function listPlans(
+  store: TenantStore,
   deployment: StoredDeployment,
   page: Page,
   state: PlanState | undefined,
   now: number,
 ): Promise<StoredDeploymentPlan[]> {
-  return db
-    .select()
-    .from(deploymentPlans)
-    .where(
-      and(
-        eq(deploymentPlans.tenant, tenant),
-        eq(deploymentPlans.deployment, deployment.id),
-        state && isNow(state, deployment, now),
-        from(deploymentPlans, page),
-      ),
-    )
-    .orderBy(...newestFirst(deploymentPlans))
-    .limit(page.limit);
+  const conditions = state ? isNow(state, deployment, now) : [undefined];
+  const found = await newestWhere(store, deployment.id, conditions, page);
+  return found.flat().sort(byNewest).slice(0, page.limit);
 }
 
 /**
@@ -90,17 +106,10 @@ export async function deploymentPlan(
   id: string,
   claim?: string,
 ): Promise<StoredDeploymentPlan | undefined> {
-  const which = id === 'latest' ? sql`${deploymentPlans.summary} IS NOT NULL` : eq(deploymentPlans.id, id);
-  const [plan] = await db
-    .select()
-    .from(deploymentPlans)
-    .where(and(eq(deploymentPlans.tenant, tenant), eq(deploymentPlans.deployment, deployment), which))
-    .orderBy(
-      ...(claim === undefined ? [] : [desc(eq(deploymentPlans.claim, sql`${claim}`))]),
-      ...newestFirst(deploymentPlans),
-    )
-    .limit(1);
-  return plan;
+  const hasClaim = sql`id = (SELECT id FROM deployment_plans WHERE tenant = ${tenant} AND deployment = ${deployment} AND claim = ${claim})`;
+  const latest = [...(claim === undefined ? [] : [hasClaim]), isNotNull(deploymentPlans.summary)];
+  const conditions = id === 'latest' ? latest : [eq(deploymentPlans.id, id)];
+  return (await newestWhere({ db, tenant }, deployment, conditions)).flat()[0];
 }
 
 /** All that were carried out, oldest first. */
@@ -157,20 +166,9 @@ export async function planInForce(
   deployment: StoredDeployment,
   now: number,
 ): Promise<StoredDeploymentPlan | undefined> {
-  const isClaimed = isNow('claimed', deployment, now);
-  const [plan] = await db
-    .select()
-    .from(deploymentPlans)
-    .where(
-      and(
-        eq(deploymentPlans.tenant, tenant),
-        eq(deploymentPlans.deployment, deployment.id),
-        or(isClaimed, isNow('approved', deployment, now)),
-      ),
-    )
-    .orderBy(desc(sql`${isClaimed}`), ...newestFirst(deploymentPlans))
-    .limit(1);
-  return plan;
+  const conditions = [...isNow('claimed', deployment, now), ...isNow('approved', deployment, now)];
+  const [[claimed], ...approved] = await newestWhere({ db, tenant }, deployment.id, conditions);
+  return claimed ?? approved.flat().sort(byNewest)[0];
 }
 
 /** The plan of a deployment that somebody carries out now. */
@@ -196,7 +194,8 @@ export async function carriedOutSince(
       and(
         eq(deploymentPlans.tenant, tenant),
         eq(deploymentPlans.deployment, deployment),
-        inArray(deploymentPlans.state, ['applied', 'failed', 'rejected']),
+        // The plus keeps SQLite on the index by time.
+        inArray(sql`+${deploymentPlans.state}`, ['applied', 'failed', 'rejected']),
         isNotNull(deploymentPlans.claim),
         gt(deploymentPlans.changedAt, time),
       ),
@@ -219,7 +218,8 @@ export function lapseApprovals(store: TenantStore, deployment: StoredDeployment,
   const approved = and(
     eq(deploymentPlans.tenant, tenant),
     eq(deploymentPlans.deployment, deployment.id),
-    isNow('approved', deployment, now),
+    inArray(deploymentPlans.state, ['approved', 'claimed']),
+    or(...isNow('approved', deployment, now)),
   );
   const told = db
     .select({

@@ -1,13 +1,13 @@
-import { and, asc, eq, exists, type InferSelectModel, not, type SQL } from 'drizzle-orm';
+import { and, eq, exists, type InferSelectModel, not, type SQL, sql } from 'drizzle-orm';
 import { batchIf } from './batch-if.ts';
-import { chunk } from './chunk.ts';
 import { from, newestFirst, type Page } from './page.ts';
-import { deploymentSnapshots, deployments, deploymentTexts } from './schema/deployments.ts';
+import { deploymentSnapshots, deployments } from './schema/deployments.ts';
 import { jobs } from './schema/jobs.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
+import { cachedPlanText, insertText, readTexts } from './texts.ts';
 
 export type StoredDeployment = InferSelectModel<typeof deployments>;
-export type StoredSnapshot = InferSelectModel<typeof deploymentSnapshots>;
+export type StoredSnapshot = Omit<InferSelectModel<typeof deploymentSnapshots>, 'held'>;
 
 /** A deployment with what is known of its latest snapshot. */
 export interface KnownDeployment {
@@ -87,32 +87,9 @@ export async function deploymentText(
   deployment: string,
   key: string,
 ): Promise<string | null> {
-  const pieces = await db
-    .select({ json: deploymentTexts.json })
-    .from(deploymentTexts)
-    .where(
-      and(
-        eq(deploymentTexts.tenant, tenant),
-        eq(deploymentTexts.deployment, deployment),
-        eq(deploymentTexts.key, key),
-      ),
-    )
-    .orderBy(asc(deploymentTexts.position));
-  return pieces.length === 0 ? null : pieces.map(({ json }) => json).join('');
-}
-
-function insertText(
-  { db, tenant }: TenantStore,
-  deployment: string,
-  { key, json }: { key: string; json: string },
-): Statement[] {
-  // One statement a piece: a statement takes at most 100 KB and 100 parameters.
-  return chunk(json).map((piece, position) =>
-    db
-      .insert(deploymentTexts)
-      .values({ tenant, deployment, key, position, json: piece })
-      .onConflictDoNothing(),
-  );
+  const cached = sql`SELECT cached_plan FROM deployment_plans WHERE tenant = ${tenant} AND id = ${key} AND deployment = ${deployment}`;
+  const [own, shared] = await readTexts({ db, tenant }, { deployment, key }, cachedPlanText(cached));
+  return own ?? shared;
 }
 
 export type NewSnapshot = Omit<StoredSnapshot, 'tenant' | 'deployment' | 'confirmedAt' | 'staleAt'>;
@@ -197,7 +174,7 @@ function insertSnapshot(
   const row = { ...snapshot, tenant, deployment, confirmedAt: snapshot.createdAt };
   return [
     db.insert(deploymentSnapshots).values(row),
-    ...insertText(store, deployment, { key: snapshot.digest, json }),
+    ...insertText(store, { deployment, key: snapshot.digest }, json),
   ];
 }
 
@@ -213,7 +190,7 @@ export function setOptions(
       .update(deployments)
       .set({ options: options.key })
       .where(and(eq(deployments.tenant, tenant), eq(deployments.id, deployment))),
-    ...insertText(store, deployment, options),
+    ...insertText(store, { deployment, key: options.key }, options.json),
   ];
 }
 

@@ -93,7 +93,7 @@ export async function disable(db: D1Database, receiver: Receiver, now: number): 
     store
       .update(eventDeliveries)
       .set({ state: 'failed', dueAt: null })
-      .where(and(isOf(receiver), eq(eventDeliveries.state, 'pending'))),
+      .where(and(isOf(receiver), isNotNull(eventDeliveries.dueAt))),
   ]);
 }
 

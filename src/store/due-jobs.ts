@@ -1,4 +1,4 @@
-import { and, inArray, isNotNull, lte, min, sql } from 'drizzle-orm';
+import { and, eq, inArray, isNotNull, lte, min, sql } from 'drizzle-orm';
 import { drizzle } from 'drizzle-orm/d1';
 import { RESEND } from './job-steps.ts';
 import { jobs } from './schema/jobs.ts';
@@ -10,6 +10,8 @@ export interface StepMessage {
   tenant: string;
   job: string;
   step: number;
+  /** Consecutive database faults at this step. The message is delayed accordingly. */
+  faults?: number;
 }
 
 /** Most waits are 32 times the first. */
@@ -41,4 +43,28 @@ export async function nextDue(db: D1Database): Promise<number | null> {
     .from(jobs)
     .where(isNotNull(jobs.wakeAt));
   return first?.at ?? null;
+}
+
+/** After this many starts of one step, the step itself is the likely cause of the restarts. */
+const MAX_FREE_RESTARTS = 20;
+
+/** Makes all open jobs due, without counting interrupted attempts. Only for the sole runner of a database, at startup. */
+export async function recoverJobs(db: D1Database, now: number): Promise<void> {
+  const refund = sql`(${jobs.leaseUntil} > 0 AND ${jobs.sent} <= ${MAX_FREE_RESTARTS})`;
+  await drizzle(db)
+    .update(jobs)
+    .set({
+      attempts: sql`${jobs.attempts} - ${refund}`,
+      leaseUntil: 0,
+      wakeAt: sql`min(${jobs.wakeAt}, ${now})`,
+    })
+    .where(isNotNull(jobs.wakeAt));
+}
+
+/** Sets when `takeDue` returns a step, for a platform that uses the database as its queue. */
+export async function scheduleStep(db: D1Database, { tenant, job }: StepMessage, at: number): Promise<void> {
+  await drizzle(db)
+    .update(jobs)
+    .set({ wakeAt: at })
+    .where(and(eq(jobs.tenant, tenant), eq(jobs.id, job), isNotNull(jobs.wakeAt)));
 }

@@ -1,4 +1,4 @@
-import { and, eq, sql } from 'drizzle-orm';
+import { and, eq, inArray, isNull, sql } from 'drizzle-orm';
 import { extenderPlaces as places } from './schema/extenders.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
 
@@ -39,17 +39,21 @@ export async function hasPlaces({ db, tenant }: TenantStore, plan: string): Prom
 /**
  * The node for a pod: the one that it was given before, or the next that is free.
  * @param workloads names that its workload may have
+ * @param offered nodes that the scheduler offers; places on other nodes stay free
  */
 export async function takePlace(
   { db, tenant }: TenantStore,
   plan: string,
   workloads: readonly string[],
   pod: string,
+  offered?: readonly string[],
 ): Promise<string | undefined> {
   const inPlan = and(eq(places.tenant, tenant), eq(places.plan, plan));
   const own = and(inPlan, eq(places.pod, pod));
-  const free = sql`SELECT rowid FROM ${places} WHERE ${inPlan} AND pod IS NULL
-    AND workload IN (SELECT value FROM json_each(${JSON.stringify(workloads)})) ORDER BY position LIMIT 1`;
+  const isOffered = offered
+    ? sql`node IN (SELECT value FROM json_each(${JSON.stringify(offered)}))`
+    : sql`true`;
+  const free = sql`SELECT rowid FROM ${places} WHERE ${freePlaces(tenant, plan, workloads)} AND ${isOffered} ORDER BY position LIMIT 1`;
   const [, [found]] = await db.batch([
     db
       .update(places)
@@ -58,4 +62,26 @@ export async function takePlace(
     db.select({ node: places.node }).from(places).where(own),
   ]);
   return found?.node;
+}
+
+export async function hasFreePlace(
+  { db, tenant }: TenantStore,
+  plan: string,
+  workloads: readonly string[],
+): Promise<boolean> {
+  const found = await db
+    .select({ node: places.node })
+    .from(places)
+    .where(freePlaces(tenant, plan, workloads))
+    .limit(1);
+  return found.length > 0;
+}
+
+function freePlaces(tenant: string, plan: string, workloads: readonly string[]) {
+  return and(
+    eq(places.tenant, tenant),
+    eq(places.plan, plan),
+    isNull(places.pod),
+    inArray(places.workload, [...workloads]),
+  );
 }

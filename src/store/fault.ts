@@ -9,3 +9,9 @@ export function databaseFault(error: unknown): string | null {
   if (error instanceof Error && error.message.startsWith('D1_')) return error.message;
   return null;
 }
+
+/** Whether the same statement may succeed later. */
+export function isTransientFault(error: unknown): boolean {
+  const fault = databaseFault(error);
+  return fault !== null && !/too big|TOOBIG|constraint failed/.test(fault);
+}

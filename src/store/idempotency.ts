@@ -31,28 +31,25 @@ export async function claim({ db, tenant }: TenantStore, wanted: Claim, now: num
 }
 
 /** It is made: whoever sends the key again gets it. */
-export async function settle(
-  { db, tenant }: TenantStore,
-  { resource }: Claim,
-  status: number,
-): Promise<void> {
-  await db
-    .update(idempotencyKeys)
-    .set({ status })
-    .where(and(eq(idempotencyKeys.tenant, tenant), eq(idempotencyKeys.resource, resource)));
+export async function settle({ db, tenant }: TenantStore, held: Claim, status: number): Promise<void> {
+  await db.update(idempotencyKeys).set({ status }).where(rowOf(tenant, held));
 }
 
 /** It may be made or not: the next try takes over at once, and looks. */
-export async function abandon({ db, tenant }: TenantStore, { resource }: Claim): Promise<void> {
-  await db
-    .update(idempotencyKeys)
-    .set({ leaseUntil: 0 })
-    .where(and(eq(idempotencyKeys.tenant, tenant), eq(idempotencyKeys.resource, resource)));
+export async function abandon({ db, tenant }: TenantStore, held: Claim): Promise<void> {
+  await db.update(idempotencyKeys).set({ leaseUntil: 0 }).where(rowOf(tenant, held));
 }
 
 /** Nothing was made: the key is free for another request. */
-export async function release({ db, tenant }: TenantStore, { resource }: Claim): Promise<void> {
-  await db
-    .delete(idempotencyKeys)
-    .where(and(eq(idempotencyKeys.tenant, tenant), eq(idempotencyKeys.resource, resource)));
+export async function release({ db, tenant }: TenantStore, held: Claim): Promise<void> {
+  await db.delete(idempotencyKeys).where(rowOf(tenant, held));
+}
+
+function rowOf(tenant: string, { operation, keyDigest, resource }: Claim) {
+  return and(
+    eq(idempotencyKeys.tenant, tenant),
+    eq(idempotencyKeys.operation, operation),
+    eq(idempotencyKeys.keyDigest, keyDigest),
+    eq(idempotencyKeys.resource, resource),
+  );
 }

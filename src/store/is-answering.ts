@@ -8,3 +8,8 @@ export async function isAnswering(db: D1Database): Promise<boolean> {
       () => false,
     );
 }
+
+/** Size of the whole database in bytes. */
+export async function databaseBytes(db: D1Database): Promise<number> {
+  return (await db.prepare('SELECT 1').run()).meta.size_after;
+}

@@ -60,6 +60,7 @@ export function afterEnd({ db, tenant }: TenantStore, job: string, now: number):
         .where(and(hasEnded, isPlanning)),
     )
     .onConflictDoNothing();
+  // Only a plan outside the cache has a text in the job, which may be deleted first.
   const copyPlan = db.insert(deploymentTexts).select(
     db
       .select({
@@ -83,6 +84,7 @@ export function afterEnd({ db, tenant }: TenantStore, job: string, now: number):
     .set({
       state: sql`iif((${summary}) IS NULL, 'failed', 'proposed')`,
       summary: sql`(${summary})`,
+      cachedPlan: sql`(SELECT plan_id FROM ${jobs} WHERE ${hasEnded})`,
       changedAt: now,
     })
     .where(

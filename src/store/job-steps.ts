@@ -1,11 +1,11 @@
-import { and, asc, eq, isNotNull, lte, sql } from 'drizzle-orm';
-import { chunk } from './chunk.ts';
+import { and, asc, eq, inArray, isNotNull, lte, sql } from 'drizzle-orm';
 import { databaseFault } from './fault.ts';
 import { afterEnd } from './job-end.ts';
 import type { StoredJob } from './jobs.ts';
-import { jobEvents, jobStates, jobs, jobTexts } from './schema/jobs.ts';
+import { jobEvents, jobStates, jobs } from './schema/jobs.ts';
 import { plans } from './schema/plans.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
+import { deleteText, insertText } from './texts.ts';
 
 /**
  * The steps of a job. Each is begun by `claimStep` and ends in `saveStep`, one batch that changes everything or, when
@@ -60,6 +60,26 @@ export async function releaseStep({ db, tenant }: TenantStore, job: StoredJob): 
         eq(jobs.step, job.step),
         eq(jobs.attempts, job.attempts),
       ),
+    );
+}
+
+/**
+ * Takes back an attempt that the database interrupted. A failed write may have been committed, so the attempt
+ * is found by its lease, which also makes this safe to repeat.
+ * @param claimedAt the times at which the caller tried to begin a step
+ */
+export async function refundAttempt(
+  { db, tenant }: TenantStore,
+  id: string,
+  claimedAt: readonly number[],
+  retryAt: number,
+): Promise<void> {
+  const leases = claimedAt.map((time) => time + LEASE);
+  await db
+    .update(jobs)
+    .set({ attempts: sql`${jobs.attempts} - 1`, leaseUntil: 0, wakeAt: retryAt + RESEND })
+    .where(
+      and(eq(jobs.tenant, tenant), eq(jobs.id, id), isNotNull(jobs.wakeAt), inArray(jobs.leaseUntil, leases)),
     );
 }
 
@@ -134,13 +154,10 @@ export async function saveStep(
     ...others,
   ];
   if (plan !== undefined) {
-    const ofPlan = and(eq(jobTexts.tenant, tenant), eq(jobTexts.job, id), eq(jobTexts.kind, 'plan'));
-    writes.push(
-      db.delete(jobTexts).where(ofPlan),
-      ...chunk(plan).map((json, position) =>
-        db.insert(jobTexts).values({ tenant, job: id, kind: 'plan', position, json }),
-      ),
-    );
+    const address = { job: id, kind: 'plan' as const };
+    writes.push(deleteText({ db, tenant }, address));
+    // A final plan is read from the cache.
+    if (answers === undefined) writes.push(...insertText({ db, tenant }, address, plan));
   }
   if (answers !== undefined) {
     const answer = db

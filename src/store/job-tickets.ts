@@ -1,4 +1,4 @@
-import { and, eq, gt, lte } from 'drizzle-orm';
+import { and, eq, gt, lte, sql } from 'drizzle-orm';
 import { drizzle } from 'drizzle-orm/d1';
 import { jobTickets } from './schema/jobs.ts';
 import type { TenantStore } from './tenant-store.ts';
@@ -11,23 +11,29 @@ export interface Ticket {
   expiresAt: number;
 }
 
-/** Old ones go as new ones come. */
+/** Drops the job's expired tickets, too. */
 export async function addTicket({ db, tenant }: TenantStore, ticket: Ticket, now: number): Promise<void> {
   await db.batch([
-    db.delete(jobTickets).where(and(eq(jobTickets.tenant, tenant), lte(jobTickets.expiresAt, now))),
+    db
+      .delete(jobTickets)
+      .where(
+        and(eq(jobTickets.tenant, tenant), eq(jobTickets.job, ticket.job), lte(jobTickets.expiresAt, now)),
+      ),
     db.insert(jobTickets).values({ tenant, ...ticket }),
   ]);
 }
 
-/** The tenant whose job may be watched. A ticket is found before its tenant is known. */
+/** Returns the tenant of a valid ticket. Once used on an open job, it lasts as long as the job, so that browsers can reconnect. */
 export async function findTicket(
   db: D1Database,
   { hash, job }: Pick<Ticket, 'hash' | 'job'>,
   now: number,
 ): Promise<string | undefined> {
+  const isJobOpen = sql`EXISTS (SELECT 1 FROM jobs WHERE tenant = job_tickets.tenant AND id = ${job} AND ended_at IS NULL)`;
   const [ticket] = await drizzle(db)
-    .select({ tenant: jobTickets.tenant })
-    .from(jobTickets)
-    .where(and(eq(jobTickets.hash, hash), eq(jobTickets.job, job), gt(jobTickets.expiresAt, now)));
+    .update(jobTickets)
+    .set({ expiresAt: sql`iif(${isJobOpen}, ${Number.MAX_SAFE_INTEGER}, expires_at)` })
+    .where(and(eq(jobTickets.hash, hash), eq(jobTickets.job, job), gt(jobTickets.expiresAt, now)))
+    .returning({ tenant: jobTickets.tenant });
   return ticket?.tenant;
 }

@@ -1,9 +1,9 @@
 import { and, asc, eq, gt, type InferSelectModel, isNotNull, type SQL, sql } from 'drizzle-orm';
-import { chunk } from './chunk.ts';
 import { afterEnd } from './job-end.ts';
 import { from, newestFirst, type Page } from './page.ts';
-import { jobEvents, jobs, jobTexts } from './schema/jobs.ts';
+import { jobEvents, jobs } from './schema/jobs.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
+import { cachedPlanText, insertText, readTexts } from './texts.ts';
 
 /** Jobs as their owners see them; how they are worked on is in `job-steps.ts`. */
 
@@ -20,6 +20,8 @@ export interface NewJob {
   solverVersion: string;
   deployment?: string | undefined;
   retryOf?: string | undefined;
+  /** Digest of the deployment's snapshot, if `input` leaves the snapshot out. */
+  snapshotDigest?: string | undefined;
 }
 
 /** For one batch, with whatever else must not be without the job. The dispatcher then has to be woken. */
@@ -29,10 +31,7 @@ export function newJob({ db, tenant }: TenantStore, { input, ...job }: NewJob): 
   return [
     db.insert(jobs).values({ ...row, wakeAt: createdAt, sent: 0, carefulUntil: 0 }),
     db.insert(jobEvents).values({ tenant, job: id, step: 0, progress }),
-    // One statement a piece: a statement takes at most 100 KB and 100 parameters.
-    ...chunk(input).map((json, position) =>
-      db.insert(jobTexts).values({ tenant, job: id, kind: 'input', position, json }),
-    ),
+    ...insertText({ db, tenant }, { job: id, kind: 'input' }, input),
   ];
 }
 
@@ -66,12 +65,18 @@ export async function jobText(
   id: string,
   kind: 'input' | 'plan',
 ): Promise<string | null> {
-  const pieces = await db
-    .select({ json: jobTexts.json })
-    .from(jobTexts)
-    .where(and(eq(jobTexts.tenant, tenant), eq(jobTexts.job, id), eq(jobTexts.kind, kind)))
-    .orderBy(asc(jobTexts.position));
-  return pieces.length === 0 ? null : pieces.map(({ json }) => json).join('');
+  const ofJob = (column: SQL) => sql`(SELECT ${column} FROM jobs WHERE tenant = ${tenant} AND id = ${id})`;
+  const snapshot = {
+    deployment: sql`(SELECT id FROM deployments WHERE tenant = ${tenant} AND name = ${ofJob(sql`deployment`)})`,
+    key: ofJob(sql`snapshot_digest`),
+  };
+  const [own, shared] = await readTexts(
+    { db, tenant },
+    { job: id, kind },
+    kind === 'plan' ? cachedPlanText(ofJob(sql`plan_id`)) : snapshot,
+  );
+  if (kind === 'plan') return own ?? shared;
+  return own !== null && shared !== null ? `{"snapshot":${shared},${own.slice(1)}` : own;
 }
 
 /** What has happened since an event. */

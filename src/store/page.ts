@@ -1,4 +1,4 @@
-import { and, desc, eq, lt, or, type SQL } from 'drizzle-orm';
+import { and, desc, lt, lte, or, type SQL } from 'drizzle-orm';
 import type { SQLiteColumn } from 'drizzle-orm/sqlite-core';
 
 /** Where a row stands in a list: newest first, then by id. */
@@ -19,7 +19,8 @@ type Listed = { createdAt: SQLiteColumn; id: SQLiteColumn };
 /** The condition on rows of a table that a page starts with; undefined: none. */
 export function from({ createdAt, id }: Listed, { after }: Page): SQL | undefined {
   if (!after) return undefined;
-  return or(lt(createdAt, after.createdAt), and(eq(createdAt, after.createdAt), lt(id, after.id)));
+  // The first term lets SQLite seek in the index.
+  return and(lte(createdAt, after.createdAt), or(lt(createdAt, after.createdAt), lt(id, after.id)));
 }
 
 export function newestFirst({ createdAt, id }: Listed): SQL[] {

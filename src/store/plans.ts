@@ -1,7 +1,7 @@
-import { and, asc, eq, type SQL } from 'drizzle-orm';
-import { chunk } from './chunk.ts';
-import { askedBodies, planChunks, plans } from './schema/plans.ts';
+import { and, eq, type SQL, sql } from 'drizzle-orm';
+import { askedBodies, plans } from './schema/plans.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
+import { insertText, selectChunks } from './texts.ts';
 
 /**
  * Plans in D1. Every function is one round trip and throws what D1 throws; the caller decides what a broken
@@ -45,19 +45,14 @@ export function planByBody(
   return readPlan(store, eq(plans.questionDigest, asked));
 }
 
-async function readPlan({ db, tenant }: TenantStore, condition: SQL): Promise<StoredPlan | null> {
-  const rows = await db
-    .select({ id: plans.id, questionDigest: plans.questionDigest, json: planChunks.json })
-    .from(plans)
-    .innerJoin(
-      planChunks,
-      and(eq(planChunks.tenant, plans.tenant), eq(planChunks.questionDigest, plans.questionDigest)),
-    )
-    .where(and(eq(plans.tenant, tenant), condition))
-    .orderBy(asc(planChunks.position));
-  const [first] = rows;
-  if (!first) return null;
-  return { id: first.id, questionDigest: first.questionDigest, chunks: rows.map((row) => row.json) };
+async function readPlan(store: TenantStore, condition: SQL): Promise<StoredPlan | null> {
+  const { db, tenant } = store;
+  const where = and(eq(plans.tenant, tenant), condition);
+  const [[plan], chunks] = await db.batch([
+    db.select({ id: plans.id, questionDigest: plans.questionDigest }).from(plans).where(where),
+    selectChunks(store, { questionDigest: sql`(SELECT question_digest FROM plans WHERE ${where})` }),
+  ]);
+  return plan && chunks.length > 0 ? { ...plan, chunks: chunks.map(({ json }) => json) } : null;
 }
 
 export interface NewPlan {
@@ -71,14 +66,11 @@ export interface NewPlan {
 /** Statements that store a plan, for one batch; null when it is too large. Of two writers at once the first one's id stays. */
 export function insertPlan({ db, tenant }: TenantStore, plan: NewPlan): [Statement, ...Statement[]] | null {
   const { id, questionDigest, createdAt, json } = plan;
-  const pieces = chunk(json);
+  const pieces = insertText({ db, tenant }, { questionDigest }, json);
   if (pieces.length > MAX_CHUNKS) return null;
   return [
     db.insert(plans).values({ id, tenant, questionDigest, createdAt }).onConflictDoNothing(),
-    // One statement a piece: a statement takes at most 100 parameters.
-    ...pieces.map((piece, position) =>
-      db.insert(planChunks).values({ tenant, questionDigest, position, json: piece }).onConflictDoNothing(),
-    ),
+    ...pieces,
   ];
 }
 

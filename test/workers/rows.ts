@@ -1,11 +1,11 @@
 import { env } from 'cloudflare:workers';
 
-/** All rows of the database, by table. */
+/** All rows of the database, by table, without the counts that triggers derive. */
 export type Rows = Record<string, Record<string, unknown>[]>;
 
 export async function readRows(): Promise<Rows> {
   const tables = await env.DB.prepare(
-    `SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT GLOB '_cf_*' AND name NOT GLOB 'sqlite_*'`,
+    `SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT GLOB '_cf_*' AND name NOT GLOB 'sqlite_*' AND name <> 'job_counts'`,
   ).all<{ name: string }>();
   const names = tables.results.map(({ name }) => name);
   const answers = await env.DB.batch<Record<string, unknown>>(

@@ -56,7 +56,10 @@ export async function observe(
       missed: JSON.stringify(targets.filter(({ kept }) => kept === 'missed')),
       plan,
     };
-    const statements = [...planDeployment(store, known, asked, made), addDecision(store, decision)];
+    const statements = [
+      ...planDeployment(store, known, asked, made, { sharesSnapshot: compliance.length === 0 }),
+      addDecision(store, decision),
+    ];
     if (await remember(statements)) return { targets, outcome: 'asked', plan };
   }
 }

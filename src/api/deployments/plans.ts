@@ -138,7 +138,7 @@ async function postPlan(context: Context<AppEnv>, service: Service): Promise<Res
   const [id, job] = [`dpl_${made}`, drawId('job', service)];
   const { solverVersion } = service;
   const row = { plan: id, job, createdAt: service.now(), solverVersion };
-  await store.db.batch(planDeployment(store, known, question, row));
+  await store.db.batch(planDeployment(store, known, question, row, { sharesSnapshot: true }));
   await wakeJobs(context, service);
   context.header('Location', planPath(made, context));
   if (wait !== undefined) context.header('Preference-Applied', `wait=${wait}`);

@@ -89,7 +89,9 @@ export async function deliver(
     };
     // What is ignored for now is news when it comes again.
     const remembered = ['job', 'joined', 'resolved'].includes(outcome.outcome) ? news : [];
-    const planning = asked ? planDeployment(store, asked.deployment, asked.question, made) : [];
+    const planning = asked
+      ? planDeployment(store, asked.deployment, asked.question, made, { sharesSnapshot: true })
+      : [];
     try {
       await store.db.batch([...addDelivery(store, delivery, remembered, since), ...planning]);
       return delivery;

@@ -1,3 +1,4 @@
+import { sql } from 'drizzle-orm';
 import {
   foreignKey,
   index,
@@ -7,6 +8,7 @@ import {
   text,
   uniqueIndex,
 } from 'drizzle-orm/sqlite-core';
+import { held } from './held.ts';
 
 /** Named deployments: what they are like, from snapshot to snapshot. */
 
@@ -49,6 +51,7 @@ export const deploymentSnapshots = sqliteTable(
     nodes: integer().notNull(),
     workloads: integer().notNull(),
     replicas: integer().notNull(),
+    held: held(),
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.id] }),
@@ -57,6 +60,8 @@ export const deploymentSnapshots = sqliteTable(
       foreignColumns: [deployments.tenant, deployments.id],
     }).onDelete('cascade'),
     index('deployment_snapshots_listed').on(table.tenant, table.deployment, table.createdAt),
+    index('deployment_snapshots_digest').on(table.tenant, table.deployment, table.digest),
+    index('deployment_snapshots_expiry').on(table.confirmedAt).where(sql`held = 0`),
   ],
 );
 
@@ -108,6 +113,10 @@ export const deploymentPlans = sqliteTable(
     claim: integer(),
     claimant: text(),
     claimedUntil: integer('claimed_until'),
+    /** ID of the cached plan whose text this row shares. */
+    cachedPlan: text('cached_plan'),
+    /** 1 once retention has dropped the moves and snapshot of an applied plan. Its summary stays. */
+    pruned: integer().notNull().default(0),
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.id] }),
@@ -117,6 +126,16 @@ export const deploymentPlans = sqliteTable(
     }).onDelete('cascade'),
     index('deployment_plans_listed').on(table.tenant, table.deployment, table.createdAt),
     index('deployment_plans_job').on(table.tenant, table.job),
+    index('deployment_plans_state').on(table.tenant, table.deployment, table.state, table.createdAt),
+    index('deployment_plans_claim')
+      .on(table.tenant, table.deployment, table.claim)
+      .where(sql`claim IS NOT NULL`),
+    index('deployment_plans_executed')
+      .on(table.tenant, table.deployment, table.changedAt)
+      .where(sql`claim IS NOT NULL`),
+    index('deployment_plans_snapshot').on(table.tenant, table.snapshot, table.pruned),
+    index('deployment_plans_cached').on(table.cachedPlan),
+    index('deployment_plans_expiry').on(table.state, table.pruned, table.changedAt),
   ],
 );
 
@@ -162,5 +181,17 @@ export const deploymentDecisions = sqliteTable(
     }).onDelete('cascade'),
     index('deployment_decisions_listed').on(table.tenant, table.deployment, table.createdAt),
     index('deployment_decisions_plan').on(table.tenant, table.plan),
+  ],
+);
+
+/** Texts that lost a reference. Triggers fill this queue, and cleanup deletes the texts that have none left. */
+export const releasedTexts = sqliteTable(
+  'released_texts',
+  { tenant: text().notNull(), deployment: text().notNull(), key: text().notNull() },
+  (table) => [
+    foreignKey({
+      columns: [table.tenant, table.deployment],
+      foreignColumns: [deployments.tenant, deployments.id],
+    }).onDelete('cascade'),
   ],
 );

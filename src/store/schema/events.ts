@@ -30,6 +30,7 @@ export const events = sqliteTable(
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.id] }),
+    index('events_expiry').on(table.createdAt),
     index('events_listed').on(table.tenant, table.createdAt),
   ],
 );
@@ -81,6 +82,7 @@ export const eventDeliveries = sqliteTable(
     foreignKey({ columns: [table.tenant, table.event], foreignColumns: [events.tenant, events.id] }).onDelete(
       'cascade',
     ),
+    index('event_deliveries_listed').on(table.tenant, table.subscription, table.createdAt),
     index('event_deliveries_event').on(table.tenant, table.event),
     index('event_deliveries_due').on(table.dueAt).where(sql`due_at IS NOT NULL`),
     index('event_deliveries_next')

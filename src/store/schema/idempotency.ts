@@ -1,4 +1,4 @@
-import { integer, primaryKey, sqliteTable, text } from 'drizzle-orm/sqlite-core';
+import { index, integer, primaryKey, sqliteTable, text } from 'drizzle-orm/sqlite-core';
 
 /** What requests with an `Idempotency-Key` came to. */
 export const idempotencyKeys = sqliteTable(
@@ -18,5 +18,8 @@ export const idempotencyKeys = sqliteTable(
     status: integer(),
     createdAt: integer('created_at').notNull(),
   },
-  (table) => [primaryKey({ columns: [table.tenant, table.operation, table.keyDigest] })],
+  (table) => [
+    primaryKey({ columns: [table.tenant, table.operation, table.keyDigest] }),
+    index('idempotency_keys_expiry').on(table.createdAt),
+  ],
 );

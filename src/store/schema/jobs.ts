@@ -44,6 +44,8 @@ export const jobs = sqliteTable(
     /** The named deployment that it is for. */
     deployment: text(),
     retryOf: text('retry_of'),
+    /** Set if the input shares this snapshot text of its deployment. The job then stores only its options. */
+    snapshotDigest: text('snapshot_digest'),
     createdAt: integer('created_at').notNull(),
     startedAt: integer('started_at'),
     endedAt: integer('ended_at'),
@@ -51,6 +53,11 @@ export const jobs = sqliteTable(
   (table) => [
     primaryKey({ columns: [table.tenant, table.id] }),
     index('jobs_listed').on(table.tenant, table.createdAt),
+    index('jobs_state').on(table.tenant, table.state, table.createdAt),
+    index('jobs_deployment').on(table.tenant, table.deployment, table.createdAt),
+    index('jobs_deployment_state').on(table.tenant, table.deployment, table.state, table.createdAt),
+    index('jobs_plan').on(table.planId),
+    index('jobs_expiry').on(table.endedAt),
     index('jobs_due').on(table.wakeAt).where(sql`wake_at IS NOT NULL`),
   ],
 );
@@ -126,8 +133,21 @@ export const jobTickets = sqliteTable(
     expiresAt: integer('expires_at').notNull(),
   },
   (table) => [
+    index('job_tickets_job').on(table.tenant, table.job),
+    index('job_tickets_expiry').on(table.expiresAt),
     foreignKey({ columns: [table.tenant, table.job], foreignColumns: [jobs.tenant, jobs.id] }).onDelete(
       'cascade',
     ),
   ],
+);
+
+/** Jobs per state, maintained by triggers so that a metrics scrape reads at most five rows. */
+export const jobCounts = sqliteTable(
+  'job_counts',
+  {
+    tenant: text().notNull(),
+    state: text({ enum: jobs.state.enumValues }).notNull(),
+    jobs: integer().notNull(),
+  },
+  (table) => [index('job_counts_state').on(table.tenant, table.state)],
 );

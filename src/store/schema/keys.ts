@@ -17,7 +17,10 @@ export const apiKeys = sqliteTable(
     expiresAt: integer('expires_at'),
     revokedAt: integer('revoked_at'),
   },
-  (table) => [index('api_keys_tenant').on(table.tenant, table.createdAt)],
+  (table) => [
+    index('api_keys_expiry').on(table.revokedAt, table.expiresAt),
+    index('api_keys_tenant').on(table.tenant, table.createdAt),
+  ],
 );
 
 /** Who changed what. */
@@ -34,5 +37,8 @@ export const auditEntries = sqliteTable(
     /** Id or name of what it was done to. */
     subject: text().notNull(),
   },
-  (table) => [index('audit_entries_tenant').on(table.tenant, table.createdAt)],
+  (table) => [
+    index('audit_entries_expiry').on(table.createdAt),
+    index('audit_entries_tenant').on(table.tenant, table.createdAt),
+  ],
 );

@@ -1,4 +1,14 @@
-import { foreignKey, integer, primaryKey, sqliteTable, text, uniqueIndex } from 'drizzle-orm/sqlite-core';
+import { sql } from 'drizzle-orm';
+import {
+  foreignKey,
+  index,
+  integer,
+  primaryKey,
+  sqliteTable,
+  text,
+  uniqueIndex,
+} from 'drizzle-orm/sqlite-core';
+import { held } from './held.ts';
 
 /** Solved plans, so that a question asked again costs a read. Digests are as `model/canonical.ts` writes them. */
 
@@ -11,8 +21,12 @@ export const plans = sqliteTable(
     questionDigest: text('question_digest').notNull(),
     /** Milliseconds since 1970, for whoever clears old rows; never part of a plan. */
     createdAt: integer('created_at').notNull(),
+    held: held(),
   },
-  (table) => [uniqueIndex('plans_question').on(table.tenant, table.questionDigest)],
+  (table) => [
+    uniqueIndex('plans_question').on(table.tenant, table.questionDigest),
+    index('plans_expiry').on(table.createdAt).where(sql`held = 0`),
+  ],
 );
 
 /**
@@ -50,6 +64,7 @@ export const askedBodies = sqliteTable(
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.bodyDigest, table.solverVersion] }),
+    index('asked_bodies_question').on(table.tenant, table.questionDigest),
     foreignKey({
       columns: [table.tenant, table.questionDigest],
       foreignColumns: [plans.tenant, plans.questionDigest],

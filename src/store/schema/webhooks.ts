@@ -74,6 +74,7 @@ export const webhookDeliveries = sqliteTable(
   (table) => [
     primaryKey({ columns: [table.tenant, table.id] }),
     uniqueIndex('webhook_deliveries_turn').on(table.tenant, table.endpoint, table.turn),
+    index('webhook_deliveries_expiry').on(table.createdAt),
     index('webhook_deliveries_listed').on(table.tenant, table.endpoint, table.createdAt),
     foreignKey({
       columns: [table.tenant, table.endpoint],

@@ -1,0 +1,51 @@
+/** Days for which each kind of data is kept. */
+export interface Retention {
+  /** Proposed and lapsed plans that a newer plan has replaced, with their jobs. */
+  superseded: number;
+  /** Deployment plans that were not applied. */
+  plans: number;
+  /** Moves and snapshots of applied plans. Their savings are always kept. */
+  applied: number;
+  snapshots: number;
+  cache: number;
+  jobs: number;
+  events: number;
+  audit: number;
+}
+
+/** Never shorten these: an upgrade must not delete data unless the operator opts in. */
+export const FULL_RETENTION: Retention = {
+  superseded: Infinity,
+  plans: 90,
+  applied: Infinity,
+  snapshots: 14,
+  cache: 90,
+  jobs: 30,
+  events: 30,
+  audit: 400,
+};
+
+const PRESETS = new Map<string, Retention>([
+  ['full', FULL_RETENTION],
+  ['compact', { ...FULL_RETENTION, superseded: 3, applied: 90, snapshots: 3, cache: 3 }],
+]);
+
+/**
+ * Reads a setting such as `compact jobs=7 audit=forever`.
+ * @throws RangeError that names the invalid part
+ */
+export function parseRetention(setting: string, defaultPreset = 'full'): Retention {
+  let preset = PRESETS.get(defaultPreset) ?? FULL_RETENTION;
+  const overrides: Record<string, number> = {};
+  for (const part of setting.split(/[\s,]+/).filter(Boolean)) {
+    const [, kind = '', days] = /^(\w+)=([1-9]\d{0,4}|forever)$/.exec(part) ?? [];
+    const named = PRESETS.get(part);
+    if (named) preset = named;
+    else if (Object.hasOwn(preset, kind)) overrides[kind] = days === 'forever' ? Infinity : Number(days);
+    else
+      throw new RangeError(
+        `RETENTION: "${part}" is not full, compact or KIND=DAYS (at least 1). Kinds: ${Object.keys(preset).join(', ')}.`,
+      );
+  }
+  return { ...preset, ...overrides };
+}

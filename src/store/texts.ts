@@ -1,0 +1,69 @@
+import { and, asc, eq, type SQL, sql } from 'drizzle-orm';
+import { chunk } from './chunk.ts';
+import { deploymentTexts } from './schema/deployments.ts';
+import { jobTexts } from './schema/jobs.ts';
+import { planChunks } from './schema/plans.ts';
+import type { Statement, TenantStore } from './tenant-store.ts';
+
+/**
+ * The store for JSON that may exceed D1's 2 MB per value. A text has one owner and is deleted with it;
+ * other rows refer to it. See `docs/design/storage.md`.
+ */
+
+/** Where a text is stored. When reading, a part of the address may be a subquery. */
+export type TextAddress<Key = string | SQL> =
+  | { job: Key; kind: 'input' | 'plan' }
+  | { deployment: Key; key: Key }
+  | { questionDigest: Key };
+
+function locate(tenant: string, address: TextAddress) {
+  const table = 'job' in address ? jobTexts : 'deployment' in address ? deploymentTexts : planChunks;
+  const parts = Object.entries({ tenant, ...address }).map(([column, value]) =>
+    eq(Reflect.get(table, column), value),
+  );
+  return { table, where: and(...parts) };
+}
+
+/** Statements that store a text unless it exists. One per chunk, because D1 limits the size of a statement. */
+export function insertText(
+  { db, tenant }: TenantStore,
+  address: TextAddress<string>,
+  text: string,
+): Statement[] {
+  const { table } = locate(tenant, address);
+  return chunk(text).map((json, position) =>
+    db
+      .insert(table)
+      .values({ tenant, ...address, position, json })
+      .onConflictDoNothing(),
+  );
+}
+
+export function deleteText({ db, tenant }: TenantStore, address: TextAddress): Statement {
+  const { table, where } = locate(tenant, address);
+  return db.delete(table).where(where);
+}
+
+/** The query for the chunks of a text, in order. */
+export function selectChunks({ db, tenant }: TenantStore, address: TextAddress) {
+  const { table, where } = locate(tenant, address);
+  return db.select({ json: table.json }).from(table).where(where).orderBy(asc(table.position));
+}
+
+/** Reads texts in one transaction. A missing text is null. */
+export async function readTexts(
+  store: TenantStore,
+  first: TextAddress,
+  ...others: TextAddress[]
+): Promise<(string | null)[]> {
+  const texts = await store.db.batch([
+    selectChunks(store, first),
+    ...others.map((address) => selectChunks(store, address)),
+  ]);
+  return texts.map((chunks) => (chunks.length === 0 ? null : chunks.map(({ json }) => json).join('')));
+}
+
+/** The address of the cached plan whose ID a query selects. */
+export function cachedPlanText(id: SQL): TextAddress {
+  return { questionDigest: sql`(SELECT question_digest FROM plans WHERE id = (${id}))` };
+}
