@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { AMOUNT_RULES } from '../../src/model/input/amount-rules.ts';
 import { inDocumentOrder } from '../../src/model/input/document-order.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
+import { field } from '../../src/model/input/readable.ts';
 import { structureOf } from '../../src/model/input/structure.ts';
 import { byName } from '../../src/model/placement.ts';
 import { refKey, Snapshot, workloadKey } from '../../src/model/snapshot.ts';
@@ -10,11 +11,11 @@ import { Measurements } from '../../src/network/measured-delays.ts';
 import { addPings } from '../../src/network/ping-metrics.ts';
 import { Places } from '../../src/network/places.ts';
 import { readAnswers } from '../../src/network/prometheus.ts';
-import { COUNTERS } from '../../src/network/traffic-series.ts';
 import { Failure } from '../terminal/failure.ts';
 import { errorText } from '../terminal/input-errors.ts';
 import type { Collected } from './collect.ts';
-import { query } from './prometheus.ts';
+import { COUNT_TRAFFIC_SERIES, PINGS, REPORTERS, trafficQueries } from './network-queries.ts';
+import { query, serverText } from './prometheus.ts';
 
 /** What a cluster does not say of itself: who calls whom, how long that may take, and how long it takes from place to place. */
 export type Network = Pick<Snapshot, 'latency' | 'calls' | 'paths' | 'bandwidth'>;
@@ -30,33 +31,78 @@ export function readNetwork(value: unknown, file: string): Network {
   return value as Network;
 }
 
-/** Round trips as goldpinger and ping_exporter measure them. */
-const PINGS = [
-  'histogram_quantile(0.5, sum by (goldpinger_instance, host_ip, le) (rate(goldpinger_peers_response_time_s_bucket{call_type="ping"}[10m])))',
-  'ping_rtt_mean_seconds[10m]',
-];
-const REPORTERS = ['source', 'waypoint', 'destination'];
+type Warn = (text: string) => void;
+type Fetch = (expressions: string[]) => Promise<unknown[]>;
 
-/** Latency between the places of the snapshot, and traffic between its workloads, as far as Prometheus has series of either. */
+/** Latency between locations and traffic between workloads. What Prometheus cannot provide stays unknown, with a warning. */
 export async function measuredNetwork(
   prometheus: string,
   snapshot: Snapshot,
   collected: Collected,
+  warn: Warn = (text) => console.error(`warning: ${text}`),
 ): Promise<Network> {
-  const [counters, ...pings] = await Promise.all(
-    [`${COUNTERS}[10m]`, ...PINGS].map((expression) => query(prometheus, expression)),
-  );
+  const warnings = new Set<string>();
+  const note: Warn = (text) => warnings.add(text);
+  const fetchAll: Fetch = async (expressions) => {
+    const answers = await Promise.all(expressions.map((expression) => query(prometheus, expression)));
+    for (const warning of answers.flatMap((answer) => field(answer, 'warnings') ?? []))
+      note(`Prometheus may have returned partial data: ${serverText(String(warning))}`);
+    return answers;
+  };
+  const unknown =
+    (what: string) =>
+    (error: unknown): Network => {
+      if (!(error instanceof Failure) || error.exitCode === 2) throw error;
+      note(`${what} is unknown: ${error.message}`);
+      return {};
+    };
+  const latency = await measuredLatency(fetchAll, snapshot, collected, note).catch(unknown('latency'));
+  const calls = await measuredCalls(fetchAll, snapshot, note).catch(unknown('traffic'));
+  for (const text of warnings) warn(text);
+  return { ...latency, ...calls };
+}
+
+async function measuredLatency(
+  fetchAll: Fetch,
+  snapshot: Snapshot,
+  collected: Collected,
+  warn: Warn,
+): Promise<Network> {
   const errors = new ErrorList();
   const measurements = new Measurements(new Places(placedNodes(snapshot, collected), 'zone'));
-  // Each is of another exporter: the same labels do not make them the same series.
-  for (const answer of pings) addPings(readAnswers([answer], [], errors), measurements);
-  const latency = measurements.matrix('round-trip').latency;
-  const traffic = { counters: [counters], bytesPerSecond: [], reporters: REPORTERS, namespace: 'default' };
-  const { calls } = callGraph({ ...traffic, replicas: false }, errors);
-  if (errors.total > 0) throw new Failure(`${prometheus}: ${errors.found[0].message}`);
+  // Read separately: series of different exporters may have the same labels.
+  for (const answer of await fetchAll(PINGS)) addPings(readAnswers([answer], [], errors), measurements);
+  if (errors.total > 0) throw new Failure(serverText(errors.found[0].message));
+  const { latency, leftOut, unknownNames, unknownPairs } = measurements.matrix('round-trip');
+  if (leftOut.unknownNode > 0)
+    warn(
+      `${leftOut.unknownNode} ping series match no node (${serverText(unknownNames.join(', '))}). Add a "node" label in the scrape configuration.`,
+    );
+  if (leftOut.withoutValue > 0) warn(`${leftOut.withoutValue} ping series have no value`);
+  if (latency.pairs.length === 0) return {};
+  if (unknownPairs > 0) warn(`latency is unknown for ${unknownPairs} pairs of locations`);
+  return { latency };
+}
+
+async function measuredCalls(fetchAll: Fetch, snapshot: Snapshot, warn: Warn): Promise<Network> {
+  const errors = new ErrorList();
+  const [count] = readAnswers(await fetchAll([COUNT_TRAFFIC_SERIES]), [], errors);
+  const queries = trafficQueries(Number(count?.samples[0]?.[1] ?? 0));
+  const [counters, bytesPerSecond] = await Promise.all(
+    [queries.counters, queries.bytesPerSecond].map(fetchAll),
+  );
+  const graph = callGraph(
+    { counters, bytesPerSecond, reporters: REPORTERS, namespace: 'default', replicas: false },
+    errors,
+  );
+  if (errors.total > 0) throw new Failure(serverText(errors.found[0].message));
+  if (graph.edges.length > 0)
+    for (const { message } of graph.warnings) warn(`traffic: ${serverText(message)}`);
   const known = new Set(snapshot.workloads.map(workloadKey));
-  const own = calls.filter(({ from, to }) => known.has(from) && known.has(to));
-  return { ...(latency.pairs.length > 0 && { latency }), ...(own.length > 0 && { calls: own }) };
+  const calls = graph.calls.filter(({ from, to }) => known.has(from) && known.has(to));
+  if (calls.length < graph.calls.length)
+    warn(`${graph.calls.length - calls.length} calls involve workloads outside the snapshot and are ignored`);
+  return calls.length > 0 ? { calls } : {};
 }
 
 /** Holds a cluster to the same as a plan was: workloads and nodes that are gone since are held to nothing. */

@@ -1,30 +1,117 @@
+import { readFileSync } from 'node:fs';
+import { unescape } from 'node:querystring';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { stripVTControlCharacters } from 'node:util';
 import { Failure, unreachable } from '../terminal/failure.ts';
 
-/** As long as Prometheus itself gives a query. */
+/** Prometheus' own query timeout. It covers all attempts together. */
 const TIMEOUT_MS = 120_000;
+const RETRY_PAUSES_MS = [200, 800];
+const RETRIED_STATUSES = [429, 502, 503, 504];
+const MAX_REDIRECTS = 5;
 
-/** The text that an address answers. @param base the server, with or without a path below which it is served */
+/** A URL without user and password, safe to print or store. Also works on a URL that does not parse. */
+export function withoutCredentials(url: string): string {
+  return url.replace(/^(\w+:\/\/)?.*@/s, '$1');
+}
+
+/** A server's text as one short line without control characters. */
+export function serverText(text: string): string {
+  return stripVTControlCharacters(text.slice(0, 2_000))
+    .replace(/[\p{Cc}\p{Cf}]+/gu, ' ')
+    .slice(0, 200);
+}
+
+/**
+ * Fetches a text. User and password in the URL are sent as basic authentication.
+ * @param base the server, with or without a path prefix
+ */
 export async function textAt(
   base: string,
   path: string,
   query: Record<string, string> = {},
+  extraHeaders: Record<string, string> = {},
 ): Promise<string> {
-  const url = new URL(`${base.replace(/\/$/, '')}${path}`);
+  const url = URL.parse(base);
+  if (!url || !/^https?:$/.test(url.protocol))
+    throw new Failure(`${withoutCredentials(base)} is not an http or https URL`, 2);
+  url.pathname = `${url.pathname.replace(/\/$/, '')}${path}`;
   for (const [name, value] of Object.entries(query)) url.searchParams.set(name, value);
-  const response = await fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) }).catch((error: Error) => {
+  const headers = { ...extraHeaders };
+  const password = unescape(url.password);
+  if (url.username || password)
+    headers['authorization'] ??=
+      `Basic ${Buffer.from(`${unescape(url.username)}:${password}`).toString('base64')}`;
+  url.username = '';
+  url.password = '';
+  const { status, text } = await getWithRetries(url, headers).catch((error: Error) => {
     throw unreachable(url.host, error);
   });
-  const text = await response.text();
-  if (!response.ok) throw new Failure(`${url.host} answered ${response.status}: ${text.slice(0, 200)}`);
-  return text;
+  if (status < 300) return text;
+  // Some proxies quote the request in their error page.
+  const secrets = [...Object.values(headers).map((value) => value.replace(/^\w+ /, '')), password].filter(
+    Boolean,
+  );
+  const redacted = secrets.reduce((rest, secret) => rest.replaceAll(secret, '***'), text);
+  throw new Failure(`${url.host} answered ${status}: ${serverText(redacted)}`);
 }
 
-/** What Prometheus answers to an instant query, unread. */
+interface Reply {
+  status: number;
+  text: string;
+}
+
+async function getWithRetries(url: URL, headers: Record<string, string>): Promise<Reply> {
+  const signal = AbortSignal.timeout(TIMEOUT_MS);
+  for (const pause of RETRY_PAUSES_MS) {
+    const reply = await get(url, headers, signal).catch(() => undefined);
+    if (reply && !RETRIED_STATUSES.includes(reply.status)) return reply;
+    await sleep(pause);
+  }
+  return get(url, headers, signal);
+}
+
+/** Follows redirects itself, because `fetch` would pass custom secret headers on to another origin. */
+async function get(
+  url: URL,
+  headers: Record<string, string>,
+  signal: AbortSignal,
+  redirects = 0,
+): Promise<Reply> {
+  const response = await fetch(url, { headers, signal, redirect: 'manual' });
+  const reply = { status: response.status, text: await response.text() };
+  const location = response.headers.get('Location');
+  if (response.ok || location === null || redirects === MAX_REDIRECTS) return reply;
+  const next = new URL(location, url);
+  return get(next, next.origin === url.origin ? headers : {}, signal, redirects + 1);
+}
+
+/** Reads `Name: value` lines. The file is read for every query, so a rotated token takes effect. */
+function configuredHeaders(): Record<string, string> {
+  const { RESTOW_PROMETHEUS_HEADERS: inline = '', RESTOW_PROMETHEUS_HEADERS_FILE: file } = process.env;
+  return {
+    ...(file && parseHeaders(readFileSync(file, 'utf8'), file)),
+    ...parseHeaders(inline, 'RESTOW_PROMETHEUS_HEADERS'),
+  };
+}
+
+function parseHeaders(text: string, source: string): Record<string, string> {
+  const headers: Record<string, string> = {};
+  for (const [index, line] of text.split(/\r\n?|\n/).entries()) {
+    if (/^\s*(#|$)/.test(line)) continue;
+    const [, name, value] = /^([\w-]+):\s*([ -~]+)$/.exec(line.trim()) ?? [];
+    if (!name) throw new Failure(`${source}, line ${index + 1}: expected "Name: value"`, 2);
+    headers[name.toLowerCase()] = value;
+  }
+  return headers;
+}
+
+/** The response to an instant query, not yet validated. */
 export async function query(prometheus: string, expression: string): Promise<unknown> {
-  const text = await textAt(prometheus, '/api/v1/query', { query: expression });
+  const text = await textAt(prometheus, '/api/v1/query', { query: expression }, configuredHeaders());
   try {
     return JSON.parse(text);
   } catch {
-    throw new Failure(`${prometheus} is no Prometheus: it answers no JSON`);
+    throw new Failure(`${withoutCredentials(prometheus)} is no Prometheus: it answers no JSON`);
   }
 }

@@ -6,6 +6,8 @@ import { RequestProblem } from './problem.ts';
 /** Bytes that a request body may have: 8 MiB. */
 export const MAX_BODY_BYTES = 8 * 1024 * 1024;
 
+const SIZE_ADVICE = 'Remove whitespace, give replicas as counts per node, or run "restow plan" locally.';
+
 /**
  * The bytes of a JSON request body.
  * @throws RequestProblem `unsupported-media-type`, or as `readBytes` does
@@ -42,39 +44,44 @@ export function parseForeign(body: Uint8Array, what: string): unknown {
  * as more bytes are announced or have arrived than allowed. Chunked and deflated bodies announce nothing, so both are looked at.
  */
 export async function readBytes(
-  { headers, body }: Request,
+  request: Request,
   limit = MAX_BODY_BYTES,
+  advice = SIZE_ADVICE,
 ): Promise<Uint8Array<ArrayBuffer>> {
+  const pieces = await Array.fromAsync(streamBytes(request, limit, advice));
+  return joined(
+    pieces,
+    pieces.reduce((sum, piece) => sum + piece.byteLength, 0),
+  );
+}
+
+/**
+ * Like `readBytes`, one chunk at a time.
+ * @param advice tells the client what to do about a body over the limit
+ */
+export async function* streamBytes(
+  { headers, body }: Request,
+  limit: number,
+  advice: string,
+): AsyncGenerator<Uint8Array> {
   const coding = (headers.get('Content-Encoding') ?? 'identity').toLowerCase();
   if (coding !== 'identity' && coding !== 'gzip')
-    throw unsupported('The request body must be sent as it is, or as gzip.');
-  if (Number(headers.get('Content-Length')) > limit) throw tooLarge(limit);
-  if (body === null) return new Uint8Array(0);
-  if (coding === 'identity') return collect(body.getReader(), limit);
-  const inflated = body.pipeThrough(new DecompressionStream('gzip'));
-  return collect(inflated.getReader(), limit).catch((error) => {
-    throw error instanceof RequestProblem ? error : notJson('The body is not gzip.');
-  });
-}
-
-async function collect(
-  reader: ReadableStreamDefaultReader<Uint8Array>,
-  limit: number,
-): Promise<Uint8Array<ArrayBuffer>> {
-  const pieces: Uint8Array[] = [];
+    throw unsupported('Content-Encoding must be gzip or identity.');
+  if (Number(headers.get('Content-Length')) > limit) throw tooLarge(limit, advice);
+  if (body === null) return;
   let length = 0;
-  for (let next = await reader.read(); !next.done; next = await reader.read()) {
-    pieces.push(next.value);
-    length += next.value.byteLength;
-    if (length > limit) {
-      await reader.cancel();
-      throw tooLarge(limit);
+  try {
+    for await (const piece of coding === 'gzip' ? body.pipeThrough(new DecompressionStream('gzip')) : body) {
+      length += piece.byteLength;
+      if (length > limit) throw tooLarge(limit, advice);
+      yield piece;
     }
+  } catch (error) {
+    throw coding === 'gzip' && !(error instanceof RequestProblem) ? notJson('The body is not gzip.') : error;
   }
-  return joined(pieces, length);
 }
 
-function requireJson(headers: Headers): void {
+export function requireJson(headers: Headers): void {
   const [type = '', ...parameters] = (headers.get('Content-Type') ?? '').toLowerCase().split(';');
   if (type.trim() !== 'application/json') {
     const found = type.trim() === '' ? 'It has none.' : `It is ${type.trim().slice(0, 100)}.`;
@@ -95,8 +102,8 @@ function unsupported(detail: string): RequestProblem {
   });
 }
 
-function tooLarge(limit: number): RequestProblem {
-  return new RequestProblem('body-too-large', `The request body has more than ${limit} bytes.`);
+function tooLarge(limit: number, advice: string): RequestProblem {
+  return new RequestProblem('body-too-large', `The request body has more than ${limit} bytes. ${advice}`);
 }
 
 function joined(pieces: Uint8Array[], length: number): Uint8Array<ArrayBuffer> {

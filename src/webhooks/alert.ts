@@ -53,3 +53,9 @@ function unitsOf(amount: Amount): bigint | null {
   const [, digits, fraction = ''] = AMOUNT.exec(text) ?? [];
   return digits === undefined ? null : parseMoney(digits.replaceAll(',', '') + fraction);
 }
+
+/** The largest known percentage; null if none is known. */
+export function highestPercent(...percents: (number | null)[]): number | null {
+  const known = percents.filter((percent) => percent !== null);
+  return known.length > 0 ? Math.max(...known) : null;
+}

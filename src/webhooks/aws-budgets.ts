@@ -10,14 +10,15 @@ export const awsBudgets: Source = {
   authenticate: ({ payload }, { topic = '' }, outside) =>
     checkSignature(readAs(SnsMessage, payload), topic, outside),
   async greet(payload, { topic = '' }, outside) {
-    const { Type, SubscribeURL } = readAs(SnsMessage, payload);
+    const { Type, Subject, SubscribeURL } = readAs(SnsMessage, payload);
     if (Type === 'SubscriptionConfirmation') {
       const url = onHostOf(topic, SubscribeURL ?? '');
       if (url?.searchParams.get('Action') !== 'ConfirmSubscription')
         throw new Untrusted('the address to confirm the subscription at is not of Amazon SNS');
       await outside.visit(url.href);
     }
-    return Type !== 'Notification';
+    // AWS Budgets publishes a test message when a topic is attached to a budget.
+    return Type !== 'Notification' || /\bSNS Topic Verified\b/i.test(Subject ?? '');
   },
   read(payload) {
     const { MessageId, Message, Subject, Timestamp } = readAs(SnsMessage, payload);

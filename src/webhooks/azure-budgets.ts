@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { type Alert, percentOf, summaryOf, timeOf } from './alert.ts';
+import { type Alert, highestPercent, percentOf, summaryOf, timeOf } from './alert.ts';
 import { readAs, type Source } from './source.ts';
 
 const Text = z.union([z.string(), z.number()]).nullish();
@@ -18,6 +18,7 @@ const Common = z.object({
       AlertData: z.object({
         BudgetName: z.string(),
         BudgetThreshold: Text,
+        NotificationThresholdAmount: Text,
         SpentAmount: Text,
         ForecastedTotalForPeriod: Text,
       }),
@@ -96,7 +97,10 @@ function readCommon({ data }: z.infer<typeof Common>): Alert {
     identities: [JSON.stringify([alertId, firedDateTime])],
     summary: summaryOf(description, `Budget ${BudgetName}`),
     at: timeOf(firedDateTime),
-    percentOfBudget: percentOf(ForecastedTotalForPeriod ?? SpentAmount, BudgetThreshold),
+    percentOfBudget: highestPercent(
+      percentOf(ForecastedTotalForPeriod ?? SpentAmount, BudgetThreshold),
+      percentOf(data.alertContext.AlertData.NotificationThresholdAmount, BudgetThreshold),
+    ),
   };
 }
 
@@ -114,6 +118,10 @@ function readLegacy({ data }: z.infer<typeof Legacy>): Alert {
     ],
     summary: summaryOf(`Budget ${BudgetName}: ${SpendingAmount ?? '?'} of ${Budget ?? '?'} spent`),
     at: null,
-    percentOfBudget: percentOf(SpendingAmount, Budget),
+    // A forecast alert has no forecast amount here, but the forecast has reached the threshold.
+    percentOfBudget: highestPercent(
+      percentOf(SpendingAmount, Budget),
+      percentOf(NotificationThresholdAmount, Budget),
+    ),
   };
 }

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { percentOf, summaryOf, timeOf } from './alert.ts';
 import { readAs, type Source } from './source.ts';
 
-const Amount = z.union([z.string(), z.number()]).nullish();
+const Amount = z.union([z.string(), z.number()]).nullish().catch(null);
 
 /** A CloudEvent in JSON, for every sender that has no source of its own here. `data` may say more than "look here". */
 const Payload = z.object({
@@ -14,8 +14,8 @@ const Payload = z.object({
   subject: z.string().nullish(),
   data: z
     .object({
-      status: z.enum(['firing', 'resolved']).nullish(),
-      summary: z.string().nullish(),
+      status: z.enum(['firing', 'resolved']).nullish().catch(null),
+      summary: z.string().nullish().catch(null),
       spent: Amount,
       budget: Amount,
     })
@@ -25,6 +25,21 @@ const Payload = z.object({
 
 export const cloudevents: Source = {
   needs: [],
+  // Binary content mode: the attributes are headers, and the body is the data, in any format.
+  unwrap(headers, body) {
+    const isStructured = /^application\/cloudevents/i.test(headers.get('Content-Type') ?? '');
+    if (isStructured || !headers.has('ce-specversion')) return undefined;
+    const attributes = [...headers]
+      .filter(([name]) => name.startsWith('ce-'))
+      .map(([name, value]) => [
+        name.slice(3),
+        decodeOrKeep(decodeURIComponent, value.replace(/^"(.*)"$/, '$1')),
+      ]);
+    return {
+      ...Object.fromEntries(attributes),
+      data: decodeOrKeep(JSON.parse, new TextDecoder().decode(body)),
+    };
+  },
   read(payload) {
     const { source, id, type, time, subject, data } = readAs(Payload, payload);
     return {
@@ -45,3 +60,11 @@ export const cloudevents: Source = {
     data: { status: 'firing', summary: 'The shop has spent its budget', spent: '104.20', budget: '100' },
   },
 };
+
+function decodeOrKeep(decode: (text: string) => unknown, text: string): unknown {
+  try {
+    return decode(text);
+  } catch {
+    return text;
+  }
+}

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { percentOf, summaryOf, timeOf } from './alert.ts';
+import { highestPercent, percentOf, summaryOf, timeOf } from './alert.ts';
 import { checkGoogleToken } from './google-token.ts';
 import { readAs, type Source, Unreadable } from './source.ts';
 
@@ -42,24 +42,28 @@ export const gcpBudgets: Source = {
     const { attributes, data, publishTime } = readAs(Push, payload).message;
     const budget = readAs(Budget, parseData(data));
     const { alertThresholdExceeded: spent, forecastThresholdExceeded: forecast } = budget;
-    const exceeded = spent ?? forecast ?? null;
-    const percents = [percentOf(budget.costAmount, budget.budgetAmount), percentOf(forecast, 1)];
-    const known = percents.filter((percent) => percent !== null);
+    // The two thresholds are independent, so each is an incident of its own.
+    const exceeded = Object.entries({ spent, forecast }).filter(([, share]) => typeof share === 'number');
+    const period = [
+      attributes?.billingAccountId,
+      attributes?.budgetId ?? budget.budgetDisplayName,
+      budget.costIntervalStart,
+    ];
     const currency = budget.currencyCode ?? '';
     return {
-      state: exceeded === null ? 'below-threshold' : 'firing',
+      state: exceeded.length === 0 ? 'below-threshold' : 'firing',
       // Not the message's id: the same threshold in the same month is told again every few hours.
-      identities: [
-        JSON.stringify([
-          ...[attributes?.billingAccountId, attributes?.budgetId ?? budget.budgetDisplayName],
-          ...[budget.costIntervalStart, typeof spent === 'number' ? 'spent' : 'forecast', exceeded],
-        ]),
-      ],
+      identities: (exceeded.length > 0 ? exceeded : [[]]).map((threshold) =>
+        JSON.stringify([...period, ...threshold]),
+      ),
       summary: summaryOf(
         `Budget ${budget.budgetDisplayName}: ${budget.costAmount} of ${budget.budgetAmount} ${currency} spent`,
       ),
       at: timeOf(publishTime),
-      percentOfBudget: known.length > 0 ? Math.max(...known) : null,
+      percentOfBudget: highestPercent(
+        percentOf(budget.costAmount, budget.budgetAmount),
+        percentOf(forecast, 1),
+      ),
     };
   },
   example: {

@@ -10,6 +10,8 @@ import type { Alert } from './alert.ts';
 export interface Source {
   /** Settings of the endpoint that `authenticate` cannot do without. */
   needs: readonly (keyof Expected)[];
+  /** Builds the payload of a delivery that is not one JSON body. Returns undefined for one that is. */
+  unwrap?(headers: Headers, body: Uint8Array): unknown;
   /** Proves by the source's own means, beside the endpoint's secret, who has sent this. */
   authenticate?(delivery: Delivery, expected: Expected, outside: Outside): Promise<void>;
   /** Answers what is no alert, such as the request to confirm a subscription, and says whether it was that. */

@@ -104,7 +104,7 @@ test('without a plan in force, for a pod that it does not know, or when anything
   await nothing('unknown-pod', { ...byName, Pod: { metadata } });
   for (const n of [0, 1, 2, 3])
     await nothing('unavailable', byName, () => startApp({ db: failingAt(n, 'before').db }).app);
-  const some = ['n1', 'n3'];
+  const some = ['n1'];
   expect(await ask('filter', { ...byName, NodeNames: some })).toEqual({
     why: 'node-missing',
     answer: { ...unchanged, NodeNames: some },
@@ -121,4 +121,20 @@ test('the address is nowhere but in the answer that made it', async () => {
   const capability = address.split('/').at(-1);
   expect(capability).toMatch(/^ext_[0-9a-f]{32}$/);
   expect(JSON.stringify(results) + listed).not.toContain(capability);
+});
+
+test('a pod takes only a place on a node that was offered', async () => {
+  await approve();
+  expect((await ask('filter', { ...withUid('a'), NodeNames: ['n1'] })).why).toBe('node-missing');
+  expect((await ask('filter', { ...withUid('b'), NodeNames: ['n1', 'n3'] })).answer).toMatchObject({
+    NodeNames: ['n3'],
+  });
+  expect((await ask('filter', withUid('c'))).answer).toMatchObject({ NodeNames: ['n2'] });
+});
+
+test('a large body is read only for a known address', async () => {
+  const large = { ...byName, padding: 'x'.repeat(600_000) };
+  expect((await call('POST', `${address}/filter`, large)).status).toBe(200);
+  for (const unknown of ['made-up', `ext_${'0'.repeat(32)}`])
+    expect((await call('POST', `/v1/extender/${unknown}/filter`, large)).status).toBe(413);
 });

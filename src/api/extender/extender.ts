@@ -10,14 +10,18 @@ import {
 } from '../../kubernetes/extender.ts';
 import { sha256 } from '../../model/canonical.ts';
 import { kindOf } from '../../model/input/error-list.ts';
-import { parseForeign, readBytes } from '../body.ts';
+import { extenderByAddress } from '../../store/extender-endpoints.ts';
+import { MAX_BODY_BYTES, parseForeign, readBytes } from '../body.ts';
 import { faultOf } from '../observe.ts';
 import { type AppEnv, jsonContent, operation, textHeader } from '../operation.ts';
 import { RequestProblem } from '../problem.ts';
 import type { Service } from '../service.ts';
-import { FOLLOWED, type Followed, follow } from './follow.ts';
+import { FOLLOWED, type Followed, followEndpoint } from './follow.ts';
 
 const ADDRESS = /^ext_[0-9a-f]{32}$/;
+/** For callers without a valid address: enough for a pod and 5,000 node names. */
+const MAX_ANONYMOUS_BYTES = 512 * 1024;
+const SIZE_ADVICE = 'Check the urlPrefix of the extender, and set nodeCacheCapable: true.';
 const EXAMPLE_ARGS = {
   Pod: {
     metadata: {
@@ -133,16 +137,22 @@ async function ask(
   context: Context<AppEnv>,
   { db, now, log }: Service,
 ): Promise<{ args: ExtenderArgs; followed: Followed }> {
-  const args = readExtenderArgs(readObject(await readBytes(context.req.raw)));
-  const address = context.req.param('endpointId') ?? '';
-  if (!ADDRESS.test(address)) return { args, followed: { outcome: 'unknown-address' } };
-  try {
-    if (!db) return { args, followed: { outcome: 'unavailable' } };
-    return { args, followed: await follow(db, await sha256(address), args, now()) };
-  } catch (error) {
+  const unavailable = (error: unknown): Followed => {
     log({ level: 'warn', request: context.get('requestId'), ...faultOf(error) });
-    return { args, followed: { outcome: 'unavailable' } };
-  }
+    return { outcome: 'unavailable' };
+  };
+  const read = async (limit: number) =>
+    readExtenderArgs(readObject(await readBytes(context.req.raw, limit, SIZE_ADVICE)));
+  const address = context.req.param('endpointId') ?? '';
+  if (!db) return { args: await read(MAX_ANONYMOUS_BYTES), followed: { outcome: 'unavailable' } };
+  const found =
+    ADDRESS.test(address) && (await extenderByAddress(db, await sha256(address)).catch(unavailable));
+  if (!found) return { args: await read(MAX_ANONYMOUS_BYTES), followed: { outcome: 'unknown-address' } };
+  const args = await read(MAX_BODY_BYTES);
+  return {
+    args,
+    followed: 'outcome' in found ? found : await followEndpoint(db, found, args, now()).catch(unavailable),
+  };
 }
 
 function readObject(body: Uint8Array): object {

@@ -1,9 +1,9 @@
-import { type ExtenderArgs, hasNode, identify } from '../../kubernetes/extender.ts';
+import { type ExtenderArgs, hasNode, identify, prioritized } from '../../kubernetes/extender.ts';
 import type { Plan } from '../../model/plan.ts';
 import { planInForce, type StoredDeploymentPlan } from '../../store/deployment-plans.ts';
 import { deploymentByName, deploymentText } from '../../store/deployments.ts';
-import { extenderByAddress } from '../../store/extender-endpoints.ts';
-import { hasPlaces, type Place, storePlaces, takePlace } from '../../store/extender-places.ts';
+import { extenderByAddress, type StoredExtender } from '../../store/extender-endpoints.ts';
+import { hasFreePlace, hasPlaces, type Place, storePlaces, takePlace } from '../../store/extender-places.ts';
 import { openStore, type TenantStore } from '../../store/tenant-store.ts';
 
 /** Whether a pod is led to a node, or why not. */
@@ -30,14 +30,26 @@ export async function follow(
   now: number,
 ): Promise<Followed> {
   const endpoint = await extenderByAddress(db, addressHash);
-  if (!endpoint) return { outcome: 'unknown-address' };
+  return endpoint ? followEndpoint(db, endpoint, args, now) : { outcome: 'unknown-address' };
+}
+
+/** The same for an endpoint that is already loaded. */
+export async function followEndpoint(
+  db: D1Database,
+  endpoint: StoredExtender,
+  args: ExtenderArgs,
+  now: number,
+): Promise<Followed> {
   const store = openStore(db, endpoint.tenant);
   const known = await deploymentByName(store, endpoint.deployment);
   const plan = known && (await planInForce(store, known.deployment, now));
   if (!plan) return { outcome: 'no-plan' };
   const pod = identify(args.pod);
-  const node = pod && (await placeOf(store, plan, pod));
-  if (node === undefined) return { outcome: 'unknown-pod' };
+  if (!pod) return { outcome: 'unknown-pod' };
+  const offered = prioritized(args, undefined).map(({ Host }) => Host);
+  const node = await placeOf(store, plan, pod, offered);
+  if (node === undefined)
+    return { outcome: (await hasFreePlace(store, plan.id, pod.workloads)) ? 'node-missing' : 'unknown-pod' };
   return hasNode(args, node) ? { outcome: 'followed', node } : { outcome: 'node-missing' };
 }
 
@@ -45,14 +57,15 @@ async function placeOf(
   store: TenantStore,
   { id, deployment }: StoredDeploymentPlan,
   { uid, workloads }: { uid: string; workloads: string[] },
+  offered: readonly string[],
 ): Promise<string | undefined> {
-  const taken = await takePlace(store, id, workloads, uid);
+  const taken = await takePlace(store, id, workloads, uid, offered);
   if (taken !== undefined || (await hasPlaces(store, id))) return taken;
   // The first pod since the plan is in force.
   const json = await deploymentText(store, deployment, id);
   if (json === null) return undefined;
   await storePlaces(store, id, placesOf(JSON.parse(json)));
-  return takePlace(store, id, workloads, uid);
+  return takePlace(store, id, workloads, uid, offered);
 }
 
 /**

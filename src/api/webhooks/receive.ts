@@ -116,8 +116,13 @@ async function readDelivery(
   if (!(await isOneOf(secret, goodSecrets(secretHash, formerSecrets, outside.now()))))
     throw untrusted('the secret is missing or wrong');
 
-  const payload = parseForeign(await readBytes(context.req.raw, MAX_BYTES), 'delivery');
   const source = SOURCES[name as SourceName];
+  const body = await readBytes(
+    context.req.raw,
+    MAX_BYTES,
+    'Send fewer alerts at once. In Alertmanager, set max_alerts.',
+  );
+  const payload = source.unwrap?.(context.req.raw.headers, body) ?? parseForeign(body, 'delivery');
   const expected = { topic: topic ?? '', audience: audience ?? '', email: email ?? '' };
   try {
     await source.authenticate?.({ payload, authorization }, expected, outside);
