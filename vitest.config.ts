@@ -24,6 +24,26 @@ export default defineConfig({
         },
       },
       {
+        // The same API tests, on the platform of `restow serve`.
+        resolve: {
+          alias: [
+            {
+              find: /^cloudflare:workers$|^.*\/engine\/workers\.ts$/,
+              replacement: join(import.meta.dirname, 'test/workers/on-node/bindings.js'),
+            },
+          ],
+        },
+        test: {
+          ...patience,
+          name: 'serve',
+          include: ['test/workers/**/*.test.ts'],
+          exclude: ['test/workers/{highs,identity}.test.ts', 'test/workers/cloudflare/**'],
+          setupFiles: ['test/workers/on-node/setup.js'],
+          globalSetup: ['test/workers/event-receiver.ts'],
+          isolate: false,
+        },
+      },
+      {
         plugins: [
           cloudflareTest(async () => ({
             wrangler: { configPath: './wrangler.toml' },

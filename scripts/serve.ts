@@ -10,8 +10,16 @@ if (!(await isFree(port))) {
   console.error(`port ${port} is taken; choose another: PORT=8788 npm start`);
   process.exit(1);
 }
-const server = await startDevServer({ port, state: '.wrangler/state', show: process.stdout });
+const keys = process.env['KEYS'] || 'off';
+if (keys !== 'on' && keys !== 'off') {
+  console.error(`KEYS: expected on or off, found "${keys}"`);
+  process.exit(2);
+}
+const server = await startDevServer({ port, keys, state: '.wrangler/state', show: process.stdout });
 console.log(
   `Restow is listening on ${server.url}, its API is described at ${server.url}/docs (Ctrl-C stops it)`,
 );
+if (keys === 'on')
+  console.log('API keys are required. Create the first with: npm run first-key -- local --local');
+console.log('This is the development server. To host Restow for a team, use "restow serve".');
 await server.ended;

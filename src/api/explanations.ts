@@ -7,7 +7,7 @@ import { readBody, readInput } from './body.ts';
 import { example } from './examples.ts';
 import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from './operation.ts';
 import type { Service } from './service.ts';
-import { whileSolving } from './solving.ts';
+import { requireCapacity, whileSolving } from './solving.ts';
 
 const ExplanationRequest = z
   .strictObject({ snapshot: Snapshot, options: Options.optional(), reasons: ReasonsRequest.optional() })
@@ -40,6 +40,7 @@ export function explanations(app: OpenAPIHono<AppEnv>, service: Service): void {
     async (context) => {
       const body = await readBody(context.req.raw);
       const { reasons, ...question } = readInput(body, readExplanationRequest);
+      requireCapacity(service, question.snapshot);
       const { explanation, rejected } = await whileSolving(context, service, () =>
         service.explain(question, reasons),
       );

@@ -15,6 +15,7 @@ import { faultOf } from './observe.ts';
 import { type AppEnv, BODY_PROBLEMS, jsonContent, madeId, operation, textHeader } from './operation.ts';
 import { PlanRequest } from './plans.ts';
 import type { Service } from './service.ts';
+import { requireCapacity } from './solving.ts';
 import { PreferHeader, preferredWait, waitForEnd } from './wait.ts';
 
 export const OptionChanges = z.strictObject({ options: Options.optional() }).meta({
@@ -111,6 +112,7 @@ async function answerNew(
   question: Question,
   more: { deployment?: string; retryOf?: string } = {},
 ): Promise<Response> {
+  requireCapacity(service, question.snapshot);
   const wait = preferredWait(context.req.header('Prefer'));
   const store = storeOf(context);
   const made = madeId(context, service);

@@ -16,7 +16,7 @@ import { EXAMPLE_ID, example } from './examples.ts';
 import { type AppEnv, BODY_PROBLEMS, jsonContent, operation, textHeader } from './operation.ts';
 import { RequestProblem } from './problem.ts';
 import type { Service } from './service.ts';
-import { whileSolving } from './solving.ts';
+import { requireCapacity, whileSolving } from './solving.ts';
 
 /** A question: what is, and what is wanted. */
 export const PlanRequest = z
@@ -100,6 +100,7 @@ async function answerQuestion(context: Context<AppEnv>, service: Service): Promi
   if (asked) return storedAnswer(context, asked);
 
   const { snapshot, options } = readInput(body, readQuestion);
+  requireCapacity(service, snapshot);
   const digest = await questionDigest(snapshot, resolveOptions(snapshot, options), solverVersion);
   const known = await cache.ask((store) => planByQuestion(store, digest));
   if (known) {

@@ -8,7 +8,7 @@ import { example } from './examples.ts';
 import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from './operation.ts';
 import { readScoreRequest, ScoreRequest } from './score-request.ts';
 import type { Service } from './service.ts';
-import { whileSolving } from './solving.ts';
+import { requireCapacity, whileSolving } from './solving.ts';
 
 const ScoredNode = z
   .strictObject({
@@ -86,6 +86,7 @@ export function scores(app: OpenAPIHono<AppEnv>, service: Service): void {
       const { plan, workloads, ...question } = readInput(await readBody(context.req.raw), readScoreRequest);
       if (plan) return context.json<PlaceScores>(scorePlaces(question, plan, workloads));
       const { snapshot, options } = question;
+      requireCapacity(service, snapshot);
       const solved = await whileSolving(context, service, () => service.solve(snapshot, options));
       context.set('work', solved.plan.work);
       context.set('rejected', solved.rejected.length);

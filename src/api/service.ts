@@ -21,6 +21,10 @@ export interface Service {
   };
   /** Origins of pages that may read the API in a browser. */
   corsOrigins?: readonly string[];
+  /** Hosts that may receive events although they are not public. */
+  eventHosts?: readonly string[];
+  /** The largest snapshot that fits the platform's memory. Without it, only the format's limits apply. */
+  maxReplicas?: number;
   /** The solver on an engine of this runtime; `rejected` are plans that the exit check did not let through. */
   solve(snapshot: Snapshot, options: Options): Promise<{ plan: Plan; rejected: readonly unknown[] }>;
   /** The same, with reasons why a plan does not do more. */

@@ -1,4 +1,6 @@
 import type { Context } from 'hono';
+import { countReplicas } from '../model/placement.ts';
+import type { Snapshot } from '../model/snapshot.ts';
 import type { AppEnv } from './operation.ts';
 import { RequestProblem } from './problem.ts';
 import type { Service } from './service.ts';
@@ -25,4 +27,17 @@ export async function whileSolving<T>(
   } finally {
     await solving.end(key, request).catch(() => undefined);
   }
+}
+
+/** @throws RequestProblem `body-too-large` if planning the snapshot would exceed the platform's memory */
+export function requireCapacity(
+  { maxReplicas = Infinity }: Pick<Service, 'maxReplicas'>,
+  { workloads }: Snapshot,
+): void {
+  const replicas = workloads.reduce((sum, workload) => sum + countReplicas(workload), 0);
+  if (replicas > maxReplicas)
+    throw new RequestProblem(
+      'body-too-large',
+      `The snapshot has ${replicas} replicas, and this server has memory for ${maxReplicas}. Use "restow plan" or "restow serve", or plan one node pool at a time.`,
+    );
 }

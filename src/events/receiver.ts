@@ -14,7 +14,11 @@ const OWN = 'the address of this service itself';
  */
 export function receiverFault(
   address: string,
-  { own, allowsLoopback }: { own?: URL; allowsLoopback: boolean },
+  {
+    own,
+    allowsLoopback,
+    eventHosts = [],
+  }: { own?: URL; allowsLoopback: boolean; eventHosts?: readonly string[] | undefined },
 ): string | null {
   if (!URL.canParse(address)) return 'not a URL';
   const { protocol, hostname, port, username, password } = new URL(address);
@@ -22,6 +26,8 @@ export function receiverFault(
   if (username || password) return 'a URL with a user or password';
   if (isLoopback(host) && allowsLoopback && /^https?:$/.test(protocol))
     return own && isLoopback(own.hostname) && port === own.port ? OWN : null;
+  if (eventHosts.includes(host) && /^https?:$/.test(protocol))
+    return host === own?.hostname && port === own.port ? OWN : null;
   if (protocol !== 'https:') return 'not an https URL';
   // The URL parser writes every spelling of an IPv4 address with dots, and IPv6 in brackets.
   if (/^[\d.]+$|^\[/.test(host)) return 'an IP address instead of a name';

@@ -19,6 +19,7 @@ export interface Sender {
   /** Milliseconds since 1970. */
   now(): number;
   allowsLoopback: boolean;
+  eventHosts?: readonly string[];
   /** Milliseconds that a receiver has to answer. */
   patience?: number;
 }
@@ -86,12 +87,12 @@ async function attempt(
 
 /** @returns the status of the answer, or why there was none */
 async function send(
-  { fetch, now, allowsLoopback, patience = PATIENCE }: Sender,
+  { fetch, now, allowsLoopback, eventHosts, patience = PATIENCE }: Sender,
   target: StoredSubscription,
   { id, type, createdAt, data }: StoredEvent,
 ): Promise<string> {
   // It was looked at when it was set; but perhaps elsewhere, or by rules that were others then.
-  if (receiverFault(target.url, { allowsLoopback }) !== null) return 'refused';
+  if (receiverFault(target.url, { allowsLoopback, eventHosts }) !== null) return 'refused';
   const timestamp = new Date(createdAt).toISOString();
   const body = JSON.stringify({ type, timestamp, data: JSON.parse(data) });
   try {

@@ -105,6 +105,8 @@ export function createEngine(load: () => Promise<HighsModule>): Engine {
     },
     reset() {
       instance = null;
+      // A solve that the runtime killed never settles.
+      last = Promise.resolve();
     },
   };
 }

@@ -1,12 +1,19 @@
-/**
- * A queue of one: a task starts when the one before it has settled. In a Worker a search waits for nothing but promises
- * of its own, so no request ever waits for a promise of another one; in Node, loading HiGHS does let others in.
- */
-export function oneAtATime(): <T>(task: () => Promise<T>) => Promise<T> {
+export interface SerialQueue {
+  <T>(task: () => Promise<T>): Promise<T>;
+  /** Lets the next task start without waiting for earlier ones, which the runtime has killed. */
+  reset(): void;
+}
+
+/** A task starts when the one before it has settled. On Workers, `platform/solver-lock.ts` keeps requests from meeting here. */
+export function oneAtATime(): SerialQueue {
   let last: Promise<unknown> = Promise.resolve();
-  return (task) => {
+  const enqueue = <T>(task: () => Promise<T>): Promise<T> => {
     const result = last.then(task);
     last = result.catch(() => undefined);
     return result;
   };
+  enqueue.reset = () => {
+    last = Promise.resolve();
+  };
+  return enqueue;
 }

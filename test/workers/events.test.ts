@@ -3,6 +3,7 @@ import { Webhook } from 'standardwebhooks';
 import { expect, inject, test } from 'vitest';
 import snapshot from '../../examples/hand/snapshot.json';
 import { EVENT_CATALOGUE } from '../../src/api/subscriptions/catalogue.ts';
+import { sleep } from '../../src/api/wait.ts';
 import { PAUSES, sendDue } from '../../src/events/send-due.ts';
 import { type EventType, emit } from '../../src/store/events.ts';
 import { openStore } from '../../src/store/tenant-store.ts';
@@ -180,7 +181,7 @@ test('a courier carries a test event by itself', async () => {
   const { id } = await subscribe(url, ['job.failed']);
   expect((await ask('POST', `/${id}/test`)).status).toBe(202);
   await env.COURIER.getByName(`local/${id}`).wake({ tenant: 'local', subscription: id });
-  for (let look = 0; look < 100 && (await receivedAt(url)).length === 0; look++) await scheduler.wait(50);
+  for (let look = 0; look < 100 && (await receivedAt(url)).length === 0; look++) await sleep(50);
   expect(JSON.parse((await receivedAt(url))[0]?.body ?? '{}')).toMatchObject({ type: 'subscription.test' });
 });
 

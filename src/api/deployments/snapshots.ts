@@ -28,6 +28,7 @@ import { type AppEnv, BODY_PROBLEMS, jsonContent, operation, textHeader } from '
 import { listOf, PageQuery, readPage, toList } from '../pages.ts';
 import { RequestProblem } from '../problem.ts';
 import type { Service } from '../service.ts';
+import { requireCapacity } from '../solving.ts';
 import {
   DeploymentSnapshot,
   deploymentParams,
@@ -177,6 +178,7 @@ async function putSnapshot(context: Context<AppEnv>, service: Service): Promise<
   const fault = PlainName.safeParse(name).error?.issues[0];
   if (fault) throw new RequestProblem('invalid-parameter', `name: ${issueWords(fault, name)}`);
   const { snapshot } = readInput(await readBody(context.req.raw), (body) => readSnapshot(body));
+  requireCapacity(service, snapshot);
   const json = canonicalText(snapshot);
   const digest = await sha256(json);
   const row: NewSnapshot = {

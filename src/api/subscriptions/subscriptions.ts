@@ -196,8 +196,8 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
 const readFields = fieldsOf(SubscriptionRequest);
 
 /** Where events may be sent, and which, as it is stored. */
-async function readTarget(context: Context<AppEnv>, { keys }: Service) {
-  const rules = { own: new URL(context.req.url), allowsLoopback: keys === 'off' };
+async function readTarget(context: Context<AppEnv>, { keys, eventHosts }: Service) {
+  const rules = { own: new URL(context.req.url), allowsLoopback: keys === 'off', eventHosts };
   const read = (value: unknown): z.infer<typeof SubscriptionRequest> | InputErrors => {
     const fields = readFields(value);
     if ('errors' in fields) return fields;

@@ -1,0 +1,70 @@
+import { availableParallelism } from 'node:os';
+import { resolve } from 'node:path';
+import { Failure } from '../terminal/failure.ts';
+import { readFlags, UsageError } from '../terminal/flags.ts';
+import type { Command } from './command.ts';
+
+export const DATA_FLAG = { type: 'string', default: 'restow-data' } as const;
+
+const flags = {
+  host: { type: 'string', default: '127.0.0.1' },
+  port: { type: 'string', default: '8787' },
+  data: DATA_FLAG,
+  keys: { type: 'string' },
+  threads: { type: 'string', default: String(Math.min(4, Math.max(2, availableParallelism()))) },
+} as const;
+
+export const serve: Command = {
+  summary: 'Run the API server on this machine',
+  help: `restow serve [options]
+
+Runs the Restow API with an embedded SQLite database. Requests are logged to standard output.
+
+  --host ADDRESS  Address to listen on (default: 127.0.0.1)
+  --port PORT     Port to listen on; 0 picks a free one (default: 8787)
+  --data FOLDER   Folder for the database (default: restow-data)
+  --keys on|off   Require API keys (default: off on loopback, always on elsewhere)
+  --threads N     Solver threads (default: one per core, from 2 to 4)
+
+Create the first API key with "restow first-key".
+Environment: KEYS, RETENTION, REQUESTS_PER_MINUTE, SOLVED_AT_ONCE, CORS_ORIGINS, EVENT_HOSTS.`,
+  flags,
+  async run(argv, terminal) {
+    const { values, positionals } = readFlags(argv, flags);
+    if (positionals.length > 0) throw new UsageError(`unexpected argument "${positionals[0]}"`);
+    if (values.host === '') throw new UsageError('--host is empty');
+    const port = integer('--port', values.port, 0, 65_535);
+    const threads = integer('--threads', values.threads, 1, 256);
+    const data = resolve(values.data);
+    // Loaded on demand, so that other commands start quickly.
+    const { startServer } = await import('../../server/server.ts');
+    const server = await startServer({
+      host: values.host,
+      port,
+      threads,
+      data,
+      env: { ...terminal.env, KEYS: values.keys ?? terminal.env['KEYS'] },
+      log: (line) => terminal.out(`${JSON.stringify({ time: new Date(), ...line })}\n`),
+    }).catch((error: NodeJS.ErrnoException) => {
+      if (error instanceof RangeError) throw new UsageError(error.message);
+      if (error.code === 'EADDRINUSE')
+        throw new Failure(`port ${port} is in use. Choose another with --port.`);
+      throw new Failure(`cannot serve ${data}: ${error.message}`);
+    });
+    const stopped = new Promise((stop) => process.once('SIGINT', stop).once('SIGTERM', stop));
+    terminal.say(`Restow is listening on ${server.url} (data: ${data})`);
+    terminal.say(
+      server.settings.keys === 'on'
+        ? `API keys are required. Create the first with: restow first-key --data ${values.data}`
+        : 'Authentication is off. Only this machine can connect.',
+    );
+    await stopped;
+    await server.close();
+    return 0;
+  },
+};
+
+function integer(flag: string, text: string, min: number, max: number): number {
+  if (/^\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text);
+  throw new UsageError(`${flag}: expected an integer from ${min} to ${max}, found "${text}"`);
+}

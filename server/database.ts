@@ -1,0 +1,76 @@
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { DatabaseSync } from 'node:sqlite';
+import { resourcePath } from './resources.ts';
+import { transaction } from './sqlite-d1.ts';
+
+/** "RSTW". Marks a database that this server created, as opposed to one imported from D1. */
+const APPLICATION_ID = 0x52535457;
+const SQLITE_BUSY = 5;
+
+function connect(folder: string, name: string): DatabaseSync {
+  const file = join(folder, name);
+  // The database holds the signing secrets of subscriptions.
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  writeFileSync(file, '', { flag: 'a', mode: 0o600 });
+  // Loaded on demand: some Node versions print a warning, which other commands should not show.
+  return new (process.getBuiltinModule('node:sqlite').DatabaseSync)(file);
+}
+
+/** Opens or creates the database of a data folder, and applies pending migrations. */
+export function openDatabase(folder: string): DatabaseSync {
+  const sqlite = connect(folder, 'restow.sqlite');
+  try {
+    // FULL: an accepted job must survive a power failure.
+    sqlite.exec('PRAGMA busy_timeout = 5000; PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL');
+    migrate(sqlite);
+    return sqlite;
+  } catch (error) {
+    sqlite.close();
+    throw error;
+  }
+}
+
+/** Records migrations in the same table as Wrangler, so that a D1 export opens here. */
+export function migrate(sqlite: DatabaseSync): void {
+  const folder = resourcePath('migrations');
+  const known = readdirSync(folder)
+    .filter((name) => name.endsWith('.sql'))
+    .sort();
+  transaction(sqlite, () => {
+    sqlite.exec(`CREATE TABLE IF NOT EXISTS d1_migrations (
+      id INTEGER PRIMARY KEY AUTOINCREMENT, name TEXT UNIQUE, applied_at TIMESTAMP DEFAULT CURRENT_TIMESTAMP NOT NULL)`);
+    const applied = sqlite
+      .prepare('SELECT name FROM d1_migrations')
+      .all()
+      .map(({ name }) => String(name));
+    const unknown = applied.find((name) => !known.includes(name));
+    if (unknown) throw new Error(`a newer version of Restow wrote this database (migration ${unknown})`);
+    if (applied.length === 0) sqlite.exec(`PRAGMA application_id = ${APPLICATION_ID}`);
+    for (const name of known.filter((each) => !applied.includes(each))) {
+      sqlite.exec(readFileSync(join(folder, name), 'utf8'));
+      sqlite.prepare('INSERT INTO d1_migrations (name) VALUES (?)').run(name);
+    }
+  });
+}
+
+/** An imported database keeps its history until the operator chooses otherwise. */
+export function defaultRetention(sqlite: DatabaseSync): 'compact' | 'full' {
+  return sqlite.prepare('PRAGMA application_id').get()?.['application_id'] === APPLICATION_ID
+    ? 'compact'
+    : 'full';
+}
+
+/** Keeps a second server out of the folder. The operating system releases the lock if the process dies. */
+export function lockFolder(folder: string): { close(): void } {
+  const lock = connect(folder, 'server.lock');
+  try {
+    lock.exec('PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE');
+    return lock;
+  } catch (error) {
+    lock.close();
+    throw (error as { errcode?: number }).errcode === SQLITE_BUSY
+      ? new Error('another server is using this data folder')
+      : error;
+  }
+}

@@ -1,0 +1,54 @@
+import { delaySeconds } from '../src/jobs/backoff.ts';
+import { runStep } from '../src/jobs/run-step.ts';
+import type { Runtime } from '../src/platform/platform.ts';
+import { type StepMessage, scheduleStep, takeDue } from '../src/store/due-jobs.ts';
+
+/**
+ * Runs job steps with the database as the queue. A job goes to the back after each step, so jobs share the threads.
+ * @returns a function that starts due steps while there is capacity
+ */
+export function jobQueue(
+  { runner, wakeEvents }: Runtime,
+  concurrency: number,
+  onFault: (error: unknown) => void,
+): () => void {
+  const running = new Set<string>();
+  const faults = new Map<string, number>();
+  let consumers = 0;
+
+  async function run(message: StepMessage): Promise<void> {
+    // A slow step outlives its lease and becomes due again.
+    if (running.has(message.job)) return;
+    running.add(message.job);
+    try {
+      const next = await runStep(runner, { ...message, faults: faults.get(message.job) ?? 0 });
+      if (next?.faults) faults.set(message.job, next.faults);
+      else faults.delete(message.job);
+      if (next) await scheduleStep(runner.db, next, runner.now() + 1_000 * delaySeconds(next));
+      await wakeEvents();
+    } finally {
+      running.delete(message.job);
+    }
+  }
+
+  async function consume(): Promise<void> {
+    for (;;) {
+      // SQLite is synchronous, so let waiting requests in between steps.
+      await new Promise((resolve) => setImmediate(resolve));
+      const [message] = await takeDue(runner.db, runner.now(), 1);
+      if (!message) return;
+      wake();
+      await run(message);
+    }
+  }
+
+  function wake(): void {
+    if (consumers >= concurrency) return;
+    consumers++;
+    consume()
+      .catch(onFault)
+      .finally(() => consumers--);
+  }
+
+  return wake;
+}

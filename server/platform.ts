@@ -1,0 +1,109 @@
+import { faultOf } from '../src/api/observe.ts';
+import { KeyLimits } from '../src/durable/key-limits.ts';
+import { isLoopback } from '../src/events/receiver.ts';
+import { type Sender, sendDue } from '../src/events/send-due.ts';
+import { createRuntime, type Platform, type Runtime } from '../src/platform/platform.ts';
+import type { Settings } from '../src/platform/settings.ts';
+import type { Receiver } from '../src/store/due-events.ts';
+import { staticAssets } from './assets.ts';
+import { jobQueue } from './job-queue.ts';
+import { postEvent } from './post-event.ts';
+import { createSolverPool } from './solver-pool.ts';
+
+export interface NodeOptions extends Pick<Platform, 'db' | 'log'> {
+  settings: Settings;
+  threads: number;
+  /** Replaces all outgoing requests. */
+  fetch?: Platform['fetch'];
+}
+
+export interface NodeRuntime extends Runtime {
+  platform: Platform;
+  /** Starts the timers for retries and scheduled work. */
+  start(): void;
+  close(): Promise<void>;
+}
+
+const POLL_MS = 1_000;
+const SCHEDULE_MS = 60_000;
+
+/** The service in one Node process. */
+export function createNodeRuntime({ db, log, settings, threads, fetch: outgoing }: NodeOptions): NodeRuntime {
+  const timers: ReturnType<typeof setInterval>[] = [];
+  let isClosed = false;
+  const report = (request: string) => (error: unknown) => {
+    if (!isClosed) log({ level: 'error', request, ...faultOf(error) });
+  };
+  const solver = createSolverPool(threads);
+  const platform: Platform = {
+    db,
+    log,
+    solver,
+    limiter: memoryLimiter(),
+    wakeJobs: async () => wakeJobs(),
+    wakeReceiver: couriers(
+      { ...eventSender(db, settings), ...(outgoing && { fetch: outgoing }) },
+      report('events'),
+    ),
+    assets: staticAssets(),
+    fetch: outgoing ?? fetch,
+  };
+  const runtime = createRuntime(platform, settings);
+  // One thread stays free for synchronous requests.
+  const wakeJobs = jobQueue(runtime, Math.max(1, threads - 1), report('jobs'));
+  const scheduled = () => void runtime.scheduled().catch(report('scheduled'));
+  return {
+    ...runtime,
+    platform,
+    start() {
+      timers.push(
+        setInterval(wakeJobs, POLL_MS),
+        setInterval(runtime.wakeEvents, POLL_MS),
+        setInterval(scheduled, SCHEDULE_MS),
+      );
+      scheduled();
+    },
+    close() {
+      isClosed = true;
+      for (const timer of timers) clearInterval(timer);
+      return solver.close();
+    },
+  };
+}
+
+function memoryLimiter(): Platform['limiter'] {
+  const values = new Map<string, unknown>();
+  return (key) =>
+    new KeyLimits({
+      get: (name) => values.get(`${key}/${name}`),
+      put: (name, value) => values.set(`${key}/${name}`, value),
+    });
+}
+
+function eventSender(db: D1Database, { keys, eventHosts }: Settings): Sender {
+  const allowsLoopback = keys === 'off';
+  const isTrusted = (host: string) => eventHosts.includes(host) || (allowsLoopback && isLoopback(host));
+  return {
+    db,
+    allowsLoopback,
+    eventHosts,
+    now: () => Date.now(),
+    fetch: (url, init) => postEvent(url, init, isTrusted(new URL(url).hostname.replace(/\.$/, ''))),
+  };
+}
+
+/** One delivery loop per subscription, so that a slow receiver delays no other. */
+function couriers(sender: Sender, onFault: (error: unknown) => void): Platform['wakeReceiver'] {
+  const active = new Set<string>();
+  async function drain(receiver: Receiver): Promise<void> {
+    let next: number | null = 0;
+    while (next !== null && next <= sender.now()) next = await sendDue(sender, receiver);
+  }
+  return async (receiver) => {
+    if (active.has(receiver.subscription)) return;
+    active.add(receiver.subscription);
+    drain(receiver)
+      .catch(onFault)
+      .finally(() => active.delete(receiver.subscription));
+  };
+}

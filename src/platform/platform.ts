@@ -1,0 +1,82 @@
+import { faultOf } from '../api/observe.ts';
+import type { RateLimit, Service } from '../api/service.ts';
+import { createApp } from '../app.ts';
+import type { Runner } from '../jobs/runner.ts';
+import { SOLVER_VERSION } from '../solver/version.ts';
+import { clearOld } from '../store/clear-old.ts';
+import { dueReceivers, type Receiver } from '../store/due-events.ts';
+import { tellOfStale } from '../store/stale-snapshots.ts';
+import type { Settings } from './settings.ts';
+import type { Solver } from './solver.ts';
+
+/** What the service needs from its host. `src/worker.ts` implements it on Cloudflare, `server/platform.ts` on Node. */
+export interface Platform extends Pick<Service, 'assets' | 'fetch' | 'log' | 'wakeJobs' | 'maxReplicas'> {
+  db: D1Database;
+  solver: Solver;
+  limiter(key: string): {
+    take(limit: number): RateLimit | Promise<RateLimit>;
+    begin(request: string, most: number): boolean | Promise<boolean>;
+    end(request: string): void | Promise<void>;
+  };
+  /** Starts delivering the due events of one subscription. */
+  wakeReceiver(receiver: Receiver): Promise<void>;
+}
+
+/** What a host calls. */
+export interface Runtime {
+  fetch(request: Request): Response | Promise<Response>;
+  /** For `runStep`. Call `wakeEvents` after each step. */
+  runner: Runner;
+  wakeEvents(): Promise<void>;
+  /** Call at least every five minutes. */
+  scheduled(): Promise<void>;
+}
+
+/** Subscriptions woken per call. The next call takes the rest. */
+const MAX_RECEIVERS = 100;
+
+export function createRuntime(platform: Platform, settings: Settings): Runtime {
+  const { solver, limiter, wakeReceiver, ...host } = platform;
+  const { db, log } = host;
+  const common = { solverVersion: SOLVER_VERSION, now: () => Date.now(), newId: () => crypto.randomUUID() };
+
+  async function wakeEvents(): Promise<void> {
+    try {
+      await Promise.all((await dueReceivers(db, Date.now(), MAX_RECEIVERS)).map(wakeReceiver));
+    } catch (error) {
+      log({ level: 'warn', request: 'events', ...faultOf(error) });
+    }
+  }
+
+  const app = createApp({
+    ...common,
+    ...host,
+    ...settings,
+    ...solver,
+    wakeEvents,
+    limit: async (key) => limiter(key).take(settings.requestsPerMinute),
+    solving: {
+      begin: async (key, request) => limiter(key).begin(request, settings.solvedAtOnce),
+      end: async (key, request) => limiter(key).end(request),
+    },
+  });
+  return {
+    fetch: app.fetch,
+    runner: {
+      ...common,
+      db,
+      solveStep: solver.solveStep,
+      onFault: ({ job, step }, error) =>
+        log({ level: 'error', request: `${job}/${step}`, ...faultOf(error) }),
+    },
+    wakeEvents,
+    async scheduled() {
+      const now = Date.now();
+      await Promise.all([
+        host.wakeJobs(),
+        tellOfStale(db, now, common.newId).then(wakeEvents),
+        clearOld(db, now, settings.retention),
+      ]);
+    },
+  };
+}

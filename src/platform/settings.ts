@@ -1,0 +1,37 @@
+import { parseRetention, type Retention } from '../store/retention.ts';
+
+/** What an operator can configure, on either platform (`docs/reference/service-settings.md`). */
+export interface Settings {
+  keys: 'on' | 'off';
+  requestsPerMinute: number;
+  solvedAtOnce: number;
+  corsOrigins: string[];
+  /** Hosts that may receive events although they are not public. */
+  eventHosts: string[];
+  retention: Retention;
+}
+
+/**
+ * @param variables the Worker's variables, or the process environment
+ * @throws RangeError that names the invalid setting
+ */
+export function readSettings(variables: object, defaultRetention?: string): Settings {
+  const text = (name: string) => String(Reflect.get(variables, name) ?? '').trim();
+  const list = (name: string) =>
+    text(name)
+      .split(/[\s,]+/)
+      .filter(Boolean);
+  const count = (name: string, fallback: number) => {
+    const value = Number(text(name) || fallback);
+    if (value >= 0) return value;
+    throw new RangeError(`${name}: expected a number of at least 0, found "${text(name)}".`);
+  };
+  return {
+    keys: text('KEYS') === 'off' ? 'off' : 'on',
+    requestsPerMinute: count('REQUESTS_PER_MINUTE', 600),
+    solvedAtOnce: count('SOLVED_AT_ONCE', 10),
+    corsOrigins: list('CORS_ORIGINS'),
+    eventHosts: list('EVENT_HOSTS').map((host) => host.toLowerCase()),
+    retention: parseRetention(text('RETENTION'), defaultRetention),
+  };
+}

@@ -1,0 +1,23 @@
+import type { Service } from '../api/service.ts';
+import type { Runner } from '../jobs/runner.ts';
+import { explain } from '../reasons/explain.ts';
+import type { Engine } from '../solver/highs.ts';
+import { solve } from '../solver/solve.ts';
+import { solveStep } from '../solver/solve-step.ts';
+import { SOLVER_VERSION } from '../solver/version.ts';
+
+/** The long computations of the service. Arguments and results can be sent between threads. */
+export type Solver = Pick<Service, 'solve' | 'explain'> & Pick<Runner, 'solveStep'>;
+
+/** @param guard wraps every call, for example in a lock */
+export function createSolver(
+  engine: Engine,
+  guard: <T>(task: () => Promise<T>) => Promise<T> = (task) => task(),
+): Solver {
+  return {
+    solve: (snapshot, options) => guard(() => solve(snapshot, options, engine, SOLVER_VERSION)),
+    explain: (question, reasons) => guard(() => explain(question, reasons, engine, SOLVER_VERSION)),
+    solveStep: (question, before, units) =>
+      guard(() => solveStep(question, engine, SOLVER_VERSION, before, units)),
+  };
+}

@@ -1,0 +1,40 @@
+/** Stands in for `cloudflare:workers` and the Worker's engine, so that the API tests also run on the Node platform. */
+import { DatabaseSync } from 'node:sqlite';
+import { migrate } from '../../../server/database.ts';
+import { createNodeRuntime } from '../../../server/platform.ts';
+import { asD1 } from '../../../server/sqlite-d1.ts';
+import { readSettings } from '../../../src/platform/settings.ts';
+import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
+
+let current;
+const db = {
+  prepare: (sql) => current.prepare(sql),
+  batch: (list) => current.batch(list),
+  exec: (sql) => current.exec(sql),
+};
+
+export function resetDatabase() {
+  const sqlite = new DatabaseSync(':memory:');
+  migrate(sqlite);
+  current = asD1(sqlite);
+}
+
+const { platform, fetch } = createNodeRuntime({
+  db,
+  settings: readSettings({ KEYS: 'off' }),
+  threads: 1,
+  log: (line) => console[line.level](JSON.stringify(line)),
+});
+
+export const engine = createEngine(loadHighsNode);
+export const env = {
+  DB: db,
+  ASSETS: platform.assets,
+  LIMITER: { getByName: platform.limiter },
+  COURIER: { getByName: () => ({ wake: platform.wakeReceiver }) },
+};
+const entry = {
+  default: { fetch: async (url, init) => fetch(new Request(url, { duplex: 'half', ...init })) },
+};
+
+export { entry as exports };

@@ -1,0 +1,4 @@
+import { beforeEach } from 'vitest';
+import { resetDatabase } from './bindings.js';
+
+beforeEach(resetDatabase);
