@@ -1,13 +1,13 @@
-/** `npm run openapi`: writes openapi/openapi.json from the routes; with --check it only says whether it is stale. */
+/** `npm run openapi`: writes openapi/openapi.json from the routes; with --check it only says whether it is stale. --exact prints the exact document. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describeApi } from '../src/api/openapi.ts';
+import { describeApi, describeExactApi } from '../src/api/openapi.ts';
 import { createApp } from '../src/app.ts';
 
 const file = join(import.meta.dirname, '../openapi/openapi.json');
 
 /** The text of openapi/openapi.json as the routes say it now. */
-export function openapiText(): string {
+export function openapiText(kind: 'portable' | 'exact' = 'portable'): string {
   const none = () => {
     throw new Error('only the description of the API is asked for');
   };
@@ -25,11 +25,12 @@ export function openapiText(): string {
     now: none,
     newId: none,
   });
-  return `${JSON.stringify(describeApi(app), null, 2)}\n`;
+  return `${JSON.stringify((kind === 'exact' ? describeExactApi : describeApi)(app), null, 2)}\n`;
 }
 
 if (import.meta.main) {
-  if (!process.argv.includes('--check')) writeFileSync(file, openapiText());
+  if (process.argv.includes('--exact')) process.stdout.write(openapiText('exact'));
+  else if (!process.argv.includes('--check')) writeFileSync(file, openapiText());
   else if (readFileSync(file, 'utf8') !== openapiText()) {
     console.error('openapi/openapi.json is stale: npm run openapi');
     process.exitCode = 1;

@@ -83,7 +83,7 @@ export function createApp(service: Service): OpenAPIHono<AppEnv> {
   strategies(app, service);
   workloads(app);
   delayMatrices(app);
-  snapshots(app);
+  snapshots(app, service);
   callGraphs(app);
   deployments(app, service);
   deploymentSnapshots(app, service);

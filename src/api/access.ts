@@ -3,23 +3,14 @@ import { isLoopback } from '../events/receiver.ts';
 import { goodSecrets } from '../store/former-secrets.ts';
 import { findKey, type StoredKey } from '../store/keys.ts';
 import { openStore, type TenantStore } from '../store/tenant-store.ts';
+import type { Actor, AppEnv, Scope } from './context.ts';
 import { readKey } from './new-key.ts';
-import type { AppEnv } from './operation.ts';
 import { RequestProblem } from './problem.ts';
 import type { Service } from './service.ts';
 
-/** What a key may do. Every key may `read`; `admin` may do all. */
-export const SCOPES = ['read', 'plan', 'approve', 'execute', 'admin'] as const;
-export type Scope = (typeof SCOPES)[number];
+export type { Actor, Scope };
 
-/** Whoever sent a request. */
-export interface Actor {
-  /** Id of the key; `local` without keys. */
-  id: string;
-  tenant: string;
-  scopes: readonly Scope[];
-  expiresAt: number | null;
-}
+export const SCOPES = ['read', 'plan', 'approve', 'execute', 'admin'] as const satisfies readonly Scope[];
 
 /** Everybody on this machine, where keys are off (`npm start`). */
 export const LOCAL: Actor = { id: 'local', tenant: 'local', scopes: ['admin'], expiresAt: null };
@@ -36,7 +27,7 @@ async function admit(context: Context<AppEnv>, service: Service, scope: Scope): 
   const actor = await actorOf(context.req.raw, service);
   const { scopes, tenant, id } = actor;
   if (scope !== 'read' && !scopes.includes(scope) && !scopes.includes('admin'))
-    throw new RequestProblem('forbidden', `This needs a key with the scope ${scope}.`);
+    throw new RequestProblem('forbidden', `This operation requires the scope ${scope}.`);
   context.set('actor', actor);
   if (service.db) context.set('store', openStore(service.db, tenant));
   // Where the count can't be had, nobody is turned away for it.
@@ -44,7 +35,7 @@ async function admit(context: Context<AppEnv>, service: Service, scope: Scope): 
   if (!limits) return;
   context.set('rateLimit', limits);
   if (limits.remaining < 0)
-    throw new RequestProblem('rate-limited', `The key ${id} has used up its requests for now.`, {
+    throw new RequestProblem('rate-limited', `The key ${id} has exceeded its rate limit.`, {
       headers: { 'Retry-After': String(limits.resetSeconds) },
     });
 }
@@ -53,17 +44,18 @@ async function actorOf(request: Request, { db, keys, now, corsOrigins = [] }: Se
   const header = request.headers.get('Authorization');
   if (keys === 'off') {
     if (!isLoopback(new URL(request.url).hostname))
-      throw new RequestProblem('forbidden', 'Without keys this service answers its own machine only.');
+      throw new RequestProblem('forbidden', 'In local mode, the server accepts only loopback requests.');
     if (isForeignPage(request.headers.get('Origin'), corsOrigins))
-      throw new RequestProblem(
-        'forbidden',
-        'Without keys this service answers pages of its own machine only.',
-      );
+      throw new RequestProblem('forbidden', 'In local mode, the server rejects requests from other sites.');
     return LOCAL;
   }
   const given = await readKey(header?.replace(/^Bearer +/i, '') ?? '');
   if (!given) throw unauthorized();
-  if (db === undefined) throw new RequestProblem('database-unavailable', 'Keys cannot be read just now.');
+  if (db === undefined)
+    throw new RequestProblem(
+      'database-unavailable',
+      'API keys cannot be verified because the database is unavailable.',
+    );
   const key = await findKey(db, given.id);
   if (!key || !isGood(key, given.hash, now())) throw unauthorized();
   // `scopes` is written by us alone.
@@ -74,7 +66,7 @@ async function actorOf(request: Request, { db, keys, now, corsOrigins = [] }: Se
 /** One answer for all reasons: it says nothing about which keys there are. */
 function unauthorized(): RequestProblem {
   const detail =
-    'This needs a key: Authorization: Bearer rsk_… The key is missing, unknown, expired or revoked.';
+    'The API key is missing, unknown, expired or revoked. Send it as Authorization: Bearer rsk_…';
   return new RequestProblem('unauthorized', detail, { headers: { 'WWW-Authenticate': 'Bearer' } });
 }
 

@@ -12,9 +12,9 @@ const Entry = z
   .strictObject({
     id: z.string(),
     createdAt: Moment,
-    actor: z.string().describe('Id of the key; `local` where keys are off.'),
+    actor: z.string().describe('ID of the API key, or `local` if authentication is off.'),
     action: z.string().describe('The operationId.'),
-    subject: z.string().describe('Id or name of what it was done to.'),
+    subject: z.string().describe('ID or name of the affected resource.'),
   })
   .meta({ id: 'AuditEntry', description: 'Who changed what, and when.' });
 
@@ -39,7 +39,7 @@ export function auditLog(app: OpenAPIHono<AppEnv>): void {
       operationId: 'listAuditEntries',
       tags: ['keys'],
       scope: 'admin',
-      summary: 'List who changed what',
+      summary: 'List audit entries',
       query: PageQuery,
       responses: {
         200: {

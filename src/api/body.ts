@@ -124,23 +124,39 @@ export function readInput<Input extends object>(
   body: Uint8Array,
   read: (value: unknown) => Input | InputErrors,
 ): Input {
-  const parsed = parseJson(decode(body));
+  return validate(parseBody(decodeUtf8()(body)), read);
+}
+
+/** @throws RequestProblem `malformed-json` */
+export function parseBody(text: string): unknown {
+  const parsed = parseJson(text);
   if ('errors' in parsed) throw new RequestProblem('malformed-json', summary(parsed), { input: parsed });
-  const input = read(parsed.value);
+  return parsed.value;
+}
+
+/** @throws RequestProblem `invalid-input` */
+export function validate<Input extends object>(
+  value: unknown,
+  read: (value: unknown) => Input | InputErrors,
+): Input {
+  const input = read(value);
   if ('errors' in input) throw new RequestProblem('invalid-input', summary(input), { input });
   return input;
 }
 
-/** The text of a body. A byte order mark is skipped, as RFC 8259 §8.1 allows. */
-function decode(body: Uint8Array): string {
-  try {
-    return new TextDecoder('utf-8', { fatal: true, ignoreBOM: false }).decode(body);
-  } catch {
-    throw notJson('The body is not UTF-8.');
-  }
+/** A decoder for one body, whole or in chunks. It skips a byte order mark, as RFC 8259 allows. */
+export function decodeUtf8(): (bytes: Uint8Array, hasMore?: boolean) => string {
+  const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: false });
+  return (bytes, stream = false) => {
+    try {
+      return decoder.decode(bytes, { stream });
+    } catch {
+      throw notJson('The body is not UTF-8.');
+    }
+  };
 }
 
-function notJson(message: string): RequestProblem {
+export function notJson(message: string): RequestProblem {
   const input = { errors: [{ pointer: '', code: 'json-syntax' as const, message }], total: 1 };
   return new RequestProblem('malformed-json', summary(input), { input });
 }
@@ -148,7 +164,7 @@ function notJson(message: string): RequestProblem {
 function summary({ errors, total }: InputErrors): string {
   const [first] = errors;
   const fault = first.pointer === '' ? first.message : `${first.pointer}: ${withoutPlace(first)}`;
-  return total === 1 ? fault : `${total} faults in the request body; the first: ${fault}`;
+  return total === 1 ? fault : `${total} errors in the request body; the first: ${fault}`;
 }
 
 /** Most messages begin with their place, for people who see no pointer. It may be that within a part of the body. */

@@ -22,7 +22,7 @@ const ReplicaStress = z
   .meta({
     id: 'ReplicaStress',
     description:
-      'Stress by pairs of replicas; it adds up to that of the call. No mesh says which two talked, so a pair has the product of both shares: `counted` by the replicas’ own proxies, `even` where only their names are known, `unknown` where not even these are.',
+      "Stress per pair of replicas, which sums to the stress of the call. Meshes do not report pairs, so each pair gets the product of both shares. A share is `counted` by the replica's proxy, `even` if only replica names are known, or else `unknown`.",
   });
 
 export const CallEdge = z
@@ -32,22 +32,22 @@ export const CallEdge = z
     stress: Stress.optional().describe(
       'Bytes per second, (sent + received) / 2Δt: the average of both directions, rounded to the nearest, but at least 1 where there is traffic. Absent: unknown.',
     ),
-    requestsPerSecond: z.string().optional().describe('Of at most three decimals. Absent: unknown.'),
+    requestsPerSecond: z.string().optional().describe('Up to three decimals. Omitted if unknown.'),
     missing: z
       .array(z.string())
       .optional()
-      .describe('Counters of a direction that nobody has: the stress is without it.'),
+      .describe('Missing counters. The stress excludes their direction.'),
     restarts: z
       .strictObject({
         count: z.int(),
         hidden: Stress.optional().describe(
-          'Stress that they may hide at most, if the counters never grew faster than they were seen to. Absent: no bound is known.',
+          'Upper bound on the stress that resets may hide, assuming the highest observed rate. Omitted if unknown.',
         ),
       })
       .optional()
       .meta({
         id: 'CounterRestarts',
-        description: 'Counters that started again at zero, came or went, as with their pods.',
+        description: 'Counters that were reset, appeared or disappeared.',
       }),
     replicas: ReplicaStress.optional(),
   })
@@ -76,8 +76,8 @@ export const CallGraph = z
           .strictObject({ from: z.string(), to: z.string(), stress: Stress.optional() })
           .meta({ id: 'SnapshotCall' }),
       )
-      .describe('The same as `calls` of a snapshot: without what no snapshot can have.'),
-    changes: z.array(CallChange).optional().describe('What is different from `before`.'),
+      .describe('The edges that are valid as `calls` of a snapshot.'),
+    changes: z.array(CallChange).optional().describe('Differences from `before`.'),
     warnings: z.array(
       z
         .strictObject({ code: z.enum(GRAPH_WARNING_CODES), count: z.int(), message: z.string() })
@@ -89,4 +89,4 @@ export const CallGraph = z
       .optional()
       .describe('A picture of its heaviest calls; of all changes when there is a `before`.'),
   })
-  .meta({ id: 'CallGraph', description: 'Who calls whom, and how much they say to each other.' });
+  .meta({ id: 'CallGraph', description: 'Calls between workloads and their traffic.' });

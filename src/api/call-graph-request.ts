@@ -31,7 +31,10 @@ const PrometheusAnswer = z
       })
       .meta({ id: 'PrometheusData' }),
   })
-  .meta({ id: 'PrometheusAnswer', description: 'What `GET /api/v1/query` of Prometheus answers, as it is.' });
+  .meta({
+    id: 'PrometheusAnswer',
+    description: "An unmodified response of Prometheus' `GET /api/v1/query`.",
+  });
 
 const others = {
   reporters: z
@@ -39,20 +42,20 @@ const others = {
     .meta({ minItems: 1, maxItems: 10 })
     .optional()
     .describe(
-      'Values of the label `reporter`, as both proxies of a call count it: of a pair, the first one counts that has its traffic. Default `["source", "waypoint", "destination"]`.',
+      'Values of the `reporter` label in order of preference. Both proxies count a call, so only the first with data is used. Default `["source", "waypoint", "destination"]`.',
     ),
-  namespace: PlainName.optional().describe('Of workloads whose series name none. Default "default".'),
+  namespace: PlainName.optional().describe('Namespace for series that have none. Default "default".'),
   replicas: z.boolean().optional().describe('Whether to split stress over pairs of replicas. Default false.'),
   draw: z
     .array(z.enum(['svg', 'dot']))
     .meta({ maxItems: 2 })
     .optional()
-    .describe('Pictures that the answer is to have; with `before`, of what has changed.'),
+    .describe('Image formats to include. With `before`, the images show the changes.'),
   before: z
     .array(CallEdge)
     .meta({ maxItems: LIMITS.calls })
     .optional()
-    .describe('`edges` of an earlier answer: this one then says in `changes` what is different.'),
+    .describe('`edges` of an earlier response, to compare with.'),
 };
 
 const answers = z.array(PrometheusAnswer).meta({ maxItems: MOST_ANSWERS });
@@ -60,19 +63,19 @@ const answers = z.array(PrometheusAnswer).meta({ maxItems: MOST_ANSWERS });
 export const CallGraphRequest = z
   .strictObject({
     counters: answers.describe(
-      'Answers with counters as they were scraped, such as `istio_tcp_sent_bytes_total[10m]`: by their own names, without functions. May be empty.',
+      'Prometheus responses with raw counters, such as `istio_tcp_sent_bytes_total[10m]`. May be empty.',
     ),
     bytesPerSecond: answers
       .optional()
       .describe(
-        'Answers with bytes per second of both directions together, computed by Prometheus: smaller, but with its extrapolation.',
+        'Prometheus responses with bytes per second in both directions. These are smaller than raw counters, but extrapolated.',
       ),
     ...others,
   })
   .meta({
     id: 'CallGraphRequest',
     description:
-      'Traffic between workloads, from a service mesh or from traces. Of Istio the byte counters of TCP and HTTP are read, and requests; of the service graph connector of OpenTelemetry requests.',
+      "Traffic between workloads: Istio's TCP, HTTP and request counters, or request counters of the OpenTelemetry service graph connector.",
   });
 
 /** The answers are read by `network/`: here only that there are some. */

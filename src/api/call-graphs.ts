@@ -45,9 +45,9 @@ export function callGraphs(app: OpenAPIHono<AppEnv>): void {
       operationId: 'createCallGraph',
       tags: ['network'],
       scope: 'plan',
-      summary: 'Make a call graph of metrics',
+      summary: 'Build a call graph from metrics',
       description:
-        'Takes what Prometheus answers, and tells who calls whom with how many bytes per second; `calls` of the answer goes into a snapshot. Nothing is stored.',
+        'Computes the traffic between workloads from Prometheus responses. Copy `calls` into a snapshot. Nothing is stored.',
       request: { body: { required: true, content: jsonContent(CallGraphRequest, EXAMPLE) } },
       responses: {
         200: {

@@ -15,7 +15,7 @@ const CheckRequest = z
   .meta({
     id: 'CheckRequest',
     description:
-      'Any plan against any snapshot. The slots with their moves are enough; every number that the plan states as well is compared. Without `options` it is checked within those that the plan echoes, or else the defaults.',
+      'A plan and a snapshot to check it against. Only slots and moves are required. Any figures in the plan are verified too. `options` defaults to the options in the plan.',
   });
 
 const { moves: _, ...slotNumbers } = Slot.shape;
@@ -52,9 +52,11 @@ const Check = z
     violations: z
       .array(Violation)
       .meta({ maxItems: MAX_VIOLATIONS })
-      .describe(`What the plan breaks, by slot, rule and subject: the first ${MAX_VIOLATIONS}.`),
-    total: z.int().describe('How many violations there are in all.'),
-    inherited: z.array(Violation).describe('Rules already broken at the start: no error.'),
+      .describe(`Violations, sorted by slot, rule and subject: the first ${MAX_VIOLATIONS}.`),
+    total: z.int().describe('Total number of violations.'),
+    inherited: z
+      .array(Violation)
+      .describe('Violations that existed before the plan. They do not make it invalid.'),
     recomputed: Recomputed,
   })
   .meta({ id: 'Check' });
@@ -71,7 +73,7 @@ export function checks(app: OpenAPIHono<AppEnv>): void {
       scope: 'plan',
       summary: 'Check a plan against a snapshot',
       description:
-        'The checker reads the public formats only and shares no code with the strategies. A plan that breaks rules is a normal answer with `valid: false`.',
+        'The checker shares no code with the solvers. An invalid plan returns 200 with `valid: false`.',
       request: {
         body: {
           required: true,
@@ -79,7 +81,7 @@ export function checks(app: OpenAPIHono<AppEnv>): void {
         },
       },
       responses: {
-        200: { description: 'What holds and what does not.', content: jsonContent(Check, example.check) },
+        200: { description: 'The result of the check.', content: jsonContent(Check, example.check) },
       },
       problems: BODY_PROBLEMS,
     },

@@ -21,7 +21,7 @@ export function comparisons(app: OpenAPIHono<AppEnv>): void {
       scope: 'plan',
       summary: 'Compare two plans or two snapshots',
       description:
-        'Side by side: price, moves, slots and downtime, nodes that fare differently, replicas that move differently, rules that only one breaks. Numbers of plans are recomputed from their moves.',
+        'Compares cost, moves, slots, downtime, nodes and violations. Plan figures are recomputed from the moves.',
       request: {
         body: {
           required: true,
@@ -35,7 +35,7 @@ export function comparisons(app: OpenAPIHono<AppEnv>): void {
       },
       responses: {
         200: {
-          description: 'Second against first.',
+          description: 'The second input compared with the first.',
           content: jsonContent(
             Comparison,
             comparePlans(example.snapshot, {}, STAYING, example.moves as Parameters<typeof comparePlans>[3]),

@@ -21,7 +21,7 @@ export function delayMatrices(app: OpenAPIHono<AppEnv>): void {
       operationId: 'createDelayMatrices',
       tags: ['network'],
       scope: 'plan',
-      summary: 'Draw delays between nodes, or read measured ones',
+      summary: 'Generate or import node latencies',
       description:
         'Generated delays are seeded: the same request gets the same bytes. Measured ones are medians between nodes, zones or regions. Every `latency` can be put into a snapshot as it is.',
       request: { body: { required: true, content: jsonContent(DelayMatricesRequest, EXAMPLE) } },

@@ -11,7 +11,7 @@ import { requireCapacity, whileSolving } from './solving.ts';
 
 const ExplanationRequest = z
   .strictObject({ snapshot: Snapshot, options: Options.optional(), reasons: ReasonsRequest.optional() })
-  .meta({ id: 'ExplanationRequest', description: 'The question of a plan, and what is to be explained.' });
+  .meta({ id: 'ExplanationRequest', description: 'A plan request and the subjects to explain.' });
 
 /** POST /v1/explanations. */
 export function explanations(app: OpenAPIHono<AppEnv>, service: Service): void {
@@ -23,9 +23,9 @@ export function explanations(app: OpenAPIHono<AppEnv>, service: Service): void {
       operationId: 'explainPlan',
       tags: ['explanations'],
       scope: 'plan',
-      summary: 'Plan a snapshot and say why not more',
+      summary: 'Explain a plan',
       description:
-        'The plan of `POST /v1/plans`, and for every node that it keeps and every workload that stays the smallest set of reasons: lift them all, and the best plan does it; leave one in force, and it does not. Solves many questions more than a plan, within `reasons.workLimit`; nothing is stored. The same question gets the same bytes.',
+        'Returns the plan, with a minimal set of constraints that keeps each remaining node and workload in place. This takes many solves, limited by `reasons.workLimit`. The result is deterministic and is not stored.',
       request: {
         body: { required: true, content: jsonContent(ExplanationRequest, { snapshot: example.snapshot }) },
       },

@@ -15,12 +15,12 @@ export function answerTheRest(app: OpenAPIHono<AppEnv>, { log }: Pick<Service, '
     app.all(path, (context) => {
       if (context.req.method === 'OPTIONS')
         return new Response(null, { status: 204, headers: { Allow: allow } });
-      const detail = `${context.req.method} is not a method of ${context.req.path.slice(0, 200)}.`;
+      const detail = `${context.req.method} is not allowed on ${context.req.path.slice(0, 200)}.`;
       return problemResponse(problemBody('method-not-allowed', detail), { Allow: allow });
     });
   }
   app.notFound((context) =>
-    problemResponse(problemBody('not-found', `There is nothing at ${context.req.path.slice(0, 200)}.`)),
+    problemResponse(problemBody('not-found', `No route matches ${context.req.path.slice(0, 200)}.`)),
   );
   app.onError((error, context) => {
     if (error instanceof RequestProblem) {
@@ -47,7 +47,10 @@ function databaseUnavailable(error: Error, context: Context<AppEnv>, log: Servic
 function internalError(error: Error, context: Context<AppEnv>, log: Service['log']): Response {
   const request = context.get('requestId');
   log({ level: 'error', request, ...faultOf(error) });
-  const body = problemBody('internal-error', 'The service failed to answer. Please report the instance.');
+  const body = problemBody(
+    'internal-error',
+    'An internal error occurred. Include the instance value when you report it.',
+  );
   return problemResponse({ ...body, instance: `urn:uuid:${request}` });
 }
 

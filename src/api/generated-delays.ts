@@ -24,9 +24,9 @@ const DelayPhase = z
       .int()
       .min(0)
       .max(365 * DAY)
-      .describe('When it begins. Phases are in order of time.'),
-    baseMilliseconds: base.describe('Default: that of the request.'),
-    additionalMilliseconds: base.describe('Default: that of the request.'),
+      .describe('Start of the phase. Phases must be in chronological order.'),
+    baseMilliseconds: base.describe('Defaults to the top-level value.'),
+    additionalMilliseconds: base.describe('Defaults to the top-level value.'),
   })
   .meta({ id: 'DelayPhase' });
 
@@ -37,7 +37,7 @@ const BandwidthRange = z
       .int()
       .min(0)
       .max(1_000_000)
-      .describe('Most that distance takes away; at most the base.'),
+      .describe('Maximum reduction due to distance. Must not exceed the base.'),
   })
   .meta({
     id: 'BandwidthRange',
@@ -51,7 +51,7 @@ export const GeneratedDelaysRequest = z
     nodes: z
       .array(NodeName)
       .meta({ minItems: 1, maxItems: 1_000, uniqueItems: true })
-      .describe('Names of the nodes, in the order that distance goes by.'),
+      .describe('Node names. Distance is the difference of positions in this list.'),
     seed: z
       .int()
       .min(0)
@@ -90,7 +90,7 @@ export const GeneratedDelays = z
   .strictObject({
     kind: z.literal('generated'),
     phases: z.array(PhaseMatrix),
-    parameters: GeneratedDelaysRequest.describe('The request with everything that it left open filled in.'),
+    parameters: GeneratedDelaysRequest.describe('The request with defaults filled in.'),
   })
   .meta({ id: 'GeneratedDelays' });
 export type GeneratedDelays = z.infer<typeof GeneratedDelays>;

@@ -7,7 +7,7 @@ import type { Service } from './service.ts';
 
 const Health = z.strictObject({ status: z.literal('ok'), solverVersion: z.string() }).meta({
   id: 'Health',
-  description: 'The service answers.',
+  description: 'Health status.',
 });
 
 /** GET /healthz and GET /readyz. */
@@ -22,7 +22,7 @@ export function health(
     scope: null,
     responses: {
       200: {
-        description: 'It does.',
+        description: 'The service is healthy.',
         content: jsonContent(Health, { status: 'ok', solverVersion: EXAMPLE_VERSION }),
       },
     },
@@ -33,8 +33,8 @@ export function health(
       ...common,
       path: '/healthz',
       operationId: 'getHealth',
-      summary: 'Whether the service answers',
-      description: 'It looks at nothing else, so a broken database does not take the service down.',
+      summary: 'Check liveness',
+      description: 'Does not query the database.',
     },
     (context) => context.json(answer),
   );
@@ -44,12 +44,12 @@ export function health(
       ...common,
       path: '/readyz',
       operationId: 'getReadiness',
-      summary: 'Whether the service and its database answer',
+      summary: 'Check readiness',
       problems: ['database-unavailable'],
     },
     async (context) => {
       if (!db || !(await isAnswering(db)))
-        throw new RequestProblem('database-unavailable', 'The database does not answer just now.');
+        throw new RequestProblem('database-unavailable', 'The database is temporarily unavailable.');
       return context.json(answer);
     },
   );

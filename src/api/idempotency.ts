@@ -4,7 +4,7 @@ import { sha256 } from '../model/canonical.ts';
 import { abandon, type Claim, claim, release, settle } from '../store/idempotency.ts';
 import { storeOf } from './access.ts';
 import { readBytes } from './body.ts';
-import type { AppEnv } from './operation.ts';
+import type { AppEnv, Once } from './context.ts';
 import { problemKind, RequestProblem } from './problem.ts';
 import type { Service } from './service.ts';
 
@@ -25,17 +25,13 @@ export const IdempotencyHeader = z.object({
     .openapi({
       param: { name: 'Idempotency-Key', in: 'header' },
       description:
-        'Any text of your own, new for every request. Sent again to the same address with the same body within a day, the request makes nothing new: it gets what the first one made.',
+        'A unique value per request. Repeating the request with the same key, URL and body within a day returns the original resource.',
     }),
 });
 
 export const IDEMPOTENCY_PROBLEMS = ['idempotency-key-in-use', 'idempotency-key-reused', 'conflict'] as const;
 
-/** Answers, or answers again. `at` is where what is made is read by its id, `read` reads there. */
-export type Once = (
-  made: { operation: string; at(id: string): string; read(path: string): Response | Promise<Response> },
-  answer: () => Promise<Response>,
-) => Promise<Response>;
+export type { Once };
 
 export function idempotency(service: Service): MiddlewareHandler<AppEnv> {
   return async (context, next) => {
@@ -72,13 +68,13 @@ async function once(
   if (found.bodyDigest !== wanted.bodyDigest)
     throw new RequestProblem(
       'idempotency-key-reused',
-      'This Idempotency-Key was sent with another body before.',
+      'This Idempotency-Key was already used with a different body.',
     );
   if (found.status !== null) return again(await read(path), found.status, path);
   if (found.holder !== wanted.holder)
     throw new RequestProblem(
       'idempotency-key-in-use',
-      'The first request with this Idempotency-Key is still being answered.',
+      'The first request with this Idempotency-Key is still in progress.',
       { headers: { 'Retry-After': '2' } },
     );
   // Taken over from a request that died: it may have made the resource before that.
@@ -103,7 +99,7 @@ function again(resource: Response, status: number, path: string): Response {
   if (resource.status === 404)
     throw new RequestProblem(
       'conflict',
-      'What the first request with this Idempotency-Key made has been erased. A new request needs a new key.',
+      'The resource created with this Idempotency-Key was deleted. Use a new key.',
     );
   const headers = new Headers(resource.headers);
   headers.set('Idempotent-Replayed', 'true');

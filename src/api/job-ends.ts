@@ -20,7 +20,7 @@ export function jobEnds(app: OpenAPIHono<AppEnv>, service: Service): void {
       path: '/v1/jobs/{id}/stop',
       operationId: 'stopJob',
       summary: 'Stop a job and keep its best plan',
-      description: 'A job that has ended stays as it is.',
+      description: 'Has no effect on a finished job.',
       request: { params: jobParams },
       responses: {
         200: {
@@ -50,10 +50,10 @@ export function jobEnds(app: OpenAPIHono<AppEnv>, service: Service): void {
       method: 'delete',
       path: '/v1/jobs/{id}',
       operationId: 'eraseJob',
-      summary: 'Erase a job',
-      description: 'With its question, its plan and its events, whether it has ended or not.',
+      summary: 'Delete a job',
+      description: 'Stops the job if necessary, and deletes its input and progress.',
       request: { params: jobParams },
-      responses: { 204: { description: 'It is gone.' } },
+      responses: { 204: { description: 'Deleted.' } },
     },
     async (context) => {
       const store = storeOf(context);

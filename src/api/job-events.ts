@@ -16,9 +16,11 @@ const TICKET_SECONDS = 60;
 
 const Ticket = z
   .strictObject({
-    ticket: z.string().describe('Lets watch this job and do nothing else.'),
+    ticket: z.string().describe('Grants access to the events of this job only.'),
     url: z.string().describe('For `new EventSource(url)`.'),
-    expiresAt: Moment.describe('Until then the events must be opened; they may stay open for longer.'),
+    expiresAt: Moment.describe(
+      'Deadline for the first connection. Once used on an open job, a ticket stays valid as long as the job exists.',
+    ),
   })
   .meta({ id: 'Ticket' });
 
@@ -46,14 +48,17 @@ export function jobEvents(app: OpenAPIHono<AppEnv>, service: Service): void {
       ticket: (context, ticket) => admitTicket(context, service, ticket),
       summary: 'Watch a job',
       description:
-        'Server-sent events, from the first or from the one after `Last-Event-ID`: `progress` for every step, and `end`, the last. `data` is a JobProgress.',
+        'Streams server-sent events, starting after `Last-Event-ID`: `progress` for each step, then `end`. `data` is JSON with the `state`, `strategy`, `work` and `best` fields of the job.',
       request: {
         params: jobParams,
         headers: z.object({
           'Last-Event-ID': z
             .string()
             .optional()
-            .openapi({ param: { name: 'Last-Event-ID', in: 'header' }, description: 'Browsers send it.' }),
+            .openapi({
+              param: { name: 'Last-Event-ID', in: 'header' },
+              description: 'ID of the last event received.',
+            }),
         }),
       },
       responses: {
@@ -66,7 +71,7 @@ export function jobEvents(app: OpenAPIHono<AppEnv>, service: Service): void {
             },
           },
         },
-        204: { description: 'There is nothing more to come: the last event was seen.' },
+        204: { description: 'The client has already received the last event.' },
       },
       problems: ['not-found'],
     },
@@ -92,9 +97,8 @@ export function jobEvents(app: OpenAPIHono<AppEnv>, service: Service): void {
       operationId: 'createTicket',
       tags: ['jobs'],
       scope: 'read',
-      summary: 'Let a browser watch a job',
-      description:
-        "A browser's EventSource sends no key, and a key has no place in an address. A ticket has.",
+      summary: 'Create a ticket for job events',
+      description: 'EventSource cannot send an API key. Put a ticket in the URL instead.',
       request: { params: jobParams },
       responses: {
         201: {

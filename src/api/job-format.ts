@@ -10,20 +10,20 @@ import { Moment, moment } from './moments.ts';
 export const JobState = z.enum(JOB_STATES).meta({
   id: 'JobState',
   description:
-    '`succeeded`: the plan is the answer, as `POST /v1/plans` gives it. `stopped`: the plan is the best until then. `failed`: there is no plan. These three are final.',
+    'Three states are final. `succeeded`: the search finished. `stopped`: it ended early with the best plan so far. `failed`: there is no plan.',
 });
 
 const { status, strategy, cost, objective, solverVersion } = Plan.shape;
 export const BestPlan = z.strictObject({ status, strategy, cost, objective, solverVersion }).meta({
   id: 'BestPlan',
-  description: 'What the best plan so far comes to; `objective` has bound and gap.',
+  description: 'Summary of the best plan so far. `objective` has the bound and gap.',
 });
 
 export const JobProgress = z
   .strictObject({
     state: JobState,
-    strategy: z.string().optional().describe('The strategy that was at work last: first the heuristic.'),
-    work: z.int().describe('Work units of the search so far, of at most `options.workLimit`.'),
+    strategy: z.string().optional().describe('The strategy of the latest step.'),
+    work: z.int().describe('Work units spent, up to `options.workLimit`.'),
     best: BestPlan.optional(),
   })
   .meta({ id: 'JobProgress' });
@@ -39,17 +39,17 @@ export const JobMetadata = z
       .enum(JOB_REASONS)
       .optional()
       .describe(
-        'Why it ended before the search did. `asked`: it was stopped. `search-died`: a part of the search took more memory or time than there is, each time it was tried.',
+        'Why the job ended early. `asked`: a client stopped it. `search-died`: a step repeatedly exceeded the memory or time limit.',
       ),
-    planId: z.string().optional().describe('Of the answer, for `GET /v1/plans/{id}`.'),
-    deployment: z.string().optional().describe('The named deployment that it is for.'),
-    retryOf: z.string().optional().describe('The job whose question this one has, with other options.'),
+    planId: z.string().optional().describe('ID of the final plan, for `GET /v1/plans/{id}`.'),
+    deployment: z.string().optional().describe("Name of the job's deployment."),
+    retryOf: z.string().optional().describe('ID of the job that this one retries.'),
   })
   .meta({ id: 'JobMetadata', description: 'A job without its plan.' });
 
 export const Job = z
   .strictObject({ ...JobMetadata.shape, plan: Plan.optional().describe('The best plan so far.') })
-  .meta({ id: 'Job', description: 'A question that is worked on step by step.' });
+  .meta({ id: 'Job', description: 'A plan request that runs in the background.' });
 
 export function metadataOf(job: StoredJob): z.infer<typeof JobMetadata> {
   const { id, createdAt, startedAt, endedAt, reason, planId, deployment, retryOf } = job;

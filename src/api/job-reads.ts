@@ -50,11 +50,11 @@ export function jobReads(app: OpenAPIHono<AppEnv>, service: Service): void {
       ...common,
       path: '/v1/jobs/{id}',
       operationId: 'getJob',
-      summary: 'Read a job with its best plan',
+      summary: 'Get a job',
       request: { params: jobParams },
       responses: {
         200: {
-          description: 'The job as it stands.',
+          description: 'The job.',
           content: jsonContent(Job, { ...endedExample, plan: example.plan }),
         },
       },
@@ -73,11 +73,11 @@ export function jobReads(app: OpenAPIHono<AppEnv>, service: Service): void {
       ...common,
       path: '/v1/jobs/{id}/metadata',
       operationId: 'getJobMetadata',
-      summary: 'Read a job without its plan',
-      description: 'For whoever asks often.',
+      summary: "Get a job's status",
+      description: 'Omits the plan. Use this for polling.',
       request: { params: jobParams },
       responses: {
-        200: { description: 'The job as it stands.', content: jsonContent(JobMetadata, endedExample) },
+        200: { description: 'The job.', content: jsonContent(JobMetadata, endedExample) },
       },
       problems: ['not-found'],
     },
@@ -94,11 +94,11 @@ export function jobReads(app: OpenAPIHono<AppEnv>, service: Service): void {
       ...common,
       path: '/v1/jobs/{id}/input',
       operationId: 'getJobInput',
-      summary: 'Read the question of a job',
+      summary: "Get a job's input",
       request: { params: jobParams },
       responses: {
         200: {
-          description: 'As it can be sent again.',
+          description: 'The plan request.',
           content: jsonContent(PlanRequest, { snapshot: example.snapshot, options: {} }),
         },
       },

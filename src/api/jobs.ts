@@ -20,7 +20,7 @@ import { PreferHeader, preferredWait, waitForEnd } from './wait.ts';
 
 export const OptionChanges = z.strictObject({ options: Options.optional() }).meta({
   id: 'OptionChanges',
-  description: 'Options that take the place of those of the same name. Others stay.',
+  description: 'Options to override. Omitted options are unchanged.',
 });
 
 const accepted = {
@@ -28,16 +28,16 @@ const accepted = {
     description: 'With `Prefer: wait=…`: the job has ended.',
     headers: {
       Location: textHeader('The job.'),
-      'Preference-Applied': textHeader('The seconds that were waited at most.'),
+      'Preference-Applied': textHeader('The maximum wait that was applied, in seconds.'),
     },
     content: jsonContent(Job, { ...endedExample, plan: example.plan }),
   },
   202: {
-    description: 'The job is stored and will be done, whatever happens to the service.',
+    description: 'The job was accepted and will survive restarts.',
     headers: {
       Location: textHeader('The job.'),
-      'Retry-After': textHeader('Seconds after which it may have a plan.'),
-      'Preference-Applied': textHeader('The seconds that were waited at most.'),
+      'Retry-After': textHeader('Seconds to wait before polling.'),
+      'Preference-Applied': textHeader('The maximum wait that was applied, in seconds.'),
     },
     content: jsonContent(Job, queuedExample),
   },
@@ -55,9 +55,9 @@ export function jobs(app: OpenAPIHono<AppEnv>, service: Service): void {
       tags: ['jobs'],
       scope: 'plan',
       made: jobPath,
-      summary: 'Have a snapshot planned in the background',
+      summary: 'Create a job',
       description:
-        'For questions that take long. A first plan is there soon, and better ones follow; the last is that of `POST /v1/plans`, byte for byte.',
+        'Plans in the background. A first plan is available early and then improves. The final plan is identical to that of `POST /v1/plans`.',
       request: {
         headers: PreferHeader,
         body: { required: true, content: jsonContent(PlanRequest, { snapshot: example.snapshot }) },
@@ -80,8 +80,8 @@ export function jobs(app: OpenAPIHono<AppEnv>, service: Service): void {
       tags: ['jobs'],
       scope: 'plan',
       made: jobPath,
-      summary: 'Ask the question of a job again, with other options',
-      description: 'Makes another job; the old one stays as it is.',
+      summary: 'Retry a job',
+      description: 'Creates a new job with the same snapshot and optional changes to the options.',
       request: {
         params: jobParams,
         headers: PreferHeader,

@@ -24,22 +24,22 @@ const Key = z
     expiresAt: Moment.optional(),
     revokedAt: Moment.optional(),
   })
-  .meta({ id: 'Key', description: 'What is known of a bearer key: never its secret.' });
+  .meta({ id: 'Key', description: 'An API key, without its secret.' });
 
 const NewKey = z
   .strictObject({
     ...Key.shape,
-    key: z.string().describe('The key itself. It is shown this once and stored nowhere.'),
+    key: z.string().describe('The secret key. It is shown only once.'),
   })
   .meta({ id: 'NewKey' });
 
 const KeyRequest = z
   .strictObject({
-    name: z.string().min(1).max(100).describe('For people.'),
+    name: z.string().min(1).max(100).describe('A display name.'),
     scopes: z
       .array(z.enum(SCOPES))
       .meta({ minItems: 1, maxItems: SCOPES.length })
-      .describe('What the key may do. Every key may read; `admin` may do all.'),
+      .describe('Permissions. Every key can read, and `admin` includes all scopes.'),
     expiresInDays: z.int().min(1).max(3650).optional().describe('Without it the key does not expire.'),
   })
   .meta({ id: 'KeyRequest' });
@@ -68,7 +68,7 @@ export function keys(app: OpenAPIHono<AppEnv>, service: Service): void {
       method: 'get',
       path: '/v1/keys',
       operationId: 'listKeys',
-      summary: 'List the keys',
+      summary: 'List API keys',
       query: PageQuery,
       responses: {
         200: {
@@ -90,7 +90,7 @@ export function keys(app: OpenAPIHono<AppEnv>, service: Service): void {
       method: 'post',
       path: '/v1/keys',
       operationId: 'createKey',
-      summary: 'Make a key',
+      summary: 'Create an API key',
       request: {
         body: {
           required: true,
@@ -127,8 +127,8 @@ export function keys(app: OpenAPIHono<AppEnv>, service: Service): void {
       method: 'post',
       path: '/v1/keys/{id}/rotate',
       operationId: 'rotateKey',
-      summary: 'Give a key a new secret',
-      description: 'The secret before stays good for a day.',
+      summary: 'Rotate an API key',
+      description: 'The previous secret stays valid for 24 hours.',
       request: { params: keyParams },
       responses: {
         200: {
@@ -157,10 +157,10 @@ export function keys(app: OpenAPIHono<AppEnv>, service: Service): void {
       method: 'delete',
       path: '/v1/keys/{id}',
       operationId: 'revokeKey',
-      summary: 'Revoke a key',
-      description: 'From now on it is no key. It stays in the list.',
+      summary: 'Revoke an API key',
+      description: 'The key stops working immediately, but stays listed.',
       request: { params: keyParams },
-      responses: { 204: { description: 'It is revoked.' } },
+      responses: { 204: { description: 'Revoked.' } },
       problems: ['not-found'],
     },
     async (context) => {

@@ -5,12 +5,12 @@ import { type AppEnv, jsonContent, operation } from './operation.ts';
 
 const Me = z
   .strictObject({
-    key: z.string().describe('Id of the key; `local` where keys are off.'),
+    key: z.string().describe('ID of the API key, or `local` if authentication is off.'),
     tenant: z.string(),
     scopes: z.array(z.enum(SCOPES)),
     expiresAt: Moment.optional(),
   })
-  .meta({ id: 'Me', description: 'Whose key it is, and what it may do.' });
+  .meta({ id: 'Me', description: 'The tenant and scopes of an API key.' });
 
 /** GET /v1/me. */
 export function me(app: OpenAPIHono<AppEnv>): void {
@@ -22,7 +22,7 @@ export function me(app: OpenAPIHono<AppEnv>): void {
       operationId: 'getMe',
       tags: ['keys'],
       scope: 'read',
-      summary: 'Say whose key this is',
+      summary: 'Get the current API key',
       responses: {
         200: {
           description: 'The key of the request.',

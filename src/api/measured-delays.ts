@@ -22,7 +22,7 @@ const MeasuredNode = z
       .array(z.string().min(1).max(253))
       .meta({ maxItems: 20 })
       .optional()
-      .describe('What measurements call it: `status.addresses` of the Kubernetes node.'),
+      .describe("Addresses used in measurements, from the node's `status.addresses`."),
     zone: LocationName.optional(),
     region: LocationName.optional(),
   })
@@ -40,19 +40,15 @@ const others = {
   nodes: z
     .array(MeasuredNode)
     .meta({ minItems: 1, maxItems: LIMITS.latencyLocations })
-    .describe('The nodes that matter; measurements of others are left out.'),
+    .describe('Nodes to include. Measurements of other nodes are ignored.'),
   by: z
     .enum(PLACES)
     .optional()
-    .describe(
-      'What the latency is between: nodes (default), or their zones or regions, by the median of all that was measured between them.',
-    ),
+    .describe('Groups latencies by node (default), zone or region, using the median.'),
   measure: z
     .enum(LATENCY_MEASURES)
     .optional()
-    .describe(
-      'What was measured. Default `round-trip`, as pings are; where only one way was measured, it then holds for both.',
-    ),
+    .describe('Default `round-trip`. A round trip measured in one direction applies to both.'),
   at: z
     .number()
     .min(0)
@@ -75,7 +71,7 @@ export const MeasuredDelaysRequest = z
       .max(1_000)
       .optional()
       .describe(
-        'What Prometheus answered to `GET /api/v1/query`: latencies of goldpinger, of ping_exporter, or of Cilium up to 1.16. A quantile or average without a name is in seconds.',
+        'Prometheus query responses with latencies from goldpinger, ping_exporter or Cilium up to 1.16. Unnamed series are in seconds.',
       ),
   })
   .meta({
@@ -88,7 +84,7 @@ const count = (description: string) => z.int().describe(description);
 export const MeasuredDelays = z
   .strictObject({
     kind: z.literal('measured'),
-    latency: Latency.describe('As a snapshot takes it.'),
+    latency: Latency.describe('Latencies in snapshot format.'),
     measurements: z
       .array(
         z
@@ -99,21 +95,21 @@ export const MeasuredDelays = z
             ageSeconds: z
               .int()
               .optional()
-              .describe('Of the latest sample; absent where no sample has a time.'),
+              .describe('Age of the latest sample. Omitted if samples have no time.'),
           })
           .meta({ id: 'LatencyMeasurement' }),
       )
-      .describe('What each pair of `latency` rests on, in the same order.'),
-    unknownPairs: count('Pairs of places, each way on its own, without a latency: unknown, never 0.'),
+      .describe('Sample counts for each pair in `latency`, in the same order.'),
+    unknownPairs: count('Ordered pairs of locations whose latency is unknown.'),
     stalePairs: count('Measured pairs that were left out because of their age.'),
     leftOut: z
       .strictObject({
-        withoutValue: count('No number, as that of a ping that nobody answered.'),
-        unknownNode: count('From or to what is not in `nodes`.'),
-        sameNode: count('Of a node to itself.'),
-        otherMetric: count('Series of metrics that are no latency.'),
+        withoutValue: count('Samples without a value, such as lost pings.'),
+        unknownNode: count('Samples of nodes that are not in `nodes`.'),
+        sameNode: count('Samples from a node to itself.'),
+        otherMetric: count('Series that are not latencies.'),
       })
-      .meta({ id: 'MeasurementsLeftOut', description: 'Measurements that say nothing, by why.' }),
+      .meta({ id: 'MeasurementsLeftOut', description: 'Ignored measurements by reason.' }),
     unknownNames: z.array(z.string()).describe('Some of the names that are not in `nodes`.'),
   })
   .meta({ id: 'MeasuredDelays' });

@@ -30,7 +30,7 @@ export function metrics(
       operationId: 'getMetrics',
       tags: ['service'],
       scope: 'read',
-      summary: "The tenant's numbers for Prometheus",
+      summary: 'Get Prometheus metrics',
       responses: {
         200: {
           description: "Prometheus' text format.",

@@ -3,18 +3,24 @@ import { Money, Quantity } from '../model/amounts.ts';
 import { LabelSelector, PodAffinity } from '../model/pod-scheduling.ts';
 import { VolumeNodeAffinity } from '../model/volumes.ts';
 import { keepNames, type OpenApiDocument } from './keep-names.ts';
+import { portable } from './openapi/portable.ts';
 import { type AppEnv, jsonContent, operation } from './operation.ts';
 
-const DESCRIPTION = `Restow plans how running microservice replicas move onto cheaper nodes, slot by slot of a rolling
-update: every plan is checked by an independent checker, says what it saves, and how far it is from the proved best.
+const DESCRIPTION = `Restow plans how to move running replicas onto cheaper nodes, one slot of a rolling update at a time. An independent checker verifies every plan. Each plan reports its saving and its gap to the proven optimum.
 
-**Sizes.** A request body may have 8 MiB. **Cache.** The same question gets the same plan, byte for byte; the header
-\`Restow-Cache\` says whether it was solved now. **Changes.** Answers may get new fields, and codes new values: pass over what
-you do not know. **Errors** are RFC 9457 problem details; their types are listed at
-[/docs/problems](/docs/problems).`;
+- **Size:** a request body may have 8 MiB unless the operation says otherwise. \`Content-Encoding: gzip\` is accepted.
+- **Amounts:** send money and quantities as strings. Numbers are also accepted.
+- **Caching:** equal requests return identical plans. The \`Restow-Cache\` header reports cache hits.
+- **Compatibility:** responses may gain fields and enum values. Ignore those that you do not know. Unknown fields in requests are rejected.
+- **Errors:** RFC 9457 problem details, listed at [/docs/problems](/docs/problems).`;
 
-/** The OpenAPI description of everything that \`operation\` declared. */
+/** The published OpenAPI document, which suits SDK generators. */
 export function describeApi(app: OpenAPIHono<AppEnv>): OpenApiDocument {
+  return portable(describeExactApi(app)) as unknown as OpenApiDocument;
+}
+
+/** The document with closed objects and exact unions, for validators, fuzzing and compatibility checks. */
+export function describeExactApi(app: OpenAPIHono<AppEnv>): OpenApiDocument {
   const document = app.getOpenAPI31Document({
     openapi: '3.1.0',
     info: {
@@ -26,21 +32,22 @@ export function describeApi(app: OpenAPIHono<AppEnv>): OpenApiDocument {
     // Wherever this document was fetched from.
     servers: [{ url: '/' }],
     tags: [
-      { name: 'plans', description: 'From a snapshot to a plan.' },
-      { name: 'jobs', description: 'Questions that are worked on in the background.' },
+      { name: 'plans', description: 'Compute plans from snapshots.' },
+      { name: 'jobs', description: 'Compute plans in the background.' },
       { name: 'comparisons', description: 'Two plans or two snapshots side by side.' },
-      { name: 'explanations', description: 'Why a plan does not do more.' },
-      { name: 'checks', description: 'Any plan against any snapshot.' },
-      { name: 'scores', description: 'Placements in the terms of kube-scheduler.' },
-      { name: 'strategies', description: 'How questions are solved.' },
+      { name: 'explanations', description: 'Find the constraints that limit a plan.' },
+      { name: 'checks', description: 'Validate plans.' },
+      { name: 'scores', description: 'Node scores and the kube-scheduler extender.' },
+      { name: 'strategies', description: 'Solver strategies.' },
       { name: 'workloads', description: 'Random deployments to try plans on.' },
-      { name: 'network', description: 'Who calls whom, how long it takes, and how much fits through.' },
-      { name: 'snapshots', description: 'From a cluster to a snapshot.' },
-      { name: 'deployments', description: 'Deployments by name, from snapshot to snapshot.' },
-      { name: 'events', description: 'What happens, told to whoever subscribed.' },
-      { name: 'webhooks', description: 'Alerts that ask for a plan.' },
-      { name: 'keys', description: 'Who may do what, and who did.' },
-      { name: 'service', description: 'The service itself.' },
+      { name: 'network', description: 'Call graphs, latency and bandwidth.' },
+      { name: 'snapshots', description: 'Convert Kubernetes objects to snapshots.' },
+      { name: 'deployments', description: 'Snapshot history, approvals and savings.' },
+      { name: 'events', description: 'Event subscriptions and deliveries.' },
+      { name: 'notifications', description: 'Events that Restow sends to subscribers.' },
+      { name: 'webhooks', description: 'Incoming alerts that trigger plans.' },
+      { name: 'keys', description: 'API keys, tenants and the audit log.' },
+      { name: 'service', description: 'Health, metrics and this document.' },
     ],
   });
   return keepNames(document);
@@ -52,20 +59,24 @@ export function openapi(app: OpenAPIHono<AppEnv>): void {
     type: 'http',
     scheme: 'bearer',
     description:
-      'A key `rsk_…` with the scope that the operation names. On your own machine (`npm start`) there are no keys.',
+      'An API key (`rsk_…`) with the scope that the operation requires. In local mode, authentication is off.',
   });
   app.openAPIRegistry.registerComponent('securitySchemes', 'ticket', {
     type: 'apiKey',
     in: 'query',
     name: 'ticket',
-    description: 'For browsers, whose EventSource sends no headers: lets watch one job for a minute.',
+    description: 'Grants a browser access to the events of one job.',
   });
   // Components take the description of where they are seen first, unless they are declared by themselves.
-  app.openAPIRegistry.register('PodAffinity', PodAffinity);
-  app.openAPIRegistry.register('LabelSelector', LabelSelector);
-  app.openAPIRegistry.register('VolumeNodeAffinity', VolumeNodeAffinity);
-  app.openAPIRegistry.register('Quantity', Quantity);
-  app.openAPIRegistry.register('Money', Money);
+  // Copied, because a schema that was created before zod-openapi loaded lacks its methods.
+  for (const [name, schema] of Object.entries<z.ZodType>({
+    PodAffinity,
+    LabelSelector,
+    VolumeNodeAffinity,
+    Quantity,
+    Money,
+  }))
+    app.openAPIRegistry.register(name, schema.meta(schema.meta() ?? {}));
   let document: OpenApiDocument | undefined;
   operation(
     app,
@@ -75,7 +86,7 @@ export function openapi(app: OpenAPIHono<AppEnv>): void {
       operationId: 'getOpenApi',
       tags: ['service'],
       scope: null,
-      summary: 'This description of the API',
+      summary: 'Get the OpenAPI document',
       responses: {
         200: {
           description: 'An OpenAPI 3.1 document.',

@@ -1,10 +1,9 @@
 import type { OpenAPIHono, RouteConfig, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import { issueWords } from '../model/input/issue-words.ts';
-import type { TenantStore } from '../store/tenant-store.ts';
-import type { Actor, Scope } from './access.ts';
+import type { AppEnv, Scope, Variables } from './context.ts';
 import { holdWithoutTag } from './etags.ts';
-import { IDEMPOTENCY_PROBLEMS, IdempotencyHeader, type Once } from './idempotency.ts';
+import { IDEMPOTENCY_PROBLEMS, IdempotencyHeader } from './idempotency.ts';
 import {
   PROBLEM_MEDIA_TYPE,
   Problem,
@@ -13,29 +12,9 @@ import {
   problemKind,
   RequestProblem,
 } from './problem.ts';
-import type { RateLimit, Service } from './service.ts';
+import type { Service } from './service.ts';
 
-/** What a request carries along, for its handler, its log line and its headers. */
-export interface Variables {
-  requestId: string;
-  /** Lets the sender in, or throws. Sets what follows. */
-  admit(scope: Scope): Promise<void>;
-  actor: Actor;
-  /** The rows of the sender's tenant; undefined where no database is bound. */
-  store?: TenantStore;
-  rateLimit?: RateLimit;
-  /** Answers a request that has an `Idempotency-Key` once. */
-  once: Once;
-  /** The id, without dashes, that what the request makes is to have. */
-  madeId?: string;
-  /** Whether the plan came out of the database. */
-  cache?: 'hit' | 'miss' | 'bypass' | 'unavailable';
-  /** Work units spent on this request. */
-  work?: number;
-  /** Plans of strategies that the exit check rejected in this request. */
-  rejected?: number;
-}
-export type AppEnv = { Variables: Variables };
+export type { AppEnv, Variables };
 
 export interface Operation extends Omit<RouteConfig, 'responses' | 'request'> {
   operationId: string;
@@ -95,7 +74,10 @@ export function operation(
     if (scope && !(given && (await ticket(context, given)))) await context.get('admit')(scope);
     if (isOurs) refuseParameters(context.req.url, known);
     if (isUntagged && !holdWithoutTag(context.req.raw.headers))
-      throw new RequestProblem('precondition-failed', 'This has no ETag: no condition can be kept.');
+      throw new RequestProblem(
+        'precondition-failed',
+        'This resource has no ETag, so the condition cannot be met.',
+      );
     const answer = async () => handler(context);
     if (!made) return answer();
     const { url, headers } = context.req.raw;

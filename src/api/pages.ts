@@ -15,17 +15,20 @@ export const PageQuery = z.strictObject({
     .string()
     .regex(/^([1-9]\d?|100)$/, 'not a whole number from 1 to 100')
     .optional()
-    .openapi({ param: { name: 'limit', in: 'query' }, description: 'How many at most: 1 to 100, or 50.' }),
+    .openapi({ param: { name: 'limit', in: 'query' }, description: 'Page size, from 1 to 100. Default 50.' }),
   cursor: z
     .string()
     .regex(CURSOR, 'not the `next` of a list')
     .optional()
-    .openapi({ param: { name: 'cursor', in: 'query' }, description: 'The `next` of the part before.' }),
+    .openapi({
+      param: { name: 'cursor', in: 'query' },
+      description: 'The `next` value of the previous page.',
+    }),
 });
 
 /** The schema of a part of a list. */
 export function listOf<Item extends z.ZodType>(item: Item, name: string) {
-  const next = z.string().optional().describe('Cursor of the next part; absent in the last one.');
+  const next = z.string().optional().describe('Cursor of the next page. Omitted on the last page.');
   return z.strictObject({ items: z.array(item), next }).meta({ id: name });
 }
 

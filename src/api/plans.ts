@@ -24,11 +24,11 @@ export const PlanRequest = z
   .meta({ id: 'PlanRequest' });
 
 const CACHE_HEADER = textHeader(
-  "`hit`: the plan was stored. `miss`: it was solved now and is stored. `bypass`: it was solved now and is not stored, because the exit check rejected a strategy's plan, the engine failed or the plan is very large. `unavailable`: it was solved now and could not be stored. The body is the same in any case.",
+  '`hit`: read from the cache. `miss`: computed and cached. `bypass`: not cached, because the checker rejected a candidate, the engine failed or the plan is too large. `unavailable`: the cache failed.',
   ['hit', 'miss', 'bypass', 'unavailable'],
 );
-const LOCATION_HEADER = textHeader('Where the stored plan is, when it is stored.');
-const ETAG_HEADER = textHeader('The digest of the question.');
+const LOCATION_HEADER = textHeader('URL of the plan, if it was cached.');
+const ETAG_HEADER = textHeader('Digest of the request.');
 
 /** POST /v1/plans and GET /v1/plans/{id}. */
 export function plans(app: OpenAPIHono<AppEnv>, service: Service): void {
@@ -40,15 +40,15 @@ export function plans(app: OpenAPIHono<AppEnv>, service: Service): void {
       operationId: 'createPlan',
       tags: ['plans'],
       scope: 'plan',
-      summary: 'Plan a snapshot',
+      summary: 'Create a plan',
       description:
-        'Answers when the plan is found. The same question (snapshot and resolved options, in any order) gets the same bytes.',
+        'Responds when the plan is ready. Equivalent snapshots and options return identical plans.',
       request: {
         body: { required: true, content: jsonContent(PlanRequest, { snapshot: example.snapshot }) },
       },
       responses: {
         200: {
-          description: 'The plan. Staying as it is always is one.',
+          description: 'The plan. It may have no moves.',
           headers: { Location: LOCATION_HEADER, 'Restow-Cache': CACHE_HEADER },
           content: jsonContent(Plan, example.plan),
         },
@@ -66,12 +66,12 @@ export function plans(app: OpenAPIHono<AppEnv>, service: Service): void {
       operationId: 'getPlan',
       tags: ['plans'],
       scope: 'read',
-      summary: 'Read a stored plan',
+      summary: 'Get a plan',
       request: {
         params: z.object({
           id: z.string().openapi({
             param: { name: 'id', in: 'path' },
-            description: 'As in the Location of the plan.',
+            description: 'The ID from the `Location` header.',
             example: EXAMPLE_ID,
           }),
         }),
@@ -82,7 +82,7 @@ export function plans(app: OpenAPIHono<AppEnv>, service: Service): void {
           headers: { ETag: ETAG_HEADER },
           content: jsonContent(Plan, example.plan),
         },
-        304: { description: 'The plan that `If-None-Match` names.' },
+        304: { description: 'Not modified.' },
       },
       problems: ['not-found'],
     },

@@ -43,71 +43,70 @@ export function problemKind(code: ProblemCode): ProblemKind {
     case 'malformed-json':
       return {
         status: 400,
-        title: 'The request body is not the JSON we accept',
+        title: 'Malformed JSON',
         about:
-          'The body breaks the grammar of JSON, is not UTF-8, or has a duplicate key, a number that cannot be read exactly, or too deep a nesting. `errors` says where.',
+          'The body has a syntax error, invalid UTF-8, a duplicate key, an inexact number or too much nesting. `errors` gives the position.',
         example: 'line 2, column 16: expected a value, found "]"',
       };
     case 'unknown-parameter':
       return {
         status: 400,
         title: 'Unknown query parameter',
-        about:
-          'The operation does not take this query parameter. Options of a question are part of its body.',
+        about: 'The operation does not accept this query parameter. Plan options belong in the body.',
         example: 'This operation takes no query parameters, but there is "strategy".',
       };
     case 'invalid-parameter':
       return {
         status: 400,
         title: 'Invalid parameter',
-        about: 'The value of a parameter is not what the operation takes.',
+        about: 'A parameter has an invalid value.',
         example: 'limit: "0" is not a whole number from 1 to 100',
       };
     case 'unauthorized':
       return {
         status: 401,
-        title: 'No valid key',
+        title: 'Authentication required',
         about:
-          'The operation needs a key, as `Authorization: Bearer rsk_…`. The answer is the same whether the key is missing, unknown, expired or revoked.',
+          'Send an API key as `Authorization: Bearer rsk_…`. Missing, unknown, expired and revoked keys get the same response.',
         example:
-          'This needs a key: Authorization: Bearer rsk_… The key is missing, unknown, expired or revoked.',
+          'The API key is missing, unknown, expired or revoked. Send it as Authorization: Bearer rsk_…',
       };
     case 'forbidden':
       return {
         status: 403,
-        title: 'The sender may not do this',
+        title: 'Permission denied',
         about:
-          'The key is good, but has not the scope that the operation needs: `GET /v1/me` lists its scopes. Where keys are off, the request is not from the service’s own machine, or from a page of another site.',
-        example: 'This needs a key with the scope plan.',
+          'The key lacks the required scope. `GET /v1/me` lists its scopes. In local mode, requests from other hosts and sites are denied.',
+        example: 'This operation requires the scope plan.',
       };
     case 'untrusted-delivery':
       return {
         status: 401,
-        title: 'The alert is not from whom it should be',
+        title: 'Webhook authentication failed',
         about:
           'The secret of the webhook endpoint is missing or wrong, or the signature or token of the source is. `detail` says which.',
-        example: 'The delivery is not accepted: the secret is missing or wrong.',
+        example: 'The delivery was rejected: the secret is missing or wrong.',
       };
     case 'not-found':
       return {
         status: 404,
         title: 'Not found',
-        about: 'There is nothing at this address.',
+        about: 'The resource does not exist.',
         example: 'There is no plan pln_0.',
       };
     case 'method-not-allowed':
       return {
         status: 405,
         title: 'Method not allowed',
-        about: 'The address exists but not for this method. The header `Allow` lists the methods it has.',
-        example: 'DELETE is not a method of /v1/plans.',
+        about: 'The `Allow` header lists the methods that this URL supports.',
+        example: 'DELETE is not allowed on /v1/plans.',
       };
     case 'body-too-large':
       return {
         status: 413,
         title: 'The request body is too large',
         about:
-          'A request body may have 8 MiB (8,388,608 bytes), inflated. Replicas as counts per node take the least room.',
+          'The request exceeds a size limit: 8 MiB after decompression for most operations. `detail` gives the limit and an alternative.',
         example: 'The request body has more than 8388608 bytes.',
       };
     case 'unsupported-media-type':
@@ -123,68 +122,66 @@ export function problemKind(code: ProblemCode): ProblemKind {
         status: 422,
         title: 'The request body is not valid',
         about:
-          'The body is JSON, but not what the operation takes. `errors` has the first 100 faults in document order, each with a JSON pointer and a stable code; `total` counts them all.',
-        example: '2 faults in the request body; the first: /snapshot/nodes/0: "name" is missing',
+          'The body failed validation. `errors` lists the first 100 errors, each with a JSON pointer and a stable code. `total` counts all errors.',
+        example: '2 errors in the request body; the first: /snapshot/nodes/0: "name" is missing',
       };
     case 'idempotency-key-in-use':
       return {
         status: 409,
-        title: 'The first request with this Idempotency-Key is still being answered',
-        about:
-          'Send the request again after `Retry-After` seconds: it then gets the answer of the first one.',
-        example: 'The first request with this Idempotency-Key is still being answered.',
+        title: 'Idempotency key in use',
+        about: 'The original request is still running. Retry after `Retry-After` seconds.',
+        example: 'The first request with this Idempotency-Key is still in progress.',
       };
     case 'idempotency-key-reused':
       return {
         status: 422,
-        title: 'The Idempotency-Key belongs to another request',
+        title: 'Idempotency key reused',
         about:
           'A request with this `Idempotency-Key` and another body was sent before. A new request needs a new key.',
-        example: 'This Idempotency-Key was sent with another body before.',
+        example: 'This Idempotency-Key was already used with a different body.',
       };
     case 'conflict':
       return {
         status: 409,
-        title: 'Not as things stand',
-        about: 'The request is right in itself, but what it is about is in another state by now.',
+        title: 'State conflict',
+        about: 'The current state of the resource does not allow this request.',
         example: 'The plan dpl_0 is rejected: only a proposed or lapsed one can be approved.',
       };
     case 'precondition-failed':
       return {
         status: 412,
-        title: 'It has changed',
-        about: 'What `If-Match` or `If-None-Match` asks for is not the case: read it again, and decide anew.',
-        example: 'The snapshot is not the one that If-Match names.',
+        title: 'Precondition failed',
+        about: 'The `If-Match` or `If-None-Match` condition is false. Fetch the resource again.',
+        example: 'If-Match does not match the latest snapshot.',
       };
     case 'rate-limited':
       return {
         status: 429,
         title: 'Too many requests',
         about:
-          'The key has used up its requests. Come again after `Retry-After` seconds; `RateLimit` says what is left.',
-        example: 'The key key_0 has used up its requests for now.',
+          'The key exceeded its rate limit. Retry after `Retry-After` seconds. The `RateLimit` header shows the remaining quota.',
+        example: 'The key key_0 has exceeded its rate limit.',
       };
     case 'internal-error':
       return {
         status: 500,
         title: 'Internal error',
         about: 'A fault of the service. `instance` identifies the request in its logs.',
-        example: 'The service failed to answer. Please report the instance.',
+        example: 'An internal error occurred. Include the instance value when you report it.',
       };
     case 'database-unavailable':
       return {
         status: 503,
         title: 'The database is unavailable',
-        about:
-          'What is stored cannot be read or written just now, and nothing was changed by halves; try again after `Retry-After` seconds.',
-        example: 'The database does not answer just now.',
+        about: 'A database call failed. Writes are atomic. Retry after `Retry-After` seconds.',
+        example: 'The database is temporarily unavailable.',
       };
     case 'delivery-postponed':
       return {
         status: 503,
-        title: 'The alert cannot be taken just now',
+        title: 'Delivery postponed',
         about:
-          'Too many come at once, or who has sent it cannot be verified just now. Nothing is stored; send it again after `Retry-After` seconds.',
+          'There are too many deliveries, or the sender cannot be verified at the moment. Nothing was stored. Retry after `Retry-After` seconds.',
         example: 'This endpoint has had too many deliveries.',
       };
   }
@@ -201,18 +198,12 @@ export const Problem = z
     type: z
       .enum(PROBLEM_CODES.map(problemType))
       .describe('Stable name of the kind of problem: a relative URI.'),
-    title: z.string().describe('The kind of problem in words. The same for every problem of its type.'),
+    title: z.string().describe('A short summary of the problem type.'),
     status: z.int().describe('The HTTP status.'),
     detail: z.string().describe('What is wrong with this request.'),
-    instance: z.string().optional().describe('Names this occurrence, for a report: a URN of the request id.'),
-    errors: z
-      .array(InputError)
-      .optional()
-      .describe('Of malformed-json and invalid-input: the first 100 faults, in document order.'),
-    total: z
-      .int()
-      .optional()
-      .describe('Of malformed-json and invalid-input: how many faults there are in all.'),
+    instance: z.string().optional().describe('The request ID as a URN. Include it in bug reports.'),
+    errors: z.array(InputError).optional().describe('The first 100 input errors, in document order.'),
+    total: z.int().optional().describe('Total number of input errors.'),
   })
   .meta({ id: 'Problem', description: 'An error (RFC 9457 problem details).' });
 export type Problem = z.infer<typeof Problem>;

@@ -17,18 +17,18 @@ import { refKey, Snapshot, workloadKey } from '../model/snapshot.ts';
 
 const others = {
   plan: PlanClaim.optional().describe(
-    'A plan for the question, of which only the moves are read; they name replicas and nodes that there are. Without one, the question is solved. Whether it breaks rules is for `POST /v1/checks` to say.',
+    'The plan to score. Only its moves are read, and they are not validated against the rules. If omitted, a plan is computed.',
   ),
   workloads: z
     .array(WorkloadRef)
     .meta({ maxItems: LIMITS.workloads })
     .optional()
-    .describe('All replicas of these, whether they move or not. Default: all replicas that move.'),
+    .describe('Score all replicas of these workloads. Default: the replicas that move.'),
 };
 
 export const ScoreRequest = z
   .strictObject({ snapshot: Snapshot, options: Options.optional(), ...others })
-  .meta({ id: 'ScoreRequest', description: 'The question of a plan, and whose places are scored.' });
+  .meta({ id: 'ScoreRequest', description: 'A plan request and the replicas to score.' });
 
 const checkOthers = structureOf(z.strictObject(others), AMOUNT_RULES);
 

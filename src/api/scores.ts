@@ -18,18 +18,18 @@ const ScoredNode = z
       .min(1)
       .max(100)
       .describe(
-        "As plugins of kube-scheduler score: 100 for the plan's node, then 99 for the cheapest to 1 for the dearest.",
+        'Scheduler plugin score: 100 for the planned node, then from 99 (cheapest) to 1 (most expensive).',
       ),
-    extenderScore: z.int().min(1).max(10).describe('The same as extenders of kube-scheduler score.'),
+    extenderScore: z.int().min(1).max(10).describe('The score on the extender scale.'),
     extraPerHour: Amount.optional().describe(
-      "What the replica costs more here than on the plan's node, all others staying where the plan leaves them. Absent where a price is unknown; such nodes come last.",
+      'Extra hourly cost compared with the planned node. Omitted if a price is unknown. Such nodes are listed last.',
     ),
   })
   .meta({ id: 'ScoredNode' });
 
 const ExcludedNode = z
   .strictObject({ node: z.string(), rules: z.array(z.enum(RULES)) })
-  .meta({ id: 'ExcludedNode', description: 'A node that does not do, and the rules that it would break.' });
+  .meta({ id: 'ExcludedNode', description: 'An infeasible node and the rules that exclude it.' });
 
 const ReplicaScores = z
   .strictObject({
@@ -45,13 +45,13 @@ const ReplicaScores = z
 
 const Scores = z
   .strictObject({
-    replicas: z
-      .array(ReplicaScores)
-      .describe('In the order in which they are to be moved, then those that stay.'),
+    replicas: z.array(ReplicaScores).describe('Replicas in move order, followed by those that stay.'),
     unscored: z
       .int()
-      .describe(`How many more there are: at most ${MAX_PLACES} pairs of replica and node are scored.`),
-    plan: Plan.optional().describe('Where the request has none.'),
+      .describe(
+        `Number of replicas left unscored. At most ${MAX_PLACES} pairs of replica and node are scored.`,
+      ),
+    plan: Plan.optional().describe('The computed plan, if the request had none.'),
   })
   .meta({ id: 'Scores' });
 
@@ -65,9 +65,9 @@ export function scores(app: OpenAPIHono<AppEnv>, service: Service): void {
       operationId: 'scorePlaces',
       tags: ['scores'],
       scope: 'plan',
-      summary: 'Score every node for the replicas of a plan',
+      summary: "Score nodes for a plan's replicas",
       description:
-        'For schedulers: where each replica should go, in which order, which other nodes would do at what price, and why the rest would not.',
+        'Ranks the feasible nodes for each replica by cost, and lists why the others are excluded.',
       request: {
         body: {
           required: true,

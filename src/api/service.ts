@@ -25,6 +25,8 @@ export interface Service {
   eventHosts?: readonly string[];
   /** The largest snapshot that fits the platform's memory. Without it, only the format's limits apply. */
   maxReplicas?: number;
+  /** Bytes of heap for the objects of one Kubernetes dump. */
+  maxDumpMemory?: number;
   /** The solver on an engine of this runtime; `rejected` are plans that the exit check did not let through. */
   solve(snapshot: Snapshot, options: Options): Promise<{ plan: Plan; rejected: readonly unknown[] }>;
   /** The same, with reasons why a plan does not do more. */

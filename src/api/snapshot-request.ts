@@ -1,5 +1,5 @@
 import { z } from '@hono/zod-openapi';
-import { EMPTY_DIR_POLICIES } from '../kubernetes/empty-dirs.ts';
+import { PriceRow, SETTINGS } from '../kubernetes/input/settings.ts';
 import type { Given } from '../kubernetes/to-snapshot.ts';
 import { type ClusterSnapshot, toSnapshot } from '../kubernetes/to-snapshot.ts';
 import { Money } from '../model/amounts.ts';
@@ -9,28 +9,11 @@ import { ErrorList, kindOf } from '../model/input/error-list.ts';
 import { field } from '../model/input/readable.ts';
 import { structureOf } from '../model/input/structure.ts';
 import type { InputErrors } from '../model/input-error.ts';
-import { LabelValue } from '../model/labels.ts';
 import { LIMITS } from '../model/limits.ts';
 import { NodeName } from '../model/names.ts';
 import { Snapshot } from '../model/snapshot.ts';
 
 /** What is asked of `POST /v1/snapshots`, and how a body is read that may be anything. */
-
-const PriceRow = z
-  .strictObject({
-    instanceType: LabelValue.describe('As the node label `node.kubernetes.io/instance-type` has it.'),
-    region: LabelValue.optional(),
-    zone: LabelValue.optional(),
-    capacityType: LabelValue.optional().describe(
-      '`on-demand` (default), `spot`, `reserved`, or what the label of the cloud says, in lower case. A node without such a label is on-demand.',
-    ),
-    pricePerHour: Money,
-  })
-  .meta({
-    id: 'PriceRow',
-    description:
-      'Of the rows that fit a node, one with a zone counts before one with a region alone, and that before one without.',
-  });
 
 const CostSample = z
   .strictObject({
@@ -45,21 +28,16 @@ const others = {
     .record(NodeName, Money)
     .meta({ maxProperties: LIMITS.nodes })
     .optional()
-    .describe('Price per hour by the name of the node. Counts before all other sources.'),
+    .describe('Hourly prices by node name. Overrides all other sources.'),
   prices: z.array(PriceRow).meta({ maxItems: LIMITS.nodes }).optional().describe('Prices by instance type.'),
   nodeTotalHourlyCost: z
     .array(CostSample)
     .meta({ maxItems: LIMITS.nodes })
     .optional()
     .describe(
-      "`data.result` of Prometheus' answer to the instant query `node_total_hourly_cost`, a gauge of OpenCost. Counts where nothing else has a price.",
+      '`data.result` of the Prometheus query `node_total_hourly_cost` (OpenCost). Used for nodes with no other price.',
     ),
-  emptyDirs: z
-    .enum(EMPTY_DIR_POLICIES)
-    .optional()
-    .describe(
-      'What pods with an emptyDir on disk do, whose contents a move loses. `by-owner` (default): those of StatefulSets stay, others may move, with a warning; `move`: all may; `stay`: none. One in memory keeps nothing, nor does one that `safe-to-evict` lets go.',
-    ),
+  ...SETTINGS,
 };
 
 export const SnapshotRequest = z
@@ -86,6 +64,27 @@ export function readSnapshotRequest(body: unknown): ClusterSnapshot | InputError
   const inObjects = new ErrorList();
   const given = errors.total === 0 ? (body as Given) : {};
   const answer = objects === undefined ? undefined : toSnapshot(objects, given, inObjects);
-  if (answer !== undefined && errors.total + inObjects.total === 0) return answer;
+  if (answer !== undefined && errors.total + inObjects.total === 0) return withWarnings(answer);
   return inDocumentOrder(body, '', [errors, inObjects]);
+}
+
+const MAX_WARNINGS = 200;
+
+/** Copies the warnings into the snapshot, so that its plans repeat them. If there are too many, every code still appears. */
+function withWarnings(answer: ClusterSnapshot): ClusterSnapshot {
+  if (answer.warnings.length === 0) return answer;
+  const byCode = Map.groupBy(answer.warnings, ({ code }) => code);
+  const perCode =
+    answer.warnings.length <= MAX_WARNINGS ? Infinity : Math.floor(MAX_WARNINGS / byCode.size) - 1;
+  const warnings = [...byCode].flatMap(([code, all]) => [
+    ...all.slice(0, perCode).map(({ subject, message }) => ({
+      code,
+      subject: subject.slice(0, 2_000),
+      message: message.slice(0, 10_000),
+    })),
+    ...(all.length > perCode
+      ? [{ code, subject: code, message: `${all.length - perCode} more warnings of this kind are omitted.` }]
+      : []),
+  ]);
+  return { ...answer, snapshot: { ...answer.snapshot, warnings } };
 }

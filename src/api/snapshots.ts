@@ -3,15 +3,17 @@ import { REASON_CODES } from '../kubernetes/reasons.ts';
 import type { ClusterSnapshot } from '../kubernetes/to-snapshot.ts';
 import { SNAPSHOT_WARNING_CODES } from '../kubernetes/warnings.ts';
 import { Snapshot } from '../model/snapshot.ts';
-import { readBody, readInput } from './body.ts';
+import { validate } from './body.ts';
+import { readDumpBody } from './dump-body.ts';
 import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from './operation.ts';
+import type { Service } from './service.ts';
 import { readSnapshotRequest, SnapshotRequest } from './snapshot-request.ts';
 
 const SnapshotWarning = z
   .strictObject({
     code: z.enum(SNAPSHOT_WARNING_CODES),
-    subject: z.string().describe('What it is about.'),
-    count: z.int().describe('How many objects it concerns.'),
+    subject: z.string().describe('The affected object or setting.'),
+    count: z.int().describe('Number of affected objects.'),
     message: z.string(),
   })
   .meta({ id: 'SnapshotWarning' });
@@ -20,11 +22,8 @@ const Immovable = z
   .strictObject({
     workload: z.string().describe('namespace/name, as in the snapshot.'),
     reason: z.enum(REASON_CODES),
-    object: z.string().optional().describe('What stands in the way, when it is not the pod itself.'),
-    replicas: z
-      .array(z.string())
-      .optional()
-      .describe('The replicas that it keeps; absent: all of the workload.'),
+    object: z.string().optional().describe('The blocking object, if it is not the pod.'),
+    replicas: z.array(z.string()).optional().describe('The pinned replicas. Omitted if all are pinned.'),
     message: z.string(),
   })
   .meta({
@@ -35,15 +34,13 @@ const Immovable = z
 const ClusterSnapshotSchema = z
   .strictObject({
     snapshot: Snapshot,
-    warnings: z.array(SnapshotWarning).describe('What was left out or is unknown, by code and subject.'),
+    warnings: z.array(SnapshotWarning).describe('Conversion warnings, sorted by code and subject.'),
     immovable: z.array(Immovable).describe('By workload and reason.'),
-    pending: z
-      .array(z.string())
-      .describe('Pods that run nowhere yet, namespace/name. They hold no plan back.'),
+    pending: z.array(z.string()).describe('Unscheduled pods as namespace/name. They do not block a plan.'),
   })
   .meta({
     id: 'ClusterSnapshot',
-    description: '`snapshot` as `POST /v1/plans` takes it, and what one should know of it.',
+    description: 'A snapshot for `POST /v1/plans`, with details of the conversion.',
   });
 
 /** One node and one pod that nothing would start again: small enough to be read. */
@@ -83,7 +80,10 @@ const EXAMPLE = {
 };
 
 /** POST /v1/snapshots. */
-export function snapshots(app: OpenAPIHono<AppEnv>): void {
+export function snapshots(
+  app: OpenAPIHono<AppEnv>,
+  { maxDumpMemory }: Pick<Service, 'maxDumpMemory'> = {},
+): void {
   operation(
     app,
     {
@@ -92,9 +92,9 @@ export function snapshots(app: OpenAPIHono<AppEnv>): void {
       operationId: 'convertCluster',
       tags: ['snapshots'],
       scope: 'plan',
-      summary: 'Make a snapshot of Kubernetes objects',
+      summary: 'Convert Kubernetes objects to a snapshot',
       description:
-        'Takes what `kubectl get … -A -o json` prints. Nothing of it is stored or logged, and labels, annotations and environments are not repeated. What can’t be read for sure is an error that names the object; what the model has no rule for does not move, and `immovable` says why.',
+        'Accepts the output of `kubectl get … -A -o json`, up to 256 MiB. Unused fields are dropped while reading, and nothing is stored or logged. Pods with unsupported constraints are pinned and listed in `immovable`.',
       request: { body: { required: true, content: jsonContent(SnapshotRequest, EXAMPLE) } },
       responses: {
         200: {
@@ -105,8 +105,8 @@ export function snapshots(app: OpenAPIHono<AppEnv>): void {
       problems: BODY_PROBLEMS,
     },
     async (context) => {
-      const body = await readBody(context.req.raw);
-      return context.json<ClusterSnapshot>(readInput(body, readSnapshotRequest));
+      const body = await readDumpBody(context.req.raw, maxDumpMemory);
+      return context.json<ClusterSnapshot>(validate(body, readSnapshotRequest));
     },
   );
 }

@@ -19,7 +19,7 @@ export async function whileSolving<T>(
   if (!(await solving.begin(key, request).catch(() => true)))
     throw new RequestProblem(
       'rate-limited',
-      `The key ${key} waits for as many answers as it may. A job (POST /v1/jobs) takes any number.`,
+      `The key ${key} has too many synchronous solves running. Use POST /v1/jobs instead.`,
       { headers: { 'Retry-After': '5' } },
     );
   try {

@@ -7,7 +7,7 @@ import type { Service } from './service.ts';
 
 const StrategySummary = z
   .strictObject({
-    name: z.string().describe('What to write into `options.strategy`.'),
+    name: z.string().describe('The value for `options.strategy`.'),
     summary: z.string(),
   })
   .meta({ id: 'StrategySummary' });
@@ -16,7 +16,7 @@ const StrategyList = z
   .strictObject({
     default: z.enum(STRATEGY_CHOICES),
     strategies: z.array(StrategySummary),
-    solverVersion: z.string().describe('The same question gets the same bytes from the same version.'),
+    solverVersion: z.string().describe('Plans are reproducible within one solver version.'),
   })
   .meta({ id: 'StrategyList' });
 
@@ -25,8 +25,7 @@ const LIST = {
   strategies: [
     {
       name: 'auto',
-      summary:
-        'Takes exact where the problem is small enough for it, ilp for other small ones, and search for the rest.',
+      summary: 'Chooses the solvers by the size of the problem.',
     },
     ...STRATEGIES.map(({ name, summary }) => ({ name, summary })),
   ],
@@ -45,10 +44,10 @@ export function strategies(
       operationId: 'listStrategies',
       tags: ['strategies'],
       scope: 'read',
-      summary: 'List the strategies',
+      summary: 'List strategies',
       responses: {
         200: {
-          description: 'The strategies that a question may choose.',
+          description: 'The available strategies.',
           content: jsonContent(StrategyList, { ...LIST, solverVersion: EXAMPLE_VERSION }),
         },
       },

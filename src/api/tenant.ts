@@ -14,21 +14,21 @@ export function tenant(app: OpenAPIHono<AppEnv>): void {
       operationId: 'eraseTenant',
       tags: ['keys'],
       scope: 'admin',
-      summary: 'Erase everything of a tenant',
+      summary: 'Delete a tenant',
       description:
-        'Snapshots, plans, jobs, the log and the keys, the one of this request included. Nothing brings it back. The name, which must be the own one (`GET /v1/me`), is asked for so that it does not happen by mistake.',
+        "Permanently deletes all data and keys of the caller's tenant. The name in the URL confirms the request and must match `GET /v1/me`.",
       request: {
         params: z.object({
           tenant: z.string().openapi({ param: { name: 'tenant', in: 'path' }, example: 'acme' }),
         }),
       },
-      responses: { 204: { description: 'Nothing is left.' } },
+      responses: { 204: { description: 'Deleted.' } },
       problems: ['not-found'],
     },
     async (context) => {
       const store = storeOf(context);
       if (context.req.param('tenant') !== store.tenant)
-        throw new RequestProblem('not-found', 'That is not the tenant of this key.');
+        throw new RequestProblem('not-found', 'The API key belongs to a different tenant.');
       await eraseTenant(store);
       return context.body(null, 204);
     },

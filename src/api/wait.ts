@@ -11,8 +11,7 @@ export const PreferHeader = z.object({
     .optional()
     .openapi({
       param: { name: 'Prefer', in: 'header' },
-      description:
-        '`wait=10` (RFC 7240): answer when there is what is waited for, after 10 seconds at the latest. Up to 50.',
+      description: '`wait=10` (RFC 7240) waits up to 10 seconds for a result. The maximum is 50.',
       example: 'wait=10',
     }),
 });

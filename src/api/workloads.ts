@@ -12,12 +12,11 @@ const GeneratedWorkload = z
     plantedCost: z
       .string()
       .optional()
-      .describe('Of `planted`: a placement of this price per hour exists, which slots may or may not reach.'),
+      .describe('For `planted`: the hourly cost of a known placement, which may not be reachable by moves.'),
   })
   .meta({
     id: 'GeneratedWorkload',
-    description:
-      'A deployment as `POST /v1/plans` takes it, and the request with everything that it left open filled in: asked again, it gives the same bytes.',
+    description: 'A generated snapshot and the parameters that reproduce it.',
   });
 
 /** A planted deployment of three nodes, small enough to be read. */
@@ -35,7 +34,7 @@ export function workloads(app: OpenAPIHono<AppEnv>): void {
       scope: 'plan',
       summary: 'Generate a random deployment',
       description:
-        'Seeded: the same request gets the same bytes. A request that no draw fits is answered by `invalid-input` with the code `no-draw`, at the field to change first.',
+        'Equal requests return identical snapshots. Unsatisfiable parameters return `invalid-input` with the code `no-draw`.',
       request: { body: { required: true, content: jsonContent(WorkloadRequest, EXAMPLE_REQUEST) } },
       responses: {
         200: {

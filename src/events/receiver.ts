@@ -8,7 +8,7 @@ const OWN = 'the address of this service itself';
 
 /**
  * What keeps events from being sent to an address; null: nothing. What its name resolves to is not known here: see
- * `docs/events.md`.
+ * `docs/guides/events.md`.
  * @param own where this service is reached
  * @param allowsLoopback on one's own machine alone
  */

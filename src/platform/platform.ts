@@ -10,7 +10,8 @@ import type { Settings } from './settings.ts';
 import type { Solver } from './solver.ts';
 
 /** What the service needs from its host. `src/worker.ts` implements it on Cloudflare, `server/platform.ts` on Node. */
-export interface Platform extends Pick<Service, 'assets' | 'fetch' | 'log' | 'wakeJobs' | 'maxReplicas'> {
+export interface Platform
+  extends Pick<Service, 'assets' | 'fetch' | 'log' | 'wakeJobs' | 'maxReplicas' | 'maxDumpMemory'> {
   db: D1Database;
   solver: Solver;
   limiter(key: string): {

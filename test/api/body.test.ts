@@ -135,7 +135,7 @@ describe('what a body says', () => {
     expect((await problemOf(() => readInput(encoder.encode('{'), same))).code).toBe('malformed-json');
     const problem = await problemOf(() => readInput(encoder.encode('{}'), refuse));
     expect(problem.code).toBe('invalid-input');
-    expect(problem.detail).toBe('7 faults in the request body; the first: not that');
+    expect(problem.detail).toBe('7 errors in the request body; the first: not that');
   });
 
   test.each([

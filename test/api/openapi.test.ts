@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { openapiText } from '../../scripts/openapi.ts';
 import { example } from '../../src/api/examples.ts';
+import { receivedSchemas } from '../../src/api/openapi/schemas.ts';
 import { PROBLEM_MEDIA_TYPE } from '../../src/api/problem.ts';
 import { answerCheck } from '../../src/model/check/answer.ts';
 import { PlanClaim } from '../../src/model/plan.ts';
@@ -27,7 +28,7 @@ interface Document {
   components: { schemas: Record<string, Json> };
 }
 
-const text = openapiText();
+const text = openapiText('exact');
 const document: Document = JSON.parse(text);
 const operations = Object.values(document.paths).flatMap((methods) => Object.values(methods));
 const { schemas } = document.components;
@@ -52,7 +53,7 @@ test('a POST needs a body only where something in it is required', () => {
 });
 
 test('openapi/openapi.json is what the routes say', () => {
-  expect(readFileSync(join(import.meta.dirname, '../../openapi/openapi.json'), 'utf8')).toBe(text);
+  expect(readFileSync(join(import.meta.dirname, '../../openapi/openapi.json'), 'utf8')).toBe(openapiText());
 });
 
 describe.each(operations.map((operation) => [operation.operationId, operation] as const))(
@@ -129,4 +130,13 @@ describe('the schemas', () => {
 
 test('the example of a check is what the service answers', () => {
   expect(answerCheck(example.snapshot, {}, PlanClaim.parse(example.moves), '')).toEqual(example.check);
+});
+
+test('the published document leaves responses open and keeps events apart from operations', () => {
+  const published = JSON.parse(openapiText());
+  const objects = [...receivedSchemas(published)].filter(({ properties }) => properties);
+  expect(objects).toContain(published.components.schemas.Move);
+  expect(objects.filter(({ additionalProperties }) => additionalProperties !== true)).toEqual([]);
+  expect(published.components.schemas.KeyRequest.additionalProperties).toBe(false);
+  expect(operations.flatMap(({ tags }) => tags)).not.toContain(published.webhooks['plan.ready'].post.tags[0]);
 });

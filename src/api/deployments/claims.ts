@@ -12,12 +12,8 @@ import { DeploymentPlan, EXAMPLE_CLAIMED, planParams } from './plan-format.ts';
 
 const ClaimRequest = z
   .strictObject({
-    seconds: z
-      .int()
-      .min(10)
-      .max(3_600)
-      .describe('For how long nobody else may carry out a plan of the deployment. A claim can be renewed.'),
-    reason: z.string().min(1).max(1_000).optional().describe('How far it is, or what it waits for.'),
+    seconds: z.int().min(10).max(3_600).describe('Duration of the claim. It can be renewed.'),
+    reason: z.string().min(1).max(1_000).optional().describe('A progress message.'),
   })
   .meta({ id: 'ClaimRequest' });
 
@@ -26,7 +22,7 @@ const ClaimEnd = z
     result: z
       .enum(['applied', 'failed', 'released'])
       .describe(
-        '`applied`: every move was made. `failed`: it was given up. `released`: others may go on, if the deployment is as it was.',
+        '`applied`: all moves were made. `failed`: the run was abandoned. `released`: the plan can be claimed again if the deployment has not changed.',
       ),
     reason: z.string().min(1).max(1_000).optional(),
   })
@@ -38,7 +34,7 @@ const readEnd = fieldsOf(ClaimEnd);
 const claimParams = planParams.extend({
   number: z.string().openapi({
     param: { name: 'number', in: 'path' },
-    description: 'As the claim was answered.',
+    description: 'The claim number.',
     example: String(EXAMPLE_CLAIMED.claim.number),
   }),
 });
@@ -62,9 +58,8 @@ export function planClaims(app: OpenAPIHono<AppEnv>, service: Service): void {
       ...common,
       path: '/v1/deployments/{name}/plans/{id}/claims',
       operationId: 'claimPlan',
-      summary: 'Claim an approved plan, to carry it out',
-      description:
-        'Of a deployment one plan at a time is carried out, by one key. Approvals of its other plans lapse.',
+      summary: 'Claim an approved plan',
+      description: 'A deployment has at most one active claim. Approvals of its other plans lapse.',
       request: { params: planParams, body },
       responses: { 201: claimed },
     },
@@ -75,7 +70,7 @@ export function planClaims(app: OpenAPIHono<AppEnv>, service: Service): void {
         const { deployment, now } = found;
         requireState(found, 'approved');
         const other = await claimedPlan(store, deployment, now);
-        if (other) throw new RequestProblem('conflict', `The plan ${other.id} is being carried out.`);
+        if (other) throw new RequestProblem('conflict', `The plan ${other.id} is being applied.`);
         return {
           plan: {
             state: 'claimed' as const,
@@ -98,8 +93,8 @@ export function planClaims(app: OpenAPIHono<AppEnv>, service: Service): void {
       ...common,
       path: '/v1/deployments/{name}/plans/{id}/claims/{number}/renew',
       operationId: 'renewClaim',
-      summary: 'Keep a plan claimed',
-      description: 'Also after the claim has run out, as long as nobody else has claimed anything since.',
+      summary: 'Renew a claim',
+      description: 'An expired claim can be renewed if the deployment has no newer claim.',
       request: { params: claimParams, body },
       responses: { 200: claimed },
     },
@@ -119,7 +114,7 @@ export function planClaims(app: OpenAPIHono<AppEnv>, service: Service): void {
       ...common,
       path: '/v1/deployments/{name}/plans/{id}/claims/{number}/end',
       operationId: 'endClaim',
-      summary: 'Say what became of a plan',
+      summary: 'End a claim',
       request: {
         params: claimParams,
         body: { required: true, content: jsonContent(ClaimEnd, { result: 'applied' }) },
@@ -153,8 +148,5 @@ function requireClaim(context: Context<AppEnv>, { deployment, plan }: Found): vo
     plan.claim === deployment.claims &&
     plan.claimant === context.get('actor').id;
   if (!isHis)
-    throw new RequestProblem(
-      'conflict',
-      `The claim ${number.slice(0, 20)} is not, or no longer, that of this key.`,
-    );
+    throw new RequestProblem('conflict', `The claim ${number.slice(0, 20)} is not held by this key.`);
 }

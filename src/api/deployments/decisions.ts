@@ -16,7 +16,7 @@ import { stillHolds } from './still-holds.ts';
 
 const Decision = z
   .strictObject({ reason: z.string().min(1).max(1_000).optional() })
-  .meta({ id: 'Decision', description: 'Why, for people.' });
+  .meta({ id: 'Decision', description: 'An optional reason for the decision.' });
 
 const readDecision = fieldsOf(Decision);
 
@@ -38,9 +38,9 @@ export function planDecisions(app: OpenAPIHono<AppEnv>, service: Service): void 
       ...common,
       path: '/v1/deployments/{name}/plans/{id}/approve',
       operationId: 'approvePlan',
-      summary: 'Let a plan be carried out',
+      summary: 'Approve a plan',
       description:
-        'Where the deployment has changed since the plan was made, its moves must still break no rule. The approval lapses when the deployment changes again, or another plan is carried out.',
+        'If the deployment has changed, the plan must be valid for the latest snapshot. The approval lapses on the next change, or when another plan is claimed.',
       responses: {
         200: {
           description: 'The plan, approved.',
@@ -66,9 +66,9 @@ export function planDecisions(app: OpenAPIHono<AppEnv>, service: Service): void 
       ...common,
       path: '/v1/deployments/{name}/plans/{id}/reject',
       operationId: 'rejectPlan',
-      summary: 'Keep a plan from being carried out',
+      summary: 'Reject a plan',
       description:
-        'Whoever carries it out already loses the claim, and learns so when he renews it. How far he has come only the next snapshot says.',
+        'Revokes any claim, so its next renewal fails. Moves that were already made are not undone.',
       responses: {
         200: {
           description: 'The plan, rejected.',
@@ -89,12 +89,12 @@ export function planDecisions(app: OpenAPIHono<AppEnv>, service: Service): void 
 /** @throws RequestProblem `conflict` while moves are made or have been made that the latest snapshot does not know of */
 async function requireKnown(store: TenantStore, { deployment, snapshot, now }: Found): Promise<void> {
   const claimed = await claimedPlan(store, deployment, now);
-  if (claimed) throw new RequestProblem('conflict', `The plan ${claimed.id} is being carried out.`);
+  if (claimed) throw new RequestProblem('conflict', `The plan ${claimed.id} is being applied.`);
   const done = await carriedOutSince(store, deployment.id, snapshot.confirmedAt);
   if (done)
     throw new RequestProblem(
       'conflict',
-      `The plan ${done.id} was carried out since the latest snapshot was sent: send what the deployment is like now.`,
+      `The plan ${done.id} ran after the latest snapshot. Upload a new snapshot first.`,
     );
 }
 
@@ -108,6 +108,6 @@ async function requireHolding(store: TenantStore, { deployment, snapshot, plan }
   if ('errors' in check || !check.valid)
     throw new RequestProblem(
       'conflict',
-      `The deployment has changed, and the plan ${plan.id} no longer fits it: …/review says why.`,
+      `The deployment has changed, and the plan ${plan.id} is no longer valid. See …/review for details.`,
     );
 }

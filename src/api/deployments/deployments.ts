@@ -24,7 +24,7 @@ export function deployments(app: OpenAPIHono<AppEnv>, service: Service): void {
       operationId: 'listDeployments',
       tags: ['deployments'],
       scope: 'read',
-      summary: 'List the deployments',
+      summary: 'List deployments',
       query: PageQuery,
       responses: {
         200: {
@@ -51,11 +51,11 @@ export function deployments(app: OpenAPIHono<AppEnv>, service: Service): void {
       operationId: 'getDeployment',
       tags: ['deployments'],
       scope: 'read',
-      summary: 'Read a deployment',
+      summary: 'Get a deployment',
       request: { params: deploymentParams },
       responses: {
         200: {
-          description: 'What is known of it.',
+          description: 'The deployment.',
           content: jsonContent(Deployment, EXAMPLE_DEPLOYMENT),
         },
       },
@@ -72,10 +72,10 @@ export function deployments(app: OpenAPIHono<AppEnv>, service: Service): void {
       operationId: 'eraseDeployment',
       tags: ['deployments'],
       scope: 'admin',
-      summary: 'Erase a deployment',
-      description: 'With its options, snapshots and plans, and the jobs for it.',
+      summary: 'Delete a deployment',
+      description: 'Also deletes its options, snapshots, plans and jobs.',
       request: { params: deploymentParams },
-      responses: { 204: { description: 'It is gone.' } },
+      responses: { 204: { description: 'Deleted.' } },
       problems: ['not-found'],
     },
     async (context) => {

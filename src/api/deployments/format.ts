@@ -13,13 +13,13 @@ export const DeploymentSnapshot = z
   .strictObject({
     id: z.string(),
     createdAt: Moment,
-    confirmedAt: Moment.describe('When it was sent last: how the deployment is since then, nobody has said.'),
-    digest: z.string().describe('Of what it means. In quotes it is the ETag of the snapshot.'),
+    confirmedAt: Moment.describe('When this snapshot was last uploaded.'),
+    digest: z.string().describe('Digest of the canonical snapshot. In quotes, it is the ETag.'),
     nodes: z.int(),
     workloads: z.int(),
     replicas: z.int(),
   })
-  .meta({ id: 'DeploymentSnapshot', description: 'What a deployment was like from one moment on.' });
+  .meta({ id: 'DeploymentSnapshot', description: 'Metadata of a stored snapshot.' });
 
 export const Deployment = z
   .strictObject({ name: PlainName, createdAt: Moment, snapshot: DeploymentSnapshot })
@@ -41,7 +41,7 @@ export const EXAMPLE_DEPLOYMENT = {
 };
 
 export const deploymentParams = z.object({
-  name: PlainName.openapi({ param: { name: 'name', in: 'path' }, example: EXAMPLE_DEPLOYMENT.name }),
+  name: PlainName.meta({ param: { name: 'name', in: 'path' }, example: EXAMPLE_DEPLOYMENT.name }),
 });
 
 export function snapshotShown(

@@ -26,9 +26,9 @@ export function deploymentOptions(app: OpenAPIHono<AppEnv>, service: Service): v
       method: 'get',
       operationId: 'getOptions',
       scope: 'read',
-      summary: 'Read the options of a deployment',
+      summary: "Get a deployment's options",
       request: { params: deploymentParams },
-      responses: { 200: { description: 'As they were set.', content: jsonContent(Options, EXAMPLE) } },
+      responses: { 200: { description: 'The stored settings.', content: jsonContent(Options, EXAMPLE) } },
       problems: ['not-found'],
     },
     async (context) => {
@@ -45,13 +45,13 @@ export function deploymentOptions(app: OpenAPIHono<AppEnv>, service: Service): v
       method: 'put',
       operationId: 'putOptions',
       scope: 'plan',
-      summary: 'Set the options of a deployment',
-      description: 'All plans for it keep to them from now on.',
+      summary: "Set a deployment's options",
+      description: 'The options apply to all later plans of the deployment.',
       request: {
         params: deploymentParams,
         body: { required: true, content: jsonContent(Options, EXAMPLE) },
       },
-      responses: { 204: { description: 'They are set.' } },
+      responses: { 204: { description: 'Saved.' } },
       problems: [...BODY_PROBLEMS, 'not-found'],
     },
     async (context) => {

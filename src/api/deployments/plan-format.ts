@@ -20,20 +20,14 @@ import { deploymentParams, EXAMPLE_SNAPSHOT, findDeployment } from './format.ts'
 export const PlanState = z.enum(PLAN_STATES).meta({
   id: 'PlanState',
   description:
-    '`planning`: its job has not ended. `proposed`: there is a plan. `approved`, `rejected`: somebody has decided. `lapsed`: it was approved, and then the deployment changed. `claimed`: somebody carries it out. `applied`: it has been carried out. `failed`: no plan was found, or it could not be carried out.',
+    '`planning`: the job is running. `proposed`: awaiting a decision. `approved`, `rejected`: decided. `lapsed`: the deployment changed after approval. `claimed`: being applied. `applied`: complete. `failed`: no plan was found, or applying it failed.',
 });
 
 const Claim = z
   .strictObject({
-    number: z
-      .int()
-      .describe(
-        'Larger than that of any claim before. Whatever carries out moves can refuse those of smaller numbers.',
-      ),
-    until: Moment.describe('Then the plan may be claimed by others.'),
-    key: z
-      .string()
-      .describe('Id of the key that has it: whoever missed the answer to his claim finds it here.'),
+    number: z.int().describe('A fencing token that increases with each claim of the deployment.'),
+    until: Moment.describe('When the claim expires.'),
+    key: z.string().describe('ID of the API key that holds the claim.'),
   })
   .meta({ id: 'ClaimOfPlan', description: 'The last claim of a plan.' });
 
@@ -43,14 +37,14 @@ export const DeploymentPlan = z
     state: PlanState,
     createdAt: Moment,
     changedAt: Moment,
-    reason: z.string().optional().describe('Why it is in this state, in the words of whoever put it there.'),
-    snapshot: z.string().describe('Id of the snapshot that it answers.'),
-    isCurrent: z.boolean().describe('Whether that is the latest one.'),
-    job: z.string().describe('The job that looks for it.'),
+    reason: z.string().optional().describe('The reason given with the last change.'),
+    snapshot: z.string().describe('ID of the planned snapshot.'),
+    isCurrent: z.boolean().describe('Whether the planned snapshot is the latest.'),
+    job: z.string().describe('ID of the job that computes the plan.'),
     best: BestPlan.optional(),
     claim: Claim.optional(),
   })
-  .meta({ id: 'DeploymentPlan', description: 'A plan for a deployment, and what became of it.' });
+  .meta({ id: 'DeploymentPlan', description: 'A deployment plan and its state.' });
 
 export const DeploymentPlanInFull = z
   .strictObject({ ...DeploymentPlan.shape, plan: Plan.optional() })
@@ -83,7 +77,7 @@ export const planParams = deploymentParams.extend({
   id: z.string().openapi({
     param: { name: 'id', in: 'path' },
     description:
-      'Of a plan of the deployment, or `latest` for the newest that was found; before a claim, for the one that has it.',
+      'A plan ID, or `latest` for the newest computed plan. In claim URLs, `latest` is the plan with that claim.',
     example: EXAMPLE_PLANNING.id,
   }),
 });

@@ -29,7 +29,7 @@ import {
 const PlanQuery = PageQuery.extend({
   state: PlanState.optional().openapi({ param: { name: 'state', in: 'query' } }),
 });
-const WAITED = { 'Preference-Applied': textHeader('The seconds that were waited at most.') };
+const WAITED = { 'Preference-Applied': textHeader('The maximum wait that was applied, in seconds.') };
 const common = { tags: ['deployments'] };
 
 function planPath(made: string, context: Context<AppEnv>): string {
@@ -47,9 +47,9 @@ export function deploymentPlans(app: OpenAPIHono<AppEnv>, service: Service): voi
       operationId: 'planDeployment',
       scope: 'plan',
       made: planPath,
-      summary: 'Have a deployment planned',
+      summary: 'Create a deployment plan',
       description:
-        'A job plans its latest snapshot with its options. Some of them may be others for this plan alone: nodes to drain now, say.',
+        "Starts a job for the latest snapshot. Options in the request override the deployment's options for this plan.",
       request: {
         params: deploymentParams,
         headers: PreferHeader,
@@ -62,7 +62,7 @@ export function deploymentPlans(app: OpenAPIHono<AppEnv>, service: Service): voi
           content: jsonContent(DeploymentPlan, EXAMPLE_PROPOSED),
         },
         202: {
-          description: 'The job is stored and will be done.',
+          description: 'The job was accepted.',
           headers: { Location: textHeader('The plan.'), ...WAITED },
           content: jsonContent(DeploymentPlan, EXAMPLE_PLANNING),
         },
@@ -80,9 +80,8 @@ export function deploymentPlans(app: OpenAPIHono<AppEnv>, service: Service): voi
       path: '/v1/deployments/{name}/plans',
       operationId: 'listDeploymentPlans',
       scope: 'read',
-      summary: 'List the plans of a deployment, or wait for one',
-      description:
-        'With `Prefer: wait=…` the answer comes when there is any: with `state=approved` an agent learns what to carry out next.',
+      summary: "List a deployment's plans",
+      description: 'With `Prefer: wait=…`, waits until a plan matches. Agents poll with `state=approved`.',
       query: PlanQuery,
       request: { params: deploymentParams, headers: PreferHeader },
       responses: {
@@ -105,11 +104,11 @@ export function deploymentPlans(app: OpenAPIHono<AppEnv>, service: Service): voi
       path: '/v1/deployments/{name}/plans/{id}',
       operationId: 'getDeploymentPlan',
       scope: 'read',
-      summary: 'Read a plan of a deployment',
+      summary: 'Get a deployment plan',
       request: { params: planParams },
       responses: {
         200: {
-          description: 'With its moves, when it has been found.',
+          description: 'The plan, including its moves once they are computed.',
           content: jsonContent(DeploymentPlanInFull, { ...EXAMPLE_PROPOSED, plan: example.plan }),
         },
       },
@@ -144,13 +143,13 @@ async function postPlan(context: Context<AppEnv>, service: Service): Promise<Res
   if (wait !== undefined) context.header('Preference-Applied', `wait=${wait}`);
   const ended = await waitForEnd(store, job, wait ?? 0);
   const plan = await deploymentPlan(store, known.deployment.id, id);
-  if (!plan) throw new RequestProblem('not-found', 'The deployment has been erased.');
+  if (!plan) throw new RequestProblem('not-found', 'The deployment was deleted.');
   return context.json(planShown(plan, known.deployment, service.now()), ended?.endedAt ? 200 : 202);
 }
 
 /** Perhaps nothing is wrong with the request, and the options were set for an earlier snapshot. */
 export function misfit(input: InputErrors): RequestProblem {
-  const detail = `What was asked for does not fit the latest snapshot: ${input.errors[0]?.message}`;
+  const detail = `The options do not match the latest snapshot: ${input.errors[0]?.message}`;
   return new RequestProblem('invalid-input', detail, { input });
 }
 

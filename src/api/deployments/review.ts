@@ -16,19 +16,19 @@ import { stillHolds } from './still-holds.ts';
 
 const PlanReview = z
   .strictObject({
-    snapshot: z.string().describe('Id of the snapshot that the plan answers.'),
-    latest: z.string().describe('Id of the latest one, which it is held against.'),
-    holds: z.boolean().describe('Whether its moves break no rule now.'),
+    snapshot: z.string().describe('ID of the planned snapshot.'),
+    latest: z.string().describe('ID of the latest snapshot.'),
+    holds: z.boolean().describe('Whether the plan is still valid.'),
     violations: z.array(Violation).meta({ maxItems: MAX_VIOLATIONS }),
     misfits: z
       .array(InputError)
       .optional()
       .describe(
-        'Where the options of the plan name what is no longer there. Then nothing else is looked at.',
+        'Options of the plan that refer to missing objects. If there are any, the moves are not checked.',
       ),
     changes: SnapshotComparison,
   })
-  .meta({ id: 'PlanReview', description: 'A plan against its deployment as it is by now.' });
+  .meta({ id: 'PlanReview', description: 'A plan checked against the latest snapshot.' });
 
 const SIDE = {
   digest: EXAMPLE_SNAPSHOT.digest,
@@ -63,7 +63,7 @@ export function planReview(app: OpenAPIHono<AppEnv>): void {
       operationId: 'reviewPlan',
       tags: ['deployments'],
       scope: 'read',
-      summary: 'Say what has changed since a plan was made, and whether it still holds',
+      summary: 'Review a plan against the latest snapshot',
       request: { params: planParams },
       responses: {
         200: {
@@ -89,10 +89,7 @@ export function planReview(app: OpenAPIHono<AppEnv>): void {
         ),
       );
       if (!found || !before || !after)
-        throw new RequestProblem(
-          'conflict',
-          `There are no moves of the plan ${plan.id}: it is ${plan.state}.`,
-        );
+        throw new RequestProblem('conflict', `The plan ${plan.id} is ${plan.state} and has no stored moves.`);
       const [made, first, second]: [Plan, Snapshot, Snapshot] = [
         JSON.parse(found),
         JSON.parse(before),

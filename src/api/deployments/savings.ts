@@ -14,24 +14,20 @@ const HOUR = 3_600_000n;
 
 const SavingStep = z
   .strictObject({
-    at: Moment.describe('When the plan was carried out.'),
+    at: Moment.describe('When the plan was applied.'),
     plan: z.string(),
-    perHour: Money.describe('What is saved per hour from then on, all plans until then together.'),
-    total: Money.describe('What had been saved until then.'),
+    perHour: Money.describe('Combined hourly saving of this and all earlier plans.'),
+    total: Money.describe('Total saved up to this time.'),
   })
   .meta({ id: 'SavingStep' });
 const Saving = z
   .strictObject({
     currency: z.string(),
-    plans: z.int().describe('How many were carried out.'),
-    since: Moment.describe('When the first one was.'),
-    perHour: Money.describe('What they save per hour, all together.'),
-    total: Money.describe('What they have saved until now: each since it was carried out.'),
-    steps: z
-      .array(SavingStep)
-      .describe(
-        'One for each plan, oldest first. Between two of them what is saved grows by `perHour` of the first.',
-      ),
+    plans: z.int().describe('Number of applied plans.'),
+    since: Moment.describe('When the first plan was applied.'),
+    perHour: Money.describe('Combined hourly saving.'),
+    total: Money.describe('Total saved to date.'),
+    steps: z.array(SavingStep).describe('One entry per applied plan, oldest first.'),
   })
   .meta({ id: 'Saving' });
 const Savings = z
@@ -48,12 +44,12 @@ export function savings(app: OpenAPIHono<AppEnv>, { now }: Pick<Service, 'now'>)
       operationId: 'getSavings',
       tags: ['deployments'],
       scope: 'read',
-      summary: 'Say what the plans of a deployment have saved',
-      description: 'By the prices of the snapshots that they answer, as if nothing else had changed since.',
+      summary: "Get a deployment's savings",
+      description: 'Uses the prices in each planned snapshot and ignores later changes to the cluster.',
       request: { params: deploymentParams },
       responses: {
         200: {
-          description: 'What was saved.',
+          description: 'The savings.',
           content: jsonContent(Savings, {
             items: [
               {

@@ -59,9 +59,9 @@ export function deploymentSnapshots(app: OpenAPIHono<AppEnv>, service: Service):
       operationId: 'putSnapshot',
       tags: ['deployments'],
       scope: 'plan',
-      summary: 'Say what a deployment is like now',
+      summary: "Upload a deployment's snapshot",
       description:
-        'The first snapshot makes the deployment. One that means the same as the last is not stored again; any other ends the approval of plans for the one before.',
+        'The first upload creates the deployment. An equivalent snapshot only updates `confirmedAt`. A different one makes approvals lapse.',
       request: {
         params: deploymentParams,
         headers: z.object({
@@ -72,12 +72,12 @@ export function deploymentSnapshots(app: OpenAPIHono<AppEnv>, service: Service):
       },
       responses: {
         200: {
-          description: 'The deployment has this snapshot now, or had it before.',
+          description: 'The snapshot was stored or confirmed.',
           headers: ETAG,
           content: jsonContent(DeploymentSnapshot, EXAMPLE_SNAPSHOT),
         },
         201: {
-          description: 'There is a deployment now.',
+          description: 'The deployment was created.',
           headers: ETAG,
           content: jsonContent(DeploymentSnapshot, EXAMPLE_SNAPSHOT),
         },
@@ -94,15 +94,15 @@ export function deploymentSnapshots(app: OpenAPIHono<AppEnv>, service: Service):
       method: 'get',
       path: '/v1/deployments/{name}/snapshot',
       operationId: 'getLatestSnapshot',
-      summary: 'Read the latest snapshot of a deployment',
+      summary: "Get a deployment's latest snapshot",
       request: { params: deploymentParams },
       responses: {
         200: {
-          description: 'In normal form: spelled another way than it was sent, it means the same.',
+          description: 'The snapshot in canonical form.',
           headers: ETAG,
           content: jsonContent(Snapshot, example.snapshot),
         },
-        304: { description: 'The snapshot that `If-None-Match` names.' },
+        304: { description: 'Not modified.' },
       },
     },
     async (context) => snapshotAnswer(context, (await findDeployment(context)).snapshot),
@@ -115,7 +115,7 @@ export function deploymentSnapshots(app: OpenAPIHono<AppEnv>, service: Service):
       method: 'get',
       path: '/v1/deployments/{name}/snapshots',
       operationId: 'listSnapshots',
-      summary: 'List the snapshots of a deployment',
+      summary: "List a deployment's snapshots",
       query: PageQuery,
       request: { params: deploymentParams },
       responses: {
@@ -140,15 +140,15 @@ export function deploymentSnapshots(app: OpenAPIHono<AppEnv>, service: Service):
       method: 'get',
       path: '/v1/deployments/{name}/snapshots/{id}',
       operationId: 'getSnapshot',
-      summary: 'Read a snapshot of a deployment',
+      summary: 'Get a deployment snapshot',
       request: { params: snapshotParams },
       responses: {
         200: {
-          description: 'In normal form. It never changes.',
+          description: 'The snapshot in canonical form. It is immutable.',
           headers: ETAG,
           content: jsonContent(Snapshot, example.snapshot),
         },
-        304: { description: 'The snapshot that `If-None-Match` names.' },
+        304: { description: 'Not modified.' },
       },
     },
     async (context) => {
@@ -221,7 +221,7 @@ function requireConditions({ req }: Context<AppEnv>, before: KnownDeployment | u
   const ifMatch = req.header('If-Match');
   const tag = before && `"${before.snapshot.digest}"`;
   if (ifMatch !== undefined && !(tag && matches(ifMatch, tag)))
-    throw new RequestProblem('precondition-failed', 'The snapshot is not the one that If-Match names.');
+    throw new RequestProblem('precondition-failed', 'If-Match does not match the latest snapshot.');
   if (tag && matches(req.header('If-None-Match'), tag))
-    throw new RequestProblem('precondition-failed', 'There is the snapshot that If-None-Match names.');
+    throw new RequestProblem('precondition-failed', 'If-None-Match matches the latest snapshot.');
 }

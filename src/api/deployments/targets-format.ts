@@ -16,14 +16,14 @@ const TargetName = z
   .string()
   .min(1)
   .max(253)
-  .describe('Of a service, or of a path through several: as observations call it.');
+  .describe('Name of a service or request path, as used in observations.');
 const Quantile = z.number().gt(0).lt(1);
 
 const ServiceLevel = z
   .strictObject({
     name: TargetName,
-    maxMicroseconds: z.int().min(1).describe('The response time that is still good.'),
-    quantile: Quantile.optional().describe('Of which quantile, 0.99 for instance. Absent: of the average.'),
+    maxMicroseconds: z.int().min(1).describe('Maximum acceptable response time.'),
+    quantile: Quantile.optional().describe('The quantile, such as 0.99. Omit it to use the mean.'),
   })
   .meta({ id: 'ServiceLevel' });
 
@@ -35,13 +35,12 @@ const Compliance = z
       .array(LocationName)
       .meta({ maxItems: LIMITS.nodes })
       .optional()
-      .describe(
-        'Where its replicas may go; those that are elsewhere may stay there. Absent: they do not move.',
-      ),
+      .describe('Allowed destinations. Replicas elsewhere may stay. If omitted, the replicas do not move.'),
   })
   .meta({
     id: 'ComplianceRule',
-    description: 'About the workloads that are named and have these labels; without either, about all.',
+    description:
+      'Applies to workloads that match both the names and the labels. An omitted selector matches all.',
   });
 
 export const Targets = z
@@ -52,28 +51,27 @@ export const Targets = z
       .min(0)
       .max(99)
       .optional()
-      .describe('A missed target counts as kept again when it is kept by so many percent. Default 10.'),
+      .describe('Margin by which a missed target must recover. Default 10.'),
     coolDownSeconds: z
       .int()
       .min(0)
       .max(30 * 24 * 3600)
       .optional()
-      .describe('At most one plan is asked for in this time. Default 600.'),
+      .describe('Minimum time between triggered plans. Default 600.'),
     compliance: z.array(Compliance).meta({ maxItems: 100 }).optional(),
-    options: Options.optional().describe(
-      'Of the plans that are asked for, in place of those of the deployment: a `strategy` that looks at traffic and delay, say.',
-    ),
+    options: Options.optional().describe("Overrides the deployment's options for triggered plans."),
   })
-  .meta({ id: 'Targets', description: 'Response times to keep, and what is done when they are not.' });
+  .meta({
+    id: 'Targets',
+    description: 'Response time targets, and settings for the plans that they trigger.',
+  });
 export type Targets = z.infer<typeof Targets>;
 
 const Observation = z
   .strictObject({
     name: TargetName,
-    sumMicroseconds: Microseconds.optional().describe(
-      'Of the response times of all requests since the last one.',
-    ),
-    count: z.int().min(0).optional().describe('How many requests that were.'),
+    sumMicroseconds: Microseconds.optional().describe('Sum of response times since the last observation.'),
+    count: z.int().min(0).optional().describe('Number of requests in the sum.'),
     quantiles: z
       .array(
         z.strictObject({ quantile: Quantile, microseconds: Microseconds }).meta({ id: 'ObservedQuantile' }),
@@ -88,7 +86,7 @@ export const Observations = z
   .meta({
     id: 'Observations',
     description:
-      'Several of one name, from several replicas say, count together: their sums and counts add up, and of a quantile the slowest counts.',
+      'Observations with the same name are merged: sums and counts are added, and the slowest quantile is used.',
   });
 
 const JudgedTarget = z
@@ -97,10 +95,8 @@ const JudgedTarget = z
     quantile: Quantile.optional(),
     kept: z
       .enum(KEPT)
-      .describe(
-        '`near`: kept, but not by `hysteresisPercent`. `unknown`: nothing was observed that it speaks of.',
-      ),
-    microseconds: Microseconds.optional().describe('What was observed, rounded down.'),
+      .describe('`near`: met by less than `hysteresisPercent`. `unknown`: no matching observation.'),
+    microseconds: Microseconds.optional().describe('The observed value, rounded down.'),
   })
   .meta({ id: 'JudgedTarget' });
 
@@ -109,11 +105,9 @@ export const Decision = z
     id: z.string(),
     createdAt: Moment,
     missed: z.array(JudgedTarget),
-    plan: DeploymentPlan.describe(
-      'Approve it to accept the decision, reject it to reject it: with a reason.',
-    ),
+    plan: DeploymentPlan.describe('The plan to approve or reject.'),
   })
-  .meta({ id: 'DeploymentDecision', description: 'A plan that was asked for because targets were missed.' });
+  .meta({ id: 'DeploymentDecision', description: 'A plan triggered by missed targets.' });
 
 export const Judged = z
   .strictObject({
@@ -121,9 +115,9 @@ export const Judged = z
     outcome: z
       .enum(['kept', 'asked', 'cool-down', 'answered', 'options-unfit'])
       .describe(
-        '`asked`: a plan is being made. Targets are missed, too, but none is asked for: `cool-down`, too soon after the last one; `answered`, one was, and the deployment has not changed since; `options-unfit`, the options or the compliance rules name what the latest snapshot no longer has.',
+        '`kept`: no target was missed. `asked`: a plan was requested. `cool-down`: the last plan is too recent. `answered`: this snapshot was already planned. `options-unfit`: options or compliance rules refer to objects missing from the latest snapshot.',
       ),
-    plan: z.string().optional().describe('Id of the plan that was asked for.'),
+    plan: z.string().optional().describe('ID of the triggered plan.'),
   })
   .meta({ id: 'JudgedObservations' });
 

@@ -43,9 +43,9 @@ export function deploymentTargets(app: OpenAPIHono<AppEnv>, service: Service): v
       method: 'get',
       operationId: 'getTargets',
       scope: 'read',
-      summary: 'Read the response times that a deployment is to keep',
+      summary: 'Get response time targets',
       responses: {
-        200: { description: 'As they were set.', content: jsonContent(Targets, EXAMPLE_TARGETS) },
+        200: { description: 'The stored settings.', content: jsonContent(Targets, EXAMPLE_TARGETS) },
       },
       problems: ['not-found'],
     },
@@ -65,12 +65,12 @@ export function deploymentTargets(app: OpenAPIHono<AppEnv>, service: Service): v
       method: 'put',
       operationId: 'putTargets',
       scope: 'plan',
-      summary: 'Set the response times that a deployment is to keep',
+      summary: 'Set response time targets',
       request: {
         params: deploymentParams,
         body: { required: true, content: jsonContent(Targets, EXAMPLE_TARGETS) },
       },
-      responses: { 204: { description: 'They are set.' } },
+      responses: { 204: { description: 'Saved.' } },
       problems: [...BODY_PROBLEMS, 'not-found'],
     },
     async (context) => {
@@ -102,15 +102,15 @@ export function deploymentTargets(app: OpenAPIHono<AppEnv>, service: Service): v
       path: '/v1/deployments/{name}/observations',
       operationId: 'observeDeployment',
       scope: 'plan',
-      summary: 'Say how long requests took',
+      summary: 'Report response times',
       description:
-        'When a target is missed, a plan of the latest snapshot is asked for, within the compliance rules. Nothing is carried out before somebody approves it.',
+        'A missed target triggers a plan that follows the compliance rules. The plan still needs approval.',
       request: {
         params: deploymentParams,
         body: { required: true, content: jsonContent(Observations, EXAMPLE_OBSERVATIONS) },
       },
       responses: {
-        200: { description: 'What came of it.', content: jsonContent(Judged, EXAMPLE_JUDGED) },
+        200: { description: 'The status of each target.', content: jsonContent(Judged, EXAMPLE_JUDGED) },
       },
       problems: [...BODY_PROBLEMS, 'not-found'],
     },
@@ -130,7 +130,7 @@ export function deploymentTargets(app: OpenAPIHono<AppEnv>, service: Service): v
       path: '/v1/deployments/{name}/decisions',
       operationId: 'listDecisions',
       scope: 'read',
-      summary: 'List the plans that missed targets have asked for',
+      summary: 'List plans triggered by missed targets',
       query: PageQuery,
       responses: {
         200: {

@@ -33,9 +33,7 @@ const NewExtender = z
     ...Extender.shape,
     urlPrefix: z
       .string()
-      .describe(
-        "For the scheduler's configuration. Whoever knows it may ask where pods should go, so it is shown this once.",
-      ),
+      .describe('The URL for the scheduler configuration. It is a secret and is shown only once.'),
   })
   .meta({ id: 'NewExtenderEndpoint' });
 
@@ -60,7 +58,7 @@ export function extenderEndpoints(app: OpenAPIHono<AppEnv>, service: Service): v
       method: 'get',
       operationId: 'listExtenderEndpoints',
       scope: 'read',
-      summary: 'List the schedulers that follow plans',
+      summary: 'List extender endpoints',
       query: PageQuery,
       responses: {
         200: {
@@ -82,9 +80,9 @@ export function extenderEndpoints(app: OpenAPIHono<AppEnv>, service: Service): v
       method: 'post',
       operationId: 'createExtenderEndpoint',
       scope: 'admin',
-      summary: 'Let a kube-scheduler follow the plans of a deployment',
+      summary: 'Create an extender endpoint',
       description:
-        'It then leads new pods to where the plan wants them that is carried out, or approved. It creates and ends none.',
+        'The endpoint steers new pods to their nodes in the claimed or approved plan. It does not create or delete pods.',
       request: {
         body: { required: true, content: jsonContent(ExtenderRequest, { deployment: EXAMPLE.deployment }) },
       },
@@ -121,7 +119,7 @@ export function extenderEndpoints(app: OpenAPIHono<AppEnv>, service: Service): v
       method: 'get',
       operationId: 'getExtenderEndpoint',
       scope: 'read',
-      summary: 'Read an extender endpoint',
+      summary: 'Get an extender endpoint',
       responses: { 200: { description: 'The endpoint.', content: jsonContent(Extender, EXAMPLE) } },
       problems: ['not-found'],
     },
@@ -135,9 +133,9 @@ export function extenderEndpoints(app: OpenAPIHono<AppEnv>, service: Service): v
       method: 'delete',
       operationId: 'deleteExtenderEndpoint',
       scope: 'admin',
-      summary: 'Let a scheduler follow no more plans',
-      description: 'It is answered as before, but no node is preferred.',
-      responses: { 204: { description: 'It is gone.' } },
+      summary: 'Delete an extender endpoint',
+      description: 'The URL keeps responding to requests of up to 512 KiB, but prefers no node.',
+      responses: { 204: { description: 'Deleted.' } },
       problems: ['not-found'],
     },
     async (context) => {

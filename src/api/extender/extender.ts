@@ -46,7 +46,7 @@ const EXAMPLE_ARGS = {
 
 const NodeList = z
   .looseObject({ items: z.array(z.unknown()) })
-  .meta({ id: 'NodeList', description: 'As Kubernetes has it.' });
+  .meta({ id: 'NodeList', description: 'A Kubernetes NodeList.' });
 const Filtered = z
   .looseObject({
     Nodes: NodeList.optional(),
@@ -54,10 +54,10 @@ const Filtered = z
     FailedNodes: z.record(z.string(), z.string()),
     Error: z.string(),
   })
-  .meta({ id: 'ExtenderFilterResult', description: "As kube-scheduler's Go type of this name." });
+  .meta({ id: 'ExtenderFilterResult', description: 'The kube-scheduler type of the same name.' });
 const Priority = z
   .strictObject({ Host: z.string(), Score: z.int().min(0).max(10) })
-  .meta({ id: 'HostPriority', description: "As kube-scheduler's Go type of this name." });
+  .meta({ id: 'HostPriority', description: 'The kube-scheduler type of the same name.' });
 
 /** POST /v1/extender/{endpointId}/filter and …/prioritize. */
 export function extender(app: OpenAPIHono<AppEnv>, service: Service): void {
@@ -89,9 +89,9 @@ export function extender(app: OpenAPIHono<AppEnv>, service: Service): void {
       ...common,
       path: '/v1/extender/{endpointId}/filter',
       operationId: 'filterNodes',
-      summary: 'Say which nodes will do for a pod',
+      summary: 'Filter nodes for a pod',
       description:
-        'For kube-scheduler. Where the plan in force has a place for the pod: that node alone. In all other cases, and when anything fails, what was sent.',
+        'Called by kube-scheduler. Returns the planned node if it was offered. Otherwise, or on any failure, returns all offered nodes.',
       responses: {
         200: {
           description: 'The nodes that are left.',

@@ -24,21 +24,21 @@ const job = { job: EXAMPLE_JOB_ID };
 
 /** What each type of event tells. */
 export const EVENT_CATALOGUE: Record<EventType, { summary: string; data: z.ZodType; example: object }> = {
-  'plan.ready': { summary: 'There is a plan for a deployment', data: PlanEventData, example: plan },
-  'plan.approved': { summary: 'A plan may be carried out', data: PlanEventData, example: plan },
-  'plan.rejected': { summary: 'A plan is not to be carried out', data: PlanEventData, example: plan },
+  'plan.ready': { summary: 'A plan is ready for review', data: PlanEventData, example: plan },
+  'plan.approved': { summary: 'A plan was approved', data: PlanEventData, example: plan },
+  'plan.rejected': { summary: 'A plan was rejected', data: PlanEventData, example: plan },
   'plan.lapsed': {
-    summary: 'A plan was approved, and then its deployment changed',
+    summary: "A plan's approval lapsed",
     data: PlanEventData,
     example: plan,
   },
-  'plan.applied': { summary: 'A plan has been carried out', data: PlanEventData, example: plan },
+  'plan.applied': { summary: 'A plan was applied', data: PlanEventData, example: plan },
   'plan.failed': {
-    summary: 'No plan was found, or it could not be carried out',
+    summary: 'A plan could not be computed or applied',
     data: PlanEventData,
     example: plan,
   },
-  'job.succeeded': { summary: 'A job has its answer', data: JobEventData, example: job },
+  'job.succeeded': { summary: 'A job succeeded', data: JobEventData, example: job },
   'job.stopped': {
     summary: 'A job ended early, with the best plan until then',
     data: JobEventData,
@@ -51,7 +51,7 @@ export const EVENT_CATALOGUE: Record<EventType, { summary: string; data: z.ZodTy
     example: { deployment: EXAMPLE_DEPLOYMENT.name, snapshot: EXAMPLE_SNAPSHOT.id },
   },
   'subscription.test': {
-    summary: 'Somebody tries a subscription out',
+    summary: 'A test event was requested',
     data: TestEventData,
     example: { subscription: EXAMPLE_SUBSCRIPTION.id },
   },
@@ -60,7 +60,7 @@ export const EVENT_CATALOGUE: Record<EventType, { summary: string; data: z.ZodTy
 const HEADERS = z.object({
   'webhook-id': z.string().openapi({
     param: { name: 'webhook-id', in: 'header' },
-    description: 'Id of the event: the same whenever it is sent again.',
+    description: 'Event ID. It is the same on every retry.',
   }),
   'webhook-timestamp': z.string().openapi({
     param: { name: 'webhook-timestamp', in: 'header' },
@@ -68,7 +68,7 @@ const HEADERS = z.object({
   }),
   'webhook-signature': z.string().openapi({
     param: { name: 'webhook-signature', in: 'header' },
-    description: 'Signatures by Standard Webhooks, separated by spaces. One that fits is enough.',
+    description: 'Standard Webhooks signatures, separated by spaces. One must match.',
   }),
 });
 
@@ -84,7 +84,8 @@ export function eventCatalogue(app: OpenAPIHono<AppEnv>): void {
       method: 'post',
       path: type,
       operationId: `on${name}`,
-      tags: ['events'],
+      // Generators write one file per tag, so a tag shared with paths would lose operations.
+      tags: ['notifications'],
       summary,
       security: [],
       request: {
@@ -95,8 +96,8 @@ export function eventCatalogue(app: OpenAPIHono<AppEnv>): void {
         },
       },
       responses: {
-        200: { description: 'Any 2xx says that it was received.' },
-        410: { description: 'Nothing more is to be sent.' },
+        200: { description: 'Any 2xx status acknowledges the event.' },
+        410: { description: 'Disables the subscription.' },
       },
     });
   }

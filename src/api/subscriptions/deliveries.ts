@@ -12,11 +12,11 @@ import { Delivery, deliveryShown, EXAMPLE_DELIVERY, findSubscription, subscripti
 
 const ReplayRequest = z
   .strictObject({
-    since: z.iso.datetime({ offset: true }).describe('RFC 3339. Events are kept for 30 days.'),
+    since: z.iso.datetime({ offset: true }).describe('RFC 3339. Events are kept for 30 days by default.'),
   })
   .meta({ id: 'ReplayRequest' });
 const Replay = z
-  .strictObject({ events: z.int().describe('How many are sent again.') })
+  .strictObject({ events: z.int().describe('Number of events queued.') })
   .meta({ id: 'Replay' });
 
 const readReplay = fieldsOf(ReplayRequest);
@@ -32,7 +32,7 @@ export function eventDeliveries(app: OpenAPIHono<AppEnv>, service: Service): voi
       method: 'get',
       path: '/v1/subscriptions/{id}/deliveries',
       operationId: 'listEventDeliveries',
-      summary: 'List what a subscription was told',
+      summary: 'List event deliveries',
       query: PageQuery,
       request: { params: subscriptionParams },
       responses: {
@@ -57,15 +57,15 @@ export function eventDeliveries(app: OpenAPIHono<AppEnv>, service: Service): voi
       method: 'post',
       path: '/v1/subscriptions/{id}/replay',
       operationId: 'replayEvents',
-      summary: 'Send events again',
+      summary: 'Replay events',
       description:
-        'All since a moment that the subscription takes, whether they were delivered or not. They keep their ids, by which receivers know what they have seen.',
+        'Resends all matching events since a given time, including delivered ones. Events keep their IDs.',
       request: {
         params: subscriptionParams,
         body: { required: true, content: jsonContent(ReplayRequest, { since: '2026-12-01T08:00:00Z' }) },
       },
       responses: {
-        202: { description: 'They are on their way.', content: jsonContent(Replay, { events: 3 }) },
+        202: { description: 'The events are queued.', content: jsonContent(Replay, { events: 3 }) },
       },
       problems: [...BODY_PROBLEMS, 'not-found'],
     },
@@ -85,11 +85,11 @@ export function eventDeliveries(app: OpenAPIHono<AppEnv>, service: Service): voi
       method: 'post',
       path: '/v1/subscriptions/{id}/test',
       operationId: 'sendTestEvent',
-      summary: 'Send a subscription an event to try it out',
+      summary: 'Send a test event',
       request: { params: subscriptionParams },
       responses: {
         202: {
-          description: 'It is on its way.',
+          description: 'The event is queued.',
           content: jsonContent(Delivery, {
             event: EXAMPLE_DELIVERY.event,
             type: 'subscription.test',

@@ -16,7 +16,7 @@ import { RequestProblem } from '../problem.ts';
 
 export const EventType = z.enum(EVENT_TYPES).meta({
   id: 'EventType',
-  description: 'What can happen. The bodies that tell it are the `webhooks` of this description.',
+  description: 'The event type. Payloads are listed under `webhooks` in this document.',
 });
 
 export const SubscriptionRequest = z
@@ -26,13 +26,13 @@ export const SubscriptionRequest = z
       .min(1)
       .max(2000)
       .describe(
-        'Where events are sent: https, a public name, no redirects. On your own machine also loopback.',
+        'A public https URL, or a host that the operator allows. Redirects are not followed. Local mode also allows loopback.',
       ),
     types: z
       .array(EventType)
       .meta({ minItems: 1, maxItems: EVENT_TYPES.length })
       .optional()
-      .describe('Absent: all there are now.'),
+      .describe('Default: all current event types.'),
   })
   .meta({ id: 'SubscriptionRequest' });
 
@@ -43,33 +43,31 @@ export const Subscription = z
     url: z.string(),
     types: z.array(EventType),
     disabledAt: Moment.optional().describe(
-      'When the receiver answered 410. It is told nothing until the subscription is put again.',
+      'When the receiver returned 410. Update the subscription to enable it again.',
     ),
   })
-  .meta({ id: 'Subscription', description: 'Somebody who is told what happens.' });
+  .meta({ id: 'Subscription', description: 'An event subscription.' });
 
 export const SubscriptionWithSecret = z
   .strictObject({
     ...Subscription.shape,
-    secret: z
-      .string()
-      .describe('What the receiver checks signatures with (Standard Webhooks). It is shown this once.'),
+    secret: z.string().describe('The Standard Webhooks signing secret. It is shown only once.'),
   })
   .meta({ id: 'SubscriptionWithSecret' });
 
 export const Delivery = z
   .strictObject({
-    event: z.string().describe('Its id, the `webhook-id` of the request.'),
+    event: z.string().describe('The event ID, sent as `webhook-id`.'),
     type: EventType,
     createdAt: Moment,
     state: z.enum(DELIVERY_STATES),
     attempts: z.int(),
-    attemptedAt: Moment.optional().describe('When it was sent last.'),
+    attemptedAt: Moment.optional().describe('Time of the last attempt.'),
     result: z
       .string()
       .optional()
-      .describe('Of the last attempt: the HTTP status, `timeout`, `unreachable` or `refused`.'),
-    nextAt: Moment.optional().describe('When it is sent again.'),
+      .describe('Result of the last attempt: the HTTP status, `timeout`, `unreachable` or `refused`.'),
+    nextAt: Moment.optional().describe('Time of the next attempt.'),
   })
   .meta({ id: 'EventDelivery' });
 

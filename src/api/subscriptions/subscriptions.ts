@@ -45,7 +45,7 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
       method: 'get',
       path: '/v1/subscriptions',
       operationId: 'listSubscriptions',
-      summary: 'List who is told what happens',
+      summary: 'List event subscriptions',
       query: PageQuery,
       responses: {
         200: {
@@ -67,7 +67,7 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
       method: 'post',
       path: '/v1/subscriptions',
       operationId: 'createSubscription',
-      summary: 'Have events sent to an address',
+      summary: 'Create an event subscription',
       request: { body },
       responses: {
         201: {
@@ -98,7 +98,7 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
       ...one,
       method: 'get',
       operationId: 'getSubscription',
-      summary: 'Read a subscription',
+      summary: 'Get an event subscription',
       request: { params: subscriptionParams },
       responses: {
         200: {
@@ -117,8 +117,8 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
       ...one,
       method: 'put',
       operationId: 'putSubscription',
-      summary: 'Change a subscription',
-      description: 'One that was disabled is told again what happens from now on.',
+      summary: 'Update an event subscription',
+      description: 'Also enables a disabled subscription.',
       request: { params: subscriptionParams, body },
       responses: {
         200: {
@@ -146,9 +146,9 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
       ...one,
       method: 'delete',
       operationId: 'eraseSubscription',
-      summary: 'End a subscription',
+      summary: 'Delete an event subscription',
       request: { params: subscriptionParams },
-      responses: { 204: { description: 'It is gone, with the log of its deliveries.' } },
+      responses: { 204: { description: 'The subscription and its delivery log were deleted.' } },
       problems: ['not-found'],
     },
     async (context) => {
@@ -169,8 +169,8 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
       method: 'post',
       path: '/v1/subscriptions/{id}/rotate',
       operationId: 'rotateSubscription',
-      summary: 'Give a subscription a new secret',
-      description: 'For a day events are signed with the secret before as well.',
+      summary: "Rotate a subscription's secret",
+      description: 'Events are signed with both secrets for 24 hours.',
       request: { params: subscriptionParams },
       responses: {
         200: {

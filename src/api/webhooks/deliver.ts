@@ -21,7 +21,7 @@ const MAX_ATTEMPTS = 10;
 export const OUTCOME = z
   .enum(OUTCOMES)
   .describe(
-    '`job`: it has asked for a plan. `duplicate`: an earlier delivery told the same. `joined`: a job was asked for so shortly before that it answers this alert, too. `resolved`: the incident is over. `below-threshold`: too little of the budget is spent. `snapshot-too-old`: the deployment has no snapshot, or an old one; after a new one, deliver again. `options-unfit`: the options of the deployment name what its latest snapshot no longer has.',
+    '`job`: a plan was requested. `duplicate`: the alert was already received. `joined`: a recent job covers it. `resolved`: the incident is over. `below-threshold`: spending is under the threshold. `snapshot-too-old`: the snapshot is missing or stale. `options-unfit`: the options refer to objects missing from the latest snapshot.',
   );
 
 /** An alert with its identities hashed, each once: one of them may be as long as a body. */
@@ -99,7 +99,7 @@ export async function deliver(
       if (!isOvertaken(error)) throw error;
     }
   }
-  throw postponed('Too many alerts come at once.', 5);
+  throw postponed('Too many concurrent deliveries.', 5);
 }
 
 /** Sources come again after a 503. Some of them give up after a 429. */

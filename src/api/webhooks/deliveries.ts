@@ -16,12 +16,12 @@ import { deliver, foresee, hashed, OUTCOME } from './deliver.ts';
 import { endpointParams, namedEndpoint } from './format.ts';
 
 const outcomeFields = {
-  summary: z.string().describe('What the source says.'),
-  at: Moment.optional().describe('When it happened, as the source says.'),
-  percentOfBudget: z.int().optional().describe('Spent, or forecast to be, as far as the source says.'),
+  summary: z.string().describe('Summary from the alert source.'),
+  at: Moment.optional().describe('Time reported by the alert source.'),
+  percentOfBudget: z.int().optional().describe('Actual or forecast spending, if reported.'),
   outcome: OUTCOME,
-  job: z.string().optional().describe('Of `job` and `joined`.'),
-  duplicateOf: z.string().optional().describe('The delivery that told it first.'),
+  job: z.string().optional().describe('The job ID, for the outcomes `job` and `joined`.'),
+  duplicateOf: z.string().optional().describe('ID of the first delivery of this alert.'),
 };
 
 const Simulation = z.strictObject(outcomeFields).meta({ id: 'WebhookSimulation' });
@@ -35,7 +35,7 @@ const Delivery = z
   })
   .meta({
     id: 'WebhookDelivery',
-    description: 'An alert that was accepted, and the one thing that came of it.',
+    description: 'An accepted alert and its outcome.',
   });
 
 const SIMULATED: z.infer<typeof Simulation> = {
@@ -63,7 +63,7 @@ export function webhookDeliveries(app: OpenAPIHono<AppEnv>, service: Service): v
       method: 'get',
       path: `${path}/deliveries`,
       operationId: 'listWebhookDeliveries',
-      summary: 'List what a source has told, and what came of it',
+      summary: 'List webhook deliveries',
       request: { params: endpointParams },
       query: PageQuery,
       responses: {
@@ -89,8 +89,8 @@ export function webhookDeliveries(app: OpenAPIHono<AppEnv>, service: Service): v
       method: 'post',
       path: `${path}/deliveries/{delivery}/redeliver`,
       operationId: 'redeliverAlert',
-      summary: 'Deliver an alert again',
-      description: 'As if it came now and had not been told before. Everything else is as for any delivery.',
+      summary: 'Redeliver an alert',
+      description: 'Processes the alert again without the duplicate check.',
       request: {
         params: endpointParams.extend({
           delivery: z.string().openapi({ param: { name: 'delivery', in: 'path' }, example: EXAMPLE.id }),
@@ -124,9 +124,9 @@ export function webhookDeliveries(app: OpenAPIHono<AppEnv>, service: Service): v
       method: 'post',
       path: `${path}/simulate`,
       operationId: 'simulateAlert',
-      summary: 'Say what would come of an alert',
+      summary: 'Simulate an alert',
       description:
-        'Nothing is stored and no job is made. The body is a payload as the source sends it; no secret and no signature is needed.',
+        'Returns the outcome for a payload without storing it or creating a job. No webhook secret or signature is needed.',
       request: {
         params: endpointParams,
         body: {
@@ -135,7 +135,7 @@ export function webhookDeliveries(app: OpenAPIHono<AppEnv>, service: Service): v
         },
       },
       responses: {
-        200: { description: 'What would come of it now.', content: jsonContent(Simulation, SIMULATED) },
+        200: { description: 'The simulated outcome.', content: jsonContent(Simulation, SIMULATED) },
       },
       problems: [...BODY_PROBLEMS, 'not-found'],
     },

@@ -58,7 +58,7 @@ export function webhookEndpoints(app: OpenAPIHono<AppEnv>, service: Service): vo
       method: 'get',
       path: '/v1/webhook-endpoints',
       operationId: 'listWebhookEndpoints',
-      summary: 'List who may alert',
+      summary: 'List webhook endpoints',
       query: PageQuery,
       responses: {
         200: {
@@ -80,8 +80,9 @@ export function webhookEndpoints(app: OpenAPIHono<AppEnv>, service: Service): vo
       method: 'post',
       path: '/v1/webhook-endpoints',
       operationId: 'createWebhookEndpoint',
-      summary: 'Let a source alert',
-      description: 'An alert asks for a plan of the deployment. It never carries one out.',
+      summary: 'Create a webhook endpoint',
+      description:
+        'Alerts sent to the endpoint trigger a plan for the deployment. The plan still needs approval.',
       request: {
         body: {
           required: true,
@@ -128,7 +129,7 @@ export function webhookEndpoints(app: OpenAPIHono<AppEnv>, service: Service): vo
       method: 'get',
       path,
       operationId: 'getWebhookEndpoint',
-      summary: 'Read a webhook endpoint',
+      summary: 'Get a webhook endpoint',
       request: { params: endpointParams },
       responses: shown,
       problems: ['not-found'],
@@ -143,7 +144,7 @@ export function webhookEndpoints(app: OpenAPIHono<AppEnv>, service: Service): vo
       method: 'patch',
       path,
       operationId: 'changeWebhookEndpoint',
-      summary: 'Change a webhook endpoint',
+      summary: 'Update a webhook endpoint',
       request: {
         params: endpointParams,
         body: { required: true, content: jsonContent(EndpointChange, { threshold: 90 }) },
@@ -171,8 +172,8 @@ export function webhookEndpoints(app: OpenAPIHono<AppEnv>, service: Service): vo
       method: 'post',
       path: `${path}/rotate`,
       operationId: 'rotateWebhookSecret',
-      summary: 'Give a webhook endpoint a new secret',
-      description: 'The secret before stays good for a day. The address stays.',
+      summary: "Rotate a webhook endpoint's secret",
+      description: 'The previous secret stays valid for 24 hours. The URL does not change.',
       request: { params: endpointParams },
       responses: {
         200: {
@@ -202,10 +203,10 @@ export function webhookEndpoints(app: OpenAPIHono<AppEnv>, service: Service): vo
       method: 'delete',
       path,
       operationId: 'deleteWebhookEndpoint',
-      summary: 'Take no more alerts of a source',
-      description: 'Its deliveries are erased with it. Jobs that they asked for stay.',
+      summary: 'Delete a webhook endpoint',
+      description: 'Also deletes its deliveries. Their jobs are kept.',
       request: { params: endpointParams },
-      responses: { 204: { description: 'It is gone.' } },
+      responses: { 204: { description: 'Deleted.' } },
       problems: ['not-found'],
     },
     async (context) => {

@@ -27,14 +27,14 @@ const rules = {
     .max(1000)
     .optional()
     .describe(
-      'Percent of the budget: an alert of less is ignored, one that does not tell the share is not. Default 0.',
+      'Ignore alerts below this percentage of the budget. Alerts without amounts always count. Default 0.',
     ),
   coolDownSeconds: z
     .int()
     .min(0)
     .max(30 * DAY_SECONDS)
     .optional()
-    .describe('An alert that comes so soon after a job was asked for joins that job. Default 3600.'),
+    .describe('Alerts within this time of the last job join that job. Default 3600.'),
   maxSnapshotAgeSeconds: z
     .int()
     .min(60)
@@ -63,7 +63,7 @@ export const EndpointRequest = z
   .discriminatedUnion('source', [
     z.strictObject({ source: z.enum(PLAIN_SOURCES), ...rules }).meta({
       id: 'PlainEndpointRequest',
-      description: 'Of a source that proves itself by the secret alone.',
+      description: 'For sources that authenticate with the secret only.',
     }),
     z.strictObject({ source: z.literal('aws-budgets'), topic, ...rules }).meta({ id: 'AwsEndpointRequest' }),
     z
@@ -74,7 +74,7 @@ export const EndpointRequest = z
 
 export const EndpointChange = z
   .strictObject({ ...rules, deployment: rules.deployment.optional() })
-  .meta({ id: 'WebhookEndpointChange', description: 'What is left out stays.' });
+  .meta({ id: 'WebhookEndpointChange', description: 'Omitted fields are unchanged.' });
 
 export const Endpoint = z
   .strictObject({
@@ -89,16 +89,16 @@ export const Endpoint = z
     maxSnapshotAgeSeconds: z.int(),
     createdAt: Moment,
   })
-  .meta({ id: 'WebhookEndpoint', description: 'Who may alert, and what is planned then.' });
+  .meta({ id: 'WebhookEndpoint', description: 'An endpoint that receives alerts for a deployment.' });
 
 export const CreatedEndpoint = z
   .strictObject({
     ...Endpoint.shape,
-    url: z.string().describe('Where the source posts to. Shown this once.'),
+    url: z.string().describe('The URL for the alert source. It is shown only once.'),
     secret: z
       .string()
       .describe(
-        'Bearer token, or password, of the deliveries. Sources that send neither have it in the address, as `?secret=…`. Shown this once.',
+        'Send it as a bearer token, a basic authentication password or `?secret=…`. It is shown only once.',
       ),
   })
   .meta({ id: 'NewWebhookEndpoint' });

@@ -23,7 +23,7 @@ const ADDRESS = /^wha_[0-9a-f]{32}$/;
 
 const Receipt = z
   .strictObject({ id: z.string(), outcome: OUTCOME })
-  .meta({ id: 'WebhookReceipt', description: 'The delivery is stored, and this is what came of it.' });
+  .meta({ id: 'WebhookReceipt', description: 'The stored delivery and its outcome.' });
 
 const SecretQuery = z.strictObject({
   secret: z
@@ -32,7 +32,7 @@ const SecretQuery = z.strictObject({
     .optional()
     .openapi({
       param: { name: 'secret', in: 'query' },
-      description: 'The secret, from sources that can send no header of their own.',
+      description: "The endpoint's secret, for sources that cannot set headers.",
     }),
 });
 
@@ -47,9 +47,9 @@ export function webhooks(app: OpenAPIHono<AppEnv>, service: Service): void {
       operationId: 'receiveAlert',
       tags: ['webhooks'],
       scope: null,
-      summary: 'Alert',
+      summary: 'Receive an alert',
       description:
-        'For alert sources, which have no key of ours: the address and the secret are those of a webhook endpoint. The body is what the source sends, of at most 256 KiB and of any Content-Type. Answered when the delivery is stored.',
+        "Called by alert sources with the endpoint's URL and secret. Accepts up to 256 KiB with any Content-Type, and responds once the delivery is stored.",
       query: SecretQuery,
       request: {
         params: z.object({
@@ -66,10 +66,10 @@ export function webhooks(app: OpenAPIHono<AppEnv>, service: Service): void {
       },
       responses: {
         200: {
-          description: 'It is stored.',
+          description: 'The delivery was stored.',
           content: jsonContent(Receipt, { id: 'whd_0b1f6a2c9d3e4f5061728394a5b6c7d8', outcome: 'job' }),
         },
-        204: { description: 'It was no alert, but the question whether this address wants any. It does.' },
+        204: { description: 'A subscription confirmation or test message was acknowledged.' },
       },
       problems: [
         ...([
@@ -130,11 +130,11 @@ async function readDelivery(
   } catch (error) {
     if (error instanceof Untrusted) throw untrusted(error.message);
     if (error instanceof Unreadable) throw new RequestProblem('invalid-input', error.message, error);
-    throw postponed('Who has sent this cannot be verified just now.', 10, error);
+    throw postponed('The sender cannot be verified at the moment.', 10, error);
   }
 }
 
 function untrusted(why: string): RequestProblem {
   const headers = { 'WWW-Authenticate': 'Bearer' };
-  return new RequestProblem('untrusted-delivery', `The delivery is not accepted: ${why}.`, { headers });
+  return new RequestProblem('untrusted-delivery', `The delivery was rejected: ${why}.`, { headers });
 }

@@ -2,7 +2,7 @@ import { sql } from 'drizzle-orm';
 import { foreignKey, index, integer, primaryKey, sqliteTable, text } from 'drizzle-orm/sqlite-core';
 import { formerSecrets } from './former-secrets.ts';
 
-/** What happened, and who is told (`docs/events.md`). */
+/** What happened, and who is told (`docs/guides/events.md`). */
 
 export const events = sqliteTable(
   'events',

@@ -9,7 +9,7 @@ import {
   text,
 } from 'drizzle-orm/sqlite-core';
 
-/** Questions that are solved step by step (`docs/decisions/jobs.md`). */
+/** Questions that are solved step by step (`docs/design/jobs.md`). */
 
 export const jobs = sqliteTable(
   'jobs',

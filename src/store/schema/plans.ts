@@ -52,7 +52,7 @@ export const planChunks = sqliteTable(
 
 /**
  * Request bodies whose question is known, so that the very same bytes need not be parsed again
- * (`docs/decisions/cache.md`). Another version of the solver may read them otherwise, so it is in the key.
+ * (`docs/design/storage.md`). Another version of the solver may read them otherwise, so it is in the key.
  */
 export const askedBodies = sqliteTable(
   'asked_bodies',

@@ -1,0 +1,42 @@
+import type { TenantStore } from '../store/tenant-store.ts';
+import type { RateLimit } from './service.ts';
+
+/** Every key can read, and `admin` includes all scopes. */
+export type Scope = 'read' | 'plan' | 'approve' | 'execute' | 'admin';
+
+/** The authenticated caller. */
+export interface Actor {
+  /** Id of the key; `local` without keys. */
+  id: string;
+  tenant: string;
+  scopes: readonly Scope[];
+  expiresAt: number | null;
+}
+
+/** Runs `answer` once per idempotency key. A repeat reads the created resource from the path that `at` gives. */
+export type Once = (
+  made: { operation: string; at(id: string): string; read(path: string): Response | Promise<Response> },
+  answer: () => Promise<Response>,
+) => Promise<Response>;
+
+/** What a request carries along, for its handler, its log line and its headers. */
+export interface Variables {
+  requestId: string;
+  /** Authorizes the caller or throws. Sets `actor`, `store` and `rateLimit`. */
+  admit(scope: Scope): Promise<void>;
+  actor: Actor;
+  /** The rows of the sender's tenant; undefined where no database is bound. */
+  store?: TenantStore;
+  rateLimit?: RateLimit;
+  /** Answers a request that has an `Idempotency-Key` once. */
+  once: Once;
+  /** The ID, without dashes, for the resource that the request creates. */
+  madeId?: string;
+  /** Whether the plan came out of the database. */
+  cache?: 'hit' | 'miss' | 'bypass' | 'unavailable';
+  /** Work units spent on this request. */
+  work?: number;
+  /** Plans of strategies that the exit check rejected in this request. */
+  rejected?: number;
+}
+export type AppEnv = { Variables: Variables };

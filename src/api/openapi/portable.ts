@@ -1,0 +1,94 @@
+import { type Document, operationsOf, reachable, receivedSchemas, resolve, type Schema } from './schemas.ts';
+
+/**
+ * Relaxes the exact document until common SDK generators accept it with their defaults.
+ * Every valid request and response stays valid. `npm run test:generators` runs the generators.
+ */
+export function portable(exact: object): Document {
+  // In Go, a type NewKey collides with the constructor of Key.
+  const text = JSON.stringify(exact).replaceAll(
+    /(?<=["/])New(Key|WebhookEndpoint|ExtenderEndpoint)(?=")/g,
+    'Created$1',
+  );
+  const document: Document = JSON.parse(text);
+  eventStreamsAsText(document);
+  for (const schema of reachable(document)) {
+    relaxScalarUnion(schema);
+    relaxTuple(schema);
+    relaxBounds(schema);
+    patternDiscriminator(document, schema);
+  }
+  // Without an explicit `true`, some generators reject fields that a later version adds.
+  for (const schema of receivedSchemas(document)) if (schema.properties) schema.additionalProperties = true;
+  nameEnumConstants(document);
+  const { Key, Ticket, Replicas } = document.components.schemas;
+  // ogen gives these names to the security schemes.
+  Key['x-ogen-name'] = 'APIKey';
+  Ticket['x-ogen-name'] = 'JobTicket';
+  // Java does not compile with a map in `anyOf`. No value is both a map and a list, so `oneOf` means the same.
+  Replicas.oneOf = Replicas.anyOf ?? [];
+  delete Replicas.anyOf;
+  return document;
+}
+
+/** Generators reject "string or number", or wrap it in a class. Left untyped, both pass. `x-types` keeps the types. */
+function relaxScalarUnion(schema: Schema): void {
+  const types = schema.anyOf?.map(({ type }) => type) ?? schema.type;
+  if (!Array.isArray(types) || !types.includes('string')) return;
+  for (const keyword of Object.keys(schema))
+    if (keyword !== 'description' && keyword !== 'examples') delete schema[keyword];
+  schema['x-types'] = types;
+}
+
+/** ogen reads exclusive bounds only in their OpenAPI 3.0 form. */
+function relaxBounds(schema: Schema): void {
+  for (const [exclusive, inclusive] of Object.entries({
+    exclusiveMinimum: 'minimum',
+    exclusiveMaximum: 'maximum',
+  })) {
+    if (exclusive in schema) schema[inclusive] = schema[exclusive];
+    delete schema[exclusive];
+  }
+}
+
+/** openapi-generator's Go client tells the members of a union apart by patterns, and ignores enums. */
+function patternDiscriminator(document: Document, { discriminator, oneOf = [] }: Schema): void {
+  if (!discriminator) return;
+  for (const member of oneOf) {
+    const tag = resolve(document, member).properties?.[discriminator.propertyName];
+    if (tag?.enum) tag['pattern'] = `^(${tag.enum.join('|')})$`;
+  }
+}
+
+function relaxTuple(schema: Schema): void {
+  const { prefixItems } = schema;
+  if (!prefixItems) return;
+  const isUniform = new Set(prefixItems.map((item) => JSON.stringify(item))).size === 1;
+  schema.items = isUniform ? prefixItems[0] : {};
+  delete schema.prefixItems;
+}
+
+/** OpenAPI 3.1 has no schema per event, so generators would parse the whole stream as one. */
+function eventStreamsAsText(document: Document): void {
+  for (const { responses } of operationsOf(document.paths)) {
+    const stream = responses['200']?.content?.['text/event-stream'];
+    if (!stream) continue;
+    stream.schema = { type: 'string' };
+    stream.example = `${Object.entries(stream.example as object)
+      .map(([field, value]) => `${field}: ${value}\n`)
+      .join('')}\n`;
+  }
+  delete document.components.schemas['JobEvent'];
+}
+
+/** In Go, the constants of all named enums share one namespace. */
+function nameEnumConstants({ components }: Document): void {
+  const constant = (text: string) => text.replaceAll(/(?<=[a-z])(?=[A-Z])|\W/g, '_').toUpperCase();
+  const taken = new Set<string>();
+  for (const [name, schema] of Object.entries(components.schemas)) {
+    const names = schema.enum?.map(constant) ?? [];
+    if (names.some((each) => taken.has(each)))
+      schema['x-enum-varnames'] = names.map((each) => (taken.has(each) ? `${constant(name)}_${each}` : each));
+    for (const each of names) taken.add(each);
+  }
+}
