@@ -28,7 +28,7 @@ export default defineConfig({
         resolve: {
           alias: [
             {
-              find: /^cloudflare:workers$|^.*\/engine\/workers\.ts$/,
+              find: /^cloudflare:(workers|test)$|^.*\/engine\/workers\.ts$/,
               replacement: join(import.meta.dirname, 'test/workers/on-node/bindings.js'),
             },
           ],
@@ -37,8 +37,13 @@ export default defineConfig({
           ...patience,
           name: 'serve',
           include: ['test/workers/**/*.test.ts'],
-          exclude: ['test/workers/{highs,identity}.test.ts', 'test/workers/cloudflare/**'],
-          setupFiles: ['test/workers/on-node/setup.js'],
+          exclude: [
+            'test/workers/{highs,identity}.test.ts',
+            'test/workers/cloudflare/**',
+            // The two slow fault-injection files run on one platform each, and on both in a long run.
+            ...(process.env['RESTOW_LONG'] ? [] : ['test/workers/job-steps.test.ts']),
+          ],
+          setupFiles: ['test/workers/setup.ts'],
           globalSetup: ['test/workers/event-receiver.ts'],
           isolate: false,
         },
@@ -58,6 +63,7 @@ export default defineConfig({
         test: {
           ...patience,
           name: 'workers',
+          exclude: process.env['RESTOW_LONG'] ? [] : ['test/workers/faults.test.ts'],
           include: ['test/workers/**/*.test.ts'],
           setupFiles: ['test/workers/setup.ts'],
           globalSetup: ['test/identity/node-plans.ts', 'test/workers/event-receiver.ts'],

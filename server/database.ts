@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
 import { resourcePath } from './resources.ts';
@@ -12,7 +12,8 @@ function connect(folder: string, name: string): DatabaseSync {
   const file = join(folder, name);
   // The database holds the signing secrets of subscriptions.
   mkdirSync(folder, { recursive: true, mode: 0o700 });
-  writeFileSync(file, '', { flag: 'a', mode: 0o600 });
+  // Closing an existing file would drop this process's locks on it.
+  if (!existsSync(file)) writeFileSync(file, '', { flag: 'a', mode: 0o600 });
   // Loaded on demand: some Node versions print a warning, which other commands should not show.
   return new (process.getBuiltinModule('node:sqlite').DatabaseSync)(file);
 }
@@ -31,12 +32,16 @@ export function openDatabase(folder: string): DatabaseSync {
   }
 }
 
-/** Records migrations in the same table as Wrangler, so that a D1 export opens here. */
-export function migrate(sqlite: DatabaseSync): void {
-  const folder = resourcePath('migrations');
-  const known = readdirSync(folder)
+export function migrationNames(): string[] {
+  return readdirSync(resourcePath('migrations'))
     .filter((name) => name.endsWith('.sql'))
     .sort();
+}
+
+/** Records migrations in the same table as Wrangler, so that a D1 export opens here. */
+export function migrate(sqlite: DatabaseSync, known: string[] = migrationNames()): void {
+  const folder = resourcePath('migrations');
+
   transaction(sqlite, () => {
     sqlite.exec(`CREATE TABLE IF NOT EXISTS d1_migrations (
       id INTEGER PRIMARY KEY AUTOINCREMENT, name TEXT UNIQUE, applied_at TIMESTAMP DEFAULT CURRENT_TIMESTAMP NOT NULL)`);

@@ -2,16 +2,15 @@
  * `npm run test:clients`: generates two TypeScript clients from openapi/openapi.json, compiles programs that use them, and runs these
  * against a server of its own. The last line is `N passed, N failed`.
  */
+
 import { execFile, execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { createClient } from '@hey-api/openapi-ts';
 import openapiTypescript, { astToString } from 'openapi-typescript';
-import { freePort, startDevServer } from '../../scripts/dev-server.ts';
-import { makeFirstKey } from '../../scripts/first-key.ts';
 import type { ApiDocument } from '../api/example-requests.ts';
+import { startTestServer } from '../server/test-server.ts';
 import { callsOfHeyApi, callsOfOpenapiFetch } from './typed-calls.ts';
 
 const programs = join(import.meta.dirname, 'programs');
@@ -35,10 +34,8 @@ writeFileSync(join(generated, 'hey-api-calls.ts'), callsOfHeyApi(document));
 const compiler = join(import.meta.dirname, '../../node_modules/typescript/bin/tsc');
 execFileSync(process.execPath, [compiler, '-p', programs], { stdio: 'inherit' });
 
-const state = mkdtempSync(join(tmpdir(), 'restow-clients-'));
-process.once('exit', () => rmSync(state, { recursive: true, force: true, maxRetries: 5 }));
-const server = await startDevServer({ port: await freePort(), state, keys: 'on' });
-const key = await makeFirstKey('test', ['--local', '--persist-to', state]);
+const server = await startTestServer();
+const key = await server.createKey();
 let passed = 0;
 let failed = 0;
 for (const program of ['openapi-fetch', 'hey-api']) {

@@ -1,9 +1,10 @@
 /**
- * `npm run test:faults`: kills workerd at random moments while jobs are made and worked on and alerts come in, and lets it start
+ * `npm run test:faults`: kills workerd (with `--platform node`, `restow serve`) at random moments while jobs are made and worked on and alerts come in, and lets it start
  * again on the same data. Every job that was accepted must end once, with the plan of `npm run plan`, and every alert that was taken must
- * have asked for one job. `-- --seed 1 --kills 5 --jobs 20 --alerts 20` are the defaults; with `--tiny` all jobs are small, and with
+ * have asked for one job. `-- --seed 1 --kills 3 --jobs 8 --alerts 8` are the defaults, and RESTOW_LONG=1 raises them; with `--tiny` all jobs are small, and with
  * `--kills 0` they are made at once. The last line is `N passed, N failed`, counted in jobs and alerts.
  */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,15 +16,18 @@ import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../src/solver/version.ts';
 import { random } from '../generate/random.ts';
+import { startServeProcess } from '../server/serve-process.ts';
 import { askedBy, deliver, makeEndpoint } from './alerts.ts';
 import { accept, countJobs, faultsOf, type Made } from './jobs.ts';
 import { questionOf } from './questions.ts';
 
+const isLong = process.env['RESTOW_LONG'] === '1';
 const { values } = readFlags(process.argv.slice(2), {
+  platform: { type: 'string', default: 'workers' },
   seed: { type: 'string', default: '1' },
-  kills: { type: 'string', default: '5' },
-  jobs: { type: 'string', default: '20' },
-  alerts: { type: 'string', default: '20' },
+  kills: { type: 'string', default: isLong ? '50' : '3' },
+  jobs: { type: 'string', default: isLong ? '200' : '8' },
+  alerts: { type: 'string', default: isLong ? '20' : '8' },
   tiny: { type: 'boolean', default: false },
 });
 const [seed, kills, jobs, alerts] = [values.seed, values.kills, values.jobs, values.alerts].map(Number);
@@ -35,7 +39,8 @@ const SENDERS = 8;
 
 const state = mkdtempSync(join(tmpdir(), 'restow-faults-'));
 process.once('exit', () => rmSync(state, { recursive: true, force: true, maxRetries: 5 }));
-const server = await startDevServer({ port: await freePort(), state });
+const start = values.platform === 'node' ? startServeProcess : startDevServer;
+const server = await start({ port: await freePort(), state });
 const endpoint = await makeEndpoint(server.url);
 const draw = random(seed);
 

@@ -3,6 +3,7 @@
  * call graphs are made of what it answers. The metrics and alerts of the agent are checked, too. It needs the Debian package prometheus, or the paths of its programs in PROMETHEUS
  * and PROMTOOL, and jq.
  */
+
 import { execFile, spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,11 +11,12 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { illness } from '../../client/between/health.ts';
+import { callGraphCommand } from '../../client/commands/tools/call-graph.ts';
 import { textTable } from '../../client/terminal/text-table.ts';
-import { callGraphCommand } from '../../scripts/call-graph-command.ts';
 import { freePort, startDevServer } from '../../scripts/dev-server.ts';
 import type { CallGraph } from '../../src/network/call-graph.ts';
 import { checkAgent } from './agent.ts';
+import { checkAggregates, pingHistory } from './aggregates.ts';
 import { END, openMetrics, TOLD } from './history.ts';
 
 const { PROMETHEUS: prometheus = 'prometheus', PROMTOOL: promtool = 'promtool' } = process.env;
@@ -22,7 +24,7 @@ const folder = mkdtempSync(join(tmpdir(), 'restow-prometheus-'));
 process.once('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }));
 const at = (name: string) => join(folder, name);
 
-writeFileSync(at('history.txt'), openMetrics());
+writeFileSync(at('history.txt'), pingHistory() + openMetrics());
 writeFileSync(at('prometheus.yml'), 'scrape_configs: []\n');
 const made = spawnSync(
   promtool,
@@ -74,11 +76,12 @@ try {
   });
   console.log(textTable([['', 'from', 'to', 'counters', 'truth', 'stress', 'hidden'], ...rows]).join('\n'));
   results.push(['there is no other edge', graph.edges.length === TOLD.length]);
+  results.push(...(await checkAggregates(url, graph)));
   const known = TOLD.filter(({ from }) => from !== 'unknown');
   results.push(['what is known goes into a snapshot', graph.calls.length === known.length]);
   results.push(['there is a picture', (await print('svg')).includes('>compose-post-service</text>')]);
   results.push(['a run asks whether all is well', await answersHealth()]);
-  results.push(['the lines of docs/call-graphs.md lead to a plan', await followDocs()]);
+  results.push(['the lines of docs/guides/call-graphs.md lead to a plan', await followDocs()]);
 } finally {
   server.kill();
 }
@@ -113,7 +116,7 @@ async function answersHealth(): Promise<boolean> {
 
 /** Runs the shell lines of the page as they stand there, but for the ports and the time, and asks for a plan of what comes out. */
 async function followDocs(): Promise<boolean> {
-  const page = readFileSync(join(import.meta.dirname, '../../docs/call-graphs.md'), 'utf8');
+  const page = readFileSync(join(import.meta.dirname, '../../docs/guides/call-graphs.md'), 'utf8');
   const blocks = [...page.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, lines]) => lines);
   const names = new Set(TOLD.flatMap(({ from, to }) => [from, to]).filter((name) => name !== 'unknown'));
   const workloads = [...names, 'silent'].map((name) => ({

@@ -18,7 +18,7 @@ const runner: Runner = {
 };
 
 /** Works on all jobs that wait, until they have ended. */
-export async function endJobs(): Promise<void> {
-  for (const message of await takeDue(env.DB, Number.MAX_SAFE_INTEGER, 100))
-    for (let next: StepMessage | undefined = message; next; ) next = await runStep(runner, next);
+export async function endJobs(db = env.DB): Promise<void> {
+  for (const message of await takeDue(db, Number.MAX_SAFE_INTEGER, 100))
+    for (let next: StepMessage | undefined = message; next; ) next = await runStep({ ...runner, db }, next);
 }

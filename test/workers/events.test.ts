@@ -207,7 +207,7 @@ test('whoever subscribed hears of the end of a job, however many events there ar
   const body = JSON.stringify({ snapshot });
   const job = await exports.default.fetch('http://localhost/v1/jobs', { method: 'POST', headers, body });
   const { id } = await job.json<{ id: string }>();
-  for (let look = 0; look < 100 && (await receivedAt(url)).length === 0; look++) await scheduler.wait(50);
+  for (let look = 0; look < 100 && (await receivedAt(url)).length === 0; look++) await sleep(50);
   expect(JSON.parse((await receivedAt(url))[0]?.body ?? '{}')).toMatchObject({ data: { job: id } });
 
   const many = addressFor('200');

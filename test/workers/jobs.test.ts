@@ -179,3 +179,25 @@ describe('the events of a job', () => {
     expect(await open(url)).toBe(401);
   });
 });
+
+test('a ticket that was used on an open job lets the browser reconnect until the job is deleted', async () => {
+  let now = 0;
+  const { app } = startApp({ keys: 'on', now: () => now });
+  const headers = {
+    Authorization: `Bearer ${(await keyOf('acme', ['plan'])).key}`,
+    'Content-Type': 'application/json',
+  };
+  const post = (path: string) =>
+    app.request(path, { method: 'POST', headers, body: JSON.stringify({ snapshot }) });
+  const job = (await post('/v1/jobs')).headers.get('Location') ?? '';
+  const ticket = async () => (await (await post(`${job}/tickets`)).json<{ url: string }>()).url;
+  const [used, unused] = [await ticket(), await ticket()];
+  const first = await app.request(used);
+  await post(`${job}/stop`);
+  await first.text();
+  now += 3_600_000;
+  expect(await (await app.request(used)).text()).toContain('event: end');
+  expect((await app.request(unused)).status).toBe(401);
+  await app.request(job, { method: 'DELETE', headers });
+  expect((await app.request(used)).status).toBe(401);
+});

@@ -6,7 +6,7 @@ export class Report {
   /** An operation, asked by the example of its description: only the thing that it names may be missing. */
   answered(operation: string, response: Response | undefined, error: unknown): void {
     const status = response?.status ?? 0;
-    const isMissing = status === 404 && !JSON.stringify(error).includes('There is nothing at');
+    const isMissing = status === 404 && !JSON.stringify(error).includes('No route matches');
     this.holds(operation, response?.ok === true || isMissing, { status, error });
   }
 

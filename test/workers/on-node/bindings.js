@@ -1,11 +1,12 @@
-/** Stands in for `cloudflare:workers` and the Worker's engine, so that the API tests also run on the Node platform. */
+/** Stands in for the `cloudflare:` modules and the Worker's engine, so that the API tests also run on the Node platform. */
 import { DatabaseSync } from 'node:sqlite';
-import { migrate } from '../../../server/database.ts';
+import { migrate, migrationNames } from '../../../server/database.ts';
 import { createNodeRuntime } from '../../../server/platform.ts';
 import { asD1 } from '../../../server/sqlite-d1.ts';
 import { readSettings } from '../../../src/platform/settings.ts';
 import { createEngine, loadHighsNode } from '../../../src/solver/highs.ts';
 
+let sqlite;
 let current;
 const db = {
   prepare: (sql) => current.prepare(sql),
@@ -13,11 +14,12 @@ const db = {
   exec: (sql) => current.exec(sql),
 };
 
-export function resetDatabase() {
-  const sqlite = new DatabaseSync(':memory:');
-  migrate(sqlite);
+export function reset() {
+  sqlite = new DatabaseSync(':memory:');
   current = asD1(sqlite);
 }
+
+export const applyD1Migrations = (_db, names) => migrate(sqlite, names);
 
 const { platform, fetch } = createNodeRuntime({
   db,
@@ -29,8 +31,10 @@ const { platform, fetch } = createNodeRuntime({
 export const engine = createEngine(loadHighsNode);
 export const env = {
   DB: db,
+  TEST_MIGRATIONS: migrationNames(),
   ASSETS: platform.assets,
   LIMITER: { getByName: platform.limiter },
+  DISPATCHER: { getByName: () => ({ wake: platform.wakeJobs }) },
   COURIER: { getByName: () => ({ wake: platform.wakeReceiver }) },
 };
 const entry = {

@@ -1,4 +1,0 @@
-import { beforeEach } from 'vitest';
-import { resetDatabase } from './bindings.js';
-
-beforeEach(resetDatabase);
