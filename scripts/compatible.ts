@@ -1,53 +1,42 @@
-/**
- * `npm run test:compatible`: what worked with openapi/released.json, the API of the last release, must work with openapi/openapi.json.
- * An operation may break its clients when CHANGELOG.md names it under "### Incompatible" of what is unreleased. Needs Go.
- */
-import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+/** `npm run test:compatible`: fails on any breaking change against openapi/released.json, the API of the last release. Needs Go. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+
+import { goTool, run } from '../sdk/tools.ts';
+import { type Document, operationsOf } from '../src/api/openapi/schemas.ts';
+import { openapiText } from './openapi.ts';
 
 interface Change {
   id: string;
-  operation: string;
-  path: string;
+  operationId: string;
   text: string;
 }
 
-/** Codes in answers may become more at any time: the description of the API says so. */
+/** The API documents that responses may gain enum values. */
 const GROWTH = 'response-property-enum-value-added';
 
-const SHOWN = 20;
-
-const root = join(import.meta.dirname, '..');
-const compared = ['openapi/released.json', 'openapi/openapi.json'];
-const { status, stdout, stderr, error } = spawnSync(
-  'go',
-  [
-    'run',
-    'github.com/oasdiff/oasdiff@v1.39.0',
-    'changelog',
-    ...compared,
-    '--level',
-    'ERR',
-    '--format',
-    'json',
-  ],
-  { cwd: root, encoding: 'utf8', maxBuffer: 2 ** 26 },
+const folder = mkdtempSync(join(tmpdir(), 'restow-compatible-'));
+process.once('exit', () => rmSync(folder, { recursive: true }));
+const released: Document = JSON.parse(
+  readFileSync(join(import.meta.dirname, '../openapi/released.json'), 'utf8'),
 );
-if (status !== 0) throw new Error(`oasdiff failed: ${stderr}`, { cause: error });
-
-const changes = (JSON.parse(stdout) as Change[]).filter(({ id }) => id !== GROWTH);
-const named = incompatible(readFileSync(join(root, 'CHANGELOG.md'), 'utf8'));
-const silent = changes.filter(({ operation, path }) => !named.includes(`\`${operation} ${path}\``));
-for (const { operation, path, text } of silent.slice(0, SHOWN))
-  console.error(`${operation} ${path}: ${text}`);
-console.log(
-  `${changes.length} incompatible changes, ${silent.length} of operations that CHANGELOG.md does not name`,
+const current = openapiText('exact');
+writeFileSync(join(folder, 'released.json'), JSON.stringify(released));
+writeFileSync(join(folder, 'current.json'), current);
+const oasdiff = await goTool('github.com/oasdiff/oasdiff@v1.39.0');
+const report = await run(
+  oasdiff,
+  ['changelog', 'released.json', 'current.json', '--level', 'ERR', '--format', 'json'],
+  folder,
 );
-if (silent.length > 0) process.exitCode = 1;
+const changes = (JSON.parse(report) as Change[]).filter(({ id }) => id !== GROWTH);
 
-/** The section "Incompatible" of the first release, the one to come. */
-function incompatible(changelog: string): string {
-  const [, unreleased = ''] = changelog.split(/^## /m);
-  return unreleased.split(/^### /m).find((section) => section.startsWith('Incompatible\n')) ?? '';
-}
+const idsOf = ({ paths }: Document) => new Set(operationsOf(paths).map(({ operationId }) => operationId));
+for (const operationId of idsOf(released).difference(idsOf(JSON.parse(current))))
+  changes.push({ id: 'operation-id', operationId, text: 'the operationId is gone' });
+
+for (const { operationId, text } of changes) console.error(`${operationId}: ${text}`);
+const broken = new Set(changes.map(({ operationId }) => operationId));
+console.log(`${idsOf(released).difference(broken).size} passed, ${broken.size} failed`);
+if (broken.size > 0) process.exitCode = 1;

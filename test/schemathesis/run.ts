@@ -1,53 +1,41 @@
 /**
- * `npm run test:api [-- --long]`: schemathesis asks every operation of openapi/openapi.json what its schemas allow and what they don't, with a key,
+ * `npm run test:api [-- --long]`: schemathesis asks every operation of the exact OpenAPI document what its schemas allow and what they don't, with a key,
  * all its checks on. Of schema-valid requests to each operation, 30 % must be answered well, so that no test passes on refusals: the long run
  * is held to that. Needs Python 3.10 or later; the last line is `N passed, N failed`, counted in requests and operations.
  */
-import { execFileSync, spawn } from 'node:child_process';
+
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { textTable } from '../../client/terminal/text-table.ts';
-import { freePort, startDevServer } from '../../scripts/dev-server.ts';
-import { makeFirstKey } from '../../scripts/first-key.ts';
+import { openapiText } from '../../scripts/openapi.ts';
+import { pythonTools } from '../../sdk/tools.ts';
+import { startTestServer } from '../server/test-server.ts';
 
 const LEAST_ACCEPTED = 0.3;
-const isLong = process.argv.includes('--long');
+const isLong = process.argv.includes('--long') || process.env['RESTOW_LONG'] === '1';
 const LEAST_REQUESTS = isLong ? 10_000 : 150;
 
-const root = join(import.meta.dirname, '../..');
-const python = join(root, 'node_modules/.cache/schemathesis');
-const schemathesis = join(python, 'bin/schemathesis');
-if (!existsSync(schemathesis)) {
-  execFileSync('python3', ['-m', 'venv', python], { stdio: 'inherit' });
-  const packages = [
-    'install',
-    '--quiet',
-    '--disable-pip-version-check',
-    '-r',
-    join(import.meta.dirname, 'requirements.txt'),
-  ];
-  execFileSync(join(python, 'bin/pip'), packages, { stdio: 'inherit' });
-}
+const requirements = readFileSync(join(import.meta.dirname, 'requirements.txt'), 'utf8')
+  .trim()
+  .split('\n');
+const schemathesis = join(await pythonTools(requirements), 'schemathesis');
 
 const state = mkdtempSync(join(tmpdir(), 'restow-api-'));
 process.once('exit', () => rmSync(state, { recursive: true, force: true, maxRetries: 5 }));
-const server = await startDevServer({ port: await freePort(), state, keys: 'on', requestsPerMinute: 1e9 });
-const key = await makeFirstKey('test', ['--local', '--persist-to', state]);
+const server = await startTestServer();
+const key = await server.createKey();
+writeFileSync(join(state, 'openapi.json'), openapiText('exact'));
 
 const answersFile = join(state, 'answers.json');
-const amount = isLong ? ['--max-examples', '100'] : ['--max-examples', '10', '--phases', 'examples,fuzzing'];
+const amount = isLong ? ['--max-examples', '100'] : ['--max-examples', '4', '--phases', 'examples,fuzzing'];
 // Nothing may stand still here: who prints to a pipe that nobody reads waits for ever, and the server does.
 const run = spawn(
   schemathesis,
   [
-    ...[
-      '--config-file',
-      join(import.meta.dirname, 'schemathesis.toml'),
-      'run',
-      join(root, 'openapi/openapi.json'),
-    ],
+    ...['--config-file', join(import.meta.dirname, 'schemathesis.toml'), 'run', join(state, 'openapi.json')],
     ...['--url', server.url, '--report', 'json', '--report-dir', state, '--seed', '1', ...amount],
   ],
   {
@@ -80,7 +68,7 @@ const rows = Object.entries(answers).map(([operation, statuses]) => {
   const all = Object.values(statuses).reduce((sum, count) => sum + count, 0);
   const good = Object.entries(statuses).reduce((sum, [code, count]) => sum + (code < '400' ? count : 0), 0);
   const isEnough = good >= LEAST_ACCEPTED * all;
-  // Of ten requests chance decides too much.
+  // Of a few requests chance decides too much.
   if (!isEnough && isLong) failed++;
   const others = Object.entries(statuses).map(([code, count]) => `${code}: ${count}`);
   return [

@@ -1,0 +1,28 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Document, reachable, type Schema } from '../src/api/openapi/schemas.ts';
+
+export const OPENAPI_FILE = join(import.meta.dirname, '../openapi/openapi.json');
+
+/** The published document with the types that it leaves out for weaker generators. */
+export function sdkDocument(adapt: (schema: Schema) => void = () => undefined): Document {
+  const document: Document = JSON.parse(readFileSync(OPENAPI_FILE, 'utf8'));
+  for (const schema of reachable(document)) {
+    if (schema['x-types']) schema.type = schema['x-types'] as string[];
+    // These generators ignore unknown fields anyway, and closed types catch misspelled ones.
+    if (schema.properties && schema.additionalProperties === true) delete schema.additionalProperties;
+    delete schema['x-enum-varnames'];
+    adapt(schema);
+  }
+  return document;
+}
+
+/** A regular expression for the paths where a POST is safe to repeat: it takes an idempotency key, or only computes. */
+export function retryablePosts(): string {
+  const paths = Object.entries(sdkDocument().paths).filter(
+    ([path, { post }]) =>
+      post?.parameters?.some(({ name }) => name === 'Idempotency-Key') ||
+      (post?.security?.[0]?.['key']?.[0] === 'plan' && !path.includes('{')),
+  );
+  return `(${paths.map(([path]) => path.replaceAll(/{\w+}/g, '[^/]+')).join('|')})$`;
+}

@@ -1,0 +1,124 @@
+// Package restow is a client for the Restow API.
+package restow
+
+import (
+	"cmp"
+	"context"
+	"iter"
+	"net/http"
+	"os"
+	"reflect"
+	"strings"
+	"time"
+)
+
+// Config configures a client. The zero value works with a local server.
+type Config struct {
+	// URL defaults to RESTOW_URL, then to http://127.0.0.1:8787.
+	URL string
+	// Key defaults to RESTOW_KEY.
+	Key string
+	// MaxRetries defaults to 4. A negative value turns retries off.
+	MaxRetries int
+	// HTTPClient defaults to a client whose timeout covers the longest solve.
+	HTTPClient *http.Client
+}
+
+// Restow has a method for each operation. An error response is returned as an *APIError.
+type Restow struct {
+	*ClientWithResponses
+}
+
+// New creates a client.
+func New(config Config) (*Restow, error) {
+	url := cmp.Or(config.URL, os.Getenv("RESTOW_URL"), "http://127.0.0.1:8787")
+	client, err := NewClientWithResponses(url, WithHTTPClient(&transport{
+		client:     cmp.Or(config.HTTPClient, &http.Client{Timeout: 330 * time.Second}),
+		key:        strings.TrimSpace(cmp.Or(config.Key, os.Getenv("RESTOW_KEY"))),
+		maxRetries: cmp.Or(config.MaxRetries, 4),
+	}))
+	if err != nil {
+		return nil, err
+	}
+	return &Restow{client}, nil
+}
+
+// Plan plans as a job and returns the final plan.
+func (r *Restow) Plan(ctx context.Context, request PlanRequest) (*Plan, error) {
+	created, err := r.CreateJobWithResponse(ctx, nil, request)
+	if err != nil {
+		return nil, err
+	}
+	job := cmp.Or(created.JSON200, created.JSON202)
+	if job == nil {
+		return nil, errNotJSON
+	}
+	if job, err = r.WaitForJob(ctx, job.Id, nil); err != nil {
+		return nil, err
+	}
+	if job.Plan == nil {
+		return nil, &JobFailedError{job}
+	}
+	return job.Plan, nil
+}
+
+// WaitForJob polls until a job ends. onProgress may be nil. Canceling ctx leaves the job running.
+func (r *Restow) WaitForJob(ctx context.Context, id string, onProgress func(JobMetadata)) (*Job, error) {
+	var last *JobMetadata
+	for pause := 100 * time.Millisecond; ; pause = min(time.Second, pause*3/2) {
+		status, err := r.GetJobMetadataWithResponse(ctx, id)
+		if err != nil {
+			return nil, err
+		}
+		if status.JSON200 == nil {
+			return nil, errNotJSON
+		}
+		if onProgress != nil && !reflect.DeepEqual(last, status.JSON200) {
+			onProgress(*status.JSON200)
+		}
+		if last = status.JSON200; last.EndedAt != nil {
+			break
+		}
+		if err := sleep(ctx, pause); err != nil {
+			return nil, err
+		}
+	}
+	job, err := r.GetJobWithResponse(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	if job.JSON200 == nil {
+		return nil, errNotJSON
+	}
+	return job.JSON200, nil
+}
+
+// Paginate yields the items of all pages. list calls a list operation with the given cursor.
+func Paginate[Item any](list func(cursor *string) (*http.Response, error)) iter.Seq2[Item, error] {
+	return func(yield func(Item, error) bool) {
+		var cursor *string
+		for {
+			var page struct {
+				Items []Item
+				Next  *string
+			}
+			response, err := list(cursor)
+			if err == nil {
+				err = decode(response, &page)
+			}
+			if err != nil {
+				var none Item
+				yield(none, err)
+				return
+			}
+			for _, item := range page.Items {
+				if !yield(item, nil) {
+					return
+				}
+			}
+			if cursor = page.Next; cursor == nil {
+				return
+			}
+		}
+	}
+}

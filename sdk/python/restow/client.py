@@ -1,0 +1,101 @@
+import os
+import time
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any, Self, TypeVar, cast
+
+from .errors import JobFailedError
+from .generated.api.jobs import get_job, get_job_metadata
+from .generated.client import AuthenticatedClient
+from .generated.models import Job, JobMetadata, Options, Plan, Problem, Snapshot
+from .generated.types import Response, Unset
+from .transport import RetryingClient
+
+T = TypeVar("T")
+
+
+class Restow:
+    """The Restow API. `url` and `key` default to RESTOW_URL and RESTOW_KEY. Other options go to httpx."""
+
+    def __init__(
+        self,
+        url: str | None = None,
+        key: str | None = None,
+        *,
+        max_retries: int = 4,
+        timeout: float = 330,
+        **httpx_options: Any,
+    ) -> None:
+        url = url or os.environ.get("RESTOW_URL") or "http://127.0.0.1:8787"
+        key = (os.environ.get("RESTOW_KEY", "") if key is None else key).strip()
+        # Checked here, because the HTTP library's error would quote the key.
+        if not (key.isascii() and key.isprintable()):
+            raise ValueError("The API key contains invalid characters.")
+        self._http = RetryingClient(max_retries, base_url=url, timeout=timeout, **httpx_options)
+        if key:
+            self._http.headers["Authorization"] = f"Bearer {key}"
+        self._client = AuthenticatedClient(base_url=url, token="", raise_on_unexpected_status=True)
+        self._client.set_httpx_client(self._http)
+
+    def call(self, operation: Callable[..., Response[T | Problem]], /, *args: Any, **kwargs: Any) -> T:
+        """Call a generated operation: `restow.call(get_job.sync_detailed, job_id)`."""
+        return cast(T, operation(*args, client=self._client, **kwargs).parsed)
+
+    def paginate(
+        self, operation: Callable[..., Response[Any]], /, *args: Any, **kwargs: Any
+    ) -> Iterator[Any]:
+        """Yield the items of all pages: `restow.paginate(list_jobs.sync_detailed)`."""
+        while True:
+            page: Any = self.call(operation, *args, **kwargs)
+            yield from page.items
+            if not page.next_:
+                return
+            kwargs["cursor"] = page.next_
+
+    def create_job(
+        self, snapshot: Snapshot | Mapping[str, Any], options: Options | Mapping[str, Any] | None = None
+    ) -> Job:
+        """Start a job. Plain dicts are sent as they are, so that the server reports misspelled fields."""
+        body = {"snapshot": _to_dict(snapshot), "options": _to_dict(options or {})}
+        return Job.from_dict(self._http.post("/v1/jobs", json=body).raise_for_status().json())
+
+    def wait_for_job(
+        self,
+        job_id: str,
+        *,
+        timeout: float | None = None,
+        on_progress: Callable[[JobMetadata], None] | None = None,
+    ) -> Job:
+        """Poll until a job ends. After a TimeoutError the job keeps running."""
+        started, pause, last = time.monotonic(), 0.1, None
+        while True:
+            job: JobMetadata = self.call(get_job_metadata.sync_detailed, job_id)
+            if on_progress and job != last:
+                on_progress(job)
+            if job.ended_at:
+                return self.call(get_job.sync_detailed, job_id)
+            if timeout is not None and time.monotonic() - started >= timeout:
+                raise TimeoutError(f"Job {job_id} is still {job.state}.")
+            time.sleep(pause)
+            pause, last = min(1, pause * 1.5), job
+
+    def plan(
+        self, snapshot: Snapshot | Mapping[str, Any], options: Options | Mapping[str, Any] | None = None
+    ) -> Plan:
+        """Plan as a job and return the final plan."""
+        job = self.wait_for_job(self.create_job(snapshot, options).id)
+        if isinstance(job.plan, Unset):
+            raise JobFailedError(job)
+        return job.plan
+
+    def close(self) -> None:
+        self._http.close()
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+
+def _to_dict(value: Snapshot | Options | Mapping[str, Any]) -> dict[str, Any]:
+    return dict(value) if isinstance(value, Mapping) else value.to_dict()

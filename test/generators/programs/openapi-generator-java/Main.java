@@ -1,0 +1,21 @@
+import org.openapitools.client.ApiClient;
+import org.openapitools.client.api.JobsApi;
+import org.openapitools.client.api.PlansApi;
+import org.openapitools.client.model.PlanRequest;
+
+public class Main {
+  public static void main(String[] args) throws Exception {
+    var client = new ApiClient().setBasePath(System.getenv("RESTOW_URL")).setReadTimeout(120_000);
+    client.setBearerToken(System.getenv("RESTOW_KEY"));
+    var request = PlanRequest.fromJson(System.getenv("REQUEST"));
+    request.getSnapshot().getNodes().get(0).setPricePerHour("10.5");
+    var plan = new PlansApi(client).createPlan(request);
+    var jobs = new JobsApi(client);
+    var id = jobs.createJob(request, null, null).getId();
+    var ends = jobs.watchJob(id, null).lines().filter("event: end"::equals).count();
+    var job = jobs.getJob(id);
+    System.out.printf(
+        "%s %d %s %s%n",
+        plan.getCost().getAfter(), ends, job.getState(), job.getPlan().getCost().getAfter());
+  }
+}

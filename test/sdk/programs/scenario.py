@@ -1,0 +1,43 @@
+import json
+import os
+import sys
+from pathlib import Path
+
+import httpx
+from standardwebhooks.webhooks import WebhookVerificationError
+
+from restow import Restow, RestowError, verify_event
+from restow.generated.api.jobs import list_jobs
+from restow.generated.api.keys import create_key, get_me, list_keys
+from restow.generated.models import KeyRequest, Plan, Snapshot
+
+
+def raised(kind, action):
+    try:
+        action()
+    except kind as error:
+        return error
+    raise AssertionError(f"expected {kind}")
+
+
+restow = Restow()
+snapshot = json.loads(Path(sys.argv[1]).read_text())
+plan = restow.plan(Snapshot.from_dict(snapshot))
+assert Plan.from_dict({**plan.to_dict(), "stoppedBy": "added-later"}).stopped_by == "added-later"
+progress = []
+restow.wait_for_job(restow.create_job(snapshot).id, on_progress=progress.append)
+invalid = raised(RestowError, lambda: restow.plan(snapshot, {"maxMoves": -1}))
+raised(httpx.TransportError, lambda: restow.call(create_key.sync_detailed, body=KeyRequest("once", ["read"])))
+event = json.loads(os.environ["EVENT"])
+raised(WebhookVerificationError, lambda: verify_event(event["secret"], event["body"] + " ", event["headers"]))
+
+result = {
+    "after": plan.cost.after,
+    "jobs": len(list(restow.paginate(list_jobs.sync_detailed, limit="2"))),
+    "progress": progress[-1].state,
+    "invalid": [invalid.status, invalid.code, invalid.errors[0].pointer],
+    "unauthorized": raised(RestowError, lambda: Restow(key="wrong").call(get_me.sync_detailed)).code,
+    "keys": len(restow.call(list_keys.sync_detailed).items),
+    "event": verify_event(event["secret"], event["body"], event["headers"]).type,
+}
+print(json.dumps(result))

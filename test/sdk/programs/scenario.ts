@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { ConnectionError, paginate, Restow, RestowError, verifyEvent } from 'restow-sdk';
+
+const restow = new Restow();
+const snapshot = JSON.parse(readFileSync(process.argv[2], 'utf8'));
+const plan = await restow.plan({ snapshot });
+const { data: job } = await restow.createJob({ body: { snapshot } });
+const states: string[] = [];
+await restow.waitForJob(job.id, { onProgress: ({ state }) => states.push(state) });
+await assert.rejects(restow.waitForJob(job.id, { signal: AbortSignal.abort() }), { name: 'AbortError' });
+const streamed = await Array.fromAsync((await restow.watchJob({ path: { id: job.id } })).stream);
+assert.match(JSON.stringify(streamed.at(-1)), /succeeded/);
+
+const invalid = await restow.plan({ snapshot, options: { maxMoves: -1 } }).catch((error) => error);
+assert.ok(invalid instanceof RestowError);
+// @ts-expect-error A misspelled option does not compile.
+await assert.rejects(restow.plan({ snapshot, options: { maxMove: 1 } }), RestowError);
+await assert.rejects(restow.createKey({ body: { name: 'once', scopes: ['read'] } }), ConnectionError);
+const { secret, body, headers } = JSON.parse(process.env['EVENT'] ?? '');
+assert.throws(() => verifyEvent(secret, `${body} `, headers), /signature/);
+
+console.log(
+  JSON.stringify({
+    after: plan.cost.after,
+    jobs: (await Array.fromAsync(paginate((query) => restow.listJobs({ query: { ...query, limit: '2' } }))))
+      .length,
+    progress: states.at(-1),
+    invalid: [invalid.status, invalid.code, invalid.errors[0].pointer],
+    unauthorized: await new Restow({ key: 'wrong' }).getMe().catch((error) => error.code),
+    keys: (await restow.listKeys()).data.items.length,
+    event: verifyEvent(secret, body, new Headers(headers)).type,
+  }),
+);

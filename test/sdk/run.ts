@@ -1,0 +1,128 @@
+/** `npm run test:sdk [-- LANGUAGE]`: builds, lints and packs each SDK, installs it elsewhere, and runs it against a real server. */
+import assert from 'node:assert/strict';
+import { cpSync, globSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { buildSdk } from '../../sdk/build.ts';
+import { CACHE, PYTHON_TOOLS, pythonTools, run } from '../../sdk/tools.ts';
+import { startTestServer } from '../server/test-server.ts';
+import { runCases, startProxy } from './harness.ts';
+
+const root = join(import.meta.dirname, '../..');
+const programs = join(import.meta.dirname, 'programs');
+const snapshot = join(root, 'examples/hand/snapshot.json');
+const scratch = mkdtempSync(join(tmpdir(), 'restow-sdk-test-'));
+process.once('exit', () => rmSync(scratch, { recursive: true, force: true }));
+
+/** Installs an SDK into a folder, and returns the commands for its example and its scenario. */
+type Install = (sdk: string, folder: string) => Promise<string[][]>;
+
+const typescript: Install = async (sdk, folder) => {
+  const tarball = (await run('npm', ['pack', '--silent', sdk], folder)).trim();
+  writeFileSync(join(folder, 'package.json'), '{"type": "module"}');
+  await run('npm', ['install', '--prefer-offline', '--no-audit', `./${tarball}`], folder);
+  cpSync(join(sdk, 'example.ts'), join(folder, 'example.ts'));
+  cpSync(join(programs, 'scenario.ts'), join(folder, 'scenario.ts'));
+  const flags = [
+    '--strict',
+    '--skipLibCheck',
+    '--module',
+    'nodenext',
+    '--types',
+    'node',
+    '--typeRoots',
+    join(root, 'node_modules/@types'),
+  ];
+  await run(
+    process.execPath,
+    [join(root, 'node_modules/typescript/bin/tsc'), ...flags, 'example.ts', 'scenario.ts'],
+    folder,
+  );
+  return ['example.js', 'scenario.js'].map((file) => [process.execPath, file]);
+};
+
+const python: Install = async (sdk, folder) => {
+  const bin = await pythonTools(PYTHON_TOOLS);
+  const linted = ['--no-cache', '--config', 'pyproject.toml', '.', programs, join(root, 'test/generators')];
+  await run(join(bin, 'ruff'), ['check', ...linted], sdk);
+  await run(join(bin, 'ruff'), ['format', '--check', ...linted], sdk);
+  await run(join(bin, 'mypy'), ['--cache-dir', join(CACHE, 'mypy'), '.'], sdk);
+  await run(join(bin, 'pip'), ['wheel', '--no-deps', sdk], folder);
+  await run('python3', ['-m', 'venv', '--without-pip', 'venv'], folder);
+  const interpreter = join(folder, 'venv/bin/python');
+  await run(join(bin, 'pip'), [
+    '--python',
+    interpreter,
+    'install',
+    '--no-compile',
+    ...globSync(join(folder, '*.whl')),
+  ]);
+  // -I keeps the script's own folder, and so the checkout, off the import path.
+  return [join(sdk, 'example.py'), join(programs, 'scenario.py')].map((file) => [interpreter, '-I', file]);
+};
+
+const go: Install = async (sdk, folder) => {
+  assert.equal(await run('gofmt', ['-l', sdk, programs, join(root, 'test/generators')]), '');
+  cpSync(sdk, join(folder, 'third_party/restow'), { recursive: true });
+  cpSync(join(sdk, 'example'), join(folder, 'example'), { recursive: true });
+  cpSync(join(programs, 'scenario.go'), join(folder, 'scenario/main.go'));
+  for (const command of [
+    'mod init consumer',
+    'mod edit -replace restow.dev/sdk=./third_party/restow',
+    'mod tidy',
+    'build -trimpath -o bin/ ./...',
+    'vet -trimpath ./... restow.dev/sdk',
+  ])
+    await run('go', command.split(' '), folder);
+  return ['bin/example', 'bin/scenario'].map((file) => [join(folder, file)]);
+};
+
+/** An event as the server signs and sends it. */
+async function signedEvent(server: Awaited<ReturnType<typeof startTestServer>>) {
+  const headers = {
+    Authorization: `Bearer ${await server.createKey('events')}`,
+    'Content-Type': 'application/json',
+  };
+  const body = JSON.stringify({ url: 'https://hooks.example.com/' });
+  const created = await fetch(`${server.url}/v1/subscriptions`, { method: 'POST', headers, body });
+  const { id, secret } = (await created.json()) as Record<string, string>;
+  assert.ok((await fetch(`${server.url}/v1/subscriptions/${id}/test`, { method: 'POST', headers })).ok);
+  while (server.sent.length === 0) await sleep(20);
+  return JSON.stringify({ secret, ...server.sent[0] });
+}
+
+async function check(language: string, install: Install) {
+  await buildSdk(language);
+  const folder = join(scratch, language);
+  mkdirSync(folder);
+  const [example, scenario] = await install(join(root, 'sdk', language), folder);
+  const server = await startTestServer();
+  const proxy = await startProxy(server.url, true);
+  try {
+    const env = { RESTOW_KEY: await server.createKey(), EVENT: await signedEvent(server) };
+    const start = ([command, ...args]: string[], RESTOW_URL: string) =>
+      run(command, [...args, snapshot], folder, { ...env, RESTOW_URL });
+    assert.equal(await start(example, server.url), '12 -> 2 USD per hour\n');
+    assert.deepEqual(JSON.parse(await start(scenario, `${proxy.url}/`)), {
+      after: '2',
+      // One of the example and two of the scenario, although each POST arrived three times.
+      jobs: 3,
+      progress: 'succeeded',
+      invalid: [422, 'invalid-input', '/options/maxMoves'],
+      unauthorized: 'unauthorized',
+      // Creating a key is not safe to repeat, so the lost response is an error and there is one new key.
+      keys: 2,
+      event: 'subscription.test',
+    });
+  } finally {
+    proxy.stop();
+    await server.stop();
+  }
+}
+
+await runCases({
+  go: () => check('go', go),
+  python: () => check('python', python),
+  typescript: () => check('typescript', typescript),
+});
