@@ -21,7 +21,9 @@ export async function makeFirstKey(tenant: string, where: string[]): Promise<str
 /** In wrangler's words, without the statement that its error quotes. */
 function refuse({ stderr = '' }: { stderr?: string }): never {
   const [, why = 'wrangler failed'] = /\[ERROR\] (.+)/.exec(stripVTControlCharacters(stderr)) ?? [];
-  const advice = why.includes('no such table') ? '; apply the migrations first (docs/deploy.md)' : '';
+  const advice = why.includes('no such table')
+    ? '; apply the migrations first (docs/guides/cloudflare.md)'
+    : '';
   throw new Error(`the key was not stored: ${why}${advice}`);
 }
 
