@@ -1,6 +1,7 @@
-import { copyFileSync } from 'node:fs';
+import { copyFileSync, cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'vite';
+import { setup as buildAssets } from './assets.ts';
 
 export const ROOT = join(import.meta.dirname, '..');
 
@@ -19,11 +20,18 @@ export async function bundle(folder: string, entries: Record<string, string> = {
       emptyOutDir: true,
       license: { fileName: 'THIRD-PARTY-LICENSES.md' },
       rolldownOptions: {
-        input: { main: 'client/kubectl-restow.ts', ...entries },
+        input: { main: 'client/kubectl-restow.ts', 'solver-thread': 'server/solver-thread.ts', ...entries },
         output: { entryFileNames: '[name].mjs', chunkFileNames: '[name]-[hash].mjs' },
       },
     },
   });
   // HiGHS looks for it beside itself.
   copyFileSync(join(ROOT, 'node_modules/highs/build/highs.wasm'), join(folder, 'highs.wasm'));
+  // For `restow serve`.
+  await buildAssets();
+  cpSync(join(ROOT, 'public'), join(folder, 'public'), { recursive: true });
+  cpSync(join(ROOT, 'migrations'), join(folder, 'migrations'), {
+    recursive: true,
+    filter: (path) => !path.endsWith('meta'),
+  });
 }

@@ -6,12 +6,14 @@ import type { Command } from './command.ts';
 import { commit } from './commit.ts';
 import { doctor } from './doctor.ts';
 import { explain } from './explain.ts';
+import { firstKey } from './first-key.ts';
 import { install, uninstall } from './install.ts';
 import { pause } from './pause.ts';
 import { plan } from './plan.ts';
 import { prices } from './prices.ts';
 import { resume } from './resume.ts';
 import { rollback } from './rollback.ts';
+import { serve } from './serve.ts';
 import { snapshot } from './snapshot.ts';
 import { status } from './status.ts';
 import { sweep } from './sweep.ts';
@@ -43,6 +45,8 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map(
     agent,
     install,
     uninstall,
+    serve,
+    'first-key': firstKey,
     workload,
     delays,
     'call-graph': callGraph,

@@ -1,17 +1,23 @@
 import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
 import { Failure } from '../terminal/failure.ts';
-import { readFlags, UsageError } from '../terminal/flags.ts';
+import { flagHelp, readFlags, UsageError, valueFlag } from '../terminal/flags.ts';
 import type { Command } from './command.ts';
 
-export const DATA_FLAG = { type: 'string', default: 'restow-data' } as const;
+export const DATA_FLAG = {
+  ...valueFlag('FOLDER', 'Folder for the database (default: restow-data)'),
+  default: 'restow-data',
+} as const;
 
 const flags = {
-  host: { type: 'string', default: '127.0.0.1' },
-  port: { type: 'string', default: '8787' },
+  host: { ...valueFlag('ADDRESS', 'Address to listen on (default: 127.0.0.1)'), default: '127.0.0.1' },
+  port: { ...valueFlag('PORT', 'Port to listen on; 0 picks a free one (default: 8787)'), default: '8787' },
   data: DATA_FLAG,
-  keys: { type: 'string' },
-  threads: { type: 'string', default: String(Math.min(4, Math.max(2, availableParallelism()))) },
+  keys: valueFlag('on|off', 'Require API keys (default: off on loopback, always on elsewhere)'),
+  threads: {
+    ...valueFlag('N', 'Solver threads (default: one per core, from 2 to 4)'),
+    default: String(Math.min(4, Math.max(2, availableParallelism()))),
+  },
 } as const;
 
 export const serve: Command = {
@@ -20,11 +26,7 @@ export const serve: Command = {
 
 Runs the Restow API with an embedded SQLite database. Requests are logged to standard output.
 
-  --host ADDRESS  Address to listen on (default: 127.0.0.1)
-  --port PORT     Port to listen on; 0 picks a free one (default: 8787)
-  --data FOLDER   Folder for the database (default: restow-data)
-  --keys on|off   Require API keys (default: off on loopback, always on elsewhere)
-  --threads N     Solver threads (default: one per core, from 2 to 4)
+${flagHelp(flags)}
 
 Create the first API key with "restow first-key".
 Environment: KEYS, RETENTION, REQUESTS_PER_MINUTE, SOLVED_AT_ONCE, CORS_ORIGINS, EVENT_HOSTS.`,

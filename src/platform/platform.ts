@@ -25,7 +25,7 @@ export interface Platform
 
 /** What a host calls. */
 export interface Runtime {
-  fetch(request: Request): Response | Promise<Response>;
+  fetch: ReturnType<typeof createApp>['fetch'];
   /** For `runStep`. Call `wakeEvents` after each step. */
   runner: Runner;
   wakeEvents(): Promise<void>;

@@ -49,9 +49,10 @@ export function changeEndpoint(
   id: string,
   rules: { [Name in keyof EndpointRules]?: EndpointRules[Name] | undefined },
 ) {
+  // `rules` may be empty, and an UPDATE needs a column. Setting the ID would check every delivery's foreign key.
   return store.db
     .update(webhookEndpoints)
-    .set({ id, ...rules })
+    .set({ createdAt: webhookEndpoints.createdAt, ...rules })
     .where(itself(store, id))
     .returning();
 }
