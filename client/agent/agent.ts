@@ -3,7 +3,9 @@ import { snapshotDigest } from '../../src/model/canonical.ts';
 import { collect } from '../cluster/collect.ts';
 import type { Connection, Kube } from '../cluster/kube.ts';
 import { read } from '../cluster/source.ts';
+import { Gatekeeper } from '../execute/act/gatekeeper.ts';
 import { Journal } from '../execute/journal/journal.ts';
+import { unsupported } from '../execute/plan/capabilities.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { AgentConfig } from './config.ts';
 import { SNAPSHOT_SENT } from './counters.ts';
@@ -57,7 +59,14 @@ export class Agent {
   /** @param isNews also when nothing has changed */
   async #send(isNews = false): Promise<void> {
     const seen = read(await collect(this.#kube), this.#config.prices, 'the cluster');
-    const snapshot = withPolicy(seen.snapshot, this.#config.policy);
+    const { policy } = this.#config;
+    // The agent sweeps, too, so only the admission policy can be missing.
+    const ungated = await (await Gatekeeper.of(this.#kube, { unguarded: true })).objection();
+    const snapshot = withPolicy(
+      seen.snapshot,
+      policy,
+      unsupported(seen, { ungated, adopt: policy.adopt ?? false }),
+    );
     const digest = await snapshotDigest(snapshot);
     const { digest: last, at = 0 } = this.#sent ?? {};
     if (!isNews && last === digest && Date.now() - at < CONFIRM_MS) return;

@@ -28,6 +28,7 @@ const Config = z.strictObject({
   snapshotSeconds: z.int().min(10).max(86_400).optional(),
   prices: Prices.optional(),
   emptied: z.enum(['cluster-autoscaler', 'karpenter']).optional(),
+  open: z.enum(['karpenter']).optional(),
   policy: z.strictObject({
     namespaces: z.array(z.string().min(1)).meta({ minItems: 1 }),
     allowRecreate: z.boolean().optional(),
@@ -64,6 +65,7 @@ export function agentConfig(file: string): AgentConfig {
     prices,
     snapshotSeconds = SNAPSHOT_SECONDS,
     emptied,
+    open,
     policy,
   } = given as z.infer<typeof Config>;
   const { windows, soak, ...limits } = policy;
@@ -75,6 +77,7 @@ export function agentConfig(file: string): AgentConfig {
     terms: {
       ...(windows && { windows }),
       ...(soak !== undefined && { soak: parseDuration(soak) ?? 0 }),
+      ...(open && { open }),
       ...(emptied && { emptied }),
     },
   };

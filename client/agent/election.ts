@@ -25,14 +25,19 @@ export class Election {
   readonly #kube: Kube;
   readonly #name: string;
 
-  constructor(kube: Kube, name: string) {
+  readonly #annotations: Record<string, string>;
+
+  /** @param annotations that the winner puts on the Lease */
+  constructor(kube: Kube, name: string, annotations: Record<string, string> = {}) {
+    this.#annotations = annotations;
     this.#kube = kube;
     this.#name = name;
   }
 
   /** Whether somebody has the duty and was heard of within the last 30 seconds. */
-  async isDecided(): Promise<boolean> {
-    return isHeld(await findLease(this.#kube, this.#name), DURATION_S);
+  async isDecided(accepts: (annotations: Record<string, string>) => boolean = () => true): Promise<boolean> {
+    const lease = await findLease(this.#kube, this.#name);
+    return isHeld(lease, DURATION_S) && accepts(lease?.metadata.annotations ?? {});
   }
 
   /** Whether nobody else has the duty. */
@@ -91,8 +96,13 @@ export class Election {
   async #write(known: LeaseObject | undefined, holderIdentity: string): Promise<boolean> {
     const spec = { holderIdentity, leaseDurationSeconds: DURATION_S, renewTime: microTime() };
     try {
-      if (known === undefined) await createLease(this.#kube, this.#name, spec);
-      else await this.#kube.replace(`${LEASES}/${this.#name}`, { ...known, spec });
+      if (known === undefined) await createLease(this.#kube, this.#name, spec, this.#annotations);
+      else
+        await this.#kube.replace(`${LEASES}/${this.#name}`, {
+          ...known,
+          metadata: { ...known.metadata, annotations: this.#annotations },
+          spec,
+        });
       return true;
     } catch (error) {
       if (error instanceof ApiError && error.status === 409) return false;

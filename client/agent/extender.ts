@@ -8,7 +8,7 @@ import { Ledger, type Order } from './ledger.ts';
 
 const FRESH_MS = 5_000;
 /** Labels that the pods of one template share, and no others. */
-const TEMPLATE = ['pod-template-hash', 'controller-revision-hash'];
+const TEMPLATE = ['pod-template-hash', 'rollouts-pod-template-hash', 'controller-revision-hash'];
 
 /**
  * Leads pods that start anyway to where the plan that is carried out wants their workload: after a rollout, a crash or a larger scale. It is
@@ -56,7 +56,9 @@ export class Extender {
     const label = TEMPLATE.find((name) => labels[name] !== undefined);
     const query =
       label === undefined ? '' : `?labelSelector=${encodeURIComponent(`${label}=${labels[label]}`)}`;
-    const { items } = await this.#kube.get<{ items: Pod[] }>(`/api/v1/namespaces/${namespace}/pods${query}`);
+    const { items } = await this.#kube.get<{ items: Pod[] }>(
+      `/api/v1/namespaces/${encodeURIComponent(namespace ?? '')}/pods${query}`,
+    );
     return items.filter((each) => controllerOf(each)?.uid === controllerOf(pod)?.uid);
   }
 }

@@ -1,9 +1,11 @@
-import { answerCheck } from '../../src/model/check/answer.ts';
+import { withOpenable } from '../../src/model/options/openable.ts';
 import { Plan } from '../../src/model/plan.ts';
 import type { Seen } from '../cluster/source.ts';
 import type { Commission } from '../execute/journal/journal.ts';
-import { commissionOf } from '../execute/plan/commission.ts';
-import { lastingOptions, renamed } from '../execute/plan/slot-check.ts';
+import { approve, movesOf } from '../execute/plan/approval.ts';
+import { commissionOf, placementOf } from '../execute/plan/commission.ts';
+import { project, rebind } from '../execute/plan/rebind.ts';
+import { lastingOptions } from '../execute/plan/slot-check.ts';
 import type { AgentConfig } from './config.ts';
 import type { Order } from './ledger.ts';
 import { objections } from './policy.ts';
@@ -15,11 +17,8 @@ export interface Judged {
   readonly moves: number;
 }
 
-const MOST = 10;
-
 /**
- * Judges what a service says is an approved plan. Of it only the moves count, and options that hold them to more: which nodes get empty, and what
- * may be done at all, is said by this cluster and by its own policy.
+ * Turns a service's plan into a run within the cluster's own policy. `preflight` and the run then check every move against the cluster.
  * @param movedToday replicas that were moved in the last 24 hours
  * @returns why it is not carried out, where it is not
  */
@@ -32,26 +31,38 @@ export function judge(
   const read = Plan.safeParse(given);
   if (!read.success) return 'this agent does not understand the plan: it may be older than the service';
   const plan = read.data;
-  const refused = objections(policy, plan.slots, movedToday);
+  const refused = objections({ ...policy, movesPerSlot: undefined }, plan.slots, movedToday);
   if (refused.length > 0) return `the policy of the cluster does not allow it: ${refused.join('; ')}`;
   const { ignorePriorityBelow: _, ...kept } = lastingOptions(plan);
   const options = { ...kept, allowRecreate: policy.allowRecreate ?? false };
-  const slots = plan.slots.map(({ moves }) => ({ moves: renamed(moves, snapshot) }));
-  const { violations, total, recomputed } = answerCheck(snapshot, options, { slots });
-  if (total > 0) {
-    const named = violations.slice(0, MOST).map(({ slot, message }) => `slot ${slot}: ${message}`);
-    const more = total > MOST ? [`and ${total - MOST} more`] : [];
-    return `it does not fit the cluster as it is now: ${[...named, ...more].join('; ')}`;
-  }
-  const emptied = plan.slots.map(({ moves }, i) => ({ moves, emptied: recomputed.slots[i]?.emptied ?? [] }));
-  const moving = new Set(slots.flatMap(({ moves }) => moves.map(({ workload }) => workload)));
+  const moves = movesOf(plan.slots);
+  const known = new Set(withOpenable(snapshot, plan.options.openable).nodes.map(({ name }) => name));
+  const unknown = moves.find(({ to }) => !known.has(to));
+  if (unknown !== undefined)
+    return `it does not fit the cluster as it is now: there is no node ${unknown.to}`;
+  // Only a node that the approved moves leave can be drained, whatever the plan lists as emptied.
+  const used = new Set(plan.placement.flatMap(({ nodes }) => Object.keys(nodes)));
+  const lastSlot = new Map(plan.slots.flatMap((slot, i) => slot.moves.map(({ from }) => [from, i] as const)));
+  const slots = plan.slots.map((slot, i) => ({
+    ...slot,
+    emptied: [...lastSlot].flatMap(([node, last]) => (last === i && !used.has(node) ? [node] : [])).sort(),
+  }));
+  const approved = approve({ ...plan, slots, returnable: [] }, snapshot);
+  if (approved.open?.length && terms.open === undefined)
+    return "it needs new nodes, and the agent's configuration lacks open: karpenter";
+  const approval = {
+    ...approved,
+    maxMoves: Math.min(approved.maxMoves, (policy.movesPerDay ?? Number.POSITIVE_INFINITY) - movedToday),
+    namespaces: approved.namespaces ?? (policy.namespaces.includes('*') ? undefined : policy.namespaces),
+    adopt: policy.adopt ?? false,
+    batchSize: policy.movesPerSlot,
+  };
+  const bound = rebind(slots, snapshot);
   return {
-    commission: { ...commissionOf({ ...plan, slots: emptied }, snapshot, prices), options, terms },
+    commission: { ...commissionOf({ ...plan, slots }, snapshot, prices), options, terms, approval },
     places: Object.fromEntries(
-      recomputed.placement
-        .filter(({ workload }) => moving.has(workload))
-        .map(({ workload, nodes }) => [workload, nodes]),
+      placementOf(movesOf(bound), project(snapshot, bound)).map(({ workload, nodes }) => [workload, nodes]),
     ),
-    moves: plan.slots.flatMap(({ moves }) => moves).length,
+    moves: moves.length,
   };
 }

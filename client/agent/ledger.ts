@@ -52,10 +52,12 @@ export class Ledger {
     }));
   }
 
-  /** Says what became of the order of a run. */
-  settle(run: string, result: Result, reason?: string): Promise<void> {
+  /** Says what became of the order of a run. @param moves with those that repairs added */
+  settle(run: string, result: Result, reason?: string, moves = 0): Promise<void> {
     return this.#write(({ order, ...entries }) => ({
-      ...entries,
+      moved: entries.moved?.map((each, i, all) =>
+        i === all.length - 1 ? { ...each, moves: Math.max(each.moves, moves) } : each,
+      ),
       order: order?.run === run ? { ...order, result, reason } : order,
     }));
   }

@@ -1,25 +1,32 @@
 import type { Collected } from '../cluster/collect.ts';
 import type { Kube } from '../cluster/kube.ts';
+import { read } from '../cluster/source.ts';
 import { Gatekeeper } from '../execute/act/gatekeeper.ts';
 import type { Commission } from '../execute/journal/journal.ts';
-import { groupsOf } from '../execute/plan/group.ts';
+import { namespaceOf } from '../execute/observe/lookup.ts';
+import { approvalOf, movesOf } from '../execute/plan/approval.ts';
+import { preflight } from '../execute/plan/preflight.ts';
 import { Failure } from '../terminal/failure.ts';
 import type { Policy } from './policy.ts';
 
-/** Why replicas can't be moved in any way that this agent has. */
+/** Why this agent cannot apply a plan. */
 export async function noWay(
   kube: Kube,
-  { slots }: Pick<Commission, 'slots'>,
+  commission: Pick<Commission, 'slots'> & Partial<Commission>,
   collected: Collected,
-  { adopt }: Policy,
+  { adopt = false }: Policy,
 ): Promise<string | undefined> {
-  const moves = slots.flatMap((slot) => slot.moves);
-  const gatekeeper = await Gatekeeper.of(kube, {});
+  const whole = {
+    options: {},
+    prices: {},
+    start: [],
+    ...commission,
+    approval: { ...approvalOf(commission), adopt },
+  };
+  const ungated = await (await Gatekeeper.of(kube, {})).objection(movesOf(whole.slots).map(namespaceOf));
   try {
-    const groups = groupsOf(moves, '', collected, await gatekeeper.objection());
-    const adopted = groups.filter(({ way }) => way === 'adopt').map(({ title }) => title);
-    if (adopted.length === 0 || adopt) return undefined;
-    return `the policy of the cluster does not let the agent make pods, which moving ${adopted.join(', ')} needs`;
+    await preflight(kube, read(collected, whole.prices, 'the cluster'), whole, ungated);
+    return undefined;
   } catch (error) {
     if (error instanceof Failure) return error.message;
     throw error;

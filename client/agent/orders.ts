@@ -5,11 +5,14 @@ import { collect } from '../cluster/collect.ts';
 import type { Connection, Kube } from '../cluster/kube.ts';
 import { read } from '../cluster/source.ts';
 import { execute, takenOver } from '../commands/executing.ts';
+import type { Tools } from '../execute/context.ts';
 import { endRun } from '../execute/end-run.ts';
 import { finish } from '../execute/finish.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import type { Lease } from '../execute/journal/lease.ts';
-import type { Run, Tools } from '../execute/run.ts';
+import { removeUnused } from '../execute/nodes/remove-nodes.ts';
+import { approvalOf, movesOf } from '../execute/plan/approval.ts';
+import type { Run } from '../execute/run.ts';
 import { headline, reportOf } from '../execute/status/report.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { AgentConfig } from './config.ts';
@@ -53,8 +56,11 @@ export class Orders {
     if (paused === undefined)
       return this.#work(order, takenOver, async (run, tools) => {
         await run.carryOut();
-        await this.#ledger.settle(order.run, 'applied');
-        await endRun(tools);
+        const moves = movesOf(tools.journal.commission.slots).length;
+        // The service books the whole promised saving for an applied plan, so a shortfall is a failure.
+        await endRun(tools, (shortfall) =>
+          this.#ledger.settle(order.run, shortfall === undefined ? 'applied' : 'failed', shortfall, moves),
+        );
       });
     if (order.result === undefined && (await journal.isPauseWished())) {
       await this.#renew(order, 'paused by somebody in the cluster');
@@ -65,7 +71,13 @@ export class Orders {
       await run.finishSlot(true);
       const { slot } = tools.journal.progress;
       const done = `ended after ${slot} of ${journal.commission.slots.length} slots: ${paused}`;
-      await this.#ledger.settle(order.run, 'failed', order.reason ?? done);
+      await this.#ledger.settle(
+        order.run,
+        'failed',
+        order.reason ?? done,
+        movesOf(journal.commission.slots).length,
+      );
+      await removeUnused(tools, undefined);
       await finish(tools);
     });
   }
@@ -93,7 +105,11 @@ export class Orders {
     await this.#ledger.begin(order, judged.moves);
     this.#terminal.say(`Plan ${listed.id} begins as run ${run}`);
     const begin = (kube: Kube, { epoch }: Lease) =>
-      Journal.begin(kube, judged.commission, { run, epoch, slot: 0 });
+      Journal.begin(
+        kube,
+        { ...judged.commission, approval: { ...approvalOf(judged.commission), at: kube.now } },
+        { run, epoch, slot: 0 },
+      );
     return this.#work(order, begin, () => Promise.resolve());
   }
 

@@ -1,6 +1,8 @@
 import { counted } from '../../src/model/counted.ts';
 import type { Move } from '../../src/model/plan.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
+import { workloadKey } from '../../src/model/snapshot.ts';
+import type { Unsupported } from '../execute/plan/capabilities.ts';
 
 /** What an agent carries out in its cluster, whoever has approved it. */
 export interface Policy {
@@ -10,7 +12,7 @@ export interface Policy {
   readonly allowRecreate?: boolean | undefined;
   /** Whether the agent may make pods itself, which workloads need whose replicas others set. */
   readonly adopt?: boolean | undefined;
-  /** Most replicas that a slot moves. */
+  /** Most replicas that move at once. Larger slots are split. */
   readonly movesPerSlot?: number | undefined;
   /** Most replicas that are moved within 24 hours. */
   readonly movesPerDay?: number | undefined;
@@ -46,10 +48,17 @@ export function objections(
 }
 
 /** The snapshot with what the policy says of it, so that no plan is made that it would refuse. */
-export function withPolicy(snapshot: Snapshot, { namespaces, allowRecreate }: Policy): Snapshot {
+export function withPolicy(
+  snapshot: Snapshot,
+  { namespaces, allowRecreate }: Policy,
+  impossible: readonly Unsupported[] = [],
+): Snapshot {
+  const reasons = new Map(impossible.map(({ workload, reason }) => [workload, reason.slice(0, 200)]));
   const workloads = snapshot.workloads.map((workload) => {
     const { namespace = 'default', mode, movable } = workload;
     const isAllowed = namespaces.includes('*') || namespaces.includes(namespace);
+    const reason = isAllowed ? reasons.get(workloadKey(workload)) : undefined;
+    if (reason !== undefined) return { ...workload, movable: false, movableReason: reason };
     if (movable === false || (isAllowed && (mode !== 'recreate' || allowRecreate))) return workload;
     return { ...workload, movable: false, movableReason: "the policy of the cluster's agent keeps it" };
   });

@@ -1,3 +1,4 @@
+import { createHash, timingSafeEqual } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { filtered, prioritized, readExtenderArgs } from '../../src/kubernetes/extender.ts';
@@ -16,16 +17,17 @@ interface Answer {
 /**
  * What an agent answers: `/healthz` and `/readyz` to the kubelet, `/metrics` to Prometheus, `/extender/filter` and `/extender/prioritize` to
  * kube-scheduler.
+ * @param token required as `/extender/TOKEN/VERB`, because kube-scheduler cannot send headers
  */
-export function serve(kube: Kube, port: number, say: (line: string) => void): Server {
+export function serve(kube: Kube, port: number, say: (line: string) => void, token?: string): Server {
   const extender = new Extender(kube);
   const server = createServer(async (request, response) => {
     const {
       status,
       type = 'text/plain',
       body = '',
-    } = await answer(request, kube, extender).catch((error: Error): Answer => {
-      say(`Warning: ${request.url}: ${error.message}`);
+    } = await answer(request, kube, extender, token).catch((error: Error): Answer => {
+      say(`Warning: a request failed: ${error.message}`);
       return { status: 500 };
     });
     response.writeHead(status, { 'Content-Type': type }).end(body);
@@ -33,7 +35,20 @@ export function serve(kube: Kube, port: number, say: (line: string) => void): Se
   return server.listen(port);
 }
 
-async function answer(request: IncomingMessage, kube: Kube, extender: Extender): Promise<Answer> {
+async function answer(
+  request: IncomingMessage,
+  kube: Kube,
+  extender: Extender,
+  token: string | undefined,
+): Promise<Answer> {
+  const [, given = '', verb] = /^\/extender(?:\/(.+))?\/(filter|prioritize)$/.exec(request.url ?? '') ?? [];
+  if (request.method === 'POST' && verb !== undefined) {
+    if (token !== undefined && !timingSafeEqual(digest(given), digest(token))) return { status: 401 };
+    const args = readExtenderArgs(await json(request));
+    const node = await extender.nodeFor(args);
+    const result = verb === 'filter' ? filtered(args, node) : prioritized(args, node);
+    return { status: 200, type: 'application/json', body: JSON.stringify(result) };
+  }
   switch (`${request.method} ${request.url}`) {
     case 'GET /healthz':
       return { status: 200, body: 'ok' };
@@ -43,14 +58,11 @@ async function answer(request: IncomingMessage, kube: Kube, extender: Extender):
       return { status: 200, body: 'ok' };
     case 'GET /metrics':
       return { status: 200, type: METRICS_TYPE, body: await observe(kube) };
-    case 'POST /extender/filter':
-    case 'POST /extender/prioritize': {
-      const args = readExtenderArgs(await json(request));
-      const node = await extender.nodeFor(args);
-      const result = request.url?.endsWith('/filter') ? filtered(args, node) : prioritized(args, node);
-      return { status: 200, type: 'application/json', body: JSON.stringify(result) };
-    }
     default:
       return { status: 404 };
   }
+}
+
+function digest(text: string): Buffer {
+  return createHash('sha256').update(text).digest();
 }

@@ -5,14 +5,14 @@ import { withoutGate } from '../execute/act/act.ts';
 import { armedGates, gateApi, openGates } from '../execute/act/gate.ts';
 import { Lease } from '../execute/journal/lease.ts';
 import { isGated, isLive, podPath, podsWithoutNode } from '../execute/observe/pods.ts';
-import { sweeperElection } from './sweeper-lease.ts';
+import { covers, sweeperElection } from './sweeper-lease.ts';
 
 /**
  * Opens gates that no living client keeps. First the bindings, so that no more pods come behind them, then the pods. Both are listed before it
  * is asked whether a client lives: one that has come back since then has gates of other names, and keeps them.
  * @returns the pods that were let go
  */
-export async function sweep(kube: Kube): Promise<string[]> {
+export async function sweep(kube: Kube, namespaces: readonly string[] = ['*']): Promise<string[]> {
   const api = await gateApi(kube);
   if (api !== undefined) {
     const armed = await armedGates(kube, api);
@@ -20,7 +20,9 @@ export async function sweep(kube: Kube): Promise<string[]> {
     await openGates(kube, api, armed);
   }
   // Also where there was no binding: whoever deleted it may have died before it let them go.
-  const gated = (await podsWithoutNode(kube)).filter((pod) => isLive(pod) && isGated(pod));
+  const gated = (await podsWithoutNode(kube)).filter(
+    (pod) => isLive(pod) && isGated(pod) && covers(namespaces, pod.metadata?.namespace),
+  );
   if (gated.length === 0 || (await Lease.isTaken(kube))) return [];
   const names: string[] = [];
   for (const pod of gated) {
@@ -39,15 +41,16 @@ export async function keepSweeping(
   every: number,
   signal: AbortSignal,
   say: (line: string) => void,
+  namespaces: readonly string[] = ['*'],
 ): Promise<void> {
-  const election = sweeperElection(kube);
+  const election = sweeperElection(kube, namespaces);
   let wasAway = false;
   while (!signal.aborted) {
     try {
       if (await election.isOpen()) {
         // When the API server has just come back, clients that live have not renewed their lease yet, either.
-        const pods = wasAway ? [] : await sweep(kube);
-        if (pods.length > 0) say(`Let go: ${pods.join(', ')}`);
+        const pods = wasAway ? [] : await sweep(kube, namespaces);
+        if (pods.length > 0) say(`Released: ${pods.join(', ')}`);
         await election.win();
       }
       wasAway = false;

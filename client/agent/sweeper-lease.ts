@@ -1,17 +1,30 @@
 import type { Kube } from '../cluster/kube.ts';
+import { findLease } from '../execute/journal/lease-object.ts';
 import { Election } from './election.ts';
 
 /** The Lease of whoever sweeps, renewed after each sweep that worked. */
 const NAME = 'restow-sweeper';
+/** Annotation of the Lease: where the sweeper may release pods. */
+const SCOPE = 'restow.dev/namespaces';
 
-export function sweeperElection(kube: Kube): Election {
-  return new Election(kube, NAME);
+export function sweeperElection(kube: Kube, namespaces: readonly string[] = ['*']): Election {
+  return new Election(kube, NAME, { [SCOPE]: namespaces.join() });
+}
+
+export function covers(scope: readonly string[], namespace: string | undefined): boolean {
+  return scope.includes('*') || scope.includes(namespace ?? '');
 }
 
 /**
  * Whether somebody would open the gates of a client that dies: without one, none is to be armed. Needs the right to `get` leases in
  * `restow-system`.
  */
-export function isSweeperAlive(kube: Kube): Promise<boolean> {
-  return sweeperElection(kube).isDecided();
+export function isSweeperAlive(kube: Kube, namespaces: readonly string[] = []): Promise<boolean> {
+  return sweeperElection(kube).isDecided(({ [SCOPE]: scope = '*' }) =>
+    namespaces.every((each) => covers(scope.split(','), each)),
+  );
+}
+
+export async function sweptNamespaces(kube: Kube): Promise<string[]> {
+  return ((await findLease(kube, NAME))?.metadata.annotations?.[SCOPE] ?? '*').split(',');
 }

@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { counted } from '../../src/model/counted.ts';
+import type { Tools } from '../execute/context.ts';
+import { slotGroups } from '../execute/journal/journal.ts';
 import { pause } from '../execute/journal/paused.ts';
-import type { Tools } from '../execute/run.ts';
 import { ofSlot, tell } from '../execute/status/events.ts';
 import { durationText } from './duration.ts';
 import { illness } from './health.ts';
@@ -34,7 +35,7 @@ export class Between {
     if (milliseconds > 0) {
       say(`Watching slot ${slot} for ${durationText(milliseconds)}`);
       await this.#wait('soak', milliseconds);
-      const groups = journal.underWay?.groups ?? [];
+      const groups = slotGroups(journal.underWay);
       const fault = await soak(kube, groups, (signal) => this.#rest(milliseconds, signal));
       if (fault !== undefined) await this.#fail(`after slot ${slot}, ${fault}`);
     }
@@ -81,7 +82,7 @@ export class Between {
   /** Pauses, and says so also where the workloads of the last slot are looked at. */
   async #fail(why: string): Promise<never> {
     const { journal } = this.#tools;
-    await tell(this.#tools, ofSlot(journal.underWay?.groups ?? [], 'Paused', why));
+    await tell(this.#tools, ofSlot(slotGroups(journal.underWay), 'Paused', why));
     return pause(journal, why);
   }
 

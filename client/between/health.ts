@@ -42,6 +42,9 @@ interface Failed {
 }
 
 interface Answer {
+  /** Thanos marks partial data with warnings, VictoriaMetrics with `isPartial`. */
+  warnings?: string[];
+  isPartial?: boolean;
   data?: { resultType: string; result: { metric: Record<string, string>; value: [number, string] }[] };
 }
 
@@ -55,7 +58,9 @@ async function askPrometheus(asked: NonNullable<Terms['healthQuery']>): Promise<
 }
 
 /** Every value must be other than 0, and there must be one: no data is not good news. @returns why not, or undefined */
-export function verdict({ data }: Answer): string | undefined {
+export function verdict({ data, warnings, isPartial }: Answer): string | undefined {
+  if (warnings?.length || isPartial)
+    return `the health query's result may be partial: ${warnings?.join('; ') ?? 'isPartial'}`;
   if (data?.resultType !== 'vector')
     return `the health query returns a ${data?.resultType}, not an instant vector`;
   if (data.result.length === 0) return 'the health query returns nothing: its data are missing';

@@ -16,6 +16,8 @@ export interface Terms {
   readonly healthQuery?: { readonly prometheus: string; readonly query: string };
   /** Who takes emptied nodes away once the run ends; `none`, as without: they are named. */
   readonly emptied?: (typeof TAKERS)[number] | { readonly command: string };
+  /** Who provides the plan's new nodes. */
+  readonly open?: 'karpenter' | { readonly command: string };
   /** Whether the run waits for `kubectl restow commit` before it ends. */
   readonly commit?: boolean;
 }
@@ -27,16 +29,17 @@ export const TERMS_FLAGS = {
   'health-query': { type: 'string' },
   prometheus: { type: 'string' },
   emptied: { type: 'string' },
+  open: { type: 'string' },
   commit: { type: 'boolean' },
 } as const;
 
-export const TERMS_HELP = `  --soak DURATION      such as 10m: what a slot has moved must stay Ready for so long, without a restart, before the next begins
-  --window WINDOW      slots begin only then, as "Mon-Fri 22:00-05:00 Europe/Berlin"; more than one may be given. Until then it waits
-  --health COMMAND     asked before the first slot and after each: goes on when it exits with 0
-  --health-query PROMQL --prometheus URL  the same with a query: all that it returns must be other than 0, as of \`… < bool 0.01\`
-  --emptied WHO        who takes emptied nodes away, after all slots: none (default), cluster-autoscaler, karpenter, or a command, which
-                       gets the node as RESTOW_NODE and RESTOW_PROVIDER_ID
-  --commit             before that, and before the run ends, wait for \`kubectl restow commit\`; until then \`rollback\` undoes all`;
+export const TERMS_HELP = `  --soak DURATION      after each slot, moved workloads must stay Ready this long, such as 10m
+  --window WINDOW      start slots only within "Mon-Fri 22:00-05:00 Europe/Berlin"; repeatable
+  --health COMMAND     must exit with 0 before the first slot and after each one
+  --health-query PROMQL --prometheus URL  the same as a query; every value must be non-zero
+  --open HOW           provide the plan's new nodes: karpenter, or a command
+  --emptied HOW        remove empty nodes: none (default), cluster-autoscaler, karpenter, or a command
+  --commit             wait for \`kubectl restow commit\` before removing nodes`;
 
 export interface TermsValues {
   readonly soak?: string | undefined;
@@ -45,6 +48,7 @@ export interface TermsValues {
   readonly 'health-query'?: string | undefined;
   readonly prometheus?: string | undefined;
   readonly emptied?: string | undefined;
+  readonly open?: string | undefined;
   readonly commit?: boolean | undefined;
 }
 
@@ -53,7 +57,7 @@ export interface TermsValues {
  * @throws UsageError that names all that is wrong
  */
 export function termsOf(values: TermsValues, before: Terms = {}): Terms {
-  const { health, prometheus, 'health-query': query, emptied } = values;
+  const { health, prometheus, 'health-query': query, emptied, open } = values;
   const errors: string[] = [];
   const soak = values.soak === undefined ? undefined : parseDuration(values.soak);
   if (values.soak !== undefined && soak === undefined)
@@ -62,8 +66,7 @@ export function termsOf(values: TermsValues, before: Terms = {}): Terms {
   const windows = values.window?.map((text) => parseWindow(text, zone)) ?? [];
   for (const window of windows) if (typeof window === 'string') errors.push(`--window: ${window}`);
   errors.push(...faultsOfQuery(query, prometheus));
-  if (!isTaker(emptied ?? 'none'))
-    errors.push(`--emptied is ${TAKERS.join(', ')} or a command, and there is no command ${emptied}`);
+  errors.push(...faultsOfCommands(values));
   if (errors.length > 0) throw new UsageError(errors.join('\n'));
   const given: Partial<Terms> = {
     ...(soak !== undefined && { soak }),
@@ -73,9 +76,19 @@ export function termsOf(values: TermsValues, before: Terms = {}): Terms {
     ...(emptied !== undefined && {
       emptied: TAKERS.find((taker) => taker === emptied) ?? { command: emptied },
     }),
+    ...(open !== undefined && { open: open === 'karpenter' ? open : { command: open } }),
     ...(values.commit && { commit: true }),
   };
   return { ...before, ...given };
+}
+
+function faultsOfCommands({ emptied = 'none', open = 'karpenter' }: TermsValues): string[] {
+  const errors: string[] = [];
+  if (!isTaker(emptied))
+    errors.push(`--emptied is ${TAKERS.join(', ')} or a command, and there is no command ${emptied}`);
+  if (open !== 'karpenter' && !isCommand(open))
+    errors.push(`--open is karpenter or a command, and there is no command ${open}`);
+  return errors;
 }
 
 function faultsOfQuery(query: string | undefined, prometheus: string | undefined): string[] {
@@ -93,14 +106,23 @@ function faultsOfQuery(query: string | undefined, prometheus: string | undefined
 
 /** Whether a single word is a name or a command: it would be run after all moves, which is late to hear of a slip. */
 function isTaker(text: string): boolean {
-  if (TAKERS.some((taker) => taker === text) || !/^[\w-]+$/.test(text)) return true;
+  return TAKERS.some((taker) => taker === text) || isCommand(text);
+}
+
+export function removalCommand({ emptied }: Terms = {}): string | undefined {
+  return typeof emptied === 'object' ? emptied.command : undefined;
+}
+
+function isCommand(text: string): boolean {
+  if (!/^[\w-]+$/.test(text)) return text.trim() !== '';
   return spawnSync('sh', ['-c', `command -v ${text}`]).status === 0;
 }
 
 /** Commands that whoever goes on with a run would run, too. */
-export function commandsOf({ health, emptied }: Terms): string[] {
+export function commandsOf({ health, emptied, open }: Terms): string[] {
   return [
     ...(health === undefined ? [] : [health]),
+    ...(typeof open === 'object' ? [open.command] : []),
     ...(typeof emptied === 'object' ? [emptied.command] : []),
   ];
 }

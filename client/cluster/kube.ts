@@ -52,6 +52,7 @@ export class Kube {
   readonly #isDryRun: boolean;
   /** Requests so far. */
   calls = 0;
+  #clockOffset = 0;
 
   constructor(
     { kubeconfig, context }: Connection,
@@ -95,6 +96,11 @@ export class Kube {
   /** The namespace of the context, as kubectl takes it. */
   get namespace(): string {
     return this.#config.getContextObject(this.#config.getCurrentContext())?.namespace ?? 'default';
+  }
+
+  /** The API server's time in milliseconds, to within two seconds. Timestamps of objects are compared with this clock. */
+  get now(): number {
+    return Date.now() + this.#clockOffset;
   }
 
   get<T>(path: string): Promise<T> {
@@ -194,6 +200,9 @@ export class Kube {
     return new Promise((resolve, reject) => {
       const request = send(url.href, options, (response) => {
         API_REQUESTS.add({ code: String(response.statusCode) });
+        const offset = Date.parse(response.headers.date ?? '') - Date.now();
+        // The header has whole seconds, and the clock must not step back for that.
+        if (offset > this.#clockOffset || offset < this.#clockOffset - 2000) this.#clockOffset = offset;
         resolve(response);
       });
       request.on('error', (error) =>

@@ -17,6 +17,8 @@ export class Mirror<T extends Stored> {
   readonly #path: string;
   #objects = new Map<string, T>();
   #version: string;
+  /** The answer to a write can arrive after the watch has reported the object's deletion. */
+  readonly #deleted = new Set<string>();
   readonly #listeners = new Set<(object: T) => void>();
 
   /** @param version of the list that the objects are from */
@@ -42,6 +44,7 @@ export class Mirror<T extends Stored> {
 
   /** Resource versions of a kind grow (KEP-5504): what is older than what is known is passed over. */
   put(object: T): void {
+    if (this.#deleted.has(uidOf(object))) return;
     const known = this.#objects.get(uidOf(object));
     if (known !== undefined && versionOf(known) > versionOf(object)) return;
     this.#objects.set(uidOf(object), object);
@@ -82,6 +85,7 @@ export class Mirror<T extends Stored> {
 
   #remove(object: T): void {
     this.#objects.delete(uidOf(object));
+    this.#deleted.add(uidOf(object));
     this.#tell(object);
   }
 

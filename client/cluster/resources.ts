@@ -1,4 +1,5 @@
-import type { Kind } from '../../src/kubernetes/kinds.ts';
+import type { Kind, Kinds } from '../../src/kubernetes/kinds.ts';
+import type { Kube } from './kube.ts';
 
 /** Where the API server has the kinds that a snapshot is made of. */
 export const RESOURCES: Readonly<Record<Kind, { readonly api: string; readonly plural: string }>> = {
@@ -33,4 +34,13 @@ export function objectPath(kind: Kind, namespace: string, name: string): string 
   const { api, plural } = RESOURCES[kind];
   const scope = namespace === '' ? '' : `/namespaces/${namespace}`;
   return `${api}${scope}/${plural}/${name}`;
+}
+
+export async function listAll<K extends Kind>(
+  kube: Kube,
+  kind: K,
+  fieldSelector?: string,
+): Promise<Kinds[K][]> {
+  const query = fieldSelector === undefined ? '' : `?fieldSelector=${encodeURIComponent(fieldSelector)}`;
+  return (await kube.get<{ items: Kinds[K][] }>(`${listPath(kind)}${query}`)).items;
 }

@@ -4,32 +4,37 @@ import { openAllGates } from '../execute/act/gate.ts';
 import { finish } from '../execute/finish.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { Lease } from '../execute/journal/lease.ts';
+import { removeUnused } from '../execute/nodes/remove-nodes.ts';
 import { remnantsOf, takeBack, titlesOf } from '../execute/observe/remnants.ts';
 import { Failure } from '../terminal/failure.ts';
 import { readFlags } from '../terminal/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { Command } from './command.ts';
+import { CLEANUP_FLAGS, CLEANUP_HELP, cleanupCommand } from './consent.ts';
 import { EXECUTION_FLAGS, EXECUTION_HELP, execute, takenOver } from './executing.ts';
+
+const FLAGS = { ...EXECUTION_FLAGS, ...CLEANUP_FLAGS } as const;
 
 export const abort: Command = {
   summary: 'End a run where it is',
   help: `kubectl restow abort [options]
 
-A slot whose old copies are all there is taken back; one of which some have gone is finished. Slots that are done stay done.
-Where somebody has deleted the run's ConfigMap, what the run has left in the cluster is taken back.
+Undoes the moves under way and keeps those that are done. If the run's ConfigMap was deleted, cleans up what it left.
 
+${CLEANUP_HELP}
 ${EXECUTION_HELP}`,
-  flags: EXECUTION_FLAGS,
+  flags: FLAGS,
   async run(argv, terminal) {
-    const { values } = readFlags(argv, EXECUTION_FLAGS);
+    const { values } = readFlags(argv, FLAGS);
     const kube = new Kube(values);
     if ((await Journal.read(kube)) === undefined) return tidyUp(kube, values['take-over'] ?? false, terminal);
     return execute(values, terminal, takenOver, async (run, tools) => {
       await run.finishSlot(true);
       const { progress, commission } = tools.journal;
+      await removeUnused(tools, await cleanupCommand(tools.journal, values, terminal));
       const emptied = await finish(tools);
       terminal.say(`Ended after ${progress.slot} of ${commission.slots.length} slots`);
-      if (emptied.length > 0) terminal.say(`Empty and cordoned, to be given back: ${emptied.join(', ')}`);
+      if (emptied.length > 0) terminal.say(`Empty and cordoned, to be removed: ${emptied.join(', ')}`);
     });
   },
 };

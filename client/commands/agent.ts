@@ -1,30 +1,30 @@
 import { once } from 'node:events';
+import { keepCleaningUp } from '../agent/abandoned-run.ts';
 import { Agent } from '../agent/agent.ts';
 import { agentConfig } from '../agent/config.ts';
 import { Election } from '../agent/election.ts';
 import { serve } from '../agent/server.ts';
 import { keepSweeping } from '../agent/sweep.ts';
 import { Kube } from '../cluster/kube.ts';
-import { CONNECTION_FLAGS } from '../cluster/source.ts';
 import { readFlags } from '../terminal/flags.ts';
 import { wholeNumber } from '../terminal/question-arguments.ts';
 import { untilStopped } from '../terminal/stopped.ts';
 import type { Command } from './command.ts';
+import { cleanupOf, SWEEPER_FLAGS, SWEEPER_HELP } from './sweep.ts';
 
-const FLAGS = { ...CONNECTION_FLAGS, config: { type: 'string' }, port: { type: 'string' } } as const;
+const FLAGS = { ...SWEEPER_FLAGS, config: { type: 'string' }, port: { type: 'string' } } as const;
 const PORT = 8080;
 const SWEEP_MS = 10_000;
 
 export const agent: Command = {
-  summary: 'Stay in a cluster: sweep, and carry out plans that were approved in a service',
+  summary: 'Run in a cluster as sweeper, or apply approved plans',
   help: `kubectl restow agent [options]
 
-For a Deployment that \`kubectl restow install --image\` makes. Of several replicas one works. Serves /metrics for Prometheus, /extender for kube-scheduler,
-/healthz and /readyz.
+Serves /metrics, /healthz, /readyz and the scheduler extender at /extender/$RESTOW_EXTENDER_TOKEN.
 
-  --config FILE        the service, and what it may have done here (docs/agent.md); with its key in RESTOW_API_KEY. Without it: only sweep
-  --port N             where it answers (${PORT})
-  --kubeconfig FILE, --context NAME  as kubectl has them`,
+  --config FILE        the service and the policy; the key is in RESTOW_API_KEY. Without it, only sweep
+  --port N             the port to listen on (${PORT})
+${SWEEPER_HELP}`,
   flags: FLAGS,
   async run(argv, terminal) {
     const { values } = readFlags(argv, FLAGS);
@@ -32,10 +32,17 @@ For a Deployment that \`kubectl restow install --image\` makes. Of several repli
     const kube = new Kube(values);
     const { say } = terminal;
     const stopped = untilStopped();
-    const server = serve(kube, wholeNumber('--port', values.port) ?? PORT, say);
+    const cleanup = cleanupOf(values);
+    const token = terminal.env['RESTOW_EXTENDER_TOKEN'] || undefined;
+    if (token === undefined)
+      say('Warning: RESTOW_EXTENDER_TOKEN is not set, so the scheduler extender is unauthenticated');
+    const server = serve(kube, wholeNumber('--port', values.port) ?? PORT, say, token);
     await once(server, 'listening');
-    const duties = [keepSweeping(kube, SWEEP_MS, stopped, say)];
-    if (config !== undefined) {
+    const duties = [
+      keepSweeping(kube, SWEEP_MS, stopped, say, values.namespaces?.split(',') ?? config?.policy.namespaces),
+    ];
+    if (config === undefined) duties.push(keepCleaningUp(kube, cleanup, SWEEP_MS, stopped, say));
+    else {
       const one = new Agent(kube, values, config, terminal);
       duties.push(new Election(kube, 'restow-agent').serve(stopped, say, (term) => one.work(term)));
     }

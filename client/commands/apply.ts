@@ -1,23 +1,28 @@
 import { randomBytes } from 'node:crypto';
 import { counted } from '../../src/model/counted.ts';
-import type { Plan } from '../../src/model/plan.ts';
-import type { Violation } from '../../src/model/violation.ts';
 import { TERMS_FLAGS, TERMS_HELP, termsOf } from '../between/run-policy.ts';
+import { throwUnless } from '../cluster/api-error.ts';
 import type { Collected } from '../cluster/collect.ts';
 import { Kube } from '../cluster/kube.ts';
-import { readNetwork, withNetwork } from '../cluster/network.ts';
-import { pricesFrom, readFile, type Seen, seen } from '../cluster/source.ts';
+import { readNetwork } from '../cluster/network.ts';
+import { assumedBy, pricesFrom, readFile, seen } from '../cluster/source.ts';
 import { isAllowed } from '../doctor/rights.ts';
+import { oldVersion } from '../doctor/server.ts';
 import { rehearsalText, rehearse } from '../execute/act/dry-run.ts';
 import { Gatekeeper } from '../execute/act/gatekeeper.ts';
-import { endRun } from '../execute/end-run.ts';
-import { Journal } from '../execute/journal/journal.ts';
+import { endRun, idleNodes } from '../execute/end-run.ts';
+import { type Commission, Journal } from '../execute/journal/journal.ts';
+import { namespaceOf } from '../execute/observe/lookup.ts';
+import { approvalOf, approve, movesOf } from '../execute/plan/approval.ts';
 import { commissionOf } from '../execute/plan/commission.ts';
 import { groupsOf } from '../execute/plan/group.ts';
-import { brokenBy, lastingOptions } from '../execute/plan/slot-check.ts';
+import { driftLines, preflight } from '../execute/plan/preflight.ts';
+import type { Repaired } from '../execute/plan/repair.ts';
+import { savingText } from '../execute/plan/saving.ts';
 import { difference } from '../terminal/difference.ts';
 import { Failure } from '../terminal/failure.ts';
 import { readFlags, UsageError } from '../terminal/flags.ts';
+import { wholeNumber } from '../terminal/question-arguments.ts';
 import type { Command } from './command.ts';
 import { requireYes } from './consent.ts';
 import { EXECUTION_FLAGS, EXECUTION_HELP, execute } from './executing.ts';
@@ -28,21 +33,24 @@ const FLAGS = {
   ...TERMS_FLAGS,
   prices: { type: 'string' },
   network: { type: 'string' },
+  'extra-moves': { type: 'string' },
+  strict: { type: 'boolean' },
   yes: { type: 'boolean', short: 'y' },
   'dry-run': { type: 'string' },
 } as const;
 
 export const apply: Command = {
-  summary: 'Carry out a plan, slot by slot',
+  summary: 'Apply a plan, slot by slot',
   help: `kubectl restow apply PLAN [options]
 
-PLAN is what \`kubectl restow plan -o json\` printed; - reads standard input. A plan that no longer fits the cluster is refused.
-In each slot all new copies are Ready before any old one goes. What fails is taken back, and the run pauses.
+PLAN is the output of \`kubectl restow plan -o json\`; - reads standard input.
+The plan is repaired as the cluster changes. Exit code 1 when the run pauses or saves less than promised.
 
   -y, --yes            do not ask
-  --dry-run            check the plan against the cluster, and change nothing; with --dry-run=server the API server, too, checks what the
-                       first slot would write: rights, webhooks, quotas, budgets
-  --prices FILE, --network FILE  as the plan was made with
+  --dry-run[=server]   change nothing; with =server, the API server also checks the first slot's writes
+  --extra-moves N      moves that repairs may add (a quarter of the plan's, at least 10)
+  --strict             refuse or pause instead of repairing the plan
+  --prices FILE, --network FILE  the files that the plan was made with
 ${TERMS_HELP}
 ${EXECUTION_HELP}`,
   flags: FLAGS,
@@ -56,35 +64,32 @@ ${EXECUTION_HELP}`,
     const file = onePlan(positionals);
     const terms = termsOf(values);
     const plan = planFrom(file);
-    const prices = pricesFrom(values.prices);
+    const prices = { ...pricesFrom(values.prices), ...assumedBy(plan) };
+    const extraMoves = wholeNumber('--extra-moves', values['extra-moves']);
     const { kubeconfig, context } = values;
     // Prometheus is asked about health here, and not what nodes cost.
     const asked = { kubeconfig, context, prices: values.prices };
-    const { snapshot: bare, collected, immovable } = await seen(asked);
+    const cluster = await seen(asked, assumedBy(plan));
+    const { snapshot, collected } = cluster;
     const network = values.network === undefined ? {} : readNetwork(readFile(values.network), values.network);
-    const snapshot = withNetwork(bare, network);
-    const broken = brokenBy(plan.slots, snapshot, lastingOptions(plan));
-    if (broken.length > 0) throw misfit(broken, immovable);
-    // Throws for what the last slot could not do as well as for the first.
     const kube = new Kube(values);
+    const [tooOld] = oldVersion({
+      version: (await kube.get<{ gitVersion: string }>('/version').catch(throwUnless(404)))?.gitVersion ?? '',
+    });
+    if (tooOld !== undefined) throw new Failure(tooOld.reason);
     const gatekeeper = await Gatekeeper.of(kube, values);
-    const ungated = await gatekeeper.objection();
-    const groups = (slots: Plan['slots']) =>
-      groupsOf(
-        slots.flatMap((slot) => slot.moves),
-        '',
-        collected,
-        ungated,
-      );
-    groups(plan.slots);
-    terminal.out(difference(plan));
-    if (dryRun === 'client' || plan.slots.length === 0) return 0;
-    const commission = { ...commissionOf(plan, snapshot, prices), network, terms };
+    const ungated = await gatekeeper.objection(movesOf(plan.slots).map(namespaceOf));
+    const approval = { ...approve(plan, snapshot, extraMoves), isStrict: values.strict, at: kube.now };
+    const commission = { ...commissionOf(plan, snapshot, prices), network, terms, approval };
+    const repaired = await preflight(kube, cluster, commission, ungated);
+    terminal.out(difference(plan) + outlook(commission, repaired));
+    if (dryRun === 'client') return repaired.skipped.size > 0 ? 1 : 0;
+    if (plan.slots.length === 0 && idleNodes(approval, terms).length === 0) return 0;
     if (dryRun === 'server') {
       const objections = await rehearse(
         new Kube(values, { isDryRun: true }),
         commission,
-        groups(plan.slots.slice(0, 1)),
+        groupsOf(repaired.slots[0]?.moves ?? [], '', collected, ungated),
         collected,
         ungated === undefined ? gatekeeper.api : undefined,
         (namespace) => isAllowed(kube, { group: '', resource: 'pods', verb: 'create', namespace }),
@@ -92,7 +97,7 @@ ${EXECUTION_HELP}`,
       terminal.out(rehearsalText(objections));
       return objections.every(({ isPassing }) => isPassing) ? 0 : 1;
     }
-    await requireYes(`Carry out ${counted(plan.objective.moves, 'moves')}?`, values.yes, terminal);
+    await requireYes(`Apply ${counted(plan.objective.moves, 'moves')}?`, values.yes, terminal);
     const run = randomBytes(4).toString('hex');
     let known: Collected | undefined = collected;
     return execute(
@@ -110,18 +115,22 @@ ${EXECUTION_HELP}`,
   },
 };
 
-/** What a plan would break, and why what it moves has to stay. */
-function misfit(broken: readonly Violation[], immovable: Seen['immovable']): Failure {
-  const held = new Set(
-    broken.flatMap(({ rule, subject }) => (rule === 'movable' ? [subject.split(' ')[0]] : [])),
-  );
-  return new Failure(
-    [
-      'the plan does not fit the cluster as it is now: plan again',
-      ...broken.slice(0, 20).map(({ slot, message }) => `  slot ${slot}: ${message}`),
-      ...immovable.flatMap(({ workload, message }) =>
-        held.has(workload) ? [`  ${workload}: ${message}`] : [],
-      ),
-    ].join('\n'),
-  );
+/** What the user approves beyond the plan's moves. */
+function outlook(commission: Commission, repaired: Repaired): string {
+  const approval = approvalOf(commission);
+  const { open = [], maxMoves, isStrict } = approval;
+  const idle = idleNodes(approval, commission.terms ?? {});
+  const planned = movesOf(commission.slots).length;
+  const lines: string[] = [];
+  if (open.length > 0) lines.push(`Opens: ${open.map(({ name }) => name).join(', ')}`);
+  if (idle.length > 0) lines.push(`Also removes, if still empty: ${idle.join(', ')}`);
+  if (planned > 0 && !isStrict)
+    lines.push(`Repairs may add up to ${counted(maxMoves - planned, 'moves')}, and no downtime`);
+  if (repaired.drift.length > 0)
+    lines.push(
+      'The cluster has changed since the plan was made:',
+      ...driftLines(repaired),
+      savingText(approval, repaired.inUse, 'expected'),
+    );
+  return lines.map((line) => `${line}\n`).join('');
 }

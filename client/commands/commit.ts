@@ -8,13 +8,13 @@ import { EXECUTION_FLAGS, EXECUTION_HELP, execute } from './executing.ts';
 const FLAGS = { ...EXECUTION_FLAGS, ...CONSENT_FLAGS, emptied: { type: 'string' } } as const;
 
 export const commit: Command = {
-  summary: 'Keep what a run has done, and give emptied nodes back',
+  summary: 'End a run and remove its emptied nodes',
   help: `kubectl restow commit [options]
 
-Ends a run that was begun with --commit and whose slots are all done. Then there is no way back any more.
+Ends a run started with --commit. It cannot be rolled back afterwards.
 
-  --emptied WHO        who takes emptied nodes away, in place of what apply was told
-  -y, --yes            run the command for emptied nodes that the run has, without asking
+  --emptied HOW        overrides the value given to apply
+  -y, --yes            run the run's stored commands without asking
 ${EXECUTION_HELP}`,
   flags: FLAGS,
   async run(argv, terminal) {

@@ -1,4 +1,4 @@
-import { commandsOf, type TermsValues, termsOf } from '../between/run-policy.ts';
+import { commandsOf, removalCommand, type TermsValues, termsOf } from '../between/run-policy.ts';
 import type { Kube } from '../cluster/kube.ts';
 import type { Journal } from '../execute/journal/journal.ts';
 import type { Lease } from '../execute/journal/lease.ts';
@@ -28,7 +28,9 @@ export function consented(
   return async (kube, lease) => {
     const before = (await runOf(kube)).commission.terms ?? {};
     const terms = termsOf(values, before);
-    const commands = commandsOf(terms).filter((each) => each !== values.health && each !== values.emptied);
+    const commands = commandsOf(terms).filter(
+      (each) => ![values.health, values.emptied, values.open].includes(each),
+    );
     const question = `The run brings commands along: ${commands.join('; ')}\nRun them here?`;
     if (commands.length > 0 && !values.yes && !(await terminal.confirm(question)))
       throw new Failure(`the run would run commands here (${commands.join('; ')}): --yes agrees to that`);
@@ -36,4 +38,23 @@ export function consented(
     if (JSON.stringify(terms) !== JSON.stringify(before)) await journal.amend(terms);
     return journal;
   };
+}
+
+export const CLEANUP_FLAGS = { ...CONSENT_FLAGS, emptied: { type: 'string' } } as const;
+export const CLEANUP_HELP = `  --emptied COMMAND    remove unused nodes that the run opened by command
+  -y, --yes            use the run's own --emptied command for that, without asking`;
+
+/** The command with which `rollback` and `abort` remove the nodes that a run opened. One from the journal needs consent. */
+export async function cleanupCommand(
+  { commission: { terms }, progress }: Journal,
+  values: TermsValues & { readonly yes?: boolean | undefined },
+  terminal: Terminal,
+): Promise<string | undefined> {
+  if (values.emptied !== undefined) return removalCommand(termsOf(values));
+  const command = removalCommand(terms);
+  if (command === undefined || typeof terms?.open !== 'object' || progress.opened === undefined)
+    return undefined;
+  return values.yes || (await terminal.confirm(`Remove the run's new nodes with: ${command}?`))
+    ? command
+    : undefined;
 }

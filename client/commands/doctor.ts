@@ -10,11 +10,11 @@ import type { Command } from './command.ts';
 const FLAGS = { ...CLUSTER_FLAGS, ...OUTPUT_FLAGS } as const;
 
 export const doctor: Command = {
-  summary: 'Say what would get in the way of a plan, and what to do about it',
+  summary: 'Find what would block a plan, and how to fix it',
   help: `kubectl restow doctor [options]
 
-Looks at your rights, the API server, what is installed, and who else moves pods, sets replicas or holds them where they are. Changes nothing.
-Exit code 1 when there is an error: then no plan can be made, or none carried out.
+Checks permissions, the Kubernetes version, the installation, pinned pods and other controllers. Changes nothing.
+Exit code 1 when no plan can be made or applied.
 
 ${CLUSTER_HELP}
 ${OUTPUT_HELP}`,

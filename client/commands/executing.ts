@@ -1,10 +1,12 @@
 import { Kube } from '../cluster/kube.ts';
 import { CONNECTION_FLAGS } from '../cluster/source.ts';
 import { Gatekeeper, type GateWishes } from '../execute/act/gatekeeper.ts';
+import type { Tools } from '../execute/context.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { Interrupted, Lease, LeaseLost } from '../execute/journal/lease.ts';
 import { Paused } from '../execute/journal/paused.ts';
-import { Run, type Tools } from '../execute/run.ts';
+import { DRAIN_TIMEOUT_S } from '../execute/reconcile.ts';
+import { Run } from '../execute/run.ts';
 import { throughOutages } from '../execute/wait/api-outage.ts';
 import { Failure } from '../terminal/failure.ts';
 import { wholeNumber } from '../terminal/question-arguments.ts';
@@ -12,14 +14,15 @@ import { colour, type Terminal } from '../terminal/terminal.ts';
 
 /** What commands that change the cluster have in common. */
 
-export const EXECUTION_HELP = `  --slots N            stop after so many slots; \`kubectl restow resume\` goes on
+export const EXECUTION_HELP = `  --slots N            pause after N slots
   --step               ask before each slot
-  --ready-timeout S    seconds within which a new copy must be Ready (600)
-  --eviction-timeout S seconds for which a disruption budget may refuse an eviction (300)
-  --adopt              make new copies ourselves, also where the API server could gate them
-  --unguarded          let pods wait for this client although nobody in the cluster would let them go if it died
-  --take-over          the client that was at work is dead: do not wait until its lease has run out
-  --kubeconfig FILE, --context NAME  as kubectl has them`;
+  --ready-timeout S    seconds for a new pod or node to become Ready (600)
+  --eviction-timeout S seconds that a disruption budget may refuse an eviction (300)
+  --drain-timeout S    seconds to wait for Jobs and rollouts before skipping their nodes (${DRAIN_TIMEOUT_S})
+  --adopt              move by adoption even where pods could be gated
+  --unguarded          gate pods although no sweeper runs
+  --take-over          do not wait for a crashed client's lease to expire
+  --kubeconfig FILE, --context NAME  as in kubectl`;
 
 export const EXECUTION_FLAGS = {
   ...CONNECTION_FLAGS,
@@ -27,6 +30,7 @@ export const EXECUTION_FLAGS = {
   step: { type: 'boolean' },
   'ready-timeout': { type: 'string' },
   'eviction-timeout': { type: 'string' },
+  'drain-timeout': { type: 'string' },
   adopt: { type: 'boolean' },
   unguarded: { type: 'boolean' },
   'take-over': { type: 'boolean' },
@@ -39,6 +43,7 @@ export interface ExecutionValues extends GateWishes {
   readonly step?: boolean | undefined;
   readonly 'ready-timeout'?: string | undefined;
   readonly 'eviction-timeout'?: string | undefined;
+  readonly 'drain-timeout'?: string | undefined;
   readonly 'take-over'?: boolean | undefined;
 }
 
@@ -61,7 +66,9 @@ export async function execute(
   const patience = {
     ready: 1000 * (wholeNumber('--ready-timeout', values['ready-timeout']) ?? 600),
     eviction: 1000 * (wholeNumber('--eviction-timeout', values['eviction-timeout']) ?? 300),
+    drain: 1000 * (wholeNumber('--drain-timeout', values['drain-timeout']) ?? DRAIN_TIMEOUT_S),
   };
+  if (!values['take-over']) await Lease.awaitExpiry(new Kube(values), terminal.say);
   const lease = await Lease.take(new Kube(values, { timeout: RENEWAL_MS }), values['take-over'] ?? false);
   const kube = new Kube(values, { fence: () => lease.assertHeld() });
   const interrupt = () => {
@@ -77,14 +84,17 @@ export async function execute(
     journal = begun;
     const { say } = terminal;
     const ask = values.step ? terminal.confirm : undefined;
+    let shortfall: string | undefined;
     await throughOutages(lease, say, async (isAgain) => {
+      shortfall = journal?.progress.shortfall;
       // What was written last may not have been answered.
       journal = isAgain ? await Journal.read(kube) : begun;
       if (journal === undefined) return say('The run has ended');
       const tools = { kube, lease, journal, gatekeeper, patience, say, ask };
       await work(new Run(tools, slots), tools);
+      shortfall = journal.progress.shortfall;
     });
-    return 0;
+    return shortfall === undefined ? 0 : 1;
   } catch (error) {
     if (error instanceof LeaseLost) throw new Failure(error.message);
     if (!(error instanceof Paused || error instanceof Interrupted)) throw error;

@@ -6,8 +6,8 @@ import { Kube } from '../cluster/kube.ts';
 import { CONNECTION_FLAGS } from '../cluster/source.ts';
 import { openAllGates } from '../execute/act/gate.ts';
 import { Journal } from '../execute/journal/journal.ts';
-import { hasPolicies, install as make, uninstall as remove } from '../install/apply.ts';
-import { manifests, type Subject } from '../install/manifests.ts';
+import { install as make, policyVersion, uninstall as remove, staleBindings } from '../install/apply.ts';
+import { type Manifest, manifests, type Subject } from '../install/manifests.ts';
 import { workloads } from '../install/workloads.ts';
 import { Failure } from '../terminal/failure.ts';
 import { readFlags, UsageError } from '../terminal/flags.ts';
@@ -20,28 +20,29 @@ const FLAGS = {
   group: { type: 'string' },
   'service-account': { type: 'string' },
   'delete-nodes': { type: 'boolean' },
+  'open-nodes': { type: 'boolean' },
   image: { type: 'string' },
   agent: { type: 'string' },
   'dry-run': { type: 'boolean' },
   yes: { type: 'boolean', short: 'y' },
 } as const;
 
-const HELP = `  --dry-run            print what it is, and change nothing
+const HELP = `  --dry-run            print the objects and change nothing
   -y, --yes            do not ask
   --kubeconfig FILE, --context NAME  as kubectl has them`;
 
 export const install: Command = {
-  summary: 'Give a cluster the roles and the policy that runs need',
+  summary: 'Install the roles and the admission policy that apply needs',
   help: `kubectl restow install [options]
 
-Makes the namespace restow-system, roles for planning and for executing, and, where the API server knows such, the MutatingAdmissionPolicy
-restow-gate, which does nothing until a run binds it. Needs an administrator.
+Creates the namespace restow-system, roles, and the MutatingAdmissionPolicy restow-gate where the cluster supports it.
+Needs an administrator. The Helm chart is the alternative.
 
-  --user NAME          bind the roles to this user, too; or --group NAME
-  --service-account NAMESPACE/NAME
-  --delete-nodes       bind the role for \`apply --emptied karpenter\`, too
-  --image IMAGE        run somebody there who lets pods go when a client dies: without, most moves are made another way. client/Dockerfile makes the image
-  --agent FILE         with --image: run an agent, too, that carries out what is approved in a service (docs/agent.md)
+  --user NAME, --group NAME, --service-account NAMESPACE/NAME  bind the roles to this subject
+  --delete-nodes       also allow \`apply --emptied karpenter\`
+  --open-nodes         also allow \`apply --open karpenter\`
+  --image IMAGE        run the sweeper
+  --agent FILE         with --image: run the agent with this configuration
 ${HELP}`,
   flags: FLAGS,
   async run(argv, terminal) {
@@ -57,11 +58,12 @@ ${HELP}`,
     if (image === undefined && agent !== undefined) throw new UsageError('--agent needs --image');
     const objects = [
       ...manifests({
-        hasPolicies: await hasPolicies(kube),
+        ...(await policySupport(kube)),
+        mayOpenNodes: values['open-nodes'],
         subjects,
         mayDeleteNodes: values['delete-nodes'],
       }),
-      ...(image === undefined ? [] : workloads({ image, agent })),
+      ...(image === undefined ? [] : workloads({ image, agent, mayOpenNodes: values['open-nodes'] })),
     ];
     if (values['dry-run']) {
       terminal.out(
@@ -71,17 +73,19 @@ ${HELP}`,
     }
     await requireYes(`Install into ${kube.title}: ${titles(objects)}?`, values.yes, terminal);
     await make(kube, objects);
+    // A narrower policy must take rights away.
+    if (image !== undefined) await remove(kube, await staleBindings(kube, accountsOf(objects), objects));
     terminal.say(`Installed: ${titles(objects)}`);
     if (image === undefined && !(await isSweeperAlive(kube)))
       terminal.say(
-        'Nobody sweeps yet, so most moves will be made another way: install --image IMAGE, or kubectl restow sweep --every 10',
+        'No sweeper runs, so Deployments move by adoption and StatefulSets stay. To start one: install --image IMAGE, or kubectl restow sweep --every 10',
       );
     return 0;
   },
 };
 
 export const uninstall: Command = {
-  summary: 'Take away what install gave',
+  summary: 'Remove what install created',
   help: `kubectl restow uninstall [options]
 
 ${HELP}`,
@@ -91,7 +95,12 @@ ${HELP}`,
     const kube = new Kube(values);
     // Bindings have no subjects that would matter when they go.
     const objects = [
-      ...manifests({ hasPolicies: await hasPolicies(kube), subjects: [{ kind: 'User', name: '-' }] }),
+      ...manifests({
+        ...(await policySupport(kube)),
+        mayDeleteNodes: true,
+        mayOpenNodes: true,
+        subjects: [{ kind: 'User', name: '-' }],
+      }),
       ...workloads({ image: '-', agent: EVERY_RIGHT }),
     ];
     if (values['dry-run']) {
@@ -104,6 +113,7 @@ ${HELP}`,
     await requireYes(`Remove from ${kube.title}: ${titles(objects)}?`, values.yes, terminal);
     // Bound to the policy of a later installation, they would gate pods again.
     await openAllGates(kube);
+    objects.push(...(await staleBindings(kube, accountsOf(objects), objects)));
     terminal.say(`Removed: ${titles(await remove(kube, objects))}`);
     return 0;
   },
@@ -114,6 +124,17 @@ const EVERY_RIGHT = {
   config: { policy: { namespaces: [], adopt: true }, terms: { emptied: 'karpenter' as const } },
   text: '',
 };
+
+async function policySupport(
+  kube: Kube,
+): Promise<{ hasPolicies: boolean; policyVersion: string | undefined }> {
+  const version = await policyVersion(kube);
+  return { hasPolicies: version !== undefined, policyVersion: version };
+}
+
+function accountsOf(objects: readonly Manifest[]): string[] {
+  return objects.flatMap(({ kind, metadata }) => (kind === 'ServiceAccount' ? [metadata.name] : []));
+}
 
 function agentOf(file: string) {
   return { config: agentConfig(file), text: readFileSync(file, 'utf8') };

@@ -6,14 +6,14 @@ import type { Command } from './command.ts';
 import { runOf } from './executing.ts';
 
 export const pause: Command = {
-  summary: 'Let the client that is at work stop after its slot',
+  summary: 'Pause the run after its current slot',
   help: 'kubectl restow pause [--kubeconfig FILE] [--context NAME]',
   flags: CONNECTION_FLAGS,
   async run(argv, terminal) {
     const kube = new Kube(readFlags(argv, CONNECTION_FLAGS).values);
     await runOf(kube);
     await Journal.wish(kube, 'pause');
-    terminal.say('It pauses once the slot that is under way is done');
+    terminal.say('The run pauses after its current slot');
     return 0;
   },
 };

@@ -9,12 +9,12 @@ import { EXECUTION_FLAGS, EXECUTION_HELP, execute } from './executing.ts';
 const FLAGS = { ...EXECUTION_FLAGS, ...TERMS_FLAGS, ...CONSENT_FLAGS } as const;
 
 export const resume: Command = {
-  summary: 'Go on with a run that paused, or whose client died',
+  summary: 'Resume a paused or crashed run',
   help: `kubectl restow resume [options]
 
-What was under way is finished first. What apply was told about windows, health and emptied nodes still holds, but for what you say now.
+Finishes the moves under way first. The options given to apply still hold unless you override them.
 
-  -y, --yes            run the commands that the run has for this, without asking
+  -y, --yes            run the run's stored commands without asking
 ${TERMS_HELP}
 ${EXECUTION_HELP}`,
   flags: FLAGS,

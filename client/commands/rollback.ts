@@ -2,32 +2,34 @@ import { counted } from '../../src/model/counted.ts';
 import { collect } from '../cluster/collect.ts';
 import { read } from '../cluster/source.ts';
 import { finish } from '../execute/finish.ts';
-import { reopen, uncordon } from '../execute/nodes/cordon.ts';
+import { cordonedBy, reopen, uncordon } from '../execute/nodes/cordon.ts';
+import { removeUnused } from '../execute/nodes/remove-nodes.ts';
+import { movesOf } from '../execute/plan/approval.ts';
 import { wayBack } from '../execute/plan/rollback.ts';
 import { readFlags } from '../terminal/flags.ts';
 import { colour } from '../terminal/terminal.ts';
 import type { Command } from './command.ts';
+import { CLEANUP_FLAGS, CLEANUP_HELP, cleanupCommand } from './consent.ts';
 import { EXECUTION_FLAGS, EXECUTION_HELP, execute, takenOver } from './executing.ts';
 
+const FLAGS = { ...EXECUTION_FLAGS, ...CLEANUP_FLAGS } as const;
+
 export const rollback: Command = {
-  summary: 'Bring replicas back to the nodes where a run found them',
+  summary: 'Move pods back to where an unfinished run found them',
   help: `kubectl restow rollback [options]
 
-Of a run that is not finished. The way back is planned on what there is now; what can't be undone is said.
+Plans the way back from the current state, reports what cannot be undone, and removes nodes that the run opened.
 
+${CLEANUP_HELP}
 ${EXECUTION_HELP}`,
-  flags: EXECUTION_FLAGS,
+  flags: FLAGS,
   async run(argv, terminal) {
-    const { values } = readFlags(argv, EXECUTION_FLAGS);
+    const { values } = readFlags(argv, FLAGS);
     return execute(values, terminal, takenOver, async (run, tools) => {
       const { kube, lease, journal, gatekeeper } = tools;
       await run.finishSlot(true);
       const { commission, progress } = journal;
-      await uncordon(
-        kube,
-        progress.run,
-        commission.slots.flatMap((slot) => slot.emptied),
-      );
+      await uncordon(kube, progress.run, await cordonedBy(kube, progress.run));
       await reopen(kube, progress.unmarked ?? []);
       const { snapshot } = read(await collect(kube), commission.prices, 'the cluster');
       const back = await wayBack(commission, snapshot, (await gatekeeper.objection()) === undefined);
@@ -35,8 +37,11 @@ ${EXECUTION_HELP}`,
       await lease.hold();
       await journal.redirect(back.commission);
       await run.carryOut();
+      await removeUnused(tools, await cleanupCommand(journal, values, terminal));
       await finish(tools);
-      const moves = back.commission.slots.flatMap((slot) => slot.moves).length;
+      for (const { workload, from } of movesOf(journal.commission.deferred ?? []))
+        terminal.say(`${colour('yellow', 'Not undone')}: a pod of ${workload} stays on ${from}`);
+      const moves = journal.commission.slots.flatMap((slot) => slot.moves).length;
       terminal.say(`${colour('green', 'Undone')} with ${counted(moves, 'moves')}`);
     });
   },

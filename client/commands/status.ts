@@ -12,7 +12,7 @@ import type { Command } from './command.ts';
 const FLAGS = { ...CONNECTION_FLAGS, ...OUTPUT_FLAGS } as const;
 
 export const status: Command = {
-  summary: 'Say how far the run is that a cluster has, and what it waits for',
+  summary: 'Show the progress of the run',
   help: `kubectl restow status [--kubeconfig FILE] [--context NAME] [options]
 
 ${OUTPUT_HELP}`,

@@ -1,4 +1,6 @@
+import { ABANDON_AFTER_S, type Cleanup, cleanUpAbandoned, keepCleaningUp } from '../agent/abandoned-run.ts';
 import { keepSweeping, sweep as sweepOnce } from '../agent/sweep.ts';
+import { removalCommand, termsOf } from '../between/run-policy.ts';
 import { Kube } from '../cluster/kube.ts';
 import { CONNECTION_FLAGS } from '../cluster/source.ts';
 import { readFlags, UsageError } from '../terminal/flags.ts';
@@ -6,18 +8,35 @@ import { wholeNumber } from '../terminal/question-arguments.ts';
 import { untilStopped } from '../terminal/stopped.ts';
 import type { Command } from './command.ts';
 
-const FLAGS = { ...CONNECTION_FLAGS, every: { type: 'string' } } as const;
+export const SWEEPER_FLAGS = {
+  ...CONNECTION_FLAGS,
+  namespaces: { type: 'string' },
+  'abandon-after': { type: 'string' },
+  emptied: { type: 'string' },
+} as const;
+export const SWEEPER_HELP = `  --namespaces A,B     the namespaces in which it has rights (all)
+  --abandon-after S    seconds without a client before a run is cleaned up (${ABANDON_AFTER_S})
+  --emptied COMMAND    remove unused nodes that an abandoned run opened by command
+  --kubeconfig FILE, --context NAME  as in kubectl`;
+
+export function cleanupOf(
+  values: { readonly [Flag in keyof typeof SWEEPER_FLAGS]?: string | undefined },
+): Cleanup {
+  const after = 1000 * (wholeNumber('--abandon-after', values['abandon-after']) ?? ABANDON_AFTER_S);
+  return { connection: values, after, command: removalCommand(termsOf(values)) };
+}
+
+const FLAGS = { ...SWEEPER_FLAGS, every: { type: 'string' } } as const;
 const MOST_S = 20;
 
 export const sweep: Command = {
-  summary: 'Let pods go that a client which died has left behind its gate',
+  summary: 'Clean up after a crashed client',
   help: `kubectl restow sweep [options]
 
-While replicas move, new pods of their workload wait for a node that the client names. When it dies, they would wait until \`resume\`. This looks
-whether a client still holds its lease, and lets them go when none does. Clients look whether somebody sweeps before they let pods wait.
+Releases gated pods and undoes the moves of an abandoned run. Clients gate pods only while a sweeper runs.
 
-  --every S            look every so many seconds (${MOST_S} at most) until it is stopped; without it once. Of several, one sweeps
-  --kubeconfig FILE, --context NAME  as kubectl has them`,
+  --every S            repeat every S seconds (${MOST_S} at most) instead of once
+${SWEEPER_HELP}`,
   flags: FLAGS,
   async run(argv, terminal) {
     const { values } = readFlags(argv, FLAGS);
@@ -25,12 +44,19 @@ whether a client still holds its lease, and lets them go when none does. Clients
     if (every !== undefined && (every < 1 || every > MOST_S))
       throw new UsageError(`--every is 1 to ${MOST_S} seconds: after 30 others take a sweeper for dead`);
     const kube = new Kube(values);
+    const namespaces = values.namespaces?.split(',');
+    const cleanup = cleanupOf(values);
     if (every === undefined) {
-      const pods = await sweepOnce(kube);
-      if (pods.length > 0) terminal.say(`Let go: ${pods.join(', ')}`);
+      const pods = await sweepOnce(kube, namespaces);
+      if (pods.length > 0) terminal.say(`Released: ${pods.join(', ')}`);
+      await cleanUpAbandoned(kube, cleanup, terminal.say);
       return 0;
     }
-    await keepSweeping(kube, every * 1000, untilStopped(), terminal.say);
+    const stopped = untilStopped();
+    await Promise.all([
+      keepSweeping(kube, every * 1000, stopped, terminal.say, namespaces),
+      keepCleaningUp(kube, cleanup, every * 1000, stopped, terminal.say),
+    ]);
     return 0;
   },
 };

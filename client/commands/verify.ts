@@ -1,4 +1,4 @@
-import { CLUSTER_FLAGS, CLUSTER_HELP, seen } from '../cluster/source.ts';
+import { assumedBy, CLUSTER_FLAGS, CLUSTER_HELP, seen } from '../cluster/source.ts';
 import { Failure } from '../terminal/failure.ts';
 import { readFlags } from '../terminal/flags.ts';
 import { formatOf, OUTPUT_FLAGS, OUTPUT_HELP } from '../terminal/format.ts';
@@ -10,11 +10,11 @@ import { onePlan, planFrom } from './plan-file.ts';
 const FLAGS = { ...CLUSTER_FLAGS, ...OUTPUT_FLAGS } as const;
 
 export const verify: Command = {
-  summary: 'Say, days later, what has come of a plan: nodes, replicas and the bill',
+  summary: 'Compare an applied plan with the current nodes and bill',
   help: `kubectl restow verify PLAN [options]
 
-PLAN is what was carried out: what \`kubectl restow plan -o json\` printed; - reads standard input. Give prices as it was made with.
-Exit code 1 unless all nodes that it emptied are gone, and the cluster costs no more than it said.
+PLAN is the applied plan; - reads standard input. Pass the prices that it was made with.
+Exit code 1 unless its emptied nodes are gone and the cluster costs no more than promised.
 
 ${CLUSTER_HELP}
 ${OUTPUT_HELP}`,
@@ -23,7 +23,7 @@ ${OUTPUT_HELP}`,
     const { values, positionals } = readFlags(argv, FLAGS);
     const format = formatOf(values);
     const plan = planFrom(onePlan(positionals));
-    const { snapshot } = await seen(values);
+    const { snapshot } = await seen(values, assumedBy(plan));
     const { currency = 'USD' } = snapshot;
     if (currency !== plan.cost.currency)
       throw new Failure(`the plan is in ${plan.cost.currency}, and the prices are in ${currency}`, 2);

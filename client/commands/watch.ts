@@ -18,8 +18,7 @@ export const watch: Command = {
   summary: 'Follow a run until it ends',
   help: `kubectl restow watch [--kubeconfig FILE] [--context NAME]
 
-Prints what changes, a line each, from wherever. Exit code 0 once all is done, or waits for commit; 1 when the run pauses, is taken back or ended early,
-or nobody is at work any more.`,
+Prints a line per change. Exit code 0 when the run succeeds or awaits commit, otherwise 1.`,
   flags: CONNECTION_FLAGS,
   async run(argv, terminal) {
     const kube = new Kube(readFlags(argv, CONNECTION_FLAGS).values);

@@ -2,6 +2,7 @@ import type { Seen } from '../cluster/source.ts';
 import { blockingBudgets } from './budgets.ts';
 import { type Finding, SEVERITIES } from './finding.ts';
 import { clusterAutoscalers, deschedulers, karpenterNodes } from './node-movers.ts';
+import { pinnedShare } from './pinned.ts';
 import { nodesWithoutPrice } from './prices.ts';
 import { fullQuotas } from './quotas.ts';
 import { remnants } from './remnants.ts';
@@ -28,6 +29,9 @@ export function diagnose(server: Server | undefined, cluster: Seen | undefined):
     ...(server ? findingsOfServer(server) : []),
     ...(server && cluster ? remnants(server, cluster.collected) : []),
     ...(cluster ? OF_CLUSTER.flatMap((find) => find(cluster)) : []),
+    ...(cluster
+      ? pinnedShare(cluster, server?.policy === 'unknown' ? 'without admission policies' : undefined)
+      : []),
   ];
   return SEVERITIES.flatMap((severity) => found.filter((finding) => finding.severity === severity));
 }

@@ -2,7 +2,7 @@ import type { EndpointSlice } from 'kubernetes-types/discovery/v1';
 import { Claimed } from '../../src/kubernetes/claimed.ts';
 import { matches, readSelector } from '../../src/kubernetes/label-selector.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
-import { isSweeperAlive } from '../agent/sweeper-lease.ts';
+import { isSweeperAlive, sweptNamespaces } from '../agent/sweeper-lease.ts';
 import { collect } from '../cluster/collect.ts';
 import type { Kube } from '../cluster/kube.ts';
 import type { GivenPrices } from '../cluster/prices-file.ts';
@@ -11,7 +11,7 @@ import { gateApi } from '../execute/act/gate.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { NAMESPACE } from '../execute/names.ts';
 import { hasPolicies } from '../install/apply.ts';
-import { deniedRights, type Right } from './rights.ts';
+import { deniedRights, isAllowed, type Right } from './rights.ts';
 import type { Server } from './server.ts';
 import type { ConfiguredWebhook, Webhook } from './webhooks.ts';
 
@@ -20,9 +20,15 @@ export async function examine(
   kube: Kube,
   prices: GivenPrices,
 ): Promise<{ server: Server; cluster: Seen | undefined }> {
-  const denied = await deniedRights(kube);
+  const seesLeases = await isAllowed(kube, {
+    group: 'coordination.k8s.io',
+    resource: 'leases',
+    verb: 'get',
+    namespace: NAMESPACE,
+  });
+  const denied = await deniedRights(kube, seesLeases ? await sweptNamespaces(kube) : undefined);
   const may = (verb: string, resource: string) =>
-    !denied.some((right) => right.verb === verb && right.resource === resource);
+    !denied.some((right) => right.verb === verb && right.resource === resource && right.name === undefined);
   const isPlanner = !denied.some(({ role }) => role === 'restow-planner');
   const cluster = isPlanner ? read(await collect(kube), prices, 'the cluster') : undefined;
   const isInstalled = cluster?.collected

@@ -64,9 +64,9 @@ export function karpenterNodes({ collected }: Cluster): Finding[] {
       severity: 'warning',
       code: 'karpenter',
       objects: [...pools].sort().map((pool) => `NodePool ${pool}`),
-      reason: 'Karpenter may replace nodes, or move their pods together, while a plan does the same',
-      remedy:
-        'Give it a disruption budget of no nodes for Underutilized and Drifted while a plan is carried out',
+      reason:
+        'A run shields its own nodes, but Karpenter may move pods from other nodes into the room that the plan needs',
+      remedy: 'Set consolidationPolicy: WhenEmpty, and apply with --open karpenter --emptied karpenter',
     },
   ];
 }

@@ -6,7 +6,7 @@ import type { Server } from './server.ts';
 /** What a run has left behind whose ConfigMap is gone. Whoever may not look for runs can't tell. */
 export function remnants({ run, denied }: Pick<Server, 'run' | 'denied'>, collected: Collected): Finding[] {
   const objects = titlesOf(remnantsOf(collected));
-  const isKnown = !denied.some(({ resource }) => resource === 'configmaps');
+  const isKnown = !denied.some(({ resource, name }) => resource === 'configmaps' && name === undefined);
   if (run !== undefined || !isKnown || objects.length === 0) return [];
   return [
     {

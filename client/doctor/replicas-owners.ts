@@ -2,17 +2,17 @@ import { type ReplicasOwner, replicasOwner } from '../../src/kubernetes/replicas
 import type { Seen } from '../cluster/source.ts';
 import type { Finding } from './finding.ts';
 
-const ADOPTED = 'the client does not touch the number, and moves them by pods that it makes itself';
+const ADOPTED = 'its pods move by adoption, which leaves the count alone';
 const ABOUT: Readonly<Record<ReplicasOwner['code'], Pick<Finding, 'severity' | 'reason' | 'remedy'>>> = {
   operator: {
-    severity: 'warning',
-    reason: 'would put back what changes: the replicas stay where they are',
-    remedy: 'Choose nodes in the object that the operator reads',
+    severity: 'info',
+    reason: `owns the Deployment: ${ADOPTED}`,
+    remedy: 'To keep its pods in place, annotate them with restow.dev/movable: "false"',
   },
   autoscaler: {
     severity: 'info',
     reason: `sets the number of replicas: ${ADOPTED}`,
-    remedy: 'Nothing has to be done',
+    remedy: '`apply --dry-run=server` checks that admission treats the copies like the originals',
   },
   applier: {
     severity: 'info',
@@ -24,14 +24,12 @@ const ABOUT: Readonly<Record<ReplicasOwner['code'], Pick<Finding, 'severity' | '
 /** Workloads whose `spec.replicas` another controller sets, by that controller's kind or name. */
 export function ownedReplicas({ collected }: Pick<Seen, 'collected'>): Finding[] {
   const autoscalers = collected.all('HorizontalPodAutoscaler');
-  const owned = (['Deployment', 'StatefulSet'] as const).flatMap((kind) =>
-    collected.all(kind).flatMap((object) => {
-      const owner = replicasOwner({ ...object, kind }, autoscalers);
-      // A number that others set is of no matter to a StatefulSet, whose pods are made again one by one.
-      if (owner === undefined || (kind === 'StatefulSet' && owner.code !== 'operator')) return [];
-      return [{ owner, object: `${kind} ${object.metadata?.namespace}/${object.metadata?.name}` }];
-    }),
-  );
+  const owned = collected.all('Deployment').flatMap((object) => {
+    const owner = replicasOwner({ ...object, kind: 'Deployment' }, autoscalers);
+    return owner === undefined
+      ? []
+      : [{ owner, object: `Deployment ${object.metadata?.namespace}/${object.metadata?.name}` }];
+  });
   const groups = Map.groupBy(owned, ({ owner: { code, title } }) =>
     // Each autoscaler is for one workload; what applies is there once for many.
     code === 'applier' ? title : code === 'autoscaler' ? 'An autoscaler' : `The operator of ${title}`,

@@ -1,5 +1,5 @@
 import type { Kube } from '../cluster/kube.ts';
-import { type Manifest, manifests } from '../install/manifests.ts';
+import { isPerNamespace, type Manifest, manifests } from '../install/manifests.ts';
 import type { Finding } from './finding.ts';
 
 /** One verb on one resource that a role of ours gives. */
@@ -9,11 +9,15 @@ export interface Right {
   /** `pods`, or `pods/eviction`. */
   readonly resource: string;
   readonly verb: string;
+  /** The only object that it covers. */
+  readonly name?: string | undefined;
   /** Undefined: in all of them. */
   readonly namespace?: string;
 }
 
-type Role = Manifest & { rules: { apiGroups: string[]; resources: string[]; verbs: string[] }[] };
+type Role = Manifest & {
+  rules: { apiGroups: string[]; resources: string[]; resourceNames?: string[]; verbs: string[] }[];
+};
 type Binding = Manifest & { roleRef: { name: string } };
 
 /** All that `install --user` gives: what somebody needs who plans and carries plans out. */
@@ -24,7 +28,7 @@ export function rights(): Right[] {
   );
   const bindings = objects.filter(({ kind }) => kind.endsWith('RoleBinding')) as Binding[];
   return bindings.flatMap(({ roleRef: { name: role }, metadata: { namespace } }) =>
-    (roles.get(role)?.rules ?? []).flatMap(({ apiGroups, resources, verbs }) =>
+    (roles.get(role)?.rules ?? []).flatMap(({ apiGroups, resources, resourceNames, verbs }) =>
       apiGroups.flatMap((group) =>
         resources.flatMap((resource) =>
           verbs.map((verb) => ({
@@ -32,6 +36,7 @@ export function rights(): Right[] {
             group,
             resource,
             verb,
+            name: resourceNames?.[0],
             ...(namespace !== undefined && { namespace }),
           })),
         ),
@@ -43,20 +48,25 @@ export function rights(): Right[] {
 const REVIEWS = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews';
 
 /** Whether the user of the kubeconfig has a right. */
-export async function isAllowed(kube: Kube, { group, verb, namespace, ...right }: Omit<Right, 'role'>) {
+export async function isAllowed(kube: Kube, { group, verb, namespace, name, ...right }: Omit<Right, 'role'>) {
   const [resource, subresource] = right.resource.split('/');
   const { status } = await kube.create<{ status: { allowed: boolean } }>(REVIEWS, {
     apiVersion: 'authorization.k8s.io/v1',
     kind: 'SelfSubjectAccessReview',
-    spec: { resourceAttributes: { group, resource, subresource, verb, namespace } },
+    spec: { resourceAttributes: { group, resource, subresource, verb, namespace, name } },
   });
   return status.allowed;
 }
 
-/** Those that the user does not have. Asked one by one, as a list of rules may be incomplete. */
-export async function deniedRights(kube: Kube): Promise<Right[]> {
+/** Those that the user does not have. Asked one by one, as a list of rules may be incomplete. @param namespaces that the installation covers */
+export async function deniedRights(kube: Kube, namespaces: readonly string[] = ['*']): Promise<Right[]> {
+  const needed = rights().flatMap((right) =>
+    !namespaces.includes('*') && right.namespace === undefined && isPerNamespace(right.resource, right.verb)
+      ? namespaces.map((namespace) => ({ ...right, namespace }))
+      : [right],
+  );
   const asked = await Promise.all(
-    rights().map(async (right) => ((await isAllowed(kube, right)) ? [] : [right])),
+    needed.map(async (right) => ((await isAllowed(kube, right)) ? [] : [right])),
   );
   return asked.flat();
 }
@@ -65,6 +75,7 @@ export async function deniedRights(kube: Kube): Promise<Right[]> {
 const WITHOUT: Readonly<Record<string, readonly [Finding['severity'], string]>> = {
   'restow-planner': ['error', 'no plan can be made'],
   'restow-adopter': ['warning', 'nothing moves whose replicas are set by others'],
+  'restow-node-groups': ['warning', 'plans ignore the minimum sizes of node groups'],
   'restow-doctor': ['info', 'webhooks are not looked at'],
   'restow-follower': ['info', '`watch` follows no run'],
 };

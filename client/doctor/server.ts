@@ -31,8 +31,8 @@ export function findingsOfServer(server: Server): Finding[] {
   ];
 }
 
-/** The first that serves all that is read, the latest being `autoscaling/v2`. */
-const OLDEST = 23;
+/** The first with scheduling gates on by default. Planning works from 1.23. */
+const OLDEST = 27;
 
 export function oldVersion({ version }: Pick<Server, 'version'>): Finding[] {
   const [, minor] = /^v1\.(\d+)/.exec(version) ?? [];
@@ -42,7 +42,7 @@ export function oldVersion({ version }: Pick<Server, 'version'>): Finding[] {
       severity: 'error',
       code: 'old-server',
       objects: [`Kubernetes ${version}`],
-      reason: `It does not serve all that plans are made of, as Kubernetes 1.${OLDEST} and later do`,
+      reason: `Applying a plan needs scheduling gates, which Kubernetes has from 1.${OLDEST}`,
       remedy: 'Upgrade the cluster',
     },
   ];
@@ -62,7 +62,7 @@ export function notInstalled({ isInstalled }: Pick<Server, 'isInstalled'>): Find
 }
 
 export function withoutPolicy({ policy, isInstalled }: Pick<Server, 'policy' | 'isInstalled'>): Finding[] {
-  const otherwise = 'Deployments move by pods that the client makes itself, and StatefulSets do not move';
+  const otherwise = 'Deployments move by adoption, and StatefulSets do not move';
   if (policy === 'unknown')
     return [
       {
@@ -96,7 +96,7 @@ export function withoutSweeper({
       code: 'no-sweeper',
       objects: ['Lease restow-system/restow-sweeper'],
       reason:
-        'Nobody would let pods go that a client which died keeps waiting: so none are kept waiting, Deployments move by pods that the client makes itself, and StatefulSets do not move',
+        'No sweeper runs, so pods are not gated: Deployments move by adoption, and StatefulSets do not move',
       remedy:
         'Run `kubectl restow install --image IMAGE`, or `kubectl restow sweep --every 10` in the cluster',
     },

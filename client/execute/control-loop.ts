@@ -1,26 +1,18 @@
-import type { Pod } from 'kubernetes-types/core/v1';
 import { countMoves } from '../agent/counters.ts';
 import { ApiError } from '../cluster/api-error.ts';
-import { act, type Hands } from './act/act.ts';
+import { act } from './act/act.ts';
+import type { Hands, Patience } from './context.ts';
 import { nextSteps } from './decide/next-steps.ts';
-import type { Stage, Step } from './decide/step.ts';
-import { Overruled, Stuck } from './errors.ts';
+import type { Observed, Stage, Step } from './decide/step.ts';
+import { Conflict, Overruled, Stuck, Unsafe } from './errors.ts';
 import { hindered } from './guard/placement.ts';
-import { troubleOf } from './observe/blockers.ts';
+import { assertReplacements, guardRemovals } from './guard/removal.ts';
 import { copiesOf } from './observe/copies.ts';
-import { isOfOneVersion } from './observe/owners.ts';
-import { hopeless, isLive, isReady, unschedulable } from './observe/pods.ts';
+import { nodeNamed, troubleOf, unfitReason } from './observe/nodes.ts';
+import { hopeless, isInGracePeriod, isLive, isReady, nameOf, unschedulable } from './observe/pods.ts';
 import { Doubt } from './observe/stall.ts';
 import { Watcher } from './observe/watcher.ts';
 import type { Group } from './plan/group.ts';
-
-/** How long is waited for what, in milliseconds. */
-export interface Patience {
-  /** For a copy to be Ready. */
-  readonly ready: number;
-  /** For a budget to allow an eviction. */
-  readonly eviction: number;
-}
 
 /** Once may be a person who scales. */
 const CONTESTED = 2;
@@ -53,7 +45,10 @@ export async function settleAll(
 
 /** As `Promise.all`, but an error waits for the others to end. */
 async function allEnded<T>(promises: readonly Promise<T>[]): Promise<T[]> {
-  await Promise.allSettled(promises);
+  const results = await Promise.allSettled(promises);
+  // An undo goes before a pause.
+  for (const result of results)
+    if (result.status === 'rejected' && result.reason instanceof Unsafe) throw result.reason;
   return Promise.all(promises);
 }
 
@@ -73,25 +68,31 @@ async function settle(
   try {
     let acted = performance.now();
     const doubt = new Doubt(hands, group, stage);
-    const end = acted + (group.errands.length + 1) * Math.max(patience.ready, patience.eviction);
+    // Time that the workload itself asks for does not count against the timeouts.
+    const minReady = (group.minReadySeconds ?? 0) * 1000;
+    const total = (group.errands.length + 1) * (Math.max(patience.ready, patience.eviction) + minReady);
+    let graceSeen = acted;
     while (!signal.aborted) {
-      // Also while there is nothing to be done but to wait.
-      hands.lease.assert();
       const changed = watcher.next(LOOK_AGAIN_MS);
+      await watcher.refresh();
+      hands.lease.assert();
       const isQuiet = performance.now() - Math.max(acted, watcher.changed) > QUIET_MS;
-      const observed = watcher.look(isQuiet, doubt.isBlocked);
+      const observed = watcher.look(isQuiet, doubt.isBlocked, stage);
       const { isDone, steps } = nextSteps(group, stage, observed);
       if (isDone) {
         if (stage === 'leave') countMoves(copiesOf(group, observed.pods).values());
         return;
       }
-      assertHope(hands, group, stage, observed.pods, watcher);
-      const made = await allEnded(steps.map((step) => attempt(hands, group, stage, step)));
-      if (made.includes('made')) acted = performance.now();
+      assertProgress(hands, group, stage, observed, watcher);
+      const made = await perform(hands, group, stage, observed, steps, watcher);
+      const now = performance.now();
+      if (made.includes('made')) acted = now;
+      if (group.errands.some(({ uid }) => isInGracePeriod(hands.pods.get(uid) ?? {}, hands.kube.now)))
+        graceSeen = now;
       const refusal = made.find((outcome) => outcome instanceof ApiError);
       await doubt.ask(acted, observed, watcher.deployment, refusal);
-      const limit = refusal ? patience.eviction : patience.ready;
-      if (performance.now() - acted > limit || performance.now() > end)
+      const limit = refusal ? patience.eviction : patience.ready + minReady;
+      if (now - Math.max(acted, graceSeen) > limit || now - graceSeen > total)
         throw new Stuck(`${group.title}: ${LATE[stage]}${doubt.reason}`);
       if (!made.includes('made')) await changed;
     }
@@ -101,67 +102,94 @@ async function settle(
 }
 
 const LATE: Readonly<Record<Stage, string>> = {
-  arrive: 'the new copies are not Ready in time',
-  leave: 'the old copies do not go in time',
-  undo: 'the new copies do not go in time',
+  arrive: 'the replacement pods are not Available in time',
+  leave: 'the original pods are not removed in time',
+  undo: 'the replacement pods are not removed in time',
 };
 
 /** An ApiError is that of a disruption budget which refuses an eviction. */
 type Outcome = 'made' | 'outdated' | ApiError;
 
-/** What is refused because something changed, or because nobody answers, is decided anew. @throws what will not pass */
+/** Guards, then acts. */
+async function perform(
+  hands: Hands,
+  group: Group,
+  stage: Stage,
+  observed: Observed,
+  steps: readonly Step[],
+  watcher: Watcher,
+): Promise<Outcome[]> {
+  const seen = watcher.changed;
+  const failed = (error: unknown) => outcomeOf(error, group, stage);
+  const allowed = await guardRemovals(hands, group, stage, observed, steps).catch(failed);
+  if (typeof allowed === 'string' || allowed instanceof ApiError) return [allowed];
+  // The workload changed while the guard asked the API server.
+  if (watcher.changed !== seen) return ['outdated'];
+  for (const step of allowed) if (step.do === 'scale') watcher.isShrinking = step.extra === 0;
+  return allEnded(allowed.map((step) => attempt(hands, group, stage, step).catch(failed)));
+}
+
 async function attempt(hands: Hands, group: Group, stage: Stage, step: Step): Promise<Outcome> {
   const obstacle = hindered(hands, group, stage, step);
-  if (obstacle?.isPassing) return 'outdated';
-  // A copy that others have deleted is made again where it can be: the old ones are on their way already.
-  const isSpoiled = obstacle !== undefined && stage === 'leave' && group.way === 'scale';
-  if (obstacle !== undefined && !isSpoiled)
-    throw new Stuck(`${group.title} can't go to ${obstacle.node}: it ${obstacle.why}`);
-  try {
-    const isOfSet = group.controller.kind === 'StatefulSet' && stage === 'leave' && step.do === 'evict';
-    if (isOfSet && !(await isOfOneVersion(hands.kube, group))) return 'outdated';
-    await act(hands, group, isSpoiled && step.do === 'steer' ? { do: 'release', pod: step.pod } : step);
-    return 'made';
-  } catch (error) {
-    if (!(error instanceof ApiError)) throw error;
-    return outcomeOf(error, group, stage, step);
-  }
+  if (obstacle === undefined) await act(hands, group, step);
+  else if (obstacle.isPassing) return 'outdated';
+  // Its original is already gone or going, so any node is better than none.
+  else if (stage === 'leave' && group.way === 'scale' && step.do === 'steer')
+    await act(hands, group, { do: 'release', pod: step.pod });
+  else
+    throw misplacement(
+      hands,
+      obstacle.node,
+      `${group.title} can't go to ${obstacle.node}: it ${obstacle.why}`,
+    );
+  return 'made';
+}
+
+/** A target that has filled up is routine, and the plan is repaired. A failing one pauses the run. */
+function misplacement({ nodes }: Hands, target: string, message: string): Unsafe {
+  return unfitReason(nodeNamed(nodes.all, target)) === undefined
+    ? new Conflict(message)
+    : new Unsafe(message);
 }
 
 /** @throws Stuck where the API server will say the same again */
-function outcomeOf(error: ApiError, { title }: Group, stage: Stage, step: Step): Outcome {
-  if (step.do === 'evict' && error.status === 429 && error.causes.length > 0) return error;
+function outcomeOf(error: unknown, { title }: Group, stage: Stage): Outcome {
+  if (!(error instanceof ApiError)) throw error;
+  if (error.status === 429 && error.causes.length > 0) return error;
   // Of a pod with several budgets: https://kubernetes.io/docs/concepts/scheduling-eviction/api-eviction/
-  const isLasting = step.do === 'evict' && error.status === 500 && error.message.includes('DisruptionBudget');
-  // What is to be taken back has another way to go.
+  const isLasting = error.status === 500 && error.message.includes('DisruptionBudget');
+  // An undo can scale down instead.
   if (isLasting && stage === 'undo') return error;
   if (!isLasting && (error.isOutdated || error.isPassing)) return 'outdated';
   throw new Stuck(`${title}: ${error.message}`);
 }
 
-/** @throws Stuck when a copy can't get Ready: there is no use in waiting */
-function assertHope(
-  { nodes }: Hands,
+/** @throws Stuck when waiting cannot help */
+function assertProgress(
+  hands: Hands,
   group: Group,
   stage: Stage,
-  pods: readonly Pod[],
+  { pods, rollout }: Observed,
   watcher: Watcher,
 ): void {
-  // What is recreated arrives only once the old one has left.
-  if (stage === 'undo' || (stage === 'leave' && group.way !== 'recreate')) return;
+  if (stage === 'undo' || rollout !== undefined) return;
   if (watcher.overruled >= CONTESTED) throw new Overruled(group, watcher.deployment);
-  for (const [id, pod] of copiesOf(group, pods.filter(isLive))) {
-    const to = group.errands.find((errand) => errand.id === id)?.to;
-    const name = `${group.namespace}/${pod.metadata?.name}`;
+  const live = pods.filter(isLive);
+  const copies = copiesOf(group, live);
+  for (const { id, to } of group.errands) {
+    const pod = copies.get(id) ?? {};
     const why = hopeless(pod);
-    if (why !== undefined && !isReady(pod)) throw new Stuck(`${name} does not start on ${to}: ${why}`);
-    const node = pod.spec?.nodeName;
-    if (stage === 'arrive' && node !== undefined && to !== undefined && node !== to) {
-      const trouble = troubleOf(nodes.all, to);
-      throw new Stuck(`${name} is on ${node}, not on ${to}, which ${trouble ?? 'had no room for it'}`);
+    if (why !== undefined && !isReady(pod)) throw new Stuck(`${nameOf(pod)} does not start on ${to}: ${why}`);
+    const node = pod.spec?.nodeName ?? to;
+    if (stage === 'arrive' && node !== to) {
+      const trouble = troubleOf(hands.nodes.all, to) ?? 'had no room for it';
+      throw misplacement(hands, to, `${nameOf(pod)} is on ${node}, not on ${to}, which ${trouble}`);
     }
-    const nowhere = unschedulable(pod);
-    if (nowhere !== undefined && watcher.ageOf(pod) > UNSCHEDULABLE_MS)
-      throw new Stuck(`${name} finds no place: ${nowhere}`);
   }
+  assertReplacements(group, live, [...hands.nodes.all]);
+  const pending = live.find(
+    (pod) => unschedulable(pod) !== undefined && watcher.ageOf(pod) > UNSCHEDULABLE_MS,
+  );
+  if (pending !== undefined)
+    throw new Conflict(`${nameOf(pending)} finds no place: ${unschedulable(pending)}`);
 }

@@ -1,33 +1,70 @@
 import { counted } from '../../src/model/counted.ts';
+import { removalCommand, type Terms } from '../between/run-policy.ts';
+import { listAll } from '../cluster/resources.ts';
 import { colour } from '../terminal/terminal.ts';
+import type { Tools } from './context.ts';
 import { finish } from './finish.ts';
-import { giveBack } from './nodes/remove-nodes.ts';
-import type { Tools } from './run.ts';
+import { uncordon } from './nodes/cordon.ts';
+import { giveBack, removeUnused } from './nodes/remove-nodes.ts';
+import { occupant } from './nodes/retention.ts';
+import { type Approval, approvalOf, movesOf } from './plan/approval.ts';
+import { plannedNames, savingText } from './plan/saving.ts';
 import { ofNodes, tell } from './status/events.ts';
 
 /**
- * What comes after the last slot: the run waits for `kubectl restow commit` where that was asked for, gives emptied nodes back, and ends. Interrupted
- * anywhere, it can be called again.
+ * After the last slot: waits for `commit` if asked to, removes emptied nodes, and reports the saving. It can be repeated after a crash.
+ * @param record told the shortfall, if any, while the journal still exists
  * @throws Paused when a command for a node fails
  */
-export async function endRun(tools: Tools): Promise<void> {
-  const { journal, say } = tools;
-  const { slots, terms } = journal.commission;
-  const emptied = [...new Set(slots.flatMap((slot) => slot.emptied))];
-  if (terms?.commit && !journal.progress.isCommitted) {
+export async function endRun(
+  tools: Tools,
+  record?: (shortfall: string | undefined) => Promise<void>,
+): Promise<void> {
+  const { kube, journal, say } = tools;
+  const { slots, deferred = [], terms = {} } = journal.commission;
+  const approval = approvalOf(journal.commission);
+  const { skipped = {}, isCommitted, run } = journal.progress;
+  if (terms.commit && !isCommitted) {
+    await uncordon(kube, run, Object.keys(skipped));
     await journal.write({ waits: { for: 'commit' } });
+    for (const [node, why] of Object.entries(skipped)) say(`${node} stays: ${why}`);
     say(
-      `${colour('green', 'All slots are done')}. kubectl restow commit ends the run${emptied.length > 0 ? ` and gives back ${counted(emptied.length, 'nodes')}` : ''}; until then kubectl restow rollback undoes all of it`,
+      `${colour('green', 'All slots are done')}. kubectl restow commit ends the run; until then kubectl restow rollback undoes it`,
     );
     return;
   }
-  const { given, left } = await giveBack(tools, emptied);
-  await finish(tools);
-  await tell(tools, ofNodes(given, 'GivenBack', 'it is empty and was given back'));
-  const moves = slots.reduce((sum, slot) => sum + slot.moves.length, 0);
-  say(`${colour('green', 'Done')}: ${counted(moves, 'moves')}`);
-  if (given.length > 0) say(`Given back: ${given.join(', ')}`);
-  if (left.length === 0) return;
-  const next = terms?.emptied === 'cluster-autoscaler' ? 'for the Cluster Autoscaler' : 'to be given back';
-  say(`Empty and cordoned, ${next}: ${left.join(', ')}`);
+  const unused = await removeUnused(tools, removalCommand(terms));
+  const { given, left, kept } = await giveBack(tools, [...approval.drain, ...idleNodes(approval, terms)]);
+  const podsByNode = Map.groupBy(await listAll(kube, 'Pod'), ({ spec }) => spec?.nodeName ?? '');
+  const occupied = [...podsByNode].flatMap(([node, pods]) =>
+    !approval.drain.includes(node) && occupant(journal, pods) ? [node] : [],
+  );
+  const saving = savingText(
+    approval,
+    plannedNames([...kept.keys(), ...occupied, ...unused], journal.progress),
+    'achieved',
+  );
+  const reasons = [...kept].map(([node, why]) => `${node} stays: ${skipped[node] ?? why}`);
+  const unmade = approval.drain.length === 0 ? movesOf(deferred).length : 0;
+  if (unmade > 0) reasons.push(`${counted(unmade, 'moves')} could not be made`);
+  const isShort = unmade > 0 || unused.length > 0 || approval.drain.some((node) => kept.has(node));
+  const shortfall = isShort ? [saving, ...reasons].join('; ').slice(0, 2000) : undefined;
+  if (shortfall !== journal.progress.shortfall || Object.keys(skipped).length > 0)
+    await journal.write({ shortfall, skipped: {} });
+  await record?.(shortfall);
+  await finish(tools, [...given, ...left, ...unused]);
+  await tell(tools, ofNodes(given, 'GivenBack', 'it is empty and is being removed'));
+  for (const line of reasons) say(line);
+  say(
+    `${isShort ? colour('yellow', 'Incomplete') : colour('green', 'Done')}: ${counted(movesOf(slots).length, 'moves')}`,
+  );
+  say(saving);
+  if (given.length > 0) say(`Removed: ${given.join(', ')}`);
+  const who = terms.emptied === 'cluster-autoscaler' ? 'the Cluster Autoscaler removes' : 'you remove';
+  if (left.length > 0) say(`Empty and cordoned, and billed until ${who} them: ${left.join(', ')}`);
+}
+
+/** Nodes that were empty all along are touched only when somebody is to remove nodes. */
+export function idleNodes({ idle = [] }: Approval, { emptied = 'none' }: Terms): readonly string[] {
+  return emptied === 'none' ? [] : idle;
 }

@@ -7,8 +7,29 @@ export class Stuck extends Error {
   override name = 'Stuck';
 }
 
+/** Removing the originals would do harm: the batch is undone, whatever its stage. */
+export class Unsafe extends Stuck {
+  override name = 'Unsafe';
+}
+
+/** The cluster changed under the batch: it is undone, and the run continues with a repaired plan. */
+export class Conflict extends Unsafe {
+  override name = 'Conflict';
+}
+
+/** The pods of a controller cannot be replaced faithfully, so the rest of the run leaves them alone. */
+export class Irreplaceable extends Conflict {
+  override name = 'Irreplaceable';
+  readonly controller: string;
+
+  constructor({ title, controller }: Group, why: string) {
+    super(`${title}: ${why}`);
+    this.controller = controller.uid;
+  }
+}
+
 /** Somebody sets the replicas of a Deployment again whenever we have made it larger. */
-export class Overruled extends Stuck {
+export class Overruled extends Conflict {
   override name = 'Overruled';
   /** Uid of the Deployment. */
   readonly deployment: string | undefined;

@@ -1,21 +1,36 @@
+import { listAll } from '../cluster/resources.ts';
 import { openAllGates } from './act/gate.ts';
+import type { Tools } from './context.ts';
 import { cordonedBy, uncordon } from './nodes/cordon.ts';
+import { occupant } from './nodes/retention.ts';
 import { Claims } from './nodes/run-once.ts';
-import type { Tools } from './run.ts';
+import { unshield } from './nodes/shield.ts';
 
-/** Ends a run, between slots or after all. Nodes that it has not emptied yet take pods again. @returns those that stay cordoned */
-export async function finish({ kube, journal }: Tools): Promise<string[]> {
-  const { commission, progress } = journal;
-  const of = (slots: typeof commission.slots) => [...new Set(slots.flatMap((slot) => slot.emptied))];
-  const emptied = of(commission.slots.slice(0, progress.slot));
+/**
+ * Removes a run's marks and its journal.
+ * @param emptied the nodes that stay cordoned; by default those of the run that are empty
+ * @returns those nodes
+ */
+export async function finish({ kube, journal }: Tools, emptied?: readonly string[]): Promise<string[]> {
+  const { run, unmarked = [], claims = '', openClaims = '' } = journal.progress;
+  const ours = await cordonedBy(kube, run);
+  const pods = Map.groupBy(emptied ? [] : await listAll(kube, 'Pod'), ({ spec }) => spec?.nodeName);
+  const staying = ours.filter(
+    (name) => emptied?.includes(name) ?? occupant(journal, pods.get(name) ?? []) === undefined,
+  );
   // Once their marks are gone, only this tells a rollback which nodes were ours.
-  if (emptied.length > 0 && progress.unmarked === undefined)
-    await journal.write({ unmarked: await cordonedBy(kube, progress.run, emptied) });
-  await uncordon(kube, progress.run, emptied, 'stay');
-  await uncordon(kube, progress.run, of(commission.slots.slice(progress.slot)));
-  // Of clients that died between two slots: whoever goes on finds nothing under way, and would leave them.
+  if (staying.some((name) => !unmarked.includes(name)))
+    await journal.write({ unmarked: [...new Set([...unmarked, ...staying])] });
+  await uncordon(kube, run, staying, 'stay');
+  await uncordon(
+    kube,
+    run,
+    ours.filter((name) => !staying.includes(name)),
+  );
+  await unshield(kube);
+  // A client that died between two slots may have left gates.
   await openAllGates(kube);
   await journal.end();
-  Claims.find(progress.claims ?? '')?.end();
-  return emptied;
+  for (const name of [claims, openClaims]) Claims.find(name)?.end();
+  return staying;
 }

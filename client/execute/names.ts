@@ -5,3 +5,5 @@ export const NAMESPACE = 'restow-system';
 export const GATE = 'restow.dev/placement';
 /** The policy by which the API server gates pods; each run binds it to what it moves. */
 export const POLICY = 'restow-gate';
+/** Node annotation: the run that keeps autoscalers away, and the values to restore. */
+export const SHIELDED = 'restow.dev/shielded-by';

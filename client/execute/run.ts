@@ -1,185 +1,142 @@
 import { counted } from '../../src/model/counted.ts';
-import { SLOTS_TAKEN_BACK } from '../agent/counters.ts';
 import { Between } from '../between/between.ts';
-import { type Collected, collect } from '../cluster/collect.ts';
-import type { Kube } from '../cluster/kube.ts';
-import { withNetwork } from '../cluster/network.ts';
-import { read } from '../cluster/source.ts';
-import { Failure } from '../terminal/failure.ts';
-import type { Hands } from './act/act.ts';
-import type { Gatekeeper } from './act/gatekeeper.ts';
-import { type Patience, settleAll } from './control-loop.ts';
-import { returned } from './decide/recreate/undo-report.ts';
-import type { Stage } from './decide/step.ts';
-import { Overruled, Stuck } from './errors.ts';
-import type { Journal, UnderWay } from './journal/journal.ts';
-import type { Lease } from './journal/lease.ts';
+import type { Collected } from '../cluster/collect.ts';
+import { moveBatch } from './batch.ts';
+import type { Tools } from './context.ts';
+import { Conflict, Irreplaceable, Overruled, Stuck } from './errors.ts';
+import { slotGroups } from './journal/journal.ts';
 import { pause } from './journal/paused.ts';
-import { cordon, uncordon } from './nodes/cordon.ts';
-import { type Group, groupsOf } from './plan/group.ts';
-import { brokenBy } from './plan/slot-check.ts';
+import { openNodes } from './nodes/open-nodes.ts';
+import { shield } from './nodes/shield.ts';
+import { movesOf } from './plan/approval.ts';
+import { groupsOf } from './plan/group.ts';
+import { type Batch, Reconciler } from './reconcile.ts';
 import { within } from './session.ts';
-import { ofNodes, ofSlot, tell } from './status/events.ts';
-import { settled } from './wait/termination.ts';
-import { detached } from './wait/volumes.ts';
-import { withoutEnding } from './wait/withdrawn-copies.ts';
+import { ofSlot, tell } from './status/events.ts';
 
-export interface Tools {
-  readonly kube: Kube;
-  readonly lease: Lease;
-  readonly journal: Journal;
-  readonly gatekeeper: Gatekeeper;
-  readonly patience: Patience;
-  readonly say: (line: string) => void;
-  /** Asks a person before each slot; absent when nobody wants to be asked. */
-  readonly ask?: ((question: string) => Promise<boolean>) | undefined;
-}
+/** Batches that may be undone in a row before the run pauses. */
+const MAX_CONFLICTS = 5;
 
-/** Carries out a run from where its journal says that it is. */
+/** Applies a plan from where its journal stands: reconcile, open nodes, move one batch, repeat. */
 export class Run {
   readonly #tools: Tools;
   readonly #most: number;
+  readonly #reconciler: Reconciler;
+  #conflicts = 0;
 
-  /** @param most slots to be carried out before it pauses */
+  /** @param most slots to apply before pausing */
   constructor(tools: Tools, most = Number.POSITIVE_INFINITY) {
     this.#tools = tools;
     this.#most = most;
-  }
-
-  get #id(): string {
-    return this.#tools.journal.progress.run;
+    this.#reconciler = new Reconciler(tools);
   }
 
   /**
-   * Slot by slot to the end.
-   * @param known what the plan was judged on: if that is only just over, the first slot is, too
+   * @param known the lists that the plan was just judged on
    * @throws Paused
    */
   async carryOut(known?: Collected): Promise<void> {
     const { journal, say } = this.#tools;
-    const { slots } = journal.commission;
     const between = new Between(this.#tools);
     await this.finishSlot();
-    await between.afterSlot();
-    for (let done = 0; journal.progress.slot < slots.length; done++) {
-      if (done >= this.#most) return this.#pause(`asked to carry out ${counted(this.#most, 'slots')}`);
-      if (done > 0 && (await journal.isPauseWished())) return this.#pause('somebody asked for it');
-      await between.beforeSlot();
-      const { slot } = journal.progress;
-      say(`Slot ${slot + 1} of ${slots.length}: ${counted(slots[slot].moves.length, 'moves')}`);
-      await this.#begin(slot, done === 0 && known?.isFresh ? known : await collect(this.#tools.kube));
-      await this.finishSlot();
-      // Taken back, it begins anew in another way.
-      while (journal.progress.slot === slot) {
-        await this.#begin(slot, await collect(this.#tools.kube));
-        await this.finishSlot();
-      }
+    await openNodes(this.#tools, []);
+    const first = journal.progress.slot;
+    let admitted: number | undefined;
+    for (let lists = known; ; lists = undefined) {
       await between.afterSlot();
+      const { slot } = journal.progress;
+      const { slots } = journal.commission;
+      if (slot < slots.length && admitted !== slot) {
+        if (slot - first >= this.#most)
+          return this.#pause(`asked to carry out ${counted(this.#most, 'slots')}`);
+        if (slot > first) await this.#heedPause();
+        await between.beforeSlot();
+        admitted = slot;
+        say(`Slot ${slot + 1} of ${slots.length}: ${counted(slots[slot].moves.length, 'moves')}`);
+      }
+      const next = await this.#reconciler.next(lists);
+      if (next === 'finished') return between.afterSlot();
+      if (next === 'again') {
+        await this.#heedPause();
+        admitted = undefined;
+      } else if (admitted === slot) await this.#begin(next);
     }
   }
 
-  /** What is under way is brought to its end: forward, or back as far as old copies are still there. */
-  async finishSlot(isUndone = false): Promise<void> {
+  /** Completes the batch that is under way, or undoes it as far as its originals still exist. */
+  async finishSlot(isUndone = false, known?: Collected): Promise<void> {
     const { journal, gatekeeper } = this.#tools;
     const { underWay, progress } = journal;
     if (underWay === undefined || progress.stage === undefined) return;
     const stage = isUndone ? 'undo' : progress.stage;
-    const risk = underWay.isGated ? await gatekeeper.riskOf() : undefined;
+    const risk = underWay.isGated
+      ? await gatekeeper.riskOf(underWay.groups.map(({ namespace }) => namespace))
+      : undefined;
     if (risk !== undefined)
-      return this.#pause(`slot ${progress.slot + 1} lets pods wait, and can't go on ${risk}`);
-    const known = this.#collected;
-    this.#collected = undefined;
+      return this.#pause(`slot ${progress.slot + 1} gates pods and cannot continue ${risk}`);
     try {
-      await within(this.#tools, underWay, known, (hands, open) => this.#go(hands, open, underWay, stage));
+      await within(this.#tools, underWay, known, (hands, openGate) =>
+        moveBatch(this.#tools, hands, underWay, stage, openGate),
+      );
+      this.#conflicts = 0;
     } catch (error) {
       if (!(error instanceof Stuck)) throw error;
+      if (error instanceof Conflict && this.#retries(error)) return;
       await tell(this.#tools, ofSlot(underWay.groups, 'Paused', error.message));
       return this.#pause(error.message);
     }
   }
 
-  /** Judges the slot on the cluster of now, and writes down what is about to be done before any of it is. */
-  async #begin(slot: number, known: Collected): Promise<void> {
-    const { journal, gatekeeper, lease } = this.#tools;
-    const { slots, options, prices, network = {} } = journal.commission;
-    const collected = await withoutEnding(this.#tools, known);
-    const { snapshot } = read(collected, prices, 'the cluster');
-    const [broken, ...others] = brokenBy([slots[slot]], withNetwork(snapshot, network), options);
-    if (broken !== undefined) {
-      const more = others.length > 0 ? ` (and ${others.length} more)` : '';
-      return this.#pause(`the plan no longer fits the cluster: ${broken.message}${more}`);
-    }
-    const groups = await this.#groups(slot, collected, await gatekeeper.objection());
-    await lease.hold();
-    this.#collected = collected;
-    await journal.write({ stage: 'arrive' }, { groups, isGated: groups.some(({ way }) => way !== 'adopt') });
+  /** Journals the batch before any of it is done. */
+  async #begin({ moves, collected, ungated }: Batch): Promise<void> {
+    const { kube, journal, lease } = this.#tools;
+    const { run, slot, moved = 0, batches = 0 } = journal.progress;
+    const rest = movesOf(journal.commission.slots.slice(slot));
+    // Sources too: an autoscaler would evict their pods without replacements, onto the room that the plan needs.
+    const involved = new Set(rest.flatMap(({ from, to }) => [from, to]));
+    await shield(
+      kube,
+      run,
+      collected.all('Node').filter(({ metadata }) => involved.has(metadata?.name ?? '')),
+    );
+    // A real node differs from its catalogue entry, so the batch is judged again.
+    if (
+      await openNodes(
+        this.#tools,
+        journal.commission.slots[slot].moves.slice(moved).map(({ to }) => to),
+      )
+    )
+      return;
+    const groups = groupsOf(
+      moves,
+      `${run}/${lease.epoch}.${batches}`,
+      collected,
+      ungated,
+      this.#reconciler.contested,
+    );
+    const earlier = moved > 0 ? slotGroups(journal.underWay) : [];
+    await journal.write(
+      { stage: 'arrive', batches: batches + 1 },
+      { groups, earlier, isGated: groups.some(({ way }) => way !== 'adopt') },
+    );
+    await this.finishSlot(false, collected);
   }
 
-  async #groups(slot: number, collected: Collected, ungated: string | undefined): Promise<Group[]> {
-    const { journal, lease } = this.#tools;
-    try {
-      const { moves } = journal.commission.slots[slot];
-      return groupsOf(moves, `${this.#id}/${lease.epoch}.${slot}`, collected, ungated, this.#contested);
-    } catch (error) {
-      if (!(error instanceof Failure)) throw error;
-      return this.#pause(error.message);
-    }
+  #retries(conflict: Conflict): boolean {
+    const { journal, say } = this.#tools;
+    if (conflict instanceof Overruled) this.#reconciler.contested.add(conflict.deployment);
+    else if (journal.commission.approval?.isStrict) return false;
+    else if (conflict instanceof Irreplaceable)
+      this.#reconciler.refused.set(conflict.controller, conflict.message);
+    else if (++this.#conflicts >= MAX_CONFLICTS) return false;
+    say(
+      `Undid the moves under way: ${conflict.message}${conflict instanceof Overruled ? '. Switching to adoption' : ''}`,
+    );
+    return true;
   }
 
-  /** Uids of Deployments whose replicas somebody else keeps setting. */
-  readonly #contested = new Set<string | undefined>();
-  /** The lists from which watches go on; used once. */
-  #collected: Collected | undefined;
-
-  /** @param open the gate */
-  async #go(hands: Hands, open: () => Promise<void>, { groups }: UnderWay, from: Stage): Promise<void> {
-    const { kube, journal, patience, say } = this.#tools;
-    const { slot } = journal.progress;
-    const { emptied } = journal.commission.slots[slot];
-    if (from === 'undo') return this.#undo(hands, groups);
-    if (from === 'arrive') {
-      try {
-        await cordon(kube, this.#id, emptied);
-        await settleAll(hands, groups, 'arrive', patience);
-      } catch (error) {
-        if (!(error instanceof Stuck)) throw error;
-        await this.#undo(hands, groups);
-        await tell(this.#tools, ofSlot(groups, 'TakenBack', error.message));
-        if (!(error instanceof Overruled)) return this.#pause(error.message);
-        say(`${error.message}: we make its new copies ourselves`);
-        this.#contested.add(error.deployment);
-        return;
-      }
-      // From here on there is only forward.
-      await journal.write({ stage: 'leave' });
-    }
-    await settleAll(hands, groups, 'leave', patience);
-    await open();
-    await settled(hands, groups, emptied);
-    await detached(hands, emptied);
-    await journal.write({ slot: slot + 1, stage: undefined });
-    await tell(this.#tools, [
-      ...ofSlot(groups, 'Moved'),
-      ...ofNodes(emptied, 'Emptied', 'its replicas have moved; it stays cordoned'),
-    ]);
-  }
-
-  /** New copies go, and the slot is as it was. */
-  async #undo(hands: Hands, groups: readonly Group[]): Promise<void> {
-    const { kube, journal, patience, say } = this.#tools;
-    const { slot } = journal.progress;
-    await journal.write({ stage: 'undo' });
-    // What was recreated and goes back needs its old node.
-    await uncordon(kube, this.#id, journal.commission.slots[slot].emptied);
-    try {
-      await settleAll(hands, groups, 'undo', patience);
-    } catch (error) {
-      if (!(error instanceof Stuck)) throw error;
-      return this.#pause(`what had begun can't be taken back yet: ${error.message}`);
-    }
-    for (const line of returned(hands.pods.all, groups)) say(line);
-    await journal.write({ stage: undefined }, null);
-    SLOTS_TAKEN_BACK.add();
+  async #heedPause(): Promise<void> {
+    if (await this.#tools.journal.isPauseWished()) await this.#pause('somebody asked for it');
   }
 
   #pause(why: string): Promise<never> {

@@ -2,14 +2,13 @@ import type { Kinds } from '../../src/kubernetes/kinds.ts';
 import { type Collected, collect } from '../cluster/collect.ts';
 import { Mirror } from '../cluster/mirror.ts';
 import { listPath, objectPath } from '../cluster/resources.ts';
-import type { Hands } from './act/act.ts';
 import { Gate } from './act/gate.ts';
 import { releaseStranded } from './act/release-gated.ts';
+import type { Hands, Tools } from './context.ts';
 import { surgeOf, surgePatch } from './decide/scale/surge-mark.ts';
 import { Stuck } from './errors.ts';
 import type { UnderWay } from './journal/journal.ts';
 import type { Group } from './plan/group.ts';
-import type { Tools } from './run.ts';
 
 /**
  * Works on a slot with watches, and behind the gate where it was begun there. Whatever happens, no gate stays behind a client that lives.
@@ -28,7 +27,15 @@ export async function within(
   const [pods, deployments, nodes] = [mirror('Pod'), mirror('Deployment'), mirror('Node')];
   const seen = { pods, deployments, nodes, sentAway: new Set<string>(), steered: new Map<string, string>() };
   const attachments = collected.all('VolumeAttachment');
-  const hands: Hands = { kube, lease, run, say, attachments, ...seen };
+  const hands: Hands = {
+    kube,
+    lease,
+    run,
+    say,
+    attachments,
+    unpin: journal.commission.prices.unpin,
+    ...seen,
+  };
   const end = new AbortController();
   const following = [pods, deployments, nodes].map((each) => each.follow(kube, end.signal));
   const { api } = gatekeeper;

@@ -23,6 +23,13 @@ spec:
           annotations:
             summary: Nobody would let new pods go if a client died while it moves replicas
             description: Look at the Deployment restow-sweeper. Until it runs, replicas are moved without gates.
+        - alert: RestowRunAbandoned
+          expr: max(restow_run_abandoned) == 1
+          for: 1m
+          labels: { severity: warning }
+          annotations:
+            summary: A run has lost its client
+            description: The sweeper undoes the moves under way. Then run `kubectl restow resume`, `rollback` or `abort`.
         - alert: RestowRunPaused
           expr: max(restow_run_paused) == 1
           for: 15m

@@ -12,11 +12,42 @@ function pathOf({ apiVersion, kind, metadata: { name, namespace } }: Manifest): 
   return `${api}${scope}/${PLURALS[kind] ?? `${kind.toLowerCase()}s`}/${name}`;
 }
 
-/** Whether the API server has MutatingAdmissionPolicy as it is since 1.36. */
+/** The API version of MutatingAdmissionPolicy: v1 since 1.36, v1beta1 where 1.34 or 1.35 enable it. */
+export async function policyVersion(kube: Kube): Promise<string | undefined> {
+  for (const version of ['v1', 'v1beta1']) {
+    const known = await kube
+      .get<{ resources?: { name: string }[] }>(`/apis/admissionregistration.k8s.io/${version}`)
+      .catch(throwUnless(404));
+    if (known?.resources?.some(({ name }) => name === 'mutatingadmissionpolicies')) return version;
+  }
+  return undefined;
+}
+
 export async function hasPolicies(kube: Kube): Promise<boolean> {
-  const api = '/apis/admissionregistration.k8s.io/v1';
-  const known = await kube.get<{ resources: { name: string }[] }>(api).catch(throwUnless(404));
-  return known?.resources.some(({ name }) => name === 'mutatingadmissionpolicies') ?? false;
+  return (await policyVersion(kube)) !== undefined;
+}
+
+/** Bindings of the agent and the sweeper that an earlier `install` made, and that are not among `wanted`. */
+export async function staleBindings(
+  kube: Kube,
+  accounts: readonly string[],
+  wanted: readonly Manifest[],
+): Promise<Manifest[]> {
+  const apiVersion = 'rbac.authorization.k8s.io/v1';
+  const kept = new Set(wanted.map(pathOf));
+  const found: Manifest[] = [];
+  for (const kind of ['ClusterRoleBinding', 'RoleBinding']) {
+    const { items } = await kube.get<{ items: (Manifest & { roleRef: { name: string } })[] }>(
+      `/apis/${apiVersion}/${kind.toLowerCase()}s`,
+    );
+    for (const { metadata, roleRef } of items)
+      if (
+        roleRef.name.startsWith('restow-') &&
+        accounts.some((account) => metadata.name === roleRef.name.replace('restow', account))
+      )
+        found.push({ apiVersion, kind, metadata });
+  }
+  return found.filter((each) => !kept.has(pathOf(each)));
 }
 
 /** Server-side apply: what is there already becomes as it is stated, and again changes nothing. */

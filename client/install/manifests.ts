@@ -18,6 +18,7 @@ export interface Manifest {
 interface Rule {
   readonly apiGroups: readonly string[];
   readonly resources: readonly string[];
+  readonly resourceNames?: readonly string[];
   readonly verbs: readonly string[];
 }
 
@@ -32,14 +33,22 @@ const PLANNER: Rule[] = [...Map.groupBy(Object.entries(KINDS), ([, { group }]) =
   }),
 );
 
-/** Carries plans out. It can't make a pod, nor read a secret. */
-const EXECUTOR: Rule[] = [
-  { apiGroups: [''], resources: ['pods'], verbs: ['watch', 'patch'] },
-  { apiGroups: [''], resources: ['pods/status'], verbs: ['patch'] },
-  { apiGroups: [''], resources: ['pods/eviction'], verbs: ['create'] },
+/** For `plan`: minimum sizes and limits of node groups. */
+const NODE_GROUPS: Rule[] = [
+  {
+    apiGroups: [''],
+    resources: ['configmaps'],
+    resourceNames: ['cluster-autoscaler-status'],
+    verbs: ['get'],
+  },
+  { apiGroups: ['karpenter.sh'], resources: ['nodepools'], verbs: ['list'] },
+];
+
+/** What a run needs across the cluster, wherever the pods are that it moves. */
+const COORDINATOR: Rule[] = [
+  { apiGroups: [''], resources: ['pods'], verbs: ['watch'] },
   { apiGroups: [''], resources: ['nodes'], verbs: ['get', 'watch', 'patch'] },
-  { apiGroups: ['apps'], resources: ['deployments'], verbs: ['watch', 'patch'] },
-  { apiGroups: ['apps'], resources: ['statefulsets'], verbs: ['get'] },
+  { apiGroups: ['apps'], resources: ['deployments'], verbs: ['watch'] },
   { apiGroups: ['events.k8s.io'], resources: ['events'], verbs: ['create'] },
   { apiGroups: ['admissionregistration.k8s.io'], resources: ['mutatingadmissionpolicies'], verbs: ['get'] },
   {
@@ -47,6 +56,14 @@ const EXECUTOR: Rule[] = [
     resources: ['mutatingadmissionpolicybindings'],
     verbs: ['create', 'list', 'delete'],
   },
+];
+
+/** What it needs in each namespace whose pods it moves. It can neither create a pod nor read a secret. */
+const MOVER: Rule[] = [
+  { apiGroups: [''], resources: ['pods', 'pods/status'], verbs: ['patch'] },
+  { apiGroups: [''], resources: ['pods/eviction'], verbs: ['create'] },
+  { apiGroups: ['apps'], resources: ['deployments'], verbs: ['patch'] },
+  { apiGroups: ['apps'], resources: ['statefulsets'], verbs: ['get'] },
 ];
 
 /** Only where pods are adopted: whoever may make pods in a namespace may use all that pods of it may. */
@@ -75,9 +92,28 @@ const DOCTOR: Rule[] = [
 /** Only for `apply --emptied karpenter`: to delete a Node is to end its machine. */
 const REMOVER: Rule[] = [{ apiGroups: [''], resources: ['nodes'], verbs: ['delete'] }];
 
-/** Lets pods go whose client died, and no more. */
-const SWEEPER: Rule[] = [
-  { apiGroups: [''], resources: ['pods'], verbs: ['list', 'patch'] },
+/** Only for `apply --open karpenter`. */
+const PROVISIONER: Rule[] = [
+  { apiGroups: ['karpenter.sh'], resources: ['nodepools'], verbs: ['list'] },
+  { apiGroups: ['karpenter.sh'], resources: ['nodeclaims'], verbs: ['create', 'get', 'delete'] },
+];
+
+/** For the sweeper to remove the nodes that an abandoned run opened. */
+const DEPROVISIONER: Rule[] = [
+  { apiGroups: ['karpenter.sh'], resources: ['nodeclaims'], verbs: ['get', 'delete'] },
+];
+
+/** What the sweeper needs in each namespace: to release pods, delete copies and end surges. */
+const CLEANER: Rule[] = [
+  { apiGroups: [''], resources: ['pods'], verbs: ['patch', 'delete'] },
+  { apiGroups: ['apps'], resources: ['deployments'], verbs: ['patch'] },
+];
+
+/** What it needs across the cluster. */
+const MONITOR: Rule[] = [
+  { apiGroups: [''], resources: ['pods'], verbs: ['list'] },
+  { apiGroups: [''], resources: ['nodes'], verbs: ['get', 'list', 'patch'] },
+  { apiGroups: ['apps'], resources: ['deployments'], verbs: ['list'] },
   { apiGroups: ['admissionregistration.k8s.io'], resources: ['mutatingadmissionpolicies'], verbs: ['get'] },
   {
     apiGroups: ['admissionregistration.k8s.io'],
@@ -92,6 +128,7 @@ const FOLLOWER: Rule[] = [{ apiGroups: [''], resources: ['configmaps'], verbs: [
 /** For our own namespace: who sweeps, and whether there is a run. */
 const ELECTOR: Rule[] = [
   { apiGroups: [''], resources: ['configmaps'], verbs: ['get'] },
+  { apiGroups: [''], resources: ['configmaps'], resourceNames: ['restow-run'], verbs: ['patch'] },
   { apiGroups: ['coordination.k8s.io'], resources: ['leases'], verbs: ['create', 'get', 'update'] },
 ];
 
@@ -126,11 +163,18 @@ const POLICY_MANIFEST: Manifest = {
 
 const ROLES = {
   planner: role('restow-planner', PLANNER),
-  executor: role('restow-executor', EXECUTOR),
+  'node-groups': role('restow-node-groups', NODE_GROUPS),
+  executor: role('restow-executor', [...COORDINATOR, ...MOVER]),
+  coordinator: role('restow-coordinator', COORDINATOR),
+  mover: role('restow-mover', MOVER),
   adopter: role('restow-adopter', ADOPTER),
   doctor: role('restow-doctor', DOCTOR),
   remover: role('restow-remover', REMOVER),
-  sweeper: role('restow-sweeper', SWEEPER),
+  sweeper: role('restow-sweeper', [...MONITOR, ...CLEANER]),
+  monitor: role('restow-monitor', MONITOR),
+  cleaner: role('restow-cleaner', CLEANER),
+  provisioner: role('restow-provisioner', PROVISIONER),
+  deprovisioner: role('restow-deprovisioner', DEPROVISIONER),
 };
 /** Bound in our own namespace alone. */
 const OWN_ROLES = {
@@ -140,26 +184,53 @@ const OWN_ROLES = {
 };
 export type RoleName = keyof typeof ROLES | keyof typeof OWN_ROLES;
 
+/** Bound in each namespace that the agent or the sweeper covers. */
+const PER_NAMESPACE: readonly RoleName[] = ['mover', 'adopter', 'cleaner'];
+
+export function isPerNamespace(resource: string, verb: string): boolean {
+  return [...MOVER, ...ADOPTER].some(
+    ({ resources, verbs }) => resources.includes(resource) && verbs.includes(verb),
+  );
+}
+
 /** Of a person. */
-const EXECUTING: readonly RoleName[] = ['planner', 'executor', 'adopter', 'doctor', 'keeper', 'follower'];
+const EXECUTING: readonly RoleName[] = [
+  'planner',
+  'node-groups',
+  'executor',
+  'adopter',
+  'doctor',
+  'keeper',
+  'follower',
+];
 
 /** In the order in which they are made. */
 export function manifests({
   hasPolicies,
   subjects,
   mayDeleteNodes = false,
+  mayOpenNodes = false,
+  policyVersion = 'v1',
 }: {
   hasPolicies: boolean;
   subjects: readonly Subject[];
   mayDeleteNodes?: boolean | undefined;
+  mayOpenNodes?: boolean | undefined;
+  policyVersion?: string | undefined;
 }): Manifest[] {
   const restricted = { 'pod-security.kubernetes.io/enforce': 'restricted' };
-  const names: readonly RoleName[] = mayDeleteNodes ? [...EXECUTING, 'remover'] : EXECUTING;
+  const names: readonly RoleName[] = [
+    ...EXECUTING,
+    ...(mayDeleteNodes ? ['remover' as const] : []),
+    ...(mayOpenNodes ? ['provisioner' as const] : []),
+  ];
   return [
     { apiVersion: 'v1', kind: 'Namespace', metadata: { name: NAMESPACE, labels: restricted } },
     ...Object.values({ ...ROLES, ...OWN_ROLES }),
     ...(subjects.length === 0 ? [] : bindings('restow', names, subjects)),
-    ...(hasPolicies ? [POLICY_MANIFEST] : []),
+    ...(hasPolicies
+      ? [{ ...POLICY_MANIFEST, apiVersion: `admissionregistration.k8s.io/${policyVersion}` }]
+      : []),
   ];
 }
 
@@ -174,18 +245,20 @@ export function bindings(
   owner: string,
   names: readonly RoleName[],
   subjects: readonly Subject[],
+  namespaces: readonly string[] = ['*'],
 ): Manifest[] {
-  return names.map((name) => {
-    const isOwn = name in OWN_ROLES;
-    return {
+  return names.flatMap((name) => {
+    const isScoped = PER_NAMESPACE.includes(name) && !namespaces.includes('*');
+    const scopes = name in OWN_ROLES ? [NAMESPACE] : isScoped ? namespaces : [undefined];
+    return scopes.map((namespace) => ({
       apiVersion: `${RBAC}/v1`,
-      kind: isOwn ? 'RoleBinding' : 'ClusterRoleBinding',
-      metadata: { name: `${owner}-${name}`, ...(isOwn && { namespace: NAMESPACE }) },
+      kind: namespace === undefined ? 'ClusterRoleBinding' : 'RoleBinding',
+      metadata: { name: `${owner}-${name}`, ...(namespace !== undefined && { namespace }) },
       roleRef: { apiGroup: RBAC, kind: 'ClusterRole', name: `restow-${name}` },
       subjects: subjects.map((subject) => ({
         ...subject,
         ...(subject.kind !== 'ServiceAccount' && { apiGroup: RBAC }),
       })),
-    };
+    }));
   });
 }

@@ -10,23 +10,32 @@ const CONFIG = '/etc/restow';
 const CONFIG_FILE = 'agent.yaml';
 /** Of a Secret that the administrator makes: the service's key never passes through here. */
 const KEY_SECRET = { name: 'restow-service', key: 'api-key' };
+const TOKEN_SECRET = { name: 'restow-extender', key: 'token' };
 
-/** Node alone takes some 110 MB. */
-const SWEEPING = { requests: { cpu: '20m', memory: '128Mi' }, limits: { memory: '256Mi' } };
+/** Node alone takes some 110 MB. Cleaning up lists all pods. */
+const SWEEPING = { requests: { cpu: '20m', memory: '128Mi' }, limits: { memory: '1Gi' } };
 /** With all objects of a large cluster. */
 const EXECUTING = { requests: { cpu: '50m', memory: '512Mi' }, limits: { memory: '2Gi' } };
 
 interface Running {
   /** Of `client/Dockerfile`. */
   readonly image: string;
+  readonly mayOpenNodes?: boolean | undefined;
   /** The agent's config, and its text; without it there is no agent. */
   readonly agent?:
     | { readonly config: Pick<AgentConfig, 'policy' | 'terms'>; readonly text: string }
     | undefined;
 }
 
-export function workloads({ image, agent }: Running): Manifest[] {
-  const sweeper = program('restow-sweeper', image, ['sweeper', 'elector']);
+export function workloads({ image, agent, mayOpenNodes }: Running): Manifest[] {
+  const namespaces = agent?.config.policy.namespaces ?? ['*'];
+  const opens = mayOpenNodes || agent?.config.terms.open === 'karpenter';
+  const sweeper = program(
+    'restow-sweeper',
+    image,
+    ['monitor', 'cleaner', 'elector', ...(opens ? ['deprovisioner' as const] : [])],
+    namespaces,
+  );
   const selector = { 'app.kubernetes.io/part-of': 'restow' };
   const service = {
     apiVersion: 'v1',
@@ -37,7 +46,8 @@ export function workloads({ image, agent }: Running): Manifest[] {
   if (agent === undefined) return [...sweeper, service];
   const { config, text } = agent;
   const roles: RoleName[] = [
-    ...(['planner', 'executor', 'keeper'] as const),
+    ...(['planner', 'coordinator', 'mover', 'keeper'] as const),
+    ...(config.terms.open === 'karpenter' ? ['provisioner' as const] : []),
     ...(config.policy.adopt ? ['adopter' as const] : []),
     ...(config.terms.emptied === 'karpenter' ? ['remover' as const] : []),
   ];
@@ -49,20 +59,31 @@ export function workloads({ image, agent }: Running): Manifest[] {
       metadata: { name: 'restow-agent-config', namespace: NAMESPACE },
       data: { [CONFIG_FILE]: text },
     },
-    ...program('restow-agent', image, roles, text),
+    ...program('restow-agent', image, roles, namespaces, text),
     service,
   ];
 }
 
 /** Two pods under an account of their own, as the Pod Security Standard "restricted" wants them. */
-function program(name: string, image: string, roles: readonly RoleName[], config?: string): Manifest[] {
+function program(
+  name: string,
+  image: string,
+  roles: readonly RoleName[],
+  namespaces: readonly string[],
+  config?: string,
+): Manifest[] {
   const metadata = { name, namespace: NAMESPACE };
   const labels = { 'app.kubernetes.io/name': name, 'app.kubernetes.io/part-of': 'restow' };
   const selector = { matchLabels: { 'app.kubernetes.io/name': name } };
   const container = {
     name: 'restow',
     image,
-    args: ['agent', ...(config === undefined ? [] : ['--config', `${CONFIG}/${CONFIG_FILE}`])],
+    args: [
+      'agent',
+      ...(config === undefined
+        ? ['--namespaces', namespaces.join()]
+        : ['--config', `${CONFIG}/${CONFIG_FILE}`]),
+    ],
     ports: [{ name: 'http', containerPort: PORT }],
     livenessProbe: { httpGet: { path: '/healthz', port: 'http' }, initialDelaySeconds: 10 },
     readinessProbe: { httpGet: { path: '/readyz', port: 'http' }, timeoutSeconds: 5 },
@@ -72,8 +93,14 @@ function program(name: string, image: string, roles: readonly RoleName[], config
       readOnlyRootFilesystem: true,
       capabilities: { drop: ['ALL'] },
     },
+    env: Object.entries({
+      RESTOW_EXTENDER_TOKEN: TOKEN_SECRET,
+      ...(config !== undefined && { RESTOW_API_KEY: KEY_SECRET }),
+    }).map(([variable, secret]) => ({
+      name: variable,
+      valueFrom: { secretKeyRef: { ...secret, optional: true } },
+    })),
     ...(config !== undefined && {
-      env: [{ name: 'RESTOW_API_KEY', valueFrom: { secretKeyRef: { ...KEY_SECRET, optional: true } } }],
       volumeMounts: [{ name: 'config', mountPath: CONFIG, readOnly: true }],
     }),
   };
@@ -100,7 +127,7 @@ function program(name: string, image: string, roles: readonly RoleName[], config
     .digest('hex');
   return [
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata },
-    ...bindings(name, roles, [{ kind: 'ServiceAccount', name, namespace: NAMESPACE }]),
+    ...bindings(name, roles, [{ kind: 'ServiceAccount', name, namespace: NAMESPACE }], namespaces),
     {
       apiVersion: 'apps/v1',
       kind: 'Deployment',

@@ -1,6 +1,7 @@
 import { formatMoney, money } from '../../src/model/decimal.ts';
 import { byName, countReplicas, countsOf, occupiedNodes, sortedRecord } from '../../src/model/placement.ts';
 import type { Plan } from '../../src/model/plan.ts';
+import { nodesToRemove } from '../../src/model/removable.ts';
 import { type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
 import { replicasByNode } from '../cluster/replicas-by-node.ts';
 
@@ -42,7 +43,9 @@ export interface EmptiedNode {
 export function verify(plan: Plan, snapshot: Snapshot): Verification {
   const running = replicasByNode(snapshot);
   const existing = new Set(snapshot.nodes.map(({ name }) => name));
-  const emptied = [...new Set(plan.slots.flatMap((slot) => slot.emptied))].sort(byName);
+  const emptied = [
+    ...new Set(plan.slots.flatMap((slot) => slot.emptied)).intersection(new Set(nodesToRemove(plan))),
+  ].sort(byName);
   const states = emptied.map((node): EmptiedNode => {
     const replicas = running.get(node) ?? 0;
     return { node, state: replicas > 0 ? 'in-use' : existing.has(node) ? 'empty' : 'gone', replicas };

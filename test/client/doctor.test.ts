@@ -5,6 +5,7 @@ import { blockingBudgets } from '../../client/doctor/budgets.ts';
 import { diagnose } from '../../client/doctor/diagnose.ts';
 import type { Finding } from '../../client/doctor/finding.ts';
 import { clusterAutoscalers, deschedulers, karpenterNodes } from '../../client/doctor/node-movers.ts';
+import { pinnedShare } from '../../client/doctor/pinned.ts';
 import { nodesWithoutPrice } from '../../client/doctor/prices.ts';
 import { fullQuotas } from '../../client/doctor/quotas.ts';
 import { remnants } from '../../client/doctor/remnants.ts';
@@ -67,6 +68,7 @@ const OF_CLUSTER: [(seen: Seen) => Finding[], Seen, string[], Seen][] = [
     ['warning Workload shop/web'],
     cluster(...WEB, budget('a', { minAvailable: 2 })),
   ],
+  [pinnedShare, cluster(...WEB, pod('bare', 'n1')), ['info Workload shop/bare'], cluster(...WEB)],
   [fullQuotas, cluster(...WEB, quota('2500m')), ['warning Workload shop/web'], cluster(...WEB, quota('3'))],
   [ownedReplicas, cluster(...WEB, autoscaler), ['info Deployment shop/web'], cluster(...WEB)],
   [
@@ -105,7 +107,7 @@ const SERVER: Server = {
   webhooks: [],
 };
 const OF_SERVER: [(server: Server) => Finding[], Partial<Server>, Finding['severity'], Partial<Server>][] = [
-  [oldVersion, { version: 'v1.22.17-eks-1' }, 'error', { version: 'v1.23.0' }],
+  [oldVersion, { version: 'v1.26.17-eks-1' }, 'error', { version: 'v1.27.0' }],
   [notInstalled, { isInstalled: false }, 'error', { isInstalled: undefined }],
   [withoutPolicy, { policy: 'unknown' }, 'info', { policy: undefined }],
   [withoutPolicy, { policy: 'absent' }, 'warning', { policy: 'absent', isInstalled: false }],
@@ -186,4 +188,10 @@ describe('a webhook without an endpoint', () => {
 test('the worst comes first', () => {
   const found = diagnose({ ...SERVER, run: '1a2b' }, cluster(...WEB, autoscaler, node('n3')));
   expect(found.map(({ severity }) => severity)).toEqual(['error', 'warning', 'info']);
+});
+
+test('the pinned share is that of the bill', () => {
+  expect(pinnedShare(cluster(...WEB, pod('bare', 'n1')))[0].reason).toMatch(
+    /1 of 2 nodes, 50 % of the bill.*bare-pod/,
+  );
 });

@@ -7,7 +7,7 @@ import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { afterAll, expect, test } from 'vitest';
 import { Kube } from '../../client/cluster/kube.ts';
 import { Mirror } from '../../client/cluster/mirror.ts';
-import type { Hands } from '../../client/execute/act/act.ts';
+import type { Hands } from '../../client/execute/context.ts';
 import { settleAll } from '../../client/execute/control-loop.ts';
 import { Interrupted, type Lease } from '../../client/execute/journal/lease.ts';
 import type { Group } from '../../client/execute/plan/group.ts';
@@ -15,6 +15,7 @@ import { MOVE } from '../../src/kubernetes/annotations.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'restow-settle-'));
 afterAll(() => rmSync(folder, { recursive: true }));
+const CHEAP = { metadata: { name: 'cheap' }, status: { conditions: [{ type: 'Ready', status: 'True' }] } };
 const PATIENCE = { ready: 60_000, eviction: 60_000 };
 
 function groupOf(name: string): Group {
@@ -62,7 +63,7 @@ function handsWith(pods: readonly Pod[], assert: () => void): Hands {
     run: 'run',
     pods: new Mirror('/api/v1/pods', pods, '1'),
     deployments: new Mirror<Deployment>('/apis/apps/v1/deployments', [], '1'),
-    nodes: new Mirror<Node>('/api/v1/nodes', [], '1'),
+    nodes: new Mirror<Node>('/api/v1/nodes', [CHEAP], '1'),
     attachments: [],
     sentAway: new Set(),
     steered: new Map(),

@@ -1,8 +1,16 @@
 import type { Pod } from 'kubernetes-types/core/v1';
-import { DELETION_COST, LOWEST_COST } from '../../client/execute/decide/adopt/steps.ts';
 import type { Observed, Step } from '../../client/execute/decide/step.ts';
 import { GATE } from '../../client/execute/names.ts';
-import { controllerOf, isGated, isLive, isReady, moveOf, uidOf } from '../../client/execute/observe/pods.ts';
+import {
+  controllerOf,
+  DELETION_COST,
+  isGated,
+  isLive,
+  isReady,
+  LOWEST_COST,
+  moveOf,
+  uidOf,
+} from '../../client/execute/observe/pods.ts';
 import type { Group } from '../../client/execute/plan/group.ts';
 import { MOVE } from '../../src/kubernetes/annotations.ts';
 import type { Random } from '../generate/random.ts';

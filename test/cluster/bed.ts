@@ -2,7 +2,7 @@ import type { Snapshot } from '../../src/model/snapshot.ts';
 import { clear } from './clear.ts';
 import { inventory, leftovers } from './judge/leftovers.ts';
 import { install } from './runs/run.ts';
-import { bringToLife } from './scene.ts';
+import { bringToLife, type Customize } from './scene.ts';
 import { type Cluster, type ClusterOptions, startCluster } from './start.ts';
 
 /**
@@ -17,11 +17,15 @@ export class Bed {
     this.#options = options;
   }
 
-  async play<Result>(snapshot: Snapshot, act: (cluster: Cluster) => Promise<Result>): Promise<Result> {
+  async play<Result>(
+    snapshot: Snapshot,
+    act: (cluster: Cluster) => Promise<Result>,
+    customize?: Customize,
+  ): Promise<Result> {
     this.#made ??= await this.#make();
     const { cluster } = this.#made;
     try {
-      await bringToLife(cluster, snapshot);
+      await bringToLife(cluster, snapshot, {}, customize);
       return await act(cluster);
     } finally {
       const [left] = await this.#tidy().catch((error: Error) => [error.message]);

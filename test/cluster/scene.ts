@@ -4,6 +4,16 @@ import type { Api, KubernetesObject, List } from './api.ts';
 import { isReady, type Pod } from './pods.ts';
 import { ALIVE, type Cluster } from './start.ts';
 
+interface WorkloadSpec {
+  [field: string]: unknown;
+  template: {
+    metadata: { labels: object; annotations: Record<string, string> };
+    spec: Record<string, unknown>;
+  };
+}
+/** Edits the spec of a Deployment or StatefulSet before it is created. */
+export type Customize = (spec: WorkloadSpec, name: string) => void;
+
 /**
  * Brings a snapshot to life in a cluster that has no nodes yet: its nodes, a Deployment for each workload (a StatefulSet for one of mode
  * `recreate`) and its budgets, with every pod Ready on the node where the snapshot has it. Of the rest of the snapshot only affinity is made.
@@ -13,11 +23,14 @@ export async function bringToLife(
   cluster: Cluster,
   snapshot: Snapshot,
   annotations: Record<string, string> = {},
+  customize: Customize = () => undefined,
 ): Promise<void> {
   const { api } = cluster;
   const namespaces = new Set(snapshot.workloads.map(({ namespace = 'default' }) => namespace));
   await Promise.all([...namespaces].map((name) => makeNamespace(api, name)));
-  await Promise.all(snapshot.workloads.map((workload) => makeWorkload(api, workload, annotations)));
+  await Promise.all(
+    snapshot.workloads.map((workload) => makeWorkload(api, workload, annotations, customize)),
+  );
   for (const { namespace = 'default', name, workloads, ...budget } of snapshot.disruptionBudgets ?? []) {
     const apps = workloads.map((ref) => ref.split('/').at(-1));
     const selector = { matchExpressions: [{ key: 'app', operator: 'In', values: apps }] };
@@ -52,7 +65,7 @@ export async function bringToLife(
 /** The API server gives it to every new node. */
 const NOT_READY = 'node.kubernetes.io/not-ready';
 
-function nodeObject({
+export function nodeObject({
   name,
   location,
   pricePerHour,
@@ -82,30 +95,36 @@ function nodeObject({
 }
 
 async function makeNamespace(api: Api, name: string): Promise<void> {
-  if (name !== 'default') await api.post('/api/v1/namespaces', { metadata: { name } });
+  if (!['default', 'kube-system'].includes(name))
+    await api.post('/api/v1/namespaces', { metadata: { name } });
   // Until it has one, pods are refused and asked for again ever later.
   const account = `/api/v1/namespaces/${name}/serviceaccounts/default`;
   await until(`${name} has a service account`, () => api.get(account).then(() => true));
 }
 
-async function makeWorkload(
+export async function makeWorkload(
   api: Api,
   workload: Workload,
   annotations: Record<string, string>,
+  customize: Customize,
 ): Promise<void> {
   const { namespace = 'default', name, requests, mode, affinity } = workload;
   const isStateful = mode === 'recreate';
   const labels = { app: name };
   const container = { name: 'main', image: `registry.example/${name}:1`, resources: { requests } };
-  const spec = {
+  const spec: WorkloadSpec = {
     replicas: nodesOf(workload).length,
     selector: { matchLabels: labels },
     template: {
-      metadata: { labels, annotations },
+      metadata: { labels, annotations: { ...annotations } },
       spec: { terminationGracePeriodSeconds: 5, containers: [container], ...(affinity && { affinity }) },
     },
-    ...(isStateful && { serviceName: name, podManagementPolicy: 'Parallel' }),
+    // With the default maxSurge, a slot would run in several batches.
+    ...(isStateful
+      ? { serviceName: name, podManagementPolicy: 'Parallel' }
+      : { strategy: { rollingUpdate: { maxSurge: '100%' } } }),
   };
+  customize(spec, name);
   const kind = isStateful ? 'statefulsets' : 'deployments';
   await api.post(`/apis/apps/v1/namespaces/${namespace}/${kind}`, { metadata: { name, labels }, spec });
 }
@@ -117,7 +136,7 @@ function nodesOf({ replicas }: Workload): string[] {
 }
 
 /** @returns how many pods there are */
-async function bindAll(api: Api, workloads: readonly Workload[]): Promise<number> {
+export async function bindAll(api: Api, workloads: readonly Workload[]): Promise<number> {
   const open = new Map(workloads.map((workload) => [workloadKey(workload), nodesOf(workload)]));
   const total = [...open.values()].reduce((sum, nodes) => sum + nodes.length, 0);
   await until(

@@ -1,37 +1,16 @@
-import { createHash } from 'node:crypto';
-import type { Deployment, ReplicaSet } from 'kubernetes-types/apps/v1';
-import type { Node, Pod } from 'kubernetes-types/core/v1';
-import type { VolumeAttachment } from 'kubernetes-types/storage/v1';
+import type { Pod } from 'kubernetes-types/core/v1';
 import { MOVE } from '../../../src/kubernetes/annotations.ts';
 import type { Kube, PatchOperation } from '../../cluster/kube.ts';
-import type { Mirror } from '../../cluster/mirror.ts';
 import { objectPath } from '../../cluster/resources.ts';
-import { DELETION_COST, LOWEST_COST } from '../decide/adopt/steps.ts';
+import type { Hands } from '../context.ts';
 import { surgePatch } from '../decide/scale/surge-mark.ts';
 import type { Step } from '../decide/step.ts';
-import type { Lease } from '../journal/lease.ts';
 import { GATE } from '../names.ts';
-import { podPath, uidOf } from '../observe/pods.ts';
+import { DELETION_COST, LOWEST_COST, podPath, uidOf } from '../observe/pods.ts';
 import type { Errand, Group } from '../plan/group.ts';
+import { hashLabelOf } from '../plan/group.ts';
 import { annotate, annotationPath } from './annotate.ts';
-
-/** What steps are made with. */
-export interface Hands {
-  readonly kube: Kube;
-  readonly lease: Lease;
-  readonly run: string;
-  readonly pods: Mirror<Pod>;
-  readonly deployments: Mirror<Deployment>;
-  readonly nodes: Mirror<Node>;
-  /** As they were when the slot began. */
-  readonly attachments: readonly VolumeAttachment[];
-  /** Uids of pods that we have sent away: a watch may say so only later. */
-  readonly sentAway: Set<string>;
-  /** Uids of pods that are being sent to a node, and which: a watch may say so only later. */
-  readonly steered: Map<string, string>;
-  /** To whoever waits with us. */
-  readonly say: (line: string) => void;
-}
+import { make } from './create-copy.ts';
 
 /**
  * One step, as one write or two. Each tests what it was decided on, so that it may be sent twice, late, or by two holders of the lease: then
@@ -54,7 +33,7 @@ export async function act(hands: Hands, group: Group, step: Step): Promise<void>
       return make(hands, group, step.errand, step.before);
     case 'adopt': {
       // The ReplicaSet takes what its selector selects. A second time changes nothing.
-      const path = '/metadata/labels/pod-template-hash';
+      const path = `/metadata/labels/${hashLabelOf(group)}`;
       return pods.put(
         await kube.patch(podPath(step.pod), [...sameUid(step.pod), { op: 'add', path, value: group.hash }]),
       );
@@ -66,7 +45,10 @@ export async function act(hands: Hands, group: Group, step: Step): Promise<void>
       return;
     case 'cheapen':
       return pods.put(
-        await kube.patch(podPath(step.pod), [...sameUid(step.pod), ...cost(step.pod, step.isCheap)]),
+        await kube.patch(podPath(step.pod), [
+          ...sameUid(step.pod),
+          ...deletionCostPatch(group, step.pod, step.isCheap),
+        ]),
       );
   }
 }
@@ -102,8 +84,8 @@ function sameUid(pod: Pod): PatchOperation[] {
 }
 
 /** Disruption budgets are the API server's to keep. Of a name that has come back, as a StatefulSet's does, only the old pod is meant. */
-export async function evict(kube: Kube, pod: Pod): Promise<void> {
-  await kube.create(`${podPath(pod)}/eviction`, {
+export async function evict(kube: Kube, pod: Pod, isDryRun = false): Promise<void> {
+  await kube.create(`${podPath(pod)}/eviction${isDryRun ? '?dryRun=All' : ''}`, {
     apiVersion: 'policy/v1',
     kind: 'Eviction',
     metadata: { name: pod.metadata?.name, namespace: pod.metadata?.namespace },
@@ -111,30 +93,10 @@ export async function evict(kube: Kube, pod: Pod): Promise<void> {
   });
 }
 
-function cost({ metadata }: Pod, isCheap: boolean): readonly PatchOperation[] {
-  return isCheap
-    ? annotate(metadata, DELETION_COST, LOWEST_COST)
-    : [{ op: 'remove', path: annotationPath(DELETION_COST) }];
-}
-
-/** Its name follows from the errand: made twice, the second is told that it exists (409). */
-export async function make(
-  { kube, pods }: Pick<Hands, 'kube' | 'pods'>,
-  { namespace, controller }: Group,
-  errand: Errand,
-  before = 0,
-): Promise<void> {
-  const set = await kube.get<ReplicaSet>(objectPath('ReplicaSet', namespace, controller.name));
-  const { metadata, spec } = set.spec?.template ?? {};
-  const { 'pod-template-hash': _, ...labels } = metadata?.labels ?? {};
-  const suffix = createHash('sha256').update(`${errand.id} ${before}`).digest('hex').slice(0, 8);
-  const pod = {
-    metadata: {
-      name: `${controller.name}-${suffix}`,
-      labels,
-      annotations: { ...metadata?.annotations, [MOVE]: errand.id },
-    },
-    spec: { ...spec, schedulingGates: [{ name: GATE }] },
-  };
-  pods.put(await kube.create(`/api/v1/namespaces/${namespace}/pods`, pod));
+export function deletionCostPatch({ errands }: Group, pod: Pod, isCheap: boolean): readonly PatchOperation[] {
+  const own = errands.find(({ uid, cost }) => uid === uidOf(pod) && cost !== LOWEST_COST)?.cost;
+  const cost = isCheap ? LOWEST_COST : own;
+  return cost === undefined
+    ? [{ op: 'remove', path: annotationPath(DELETION_COST) }]
+    : annotate(pod.metadata, DELETION_COST, cost);
 }

@@ -26,3 +26,12 @@ export function annotate(
     { op: 'add', path: annotationPath(name), value },
   ];
 }
+
+/** For an object that has annotations. Adds before it removes, because removing a missing key fails. */
+export function setAnnotation(name: string, value: string | undefined): PatchOperation[] {
+  const path = annotationPath(name);
+  return [
+    { op: 'add', path, value: value ?? '' },
+    ...(value === undefined ? [{ op: 'remove' as const, path }] : []),
+  ];
+}

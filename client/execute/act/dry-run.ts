@@ -5,11 +5,13 @@ import type { Kube } from '../../cluster/kube.ts';
 import { Mirror } from '../../cluster/mirror.ts';
 import { objectPath } from '../../cluster/resources.ts';
 import { surgePatch } from '../decide/scale/surge-mark.ts';
+import { Stuck } from '../errors.ts';
 import { type Commission, Journal } from '../journal/journal.ts';
 import { cordon } from '../nodes/cordon.ts';
 import { uidOf } from '../observe/pods.ts';
 import type { Group } from '../plan/group.ts';
-import { evict, make } from './act.ts';
+import { evict } from './act.ts';
+import { make } from './create-copy.ts';
 import { Gate } from './gate.ts';
 
 /** What a write would have met. */
@@ -43,13 +45,14 @@ export async function rehearse(
     try {
       await write();
     } catch (error) {
+      if (error instanceof Stuck) return void objections.push({ what, why: error.message, isPassing: false });
       if (!(error instanceof ApiError)) throw error;
       const why = [error.message, ...error.causes].join(' ');
       objections.push({ what, why, isPassing: isLater && error.status === 429 });
     }
   };
   await attempt('write the journal', () => Journal.begin(kube, commission, { run: RUN, epoch: 0, slot: 0 }));
-  for (const node of commission.slots[0].emptied)
+  for (const node of commission.slots[0]?.emptied ?? [])
     await attempt(`cordon ${node}`, () => cordon(kube, RUN, [node]));
   if (api !== undefined) await attempt('gate new pods', () => new Gate(kube, api, RUN, groups).bind());
   for (const group of groups) {

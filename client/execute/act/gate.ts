@@ -4,6 +4,7 @@ import type { Kube } from '../../cluster/kube.ts';
 import { Failure } from '../../terminal/failure.ts';
 import { GATE, NAMESPACE, POLICY } from '../names.ts';
 import type { Group } from '../plan/group.ts';
+import { hashLabelOf } from '../plan/group.ts';
 
 /** v1 since Kubernetes 1.36; 1.34 and 1.35 have v1beta1 where it is switched on. */
 const VERSIONS = ['v1', 'v1beta1'];
@@ -67,19 +68,17 @@ export class Gate {
     this.#kube = kube;
     this.#api = api;
     const gated = groups.filter(({ way }) => way !== 'adopt');
-    const sets = gated.filter(({ controller }) => controller.kind === 'StatefulSet');
-    const hashed = gated.filter((group) => !sets.includes(group));
-    const hashes = hashed.flatMap(({ hash }) => hash ?? []);
-    const ordinals = sets.flatMap(({ errands }) => errands.map((errand) => errand.name));
-    this.#bindings = [
-      {
-        name: `${POLICY}-${name}`,
-        label: 'pod-template-hash',
-        values: hashes,
-        namespaces: namespacesOf(hashed),
-      },
-      { name: `${POLICY}-${name}-sets`, label: ORDINAL, values: ordinals, namespaces: namespacesOf(sets) },
-    ].filter(({ namespaces }) => namespaces.length > 0);
+    const byLabel = Map.groupBy(gated, (group) =>
+      group.controller.kind === 'StatefulSet' ? ORDINAL : hashLabelOf(group),
+    );
+    this.#bindings = [...byLabel].map(([label, own], i) => ({
+      name: `${POLICY}-${name}-${i}`,
+      label,
+      values: own.flatMap(({ hash, errands }) =>
+        label === ORDINAL ? errands.map((each) => each.name) : (hash ?? []),
+      ),
+      namespaces: namespacesOf(own),
+    }));
   }
 
   /** Until an API server is seen to gate; with several of them, others may be later, which `nextSteps` knows. */

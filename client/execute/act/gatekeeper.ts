@@ -12,7 +12,7 @@ export interface GateWishes {
 }
 
 const NOBODY =
-  'without somebody to let them go if this client dies: run `kubectl restow sweep --every 10` in the cluster or `kubectl restow install --image IMAGE`, or take the risk with --unguarded';
+  'without a sweeper for its namespace: run `kubectl restow sweep --every 10` in the cluster or `kubectl restow install --image IMAGE`, or take the risk with --unguarded';
 
 /** After an outage sweepers need as long as we do to be heard of again. */
 const BACK_MS = 15_000;
@@ -36,20 +36,20 @@ export class Gatekeeper {
   }
 
   /** @returns why a slot that begins now can't gate pods, as `without …`; undefined when it can */
-  async objection(): Promise<string | undefined> {
-    return this.#wishes.adopt ? 'with --adopt' : this.riskOf();
+  async objection(namespaces: readonly string[] = []): Promise<string | undefined> {
+    return this.#wishes.adopt ? 'with --adopt' : this.riskOf(namespaces);
   }
 
   /** The same for a slot that was begun behind the gate: whatever the user says now, it needs it. */
-  async riskOf(): Promise<string | undefined> {
+  async riskOf(namespaces: readonly string[] = []): Promise<string | undefined> {
     if (this.api === undefined) return 'without admission policies';
-    return this.#wishes.unguarded || (await this.#isGuarded()) ? undefined : NOBODY;
+    return this.#wishes.unguarded || (await this.#isGuarded(namespaces)) ? undefined : NOBODY;
   }
 
-  async #isGuarded(): Promise<boolean> {
+  async #isGuarded(namespaces: readonly string[]): Promise<boolean> {
     const end = performance.now() + (this.#wasGuarded ? BACK_MS : 0);
     for (;;) {
-      this.#wasGuarded = await isSweeperAlive(this.#kube);
+      this.#wasGuarded = await isSweeperAlive(this.#kube, namespaces);
       if (this.#wasGuarded || performance.now() >= end) return this.#wasGuarded;
       await sleep(1000);
     }

@@ -1,9 +1,10 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import { throwUnlessOutdated } from '../../cluster/api-error.ts';
+import type { Hands } from '../context.ts';
 import { surgeOf } from '../decide/scale/surge-mark.ts';
 import { controllerOf, isGated, isLive } from '../observe/pods.ts';
 import type { Group } from '../plan/group.ts';
-import { act, type Hands } from './act.ts';
+import { act } from './act.ts';
 
 /**
  * Lets pods go that their owner wants to run and that are behind the gate when nobody decides about them any more: made in place of one that

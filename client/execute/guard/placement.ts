@@ -1,7 +1,7 @@
 import type { Pod } from 'kubernetes-types/core/v1';
-import type { Hands } from '../act/act.ts';
+import type { Hands } from '../context.ts';
 import type { Stage, Step } from '../decide/step.ts';
-import { nodeNamed } from '../observe/blockers.ts';
+import { nodeNamed } from '../observe/nodes.ts';
 import { uidOf } from '../observe/pods.ts';
 import type { Group } from '../plan/group.ts';
 import { lostLabels, type Obstacle, obstacleFor } from './room.ts';

@@ -41,6 +41,7 @@ export function lostLabels(pod: Pod, old: Pod): string[] {
   const labels: Record<string, string | undefined> = {
     ...pod.metadata?.labels,
     'pod-template-hash': old.metadata?.labels?.['pod-template-hash'],
+    'rollouts-pod-template-hash': old.metadata?.labels?.['rollouts-pod-template-hash'],
   };
   return Object.entries(old.metadata?.labels ?? {})
     .filter(([key, value]) => labels[key] !== value)

@@ -1,7 +1,6 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { Target } from '../../../src/model/options/target.ts';
 import type { Options } from '../../../src/model/options.ts';
-import type { Move } from '../../../src/model/plan.ts';
 import type { Terms } from '../../between/run-policy.ts';
 import { ApiError, throwUnless } from '../../cluster/api-error.ts';
 import type { Kube, PatchOperation } from '../../cluster/kube.ts';
@@ -10,15 +9,20 @@ import type { GivenPrices } from '../../cluster/prices-file.ts';
 import { Failure } from '../../terminal/failure.ts';
 import type { Stage } from '../decide/step.ts';
 import { NAMESPACE } from '../names.ts';
+import type { Approval, RunSlot } from '../plan/approval.ts';
 import type { Group } from '../plan/group.ts';
 import { LeaseLost } from './lease.ts';
 
 const PATH = `/api/v1/namespaces/${NAMESPACE}/configmaps`;
 const NAME = 'restow-run';
 
-/** What does not change while a run lasts. */
+/** The plan of a run. Repairs rewrite the slots that are still to come. */
 export interface Commission {
-  readonly slots: readonly { readonly moves: readonly Move[]; readonly emptied: readonly string[] }[];
+  readonly slots: readonly RunSlot[];
+  /** Planned moves that are impossible for now, and are tried again after the others. */
+  readonly deferred?: readonly RunSlot[];
+  /** Absent in journals of version 0.1. */
+  readonly approval?: Approval;
   /** What the checker holds each slot to. */
   readonly options: Options;
   readonly prices: GivenPrices;
@@ -35,12 +39,24 @@ export interface Progress {
   readonly epoch: number;
   /** The slot that is under way, or comes next, from 0. */
   readonly slot: number;
+  /** Moves of that slot that are done, when `maxSurge` splits it into batches. */
+  readonly moved?: number;
+  /** Batches begun so far. Keeps move ids unique. */
+  readonly batches?: number;
+  /** Real names of new nodes by planned name; empty while a node is requested and has not joined. */
+  readonly opened?: Readonly<Record<string, string>>;
+  /** Why nodes are not being emptied, by name. */
+  readonly skipped?: Readonly<Record<string, string>>;
+  /** Set just before a run ends with less than it promised. */
+  readonly shortfall?: string | undefined;
   /** What the slot is at; absent between slots. */
   readonly stage?: Stage | undefined;
   /** When all this began to be so, as ISO 8601 has it. */
   readonly since?: string | undefined;
   /** What is waited for between slots. */
-  readonly waits?: { readonly for: 'soak' | 'window' | 'commit'; readonly until?: string } | undefined;
+  readonly waits?:
+    | { readonly for: 'soak' | 'window' | 'commit' | 'drain' | 'nodes'; readonly until?: string }
+    | undefined;
   /** Why it does not go on by itself. */
   readonly paused?: string | undefined;
   /** Slots that have been seen to do well, where that is asked for. */
@@ -51,14 +67,24 @@ export interface Progress {
   /** The run is about to end: nodes of its own that stay cordoned, and may have lost the mark that says so. */
   readonly unmarked?: readonly string[];
   /** Where it is known for which nodes a command has run: the name of `Claims`. */
-  readonly claims?: string;
+  readonly claims?: string | undefined;
+  /** The same for `--open`, while nodes are being requested. */
+  readonly openClaims?: string | undefined;
+  /** When they were requested, in milliseconds by the API server's clock. */
+  readonly requestedAt?: number;
 }
 
 /** A slot that is under way, or was the last: all that is needed to finish it, or to undo it. */
 export interface UnderWay {
   readonly groups: readonly Group[];
+  /** Of the slot's earlier batches. */
+  readonly earlier?: readonly Group[];
   /** Whether the API server gates pods for it. */
   readonly isGated: boolean;
+}
+
+export function slotGroups(underWay: UnderWay | undefined): Group[] {
+  return [...(underWay?.earlier ?? []), ...(underWay?.groups ?? [])];
 }
 
 interface ConfigMap {
@@ -173,7 +199,7 @@ export class Journal {
 
   /** Another plan for the same run: the way back. */
   async redirect(commission: Commission): Promise<void> {
-    const { proved, ...kept } = this.#progress;
+    const { proved, moved, skipped, shortfall, ...kept } = this.#progress;
     await this.#replace(commission, { ...kept, slot: 0, isBack: true });
   }
 
@@ -182,10 +208,14 @@ export class Journal {
     await this.#replace({ ...this.#commission, terms }, this.#progress);
   }
 
+  async revise(changed: Partial<Commission>, progress: Partial<Progress> = {}): Promise<void> {
+    await this.#replace({ ...this.#commission, ...changed }, { ...this.#progress, ...progress });
+  }
+
   async #replace(commission: Commission, progress: Progress): Promise<void> {
     const path = '/data/commission';
     await this.#patch([
-      { op: 'test', path, value: packed(this.#commission) },
+      { op: 'test', path: '/data/progress', value: JSON.stringify(this.#progress) },
       { op: 'replace', path, value: packed(commission) },
       { op: 'replace', path: '/data/progress', value: JSON.stringify(progress) },
     ]);

@@ -10,7 +10,12 @@ export const LEASES = `/apis/coordination.k8s.io/v1/namespaces/${NAMESPACE}/leas
 export const SELF = `${hostname()}/${process.pid}`;
 
 export interface LeaseObject {
-  readonly metadata: { readonly name: string; readonly uid?: string; readonly resourceVersion?: string };
+  readonly metadata: {
+    readonly name: string;
+    readonly uid?: string;
+    readonly resourceVersion?: string;
+    readonly annotations?: Record<string, string>;
+  };
   readonly spec: {
     readonly holderIdentity?: string;
     readonly leaseDurationSeconds?: number;
@@ -24,9 +29,14 @@ export function findLease(kube: Kube, name: string): Promise<LeaseObject | undef
   return kube.get<LeaseObject>(`${LEASES}/${name}`).catch(throwUnless(404));
 }
 
-export function createLease(kube: Kube, name: string, spec: LeaseObject['spec']): Promise<LeaseObject> {
+export function createLease(
+  kube: Kube,
+  name: string,
+  spec: LeaseObject['spec'],
+  annotations: Record<string, string> = {},
+): Promise<LeaseObject> {
   const type = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease' };
-  return kube.create(LEASES, { ...type, metadata: { name }, spec });
+  return kube.create(LEASES, { ...type, metadata: { name, annotations }, spec });
 }
 
 /** Whether somebody has it, by the clocks of two machines. @param seconds within which it must have been renewed */

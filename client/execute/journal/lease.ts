@@ -64,15 +64,29 @@ export class Lease {
     if (known === undefined) return new Lease(kube, await createLease(kube, NAME, specOf(1)), asked);
     const { holderIdentity, leaseTransitions = 0 } = known.spec;
     if (isHeld(known, DURATION_S) && !isForced)
-      throw new Failure(
-        `${holderIdentity} is at work (since it died, if it did, not ${DURATION_S} s have gone by)`,
-      );
+      throw new Failure(`${holderIdentity} is at work on a run. If it has crashed, use --take-over`);
     // Carries the resource version that was read: of two that take over, one gets a conflict.
     const taken = await kube.replace<LeaseObject>(`${LEASES}/${NAME}`, {
       ...known,
       spec: specOf(leaseTransitions + 1),
     });
     return new Lease(kube, taken, asked);
+  }
+
+  /** Waits for the lease of a crashed client to expire. Returns early when its holder proves to be alive. */
+  static async awaitExpiry(kube: Kube, say: (line: string) => void): Promise<void> {
+    const first = await findLease(kube, NAME);
+    if (!isHeld(first, DURATION_S)) return;
+    say(`Waiting up to ${DURATION_S} s for the lease of ${first?.spec.holderIdentity} to expire`);
+    for (let known = first; isHeld(known, DURATION_S) && known?.spec.renewTime === first?.spec.renewTime; ) {
+      await sleep(AGAIN_MS);
+      known = await findLease(kube, NAME);
+    }
+  }
+
+  /** Milliseconds since a client last renewed or released the lease. */
+  static async idleTime(kube: Kube): Promise<number> {
+    return Date.now() - (Date.parse((await findLease(kube, NAME))?.spec.renewTime ?? '') || 0);
   }
 
   /** Whether a client is at work, as far as one can see from outside. */

@@ -1,16 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Node } from 'kubernetes-types/core/v1';
 import { CORDONED, DO_NOT_DISRUPT, SCALE_DOWN_DISABLED } from '../../../src/kubernetes/annotations.ts';
-import { ApiError, throwUnless, throwUnlessOutdated } from '../../cluster/api-error.ts';
+import { ApiError, throwUnlessOutdated } from '../../cluster/api-error.ts';
 import type { Kube, PatchOperation } from '../../cluster/kube.ts';
-import { objectPath } from '../../cluster/resources.ts';
-import { annotate, annotationPath } from '../act/annotate.ts';
+import { listAll, objectPath } from '../../cluster/resources.ts';
+import { annotate, annotationPath, setAnnotation } from '../act/annotate.ts';
+import { getNode } from '../observe/nodes.ts';
 
 /**
  * Autoscalers take an empty node away within minutes, and the way back with it. These hold it for as long as the run lasts. Nobody else has given it
  * one: replicas on nodes that have do not move.
  */
-const HOLDS = [SCALE_DOWN_DISABLED, DO_NOT_DISRUPT[0]] as const;
+export const HOLDS = [SCALE_DOWN_DISABLED, DO_NOT_DISRUPT[0]] as const;
 
 /**
  * Keeps the scheduler from filling what a slot empties. A node that somebody else has cordoned stays theirs: ours have the run's id.
@@ -24,8 +25,9 @@ const TRIES = 5;
 
 async function cordonOne(kube: Kube, run: string, name: string, tries: number): Promise<void> {
   const path = objectPath('Node', '', name);
-  const { metadata, spec } = await kube.get<Node>(path);
-  if (spec?.unschedulable) return;
+  const { metadata, spec } = (await getNode(kube, name)) ?? {};
+  // Marked and yet schedulable: somebody has uncordoned it, and that stands.
+  if (metadata === undefined || spec?.unschedulable || metadata.annotations?.[CORDONED] === run) return;
   try {
     await kube.patch(path, [
       { op: 'test', path: '/metadata/uid', value: metadata?.uid },
@@ -40,14 +42,11 @@ async function cordonOne(kube: Kube, run: string, name: string, tries: number): 
   }
 }
 
-/** Those that the run has cordoned, and not somebody else. */
-export async function cordonedBy(kube: Kube, run: string, names: readonly string[]): Promise<string[]> {
-  const isOurs = async (name: string) => {
-    const node = await kube.get<Node>(objectPath('Node', '', name)).catch(throwUnless(404));
-    return node?.metadata?.annotations?.[CORDONED] === run;
-  };
-  const ours = await Promise.all(names.map(isOurs));
-  return names.filter((_, i) => ours[i]);
+/** The nodes that the run has cordoned. @param names to look at; all by default */
+export async function cordonedBy(kube: Kube, run: string, names?: readonly string[]): Promise<string[]> {
+  return (await listAll(kube, 'Node'))
+    .flatMap(({ metadata }) => (metadata?.annotations?.[CORDONED] === run ? (metadata.name ?? []) : []))
+    .filter((name) => names?.includes(name) ?? true);
 }
 
 /** Opens nodes whose mark is gone, as a run had begun to end. Open already, or gone, they are left alone. */
@@ -95,12 +94,8 @@ export async function uncordon(
         .patch(objectPath('Node', '', name), [
           { op: 'test', path: annotationPath(CORDONED), value: run },
           { op: 'remove', path: annotationPath(CORDONED) },
-          // Added before, as what somebody has taken away meanwhile can't be removed.
-          ...HOLDS.flatMap((hold): PatchOperation[] => [
-            { op: 'add', path: annotationPath(hold), value: '' },
-            { op: 'remove', path: annotationPath(hold) },
-          ]),
-          ...(end === 'open' ? [{ op: 'remove' as const, path: '/spec/unschedulable' }] : []),
+          ...HOLDS.flatMap((hold) => setAnnotation(hold, undefined)),
+          ...(end === 'open' ? [{ op: 'add' as const, path: '/spec/unschedulable', value: false }] : []),
         ])
         .then(() => (end === 'open' ? untainted(kube, name) : undefined))
         .catch(throwUnlessOutdated),

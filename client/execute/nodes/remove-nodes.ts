@@ -1,107 +1,161 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Node, Pod } from 'kubernetes-types/core/v1';
+import type { Terms } from '../../between/run-policy.ts';
 import { throwUnless } from '../../cluster/api-error.ts';
+import { collect } from '../../cluster/collect.ts';
 import type { Kube } from '../../cluster/kube.ts';
-import { listPath, objectPath } from '../../cluster/resources.ts';
+import { listAll, objectPath } from '../../cluster/resources.ts';
+import { read } from '../../cluster/source.ts';
+import type { Tools } from '../context.ts';
+import type { Journal } from '../journal/journal.ts';
 import { pause } from '../journal/paused.ts';
-import { controllerOf, isLive } from '../observe/pods.ts';
-import type { Tools } from '../run.ts';
-import { Claims } from './run-once.ts';
+import { getNode, nodeNamed } from '../observe/nodes.ts';
+import { isInGracePeriod } from '../observe/pods.ts';
+import { approvalOf, type RunSlot } from '../plan/approval.ts';
+import { claimsOf, runForNode } from './command.ts';
+import { cordon, uncordon } from './cordon.ts';
+import { claimName, NODE_CLAIMS } from './karpenter.ts';
+import { findOpened } from './open-nodes.ts';
+import { isStarved, neededBy, occupant, poolMinimum } from './retention.ts';
 
-/** By which Karpenter drains a node and ends its machine before the Node object goes. Without it, only the object would. */
+/** By which Karpenter ends a machine before its Node object goes. Without it, only the object would. */
 const KARPENTER = 'karpenter.sh/termination';
 
+type Context = Pick<Tools, 'kube' | 'journal' | 'lease' | 'say'>;
+
+export interface Removal {
+  /** Being removed. */
+  readonly given: string[];
+  /** Empty and cordoned, for others to remove. */
+  readonly left: string[];
+  /** Why nodes stay, by name. */
+  readonly kept: Map<string, string>;
+}
+
 /**
- * Gives emptied nodes to whoever takes them away. Each is looked at just before; one that is not empty, or that somebody has un-cordoned, stays, and
- * that is said. Interrupted, it can be called again: nothing is given away twice.
- * @returns the names of nodes that are about to go, and of those that are for others to take away
+ * Removes emptied nodes as `--emptied` says, each after a last check. It can be repeated after a crash.
  * @throws Paused when a command fails
  */
-export async function giveBack(
-  tools: Tools,
-  names: readonly string[],
-): Promise<{ given: string[]; left: string[] }> {
-  const { kube, journal, lease, say } = tools;
+export async function giveBack(tools: Context, names: readonly string[]): Promise<Removal> {
+  const { kube, journal, lease } = tools;
   const { emptied = 'none' } = journal.commission.terms ?? {};
-  const claims = typeof emptied === 'object' ? await claimsOf(tools, names) : undefined;
-  const isForOthers = emptied === 'none' || emptied === 'cluster-autoscaler';
-  // Where we take nothing away, one look at all nodes will do.
-  const pods = isForOthers && names.length > 0 ? await podsByNode(kube) : undefined;
-  const given: string[] = [];
-  const left: string[] = [];
-  for (const name of names) {
+  const removal: Removal = { given: [], left: [], kept: new Map() };
+  if (names.length === 0) return removal;
+  const { limits, at = 0, required = [] } = approvalOf(journal.commission);
+  const { snapshot, collected } = read(await collect(kube), journal.commission.prices, 'the cluster');
+  const remaining = new Set(collected.all('Node').filter(({ metadata }) => !metadata?.deletionTimestamp));
+  const starved = new Set(collected.all('Pod').filter((pod) => isStarved(pod, at)));
+  const podsByNode = Map.groupBy(collected.all('Pod'), ({ spec }) => spec?.nodeName);
+  const retained = new Map([
+    ...(limits?.keep?.nodes ?? []).map((name) => [name, 'the plan keeps it'] as const),
+    ...snapshot.nodes.flatMap(({ name, removable, removableReason }) =>
+      removable === false ? [[name, `it must be kept (${removableReason})`] as const] : [],
+    ),
+  ]);
+  for (const node of names.flatMap((name) => nodeNamed(remaining, name) ?? [])) {
     lease.assert();
-    const node = await kube.get<Node>(objectPath('Node', '', name)).catch(throwUnless(404));
-    if (node === undefined) continue;
-    const obstacle = obstacleTo(node, await podsOn(kube, name, pods), emptied === 'karpenter');
-    if (obstacle !== undefined) say(`${name} stays: ${obstacle}`);
-    else if (isForOthers) left.push(name);
+    const { name = '' } = node.metadata ?? {};
+    const pods = podsByNode.get(name) ?? [];
+    const isForOthers = emptied === 'none' || emptied === 'cluster-autoscaler' || retained.has(name);
+    const why =
+      occupant(journal, pods) ??
+      // A node drained for maintenance stays cordoned, even if it can never be removed.
+      (required.includes(name) ? undefined : retained.get(name)) ??
+      poolMinimum(node, remaining, limits?.pools) ??
+      neededBy(starved, node, pods) ??
+      (isForOthers && node.spec?.unschedulable ? undefined : await seal(tools, name)) ??
+      (isForOthers ? undefined : await remove(tools, node, emptied));
+    if (why !== undefined) removal.kept.set(name, why);
     else {
-      if (claims !== undefined && typeof emptied === 'object')
-        await command(tools, claims, emptied.command, node);
-      else await deleteNode(kube, node);
-      given.push(name);
+      removal[isForOthers ? 'left' : 'given'].push(name);
+      remaining.delete(node);
     }
   }
-  return { given, left };
+  return removal;
 }
 
-/** Once: it takes minutes to go. */
-async function deleteNode(kube: Kube, { metadata }: Node): Promise<void> {
-  if (metadata?.deletionTimestamp === undefined)
-    await kube.delete(objectPath('Node', '', metadata?.name ?? ''), {
-      preconditions: { uid: metadata?.uid },
-    });
+/**
+ * Removes the nodes that the run opened and no pod uses.
+ * @param command for nodes that a command opened
+ * @returns those that the user has to remove
+ */
+export async function removeUnused(tools: Context, command: string | undefined): Promise<string[]> {
+  const { kube, journal, say } = tools;
+  const left: string[] = [];
+  for (const planned of approvalOf(journal.commission).open ?? []) {
+    const requested = journal.progress.opened?.[planned.name];
+    if (requested === undefined) continue;
+    const node = await findOpened(tools, planned);
+    const name = node?.metadata?.name ?? (requested || planned.name);
+    if (node && (occupant(journal, await podsOn(kube, name)) ?? (await seal(tools, name)))) continue;
+    if (journal.commission.terms?.open === 'karpenter')
+      await kube
+        .delete(`${NODE_CLAIMS}/${claimName(journal.progress.run, planned.name)}`)
+        .catch(throwUnless(404));
+    else if (node !== undefined && command !== undefined) await remove(tools, node, { command });
+    else if (node !== undefined || requested === '') {
+      left.push(name);
+      continue;
+    }
+    say(`Removed the unused new node ${name}`);
+    await uncordon(kube, journal.progress.run, [name], 'stay');
+    await forget(journal, planned.name, name);
+  }
+  if (left.length > 0) say(`Requested by this run and unused, to be removed: ${left.join(', ')}`);
+  return left;
 }
 
-async function podsByNode(kube: Kube): Promise<Map<string | undefined, Pod[]>> {
-  const { items } = await kube.get<{ items: Pod[] }>(listPath('Pod'));
-  return Map.groupBy(items, ({ spec }) => spec?.nodeName);
-}
-
-/** @param known of all nodes; undefined: it is asked now */
-async function podsOn(kube: Kube, node: string, known: Map<string | undefined, Pod[]> | undefined) {
-  if (known !== undefined) return known.get(node) ?? [];
-  const query = `fieldSelector=${encodeURIComponent(`spec.nodeName=${node}`)}`;
-  return (await kube.get<{ items: Pod[] }>(`${listPath('Pod')}?${query}`)).items;
-}
-
-function obstacleTo(
-  { metadata, spec }: Node,
-  pods: readonly Pod[],
-  isKarpenter: boolean,
-): string | undefined {
-  if (!spec?.unschedulable) return 'somebody has un-cordoned it';
-  if (isKarpenter && !metadata?.finalizers?.includes(KARPENTER)) return 'it is none of Karpenter';
-  const pod = pods.find(
-    (each) => isLive(each) && !['DaemonSet', 'Node'].includes(controllerOf(each)?.kind ?? ''),
+/** Lets a later `resume` open the node again under its planned name. */
+function forget(journal: Journal, planned: string, real: string): Promise<void> {
+  const { [planned]: _, ...opened } = journal.progress.opened ?? {};
+  const rename = (slots: readonly RunSlot[] = []) =>
+    slots.map((slot) => ({
+      ...slot,
+      moves: slot.moves.map((move) => (move.to === real ? { ...move, to: planned } : move)),
+    }));
+  return journal.revise(
+    { slots: rename(journal.commission.slots), deferred: rename(journal.commission.deferred) },
+    { opened },
   );
-  return pod && `${pod.metadata?.namespace}/${pod.metadata?.name} runs there`;
 }
 
-/** Where the commands of this run are claimed. Written down before the first, for whoever comes next to know that some may have run. */
-async function claimsOf({ journal }: Tools, names: readonly string[]): Promise<Claims> {
-  const { claims: name } = journal.progress;
-  const known = name === undefined ? undefined : Claims.find(name);
-  if (known !== undefined) return known;
-  if (name !== undefined)
-    await pause(
+function podsOn(kube: Kube, node: string): Promise<Pod[]> {
+  return listAll(kube, 'Pod', `spec.nodeName=${node}`);
+}
+
+/** Cordons the node and reads it again. @returns why it must stay */
+async function seal({ kube, journal }: Context, name: string): Promise<string | undefined> {
+  await cordon(kube, journal.progress.run, [name]);
+  const node = await getNode(kube, name);
+  if (node !== undefined && !node.spec?.unschedulable) return 'it was uncordoned';
+  return occupant(journal, await podsOn(kube, name));
+}
+
+/** @returns why it stays */
+async function remove(
+  tools: Context,
+  { metadata, spec }: Node,
+  how: Terms['emptied'],
+): Promise<string | undefined> {
+  const { kube, journal, lease } = tools;
+  const { name = '', uid = '', finalizers = [] } = metadata ?? {};
+  if (typeof how !== 'object') {
+    if (!finalizers.includes(KARPENTER)) return 'Karpenter does not manage it';
+    await kube.delete(objectPath('Node', '', name), { preconditions: { uid } }).catch(throwUnless(404));
+    return undefined;
+  }
+  // Karpenter waits for terminating pods by itself; a command may not.
+  for (; (await podsOn(kube, name)).some((pod) => isInGracePeriod(pod, kube.now)); await sleep(1000))
+    lease.assert();
+  const claims =
+    (await claimsOf(journal, 'claims')) ??
+    (await pause(
       journal,
-      `the command for ${names.join(', ')} was begun on another machine, or before a restart, and may have run: look after them, then abort`,
-    );
-  const claims = Claims.begin();
-  await journal.write({ claims: claims.name });
-  return claims;
-}
-
-async function command(tools: Tools, claims: Claims, text: string, { metadata, spec }: Node): Promise<void> {
-  const { journal, lease } = tools;
-  const variables = {
-    RESTOW_RUN: journal.progress.run,
-    RESTOW_NODE: metadata?.name ?? '',
+      `the command for ${name} may have run on another machine, or before a restart: check the nodes, then abort`,
+    ));
+  await runForNode(tools, claims, uid, how.command, {
+    RESTOW_NODE: name,
     RESTOW_PROVIDER_ID: spec?.providerID ?? '',
-  };
-  const { code, last } = await claims.run(metadata?.uid ?? '', text, variables, () => lease.assert());
-  if (code === 0) return;
-  const how = code === 'unknown' ? 'was killed: look after the node, then abort' : `ended with ${code}`;
-  await pause(journal, `the command for ${metadata?.name} ${how}${last ? `: ${last}` : ''}`);
+  });
+  return undefined;
 }

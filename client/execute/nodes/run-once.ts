@@ -68,9 +68,15 @@ export class Claims {
     const isUnderWay = () => text('code') === '' && (text('pid') === '' || isAlive(Number(text('pid'))));
     for (; isUnderWay(); await sleep(LOOK_MS)) assert();
     const code = text('code') === '' ? 'unknown' : Number(text('code'));
-    const last = text('output').trim().split('\n').at(-1) ?? '';
+    const last = this.lastLine(key) ?? '';
     if (code !== 0 && code !== 'unknown') renameSync(claim, `${claim}.failed-${Date.now()}`);
     return { code, last };
+  }
+
+  /** The last line that a command has printed so far. */
+  lastLine(key: string): string | undefined {
+    const file = join(this.#folder, encodeURIComponent(key), 'output');
+    return existsSync(file) ? readFileSync(file, 'utf8').trim().split('\n').at(-1) : undefined;
   }
 
   end(): void {

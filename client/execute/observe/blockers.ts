@@ -1,12 +1,13 @@
 import type { Deployment } from 'kubernetes-types/apps/v1';
-import type { Node, Pod } from 'kubernetes-types/core/v1';
+import type { Pod } from 'kubernetes-types/core/v1';
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1';
 import type { ApiError } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { RESOURCES } from '../../cluster/resources.ts';
-import type { Hands } from '../act/act.ts';
+import type { Hands } from '../context.ts';
 import type { Observed, Stage } from '../decide/step.ts';
 import type { Group } from '../plan/group.ts';
+import { troubleOf } from './nodes.ts';
 import { hopeless, isGated, isLive, isReady, moveOf, uidOf } from './pods.ts';
 
 /** Why a group gets no further, as far as the cluster says it. */
@@ -38,7 +39,7 @@ export function hindranceOf(
   const found = waiting.map(({ metadata, spec }) => {
     const trouble = spec?.nodeName === undefined ? undefined : troubleOf(nodes.all, spec.nodeName);
     const where =
-      spec?.nodeName === undefined ? 'has no node yet' : `is on ${spec.nodeName} and not Ready yet`;
+      spec?.nodeName === undefined ? 'has no node yet' : `is on ${spec.nodeName} and not Available yet`;
     const why = `${metadata?.name} ${trouble ? `is on ${spec?.nodeName}, which ${trouble}` : where}`;
     return { why, isLasting: trouble !== undefined };
   });
@@ -62,19 +63,6 @@ function rolloutHindrance(deployment: Deployment, pods: Iterable<Pod>): Hindranc
   const why = ill ? `, and does not start: ${hopeless(ill)}` : '';
   const isLasting = ill !== undefined || conditionOf(deployment, 'Progressing')?.status === 'False';
   return { why: `a new version is being rolled out${why}`, isLasting };
-}
-
-export function nodeNamed(nodes: Iterable<Node>, name: string): Node | undefined {
-  for (const node of nodes) if (node.metadata?.name === name) return node;
-  return undefined;
-}
-
-/** Why nothing starts on a node, nor ends there. */
-export function troubleOf(nodes: Iterable<Node>, name: string): string | undefined {
-  const node = nodeNamed(nodes, name);
-  if (node === undefined) return 'is gone';
-  const ready = node.status?.conditions?.find(({ type }) => type === 'Ready');
-  return ready?.status === 'True' ? undefined : 'is not Ready';
 }
 
 /**

@@ -23,6 +23,8 @@ export async function isOfOneVersion(kube: Kube, { title, namespace, controller 
   const path = objectPath('StatefulSet', namespace, controller.name);
   const { metadata, status } = await kube.get<StatefulSet>(path);
   if ((status?.observedGeneration ?? 0) < (metadata?.generation ?? 0)) return false;
-  if (status?.currentRevision === status?.updateRevision) return true;
+  // Under the OnDelete strategy, `currentRevision` never catches up.
+  if (status?.currentRevision === status?.updateRevision || status?.updatedReplicas === status?.replicas)
+    return true;
   throw new Stuck(`${title}: a new version is being rolled out`);
 }

@@ -67,3 +67,24 @@ export function unschedulable({ status }: Pod): string | undefined {
   const condition = status?.conditions?.find(({ type }) => type === 'PodScheduled');
   return condition?.reason === 'Unschedulable' ? (condition.message ?? 'unschedulable') : undefined;
 }
+
+/** Annotation by which a ReplicaSet chooses among equally healthy pods. */
+export const DELETION_COST = 'controller.kubernetes.io/pod-deletion-cost';
+export const LOWEST_COST = '-2147483647';
+
+export function nameOf({ metadata }: Pod): string {
+  return `${metadata?.namespace}/${metadata?.name}`;
+}
+
+/** Ready for at least `minReadySeconds`, as workload controllers count it. */
+export function isAvailable(pod: Pod, minReadySeconds: number | undefined, now: number): boolean {
+  if (!isReady(pod)) return false;
+  const since = pod.status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime;
+  // Timestamps are rounded down to seconds.
+  return !minReadySeconds || Date.parse(since ?? '') + (minReadySeconds + 1) * 1000 <= now;
+}
+
+/** The deletion timestamp is the end of the grace period. */
+export function isInGracePeriod({ metadata }: Pod, now: number): boolean {
+  return Date.parse(metadata?.deletionTimestamp ?? '') > now;
+}

@@ -5,7 +5,9 @@ import type { Collected } from '../../cluster/collect.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { objectPath } from '../../cluster/resources.ts';
 import { surgeOf, surgePatch } from '../decide/scale/surge-mark.ts';
+import { SHIELDED } from '../names.ts';
 import { uncordon } from '../nodes/cordon.ts';
+import { unshield } from '../nodes/shield.ts';
 import { controllerOf, isLive, moveOf, podPath, uidOf } from './pods.ts';
 
 /** What a run has left behind whose ConfigMap somebody has deleted. The objects say themselves that it is a run's. */
@@ -20,7 +22,11 @@ export interface Remnants {
 export function remnantsOf(collected: Collected): Remnants {
   return {
     deployments: collected.all('Deployment').filter((each) => surgeOf(each) !== undefined),
-    nodes: collected.all('Node').filter(({ metadata }) => metadata?.annotations?.[CORDONED] !== undefined),
+    nodes: collected
+      .all('Node')
+      .filter(({ metadata }) =>
+        [CORDONED, SHIELDED].some((mark) => metadata?.annotations?.[mark] !== undefined),
+      ),
     pods: collected
       .all('Pod')
       .filter((pod) => isLive(pod) && moveOf(pod) !== undefined && controllerOf(pod) === undefined),
@@ -46,5 +52,6 @@ export async function takeBack(kube: Kube, { deployments, nodes, pods }: Remnant
   }
   for (const { metadata } of nodes)
     await uncordon(kube, metadata?.annotations?.[CORDONED] ?? '', [metadata?.name ?? '']);
+  await unshield(kube);
   for (const pod of pods) await kube.delete(podPath(pod), { preconditions: { uid: uidOf(pod) } });
 }

@@ -1,6 +1,6 @@
 import type { Deployment } from 'kubernetes-types/apps/v1';
 import type { ApiError } from '../../cluster/api-error.ts';
-import type { Hands } from '../act/act.ts';
+import type { Hands } from '../context.ts';
 import type { Observed, Stage } from '../decide/step.ts';
 import { Stuck } from '../errors.ts';
 import type { Group } from '../plan/group.ts';

@@ -1,11 +1,14 @@
-import type { Deployment } from 'kubernetes-types/apps/v1';
+import type { Deployment, ReplicaSet } from 'kubernetes-types/apps/v1';
 import type { Pod } from 'kubernetes-types/core/v1';
-import type { Hands } from '../act/act.ts';
+import { throwUnless } from '../../cluster/api-error.ts';
+import { objectPath } from '../../cluster/resources.ts';
+import type { Hands } from '../context.ts';
 import { surgeOf } from '../decide/scale/surge-mark.ts';
-import type { Observed } from '../decide/step.ts';
+import type { Observed, Stage } from '../decide/step.ts';
 import { type Group, revisionOf } from '../plan/group.ts';
+import { outageOf } from './nodes.ts';
 import { isSettled } from './owners.ts';
-import { controllerOf, moveOf, uidOf } from './pods.ts';
+import { controllerOf, isAvailable, moveOf, uidOf } from './pods.ts';
 
 /** Within so long a ReplicaSet has done what it was told. */
 const DISTURBED_MS = 3_000;
@@ -23,6 +26,9 @@ export class Watcher {
   overruled = 0;
   #disturbed = Number.NEGATIVE_INFINITY;
   #extra = 0;
+  #setReplicas: number | undefined;
+  /** The run itself has asked to end the surge. */
+  isShrinking = false;
 
   constructor(hands: Hands, group: Group) {
     this.#hands = hands;
@@ -46,20 +52,47 @@ export class Watcher {
     return this.#hands.deployments.get(this.#group.deployment ?? '');
   }
 
-  look(isQuiet: boolean, isBlocked: boolean): Observed {
-    const { sentAway } = this.#hands;
+  /** Reads the size of a StatefulSet or of an Argo Rollout's ReplicaSet, which no watch covers. */
+  async refresh(): Promise<void> {
+    const { deployment, controller, namespace, hashLabel } = this.#group;
+    const kind = controller.kind === 'StatefulSet' ? 'StatefulSet' : 'ReplicaSet';
+    if (deployment !== undefined || (kind === 'ReplicaSet' && hashLabel === undefined)) return;
+    const path = objectPath(kind, namespace, controller.name);
+    this.#setReplicas =
+      (await this.#hands.kube.get<ReplicaSet>(path).catch(throwUnless(404)))?.spec?.replicas ?? 0;
+  }
+
+  look(isQuiet: boolean, isBlocked: boolean, stage?: Stage): Observed {
     const { deployment } = this;
     const mark = deployment && surgeOf(deployment);
+    const isOwnerGone =
+      this.#setReplicas === 0 || (this.#group.deployment !== undefined && !deployment?.spec?.replicas);
+    const healthy = new Set(
+      [...this.#hands.nodes.all].flatMap((node) => (outageOf(node) ? [] : [node.metadata?.name])),
+    );
     return {
-      replicas: deployment?.spec?.replicas,
+      replicas: deployment?.spec?.replicas ?? this.#setReplicas,
       extra: mark?.extra ?? 0,
       isMarked: mark !== undefined,
       isDisturbed: performance.now() - this.#disturbed < DISTURBED_MS,
       isBlocked,
-      rollout: deployment && rolloutOf(this.#group, deployment),
-      pods: [...this.#pods.values()].map((pod) => (sentAway.has(uidOf(pod)) ? terminating(pod) : pod)),
+      rollout: isOwnerGone ? 'through' : deployment && rolloutOf(this.#group, deployment),
+      pods: [...this.#pods.values()].map((pod) => this.#effective(pod, healthy, stage)),
       isQuiet,
     };
+  }
+
+  /** Decisions count a pod as Ready only once it is Available on a live node: its own status outlasts a lost node. */
+  #effective(pod: Pod, healthy: ReadonlySet<string | undefined>, stage: Stage | undefined): Pod {
+    const { sentAway, kube } = this.#hands;
+    const { errands, minReadySeconds, way } = this.#group;
+    if (sentAway.has(uidOf(pod))) return terminating(pod);
+    // These would be evicted at once if they counted as unready, although they serve traffic.
+    const isExempt = stage === 'undo' ? way === 'recreate' : errands.some(({ uid }) => uid === uidOf(pod));
+    if (healthy.has(pod.spec?.nodeName) && (isExempt || isAvailable(pod, minReadySeconds, kube.now)))
+      return pod;
+    const conditions = pod.status?.conditions?.filter(({ type }) => type !== 'Ready') ?? [];
+    return { ...pod, status: { ...pod.status, conditions } };
   }
 
   /** The next change from now on, or the end of the time. */
@@ -92,8 +125,10 @@ export class Watcher {
 
   #count(): void {
     const mark = this.deployment && surgeOf(this.deployment);
-    if (mark?.extra === 0) this.#disturbed = performance.now();
-    if (mark?.extra === 0 && this.#extra > 0) this.overruled++;
+    // A reconciler may remove the annotation along with the extra replicas.
+    const isReset = this.#extra > 0 && !mark?.extra && !this.isShrinking;
+    if (isReset || mark?.extra === 0) this.#disturbed = performance.now();
+    if (isReset) this.overruled++;
     this.#extra = mark?.extra ?? 0;
     this.#tell();
   }

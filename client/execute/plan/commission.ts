@@ -1,9 +1,10 @@
 import { countsOf } from '../../../src/model/placement.ts';
-import type { Plan } from '../../../src/model/plan.ts';
+import type { Move, Plan } from '../../../src/model/plan.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { workloadKey } from '../../../src/model/snapshot.ts';
 import type { GivenPrices } from '../../cluster/prices-file.ts';
 import type { Commission } from '../journal/journal.ts';
+import { movesOf } from './approval.ts';
 import { lastingOptions, renamed } from './slot-check.ts';
 
 /** What is to be carried out of a plan. @param snapshot of the cluster before the first move */
@@ -14,21 +15,18 @@ export function commissionOf(
   snapshot: Snapshot,
   prices: GivenPrices,
 ): Commission {
-  const moving = new Set(
-    renamed(
-      plan.slots.flatMap(({ moves }) => moves),
-      snapshot,
-    ).map(({ workload }) => workload),
-  );
   return {
     slots: plan.slots.map(({ moves, emptied }) => ({ moves, emptied })),
     options: lastingOptions(plan),
     prices,
-    start: snapshot.workloads
-      .filter((workload) => moving.has(workloadKey(workload)))
-      .map((workload) => ({
-        workload: workloadKey(workload),
-        nodes: Object.fromEntries(countsOf(workload)),
-      })),
+    start: placementOf(movesOf(plan.slots), snapshot),
   };
+}
+
+/** Where the workloads of these moves run in the snapshot. */
+export function placementOf(moves: readonly Move[], snapshot: Snapshot): Commission['start'] {
+  const moving = new Set(renamed(moves, snapshot).map(({ workload }) => workload));
+  return snapshot.workloads
+    .filter((workload) => moving.has(workloadKey(workload)))
+    .map((workload) => ({ workload: workloadKey(workload), nodes: Object.fromEntries(countsOf(workload)) }));
 }

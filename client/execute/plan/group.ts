@@ -4,7 +4,8 @@ import { replicasOwner } from '../../../src/kubernetes/replicas-owner.ts';
 import type { Move } from '../../../src/model/plan.ts';
 import type { Collected } from '../../cluster/collect.ts';
 import { Failure } from '../../terminal/failure.ts';
-import { controllerOf, uidOf } from '../observe/pods.ts';
+import { ownersOf, podKey, podsByName } from '../observe/lookup.ts';
+import { controllerOf, DELETION_COST, uidOf } from '../observe/pods.ts';
 
 /**
  * How replicas of an owner move.
@@ -24,6 +25,8 @@ export interface Errand {
   readonly uid: string;
   readonly from: string;
   readonly to: string;
+  /** The pod's own deletion cost, to restore on undo. */
+  readonly cost?: string | undefined;
 }
 
 /** All moves of a slot that concern the pods of one controller. */
@@ -40,6 +43,9 @@ export interface Group {
   readonly controller: { readonly kind: string; readonly name: string; readonly uid: string };
   /** Label `pod-template-hash` of a ReplicaSet's pods. */
   readonly hash: string | undefined;
+  /** The label that holds `hash`; `pod-template-hash` when absent. */
+  readonly hashLabel?: string | undefined;
+  readonly minReadySeconds?: number | undefined;
   readonly errands: readonly Errand[];
 }
 
@@ -57,42 +63,64 @@ export function groupsOf(
   ungated: string | undefined,
   contested: ReadonlySet<string | undefined> = new Set(),
 ): Group[] {
-  const pods = new Map(
-    collected.all('Pod').map((pod) => [`${pod.metadata?.namespace}/${pod.metadata?.name}`, pod]),
-  );
+  const pods = podsByName(collected);
   const found = moves.map((move, i) => {
-    const key = `${move.workload.split('/')[0]}/${move.replica}`;
-    const pod = pods.get(key);
-    const controller = pod && controllerOf(pod);
-    if (pod === undefined || controller === undefined) throw new Failure(`pod ${key} is gone`);
-    return { move, pod, controller, id: `${slot}.${i}` };
+    const pod = pods.get(podKey(move));
+    if (pod === undefined || controllerOf(pod) === undefined)
+      throw new Failure(`pod ${podKey(move)} is gone`);
+    return { move, pod, id: `${slot}.${i}` };
   });
-  const autoscalers = collected.all('HorizontalPodAutoscaler');
-  const groups = [...Map.groupBy(found, ({ controller }) => controller.uid).values()].map((own): Group => {
-    const [{ pod, controller }] = own;
-    const namespace = pod.metadata?.namespace ?? '';
-    const deployment = deploymentOf(collected, controller.uid);
+  const groups = [...Map.groupBy(found, ({ pod }) => controllerOf(pod)?.uid).values()].map((own): Group => {
     const isRecreated = own.some(({ move }) => move.mode === 'recreate');
-    // Who would put the number of replicas back is not to be fought with.
-    const canScale =
-      ungated === undefined &&
-      deployment !== undefined &&
-      !contested.has(deployment.metadata?.uid) &&
-      replicasOwner({ ...deployment, kind: 'Deployment' }, autoscalers) === undefined;
     return {
-      way: isRecreated ? 'recreate' : canScale ? 'scale' : 'adopt',
-      title: `${namespace}/${deployment?.metadata?.name ?? controller.name}`,
-      namespace,
-      deployment: deployment?.metadata?.uid,
-      revision: deployment && revisionOf(deployment),
-      controller: { kind: controller.kind, name: controller.name, uid: controller.uid },
-      hash: pod.metadata?.labels?.['pod-template-hash'],
+      ...groupFor(own[0].pod, isRecreated, collected, ungated, contested),
       errands: own.map(({ id, pod, move }) => errandOf(id, pod, move)),
     };
   });
-  const obstacles = groups.flatMap((group) => obstacle(group, ungated) ?? []);
+  const obstacles = groups.flatMap((group) => unsupportedReason(group, ungated) ?? []);
   if (obstacles.length > 0) throw new Failure(obstacles.join('\n'));
   return groups;
+}
+
+/** Of Deployments and of Argo Rollouts. */
+const HASH_LABELS = ['pod-template-hash', 'rollouts-pod-template-hash'];
+
+export function hashLabelOf({ hashLabel }: Group): string {
+  return hashLabel ?? HASH_LABELS[0];
+}
+
+/** Chooses how a pod moves. */
+export function groupFor(
+  pod: Pod,
+  isRecreated: boolean,
+  collected: Collected,
+  ungated: string | undefined,
+  contested: ReadonlySet<string | undefined> = new Set(),
+): Group {
+  const { namespace = '', labels = {} } = pod.metadata ?? {};
+  const { apiVersion = 'v1', kind = 'Pod', name = '', uid = '' } = controllerOf(pod) ?? {};
+  const { set, deployment } = ownersOf(collected, pod);
+  // Never fight a controller that would reset the replica count.
+  const canScale =
+    ungated === undefined &&
+    deployment !== undefined &&
+    !contested.has(deployment.metadata?.uid) &&
+    replicasOwner({ ...deployment, kind: 'Deployment' }, collected.all('HorizontalPodAutoscaler')) ===
+      undefined;
+  const hashLabel = HASH_LABELS.find((label) => set?.spec?.selector?.matchLabels?.[label] !== undefined);
+  return {
+    way: isRecreated ? 'recreate' : canScale ? 'scale' : 'adopt',
+    title: `${namespace}/${deployment?.metadata?.name ?? name}`,
+    namespace,
+    deployment: deployment?.metadata?.uid,
+    revision: deployment && revisionOf(deployment),
+    // Other API groups have kinds of the same name, such as OpenKruise's StatefulSet.
+    controller: { kind: apiVersion === 'apps/v1' ? kind : `${apiVersion} ${kind}`, name, uid },
+    hash: labels[hashLabel ?? HASH_LABELS[0]],
+    hashLabel,
+    minReadySeconds: set?.spec?.minReadySeconds,
+    errands: [],
+  };
 }
 
 /** Grows with every version that is deployed. */
@@ -100,22 +128,20 @@ export function revisionOf({ metadata }: Deployment): string | undefined {
   return metadata?.annotations?.['deployment.kubernetes.io/revision'];
 }
 
-function obstacle({ way, title, controller, hash }: Group, ungated: string | undefined): string | undefined {
+export function unsupportedReason(
+  { way, title, controller, hash }: Group,
+  ungated: string | undefined,
+): string | undefined {
+  if (controller.kind !== 'ReplicaSet' && controller.kind !== 'StatefulSet')
+    return `${title}: apply cannot steer pods owned by ${controller.kind}`;
   // Without this label nothing tells our copies from those of the ReplicaSet.
   if (controller.kind === 'ReplicaSet' && hash === undefined)
-    return `${title}: pods of a ReplicaSet move only where a Deployment has made it`;
+    return `${title}: pods of a ReplicaSet move only where a Deployment or an Argo Rollout has made it`;
   if (way === 'recreate' && ungated !== undefined)
     return `${title}: a pod that is recreated can't be steered ${ungated}`;
   return undefined;
 }
 
 function errandOf(id: string, pod: Pod, { replica, from, to }: Move): Errand {
-  return { id, name: replica, uid: uidOf(pod), from, to };
-}
-
-/** The Deployment of a ReplicaSet. */
-function deploymentOf(collected: Collected, uid: string): Deployment | undefined {
-  const set = collected.all('ReplicaSet').find(({ metadata }) => metadata?.uid === uid);
-  const owner = set?.metadata?.ownerReferences?.find(({ controller }) => controller);
-  return collected.all('Deployment').find(({ metadata }) => metadata?.uid === owner?.uid);
+  return { id, name: replica, uid: uidOf(pod), from, to, cost: pod.metadata?.annotations?.[DELETION_COST] };
 }

@@ -2,6 +2,7 @@ import { countsOf } from '../../../src/model/placement.ts';
 import { type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
 import { embedded } from '../../planner/embedded.ts';
 import type { Commission } from '../journal/journal.ts';
+import { impliedApproval } from './approval.ts';
 
 /**
  * The way back to where a run began: planned anew on what there is now, because what the run has done need not be possible in reverse.
@@ -34,14 +35,18 @@ export async function wayBack(
   lost.push(...unreached.map(({ message }) => message));
   const { latencyIn, headroom, ...kept } = commission.options;
   const { network, ...same } = commission;
+  const back = slots.map(({ moves }) => ({ moves, emptied: [] }));
+  const { open, emptied } = commission.terms ?? {};
   return {
     commission: {
       ...same,
       // Nothing is to be emptied on the way back.
-      slots: slots.map(({ moves }) => ({ moves, emptied: [] })),
+      slots: back,
+      deferred: [],
+      approval: { ...impliedApproval(back), open: commission.approval?.open ?? [] },
       options: { ...kept, allowRecreate, keepSpread: false },
       // Whoever goes back does not wait.
-      terms: {},
+      terms: { ...(open && { open }), ...(open && emptied && { emptied }) },
     },
     lost,
   };

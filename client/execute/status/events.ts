@@ -1,9 +1,9 @@
 import { hostname } from 'node:os';
 import { counted } from '../../../src/model/counted.ts';
 import { ApiError } from '../../cluster/api-error.ts';
+import type { Tools } from '../context.ts';
 import { microTime } from '../journal/lease-object.ts';
 import type { Group } from '../plan/group.ts';
-import type { Tools } from '../run.ts';
 
 /** What `kubectl describe` and `kubectl get events` say about a run: a line for each workload of a slot, and for each node. */
 interface Said {
@@ -60,7 +60,7 @@ export function ofNodes(names: readonly string[], reason: 'Emptied' | 'GivenBack
  * @see https://kubernetes.io/docs/reference/kubernetes-api/cluster-resources/event-v1/
  */
 export async function tell({ kube, journal, lease, say }: Tools, events: readonly Said[]): Promise<void> {
-  const { run, slot } = journal.progress;
+  const { run, slot, batches = 0 } = journal.progress;
   const made = await Promise.allSettled(
     events.map(({ regarding, reason, note }) => {
       // Those of what has no namespace are in this one.
@@ -68,7 +68,7 @@ export async function tell({ kube, journal, lease, say }: Tools, events: readonl
       const isWarning = reason === 'TakenBack' || reason === 'Paused';
       return kube.create(`/apis/events.k8s.io/v1/namespaces/${namespace}/events`, {
         metadata: {
-          name: `${name.slice(0, 200)}.${run}-${lease.epoch}-${slot}-${reason.toLowerCase()}`,
+          name: `${name.slice(0, 200)}.${run}-${lease.epoch}-${slot}-${batches}-${reason.toLowerCase()}`,
           namespace,
         },
         eventTime: microTime(),

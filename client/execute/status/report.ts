@@ -33,7 +33,7 @@ export function reportOf(
   return {
     ...progress,
     slots: slots.length,
-    moves: { done: count(slots.slice(0, progress.slot)), total: count(slots) },
+    moves: { done: count(slots.slice(0, progress.slot)) + (progress.moved ?? 0), total: count(slots) },
     isWorkedOn,
     ...(stage && underWay && pods && { workloads: whereabouts(underWay.groups, stage, pods) }),
   };
@@ -46,6 +46,9 @@ export function headline(report: Report): string {
   if (stage !== undefined) return `Slot ${slot + 1} of ${slots}: ${STAGES[stage]}`;
   if (waits?.for === 'soak') return `Slot ${slot} of ${slots}: watched for whether it does well`;
   if (waits?.for === 'window') return `Slot ${slot + 1} of ${slots}: waits for its window`;
+  if (waits?.for === 'drain')
+    return `Waiting for Jobs and rollouts on ${Object.keys(report.skipped ?? {}).join(', ') || 'the workloads to move'}`;
+  if (waits?.for === 'nodes') return `Slot ${slot + 1} of ${slots}: waits for new nodes`;
   if (waits?.for === 'commit') return 'All slots are done: waits for kubectl restow commit, or rollback';
   return slot < slots ? `Slot ${slot + 1} of ${slots}: about to begin` : 'All slots are done';
 }
@@ -59,6 +62,8 @@ export function endOf(report: Report, isEnded: boolean): { code: 0 | 1; text: st
   const { slot, slots, paused, waits, isBack } = report;
   if (isEnded && isBack) return { code: 1, text: 'It was taken back' };
   if (isEnded && slot < slots) return { code: 1, text: `Ended after ${slot} of ${counted(slots, 'slots')}` };
+  if (isEnded && report.shortfall) return { code: 1, text: `Incomplete. ${report.shortfall}` };
+  if (isEnded && Object.keys(report.skipped ?? {}).length > 0) return { code: 1, text: 'Incomplete' };
   if (isEnded) return { code: 0, text: 'Done' };
   if (paused !== undefined) return { code: 1, text: headline(report) };
   return waits?.for === 'commit' ? { code: 0, text: headline(report) } : undefined;

@@ -1,19 +1,24 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { StatefulSet } from 'kubernetes-types/apps/v1';
 import type { Pod } from 'kubernetes-types/core/v1';
+import { throwUnless } from '../../cluster/api-error.ts';
 import { objectPath } from '../../cluster/resources.ts';
-import type { Hands } from '../act/act.ts';
 import { releaseStranded } from '../act/release-gated.ts';
+import type { Hands } from '../context.ts';
 import { Stuck } from '../errors.ts';
-import { type Hindrance, hindranceOf, troubleOf } from '../observe/blockers.ts';
+import { type Hindrance, hindranceOf } from '../observe/blockers.ts';
+import { troubleOf } from '../observe/nodes.ts';
 import { isSettled } from '../observe/owners.ts';
-import { controllerOf } from '../observe/pods.ts';
+import { controllerOf, isInGracePeriod, uidOf } from '../observe/pods.ts';
 import { rolloutOf } from '../observe/watcher.ts';
 import type { Group } from '../plan/group.ts';
 
+/** Counted from the end of the last grace period. */
 const PATIENCE_MS = 120_000;
 /** So long, and it is said what is waited for. */
 const DOUBT_MS = 5_000;
+/** An owner that is still unsettled by then is busy with something else, which plan repair handles. */
+const OWNER_MS = 30_000;
 const INTERVAL_MS = 200;
 
 /**
@@ -27,24 +32,43 @@ export async function settled(
   emptied: readonly string[],
 ): Promise<void> {
   const open = new Set(groups);
+  const originals = new Set(groups.flatMap(({ errands }) => errands.map(({ uid }) => uid)));
   const begun = performance.now();
+  let graceSeen = begun;
   for (let said = ''; ; await sleep(INTERVAL_MS)) {
+    hands.lease.assert();
     // Somebody may have scaled up just before the gate was opened.
     await releaseStranded(hands, groups);
-    const found: Hindrance[] = [];
-    for (const group of open) {
-      const hindrance = await unsettled(hands, group);
-      if (hindrance === undefined) open.delete(group);
-      else found.push(hindrance);
-    }
-    for (const pod of hands.pods.all) if (isEndingOn(emptied, pod)) found.push(lingering(hands, pod));
-    if (found.length === 0) return;
     const age = performance.now() - begun;
+    const ending = [...hands.pods.all].filter(
+      (pod) =>
+        isEndingOn(emptied, pod) ||
+        (originals.has(uidOf(pod)) && (pod.metadata?.deletionTimestamp || hands.sentAway.has(uidOf(pod)))),
+    );
+    if (ending.some((pod) => isInGracePeriod(pod, hands.kube.now))) graceSeen = performance.now();
+    const found = [
+      ...ending.map((pod) => lingering(hands, pod)),
+      ...(age > OWNER_MS ? [] : await unsettledOwners(hands, open)),
+    ];
+    if (found.length === 0) return;
     const { why, isLasting } = found.find((each) => each.isLasting) ?? found[0];
-    if (age > PATIENCE_MS || (isLasting && age > 2 * DOUBT_MS)) throw new Stuck(why);
-    if (age > DOUBT_MS && said !== why) hands.say(`Waiting: ${why}`);
-    if (age > DOUBT_MS) said = why;
+    if (performance.now() - graceSeen > PATIENCE_MS || (isLasting && age > 2 * DOUBT_MS))
+      throw new Stuck(why);
+    if (age <= DOUBT_MS || said === why) continue;
+    hands.say(`Waiting: ${why}`);
+    said = why;
   }
+}
+
+/** Removes settled groups from `open`. */
+async function unsettledOwners(hands: Hands, open: Set<Group>): Promise<Hindrance[]> {
+  const found: Hindrance[] = [];
+  for (const group of open) {
+    const hindrance = await unsettled(hands, group);
+    if (hindrance === undefined) open.delete(group);
+    else found.push(hindrance);
+  }
+  return found;
 }
 
 /** What came there before the node was cordoned, and stays, is found before the node is given back. */
@@ -58,7 +82,7 @@ function lingering({ nodes }: Hands, { metadata, spec }: Pod): Hindrance {
   const trouble = troubleOf(nodes.all, spec?.nodeName ?? '');
   const isLasting = trouble !== undefined;
   return {
-    why: `${name} does not end on ${spec?.nodeName}${trouble ? `, which ${trouble}` : ''}`,
+    why: `${name} is still terminating on ${spec?.nodeName}${trouble ? `, which ${trouble}` : ''}`,
     isLasting,
   };
 }
@@ -67,11 +91,11 @@ async function unsettled(hands: Hands, group: Group): Promise<Hindrance | undefi
   const { kube, pods, deployments } = hands;
   const deployment = deployments.get(group.deployment ?? '');
   const rollout = deployment && rolloutOf(group, deployment);
-  const old = group.errands.map(({ uid }) => pods.get(uid)).find((pod) => pod !== undefined);
-  if (old !== undefined && rollout === undefined) return lingering(hands, old);
   const owner =
     group.controller.kind === 'StatefulSet'
-      ? await kube.get<StatefulSet>(objectPath('StatefulSet', group.namespace, group.controller.name))
+      ? await kube
+          .get<StatefulSet>(objectPath('StatefulSet', group.namespace, group.controller.name))
+          .catch(throwUnless(404))
       : deployment;
   if (owner === undefined || isSettled(owner)) return undefined;
   const own = [...pods.all].filter((pod) => controllerOf(pod)?.uid === group.controller.uid);

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { VolumeAttachment } from 'kubernetes-types/storage/v1';
 import { listPath } from '../../cluster/resources.ts';
-import type { Hands } from '../act/act.ts';
+import type { Hands } from '../context.ts';
 import { Stuck } from '../errors.ts';
 
 /** A volume is detached seconds after its last pod has ended; clouds take up to some minutes. */

@@ -2,9 +2,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { type Collected, collect } from '../../cluster/collect.ts';
 import { listPath } from '../../cluster/resources.ts';
-import { troubleOf } from '../observe/blockers.ts';
+import type { Tools } from '../context.ts';
+import { troubleOf } from '../observe/nodes.ts';
 import { moveOf } from '../observe/pods.ts';
-import type { Tools } from '../run.ts';
 
 const PATIENCE_MS = 60_000;
 const INTERVAL_MS = 1_000;

@@ -1,12 +1,18 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import { copiesOf } from '../../observe/copies.ts';
-import { controllerOf, isGated, isLive, isReady, moveOf, uidOf } from '../../observe/pods.ts';
+import {
+  controllerOf,
+  DELETION_COST,
+  isGated,
+  isLive,
+  isReady,
+  LOWEST_COST,
+  moveOf,
+  uidOf,
+} from '../../observe/pods.ts';
 import type { Errand, Group } from '../../plan/group.ts';
+import { hashLabelOf } from '../../plan/group.ts';
 import { DONE, type Next, type Observed, type Stage, type Step, WAIT } from '../step.ts';
-
-/** Annotation by which a ReplicaSet chooses among pods that are equally well. */
-export const DELETION_COST = 'controller.kubernetes.io/pod-deletion-cost';
-export const LOWEST_COST = '-2147483647';
 
 /**
  * A copy of our own, with all labels but the one by which its ReplicaSet knows its pods: Services send it requests already. Given that label, too,
@@ -19,7 +25,7 @@ export function adopt(group: Group, stage: Stage, observed: Observed): Next {
   if (stage === 'arrive') return arrive(group, live);
   // Told to adopt one, or having done so, the ReplicaSet is about to choose whom it deletes.
   const isChoosing = live.length - own.length > (observed.replicas ?? 0);
-  if (isChoosing || (own.some(isOffered) && !observed.isQuiet)) return WAIT;
+  if (isChoosing || (own.some((pod) => isOffered(group, pod)) && !observed.isQuiet)) return WAIT;
   return stage === 'leave' ? replace(group, observed, live, own) : withdraw(group, live, own);
 }
 
@@ -27,8 +33,8 @@ export function hasLowestCost({ metadata }: Pod): boolean {
   return metadata?.annotations?.[DELETION_COST] === LOWEST_COST;
 }
 
-function isOffered({ metadata }: Pod): boolean {
-  return metadata?.labels?.['pod-template-hash'] !== undefined;
+function isOffered(group: Group, { metadata }: Pod): boolean {
+  return metadata?.labels?.[hashLabelOf(group)] !== undefined;
 }
 
 function arrive(group: Group, live: readonly Pod[]): Next {

@@ -10,7 +10,10 @@ export function recreate(group: Group, stage: Stage, observed: Observed): Next {
   if (stage === 'undo') return goBack(group, observed);
   const live = observed.pods.filter(isLive);
   const isThere = ({ id }: Errand) => live.some((pod) => moveOf(pod) === id && isReady(pod));
-  const errand = group.errands.find((each) => !isThere(each));
+  // A StatefulSet that is complete without the pod has been scaled down.
+  const isComplete = group.controller.kind === 'StatefulSet' && live.length === observed.replicas;
+  const isObsolete = (each: Errand) => isComplete && oldOf(group, each, live) === undefined;
+  const errand = group.errands.find((each) => !isThere(each) && !isObsolete(each));
   if (errand === undefined) return released(live);
   return { isDone: false, steps: recreateOne(group, errand, live, observed.replicas) };
 }
@@ -34,7 +37,7 @@ function recreateOne(
   const next = old ?? live.find(isGated);
   if (next !== undefined) return [{ do: 'steer', pod: next, errand }];
   const isBack = replicas !== undefined && live.length >= replicas && live.every(isReady);
-  return isBack ? escaped(group.errands, live, 1) : [];
+  return isBack && group.controller.kind !== 'StatefulSet' ? escaped(group.errands, live, 1) : [];
 }
 
 /** A StatefulSet's pod keeps its name, and one that came back while nobody watched is as good as the old one. */

@@ -1,0 +1,59 @@
+{{- range $part := ternary (list "sweeper" "agent") (list "sweeper") .Values.agent.enabled }}
+{{- $values := index $.Values $part }}
+{{- $isAgent := eq $part "agent" }}
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata: { name: restow-{{ $part }}, namespace: {{ $.Release.Namespace }} }
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: { name: restow-{{ $part }}, namespace: {{ $.Release.Namespace }} }
+spec:
+  replicas: {{ $values.replicas }}
+  selector:
+    matchLabels: { app.kubernetes.io/name: restow-{{ $part }} }
+  template:
+    metadata:
+      labels: { app.kubernetes.io/name: restow-{{ $part }}, app.kubernetes.io/part-of: restow }
+      {{- if $isAgent }}
+      annotations: { checksum/config: {{ include "restow.agentConfig" $ | sha256sum | quote }} }
+      {{- end }}
+    spec:
+      serviceAccountName: restow-{{ $part }}
+      {{- include "restow.pod" $ | nindent 6 }}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: { app.kubernetes.io/name: restow-{{ $part }} }
+      containers:
+        - name: restow
+          {{- include "restow.container" $ | nindent 10 }}
+          ports: [{ name: http, containerPort: 8080 }]
+          resources: {{ toJson $values.resources }}
+          env:
+            - name: RESTOW_EXTENDER_TOKEN
+              valueFrom:
+                secretKeyRef: { name: {{ $.Values.extender.existingSecret | default "restow-extender" | quote }}, key: token }
+          {{- if $isAgent }}
+            - name: RESTOW_API_KEY
+              valueFrom:
+                secretKeyRef: { name: {{ quote $values.existingSecret }}, key: api-key }
+          args: [agent, --config, /etc/restow/agent.yaml]
+          volumeMounts: [{ name: config, mountPath: /etc/restow, readOnly: true }]
+      volumes: [{ name: config, configMap: { name: restow-agent-config } }]
+          {{- else }}
+          args: [agent, --namespaces, {{ join "," $.Values.namespaces | quote }}, --abandon-after, {{ int $values.abandonAfter | quote }}]
+          {{- end }}
+{{- end }}
+{{- if .Values.agent.enabled }}
+---
+apiVersion: v1
+kind: ConfigMap
+metadata: { name: restow-agent-config, namespace: {{ .Release.Namespace }} }
+data:
+  agent.yaml: |
+    {{- include "restow.agentConfig" . | nindent 4 }}
+{{- end }}

@@ -1,0 +1,16 @@
+{{- if .Values.monitoring.enabled }}
+{{- $rules := .Files.Get "generated/alerts.yaml" | fromYaml }}
+{{- $_ := set $rules.metadata "labels" .Values.monitoring.labels }}
+{{ toYaml $rules }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: restow
+  namespace: {{ .Release.Namespace }}
+  labels: {{ toJson .Values.monitoring.labels }}
+spec:
+  selector:
+    matchLabels: { app.kubernetes.io/part-of: restow }
+  endpoints: [{ port: http }]
+{{- end }}

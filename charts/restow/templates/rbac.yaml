@@ -1,0 +1,30 @@
+{{- if ne .Release.Namespace "restow-system" }}
+{{- fail "install with --namespace restow-system: clients look for runs there" }}
+{{- end }}
+{{- $scoped := .Values.namespaces }}
+{{- if not (and $scoped (kindIs "slice" $scoped)) }}
+{{- fail "namespaces is required: --set 'namespaces={shop,web}', or {*} for all" }}
+{{- end }}
+{{- $all := list "*" }}
+{{- $own := list .Release.Namespace }}
+{{- $karpenter := .Values.karpenter.enabled }}
+{{- $running := concat (list "planner" "coordinator") (ternary (list "provisioner" "remover") (list) $karpenter) }}
+{{ .Files.Get "generated/roles.yaml" }}
+
+{{- $sweeper := list (dict "kind" "ServiceAccount" "name" "restow-sweeper" "namespace" .Release.Namespace) }}
+{{ include "restow.bindings" (list "restow-sweeper" $sweeper (ternary (list "monitor" "deprovisioner") (list "monitor") $karpenter) $all) }}
+{{ include "restow.bindings" (list "restow-sweeper" $sweeper (list "cleaner") $scoped) }}
+{{ include "restow.bindings" (list "restow-sweeper" $sweeper (list "elector") $own) }}
+
+{{- if .Values.agent.enabled }}
+{{- $agent := list (dict "kind" "ServiceAccount" "name" "restow-agent" "namespace" .Release.Namespace) }}
+{{ include "restow.bindings" (list "restow-agent" $agent $running $all) }}
+{{ include "restow.bindings" (list "restow-agent" $agent (ternary (list "mover" "adopter") (list "mover") .Values.agent.config.policy.adopt) $scoped) }}
+{{ include "restow.bindings" (list "restow-agent" $agent (list "keeper") $own) }}
+{{- end }}
+
+{{- with .Values.operators }}
+{{ include "restow.bindings" (list "restow-operators" . (concat $running (list "doctor" "node-groups")) $all) }}
+{{ include "restow.bindings" (list "restow-operators" . (list "mover" "adopter") $scoped) }}
+{{ include "restow.bindings" (list "restow-operators" . (list "keeper" "follower") $own) }}
+{{- end }}

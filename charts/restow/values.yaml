@@ -1,0 +1,66 @@
+image:
+  # Required. Build it from client/Dockerfile.
+  repository: ''
+  # Defaults to the chart's appVersion.
+  tag: ''
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+nodeSelector: {}
+tolerations: []
+
+# Required. The namespaces whose pods may move. They must exist. ['*'] grants rights in all of them.
+namespaces: []
+
+# RBAC subjects who may run `kubectl restow apply` in those namespaces, such as { kind: User, name: ann }.
+operators: []
+
+karpenter:
+  # Allow creating NodeClaims and deleting emptied nodes. The agent then does both.
+  enabled: false
+
+sweeper:
+  replicas: 2
+  # Seconds without a client before a run is cleaned up.
+  abandonAfter: 90
+  resources:
+    requests: { cpu: 20m, memory: 128Mi }
+    limits: { memory: 1Gi }
+
+agent:
+  enabled: false
+  replicas: 2
+  # A Secret whose `api-key` has the scopes plan and execute.
+  existingSecret: restow-service
+  # The agent's configuration file. policy.namespaces comes from `namespaces`.
+  config:
+    service:
+      # Defaults to this chart's server.
+      url: ''
+      deployment: cluster
+    policy:
+      allowRecreate: false
+      adopt: false
+  resources:
+    requests: { cpu: 50m, memory: 512Mi }
+    limits: { memory: 2Gi }
+
+extender:
+  # A Secret with the key `token`. Without it, the chart generates restow-extender.
+  existingSecret: ''
+
+server:
+  enabled: false
+  extraArgs: []
+  # Settings such as RETENTION, as a container's env list.
+  env: []
+  storage:
+    size: 10Gi
+    className: ''
+  resources:
+    requests: { cpu: 500m, memory: 512Mi }
+    limits: { memory: 2Gi }
+
+# A ServiceMonitor and a PrometheusRule for the Prometheus Operator.
+monitoring:
+  enabled: false
+  labels: {}

@@ -1,0 +1,138 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Pod } from 'kubernetes-types/core/v1';
+import { throwUnless, throwUnlessOutdated } from '../cluster/api-error.ts';
+import { type Connection, Kube } from '../cluster/kube.ts';
+import { listAll, objectPath } from '../cluster/resources.ts';
+import { deletionCostPatch } from '../execute/act/act.ts';
+import { hasLowestCost } from '../execute/decide/adopt/steps.ts';
+import { surgeOf, surgePatch } from '../execute/decide/scale/surge-mark.ts';
+import { Journal, type Progress } from '../execute/journal/journal.ts';
+import { Lease } from '../execute/journal/lease.ts';
+import { cordonedBy, uncordon } from '../execute/nodes/cordon.ts';
+import { removeUnused } from '../execute/nodes/remove-nodes.ts';
+import { unshield } from '../execute/nodes/shield.ts';
+import { controllerOf, isLive, moveOf, podPath, uidOf } from '../execute/observe/pods.ts';
+import { rolloutOf } from '../execute/observe/watcher.ts';
+import type { Group } from '../execute/plan/group.ts';
+import { SLOTS_TAKEN_BACK } from './counters.ts';
+
+export const ABANDON_AFTER_S = 90;
+/** For a ReplicaSet to notice a deletion cost. */
+const COST_DELAY_MS = 2_000;
+export const ABANDONED = 'its client is gone, and the sweeper has undone the moves under way';
+
+export interface Cleanup {
+  readonly connection: Connection;
+  /** Milliseconds without a client. */
+  readonly after: number;
+  /** Removes a node that a command opened. The sweeper never runs a command from the journal. */
+  readonly command?: string | undefined;
+}
+
+/** Whether a run needs a client. One that is paused between slots, or awaits `commit`, needs a person instead. */
+export function needsClient({ stage, paused, waits }: Progress): boolean {
+  return stage !== undefined || (paused === undefined && waits?.for !== 'commit');
+}
+
+/** Undoes what a run without a client has under way, and leaves it paused for `resume`, `rollback` or `abort`. */
+export async function cleanUpAbandoned(
+  reader: Kube,
+  { connection, after, command }: Cleanup,
+  say: (line: string) => void,
+): Promise<void> {
+  const known = await Journal.read(reader);
+  if (known === undefined || !needsClient(known.progress)) return;
+  if ((await Lease.idleTime(reader)) < after || (await Lease.isTaken(reader))) return;
+  const lease = await Lease.take(reader, false);
+  try {
+    const kube = new Kube(connection, { fence: () => lease.assertHeld() });
+    const journal = await Journal.read(kube);
+    if (journal === undefined || !needsClient(journal.progress)) return;
+    const { run, stage, paused } = journal.progress;
+    await journal.write({ epoch: lease.epoch, paused });
+    await uncordon(kube, run, await cordonedBy(kube, run));
+    await unshield(kube);
+    if (stage !== undefined && !(await withdraw(kube, journal.underWay?.groups ?? []))) return;
+    await journal.write({ stage: undefined, paused }, null);
+    await removeUnused({ kube, journal, lease, say }, command).catch((error: unknown) => {
+      throwUnless(403)(error);
+      say('Warning: the sweeper may not delete NodeClaims, so Karpenter has to remove the empty nodes');
+    });
+    // A node that is left over must be usable again for `resume`.
+    await uncordon(kube, run, await cordonedBy(kube, run));
+    await journal.write({ paused: paused ?? ABANDONED });
+    SLOTS_TAKEN_BACK.add();
+    say(`Cleaned up the abandoned run ${run}`);
+  } finally {
+    await lease.release(false);
+  }
+}
+
+/** @returns false while a Deployment has to keep its extra replicas */
+async function withdraw(kube: Kube, groups: readonly Group[]): Promise<boolean> {
+  const pods = (await listAll(kube, 'Pod')).filter(isLive);
+  const byUid = new Map(pods.map((pod) => [uidOf(pod), pod]));
+  for (const group of groups) await withdrawPods(kube, group, pods, byUid);
+  await sleep(COST_DELAY_MS);
+  let isComplete = true;
+  for (const deployment of await listAll(kube, 'Deployment')) {
+    const group = groups.find((each) => each.deployment === deployment.metadata?.uid);
+    const mark = surgeOf(deployment);
+    if (group === undefined || mark === undefined) continue;
+    // Scaling down now could delete Available pods and keep others.
+    const { readyReplicas, availableReplicas } = deployment.status ?? {};
+    if (
+      mark.extra > 0 &&
+      (rolloutOf(group, deployment) === 'under-way' || readyReplicas !== availableReplicas)
+    )
+      isComplete = false;
+    else
+      await kube.patch(
+        objectPath('Deployment', group.namespace, deployment.metadata?.name ?? ''),
+        surgePatch(deployment, { ...mark, extra: 0 }),
+      );
+  }
+  return isComplete;
+}
+
+/** Deletes unadopted copies, and makes the others the first that a scale-down deletes. */
+async function withdrawPods(
+  kube: Kube,
+  group: Group,
+  pods: readonly Pod[],
+  byUid: ReadonlyMap<string, Pod>,
+): Promise<void> {
+  const setCost = (pod: Pod, isCheap: boolean) =>
+    kube.patch(podPath(pod), deletionCostPatch(group, pod, isCheap)).catch(throwUnlessOutdated);
+  for (const { id, uid } of group.errands) {
+    const original = byUid.get(uid);
+    for (const copy of pods.filter((pod) => moveOf(pod) === id)) {
+      if (controllerOf(copy) === undefined)
+        await kube.delete(podPath(copy), { preconditions: { uid: uidOf(copy) } }).catch(throwUnlessOutdated);
+      else if (group.way === 'scale' && original !== undefined) await setCost(copy, true);
+    }
+    if (original !== undefined && hasLowestCost(original)) await setCost(original, false);
+  }
+}
+
+/** Every replica may do this: the run's lease lets one through. */
+export async function keepCleaningUp(
+  kube: Kube,
+  cleanup: Cleanup,
+  every: number,
+  signal: AbortSignal,
+  say: (line: string) => void,
+): Promise<void> {
+  let wasAway = false;
+  while (!signal.aborted) {
+    try {
+      // After an API outage, a live client first needs time to renew its lease.
+      await (wasAway ? Lease.isTaken(kube) : cleanUpAbandoned(kube, cleanup, say));
+      wasAway = false;
+    } catch (error) {
+      wasAway = true;
+      say(`Warning: ${(error as Error).message}`);
+    }
+    await sleep(every, undefined, { signal }).catch(() => undefined);
+  }
+}

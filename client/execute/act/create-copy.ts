@@ -1,0 +1,56 @@
+import { createHash } from 'node:crypto';
+import type { ReplicaSet } from 'kubernetes-types/apps/v1';
+import type { Pod } from 'kubernetes-types/core/v1';
+import { ApiError } from '../../cluster/api-error.ts';
+import { objectPath } from '../../cluster/resources.ts';
+import type { Hands } from '../context.ts';
+import { copyCandidates, differingFields, readsLabel, replicaOf } from '../decide/adopt/copy.ts';
+import { Irreplaceable } from '../errors.ts';
+import { type Errand, type Group, hashLabelOf } from '../plan/group.ts';
+
+/**
+ * Creates a pod for its ReplicaSet to adopt later. A dry run shows what admission makes of the ReplicaSet's own pods, and the copy
+ * must come out the same. Its name follows from the move, so a second attempt gets a 409.
+ * @throws Irreplaceable when no equal copy can be made
+ */
+export async function make(
+  { kube, pods }: Pick<Hands, 'kube' | 'pods'>,
+  group: Group,
+  errand: Errand,
+  before = 0,
+): Promise<void> {
+  const { namespace, controller } = group;
+  const path = `/api/v1/namespaces/${namespace}/pods`;
+  const admit = (pod: Pod) => kube.create<Pod>(`${path}?dryRun=All`, pod);
+  const set = await kube.get<ReplicaSet>(objectPath('ReplicaSet', namespace, controller.name));
+  const suffix = createHash('sha256').update(`${errand.id} ${before}`).digest('hex').slice(0, 8);
+  const requested = replicaOf(set, `${controller.name}-${suffix}`, errand.id);
+  const reference = await admit(requested);
+  // The ReplicaSet will create the real pod: this is `apply --dry-run=server`.
+  if (group.way !== 'adopt') return;
+  const label = hashLabelOf(group);
+  if (readsLabel(reference, label))
+    throw new Irreplaceable(
+      group,
+      `its containers read the label ${label}, which a copy lacks when it starts`,
+    );
+  let why = '';
+  for (const candidate of copyCandidates(requested, reference, label)) {
+    const admitted = await admit(candidate).catch(rejection);
+    let fields = typeof admitted === 'string' ? [admitted] : differingFields(reference, admitted, label);
+    if (fields.length > 0) {
+      // Webhooks may inject values that differ for every pod.
+      const volatile = differingFields(reference, await admit(requested), label);
+      fields = fields.filter((field) => !volatile.includes(field));
+    }
+    if (fields.length === 0) return pods.put(await kube.create(path, candidate));
+    why = fields.slice(0, 3).join(', ');
+  }
+  throw new Irreplaceable(group, `admission treats a copy differently from the ReplicaSet's pods: ${why}`);
+}
+
+function rejection(error: unknown): string {
+  // A sidecar that is injected twice can fail with a 500.
+  if (error instanceof ApiError && [400, 403, 422, 500].includes(error.status)) return error.message;
+  throw error;
+}

@@ -1,0 +1,88 @@
+import { SLOTS_TAKEN_BACK } from '../agent/counters.ts';
+import type { Hands, Tools } from './context.ts';
+import { settleAll } from './control-loop.ts';
+import { returned } from './decide/recreate/undo-report.ts';
+import type { Stage } from './decide/step.ts';
+import { Stuck, Unsafe } from './errors.ts';
+import { assertReplacements } from './guard/removal.ts';
+import type { Journal, UnderWay } from './journal/journal.ts';
+import { pause } from './journal/paused.ts';
+import { cordon, uncordon } from './nodes/cordon.ts';
+import { isLive } from './observe/pods.ts';
+import { movesOf } from './plan/approval.ts';
+import { ofNodes, ofSlot, tell } from './status/events.ts';
+import { settled } from './wait/termination.ts';
+import { detached } from './wait/volumes.ts';
+
+/**
+ * Takes a journaled batch through its stages: replacements arrive, then originals leave.
+ * @throws Stuck, after undoing the batch if it had not fully arrived or has become unsafe
+ */
+export async function moveBatch(
+  tools: Tools,
+  hands: Hands,
+  underWay: UnderWay,
+  from: Stage,
+  openGate: () => Promise<void>,
+): Promise<void> {
+  const { kube, journal, patience } = tools;
+  const { groups } = underWay;
+  const { run, slot, moved = 0 } = journal.progress;
+  if (from === 'undo') return undo(tools, hands, underWay);
+  try {
+    if (from === 'arrive') {
+      await cordon(kube, run, sourcesOf(journal));
+      await settleAll(hands, groups, 'arrive', patience);
+      // A fast workload's target may have failed while a slow one was starting.
+      const [live, nodes] = [[...hands.pods.all].filter(isLive), [...hands.nodes.all]];
+      for (const group of groups) assertReplacements(group, live, nodes);
+      await journal.write({ stage: 'leave' });
+    }
+    await settleAll(hands, groups, 'leave', patience);
+  } catch (error) {
+    if (error instanceof Unsafe || (error instanceof Stuck && journal.progress.stage === 'arrive')) {
+      await undo(tools, hands, underWay);
+      await tell(tools, ofSlot(groups, 'TakenBack', error.message));
+    }
+    throw error;
+  }
+  const done = moved + groups.flatMap(({ errands }) => errands).length;
+  const isLast = done >= journal.commission.slots[slot].moves.length;
+  const emptied = isLast ? journal.commission.slots[slot].emptied : [];
+  await openGate();
+  await settled(hands, groups, emptied);
+  await detached(hands, emptied);
+  await journal.write({ stage: undefined, ...(isLast ? { slot: slot + 1, moved: 0 } : { moved: done }) });
+  await tell(tools, [
+    ...ofSlot(groups, 'Moved'),
+    ...ofNodes(emptied, 'Emptied', 'its replicas have moved; it stays cordoned'),
+  ]);
+}
+
+/** Nodes that the current slot drains and no later move needs. */
+function sourcesOf({ commission, progress }: Journal): string[] {
+  const rest = commission.slots.slice(progress.slot);
+  const sources = new Set(rest[0].moves.map(({ from }) => from));
+  for (const { to } of movesOf(rest)) sources.delete(to);
+  return rest.flatMap(({ emptied }) => emptied).filter((node) => sources.has(node));
+}
+
+async function undo(
+  { kube, journal, patience, say }: Tools,
+  hands: Hands,
+  underWay: UnderWay,
+): Promise<void> {
+  const { groups } = underWay;
+  await journal.write({ stage: 'undo' });
+  // A recreated pod that goes back needs its old node.
+  await uncordon(kube, journal.progress.run, sourcesOf(journal));
+  try {
+    await settleAll(hands, groups, 'undo', patience);
+  } catch (error) {
+    if (!(error instanceof Stuck)) throw error;
+    return pause(journal, `the slot cannot be undone yet: ${error.message}`);
+  }
+  for (const line of returned(hands.pods.all, groups)) say(line);
+  await journal.write({ stage: undefined }, { ...underWay, groups: [] });
+  SLOTS_TAKEN_BACK.add();
+}

@@ -1,0 +1,49 @@
+import type { Deployment } from 'kubernetes-types/apps/v1';
+import type { Node, Pod } from 'kubernetes-types/core/v1';
+import type { VolumeAttachment } from 'kubernetes-types/storage/v1';
+import type { Kube } from '../cluster/kube.ts';
+import type { Mirror } from '../cluster/mirror.ts';
+import type { Gatekeeper } from './act/gatekeeper.ts';
+import type { Journal } from './journal/journal.ts';
+import type { Lease } from './journal/lease.ts';
+
+/** Timeouts in milliseconds. */
+export interface Patience {
+  /** For a replacement pod to be Available, or a new node to be Ready. */
+  readonly ready: number;
+  /** For a disruption budget to allow an eviction. */
+  readonly eviction: number;
+  /** For Jobs and rollouts to leave a node. */
+  readonly drain?: number;
+}
+
+/** What lasts for a whole run. */
+export interface Tools {
+  readonly kube: Kube;
+  readonly lease: Lease;
+  readonly journal: Journal;
+  readonly gatekeeper: Gatekeeper;
+  readonly patience: Patience;
+  readonly say: (line: string) => void;
+  /** Asks for confirmation before each slot, with `--step`. */
+  readonly ask?: ((question: string) => Promise<boolean>) | undefined;
+}
+
+/** What lasts for one batch of moves: watch caches, and writes that the caches may not show yet. */
+export interface Hands {
+  readonly kube: Kube;
+  readonly lease: Lease;
+  readonly run: string;
+  readonly pods: Mirror<Pod>;
+  readonly deployments: Mirror<Deployment>;
+  readonly nodes: Mirror<Node>;
+  /** As of the start of the batch. */
+  readonly attachments: readonly VolumeAttachment[];
+  /** Uids of the pods that were evicted or deleted. */
+  readonly sentAway: Set<string>;
+  /** Nominated nodes by pod uid. */
+  readonly steered: Map<string, string>;
+  /** Pin reasons that the plan lifted with `--unpin`. */
+  readonly unpin?: readonly string[] | undefined;
+  readonly say: (line: string) => void;
+}

@@ -1,0 +1,110 @@
+import type { ReplicaSet } from 'kubernetes-types/apps/v1';
+import type { Container, Pod, PodSpec } from 'kubernetes-types/core/v1';
+import type { LabelSelector } from 'kubernetes-types/meta/v1';
+import { MOVE } from '../../../../src/kubernetes/annotations.ts';
+import { GATE } from '../../names.ts';
+
+/** The pod that the ReplicaSet would submit, plus our name, annotation and scheduling gate. */
+export function replicaOf(set: ReplicaSet, name: string, move: string): Pod {
+  const { metadata, spec } = set.spec?.template ?? {};
+  const owner = { name: set.metadata?.name ?? '', uid: set.metadata?.uid ?? '' };
+  return {
+    metadata: {
+      name,
+      generateName: `${owner.name}-`,
+      labels: metadata?.labels ?? {},
+      annotations: { ...metadata?.annotations, [MOVE]: move },
+      finalizers: metadata?.finalizers ?? [],
+      ownerReferences: [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', ...owner, controller: true }],
+    },
+    spec: { containers: [], ...spec, schedulingGates: [...(spec?.schedulingGates ?? []), { name: GATE }] },
+  };
+}
+
+/**
+ * Pods that admission may turn into the reference. The first is the reference itself. The second suits webhooks that
+ * would inject twice: the template, with the reference's resources.
+ */
+export function copyCandidates(requested: Pod, reference: Pod, hashLabel: string): Pod[] {
+  const resized = structuredClone(requested);
+  for (const container of containersOf(resized))
+    container.resources =
+      containersOf(reference).find(({ name }) => name === container.name)?.resources ?? {};
+  return [reference, resized].map((pod) => {
+    const { [hashLabel]: _, ...labels } = pod.metadata?.labels ?? {};
+    // Owned, so that it is garbage-collected with the ReplicaSet, but not yet controlled.
+    const ownerReferences = (requested.metadata?.ownerReferences ?? []).map(
+      ({ controller: _, ...owner }) => owner,
+    );
+    const { annotations = {}, finalizers = [] } = pod.metadata ?? {};
+    return {
+      metadata: { ...requested.metadata, labels, annotations, finalizers, ownerReferences },
+      spec: resolvedSpec(pod),
+    };
+  });
+}
+
+export function containersOf({ spec }: Pod): Container[] {
+  return [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])];
+}
+
+/** Environment variables are fixed when a container starts. */
+export function readsLabel(pod: Pod, label: string): boolean {
+  return containersOf(pod).some(({ env = [] }) =>
+    env.some(({ valueFrom }) => valueFrom?.fieldRef?.fieldPath === `metadata.labels['${label}']`),
+  );
+}
+
+interface SelectingTerm {
+  labelSelector?: LabelSelector;
+  matchLabelKeys?: string[];
+  mismatchLabelKeys?: string[];
+}
+
+/** Writes `matchLabelKeys` out as selectors, because the API server skips the hash label that a copy lacks. */
+function resolvedSpec(pod: Pod): PodSpec {
+  const spec: PodSpec = structuredClone(pod.spec ?? { containers: [] });
+  const terms: SelectingTerm[] = [spec.affinity?.podAffinity, spec.affinity?.podAntiAffinity].flatMap(
+    (rules) => [
+      ...(rules?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
+      ...(rules?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map((each) => each.podAffinityTerm),
+    ],
+  );
+  for (const term of terms.concat(spec.topologySpreadConstraints ?? []))
+    resolveTerm(term, pod.metadata?.labels ?? {});
+  return spec;
+}
+
+function resolveTerm(term: SelectingTerm, labels: Readonly<Record<string, string>>): void {
+  for (const [field, operator] of [
+    ['matchLabelKeys', 'In'],
+    ['mismatchLabelKeys', 'NotIn'],
+  ] as const) {
+    const known = term.labelSelector?.matchExpressions ?? [];
+    const added = (term[field] ?? [])
+      .filter((key) => key in labels && !known.some((each) => each.key === key && each.operator === operator))
+      .map((key) => ({ key, operator, values: [labels[key]] }));
+    if (term.labelSelector && added.length > 0) term.labelSelector.matchExpressions = [...known, ...added];
+    delete term[field];
+  }
+}
+
+/** Paths at which two admitted pods differ, apart from the hash label. */
+export function differingFields(a: Pod, b: Pod, hashLabel: string): string[] {
+  const [left, right] = [a, b].map((pod) => {
+    const { labels, annotations } = pod.metadata ?? {};
+    return new Map([
+      ...leaves('labels', labels),
+      ...leaves('annotations', annotations),
+      ...leaves('spec', resolvedSpec(pod)),
+    ]);
+  });
+  return [...new Set([...left.keys(), ...right.keys()])].filter(
+    (path) => path !== `labels.${hashLabel}` && left.get(path) !== right.get(path),
+  );
+}
+
+function leaves(path: string, value: unknown): [string, unknown][] {
+  if (typeof value !== 'object' || value === null) return [[path, value]];
+  return Object.entries(value).flatMap(([key, each]) => leaves(`${path}.${key}`, each));
+}

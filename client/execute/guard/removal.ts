@@ -1,0 +1,142 @@
+import type { Node, Pod } from 'kubernetes-types/core/v1';
+import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1';
+import { MOVABLE, SAFE_TO_EVICT } from '../../../src/kubernetes/annotations.ts';
+import { Claimed } from '../../../src/kubernetes/claimed.ts';
+import { matches, readSelector } from '../../../src/kubernetes/label-selector.ts';
+import { isDoNotDisrupt } from '../../../src/kubernetes/pods/do-not-disrupt.ts';
+import { ErrorList } from '../../../src/model/input/error-list.ts';
+import { parseQuantity } from '../../../src/model/quantity.ts';
+import type { Kube } from '../../cluster/kube.ts';
+import { evict } from '../act/act.ts';
+import type { Hands } from '../context.ts';
+import { containersOf } from '../decide/adopt/copy.ts';
+import type { Observed, Stage, Step } from '../decide/step.ts';
+import { Conflict, Irreplaceable, Stuck, Unsafe } from '../errors.ts';
+import { copiesOf } from '../observe/copies.ts';
+import { getNode, nodeNamed, unfitReason } from '../observe/nodes.ts';
+import { isOfOneVersion } from '../observe/owners.ts';
+import { isAvailable, isLive, isReady, nameOf, uidOf } from '../observe/pods.ts';
+import type { Group } from '../plan/group.ts';
+
+/**
+ * The one check before any pod is removed, by eviction or by adoption of its replacement.
+ * @returns the steps that may run now; the others have to wait
+ * @throws Unsafe when the batch must be undone, Stuck when it must pause
+ */
+export async function guardRemovals(
+  hands: Hands,
+  group: Group,
+  stage: Stage,
+  observed: Observed,
+  steps: readonly Step[],
+): Promise<readonly Step[]> {
+  const allowed = withinAvailability(group, observed, steps);
+  if (stage === 'undo' || !allowed.some(isRemoval)) return allowed;
+  const { kube } = hands;
+  const live = observed.pods.filter(isLive);
+  const victims = allowed.flatMap((step) => victimsOf(group, live, step));
+  for (const pod of victims) assertDisruptable(pod, kube.now, hands.unpin);
+  if (stage === 'arrive') return allowed;
+  // Originals count as Ready before their minReadySeconds are over, and must not stand in for Available pods.
+  const isWarmingUp = live.some((pod) => isReady(pod) && !isAvailable(pod, group.minReadySeconds, kube.now));
+  if (isWarmingUp || (group.controller.kind === 'StatefulSet' && !(await isOfOneVersion(kube, group))))
+    return allowed.filter((step) => !isRemoval(step));
+  if (group.way === 'adopt') await assertBudgetsAllow(kube, group, victims);
+  // Read last and directly, because a watch may lag.
+  const names = new Set([...copiesOf(group, live).values()].flatMap(({ spec }) => spec?.nodeName ?? []));
+  if (group.way === 'recreate') for (const { to } of group.errands) names.add(to);
+  const nodes = (await Promise.all([...names].map((name) => getNode(kube, name)))).flatMap(
+    (node) => node ?? [],
+  );
+  for (const name of names) assertTarget(group, nodes, name);
+  assertReplacements(group, live, nodes);
+  return allowed;
+}
+
+function isRemoval(step: Step): boolean {
+  return step.do === 'evict' || step.do === 'adopt';
+}
+
+/** After an adoption, the ReplicaSet deletes any one of the originals. */
+function victimsOf({ errands }: Group, live: readonly Pod[], step: Step): Pod[] {
+  if (step.do === 'evict') return [step.pod];
+  return step.do === 'adopt' ? live.filter((pod) => errands.some(({ uid }) => uid === uidOf(pod))) : [];
+}
+
+/** Drops evictions that would leave fewer Available pods than the owner wants. A recreated workload may lack one. */
+export function withinAvailability(
+  { way }: Group,
+  { pods, replicas, extra }: Observed,
+  steps: readonly Step[],
+): Step[] {
+  const live = pods.filter(isLive);
+  const required = (replicas ?? live.length) - extra - (way === 'recreate' ? 1 : 0);
+  let spare = live.filter(isReady).length - required;
+  return steps.filter((step) => step.do !== 'evict' || !isReady(step.pod) || spare-- > 0);
+}
+
+/** @throws Conflict when the pod has asked to stay since the batch began */
+export function assertDisruptable(pod: Pod, now: number, unpin: readonly string[] = []): void {
+  const annotations = pod.metadata?.annotations ?? {};
+  const pins = {
+    'do-not-disrupt': isDoNotDisrupt(pod, now),
+    'not-safe-to-evict': annotations[SAFE_TO_EVICT] === 'false',
+    'opted-out': annotations[MOVABLE] === 'false',
+  };
+  for (const [code, applies] of Object.entries(pins))
+    if (applies && !unpin.includes(code)) throw new Conflict(`${nameOf(pod)} must stay (${code})`);
+}
+
+function assertTarget({ title }: Group, nodes: readonly Node[], name: string): void {
+  const why = unfitReason(nodeNamed(nodes, name));
+  if (why !== undefined) throw new Unsafe(`${title} was to move to ${name}, which ${why}`);
+}
+
+/** @throws Unsafe unless every replacement is on a sound node and was admitted as its original was */
+export function assertReplacements(group: Group, live: readonly Pod[], nodes: readonly Node[]): void {
+  const copies = copiesOf(group, live);
+  for (const { id, uid } of group.errands) {
+    const copy = copies.get(id);
+    if (copy?.spec?.nodeName !== undefined) assertTarget(group, nodes, copy.spec.nodeName);
+    const original = live.find((pod) => uidOf(pod) === uid);
+    const loss = original && copy && admissionLoss(original, copy);
+    if (loss !== undefined) throw new Irreplaceable(group, loss);
+  }
+}
+
+/** What a replacement lacks, as when a webhook is down. Requests may drift by a quarter, as vertical autoscalers make them. */
+function admissionLoss(original: Pod, copy: Pod): string | undefined {
+  for (const { name, resources } of containersOf(original)) {
+    const twin = containersOf(copy).find((each) => each.name === name);
+    if (twin === undefined) return `its replacement lacks the container ${name}`;
+    for (const [resource, before] of Object.entries(resources?.requests ?? {})) {
+      const after = twin.resources?.requests?.[resource] ?? '0';
+      if (4n * (parseQuantity(after) ?? 0n) < 3n * (parseQuantity(before) ?? 0n))
+        return `its replacement requests ${after} of ${resource} for ${name} instead of ${before}`;
+    }
+  }
+  return undefined;
+}
+
+/** A ReplicaSet ignores disruption budgets, so they are asked here. @throws ApiError as an eviction would */
+async function assertBudgetsAllow(
+  kube: Kube,
+  { namespace, title }: Group,
+  victims: readonly Pod[],
+): Promise<void> {
+  const { items } = await kube.get<{ items: PodDisruptionBudget[] }>(
+    `/apis/policy/v1/namespaces/${namespace}/poddisruptionbudgets`,
+  );
+  for (const { metadata, spec } of items) {
+    const origin = { title, errors: new ErrorList(), faulty: new Set<string>() };
+    const selector = spec?.selector && readSelector(new Claimed(spec.selector, origin, [], 'selector'));
+    const victim = victims.find((pod) =>
+      matches(selector, new Map(Object.entries(pod.metadata?.labels ?? {}))),
+    );
+    if (victim === undefined) continue;
+    // An unadopted copy counts as healthy but not as expected, so the dry run would pass these.
+    if (spec?.maxUnavailable === 0 || spec?.maxUnavailable === '0%' || spec?.minAvailable === '100%')
+      throw new Stuck(`${title}: the disruption budget ${metadata?.name} allows no disruption`);
+    await evict(kube, victim, true);
+  }
+}

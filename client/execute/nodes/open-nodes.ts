@@ -1,0 +1,145 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Node } from 'kubernetes-types/core/v1';
+import { ZONE } from '../../../src/model/pod-selection.ts';
+import type { Node as PlannedNode } from '../../../src/model/snapshot.ts';
+import { ApiError, throwUnless } from '../../cluster/api-error.ts';
+import { listAll } from '../../cluster/resources.ts';
+import { Failure } from '../../terminal/failure.ts';
+import type { Tools } from '../context.ts';
+import { pause } from '../journal/paused.ts';
+import { getNode, nodeNamed, unfitReason } from '../observe/nodes.ts';
+import { approvalOf } from '../plan/approval.ts';
+import { claimsOf, runForNode } from './command.ts';
+import {
+  CAPACITY_TYPE,
+  claimName,
+  INSTANCE_TYPE,
+  NODE_CLAIMS,
+  type NodeClaim,
+  nodeClaimsFor,
+  nodePools,
+  poolName,
+  requiredLabels,
+} from './karpenter.ts';
+import { Claims } from './run-once.ts';
+import { shield } from './shield.ts';
+
+const POLL_MS = 1_000;
+/** Taints that a node has until it has fully started. */
+const STARTUP_TAINT = /not-ready$|uninitialized$|unregistered$|network-unavailable$/;
+
+/**
+ * Requests those of the targets that do not exist yet, and waits for them and for any that an earlier client requested.
+ * @returns whether there were any
+ * @throws Paused
+ */
+export async function openNodes(tools: Tools, targets: readonly string[]): Promise<boolean> {
+  const { kube, journal, lease, patience, say } = tools;
+  const { opened = {}, run, isBack } = journal.progress;
+  const planned = approvalOf(journal.commission).open ?? [];
+  const added = planned.filter(({ name }) => opened[name] === undefined && targets.includes(name));
+  const waiting = new Set([...added, ...planned.filter(({ name }) => opened[name] === '')]);
+  if (waiting.size === 0 || isBack) return false;
+  const names = () => [...waiting].map(({ name }) => name).join(', ');
+  say(`Opening ${names()}`);
+  if (added.length > 0)
+    await journal.write({
+      opened: { ...opened, ...Object.fromEntries(added.map(({ name }) => [name, ''])) },
+      requestedAt: kube.now,
+      openClaims: undefined,
+    });
+  await request(tools, [...waiting]);
+  for (const end = performance.now() + patience.ready; waiting.size > 0; await sleep(POLL_MS)) {
+    lease.assert();
+    if (performance.now() > end) return pause(journal, `new nodes are not Ready in time: ${names()}`);
+    if (journal.progress.waits === undefined) await journal.write({ waits: { for: 'nodes' } });
+    for (const each of waiting) {
+      const node = await findOpened(tools, each);
+      if (node === undefined) continue;
+      await shield(kube, run, [node]);
+      if (!hasStarted(node)) continue;
+      await journal.write({ opened: { ...journal.progress.opened, [each.name]: node.metadata?.name ?? '' } });
+      say(`${each.name} is Ready as ${node.metadata?.name}`);
+      waiting.delete(each);
+    }
+  }
+  Claims.find(journal.progress.openClaims ?? '')?.end();
+  return true;
+}
+
+function hasStarted(node: Node): boolean {
+  const { labels = {} } = node.metadata ?? {};
+  const isInitializing = 'karpenter.sh/registered' in labels && labels['karpenter.sh/initialized'] !== 'true';
+  return (
+    unfitReason(node) === undefined &&
+    !isInitializing &&
+    !node.spec?.taints?.some(({ key }) => STARTUP_TAINT.test(key))
+  );
+}
+
+async function request(tools: Tools, nodes: readonly PlannedNode[]): Promise<void> {
+  const { kube, journal } = tools;
+  const { open } = journal.commission.terms ?? {};
+  if (typeof open !== 'object') {
+    const claims = await Promise.all(nodes.map(({ name }) => findClaim(tools, name)));
+    const missing = nodes.filter((_, i) => claims[i] === undefined);
+    try {
+      for (const claim of nodeClaimsFor(journal.progress.run, missing, await nodePools(kube)))
+        await kube.create(NODE_CLAIMS, claim);
+    } catch (error) {
+      if (!(error instanceof Failure || (error instanceof ApiError && !error.isPassing))) throw error;
+      await pause(journal, error.message);
+    }
+    return;
+  }
+  const claims = await claimsOf(journal, 'openClaims');
+  // Requested from another machine: running the command again could open a second node.
+  if (claims === undefined) return;
+  for (const node of nodes) {
+    const labels = requiredLabels(node);
+    await runForNode(tools, claims, node.name, open.command, {
+      RESTOW_NODE: node.name,
+      RESTOW_POOL: poolName(node),
+      RESTOW_INSTANCE_TYPE: labels[INSTANCE_TYPE],
+      RESTOW_ZONE: labels[ZONE] ?? '',
+      RESTOW_CAPACITY_TYPE: labels[CAPACITY_TYPE],
+    });
+  }
+}
+
+function findClaim(
+  { kube, journal }: Pick<Tools, 'kube' | 'journal'>,
+  planned: string,
+): Promise<NodeClaim | undefined> {
+  return kube
+    .get<NodeClaim>(`${NODE_CLAIMS}/${claimName(journal.progress.run, planned)}`)
+    .catch(throwUnless(404));
+}
+
+/** The real node for a planned one. After a command: a new node with the printed or planned name, or else of the right type and zone. */
+export async function findOpened(
+  tools: Pick<Tools, 'kube' | 'journal'>,
+  planned: PlannedNode,
+): Promise<Node | undefined> {
+  const { kube, journal } = tools;
+  const { opened = {}, requestedAt = 0, openClaims = '' } = journal.progress;
+  if (opened[planned.name]) return getNode(kube, opened[planned.name]);
+  if (journal.commission.terms?.open === 'karpenter') {
+    const name = (await findClaim(tools, planned.name))?.status?.nodeName;
+    return name === undefined ? undefined : getNode(kube, name);
+  }
+  const unclaimed = (await listAll(kube, 'Node')).filter(
+    ({ metadata }) => !Object.values(opened).includes(metadata?.name ?? ''),
+  );
+  const fresh = unclaimed.filter(
+    ({ metadata }) => Date.parse(metadata?.creationTimestamp ?? '') + 3000 > requestedAt,
+  );
+  const labels = requiredLabels(planned);
+  return (
+    nodeNamed(fresh, Claims.find(openClaims)?.lastLine(planned.name) ?? '') ??
+    nodeNamed(unclaimed, planned.name) ??
+    fresh.find(({ metadata }) =>
+      [INSTANCE_TYPE, ZONE].every((key) => !(key in labels) || metadata?.labels?.[key] === labels[key]),
+    )
+  );
+}

@@ -1,0 +1,53 @@
+import type { Node, Pod } from 'kubernetes-types/core/v1';
+import { isDaemonPod } from '../../../src/kubernetes/pods/daemons.ts';
+import { isInPool } from '../../../src/model/options/pools.ts';
+import type { Options } from '../../../src/model/options.ts';
+import { obstacleFor } from '../guard/room.ts';
+import type { Journal } from '../journal/journal.ts';
+import { isLive, nameOf, unschedulable } from '../observe/pods.ts';
+
+/** Reasons why an emptied node must stay after all. */
+
+export function occupant(
+  { commission }: Pick<Journal, 'commission'>,
+  pods: readonly Pod[],
+): string | undefined {
+  const { ignorePriorityBelow = Number.NEGATIVE_INFINITY } = commission.options;
+  const pod = pods.find(
+    (each) => isLive(each) && !isDaemonPod(each) && (each.spec?.priority ?? 0) >= ignorePriorityBelow,
+  );
+  return pod && `${nameOf(pod)} runs there`;
+}
+
+export function poolMinimum(
+  node: Node,
+  remaining: ReadonlySet<Node>,
+  pools: Options['pools'] = [],
+): string | undefined {
+  for (const { name, selector, minimum } of pools) {
+    const members = [...remaining].filter(({ metadata }) => isInPool(selector, { labels: metadata?.labels }));
+    if (members.includes(node) && members.length <= minimum)
+      return `the node group ${name} is at its minimum of ${minimum}`;
+  }
+  return undefined;
+}
+
+/** Created during the run, and Pending for lack of capacity. */
+export function isStarved(pod: Pod, since: number): boolean {
+  const isNew = Date.parse(pod.metadata?.creationTimestamp ?? '') + 1000 > since;
+  return (
+    isNew &&
+    isLive(pod) &&
+    /Insufficient|Too many pods|anti-affinity|free ports/.test(unschedulable(pod) ?? '')
+  );
+}
+
+/** Takes the pods that would fit on the uncordoned node out of `starved`. */
+export function neededBy(starved: Set<Pod>, node: Node, pods: readonly Pod[]): string | undefined {
+  const taints = node.spec?.taints?.filter(({ key }) => key !== 'node.kubernetes.io/unschedulable') ?? [];
+  const open = { ...node, spec: { ...node.spec, unschedulable: false, taints } };
+  const placed: Pod[] = [];
+  for (const pod of starved) if (obstacleFor(pod, open, [...pods, ...placed]) === undefined) placed.push(pod);
+  for (const pod of placed) starved.delete(pod);
+  return placed.length > 0 ? `the pending pod ${nameOf(placed[0])} needs it` : undefined;
+}

@@ -1,0 +1,127 @@
+import { formatMoney, money } from '../../../src/model/decimal.ts';
+import { withOpenable } from '../../../src/model/options/openable.ts';
+import type { Options } from '../../../src/model/options.ts';
+import type { Move, Plan } from '../../../src/model/plan.ts';
+import { nodesToRemove } from '../../../src/model/removable.ts';
+import type { Node, Snapshot } from '../../../src/model/snapshot.ts';
+import { namespaceOf } from '../observe/lookup.ts';
+
+export interface RunSlot {
+  readonly moves: readonly Move[];
+  readonly emptied: readonly string[];
+}
+
+/** What the user agreed to. A repaired plan stays within it. */
+export interface Approval {
+  /** Nodes to empty. */
+  readonly drain: readonly string[];
+  /** Nodes to empty whatever that costs. */
+  readonly required?: readonly string[] | undefined;
+  /** Nodes that the plan found empty and lists for removal. */
+  readonly idle?: readonly string[];
+  /** Nodes that receive pods. No other empty node may be used. */
+  readonly targets: readonly string[];
+  /** Targets that do not exist yet. */
+  readonly open?: readonly Node[];
+  /** Planned moves plus the allowance for repairs. */
+  readonly maxMoves: number;
+  readonly limits?: Pick<Options, 'budgets' | 'exclude' | 'pools' | 'keep'>;
+  /** Whose pods may move; all when absent. */
+  readonly namespaces?: readonly string[] | undefined;
+  /** False when the run may not create pods. */
+  readonly adopt?: boolean;
+  readonly batchSize?: number | undefined;
+  /** Refuse or pause instead of repairing. */
+  readonly isStrict?: boolean | undefined;
+  readonly saving?: Saving;
+  /** When the plan was accepted, in milliseconds by the API server's clock. */
+  readonly at?: number;
+}
+
+export interface Saving {
+  readonly currency: string;
+  /** Per hour. */
+  readonly promised: string;
+  readonly isEstimated?: boolean | undefined;
+  /** Prices of the nodes to empty, and of the targets that the plan starts to use. Absent unless they add up to `promised`. */
+  readonly prices?: Readonly<Record<string, string>>;
+}
+
+export function movesOf(slots: readonly Pick<RunSlot, 'moves'>[]): Move[] {
+  return slots.flatMap((slot) => slot.moves);
+}
+
+/** What the slots alone imply, as for journals of version 0.1 and for rollbacks. */
+export function impliedApproval(slots: readonly RunSlot[], extraMoves?: number): Approval {
+  const moves = movesOf(slots);
+  return {
+    drain: [...new Set(slots.flatMap((slot) => slot.emptied))],
+    targets: [...new Set(moves.map(({ to }) => to))],
+    maxMoves: moves.length + (extraMoves ?? Math.max(10, Math.ceil(moves.length / 4))),
+    namespaces: [...new Set(moves.map(namespaceOf))],
+  };
+}
+
+export function approvalOf({
+  approval,
+  slots,
+}: {
+  readonly approval?: Approval;
+  readonly slots: readonly RunSlot[];
+}): Approval {
+  return approval ?? impliedApproval(slots);
+}
+
+export function approve(plan: Plan, snapshot: Snapshot, extraMoves?: number): Approval {
+  const implied = impliedApproval(plan.slots, extraMoves);
+  const { budgets, exclude, pools, keep, openable, drain: required } = plan.options;
+  const existing = new Set(snapshot.nodes.map(({ name }) => name));
+  const open = withOpenable({ nodes: [], workloads: [] }, openable).nodes.filter(
+    ({ name }) => implied.targets.includes(name) && !existing.has(name),
+  );
+  // A new node that only stages pods is removed as unused.
+  const removable = new Set(nodesToRemove(plan)).difference(new Set(open.map(({ name }) => name)));
+  const drain = implied.drain.filter((name) => removable.has(name) || required?.nodes.includes(name));
+  return {
+    ...implied,
+    drain,
+    required: required?.nodes,
+    idle: [...removable].filter((name) => !drain.includes(name) && !implied.targets.includes(name)),
+    open,
+    limits: { budgets, exclude, pools, keep },
+    // A plan for part of the cluster says nothing about workloads that have appeared elsewhere.
+    namespaces: exclude.workloads.length > 0 ? implied.namespaces : undefined,
+    saving: savingOf(plan, drain, [...snapshot.nodes, ...open]),
+  };
+}
+
+function savingOf(
+  { cost, placement, slots, options, assumptions }: Plan,
+  drain: readonly string[],
+  nodes: readonly Node[],
+): Saving {
+  const before = new Map<string, number>();
+  const count = (node: string, more: number) => before.set(node, (before.get(node) ?? 0) + more);
+  for (const [node, replicas] of placement.flatMap((each) => Object.entries(each.nodes)))
+    count(node, replicas);
+  const usedAfter = new Set(before.keys());
+  for (const { from, to } of movesOf(slots)) {
+    count(from, 1);
+    count(to, -1);
+  }
+  const prices: Record<string, string> = {};
+  let total = 0n;
+  for (const { name, pricePerHour } of nodes) {
+    const wasUsed = Boolean(before.get(name));
+    const changes = wasUsed ? drain.includes(name) : usedAfter.has(name);
+    if (pricePerHour === undefined || options.keep?.nodes.includes(name) || !changes) continue;
+    prices[name] = formatMoney(money(pricePerHour));
+    total += wasUsed ? money(pricePerHour) : -money(pricePerHour);
+  }
+  return {
+    currency: cost.currency,
+    promised: cost.saved,
+    isEstimated: Boolean(assumptions?.estimatedPrices),
+    ...(formatMoney(total) === cost.saved && { prices }),
+  };
+}

@@ -1,0 +1,71 @@
+import { type Replica, replicasOf } from '../../../src/model/replicas.ts';
+import { type Snapshot, type Workload, workloadKey } from '../../../src/model/snapshot.ts';
+import type { Kube } from '../../cluster/kube.ts';
+import type { Seen } from '../../cluster/source.ts';
+import { hasPolicies } from '../../install/apply.ts';
+import { podKey, podsByName } from '../observe/lookup.ts';
+import { groupFor, unsupportedReason } from './group.ts';
+
+/** What limits the ways of moving in a cluster. */
+export interface Capabilities {
+  /** Why pods cannot be gated, as `without …`. */
+  readonly ungated: string | undefined;
+  /** False when pods may not be created. */
+  readonly adopt?: boolean | undefined;
+  /** Uids of Deployments whose replica count keeps being reset. */
+  readonly contested?: ReadonlySet<string | undefined>;
+  /** Why pods could not be replaced, by the uid of their controller. */
+  readonly refused?: ReadonlyMap<string, string>;
+}
+
+export interface Unsupported {
+  readonly workload: string;
+  readonly reason: string;
+}
+
+/** Workloads that the snapshot lets move and `apply` cannot. */
+export function unsupported(
+  { snapshot, collected }: Pick<Seen, 'snapshot' | 'collected'>,
+  { ungated, adopt, contested, refused }: Capabilities,
+): Unsupported[] {
+  return snapshot.workloads.flatMap((each) => {
+    const workload = workloadKey(each);
+    const replica = replicasOf(each).find(({ movable }) => movable)?.name ?? '';
+    const pod = podsByName(collected).get(podKey({ workload, replica }));
+    if (pod === undefined) return [];
+    const group = groupFor(pod, each.mode === 'recreate', collected, ungated, contested);
+    const forbidden =
+      group.way === 'adopt' && adopt === false
+        ? `${group.title}: moving it needs the agent policy adopt: true`
+        : undefined;
+    const reason = refused?.get(group.controller.uid) ?? unsupportedReason(group, ungated) ?? forbidden;
+    return reason === undefined ? [] : [{ workload, reason }];
+  });
+}
+
+/** For planning, where only the API server counts: Restow and its sweeper can still be installed afterwards. */
+export async function unsupportedIn(
+  kube: Kube,
+  seen: Pick<Seen, 'snapshot' | 'collected'>,
+): Promise<Unsupported[]> {
+  return unsupported(seen, { ungated: (await hasPolicies(kube)) ? undefined : 'without admission policies' });
+}
+
+/** Pins the replicas for which there is a reason. */
+export function pinReplicas(
+  snapshot: Snapshot,
+  reasonFor: (workload: Workload, replica: Replica) => string | undefined,
+): Snapshot {
+  const workloads = snapshot.workloads.map((workload) => {
+    if (workload.movable === false || !Array.isArray(workload.replicas)) return workload;
+    const replicas = workload.replicas.map((replica) => {
+      const { name = '', node, movable = true } = replica;
+      const reason = movable ? reasonFor(workload, { name, node, movable }) : undefined;
+      return reason === undefined
+        ? replica
+        : { ...replica, movable: false, movableReason: reason.slice(0, 200) };
+    });
+    return { ...workload, replicas };
+  });
+  return { ...snapshot, workloads };
+}

@@ -1,0 +1,31 @@
+import { withoutPlaceholders } from '../../../src/model/options/placeholders.ts';
+import { occupiedNodes } from '../../../src/model/placement.ts';
+import type { Move, Plan } from '../../../src/model/plan.ts';
+import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { approve } from './approval.ts';
+import { project, rebind } from './rebind.ts';
+import { savingText } from './saving.ts';
+
+export interface Rechecked {
+  /** The plan's moves with the pod names of now. */
+  readonly slots: { moves: Move[] }[];
+  /** Set when the moves no longer empty every node that the plan counts on. */
+  readonly shortfall?: string;
+}
+
+/** For `check`: what a plan means, and still saves, in the cluster as it is now. */
+export function recheck(plan: Plan, snapshot: Snapshot): Rechecked {
+  const current = withoutPlaceholders(snapshot, plan.options.ignorePriorityBelow);
+  const bound = rebind(plan.slots, current);
+  // A plan that matches no pod at all is for another cluster, or was applied: the checker says so.
+  const slots = (bound.length > 0 ? bound : plan.slots).map(({ moves }) => ({ moves: [...moves] }));
+  const approval = approve(plan, snapshot);
+  const inUse = occupiedNodes(project(current, bound));
+  const staying = approval.drain.filter((node) => inUse.has(node));
+  if (staying.length === 0) return { slots };
+  const lines = [
+    savingText(approval, inUse, 'expected'),
+    `Pods that the plan does not move run on ${staying.join(', ')}. apply waits for them, moves them or skips the node.`,
+  ];
+  return { slots, shortfall: lines.join('\n') };
+}

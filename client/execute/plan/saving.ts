@@ -1,0 +1,42 @@
+import { counted } from '../../../src/model/counted.ts';
+import { formatMoney, money } from '../../../src/model/decimal.ts';
+import type { Progress } from '../journal/journal.ts';
+import type { Approval } from './approval.ts';
+
+/**
+ * The saving per hour while these nodes are in use, counted as the plan counts it.
+ * @returns undefined when the run does not have the plan's prices
+ */
+function savingWith({ saving, drain }: Approval, inUse: ReadonlySet<string>): string | undefined {
+  if (saving?.prices === undefined)
+    return drain.some((node) => inUse.has(node)) ? undefined : saving?.promised;
+  let total = 0n;
+  for (const [node, price] of Object.entries(saving.prices)) {
+    if (drain.includes(node)) total += money(price);
+    if (inUse.has(node)) total -= money(price);
+  }
+  return formatMoney(total);
+}
+
+export function savingText(
+  approval: Approval,
+  inUse: ReadonlySet<string>,
+  verb: 'achieved' | 'expected',
+): string {
+  const { saving, drain } = approval;
+  const nodes = `${drain.filter((node) => !inUse.has(node)).length} of ${counted(drain.length, 'nodes')}`;
+  if (saving === undefined) return `Emptied: ${nodes}`;
+  const amount = savingWith(approval, inUse);
+  const result =
+    amount === undefined ? `less ${verb} (the plan's prices are unknown here)` : `${amount} ${verb}`;
+  return `${saving.isEstimated ? 'Estimated saving' : 'Saving'} per hour: ${saving.promised} ${saving.currency} promised, ${result}, with ${nodes}`;
+}
+
+/** Calls the nodes that a run has opened by their names in the plan. */
+export function plannedNames(
+  nodes: Iterable<string>,
+  { opened = {} }: Pick<Progress, 'opened'>,
+): Set<string> {
+  const planned = new Map(Object.entries(opened).map(([name, real]) => [real, name]));
+  return new Set([...nodes].map((node) => planned.get(node) ?? node));
+}

@@ -1,0 +1,160 @@
+import { CORDONED } from '../../../src/kubernetes/annotations.ts';
+import { withoutPlaceholders } from '../../../src/model/options/placeholders.ts';
+import type { Options } from '../../../src/model/options.ts';
+import { occupiedNodes } from '../../../src/model/placement.ts';
+import { type Replica, replicasOf } from '../../../src/model/replicas.ts';
+import type { Node, Snapshot, Workload } from '../../../src/model/snapshot.ts';
+import { workloadKey } from '../../../src/model/snapshot.ts';
+import type { Collected } from '../../cluster/collect.ts';
+import { withNetwork } from '../../cluster/network.ts';
+import type { Seen } from '../../cluster/source.ts';
+import type { Commission, Progress } from '../journal/journal.ts';
+import { namespaceOf, podKey, podsByName } from '../observe/lookup.ts';
+import { nodeNamed } from '../observe/nodes.ts';
+import { controllerOf } from '../observe/pods.ts';
+import { type Approval, approvalOf, movesOf, type RunSlot } from './approval.ts';
+import { type Capabilities, pinReplicas, unsupported } from './capabilities.ts';
+import { ownerKey, rebind } from './rebind.ts';
+
+/** Why a node cannot be emptied now. */
+export interface Blocker {
+  readonly why: string;
+  readonly isTemporary: boolean;
+}
+
+/** The cluster as a repair sees it. Whatever the approval does not cover is pinned or unschedulable. */
+export interface Situation {
+  readonly snapshot: Snapshot;
+  readonly collected: Collected;
+  readonly options: Options;
+  readonly approval: Approval;
+  /** The rest of the plan, bound to current pods. */
+  readonly intent: readonly RunSlot[];
+  /** Nodes that are still to be emptied. */
+  readonly drain: readonly string[];
+  readonly blockers: ReadonlyMap<string, Blocker>;
+  /** By pod. */
+  readonly pinned: ReadonlyMap<string, Blocker>;
+  /** Jobs, rollouts or terminating pods may yet free capacity. */
+  readonly isSettling: boolean;
+  readonly movesLeft: number;
+}
+
+const TEMPORARY: ReadonlySet<string> = new Set(['job', 'rollout-under-way', 'not-ready']);
+
+export function situationOf(
+  seen: Seen,
+  commission: Commission,
+  { slot, moved = 0, opened = {} }: Pick<Progress, 'slot' | 'moved' | 'opened'>,
+  capabilities: Capabilities,
+): Situation {
+  const { slots, deferred = [], options, network = {} } = commission;
+  const approval = approvalOf(commission);
+  const real = (node: string) => (Object.hasOwn(opened, node) && opened[node]) || node;
+  const current = withoutPlaceholders(withNetwork(seen.snapshot, network), options.ignorePriorityBelow);
+  const rest = [...slots.slice(slot), ...deferred].map(({ moves }, i) => ({
+    moves: moves
+      .slice(i === 0 ? moved : 0)
+      .map((move) => ({ ...move, from: real(move.from), to: real(move.to) })),
+  }));
+  const intent = rebind(rest, current);
+  const used = occupiedNodes(current).union(new Set(movesOf(intent).map(({ to }) => to)));
+  const drain = approval.drain.filter((node) => used.has(node));
+  const restricted = pinReplicas(current, restrictions(seen, approval, intent, capabilities));
+  const pinned = new Map<string, Blocker>();
+  const blockers = nodeBlockers(seen, approval, drain);
+  const reasons = Map.groupBy(seen.immovable, ({ workload }) => workload);
+  for (const each of restricted.workloads) {
+    const workload = workloadKey(each);
+    for (const { name, node, movableReason } of replicasOf(each).filter(({ movable }) => !movable)) {
+      const own = (reasons.get(workload) ?? []).filter(({ replicas }) => replicas?.includes(name) ?? true);
+      const temporary = own.find(({ reason }) => TEMPORARY.has(reason));
+      const key = podKey({ workload, replica: name });
+      const isJob = controllerOf(podsByName(seen.collected).get(key) ?? {})?.kind === 'Job';
+      const blocker = {
+        why: `${key} cannot move: ${(temporary ?? own[0])?.message ?? movableReason}`,
+        isTemporary: isJob || temporary !== undefined,
+      };
+      pinned.set(key, blocker);
+      if (drain.includes(node) && blockers.get(node)?.isTemporary !== false) blockers.set(node, blocker);
+    }
+  }
+  return {
+    snapshot: { ...restricted, nodes: usableNodes(current, approval, real) },
+    collected: seen.collected,
+    options,
+    approval,
+    intent,
+    drain,
+    blockers,
+    pinned,
+    isSettling:
+      seen.immovable.some(({ reason }) => TEMPORARY.has(reason)) ||
+      seen.collected.all('Pod').some(({ metadata }) => metadata?.deletionTimestamp !== undefined),
+    movesLeft: Math.max(0, approval.maxMoves - movesOf(slots.slice(0, slot)).length - moved),
+  };
+}
+
+function restrictions(
+  seen: Seen,
+  { namespaces, limits, adopt, drain }: Approval,
+  intent: readonly RunSlot[],
+  capabilities: Capabilities,
+): (workload: Workload, replica: Replica) => string | undefined {
+  const impossible = new Map(
+    unsupported(seen, { ...capabilities, adopt }).map((each) => [each.workload, each.reason]),
+  );
+  const planned = new Map(movesOf(intent).map((move) => [podKey(move), move.mode]));
+  const excluded = new Set(limits?.exclude?.workloads?.map(ownerKey));
+  const draining = new Set(drain);
+  return (each, { name, node }) => {
+    const workload = workloadKey(each);
+    const mode = planned.get(podKey({ workload, replica: name }));
+    if (impossible.has(workload)) return impossible.get(workload);
+    if (each.mode === 'recreate' && mode !== 'recreate') return 'that would add downtime';
+    const isCovered =
+      draining.has(node) &&
+      !excluded.has(ownerKey(workload)) &&
+      (namespaces?.includes(namespaceOf({ workload })) ?? true);
+    return mode !== undefined || isCovered ? undefined : 'the plan does not cover it';
+  };
+}
+
+function nodeBlockers(
+  { snapshot, collected }: Seen,
+  { required = [] }: Approval,
+  drain: readonly string[],
+): Map<string, Blocker> {
+  const blockers = new Map<string, Blocker>();
+  for (const { name, removable, removableReason, ready } of snapshot.nodes.filter((node) =>
+    drain.includes(node.name),
+  )) {
+    const { metadata, spec } = nodeNamed(collected.all('Node'), name) ?? {};
+    if (ready === false) blockers.set(name, { why: 'it is not Ready', isTemporary: true });
+    if (removable === false && !required.includes(name))
+      blockers.set(name, { why: `it must be kept (${removableReason})`, isTemporary: false });
+    if (metadata?.annotations?.[CORDONED] !== undefined && !spec?.unschedulable)
+      blockers.set(name, { why: 'it was uncordoned', isTemporary: false });
+  }
+  return blockers;
+}
+
+function usableNodes(
+  snapshot: Snapshot,
+  { open = [], targets, limits, saving }: Approval,
+  real: (node: string) => string,
+): Node[] {
+  const usable = occupiedNodes(snapshot)
+    .union(new Set(targets.map(real)))
+    .difference(new Set(limits?.exclude?.nodes));
+  const prices = new Map(open.map(({ name, pricePerHour }) => [real(name), pricePerHour]));
+  const existing = new Set(snapshot.nodes.map(({ name }) => name));
+  const future = open.filter(({ name }) => real(name) === name && !existing.has(name));
+  const isPriced = saving?.prices !== undefined;
+  return [...snapshot.nodes, ...future].map((node) => ({
+    ...node,
+    // Without the plan's prices a repair counts nodes. This stand-in is never reported.
+    pricePerHour: (isPriced ? (prices.get(node.name) ?? node.pricePerHour) : undefined) ?? '1',
+    ...(!usable.has(node.name) && { unschedulable: true }),
+  }));
+}

@@ -1,0 +1,131 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import { counted } from '../../src/model/counted.ts';
+import type { Move } from '../../src/model/plan.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
+import { type Collected, collect } from '../cluster/collect.ts';
+import { read } from '../cluster/source.ts';
+import type { Tools } from './context.ts';
+import { pause } from './journal/paused.ts';
+import { cordon, uncordon } from './nodes/cordon.ts';
+import { namespaceOf } from './observe/lookup.ts';
+import { nodeNamed } from './observe/nodes.ts';
+import { approvalOf, movesOf } from './plan/approval.ts';
+import { batchesOf } from './plan/batches.ts';
+import { placementOf } from './plan/commission.ts';
+import { type Repaired, repair } from './plan/repair.ts';
+import { plannedNames, savingText } from './plan/saving.ts';
+import { situationOf } from './plan/situation.ts';
+import { withoutEnding } from './wait/withdrawn-copies.ts';
+
+export const DRAIN_TIMEOUT_S = 300;
+const POLL_MS = 2_000;
+
+/** Moves that the checker has just accepted. */
+export interface Batch {
+  readonly moves: readonly Move[];
+  readonly collected: Collected;
+  readonly ungated: string | undefined;
+}
+
+/** Brings the journal's plan in line with the cluster before each batch. */
+export class Reconciler {
+  /** See `Capabilities`. */
+  readonly contested = new Set<string | undefined>();
+  readonly refused = new Map<string, string>();
+  readonly #tools: Tools;
+  #waited = 0;
+  #said = '';
+
+  constructor(tools: Tools) {
+    this.#tools = tools;
+  }
+
+  /** @returns `again` after a wait, `finished` when nothing more can be done */
+  async next(known?: Collected): Promise<Batch | 'again' | 'finished'> {
+    const { kube, journal, gatekeeper, lease } = this.#tools;
+    const begun = performance.now();
+    const { commission, progress } = journal;
+    const approval = approvalOf(commission);
+    const namespaces = [...new Set(movesOf(commission.slots).map(namespaceOf))];
+    const ungated = await gatekeeper.objection(namespaces);
+    const collected = await withoutEnding(this.#tools, known?.isFresh ? known : await collect(kube));
+    const seen = read(collected, commission.prices, 'the cluster');
+    const repaired = await repair(
+      situationOf(seen, commission, progress, { ungated, contested: this.contested, refused: this.refused }),
+    );
+    await lease.hold();
+    if (approval.isStrict && repaired.drift.length > 0)
+      return pause(journal, `the plan no longer fits the cluster: ${repaired.drift[0]}`);
+    const batches = batchesOf(repaired.slots[0]?.moves ?? [], collected, approval.batchSize);
+    await this.#record(repaired, batches.flat(), seen.snapshot);
+    const isCordoned = (name: string) => nodeNamed(collected.all('Node'), name)?.spec?.unschedulable;
+    await uncordon(kube, progress.run, skippedNodes(repaired, false).filter(isCordoned));
+    const [moves] = batches;
+    if (moves === undefined) return this.#wait(repaired, begun);
+    // A repair has brought in a namespace that the sweeper may not cover.
+    if (moves.some((move) => !namespaces.includes(namespaceOf(move)))) return this.next(collected);
+    return { moves, collected, ungated };
+  }
+
+  async #wait(repaired: Repaired, begun: number): Promise<'again' | 'finished'> {
+    const { kube, journal, patience, say } = this.#tools;
+    const { waitsFor } = repaired;
+    const left = (patience.drain ?? DRAIN_TIMEOUT_S * 1000) - this.#waited;
+    if (waitsFor === undefined || left <= 0) return 'finished';
+    if (waitsFor !== this.#said) say(`Waiting for ${waitsFor}`);
+    this.#said = waitsFor;
+    if (journal.progress.waits?.for !== 'drain')
+      await journal.write({ waits: { for: 'drain', until: new Date(Date.now() + left).toISOString() } });
+    // Otherwise the next Job lands there as well.
+    await cordon(kube, journal.progress.run, skippedNodes(repaired, true));
+    await sleep(Math.min(left, Math.max(POLL_MS, performance.now() - begun)));
+    this.#waited += performance.now() - begun;
+    return 'again';
+  }
+
+  /** @param next the moves of the first repaired slot, in batch order */
+  async #record(repaired: Repaired, next: readonly Move[], snapshot: Snapshot): Promise<void> {
+    const { journal, say } = this.#tools;
+    const { commission, progress } = journal;
+    const { slot, moved = 0 } = progress;
+    const [first, ...later] = repaired.slots;
+    const current = {
+      moves: [...(commission.slots[slot]?.moves.slice(0, moved) ?? []), ...next],
+      emptied: first?.emptied ?? [],
+    };
+    const slots = [
+      ...commission.slots.slice(0, slot),
+      ...(current.moves.length > 0 ? [current] : []),
+      ...later,
+    ];
+    const skipped = Object.fromEntries([...repaired.skipped].map(([node, { why }]) => [node, why]));
+    const { deferred, drift } = repaired;
+    if (
+      isDeepStrictEqual(
+        [slots, deferred, skipped],
+        [commission.slots, commission.deferred ?? [], progress.skipped ?? {}],
+      )
+    )
+      return;
+    const approval = approvalOf(commission);
+    if (drift.length > 0 && !isDeepStrictEqual(slots, commission.slots)) {
+      say(`Repaired the plan, ${counted(movesOf(repaired.slots).length, 'moves')} to go. ${drift[0]}`);
+      say(savingText(approval, plannedNames(repaired.inUse, progress), 'expected'));
+    }
+    const known = new Set(commission.start.map(({ workload }) => workload));
+    const start = [
+      ...commission.start,
+      ...placementOf(movesOf(repaired.slots), snapshot).filter(({ workload }) => !known.has(workload)),
+    ];
+    const isSlotOver = moved > 0 && next.length === 0;
+    await journal.revise(
+      { slots, deferred, approval, start },
+      { skipped, ...(isSlotOver && { slot: slot + 1, moved: 0 }) },
+    );
+  }
+}
+
+function skippedNodes({ skipped }: Repaired, isTemporary: boolean): string[] {
+  return [...skipped].flatMap(([node, blocker]) => (blocker.isTemporary === isTemporary ? [node] : []));
+}
