@@ -5,12 +5,13 @@ import type { Connection, Kube } from '../cluster/kube.ts';
 import { read } from '../cluster/source.ts';
 import { Gatekeeper } from '../execute/act/gatekeeper.ts';
 import { Journal } from '../execute/journal/journal.ts';
+import { currentMinimums } from '../execute/nodes/retention.ts';
 import { unsupported } from '../execute/plan/capabilities.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { AgentConfig } from './config.ts';
 import { SNAPSHOT_SENT } from './counters.ts';
 import { Orders } from './orders.ts';
-import { withPolicy } from './policy.ts';
+import { withMinimums, withPolicy } from './policy.ts';
 import { Service } from './service.ts';
 
 /** After trouble, and while somebody else is to do something. */
@@ -62,8 +63,9 @@ export class Agent {
     const { policy } = this.#config;
     // The agent sweeps, too, so only the admission policy can be missing.
     const ungated = await (await Gatekeeper.of(this.#kube, { unguarded: true })).objection();
+    const minimums = await currentMinimums(this.#kube, seen.collected, this.#say);
     const snapshot = withPolicy(
-      seen.snapshot,
+      withMinimums(seen, minimums),
       policy,
       unsupported(seen, { ungated, adopt: policy.adopt ?? false }),
     );

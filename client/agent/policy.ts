@@ -1,7 +1,10 @@
 import { counted } from '../../src/model/counted.ts';
+import { isInPool, type Pool } from '../../src/model/options/pools.ts';
 import type { Move } from '../../src/model/plan.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
+import { replicasByNode } from '../cluster/replicas-by-node.ts';
+import type { Seen } from '../cluster/source.ts';
 import type { Unsupported } from '../execute/plan/capabilities.ts';
 
 /** What an agent carries out in its cluster, whoever has approved it. */
@@ -63,4 +66,28 @@ export function withPolicy(
     return { ...workload, movable: false, movableReason: "the policy of the cluster's agent keeps it" };
   });
   return { ...snapshot, workloads };
+}
+
+/** A snapshot cannot state a node group's minimum size, so that many of the group's fullest nodes are marked as kept. */
+export function withMinimums(
+  { snapshot, collected }: Pick<Seen, 'snapshot' | 'collected'>,
+  pools: readonly Pool[],
+): Snapshot {
+  const load = replicasByNode(snapshot);
+  const fullest = collected
+    .all('Node')
+    .map(({ metadata }) => ({ name: metadata?.name ?? '', labels: metadata?.labels }))
+    .sort((a, b) => (load.get(b.name) ?? 0) - (load.get(a.name) ?? 0));
+  const kept = new Set(
+    pools.flatMap(({ selector, minimum }) =>
+      fullest
+        .filter((node) => isInPool(selector, node))
+        .slice(0, minimum)
+        .map(({ name }) => name),
+    ),
+  );
+  return {
+    ...snapshot,
+    nodes: snapshot.nodes.map((node) => (kept.has(node.name) ? { ...node, removable: false } : node)),
+  };
 }

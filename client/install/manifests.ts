@@ -33,7 +33,7 @@ const PLANNER: Rule[] = [...Map.groupBy(Object.entries(KINDS), ([, { group }]) =
   }),
 );
 
-/** For `plan`: minimum sizes and limits of node groups. */
+/** Minimum sizes and limits of node groups. */
 const NODE_GROUPS: Rule[] = [
   {
     apiGroups: [''],

@@ -46,7 +46,7 @@ export function workloads({ image, agent, mayOpenNodes }: Running): Manifest[] {
   if (agent === undefined) return [...sweeper, service];
   const { config, text } = agent;
   const roles: RoleName[] = [
-    ...(['planner', 'coordinator', 'mover', 'keeper'] as const),
+    ...(['planner', 'node-groups', 'coordinator', 'mover', 'keeper'] as const),
     ...(config.terms.open === 'karpenter' ? ['provisioner' as const] : []),
     ...(config.policy.adopt ? ['adopter' as const] : []),
     ...(config.terms.emptied === 'karpenter' ? ['remover' as const] : []),

@@ -10,9 +10,9 @@ export class RunningProgram {
   readonly #exit: Promise<unknown>;
   readonly #kill = () => this.#child.kill('SIGKILL');
 
-  constructor(path: string, args: readonly string[], log: string) {
+  constructor(path: string, args: readonly string[], log: string, env: NodeJS.ProcessEnv = {}) {
     const file = openSync(log, 'a');
-    this.#child = spawn(path, args, { stdio: ['ignore', file, file] });
+    this.#child = spawn(path, args, { stdio: ['ignore', file, file], env: { ...process.env, ...env } });
     closeSync(file);
     this.#log = log;
     this.#exit = once(this.#child, 'exit').finally(() => process.off('exit', this.#kill));

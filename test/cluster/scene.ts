@@ -102,7 +102,7 @@ async function makeNamespace(api: Api, name: string): Promise<void> {
   await until(`${name} has a service account`, () => api.get(account).then(() => true));
 }
 
-export async function makeWorkload(
+async function makeWorkload(
   api: Api,
   workload: Workload,
   annotations: Record<string, string>,
@@ -136,7 +136,7 @@ function nodesOf({ replicas }: Workload): string[] {
 }
 
 /** @returns how many pods there are */
-export async function bindAll(api: Api, workloads: readonly Workload[]): Promise<number> {
+async function bindAll(api: Api, workloads: readonly Workload[]): Promise<number> {
   const open = new Map(workloads.map((workload) => [workloadKey(workload), nodesOf(workload)]));
   const total = [...open.values()].reduce((sum, nodes) => sum + nodes.length, 0);
   await until(

@@ -127,8 +127,13 @@ export class Cluster {
   }
 
   /** A program that works on this cluster and ends before it does. */
-  runAlongside(name: string, path: string, args: readonly string[]): RunningProgram {
-    const program = new RunningProgram(path, args, join(this.folder, `${name}.log`));
+  runAlongside(
+    name: string,
+    path: string,
+    args: readonly string[],
+    env: NodeJS.ProcessEnv = {},
+  ): RunningProgram {
+    const program = new RunningProgram(path, args, join(this.folder, `${name}.log`), env);
     this.#running.set(name, program);
     return program;
   }
@@ -227,7 +232,7 @@ export class Cluster {
   }
 
   #run(name: Program, args: readonly string[]): RunningProgram {
-    return this.runAlongside(name, binary(name, this.#options.version), args);
+    return this.runAlongside(name, binary(name, this.#options.version), args, { GOGC: '200' });
   }
 }
 

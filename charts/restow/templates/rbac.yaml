@@ -8,7 +8,7 @@
 {{- $all := list "*" }}
 {{- $own := list .Release.Namespace }}
 {{- $karpenter := .Values.karpenter.enabled }}
-{{- $running := concat (list "planner" "coordinator") (ternary (list "provisioner" "remover") (list) $karpenter) }}
+{{- $running := concat (list "planner" "node-groups" "coordinator") (ternary (list "provisioner" "remover") (list) $karpenter) }}
 {{ .Files.Get "generated/roles.yaml" }}
 
 {{- $sweeper := list (dict "kind" "ServiceAccount" "name" "restow-sweeper" "namespace" .Release.Namespace) }}
@@ -24,7 +24,7 @@
 {{- end }}
 
 {{- with .Values.operators }}
-{{ include "restow.bindings" (list "restow-operators" . (concat $running (list "doctor" "node-groups")) $all) }}
+{{ include "restow.bindings" (list "restow-operators" . (concat $running (list "doctor")) $all) }}
 {{ include "restow.bindings" (list "restow-operators" . (list "mover" "adopter") $scoped) }}
 {{ include "restow.bindings" (list "restow-operators" . (list "keeper" "follower") $own) }}
 {{- end }}

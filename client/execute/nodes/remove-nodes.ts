@@ -16,7 +16,7 @@ import { claimsOf, runForNode } from './command.ts';
 import { cordon, uncordon } from './cordon.ts';
 import { claimName, NODE_CLAIMS } from './karpenter.ts';
 import { findOpened } from './open-nodes.ts';
-import { isStarved, neededBy, occupant, poolMinimum } from './retention.ts';
+import { currentMinimums, isStarved, neededBy, occupant, poolMinimum } from './retention.ts';
 
 /** By which Karpenter ends a machine before its Node object goes. Without it, only the object would. */
 const KARPENTER = 'karpenter.sh/termination';
@@ -46,6 +46,8 @@ export async function giveBack(tools: Context, names: readonly string[]): Promis
   const remaining = new Set(collected.all('Node').filter(({ metadata }) => !metadata?.deletionTimestamp));
   const starved = new Set(collected.all('Pod').filter((pod) => isStarved(pod, at)));
   const podsByNode = Map.groupBy(collected.all('Pod'), ({ spec }) => spec?.nodeName);
+  // Read again: a minimum may have been raised since the plan was made.
+  const pools = [...(limits?.pools ?? []), ...(await currentMinimums(kube, collected, tools.say))];
   const retained = new Map([
     ...(limits?.keep?.nodes ?? []).map((name) => [name, 'the plan keeps it'] as const),
     ...snapshot.nodes.flatMap(({ name, removable, removableReason }) =>
@@ -61,9 +63,9 @@ export async function giveBack(tools: Context, names: readonly string[]): Promis
       occupant(journal, pods) ??
       // A node drained for maintenance stays cordoned, even if it can never be removed.
       (required.includes(name) ? undefined : retained.get(name)) ??
-      poolMinimum(node, remaining, limits?.pools) ??
+      poolMinimum(node, remaining, pools) ??
       neededBy(starved, node, pods) ??
-      (isForOthers && node.spec?.unschedulable ? undefined : await seal(tools, name)) ??
+      (await seal(tools, name)) ??
       (isForOthers ? undefined : await remove(tools, node, emptied));
     if (why !== undefined) removal.kept.set(name, why);
     else {

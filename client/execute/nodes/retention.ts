@@ -1,7 +1,11 @@
 import type { Node, Pod } from 'kubernetes-types/core/v1';
+import { groupMinimums } from '../../../src/kubernetes/groups/minimums.ts';
+import { readNodes } from '../../../src/kubernetes/groups/templates.ts';
 import { isDaemonPod } from '../../../src/kubernetes/pods/daemons.ts';
-import { isInPool } from '../../../src/model/options/pools.ts';
+import { isInPool, type Pool } from '../../../src/model/options/pools.ts';
 import type { Options } from '../../../src/model/options.ts';
+import { type Collected, collectNodeGroups } from '../../cluster/collect.ts';
+import type { Kube } from '../../cluster/kube.ts';
 import { obstacleFor } from '../guard/room.ts';
 import type { Journal } from '../journal/journal.ts';
 import { isLive, nameOf, unschedulable } from '../observe/pods.ts';
@@ -50,4 +54,13 @@ export function neededBy(starved: Set<Pod>, node: Node, pods: readonly Pod[]): s
   for (const pod of starved) if (obstacleFor(pod, open, [...pods, ...placed]) === undefined) placed.push(pod);
   for (const pod of placed) starved.delete(pod);
   return placed.length > 0 ? `the pending pod ${nameOf(placed[0])} needs it` : undefined;
+}
+
+export async function currentMinimums(
+  kube: Kube,
+  collected: Collected,
+  say: (line: string) => void,
+): Promise<Pool[]> {
+  const warn = (text: string) => say(`Warning: ${text}`);
+  return groupMinimums(await collectNodeGroups(kube, warn), readNodes(collected.all('Node')), warn);
 }

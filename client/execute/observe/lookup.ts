@@ -6,8 +6,8 @@ import { controllerOf, nameOf } from './pods.ts';
 
 interface Index {
   readonly pods: ReadonlyMap<string, Pod>;
-  readonly sets: ReadonlyMap<string | undefined, ReplicaSet | StatefulSet>;
-  readonly deployments: ReadonlyMap<string | undefined, Deployment>;
+  /** By `kind namespace/name`: a dump may lack uids. */
+  readonly owners: ReadonlyMap<string, ReplicaSet | StatefulSet | Deployment>;
 }
 
 const indexes = new WeakMap<Collected, Index>();
@@ -15,13 +15,11 @@ const indexes = new WeakMap<Collected, Index>();
 function indexOf(collected: Collected): Index {
   const index = indexes.get(collected) ?? {
     pods: new Map(collected.all('Pod').map((pod) => [nameOf(pod), pod])),
-    sets: new Map(
-      [...collected.all('ReplicaSet'), ...collected.all('StatefulSet')].map((set) => [
-        set.metadata?.uid,
-        set,
-      ]),
+    owners: new Map(
+      (['ReplicaSet', 'StatefulSet', 'Deployment'] as const).flatMap((kind) =>
+        collected.all(kind).map((each) => [`${kind} ${nameOf(each)}`, each] as const),
+      ),
     ),
-    deployments: new Map(collected.all('Deployment').map((each) => [each.metadata?.uid, each])),
   };
   indexes.set(collected, index);
   return index;
@@ -44,8 +42,10 @@ export function ownersOf(
   collected: Collected,
   pod: Pod,
 ): { set: ReplicaSet | StatefulSet | undefined; deployment: Deployment | undefined } {
-  const { sets, deployments } = indexOf(collected);
-  const set = sets.get(controllerOf(pod)?.uid ?? '');
-  const owner = set?.metadata?.ownerReferences?.find(({ controller }) => controller);
-  return { set, deployment: deployments.get(owner?.uid ?? '') };
+  const ownerOf = (object: Pick<Pod, 'metadata'> = {}) => {
+    const { kind, name } = controllerOf(object) ?? {};
+    return indexOf(collected).owners.get(`${kind} ${pod.metadata?.namespace}/${name}`);
+  };
+  const set = ownerOf(pod) as ReplicaSet | StatefulSet | undefined;
+  return { set, deployment: ownerOf(set) as Deployment | undefined };
 }

@@ -72,7 +72,7 @@ export function unschedulable({ status }: Pod): string | undefined {
 export const DELETION_COST = 'controller.kubernetes.io/pod-deletion-cost';
 export const LOWEST_COST = '-2147483647';
 
-export function nameOf({ metadata }: Pod): string {
+export function nameOf({ metadata }: Pick<Pod, 'metadata'>): string {
   return `${metadata?.namespace}/${metadata?.name}`;
 }
 

@@ -112,7 +112,7 @@ export function groupFor(
     way: isRecreated ? 'recreate' : canScale ? 'scale' : 'adopt',
     title: `${namespace}/${deployment?.metadata?.name ?? name}`,
     namespace,
-    deployment: deployment?.metadata?.uid,
+    deployment: deployment && (deployment.metadata?.uid ?? ''),
     revision: deployment && revisionOf(deployment),
     // Other API groups have kinds of the same name, such as OpenKruise's StatefulSet.
     controller: { kind: apiVersion === 'apps/v1' ? kind : `${apiVersion} ${kind}`, name, uid },
@@ -129,13 +129,13 @@ export function revisionOf({ metadata }: Deployment): string | undefined {
 }
 
 export function unsupportedReason(
-  { way, title, controller, hash }: Group,
+  { way, title, controller, hash, deployment }: Group,
   ungated: string | undefined,
 ): string | undefined {
   if (controller.kind !== 'ReplicaSet' && controller.kind !== 'StatefulSet')
     return `${title}: apply cannot steer pods owned by ${controller.kind}`;
   // Without this label nothing tells our copies from those of the ReplicaSet.
-  if (controller.kind === 'ReplicaSet' && hash === undefined)
+  if (controller.kind === 'ReplicaSet' && hash === undefined && deployment === undefined)
     return `${title}: pods of a ReplicaSet move only where a Deployment or an Argo Rollout has made it`;
   if (way === 'recreate' && ungated !== undefined)
     return `${title}: a pod that is recreated can't be steered ${ungated}`;

@@ -1,0 +1,73 @@
+import { countReplicas } from '../../src/model/placement.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
+import { COLOURS, STYLE, svgOf, titled } from '../plot.ts';
+import { billOf } from './clusters.ts';
+import type { Measured } from './measure.ts';
+
+export const ARMS = { karpenter: 'Karpenter', restow: 'Restow', after: 'Restow after Karpenter' } as const;
+export type Arm = keyof typeof ARMS;
+
+export interface Comparison {
+  readonly start: Snapshot;
+  /** In the order of `ARMS`; undefined where an arm has not run. */
+  readonly results: readonly (Measured | undefined)[];
+}
+
+const METRICS: Readonly<Record<string, (result: Measured) => string>> = {
+  'Final bill per hour': ({ end }) => billOf(end).toFixed(2),
+  'Pods restarted': ({ restarts }) => `${restarts}`,
+  'Unavailable replica-seconds': ({ unavailableSeconds }) => unavailableSeconds.toFixed(0),
+  'Duration in seconds': ({ seconds }) => seconds.toFixed(0),
+};
+
+export function comparisonTable(rows: readonly Comparison[]): string {
+  const header = ['Nodes', 'Pods', 'Bill at the start', ...Object.keys(METRICS)];
+  const body = rows.map(({ start, results }) => [
+    start.nodes.length,
+    start.workloads.reduce((sum, each) => sum + countReplicas(each), 0),
+    billOf(start).toFixed(2),
+    ...Object.values(METRICS).map((metric) =>
+      results.map((each) => (each ? `${metric(each)}${each.isComplete ? '' : '†'}` : '–')).join(' / '),
+    ),
+  ]);
+  const summaries = [1, 2].map((arm) => {
+    const changes = rows
+      .flatMap(({ results: { 0: base, [arm]: own } }) =>
+        base && own ? [100 * (billOf(own.end) / billOf(base.end) - 1)] : [],
+      )
+      .sort((a, b) => a - b);
+    const median = (changes[(changes.length - 1) >> 1] + changes[changes.length >> 1]) / 2;
+    return `${Object.values(ARMS)[arm]}, against Karpenter's bill: median ${median.toFixed(1)} %, worst ${changes.at(-1)?.toFixed(1)} %, ${changes.length} clusters`;
+  });
+  return [
+    ...[header, header.map(() => '---'), ...body].map((cells) => `| ${cells.join(' | ')} |`),
+    '',
+    ...summaries,
+  ].join('\n');
+}
+
+export function comparisonPlot(rows: readonly Comparison[]): Promise<string> {
+  const domain = Object.values(ARMS);
+  return svgOf({
+    config: STYLE,
+    columns: 2,
+    concat: Object.entries(METRICS).map(([title, metric]) => ({
+      title: titled(title),
+      width: 280,
+      height: 170,
+      data: {
+        values: rows.flatMap(({ start, results }) =>
+          results.flatMap((each, i) =>
+            each ? [{ nodes: start.nodes.length, tool: domain[i], value: Number(metric(each)) }] : [],
+          ),
+        ),
+      },
+      mark: { type: 'line', point: true },
+      encoding: {
+        x: { field: 'nodes', type: 'quantitative', title: 'Nodes at the start' },
+        y: { field: 'value', type: 'quantitative', title: null },
+        color: { field: 'tool', title: null, scale: { domain, range: COLOURS } },
+      },
+    })),
+  });
+}
