@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { withoutCredentials } from '../cluster/prometheus.ts';
 import { UsageError } from '../terminal/flags.ts';
 import { parseDuration } from './duration.ts';
 import { parseWindow } from './window.ts';
@@ -96,7 +97,9 @@ function faultsOfQuery(query: string | undefined, prometheus: string | undefined
   if ((query === undefined) !== (prometheus === undefined))
     errors.push('--health-query and --prometheus are given together');
   if (prometheus !== undefined && !URL.canParse(prometheus))
-    errors.push(`--prometheus is an address such as http://localhost:9090, not ${prometheus}`);
+    errors.push(
+      `--prometheus is an address such as http://localhost:9090, not ${withoutCredentials(prometheus)}`,
+    );
   if (query !== undefined && filters(query))
     errors.push(
       '--health-query: a comparison without `bool` leaves out what does not hold, and nothing tells it from missing data: write `< bool`',

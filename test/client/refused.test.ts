@@ -37,7 +37,17 @@ async function restow(...argv: string[]) {
 }
 
 test('what only the last slot could not do is refused before anything is written', async () => {
-  const planned = await restow('plan', '--strategy', 'heuristic', '-o', 'json');
+  const planned = await restow(
+    'plan',
+    '--strategy',
+    'heuristic',
+    '--exclude-workloads',
+    'media/legacy-player',
+    '--nodes-per-slot',
+    '100%',
+    '-o',
+    'json',
+  );
   const plan = Plan.parse(JSON.parse(planned.text.slice(planned.text.indexOf('{'))));
   const [last, ...others] = plan.slots.map(({ moves }) => moves).reverse();
   const before = new Set(others.flat().map(({ workload }) => workload));

@@ -6,6 +6,7 @@ import { ApiError, throwUnless } from '../../cluster/api-error.ts';
 import type { Kube, PatchOperation } from '../../cluster/kube.ts';
 import type { Network } from '../../cluster/network.ts';
 import type { GivenPrices } from '../../cluster/prices-file.ts';
+import { withoutCredentials } from '../../cluster/prometheus.ts';
 import { Failure } from '../../terminal/failure.ts';
 import type { Stage } from '../decide/step.ts';
 import { NAMESPACE } from '../names.ts';
@@ -128,7 +129,7 @@ export class Journal {
       apiVersion: 'v1',
       kind: 'ConfigMap',
       metadata: { name: NAME },
-      data: { progress: JSON.stringify(progress), commission: packed(commission) },
+      data: { progress: JSON.stringify(progress), commission: packed(withoutSecrets(commission)) },
     };
     try {
       await kube.create(PATH, object);
@@ -216,7 +217,7 @@ export class Journal {
     const path = '/data/commission';
     await this.#patch([
       { op: 'test', path: '/data/progress', value: JSON.stringify(this.#progress) },
-      { op: 'replace', path, value: packed(commission) },
+      { op: 'replace', path, value: packed(withoutSecrets(commission)) },
       { op: 'replace', path: '/data/progress', value: JSON.stringify(progress) },
     ]);
     this.#commission = commission;
@@ -269,6 +270,13 @@ async function* changesOf(
   } catch (error) {
     if (!signal.aborted && !(error instanceof ApiError && error.isPassing)) throw error;
   }
+}
+
+function withoutSecrets(commission: Commission): Commission {
+  const { terms } = commission;
+  if (terms?.healthQuery === undefined) return commission;
+  const healthQuery = { ...terms.healthQuery, prometheus: withoutCredentials(terms.healthQuery.prometheus) };
+  return { ...commission, terms: { ...terms, healthQuery } };
 }
 
 /** A ConfigMap holds 1 MiB, and names repeat: 10,000 moves are some 200 KiB. */
