@@ -12,7 +12,7 @@ const times = <T>(length: number, make: (i: number) => T): T[] => Array.from({ l
 
 /** A Deployment with a budget, zone spread, and pods of 6 KB. */
 function application(index: number, nodes: number): object[] {
-  const [name, namespace] = [`app${index}`, `team-${Math.floor(index / 50)}`];
+  const [name, namespace] = [`app${index}`, `team-${index % 3}`];
   const env = times(30, (i) => ({ name: `SETTING_${i}`, value: `https://service-${index + i}.example.com` }));
   const selector = { matchLabels: { app: name } };
   const resources = {

@@ -2,7 +2,7 @@ import type { CostSample } from '../../src/kubernetes/prices.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
 import { readAnswer } from '../../src/network/prometheus.ts';
 import { Failure } from '../terminal/failure.ts';
-import { query, textAt } from './prometheus.ts';
+import { query, textAt, withoutCredentials } from './prometheus.ts';
 
 /** Gauge of OpenCost and Kubecost: what a node costs per hour. @see https://opencost.io/docs/integrations/metrics */
 const GAUGE = 'node_total_hourly_cost';
@@ -10,7 +10,8 @@ const GAUGE = 'node_total_hourly_cost';
 /** As OpenCost itself has it now, in the text format of Prometheus. */
 export async function costsOfOpenCost(url: string): Promise<CostSample[]> {
   const samples = costsInText(await textAt(url, '/metrics'));
-  if (samples.length === 0) throw new Failure(`${url} has no ${GAUGE}: OpenCost answers at port 9003`);
+  if (samples.length === 0)
+    throw new Failure(`${withoutCredentials(url)} has no ${GAUGE}: OpenCost answers at port 9003`);
   return samples;
 }
 
@@ -18,7 +19,7 @@ export async function costsOfOpenCost(url: string): Promise<CostSample[]> {
 export async function costsOfPrometheus(url: string): Promise<CostSample[]> {
   const errors = new ErrorList();
   const series = readAnswer(await query(url, GAUGE), [], errors);
-  if (errors.total > 0) throw new Failure(`${url}: ${errors.found[0].message}`);
+  if (errors.total > 0) throw new Failure(`${withoutCredentials(url)}: ${errors.found[0].message}`);
   return series.map(({ labels, samples }) => ({ metric: labels, value: samples[0] }));
 }
 

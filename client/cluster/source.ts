@@ -82,7 +82,9 @@ export async function seen(
   const cluster = paths.length > 0 ? await fromFiles(paths, values, given) : await fromCluster(values, given);
   const { snapshot, collected } = cluster;
   const measured =
-    values.prometheus === undefined ? {} : await measuredNetwork(values.prometheus, snapshot, collected);
+    values.prometheus === undefined
+      ? {}
+      : await measuredNetwork(values.prometheus, snapshot, collected, warn);
   const known = { ...snapshot, ...measured, ...network };
   return { ...cluster, snapshot: between === undefined ? known : withZoneLatency(known, between) };
 }

@@ -1,10 +1,10 @@
 import { recordAt } from '../../src/input/record.ts';
 import { counted } from '../../src/model/counted.ts';
-import { keptNodes } from '../../src/model/options/node-choice.ts';
-import { byName } from '../../src/model/placement.ts';
-import { PlanClaim } from '../../src/model/plan.ts';
-import type { Snapshot } from '../../src/model/snapshot.ts';
+import { Options, resolveOptions } from '../../src/model/options.ts';
+import { Plan, PlanClaim } from '../../src/model/plan.ts';
+import { type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
 import { assumedBy, CLUSTER_FLAGS, CLUSTER_HELP, seen, withPoolLabels } from '../cluster/source.ts';
+import { recheck } from '../execute/plan/recheck.ts';
 import { PLANNER_FLAGS, PLANNER_HELP, plannerFor } from '../planner/planner.ts';
 import { Failure } from '../terminal/failure.ts';
 import { readFlags } from '../terminal/flags.ts';
@@ -20,7 +20,7 @@ export const check: Command = {
   help: `kubectl restow check PLAN [FILE...] [options]
 
 PLAN is a saved plan, or - for standard input. FILE is a dump or a snapshot; the default is the
-current cluster. The exit code is 1 if the plan breaks a rule.
+current cluster. The exit code is 1 if the plan breaks a rule or no longer empties its nodes.
 
 ${CLUSTER_HELP}
 ${PLANNER_HELP}
@@ -29,37 +29,49 @@ ${OUTPUT_HELP}`,
   async run(argv, terminal) {
     const { values, positionals } = readFlags(argv, FLAGS);
     const format = formatOf(values);
-    const stated = claimFrom(onePlan(positionals.slice(0, 1)));
+    const file = onePlan(positionals.slice(0, 1));
+    const document = planDocument(file);
+    const stated = claimFrom(document, file);
     const cluster = await seen(
       { ...values, files: positionals.slice(1) },
       assumedBy(stated),
       warner(terminal),
     );
     const { snapshot } = withPoolLabels(cluster, stated.options?.pools);
-    const plan = claimed(stated, snapshot);
+    const whole = cluster.origin === 'snapshot' ? undefined : Plan.safeParse(document).data;
+    const { slots = stated.slots, shortfall } = whole ? recheck(whole, snapshot) : {};
+    // As in `apply`, a live pod may have been replaced by another replica. A file is judged by the names as given.
+    const plan = claimed(cluster.origin === 'cluster' ? { ...stated, slots } : stated, snapshot);
     const answer = await plannerFor(values, terminal.env).check({ snapshot, plan });
     terminal.out(
-      format(answer, () => {
+      format({ ...answer, ...(shortfall && { shortfall }) }, () => {
+        if (answer.valid && shortfall) return `${shortfall}\n`;
         if (answer.valid) return `The plan holds: ${counted(plan.slots.length, 'slots')}\n`;
         const broken = answer.violations.map(({ slot, message }) => `  slot ${slot}: ${message}`);
         return `${[`The plan breaks ${counted(answer.total, 'rules')}:`, ...broken].join('\n')}\n`;
       }),
     );
-    return answer.valid ? 0 : 1;
+    return answer.valid && !shortfall ? 0 : 1;
   },
 };
 
-/** The moves and their options. What the plan says of a snapshot that was taken then is not asked of the one of now. */
+/** The moves, and the options resolved for today's snapshot. The plan's figures were for another one. */
 function claimed({ slots, options }: PlanClaim, snapshot: Snapshot): PlanClaim {
-  if (options === undefined) return { slots };
-  const nodes = keptNodes(snapshot, options.keep?.nodes);
-  // A plan made with --anonymize lists pools in the order of their pseudonyms.
-  for (const pools of [options.pools, options.openable]) pools?.sort((a, b) => byName(a.name, b.name));
-  return { slots, options: { ...options, ...(nodes.length > 0 && { keep: { nodes } }) } };
+  const given = Options.safeParse(options).data;
+  if (!options || !given) return { slots, ...(options && { options }) };
+  const known = new Set([...snapshot.nodes.map(({ name }) => name), ...snapshot.workloads.map(workloadKey)]);
+  const existing = (names: readonly string[] = []): string[] => names.filter((name) => known.has(name));
+  const exclude = { nodes: existing(options.exclude.nodes), workloads: existing(options.exclude.workloads) };
+  return {
+    slots,
+    options: resolveOptions(snapshot, { ...given, exclude, keep: { nodes: existing(options.keep?.nodes) } }),
+  };
 }
 
-function claimFrom(file: string): PlanClaim {
-  const { slots, options, assumptions } = planDocument(file);
+function claimFrom(
+  { slots, options, assumptions }: ReturnType<typeof planDocument>,
+  file: string,
+): PlanClaim {
   const parsed = PlanClaim.safeParse({
     slots: slots.map((slot) => ({ moves: recordAt(slot)['moves'] })),
     options,

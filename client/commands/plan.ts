@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { MAX_WORK_LIMIT } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
+import { withoutCredentials } from '../cluster/prometheus.ts';
 import { type Seen, seenForPlanning } from '../cluster/source.ts';
 import { plannerFor } from '../planner/planner.ts';
 import { PLAN_FLAGS, type PlanValues, RUN_FLAGS, readPlanFlags, stopRulesOf } from '../planning/arguments.ts';
@@ -95,7 +96,7 @@ function nextStep(
   if (cluster.warnings.some(({ code }) => code === 'partial-dump'))
     return step('the dump looks partial, so remove no node yet. Plan from the cluster:', ['restow', 'plan']);
   // URLs may carry passwords.
-  const again = ['restow', 'plan', ...argv.map((arg) => arg.replace(/:\/\/[^/]*@/, '://'))];
+  const again = ['restow', 'plan', ...argv.map((arg) => arg.replace(/\w+:\/\/.*/s, withoutCredentials))];
   if (answer.slots.length === 0) return step('see why each node stays:', [...again, '--explain']);
   const shared = (['kubeconfig', 'context', 'prices', 'network'] as const).flatMap((flag) =>
     values[flag] === undefined ? [] : [`--${flag}`, values[flag]],

@@ -7,11 +7,12 @@ import { showsMissingPods } from '../../src/kubernetes/input/completeness.ts';
 import { Options } from '../../src/model/options.ts';
 import { occupiedNodes } from '../../src/model/placement.ts';
 import type { Plan } from '../../src/model/plan.ts';
-import { DEFAULT_CURRENCY } from '../../src/model/snapshot.ts';
+import { DEFAULT_CURRENCY, workloadKey } from '../../src/model/snapshot.ts';
 import { collectNodeGroups } from '../cluster/collect.ts';
 import { Kube } from '../cluster/kube.ts';
 import { pricesFrom, type Seen, withPoolLabels } from '../cluster/source.ts';
 import { questionOf } from '../commands/question.ts';
+import { unsupportedIn } from '../execute/plan/capabilities.ts';
 import type { Asked } from '../planner/types.ts';
 import { Failure } from '../terminal/failure.ts';
 import { warner } from '../terminal/layout.ts';
@@ -57,13 +58,31 @@ export async function prepareRequest(
   const untouched = [...idleNodesNeeded(cluster.snapshot, pools), ...seeminglyEmpty(cluster)].filter(
     (node) => !drain?.nodes.includes(node),
   );
-  if (untouched.length > 0) {
-    options['keep'] = { nodes: [...(keep?.nodes ?? []), ...untouched] };
-    options['exclude'] = { ...exclude, nodes: [...(exclude?.nodes ?? []), ...untouched] };
-  }
+  if (untouched.length > 0) options['keep'] = { nodes: [...(keep?.nodes ?? []), ...untouched] };
+  const unsupported = seen.origin === 'cluster' ? await unsupportedWorkloads(values, seen, warn) : [];
+  options['exclude'] = {
+    nodes: [...(exclude?.nodes ?? []), ...untouched],
+    workloads: [...(exclude?.workloads ?? []), ...unsupported],
+  };
   const catalog = values.catalog === undefined ? undefined : catalogOf(values.catalog, cluster, groups, warn);
   if (catalog) options['openable'] = catalog.offers.map(({ pool }) => pool);
   return { cluster, catalog, asked: { snapshot: cluster.snapshot, options } };
+}
+
+/** Workloads that `apply` cannot move in this cluster. */
+async function unsupportedWorkloads(
+  values: PlanValues,
+  seen: Seen,
+  warn: (text: string) => void,
+): Promise<string[]> {
+  const all = await unsupportedIn(new Kube(values), seen);
+  const surging = new Set(seen.snapshot.workloads.filter(({ mode }) => mode !== 'recreate').map(workloadKey));
+  const [first, ...more] = all.filter(({ workload }) => values['allow-recreate'] || surging.has(workload));
+  if (first)
+    warn(
+      `Excluded ${first.workload}${more.length > 0 ? ` and ${more.length} more` : ''}, which apply cannot move. ${first.reason}`,
+    );
+  return all.map(({ workload }) => workload);
 }
 
 /** In a dump that lacks pods, a node without any is probably not empty. It is neither removed nor filled. */

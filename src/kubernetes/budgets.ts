@@ -74,9 +74,10 @@ export function disruptionBudgetsOf(
   workloads: readonly PlacedWorkload[],
 ): DisruptionBudget[] {
   const movable = workloads.filter(({ workload }) => workload.movable !== false);
+  const indexOf = new Map(movable.flatMap(({ pods }, i) => pods.map(({ pod }) => [pod, i] as const)));
   return budgets.flatMap(({ budget, rule, count, pods, allows }): DisruptionBudget[] => {
-    const covered = new Set(pods);
-    const keys = movable.filter((all) => all.pods.some(({ pod }) => covered.has(pod))).map(keyOf);
+    const covered = new Set(pods.flatMap((pod) => indexOf.get(pod) ?? []));
+    const keys = [...covered].sort((a, b) => a - b).map((i) => keyOf(movable[i]));
     if (!allows || keys.length === 0) return [];
     const { minAvailable, maxUnavailable } = rule;
     return [

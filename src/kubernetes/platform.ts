@@ -12,20 +12,18 @@ const LABELS = ['kubernetes.io/arch', 'kubernetes.io/os'] as const;
  */
 export class Platforms {
   readonly #nodes: ReadonlyMap<string, ClusterNode>;
+  readonly nodes: ClusterNode[];
   /** Labels in which nodes differ. */
   readonly #mixed: readonly string[];
 
   constructor(nodes: ReadonlyMap<string, ClusterNode>, warnings: Warnings) {
     this.#nodes = nodes;
     const all = [...nodes.values()];
+    this.nodes = all;
     this.#mixed = LABELS.filter((label) => new Set(all.map(({ labels }) => labels.get(label))).size > 1);
     for (const label of this.#mixed)
       for (const { name, labels } of all)
         if (!labels.has(label)) warnings.add('no-architecture', label, name);
-  }
-
-  get nodes(): ClusterNode[] {
-    return [...this.#nodes.values()];
   }
 
   isUnknownOn(node: ClusterNode): boolean {

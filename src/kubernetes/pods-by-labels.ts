@@ -7,6 +7,8 @@ const MAX_WORK = 20_000_000;
 /** Pods by namespace and labels: pods of a workload have most of their labels in common, and selectors are many. */
 export class PodsByLabels {
   readonly #groups = new Map<string, Map<string, ClusterPod[]>>();
+  /** Groups by namespace, label and value. */
+  readonly #index = new Map<string, ClusterPod[][]>();
   #work = 0;
 
   constructor(pods: readonly ClusterPod[]) {
@@ -16,8 +18,18 @@ export class PodsByLabels {
       const key = JSON.stringify([...pod.labels].sort());
       const group = groups.get(key);
       if (group) group.push(pod);
-      else groups.set(key, [pod]);
+      else groups.set(key, this.#indexed([pod]));
     }
+  }
+
+  #indexed(group: ClusterPod[]): ClusterPod[] {
+    for (const label of group[0].labels) {
+      const key = JSON.stringify([group[0].namespace, ...label]);
+      const groups = this.#index.get(key) ?? [];
+      groups.push(group);
+      this.#index.set(key, groups);
+    }
+    return group;
   }
 
   get namespaces(): string[] {
@@ -32,9 +44,14 @@ export class PodsByLabels {
   matching(selector: Selector | undefined, namespace: string): ClusterPod[] {
     const groups = this.#groups.get(namespace);
     if (groups === undefined || selector === undefined) return [];
-    if (!this.spend(groups.size * costOf(selector))) return [];
+    // Only the groups that have the selector's rarest required label can match.
+    const [rarest] = selector
+      .filter(({ operator, values }) => operator === 'In' && values?.length === 1)
+      .map(({ key, values = [] }) => this.#index.get(JSON.stringify([namespace, key, values[0]])) ?? [])
+      .sort((a, b) => a.length - b.length);
+    if (!this.spend((rarest ? rarest.length + 1 : groups.size) * costOf(selector))) return [];
     const found: ClusterPod[] = [];
-    for (const group of groups.values())
+    for (const group of rarest ?? groups.values())
       if (matches(selector, group[0].labels)) for (const pod of group) found.push(pod);
     this.spend(found.length);
     return found;

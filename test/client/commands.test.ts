@@ -100,13 +100,13 @@ test('every command says what its flags are', async () => {
     const { code, out: help } = await restow(name, '--help');
     expect({ name, code, help }).toMatchObject({
       code: 0,
-      help: expect.stringContaining(`kubectl restow ${name}`),
+      help: expect.stringMatching(`^(kubectl )?restow ${name}\\b`),
     });
   }
 });
 
 test.each([
-  [['ver'], 'verify\tSay, days later, what has come of a plan: nodes, replicas and the bill\n:4\n'],
+  [['ver'], 'verify\tCompare an applied plan with the current nodes and bill\n:4\n'],
   [['plan', '--strat'], '--strategy\n:4\n'],
   [['plan', '-o', 'js'], 'json\n:4\n'],
   [['plan', '--output=y'], 'yaml\n:4\n'],

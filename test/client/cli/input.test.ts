@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { JsonSplitter } from '../../../src/input/json-splitter.ts';
 import { ObjectSet } from '../../../src/kubernetes/input/object-set.ts';
-import { list } from '../../kubernetes/objects.ts';
+import { deployment, list } from '../../kubernetes/objects.ts';
 import { big, harness, priced, small, web } from './harness.ts';
 
 const { folder, file, restow, plan } = harness();
@@ -160,4 +160,9 @@ describe('delays', () => {
       err: expect.stringContaining(message),
     });
   });
+});
+
+test('check fails when a new pod keeps a node that the plan counts on', async () => {
+  const { code, out } = await restow('check', file(clean), file(list(items, deployment('new', ['big']))));
+  expect([code, out]).toEqual([1, expect.stringContaining('does not move run on big')]);
 });
