@@ -74,7 +74,7 @@ export async function findBlockers(
     const { snapshot } = withUnpinned(cluster, pins);
     const { cost } = await embedded.plan({
       snapshot,
-      options: { ...options, allowRecreate, workLimit: TRIAL.workLimit },
+      options: { ...options, allowRecreate, workLimit: Math.min(TRIAL.workLimit, plan.options.workLimit) },
     });
     const saving = money(plan.cost.after) - money(cost.after);
     return { remedy, saving: saving > 0n ? saving : 0n };
