@@ -1,4 +1,5 @@
 import { writeFileSync } from 'node:fs';
+import { NODE_POOL } from '../../src/kubernetes/groups/templates.ts';
 import { MAX_WORK_LIMIT } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { withoutCredentials } from '../cluster/prometheus.ts';
@@ -101,7 +102,9 @@ function nextStep(
   const shared = (['kubeconfig', 'context', 'prices', 'network'] as const).flatMap((flag) =>
     values[flag] === undefined ? [] : [`--${flag}`, values[flag]],
   );
-  const apply = ['restow', 'apply', values.out ?? 'plan.json', ...shared];
+  const isKarpenter = answer.options.openable?.every(({ labels = {} }) => NODE_POOL in labels);
+  const open = answer.opened?.length ? ['--open', isKarpenter ? 'karpenter' : 'COMMAND'] : [];
+  const apply = ['restow', 'apply', values.out ?? 'plan.json', ...shared, ...open];
   return values.out === undefined
     ? step('save the plan and apply it:', [...again, '--out', 'plan.json'], apply)
     : step('apply the plan:', apply);
