@@ -1,4 +1,4 @@
-import { hasSideRules } from '../../model/problem/side-rules.ts';
+import { type DomainRule, hasSideRules } from '../../model/problem/side-rules.ts';
 import { isNetworked, type Problem } from '../../model/problem.ts';
 import type { ScheduleRow } from '../schedule.ts';
 import { BudgetSums } from './budget-sums.ts';
@@ -9,6 +9,7 @@ import { LinkCounts } from './link-counts.ts';
 import { PathCounts } from './path-counts.ts';
 import { OneDomainCounts, type RuleCounts } from './rule-counts.ts';
 import { SkewCounts } from './skew-counts.ts';
+import { isSmallRule, SmallCounts } from './small-counts.ts';
 import { type Start, startAfter } from './start.ts';
 
 /**
@@ -19,6 +20,7 @@ import { type Start, startAfter } from './start.ts';
 export class SideCounts {
   readonly #problem: Problem;
   readonly #start: Start;
+  readonly #isSmall: typeof isSmallRule;
   readonly #budgets: BudgetSums;
   readonly #floors: FloorCounts | undefined;
   readonly #paths: PathCounts | undefined;
@@ -30,7 +32,8 @@ export class SideCounts {
   readonly #rules: (RuleCounts | undefined)[];
 
   /** @param done rows of slots before slot 1 */
-  constructor(problem: Problem, done: Iterable<ScheduleRow> = []) {
+  constructor(problem: Problem, done: Iterable<ScheduleRow> = [], isSmall = isSmallRule) {
+    this.#isSmall = isSmall;
     this.#problem = problem;
     this.#start = startAfter(problem, done);
     this.#budgets = new BudgetSums(problem, this.#start);
@@ -135,16 +138,15 @@ export class SideCounts {
   }
 
   #countsOf(index: number): RuleCounts {
-    let counts = this.#rules[index];
-    if (!counts) {
-      const rule = this.#problem.domainRules[index];
-      const domains = new DomainCounts(this.#problem, rule, this.#start);
-      if (rule.form === 'skew') counts = new SkewCounts(rule, domains);
-      else if (rule.form === 'even') counts = new EvenCounts(rule, domains);
-      else counts = new OneDomainCounts(rule, domains);
-      this.#rules[index] = counts;
-    }
-    return counts;
+    this.#rules[index] ??= this.#newCounts(this.#problem.domainRules[index]);
+    return this.#rules[index];
+  }
+
+  #newCounts(rule: DomainRule): RuleCounts {
+    if (this.#isSmall(this.#problem, rule)) return new SmallCounts(this.#problem, rule, this.#start);
+    const domains = new DomainCounts(this.#problem, rule, this.#start);
+    if (rule.form === 'skew') return new SkewCounts(rule, domains);
+    return rule.form === 'even' ? new EvenCounts(rule, domains) : new OneDomainCounts(rule, domains);
   }
 }
 

@@ -17,6 +17,9 @@ function problemOf(seed: number): Problem {
   return withSideRules(toProblem(snapshot, resolveOptions(snapshot, {})), seed);
 }
 
+/** These rules are nearly all small, so two seeds in three force the incremental counts. */
+const countsFor = (seed: number) => (seed % 3 === 0 ? undefined : () => false);
+
 /** A schedule that grows and shrinks at random; slots keep their numbers, as a reference that sees empty slots needs them. */
 class Walk {
   readonly problem: Problem;
@@ -27,7 +30,7 @@ class Walk {
 
   constructor(seed: number) {
     this.problem = problemOf(seed);
-    this.counts = new SideCounts(this.problem);
+    this.counts = new SideCounts(this.problem, [], countsFor(seed));
     this.#draw = random(seed + 1_000_000);
   }
 
@@ -111,7 +114,7 @@ describe('counts of a schedule that changes', () => {
       kept += 1;
       const done: ScheduleRow[] = [];
       for (let slot = 1; slot <= 3; slot++) {
-        const counts = new SideCounts(problem, done);
+        const counts = new SideCounts(problem, done, countsFor(seed));
         for (const row of rowsOf(schedule)) {
           if (row[2] !== slot) continue;
           for (let i = 0; i < row[3]; i++) {
