@@ -37,7 +37,7 @@ export function comparePlans(
     first: a.side,
     second: b.side,
     difference: { pricePerHour: formatMoney(price), counts },
-    nodes: nodeDifferences(inForce(snapshot, resolved), a.used, b.used),
+    nodes: nodeDifferences(inForce(snapshot, resolved, [...a.used.keys(), ...b.used.keys()]), a.used, b.used),
     moves,
     rules: ruleDifferences(a.violations, b.violations),
   };

@@ -1,3 +1,4 @@
+import type { OpenablePool } from './options/openable.ts';
 import type { LatencyMode, ResolvedOptions } from './options.ts';
 import type { Links } from './problem/bandwidth.ts';
 import type { Communication } from './problem/communication.ts';
@@ -66,6 +67,15 @@ export interface Problem extends SideRules, Links {
   readonly closed: Uint8Array;
   /** What replicas cost beside their nodes, by where they end; undefined where preferences weigh nothing. */
   readonly preferences: Preferences | undefined;
+  /**
+   * Further nodes like this one that may be opened but are not listed, [node]; undefined where all are listed. Plans use
+   * listed nodes only, and bounds must count the others too.
+   */
+  readonly unlisted?: Int32Array;
+  /** With `unlisted`: the pools, each with the count that is listed. */
+  readonly openable?: OpenablePool[];
+  /** The same request without the option `openable`; its groups have the same indices. */
+  readonly withoutOpenable?: () => Problem;
   /** Location of each node, [node]. */
   readonly location: Int32Array;
   readonly locations: number;

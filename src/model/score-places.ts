@@ -4,7 +4,7 @@ import { CHECKS } from './check/index.ts';
 import { type Replay, replay } from './check/replay.ts';
 import { hostedInTheEnd } from './check/unmet.ts';
 import { formatMoney } from './decimal.ts';
-import { inForce } from './options/in-force.ts';
+import { inForce, targetNodes } from './options/in-force.ts';
 import { type ResolvedOptions, resolveOptions } from './options.ts';
 import { byName } from './placement.ts';
 import type { Move, PlanClaim } from './plan.ts';
@@ -76,7 +76,7 @@ export function scorePlaces(
   workloads?: readonly string[],
 ): PlaceScores {
   const resolved = resolveOptions(snapshot, options);
-  const given = inForce(snapshot, resolved);
+  const given = inForce(snapshot, resolved, targetNodes(plan));
   const deployment = readDeployment(given);
   const slots = plan.slots.map(({ moves }) => ({ moves }));
   const replayed = replay(deployment, { slots });

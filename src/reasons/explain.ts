@@ -1,6 +1,6 @@
 import { canonicalSnapshot } from '../model/canonical.ts';
 import { money } from '../model/decimal.ts';
-import { inForce } from '../model/options/in-force.ts';
+import { inForce, targetNodes } from '../model/options/in-force.ts';
 import type { Options } from '../model/options.ts';
 import { byName } from '../model/placement.ts';
 import type { Plan } from '../model/plan.ts';
@@ -70,7 +70,7 @@ export async function explain(
 function normal({ snapshot: given, options }: Question, plan: Plan): Question {
   const { minimumSaving: _, openable: __, ignorePriorityBelow: ___, include, ...rest } = options;
   const { objective } = plan.options;
-  const snapshot = inForce(canonicalSnapshot(given, plan.options), plan.options);
+  const snapshot = inForce(canonicalSnapshot(given, plan.options), plan.options, targetNodes(plan));
   return { snapshot, options: { ...rest, objective, ...(include && { include: withOpened(include) }) } };
 
   /** Nodes that may be opened take part whoever else does. */

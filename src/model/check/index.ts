@@ -1,4 +1,5 @@
-import { inForce } from '../options/in-force.ts';
+import { inForce, targetNodes } from '../options/in-force.ts';
+import { isCatalog } from '../options/openable.ts';
 import type { ResolvedOptions } from '../options.ts';
 import { byName } from '../placement.ts';
 import type { PlanClaim } from '../plan.ts';
@@ -131,7 +132,16 @@ export function prepareCheck(
   options: ResolvedOptions,
   snapshotDigest?: string,
 ): (plan: PlanClaim) => CheckResult {
-  const given = inForce(snapshot, options);
+  if (!isCatalog(options.openable ?? [])) return checkOn(inForce(snapshot, options), options, snapshotDigest);
+  // Which nodes of a catalogue there are depends on the plan.
+  return (plan) => checkOn(inForce(snapshot, options, targetNodes(plan)), options, snapshotDigest)(plan);
+}
+
+function checkOn(
+  given: Snapshot,
+  options: ResolvedOptions,
+  snapshotDigest?: string,
+): (plan: PlanClaim) => CheckResult {
   const isPending = given.workloads.some(({ pending }) => pending);
   const deployment = readDeployment(given);
   const inherited = inheritedViolations(deployment);

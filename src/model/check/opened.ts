@@ -1,5 +1,5 @@
 import { formatMoney } from '../decimal.ts';
-import { type OpenablePool, openedName } from '../options/openable.ts';
+import { type OpenablePool, openedIn } from '../options/openable.ts';
 import type { Plan } from '../plan.ts';
 import type { Deployment } from './deployment.ts';
 import type { Replay } from './replay.ts';
@@ -11,11 +11,9 @@ export function openedNodes(
   openable: readonly OpenablePool[],
   replay: Replay,
 ): NonNullable<Plan['opened']> {
-  const names = new Set(
-    openable.flatMap(({ name, count }) => Array.from({ length: count }, (_, i) => openedName(name, i + 1))),
-  );
+  const poolOf = openedIn(openable);
   const hosted = hostedInTheEnd(deployment, replay);
   return deployment.nodes.flatMap(({ name, price = 0n }, n) =>
-    names.has(name) && hosted[n] > 0 ? [{ node: name, pricePerHour: formatMoney(price) }] : [],
+    hosted[n] > 0 && poolOf(name) ? [{ node: name, pricePerHour: formatMoney(price) }] : [],
   );
 }

@@ -1,7 +1,7 @@
 import { communicationScale } from '../communication-scale.ts';
 import { formatMoney, money } from '../decimal.ts';
 import { inForce } from '../options/in-force.ts';
-import { withOpenable } from '../options/openable.ts';
+import { isCatalog, withOpenable } from '../options/openable.ts';
 import { type Options, resolveOptions } from '../options.ts';
 import { peakedResources, peakOf } from '../peaks.ts';
 import { countReplicas } from '../placement.ts';
@@ -113,6 +113,9 @@ export function moneyRange(snapshot: Snapshot, options: Options, indexOf: Index,
     node.pricePerHour === undefined ? [] : [{ node, price: money(node.pricePerHour) }],
   );
   const prices = priced.map(({ price }) => price);
+  if (resolved.openable && isCatalog(resolved.openable))
+    for (const { pricePerHour, count } of resolved.openable)
+      prices.push(money(pricePerHour) * BigInt(Math.min(count, maxMoves)));
   const demands = (drain?.nodes.length ?? 0) + (repair ? mostBroken(snapshot) : 0);
   const preferences = preferenceScale(opened, resolved);
   const scaleWith = (...others: CostScale[]) =>

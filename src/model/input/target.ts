@@ -1,5 +1,5 @@
 import { counted } from '../counted.ts';
-import { openedName } from '../options/openable.ts';
+import { openedIn } from '../options/openable.ts';
 import type { Options } from '../options.ts';
 import { refKey } from '../snapshot.ts';
 import { eachDuplicate } from './duplicates.ts';
@@ -44,10 +44,10 @@ export function impossibleTarget(
   const [nodes, workloads] = [nodesOf(snapshot), workloadsOf(snapshot)];
   if (isWhole(snapshot, 'nodes', nodes)) {
     const known = new Set(nodes.map((node) => text(node, 'name')));
-    for (const { name, count } of openable) for (let i = 1; i <= count; i++) known.add(openedName(name, i));
+    const poolOf = openedIn(openable);
     for (const [i, placed] of target.entries())
       for (const name of Object.keys(placed.nodes))
-        if (!known.has(name))
+        if (!known.has(name) && !poolOf(name))
           errors.add(['target', i, 'nodes', name], 'unknown-node', () => `there is no node ${show(name)}`);
   }
   if (isWhole(snapshot, 'workloads', workloads)) {

@@ -9,6 +9,12 @@ export function inForce(
     openable,
     ignorePriorityBelow,
   }: { openable?: OpenablePool[] | undefined; ignorePriorityBelow?: number | undefined },
+  used?: Iterable<string>,
 ): Snapshot {
-  return withOpenable(withoutPlaceholders(snapshot, ignorePriorityBelow), openable);
+  return withOpenable(withoutPlaceholders(snapshot, ignorePriorityBelow), openable, used);
+}
+
+/** The node that each move goes to. */
+export function targetNodes({ slots }: { slots: readonly { moves: readonly { to: string }[] }[] }): string[] {
+  return slots.flatMap(({ moves }) => moves.map(({ to }) => to));
 }

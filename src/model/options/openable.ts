@@ -36,22 +36,57 @@ export function openedName(pool: string, index: number): string {
   return `${pool}-new-${index}`;
 }
 
-/** The nodes of a pool as if they existed, empty and not paid for. */
-function nodesOf({ name, count, ...node }: OpenablePool): Node[] {
-  return Array.from({ length: count }, (_, i) => ({
-    ...node,
-    name: openedName(name, i + 1),
-    billedWhenEmpty: false,
-  }));
+/** The pool and number of a new node; undefined for any other name. */
+export function openedIn(
+  pools: readonly OpenablePool[],
+): (node: string) => { pool: OpenablePool; index: number } | undefined {
+  const named = new Map(pools.map((pool) => [pool.name, pool]));
+  return (node) => {
+    const [, name = '', index] = /^(.*)-new-([1-9]\d*)$/s.exec(node) ?? [];
+    const pool = named.get(name);
+    return pool && Number(index) <= pool.count ? { pool, index: Number(index) } : undefined;
+  };
+}
+
+/** Whether the pools have too many nodes to list them all. */
+export function isCatalog(pools: readonly OpenablePool[]): boolean {
+  return pools.reduce((sum, { count }) => sum + count, 0) > LIMITS.nodes;
+}
+
+/** Of a catalogue, the nodes that are used and one more of each pool, which stands for the others as an empty domain. */
+function listedNumbers(pools: readonly OpenablePool[], used: Iterable<string>): number[][] {
+  if (!isCatalog(pools)) return pools.map(({ count }) => Array.from({ length: count }, (_, i) => i + 1));
+  const find = openedIn(pools);
+  const byPool = Map.groupBy(
+    [...new Set(used)].flatMap((node) => find(node) ?? []),
+    ({ pool }) => pool,
+  );
+  return pools.map((pool) => {
+    const numbers = new Set(byPool.get(pool)?.map(({ index }) => index));
+    let spare = 1;
+    while (numbers.has(spare)) spare += 1;
+    return spare <= pool.count ? [...numbers, spare] : [...numbers];
+  });
 }
 
 /**
- * The snapshot with the nodes that may be opened, as solvers and checker see it, nodes sorted by name. Canonical where the
+ * The snapshot with the nodes that may be opened, empty and not paid for, nodes sorted by name. Canonical where the
  * snapshot is, and the pools are resolved.
+ * @param used names of nodes that must be among them however large the catalogue is
  */
-export function withOpenable(snapshot: Snapshot, openable: readonly OpenablePool[] | undefined): Snapshot {
+export function withOpenable(
+  snapshot: Snapshot,
+  openable: readonly OpenablePool[] | undefined,
+  used: Iterable<string> = [],
+): Snapshot {
   if (!openable) return snapshot;
-  const opened = openable.flatMap(nodesOf).map((node) => ({ ...node, location: node.location ?? node.name }));
+  const numbers = listedNumbers(openable, used);
+  const opened = openable.flatMap(({ name: pool, count: _, ...node }, p) =>
+    numbers[p].map((index): Node => {
+      const name = openedName(pool, index);
+      return { ...node, name, billedWhenEmpty: false, location: node.location ?? name };
+    }),
+  );
   return { ...snapshot, nodes: [...snapshot.nodes, ...opened].sort((a, b) => byName(a.name, b.name)) };
 }
 

@@ -1,4 +1,4 @@
-import { type OpenablePool, openedName } from '../../model/options/openable.ts';
+import { type OpenablePool, openedIn } from '../../model/options/openable.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { carryOut, initialProgress } from '../progress.ts';
@@ -13,12 +13,8 @@ export function openedNodes(
 ): NonNullable<Plan['opened']> {
   const progress = initialProgress(problem);
   carryOut(problem, progress, rowsOf(schedule));
-  const index = new Map(problem.nodeNames.map((name, n) => [name, n]));
-  return openable
-    .flatMap(({ name, count }) =>
-      Array.from({ length: count }, (_, i) => index.get(openedName(name, i + 1)) as number),
-    )
-    .filter((n) => progress.hosted[n] > 0)
-    .sort((a, b) => a - b)
+  const poolOf = openedIn(openable);
+  return [...problem.nodeNames.keys()]
+    .filter((n) => progress.hosted[n] > 0 && poolOf(problem.nodeNames[n]))
     .map((n) => ({ node: problem.nodeNames[n], pricePerHour: moneyText(problem, problem.bill[n]) }));
 }
