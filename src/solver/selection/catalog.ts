@@ -1,0 +1,73 @@
+import { LIMITS } from '../../model/limits.ts';
+import { isCatalog, type OpenablePool, openedName } from '../../model/options/openable.ts';
+import type { ResolvedOptions } from '../../model/options.ts';
+import type { Problem } from '../../model/problem.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
+import { toProblem } from '../../model/to-problem.ts';
+import { complete } from '../pipeline/task.ts';
+import { Master, selectionModel } from './master.ts';
+import { sum } from './node-classes.ts';
+
+/** New nodes up to which all are listed; in a larger catalogue, so many are shared out among all pools. */
+const LISTED_ANYWAY = 1000;
+
+/**
+ * The problem of a request that may open nodes. Of a large catalogue it lists a few nodes per pool, and more of the types
+ * that the relaxation would open. Bounds still count every node (`Problem.unlisted`).
+ */
+export function catalogProblem(snapshot: Snapshot, options: ResolvedOptions): Problem {
+  const { openable, ...rest } = options;
+  if (!openable || options.strategy !== 'auto') return toProblem(snapshot, options);
+  const withoutOpenable = (): Problem => toProblem(snapshot, rest);
+  // The surcharge for an unmet demand is meant to exceed the price of all nodes.
+  const needsAll = (options.drain || options.repair) && !isCatalog(openable);
+  if (needsAll || sum(openable.map(({ count }) => count)) <= LISTED_ANYWAY)
+    return { ...toProblem(snapshot, options), withoutOpenable };
+  const few = Math.ceil(LISTED_ANYWAY / openable.length);
+  const sample = listing(snapshot, options, openable, () => few);
+  const wanted = wantedByPrice(sample, openable);
+  if (wanted.size === 0) return { ...sample, withoutOpenable };
+  const most = ({ pricePerHour }: OpenablePool): number => Math.max(few, wanted.get(pricePerHour) ?? 0);
+  return { ...listing(snapshot, options, openable, most), withoutOpenable };
+}
+
+function listing(
+  snapshot: Snapshot,
+  options: ResolvedOptions,
+  pools: readonly OpenablePool[],
+  most: (pool: OpenablePool) => number,
+): Problem {
+  // A pool of the same price as a wanted one may be of no use, so long lists are cut evenly.
+  const counts = pools.map((pool) => Math.min(pool.count, most(pool), options.maxMoves + 1));
+  const share = Math.min(1, (LIMITS.nodes - pools.length) / sum(counts));
+  const openable = pools.map((pool, p) => ({ ...pool, count: Math.ceil(counts[p] * share) }));
+  const problem = toProblem(snapshot, { ...options, openable });
+  const missing = new Map(
+    pools.map(({ name, count }, p) => [openedName(name, 1), count - openable[p].count]),
+  );
+  return {
+    ...problem,
+    openable,
+    unlisted: Int32Array.from(problem.nodeNames, (name) => missing.get(name) ?? 0),
+  };
+}
+
+/** Nodes to list per pool. Pools of one price, such as one instance type in several zones, stand in for each other. */
+function wantedByPrice(
+  problem: Problem,
+  pools: readonly OpenablePool[],
+): Map<OpenablePool['pricePerHour'], number> {
+  const wanted = new Map<OpenablePool['pricePerHour'], number>();
+  if (Math.min(problem.maxMoves, problem.maxSlots, problem.movableReplicas) === 0) return wanted;
+  const master = new Master(selectionModel(problem), { alpha: problem.alpha }, []);
+  complete(master.relax());
+  const indexOf = new Map(problem.nodeNames.map((name, node) => [name, node]));
+  for (const [price, same] of Map.groupBy(pools, (pool) => pool.pricePerHour)) {
+    const columns = new Set(
+      same.map(({ name }) => master.fleet.columnOf[indexOf.get(openedName(name, 1)) as number]),
+    );
+    const nodes = sum([...columns].map((c) => master.simplex.value[c] ?? 0));
+    if (nodes > 1e-6) wanted.set(price, Math.ceil(1.3 * nodes) + 3);
+  }
+  return wanted;
+}

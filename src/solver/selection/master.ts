@@ -1,0 +1,169 @@
+import type { Problem } from '../../model/problem.ts';
+import type { Task } from '../pipeline/task.ts';
+import { bendersCut, pooledCuts } from './cuts.ts';
+import { DualSimplex } from './dual-simplex.ts';
+import { type Fleet, fleetOf } from './fleet.ts';
+import { FlowProgram } from './flow-program.ts';
+import { activity, type Inequality } from './inequality.ts';
+import { type NodeClasses, nodeClassesOf, sum } from './node-classes.ts';
+import { ruleCuts } from './rule-cuts.ts';
+import { OPERATIONS_PER_UNIT, runSimplex } from './run-simplex.ts';
+import { zonedFleets } from './zoned-fleets.ts';
+
+/** What follows from the problem alone. */
+export interface SelectionModel {
+  readonly fleet: Fleet;
+  /** The fleet itself, then its zoned relaxations. */
+  readonly subproblems: readonly { readonly fleet: Fleet; readonly classes: NodeClasses }[];
+  readonly fixedCuts: readonly Inequality[];
+}
+
+export function selectionModel(problem: Problem): SelectionModel {
+  const fleet = fleetOf(problem);
+  const fixedCuts = [...pooledCuts(fleet), ...ruleCuts(fleet)].filter(({ least }) => least > 0);
+  const subproblems = [fleet, ...zonedFleets(fleet)].map((one) => ({
+    fleet: one,
+    classes: nodeClassesOf(one),
+  }));
+  return { fleet, subproblems, fixedCuts };
+}
+
+/** What to minimise, and within what. Without `restrictions` the program is a relaxation of the problem. */
+export interface Goal {
+  /** Money units for a move, and for a slot. */
+  readonly alpha: number;
+  readonly restrictions?: {
+    /** Nodes of each column that must stay. */
+    readonly least: readonly number[];
+    /** How much more than its right side an inequality must reach. */
+    margin(cut: Inequality): number;
+    /** Guesses that need not hold for every plan. */
+    readonly cuts: readonly Inequality[];
+  };
+}
+
+/** An inequality that is no row yet, and its right side with the margin. */
+interface Waiting {
+  readonly cut: Inequality;
+  readonly least: number;
+}
+
+/** Coefficients of all Benders cuts together, which bounds memory and the time of a pivot. */
+const MOST_CELLS = 250_000;
+const MOST_CUTS = 200;
+/** A cut on moves is added when it raises them by this share. */
+const MOVES_TOLERANCE = 0.001;
+
+/**
+ * The Benders master as a linear program: how many nodes of each column stay, and how many moves and slots that takes.
+ * Inequalities become rows only once a solution violates them.
+ */
+export class Master {
+  readonly simplex: DualSimplex;
+  /** Money units per unit of the program's objective. */
+  readonly scale: number;
+  readonly fleet: Fleet;
+  readonly #model: SelectionModel;
+  readonly #goal: Goal;
+  readonly #learned: Inequality[];
+  readonly #upper: readonly number[];
+  #waiting: Waiting[];
+  readonly #flows: FlowProgram[] = [];
+
+  /** @param learned Benders cuts found so far; new ones are added to it */
+  constructor(model: SelectionModel, goal: Goal, learned: Inequality[]) {
+    const { problem, columns } = model.fleet;
+    const { alpha, restrictions } = goal;
+    this.fleet = model.fleet;
+    this.#model = model;
+    this.#goal = goal;
+    this.#learned = learned;
+    const prices = columns.map(({ nodes }) => problem.price[nodes[0]]);
+    this.scale = sum(prices) / prices.length || 1;
+    const most = columns.map((column) => (restrictions ? column.nodes.length : column.most));
+    this.#upper = [...most, problem.maxMoves, problem.maxSlots];
+    this.simplex = new DualSimplex(
+      Float64Array.from([...prices, alpha, alpha], (price) => price / this.scale),
+      [...(restrictions?.least ?? columns.map(({ least }) => least)), 1, 1],
+      this.#upper,
+    );
+    this.#waiting = [...model.fixedCuts, ...learned, ...(restrictions?.cuts ?? [])].map((cut) => ({
+      cut,
+      least: this.#leastOf(cut),
+    }));
+  }
+
+  /** Solves with all known inequalities. @returns whether there is a solution */
+  *solve(): Task<boolean> {
+    while (yield* runSimplex(this.simplex)) {
+      let worst: Waiting | undefined;
+      let most = 1e-9;
+      for (const waiting of this.#waiting) {
+        const shortfall = 1 - activity(waiting.cut, this.simplex.value) / waiting.least;
+        if (shortfall > most) [worst, most] = [waiting, shortfall];
+      }
+      this.simplex.operations += this.#waiting.length * (this.#upper.length + 20);
+      if (!worst) return true;
+      this.#waiting = this.#waiting.filter((waiting) => waiting !== worst);
+      this.#addRow(worst.cut, worst.least);
+    }
+    return false;
+  }
+
+  /** Looks for a Benders cut that the solution violates. @returns whether one was added */
+  *separate(): Task<boolean> {
+    if (this.#learned.length >= Math.min(MOST_CUTS, MOST_CELLS / this.fleet.columns.length)) return false;
+    for (const index of this.#model.subproblems.keys()) if (yield* this.#separateBy(index)) return true;
+    return false;
+  }
+
+  *#separateBy(subproblem: number): Task<boolean> {
+    const { fleet, classes } = this.#model.subproblems[subproblem];
+    const point = this.simplex.value;
+    this.#flows[subproblem] ??= new FlowProgram(fleet, classes);
+    const flow = yield* this.#flows[subproblem].solve(point);
+    const cells = sum(fleet.columns.map(({ residents }) => 4 + residents.length)) + 4 * fleet.shapes.length;
+    for (const moves of [0, 1] as const) {
+      if (moves === 0 ? flow.isFeasible : subproblem > 0) continue;
+      yield 20 + (4 * cells * (classes.classes.length + 4)) / OPERATIONS_PER_UNIT;
+      const cut = bendersCut(fleet, classes, flow, moves);
+      const tolerance = moves ? 0.01 + MOVES_TOLERANCE * point[cut.nodes.length] : 1e-6 * cut.least;
+      if (!(cut.least - activity(cut, point) > tolerance)) continue;
+      this.#learned.push(cut);
+      this.#addRow(cut, this.#leastOf(cut));
+      return true;
+    }
+    return false;
+  }
+
+  /** Solves and cuts until no cut is violated. @returns whether there is a solution */
+  *relax(): Task<boolean> {
+    while (yield* this.solve()) if (!(yield* this.separate())) return true;
+    return false;
+  }
+
+  /** A variable for the number of nodes in some columns. */
+  addTotal(columns: readonly number[]): number {
+    const row = new Float64Array(this.#upper.length);
+    for (const c of columns) row[c] = 1;
+    return this.simplex.addRow(row, 0, sum(columns.map((c) => this.#upper[c])));
+  }
+
+  #leastOf(cut: Inequality): number {
+    return cut.least + (this.#goal.restrictions?.margin(cut) ?? 0);
+  }
+
+  #addRow(cut: Inequality, least: number): void {
+    const row = new Float64Array(this.#upper.length);
+    row.set(cut.nodes);
+    row.set([cut.moves, cut.slots], cut.nodes.length);
+    const largest = row.reduce((a, b) => Math.max(a, b), 1e-9);
+    const most = 1 + Math.max(least, activity(cut, this.#upper)) / largest;
+    this.simplex.addRow(
+      row.map((value) => value / largest),
+      least / largest,
+      most,
+    );
+    this.simplex.operations += 40 * row.length;
+  }
+}
