@@ -1,0 +1,36 @@
+import type { Draws } from '../search/draws.ts';
+
+/** A set of small whole numbers from which one can be drawn in constant time. */
+export class IndexSet {
+  readonly members: number[] = [];
+  readonly #position: Int32Array;
+
+  constructor(size: number) {
+    this.#position = new Int32Array(size).fill(-1);
+  }
+
+  has(index: number): boolean {
+    return this.#position[index] >= 0;
+  }
+
+  set(index: number, isMember: boolean): void {
+    if (isMember === this.has(index)) return;
+    if (isMember) this.#position[index] = this.members.push(index) - 1;
+    else {
+      removeAt(this.members, this.#position, index);
+      this.#position[index] = -1;
+    }
+  }
+}
+
+/** Removes a member from an unordered list, given every member's position. */
+export function removeAt(list: number[], position: Int32Array, member: number): void {
+  const last = list.pop() as number;
+  if (last === member) return;
+  list[position[member]] = last;
+  position[last] = position[member];
+}
+
+export function pick(random: Draws, list: readonly number[]): number {
+  return list[random.below(list.length)];
+}
