@@ -8,9 +8,13 @@ process.env['CLOUDFLARE_CF_FETCH_ENABLED'] = 'false';
 // Tests solve real programs, and machines differ: a timeout is there to end a hang, not to measure.
 const patience = { testTimeout: 60_000, hookTimeout: 60_000 };
 
+/** Files that replace modules, and so need a process of their own. */
+const MOCKING = ['test/solver/exit-check.test.ts'];
+
 export default defineConfig({
   test: {
     globalSetup: ['scripts/assets.ts'],
+    maxWorkers: '100%',
     // The service logs every request.
     silent: 'passed-only',
     projects: [
@@ -19,10 +23,18 @@ export default defineConfig({
           ...patience,
           name: 'node',
           include: ['test/**/*.test.ts'],
-          exclude: ['test/workers/**'],
+          // test:brute runs a larger sample of the brute-force comparison.
+          exclude: [
+            'test/workers/**',
+            ...MOCKING,
+            ...(process.env['RESTOW_LONG'] ? [] : ['test/solver/brute-force.test.ts']),
+          ],
           environment: 'node',
+          // Loading and compiling the solver again for each file would take longer than most tests.
+          isolate: false,
         },
       },
+      { test: { ...patience, name: 'mocking', include: MOCKING } },
       {
         // The same API tests, on the platform of `restow serve`.
         resolve: {

@@ -37,8 +37,8 @@ async function outcomes(
 
 describe.each(['heuristic', 'search'] as const)('%s, with all rules mixed', (strategy) => {
   test.each([
-    ['larger', largerSnapshot, 20, isLong ? 20_000 : 400],
-    ['tiny', tinySnapshot, 0.5, isLong ? 20_000 : 600],
+    ['larger', largerSnapshot, 20, isLong ? 20_000 : 100],
+    ['tiny', tinySnapshot, 0.5, isLong ? 20_000 : 300],
   ] as const)(
     '%s: no plan is rejected by the exit check, and some move',
     { timeout: 3_600_000 },

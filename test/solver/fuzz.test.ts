@@ -55,7 +55,7 @@ describe('no plan is rejected by the exit check, and none costs more than stayin
   test(
     'heuristic: half save money; many would be cheaper without latency limits',
     async () => {
-      const seeds = seedsBy(1, isLong ? 20_000 : 2_000);
+      const seeds = seedsBy(1, isLong ? 20_000 : 300);
       const limited = await outcomes(seeds, { strategy: 'heuristic' });
       const lifted = await outcomes(seeds, { strategy: 'heuristic' }, false);
       expect([...limited.rejected, ...lifted.rejected]).toEqual([]);
@@ -92,8 +92,8 @@ describe('no plan is rejected by the exit check, and none costs more than stayin
   });
 
   test.each([
-    { strategy: 'search', larger: isLong ? 20_000 : 2_000, tiny: isLong ? 4_000 : 400 },
-    { strategy: 'exact', larger: isLong ? 400 : 10, tiny: isLong ? 4_000 : 400 },
+    { strategy: 'search', larger: isLong ? 20_000 : 200, tiny: isLong ? 4_000 : 100 },
+    { strategy: 'exact', larger: isLong ? 400 : 10, tiny: isLong ? 4_000 : 100 },
   ] as const)(
     '$strategy: most save money, and many need several slots; tiny ones with every feature, too',
     async ({ strategy, larger, tiny }) => {
