@@ -38,7 +38,7 @@ async function fuzz(seed: number): Promise<Result> {
   const result: Result = { seed, rejected: [], plans: 0, moving: 0, saving: 0, severalSlots: 0 };
   const snapshot = mixedSnapshot(seed % 2 ? tinySnapshot(seed) : largerSnapshot(seed), seed);
   const options = mixedOptions(snapshot, seed);
-  for (const strategy of ['heuristic', 'search', 'exact', 'ilp'] as const) {
+  for (const strategy of ['auto', 'heuristic', 'search', 'exact', 'ilp'] as const) {
     if (strategy === 'ilp' && seed % ILP_EVERY !== 1) continue;
     if (strategy === 'exact' && seed % 2 === 0 && seed % EXACT_EVERY > 0) continue;
     const question = { ...options, strategy, workLimit: WORK_LIMIT };

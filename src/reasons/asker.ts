@@ -6,10 +6,11 @@ import { toProblem } from '../model/to-problem.ts';
 import { isFeasible } from '../solver/exact/incumbent.ts';
 import type { Engine } from '../solver/highs.ts';
 import { evaluate, levelsOf, type Score } from '../solver/levels.ts';
+import { pipeline } from '../solver/pipeline/pipeline.ts';
+import { proverFor } from '../solver/pipeline/prover.ts';
 import { levelClaims } from '../solver/plan/level-claims.ts';
 import { EMPTY_SCHEDULE } from '../solver/schedule.ts';
 import { search } from '../solver/search/index.ts';
-import { strategyFor } from '../solver/strategies.ts';
 import type { StepResult, Strategy } from '../solver/strategy.ts';
 import { construct, type NamedMove, replayed } from './construct.ts';
 import { type Demand, does, onlyDemand, withDemand, withMovers } from './demand.ts';
@@ -62,7 +63,7 @@ export interface Glance {
 
 /**
  * Asks the strategies, and counts the work units of all questions together. First a plan is built and what is plain to see
- * is looked at; then come the strategies of `auto`: `exact` where it searches, else `ilp`, else `search`, which finds plans
+ * is looked at; then come the provers: `exact` where it searches, else `ilp`, else `search`, which finds plans
  * and proves nothing.
  */
 export class Asker {
@@ -152,7 +153,7 @@ export class Asker {
       : { problem, price: Number.POSITIVE_INFINITY };
     // The best plan of all has to be the very one that is the answer to the question: that takes all the strategy does.
     const isEnough = ({ proved, bounds }: StepResult) => (demand && proved) || bounds[0] >= price;
-    const found = await this.#run(asked, isEnough, mayProve ? undefined : search);
+    const found = await this.#run(asked, isEnough, demand ? (mayProve ? undefined : search) : pipeline);
     const schedule = found?.best ?? EMPTY_SCHEDULE;
     if (evaluate(asked, schedule).price >= price) return undefined;
     return bestOf(problem, schedule, found?.proved ?? false);
@@ -176,7 +177,7 @@ export class Asker {
     if (this.limit <= 0) return undefined;
     const end = this.limit - most;
     if (Math.min(problem.movableReplicas, problem.maxMoves, problem.maxSlots) === 0) return staying(problem);
-    const strategy = by ?? strategyFor('auto', problem);
+    const strategy = by ?? proverFor(problem) ?? search;
     if (!by && !this.#mayProve(problem)) return undefined;
     let state = strategy.start(problem);
     for (;;) {

@@ -3,7 +3,7 @@ import { communicationAfter } from './communication.ts';
 import { leastCommunication } from './least-communication.ts';
 import { leastPreferences, preferencesAfter } from './preferences.ts';
 import { leastUnrepairedPrice, unrepairedPrice } from './repair.ts';
-import { rowsOf } from './schedule.ts';
+import { EMPTY_SCHEDULE, rowsOf } from './schedule.ts';
 
 /** The objective (2): what a schedule costs, which of two is better, and what no schedule can cost less than. */
 
@@ -80,6 +80,22 @@ export function trivialBounds(problem: Problem): number[] {
   return levelsOf(problem, leastScore(problem));
 }
 
+/**
+ * Bounds per level from a relaxation that knows neither repair, preferences nor communication.
+ * @param relaxed no plan that moves something has a lower price + α · (moves + slots)
+ * @param best the best plan known
+ */
+export function relaxationBounds(problem: Problem, relaxed: number, best: Score): number[] {
+  const least = leastScore(problem);
+  const [trivial, ...later] = levelsOf(problem, least);
+  const [moving] = levelsOf(problem, { ...least, price: relaxed + leastUnrepairedPrice(problem) });
+  const [staying] = levelsOf(problem, evaluate(problem, EMPTY_SCHEDULE));
+  const first = Math.min(staying, Math.max(trivial, moving));
+  if (problem.objective === 'weighted') return [first];
+  // Once something beats staying, the optimum has a move and a slot.
+  return [first, ...later.slice(0, -2), Math.min(best.moves, 1), Math.min(best.slots, 1)];
+}
+
 /** No plan has less of anything. */
 export function leastScore(problem: Problem): Score {
   return {
@@ -139,20 +155,21 @@ function spared(problem: Problem, resource: number): number {
  */
 function coverBound(problem: Problem, resource: number, pinned: Uint8Array): number {
   let left = -spared(problem, resource);
-  const paid: { price: number; room: number }[] = [];
+  const paid: { price: number; room: number; copies: number }[] = [];
   for (let node = 0; node < problem.nodes; node++) {
     const at = node * problem.resources + resource;
     left += problem.use[at];
     // An overcommitted node may keep what it has, and one where nothing may arrive has room for no more.
     const room = problem.open[node] ? Math.max(problem.capacity[at], problem.use[at]) : problem.use[at];
-    if (problem.price[node] === 0 || pinned[node]) left -= room;
-    else if (room > 0) paid.push({ price: problem.price[node], room });
+    const copies = 1 + (problem.unlisted?.[node] ?? 0);
+    if (problem.price[node] === 0 || pinned[node]) left -= room * copies;
+    else if (room > 0) paid.push({ price: problem.price[node], room, copies });
   }
   if (left <= 0) return 0;
   paid.sort((a, b) => a.price * b.room - b.price * a.room);
   let covered = 0;
-  const critical = paid.find(({ room }) => {
-    covered += room;
+  const critical = paid.find(({ room, copies }) => {
+    covered += room * copies;
     return covered >= left;
   });
   if (!critical) return 0;
@@ -161,7 +178,7 @@ function coverBound(problem: Problem, resource: number, pinned: Uint8Array): num
   let scaled = price * BigInt(left);
   for (const node of paid) {
     const gain = price * BigInt(node.room) - BigInt(node.price) * room;
-    if (gain > 0n) scaled -= gain;
+    if (gain > 0n) scaled -= gain * BigInt(node.copies);
   }
   return scaled > 0n ? Number((scaled + room - 1n) / room) : 0;
 }

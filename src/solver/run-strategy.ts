@@ -7,6 +7,8 @@ import type { Outcome } from './to-plan.ts';
 
 /** Work units per step. The sequence of atoms does not depend on it, only how often the work limit is looked at. */
 export const STEP = 1_000_000;
+/** The same while somebody watches the progress. */
+const WATCHED_STEP = 150_000;
 
 /** A strategy's run between two steps: plain data, so that it can go on elsewhere (`run-state.ts`). */
 export interface Run extends StepResult {
@@ -15,20 +17,28 @@ export interface Run extends StepResult {
 }
 
 export interface Ended extends Outcome {
+  /** Set when the caller ended the run before its limit. */
+  isInterrupted?: true;
   /** What HiGHS said when it failed and the strategy went on without it. */
   engineFailed?: string;
 }
 
-/** Lets a strategy work until it is done or has spent its work units; the last atom may exceed them. */
+/**
+ * Lets a strategy work until it is done or has spent its work units; the last atom may exceed them.
+ * @param shouldStop asked between steps. A run that it ends is the run whose limit is the work spent so far.
+ */
 export async function runStrategy(
   problem: Problem,
   strategy: Strategy,
   workLimit: number,
   engine: Engine,
+  shouldStop?: (run: Run) => Promise<boolean>,
 ): Promise<Ended> {
-  let run = await nextStep(problem, strategy, workLimit, engine);
-  while (!isOver(run, workLimit)) run = await nextStep(problem, strategy, workLimit, engine, run);
-  return outcomeOf(strategy, run);
+  const units = shouldStop && strategy.pausesAnywhere ? WATCHED_STEP : STEP;
+  let run = await nextStep(problem, strategy, workLimit, engine, undefined, units);
+  while (!isOver(run, workLimit) && !(await shouldStop?.(run)))
+    run = await nextStep(problem, strategy, workLimit, engine, run, units);
+  return { ...outcomeOf(strategy, run), ...(!isOver(run, workLimit) && { isInterrupted: true }) };
 }
 
 /**
@@ -49,7 +59,7 @@ export async function nextStep(
     return nothingMayMove(problem);
   const spent = before?.work ?? 0;
   const state = before?.state ?? strategy.start(problem);
-  const step = await strategy.step(problem, state, Math.min(units, workLimit - spent), engine);
+  const step = await strategy.step(problem, state, Math.min(units, workLimit - spent), engine, workLimit);
   const engineFailed = before?.engineFailed ?? step.engineFailed;
   return { ...step, work: spent + step.work, ...(engineFailed !== undefined && { engineFailed }) };
 }

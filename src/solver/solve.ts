@@ -7,15 +7,17 @@ import type { Plan, Warning } from '../model/plan.ts';
 import type { Problem } from '../model/problem.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import { stressWarnings } from '../model/stress-warnings.ts';
-import { toProblem } from '../model/to-problem.ts';
 import type { Violation } from '../model/violation.ts';
 import { warningsOf } from '../model/warnings.ts';
 import type { Engine } from './highs.ts';
 import { evaluate, isProved, levelsOf, trivialBounds } from './levels.ts';
 import { worthwhile } from './minimum-saving.ts';
 import { oneAtATime } from './one-at-a-time.ts';
-import { type Ended, runStrategy } from './run-strategy.ts';
+import { levelClaims } from './plan/level-claims.ts';
+import { billOf, moneyText } from './plan/money.ts';
+import { type Ended, type Run, runStrategy } from './run-strategy.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
+import { catalogProblem } from './selection/catalog.ts';
 import { strategyFor } from './strategies.ts';
 import type { Strategy } from './strategy.ts';
 import { type Identity, type Outcome, toPlan } from './to-plan.ts';
@@ -25,6 +27,19 @@ export interface Solution {
   /** Why the exit check turned down the strategy's plan; the answer is then to stay. Empty unless there is a bug. */
   rejected: Violation[];
 }
+
+/** The best plan so far. */
+export interface SolveProgress {
+  work: number;
+  /** Per hour. */
+  cost: string;
+  /** The objective and its relative gap, as in the levels of a plan. */
+  value: string;
+  gap: string;
+}
+
+/** Called between steps. After `stop`, the plan echoes the `workLimit` that reproduces it. */
+export type OnProgress = (progress: SolveProgress) => 'stop' | undefined | Promise<'stop' | undefined>;
 
 /** Whether the question would get this answer again: not when something failed on the way, which may go well another time. */
 export function isRepeatable({ plan, rejected }: { plan: Plan; rejected: readonly unknown[] }): boolean {
@@ -46,9 +61,16 @@ export async function solve(
   options: Options,
   engine: Engine,
   solverVersion: string,
+  onProgress?: OnProgress,
 ): Promise<Solution> {
   return inTurn(async () => {
-    const { plan, resolved, strategy } = await unchecked(snapshot, options, engine, solverVersion);
+    const { plan, resolved, strategy } = await unchecked(
+      snapshot,
+      options,
+      engine,
+      solverVersion,
+      onProgress,
+    );
     return checked(snapshot, resolved, strategy, plan);
   });
 }
@@ -69,11 +91,30 @@ function completed(snapshot: Snapshot, options: ResolvedOptions, plan: Plan, { w
  * A plan that is still to be checked. Nothing else is kept: the canonical snapshot and the problem take as much memory
  * as the snapshot, and the check needs its own.
  */
-async function unchecked(snapshot: Snapshot, options: Options, engine: Engine, solverVersion: string) {
+async function unchecked(
+  snapshot: Snapshot,
+  options: Options,
+  engine: Engine,
+  solverVersion: string,
+  onProgress?: OnProgress,
+) {
   const asked = await prepare(snapshot, options, solverVersion);
   const { problem, resolved, strategy } = asked;
-  const run = await runStrategy(problem, strategy, resolved.workLimit, engine);
-  return { plan: draft(asked, run), resolved, strategy };
+  const shouldStop =
+    onProgress && (async (run: Run) => (await onProgress(progressOf(problem, run))) === 'stop');
+  const run = await runStrategy(problem, strategy, resolved.workLimit, engine, shouldStop);
+  if (run.isInterrupted) {
+    asked.resolved = { ...resolved, workLimit: run.work };
+    asked.identity.questionDigest = await questionDigest(asked.canonical, asked.resolved, solverVersion);
+  }
+  return { plan: draft(asked, run), resolved: asked.resolved, strategy };
+}
+
+function progressOf(problem: Problem, { best, bounds, work }: Run): SolveProgress {
+  const score = evaluate(problem, best);
+  const [first, second] = levelClaims(problem, score, bounds);
+  const { value, gap } = first.name === 'unmet' && first.value === first.bound ? second : first;
+  return { work, cost: moneyText(problem, billOf(problem, score.price)), value, gap };
 }
 
 /** A question as strategies see it, and what its plan says of it. */
@@ -97,8 +138,8 @@ export async function prepare(
     questionDigest: await questionDigest(canonical, resolved, solverVersion),
     solverVersion,
   };
-  const problem = toProblem(canonical, resolved);
-  return { canonical, resolved, identity, problem, strategy: strategyFor(resolved.strategy, problem) };
+  const problem = catalogProblem(canonical, resolved);
+  return { canonical, resolved, identity, problem, strategy: strategyFor(resolved.strategy) };
 }
 
 /** What a run came to as a plan, which is still to be checked. */
@@ -140,7 +181,7 @@ export function checked(
 /** The answer that always holds, when the strategy's does not. Nothing the strategy said is believed. */
 function stayInstead(snapshot: Snapshot, resolved: ResolvedOptions, plan: Plan, rejected: Violation[]): Plan {
   const canonical = canonicalSnapshot(snapshot, resolved);
-  const problem = toProblem(canonical, resolved);
+  const problem = catalogProblem(canonical, resolved);
   const { strategy, work, snapshotDigest, questionDigest, solverVersion } = plan;
   const bounds = trivialBounds(problem);
   const proved = isProved(levelsOf(problem, evaluate(problem, EMPTY_SCHEDULE)), bounds);

@@ -17,8 +17,17 @@ export interface Strategy {
   readonly mode?: Move['mode'];
   /** Its plans may break rules: they are returned with their violations, to compare with, and `auto` never takes them. */
   readonly breaksRules?: true;
+  /** Where steps end changes neither its plan nor the work that it counts. */
+  readonly pausesAnywhere?: true;
   start(problem: Problem): Uint8Array;
-  step(problem: Problem, state: Uint8Array, work: number, engine: Engine): Promise<StepResult>;
+  /** @param workLimit of the whole run */
+  step(
+    problem: Problem,
+    state: Uint8Array,
+    work: number,
+    engine: Engine,
+    workLimit?: number,
+  ): Promise<StepResult>;
 }
 
 export interface StepResult {

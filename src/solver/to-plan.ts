@@ -62,7 +62,7 @@ export function toPlan(
   identity: Identity,
 ): Plan {
   const { schedule } = outcome;
-  const snapshot = inForce(given, options);
+  const snapshot = inForce(given, { ...options, openable: problem.openable ?? options.openable });
   const score = evaluate(problem, schedule);
   const allocatable = allocatableOf(problem, snapshot);
   const { slots, before, after, peak } = replay(problem, allocatable, schedule, outcome.mode);

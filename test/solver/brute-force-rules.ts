@@ -46,7 +46,7 @@ function mixedOptions(i: number, snapshot: Snapshot): Options {
   };
 }
 
-/** One question about instance i, asked of both strategies that prove. */
+/** One question about instance i, asked of the strategies that prove. */
 export async function compareMixed(i: number, engine: Engine): Promise<Comparison> {
   const snapshot = mixedInstance(i);
   const options = mixedOptions(i, snapshot);
@@ -60,6 +60,6 @@ export async function compareMixed(i: number, engine: Engine): Promise<Compariso
     faults: [],
   };
   const question = { snapshot, options, best: levels(snapshot, options, best) };
-  result.faults = await answerFaults(i, question, { proving: ['exact', 'ilp'] }, engine);
+  result.faults = await answerFaults(i, question, { proving: ['exact', 'ilp', 'auto'] }, engine);
   return result;
 }

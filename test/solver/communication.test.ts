@@ -38,7 +38,7 @@ describe('what calls each other ends together', () => {
     const { plan } = await solve(chains, { ...options, strategy }, engine, 'test');
     expect(plan).toMatchObject({
       status: 'optimal',
-      strategy: 'ilp',
+      strategy,
       communication: { before: '12', after: '0' },
       objective: { price: '2', communication: { before: '12', after: '0' } },
     });

@@ -1,4 +1,4 @@
-import { isNetworked, type Problem } from '../../model/problem.ts';
+import { isNetworked, type Problem, type Schedule } from '../../model/problem.ts';
 import { heuristicSchedule } from '../heuristic/heuristic.ts';
 import type { Engine } from '../highs.ts';
 import { better, evaluate, isProved, levelsOf, priceBound, trivialBounds, weighsPlaces } from '../levels.ts';
@@ -93,6 +93,12 @@ function startState(problem: Problem): Saved {
     steps: 0,
     floor: 0,
   };
+}
+
+/** A state that starts from a plan which keeps every rule, and from a bound on the first level. */
+export function exactFrom(problem: Problem, best: Schedule, bound: number): Uint8Array {
+  const floor = bound * weightsOf(problem).price;
+  return encode({ ...startState(problem), started: true, schedule: Array.from(best), floor });
 }
 
 async function step(problem: Problem, saved: Saved, work: number, engine: Engine): Promise<StepResult> {

@@ -1,4 +1,4 @@
-import type { Problem } from '../../model/problem.ts';
+import type { Problem, Schedule } from '../../model/problem.ts';
 import type { Engine } from '../highs.ts';
 import { evaluate, isProved, levelsOf } from '../levels.ts';
 import type { StepResult, Strategy } from '../strategy.ts';
@@ -18,6 +18,13 @@ export const ilp: Strategy = {
   start: (problem) => encodeState(initialState(problem)),
   step,
 };
+
+/** A state that starts from a plan which keeps every rule. */
+export function ilpFrom(problem: Problem, best: Schedule): Uint8Array {
+  const state = { ...initialState(problem), started: true, best: Array.from(best) };
+  settle(problem, state);
+  return encodeState(state);
+}
 
 async function step(problem: Problem, bytes: Uint8Array, work: number, engine: Engine): Promise<StepResult> {
   const state = decodeState(bytes);

@@ -1,23 +1,19 @@
 import { hasSlotBudgets } from '../../model/problem/side-rules.ts';
 import { hasLatencyLimits, type Problem, type Schedule } from '../../model/problem.ts';
 import { heuristicSchedule } from '../heuristic/heuristic.ts';
-import { leastCommunication } from '../least-communication.ts';
 import {
   better,
   evaluate,
   isProved,
   levelsOf,
   pinnedNodes,
-  type Score,
-  trivialBounds,
+  relaxationBounds,
   weighsPlaces,
 } from '../levels.ts';
-import { leastPreferences } from '../preferences.ts';
-import { leastUnrepairedPrice } from '../repair.ts';
 import { EMPTY_SCHEDULE, rowsOf } from '../schedule.ts';
 import type { StepResult, Strategy } from '../strategy.ts';
 import { boardOf } from './board.ts';
-import { brokenGroups } from './broken.ts';
+import { brokenGroups, mend } from './broken.ts';
 import { construct } from './construct.ts';
 import { Draws, seedOf } from './draws.ts';
 import { gather, shake } from './gather.ts';
@@ -84,6 +80,12 @@ function initialState(problem: Problem): State {
   };
 }
 
+/** A state that improves a plan which keeps every rule, instead of building one. */
+export function searchFrom(problem: Problem, best: Schedule): Uint8Array {
+  const fits = evaluate(problem, best).slots <= slotsOf(problem);
+  return encodeState({ ...initialState(problem), phase: 1, rival: best, rows: fits ? best : EMPTY_SCHEDULE });
+}
+
 function step(problem: Problem, bytes: Uint8Array, work: number): StepResult {
   const known = running.get(bytes);
   // Whoever comes with the same bytes once more starts from them.
@@ -95,7 +97,7 @@ function step(problem: Problem, bytes: Uint8Array, work: number): StepResult {
   run.save();
   const best = bestOf(problem, state);
   const score = evaluate(problem, best);
-  const bounds = boundsOf(problem, state, score);
+  const bounds = relaxationBounds(problem, state.bound + problem.alpha, score);
   const proved = isProved(levelsOf(problem, score), bounds);
   if (proved) state.done = true;
   const after = encodeState(state);
@@ -165,7 +167,9 @@ class Run {
   #construct(): number {
     const search = this.#searchOf();
     const { board } = search;
-    const looks = construct(search);
+    let looks = 0;
+    if (board.moves > 0) mend(search);
+    else looks = construct(search);
     takeBackUseless(board);
     shorten(board);
     const { rival } = this.state;
@@ -241,23 +245,6 @@ function slotsOf(problem: Problem): number {
 
 function bestOf(problem: Problem, { rows, rival }: State): Schedule {
   return better(problem, evaluate(problem, rival), evaluate(problem, rows)) ? rival : rows;
-}
-
-/** The better one of the relaxation's bound and the trivial one. A plan that moves has a slot, too. */
-function boundsOf(problem: Problem, state: State, { moves, slots }: Score): number[] {
-  const bound = state.bound + leastUnrepairedPrice(problem);
-  const [least, ...later] = trivialBounds(problem);
-  if (problem.objective === 'lexicographic') {
-    // The best of all is not to stay where something else is better already, so it has a move and a slot.
-    return [Math.max(least, bound), ...later.slice(0, -2), Math.min(moves, 1), Math.min(slots, 1)];
-  }
-  const [staying] = levelsOf(problem, evaluate(problem, EMPTY_SCHEDULE));
-  return [
-    Math.min(
-      staying,
-      Math.max(least, bound + leastPreferences(problem) + leastCommunication(problem) + problem.alpha),
-    ),
-  ];
 }
 
 function bindingOf(problem: Problem): string[] {

@@ -1,0 +1,82 @@
+import type { Problem, Schedule } from '../../model/problem.ts';
+import { better, evaluate, levelsOf, trivialBounds } from '../levels.ts';
+import { EMPTY_SCHEDULE } from '../schedule.ts';
+import { seedOf } from '../search/draws.ts';
+import type { Inequality } from '../selection/inequality.ts';
+
+/** Everything that one stage of the pipeline hands to the next. */
+export interface State {
+  /** The position in the list of phases, and the stages and work units of that phase so far. */
+  phase: number;
+  stages: number;
+  spent: number;
+  /** The shared incumbent, and the shared bounds by level of the objective. */
+  best: Schedule;
+  bounds: number[];
+  isProverDone?: boolean;
+  /** Set by a prover that succeeded. */
+  binding?: string[];
+  engineFailed?: string;
+  random: number;
+  /** Benders cuts; they hold for every plan. */
+  cuts: Inequality[];
+  attempts: Attempts;
+  /** The strategy that a phase delegates to. */
+  delegate?: Delegate | undefined;
+  /** The pipeline on the problem without new nodes. */
+  base?: State | undefined;
+}
+
+/** What packing attempts have learned. */
+export interface Attempts {
+  /** The share of all requests that a choice of nodes must have to spare. */
+  margin: number;
+  /** Exchanges of the annealing per replica. */
+  effort: number;
+  /** Stages since the last clear improvement. */
+  idle: number;
+  /** Whether the next stage works on the incumbent instead of a new choice of nodes. */
+  isWarm: boolean;
+  /** Choices that could not be packed: each demands a node that it did not have. */
+  failures: Inequality[];
+  /** Columns that rules kept from being emptied. */
+  held: number[];
+}
+
+export interface Delegate {
+  state: Uint8Array;
+  /** Work units of its largest step. */
+  largest: number;
+  /** Work units paid in advance and not yet used. */
+  credit: number;
+}
+
+export function initialState(problem: Problem): State {
+  return {
+    phase: 0,
+    stages: 0,
+    spent: 0,
+    best: EMPTY_SCHEDULE,
+    bounds: trivialBounds(problem),
+    random: seedOf(problem),
+    cuts: [],
+    attempts: { margin: 0.012, effort: 20, idle: 0, isWarm: false, failures: [], held: [] },
+  };
+}
+
+/** Makes a schedule that keeps every rule the incumbent if it is better. @returns whether it is */
+export function offer(problem: Problem, state: State, schedule: Schedule): boolean {
+  const isBetter = better(problem, evaluate(problem, schedule), evaluate(problem, state.best));
+  if (isBetter) state.best = schedule;
+  return isBetter;
+}
+
+export function raiseBounds(state: State, bounds: readonly number[]): void {
+  state.bounds = state.bounds.map((bound, level) => Math.max(bound, bounds[level]));
+}
+
+/** The relative gap of the first level. Surcharges for unmet demands would dwarf it, so they are not in its base. */
+export function gapOf(problem: Problem, { best, bounds }: State): number {
+  const [value] = levelsOf(problem, evaluate(problem, best));
+  return (value - bounds[0]) / Math.max(1, problem.surcharge > 0 ? value % problem.surcharge : value);
+}
