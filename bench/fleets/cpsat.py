@@ -1,0 +1,67 @@
+"""CP-SAT on a fleet's final placement. Reads the request of peers.ts, prints the best placement found."""
+
+import json
+import sys
+from collections import Counter
+from typing import Any
+
+from ortools.sat.python import cp_model
+
+
+def add_rules(model: Any, service: dict[str, Any], count: list[Any], zones: list[int]) -> None:
+    """Keep-spread, zone spread and anti-affinity, as far as the final placement shows them."""
+    replicas = len(service["on"])
+    in_zone = [sum(x for x, own in zip(count, zones, strict=True) if own == zone) for zone in set(zones)]
+    if len(set(service["on"])) > 1:
+        for x in count:
+            model.add(x <= (1 if service.get("rule") == "apart" else replicas - 1))
+    for total in in_zone:
+        if len({zones[node] for node in service["on"]}) > 1:
+            model.add(total <= replicas - 1)
+        if service.get("rule") == "spread":
+            model.add_linear_constraint(total, replicas // len(in_zone), -(-replicas // len(in_zone)))
+
+
+def solve(request: dict[str, Any]) -> list[list[int]] | None:
+    """Replicas per service and node. Slots count as far as disruption budgets force them."""
+    machines, services = request["machines"], request["services"]
+    model = cp_model.CpModel()
+    used = [model.new_bool_var("") for _ in machines]
+    slots = model.new_int_var(1, 100, "")
+    counts, moves = [], []
+    for service in services:
+        replicas, start = len(service["on"]), Counter(service["on"])
+        count = [model.new_int_var(0, replicas, "") for _ in machines]
+        model.add(sum(count) == replicas)
+        add_rules(model, service, count, [machine["zone"] for machine in machines])
+        left = []
+        for node, had in start.items():
+            left.append(model.new_int_var(0, 0 if service.get("isPinned") else had, ""))
+            model.add(left[-1] >= had - count[node])
+            model.add(left[-1] >= had * (1 - used[node]))
+            model.add_hint(left[-1], 0)
+        for node, x in enumerate(count):
+            model.add_hint(x, start[node])
+        if service.get("hasBudget"):
+            model.add(sum(left) <= slots)
+        counts.append(count)
+        moves += left
+    for node, machine in enumerate(machines):
+        model.add_hint(used[node], True)
+        for k, room in enumerate(machine["room"]):
+            load = sum(s["requests"][k] * count[node] for s, count in zip(services, counts, strict=True))
+            model.add(load <= room * used[node])
+    model.add_hint(slots, 1)
+    price = sum(round(1e4 * machine["price"]) * y for machine, y in zip(machines, used, strict=True))
+    model.minimize(price + round(1e4 * request["alpha"]) * (sum(moves) + slots))
+    solver = cp_model.CpSolver()
+    solver.parameters.max_time_in_seconds = request["seconds"]
+    # Fewer workers would leave out CP-SAT's neighbourhood searches.
+    solver.parameters.num_workers = 8
+    if solver.solve(model) not in (cp_model.OPTIMAL, cp_model.FEASIBLE):
+        return None
+    return [[solver.value(x) for x in count] for count in counts]
+
+
+if __name__ == "__main__":
+    print(json.dumps(solve(json.load(sys.stdin))))
