@@ -92,6 +92,8 @@ async function withdraw(kube: Kube, groups: readonly Group[]): Promise<boolean> 
         surgePatch(deployment, { ...mark, extra: 0 }),
       );
   }
+  // Gives the ReplicaSets time to delete the copies, so that their nodes count as unused.
+  await sleep(COST_DELAY_MS);
   return isComplete;
 }
 

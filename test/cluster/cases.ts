@@ -2,9 +2,15 @@
 export class Cases {
   #passed = 0;
   #failed = 0;
+  readonly #filter: RegExp;
+
+  constructor(filter = /./) {
+    this.#filter = filter;
+  }
 
   /** @param check throws, or returns what is wrong: nothing when all is well */
   async run(name: string, check: () => Promise<readonly string[]>): Promise<void> {
+    if (!this.#filter.test(name)) return;
     const started = Date.now();
     const faults = await check().catch((error: Error) => [`${error.stack}\n${error.cause ?? ''}`]);
     const seconds = ((Date.now() - started) / 1000).toFixed(1);

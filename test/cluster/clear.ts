@@ -8,7 +8,13 @@ const KINDS = [
   ...['/apis/policy/v1/poddisruptionbudgets', '/apis/scheduling.k8s.io/v1/priorityclasses'],
   '/apis/admissionregistration.k8s.io/v1/mutatingadmissionpolicybindings',
   ...['volumeattachments', 'csinodes', 'storageclasses'].map((kind) => `/apis/storage.k8s.io/v1/${kind}`),
-  ...['persistentvolumeclaims', 'persistentvolumes', 'resourcequotas', 'limitranges'].map(inCore),
+  ...[
+    'persistentvolumeclaims',
+    'persistentvolumes',
+    'resourcequotas',
+    'limitranges',
+    'replicationcontrollers',
+  ].map(inCore),
   ...['pods', 'nodes', 'namespaces'].map(inCore),
 ];
 

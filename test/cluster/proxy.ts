@@ -18,7 +18,13 @@ const PASSING = /dryRun=All|selfsubject|\/events$|^PUT .*leases/;
  * client any more: what a dead process had sent last is not made up afterwards.
  */
 export class Proxy {
-  readonly #server = createServer((question, answer) => this.#forward(question, answer));
+  readonly #server = createServer(async (question, answer) => {
+    const line = `${question.method} ${question.url}`;
+    if (question.method !== 'GET' && !PASSING.test(line)) await this.beforeWrite(line);
+    if (!answer.destroyed) this.#forward(question, answer);
+  });
+  /** Holds a write back, so that a test can act at an exact point of a run. */
+  beforeWrite: (line: string) => Promise<unknown> = async () => undefined;
   readonly #access: Access;
   readonly #death: Death | undefined;
   readonly #kill: () => void;

@@ -1,12 +1,18 @@
-/**
- * `npm run test:cluster`: what Restow relies on in a real Kubernetes, and what it does there; see README.md. `-- --seed 1` draws the example
- * and the writes at which a client is killed, `--kills 16` says how many percent of them. With `--full` it is all. The last
- * line is `N passed, N failed`.
- */
+/** `npm run test:cluster`: Restow on real control planes. See README.md. The last line is `N passed, N failed`. */
+
 import { readFlags, UsageError } from '../../client/terminal/flags.ts';
+import { testChart } from './agent/chart.ts';
 import { testExtender } from './agent/extender.ts';
 import { testAgent } from './agent/plans.ts';
+import { ADMISSION } from './busy/admission.ts';
+import { DRIFT } from './busy/drift.ts';
+import { GUARD } from './busy/guard.ts';
+import { NEW_NODES, testKarpenter } from './busy/new-nodes.ts';
+import { OWNERS, OWNERS_CLUSTER } from './busy/owners.ts';
+import { playScenarios } from './busy/scenario.ts';
+import { UPGRADE } from './busy/upgrade.ts';
 import { Cases } from './cases.ts';
+import { testChurn } from './churn/churn.ts';
 import { testFacts } from './facts/facts.ts';
 import { testBetween } from './runs/between.ts';
 import { testExample } from './runs/example.ts';
@@ -19,47 +25,61 @@ import { startCluster } from './start.ts';
 
 const { values } = readFlags(process.argv.slice(2), {
   seed: { type: 'string', default: '1' },
-  kills: { type: 'string', default: '16' },
+  kills: { type: 'string', default: '8' },
+  churn: { type: 'string' },
+  parallel: { type: 'string', default: '4' },
+  grep: { type: 'string', default: '.' },
   full: { type: 'boolean', default: false },
   only: { type: 'string' },
 });
 const seed = Number(values.seed);
 const isFull = values.full;
-const cases = new Cases();
+const cases = new Cases(new RegExp(values.grep));
+const parallel = Number(values.parallel);
+/** A part that runs alone gets all control planes. */
+const widthOf = (part: string) => (values.only === part ? parallel : 1);
 
 /** By the names that `--only` takes, those first that take longest. */
 const PARTS = new Map<string, () => Promise<void>>([
-  // Alone it has both control planes for itself.
-  [
-    'kills',
-    () => testKills(cases, seed, isFull ? 1 : Number(values.kills) / 100, values.only === 'kills' ? 2 : 1),
-  ],
+  ['kills', () => testKills(cases, seed, isFull ? 1 : Number(values.kills) / 100, widthOf('kills'))],
+  ['churn', () => testChurn(cases, seed + 2, Number(values.churn ?? (isFull ? 50 : 3)), widthOf('churn'))],
+  ['guard', () => playScenarios(cases, [...GUARD, ...ADMISSION], isFull)],
+  ['drift', () => playScenarios(cases, [...DRIFT, ...NEW_NODES, ...UPGRADE], isFull)],
   ['trouble', () => testTrouble(cases, isFull)],
   ['example', () => testExample(cases, seed)],
   ['agent', () => testAgent(cases, isFull)],
+  [
+    'chart',
+    async () => {
+      for (const version of isFull ? (['1.36', '1.34'] as const) : (['1.36'] as const))
+        await testChart(cases, version);
+    },
+  ],
+  ['owners', () => playScenarios(cases, OWNERS, isFull, OWNERS_CLUSTER)],
   ['extender', () => testExtender(cases)],
   ['between', () => testBetween(cases)],
   ['scheduler', () => testScheduler(cases, seed, isFull ? 1100 : 50)],
   ['ways', () => testWays(cases)],
   ['kubectl', () => testKubectl(cases)],
   ['facts', facts],
+  ['karpenter', () => testKarpenter(cases)],
 ]);
 
 async function facts(): Promise<void> {
-  for (const admissionPolicies of [true, false]) {
+  for (const admissionPolicies of isFull ? [true, false] : [true]) {
     const cluster = await startCluster({ admissionPolicies });
     await testFacts(cases, cluster, admissionPolicies).finally(() => cluster.stop());
   }
 }
 
-const open = values.only?.split(',') ?? [...PARTS.keys()];
+const open = values.only?.split(',') ?? [...PARTS.keys()].filter((name) => isFull || name !== 'karpenter');
 const unknown = open.find((name) => !PARTS.has(name));
 if (unknown !== undefined)
   throw new UsageError(`--only takes ${[...PARTS.keys()].join(',')}, not ${unknown}`);
 
-/** A run waits for most of its time, so that two share a machine well. */
+/** A run waits for most of its time, so several share a machine well. */
 async function work(): Promise<void> {
   for (let name = open.shift(); name !== undefined; name = open.shift()) await PARTS.get(name)?.();
 }
-await Promise.all([work(), work()]);
+await Promise.all(Array.from({ length: parallel }, work));
 cases.end();

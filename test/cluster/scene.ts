@@ -57,9 +57,26 @@ export async function bringToLife(
       api.get<List<KubernetesObject & { spec: { taints?: { key: string }[] } }>>('/api/v1/nodes'),
     ]);
     const isNew = nodes.items.some(({ spec }) => spec.taints?.some(({ key }) => key === NOT_READY));
-    return !isNew && pods.items.filter(isReady).length >= total;
+    return !isNew && pods.items.filter(isReady).length >= total && (await areOwnersSettled(api));
   };
   await until(`${total} pods are Ready`, isAlive, 120 + total);
+}
+
+/** Until their controllers have caught up, workloads look as if they were being rolled out. */
+export async function areOwnersSettled(api: Api): Promise<boolean> {
+  type Owner = KubernetesObject & { spec: { replicas: number }; status: Record<string, number> };
+  const lists = await Promise.all(
+    ['deployments', 'statefulsets'].map((kind) => api.get<List<Owner>>(`/apis/apps/v1/${kind}`)),
+  );
+  return lists
+    .flatMap(({ items }) => items)
+    .every(
+      ({ metadata, spec, status }) =>
+        status['observedGeneration'] === metadata['generation'] &&
+        ['replicas', 'updatedReplicas', 'availableReplicas'].every(
+          (field) => (status[field] ?? 0) === spec.replicas,
+        ),
+    );
 }
 
 /** The API server gives it to every new node. */

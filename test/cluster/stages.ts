@@ -6,6 +6,7 @@
 export const FAULT = {
   readyAfter: 'restow.test/ready-after',
   goneAfter: 'restow.test/gone-after',
+  doneAfter: 'restow.test/done-after',
   waiting: 'restow.test/waiting',
   unready: 'restow.test/unready',
 } as const;
@@ -111,6 +112,18 @@ ${conditions('True', ['ContainersReady', 'Ready'])}
 ${containers(`ready: true, restartCount: 0, ${running}`)}`,
     },
     { annotation: FAULT.readyAfter, milliseconds: 1000 },
+  ),
+  stage(
+    'Pod',
+    'pod-completes',
+    [
+      isMissing('.metadata.deletionTimestamp'),
+      exists(annotation(FAULT.doneAfter)),
+      isOneOf('.status.phase', 'Running'),
+      isOneOf(condition('Ready'), 'True'),
+    ],
+    { statusTemplate: 'phase: Succeeded' },
+    { annotation: FAULT.doneAfter, milliseconds: 1000 },
   ),
   stage(
     'Pod',

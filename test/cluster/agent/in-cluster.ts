@@ -14,12 +14,12 @@ const RBAC = '/apis/rbac.authorization.k8s.io/v1';
 export class InCluster {
   readonly #cluster: Cluster;
   readonly #account: string;
-  readonly #kubeconfig: string;
+  readonly kubeconfig: string;
 
   private constructor(cluster: Cluster, account: string, kubeconfig: string) {
     this.#cluster = cluster;
     this.#account = account;
-    this.#kubeconfig = kubeconfig;
+    this.kubeconfig = kubeconfig;
   }
 
   /** @param account that `install --image` has made */
@@ -38,10 +38,14 @@ export class InCluster {
   }
 
   /** Once it is ready. @param port where it answers */
-  async start(args: readonly string[] = [], port?: number): Promise<RunningProgram> {
+  async start(
+    args: readonly string[] = [],
+    port?: number,
+    env: NodeJS.ProcessEnv = {},
+  ): Promise<RunningProgram> {
     const own = port ?? (await freePort());
-    const all = [PROGRAM, 'agent', '--kubeconfig', this.#kubeconfig, '--port', `${own}`, ...args];
-    const agent = new RunningProgram(process.execPath, all, this.#log);
+    const all = [PROGRAM, 'agent', '--kubeconfig', this.kubeconfig, '--port', `${own}`, ...args];
+    const agent = new RunningProgram(process.execPath, all, this.#log, env);
     await agent.until('the agent', async () => (await fetch(`http://127.0.0.1:${own}/readyz`)).ok);
     return agent;
   }
@@ -61,9 +65,7 @@ export class InCluster {
     type Role = KubernetesObject & { rules: PolicyRule[] };
     const { api, auditLog } = this.#cluster;
     const lists = await Promise.all(
-      ['clusterrolebindings', `namespaces/${SYSTEM}/rolebindings`].map((path) =>
-        api.get<List<Binding>>(`${RBAC}/${path}`),
-      ),
+      ['clusterrolebindings', 'rolebindings'].map((path) => api.get<List<Binding>>(`${RBAC}/${path}`)),
     );
     const bound = lists
       .flatMap(({ items }) => items)

@@ -19,8 +19,8 @@ const SYSTEM = 'restow-system';
  */
 export async function testAgent(cases: Cases, isFull: boolean): Promise<void> {
   const cluster = await startCluster();
-  const service = await Service.start(join(cluster.folder, 'service'));
   try {
+    const service = await Service.start(cluster);
     await bringToLife(cluster, ALL_KINDS);
     const config = join(cluster.folder, 'agent.yaml');
     const allow = (policy: object) => {
@@ -43,15 +43,14 @@ export async function testAgent(cases: Cases, isFull: boolean): Promise<void> {
       return [];
     });
     const account = await InCluster.as(cluster, 'restow-agent');
-    process.env['RESTOW_API_KEY'] = service.agentKey;
-    const start = () => account.start(['--config', config]);
+    const start = () => account.start(['--config', config], undefined, { RESTOW_API_KEY: service.agentKey });
 
     await cases.run('a plan that the policy of the cluster forbids is refused, with the reason', async () => {
-      allow({ allowRecreate: true, movesPerSlot: 1 });
+      allow({ allowRecreate: true, movesPerDay: 1 });
       const agent = await start();
       const { state, reason = '' } = await service.approve((await service.propose()).id);
       await agent.stop();
-      return state === 'failed' && reason.includes('a slot moves') ? [] : [`${state}: ${reason}`];
+      return state === 'failed' && reason.includes('within a day') ? [] : [`${state}: ${reason}`];
     });
 
     if (isFull)
@@ -106,7 +105,6 @@ export async function testAgent(cases: Cases, isFull: boolean): Promise<void> {
 
     await cases.run('the agent has the rights that it needs, and no others', () => account.misfits());
   } finally {
-    await service.stop();
     await cluster.stop();
   }
 }

@@ -1,7 +1,9 @@
-import { type DevServer, freePort, startDevServer } from '../../../scripts/dev-server.ts';
-import { makeFirstKey } from '../../../scripts/first-key.ts';
+import { join } from 'node:path';
+import { freePort } from '../../../scripts/dev-server.ts';
 import type { Plan } from '../../../src/model/plan.ts';
+import { PROGRAM, runClient } from '../client.ts';
 import { until } from '../scene.ts';
+import type { Cluster } from '../start.ts';
 
 const DEPLOYMENT = '/v1/deployments/cluster';
 
@@ -14,29 +16,35 @@ export interface ShownPlan {
 
 /** The service of this repository, with the keys of a person and of the agent. */
 export class Service {
-  readonly #server: DevServer;
+  readonly url: string;
   readonly #key: string;
   agentKey = '';
 
-  private constructor(server: DevServer, key: string) {
-    this.#server = server;
+  private constructor(url: string, key: string) {
+    this.url = url;
     this.#key = key;
   }
 
-  static async start(state: string): Promise<Service> {
-    const server = await startDevServer({ port: await freePort(), state, keys: 'on' });
-    const service = new Service(server, await makeFirstKey('test', ['--local', '--persist-to', state]));
+  /** It ends with the cluster. @param args of the server's container */
+  static async start(
+    cluster: Cluster,
+    args = ['serve', '--host', '0.0.0.0', '--port', '8787', '--data', '/data'],
+  ): Promise<Service> {
+    const local: Record<string, string> = {
+      8787: `${await freePort()}`,
+      '/data': join(cluster.folder, 'data'),
+    };
+    const url = `http://127.0.0.1:${local[8787]}`;
+    const server = cluster.runAlongside('server', process.execPath, [
+      PROGRAM,
+      ...args.map((arg) => local[arg] ?? arg),
+    ]);
+    await server.until('the server', async () => (await fetch(`${url}/readyz`)).ok);
+    const printed = await runClient(cluster.kubeconfig, 'first-key', '--data', local['/data']);
+    const service = new Service(url, /rsk_\S+/.exec(printed)?.[0] ?? '');
     const scopes = { name: 'agent', scopes: ['plan', 'execute'] };
     service.agentKey = (await service.#send<{ key: string }>('POST', '/v1/keys', scopes)).key;
     return service;
-  }
-
-  get url(): string {
-    return this.#server.url;
-  }
-
-  stop(): Promise<void> {
-    return this.#server.stop();
   }
 
   ask<Answer>(method: string, path: string, body?: object): Promise<Answer> {

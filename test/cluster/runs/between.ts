@@ -103,7 +103,7 @@ async function restart(scene: Scene): Promise<void> {
   const applied = scene.start(...scene.command, '--soak', '1m');
   await scene.waits('soak');
   const { items } = await api.get<List<KubernetesObject & { status: { containerStatuses: object[] } }>>(
-    '/api/v1/namespaces/default/pods?labelSelector=app%3Dfirst',
+    '/api/v1/namespaces/default/pods?fieldSelector=spec.nodeName%3Dcheap',
   );
   const [{ metadata, status }] = items;
   const lastState = { terminated: { exitCode: 137, reason: 'OOMKilled' } };
@@ -111,7 +111,7 @@ async function restart(scene: Scene): Promise<void> {
   await api.patch(`/api/v1/namespaces/default/pods/${metadata.name}/status`, {
     status: { containerStatuses },
   });
-  assertEnded(await applied, 1, /Paused.*after slot 1, default\/first-.*OOMKilled/);
+  assertEnded(await applied, 1, /Paused.*after slot 1, default\/(first|second)-.*OOMKilled/);
   const { items: events } = await api.get<List<{ reason: string; note: string }>>(
     '/apis/events.k8s.io/v1/namespaces/default/events',
   );
@@ -185,7 +185,11 @@ async function karpenter(scene: Scene): Promise<void> {
   await runClient(kubeconfig, 'install', '--user', 'restricted', '--delete-nodes', '--yes');
   await api.patch('/api/v1/nodes/dear-1', { metadata: { finalizers: [FINALIZER] } });
   const applied = await scene.start(...scene.command, '--emptied', 'karpenter');
-  assertEnded(applied, 0, /dear-2 stays: it is none of Karpenter[\s\S]*Given back: dear-1/);
+  assertEnded(
+    applied,
+    1,
+    /dear-2 stays: Karpenter does not manage it[\s\S]*5 USD promised, 2 achieved[\s\S]*Removed: dear-1/,
+  );
   const { metadata } = await api.get<KubernetesObject>('/api/v1/nodes/dear-1');
   if (metadata.deletionTimestamp === undefined) throw new Error('dear-1 was not deleted');
   await api.patch('/api/v1/nodes/dear-1', { metadata: { finalizers: null } });
@@ -216,7 +220,7 @@ async function refused(scene: Scene): Promise<void> {
   try {
     await until('it is in force', async () => {
       const tried = await scene.start(...scene.command, '--dry-run=server');
-      return tried.code === 1 && /scale default\/first: .*two are enough/.test(tried.stdout);
+      return tried.code === 1 && /scale default\/(first|second): .*two are enough/.test(tried.stdout);
     });
   } finally {
     await api.delete(`${path}ybindings/${name}`);

@@ -59,6 +59,7 @@ const FROM_GIT = {
 const EXPECTED = [
   'error dead-webhook ValidatingWebhookConfiguration dead',
   'error missing-rights ClusterRole restow-executor',
+  'info pinned-share Workload ill/covered',
   'info replicas-of-applier Deployment ill/from-git',
   'warning full-quota Workload ill/from-git',
   'warning two-disruption-budgets Workload ill/covered',

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import type { KubernetesObject } from '../api.ts';
 import type { Cases } from '../cases.ts';
@@ -10,21 +11,23 @@ import { type Cluster, startCluster } from '../start.ts';
 import { install, judged, planFor } from './run.ts';
 
 const WITH = 'with MutatingAdmissionPolicy';
-const WITHOUT = 'without MutatingAdmissionPolicy';
+const WITHOUT = 'on 1.34 without MutatingAdmissionPolicy';
 
 /** 27 nodes and some 100 replicas, planned and moved on a Kubernetes with admission policies and on one without. */
 export async function testExample(cases: Cases, seed: number): Promise<void> {
   let log = '';
   let granted: PolicyRule[] = [];
   for (const kind of [WITH, WITHOUT]) {
-    const cluster = await startCluster({ admissionPolicies: kind === WITH });
+    const cluster = await startCluster(kind === WITH ? {} : { version: '1.34', admissionPolicies: false });
     try {
       await bringToLife(cluster, example(seed), kind === WITHOUT ? { [FAULT.readyAfter]: '3s' } : {});
       await install(cluster);
       await cases.run(`27 nodes, ${kind}`, async () => {
         // Ends with 1 where something would get in the way.
         await runClient(cluster.restrictedKubeconfig, 'doctor');
-        const { plan, file } = await planFor(cluster, ...(kind === WITH ? ['--allow-recreate'] : []));
+        const { plan, file } = await planFor(cluster, '--allow-recreate', '--work-limit', '2000000');
+        assert.equal(plan.options.budgets?.nodesPerSlot, 3);
+        if (kind === WITHOUT) assert.equal(plan.downtime, 0);
         const moves = plan.slots.flatMap((slot) => slot.moves);
         const downtime: Record<string, number> = {};
         for (const { workload, mode } of moves) if (mode === 'recreate') downtime[workload] = 1;

@@ -38,10 +38,10 @@ type Expected = readonly [args: string, code: number, printed: RegExp];
 
 const WITHOUT_CLUSTER: readonly Expected[] = [
   ['plugin list', 0, /\/kubectl-restow\n/],
-  ['restow --help', 0, /^kubectl restow COMMAND[\s\S]* {2}apply +Carry out a plan/],
+  ['restow --help', 0, /^kubectl restow COMMAND[\s\S]* {2}apply +Apply a plan/],
   ['restow plan --help', 0, /--strategy NAME/],
   ['__complete rest', 0, /^restow\t/],
-  ['__complete restow ve', 0, /^verify\tSay[^\n]*\n:4\n/],
+  ['__complete restow ve', 0, /^verify\tCompare[^\n]*\n:4\n/],
   ['__complete restow plan --strat', 0, /^--strategy\n:4\n/],
   ['__complete restow plan --output=y', 0, /^yaml\n:4\n/],
   ['restow nonsense', 2, /unknown command "nonsense"/],
@@ -95,7 +95,7 @@ async function fromPlanToVerify(kubectl: Kubectl, cluster: Cluster): Promise<str
     ['restow plan -n nowhere', 1, /nothing runs in the namespace nowhere/],
     [`restow check ${file}`, 0, /The plan holds/],
     [
-      `restow apply ${file} --network ${limits}`,
+      `restow apply ${file} --strict --network ${limits}`,
       1,
       /slot 1: default.scaled -> default.adopted takes 900 µs longer/,
     ],

@@ -44,6 +44,7 @@ export const NO_START: readonly Trouble[] = [
     let uid: string | undefined;
     return {
       name: `a pod of priority ${priority} takes the room`,
+      flags: ['--strict'],
       at: 'arrive',
       strike: async (scene) => {
         uid = (await fill(scene.api, scene, priority)).metadata.uid;

@@ -46,6 +46,7 @@ export interface Trouble {
   readonly at: 'arrive' | 'leave';
   /** In every test run, and how a run ends then that has paused. */
   readonly quick?: Ending;
+  readonly flags?: readonly string[];
   /** Before the plan is made. */
   readonly prepare?: (api: Api) => Promise<unknown>;
   /** @returns what ends it */
@@ -86,7 +87,7 @@ export async function meet(cases: Cases, bed: Bed, trouble: Trouble, ending: End
         const { reached } = await stageOf(api, trouble.at);
         const proxy = new Proxy(cluster.accessOf('restricted'));
         const kubeconfig = cluster.kubeconfigOf('restricted', await proxy.start());
-        const client = startClient(kubeconfig, ['apply', file, '--yes']);
+        const client = startClient(kubeconfig, ['apply', file, '--yes', ...(trouble.flags ?? [])]);
         await Promise.race([reached, client.ended]);
         const scene = { api, cluster, client, proxy, moves: plan.slots.flatMap(({ moves }) => moves) };
         const struck = Date.now();

@@ -1,0 +1,198 @@
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import { freePort } from '../../../scripts/dev-server.ts';
+import type { Snapshot } from '../../../src/model/snapshot.ts';
+import type { List } from '../api.ts';
+import { binary, type KubernetesVersion } from '../build/build.ts';
+import { assertExit, Driver, twoNodes } from '../busy/scenario.ts';
+import type { Cases } from '../cases.ts';
+import { PROGRAM } from '../client.ts';
+import type { Pod } from '../pods.ts';
+import { node } from '../runs/scenes.ts';
+import { bringToLife, until } from '../scene.ts';
+import { type Cluster, startCluster } from '../start.ts';
+import { InCluster } from './in-cluster.ts';
+import { Service } from './service.ts';
+
+const ROOT = join(import.meta.dirname, '../../..');
+const SYSTEM = '/namespaces/restow-system';
+const [web] = twoNodes().workloads;
+const SCENE: Snapshot = {
+  nodes: [node('a', '10'), node('b', '1'), node('c', '5')],
+  workloads: [web, { ...web, name: 'plain', replicas: { a: 1, c: 2 } }],
+};
+
+interface PodTemplate {
+  serviceAccountName: string;
+  containers: {
+    args: string[];
+    env?: { name: string; valueFrom: { secretKeyRef: { name: string; key: string } } }[];
+  }[];
+}
+
+function helm(cluster: Cluster, ...args: string[]): Promise<unknown> {
+  return promisify(execFile)(
+    binary('helm'),
+    [...args, '--namespace', 'restow-system', '--kubeconfig', cluster.kubeconfig],
+    { env: { HOME: cluster.folder } },
+  );
+}
+
+async function templateOf({ api }: Cluster, path: string): Promise<PodTemplate> {
+  return (await api.get<{ spec: { template: { spec: PodTemplate } } }>(`/apis/apps/v1${SYSTEM}/${path}`)).spec
+    .template.spec;
+}
+
+async function dataOf({ api }: Cluster, path: string): Promise<Record<string, string>> {
+  return (await api.get<{ data: Record<string, string> }>(`/api/v1${SYSTEM}/${path}`)).data;
+}
+
+/** Runs the image's files and entry point as a process, with the Deployment's arguments, secrets, configuration and account. */
+async function runContainer(cluster: Cluster, name: string): Promise<{ account: InCluster; url: string }> {
+  const {
+    serviceAccountName,
+    containers: [{ args, env = [] }],
+  } = await templateOf(cluster, `deployments/${name}`);
+  const account = await InCluster.as(cluster, serviceAccountName);
+  const variables: NodeJS.ProcessEnv = { KUBECONFIG: account.kubeconfig };
+  for (const {
+    name,
+    valueFrom: { secretKeyRef },
+  } of env)
+    variables[name] = atob((await dataOf(cluster, `secrets/${secretKeyRef.name}`))[secretKeyRef.key]);
+  for (const [file, text] of Object.entries(await dataOf(cluster, 'configmaps/restow-agent-config')))
+    writeFileSync(join(cluster.folder, file), text);
+  const [runtime, ...entry]: string[] = JSON.parse(
+    /^ENTRYPOINT (.*)/m.exec(readFileSync(join(ROOT, 'client/Dockerfile'), 'utf8'))?.[1] ?? '',
+  );
+  assert.equal(runtime, 'node');
+  const port = await freePort();
+  const local = [...entry, ...args].map((arg) =>
+    arg.replace(/^\/restow/, dirname(PROGRAM)).replace(/^\/etc\/restow/, cluster.folder),
+  );
+  const url = `http://127.0.0.1:${port}`;
+  await cluster
+    .runAlongside(name, process.execPath, [...local, '--port', `${port}`], variables)
+    .until(name, async () => (await fetch(`${url}/readyz`)).ok);
+  return { account, url };
+}
+
+export async function testChart(cases: Cases, version: KubernetesVersion): Promise<void> {
+  const cluster = await startCluster({ version });
+  const user = new Driver(cluster);
+  const { api } = cluster;
+  const settings =
+    'image.repository=registry.example/restow,namespaces={default},agent.enabled=true,operators[0].kind=User,operators[0].name=restricted';
+  const upgrade = (more: string) =>
+    helm(
+      cluster,
+      'upgrade',
+      '--install',
+      'restow',
+      join(ROOT, 'charts/restow'),
+      '--set',
+      settings,
+      '--set',
+      more,
+    );
+  const check = (name: string, act: () => Promise<unknown>) =>
+    cases.run(`chart on ${version}: ${name}`, () => act().then(() => []));
+  const podCount = (count: number) =>
+    until(
+      `the chart has ${count} pods`,
+      async () => (await api.get<List<Pod>>(`/api/v1${SYSTEM}/pods`)).items.length === count,
+    );
+  let service: Service;
+  try {
+    await bringToLife(cluster, SCENE);
+    await user.autoscale();
+    await check(
+      'its pods pass the Pod Security Standard "restricted", and an upgrade keeps the token',
+      async () => {
+        await api.post('/api/v1/namespaces', {
+          metadata: { name: 'restow-system', labels: { 'pod-security.kubernetes.io/enforce': 'restricted' } },
+        });
+        await upgrade('server.enabled=true');
+        await podCount(5);
+        service = await Service.start(
+          cluster,
+          (await templateOf(cluster, 'statefulsets/restow-server')).containers[0].args,
+        );
+        const token = await dataOf(cluster, 'secrets/restow-extender');
+        // kwok's pods run nothing, and would be in the way of the plans.
+        await upgrade(
+          `agent.replicas=0,sweeper.replicas=0,agent.config.service.url=${service.url},agent.config.policy.movesPerSlot=1`,
+        );
+        assert.deepEqual(await dataOf(cluster, 'secrets/restow-extender'), token);
+        await podCount(0);
+      },
+    );
+    await check('workloads may be changed only in the listed namespaces', async () => {
+      for (const account of ['agent', 'sweeper'])
+        for (const [group, resource] of [
+          ['apps', 'deployments'],
+          ['', 'pods'],
+        ])
+          for (const namespace of ['default', 'kube-system']) {
+            const spec = {
+              user: `system:serviceaccount:restow-system:restow-${account}`,
+              resourceAttributes: { verb: 'patch', group, resource, namespace },
+            };
+            const { status } = await api.post<{ status: { allowed: boolean } }>(
+              '/apis/authorization.k8s.io/v1/subjectaccessreviews',
+              { spec },
+            );
+            assert.equal(status.allowed, namespace === 'default', JSON.stringify(spec));
+          }
+    });
+    await check('the sweeper undoes an abandoned run, with exactly its rights', async () => {
+      const { account, url } = await runContainer(cluster, 'restow-sweeper');
+      await until('it sweeps', async () =>
+        (await (await fetch(`${url}/metrics`)).text()).includes('restow_sweeper_alive 1'),
+      );
+      assertExit(await user.run(['doctor']), 0);
+      await user.plan('--nodes-per-slot', '2');
+      await user.apply(
+        [],
+        user.onceArrived((kill) => kill()),
+      );
+      await user.assertOn('a,a,b,b');
+      await user.ageLease(60);
+      await until(
+        'the gate is open',
+        async () => !(await account.misfits()).some((line) => /delete.*bindings/.test(line)),
+      );
+      await user.ageLease(600);
+      await user.awaitJournal('sweeper');
+      await user.settle();
+      await user.assertOn('a,a');
+      await user.assertOn('a,c,c', 'plain');
+      assert.deepEqual([...(await user.marks()), ...(await user.cordoned())], []);
+      await until('the metric shows it', async () =>
+        (await (await fetch(`${url}/metrics`)).text()).includes('restow_run_abandoned 1'),
+      );
+      assert.deepEqual(await account.misfits(), []);
+      assertExit(await user.run(['abort']), 0);
+    });
+    await check("plans hold only what the agent's policy allows, and are applied", async () => {
+      await api.post(`/api/v1${SYSTEM}/secrets`, {
+        metadata: { name: 'restow-service' },
+        stringData: { 'api-key': service.agentKey },
+      });
+      const { account } = await runContainer(cluster, 'restow-agent');
+      const { state, reason } = await service.approve((await service.propose()).id);
+      assert.equal(state, 'applied', `${reason}\n${account.said}`);
+      await user.assertOn('a,a');
+      await user.assertOn('a,a,a', 'plain');
+      assert.deepEqual(
+        (await account.misfits()).filter((line) => line.startsWith('forbidden')),
+        [],
+      );
+    });
+  } finally {
+    await cluster.stop();
+  }
+}

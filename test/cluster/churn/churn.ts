@@ -1,0 +1,195 @@
+import { dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { countReplicas } from '../../../src/model/placement.ts';
+import type { Plan } from '../../../src/model/plan.ts';
+import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { type Random, random } from '../../generate/random.ts';
+import type { KubernetesObject, List } from '../api.ts';
+import { Bed } from '../bed.ts';
+import { APPS, assertExit, DEFAULT_PODS, Driver, JOURNAL } from '../busy/scenario.ts';
+import type { Cases } from '../cases.ts';
+import type { Ended } from '../client.ts';
+import type { Pod } from '../pods.ts';
+import { node } from '../runs/scenes.ts';
+import type { Deployment } from '../runs/web.ts';
+import { AvailabilityMonitor } from './availability.ts';
+
+interface ChurnResult {
+  readonly faults: string[];
+  /** Of the promised saving, without anybody's help. Undefined when a node was lost. */
+  readonly share: number | undefined;
+}
+
+const EVENTS = 6;
+
+/** Eight nodes at three prices, about 40 % full, with eight Deployments and a StatefulSet. */
+function drawScene({ int, pick }: Random): Snapshot {
+  const nodes = Array.from({ length: 8 }, (_, i) => ({
+    ...node(`n${i}`, pick(['1', '2', '3'])),
+    allocatable: { cpu: '4', memory: '8Gi' },
+  }));
+  let placed = 0;
+  const workloads = Array.from({ length: 9 }, (_, i) => ({
+    name: `app-${i}`,
+    requests: { cpu: pick(['250m', '500m', '750m']), memory: '256Mi' },
+    replicas: Array.from({ length: int(2, 4) }, () => ({ node: nodes[placed++ % nodes.length].name })),
+    ...(i === 8 && { mode: 'recreate' as const }),
+  }));
+  return {
+    nodes,
+    workloads,
+    disruptionBudgets: [0, 3, 8].map((i) => ({
+      name: `app-${i}`,
+      workloads: [`app-${i}`],
+      maxUnavailable: 1,
+    })),
+  };
+}
+
+/** Applies a plan amid rollouts, scaling and Jobs. Every second seed kills the client, every fifth loses a node. */
+async function underChurn(
+  user: Driver,
+  scene: Snapshot,
+  seed: number,
+  { int, pick }: Random,
+): Promise<ChurnResult> {
+  const { api } = user;
+  const monitor = new AvailabilityMonitor();
+  const sizes = new Map(scene.workloads.map((each) => [each.name, countReplicas(each)]));
+  for (const each of scene.workloads) monitor.want(each.name, countReplicas(each) - (each.mode ? 1 : 0), 0);
+  for (const i of [0, 1, 2]) await user.autoscale(`app-${i}`);
+  const plan = await user.plan('--allow-recreate');
+  const losesNode = seed % 5 === 0;
+  const deathAt = seed % 2 === 0 ? int(5, 30) : undefined;
+  const story: string[] = [];
+  const disturb = async (i: number) => {
+    const [app, kind] = [
+      `app-${int(0, 7)}`,
+      losesNode && i === 3 ? 'loss' : pick(['rollout', 'scale', 'job']),
+    ];
+    story.push(`${kind} ${app}`);
+    if (kind === 'job') await user.startJob(`job-${i}`, { seconds: int(3, 15) });
+    else if (kind === 'rollout') {
+      monitor.rolled.add(app);
+      await user.rollOut(app, `v${i}`);
+    } else if (kind === 'scale') {
+      const replicas = Math.max(1, (sizes.get(app) ?? 0) + pick([-1, 1]));
+      sizes.set(app, replicas);
+      monitor.want(app, replicas);
+      await api.patch(`${APPS}/deployments/${app}`, { spec: { replicas } });
+    } else {
+      const { to } = pick(plan.slots.flatMap(({ moves }) => moves));
+      await api.delete(`/api/v1/nodes/${to}`);
+      monitor.lose(to);
+      // As the pod garbage collector does, only sooner.
+      await sleep(10_000);
+      await api.delete(`${DEFAULT_PODS}?gracePeriodSeconds=0&fieldSelector=spec.nodeName%3D${to}`);
+    }
+  };
+  const stop = await monitor.watch(api);
+  try {
+    await disturb(0);
+    // Events are tied to the client's writes, so that they hit the run on a machine of any speed.
+    const moments = Array.from({ length: EVENTS - 1 }, () => int(3, 6 * plan.objective.moves));
+    let [writes, events] = [0, 0];
+    let churning = Promise.resolve();
+    user.onWrite = () => {
+      writes++;
+      for (const _ of moments.filter((moment) => moment === writes))
+        churning = churning.then(() => disturb(++events));
+    };
+    let ended = await user.apply(
+      [],
+      deathAt === undefined ? undefined : { when: () => writes >= deathAt, act: (kill) => kill() },
+    );
+    if (ended.code === null) ended = await user.run(['resume', '--take-over']);
+    user.onWrite = undefined;
+    await churning;
+    const isPaused = ended.stderr.includes('Paused');
+    if (isPaused) assertExit(await user.run(['abort']), 0);
+    const { saved, faults } = await audit(user, scene, plan, ended, sizes);
+    faults.push(...monitor.faults);
+    if (!losesNode && monitor.removals === 0) faults.push('nothing was moved');
+    console.log(
+      `       seed ${seed}: saved ${saved} of ${plan.cost.saved}, ${monitor.removals} removals, ${isPaused ? 'paused' : `exit ${ended.code}`}; ${story.join(', ')}`,
+    );
+    if (faults.length > 0 || ended.code !== 0) console.log(ended.stderr.replaceAll(/^/gm, '         '));
+    return { faults, share: losesNode ? undefined : isPaused ? 0 : saved / Number(plan.cost.saved) };
+  } finally {
+    stop();
+  }
+}
+
+/** Compares what the client reported with the cluster. */
+async function audit(
+  user: Driver,
+  scene: Snapshot,
+  plan: Plan,
+  { code, stderr }: Ended,
+  sizes: ReadonlyMap<string, number>,
+): Promise<{ saved: number; faults: string[] }> {
+  const { api } = user;
+  const faults = await user.marks();
+  const approved = plan.slots.flatMap(({ emptied }) => emptied);
+  const cordoned = await user.cordoned();
+  const open = (await user.nodes()).flatMap(({ metadata, spec }) =>
+    spec.unschedulable ? [] : [metadata.name],
+  );
+  for (const { metadata, spec, status } of (await api.get<List<Pod>>(DEFAULT_PODS)).items)
+    if (
+      cordoned.includes(spec.nodeName ?? '') &&
+      status?.phase !== 'Succeeded' &&
+      !metadata.deletionTimestamp
+    )
+      faults.push(`${metadata.name} is on a cordoned node`);
+  faults.push(
+    ...cordoned.filter((name) => !approved.includes(name)).map((name) => `${name} was not approved`),
+  );
+  for (const { metadata, spec } of (await api.get<List<Deployment>>(`${APPS}/deployments`)).items)
+    if (spec.replicas !== sizes.get(metadata.name))
+      faults.push(`${metadata.name} has ${spec.replicas} replicas, not ${sizes.get(metadata.name)}`);
+  for (const path of [
+    dirname(JOURNAL),
+    '/apis/admissionregistration.k8s.io/v1/mutatingadmissionpolicybindings',
+  ])
+    for (const { metadata } of (await api.get<List<KubernetesObject>>(path)).items)
+      if (metadata.name.startsWith('restow')) faults.push(`${metadata.name} is left`);
+  const saved = scene.nodes
+    .filter(({ name }) => approved.includes(name) && !open.includes(name))
+    .reduce((sum, each) => sum + Number(each.pricePerHour), 0);
+  if (!stderr.includes('Paused') && !stderr.includes(` ${saved} achieved`))
+    faults.push(`the real saving is ${saved}`);
+  if ((code === 0 || stderr.includes('Done')) && saved < Number(plan.cost.saved))
+    faults.push('a false "Done"');
+  return { saved, faults };
+}
+
+/** @param width control planes side by side */
+export async function testChurn(cases: Cases, first: number, runs: number, width: number): Promise<void> {
+  const seeds = Array.from({ length: runs }, (_, i) => first + i).values();
+  const shares: number[] = [];
+  const work = async () => {
+    const bed = new Bed();
+    for (const seed of seeds)
+      await cases.run(`churn, seed ${seed}`, async () => {
+        const draws = random(seed);
+        const scene = drawScene(draws);
+        const { faults, share } = await bed.play(
+          scene,
+          (cluster) => underChurn(new Driver(cluster), scene, seed, draws),
+          (spec) => {
+            if (spec['strategy']) spec['strategy'] = { rollingUpdate: { maxUnavailable: 0 } };
+          },
+        );
+        if (share !== undefined) shares.push(share);
+        return faults;
+      });
+    await bed.stop();
+  };
+  await Promise.all(Array.from({ length: width }, work));
+  const reached = shares.filter((share) => share >= 0.9).length;
+  const summary = `${reached} of ${shares.length} runs without a lost node reach 90 % of the promised saving`;
+  // A handful of runs says nothing about a share.
+  if (runs < 20) console.log(`       ${summary}`);
+  else await cases.run(summary, async () => (reached >= 0.9 * shares.length ? [] : ['fewer than 90 %']));
+}
