@@ -49,13 +49,13 @@ try {
   const { workloads, ...drawn } = clusterSnapshot({ seed: Number(values.seed), nodes, replicas });
   await bringToLife(cluster, { ...drawn, workloads: workloads.filter(({ movable }) => movable !== false) });
   await install(cluster);
-  const { plan, file } = await planFor(cluster, '--max-moves', values.moves);
+  const { plan, file } = await planFor(cluster, '--nodes-per-slot', '100%', '--max-moves', values.moves);
   const moves = plan.slots.flatMap((slot) => slot.moves);
 
   const target = `/api/v1/nodes/${moves[0].to}`;
   await cluster.api.patch(target, { spec: { unschedulable: true } });
   const since = Date.now();
-  const stale = await startClient(cluster.restrictedKubeconfig, ['apply', file, '--yes']).ended;
+  const stale = await startClient(cluster.restrictedKubeconfig, ['apply', file, '--yes', '--strict']).ended;
   const writes = changesBy(readFileSync(cluster.auditLog, 'utf8'), 'restricted', since);
   if (stale.code !== 1 || writes.length > 0)
     throw new Error(`a stale plan ended with ${stale.code} after ${writes.join(', ') || 'no write'}`);
@@ -124,6 +124,6 @@ function tableOf(numbers: Numbers): string {
 | moves, slots | ${moves}, ${slots} | |
 | seconds | ${seconds.toFixed(0)} (${((1000 * seconds) / moves).toFixed(0)} ms a move) | |
 | requests a move | ${requestsPerMove.toFixed(1)} | ≤ ${MOST_REQUESTS} |
-| lists of a kind | ${mostListsOfAKind} | ≤ ${slots}, one a slot |
+| lists of a kind | ${mostListsOfAKind} | one a slot, and a few at the end |
 | places with another number of replicas than planned | ${numbers.faults.length} | 0 |`;
 }

@@ -38,3 +38,13 @@ test.each([
     else expect(risk).toContain(begun);
   },
 );
+
+test('a sweeper guards only its own namespaces', async () => {
+  const lease = {
+    metadata: { annotations: { 'restow.dev/namespaces': 'shop,web' } },
+    spec: { holderIdentity: 'someone', renewTime: new Date().toISOString() },
+  };
+  const gatekeeper = await Gatekeeper.of({ get: async () => lease } as unknown as Kube, {});
+  expect(await gatekeeper.objection(['shop', 'other'])).toContain('without a sweeper');
+  expect(await gatekeeper.objection(['shop'])).toBeUndefined();
+});

@@ -1,7 +1,7 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 
 const ROOT = join(import.meta.dirname, '../..');
@@ -26,7 +26,11 @@ export function startClient(
 ): { process: ChildProcess; ended: Promise<Ended> } {
   const child = spawn(process.execPath, [PROGRAM, ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
-    env: { ...process.env, KUBECONFIG: kubeconfig },
+    env: {
+      ...process.env,
+      KUBECONFIG: kubeconfig,
+      NODE_COMPILE_CACHE: join(dirname(PROGRAM), '../compiled'),
+    },
   });
   const kill = () => child.kill('SIGKILL');
   process.once('exit', kill);
@@ -52,6 +56,8 @@ export async function runClient(kubeconfig: string, ...args: string[]): Promise<
 function bundled(): string {
   const folder = mkdtempSync(join(tmpdir(), 'restow-client-'));
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
-  execFileSync(process.execPath, [join(ROOT, 'scripts/bundle-client.ts'), folder], { stdio: 'inherit' });
-  return join(folder, 'kubectl-restow.mjs');
+  execFileSync(process.execPath, [join(ROOT, 'scripts/bundle-client.ts'), join(folder, 'client')], {
+    stdio: 'inherit',
+  });
+  return join(folder, 'client/kubectl-restow.mjs');
 }

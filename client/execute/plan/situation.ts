@@ -97,7 +97,7 @@ export function situationOf(
 
 function restrictions(
   seen: Seen,
-  { namespaces, limits, adopt, drain }: Approval,
+  { namespaces, limits, adopt }: Approval,
   intent: readonly RunSlot[],
   capabilities: Capabilities,
 ): (workload: Workload, replica: Replica) => string | undefined {
@@ -106,14 +106,14 @@ function restrictions(
   );
   const planned = new Map(movesOf(intent).map((move) => [podKey(move), move.mode]));
   const excluded = new Set(limits?.exclude?.workloads?.map(ownerKey));
-  const draining = new Set(drain);
+  const untouched = new Set(limits?.exclude?.nodes);
   return (each, { name, node }) => {
     const workload = workloadKey(each);
     const mode = planned.get(podKey({ workload, replica: name }));
     if (impossible.has(workload)) return impossible.get(workload);
     if (each.mode === 'recreate' && mode !== 'recreate') return 'that would add downtime';
     const isCovered =
-      draining.has(node) &&
+      !untouched.has(node) &&
       !excluded.has(ownerKey(workload)) &&
       (namespaces?.includes(namespaceOf({ workload })) ?? true);
     return mode !== undefined || isCovered ? undefined : 'the plan does not cover it';

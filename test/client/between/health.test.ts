@@ -42,3 +42,10 @@ describe('a health query', () => {
     expect(await illness({ healthQuery }, {})).toMatch(/nobody says.*127.0.0.1:1/);
   });
 });
+
+test('a partial result is unhealthy', () => {
+  const data = { resultType: 'vector', result: [{ metric: {}, value: [0, '1'] as [number, string] }] };
+  expect(verdict({ data, warnings: [] })).toBeUndefined();
+  expect(verdict({ data, warnings: ['store unavailable'] })).toContain('store unavailable');
+  expect(verdict({ data, isPartial: true })).toContain('partial');
+});

@@ -20,7 +20,7 @@ export class AvailabilityMonitor {
   async watch(api: Api): Promise<() => void> {
     const { items, metadata } = await api.get<List<Pod>>(DEFAULT_PODS);
     for (const pod of items) this.#pods.set(pod.metadata.uid, pod);
-    return api.watch<Pod>(DEFAULT_PODS, metadata.resourceVersion, (event) => this.see(event));
+    return api.watch<Pod>(DEFAULT_PODS, metadata.resourceVersion, (event) => this.#see(event));
   }
 
   want(app: string, replicas: number, at = Date.now()): void {
@@ -31,7 +31,7 @@ export class AvailabilityMonitor {
     this.#lost.set(node, Date.now());
   }
 
-  see({ type, object: pod }: WatchEvent<Pod>): void {
+  #see({ type, object: pod }: WatchEvent<Pod>): void {
     const { uid, name, labels, annotations, ownerReferences } = pod.metadata;
     const before = this.#pods.get(uid);
     if (type === 'DELETED') this.#pods.delete(uid);

@@ -113,6 +113,13 @@ async function underChurn(
     console.log(
       `       seed ${seed}: saved ${saved} of ${plan.cost.saved}, ${monitor.removals} removals, ${isPaused ? 'paused' : `exit ${ended.code}`}; ${story.join(', ')}`,
     );
+    const demand = scene.workloads.reduce(
+      (sum, { name, requests }) => sum + (sizes.get(name) ?? 0) * Number.parseInt(`${requests['cpu']}`, 10),
+      0,
+    );
+    const capacity = 4000 * (scene.nodes.length - plan.slots.flatMap(({ emptied }) => emptied).length);
+    if (demand > capacity)
+      console.log(`       seed ${seed}: scaled to ${demand}m CPU, beyond the plan's ${capacity}m`);
     if (faults.length > 0 || ended.code !== 0) console.log(ended.stderr.replaceAll(/^/gm, '         '));
     return { faults, share: losesNode ? undefined : isPaused ? 0 : saved / Number(plan.cost.saved) };
   } finally {

@@ -1,0 +1,95 @@
+import { afterEach, expect, test, vi } from 'vitest';
+import type { Kube } from '../../../client/cluster/kube.ts';
+import type { Hands } from '../../../client/execute/context.ts';
+import type { Observed } from '../../../client/execute/decide/step.ts';
+import { assertReplacements, withinAvailability } from '../../../client/execute/guard/removal.ts';
+import { Journal } from '../../../client/execute/journal/journal.ts';
+import { neededBy } from '../../../client/execute/nodes/retention.ts';
+import type { Group } from '../../../client/execute/plan/group.ts';
+import { settled } from '../../../client/execute/wait/termination.ts';
+import { node, pod } from '../../kubernetes/objects.ts';
+
+afterEach(() => vi.restoreAllMocks());
+
+const GROUP = {
+  way: 'scale',
+  controller: { uid: 'set' },
+  title: 'shop/web',
+  errands: [{ id: 'move', uid: 'old', from: 'a', to: 'b' }],
+} as unknown as Group;
+const container = (name: string, memory: string) => ({ name, resources: { requests: { memory } } });
+const original = pod('old', 'a', {
+  metadata: { uid: 'old' },
+  spec: { containers: [container('main', '2Gi'), container('proxy', '1Mi')] },
+});
+const check =
+  (target: object, ...containers: object[]) =>
+  () =>
+    assertReplacements(
+      GROUP,
+      [original, pod('new', 'b', { annotations: { 'restow.dev/move': 'move' }, spec: { containers } })],
+      [target],
+    );
+
+test('a replacement needs every container, and three quarters of each request', () => {
+  expect(check(node('b'), container('main', '1536Mi'), container('proxy', '1Mi'))).not.toThrow();
+  expect(check(node('b'), container('main', '1535Mi'), container('proxy', '1Mi'))).toThrow('instead of 2Gi');
+  expect(check(node('b'), container('main', '2Gi'))).toThrow('lacks the container proxy');
+});
+
+test.each([
+  ['is gone', node('c')],
+  ['is not Ready', node('b', {}, { status: {} })],
+  ['is cordoned', node('b', {}, { spec: { unschedulable: true } })],
+  ['is being removed', node('b', {}, { spec: { taints: [{ key: 'ToBeDeletedByClusterAutoscaler' }] } })],
+])('a target that %s is unsafe', (why, target) => {
+  expect(check(target)).toThrow(why);
+});
+
+test('only surplus pods are evicted', () => {
+  const pods = ['1', '2', '3'].map((name) => pod(name, 'a'));
+  const steps = pods.map((each) => ({ do: 'evict' as const, pod: each }));
+  expect(
+    withinAvailability(GROUP, { pods, replicas: 4, extra: 2 } as unknown as Observed, steps),
+  ).toHaveLength(1);
+});
+
+test('a terminating pod gets its grace period and two minutes', async () => {
+  const kube = { now: 0 };
+  vi.spyOn(performance, 'now').mockImplementation(() => kube.now);
+  const slow = pod('slow', 'a', { metadata: { deletionTimestamp: new Date(300_000).toISOString() } });
+  const lease = {
+    assert: () => {
+      kube.now += 140_000;
+    },
+  };
+  const hands = { kube, lease, say: () => undefined, pods: { all: [slow] }, nodes: { all: [node('a')] } };
+  await expect(settled(hands as unknown as Hands, [], ['a'])).rejects.toThrow('still terminating');
+  expect(kube.now).toBe(420_000);
+});
+
+test('pending pods keep only as many emptied nodes as they need', () => {
+  const starved = new Set([pod('pending', undefined)]);
+  const cordoned = node('a', {}, { spec: { unschedulable: true } });
+  expect(neededBy(starved, cordoned, [])).toContain('shop/pending');
+  expect(neededBy(starved, cordoned, [])).toBeUndefined();
+});
+
+test('the journal holds no Prometheus password', async () => {
+  let stored: unknown;
+  const kube = {
+    create: async (_: string, body: object) => {
+      stored = body;
+    },
+    get: async () => stored,
+  } as unknown as Kube;
+  const terms = { healthQuery: { prometheus: 'https://ann:secret@prometheus.example', query: 'up' } };
+  await Journal.begin(
+    kube,
+    { slots: [], options: {}, prices: {}, start: [], terms },
+    { run: 'r', epoch: 1, slot: 0 },
+  );
+  expect((await Journal.read(kube))?.commission.terms?.healthQuery?.prometheus).toBe(
+    'https://prometheus.example',
+  );
+});

@@ -1,0 +1,49 @@
+import { expect, test } from 'vitest';
+import { type NodePool, nodeClaimsFor } from '../../../client/execute/nodes/karpenter.ts';
+
+const NODE = {
+  name: 'small-new-1',
+  allocatable: { cpu: '2' },
+  labels: { 'topology.kubernetes.io/zone': 'z1' },
+};
+const nodeClassRef = { group: 'karpenter.k8s.aws', kind: 'EC2NodeClass', name: 'default' };
+
+function pool(name: string, spec: object = {}, template: object = {}): NodePool {
+  return {
+    metadata: { name, annotations: { 'karpenter.sh/nodepool-hash': '1' } },
+    spec: { ...spec, template: { spec: { nodeClassRef, requirements: [], ...template } } },
+    status: { resources: { cpu: '8' } },
+  };
+}
+
+test('a NodeClaim pins type, capacity type and zone, in the heaviest pool with room', () => {
+  const pools = [pool('light'), pool('heavy', { weight: 9, limits: { cpu: 10 } })];
+  expect(nodeClaimsFor('run', [NODE, { ...NODE, name: 'small-new-2' }], pools)).toMatchObject(
+    ['heavy', 'light'].map((name) => ({
+      metadata: {
+        labels: { 'karpenter.sh/nodepool': name },
+        annotations: { 'karpenter.sh/nodepool-hash': '1' },
+      },
+      spec: {
+        nodeClassRef,
+        requirements: [{ values: ['small'] }, { values: ['on-demand'] }, { values: ['z1'] }],
+      },
+    })),
+  );
+});
+
+test.each([
+  [pool('full', { limits: { cpu: '9' } }), 'exceed the limits'],
+  [pool('static', { replicas: 3 }), 'no NodePool'],
+  [pool('tainted', {}, { taints: [{ key: 'gpu' }] }), 'no NodePool'],
+  [
+    pool(
+      'spot',
+      {},
+      { requirements: [{ key: 'karpenter.sh/capacity-type', operator: 'In', values: ['spot'] }] },
+    ),
+    'no NodePool',
+  ],
+])('an unsuitable pool is refused: %#', (unsuitable, why) => {
+  expect(() => nodeClaimsFor('run', [NODE], [unsuitable])).toThrow(why);
+});

@@ -1,0 +1,128 @@
+import { expect, test } from 'vitest';
+import { judge } from '../../../client/agent/judge.ts';
+import { withMinimums } from '../../../client/agent/policy.ts';
+import { collectedFrom } from '../../../client/cluster/collect.ts';
+import { read } from '../../../client/cluster/source.ts';
+import { type Approval, approve, movesOf } from '../../../client/execute/plan/approval.ts';
+import { batchesOf } from '../../../client/execute/plan/batches.ts';
+import { commissionOf } from '../../../client/execute/plan/commission.ts';
+import { repair } from '../../../client/execute/plan/repair.ts';
+import { savingText } from '../../../client/execute/plan/saving.ts';
+import { situationOf } from '../../../client/execute/plan/situation.ts';
+import { embedded } from '../../../client/planner/embedded.ts';
+import { deployment, node, pod, statefulSet } from '../../kubernetes/objects.ts';
+
+type Json = Record<string, unknown>;
+
+const priced = (name: string, price: string) =>
+  node(name, {}, { annotations: { 'restow.dev/price-per-hour': price } });
+const NODES = [priced('a', '10'), priced('b', '1'), priced('spare', '2')];
+const WEB = deployment('web', ['a', 'a']);
+const cluster = (objects: Json[]) => read(collectedFrom([...NODES, ...objects]), {}, 'the test');
+const plan = await embedded.plan({
+  snapshot: cluster(WEB).snapshot,
+  options: { allowRecreate: true, workLimit: 200_000 },
+});
+
+async function repaired(objects: Json[], changed: Partial<Approval> = {}) {
+  const seen = cluster(objects);
+  const commission = {
+    ...commissionOf(plan, seen.snapshot, {}),
+    approval: { ...approve(plan, seen.snapshot), ...changed },
+  };
+  const result = await repair(situationOf(seen, commission, { slot: 0 }, { ungated: undefined }));
+  return {
+    ...result,
+    moves: movesOf(result.slots)
+      .map(({ replica, to }) => `${replica} ${to}`)
+      .sort(),
+  };
+}
+
+test('an unchanged cluster keeps its plan', async () => {
+  expect(await repaired(WEB)).toMatchObject({
+    drift: [],
+    slots: [{ moves: plan.slots[0].moves, emptied: ['a'] }],
+  });
+});
+
+test('a move takes another pod of its workload, and lapses without one', async () => {
+  const replaced = JSON.parse(JSON.stringify(deployment('web', ['a'])).replace('web-0', 'web-x'));
+  expect(await repaired(replaced)).toMatchObject({ drift: [], moves: ['web-x b'] });
+});
+
+test('a newcomer moves too', async () => {
+  expect((await repaired([...WEB, ...deployment('new', ['a'])])).moves).toEqual([
+    'new-0 b',
+    'web-0 b',
+    'web-1 b',
+  ]);
+});
+
+test('other pods make room when the free capacity is fragmented', async () => {
+  const large = deployment('large', ['a'], {
+    spec: { containers: [{ name: 'main', resources: { requests: { cpu: '2' } } }] },
+  });
+  const others = [...deployment('one', ['b', 'b', 'b']), ...deployment('two', ['spare', 'spare', 'spare'])];
+  const { moves, skipped } = await repaired([...large, ...others]);
+  expect([moves.length, skipped.size]).toEqual([2, 0]);
+});
+
+test.each([
+  ['add downtime', statefulSet('db', ['a']), {}, /downtime/],
+  ['exceed its allowance', deployment('new', ['a']), { maxMoves: 2 }, /2 moves left/],
+  [
+    'leave its namespaces',
+    deployment('new', ['a'], { namespace: 'other' }),
+    { namespaces: ['shop'] },
+    /does not cover/,
+  ],
+  ['fill a node that the plan leaves empty', deployment('new', ['a', 'a', 'a']), {}, /no way/],
+  ['evict a bare pod', [pod('bare', 'a')], {}, /shop.bare cannot move/],
+])('a repair would rather move nothing than %s', async (_, newcomers, limits, why) => {
+  const { moves, skipped, waitsFor } = await repaired([...WEB, ...newcomers], limits);
+  expect({ moves, waitsFor }).toEqual({ moves: [], waitsFor: undefined });
+  expect(skipped.get('a')?.why).toMatch(why);
+});
+
+test("a Job defers its node's moves", async () => {
+  const ownerReferences = [{ apiVersion: 'batch/v1', kind: 'Job', name: 'job', controller: true }];
+  const { moves, deferred, waitsFor } = await repaired([
+    ...WEB,
+    pod('job', 'a', { metadata: { ownerReferences } }),
+  ]);
+  expect([moves.length, movesOf(deferred).length]).toEqual([0, 2]);
+  expect(waitsFor).toContain('shop/job');
+});
+
+test("a shortfall has an amount only with the plan's own prices", () => {
+  const { snapshot } = cluster(WEB);
+  const inUse = new Set(['a', 'b']);
+  expect(savingText(approve(plan, snapshot), inUse, 'achieved')).toContain('9 USD promised, -1 achieved');
+  const repriced = { ...snapshot, nodes: snapshot.nodes.map((each) => ({ ...each, pricePerHour: '3' })) };
+  expect(savingText(approve(plan, repriced), inUse, 'achieved')).toContain('prices are unknown');
+});
+
+test.each([
+  [undefined, [2, 2, 1]],
+  [3, [3, 2]],
+  ['100%', [5]],
+])('maxSurge %s splits five moves into %j', (maxSurge, sizes) => {
+  const objects = deployment('web', Array(5).fill('a'), {
+    deployment: { spec: { strategy: { rollingUpdate: { maxSurge } } } },
+  });
+  const moves = [0, 1, 2, 3, 4].map((i) => ({ ...plan.slots[0].moves[0], replica: `web-${i}` }));
+  expect(batchesOf(moves, collectedFrom(objects)).map(({ length }) => length)).toEqual(sizes);
+});
+
+test('the agent splits large slots, and keeps repairs within its daily limit', () => {
+  const policy = { namespaces: ['shop'], movesPerSlot: 1, movesPerDay: 10 };
+  expect(judge(plan, cluster(WEB), { policy, prices: {}, terms: {} }, 7)).toMatchObject({
+    commission: { approval: { batchSize: 1, maxMoves: 3, adopt: false, namespaces: ['shop'], idle: [] } },
+  });
+});
+
+test("the agent's snapshots keep a node group at its minimum", () => {
+  const { nodes } = withMinimums(cluster(WEB), [{ name: 'all', selector: {}, minimum: 1 }]);
+  expect(nodes.filter(({ removable }) => removable === false).map(({ name }) => name)).toEqual(['a']);
+});
