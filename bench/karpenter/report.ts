@@ -36,6 +36,7 @@ export function comparisonTable(rows: readonly Comparison[]): string {
         base && own ? [100 * (billOf(own.end) / billOf(base.end) - 1)] : [],
       )
       .sort((a, b) => a - b);
+    if (changes.length === 0) return '';
     const median = (changes[(changes.length - 1) >> 1] + changes[changes.length >> 1]) / 2;
     return `${Object.values(ARMS)[arm]}, against Karpenter's bill: median ${median.toFixed(1)} %, worst ${changes.at(-1)?.toFixed(1)} %, ${changes.length} clusters`;
   });

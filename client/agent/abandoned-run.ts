@@ -30,7 +30,8 @@ export interface Cleanup {
 }
 
 /** Whether a run needs a client. One that is paused between slots, or awaits `commit`, needs a person instead. */
-export function needsClient({ stage, paused, waits }: Progress): boolean {
+export function needsClient({ stage, paused, waits, epoch, sweptIn }: Progress): boolean {
+  if (sweptIn === epoch) return false;
   return stage !== undefined || (paused === undefined && waits?.for !== 'commit');
 }
 
@@ -48,19 +49,23 @@ export async function cleanUpAbandoned(
     const kube = new Kube(connection, { fence: () => lease.assertHeld() });
     const journal = await Journal.read(kube);
     if (journal === undefined || !needsClient(journal.progress)) return;
-    const { run, stage, paused } = journal.progress;
+    const { run, stage, paused, claims } = journal.progress;
     await journal.write({ epoch: lease.epoch, paused });
-    await uncordon(kube, run, await cordonedBy(kube, run));
+    // Once a removal command has run, its nodes may be shutting down.
+    await uncordon(kube, run, await cordonedBy(kube, run), claims === undefined ? 'open' : 'stay');
     await unshield(kube);
     if (stage !== undefined && !(await withdraw(kube, journal.underWay?.groups ?? []))) return;
-    await journal.write({ stage: undefined, paused }, null);
+    // Only a client can send a recreated pod back that does not start on its target.
+    const groups =
+      journal.underWay?.groups.filter(({ way }) => way === 'recreate' && stage && stage !== 'arrive') ?? [];
+    await journal.write({ stage: groups.length > 0 ? 'undo' : undefined, paused }, { groups, isGated: true });
     await removeUnused({ kube, journal, lease, say }, command).catch((error: unknown) => {
       throwUnless(403)(error);
       say('Warning: the sweeper may not delete NodeClaims, so Karpenter has to remove the empty nodes');
     });
     // A node that is left over must be usable again for `resume`.
     await uncordon(kube, run, await cordonedBy(kube, run));
-    await journal.write({ paused: paused ?? ABANDONED });
+    await journal.write({ paused: paused ?? ABANDONED, sweptIn: lease.epoch });
     SLOTS_TAKEN_BACK.add();
     say(`Cleaned up the abandoned run ${run}`);
   } finally {

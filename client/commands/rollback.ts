@@ -38,6 +38,9 @@ ${EXECUTION_HELP}`,
       await journal.redirect(back.commission);
       await run.carryOut();
       await removeUnused(tools, await cleanupCommand(journal, values, terminal));
+      const staying = Object.values(journal.progress.opened ?? {}).filter(Boolean);
+      if (staying.length > 0)
+        terminal.say(`${colour('yellow', 'Not undone')}: the new nodes ${staying.join(', ')} remain`);
       await finish(tools);
       for (const { workload, from } of movesOf(journal.commission.deferred ?? []))
         terminal.say(`${colour('yellow', 'Not undone')}: a pod of ${workload} stays on ${from}`);

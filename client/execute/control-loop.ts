@@ -1,3 +1,4 @@
+import type { Pod } from 'kubernetes-types/core/v1';
 import { countMoves } from '../agent/counters.ts';
 import { ApiError } from '../cluster/api-error.ts';
 import { act } from './act/act.ts';
@@ -9,6 +10,7 @@ import { hindered } from './guard/placement.ts';
 import { assertReplacements, guardRemovals } from './guard/removal.ts';
 import { copiesOf } from './observe/copies.ts';
 import { nodeNamed, troubleOf, unfitReason } from './observe/nodes.ts';
+import { podsOfDeployment } from './observe/owners.ts';
 import { hopeless, isInGracePeriod, isLive, isReady, nameOf, unschedulable } from './observe/pods.ts';
 import { Doubt } from './observe/stall.ts';
 import { Watcher } from './observe/watcher.ts';
@@ -172,7 +174,15 @@ function assertProgress(
   { pods, rollout }: Observed,
   watcher: Watcher,
 ): void {
-  if (stage === 'undo' || rollout !== undefined) return;
+  if (stage === 'undo') return;
+  // The undo uncordons the sources, which lets the pod start.
+  const pending = longPending(
+    rollout === undefined ? pods : podsOfDeployment(watcher.deployment, hands.pods.all),
+    hands.kube.now,
+  );
+  if (pending !== undefined)
+    throw new Conflict(`${nameOf(pending)} finds no place: ${unschedulable(pending)}`);
+  if (rollout !== undefined) return;
   if (watcher.overruled >= CONTESTED) throw new Overruled(group, watcher.deployment);
   const live = pods.filter(isLive);
   const copies = copiesOf(group, live);
@@ -187,9 +197,13 @@ function assertProgress(
     }
   }
   assertReplacements(group, live, [...hands.nodes.all]);
-  const pending = live.find(
-    (pod) => unschedulable(pod) !== undefined && watcher.ageOf(pod) > UNSCHEDULABLE_MS,
+}
+
+function longPending(pods: readonly Pod[], now: number): Pod | undefined {
+  return pods.find(
+    (pod) =>
+      isLive(pod) &&
+      unschedulable(pod) !== undefined &&
+      now - Date.parse(pod.metadata?.creationTimestamp ?? '') > UNSCHEDULABLE_MS,
   );
-  if (pending !== undefined)
-    throw new Conflict(`${nameOf(pending)} finds no place: ${unschedulable(pending)}`);
 }

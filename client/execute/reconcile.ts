@@ -8,6 +8,7 @@ import { read } from '../cluster/source.ts';
 import type { Tools } from './context.ts';
 import { pause } from './journal/paused.ts';
 import { cordon, uncordon } from './nodes/cordon.ts';
+import { neededNodes } from './nodes/retention.ts';
 import { namespaceOf } from './observe/lookup.ts';
 import { nodeNamed } from './observe/nodes.ts';
 import { approvalOf, movesOf } from './plan/approval.ts';
@@ -60,17 +61,23 @@ export class Reconciler {
     const batches = batchesOf(repaired.slots[0]?.moves ?? [], collected, approval.batchSize);
     await this.#record(repaired, batches.flat(), seen.snapshot);
     const isCordoned = (name: string) => nodeNamed(collected.all('Node'), name)?.spec?.unschedulable;
-    await uncordon(kube, progress.run, skippedNodes(repaired, false).filter(isCordoned));
+    // The run's cordons must not keep other pods Pending.
+    const needed = neededNodes(collected, approval);
+    await uncordon(
+      kube,
+      progress.run,
+      [...new Set([...needed, ...skippedNodes(repaired, false)])].filter(isCordoned),
+    );
     const [moves] = batches;
-    if (moves === undefined) return this.#wait(repaired, begun);
+    if (moves === undefined) return this.#wait(repaired, needed, begun);
     // A repair has brought in a namespace that the sweeper may not cover.
     if (moves.some((move) => !namespaces.includes(namespaceOf(move)))) return this.next(collected);
     return { moves, collected, ungated };
   }
 
-  async #wait(repaired: Repaired, begun: number): Promise<'again' | 'finished'> {
+  async #wait(repaired: Repaired, needed: readonly string[], begun: number): Promise<'again' | 'finished'> {
     const { kube, journal, patience, say } = this.#tools;
-    const { waitsFor } = repaired;
+    const waitsFor = needed.length > 0 ? `Pending pods to start on ${needed.join(', ')}` : repaired.waitsFor;
     const left = (patience.drain ?? DRAIN_TIMEOUT_S * 1000) - this.#waited;
     if (waitsFor === undefined || left <= 0) return 'finished';
     if (waitsFor !== this.#said) say(`Waiting for ${waitsFor}`);
@@ -78,7 +85,11 @@ export class Reconciler {
     if (journal.progress.waits?.for !== 'drain')
       await journal.write({ waits: { for: 'drain', until: new Date(Date.now() + left).toISOString() } });
     // Otherwise the next Job lands there as well.
-    await cordon(kube, journal.progress.run, skippedNodes(repaired, true));
+    await cordon(
+      kube,
+      journal.progress.run,
+      skippedNodes(repaired, true).filter((node) => !needed.includes(node)),
+    );
     await sleep(Math.min(left, Math.max(POLL_MS, performance.now() - begun)));
     this.#waited += performance.now() - begun;
     return 'again';

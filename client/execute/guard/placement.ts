@@ -43,7 +43,7 @@ function warnOfLabels({ say }: Hands, group: Group, pod: Pod, old: Pod | undefin
   const lost = old === undefined || warned.has(group) ? [] : lostLabels(pod, old);
   if (lost.length === 0) return;
   warned.add(group);
-  say(`Warning: new copies of ${group.title} have not the labels ${lost.join(', ')} of old ones`);
+  say(`Warning: replacement pods of ${group.title} lack the labels ${lost.join(', ')}`);
 }
 
 function isOn(node: string, steered: ReadonlyMap<string, string>): (pod: Pod) => boolean {

@@ -36,15 +36,14 @@ export function obstacleFor(pod: Pod, node: Node, others: readonly Pod[]): Obsta
   return { why: taken, isPassing: (noRoom(own, there, staying) ?? noPort(own, staying)) === undefined };
 }
 
-/** Labels of an old copy that its new one has not: admission may have changed its mind. But for those by which ReplicaSets tell pods. */
+/** Labels that a pod gets only at adoption or at binding. */
+const LATE_LABEL = /pod-template-hash$|^topology\.kubernetes\.io\//;
+
+/** Labels of an original that its replacement lacks: admission may have changed. */
 export function lostLabels(pod: Pod, old: Pod): string[] {
-  const labels: Record<string, string | undefined> = {
-    ...pod.metadata?.labels,
-    'pod-template-hash': old.metadata?.labels?.['pod-template-hash'],
-    'rollouts-pod-template-hash': old.metadata?.labels?.['rollouts-pod-template-hash'],
-  };
+  const labels = pod.metadata?.labels ?? {};
   return Object.entries(old.metadata?.labels ?? {})
-    .filter(([key, value]) => labels[key] !== value)
+    .filter(([key, value]) => labels[key] !== value && !LATE_LABEL.test(key))
     .map((label) => label.join('='));
 }
 

@@ -48,6 +48,8 @@ export interface Progress {
   readonly opened?: Readonly<Record<string, string>>;
   /** Why nodes are not being emptied, by name. */
   readonly skipped?: Readonly<Record<string, string>>;
+  /** The epoch in which the sweeper cleaned the run up. */
+  readonly sweptIn?: number;
   /** Set just before a run ends with less than it promised. */
   readonly shortfall?: string | undefined;
   /** What the slot is at; absent between slots. */

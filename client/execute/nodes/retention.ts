@@ -8,7 +8,9 @@ import { type Collected, collectNodeGroups } from '../../cluster/collect.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { obstacleFor } from '../guard/room.ts';
 import type { Journal } from '../journal/journal.ts';
+import { nodeNamed } from '../observe/nodes.ts';
 import { isLive, nameOf, unschedulable } from '../observe/pods.ts';
+import type { Approval } from '../plan/approval.ts';
 
 /** Reasons why an emptied node must stay after all. */
 
@@ -63,4 +65,16 @@ export async function currentMinimums(
 ): Promise<Pool[]> {
   const warn = (text: string) => say(`Warning: ${text}`);
   return groupMinimums(await collectNodeGroups(kube, warn), readNodes(collected.all('Node')), warn);
+}
+
+/** The nodes to empty that Pending pods need now. Those that are open already count first. */
+export function neededNodes(collected: Collected, { drain, at = 0 }: Approval): string[] {
+  const starved = new Set(collected.all('Pod').filter((pod) => isStarved(pod, at)));
+  if (starved.size === 0) return [];
+  const pods = Map.groupBy(collected.all('Pod'), ({ spec }) => spec?.nodeName);
+  return drain
+    .flatMap((name) => nodeNamed(collected.all('Node'), name) ?? [])
+    .sort((a, b) => Number(a.spec?.unschedulable ?? false) - Number(b.spec?.unschedulable ?? false))
+    .filter((node) => neededBy(starved, node, pods.get(node.metadata?.name) ?? []))
+    .map(({ metadata }) => metadata?.name ?? '');
 }

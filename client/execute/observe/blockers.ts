@@ -8,6 +8,7 @@ import type { Hands } from '../context.ts';
 import type { Observed, Stage } from '../decide/step.ts';
 import type { Group } from '../plan/group.ts';
 import { troubleOf } from './nodes.ts';
+import { podsOfDeployment } from './owners.ts';
 import { hopeless, isGated, isLive, isReady, moveOf, uidOf } from './pods.ts';
 
 /** Why a group gets no further, as far as the cluster says it. */
@@ -52,14 +53,7 @@ function conditionOf(deployment: Deployment | undefined, type: string) {
 
 /** A version that does not start is found long before the Deployment controller gives up on it (`progressDeadlineSeconds`). */
 function rolloutHindrance(deployment: Deployment, pods: Iterable<Pod>): Hindrance {
-  const { metadata, spec } = deployment;
-  const labels = Object.entries(spec?.selector.matchLabels ?? {});
-  const ill = [...pods].find(
-    (pod) =>
-      hopeless(pod) !== undefined &&
-      pod.metadata?.namespace === metadata?.namespace &&
-      labels.every(([name, value]) => pod.metadata?.labels?.[name] === value),
-  );
+  const ill = podsOfDeployment(deployment, pods).find((pod) => hopeless(pod) !== undefined);
   const why = ill ? `, and does not start: ${hopeless(ill)}` : '';
   const isLasting = ill !== undefined || conditionOf(deployment, 'Progressing')?.status === 'False';
   return { why: `a new version is being rolled out${why}`, isLasting };

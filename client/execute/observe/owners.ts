@@ -1,8 +1,10 @@
 import type { Deployment, StatefulSet } from 'kubernetes-types/apps/v1';
+import type { Pod } from 'kubernetes-types/core/v1';
 import type { Kube } from '../../cluster/kube.ts';
 import { objectPath } from '../../cluster/resources.ts';
 import { Stuck } from '../errors.ts';
 import type { Group } from '../plan/group.ts';
+import { controllerOf } from './pods.ts';
 
 /** Whether an owner has as many replicas as it is to have, all of its current version and Ready. */
 export function isSettled({ metadata, spec, status }: Deployment | StatefulSet): boolean {
@@ -27,4 +29,14 @@ export async function isOfOneVersion(kube: Kube, { title, namespace, controller 
   if (status?.currentRevision === status?.updateRevision || status?.updatedReplicas === status?.replicas)
     return true;
   throw new Stuck(`${title}: a new version is being rolled out`);
+}
+
+/** Of all its revisions. */
+export function podsOfDeployment(deployment: Deployment | undefined, pods: Iterable<Pod>): Pod[] {
+  const { name, namespace } = deployment?.metadata ?? {};
+  return [...pods].filter(
+    (pod) =>
+      pod.metadata?.namespace === namespace &&
+      controllerOf(pod)?.name === `${name}-${pod.metadata?.labels?.['pod-template-hash']}`,
+  );
 }

@@ -18,7 +18,6 @@ export class Watcher {
   readonly #hands: Hands;
   readonly #group: Group;
   readonly #pods = new Map<string, Pod>();
-  readonly #seen = new Map<string, number>();
   readonly #ends: (() => void)[];
   #wake: () => void = () => undefined;
   changed = performance.now();
@@ -106,10 +105,6 @@ export class Watcher {
     });
   }
 
-  ageOf({ metadata }: Pod): number {
-    return performance.now() - (this.#seen.get(metadata?.uid ?? '') ?? performance.now());
-  }
-
   end(): void {
     for (const end of this.#ends) end();
     this.#wake();
@@ -117,7 +112,6 @@ export class Watcher {
 
   #keep(pod: Pod): void {
     const uid = pod.metadata?.uid ?? '';
-    if (!this.#seen.has(uid)) this.#seen.set(uid, performance.now());
     if (this.#hands.pods.get(uid) === undefined) this.#pods.delete(uid);
     else this.#pods.set(uid, pod);
     this.#tell();

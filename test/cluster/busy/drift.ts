@@ -105,6 +105,19 @@ export const DRIFT: readonly Scenario[] = [
     },
   },
   {
+    name: 'a pod that fits only on a cordoned node gets it back',
+    async play(user) {
+      await user.plan();
+      const spec = {
+        containers: [{ name: 'main', image: 'none', resources: { requests: { cpu: '7500m' } } }],
+      };
+      const create = () =>
+        user.api.post(DEFAULT_PODS, { metadata: { name: 'large', labels: { app: 'large' } }, spec });
+      assertExit(await user.apply([], user.onceArrived(create)), 1, /a stays: default.large/);
+      await user.assertOn('a', 'large');
+    },
+  },
+  {
     name: 'resume waits for the lease of a crashed client',
     async play(user) {
       await user.plan();

@@ -38,8 +38,8 @@ type Expected = readonly [args: string, code: number, printed: RegExp];
 
 const WITHOUT_CLUSTER: readonly Expected[] = [
   ['plugin list', 0, /\/kubectl-restow\n/],
-  ['restow --help', 0, /^kubectl restow COMMAND[\s\S]* {2}apply +Apply a plan/],
-  ['restow plan --help', 0, /--strategy NAME/],
+  ['restow --help', 0, /^Usage: restow[\s\S]* {2}apply +Apply a plan/],
+  ['restow plan --help', 0, /--strategy <NAME>/],
   ['__complete rest', 0, /^restow\t/],
   ['__complete restow ve', 0, /^verify\tCompare[^\n]*\n:4\n/],
   ['__complete restow plan --strat', 0, /^--strategy\n:4\n/],

@@ -33,7 +33,9 @@ export async function testWays(cases: Cases): Promise<void> {
       bed.play(THREE, adoptAll),
     );
     await cases.run('a node is empty once its volumes are detached', () => bed.play(THREE, detach));
-    await cases.run('a recreated pod that does not start goes back', () => bed.play(STATEFUL, goBack));
+    await cases.run('a recreated pod that does not start goes back, even after a sweep', () =>
+      bed.play(STATEFUL, goBack),
+    );
     await cases.run('what a run leaves whose ConfigMap is deleted can be taken back', () =>
       bed.play(THREE, loseJournal),
     );
@@ -120,6 +122,7 @@ async function goBack(cluster: Cluster): Promise<string[]> {
     const applied = await startClient(cluster.restrictedKubeconfig, ['apply', file, '--yes']).ended;
     stop();
     if (applied.code !== 1 || !applied.stderr.includes('ErrImagePull')) throw new Error(applied.stderr);
+    await runClient(cluster.kubeconfig, 'sweep', '--abandon-after', '0');
     await runClient(cluster.restrictedKubeconfig, 'rollback');
   });
 }
