@@ -98,16 +98,18 @@ async function unchecked(
   solverVersion: string,
   onProgress?: OnProgress,
 ) {
-  const asked = await prepare(snapshot, options, solverVersion);
+  // The canonical snapshot is a quarter of a large run's memory, so it is made again afterwards.
+  const asked = await prepare(snapshot, options, solverVersion).then(({ canonical: _, ...rest }) => rest);
   const { problem, resolved, strategy } = asked;
   const shouldStop =
     onProgress && (async (run: Run) => (await onProgress(progressOf(problem, run))) === 'stop');
   const run = await runStrategy(problem, strategy, resolved.workLimit, engine, shouldStop);
+  const canonical = canonicalSnapshot(snapshot, options);
   if (run.isInterrupted) {
     asked.resolved = { ...resolved, workLimit: run.work };
-    asked.identity.questionDigest = await questionDigest(asked.canonical, asked.resolved, solverVersion);
+    asked.identity.questionDigest = await questionDigest(canonical, asked.resolved, solverVersion);
   }
-  return { plan: draft(asked, run), resolved: asked.resolved, strategy };
+  return { plan: draft({ ...asked, canonical }, run), resolved: asked.resolved, strategy };
 }
 
 function progressOf(problem: Problem, { best, bounds, work }: Run): SolveProgress {

@@ -166,11 +166,18 @@ function naming(
 ): Problem['replicaName'] {
   // Neither `running` nor `list`: what is returned lives as long as the problem, and they are large.
   const names = running.map(({ workload }) => workload.name);
-  const given = list.map((group) => group.names);
+  const given = list.flatMap((group) => group.names ?? []);
+  // Of a group with names, where they start in `given`; otherwise −1.
+  const firstGiven = new Int32Array(groups.groups);
   const firstIndex = new Int32Array(groups.groups);
-  for (let group = 1; group < groups.groups; group++) {
+  for (let group = 0, at = 0; group < groups.groups; group++) {
+    firstGiven[group] = list[group].names ? at : -1;
+    at += list[group].names?.length ?? 0;
     const isFirst = groups.groupWorkload[group] !== groups.groupWorkload[group - 1];
     firstIndex[group] = isFirst ? 0 : firstIndex[group - 1] + groups.groupCount[group - 1];
   }
-  return (group, i) => given[group]?.[i] ?? `${names[groups.groupWorkload[group]]}-${firstIndex[group] + i}`;
+  return (group, i) =>
+    firstGiven[group] >= 0
+      ? given[firstGiven[group] + i]
+      : `${names[groups.groupWorkload[group]]}-${firstIndex[group] + i}`;
 }

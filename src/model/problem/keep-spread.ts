@@ -10,19 +10,21 @@ import type { Topology } from './topologies.ts';
 export function keepSpreadRules(facts: DomainFacts): AtMost[] {
   const { groups, topologies, running } = facts;
   const kinds = new Set([topologies.ofNodes(), topologies.ofZones()]);
-  return facts.movable([...running.keys()]).flatMap((w) =>
-    [...kinds]
+  return facts.movable([...running.keys()]).flatMap((w) => {
+    const own = [w];
+    return [...kinds]
       .filter((topology) => canGather(w, topology, facts))
       .map((topology) => ({
         rule: 'keep-spread',
         form: 'at-most',
         when: 'after',
         most: groups.replicas[w] - 1,
-        ...topology,
-        counted: [w],
-        subjects: [w],
-      })),
-  );
+        domainOf: topology.domainOf,
+        domains: topology.domains,
+        counted: own,
+        subjects: own,
+      }));
+  });
 }
 
 /** Whether the replicas are in several domains, and those that stay are not. */
