@@ -1,9 +1,7 @@
 import type { OpenablePool } from './options/openable.ts';
 import type { LatencyMode, ResolvedOptions } from './options.ts';
 import type { Links } from './problem/bandwidth.ts';
-import type { Communication } from './problem/communication.ts';
-import type { Preferences } from './problem/preferences.ts';
-import type { Repair } from './problem/repair.ts';
+import type { Communication, Preferences, Repair } from './problem/objective-terms.ts';
 import type { SideRules } from './problem/side-rules.ts';
 import type { Traffic } from './problem/traffic.ts';
 

@@ -1,4 +1,4 @@
-import type { Communication } from '../model/problem/communication.ts';
+import type { Communication } from '../model/problem/objective-terms.ts';
 import type { Problem, Schedule } from '../model/problem.ts';
 import { EMPTY_SCHEDULE, rowsOf } from './schedule.ts';
 

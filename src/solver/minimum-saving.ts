@@ -6,7 +6,7 @@ import type { Problem } from '../model/problem.ts';
 import { evaluate, isProved, levelsOf, weighsPlaces } from './levels.ts';
 import { moneyText, moneyUnits } from './plan/money.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
-import type { Outcome } from './to-plan.ts';
+import type { Outcome } from './strategy.ts';
 
 /** Whether a saving of so much, in 10⁻¹² of the currency per hour, is worth the moves: rule minimum-saving. */
 export function isWorthwhile(

@@ -1,4 +1,4 @@
-import type { PodPreference } from '../model/problem/preferences.ts';
+import type { PodPreference } from '../model/problem/objective-terms.ts';
 import type { Problem } from '../model/problem.ts';
 import { Histogram } from './side-rules/histogram.ts';
 

@@ -2,8 +2,7 @@ import type { Problem } from '../model/problem.ts';
 import type { Engine } from './highs.ts';
 import { evaluate, isProved, levelsOf, trivialBounds } from './levels.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
-import type { StepResult, Strategy } from './strategy.ts';
-import type { Outcome } from './to-plan.ts';
+import type { Outcome, StepResult, Strategy } from './strategy.ts';
 
 /** Work units per step. The sequence of atoms does not depend on it, only how often the work limit is looked at. */
 export const STEP = 1_000_000;

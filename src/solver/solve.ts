@@ -19,8 +19,8 @@ import { type Ended, type Run, runStrategy } from './run-strategy.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import { catalogProblem } from './selection/catalog.ts';
 import { strategyFor } from './strategies.ts';
-import type { Strategy } from './strategy.ts';
-import { type Identity, type Outcome, toPlan } from './to-plan.ts';
+import type { Outcome, Strategy } from './strategy.ts';
+import { type Identity, toPlan } from './to-plan.ts';
 
 export interface Solution {
   plan: Plan;

@@ -1,4 +1,4 @@
-import type { Move } from '../model/plan.ts';
+import type { Move, Plan } from '../model/plan.ts';
 import type { Problem, Schedule } from '../model/problem.ts';
 import type { Engine } from './highs.ts';
 import type { Missing } from './policies/errands.ts';
@@ -47,4 +47,24 @@ export interface StepResult {
   work: number;
   /** Set when HiGHS failed and the strategy went on without it. */
   engineFailed?: string;
+}
+
+/** What a strategy came to. */
+export interface Outcome {
+  /** The strategy that ran. */
+  strategy: string;
+  schedule: Schedule;
+  /** Of a strategy that goes to a placement: what the schedule does not reach of it. */
+  missing?: readonly Missing[] | undefined;
+  /** How all replicas move; undefined: each as its workload says. */
+  mode: Move['mode'] | undefined;
+  /** Of a baseline: parts of its plan would break rules, too, so it has no saving curve. */
+  breaksRules?: true | undefined;
+  /** Per level of the objective, in money units or counts. */
+  bounds: readonly number[];
+  proved: boolean;
+  stoppedBy: Plan['stoppedBy'];
+  binding: readonly string[];
+  /** Work units spent. */
+  work: number;
 }

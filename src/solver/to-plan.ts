@@ -1,7 +1,7 @@
 import { inForce } from '../model/options/in-force.ts';
 import type { ResolvedOptions } from '../model/options.ts';
 import { movableCountsOf } from '../model/placement.ts';
-import type { Move, Plan, Warning } from '../model/plan.ts';
+import type { Plan, Warning } from '../model/plan.ts';
 import type { Problem, Schedule } from '../model/problem.ts';
 import { savedPercent } from '../model/score.ts';
 import { DEFAULT_CURRENCY, type Snapshot } from '../model/snapshot.ts';
@@ -21,29 +21,11 @@ import { replay } from './plan/slots.ts';
 import { undrained } from './plan/undrained.ts';
 import { unreached } from './plan/unreached.ts';
 import { unrepaired } from './plan/unrepaired.ts';
-import type { Missing } from './policies/errands.ts';
 import { preferencesAfter } from './preferences.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
+import type { Outcome } from './strategy.ts';
 
-/** What a strategy came to. */
-export interface Outcome {
-  /** The strategy that ran. */
-  strategy: string;
-  schedule: Schedule;
-  /** Of a strategy that goes to a placement: what the schedule does not reach of it. */
-  missing?: readonly Missing[] | undefined;
-  /** How all replicas move; undefined: each as its workload says. */
-  mode: Move['mode'] | undefined;
-  /** Of a baseline: parts of its plan would break rules, too, so it has no saving curve. */
-  breaksRules?: true | undefined;
-  /** Per level of the objective, in money units or counts. */
-  bounds: readonly number[];
-  proved: boolean;
-  stoppedBy: Plan['stoppedBy'];
-  binding: readonly string[];
-  /** Work units spent. */
-  work: number;
-}
+export type { Outcome };
 
 /** What identifies the question, and who answered. */
 export type Identity = Pick<Plan, 'snapshotDigest' | 'questionDigest' | 'solverVersion'>;

@@ -1,6 +1,6 @@
 import { parseQuantity, unitsOf } from '../../src/model/quantity.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
-import type { Add } from './choices.ts';
+import type { Add } from './add.ts';
 import { type Copy, type Deployed, type Replica, standing } from './copies.ts';
 
 /** The rules bandwidth and uplink-bandwidth, copy by copy, word for word as in `docs/model.md`. In thousandths of a bit per second. */

@@ -2,8 +2,9 @@ import type { ResolvedOptions } from '../../src/model/options.ts';
 import type { PlanClaim } from '../../src/model/plan.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import type { Rule } from '../../src/model/violation.ts';
+import type { Add } from './add.ts';
 import { bandwidthBreaches } from './bandwidth.ts';
-import { type Add, choiceBreaches, endBreaches, headroomBreaches, spotBreaches } from './choices.ts';
+import { choiceBreaches, endBreaches, headroomBreaches, spotBreaches } from './choices.ts';
 import { claimBreaches } from './claimed.ts';
 import {
   allocatableOf,

@@ -1,10 +1,9 @@
 import type { Rule } from '../../src/model/violation.ts';
+import type { Add } from './add.ts';
 import { allocatableOf, type Deployed, milli, standing, useOf } from './copies.ts';
 import { text as money, paidFor, units } from './numbers.ts';
 
 /** The rules that the user's choices make, once more. */
-
-export type Add = (rule: Rule, slot: number, subject: string, excess?: bigint | number | string) => void;
 
 export function choiceBreaches({ options, replicas, slots }: Deployed, add: Add): void {
   const { drain, budgets = {} } = options;

@@ -1,5 +1,5 @@
 import { parseQuantity, unitsOf } from '../../src/model/quantity.ts';
-import type { Add } from './choices.ts';
+import type { Add } from './add.ts';
 import { type Deployed, milli, type Replica } from './copies.ts';
 
 /** Rules resource-quota and disruption-budget, replica by replica and order by order. */

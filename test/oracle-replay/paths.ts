@@ -1,5 +1,5 @@
 import type { Snapshot } from '../../src/model/snapshot.ts';
-import type { Add } from './choices.ts';
+import type { Add } from './add.ts';
 import { type Copy, type Deployed, type Replica, standing } from './copies.ts';
 import { delays, type Excess, samePlace, worst } from './reach.ts';
 

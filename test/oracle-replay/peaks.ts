@@ -1,5 +1,5 @@
 import type { Snapshot } from '../../src/model/snapshot.ts';
-import type { Add } from './choices.ts';
+import type { Add } from './add.ts';
 import { allocatableOf, type Copy, type Deployed, milli, type Replica, requestsOf } from './copies.ts';
 
 /** Rule peak-usage, once more. */

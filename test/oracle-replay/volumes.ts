@@ -1,6 +1,6 @@
 import type { Node } from '../../src/model/snapshot.ts';
 import type { Volume } from '../../src/model/volumes.ts';
-import type { Add } from './choices.ts';
+import type { Add } from './add.ts';
 import type { Deployed } from './copies.ts';
 import { isSelected } from './selection.ts';
 

@@ -1,15 +1,6 @@
 import type { CommunicationScale } from '../communication-scale.ts';
 import type { Problem } from '../problem.ts';
-
-/** What communication costs in the objective, in money units per hour. */
-export interface Communication {
-  /** Of one pair of replicas of `traffic[call]`, the caller in location g and the callee in h. */
-  price(call: number, g: number, h: number): number;
-  /** Positions in `traffic` of the calls that a workload is part of, [workload]. */
-  readonly callsOf: readonly (readonly number[])[];
-  /** All of it together never comes to more. */
-  readonly most: number;
-}
+import type { Communication } from './objective-terms.ts';
 
 /** Prices of all pairs of locations are kept up to so many. */
 const MOST_KEPT = 4_000_000;

@@ -1,4 +1,4 @@
-import type { DomainFacts } from './domain-rules.ts';
+import type { DomainFacts } from './domain-facts.ts';
 import type { AtMost } from './side-rules.ts';
 import type { Topology } from './topologies.ts';
 

@@ -1,5 +1,5 @@
 import { selectorOfTerm } from '../pod-selection.ts';
-import type { DomainFacts } from './domain-rules.ts';
+import type { DomainFacts } from './domain-facts.ts';
 import type { Partner } from './side-rules.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { byName } from '../placement.ts';
 import { selectorOfTerm } from '../pod-selection.ts';
-import type { DomainFacts } from './domain-rules.ts';
+import type { DomainFacts } from './domain-facts.ts';
 import type { AtMost } from './side-rules.ts';
 import type { Topology } from './topologies.ts';
 

@@ -2,9 +2,9 @@ import { demandsOnNodes } from '../canonical-selection.ts';
 import { FULL_WEIGHT } from '../node-selection.ts';
 import { podPreferences, selectorOfSpread, selectorOfTerm } from '../pod-selection.ts';
 import type { Node } from '../snapshot.ts';
-import { domainFacts } from './domain-rules.ts';
+import { domainFacts } from './domain-facts.ts';
 import type { Groups, RunningWorkload } from './groups.ts';
-import type { PodPreference } from './preferences.ts';
+import type { PodPreference } from './objective-terms.ts';
 import { countedNodes } from './topology-spread.ts';
 
 /** Preferred pod affinity and anti-affinity, and spread constraints `ScheduleAnyway`. @param price of weight 1, in money units */

@@ -4,38 +4,8 @@ import type { Problem } from '../problem.ts';
 import type { CostScale } from '../scale.ts';
 import type { Node, Workload } from '../snapshot.ts';
 import type { Groups, RunningWorkload } from './groups.ts';
+import type { Preferences } from './objective-terms.ts';
 import { podPreferencesOf } from './pod-preferences.ts';
-import type { Topology } from './topologies.ts';
-
-/**
- * Something that the replicas of a workload prefer of others, where they end. With own(d) its replicas in domain d, and c(d) the copies of
- * the counted workloads there, less one where it is itself counted, it costs its price for each replica of
- *
- * - `near`: own(d) where c(d) < 1;
- * - `apart`: own(d) where c(d) ≥ 1;
- * - `spread`: all counted copies in d beyond maxSkew more than in the domain that has fewest.
- */
-export interface PodPreference extends Topology {
-  readonly form: 'near' | 'apart' | 'spread';
-  readonly workload: number;
-  /** Sorted. */
-  readonly counted: readonly number[];
-  /** Money units. */
-  readonly price: number;
-  readonly maxSkew: number;
-}
-
-/** What preferences that are not kept cost, in money units per hour. */
-export interface Preferences {
-  /**
-   * For each replica of an arrival class that ends on a node, as far as the two alone decide: preferred node affinity, taints
-   * `PreferNoSchedule`, and that a node does not have the topology key of a preference, [class * nodes + node].
-   */
-  readonly places: Float64Array;
-  readonly pods: readonly PodPreference[];
-  /** All of them together never come to more. */
-  readonly most: number;
-}
 
 /** Undefined where they weigh nothing. @param moneyUnit 10⁻¹² of the currency in one money unit */
 export function preferencesOf(

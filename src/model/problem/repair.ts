@@ -11,19 +11,10 @@ import type { NodeSelectorTerm, Taint } from '../scheduling.ts';
 import type { Node, Workload } from '../snapshot.ts';
 import type { Variant } from '../variants.ts';
 import type { Groups, RunningWorkload } from './groups.ts';
+import type { Repair } from './objective-terms.ts';
 import { observedResource } from './observed-peaks.ts';
 import { allocatableUnits } from './resources.ts';
 import { volumesOf, volumeTerms } from './volumes.ts';
-
-/** What is broken at the start and can be put right: each replica that leaves, and each cell, is worth one `surcharge`. */
-export interface Repair {
-  /** Why replicas of the group could not arrive where they are, [group]. */
-  readonly misplaced: readonly (Misplacing | undefined)[];
-  /** Cells [node * resources + resource] with more in use than allocatable, and how much that is, rounded down. */
-  readonly overfull: ReadonlyMap<number, number>;
-  /** All of it. */
-  readonly most: number;
-}
 
 export interface JudgedNode extends SelectedNode {
   readonly isSpot: boolean;

@@ -1,13 +1,4 @@
-import type { ResolvedOptions } from '../options.ts';
-import type { Node } from '../snapshot.ts';
 import type { Rule } from '../violation.ts';
-import { bindingBudgets } from './budgets.ts';
-import { domainRulesOf } from './domain-rules.ts';
-import { downtimeBudget } from './downtime.ts';
-import type { Groups, RunningWorkload } from './groups.ts';
-import { poolMinimums } from './pool-minimums.ts';
-import { slotBudgets } from './slot-budgets.ts';
-import { spotShares } from './spot-shares.ts';
 
 /**
  * Rules about more than one replica and one node, as the solvers see them. Every rule of that kind is one of these few
@@ -96,26 +87,6 @@ export interface SideRules {
   readonly sourcesPerSlot: number;
   /** 1 where replicas move with mode `recreate`: the old copy goes before the new one comes, [workload]. */
   readonly recreate: Uint8Array;
-}
-
-export function sideRulesOf(
-  nodes: readonly Node[],
-  running: readonly RunningWorkload[],
-  groups: Groups,
-  budgets: readonly Budget[],
-  options: ResolvedOptions,
-): SideRules {
-  const recreate = Uint8Array.from(running, ({ workload }) => (workload.mode === 'recreate' ? 1 : 0));
-  return {
-    domainRules: [...domainRulesOf(nodes, running, groups, recreate, options), ...spotShares(nodes, running)],
-    budgets: [
-      ...bindingBudgets([...budgets, downtimeBudget(recreate, options)], groups),
-      ...slotBudgets(running, options),
-    ],
-    floors: poolMinimums(nodes, options),
-    sourcesPerSlot: options.budgets?.nodesPerSlot ?? Number.POSITIVE_INFINITY,
-    recreate,
-  };
 }
 
 /** Whether a slot may hold fewer moves than there is room for, so that more slots let more move. */

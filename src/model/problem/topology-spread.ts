@@ -3,7 +3,7 @@ import { matchesAnyTerm, requiredTerms, untolerated } from '../node-selection.ts
 import { byName } from '../placement.ts';
 import type { TopologySpreadConstraint } from '../pod-scheduling.ts';
 import { selectorOfSpread, topologyValue } from '../pod-selection.ts';
-import type { DomainFacts } from './domain-rules.ts';
+import type { DomainFacts } from './domain-facts.ts';
 import type { Even, Skew } from './side-rules.ts';
 import type { Topology } from './topologies.ts';
 

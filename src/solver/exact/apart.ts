@@ -1,7 +1,7 @@
 import { hasSideRules } from '../../model/problem/side-rules.ts';
 import { EACH_NODE } from './bins.ts';
 import type { Decision } from './domain.ts';
-import type { Branch, Tree } from './tree.ts';
+import type { Branch, Tree } from './tree-types.ts';
 
 /** Movers × nodes up to which equal nodes are told apart where that matters. */
 const MAX_APART = 6000;

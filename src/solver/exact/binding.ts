@@ -1,6 +1,6 @@
 import { hasLatencyLimits, type Problem } from '../../model/problem.ts';
 import { priceBound } from '../levels.ts';
-import type { Weights } from './instance.ts';
+import type { Weights } from './instance-types.ts';
 
 /**
  * Options that may keep the answer from being better. One is left out only where a plan beyond it, of the lowest price

@@ -1,4 +1,4 @@
-import type { Instance } from './instance.ts';
+import type { Instance } from './instance-types.ts';
 import { spent } from './side-rules.ts';
 import { toTopology } from './topology.ts';
 

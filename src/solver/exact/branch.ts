@@ -14,7 +14,7 @@ import {
   NOT_IN,
   TOGETHER,
 } from './domain.ts';
-import type { Instance } from './instance.ts';
+import type { Instance } from './instance-types.ts';
 import type { Relaxed } from './relax.ts';
 
 /** Shares of a fractional placement. */

@@ -1,5 +1,5 @@
 import { mayArrive } from '../../model/problem.ts';
-import type { Instance } from './instance.ts';
+import type { Instance } from './instance-types.ts';
 import { domainHolds, mayBeEnd, withinBudgets } from './side-rules.ts';
 
 /** A way to carry a final placement out. */

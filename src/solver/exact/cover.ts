@@ -1,9 +1,11 @@
 import type { Bins } from './bins.ts';
-import type { Domain } from './domain.ts';
-import type { Instance } from './instance.ts';
+import type { Instance } from './instance-types.ts';
 
 /** What the limits of a domain on the bins in use are. */
-type Limits = Pick<Domain, 'state' | 'most'>;
+interface Limits {
+  readonly state: ('open' | 'kept' | 'empty')[];
+  readonly most: Int32Array;
+}
 
 /**
  * How much room at most is left over when all movers are placed, [resource]; negative where they can't be. Taken one

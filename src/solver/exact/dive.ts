@@ -3,9 +3,10 @@ import { branchOn, sharesOf } from './branch.ts';
 import { AT, type Decision, KEPT, TOGETHER, toDomain } from './domain.ts';
 import { offer } from './incumbent.ts';
 import type { Counter } from './knapsack.ts';
+import type { Pattern } from './layout.ts';
 import { placementOf } from './place.ts';
-import { type Pattern, relax } from './relax.ts';
-import type { Branch, Tree } from './tree.ts';
+import { relax } from './relax.ts';
+import type { Branch, Tree } from './tree-types.ts';
 
 const MAX_STEPS = 60;
 const ROUNDS = 12;

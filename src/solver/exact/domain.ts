@@ -1,6 +1,6 @@
 import type { Bins } from './bins.ts';
 import { slackOf } from './cover.ts';
-import type { Instance } from './instance.ts';
+import type { Instance } from './instance-types.ts';
 
 /** What a branch has decided, as rows of [kind, a, b]. */
 export const KEPT = 0; // bin a stays in use: its price is sunk

@@ -1,4 +1,4 @@
-import type { Instance } from './instance.ts';
+import type { Instance } from './instance-types.ts';
 import type { Layout } from './layout.ts';
 
 /** What each mover is worth in each bin's place as an arrival, and more where it can stay. Exact integers. */

@@ -1,14 +1,5 @@
-import type { Instance } from './instance.ts';
-import { type Judged, mostInEnd } from './side-rules.ts';
-
-/** Of some movers only so many may end in some nodes. */
-export interface EndLimit {
-  /** Ascending. */
-  readonly movers: readonly number[];
-  /** 1 where the node is one of them, [node]. */
-  readonly nodes: Uint8Array;
-  readonly most: number;
-}
+import type { EndLimit, Instance, Judged } from './instance-types.ts';
+import { mostInEnd } from './side-rules.ts';
 
 /** More of them than this are left out, those about most movers first: the bound stays valid. */
 const MAX_LIMITS = 150;

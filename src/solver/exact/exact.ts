@@ -9,11 +9,13 @@ import { bindingOf } from './binding.ts';
 import { toBins } from './bins.ts';
 import { NOT_AT } from './domain.ts';
 import { isFeasible, toIncumbent } from './incumbent.ts';
-import { toInstance, type Weights, weightsOf } from './instance.ts';
+import { toInstance, weightsOf } from './instance.ts';
+import type { Weights } from './instance-types.ts';
 import { levelBounds } from './level-bounds.ts';
 import type { Pool } from './relax.ts';
 import { decode, encode, restorePattern, type Saved, toSaved } from './state.ts';
-import { type Branch, KINDS, lowerBound, rootBranches, seedPool, type Tree, toKinds, visit } from './tree.ts';
+import { KINDS, lowerBound, rootBranches, seedPool, toKinds, visit } from './tree.ts';
+import type { Branch, Tree } from './tree-types.ts';
 
 /**
  * Branch and price: a final placement is one pattern per node (who stays, who arrives); the relaxation over all

@@ -1,54 +1,9 @@
 import { mayArrive, type Problem, released } from '../../model/problem.ts';
-import { type EndLimit, endLimits } from './end-limits.ts';
-import { type LatencyRules, latencyOf } from './latency.ts';
-import { type NodeLimits, nodeLimits } from './node-limits.ts';
-import { type Judged, judgedRules } from './side-rules.ts';
-
-/**
- * A problem replica by replica. Items 0 … movers − 1 may move; the rest are pinned. Numbers are the problem's own
- * exact integers.
- */
-export interface Instance {
-  readonly problem: Problem;
-  readonly items: number;
-  readonly movers: number;
-  readonly nodes: number;
-  readonly resources: number;
-  /** [item] */
-  readonly group: Int32Array;
-  readonly workload: Int32Array;
-  readonly source: Int32Array;
-  /** What it takes where it arrives, [item * resources + resource]. */
-  readonly demand: Float64Array;
-  /** What it gives back where it starts, [item * resources + resource]; the same array where that is always as much. */
-  readonly release: Float64Array;
-  /** 1 where it gives that back before new copies of its slot come, [item * resources + resource]. */
-  readonly givesFirst: Uint8Array;
-  /** Capacity less use at the start; negative where the start is overcommitted, [node * resources + resource]. */
-  readonly free: Float64Array;
-  /** Capacity less what pinned items use, [node * resources + resource]. */
-  readonly base: Float64Array;
-  /** Movers on each node at the start. */
-  readonly own: readonly (readonly number[])[];
-  /** 1 where a pinned item keeps the node in use, [node]. */
-  readonly pinned: Uint8Array;
-  /** 1 where the mover may be in the end, judged alone, [mover * nodes + node]. */
-  readonly allowed: Uint8Array;
-  readonly latency: LatencyRules;
-  /** The rules about several replicas and nodes. */
-  readonly rules: readonly Judged[];
-  /** What follows from them for any final placement. */
-  readonly limits: readonly EndLimit[];
-  readonly nodeLimits: NodeLimits;
-  readonly weights: Weights;
-}
-
-/** The objective as one integer: price · P + move · moves + slot · T. Levels of a lexicographic one never overlap. */
-export interface Weights {
-  readonly price: number;
-  readonly move: number;
-  readonly slot: number;
-}
+import { endLimits } from './end-limits.ts';
+import type { Instance, Weights } from './instance-types.ts';
+import { latencyOf } from './latency.ts';
+import { nodeLimits } from './node-limits.ts';
+import { judgedRules } from './side-rules.ts';
 
 export function weightsOf(problem: Problem): Weights {
   if (problem.objective === 'weighted') return { price: 1, move: problem.alpha, slot: problem.alpha };

@@ -1,7 +1,7 @@
 import { type Bins, TWO_SLOTS } from './bins.ts';
 import { type Domain, placesLeft } from './domain.ts';
-import type { Instance } from './instance.ts';
-import type { Pattern } from './relax.ts';
+import type { Instance } from './instance-types.ts';
+import type { Contents } from './knapsack.ts';
 import type { Column, Row } from './simplex.ts';
 
 /** Rows of the relaxation in one domain, and how a pattern becomes a column. */
@@ -128,4 +128,9 @@ function addLatencyRows(instance: Instance, bins: Bins, domain: Domain, rows: Ro
     }
   }
   return counted;
+}
+
+/** What a bin hosts in the end, and who arrives and leaves early. All ascending. */
+export interface Pattern extends Contents {
+  readonly bin: number;
 }

@@ -1,6 +1,6 @@
 import type { Problem } from '../../model/problem.ts';
 import { type Score, trivialBounds } from '../levels.ts';
-import type { Weights } from './instance.ts';
+import type { Weights } from './instance-types.ts';
 
 /**
  * Bounds per level from the bound of the weighted value. Lexicographic: a value is price · P + moves · M + slots with

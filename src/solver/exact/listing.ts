@@ -2,7 +2,7 @@ import { type Bins, ONE_SLOT, TWO_SLOTS } from './bins.ts';
 import { roomIn, tightest } from './cover.ts';
 import { type Domain, togetherIn } from './domain.ts';
 import type { Values } from './duals.ts';
-import type { Instance } from './instance.ts';
+import type { Instance } from './instance-types.ts';
 import { type Contents, type Counter, type Found, fits, take } from './knapsack.ts';
 import { countOff, hasLeft } from './node-limits.ts';
 

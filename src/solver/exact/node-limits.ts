@@ -1,13 +1,5 @@
-import type { Instance } from './instance.ts';
-import { type Judged, mostInEnd } from './side-rules.ts';
-
-/** Of some movers only so many may end in one node. Every pattern keeps that by itself. */
-export interface NodeLimits {
-  /** Limits that count the mover, [mover]. */
-  readonly of: readonly (readonly number[])[];
-  /** [node][limit] */
-  readonly most: readonly Int32Array[];
-}
+import type { Instance, Judged, NodeLimits } from './instance-types.ts';
+import { mostInEnd } from './side-rules.ts';
 
 /** What rules say of the end, of every node that is a domain by itself. */
 export function nodeLimits(

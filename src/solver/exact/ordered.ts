@@ -1,7 +1,7 @@
 import type { LatencyMode } from '../../model/options.ts';
 import type { DomainRule, Even } from '../../model/problem/side-rules.ts';
-import type { Instance } from './instance.ts';
-import { type Judged, spent } from './side-rules.ts';
+import type { Instance, Judged } from './instance-types.ts';
+import { spent } from './side-rules.ts';
 
 /** What carrying out one final placement has to look at. */
 export interface Order {

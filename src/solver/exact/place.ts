@@ -1,5 +1,5 @@
 import type { Bins } from './bins.ts';
-import type { Instance } from './instance.ts';
+import type { Instance } from './instance-types.ts';
 import type { Relaxed } from './relax.ts';
 
 const NEARLY_ONE = 0.99;

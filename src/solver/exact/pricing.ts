@@ -1,7 +1,7 @@
 import { type Bins, ONE_SLOT, TWO_SLOTS } from './bins.ts';
 import { type Domain, togetherIn } from './domain.ts';
 import type { Values } from './duals.ts';
-import type { Instance } from './instance.ts';
+import type { Instance } from './instance-types.ts';
 import {
   type Candidates,
   type Counter,

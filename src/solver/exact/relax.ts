@@ -1,9 +1,9 @@
 import type { Bins } from './bins.ts';
 import { type Domain, togetherIn } from './domain.ts';
 import { type Duals, toValues } from './duals.ts';
-import type { Instance } from './instance.ts';
+import type { Instance } from './instance-types.ts';
 import { COARSE, type Contents, type Counter, FINE, type Width } from './knapsack.ts';
-import { type Layout, layoutRows } from './layout.ts';
+import { type Layout, layoutRows, type Pattern } from './layout.ts';
 import { type Listing, listPatterns } from './listing.ts';
 import { priceBins } from './pricing.ts';
 import {
@@ -16,11 +16,6 @@ import {
   type Simplex,
   startSimplex,
 } from './simplex.ts';
-
-/** What a bin hosts in the end, and who arrives and leaves early. All ascending. */
-export interface Pattern extends Contents {
-  readonly bin: number;
-}
 
 /** Every pattern met so far, each once; shared by all branches of one kind of plan. */
 export interface Pool {

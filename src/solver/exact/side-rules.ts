@@ -1,16 +1,6 @@
-import type { Budget, DomainRule, Even } from '../../model/problem/side-rules.ts';
+import type { Budget, Even } from '../../model/problem/side-rules.ts';
 import type { Problem } from '../../model/problem.ts';
-import type { Instance } from './instance.ts';
-
-/** A domain rule with the items that it is about. */
-export interface Judged {
-  readonly rule: DomainRule;
-  /** Items whose copies are counted. */
-  readonly counted: readonly number[];
-  readonly isCounted: Uint8Array;
-  /** 1 where an arrival of the item is judged, [item]. */
-  readonly isSubject: Uint8Array;
-}
+import type { Instance, Judged } from './instance-types.ts';
 
 export function judgedRules(problem: Problem, workload: Int32Array): Judged[] {
   const itemsOf: number[][] = Array.from({ length: problem.workloads }, () => []);

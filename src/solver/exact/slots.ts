@@ -1,6 +1,6 @@
 import type { LatencyMode } from '../../model/options.ts';
 import { type Carried, copiesHold } from './carried-out.ts';
-import type { Instance } from './instance.ts';
+import type { Instance } from './instance-types.ts';
 import { type Counter, fits, take } from './knapsack.ts';
 import { type Order, orderOf } from './ordered.ts';
 import { domainHolds, withinBudgets } from './side-rules.ts';

@@ -1,5 +1,6 @@
-import { addPattern, type Pattern, type Pool } from './relax.ts';
-import type { Branch, Tree } from './tree.ts';
+import type { Pattern } from './layout.ts';
+import { addPattern, type Pool } from './relax.ts';
+import type { Branch, Tree } from './tree-types.ts';
 
 /** All that a later step needs, as plain JSON. */
 export interface Saved {

@@ -1,45 +1,17 @@
 import type { Schedule } from '../../model/problem.ts';
 import { isApart, mayTakeApart, takeApart } from './apart.ts';
-import { ANY_SLOTS, type Bins, EACH_NODE, type Kind, ONE_SLOT, TWO_SLOTS, toBins } from './bins.ts';
+import { ANY_SLOTS, type Bins, EACH_NODE, ONE_SLOT, TWO_SLOTS, toBins } from './bins.ts';
 import { branchOff, branchOn, sharesOf } from './branch.ts';
 import { dive } from './dive.ts';
-import { type Decision, toDomain } from './domain.ts';
-import { type Incumbent, offer } from './incumbent.ts';
-import type { Instance, Weights } from './instance.ts';
+import { toDomain } from './domain.ts';
+import { offer } from './incumbent.ts';
+import type { Instance, Weights } from './instance-types.ts';
 import type { Counter } from './knapsack.ts';
 import { placementOf } from './place.ts';
 import { addPattern, type Pool, relax } from './relax.ts';
+import type { Branch, Tree } from './tree-types.ts';
 
 export const KINDS = [ONE_SLOT, TWO_SLOTS, ANY_SLOTS, EACH_NODE] as const;
-
-/** A part of the plans that is still to be looked at. */
-export interface Branch {
-  readonly kind: Kind;
-  /** Fewest slots of its plans; exactly as many unless the kind is ANY_SLOTS. */
-  readonly slots: number;
-  readonly decisions: readonly Decision[];
-  /** No plan in it has a lower weighted value. */
-  readonly bound: number;
-  readonly id: number;
-  /** Patterns to start its relaxation from, as places in the pool of its kind. */
-  readonly start: readonly number[];
-}
-
-export interface Tree {
-  readonly instance: Instance;
-  readonly kinds: readonly Bins[];
-  readonly pools: readonly Pool[];
-  open: Branch[];
-  /** Lowest bound of the branches that were given up without an answer; Infinity when there is none. */
-  given: number;
-  /** Roots whose plans are looked at node by node: so are those of all branches inside them. */
-  apart: readonly Branch[];
-  nextId: number;
-  visited: number;
-  best: Incumbent;
-  /** Whether a placement was refused or took longer because latency holds before the end, too. */
-  latencyBinds: boolean;
-}
 
 /** A dive for better plans after the first branch of a kind and then after every so many. */
 const DIVE_EVERY = 16;

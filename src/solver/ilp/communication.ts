@@ -1,4 +1,4 @@
-import type { Communication } from '../../model/problem/communication.ts';
+import type { Communication } from '../../model/problem/objective-terms.ts';
 import type { Problem } from '../../model/problem.ts';
 import { DomainCounts } from './domain-counts.ts';
 import type { Draft } from './draft.ts';

@@ -1,4 +1,4 @@
-import type { PodPreference } from '../../model/problem/preferences.ts';
+import type { PodPreference } from '../../model/problem/objective-terms.ts';
 import { DomainCounts } from './domain-counts.ts';
 import type { Draft } from './draft.ts';
 import { Sum } from './sum.ts';

@@ -1,20 +1,11 @@
 import type { Problem } from '../../model/problem.ts';
-import type { Distances } from './links.ts';
+import type { Distances, Neighbour } from './links.ts';
 
 /**
  * What policies ask of a cluster, as the utility functions of the iDynamics paper (VII-B) answer it. All are pure. Nodes and
  * workloads are indices, sorted by name; `problem.nodeNames` and `problem.workloadNames` have the names. What changes while a
  * policy works (who is where, what is free) is asked of the `Placement`.
  */
-
-/** A workload that another one calls, or is called by. */
-export interface Neighbour {
-  readonly workload: number;
-  /** Bytes per second over all their replicas together: the paper's equation (1). */
-  readonly stress: number;
-  /** Whether it is the one that is called. */
-  readonly isCalled: boolean;
-}
 
 /** Neighbours of every workload in both directions, sorted, callees after callers, [workload]. */
 export function neighboursOf({ workloads, traffic }: Pick<Problem, 'workloads' | 'traffic'>): Neighbour[][] {
@@ -94,3 +85,5 @@ export function shareToMove({ groupCount, groupMovable, maxMoves }: Problem): nu
   const all = groupCount.reduce((sum, count, group) => sum + (groupMovable[group] ? count : 0), 0);
   return all > maxMoves ? Math.max(1, maxMoves) / all : 1;
 }
+
+export type { Neighbour };

@@ -1,5 +1,4 @@
 import type { Problem } from '../../model/problem.ts';
-import type { Neighbour } from './cluster.ts';
 import type { Placement } from './placement.ts';
 
 /** What it costs that a caller is in one place and a callee in another: 0 or more. */
@@ -115,4 +114,13 @@ export class Links {
     const [i, j] = [placeOf[caller], placeOf[callee]];
     return this.#rows ? this.#rows[i * places + j] : between(i, j);
   }
+}
+
+/** A workload that another one calls, or is called by. */
+export interface Neighbour {
+  readonly workload: number;
+  /** Bytes per second over all their replicas together: the paper's equation (1). */
+  readonly stress: number;
+  /** Whether it is the one that is called. */
+  readonly isCalled: boolean;
 }

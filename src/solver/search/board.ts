@@ -6,9 +6,8 @@ import { costOfPlaces } from '../preferences.ts';
 import { initialProgress, priceOf } from '../progress.ts';
 import { EMPTY_SCHEDULE, type ScheduleRow, toSchedule } from '../schedule.ts';
 import { type SideCounts, sideCountsOf } from '../side-rules/side-counts.ts';
-import { overfullOn } from './broken.ts';
 import { Crossings } from './crossings.ts';
-import { Room } from './room.ts';
+import { overfullOn, Room } from './room.ts';
 import { Rows } from './rows.ts';
 
 /** What counting a change of the side rules, and looking at what it changes, takes beside asking them. */

@@ -3,18 +3,7 @@ import { better } from '../levels.ts';
 import type { Board } from './board.ts';
 import { firstSlot, misfit } from './fit.ts';
 import type { Search } from './repack.ts';
-
-/** Cells of a node in which more is in use in the end than allocatable. @param free capacity less use in the end */
-export function overfullOn(
-  { repair, resources, capacity }: Problem,
-  free: Float64Array,
-  node: number,
-): number {
-  let over = 0;
-  for (let cell = node * resources; repair && cell < (node + 1) * resources; cell++)
-    if (capacity[cell] - free[cell] > (repair.overfull.get(cell) ?? Number.POSITIVE_INFINITY)) over += 1;
-  return over;
-}
+import { overfullOn } from './room.ts';
 
 /**
  * The option `repair`: sends off replicas that could not arrive where they are, and from nodes over their capacity those that need

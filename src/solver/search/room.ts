@@ -70,3 +70,15 @@ export class Room {
     return this.#problem.transient[resource] ? slot : slot - 1;
   }
 }
+
+/** Cells of a node in which more is in use in the end than allocatable. @param free capacity less use in the end */
+export function overfullOn(
+  { repair, resources, capacity }: Problem,
+  free: Float64Array,
+  node: number,
+): number {
+  let over = 0;
+  for (let cell = node * resources; repair && cell < (node + 1) * resources; cell++)
+    if (capacity[cell] - free[cell] > (repair.overfull.get(cell) ?? Number.POSITIVE_INFINITY)) over += 1;
+  return over;
+}

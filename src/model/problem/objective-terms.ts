@@ -1,0 +1,52 @@
+import type { Misplacing } from '../misplaced.ts';
+import type { Topology } from './topologies.ts';
+
+/** What communication costs in the objective, in money units per hour. */
+export interface Communication {
+  /** Of one pair of replicas of `traffic[call]`, the caller in location g and the callee in h. */
+  price(call: number, g: number, h: number): number;
+  /** Positions in `traffic` of the calls that a workload is part of, [workload]. */
+  readonly callsOf: readonly (readonly number[])[];
+  /** All of it together never comes to more. */
+  readonly most: number;
+}
+
+/**
+ * Something that the replicas of a workload prefer of others, where they end. With own(d) its replicas in domain d, and c(d) the copies of
+ * the counted workloads there, less one where it is itself counted, it costs its price for each replica of
+ *
+ * - `near`: own(d) where c(d) < 1;
+ * - `apart`: own(d) where c(d) ≥ 1;
+ * - `spread`: all counted copies in d beyond maxSkew more than in the domain that has fewest.
+ */
+export interface PodPreference extends Topology {
+  readonly form: 'near' | 'apart' | 'spread';
+  readonly workload: number;
+  /** Sorted. */
+  readonly counted: readonly number[];
+  /** Money units. */
+  readonly price: number;
+  readonly maxSkew: number;
+}
+
+/** What preferences that are not kept cost, in money units per hour. */
+export interface Preferences {
+  /**
+   * For each replica of an arrival class that ends on a node, as far as the two alone decide: preferred node affinity, taints
+   * `PreferNoSchedule`, and that a node does not have the topology key of a preference, [class * nodes + node].
+   */
+  readonly places: Float64Array;
+  readonly pods: readonly PodPreference[];
+  /** All of them together never come to more. */
+  readonly most: number;
+}
+
+/** What is broken at the start and can be put right: each replica that leaves, and each cell, is worth one `surcharge`. */
+export interface Repair {
+  /** Why replicas of the group could not arrive where they are, [group]. */
+  readonly misplaced: readonly (Misplacing | undefined)[];
+  /** Cells [node * resources + resource] with more in use than allocatable, and how much that is, rounded down. */
+  readonly overfull: ReadonlyMap<number, number>;
+  /** All of it. */
+  readonly most: number;
+}
