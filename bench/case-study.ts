@@ -16,7 +16,7 @@ import { fill } from './paper/document.ts';
  *
  *   node bench/case-study.ts [--quick] [--seeds 30] [--commit HASH]
  *
- * Prints the tables of docs/case-study.md, and writes them there with plots and numbers in docs/case-study. Seeds follow from the commit, so
+ * Prints the tables of bench/case-study/results.md, and writes them there with plots and numbers in docs/benchmarks/case-study. Seeds follow from the commit, so
  * that `--commit` repeats a run. --quick: few seeds and no variants of the parameters, about a minute; writes nothing.
  */
 const { values } = parseArgs({
@@ -72,7 +72,7 @@ ${againstTable(of(fuller, 'delays'), ['hybrid', 'call-graph-aware'])}`,
 for (const [name, part] of Object.entries(parts)) console.log(`${name}\n\n${part}\n`);
 
 if (!values.quick) {
-  const folder = join(root, 'docs/case-study');
+  const folder = join(root, 'docs/benchmarks/case-study');
   mkdirSync(folder, { recursive: true });
   const drawn = of(base, 'graphs').filter(({ replicas }) => replicas === 1);
   for (const group of [...drawn, ...of(fuller, 'delays')]) {
@@ -93,7 +93,7 @@ if (!values.quick) {
     join(folder, 'findings.json'),
     `{"commit": "${commit}", "seeds": ${seeds}, "findings": [\n${lines}\n]}\n`,
   );
-  const document = join(root, 'docs/case-study.md');
+  const document = join(root, 'bench/case-study/results.md');
   writeFileSync(document, fill(readFileSync(document, 'utf8'), parts, 'bench:case-study'));
   execFileSync(join(root, 'node_modules/.bin/biome'), ['format', '--write', document], { cwd: root });
 }

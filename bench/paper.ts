@@ -17,9 +17,9 @@ import { alphaTable, claimsTable, proofTable, schemeTable, slotsTable } from './
  *   node bench/paper.ts [--quick] [--json] [--plots DIR] [--commit HASH] [--configurations 50] [--proofs 10]
  *                       [--work 20]
  *
- * Prints the tables of docs/evaluation.md. The seeds follow from the commit, so that `--commit` repeats a run: all but
- * processor times is the same. A run without other options writes the tables into docs/evaluation.md and the plots and
- * numbers to docs/evaluation; `--plots` writes plots and numbers to a folder and leaves the document alone.
+ * Prints the tables of bench/paper/results.md. The seeds follow from the commit, so that `--commit` repeats a run: all but
+ * processor times is the same. A run without other options writes the tables into bench/paper/results.md and the plots and
+ * numbers to docs/benchmarks/paper; `--plots` writes plots and numbers to a folder and leaves the document alone.
  *
  * --quick: few configurations and little work, about a minute; writes nothing unless `--plots` says where.
  * --configurations: for each size and R. --proofs: how many of them `exact` plans with 100 microservices.
@@ -86,10 +86,10 @@ else for (const [name, part] of Object.entries(parts)) console.log(`${name}\n\n$
 
 const whole =
   values.from !== undefined || !(values.quick || values.configurations || values.proofs || values.work);
-const folder = values.plots ?? (whole ? join(root, 'docs/evaluation') : undefined);
+const folder = values.plots ?? (whole ? join(root, 'docs/benchmarks/paper') : undefined);
 if (folder !== undefined) await writePlots(folder);
 if (whole && values.plots === undefined) {
-  const document = join(root, 'docs/evaluation.md');
+  const document = join(root, 'bench/paper/results.md');
   writeFileSync(document, fill(readFileSync(document, 'utf8'), parts));
   execFileSync(join(root, 'node_modules/.bin/biome'), ['format', '--write', document], { cwd: root });
 }

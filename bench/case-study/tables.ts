@@ -4,7 +4,7 @@ import { SCHEMES, type Scheme } from './policy.ts';
 import type { Run } from './simulate.ts';
 import type { Group } from './studies.ts';
 
-/** Markdown of docs/case-study.md. Every number is a mean over seeds with half of its 95 % interval, unless it says otherwise. */
+/** Markdown of bench/case-study/results.md. Every number is a mean over seeds with half of its 95 % interval, unless it says otherwise. */
 
 /** Of the phases of each study. */
 const NAMES = {

@@ -9,7 +9,7 @@ import type { Snapshot } from './snapshot.ts';
 
 /** The choices of the user. Whatever is not chosen is resolved here and echoed in the plan. */
 
-/** When latency limits hold (`docs/model.md`): in the end, after every slot, or between all copies alive. */
+/** When latency limits hold (`docs/reference/network-rules.md`): in the end, after every slot, or between all copies alive. */
 export const LATENCY_MODES = ['end', 'slots', 'copies'] as const;
 export type LatencyMode = (typeof LATENCY_MODES)[number];
 

@@ -2,7 +2,7 @@ import { formatDecimal, formatMoney, MONEY_SCALE, money } from './decimal.ts';
 import type { ResolvedOptions } from './options.ts';
 import type { Level } from './plan.ts';
 
-/** The objective of `docs/model.md`, (2) of the paper, on public values. */
+/** The objective of `docs/reference/options.md`, (2) of the paper, on public values. */
 
 /** What the objective looks at: price of the last placement (10⁻¹² of the currency), moves, slots. */
 export interface Terms {

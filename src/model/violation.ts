@@ -2,7 +2,7 @@ import { z } from 'zod';
 
 /**
  * Stable names of the rules, in the order in which violations are listed. Each is one function in `check/`, one in every
- * solver, one row in `docs/model.md`.
+ * solver, one row in `docs/reference/rules.md`.
  */
 export const RULES = [
   'node-capacity',

@@ -62,7 +62,7 @@ export const Reason = z
       .describe(
         'A rule, as in violations; `saving`: it costs more than it saves; `nowhere`: nothing that can be changed helps.',
       ),
-    subject: z.string().describe('What of the rule: see `docs/reasons.md`.'),
+    subject: z.string().describe('What of the rule: see `docs/guides/explain.md`.'),
     replicas: z.array(z.string()).optional().describe('The replicas that it is about.'),
     amount: ReasonAmount.optional(),
     message: z.string(),

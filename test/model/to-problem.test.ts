@@ -161,7 +161,7 @@ test('however a snapshot is written, the problem is the same', () => {
   }
 });
 
-/** The requests of one replica, use and allocatable by the words of docs/model.md, in the resource's own unit. */
+/** The requests of one replica, use and allocatable by the words of docs/reference/rules.md, in the resource's own unit. */
 function amountsOf(snapshot: Snapshot, resource: string) {
   const request = new Map(
     snapshot.workloads.map((workload) => {

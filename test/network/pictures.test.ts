@@ -62,7 +62,7 @@ test('heavier calls are drawn thicker, in any order of edges the same, and the h
   expect(svg.match(/→/g)).toHaveLength(MOST_DRAWN);
 });
 
-test('the picture of docs/call-graphs.md is that of the social network', async () => {
+test('the picture of docs/guides/call-graphs.md is that of the social network', async () => {
   const key = (name: string) => (name === 'unknown' ? name : `social-network/${name}`);
   const network = SOCIAL_NETWORK.map(({ from, to, asked, answered }) => ({
     from: key(from),

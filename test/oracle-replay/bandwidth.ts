@@ -3,7 +3,7 @@ import type { Snapshot } from '../../src/model/snapshot.ts';
 import type { Add } from './add.ts';
 import { type Copy, type Deployed, type Replica, standing } from './copies.ts';
 
-/** The rules bandwidth and uplink-bandwidth, copy by copy, word for word as in `docs/model.md`. In thousandths of a bit per second. */
+/** The rules bandwidth and uplink-bandwidth, copy by copy, word for word as in `docs/reference/network-rules.md`. In thousandths of a bit per second. */
 
 type Load = (copies: readonly Copy[]) => bigint;
 

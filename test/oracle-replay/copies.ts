@@ -7,7 +7,7 @@ import type { Volume } from '../../src/model/volumes.ts';
 import type { Demands } from './neighbours.ts';
 
 /**
- * The second replay: `docs/model.md` read again, naively, replica by replica, to be compared with the checker. Nothing here
+ * The second replay: `docs/reference/rules.md` read again, naively, replica by replica, to be compared with the checker. Nothing here
  * may import `src/model/check`.
  */
 

@@ -3,7 +3,7 @@ import type { Add } from './add.ts';
 import { type Copy, type Deployed, type Replica, standing } from './copies.ts';
 import { delays, type Excess, samePlace, worst } from './reach.ts';
 
-/** The rule path-latency, chain by chain, word for word as in `docs/model.md`. */
+/** The rule path-latency, chain by chain, word for word as in `docs/reference/network-rules.md`. */
 
 export interface LimitedPath {
   name: string;

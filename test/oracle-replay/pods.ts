@@ -5,7 +5,7 @@ import { constraintPicks, constraintsOf, isCounted, place, required, termPicks }
 
 /**
  * Rules between replicas, naively: of everything else in the slot it is asked where it can be at the moment when one replica arrives.
- * The second replay of `docs/model.md`, "Replicas near each other".
+ * The second replay of `docs/reference/rules.md`, "Topology".
  */
 
 /** What can be somewhere when another arrives: the nodes of its copies at each moment of the slot. */

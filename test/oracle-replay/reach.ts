@@ -1,7 +1,7 @@
 import type { Call, Snapshot } from '../../src/model/snapshot.ts';
 import type { Copy, Replica } from './copies.ts';
 
-/** The rule latency, pair by pair, word for word as in `docs/model.md`. Undefined: unknown. */
+/** The rule latency, pair by pair, word for word as in `docs/reference/network-rules.md`. Undefined: unknown. */
 
 export type Delay = (fromNode: string, toNode: string) => number | undefined;
 

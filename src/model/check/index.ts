@@ -110,7 +110,7 @@ export interface CheckResult {
 }
 
 /**
- * Checks a plan against a snapshot, rule by rule and slot by slot (`docs/model.md`).
+ * Checks a plan against a snapshot, rule by rule and slot by slot (`docs/reference/rules.md`).
  *
  * @param snapshot with its cross-references checked (`read-snapshot.ts`)
  * @param options resolved for this snapshot; a plan that echoes options must echo these

@@ -7,7 +7,7 @@ import type { Network } from './network.ts';
 
 /**
  * Reach `all`: the worst pair of a caller and a callee. The limit of a pair is raised to what it had at the start.
- * Formulas in `docs/model.md`; D unknown is Infinity here.
+ * Formulas in `docs/reference/network-rules.md`; D unknown is Infinity here.
  */
 export function allExcess(
   { delay }: Network,

@@ -10,7 +10,7 @@ import { type Sources, sourcesOf } from './sources.ts';
 
 /**
  * The paper's Algorithm 1, for several resources, a price per node and groups of interchangeable replicas
- * (`docs/model.md`, Heuristic). An atom is one slot. Slots go on while they lower the price, and some further where
+ * (`docs/design/solver.md`). An atom is one slot. Slots go on while they lower the price, and some further where
  * budgets let only a part of a node leave in each; of all prefixes, none included, the one with the least objective is
  * the answer.
  */

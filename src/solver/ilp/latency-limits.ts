@@ -1,7 +1,7 @@
 import type { Problem } from '../../model/problem.ts';
 import type { ReplicaClass } from './population.ts';
 
-/** What rule latency allows: docs/model.md, latency. */
+/** What rule latency allows: docs/reference/network-rules.md, latency. */
 
 type Allows = (from: number, to: number) => boolean;
 

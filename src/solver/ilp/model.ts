@@ -21,7 +21,7 @@ import { stayPrice } from './stay-price.ts';
 import { Sum } from './sum.ts';
 import { transientCapacity } from './transient-capacity.ts';
 
-/** The integer program of docs/model.md for plans of at most so many slots, or its relaxation without slots. */
+/** The integer program of the paper for plans of at most so many slots, or its relaxation without slots. */
 export interface Model {
   readonly mip: Mip;
   /** Value of the phase = constant + unit · objective of the program. */

@@ -5,7 +5,7 @@ import type { Placement } from './placement.ts';
 /**
  * A way to place replicas that has other aims than money. It says where they should be; how they get there is not its business
  * (`policy-strategy.ts`). To add one: copy `template.ts`, and register it in `strategies.ts` under its name
- * (`docs/policies.md`).
+ * (`docs/guides/policies.md`).
  */
 export interface Policy {
   readonly name: string;

@@ -5,7 +5,7 @@ import { sweep } from './sweep.ts';
 
 /**
  * To be copied: a policy that can be written as weights of calls and distances between nodes needs no more than other ones here. One that
- * can't writes `cost` and `improve` itself (`docs/policies.md`).
+ * can't writes `cost` and `improve` itself (`docs/guides/policies.md`).
  */
 export const template: Policy = {
   // Lower case with dashes, as in `STRATEGY_CHOICES` and `strategies.ts`.

@@ -1,6 +1,6 @@
 import type { Problem } from '../../model/problem.ts';
 
-/** What rule latency says of single pairs of locations: docs/model.md, latency. Nothing here changes with a schedule. */
+/** What rule latency says of single pairs of locations: docs/reference/network-rules.md, latency. Nothing here changes with a schedule. */
 export class Reaches {
   readonly #problem: Problem;
   readonly #callsOf: number[][];

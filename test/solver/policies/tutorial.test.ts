@@ -41,7 +41,7 @@ async function movesBy(policy: Policy): Promise<string[]> {
 }
 
 test('the tutorial builds a policy in 30 lines that does what it says', async () => {
-  const [, code] = /```ts\n([\s\S]*?)```/.exec(readFileSync('docs/policies.md', 'utf8')) ?? [];
+  const [, code] = /```ts\n([\s\S]*?)```/.exec(readFileSync('docs/guides/policies.md', 'utf8')) ?? [];
   const folder = mkdtempSync(join(tmpdir(), 'policy-'));
   try {
     // It stands elsewhere, and so do its neighbours.
