@@ -10,7 +10,7 @@ export class RunningProgram {
   readonly #exit: Promise<unknown>;
   readonly #kill = () => this.#child.kill('SIGKILL');
 
-  constructor(path: string, args: readonly string[], log: string, env: NodeJS.ProcessEnv = {}) {
+  constructor(path: string, args: readonly string[], log: string, env: Record<string, string> = {}) {
     const file = openSync(log, 'a');
     this.#child = spawn(path, args, { stdio: ['ignore', file, file], env: { ...process.env, ...env } });
     closeSync(file);

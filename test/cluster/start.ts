@@ -131,7 +131,7 @@ export class Cluster {
     name: string,
     path: string,
     args: readonly string[],
-    env: NodeJS.ProcessEnv = {},
+    env: Record<string, string> = {},
   ): RunningProgram {
     const program = new RunningProgram(path, args, join(this.folder, `${name}.log`), env);
     this.#running.set(name, program);

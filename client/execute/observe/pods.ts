@@ -63,7 +63,9 @@ export function hopeless({ status }: Pod): string | undefined {
 }
 
 /** Why the scheduler finds no node for it. */
-export function unschedulable({ status }: Pod): string | undefined {
+export function unschedulable({ spec, status }: Pod): string | undefined {
+  // The condition can outlast the binding.
+  if (spec?.nodeName !== undefined) return undefined;
   const condition = status?.conditions?.find(({ type }) => type === 'PodScheduled');
   return condition?.reason === 'Unschedulable' ? (condition.message ?? 'unschedulable') : undefined;
 }

@@ -14,27 +14,27 @@ const INTERVAL_MS = 1_000;
  * @returns the cluster without them, where they end in time
  */
 export async function withoutEnding(
-  { kube, journal, say }: Pick<Tools, 'kube' | 'journal' | 'say'>,
+  { kube, lease, say }: Pick<Tools, 'kube' | 'lease' | 'say'>,
   known: Collected,
 ): Promise<Collected> {
-  const { run } = journal.progress;
   const nodes = known.all('Node');
-  let ending = endingOf(run, known.all('Pod'), nodes);
+  let ending = endingOf(known.all('Pod'), nodes);
   if (ending === undefined) return known;
   say(`Waiting for ${ending.metadata?.namespace}/${ending.metadata?.name} to end`);
   for (const end = performance.now() + PATIENCE_MS; ending && performance.now() < end; ) {
+    lease.assert();
     await sleep(INTERVAL_MS);
     const { items } = await kube.get<{ items: Pod[] }>(listPath('Pod'));
-    ending = endingOf(run, items, nodes);
+    ending = endingOf(items, nodes);
   }
   return collect(kube);
 }
 
 /** Nothing ends on a node that is not Ready. */
-function endingOf(run: string, pods: readonly Pod[], nodes: readonly Node[]): Pod | undefined {
+function endingOf(pods: readonly Pod[], nodes: readonly Node[]): Pod | undefined {
   return pods.find(
     (pod) =>
-      moveOf(pod)?.startsWith(`${run}/`) &&
+      moveOf(pod) !== undefined &&
       pod.metadata?.deletionTimestamp !== undefined &&
       troubleOf(nodes, pod.spec?.nodeName ?? '') === undefined,
   );

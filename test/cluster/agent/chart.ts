@@ -37,7 +37,7 @@ function helm(cluster: Cluster, ...args: string[]): Promise<unknown> {
   return promisify(execFile)(
     binary('helm'),
     [...args, '--namespace', 'restow-system', '--kubeconfig', cluster.kubeconfig],
-    { env: { HOME: cluster.folder } },
+    { env: { ...process.env, HOME: cluster.folder } },
   );
 }
 
@@ -57,7 +57,7 @@ async function runContainer(cluster: Cluster, name: string): Promise<{ account: 
     containers: [{ args, env = [] }],
   } = await templateOf(cluster, `deployments/${name}`);
   const account = await InCluster.as(cluster, serviceAccountName);
-  const variables: NodeJS.ProcessEnv = { KUBECONFIG: account.kubeconfig };
+  const variables: Record<string, string> = { KUBECONFIG: account.kubeconfig };
   for (const {
     name,
     valueFrom: { secretKeyRef },

@@ -41,7 +41,7 @@ export class InCluster {
   async start(
     args: readonly string[] = [],
     port?: number,
-    env: NodeJS.ProcessEnv = {},
+    env: Record<string, string> = {},
   ): Promise<RunningProgram> {
     const own = port ?? (await freePort());
     const all = [PROGRAM, 'agent', '--kubeconfig', this.kubeconfig, '--port', `${own}`, ...args];

@@ -74,9 +74,14 @@ async function underChurn(
       await user.rollOut(app, `v${i}`);
     } else if (kind === 'scale') {
       const replicas = Math.max(1, (sizes.get(app) ?? 0) + pick([-1, 1]));
-      sizes.set(app, replicas);
       monitor.want(app, replicas);
-      await api.patch(`${APPS}/deployments/${app}`, { spec: { replicas } });
+      const { metadata } = await api.patch(`${APPS}/deployments/${app}`, { spec: { replicas } });
+      // Scaling to exactly the surged count changes no object, so no controller can notice it.
+      const [, wanted, extra] = / (\d+)\+(\d+)$/.exec(metadata.annotations?.['restow.dev/surge'] ?? '') ?? [];
+      const isUnnoticed = Number(wanted) + Number(extra) === replicas;
+      if (isUnnoticed) story.push('(equal to the surge)');
+      sizes.set(app, isUnnoticed ? Number(wanted) : replicas);
+      monitor.want(app, sizes.get(app) ?? 0);
     } else {
       const { to } = pick(plan.slots.flatMap(({ moves }) => moves));
       await api.delete(`/api/v1/nodes/${to}`);
