@@ -146,7 +146,12 @@ export class Api {
     });
     // A watch is silent for as long as nothing changes.
     if (pooled) asked.setTimeout(LIMIT_MS, () => asked.destroy(new Error(`${method} ${path}: no answer`)));
-    asked.on('response', resolve).on('error', reject);
+    asked.on('response', resolve).on('error', (error: NodeJS.ErrnoException) => {
+      // The server has closed an idle connection just as it was reused.
+      if (asked.reusedSocket && error.code === 'ECONNRESET')
+        resolve(this.#send(method, path, body, patch, pooled));
+      else reject(error);
+    });
     asked.end(text);
     return promise;
   }

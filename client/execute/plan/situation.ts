@@ -61,6 +61,11 @@ export function situationOf(
   const used = occupiedNodes(current).union(new Set(movesOf(intent).map(({ to }) => to)));
   const drain = approval.drain.filter((node) => used.has(node));
   const restricted = pinReplicas(current, restrictions(seen, approval, intent, capabilities));
+  const isSettling =
+    seen.immovable.some(({ reason }) => TEMPORARY.has(reason)) ||
+    seen.collected.all('Pod').some(({ metadata }) => metadata?.deletionTimestamp !== undefined);
+  // A budget that unready pods have used up recovers with them.
+  const passes = (reason: string) => TEMPORARY.has(reason) || (reason === 'disruption-budget' && isSettling);
   const pinned = new Map<string, Blocker>();
   const blockers = nodeBlockers(seen, approval, drain);
   const reasons = Map.groupBy(seen.immovable, ({ workload }) => workload);
@@ -68,7 +73,7 @@ export function situationOf(
     const workload = workloadKey(each);
     for (const { name, node, movableReason } of replicasOf(each).filter(({ movable }) => !movable)) {
       const own = (reasons.get(workload) ?? []).filter(({ replicas }) => replicas?.includes(name) ?? true);
-      const temporary = own.find(({ reason }) => TEMPORARY.has(reason));
+      const temporary = own.find(({ reason }) => passes(reason));
       const key = podKey({ workload, replica: name });
       const isJob = controllerOf(podsByName(seen.collected).get(key) ?? {})?.kind === 'Job';
       const blocker = {
@@ -88,9 +93,7 @@ export function situationOf(
     drain,
     blockers,
     pinned,
-    isSettling:
-      seen.immovable.some(({ reason }) => TEMPORARY.has(reason)) ||
-      seen.collected.all('Pod').some(({ metadata }) => metadata?.deletionTimestamp !== undefined),
+    isSettling,
     movesLeft: Math.max(0, approval.maxMoves - movesOf(slots.slice(0, slot)).length - moved),
   };
 }
