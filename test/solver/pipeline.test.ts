@@ -1,5 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { clusterSnapshot } from '../../bench/cluster-snapshot.ts';
 import { greedyValue } from '../../bench/fleets/greedy.ts';
+import { withRules } from '../../bench/search/with-rules.ts';
 import { checkPlan } from '../../src/model/check/index.ts';
 import { type Options, resolveOptions } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
@@ -124,4 +126,12 @@ describe('a catalogue', () => {
     expect(rulesBrokenAs(1000)).toEqual([]);
     expect(rulesBrokenAs(1001)).toContain('moved');
   });
+});
+
+test('a cluster with latency limits and spread keeps room in every location', async () => {
+  const snapshot = withRules(clusterSnapshot({ nodes: 60, replicas: 1500, seed: 1 }), 1);
+  const options = { workLimit: 800_000 };
+  expect(valueOf(await planOf(snapshot, options))).toBeLessThan(
+    valueOf(await planOf(snapshot, { ...options, strategy: 'search' })),
+  );
 });

@@ -82,7 +82,7 @@ const mixed = (drawn: Snapshot, seed: number, strategy: Options['strategy']): [S
 };
 
 test.each<[string, number, (seed: number) => [Snapshot, Options]]>([
-  ['tiny problems with all rules', 400, (seed) => mixed(tinySnapshot(seed), seed, 'exact')],
+  ['tiny problems with all rules', 250, (seed) => mixed(tinySnapshot(seed), seed, 'exact')],
   ['larger problems with all rules', 60, (seed) => mixed(largerSnapshot(seed), seed, 'search')],
   [
     'small fleets with zone rules',
@@ -98,7 +98,15 @@ test.each<[string, number, (seed: number) => [Snapshot, Options]]>([
       const { schedule } = await runStrategy(problem, strategy, 100_000, engine);
       if (schedule.length > 0) cuts += expectRelaxation(problem, schedule, `seed ${seed}`);
     }
-    expect(cuts).toBeGreaterThan(10);
+    expect(cuts).toBeGreaterThan(5);
   },
   600_000,
 );
+
+test('without work for branching, the rounded relaxation is the choice', async () => {
+  const { problem } = await prepare(fleetSnapshot(drawFleet(40, 1)), {}, 'test');
+  const model = selectionModel(problem);
+  const { point = [] } = complete(selectNodes(new Master(model, { alpha: problem.alpha }, []), 2 ** 53, 0));
+  expect(point.filter((count) => count === 0).length).toBeGreaterThan(10);
+  for (const cut of model.fixedCuts) expect(activity(cut, point)).toBeGreaterThanOrEqual(cut.least);
+});

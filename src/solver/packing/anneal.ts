@@ -1,6 +1,6 @@
 import type { Task } from '../pipeline/task.ts';
 import { Exchange } from './exchange.ts';
-import { pick } from './index-set.ts';
+import { pickNear } from './index-set.ts';
 import type { Packing } from './packing.ts';
 
 /** In moves: a needless eviction survives with a probability of e^(−1 / temperature). */
@@ -15,7 +15,7 @@ const OVERLOAD_GROWTH = 1.015;
 /** The same two numbers where the last overloads are removed. */
 const RELIEF_PENALTY = 15;
 const RELIEF_GROWTH = 1.1;
-const EXCHANGES_AT_ONCE = 256;
+const EXCHANGES_AT_ONCE = 1024;
 
 /** Simulated annealing on the open nodes, which cools by making overload ever more expensive. */
 export class Annealing {
@@ -58,8 +58,8 @@ export class Annealing {
     this.#resetPenalties(1e7);
     this.#exchange.temperature = 0;
     packing.commit();
-    for (let left = exchanges; left > 0; left -= 16 * EXCHANGES_AT_ONCE) {
-      yield* this.#run(Math.min(left, 16 * EXCHANGES_AT_ONCE), 2);
+    for (let left = exchanges; left > 0; left -= 4 * EXCHANGES_AT_ONCE) {
+      yield* this.#run(Math.min(left, 4 * EXCHANGES_AT_ONCE), 2);
       // An overload of a few bytes can be worth less than a move at any finite penalty.
       if (packing.overloaded.members.length > 0) packing.rollBack(0);
       packing.commit();
@@ -77,10 +77,13 @@ export class Annealing {
 
   #batch(exchanges: number, focus: number): void {
     const { random, open, overloaded } = this.#packing;
+    const sources = random.below(open.members.length);
+    const targets = random.below(open.members.length);
     for (let n = 0; n < exchanges; n++) {
       const isOverloaded = overloaded.members.length > 0;
       if (focus === 1 && !isOverloaded) return;
-      this.#exchange.tryFrom(pick(random, (isOverloaded && n % focus === 0 ? overloaded : open).members));
+      const { members } = isOverloaded && n % focus === 0 ? overloaded : open;
+      this.#exchange.tryFrom(pickNear(random, members, sources), targets);
     }
   }
 

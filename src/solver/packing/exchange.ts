@@ -1,5 +1,5 @@
 import { mayArrive } from '../../model/problem.ts';
-import { pick } from './index-set.ts';
+import { pick, pickNear } from './index-set.ts';
 import type { Packing } from './packing.ts';
 
 /** −ln of evenly spaced probabilities, rounded so that no platform's last digit matters. */
@@ -43,8 +43,8 @@ export class Exchange {
     this.#targetFree = new Float64Array(resources);
   }
 
-  /** Tries one exchange that starts with a random replica of the node. */
-  tryFrom(source: number): void {
+  /** Tries one exchange that starts with a random replica of the node, and a target near a position of their list. */
+  tryFrom(source: number, position: number): void {
     const packing = this.#packing;
     const { random, replicas } = packing;
     const bits = random.below(2 ** 20);
@@ -57,7 +57,7 @@ export class Exchange {
     const targets = packing.targetsOf(replica);
     const goesHome = (bits & 8) === 0 && home !== source && packing.open.has(home);
     if (!goesHome && targets.length === 0) return;
-    const target = goesHome ? home : pick(random, targets);
+    const target = goesHome ? home : pickNear(random, targets, position);
     this.#mayChangeWitness = (bits >> 4) % WITNESS_EVERY === 0;
     if (target === source || !(goesHome || this.#isCheap(replica, target))) return;
     const threshold = this.temperature * EXPONENTIAL[bits >> 10];

@@ -34,3 +34,14 @@ export function removeAt(list: number[], position: Int32Array, member: number): 
 export function pick(random: Draws, list: readonly number[]): number {
   return list[random.below(list.length)];
 }
+
+/** Lists up to the first length are drawn from as a whole; longer ones through a window of the second. */
+const SHORT_LIST = 512;
+const WINDOW = 32;
+
+/** Draws near a position, so that successive draws from a long list stay in the processor's cache. */
+export function pickNear(random: Draws, list: readonly number[], position: number): number {
+  return list.length <= SHORT_LIST
+    ? pick(random, list)
+    : list[(position + random.below(WINDOW)) % list.length];
+}

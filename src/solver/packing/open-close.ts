@@ -96,5 +96,10 @@ function misfit(packing: Packing, replica: number, node: number): number {
     if (amount > free) overload += weight[k] * (amount - free);
     else share = Math.max(share, amount / free);
   }
-  return overload > 0 ? 1 + overload : share;
+  const { location, groupWorkload } = packing.problem;
+  // A replica that changes location takes choices from its latency partners.
+  const crosses =
+    location[node] !== location[packing.node[replica]] &&
+    packing.witness.board.crossings.isTied(groupWorkload[packing.replicas.group[replica]]);
+  return (overload > 0 ? 2 + overload : share) + Number(crosses);
 }

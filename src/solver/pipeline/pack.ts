@@ -9,6 +9,7 @@ import { carryOut, initialProgress, priceOf } from '../progress.ts';
 import { EMPTY_SCHEDULE, rowsOf } from '../schedule.ts';
 import { Draws } from '../search/draws.ts';
 import { selectNodes } from '../selection/branch-and-bound.ts';
+import { locationGuesses, zoneGuesses } from '../selection/guesses.ts';
 import { activity, type Inequality } from '../selection/inequality.ts';
 import { Master } from '../selection/master.ts';
 import type { Context, StageEnd } from './context.ts';
@@ -125,20 +126,24 @@ function* chooseTarget({ problem, model }: Context, state: State, alpha: number)
   // What is tight at the start, such as a full pool of GPUs, evidently needs no more slack than it has.
   const margin = (cut: Inequality): number =>
     cut.isCapacity ? Math.max(0, Math.min(attempts.margin * cut.least, activity(cut, start) - cut.least)) : 0;
+  // A small cluster learns more from the nodes that replicas could not leave.
+  const keepsLocations = problem.groups > SMALL && state.stages % 2 === 0;
+  let guesses = [
+    ...(keepsLocations ? locationGuesses(model.fleet, state.best) : []),
+    ...(state.stages % 3 < 2 ? zoneGuesses(model.fleet) : []),
+  ];
   for (;;) {
-    const master = new Master(
-      model,
-      { alpha, restrictions: { least, margin, cuts: attempts.failures } },
-      state.cuts,
-    );
+    const cuts = [...attempts.failures, ...guesses];
+    const master = new Master(model, { alpha, restrictions: { least, margin, cuts } }, state.cuts);
     const { point, isComplete } = yield* selectNodes(
       master,
       cutoff,
       selectionWork(problem) * Math.min(4, 1 + attempts.idle),
     );
     if (point || !isComplete) return point;
-    if (attempts.margin === 0) break;
-    attempts.margin = narrower(attempts.margin);
+    if (guesses.length > 0) guesses = [];
+    else if (attempts.margin === 0) break;
+    else attempts.margin = narrower(attempts.margin);
   }
   attempts.failures = [];
   attempts.held = [];

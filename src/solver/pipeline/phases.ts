@@ -17,8 +17,10 @@ import { gapOf, initialState, offer, raiseBounds, type State } from './state.ts'
 /** Below the first gap more packing is not worth its time; above the second, slower methods are. */
 const SMALL_GAP = 0.002;
 const LARGE_GAP = 0.02;
+const HUGE_GAP = 0.04;
 /** Groups up to which the heuristic and the search take next to no time. */
 const FEW_GROUPS = 1000;
+const LONGEST_SLOT = 2_000_000;
 /** A proof that is unlikely to finish is still tried, briefly, for so few replicas. */
 const SHORT_PROOF = { replicas: 70, work: 1_500_000 };
 const TINY_PROOF = { replicas: 12, work: 100_000 };
@@ -29,17 +31,29 @@ function isProvable(problem: Problem): boolean {
   return problem.movableReplicas <= most && !problem.unlisted && proverFor(problem) !== undefined;
 }
 
+/** Work units of one slot of the heuristic, which offers every group to every node and cannot pause. */
+function slotWork({ groups, groupNode }: Problem): number {
+  return Math.ceil(groups * (1 + new Set(groupNode).size / 60));
+}
+
+/** Whether the heuristic and the search are worth their time on a problem that is not small. */
+function needsFallback(problem: Problem, state: State): boolean {
+  return slotWork(problem) < LONGEST_SLOT && gapOf(problem, state) > LARGE_GAP;
+}
+
 const construct = (isEarly: boolean): Phase => ({
-  isWanted: ({ problem }, state) =>
-    problem.groups <= FEW_GROUPS
-      ? isEarly
-      : !isEarly && (problem.groups <= 10 * FEW_GROUPS || gapOf(problem, state) > LARGE_GAP),
-  stage: (context, state) =>
-    delegate(context, state, {
+  isWanted({ problem }, state) {
+    if (problem.groups <= FEW_GROUPS) return isEarly;
+    return !isEarly && (problem.groups <= 10 * FEW_GROUPS || needsFallback(problem, state));
+  },
+  stage(context, state) {
+    const { problem } = context;
+    return delegate(context, state, {
       strategy: heuristic,
-      start: () => heuristic.start(context.problem),
-      firstAtom: context.problem.groups,
-    }),
+      start: () => heuristic.start(problem),
+      firstAtom: slotWork(problem),
+    });
+  },
 });
 
 const bound = (effort: number): Phase => ({
@@ -65,8 +79,9 @@ function isProofAhead(problem: Problem): boolean {
 function isImproving(problem: Problem, state: State): boolean {
   const { idle } = state.attempts;
   const gap = gapOf(problem, state);
-  const work = Math.min(700_000 + 1000 * problem.movableReplicas, 2_600_000 + 15 * problem.movableReplicas);
-  if (gap > LARGE_GAP) return idle < 40 && state.spent < 1.5 * work + 500_000;
+  const work = Math.min(700_000 + 1000 * problem.movableReplicas, 2_600_000);
+  if (gap > LARGE_GAP)
+    return idle < 40 && state.spent < (needsFallback(problem, state) ? work + 1_000_000 : 4 * work);
   return idle < (gap > SMALL_GAP ? 24 : 2) && state.spent < work;
 }
 
@@ -76,16 +91,17 @@ const pack: Phase = {
   stage: packStage,
 };
 
-/** What is left after a proof that did not finish. */
+/** After a proof that did not finish, or from the plan of another phase. */
 const packAgain: Phase = {
-  isWanted: ({ problem }, state) => isProofAhead(problem) && isImproving(problem, state),
+  isWanted: ({ problem }, state) =>
+    (isProofAhead(problem) || gapOf(problem, state) > HUGE_GAP) && isImproving(problem, state),
   stage: packStage,
 };
 
 const localSearch = (isWarm: boolean): Phase => ({
   isWanted({ problem }, state) {
     if (isWarm) return weighsPlaces(problem) || problem.repair !== undefined;
-    return problem.groups <= FEW_GROUPS || gapOf(problem, state) > LARGE_GAP;
+    return problem.groups <= FEW_GROUPS || needsFallback(problem, state);
   },
   stage(context, state) {
     const { problem } = context;
@@ -93,7 +109,7 @@ const localSearch = (isWarm: boolean): Phase => ({
     return delegate(context, state, {
       strategy: search,
       start,
-      firstAtom: 20 * (problem.groups + problem.nodes),
+      firstAtom: 20 * (problem.groups + problem.nodes) + 3 * slotWork(problem),
     });
   },
 });

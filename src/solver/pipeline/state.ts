@@ -60,7 +60,18 @@ export function initialState(problem: Problem): State {
     bounds: trivialBounds(problem),
     random: seedOf(problem),
     cuts: [],
-    attempts: { margin: 0.012, effort: 20, idle: 0, isWarm: false, failures: [], held: [] },
+    // The smaller replicas are beside their nodes, the less slack a packing needs.
+    attempts: {
+      margin: Math.min(
+        0.012,
+        (0.15 * new Set(problem.groupNode).size) / Math.max(1, problem.movableReplicas),
+      ),
+      effort: 20,
+      idle: 0,
+      isWarm: false,
+      failures: [],
+      held: [],
+    },
   };
 }
 

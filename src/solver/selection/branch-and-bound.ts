@@ -30,12 +30,12 @@ const RELATIVE_GAP = 1e-4;
  * @param work units after which no further dive starts
  */
 export function* selectNodes(master: Master, cutoff: number, work: number): Task<Selection> {
-  yield* master.relax();
+  const fallback = (yield* master.relax()) ? master.roundedUp(cutoff) : undefined;
   const tree = new Tree(master, cutoff);
   const meter = new Meter();
   while (tree.open.length > 0 && meter.spent < work) yield* meter.run(tree.dive());
   const bound = Math.min(tree.closedBound, tree.open.at(-1)?.bound ?? Number.POSITIVE_INFINITY);
-  return { point: tree.best, bound, isComplete: tree.open.length === 0 };
+  return { point: tree.best ?? fallback, bound, isComplete: tree.open.length === 0 };
 }
 
 class Tree {

@@ -23,12 +23,11 @@ export function catalogProblem(snapshot: Snapshot, options: ResolvedOptions): Pr
   const needsAll = (options.drain || options.repair) && !isCatalog(openable);
   if (needsAll || sum(openable.map(({ count }) => count)) <= LISTED_ANYWAY)
     return { ...toProblem(snapshot, options), withoutOpenable };
-  const few = Math.ceil(LISTED_ANYWAY / openable.length);
-  const sample = listing(snapshot, options, openable, () => few);
-  const wanted = wantedByPrice(sample, openable);
-  if (wanted.size === 0) return { ...sample, withoutOpenable };
-  const most = ({ pricePerHour }: OpenablePool): number => Math.max(few, wanted.get(pricePerHour) ?? 0);
-  return { ...listing(snapshot, options, openable, most), withoutOpenable };
+  const wanted = wantedCounts(
+    listing(snapshot, options, openable, () => 1),
+    openable,
+  );
+  return { ...listing(snapshot, options, openable, (pool) => wanted.get(pool) ?? 1), withoutOpenable };
 }
 
 function listing(
@@ -52,22 +51,22 @@ function listing(
   };
 }
 
-/** Nodes to list per pool. Pools of one price, such as one instance type in several zones, stand in for each other. */
-function wantedByPrice(
-  problem: Problem,
-  pools: readonly OpenablePool[],
-): Map<OpenablePool['pricePerHour'], number> {
-  const wanted = new Map<OpenablePool['pricePerHour'], number>();
+/** Nodes to list per pool that no other dominates. Pools of one price, such as a type in several zones, stand in for each other. */
+function wantedCounts(problem: Problem, pools: readonly OpenablePool[]): Map<OpenablePool, number> {
+  const wanted = new Map<OpenablePool, number>();
   if (Math.min(problem.maxMoves, problem.maxSlots, problem.movableReplicas) === 0) return wanted;
   const master = new Master(selectionModel(problem), { alpha: problem.alpha }, []);
   complete(master.relax());
-  const indexOf = new Map(problem.nodeNames.map((name, node) => [name, node]));
-  for (const [price, same] of Map.groupBy(pools, (pool) => pool.pricePerHour)) {
-    const columns = new Set(
-      same.map(({ name }) => master.fleet.columnOf[indexOf.get(openedName(name, 1)) as number]),
-    );
-    const nodes = sum([...columns].map((c) => master.simplex.value[c] ?? 0));
-    if (nodes > 1e-6) wanted.set(price, Math.ceil(1.3 * nodes) + 3);
+  const columnOf = new Map(
+    master.fleet.columns.flatMap(({ nodes, listed }, c) =>
+      nodes.slice(0, listed).map((node) => [problem.nodeNames[node], c] as const),
+    ),
+  );
+  const useful = pools.filter(({ name }) => columnOf.has(openedName(name, 1)));
+  for (const same of Map.groupBy(useful, (pool) => pool.pricePerHour).values()) {
+    const columns = new Set(same.map(({ name }) => columnOf.get(openedName(name, 1)) as number));
+    const opened = sum([...columns].map((c) => master.simplex.value[c]));
+    for (const pool of same) wanted.set(pool, Math.ceil(1.3 * opened + LISTED_ANYWAY / useful.length));
   }
   return wanted;
 }

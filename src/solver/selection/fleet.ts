@@ -1,10 +1,12 @@
-import { mayArrive, type Problem, released } from '../../model/problem.ts';
-import { initialProgress } from '../progress.ts';
+import { hasLatencyLimits, mayArrive, type Problem, released } from '../../model/problem.ts';
+import { initialProgress, priceOf } from '../progress.ts';
 import { Relaxation } from '../search/menus.ts';
 
 /** A node in use, or all empty nodes that are alike: one integer variable of the node selection. */
 export interface Column {
   readonly nodes: number[];
+  /** The first so many nodes are alike; the rest are of types that these dominate. */
+  readonly listed: number;
   /** 1 where the node is paid for in every plan, or costs nothing. */
   least: number;
   /** Includes the catalogue's nodes that the problem does not list. */
@@ -50,6 +52,13 @@ export interface Fleet {
 
 const MOST_ZONES = 8;
 const MOST_ZONINGS = 8;
+const AMPLE_NODES = 8;
+const MOST_LOCATIONS = 32;
+
+/** Whether latency matters and there are few enough locations to choose nodes by them. */
+export function hasLocations(problem: Problem): boolean {
+  return hasLatencyLimits(problem) && problem.locations <= Math.min(MOST_LOCATIONS, problem.nodes / 2);
+}
 
 export function fleetOf(problem: Problem): Fleet {
   const { room, pinned } = new Relaxation(problem, 0);
@@ -59,33 +68,70 @@ export function fleetOf(problem: Problem): Fleet {
     .map((rule) => rule.domainOf);
   const zonings = new Set([...new Set(maps)].slice(0, MOST_ZONINGS));
   const kindOf = nodeKinds(problem, zonings);
-  const columns: Column[] = [];
-  const indexOf = new Map<string | number, number>();
+  const usable = [...hosted.keys()].filter((node) => !problem.closed[node]);
+  const alike = Map.groupBy(usable, (node) =>
+    hosted[node] > 0 ? node : `${problem.price[node]}|${capacityOf(problem, node)}|${kindOf(node)}`,
+  );
+  const all = [...alike.values()].map(
+    (nodes): Column => ({
+      // Nodes are opened in this order: new-2 before new-10.
+      nodes: nodes.sort((a, b) => problem.nodeNames[a].length - problem.nodeNames[b].length),
+      listed: nodes.length,
+      least: pinned[nodes[0]] || problem.price[nodes[0]] === 0 ? nodes.length : 0,
+      most: nodes.reduce((total, node) => total + 1 + (problem.unlisted?.[node] ?? 0), 0),
+      residents: [],
+    }),
+  );
+  const empty = Map.groupBy(
+    all.filter(({ nodes }) => hosted[nodes[0]] === 0),
+    ({ nodes }) => kindOf(nodes[0]),
+  );
+  const nodesInUse = hosted.filter((count) => count > 0).length;
+  const bill = priceOf(problem, hosted);
+  const isAmple = ({ nodes, most }: Column): boolean =>
+    most >= Math.max(AMPLE_NODES, nodesInUse) || most * problem.price[nodes[0]] >= bill;
+  const columns = [
+    ...all.filter(({ nodes }) => hosted[nodes[0]] > 0),
+    ...[...empty.values()].flatMap((kind) => withoutDominated(problem, kind, isAmple)),
+  ];
   const columnOf = new Int32Array(problem.nodes).fill(-1);
-  for (let node = 0; node < problem.nodes; node++) {
-    if (problem.closed[node]) continue;
-    const key = hosted[node] > 0 ? node : kindOf(node);
-    if (!indexOf.has(key))
-      indexOf.set(key, columns.push({ nodes: [], least: 0, most: 0, residents: [] }) - 1);
-    columnOf[node] = indexOf.get(key) as number;
-    const column = columns[columnOf[node]];
-    column.nodes.push(node);
-    column.most += 1 + (problem.unlisted?.[node] ?? 0);
-    if (pinned[node] || problem.price[node] === 0) column.least += 1;
-  }
-  // Nodes are opened in this order: new-2 before new-10.
-  for (const { nodes } of columns)
-    nodes.sort((a, b) => problem.nodeNames[a].length - problem.nodeNames[b].length);
+  for (const [c, { nodes }] of columns.entries()) for (const node of nodes) columnOf[node] = c;
   return { problem, columns, columnOf, shapes: addResidents(problem, columns, columnOf), room, zonings };
 }
 
+function capacityOf({ capacity, resources }: Problem, node: number): Float64Array {
+  return capacity.subarray(node * resources, (node + 1) * resources);
+}
+
+/**
+ * Most types of a catalogue cost more than another and offer no more. They join its column, where they count as that
+ * better type: a relaxation, which loses nothing while the better type is in ample supply.
+ */
+function withoutDominated(
+  problem: Problem,
+  columns: Column[],
+  isAmple: (column: Column) => boolean,
+): Column[] {
+  const kept: Column[] = [];
+  for (const column of columns.sort((a, b) => problem.price[a.nodes[0]] - problem.price[b.nodes[0]])) {
+    const own = capacityOf(problem, column.nodes[0]);
+    const better = kept.find(
+      (other) => isAmple(other) && capacityOf(problem, other.nodes[0]).every((amount, k) => amount >= own[k]),
+    );
+    if (better) {
+      better.nodes.push(...column.nodes);
+      better.most += column.most;
+    } else kept.push(column);
+  }
+  return kept;
+}
+
+/** Equal for nodes that only price and size tell apart. */
 function nodeKinds(problem: Problem, zonings: ReadonlySet<Int32Array>): (node: number) => string {
-  const { resources, capacity, price } = problem;
   const floors = problem.floors.map(({ nodes }) => new Set(nodes));
   return (node) =>
     [
-      price[node],
-      capacity.subarray(node * resources, (node + 1) * resources),
+      hasLocations(problem) && problem.location[node],
       admissionKey(problem, node),
       [...zonings].map((domainOf) => domainOf[node]),
       floors.map((floor) => Number(floor.has(node))),

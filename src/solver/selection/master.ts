@@ -66,6 +66,7 @@ export class Master {
   readonly #model: SelectionModel;
   readonly #goal: Goal;
   readonly #learned: Inequality[];
+  readonly #prices: readonly number[];
   readonly #upper: readonly number[];
   #waiting: Waiting[];
   readonly #flows: FlowProgram[] = [];
@@ -80,10 +81,11 @@ export class Master {
     this.#learned = learned;
     const prices = columns.map(({ nodes }) => problem.price[nodes[0]]);
     this.scale = sum(prices) / prices.length || 1;
-    const most = columns.map((column) => (restrictions ? column.nodes.length : column.most));
+    const most = columns.map((column) => (restrictions ? column.listed : column.most));
+    this.#prices = [...prices, alpha, alpha];
     this.#upper = [...most, problem.maxMoves, problem.maxSlots];
     this.simplex = new DualSimplex(
-      Float64Array.from([...prices, alpha, alpha], (price) => price / this.scale),
+      Float64Array.from(this.#prices, (price) => price / this.scale),
       [...(restrictions?.least ?? columns.map(({ least }) => least)), 1, 1],
       this.#upper,
     );
@@ -140,6 +142,12 @@ export class Master {
   *relax(): Task<boolean> {
     while (yield* this.solve()) if (!(yield* this.separate())) return true;
     return false;
+  }
+
+  /** The solution rounded up, which breaks no inequality; undefined unless it costs less than the cutoff. */
+  roundedUp(cutoff: number): number[] | undefined {
+    const point = this.#prices.map((_, j) => Math.max(0, Math.ceil(this.simplex.value[j] - 1e-6)));
+    return sum(point.map((count, j) => count * this.#prices[j])) < cutoff - 0.5 ? point : undefined;
   }
 
   /** A variable for the number of nodes in some columns. */

@@ -1,0 +1,62 @@
+import type { Schedule } from '../../model/problem.ts';
+import { rowsOf } from '../schedule.ts';
+import { type Fleet, hasLocations } from './fleet.ts';
+import type { Inequality } from './inequality.ts';
+
+/**
+ * The master ignores latency, and may empty a location that replicas cannot leave. These guesses keep room in each
+ * location for the replicas with a latency limit that a known plan puts there. They are no valid cuts.
+ */
+export function locationGuesses({ problem, columns, room }: Fleet, known: Schedule): Inequality[] {
+  if (!hasLocations(problem)) return [];
+  const { resources, location, groupWorkload, groupNode, demand } = problem;
+  const tied = new Set([
+    ...problem.callFrom,
+    ...problem.callTo,
+    ...problem.paths.flatMap((path) => path.workloads),
+  ]);
+  const needed = new Float64Array(problem.locations * resources);
+  const add = (group: number, node: number, count: number): void => {
+    const w = groupWorkload[group];
+    if (tied.has(w))
+      for (let k = 0; k < resources; k++)
+        needed[location[node] * resources + k] += count * demand[w * resources + k];
+  };
+  for (const [group, node] of groupNode.entries())
+    add(group, node, problem.groupMovable[group] * problem.groupCount[group]);
+  for (const [group, target, , count] of rowsOf(known)) {
+    add(group, groupNode[group], -count);
+    add(group, target, count);
+  }
+  return [...needed].flatMap((least, at) => {
+    if (least === 0) return [];
+    const nodes = Float64Array.from(columns, ({ nodes: [node] }) =>
+      location[node] === Math.floor(at / resources) ? room[node * resources + (at % resources)] : 0,
+    );
+    return [{ nodes, moves: 0, slots: 0, least, isCapacity: true }];
+  });
+}
+
+/**
+ * Valid cuts give each zone only the replicas that spread rules force into it, but the order of moves leaves little
+ * choice about the others. These guesses keep room for an equal share of them, and of one more replica per workload.
+ */
+export function zoneGuesses({ problem, columns, room, zonings }: Fleet): Inequality[] {
+  const { resources, demand, replicas } = problem;
+  return [...zonings].flatMap((domainOf) => {
+    const rules = problem.domainRules.filter((rule) => rule.form === 'skew' && rule.domainOf === domainOf);
+    const spread = [...new Set(rules.flatMap(({ subjects }) => subjects))];
+    const zones = rules[0]?.domains ?? 0;
+    return Array.from({ length: zones * resources }, (_, at) => {
+      const [zone, k] = [Math.floor(at / resources), at % resources];
+      const least = spread.reduce(
+        (sum, w) => sum + ((replicas[w] + 1) / zones) * demand[w * resources + k],
+        0,
+      );
+      const nodes = Float64Array.from(columns, ({ nodes: [node] }) =>
+        domainOf[node] === zone ? room[node * resources + k] : 0,
+      );
+      return { nodes, moves: 0, slots: 0, least, isCapacity: true };
+    }).filter(({ least }) => least > 0);
+  });
+}
