@@ -23,7 +23,7 @@ const runtime = createRuntime(
     solver: createSolver(engine, lock),
     // A solve and its response take about 19 MB plus 400 bytes per replica, of an isolate's 128 MB.
     maxReplicas: 200_000,
-    maxDumpMemory: 48 * 2 ** 20,
+    maxDumpMemory: 30 * 2 ** 20,
     limiter: (key) => env.LIMITER.getByName(key),
     wakeJobs: () => env.DISPATCHER.getByName('all').wake(),
     wakeReceiver: (receiver) =>

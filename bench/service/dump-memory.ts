@@ -6,7 +6,7 @@ import { largeDump } from '../../test/api/large-dump.ts';
 // Loaded so that the heap holds the service's code and schemas, too.
 import '../../src/app.ts';
 
-const WORKER_BUDGET = 48 * 2 ** 20;
+const WORKER_BUDGET = 30 * 2 ** 20;
 
 const pods = Number(process.argv[2] ?? 5_000);
 const body = await readDumpBody(new Request('http://localhost', largeDump(pods)), WORKER_BUDGET);

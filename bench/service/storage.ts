@@ -21,10 +21,10 @@ import { drawWorkload } from '../../src/workloads/draw-workload.ts';
 
 const DAY = 86_400_000;
 const FULL_RATE = 288;
-const perDay = Number(process.argv[2] ?? 2);
+const perDay = Number(process.argv[2] ?? 1);
 const retention = parseRetention(process.argv[3] ?? 'compact');
 
-const drawn = drawWorkload({ kind: 'applications', seed: 1, applications: 320, nodes: 400, locations: 5 });
+const drawn = drawWorkload({ kind: 'applications', seed: 1, applications: 545, nodes: 680, locations: 5 });
 if ('errors' in drawn) throw new Error(JSON.stringify(drawn.errors));
 const { snapshot } = drawn;
 const solver = createSolver(createEngine(loadHighsNode));

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { unescape } from 'node:querystring';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { stripVTControlCharacters } from 'node:util';
+import { decode } from '../../src/input/bytes.ts';
 import { Failure, unreachable } from '../terminal/failure.ts';
 
 /** Prometheus' own query timeout. It covers all attempts together. */
@@ -90,7 +91,7 @@ async function get(
 function configuredHeaders(): Record<string, string> {
   const { RESTOW_PROMETHEUS_HEADERS: inline = '', RESTOW_PROMETHEUS_HEADERS_FILE: file } = process.env;
   return {
-    ...(file && parseHeaders(readFileSync(file, 'utf8'), file)),
+    ...(file && parseHeaders(decode(readFileSync(file)), file)),
     ...parseHeaders(inline, 'RESTOW_PROMETHEUS_HEADERS'),
   };
 }

@@ -69,15 +69,19 @@ export async function* streamBytes(
     throw unsupported('Content-Encoding must be gzip or identity.');
   if (Number(headers.get('Content-Length')) > limit) throw tooLarge(limit, advice);
   if (body === null) return;
+  const stream = coding === 'gzip' ? body.pipeThrough(new DecompressionStream('gzip')) : body;
   let length = 0;
   try {
-    for await (const piece of coding === 'gzip' ? body.pipeThrough(new DecompressionStream('gzip')) : body) {
+    for await (const piece of stream.values({ preventCancel: true })) {
       length += piece.byteLength;
       if (length > limit) throw tooLarge(limit, advice);
       yield piece;
     }
   } catch (error) {
     throw coding === 'gzip' && !(error instanceof RequestProblem) ? notJson('The body is not gzip.') : error;
+  } finally {
+    // Not awaited: canceling a cloned body settles only when the original is canceled, too.
+    stream.cancel().catch(() => undefined);
   }
 }
 

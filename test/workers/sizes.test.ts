@@ -48,3 +48,12 @@ test('a snapshot with hundreds of conversion warnings stays valid', () => {
     new Set(warnings.map(({ code }) => code)),
   );
 });
+
+test('an oversized stream with an idempotency key is refused', async () => {
+  const request = largeDump(1_000);
+  const response = await startApp().app.request('/v1/jobs', {
+    ...request,
+    headers: { ...request.headers, 'Idempotency-Key': 'a' },
+  });
+  expect(response.status).toBe(413);
+});
