@@ -8,7 +8,7 @@ export const OPENAPI_FILE = join(import.meta.dirname, '../openapi/openapi.json')
 export function sdkDocument(adapt: (schema: Schema) => void = () => undefined): Document {
   const document: Document = JSON.parse(readFileSync(OPENAPI_FILE, 'utf8'));
   for (const schema of reachable(document)) {
-    if (schema['x-types']) schema.type = schema['x-types'] as string[];
+    if (schema['x-types']) Object.assign(schema, { type: schema['x-types'], $ref: undefined });
     // These generators ignore unknown fields anyway, and closed types catch misspelled ones.
     if (schema.properties && schema.additionalProperties === true) delete schema.additionalProperties;
     delete schema['x-enum-varnames'];

@@ -38,9 +38,9 @@ async function solve(kind: 'plans' | 'jobs', body: string): Promise<void> {
 
 await probe(sleep(3_000));
 const phases: Record<string, number[]> = { idle: [], plans: [], jobs: [] };
-for (const [round, kind] of (['plans', 'jobs', 'plans', 'jobs'] as const).entries()) {
-  const body = JSON.stringify({ ...questionOf(4 * round + 3, false), options: { workLimit: 10_000_000 } });
-  phases['idle'].push(...(await probe(sleep(4_000))));
+for (const [round, kind] of (['plans', 'jobs'] as const).entries()) {
+  const body = JSON.stringify({ ...questionOf(4 * round + 3, false), options: { workLimit: 5_000_000 } });
+  phases['idle'].push(...(await probe(sleep(10_000))));
   phases[kind].push(...(await probe(solve(kind, body))));
 }
 await server.stop();

@@ -6,6 +6,8 @@ declare module 'vitest' {
   interface ProvidedContext {
     /** Base of the receiver's addresses. */
     receiver: string;
+    /** RESTOW_LONG, which a test in workerd cannot read. */
+    allOperations: boolean;
   }
 }
 
@@ -38,6 +40,7 @@ export async function setup(project: TestProject): Promise<() => void> {
   await once(server, 'listening');
   const address = server.address();
   if (address === null || typeof address === 'string') throw new Error('no TCP port');
+  project.provide('allOperations', Boolean(process.env['RESTOW_LONG']));
   project.provide('receiver', `http://127.0.0.1:${address.port}`);
   return () => {
     server.closeAllConnections();

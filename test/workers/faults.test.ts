@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, inject, test } from 'vitest';
 import type { ExampleRequest } from '../api/example-requests.ts';
 import { endJobs } from './end-jobs.ts';
 import { CUT_OFF, guarded, learnIds, startAsking, type Things } from './example-requests.ts';
@@ -43,7 +43,12 @@ async function makeWorlds(): Promise<Map<string, World>> {
   return made;
 }
 
-test.each(guarded.map((request) => [request.operationId, request] as const))(
+/** Every operation in a long run. Otherwise those with an idempotency key, and every fifth of the others. */
+const sampled = guarded.filter(
+  ({ takes }, index) => inject('allOperations') || takes.includes('Idempotency-Key') || index % 5 === 0,
+);
+
+test.each(sampled.map((request) => [request.operationId, request] as const))(
   '%s says when to come again, and then does once what it was asked',
   async (operationId, request) => {
     worlds ??= makeWorlds();

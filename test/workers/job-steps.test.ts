@@ -20,13 +20,14 @@ import { failingAt } from './failing-db.ts';
 
 const store = openStore(env.DB, 'acme');
 const snapshot = boutique as Snapshot;
-const question = { snapshot, options: {} };
+// One engine keeps the number of steps small, whatever `auto` chooses.
+const question: Question = { snapshot, options: { strategy: 'exact' } };
 const first: StepMessage = { tenant: 'acme', job: 'job_1', step: 0 };
 
 /** The answer to the question, without jobs. */
 let answer = '';
 beforeAll(async () => {
-  answer = JSON.stringify((await solve(snapshot, {}, engine, 'v1')).plan);
+  answer = JSON.stringify((await solve(snapshot, question.options, engine, 'v1')).plan);
 });
 
 /** Makes the job, and somebody who works on it by a clock of his own. */
@@ -223,7 +224,7 @@ describe('a new version of the solver', () => {
     };
     await finish(newer, second);
     expect([states[0], before !== null]).toEqual([undefined, true]);
-    const { plan } = await solve(snapshot, {}, engine, 'v2');
+    const { plan } = await solve(snapshot, question.options, engine, 'v2');
     expect(await jobText(store, 'job_1', 'plan')).toBe(JSON.stringify(plan));
     await expectOneEnd('succeeded');
   });

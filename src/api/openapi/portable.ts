@@ -21,6 +21,7 @@ export function portable(exact: object): Document {
   // Without an explicit `true`, some generators reject fields that a later version adds.
   for (const schema of receivedSchemas(document)) if (schema.properties) schema.additionalProperties = true;
   nameEnumConstants(document);
+  for (const schema of reachable(document)) typeOptionalScalars(document, schema);
   const { Key, Ticket, Replicas } = document.components.schemas;
   // ogen gives these names to the security schemes.
   Key['x-ogen-name'] = 'APIKey';
@@ -28,6 +29,7 @@ export function portable(exact: object): Document {
   // Java does not compile with a map in `anyOf`. No value is both a map and a list, so `oneOf` means the same.
   Replicas.oneOf = Replicas.anyOf ?? [];
   delete Replicas.anyOf;
+  delete document.components.schemas['HealthyShare'];
   return document;
 }
 
@@ -57,6 +59,23 @@ function patternDiscriminator(document: Document, { discriminator, oneOf = [] }:
   for (const member of oneOf) {
     const tag = resolve(document, member).properties?.[discriminator.propertyName];
     if (tag?.enum) tag['pattern'] = `^(${tag.enum.join('|')})$`;
+  }
+}
+
+/**
+ * Generators mishandle an untyped field that is unset: ogen writes invalid JSON if its schema is named, and
+ * openapi-generator's Python `from_dict` turns it into null. So optional fields get a named union.
+ * A node's price is nearly always set, and stays plain.
+ */
+function typeOptionalScalars(document: Document, { properties = {}, required = [] }: Schema): void {
+  for (const [name, property] of Object.entries(properties)) {
+    const { $ref: _, ...inline } = { ...resolve(document, property), ...property };
+    const types = inline['x-types'] as string[] | undefined;
+    if (!types || required.includes(name)) continue;
+    const union = types.includes('integer') ? 'StringOrInteger' : 'StringOrNumber';
+    document.components.schemas[union] ??= { anyOf: types.map((type) => ({ type })) };
+    properties[name] =
+      name === 'pricePerHour' ? inline : { ...inline, $ref: `#/components/schemas/${union}` };
   }
 }
 

@@ -4,6 +4,7 @@ export interface Schema {
   type?: string | string[];
   description?: string;
   enum?: string[];
+  required?: string[];
   properties?: Record<string, Schema>;
   additionalProperties?: Schema | boolean;
   items?: Schema;

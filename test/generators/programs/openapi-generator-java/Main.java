@@ -9,6 +9,8 @@ public class Main {
     client.setBearerToken(System.getenv("RESTOW_KEY"));
     var request = PlanRequest.fromJson(System.getenv("REQUEST"));
     request.getSnapshot().getNodes().get(0).setPricePerHour("10.5");
+    // This generator sends unset lists as empty ones, and an empty target is still a target.
+    request.getOptions().setTarget(null);
     var plan = new PlansApi(client).createPlan(request);
     var jobs = new JobsApi(client);
     var id = jobs.createJob(request, null, null).getId();
