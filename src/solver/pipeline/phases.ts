@@ -18,8 +18,9 @@ import { gapOf, initialState, offer, raiseBounds, type State } from './state.ts'
 const SMALL_GAP = 0.002;
 const LARGE_GAP = 0.02;
 const HUGE_GAP = 0.04;
-/** Groups up to which the heuristic and the search take next to no time. */
+/** Sizes up to which the heuristic and the search take next to no time. */
 const FEW_GROUPS = 1000;
+const FEW_NODES = 300;
 const LONGEST_SLOT = 2_000_000;
 /** A proof that is unlikely to finish is still tried, briefly, for so few replicas. */
 const SHORT_PROOF = { replicas: 70, work: 1_500_000 };
@@ -101,7 +102,7 @@ const packAgain: Phase = {
 const localSearch = (isWarm: boolean): Phase => ({
   isWanted({ problem }, state) {
     if (isWarm) return weighsPlaces(problem) || problem.repair !== undefined;
-    return problem.groups <= FEW_GROUPS || needsFallback(problem, state);
+    return (problem.groups <= FEW_GROUPS && problem.nodes <= FEW_NODES) || needsFallback(problem, state);
   },
   stage(context, state) {
     const { problem } = context;
