@@ -181,7 +181,7 @@ function returnable({ returnable, cost }: Plan): string[] {
   const prices = returnable.map(({ node, pricePerHour }) => {
     return `  ${node}  ${pricePerHour === undefined ? 'unknown price' : `${pricePerHour} ${cost.currency}/h`}`;
   });
-  return ['Empty already, can be given back without a move:', ...prices];
+  return ['Already empty, can be removed without a move:', ...prices];
 }
 
 function pending({ wouldFit = [] }: Plan): string[] {

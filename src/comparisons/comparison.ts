@@ -18,12 +18,12 @@ export const PlansToCompare = z
   .meta({
     id: 'PlansToCompare',
     description:
-      'Two plans for one snapshot. The slots with their moves are enough. With `options` both are held to these. Without, each is held to those that it echoes; one that echoes none to those of the first, or else the defaults.',
+      'Two plans for one snapshot; slots and moves suffice. `options` applies to both. Otherwise each plan uses its own options, then those of the first plan, then the defaults.',
   });
 
 export const SnapshotsToCompare = z
   .strictObject({ kind: z.literal('snapshots'), first: Snapshot, second: Snapshot })
-  .meta({ id: 'SnapshotsToCompare', description: 'Two snapshots: before and after, or two that might be.' });
+  .meta({ id: 'SnapshotsToCompare', description: 'Two snapshots, such as before and after a change.' });
 
 export const ComparisonRequest = z
   .discriminatedUnion('kind', [PlansToCompare, SnapshotsToCompare])
@@ -37,7 +37,7 @@ const Difference = z
   .meta({
     id: 'ComparedNumbers',
     description:
-      'Second less first. `pricePerHour` is exact, and absent where the currencies differ. `counts` has moves, slots, downtime and nodes in use, or nodes, workloads and replicas.',
+      'Second minus first. `pricePerHour` is absent if the currencies differ. `counts` has moves, slots, downtime and nodes in use, or nodes, workloads and replicas.',
   });
 
 const PlanSide = z
@@ -78,7 +78,7 @@ const MoveDifference = z
 
 const RuleDifferences = z
   .strictObject({
-    onlyFirst: z.array(Violation).describe('What only the first breaks, or breaks by another amount.'),
+    onlyFirst: z.array(Violation).describe('Violations that only the first has, or has by another amount.'),
     onlySecond: z.array(Violation),
   })
   .meta({
@@ -137,7 +137,7 @@ export const SnapshotComparison = z
     second: SnapshotSide,
     difference: Difference,
     nodes: Things,
-    workloads: Things.describe('Without where their replicas run: that is in `replicas`.'),
+    workloads: Things.describe('Placement changes are listed in `replicas`.'),
     replicas: z
       .array(
         z
@@ -148,8 +148,10 @@ export const SnapshotComparison = z
           })
           .meta({ id: 'ComparedReplicas' }),
       )
-      .describe('Workloads of both with other numbers of replicas on some node; only these nodes.'),
-    others: z.array(FieldDifference).describe('Latency, calls and what else is no node and no workload.'),
+      .describe('Workloads whose replica counts differ, with the nodes concerned.'),
+    others: z
+      .array(FieldDifference)
+      .describe('Changes outside nodes and workloads, such as latency and calls.'),
     rules: RuleDifferences,
   })
   .meta({ id: 'SnapshotComparison' });

@@ -11,7 +11,7 @@ const BandwidthPair = z
 
 const Uplink = z.strictObject({ node: NodeName, megabitsPerSecond: MegabitsPerSecond }).meta({
   id: 'Uplink',
-  description: 'How much a node sends to all others together, and how much it receives.',
+  description: 'Total bandwidth of a node, in each direction.',
 });
 
 export const Bandwidth = z
@@ -20,12 +20,12 @@ export const Bandwidth = z
       .array(BandwidthPair)
       .meta({ maxItems: LIMITS.bandwidthPairs })
       .optional()
-      .describe('From one node to another. What is not given is not limited.'),
+      .describe('Bandwidth between two nodes. An unlisted pair is unlimited.'),
     uplinks: z.array(Uplink).meta({ maxItems: LIMITS.nodes }).optional(),
   })
   .meta({
     id: 'Bandwidth',
-    description: 'What the network carries. The traffic is that of `calls` with `stress`.',
+    description: 'Bandwidth limits for the traffic of `calls` with `stress`.',
   });
 export type Bandwidth = z.infer<typeof Bandwidth>;
 

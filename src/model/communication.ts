@@ -15,7 +15,7 @@ const Bytes = z
 export const Communication = z.strictObject({ before: Bytes, after: Bytes }).meta({
   id: 'Communication',
   description:
-    'Communication cost, now and in the end: Σ stress × round trip over all calls with stress, spread evenly over pairs of replicas. In bytes that are on their way at a time. An unknown latency counts as the longest that is known; where none is known there is no such cost.',
+    'Bytes in flight before and after: stress × round trip, summed over calls and averaged over pairs of replicas. An unknown latency counts as the longest known one. Absent if no latency is known.',
 });
 export type Communication = z.infer<typeof Communication>;
 

@@ -26,10 +26,10 @@ export const Quota = z
     namespace: PlainName.optional().describe('Default "default".'),
     name: PlainName,
     hard: QuotaAmounts.describe(
-      'Most that all replicas of the namespace may request together: `requests.cpu` (or `cpu`), `requests.memory`, `pods`, `requests.nvidia.com/gpu`, …; or be limited to: `limits.cpu`, `limits.memory`, `limits.ephemeral-storage`.',
+      'Hard limits of the namespace, such as `requests.cpu` (or `cpu`), `requests.memory`, `pods`, `requests.nvidia.com/gpu`, `limits.cpu`, `limits.memory` and `limits.ephemeral-storage`.',
     ),
     used: QuotaAmounts.optional().describe(
-      'What is requested now. Of what is not given, the sum over the replicas of the namespace.',
+      'Current usage. Default: the sum over the replicas of the namespace.',
     ),
   })
   .meta({ id: 'Quota', description: 'A ResourceQuota: while old and new copies coexist, both count.' });
@@ -53,7 +53,7 @@ export const DisruptionBudget = z
       .array(WorkloadRef)
       .meta({ maxItems: LIMITS.workloads })
       .describe(
-        'The workloads whose replicas it covers, of its namespace, which need not be named again. Two budgets over one replica forbid every move of it.',
+        'Covered workloads; the namespace may be omitted. A replica covered by two budgets cannot move.',
       ),
     minAvailable: HealthyShare.optional(),
     maxUnavailable: HealthyShare.optional(),
@@ -70,7 +70,7 @@ export const DisruptionBudget = z
       .min(0)
       .max(LIMITS.replicas)
       .optional()
-      .describe('Replicas that the covered workloads want. Default: as many as run.'),
+      .describe('Desired replicas of the covered workloads. Default: the running replicas.'),
   })
   .meta({
     id: 'DisruptionBudget',

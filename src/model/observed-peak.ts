@@ -8,6 +8,6 @@ export const ObservedPeak = z.record(ResourceName, Quantity).meta({
   id: 'ObservedPeak',
   maxProperties: LIMITS.resources,
   description:
-    'The most that one replica was seen to use, per resource. Where a replica arrives, the peaks of all copies together, or what they request where that is more, must fit the node.',
+    'Observed peak usage of one replica. Where a replica arrives, the sum of max(request, peak) over all copies must fit the node.',
 });
 export type ObservedPeak = z.infer<typeof ObservedPeak>;

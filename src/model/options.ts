@@ -61,13 +61,13 @@ export const Options = z
       .min(0)
       .max(1_000_000)
       .optional()
-      .describe('Most slots a plan may have. Default: as many as there are movable replicas.'),
+      .describe('Maximum number of slots. Default: the number of movable replicas.'),
     maxMoves: z
       .int()
       .min(0)
       .max(1_000_000)
       .optional()
-      .describe('Most moves a plan may have. Default: as many as there are movable replicas.'),
+      .describe('Maximum number of moves. Default: the number of movable replicas.'),
     latencyIn: z
       .enum(LATENCY_MODES)
       .optional()
@@ -81,7 +81,7 @@ export const Options = z
       .max(MAX_WORK_LIMIT)
       .optional()
       .describe(
-        'Work units, about a microsecond of one core each, after which the best plan so far is the answer. The last piece of work is finished: with large deployments it may take several million units.',
+        'Work units, roughly a microsecond each, after which the best plan is returned. At the default of 20 million, `auto` ends early when progress stalls. Other strategies finish their current step, which can take millions of units.',
       ),
     include: Inclusion.optional(),
     exclude: Exclusion.optional(),
@@ -89,16 +89,14 @@ export const Options = z
       .boolean()
       .optional()
       .describe(
-        'Whether workloads of mode `recreate` may move, each of their replicas being down once. Default false: they stay.',
+        'Allow workloads of mode `recreate` to move. Each moved replica is briefly down. Default false.',
       ),
     maxDowntime: z
       .int()
       .min(0)
       .max(1_000_000)
       .optional()
-      .describe(
-        'Most replicas of a plan that may be down once, with `allowRecreate`. Default: as many as there are.',
-      ),
+      .describe('Maximum number of `recreate` moves, with `allowRecreate`. Default: no limit.'),
     ...choices,
     keepSpread: z
       .boolean()
@@ -109,7 +107,7 @@ export const Options = z
     savingCurve: z
       .boolean()
       .optional()
-      .describe('Whether the plan says what parts of it save, as `savingCurve`. Default false.'),
+      .describe('Report what parts of the plan save, in `savingCurve`. Default false.'),
   })
   .meta({ id: 'Options' });
 export type Options = z.infer<typeof Options>;

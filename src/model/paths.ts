@@ -11,7 +11,7 @@ export const LatencyPath = z
       .meta({ minItems: 2, maxItems: LIMITS.pathWorkloads })
       .describe('From the first caller to the last callee. They need not be in `calls`.'),
     maxLatencyMicroseconds: Microseconds.describe(
-      'What the latencies along the path may add up to, in the measure of `latency`, whichever replicas a request goes through.',
+      'Limit on the summed latency along the path through any replicas, in the measure of `latency`.',
     ),
   })
   .meta({ id: 'LatencyPath' });

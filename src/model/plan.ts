@@ -34,7 +34,7 @@ export const PeakUse = z
   .meta({
     id: 'PeakUse',
     description:
-      'The fullest node of a resource during a slot: highest used / allocatable, both copies counted, 0 / 0 being 0 and a use of what the node does not have above all; of equal ones the first by name.',
+      'The node with the highest utilization of a resource during a slot, counting old and new copies. Ties go to the first name.',
   });
 export type PeakUse = z.infer<typeof PeakUse>;
 
@@ -44,18 +44,12 @@ export const Slot = z
       .array(Move)
       .meta({ maxItems: LIMITS.moves })
       .describe('Moves that run together. The next slot starts when all are done.'),
-    emptied: z
-      .array(z.string())
-      .describe(
-        'Nodes that host something before this slot and nothing from its end to the end of the plan, sorted by name.',
-      ),
+    emptied: z.array(z.string()).describe('Nodes that this slot empties for good, sorted by name.'),
     cost: Amount.describe(
       'Price per hour of the nodes in use after the slot: what you pay if you stop here.',
     ),
-    peakCost: Amount.describe(
-      'Price per hour of the nodes that host any copy during the slot, those that are left in it included.',
-    ),
-    downtime: z.int().describe('Replicas that are down once in the slot: its moves of mode `recreate`.'),
+    peakCost: Amount.describe('Price per hour of all nodes that host an old or new copy during the slot.'),
+    downtime: z.int().describe('Number of `recreate` moves in the slot.'),
     peakUse: z
       .array(PeakUse)
       .describe('One per resource that replicas request and some node limits, sorted by resource.'),
@@ -148,9 +142,7 @@ export const Unreached = z
     rule: z
       .enum(RULES)
       .optional()
-      .describe(
-        'What one more slot would break in which one of them goes. Absent where it would break nothing and yet no order of moves was found, and beyond the first thousands.',
-      ),
+      .describe('The rule that blocks the move. Absent if no single rule does, or if the list is very long.'),
     message: z.string(),
   })
   .meta({ id: 'Unreached' });
@@ -162,11 +154,11 @@ export const PendingPlace = z
 
 export const Plan = z
   .strictObject({
-    status: z.enum(STATUSES).describe('What we have: proved optimal within the echoed options, or feasible.'),
+    status: z.enum(STATUSES).describe('Whether the plan is proved optimal within the echoed options.'),
     stoppedBy: z.enum(STOPPED_BY).describe('Why the search stopped.'),
     strategy: z.string().describe('The strategy that ran.'),
     options: ResolvedOptionsEcho,
-    binding: z.array(z.string()).describe('Options that may keep the answer from being cheaper.'),
+    binding: z.array(z.string()).describe('Options that may prevent a better plan.'),
     slots: z.array(Slot),
     cost: z
       .strictObject({
@@ -191,7 +183,7 @@ export const Plan = z
           .meta({
             id: 'PreferenceCosts',
             description:
-              'With the option `preferencePrice`: what all preferences that are not kept cost per hour, now and in the end. Nobody is billed for it.',
+              'With `preferencePrice`: the hourly cost of missed preferences, before and after. Not part of the bill.',
           })
           .optional(),
         communication: z
@@ -199,17 +191,17 @@ export const Plan = z
           .meta({
             id: 'CommunicationCosts',
             description:
-              'With the option `communicationPrice`: what the bytes between replicas cost per hour, now and in the end. Nobody is billed for it.',
+              'With `communicationPrice`: the hourly cost of traffic, before and after. Not part of the bill.',
           })
           .optional(),
         levels: z
           .array(Level)
           .describe(
-            'One level for `weighted`; price, moves and slots for `lexicographic`, and `preferences` and `communication` after the price where they weigh something. With the options `drain` and `repair`, first how much of what they demand is left (`unmet`); the other levels then compare plans that leave no more.',
+            'One level for `weighted`. For `lexicographic`: price, preferences and communication if priced, moves, slots. `drain` and `repair` add `unmet` first; later bounds then hold for plans that leave no more unmet.',
           ),
       })
       .meta({ id: 'Score' }),
-    downtime: z.int().describe('Replicas that are down once, while they move: moves of mode `recreate`.'),
+    downtime: z.int().describe('Number of `recreate` moves.'),
     calls: z.strictObject({ limited: z.int(), keptBefore: z.int(), keptAfter: z.int() }).meta({
       id: 'LatencyKept',
       description: 'Calls with a latency limit, and how many keep it everywhere (unknown is not kept).',
@@ -234,34 +226,32 @@ export const Plan = z
       .array(Violation)
       .optional()
       .describe(
-        'With the option `drain`: nodes that the plan does not empty, with the replicas left as excess. With the option `repair`: what stays broken. That no plan leaves less is proved where the bound of the level `unmet` says so.',
+        'Nodes of `drain` that are not emptied, and violations that `repair` leaves. The objective level `unmet` bounds their number.',
       ),
     unreached: z
       .array(Unreached)
       .optional()
       .describe(
-        'With the strategy `target`, and with policies: the part of the placement they aim at that the plan does not reach, sorted by workload and nodes.',
+        'With `target` or a policy: the moves that could not be scheduled, sorted by workload and nodes.',
       ),
     wouldFit: z
       .array(PendingPlace)
       .optional()
       .describe(
-        'Where the snapshot has `pending` replicas: the workloads of which one would find a place once the plan is done, each by itself, and the first node by name that would take it. No plan depends on it.',
+        'Workloads of which one pending replica would fit after the plan, each with the first such node by name.',
       ),
     warnings: z.array(Warning),
     assumptions: Assumptions.optional(),
     violations: z
       .array(Violation)
       .optional()
-      .describe(
-        'Rules that the plan of a baseline breaks; its status is then `infeasible`. Any other plan breaks none.',
-      ),
+      .describe('Rules that a baseline strategy breaks. The status is then `infeasible`.'),
     savingCurve: z
       .array(CurvePoint)
       .meta({ maxItems: LIMITS.curvePoints })
       .optional()
       .describe(
-        'With the option `savingCurve`: ever larger parts of the plan, each cheaper than the ones before, from staying on. Not the optimum for each number of moves.',
+        'With `savingCurve`: growing parts of the plan, each cheaper than the last. Not the optimum for each number of moves.',
       ),
     work: z.int().describe('Work units spent.'),
     snapshotDigest: z.string().describe('SHA-256 of the canonical snapshot.'),

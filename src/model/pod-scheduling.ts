@@ -24,7 +24,8 @@ export const LabelSelector = z
   })
   .meta({
     id: 'LabelSelector',
-    description: 'About labels of workloads. All of it holds; an empty one matches every workload.',
+    description:
+      'Selects workloads by label. All requirements must hold. An empty selector matches every workload.',
   });
 export type LabelSelector = z.infer<typeof LabelSelector>;
 
@@ -68,7 +69,7 @@ export const PodAffinity = z
       .array(WeightedPodAffinityTerm)
       .meta({ maxItems: LIMITS.selectorTerms })
       .optional()
-      .describe('Never stops a move; weighs something with the option `preferencePrice`.'),
+      .describe('A soft constraint, priced by `preferencePrice`.'),
   })
   .meta({ id: 'PodAffinity' });
 
@@ -81,9 +82,7 @@ export const TopologySpreadConstraint = z
     topologyKey: TopologyKey,
     whenUnsatisfiable: z
       .enum(UNSATISFIABLE)
-      .describe(
-        '`ScheduleAnyway` never stops a move; it weighs something with the option `preferencePrice`.',
-      ),
+      .describe('`ScheduleAnyway` is a soft constraint, priced by `preferencePrice`.'),
     labelSelector: LabelSelector.optional().describe(
       'Workloads of the same namespace whose replicas are counted. Absent or empty: none, as in kube-scheduler.',
     ),

@@ -33,7 +33,7 @@ export const ResolvedOptionsEcho = z
       })
       .meta({
         id: 'ResolvedExclusion',
-        description: 'All that takes no part, also what `include` leaves out. Sorted by name, each once.',
+        description: 'All excluded nodes and workloads, including those outside `include`. Sorted by name.',
       }),
     allowRecreate: z.boolean(),
     maxDowntime: z.int(),
@@ -56,4 +56,4 @@ export const ResolvedOptionsEcho = z
     bandwidthHeadroom: z.int().optional(),
     target: Target.optional(),
   })
-  .meta({ id: 'ResolvedOptions', description: 'The options in force: what is not in force is left out.' });
+  .meta({ id: 'ResolvedOptions', description: 'The options in force, with defaults filled in.' });

@@ -16,7 +16,7 @@ export const Taint = z
   .meta({
     id: 'Taint',
     description:
-      'Keeps replicas away that do not tolerate it. `PreferNoSchedule` never stops a move; it weighs something with the option `preferencePrice`.',
+      'Repels replicas that do not tolerate it. `PreferNoSchedule` is a soft constraint, priced by `preferencePrice`.',
   });
 export type Taint = z.infer<typeof Taint>;
 
@@ -47,7 +47,7 @@ export const HostPort = z
   })
   .meta({
     id: 'HostPort',
-    description: 'A port of the node itself: two copies that take the same one exclude each other.',
+    description: 'A host port. Two copies with the same port cannot share a node.',
   });
 export type HostPort = z.infer<typeof HostPort>;
 
@@ -89,7 +89,7 @@ export const NodeAffinity = z
       .array(PreferredSchedulingTerm)
       .meta({ maxItems: LIMITS.selectorTerms })
       .optional()
-      .describe('Never stops a move; weighs something with the option `preferencePrice`.'),
+      .describe('A soft constraint, priced by `preferencePrice`.'),
   })
   .meta({ id: 'NodeAffinity' });
 

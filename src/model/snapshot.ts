@@ -39,7 +39,7 @@ export const Node = z
       .record(ResourceName, Quantity)
       .meta({ maxProperties: LIMITS.resources })
       .describe(
-        'What replicas may use, per resource: Kubernetes status.allocatable, less what comes and goes with the node (DaemonSets). A resource not named is 0, but for `pods`: not named, it has no limit.',
+        'Kubernetes status.allocatable, less DaemonSet requests. An unlisted resource is 0, except `pods`, which is then unlimited.',
       ),
     billedWhenEmpty: z
       .boolean()
@@ -68,13 +68,8 @@ export const Node = z
     unschedulable: z
       .boolean()
       .optional()
-      .describe('Cordoned, or about to go: replicas may leave, none may arrive. Default false.'),
-    ready: z
-      .boolean()
-      .optional()
-      .describe(
-        'false: the node does not answer, so nothing may leave or arrive, and emptying it is no option. Default true.',
-      ),
+      .describe('Cordoned or terminating: replicas may leave but not arrive. Default false.'),
+    ready: z.boolean().optional().describe('If false, no replica leaves or arrives. Default true.'),
   })
   .meta({ id: 'Node' });
 export type Node = z.infer<typeof Node>;
@@ -90,34 +85,29 @@ const MovableReason = z
   .string()
   .min(1)
   .max(200)
-  .describe(
-    'Why it may not move, in words: no rule, only quoted in reasons. Without `movable: false` it says nothing.',
-  );
+  .describe('Why it is pinned, with `movable: false`. Only quoted in explanations.');
 
 export const PlacedReplica = z
   .strictObject({
     node: NodeName,
     name: PlainName.optional(),
-    movable: z
-      .boolean()
-      .optional()
-      .describe('false: this one stays, whatever the workload says. Default true.'),
+    movable: z.boolean().optional().describe('If false, this replica is pinned. Default true.'),
     movableReason: MovableReason.optional(),
     requests: z
       .record(ResourceName, Quantity)
       .meta({ maxProperties: LIMITS.resources })
       .optional()
       .describe(
-        'What this one requests where it runs, in place of what the workload says: a pod that runs may differ from its template. Once moved, it requests what the workload says.',
+        'Current requests of this replica, if they differ from the template. After a move, the requests of the workload apply.',
       ),
     peak: ObservedPeak.optional().describe(
-      'Observed peak use of this one, in place of what the workload says of these resources. Once moved, the highest peak of its workload counts.',
+      'Observed peak usage of this replica. After a move, the highest peak of its workload applies.',
     ),
     volumes: z
       .array(Volume)
       .meta({ maxItems: LIMITS.volumes })
       .optional()
-      .describe('Of this one alone, as replicas of a StatefulSet have.'),
+      .describe('Volumes of this replica alone, as in a StatefulSet.'),
   })
   .meta({ id: 'PlacedReplica' });
 export type PlacedReplica = z.infer<typeof PlacedReplica>;
@@ -132,14 +122,12 @@ export const Workload = z
     requests: z
       .record(ResourceName, Quantity)
       .meta({ maxProperties: LIMITS.resources })
-      .describe('What one replica requests. A resource not named is 0, but for `pods`, which is 1.'),
+      .describe('Requests of one replica. An unlisted resource is 0, except `pods`, which is 1.'),
     limits: z
       .record(ResourceName, Quantity)
       .meta({ maxProperties: LIMITS.resources })
       .optional()
-      .describe(
-        'What one replica is limited to, for quotas on `limits.cpu` and the like: nothing else looks at it.',
-      ),
+      .describe('Limits of one replica. Used only for quotas such as `limits.cpu`.'),
     replicas: z
       .union([ReplicaCounts, ReplicaList])
       .describe(
@@ -147,11 +135,9 @@ export const Workload = z
       )
       .meta({ id: 'Replicas' }),
     pending: ReplicaCount.optional().describe(
-      'Replicas that run nowhere yet. They count in no rule and hold no plan back; `wouldFit` of a plan says whether one would find a place once it is done. Default 0.',
+      'Unscheduled replicas. They do not affect the plan; `wouldFit` reports whether one would fit afterwards. Default 0.',
     ),
-    peak: ObservedPeak.optional().describe(
-      'Observed peak use of each of its replicas that says nothing else. Absent: they count as what they request.',
-    ),
+    peak: ObservedPeak.optional().describe('Observed peak usage per replica. Default: the requests.'),
     movable: z.boolean().optional().describe('Whether a plan may move its replicas. Default true.'),
     movableReason: MovableReason.optional(),
     mode: z
@@ -168,7 +154,7 @@ export const Workload = z
       .describe(
         'Priority of its pods; the option `ignorePriorityBelow` makes placeholders of low ones. Default 0.',
       ),
-    labels: Labels.optional().describe('Of its replicas, by which other workloads select them.'),
+    labels: Labels.optional().describe('Pod labels, matched by selectors.'),
     spot: Spot.optional(),
     nodeSelector: z
       .record(LabelKey, LabelValue)
@@ -181,7 +167,7 @@ export const Workload = z
       .array(Volume)
       .meta({ maxItems: LIMITS.volumes })
       .optional()
-      .describe('Of every replica. One of a single user rules out old and new copies together.'),
+      .describe('Volumes of every replica. A ReadWriteOnce volume rules out surge moves.'),
     hostPorts: z.array(HostPort).meta({ maxItems: LIMITS.hostPorts }).optional(),
     topologySpreadConstraints: z
       .array(TopologySpreadConstraint)

@@ -8,12 +8,12 @@ export const CAPACITY_TYPES = ['on-demand', 'spot', 'reserved'] as const;
 export const Spot = z
   .strictObject({
     maxShare: Share.optional().describe(
-      'Most of its replicas that may be on spot nodes; a percentage is rounded down. Default: all.',
+      'Maximum replicas on spot nodes. A percentage rounds down. Default: all.',
     ),
   })
   .meta({
     id: 'Spot',
-    description: 'That replicas may arrive on nodes of capacity type `spot`. Absent: they do not.',
+    description: 'If present, replicas may move to spot nodes.',
   });
 export type Spot = z.infer<typeof Spot>;
 

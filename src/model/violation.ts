@@ -60,9 +60,7 @@ export const Violation = z
       ),
     excess: z
       .string()
-      .describe(
-        'By how much: an exact amount in the unit of the rule, `unknown` for a latency that is, or "1".',
-      ),
+      .describe('The excess in the unit of the rule, `unknown` for an unknown latency, or "1".'),
     message: z.string(),
   })
   .meta({ id: 'Violation' });

@@ -24,7 +24,7 @@ export const ReasonsRequest = z
       .array(NodeName)
       .meta({ maxItems: LIMITS.nodes })
       .optional()
-      .describe('Nodes that are all to be emptied, whatever it costs: `demand` says what stops that.'),
+      .describe('Nodes to empty together. `demand` in the response says what prevents it.'),
   })
   .meta({ id: 'ReasonsRequest' });
 export type ReasonsRequest = z.infer<typeof ReasonsRequest>;
@@ -62,7 +62,7 @@ export const Reason = z
       .describe(
         'A rule, as in violations; `saving`: it costs more than it saves; `nowhere`: nothing that can be changed helps.',
       ),
-    subject: z.string().describe('What of the rule: see `docs/guides/explain.md`.'),
+    subject: z.string().describe('The node, workload, call, resource or option concerned.'),
     replicas: z.array(z.string()).optional().describe('The replicas that it is about.'),
     amount: ReasonAmount.optional(),
     message: z.string(),
@@ -73,18 +73,14 @@ export type Reason = z.infer<typeof Reason>;
 const reasonSet = {
   reasons: z
     .array(Reason)
-    .describe(
-      'A smallest set: without all of them it would be so, and not without some. Of several sets the one that is easiest to change.',
-    ),
+    .describe('A minimal set of blocking reasons. Among several sets, the easiest to change.'),
   proved: z
     .boolean()
-    .describe(
-      'Whether that is certain. False where the work ran out: then each reason that is listed stands in the way, but there may be more.',
-    ),
+    .describe('False if the work limit was reached: the listed reasons are certain, but there may be more.'),
   rulesProved: z
     .boolean()
     .describe(
-      'Whether the rules that are listed are certainly a smallest set that stops it. Where only `proved` is false, what is not known is whether it would pay without them.',
+      'Whether the listed rules are proved minimal and complete. If only `proved` is false, it is open whether the move would pay without them.',
     ),
 };
 
@@ -137,7 +133,7 @@ export const Relaxation = z
     rule: Reason.shape.rule,
     subject: Reason.shape.subject,
     saves: z.string().describe('How much less the best plan costs per hour than this one.'),
-    proved: z.boolean().describe('Whether it is exactly that; else at least that.'),
+    proved: z.boolean().describe('Whether the saving is exact. Otherwise it is a lower bound.'),
     message: z.string(),
   })
   .meta({ id: 'Relaxation', description: 'What one step of relaxing a limit saves.' });
@@ -149,8 +145,10 @@ export const Explanation = z
     nodes: z.array(NodeReasons).describe('Sorted by name.'),
     workloads: z.array(WorkloadReasons).describe('Those that have replicas, sorted by name.'),
     demand: DemandReasons.optional(),
-    relaxations: z.array(Relaxation).describe('Limits of which one step saves something, most first.'),
-    untried: z.int().describe('Limits of which a step could not be tried before the work ran out.'),
+    relaxations: z
+      .array(Relaxation)
+      .describe('Limits whose relaxation by one step saves money, largest saving first.'),
+    untried: z.int().describe('Relaxations skipped because the work limit was reached.'),
     work: z.int().describe('Work units spent on the reasons, besides those of the plan.'),
   })
   .meta({ id: 'Explanation', description: 'A plan, and why it does not do more.' });

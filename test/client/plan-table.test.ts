@@ -36,7 +36,7 @@ Slot  Workload   Replicas  From  To  Empties  USD/h after
 1     default/B  B-0       n2    n3           11
 2     default/A  A-0       n1    n2  n1       2
 
-Empty already, can be given back without a move:
+Already empty, can be removed without a move:
   n4  unknown price
 
 Broken at the start:

@@ -7,19 +7,19 @@ import { canonicalShare, countOfShare, Share } from './share.ts';
 export const Budgets = z
   .strictObject({
     nodesPerSlot: Share.optional().describe(
-      'Most nodes that replicas leave in one slot; a percentage is of the nodes in use now.',
+      'Maximum nodes disrupted per slot: a number, or a percentage of the nodes in use.',
     ),
     replicasPerSlot: Share.optional().describe(
-      'Most replicas that move in one slot; a percentage is of the replicas that may move.',
+      'Maximum moves per slot: a number, or a percentage of the movable replicas.',
     ),
     workloadPerSlot: Share.optional().describe(
-      'Most replicas of each workload that move in one slot; a percentage is of its replicas.',
+      'Maximum moves per workload and slot: a number, or a percentage of its replicas.',
     ),
   })
   .meta({
     id: 'Budgets',
     description:
-      'Disruption budgets, per slot: the next slot has them anew. Percentages are rounded up (20 % of 19 nodes are 4). 0 lets nothing move.',
+      'Disruption budgets per slot. Percentages round up: 20% of 19 nodes is 4. 0 forbids all moves.',
   });
 export type Budgets = z.infer<typeof Budgets>;
 

@@ -25,7 +25,7 @@ export const Headroom = z.record(ResourceName, Room).meta({
   id: 'Headroom',
   maxProperties: LIMITS.resources,
   description:
-    'What a node must keep free, per resource, in every slot in which a replica that requests the resource arrives on it. Nodes on which nothing arrives may stay as full as they are.',
+    'Capacity that must stay free on a node whenever a replica that requests the resource arrives there.',
 });
 export type Headroom = z.infer<typeof Headroom>;
 

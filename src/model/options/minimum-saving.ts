@@ -21,13 +21,13 @@ export const MinimumSaving = z
         examples: ['0.5', '5%'],
       })
       .optional()
-      .describe('What a plan with moves saves per hour at least.'),
-    perMove: Money.optional().describe('What it saves per hour at least for each of its moves.'),
+      .describe('Minimum hourly saving of the whole plan.'),
+    perMove: Money.optional().describe('Minimum hourly saving per move.'),
   })
   .meta({
     id: 'MinimumSaving',
     description:
-      'A best plan that saves less is not made: everything stays. This chooses no other plan; what a move must be worth while planning is α.',
+      'If the best plan saves less, an empty plan is returned. To trade saving against moves, use α.',
   });
 export type MinimumSaving = z.infer<typeof MinimumSaving>;
 

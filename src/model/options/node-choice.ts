@@ -9,15 +9,14 @@ const nodes = z.array(NodeName).meta({ maxItems: LIMITS.nodes });
 /** Nodes that are paid for whatever happens. */
 export const Keep = z.strictObject({ nodes }).meta({
   id: 'Keep',
-  description:
-    'Nodes that stay, empty or not: they are paid for whatever happens, before and after, so emptying one saves nothing.',
+  description: 'Nodes that are paid for even when empty. Emptying one saves nothing.',
 });
 
 /** Rule drain. */
 export const Drain = z.strictObject({ nodes }).meta({
   id: 'Drain',
   description:
-    'Nodes to be emptied whatever it saves, for maintenance say. This comes before money: of all plans those that leave the fewest of them in use, of these the cheapest. Nothing arrives on them. What can not be emptied is listed as `unmet`.',
+    'Nodes to empty regardless of cost, such as for maintenance. Nothing arrives on them. Nodes that cannot be emptied are listed in `unmet`.',
 });
 
 export const ResolvedNodes = z

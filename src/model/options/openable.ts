@@ -17,7 +17,7 @@ export const OpenablePool = z
     allocatable: z
       .record(ResourceName, Quantity)
       .meta({ maxProperties: LIMITS.resources })
-      .describe('Of each node, less what its DaemonSets will take.'),
+      .describe('Allocatable resources of each node, less DaemonSet requests.'),
     location: LocationName.optional().describe('Of all of them. Each by itself when absent.'),
     capacityType: z.enum(CAPACITY_TYPES).optional(),
     labels: Labels.optional(),
@@ -25,8 +25,7 @@ export const OpenablePool = z
   })
   .meta({
     id: 'OpenablePool',
-    description:
-      'Nodes that do not exist yet: a plan may open them, at their price, where that saves more elsewhere.',
+    description: 'A pool of new nodes that a plan may open.',
   });
 export type OpenablePool = z.infer<typeof OpenablePool>;
 

@@ -14,12 +14,11 @@ export const Pool = z
       .int()
       .min(0)
       .max(LIMITS.nodes)
-      .describe('Nodes of the pool that host something in the end, at least: or as many as do now.'),
+      .describe('Minimum number of nodes in use at the end, capped at the number in use now.'),
   })
   .meta({
     id: 'Pool',
-    description:
-      'A node pool that can not be smaller than its minimum: emptying one node more saves nothing.',
+    description: 'A node pool with a minimum size.',
   });
 export type Pool = z.infer<typeof Pool>;
 

@@ -2,7 +2,7 @@ import { Money } from '../amounts.ts';
 import { formatMoney, money } from '../decimal.ts';
 
 export const PreferencePrice = Money.describe(
-  'What it costs per hour, in the objective alone, that one replica ends where a preference of weight 1 is not kept. Preferences are what Kubernetes prefers and does not require: preferred affinity, and, with weight 100, taints `PreferNoSchedule` and spread constraints `ScheduleAnyway`. Default: they weigh nothing.',
+  'Hourly price per replica and unit of weight of a missed preference. Covers preferred affinity and, with weight 100, `PreferNoSchedule` and `ScheduleAnyway`. Affects the objective, not the bill. Default: none.',
 );
 
 /** Undefined where preferences weigh nothing. */

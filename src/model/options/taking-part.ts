@@ -16,7 +16,8 @@ export const Exclusion = z
   })
   .meta({
     id: 'Exclusion',
-    description: 'What takes no part in the plan. It counts, and is paid for, as it is.',
+    description:
+      'Nodes and workloads that the plan leaves unchanged. They still use capacity and cost money.',
   });
 
 export const Inclusion = z
@@ -29,7 +30,7 @@ export const Inclusion = z
   .meta({
     id: 'Inclusion',
     description:
-      'What takes part in the plan, less what `exclude` names; all else is excluded, and the plan echoes it as `exclude`. Nodes that may be opened take part anyway.',
+      'The only nodes and workloads that the plan may change. The rest is echoed as `exclude`. New nodes are always included.',
   });
 
 export interface TakingPart {

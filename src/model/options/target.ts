@@ -18,7 +18,7 @@ const WorkloadTarget = z
 export const Target = z.array(WorkloadTarget).meta({
   maxItems: LIMITS.workloads,
   description:
-    'With the strategy `target`: the placement to reach, in the form of `placement` in a plan. Workloads that are not named stay. What no rule lets through is listed as `unreached`.',
+    'The placement for the strategy `target`, in the format of `placement`. Unlisted workloads stay. Blocked moves are listed in `unreached`.',
 });
 export type Target = z.infer<typeof Target>;
 

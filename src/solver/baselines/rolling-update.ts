@@ -10,7 +10,7 @@ import { Scheduler } from './scheduler.ts';
  */
 export const rollingUpdate = baseline(
   'rolling-update',
-  'Baseline RU of the paper: the replicas of the dearest location are rolled over by kube-scheduler. May break rules.',
+  'Baseline RU of the paper: the replicas of the most expensive location are rolled over by kube-scheduler. May break rules.',
   undefined,
   rollingUpdateSchedule,
 );

@@ -17,7 +17,7 @@ import { type Sources, sourcesOf } from './sources.ts';
 export const heuristic: Strategy = {
   name: 'heuristic',
   summary:
-    "The paper's Algorithm 1: slot by slot, fills the cheapest and fullest nodes from the dearest and emptiest. Fast, proves little.",
+    'Algorithm 1 of the paper: fills the cheapest, fullest nodes from the most expensive, emptiest ones. Fast, with a weak bound.',
   start: () => encode({ done: false, best: 0, idle: 0, rows: EMPTY_SCHEDULE }),
   step: (problem, state, work) => Promise.resolve(step(problem, decode(state), work)),
 };

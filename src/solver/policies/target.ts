@@ -6,8 +6,7 @@ import { type Reached, reach } from './reach.ts';
 /** Goes to the placement of the option `target`, wherever it comes from. One atom. */
 export const target: Strategy = {
   name: 'target',
-  summary:
-    'Goes to a given placement: we put the moves in order, check and price them, and say what no rule lets through.',
+  summary: 'Orders, checks and prices the moves to a given placement, and lists those that rules block.',
   start: () => new Uint8Array(0),
   step: (problem, state) => {
     const reached = reach(problem, problem.target ?? new Map());
