@@ -11,7 +11,7 @@ import { Lease } from '../execute/journal/lease.ts';
 import { cordonedBy, uncordon } from '../execute/nodes/cordon.ts';
 import { removeUnused } from '../execute/nodes/remove-nodes.ts';
 import { unshield } from '../execute/nodes/shield.ts';
-import { controllerOf, isLive, moveOf, podPath, uidOf } from '../execute/observe/pods.ts';
+import { isLive, isSpareCopy, moveOf, podPath, uidOf } from '../execute/observe/pods.ts';
 import { rolloutOf } from '../execute/observe/watcher.ts';
 import type { Group } from '../execute/plan/group.ts';
 import { SLOTS_TAKEN_BACK } from './counters.ts';
@@ -114,7 +114,7 @@ async function withdrawPods(
   for (const { id, uid } of group.errands) {
     const original = byUid.get(uid);
     for (const copy of pods.filter((pod) => moveOf(pod) === id)) {
-      if (controllerOf(copy) === undefined)
+      if (isSpareCopy(copy))
         await kube.delete(podPath(copy), { preconditions: { uid: uidOf(copy) } }).catch(throwUnlessOutdated);
       else if (group.way === 'scale' && original !== undefined) await setCost(copy, true);
     }

@@ -39,8 +39,10 @@ export async function act(hands: Hands, group: Group, step: Step): Promise<void>
       );
     }
     case 'delete':
-      // Only the copy that is meant: one that was made again has another uid.
-      await kube.delete(podPath(step.pod), { preconditions: { uid: uidOf(step.pod) } });
+      // Only the copy as it was seen: it may have been adopted since.
+      await kube.delete(podPath(step.pod), {
+        preconditions: { uid: uidOf(step.pod), resourceVersion: step.pod.metadata?.resourceVersion },
+      });
       hands.sentAway.add(uidOf(step.pod));
       return;
     case 'cheapen':

@@ -1,4 +1,4 @@
-import { controllerOf, isGated, isLive, moveOf } from '../observe/pods.ts';
+import { isGated, isLive, isSpareCopy, moveOf } from '../observe/pods.ts';
 import type { Group } from '../plan/group.ts';
 import { DONE, type Next, type Observed, type Stage, type Step, WAIT } from './step.ts';
 
@@ -14,7 +14,7 @@ export function superseded(
 ): Next {
   const ids = new Set(errands.map(({ id }) => id));
   const steps = pods.filter(isLive).flatMap((pod): Step[] => {
-    if (controllerOf(pod) === undefined && ids.has(moveOf(pod) ?? '')) return [{ do: 'delete', pod }];
+    if (isSpareCopy(pod) && ids.has(moveOf(pod) ?? '')) return [{ do: 'delete', pod }];
     return isGated(pod) ? [{ do: 'release', pod }] : [];
   });
   if (steps.length > 0) return { isDone: false, steps };

@@ -39,7 +39,14 @@ export async function guardRemovals(
   if (stage === 'arrive') return allowed;
   // Originals count as Ready before their minReadySeconds are over, and must not stand in for Available pods.
   const isWarmingUp = live.some((pod) => isReady(pod) && !isAvailable(pod, group.minReadySeconds, kube.now));
-  if (isWarmingUp || (group.controller.kind === 'StatefulSet' && !(await isOfOneVersion(kube, group))))
+  // A change that the Deployment controller has not seen yet may be the start of a rollout.
+  const { metadata, status } = hands.deployments.get(group.deployment ?? '') ?? {};
+  const isChanging = (status?.observedGeneration ?? 0) < (metadata?.generation ?? 0);
+  if (
+    isWarmingUp ||
+    isChanging ||
+    (group.controller.kind === 'StatefulSet' && !(await isOfOneVersion(kube, group)))
+  )
     return allowed.filter((step) => !isRemoval(step));
   if (group.way === 'adopt') await assertBudgetsAllow(kube, group, victims);
   // Read last and directly, because a watch may lag.

@@ -90,3 +90,12 @@ export function isAvailable(pod: Pod, minReadySeconds: number | undefined, now: 
 export function isInGracePeriod({ metadata }: Pod, now: number): boolean {
   return Date.parse(metadata?.deletionTimestamp ?? '') > now;
 }
+
+/** Of Deployments and of Argo Rollouts. */
+export const HASH_LABELS = ['pod-template-hash', 'rollouts-pod-template-hash'];
+
+/** A copy that may be deleted. Once it has the hash label, its ReplicaSet may already be deleting the original for it. */
+export function isSpareCopy(pod: Pod): boolean {
+  const isOffered = HASH_LABELS.some((label) => pod.metadata?.labels?.[label] !== undefined);
+  return moveOf(pod) !== undefined && controllerOf(pod) === undefined && !isOffered;
+}

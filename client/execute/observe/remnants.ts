@@ -8,7 +8,7 @@ import { surgeOf, surgePatch } from '../decide/scale/surge-mark.ts';
 import { SHIELDED } from '../names.ts';
 import { uncordon } from '../nodes/cordon.ts';
 import { unshield } from '../nodes/shield.ts';
-import { controllerOf, isLive, moveOf, podPath, uidOf } from './pods.ts';
+import { isLive, isSpareCopy, podPath, uidOf } from './pods.ts';
 
 /** What a run has left behind whose ConfigMap somebody has deleted. The objects say themselves that it is a run's. */
 export interface Remnants {
@@ -27,9 +27,7 @@ export function remnantsOf(collected: Collected): Remnants {
       .filter(({ metadata }) =>
         [CORDONED, SHIELDED].some((mark) => metadata?.annotations?.[mark] !== undefined),
       ),
-    pods: collected
-      .all('Pod')
-      .filter((pod) => isLive(pod) && moveOf(pod) !== undefined && controllerOf(pod) === undefined),
+    pods: collected.all('Pod').filter((pod) => isLive(pod) && isSpareCopy(pod)),
   };
 }
 

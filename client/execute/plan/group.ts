@@ -5,7 +5,7 @@ import type { Move } from '../../../src/model/plan.ts';
 import type { Collected } from '../../cluster/collect.ts';
 import { Failure } from '../../terminal/failure.ts';
 import { ownersOf, podKey, podsByName } from '../observe/lookup.ts';
-import { controllerOf, DELETION_COST, uidOf } from '../observe/pods.ts';
+import { controllerOf, DELETION_COST, HASH_LABELS, uidOf } from '../observe/pods.ts';
 
 /**
  * How replicas of an owner move.
@@ -81,9 +81,6 @@ export function groupsOf(
   if (obstacles.length > 0) throw new Failure(obstacles.join('\n'));
   return groups;
 }
-
-/** Of Deployments and of Argo Rollouts. */
-const HASH_LABELS = ['pod-template-hash', 'rollouts-pod-template-hash'];
 
 export function hashLabelOf({ hashLabel }: Group): string {
   return hashLabel ?? HASH_LABELS[0];

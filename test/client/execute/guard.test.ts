@@ -1,6 +1,7 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import type { Kube } from '../../../client/cluster/kube.ts';
 import type { Hands } from '../../../client/execute/context.ts';
+import { nextSteps } from '../../../client/execute/decide/next-steps.ts';
 import type { Observed } from '../../../client/execute/decide/step.ts';
 import { assertReplacements, withinAvailability } from '../../../client/execute/guard/removal.ts';
 import { Journal } from '../../../client/execute/journal/journal.ts';
@@ -92,4 +93,16 @@ test('the journal holds no Prometheus password', async () => {
   expect((await Journal.read(kube))?.commission.terms?.healthQuery?.prometheus).toBe(
     'https://prometheus.example',
   );
+});
+
+test('a rollout does not delete a copy that its ReplicaSet is about to adopt', () => {
+  const stepsFor = (labels: Record<string, string>) => {
+    const pods = [pod('copy', 'b', { labels, annotations: { 'restow.dev/move': 'move' } })];
+    return nextSteps({ ...GROUP, way: 'adopt' }, 'leave', {
+      pods,
+      rollout: 'under-way',
+    } as unknown as Observed).steps;
+  };
+  expect(stepsFor({})).toMatchObject([{ do: 'delete' }]);
+  expect(stepsFor({ 'pod-template-hash': '1' })).toEqual([]);
 });
