@@ -248,7 +248,7 @@ describe('a new version of the solver', () => {
 
 describe('a database that fails at any moment', () => {
   // Small, and with a step for every atom.
-  const asked: Question = { snapshot: hand, options: {} };
+  const asked: Question = { ...question, snapshot: hand };
   const steps: Partial<Runner> = {
     solveStep: (question, before) => solveStep(question, engine, 'v1', before, 1),
   };
