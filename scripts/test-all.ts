@@ -10,7 +10,13 @@ const SUITES: Record<string, readonly string[]> = {
   check: [],
   test: [],
   demo: [],
+  'test:install': [],
+  'test:web': [],
+  'test:network': [],
   'test:clients': [],
+  'test:sdk': [],
+  'test:generators': [],
+  'test:serve': [],
   'test:compatible': [],
   'test:api': ['--long'],
   'test:alertmanager': [],
@@ -23,7 +29,7 @@ const SUITES: Record<string, readonly string[]> = {
   'test:cluster': ['--full'],
 };
 /** Scripts without a count of their own: each is one test. */
-const UNCOUNTED = new Set(['check', 'demo', 'test:compatible']);
+const UNCOUNTED = new Set(['check', 'demo']);
 
 interface Result {
   suite: string;

@@ -6,8 +6,8 @@ import type { Outcome, StepResult, Strategy } from './strategy.ts';
 
 /** Work units per step. The sequence of atoms does not depend on it, only how often the work limit is looked at. */
 export const STEP = 1_000_000;
-/** The same while somebody watches the progress. */
-const WATCHED_STEP = 150_000;
+/** The same for a strategy that pauses anywhere, while its progress is watched or its steps have been killed. */
+export const SHORT_STEP = 150_000;
 
 /** A strategy's run between two steps: plain data, so that it can go on elsewhere (`run-state.ts`). */
 export interface Run extends StepResult {
@@ -33,7 +33,7 @@ export async function runStrategy(
   engine: Engine,
   shouldStop?: (run: Run) => Promise<boolean>,
 ): Promise<Ended> {
-  const units = shouldStop && strategy.pausesAnywhere ? WATCHED_STEP : STEP;
+  const units = shouldStop && strategy.pausesAnywhere ? SHORT_STEP : STEP;
   let run = await nextStep(problem, strategy, workLimit, engine, undefined, units);
   while (!isOver(run, workLimit) && !(await shouldStop?.(run)))
     run = await nextStep(problem, strategy, workLimit, engine, run, units);

@@ -5,7 +5,7 @@ import { heuristic } from './heuristic/heuristic.ts';
 import type { Engine } from './highs.ts';
 import { trivialBounds } from './levels.ts';
 import { decodeRun, encodeRun } from './run-state.ts';
-import { isOver, nextStep, outcomeOf, type Run, runStrategy } from './run-strategy.ts';
+import { isOver, nextStep, outcomeOf, type Run, runStrategy, SHORT_STEP } from './run-strategy.ts';
 import { checked, draft, inTurn, type Prepared, prepare, type Solution } from './solve.ts';
 
 /** Where a question that is solved step by step stands. */
@@ -59,7 +59,9 @@ async function unchecked(asked: Prepared, engine: Engine, before?: Run, units?: 
       ...{ strategy: heuristic.name, resolved, asked: strategy },
     };
   }
-  const run = await nextStep(problem, strategy, workLimit, engine, before, units);
+  // Such a strategy has no atoms: it would take a step for every unit.
+  const size = units === 1 && strategy.pausesAnywhere ? SHORT_STEP : units;
+  const run = await nextStep(problem, strategy, workLimit, engine, before, size);
   const over = isOver(run, workLimit);
   const isNews = over || !before || !isSame(run.best, before.best) || !isSame(run.bounds, before.bounds);
   const plan: Plan | undefined = isNews ? draft(asked, outcomeOf(strategy, run, !over)) : undefined;

@@ -65,6 +65,13 @@ describe('the work limit', () => {
     );
   });
 
+  test('is reached in a few steps by a job that goes atom by atom after a crash', async () => {
+    let step: SolvedStep | undefined;
+    for (let n = 0; n < 3; n++)
+      step = await solveStep({ snapshot, options: { workLimit: 200_000 } }, engine, 'test', step?.state, 1);
+    expect(step?.isOver).toBe(true);
+  });
+
   test('may be spent in steps that end within stages, each from stored bytes', async () => {
     const options = { workLimit: 200_000 };
     let step: SolvedStep | undefined;

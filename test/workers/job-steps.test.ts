@@ -20,8 +20,7 @@ import { failingAt } from './failing-db.ts';
 
 const store = openStore(env.DB, 'acme');
 const snapshot = boutique as Snapshot;
-// One engine keeps the number of steps small, whatever `auto` chooses.
-const question: Question = { snapshot, options: { strategy: 'exact' } };
+const question: Question = { snapshot, options: {} };
 const first: StepMessage = { tenant: 'acme', job: 'job_1', step: 0 };
 
 /** The answer to the question, without jobs. */
@@ -248,7 +247,7 @@ describe('a new version of the solver', () => {
 
 describe('a database that fails at any moment', () => {
   // Small, and with a step for every atom.
-  const asked: Question = { ...question, snapshot: hand };
+  const asked: Question = { snapshot: hand, options: { strategy: 'exact' } };
   const steps: Partial<Runner> = {
     solveStep: (question, before) => solveStep(question, engine, 'v1', before, 1),
   };
