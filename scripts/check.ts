@@ -20,7 +20,11 @@ async function run(command: string, ...args: string[]): Promise<void> {
 /** The types of the bindings and of the runtime are generated, and not committed: they are 16,000 lines. */
 async function types(): Promise<void> {
   await run('wrangler', 'types', '--check').catch(() => run('wrangler', 'types'));
-  await Promise.all([run('tsc', '-p', 'tsconfig.json'), run('tsc', '-p', 'tsconfig.node.json')]);
+  // Also generates the SDK, which the page imports.
+  await run('node', 'scripts/assets.ts');
+  await Promise.all(
+    ['tsconfig.json', 'tsconfig.node.json', 'web'].map((project) => run('tsc', '-p', project)),
+  );
 }
 
 /** Whether drizzle-kit, on a copy of the migrations, finds something left to write. */

@@ -1,5 +1,5 @@
 // npm runs this for `npm pack` and for an installation from git, which need the bundle.
-// It also runs it after installing a checkout's dependencies, which does not.
+// It also runs it after installing a checkout's dependencies, which needs only the page for `restow serve`.
 import '../bin/check-node.js';
 import { execFileSync } from 'node:child_process';
 import { existsSync, lstatSync, mkdirSync, realpathSync, unlinkSync } from 'node:fs';
@@ -24,7 +24,7 @@ if (!isCheckout) {
     execFileSync(process.execPath, [env.npm_execpath, 'ci', ...flags], { stdio: ['ignore', 2, 2] });
   }
   import('./build-package.ts');
-}
+} else if (existsSync('node_modules/vite')) import('./assets.ts').then(({ setup }) => setup());
 
 // `npm install -g GIT_URL` passes -g on when it prepares its temporary clone. That installs no dependencies,
 // and replaces the destination with a link to the clone, which npm then deletes.

@@ -1,14 +1,18 @@
 import { writeFileSync } from 'node:fs';
-import { NODE_POOL } from '../../src/kubernetes/groups/templates.ts';
+import { NODE_POOL, readNodes } from '../../src/kubernetes/groups/templates.ts';
 import { MAX_WORK_LIMIT } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
+import type { Explanation } from '../../src/reasons/explanation.ts';
 import { withoutCredentials } from '../cluster/prometheus.ts';
-import { type Seen, seenForPlanning } from '../cluster/source.ts';
+import { type ClusterValues, type Seen, seenForPlanning } from '../cluster/source.ts';
 import { plannerFor } from '../planner/planner.ts';
 import { PLAN_FLAGS, type PlanValues, RUN_FLAGS, readPlanFlags, stopRulesOf } from '../planning/arguments.ts';
 import { findBlockers } from '../planning/blockers.ts';
 import { Search } from '../planning/progress.ts';
-import { planWithinLimits, prepareRequest } from '../planning/request.ts';
+import { type PlanRequest, planWithinLimits, prepareRequest } from '../planning/request.ts';
+import { reportRenderer } from '../report/formats.ts';
+import { machinesOf } from '../report/nodes.ts';
+import { buildReport } from '../report/report.ts';
 import { flagHelp, UsageError } from '../terminal/flags.ts';
 import { formatOf } from '../terminal/format.ts';
 import { labelled, shellCommand, widthOf } from '../terminal/layout.ts';
@@ -25,6 +29,7 @@ export const plan: Command = {
 
 FILE is a snapshot or a cluster dump: JSON, YAML, a folder, a .tar.gz, or - for standard input.
 Without FILE, Restow reads the current cluster. Ctrl-C prints the best plan so far.
+-o html writes an interactive report as one file; -o markdown suits a pull request.
 
 ${flagHelp(RUN_FLAGS)}
 ${ASK_HELP}`,
@@ -38,7 +43,8 @@ async function runPlan(
   readText?: (file: string) => string,
 ): Promise<0> {
   const values = readPlanFlags(argv);
-  const format = formatOf(values);
+  const render = reportRenderer(values.output);
+  const format = formatOf(render ? {} : values);
   const rules = stopRulesOf(values);
   // Report a mistyped value before reading a large input.
   optionsOf(values);
@@ -49,12 +55,9 @@ async function runPlan(
   const isWide = values.output === 'wide';
   const width = widthOf(terminal);
 
-  const hasPrices = values.prices ?? values.opencost ?? values.prometheus;
-  const source = { ...values, readText, ...(values.catalog && !hasPrices && { prices: values.catalog }) };
-  const request = await prepareRequest(values, await seenForPlanning(source, terminal), terminal);
+  const { source, request, notices } = await readRequest({ ...values, readText }, terminal);
   const { cluster } = request;
   sayWarnings(cluster, terminal, isTable && !isWide);
-  if (rules.milliseconds !== undefined) request.asked.options['workLimit'] ??= MAX_WORK_LIMIT;
   const search = new Search(planner, rules, terminal);
   const { answer, asked } = await planWithinLimits(request, (each) => search.plan(each));
   if (search.stoppedBy && answer.stoppedBy === 'work-limit')
@@ -62,18 +65,25 @@ async function runPlan(
       `Stopped by ${search.stoppedBy}. --work-limit ${answer.options.workLimit} reproduces this plan.`,
     );
 
-  if (isTable || !values.explain)
+  if (!render && (isTable || !values.explain))
     terminal.out(format(answer, () => planSummary(answer, asked.snapshot, width, isWide)));
   if (values.out !== undefined) writeFileSync(values.out, `${JSON.stringify(answer, null, 2)}\n`);
-  if (values.explain) {
+  const explain = (): Promise<Explanation> => {
     terminal.status?.('Explaining...');
     const reasons = { ...reasonsOf(values), ...(search.stoppedBy === 'Ctrl-C' && { workLimit: 1 }) };
-    const explanation = await planner.explain(
+    return planner.explain(
       { ...asked, options: { ...asked.options, workLimit: answer.options.workLimit }, reasons },
       answer,
     );
-    terminal.out(format(explanation, () => `\n${reasonsTable(explanation)}`));
-  } else if (isTable) {
+  };
+  const explanation = values.explain ? await explain() : undefined;
+  if (render) {
+    const blockers = await findBlockers(cluster, asked, answer, !search.isOutOfTime);
+    const machines = machinesOf(readNodes(cluster.collected.all('Node')));
+    const warnings = [...cluster.warnings, ...notices];
+    terminal.out(render(buildReport({ ...cluster, warnings, machines }, answer, { blockers, explanation })));
+  } else if (explanation) terminal.out(format(explanation, () => `\n${reasonsTable(explanation)}`));
+  else if (isTable) {
     terminal.status?.('Trying the plan without pins...');
     const blockers = await findBlockers(cluster, asked, answer, !search.isOutOfTime);
     const sections = [
@@ -83,6 +93,27 @@ async function runPlan(
     terminal.out(sections.flatMap((text) => (text ? `\n${text}` : [])).join(''));
   }
   return 0;
+}
+
+/** @returns also the warnings printed on the way, because the reader of a report never sees the terminal */
+async function readRequest(
+  values: PlanValues & ClusterValues,
+  terminal: Terminal,
+): Promise<{ source: PlanValues; request: PlanRequest; notices: { code: string; message: string }[] }> {
+  const notices: { code: string; message: string }[] = [];
+  const recording: Terminal = {
+    ...terminal,
+    say: (text) => {
+      notices.push({ code: 'input', message: text.replace(/^Warning:\s*/, '').replace(/\n +/g, ' ') });
+      terminal.say(text);
+    },
+  };
+  const hasPrices = values.prices ?? values.opencost ?? values.prometheus;
+  const source = { ...values, ...(values.catalog && !hasPrices && { prices: values.catalog }) };
+  const request = await prepareRequest(values, await seenForPlanning(source, recording), recording);
+  if (values['time-limit'] !== undefined) request.asked.options['workLimit'] ??= MAX_WORK_LIMIT;
+  if (values.output === 'html') request.asked.options['savingCurve'] ??= true;
+  return { source, request, notices };
 }
 
 function nextStep(

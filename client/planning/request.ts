@@ -1,11 +1,9 @@
 import type { JsonRecord } from '../../src/input/record.ts';
 import { buildCatalog, type Catalog } from '../../src/kubernetes/groups/catalog.ts';
 import { withinLimits } from '../../src/kubernetes/groups/limits.ts';
-import { groupMinimums, idleNodesNeeded } from '../../src/kubernetes/groups/minimums.ts';
+import { groupMinimums } from '../../src/kubernetes/groups/minimums.ts';
 import { readNodes } from '../../src/kubernetes/groups/templates.ts';
-import { showsMissingPods } from '../../src/kubernetes/input/completeness.ts';
 import { Options } from '../../src/model/options.ts';
-import { occupiedNodes } from '../../src/model/placement.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { DEFAULT_CURRENCY, workloadKey } from '../../src/model/snapshot.ts';
 import { collectNodeGroups } from '../cluster/collect.ts';
@@ -18,6 +16,7 @@ import { Failure } from '../terminal/failure.ts';
 import { warner } from '../terminal/layout.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { PlanValues } from './arguments.ts';
+import { untouchedNodes } from './untouched.ts';
 
 export interface PlanRequest {
   readonly cluster: Seen;
@@ -54,10 +53,7 @@ export async function prepareRequest(
   const pools = [...chosen, ...found.filter(({ selector }) => !selectors.has(JSON.stringify(selector)))];
   const cluster = withPoolLabels(seen, pools);
   if (pools.length > 0) options['pools'] = pools;
-  // Also excluded: filling one would let the plan remove another node in its place.
-  const untouched = [...idleNodesNeeded(cluster.snapshot, pools), ...seeminglyEmpty(cluster)].filter(
-    (node) => !drain?.nodes.includes(node),
-  );
+  const untouched = untouchedNodes(cluster, pools).filter((node) => !drain?.nodes.includes(node));
   if (untouched.length > 0) options['keep'] = { nodes: [...(keep?.nodes ?? []), ...untouched] };
   const unsupported = seen.origin === 'cluster' ? await unsupportedWorkloads(values, seen, warn) : [];
   options['exclude'] = {
@@ -83,13 +79,6 @@ async function unsupportedWorkloads(
       `Excluded ${first.workload}${more.length > 0 ? ` and ${more.length} more` : ''}, which apply cannot move. ${first.reason}`,
     );
   return all.map(({ workload }) => workload);
-}
-
-/** In a dump that lacks pods, a node without any is probably not empty. It is neither removed nor filled. */
-function seeminglyEmpty({ snapshot, warnings }: Seen): string[] {
-  if (!warnings.some(({ code, subject }) => code === 'partial-dump' && showsMissingPods(subject))) return [];
-  const occupied = occupiedNodes(snapshot);
-  return snapshot.nodes.map(({ name }) => name).filter((name) => !occupied.has(name));
 }
 
 function catalogOf(

@@ -23,6 +23,8 @@ export const FORMAT_NAMES = [...FORMATS.keys()];
 export function formatOf({ output = 'table' }: { readonly output?: string | undefined }): Format {
   const format = FORMATS.get(output);
   if (format === undefined)
-    throw new UsageError(`--output is json, yaml or table, not ${output} (wide is the full table)`);
+    throw new UsageError(
+      `--output is json, yaml or table, not ${output} (wide is the full table; plan also has html and markdown)`,
+    );
   return format;
 }

@@ -1,27 +1,20 @@
-import { RATES } from '../../src/kubernetes/nodes/estimate.ts';
 import { counted } from '../../src/model/counted.ts';
 import { money } from '../../src/model/decimal.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { nodesToRemove } from '../../src/model/removable.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
-import type { Blocker, Blockers } from '../planning/blockers.ts';
+import type { Blockers } from '../planning/pins.ts';
+import { disruption, ESTIMATE, effectOfLifting, monthly, pinnedShare, status } from '../report/wording.ts';
 import { condensed, labelled, someOf } from './layout.ts';
-import { costLine, details, percent, planDetails, savingCurve } from './plan-table.ts';
+import { costLine, details, planDetails, savingCurve } from './plan-table.ts';
 import { textTable } from './text-table.ts';
 
-const HOURS_PER_MONTH = 730n;
 const MOVES_SHOWN = 8;
 
 type Line = readonly [label: string, text: string | false];
 
 function render(lines: readonly Line[], width: number): string {
   return lines.flatMap(([label, text]) => (text ? `${labelled(label, text, width)}\n` : [])).join('');
-}
-
-function monthly(perHour: bigint, { cost, assumptions }: Plan): string {
-  const amount = Number(perHour * HOURS_PER_MONTH) / Number(money(1));
-  const text = amount.toLocaleString('en-US', { minimumFractionDigits: 2, maximumFractionDigits: 2 });
-  return `${assumptions?.estimatedPrices ? 'an estimated ' : ''}${text} ${cost.currency} per month`;
 }
 
 /** The first screen of a plan. @param isWide list every node, move and warning */
@@ -40,7 +33,7 @@ export function planSummary(plan: Plan, snapshot: Snapshot, width: number, isWid
       ['Cost', costLine(plan, unpriced.length, snapshot.nodes.length)],
       [
         'Saving',
-        monthly(money(plan.cost.saved), plan) +
+        monthly(plan.cost.saved, plan) +
           (idle > 0n
             ? `, plus ${monthly(idle, plan)} for ${counted(plan.returnable.length, 'already empty nodes')}`
             : ''),
@@ -54,7 +47,7 @@ export function planSummary(plan: Plan, snapshot: Snapshot, width: number, isWid
       [
         'Prices',
         plan.assumptions?.estimatedPrices === true &&
-          `estimated at ${RATES.cpu} USD per vCPU, ${RATES.memoryGi} per GiB and ${RATES.gpu} per GPU an hour, spot at ${RATES.spotPercent} %. \`restow prices\` writes a file for --prices.`,
+          `${ESTIMATE}. \`restow prices\` writes a file for --prices.`,
       ],
       [
         'No price',
@@ -74,27 +67,6 @@ export function planSummary(plan: Plan, snapshot: Snapshot, width: number, isWid
         notes(plan, width),
       ];
   return [head, ...rest].filter(Boolean).join('\n');
-}
-
-function disruption({ objective, downtime }: Plan): string {
-  if (objective.moves === 0) return 'none';
-  const down = downtime === 0 ? 'no downtime' : `${counted(downtime, 'replicas')} down once`;
-  return `${counted(objective.moves, 'moves')} in ${counted(objective.slots, 'slots')}, ${down}`;
-}
-
-function status(
-  { status, objective, binding, options, violations = [], assumptions }: Plan,
-  lacksPrices: boolean,
-): string {
-  if (violations.length > 0) return `infeasible: ${counted(violations.length, 'broken rules')}`;
-  const open = objective.levels.find(({ gap }) => Number(gap) > 0);
-  const proof =
-    status === 'optimal' || !open
-      ? 'proved optimal'
-      : `${open.name === 'weighted' ? '' : `${open.name} `}gap at most ${percent(open.gap)}`;
-  const prices = lacksPrices ? 'known' : assumptions?.estimatedPrices ? 'estimated' : 'given';
-  const limits = binding.length > 0 ? `; limited by ${binding.join(', ')}` : '';
-  return `checked; ${proof} for the existing ${options.openable ? 'and catalog ' : ''}nodes, the movable pods and the ${prices} prices${limits}`;
 }
 
 function fewMoves({ slots }: Plan, width: number): string {
@@ -136,22 +108,13 @@ function notes(plan: Plan, width: number): string {
 /** What holds the saving back. */
 export function blockersSummary({ price, largest, combined }: Blockers, plan: Plan, width: number): string {
   if (largest.length === 0) return '';
-  const bill = money(plan.cost.before);
-  const isPriced = bill > 0n && !plan.warnings.some(({ code }) => code === 'no-price');
-  const effect = ({ saving, price: held }: Blocker): string => {
-    if (saving === undefined) return `frees up to ${monthly(held, plan)}`;
-    return saving > 0n ? `saves ${monthly(saving, plan)} more` : 'gave no further saving on its own';
-  };
   return render(
     [
-      [
-        'Pinned',
-        `pins hold ${isPriced ? `${(price * 100n) / bill} % of the bill, ` : ''}${monthly(price, plan)}`,
-      ],
+      ['Pinned', pinnedShare(price, plan)],
       ...largest.map(
         (one, i): Line => [
           `       ${i + 1}.`,
-          `${one.cause} (${counted(one.nodes, 'nodes')}): ${one.remedy}; ${effect(one)}`,
+          `${one.cause} (${counted(one.nodes, 'nodes')}): ${one.remedy}; ${effectOfLifting(one, plan)}`,
         ],
       ),
       [

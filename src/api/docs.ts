@@ -72,14 +72,18 @@ function problemSection(code: (typeof PROBLEM_CODES)[number]): string {
   return `<h2 id="${code}">${status} ${code}</h2>\n<p><strong>${title}.</strong> ${html}</p>`;
 }
 
-/** The page of the API for people: Swagger UI, served by ourselves. */
+/** The web page and the API reference. */
 export function docs(app: OpenAPIHono<AppEnv>, { assets }: Pick<Service, 'assets'>): void {
-  app.get('/', (context) => context.redirect('/docs'));
+  app.get('/', async (context) => {
+    const page = await assets.fetch(new Request(new URL('/web/', context.req.url)));
+    if (!page.ok) return context.text('The page is not built. Run: npm run build:web', 503);
+    return served(await page.text(), 'text/html; charset=utf-8');
+  });
   app.get('/docs', () => served(PAGE, 'text/html; charset=utf-8'));
   app.get('/docs/start.js', () => served(START, 'text/javascript; charset=utf-8'));
   app.get('/docs/problems', () => served(PROBLEMS_PAGE, 'text/html; charset=utf-8'));
   app.get('/docs/problems.css', () => served(PROBLEMS_STYLE, 'text/css; charset=utf-8'));
-  app.get('/swagger-ui/:file', async (context) => {
+  app.on('GET', ['/swagger-ui/:file', '/web/:file'], async (context) => {
     const asset = await assets.fetch(context.req.raw);
     return asset.ok || asset.status === 304 ? new Response(asset.body, asset) : context.notFound();
   });

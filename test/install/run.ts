@@ -86,6 +86,13 @@ for (const [way, source] of Object.entries(SOURCES)) {
       .join('');
     assert.match(output, /estimated.*Remove +\d+ node.*Remove +\d+ node.*The plan holds/s);
   });
+  test(`${way}: has the page, and writes an HTML report`, () => {
+    assert.ok(existsSync(join(modules, 'restow/dist/package/public/web/index.html')));
+    assert.match(
+      restow('plan', 'examples/hand/snapshot.json', '-o', 'html'),
+      /id="report">\{"plan".*<\/html>\n$/s,
+    );
+  });
   test(`${way}: the library has types, plans and checks`, () => {
     writeFileSync(join(project, 'program.ts'), PROGRAM);
     sh(

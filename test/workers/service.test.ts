@@ -188,9 +188,17 @@ test('/openapi.json is the committed description', async () => {
 });
 
 describe('the pages', () => {
-  test('/ leads to /docs', async () => {
+  test('/ is the web page, with its files and a strict policy', async () => {
     const response = await call('/');
-    expect([response.status, response.headers.get('Location')]).toEqual([302, '/docs']);
+    expect(response.status).toBe(200);
+    expect(response.headers.get('Content-Security-Policy')).toContain("script-src 'self'; style-src 'self';");
+    const files = (await response.text()).match(/\/web\/[^"]+\.(js|css)/g) ?? [];
+    expect(files.length).toBeGreaterThanOrEqual(2);
+    for (const file of [...files, '/web/report.txt']) {
+      const asset = await call(file);
+      expect([asset.status, (await asset.text()).length > 0]).toEqual([200, true]);
+    }
+    expect((await call('/web/missing.js')).status).toBe(404);
   });
 
   test('/docs loads only files that this service has, and no inline script', async () => {

@@ -1,0 +1,14 @@
+import type { Report } from './report.ts';
+
+export const DATA_MARKER = '<!--report-->';
+
+/** @param template `report.txt` of the web build: the viewer with its styles and its policy */
+export function htmlReport(template: string, report: Report): string {
+  // Without "<", no text can end the element. ASCII survives any shell's redirection.
+  const json = JSON.stringify(report).replace(/[<\u007f-\uffff]/g, unicodeEscape);
+  return template.replace(DATA_MARKER, () => `<script type="application/json" id="report">${json}</script>`);
+}
+
+export function unicodeEscape(character: string): string {
+  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+}

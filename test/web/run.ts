@@ -1,0 +1,47 @@
+/** `npm run test:web [-- TEXT]`: drives Chromium against two real servers, one of them with keys. */
+import assert from 'node:assert/strict';
+import { launch } from './browser.ts';
+import { failures } from './failures.ts';
+import { cleanUp, local, team } from './harness.ts';
+import { planning } from './planning.ts';
+import { approvals } from './team.ts';
+
+const browser = await launch();
+const tally = { passed: 0, failed: 0 };
+for (const [name, run] of Object.entries({ ...planning, ...failures, ...approvals })) {
+  if (!new RegExp(process.argv[2] ?? '').test(name)) continue;
+  const context = await browser.newContext({ reducedMotion: 'reduce' });
+  // Only ends a hang.
+  context.setDefaultTimeout(Number(process.env['TIMEOUT_MS'] ?? 180_000));
+  const page = await context.newPage();
+  const faults: string[] = [];
+  page.on('pageerror', (error) => faults.push(error.message));
+  page.on(
+    'console',
+    (message) => /Content.Security.Policy/.test(message.text()) && faults.push(message.text()),
+  );
+  page.on('request', (request) => {
+    const url = request.url();
+    if (url.includes('rsk_') || ![local.url, team.url, 'file:'].some((own) => url.startsWith(own)))
+      faults.push(`requested ${url}`);
+  });
+  try {
+    await page.goto(local.url);
+    await run(page);
+    assert.deepEqual(faults, []);
+    assert.equal(await page.locator('img').count(), 0, 'text became markup');
+    tally.passed++;
+    console.log(`ok     ${name}`);
+  } catch (error) {
+    tally.failed++;
+    const text = await page.innerText('body').catch(() => '');
+    console.log(
+      `FAILED ${name}\n${error.stack}\n${faults.join('\n')}\nPage: ${text.replace(/\s+/g, ' ').slice(0, 800)}`,
+    );
+  }
+  await context.close();
+}
+await browser.close();
+await cleanUp();
+console.log(`${tally.passed} passed, ${tally.failed} failed`);
+process.exitCode = tally.failed > 0 ? 1 : 0;

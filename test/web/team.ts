@@ -1,0 +1,102 @@
+import assert from 'node:assert/strict';
+import {
+  adminKey,
+  audit,
+  button,
+  type Cases,
+  example,
+  MARKUP,
+  region,
+  see,
+  signIn,
+  team,
+  tile,
+} from './harness.ts';
+
+async function call(method: string, path: string, body?: unknown, key = adminKey) {
+  const response = await fetch(new URL(path, `${team.url}/v1/`), {
+    method,
+    headers: { Authorization: `Bearer ${key}`, 'Content-Type': 'application/json' },
+    body: JSON.stringify(body),
+  });
+  const text = await response.text();
+  assert.ok(response.ok, text);
+  return text && JSON.parse(text);
+}
+
+/** Creates a deployment and fires an alert. @returns the path of the plan, once it waits for approval */
+async function alert(deployment: string, summary: string) {
+  await call('PUT', `deployments/${deployment}/snapshot`, example('hand/snapshot'));
+  const { url, secret } = await call('POST', 'webhook-endpoints', { source: 'alertmanager', deployment });
+  const alerts = [
+    {
+      status: 'firing',
+      labels: {},
+      annotations: { summary },
+      startsAt: new Date().toISOString(),
+      fingerprint: 'a',
+    },
+  ];
+  await call('POST', url, { version: '4', alerts }, secret);
+  for (;;) {
+    const [plan] = (await call('GET', `deployments/${deployment}/plans`)).items;
+    if (plan.state !== 'planning') return `deployments/${deployment}/plans/${plan.id}`;
+    await new Promise((resolve) => setTimeout(resolve, 200));
+  }
+}
+
+export const approvals: Cases = {
+  async 'alert, approval, progress and savings'(page) {
+    const path = await alert('production', MARKUP);
+    await page.goto(`${team.url}/#/deployments`);
+    await signIn(page, adminKey);
+    await see(page.getByRole('row'), /production.*Awaiting approval/);
+    await audit(page, 'deployments');
+    await page.getByRole('link', { name: 'production' }).click();
+    await see(region(page, 'Waiting for a decision'), MARKUP);
+    await region(page, 'Waiting for a decision').getByRole('link').click();
+    await see(region(page, 'Decision'), MARKUP);
+    await page.getByLabel('Reason').fill('Change 42');
+    await audit(page, 'review');
+    await tile(page, 'n3').click();
+    await see(page.getByRole('complementary'), 'may not move');
+    await button(page, 'Approve 2 moves').click();
+    await see(region(page, 'Decision'), /Approved/);
+    assert.partialDeepStrictEqual(await call('GET', path), { state: 'approved', reason: 'Change 42' });
+
+    // These calls stand in for the agent.
+    const { claim } = await call('POST', `${path}/claims`, { seconds: 600 });
+    await call('POST', `${path}/claims/${claim.number}/renew`, { seconds: 600, reason: 'slot 1 of 2' });
+    await see(region(page, 'Decision'), /Applying.*slot 1 of 2/);
+    await call('POST', `${path}/claims/${claim.number}/end`, { result: 'applied' });
+    await page.getByRole('link', { name: 'production' }).click();
+    await see(region(page, 'Savings in USD'), '7,300.00');
+    await see(region(page, 'History'), 'Applied');
+    await audit(page, 'savings');
+  },
+
+  async 'an outdated plan can only be rejected'(page) {
+    const path = await alert('staging', 'Over budget');
+    const changed = example('hand/snapshot');
+    changed.workloads[1].movable = false;
+    await call('PUT', 'deployments/staging/snapshot', changed);
+    await page.goto(`${team.url}/#/${path}`);
+    await signIn(page, adminKey);
+    await see(region(page, 'Decision'), 'no longer valid');
+    assert.ok(await button(page, 'Approve').isDisabled());
+    await button(page, 'Reject').click();
+    await see(region(page, 'Decision'), 'Rejected');
+    assert.equal((await call('GET', path)).state, 'rejected');
+  },
+
+  async 'a reader cannot decide, and a revoked key is noticed'(page) {
+    const path = await alert('test', 'Over budget');
+    const { id, key } = await call('POST', 'keys', { name: 'reader', scopes: ['read'] });
+    await page.goto(`${team.url}/#/${path}`);
+    await signIn(page, key);
+    await see(region(page, 'Decision'), 'approve scope');
+    assert.equal(await button(page, 'Approve').count(), 0);
+    await call('DELETE', `keys/${id}`);
+    await see(page.getByRole('alert'), 'expired or was revoked');
+  },
+};

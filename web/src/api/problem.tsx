@@ -1,0 +1,137 @@
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { ConnectionError, JobFailedError, RestowError } from '../../../sdk/typescript/src/index.ts';
+import { ReadError } from '../../../src/input/read-error.ts';
+import { List } from '../ui/parts.tsx';
+import { hasKey, signIn } from './session.ts';
+import type { Query } from './use-query.ts';
+
+type Advice = [title: string, action: string, mayRetry?: boolean];
+
+const BY_STATUS: Record<number, Advice> = {
+  403: ['Not allowed', 'Enter a key with the required scope, or ask your administrator for one.'],
+  404: ['Not found', 'Check the link, and that your key belongs to the same team.'],
+  409: ['The plan has changed', 'Review its current state before you decide again.'],
+  413: [
+    'The cluster is too large for this server',
+    'Plan on your own machine: restow plan FILE -o html > plan.html',
+  ],
+  422: ['The request is invalid', 'Correct these values and plan again.'],
+  429: ['Too many requests', 'Wait a minute and try again.', true],
+};
+
+function adviceFor(error: unknown): Advice {
+  if (error instanceof ConnectionError)
+    return [
+      'Connection lost',
+      'Check your network and that the server is running, then try again. Jobs continue on the server.',
+      true,
+    ];
+  if (error instanceof ReadError)
+    return ['The input cannot be read', 'Correct it, or choose another snapshot or dump in JSON or YAML.'];
+  if (error instanceof JobFailedError)
+    return ['The search ended before its first plan', 'Start it again.', true];
+  return (
+    (error instanceof RestowError && BY_STATUS[error.status]) || [
+      'Something went wrong',
+      'Try again. If it persists, check the server log.',
+      true,
+    ]
+  );
+}
+
+function KeyForm({ onDone }: { onDone?: () => void }): JSX.Element {
+  const [key, setKey] = useState('');
+  const [failure, setFailure] = useState('');
+  const submit = (event: Event): void => {
+    event.preventDefault();
+    signIn(key).then(onDone, (error) =>
+      setFailure(
+        error.status === 401
+          ? 'This key is unknown, expired or revoked. Check that you copied all of it.'
+          : error.message,
+      ),
+    );
+  };
+  // The field has no name, so no form submission can put it in a URL.
+  return (
+    <form class="stack" onSubmit={submit}>
+      <div class="row">
+        <input
+          type="password"
+          aria-label="API key"
+          placeholder="rsk_…"
+          autocomplete="off"
+          required
+          value={key}
+          onInput={(event) => setKey(event.currentTarget.value)}
+        />
+        <button type="submit" class="primary">
+          Sign in
+        </button>
+      </div>
+      {failure && (
+        <p role="alert" class="bad">
+          {failure}
+        </p>
+      )}
+    </form>
+  );
+}
+
+/** An error, with what to do about it. */
+export function Problem({ error, retry }: { error?: unknown; retry?: () => void }): JSX.Element | null {
+  if (!error) return null;
+  const response = error instanceof RestowError ? error : undefined;
+  if (response?.status === 401)
+    return (
+      <div class="card stack sign-in">
+        <div role="alert">
+          <h2>{hasKey() ? 'Your key has expired or was revoked' : 'Enter an API key'}</h2>
+        </div>
+        <p class="muted">
+          Ask your administrator for a key, or create the first with <code>restow first-key</code>. It is kept
+          until you close this tab.
+        </p>
+        <KeyForm onDone={retry} />
+      </div>
+    );
+  const [title, action, mayRetry] = adviceFor(error);
+  return (
+    <div class="card stack problem" role="alert">
+      <h2>{title}</h2>
+      <pre>{error instanceof Error ? error.message : String(error)}</pre>
+      {!!response?.errors.length && (
+        <List items={response.errors.map(({ pointer, message }) => `${pointer}: ${message}`)} />
+      )}
+      <p>{action}</p>
+      {response?.status === 403 && <KeyForm onDone={retry} />}
+      {mayRetry && retry && (
+        <div>
+          <button type="button" onClick={retry}>
+            Try again
+          </button>
+        </div>
+      )}
+    </div>
+  );
+}
+
+/** The first error of some queries, or that the first is still loading. */
+export function Status({ of }: { of: Query<unknown>[] }): JSX.Element | null {
+  const failed = of.filter(({ error }) => error);
+  if (failed.length > 0)
+    return (
+      <Problem
+        error={failed[0].error}
+        retry={() => {
+          for (const query of failed) query.retry();
+        }}
+      />
+    );
+  return of[0].data === undefined ? (
+    <p role="status" class="muted">
+      Loading…
+    </p>
+  ) : null;
+}

@@ -1,0 +1,51 @@
+/** The browser's version of client/input/files.ts. The build swaps it in, so the page reads files as the command does. */
+import type * as Disk from '../../../client/input/files.ts';
+import { Failure } from '../../../client/terminal/failure.ts';
+import { ByteBudget, type Bytes, decode, decompressed, peek } from '../../../src/input/bytes.ts';
+import { INPUT_LIMITS, ReadError } from '../../../src/input/read-error.ts';
+
+declare const FileReaderSync: new () => { readAsArrayBuffer(blob: Blob): ArrayBuffer };
+
+const mounted = new Map<string, File>();
+
+/** @returns the path under which the readers find the file */
+export function mount(file: File): string {
+  const path = mounted.has(file.name) ? `${file.name} (${mounted.size + 1})` : file.name;
+  mounted.set(path, file);
+  return path;
+}
+
+export const failureIn: typeof Disk.failureIn = (name, error) =>
+  error instanceof ReadError || error instanceof DOMException
+    ? new Failure(`${name}: ${error.message}`, 2)
+    : error;
+
+async function* chunksOf(file: File): Bytes {
+  const reader = file.stream().getReader();
+  const next = (): Promise<ReadableStreamReadResult<Uint8Array>> =>
+    reader.read().catch(() => {
+      throw new ReadError('is a folder, or has changed on disk: choose it again');
+    });
+  for (let chunk = await next(); !chunk.done; chunk = await next()) yield chunk.value;
+}
+
+export const visitFiles: typeof Disk.visitFiles = async (paths, visit) => {
+  const budget = new ByteBudget();
+  for (const name of paths)
+    try {
+      const file = mounted.get(name) as File;
+      budget.expect(file.size);
+      const [head, bytes] = await peek(budget.count(decompressed(chunksOf(file))), 262);
+      if (head.includes(0) && new TextDecoder().decode(head.subarray(257, 262)) === 'ustar')
+        throw new ReadError('is a tar archive: extract it and choose the folder');
+      await visit({ name, bytes, isMember: name.includes('/') });
+    } catch (error) {
+      throw failureIn(name, error);
+    }
+};
+
+export const readText: typeof Disk.readText = (path) => {
+  const file = mounted.get(path) as File;
+  new ByteBudget(INPUT_LIMITS.documentCharacters).expect(file.size);
+  return decode(new Uint8Array(new FileReaderSync().readAsArrayBuffer(file)));
+};

@@ -1,0 +1,65 @@
+import './no-eval.ts';
+import './styles/index.css';
+import { type JSX, render } from 'preact';
+import { useEffect, useErrorBoundary, useState } from 'preact/hooks';
+import { Problem } from './api/problem.tsx';
+import { hasKey, signOut, useKeyVersion } from './api/session.ts';
+import { Planner } from './planner/planner.tsx';
+import { DeploymentPage } from './team/deployment.tsx';
+import { Deployments } from './team/deployments.tsx';
+import { Review } from './team/review.tsx';
+import { Header } from './ui/parts.tsx';
+
+function Team({ name, id }: { name?: string; id?: string }): JSX.Element {
+  if (!name) return <Deployments />;
+  return id ? <Review name={name} id={id} /> : <DeploymentPage name={name} />;
+}
+
+function App(): JSX.Element {
+  const [hash, setHash] = useState(location.hash);
+  const [error] = useErrorBoundary();
+  useKeyVersion();
+  useEffect(() => {
+    const navigate = (): void => {
+      setHash(location.hash);
+      document.querySelector('main')?.focus();
+      scrollTo(0, 0);
+    };
+    addEventListener('hashchange', navigate);
+    setHash(location.hash);
+    return () => removeEventListener('hashchange', navigate);
+  }, []);
+  const team = /^#\/deployments(?:\/(\w[\w.-]*)(?:\/plans\/(\w+))?)?/.exec(hash);
+  if (error)
+    return (
+      <main>
+        <Problem error={error} retry={() => location.reload()} />
+      </main>
+    );
+  return (
+    <>
+      <Header>
+        <nav aria-label="Main">
+          <a href="#/" aria-current={team ? undefined : 'page'}>
+            Plan
+          </a>
+          <a href="#/deployments" aria-current={team ? 'page' : undefined}>
+            Deployments
+          </a>
+          <a href="/docs">API</a>
+        </nav>
+        {hasKey() && (
+          <button type="button" onClick={signOut}>
+            Sign out
+          </button>
+        )}
+      </Header>
+      <main tabIndex={-1}>
+        <Planner isVisible={!team} />
+        {team && <Team key={hash} name={team[1]} id={team[2]} />}
+      </main>
+    </>
+  );
+}
+
+render(<App />, document.getElementById('app') as HTMLElement);

@@ -1,0 +1,99 @@
+import type { ComponentChildren, JSX } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import { htmlReport } from '../../../client/report/html.ts';
+import { markdownReport } from '../../../client/report/markdown.ts';
+import type { Report } from '../../../client/report/report.ts';
+import type { PlanRequest } from '../../../sdk/typescript/src/index.ts';
+import { MAX_WORK_LIMIT } from '../../../src/model/options.ts';
+import { fetchAsset } from '../api/fetch-asset.ts';
+import { Problem } from '../api/problem.tsx';
+import { api } from '../api/session.ts';
+import { useQuery } from '../api/use-query.ts';
+import { download, downloadPlan } from '../ui/download.ts';
+import type { PanelExtras } from './node-panel.tsx';
+import { PlanView } from './plan-view.tsx';
+
+interface Props extends Pick<PanelExtras, 'actions'> {
+  report: Report;
+  request: () => Promise<PlanRequest>;
+  children?: ComponentChildren;
+}
+
+const FIRST_WORK_LIMIT = 5_000_000;
+
+function OnMount({ run }: { run: () => void }): null {
+  useEffect(run, []);
+  return null;
+}
+
+/** A plan with a server behind it: reasons are computed when the first node is opened. */
+export function LivePlan({ report: given, request, actions, children }: Props): JSX.Element {
+  const { plan } = given;
+  const [workLimit, setWorkLimit] = useState(0);
+  const [downloadError, setDownloadError] = useState<unknown>();
+  const explanation = useQuery(async () => {
+    if (workLimit === 0) return undefined;
+    const { snapshot, options } = await request();
+    // The server solves again, so it has to end where the stopped search did.
+    const stop = plan.stoppedBy === 'stopped' && { workLimit: Math.min(MAX_WORK_LIMIT, plan.work || 1) };
+    const { data } = await api().explainPlan({
+      body: { snapshot, options: { ...options, ...stop }, reasons: { workLimit } },
+    });
+    return {
+      reasons: { nodes: data.nodes, relaxations: data.relaxations },
+      isSamePlan: JSON.stringify(data.plan.slots) === JSON.stringify(plan.slots),
+    };
+  }, [workLimit]);
+  const report = { ...given, reasons: explanation.data?.reasons };
+  const exported = explanation.data?.isSamePlan ? report : given;
+  const explain: PanelExtras['explain'] = ({ name }) => {
+    if (workLimit === 0) return <OnMount run={() => setWorkLimit(FIRST_WORK_LIMIT)} />;
+    if (explanation.isLoading)
+      return (
+        <p role="status" class="muted">
+          Searching for reasons…
+        </p>
+      );
+    const isOpen = report.reasons?.nodes.find(({ node }) => node === name)?.proved === false;
+    return (
+      <>
+        <Problem {...explanation} />
+        {explanation.data?.isSamePlan === false && (
+          <p class="notice">These reasons come from a repeated search, whose plan differs from this one.</p>
+        )}
+        {isOpen && workLimit * 5 <= MAX_WORK_LIMIT && (
+          <div>
+            <button type="button" onClick={() => setWorkLimit(workLimit * 5)}>
+              Search longer
+            </button>
+          </div>
+        )}
+      </>
+    );
+  };
+  const saveHtml = (): void => {
+    setDownloadError(undefined);
+    fetchAsset('/web/report.txt').then(
+      (template) => download('plan.html', htmlReport(template, exported)),
+      setDownloadError,
+    );
+  };
+  return (
+    <PlanView report={report} explain={explain} actions={actions}>
+      <div class="row downloads">
+        <span class="muted">Download</span>
+        <button type="button" onClick={() => downloadPlan(plan)}>
+          plan.json
+        </button>
+        <button type="button" onClick={saveHtml}>
+          HTML
+        </button>
+        <button type="button" onClick={() => download('plan.md', markdownReport(exported))}>
+          Markdown
+        </button>
+      </div>
+      <Problem error={downloadError} retry={saveHtml} />
+      {children}
+    </PlanView>
+  );
+}

@@ -1,0 +1,60 @@
+import type { JSX } from 'preact';
+import type { Reasons } from '../../../client/report/report.ts';
+import type { Reason } from '../../../src/reasons/explanation.ts';
+import { List } from '../ui/parts.tsx';
+
+const REMEDIES: Partial<Record<Reason['rule'], string>> = {
+  saving: 'Add cheaper capacity, or drain the node and accept the cost.',
+  nowhere: 'Add a node that can run its pods.',
+  movable: 'Unpin its pinned pods.',
+  surge: 'Allow downtime for pods that cannot run twice.',
+  'node-capacity': 'Add capacity elsewhere, or lower the requests.',
+  'transient-capacity': 'Add spare capacity for the new copies.',
+  'node-not-ready': 'Repair or delete the node that is not ready.',
+  'node-unschedulable': 'Uncordon the target node.',
+  'priced-target': 'Give the target node a price.',
+  'keep-spread': 'Turn off the option that keeps workloads spread.',
+  'disruption-budget': 'Relax the PodDisruptionBudget.',
+  'max-moves': 'Allow more moves.',
+  'slot-used': 'Allow more slots.',
+  excluded: 'Remove the exclusion.',
+};
+
+export function NodeReasons({
+  name,
+  reasons: { nodes, relaxations },
+}: {
+  name: string;
+  reasons: Reasons;
+}): JSX.Element | null {
+  const entry = nodes.find(({ node }) => node === name);
+  if (!entry) return null;
+  if (entry.state === 'emptied')
+    return <p>Another plan empties this node. Plan again and let the search finish.</p>;
+  const { reasons = [], proved, rulesProved } = entry;
+  const remedies = [
+    ...new Set(reasons.map(({ rule, subject }) => REMEDIES[rule] ?? `Relax the ${rule} rule: ${subject}.`)),
+    ...relaxations
+      .filter((step) => reasons.some(({ rule, subject }) => rule === step.rule && subject === step.subject))
+      .map(({ message }) => message),
+  ];
+  return (
+    <>
+      {reasons.length > 0 && <List items={reasons.map(({ message }) => message)} />}
+      {!proved && (
+        <p class="notice">
+          The search reached its work limit.{' '}
+          {rulesProved
+            ? 'No other rule applies, but whether emptying the node pays is unknown.'
+            : 'There may be reasons that it did not find.'}
+        </p>
+      )}
+      {remedies.length > 0 && (
+        <>
+          <h3>What would free it</h3>
+          <List items={remedies} />
+        </>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,78 @@
+import type { JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
+import type { ReportNode } from '../../../client/report/nodes.ts';
+import { perMonth } from '../../../client/report/wording.ts';
+import { counted } from '../../../src/model/counted.ts';
+import { type Load, loadAt, total } from './load.ts';
+
+interface Props {
+  node: ReportNode;
+  step: number;
+  isCompact: boolean;
+  isSelected: boolean;
+  isTabStop: boolean;
+}
+
+const RESOURCES = ['CPU', 'Mem'];
+
+function stateOf({ outcome }: ReportNode, { pods }: Load, step: number): string {
+  if (pods.old + pods.new > 0)
+    return [pods.old > 0 && `${pods.old} out`, pods.new > 0 && `${pods.new} in`].filter(Boolean).join(', ');
+  if (outcome === 'removed') return pods.running > 0 || step === 0 ? 'to remove' : 'removed';
+  if (outcome === 'added') return pods.running > 0 ? 'added' : 'to add';
+  return outcome === 'unused' ? 'unused' : counted(pods.running, 'pods');
+}
+
+export function NodeTile({ node, step, isCompact, isSelected, isTabStop }: Props): JSX.Element {
+  const load = loadAt(node, step);
+  const state = stateOf(node, load, step);
+  // A slot leaves most nodes as they are. Preact skips an element that it has seen before.
+  return useMemo(() => {
+    const bars = RESOURCES.flatMap((name, k) => {
+      if (node.capacity[k] === 0) return [];
+      const [before, running, old, all] = [
+        load.before[k],
+        load.running[k],
+        load.running[k] + load.old[k],
+        total(load, k),
+      ].map((amount) => Math.round((100 * amount) / node.capacity[k]));
+      const style = `--before:${before}%;--running:${running}%;--old:${old}%;--all:${all}%`;
+      return { name, style, text: before === all ? `${all}%` : `${before} → ${all}%` };
+    });
+    const price = node.price === undefined ? 'no price' : `${perMonth(node.price)}/mo`;
+    const label = [node.name, price, state, ...bars.map(({ name, text }) => `${name} ${text}`)].join(', ');
+    return (
+      <button
+        type="button"
+        class={`node ${node.outcome}`}
+        value={node.name}
+        title={label}
+        aria-pressed={isSelected}
+        tabIndex={isTabStop ? 0 : -1}
+      >
+        {isCompact ? (
+          bars.map(({ name, style }) => <i key={name} class="bar" style={style} />)
+        ) : (
+          <>
+            <span class="identity">
+              <b>{node.name}</b>
+              <span>
+                {price}
+                {node.isSpot && ' spot'} · <span class="state">{state}</span>
+              </span>
+            </span>
+            <span class="meters">
+              {bars.map(({ name, style, text }) => (
+                <span key={name}>
+                  {name}
+                  <i class="bar" style={style} />
+                  <span>{text}</span>
+                </span>
+              ))}
+            </span>
+          </>
+        )}
+      </button>
+    );
+  }, [node, state, isCompact, isSelected, isTabStop, ...load.running, ...load.old, ...load.new]);
+}

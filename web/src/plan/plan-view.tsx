@@ -1,0 +1,155 @@
+import type { ComponentChildren, JSX } from 'preact';
+import { useMemo, useState } from 'preact/hooks';
+import type { Report } from '../../../client/report/report.ts';
+import { Card, List, Table } from '../ui/parts.tsx';
+import { CallGraph } from './call-graph.tsx';
+import { NodeMap } from './node-map.tsx';
+import { NodePanel, type PanelExtras } from './node-panel.tsx';
+import { SavingCurve } from './saving-curve.tsx';
+import { Summary } from './summary.tsx';
+import { Timeline } from './timeline.tsx';
+
+const LEGEND = {
+  running: 'Requested',
+  old: 'Old copy',
+  new: 'New copy',
+  before: 'Before',
+  removed: 'Removed node',
+};
+
+/** The view of the page and of the offline report. Its children follow the summary. */
+export function PlanView({
+  report,
+  children,
+  ...extras
+}: PanelExtras & { report: Report; children?: ComponentChildren }): JSX.Element {
+  const { plan, pins, findings, calls } = report;
+  const [step, setStep] = useState(plan.slots.length + 1);
+  const [filter, setFilter] = useState('');
+  const [selected, setSelected] = useState<string>();
+  const query = filter.trim().toLowerCase();
+  const matches = (text?: string): boolean => !query || !!text?.toLowerCase().includes(query);
+  const nodes = useMemo(
+    () =>
+      report.nodes.filter(
+        ({ name, zone, pool, type, outcome, copies }) =>
+          [name, zone, pool, type, outcome].some(matches) || copies.some(({ workload }) => matches(workload)),
+      ),
+    [report.nodes, query],
+  );
+  const allMoves = useMemo(
+    () => plan.slots.flatMap(({ moves }, i) => moves.map((move) => ({ ...move, slot: i + 1 }))),
+    [plan],
+  );
+  const curve = useMemo(() => plan.slots.length > 0 && <SavingCurve plan={plan} />, [plan]);
+  const isSlot = step >= 1 && step <= plan.slots.length;
+  const moves = isSlot ? allMoves.filter(({ slot }) => slot === step) : allMoves;
+  const node = report.nodes.find(({ name }) => name === selected);
+  const link = (name: string): JSX.Element => (
+    <button type="button" class="link" onClick={() => setSelected(name)}>
+      {name}
+    </button>
+  );
+  return (
+    <>
+      <Summary report={report} />
+      {children}
+      <section class="card stack" aria-label="Nodes">
+        <div class="row spread">
+          <div>
+            <h2>Nodes</h2>
+            <p class="muted">Bars show CPU and memory. Select a node to see why it stays.</p>
+          </div>
+          <input
+            type="search"
+            aria-label="Filter"
+            placeholder="Filter by node, pool or workload"
+            value={filter}
+            onInput={(event) => setFilter(event.currentTarget.value)}
+          />
+        </div>
+        <Timeline plan={plan} step={step} onStep={setStep} />
+        <p class="legend">
+          {Object.entries(LEGEND).map(([kind, text]) => (
+            <span key={kind}>
+              <i class={kind} />
+              {text}
+            </span>
+          ))}
+          {report.nodes.some(({ outcome }) => outcome === 'added') && (
+            <span>
+              <i class="added" />
+              Added node
+            </span>
+          )}
+        </p>
+        <NodeMap nodes={nodes} step={step} selected={selected} onSelect={setSelected} />
+      </section>
+      {node && (
+        <NodePanel
+          key={node.name}
+          node={node}
+          report={report}
+          onClose={() => setSelected(undefined)}
+          {...extras}
+        />
+      )}
+      {moves.length > 0 && (
+        <Card
+          title={isSlot ? `Moves in slot ${step}` : 'Moves'}
+          hint={
+            query
+              ? `Only moves whose workload or node matches “${filter}”.`
+              : 'The moves of a slot run together. The next slot starts when all are done.'
+          }
+        >
+          <Table
+            label="List of moves"
+            rows={moves.filter(({ workload, from, to }) => [workload, from, to].some(matches))}
+            columns={{
+              Slot: ({ slot }) => slot,
+              Workload: ({ workload }) => workload,
+              Pod: ({ replica }) => <span class="muted">{replica}</span>,
+              From: ({ from }) => link(from),
+              To: ({ to }) => link(to),
+              Downtime: ({ mode }) =>
+                mode === 'surge' ? 'none' : <span class="badge warn">stops first</span>,
+            }}
+          />
+        </Card>
+      )}
+      <div class="columns">
+        {curve}
+        {pins.length > 0 && (
+          <Card title="Pins" hint={report.pinSummary}>
+            <Table
+              label="Pins by cost"
+              initial={4}
+              rows={pins}
+              columns={{
+                Cause: ({ cause }) => <span class="badge">{cause}</span>,
+                Nodes: (pin) => pin.nodes.length,
+                'To lift it': ({ remedy, effect }) => (
+                  <>
+                    {remedy}
+                    <p class="muted">{effect}</p>
+                  </>
+                ),
+              }}
+            />
+          </Card>
+        )}
+      </div>
+      <div id="findings" class="columns" tabIndex={-1}>
+        {findings.map(({ title, messages }) => (
+          <Card key={title} title={title}>
+            <List items={messages} />
+          </Card>
+        ))}
+      </div>
+      {calls.length > 0 && (
+        <CallGraph calls={calls} moving={new Set(moves.map(({ workload }) => workload))} />
+      )}
+    </>
+  );
+}

@@ -1,0 +1,45 @@
+import type { JSX } from 'preact';
+import { HOURS_PER_MONTH, monthly } from '../../../client/report/wording.ts';
+import { counted } from '../../../src/model/counted.ts';
+import { money } from '../../../src/model/decimal.ts';
+import type { Plan } from '../../../src/model/plan.ts';
+import { type Point, StepChart } from '../ui/chart.tsx';
+import { Card, Table } from '../ui/parts.tsx';
+
+/** A plan without a curve can still be stopped after any slot. */
+function partsOf({ savingCurve, slots }: Plan): { moves: number; cost: string }[] {
+  if (savingCurve?.length) return savingCurve;
+  let moves = 0;
+  return slots.map((slot) => {
+    moves += slot.moves.length;
+    return { moves, cost: slot.cost };
+  });
+}
+
+export function SavingCurve({ plan }: { plan: Plan }): JSX.Element {
+  const { before, currency } = plan.cost;
+  const parts = partsOf(plan);
+  const points = parts.map(
+    ({ moves, cost }): Point => [moves, (Number(before) - Number(cost)) * HOURS_PER_MONTH],
+  );
+  return (
+    <Card title="Saving against moves" hint={`${currency} per month that a part of this plan saves.`}>
+      <StepChart
+        label="Saving by number of moves"
+        series={[[[0, 0], ...points]]}
+        formatX={(moves) => counted(moves, 'moves')}
+      />
+      <details>
+        <summary>Show as a table</summary>
+        <Table
+          label="Parts of the plan"
+          rows={parts}
+          columns={{
+            Moves: ({ moves }) => moves,
+            Saving: ({ cost }) => monthly(money(before) - money(cost), plan),
+          }}
+        />
+      </details>
+    </Card>
+  );
+}

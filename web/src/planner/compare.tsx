@@ -1,0 +1,77 @@
+import type { JSX } from 'preact';
+import { perMonth } from '../../../client/report/wording.ts';
+import { nodesToRemove } from '../../../src/model/removable.ts';
+import { oneLine } from '../../../src/network/drawing.ts';
+import { gapOf } from '../ui/format.ts';
+import { Card, Table } from '../ui/parts.tsx';
+import type { Run } from './use-planner.ts';
+
+function changedSettings(run: Run, first: Run): string {
+  const [now, then] = [run, first].map(
+    ({ options, input }): Record<string, unknown> => ({
+      ...options,
+      unpin: input.unpin,
+      prices: input.prices?.name,
+    }),
+  );
+  const changed = Object.keys({ ...then, ...now }).filter(
+    (key) => JSON.stringify(now[key]) !== JSON.stringify(then[key]),
+  );
+  return (
+    changed
+      .map(
+        (key) =>
+          `${key}: ${oneLine(JSON.stringify(now[key])?.replace(/"nodes":|["{}[\]]/g, '') || 'default', 60)}`,
+      )
+      .join('; ') || 'initial'
+  );
+}
+
+function changedNodes(run: Run, shown: Run): string {
+  const [own, other] = [run, shown].map(({ report }) => new Set(nodesToRemove(report.plan)));
+  const list = (verb: string, names: Set<string>): string[] =>
+    names.size === 0
+      ? []
+      : [
+          `${verb} ${[...names].slice(0, 3).join(', ')}${names.size > 3 ? ` and ${names.size - 3} more` : ''}`,
+        ];
+  return (
+    [...list('also removes', own.difference(other)), ...list('keeps', other.difference(own))].join('; ') ||
+    'removes the same nodes'
+  );
+}
+
+export function Compare({
+  runs,
+  shown,
+  onShow,
+}: {
+  runs: Run[];
+  shown: Run;
+  onShow: (run: Run) => void;
+}): JSX.Element {
+  return (
+    <Card title="Compare plans">
+      <Table
+        label="Plans"
+        initial={Infinity}
+        rows={runs}
+        columns={{
+          Plan: (run) => (
+            <button type="button" aria-pressed={run === shown} onClick={() => onShow(run)}>
+              Plan {runs.indexOf(run) + 1}
+            </button>
+          ),
+          Options: (run) => changedSettings(run, runs[0]),
+          'Saving per month': ({ report: { plan } }) =>
+            `${perMonth(plan.cost.saved)} ${plan.cost.currency}${plan.assumptions?.estimatedPrices ? ', estimated' : ''}`,
+          Gap: ({ report }) => gapOf(report.plan),
+          Moves: ({ report }) => report.plan.objective.moves,
+          Slots: ({ report }) => report.plan.objective.slots,
+          'Pods down': ({ report }) => report.plan.downtime,
+          'Against the plan shown': (run) => run !== shown && changedNodes(run, shown),
+        }}
+      />
+    </Card>
+  );
+}

@@ -1,0 +1,193 @@
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import { isRecord } from '../../../src/input/record.ts';
+import { POLICY_PINS } from '../../../src/model/assumptions.ts';
+import { DEFAULT_WORK_LIMIT, MAX_WORK_LIMIT, type Options } from '../../../src/model/options.ts';
+import type { Attempt, Run } from './use-planner.ts';
+
+const EFFORTS = new Map([
+  [2_000_000, 'Quick'],
+  [DEFAULT_WORK_LIMIT, 'Normal'],
+  [MAX_WORK_LIMIT, 'Thorough'],
+]);
+
+function Check({
+  label,
+  checked,
+  onChange,
+}: {
+  label: string;
+  checked: boolean;
+  onChange: (checked: boolean) => void;
+}): JSX.Element {
+  return (
+    <label class="check">
+      <input type="checkbox" checked={checked} onChange={(event) => onChange(event.currentTarget.checked)} />
+      {label}
+    </label>
+  );
+}
+
+function Limit({
+  label,
+  value,
+  onChange,
+}: {
+  label: string;
+  value?: number | string;
+  onChange: (value?: number) => void;
+}): JSX.Element {
+  return (
+    <label class="field">
+      {label}
+      <input
+        type="number"
+        min={0}
+        placeholder={typeof value === 'string' ? value : 'No limit'}
+        value={typeof value === 'number' ? value : ''}
+        onInput={({ currentTarget }) =>
+          onChange(currentTarget.value === '' ? undefined : currentTarget.valueAsNumber)
+        }
+      />
+    </label>
+  );
+}
+
+export function OptionsForm({
+  run,
+  isBusy,
+  onSubmit,
+}: {
+  run: Run;
+  isBusy: boolean;
+  onSubmit: (attempt: Attempt) => void;
+}): JSX.Element {
+  const [options, setOptions] = useState(run.options);
+  const [input, setInput] = useState(run.input);
+  const [draft, setDraft] = useState<{ text: string; error?: string }>();
+  const change = (changes: Options): void => {
+    setOptions({ ...options, ...changes });
+    setDraft(undefined);
+  };
+  const edit = (text: string): void => {
+    try {
+      const parsed = JSON.parse(text);
+      if (!isRecord(parsed)) throw new Error('Expected a JSON object.');
+      setOptions(parsed);
+      setDraft({ text });
+    } catch (error) {
+      setDraft({ text, error: (error as Error).message });
+    }
+  };
+  const { unpin = [] } = input;
+  const pins = POLICY_PINS.filter(
+    (pin) => run.input.unpin?.includes(pin) || run.report.pins.some(({ cause }) => cause === pin),
+  );
+  const { workLimit = DEFAULT_WORK_LIMIT } = options;
+  const submit = (event: Event): void => {
+    event.preventDefault();
+    onSubmit({ input, options, cluster: input === run.input ? run.cluster : undefined });
+  };
+  return (
+    <form class="card stack" aria-label="Options" onSubmit={submit}>
+      <div class="fields">
+        <label class="field">
+          Goal
+          <select
+            value={options.objective?.kind ?? 'weighted'}
+            onChange={(event) =>
+              change({ objective: { kind: event.currentTarget.value as 'weighted' | 'lexicographic' } })
+            }
+          >
+            <option value="weighted">Balance cost and moves</option>
+            <option value="lexicographic">Lowest cost</option>
+          </select>
+        </label>
+        <Limit label="Maximum moves" value={options.maxMoves} onChange={(maxMoves) => change({ maxMoves })} />
+        <Limit
+          label="Nodes per slot"
+          value={options.budgets?.nodesPerSlot}
+          onChange={(nodesPerSlot) => change({ budgets: { ...options.budgets, nodesPerSlot } })}
+        />
+        <label class="field">
+          Search effort
+          <select
+            value={workLimit}
+            onChange={(event) => change({ workLimit: Number(event.currentTarget.value) })}
+          >
+            {[...new Set([...EFFORTS.keys(), workLimit])].map((limit) => (
+              <option key={limit} value={limit}>
+                {EFFORTS.get(limit) ?? 'Custom'}
+              </option>
+            ))}
+          </select>
+        </label>
+      </div>
+      <div class="row">
+        <Check
+          label="Keep workloads spread"
+          checked={options.keepSpread ?? true}
+          onChange={(keepSpread) => change({ keepSpread })}
+        />
+        <Check
+          label="Allow downtime (--allow-recreate)"
+          checked={options.allowRecreate ?? false}
+          onChange={(allowRecreate) => change({ allowRecreate })}
+        />
+      </div>
+      {run.cluster.isDump && (
+        <>
+          <div class="row">
+            {pins.map((pin) => (
+              <Check
+                key={pin}
+                label={`Unpin ${pin}`}
+                checked={unpin.includes(pin)}
+                onChange={(isOn) =>
+                  setInput({ ...input, unpin: isOn ? [...unpin, pin] : unpin.filter((each) => each !== pin) })
+                }
+              />
+            ))}
+          </div>
+          <div class="row">
+            <label class="button">
+              Choose a price file
+              <input
+                type="file"
+                onChange={({ currentTarget }) => {
+                  setInput({ ...input, prices: currentTarget.files?.[0] });
+                  currentTarget.value = '';
+                }}
+              />
+            </label>
+            <span class="muted">
+              {input.prices?.name ?? (
+                <>
+                  JSON, YAML or CSV, as <code>restow prices</code> writes it.
+                </>
+              )}
+            </span>
+          </div>
+        </>
+      )}
+      <details>
+        <summary>All options as JSON</summary>
+        <textarea
+          aria-label="Options as JSON"
+          rows={8}
+          spellcheck={false}
+          value={draft?.text ?? JSON.stringify(options, null, 2)}
+          onInput={(event) => edit(event.currentTarget.value)}
+        />
+      </details>
+      <div class="row">
+        <button type="submit" class="primary" disabled={isBusy || !!draft?.error}>
+          Plan again
+        </button>
+        <span class="bad" role="status">
+          {draft?.error}
+        </span>
+      </div>
+    </form>
+  );
+}

@@ -1,0 +1,64 @@
+import type { JSX } from 'preact';
+import { HOURS_PER_MONTH, perMonth } from '../../../client/report/wording.ts';
+import { type Point, StepChart } from '../ui/chart.tsx';
+import { gapOf, number } from '../ui/format.ts';
+import { Stat } from '../ui/parts.tsx';
+import type { Progress } from './use-planner.ts';
+
+export function Search({
+  progress: { phase, samples },
+  onStop,
+}: {
+  progress: Progress;
+  onStop: () => void;
+}): JSX.Element {
+  const best = samples.at(-1)?.best;
+  const series = (['value', 'bound'] as const).map((field) =>
+    samples.flatMap(({ seconds, best }) =>
+      best.objective.levels
+        .filter(({ name }) => name === 'weighted' || name === 'price')
+        .map((level): Point => [seconds, Number(level[field]) * HOURS_PER_MONTH]),
+    ),
+  );
+  return (
+    <section class="card stack" aria-label="Search">
+      <div class="row spread">
+        <h2 class="busy" aria-live="polite">
+          {phase}…
+        </h2>
+        <button type="button" disabled={phase === 'Stopping'} onClick={onStop}>
+          {best ? 'Stop and keep the best plan' : 'Stop'}
+        </button>
+      </div>
+      {best && (
+        <>
+          <dl class="stats saving">
+            <Stat
+              label="Saving per month so far"
+              value={perMonth(best.cost.saved)}
+              unit={best.cost.currency}
+            />
+            <Stat label="Gap to the best plan" value={gapOf(best)} />
+            <Stat label="Cost per month" value={perMonth(best.cost.after)} />
+            <Stat label="Moves" value={number(best.objective.moves)} />
+          </dl>
+          <StepChart
+            label="Cost and lower bound over time"
+            series={series}
+            formatX={(seconds) => `${seconds.toFixed(1)} s`}
+          />
+          <p class="legend">
+            <span>
+              <i class="new" />
+              Monthly cost, including any penalty for moves
+            </span>
+            <span>
+              <i class="running" />
+              Lower bound: no plan is below it
+            </span>
+          </p>
+        </>
+      )}
+    </section>
+  );
+}

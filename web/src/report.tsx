@@ -1,0 +1,28 @@
+import './styles/index.css';
+import { type JSX, render } from 'preact';
+import type { Report } from '../../client/report/report.ts';
+import { PlanView } from './plan/plan-view.tsx';
+import { downloadPlan } from './ui/download.ts';
+import { Header } from './ui/parts.tsx';
+
+function OfflineReport({ report }: { report: Report }): JSX.Element {
+  return (
+    <>
+      <Header />
+      <main>
+        <div class="row spread">
+          <h1>Plan report</h1>
+          <button type="button" onClick={() => downloadPlan(report.plan)}>
+            Download plan.json
+          </button>
+        </div>
+        <PlanView report={report} />
+      </main>
+    </>
+  );
+}
+
+render(
+  <OfflineReport report={JSON.parse(document.getElementById('report')?.textContent ?? '')} />,
+  document.getElementById('app') as HTMLElement,
+);

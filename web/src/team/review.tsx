@@ -1,0 +1,46 @@
+import type { JSX } from 'preact';
+import { buildReport } from '../../../client/report/report.ts';
+import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { Status } from '../api/problem.tsx';
+import { api } from '../api/session.ts';
+import { useQuery } from '../api/use-query.ts';
+import { LivePlan } from '../plan/live-plan.tsx';
+import { dateTime } from '../ui/format.ts';
+import { Decision } from './decision.tsx';
+import { StateBadge } from './state.tsx';
+
+export function Review({ name, id }: { name: string; id: string }): JSX.Element {
+  const current = useQuery(
+    async () => (await api().getDeploymentPlan({ path: { name, id } })).data,
+    [],
+    3_000,
+  );
+  const record = current.data;
+  const plan = record?.state === 'planning' ? undefined : record?.plan;
+  const report = useQuery(async () => {
+    if (!record || !plan) return undefined;
+    const { data: snapshot } = await api().getSnapshot({ path: { name, id: record.snapshot } });
+    return buildReport({ snapshot: snapshot as Snapshot }, plan);
+  }, [!!plan]);
+  return (
+    <>
+      <h1>
+        <a href={`#/deployments/${name}`}>{name}</a> / Plan{record && ` of ${dateTime(record.createdAt)}`}
+      </h1>
+      <Status of={[current, report]} />
+      {record && !report.data && (
+        <p class="card" role="status">
+          <StateBadge state={record.state} /> {record.reason}
+        </p>
+      )}
+      {record && report.data && (
+        <LivePlan
+          report={report.data}
+          request={async () => (await api().getJobInput({ path: { id: record.job } })).data}
+        >
+          <Decision name={name} plan={record} onChange={current.retry} />
+        </LivePlan>
+      )}
+    </>
+  );
+}

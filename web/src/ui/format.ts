@@ -1,0 +1,22 @@
+import { percent } from '../../../client/terminal/plan-table.ts';
+import type { Plan } from '../../../src/model/plan.ts';
+
+export const number = new Intl.NumberFormat('en-US', { maximumFractionDigits: 2 }).format;
+
+export function dateTime(time: string | number): string {
+  return new Date(time).toLocaleString('en-US', {
+    month: 'short',
+    day: 'numeric',
+    hour: '2-digit',
+    minute: '2-digit',
+    hourCycle: 'h23',
+  });
+}
+
+/** The gap of the first objective that is not proved. */
+export function gapOf({ status, objective }: Pick<Plan, 'status' | 'objective'>): string {
+  if (status === 'infeasible' || status === 'unknown') return status;
+  const open = objective.levels.find(({ gap }) => Number(gap) > 0);
+  if (status === 'optimal' || !open) return '0 %';
+  return `≤ ${percent(open.gap)}${open.name === 'weighted' ? '' : ` (${open.name})`}`;
+}

@@ -1,0 +1,121 @@
+import type { ComponentChildren, JSX } from 'preact';
+import { useState } from 'preact/hooks';
+
+interface Parent {
+  children?: ComponentChildren;
+}
+
+export function Header({ children }: Parent): JSX.Element {
+  return (
+    <header class="top">
+      <span class="brand">
+        <svg viewBox="0 0 20 20" aria-hidden="true">
+          <path d="M1 1h8v8H1zM1 11h8v8H1zM11 11h8v8h-8z" />
+        </svg>
+        Restow
+      </span>
+      {children}
+    </header>
+  );
+}
+
+export function Card({ title, hint, children }: Parent & { title: string; hint?: string }): JSX.Element {
+  return (
+    <section class="card stack" aria-label={title}>
+      <div>
+        <h2>{title}</h2>
+        {hint && <p class="muted">{hint}</p>}
+      </div>
+      {children}
+    </section>
+  );
+}
+
+export function Stat({
+  label,
+  value,
+  unit,
+  children,
+}: Parent & { label: string; value: string; unit?: string }): JSX.Element {
+  return (
+    <div>
+      <dt>{label}</dt>
+      <dd class="figure">
+        {value} {unit && <small>{unit}</small>}
+      </dd>
+      <dd class="muted">{children}</dd>
+    </div>
+  );
+}
+
+export function Scroller({ label, children }: Parent & { label: string }): JSX.Element {
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: scrolling by keyboard needs the focus
+    <figure class="scroller" tabIndex={0} aria-label={label}>
+      {children}
+    </figure>
+  );
+}
+
+/** The first items of a long list, and the button that shows more. */
+function useFirst<T>(items: readonly T[], initial: number): [T[], ComponentChildren] {
+  const [count, setCount] = useState(initial);
+  const more = items.length > count && (
+    <button type="button" class="link" onClick={() => setCount(count * 2 + 200)}>
+      Show more ({items.length - count} left)
+    </button>
+  );
+  return [items.slice(0, count), more];
+}
+
+export function List({ items }: { items: readonly string[] }): JSX.Element {
+  const [shown, more] = useFirst(items, 5);
+  return (
+    <div>
+      <ul>
+        {shown.map((text) => (
+          <li key={text}>{text}</li>
+        ))}
+      </ul>
+      {more}
+    </div>
+  );
+}
+
+interface TableProps<T> {
+  label: string;
+  rows: readonly T[];
+  columns: Record<string, (row: T) => ComponentChildren>;
+  initial?: number;
+}
+
+export function Table<T>({ label, rows, columns, initial = 10 }: TableProps<T>): JSX.Element {
+  const [shown, more] = useFirst(rows, initial);
+  return (
+    <div>
+      <Scroller label={label}>
+        <table>
+          <thead>
+            <tr>
+              {Object.keys(columns).map((title) => (
+                <th key={title} scope="col">
+                  {title}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {shown.map((row, i) => (
+              <tr key={i}>
+                {Object.entries(columns).map(([title, cell]) => (
+                  <td key={title}>{cell(row)}</td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </Scroller>
+      {more}
+    </div>
+  );
+}
