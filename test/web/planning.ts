@@ -180,7 +180,7 @@ export const planning: Cases = {
       options: { workLimit: 250_000_000, objective: { kind: 'lexicographic' } },
     });
     await see(region(page, 'Search'), /so far[1-9].*Lower bound/);
-    const live = Number.parseFloat((await page.locator('.figure').first().innerText()).replaceAll(',', ''));
+    const live = Number.parseFloat((await page.locator('.figure').first().textContent()).replaceAll(',', ''));
     await button(page, 'Stop and keep').click();
     await see(region(page, 'Summary'), /Not proved optimal.*The search was stopped/);
     assert.ok(JSON.parse(await downloaded(page, 'plan.json')).cost.saved * 730 >= live - 0.005);

@@ -34,7 +34,7 @@ for (const [name, run] of Object.entries({ ...planning, ...failures, ...approval
     console.log(`ok     ${name}`);
   } catch (error) {
     tally.failed++;
-    const text = await page.innerText('body').catch(() => '');
+    const text = await page.textContent('body').catch(() => '');
     console.log(
       `FAILED ${name}\n${error.stack}\n${faults.join('\n')}\nPage: ${text.replace(/\s+/g, ' ').slice(0, 800)}`,
     );

@@ -47,7 +47,7 @@ export function NodeMap({ nodes, step, selected, onSelect }: Props): JSX.Element
   const zones = useMemo(
     () =>
       grouped(
-        nodes.toSorted((a, b) => compare(a.name, b.name)),
+        nodes.toSorted((a, b) => compare(a.outcome, b.outcome) || compare(a.name, b.name)),
         'zone',
       ).map(([zone, members]) => ({ zone, members, pools: grouped(members, 'pool') })),
     [nodes],

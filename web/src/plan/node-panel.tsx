@@ -3,6 +3,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { Copy, ReportNode } from '../../../client/report/nodes.ts';
 import type { Report } from '../../../client/report/report.ts';
 import { monthly } from '../../../client/report/wording.ts';
+import { counted } from '../../../src/model/counted.ts';
 import { number } from '../ui/format.ts';
 import { List, Table } from '../ui/parts.tsx';
 import { loadAt } from './load.ts';
@@ -36,6 +37,7 @@ export function NodePanel({
 }: PanelExtras & { node: ReportNode; report: Report; onClose: () => void }): JSX.Element {
   const panel = useRef<HTMLElement>(null);
   const opener = useRef(document.activeElement as HTMLElement | null);
+  const coversOpener = (opener.current?.getBoundingClientRect().left ?? 0) > innerWidth * 0.6;
   const close = (): void => {
     opener.current?.focus();
     onClose();
@@ -52,9 +54,15 @@ export function NodePanel({
     (size: number[]) =>
     (k: number): string =>
       number(size[k] / [1000, 2 ** 30][k]);
+  const arriving = node.copies.filter(({ arrives }) => arrives).length;
   const pins = report.pins.filter(({ nodes }) => nodes.includes(node.name));
   return (
-    <aside class="panel stack" ref={panel} tabIndex={-1} aria-label={`Node ${node.name}`}>
+    <aside
+      class={coversOpener ? 'panel stack left' : 'panel stack'}
+      ref={panel}
+      tabIndex={-1}
+      aria-label={`Node ${node.name}`}
+    >
       <div class="row spread">
         <h2>{node.name}</h2>
         <button type="button" onClick={close}>
@@ -79,10 +87,11 @@ export function NodePanel({
           Requests: (k) => ['CPU, cores', 'Memory, GiB'][k],
           Before: amount(before),
           After: amount(running),
-          Available: amount(node.capacity),
+          Allocatable: amount(node.capacity),
         }}
       />
       <h3>{headingOf(node, report)}</h3>
+      {arriving > 0 && <p>It takes {counted(arriving, 'pods')} from other nodes.</p>}
       {node.notes.length > 0 && <List items={node.notes} />}
       {node.outcome === 'kept' && (
         <>

@@ -42,11 +42,10 @@ export function NodeReasons({
     <>
       {reasons.length > 0 && <List items={reasons.map(({ message }) => message)} />}
       {!proved && (
-        <p class="notice">
-          The search reached its work limit.{' '}
+        <p class="muted">
           {rulesProved
-            ? 'No other rule applies, but whether emptying the node pays is unknown.'
-            : 'There may be reasons that it did not find.'}
+            ? `No ${reasons.length > 0 ? 'other ' : ''}rule keeps it. The search ended before it could tell whether emptying it would pay.`
+            : 'The search ended at its work limit, so there may be reasons that it did not find.'}
         </p>
       )}
       {remedies.length > 0 && (

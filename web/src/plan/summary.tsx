@@ -25,7 +25,7 @@ export function Summary({
           unit={cost.currency}
         >
           {perMonth(cost.before)} → {perMonth(cost.after)}
-          {isPriced && !isDearer && ` · ${cost.savedPercent} % less`}
+          {isPriced && !isDearer && ` (${cost.savedPercent}\u00a0%\u00a0less)`}
         </Stat>
         <Stat label="Gap to the best plan" value={gapOf(plan)}>
           {plan.status === 'optimal' ? 'Proved optimal' : 'Not proved optimal'}

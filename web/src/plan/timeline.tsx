@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 import { perMonth } from '../../../client/report/wording.ts';
 import { counted } from '../../../src/model/counted.ts';
 import type { Plan } from '../../../src/model/plan.ts';
+import { number } from '../ui/format.ts';
 
 function describe({ slots, cost }: Plan, step: number): [title: string, detail: string] {
   const price = (amount: string): string => `${perMonth(amount)} ${cost.currency} per month`;
@@ -10,7 +11,7 @@ function describe({ slots, cost }: Plan, step: number): [title: string, detail: 
   const { moves, emptied, cost: after } = slots[step - 1];
   return [
     `Slot ${step} of ${slots.length}`,
-    `${counted(moves.length, 'moves')}, ${counted(emptied.length, 'nodes')} emptied, then ${price(after)}`,
+    `${counted(number(moves.length), 'moves')}, ${counted(emptied.length, 'nodes')} emptied, then ${price(after)}`,
   ];
 }
 

@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
 import { HOURS_PER_MONTH, perMonth } from '../../../client/report/wording.ts';
 import { type Point, StepChart } from '../ui/chart.tsx';
 import { gapOf, number } from '../ui/format.ts';
@@ -6,20 +7,27 @@ import { Stat } from '../ui/parts.tsx';
 import type { Progress } from './use-planner.ts';
 
 export function Search({
-  progress: { phase, samples },
+  progress: { phase, samples, began, isEstimated },
   onStop,
 }: {
   progress: Progress;
   onStop: () => void;
 }): JSX.Element {
   const best = samples.at(-1)?.best;
+  const [, tick] = useState(0);
+  useEffect(() => {
+    const timer = setInterval(() => tick((count) => count + 1), 500);
+    return () => clearInterval(timer);
+  }, []);
+  const untilNow = best ? [...samples, { seconds: (performance.now() - began) / 1000, best }] : [];
   const series = (['value', 'bound'] as const).map((field) =>
-    samples.flatMap(({ seconds, best }) =>
+    untilNow.flatMap(({ seconds, best }) =>
       best.objective.levels
         .filter(({ name }) => name === 'weighted' || name === 'price')
         .map((level): Point => [seconds, Number(level[field]) * HOURS_PER_MONTH]),
     ),
   );
+  if (best) series[0].unshift([0, Number(best.cost.before) * HOURS_PER_MONTH]);
   return (
     <section class="card stack" aria-label="Search">
       <div class="row spread">
@@ -34,7 +42,7 @@ export function Search({
         <>
           <dl class="stats saving">
             <Stat
-              label="Saving per month so far"
+              label={`${isEstimated ? 'Estimated saving' : 'Saving'} per month so far`}
               value={perMonth(best.cost.saved)}
               unit={best.cost.currency}
             />

@@ -20,6 +20,8 @@ export interface Run extends Required<Omit<Attempt, 'job'>> {
 
 export interface Progress {
   phase: 'Reading the files' | 'Waiting for the solver' | 'Searching' | 'Stopping';
+  began: number;
+  isEstimated: boolean;
   samples: { seconds: number; best: BestPlan }[];
 }
 
@@ -42,7 +44,12 @@ export function usePlanner(onRun: (run: Run) => void): Planning {
     const began = performance.now();
     const samples: Progress['samples'] = [];
     const show = (phase: Progress['phase']): void =>
-      setProgress({ phase: signal.aborted ? 'Stopping' : phase, samples });
+      setProgress({
+        phase: signal.aborted ? 'Stopping' : phase,
+        samples,
+        began,
+        isEstimated: !!attempt.cluster?.snapshot.assumptions?.estimatedPrices,
+      });
     const onProgress = ({ best, state }: JobMetadata): void => {
       if (best) samples.push({ seconds: (performance.now() - began) / 1000, best });
       show(state === 'queued' ? 'Waiting for the solver' : 'Searching');
