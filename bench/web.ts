@@ -1,4 +1,5 @@
 /** `npm run bench:web`: how fast the page and the HTML report draw 1,000 nodes. See docs/benchmarks/web.md. */
+import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { cpus, loadavg } from 'node:os';
 import { join } from 'node:path';
@@ -31,9 +32,15 @@ async function begin(page: Page, name: string): Promise<() => Promise<void>> {
 }
 
 async function drawn(page: Page): Promise<void> {
-  await page.waitForFunction('document.querySelectorAll(".node").length === 1000', null, {
+  await page.waitForFunction(() => document.querySelector('.node, .problem'), null, {
     timeout: 600_000,
   });
+  assert.equal(
+    await page.evaluate(
+      () => document.querySelector('.problem')?.textContent ?? document.querySelectorAll('.node').length,
+    ),
+    1_000,
+  );
 }
 
 const fleet = drawFleet(1_000, Number(process.env['SEED'] ?? 7), { cores: [16] });
@@ -52,9 +59,8 @@ for (let run = 0; run < RUNS; run++) {
     await route.continue();
   });
   await upload(page, 'fleet.json', request);
-  const end = await arrived.promise;
   await drawn(page);
-  await end();
+  await (await arrived.promise)();
   const last = Number(await page.getAttribute('[type=range]', 'max'));
   await page.focus('[type=range]');
   for (let step = 0; step < Math.min(last, 10); step++) {

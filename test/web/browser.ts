@@ -21,6 +21,8 @@ export function launch(): Promise<Browser> {
   if (!executablePath) throw new Error('Install Chromium, or set CHROMIUM to the path of Chrome.');
   return chromium.launch({
     executablePath,
+    // Playwright's handler would leave the servers running.
+    handleSIGTERM: false,
     args: [
       '--disable-gpu',
       '--disable-quic',

@@ -13,7 +13,7 @@ import { triggersOf } from './triggers.ts';
 const HINTS: Partial<Record<PlanState, string>> = {
   proposed: 'Once you approve, the agent starts to move pods.',
   approved: 'Waiting for the agent to start.',
-  claimed: 'Rejecting now stops the run.',
+  claimed: 'Rejecting now stops the run. Finished moves are not undone.',
   lapsed: 'Review the plan and approve it again.',
 };
 
