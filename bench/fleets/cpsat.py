@@ -2,6 +2,8 @@
 
 import json
 import sys
+import threading
+import time
 from collections import Counter
 from typing import Any
 
@@ -20,6 +22,14 @@ def add_rules(model: Any, service: dict[str, Any], count: list[Any], zones: list
             model.add(total <= replicas - 1)
         if service.get("rule") == "spread":
             model.add_linear_constraint(total, replicas // len(in_zone), -(-replicas // len(in_zone)))
+
+
+def stop_after(solver: Any, seconds: float) -> None:
+    """Limits CPU time, as Restow's is measured: the solver's own limit is on the wall clock."""
+    end = time.process_time() + seconds
+    while time.process_time() < end:
+        time.sleep(0.05)
+    solver.stop_search()
 
 
 def solve(request: dict[str, Any]) -> list[list[int]] | None:
@@ -55,7 +65,7 @@ def solve(request: dict[str, Any]) -> list[list[int]] | None:
     price = sum(round(1e4 * machine["price"]) * y for machine, y in zip(machines, used, strict=True))
     model.minimize(price + round(1e4 * request["alpha"]) * (sum(moves) + slots))
     solver = cp_model.CpSolver()
-    solver.parameters.max_time_in_seconds = request["seconds"]
+    threading.Thread(target=stop_after, args=(solver, request["seconds"]), daemon=True).start()
     # Fewer workers would leave out CP-SAT's neighbourhood searches.
     solver.parameters.num_workers = 8
     if solver.solve(model) not in (cp_model.OPTIMAL, cp_model.FEASIBLE):
