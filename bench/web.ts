@@ -9,7 +9,7 @@ import { drawFleet, fleetSnapshot } from '../test/generate/fleet.ts';
 import { launch } from '../test/web/browser.ts';
 import { cleanUp, downloaded, local, scratch, upload } from '../test/web/harness.ts';
 
-const RUNS = 5;
+const RUNS = 3;
 const PAINTED = 'new Promise((done) => requestAnimationFrame(() => setTimeout(done)))';
 const samples: { name: string; wall: number; cpu: number }[] = [];
 
@@ -46,7 +46,7 @@ async function drawn(page: Page): Promise<void> {
 const fleet = drawFleet(1_000, Number(process.env['SEED'] ?? 7), { cores: [16] });
 const request = {
   snapshot: fleetSnapshot(fleet),
-  options: { workLimit: 3_000_000, budgets: { nodesPerSlot: '10%' } },
+  options: { strategy: 'heuristic', workLimit: 1_000_000, budgets: { nodesPerSlot: '10%' } },
 };
 const file = join(scratch, 'plan.html');
 const browser = await launch();
