@@ -93,7 +93,7 @@ export function toProblem(given: Snapshot, options: ResolvedOptions): Problem {
   };
 }
 
-function sideRulesOf(
+export function sideRulesOf(
   nodes: readonly Node[],
   running: readonly RunningWorkload[],
   groups: Groups,

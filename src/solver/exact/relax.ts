@@ -6,16 +6,7 @@ import { COARSE, type Contents, type Counter, FINE, type Width } from './knapsac
 import { type Layout, layoutRows, type Pattern } from './layout.ts';
 import { type Listing, listPatterns } from './listing.ts';
 import { priceBins } from './pricing.ts';
-import {
-  addColumn,
-  basicColumns,
-  type Column,
-  objective,
-  optimise,
-  reducedCost,
-  type Simplex,
-  startSimplex,
-} from './simplex.ts';
+import { addColumn, basicColumns, objective, optimise, reducedCost, startSimplex } from './simplex.ts';
 
 /** Every pattern met so far, each once; shared by all branches of one kind of plan. */
 export interface Pool {
@@ -181,5 +172,3 @@ function boundOf(
   }
   return layout.sunk + Math.ceil(total / duals.scale);
 }
-
-export type { Column, Simplex };

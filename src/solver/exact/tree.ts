@@ -1,4 +1,3 @@
-import type { Schedule } from '../../model/problem.ts';
 import { isApart, mayTakeApart, takeApart } from './apart.ts';
 import { ANY_SLOTS, type Bins, EACH_NODE, ONE_SLOT, TWO_SLOTS, toBins } from './bins.ts';
 import { branchOff, branchOn, sharesOf } from './branch.ts';
@@ -138,5 +137,3 @@ export function lowerBound(tree: Tree): number {
     Math.min(tree.given, tree.best.value),
   );
 }
-
-export type { Schedule };
