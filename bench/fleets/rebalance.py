@@ -9,10 +9,11 @@ from rebalancer import ProblemSolver
 
 MOVE_TYPES = ("singleFastMoveTypeSpec", "swapMoveTypeSpec", "swapFullWithEmptyContainersMoveTypeSpec")
 # Its objective is not ours, so it gets the best of: packing by CPU or by memory, with either formula.
-SETTINGS = [(resource, formula) for resource in (0, 1) for formula in ("NEW", "LEGACY")]
+# The binding takes the formula by its number only.
+SETTINGS = [(resource, formula) for resource in (0, 1) for formula in (1, 2)]
 
 
-def solve(request: dict[str, Any], resource: int, formula: str) -> dict[str, str]:
+def solve(request: dict[str, Any], resource: int, formula: int) -> dict[str, str]:
     """The node of each pod. Pods are named `service/replica`, nodes by their index."""
     machines = {str(n): machine for n, machine in enumerate(request["machines"])}
     start = starts(request)
