@@ -28,7 +28,7 @@ export function deschedulers(cluster: Cluster): Finding[] {
       code: 'descheduler',
       objects,
       reason: 'The descheduler evicts pods by rules of its own, also such as a plan has just moved',
-      remedy: 'Suspend it while a plan is carried out; afterwards, LowNodeUtilization undoes what plans do',
+      remedy: 'Suspend it while a plan is applied; afterwards, LowNodeUtilization undoes what plans do',
     },
   ];
 }

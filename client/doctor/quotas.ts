@@ -18,7 +18,7 @@ export function fullQuotas({ snapshot }: Pick<Seen, 'snapshot'>): Finding[] {
           code: 'full-quota',
           objects: held.map((workload) => `Workload ${workloadKey(workload)}`),
           reason: `ResourceQuota ${subject} ${left}, and a new copy starts before the old one goes: it stays where it is`,
-          remedy: 'Raise the quota by one copy, if only while a plan is carried out',
+          remedy: 'Raise the quota by one copy, if only while a plan is applied',
         },
       ];
     },

@@ -83,7 +83,7 @@ const WITHOUT: Readonly<Record<string, readonly [Finding['severity'], string]>> 
 /** By role, as a role is what can be given. */
 export function missingRights(denied: readonly Right[]): Finding[] {
   return [...Map.groupBy(denied, ({ role }) => role)].map(([role, missing]) => {
-    const [severity, consequence] = WITHOUT[role] ?? ['error', 'no plan can be carried out'];
+    const [severity, consequence] = WITHOUT[role] ?? ['error', 'no plan can be applied'];
     const where = missing[0].namespace;
     const verbs = Map.groupBy(missing, ({ verb }) => verb);
     const list = [...verbs].map(([verb, all]) => `${verb} ${all.map(({ resource }) => resource).join(', ')}`);

@@ -47,8 +47,7 @@ export class Run {
       const { slot } = journal.progress;
       const { slots } = journal.commission;
       if (slot < slots.length && admitted !== slot) {
-        if (slot - first >= this.#most)
-          return this.#pause(`asked to carry out ${counted(this.#most, 'slots')}`);
+        if (slot - first >= this.#most) return this.#pause(`asked to apply ${counted(this.#most, 'slots')}`);
         if (slot > first) await this.#heedPause();
         await between.beforeSlot();
         admitted = slot;

@@ -132,7 +132,7 @@ async function closed(scene: Scene): Promise<void> {
   assertEnded(
     await scene.start('resume', '--window', '00:00-24:00 UTC', '--slots', '1'),
     1,
-    'asked to carry out 1 slot',
+    'asked to apply 1 slot',
   );
   await scene.run('rollback');
 }
