@@ -4,6 +4,7 @@ import type { ClusterNode } from '../node.ts';
 import { folded, type PriceRow } from '../prices.ts';
 import { archOf, claimed, commonLabels } from './templates.ts';
 
+const GPU = 'nvidia.com/gpu';
 const MEBIBYTE = ONE << 20n;
 /** Graviton, Azure's `p` sizes, Tau T2A and Axion. */
 const ARM = /^(a1\.|[a-z]+\d+g[a-z]*\.|standard_[a-z]+\d+p|(t2a|c4a|n4a)-)/i;
