@@ -142,3 +142,11 @@ test('a cluster with latency limits and spread keeps room in every location', as
     valueOf(await planOf(snapshot, { ...options, strategy: 'search' })),
   );
 });
+
+test('new nodes that replace a large cluster are opened in every zone', async () => {
+  const snapshot = fleetSnapshot(drawFleet(60, 5));
+  for (const node of snapshot.nodes) node.pricePerHour = (2 * Number(node.pricePerHour)).toFixed(4);
+  const plan = await planOf(snapshot, { openable: catalogOf(machineTypes(1), 20), workLimit: 700_000 });
+  expect(new Set(plan.opened?.map(({ node }) => node.match(/east-\d/)?.[0])).size).toBe(3);
+  expect(Number(plan.objective.levels[0].gap)).toBeLessThan(0.02);
+});

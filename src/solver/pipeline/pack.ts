@@ -126,11 +126,12 @@ function* chooseTarget({ problem, model }: Context, state: State, alpha: number)
   // What is tight at the start, such as a full pool of GPUs, evidently needs no more slack than it has.
   const margin = (cut: Inequality): number =>
     cut.isCapacity ? Math.max(0, Math.min(attempts.margin * cut.least, activity(cut, start) - cut.least)) : 0;
+  const isLarge = problem.groups > SMALL;
   // A small cluster learns more from the nodes that replicas could not leave.
-  const keepsLocations = problem.groups > SMALL && state.stages % 2 === 0;
+  const keepsLocations = isLarge && state.stages % 2 === 0;
   let guesses = [
     ...(keepsLocations ? locationGuesses(model.fleet, state.best) : []),
-    ...(state.stages % 3 < 2 ? zoneGuesses(model.fleet) : []),
+    ...((isLarge ? attempts.idle % 4 < 3 : state.stages % 3 < 2) ? zoneGuesses(model.fleet, isLarge) : []),
   ];
   for (;;) {
     const cuts = [...attempts.failures, ...guesses];

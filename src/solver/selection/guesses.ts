@@ -2,6 +2,7 @@ import type { Schedule } from '../../model/problem.ts';
 import { rowsOf } from '../schedule.ts';
 import { type Fleet, hasLocations } from './fleet.ts';
 import type { Inequality } from './inequality.ts';
+import { sum } from './node-classes.ts';
 
 /**
  * The master ignores latency, and may empty a location that replicas cannot leave. These guesses keep room in each
@@ -37,22 +38,30 @@ export function locationGuesses({ problem, columns, room }: Fleet, known: Schedu
   });
 }
 
+/** Replicas of a workload that may not gather which are taken to be spread over all zones. */
+const KEPT_APART = 2;
+
 /**
- * Valid cuts give each zone only the replicas that spread rules force into it, but the order of moves leaves little
- * choice about the others. These guesses keep room for an equal share of them, and of one more replica per workload.
+ * Valid cuts give each zone only the replicas that rules force into it, but the order of moves leaves little choice
+ * about the others. These guesses keep room in each zone for an equal share of the replicas that rules spread.
+ * @param isLarge whether the cluster is so large that keeping every zone in use costs nothing
  */
-export function zoneGuesses({ problem, columns, room, zonings }: Fleet): Inequality[] {
+export function zoneGuesses({ problem, columns, room, zonings }: Fleet, isLarge: boolean): Inequality[] {
   const { resources, demand, replicas } = problem;
   return [...zonings].flatMap((domainOf) => {
-    const rules = problem.domainRules.filter((rule) => rule.form === 'skew' && rule.domainOf === domainOf);
-    const spread = [...new Set(rules.flatMap(({ subjects }) => subjects))];
+    const rules = problem.domainRules.filter((rule) => rule.domainOf === domainOf && rule.domains > 1);
+    const spread = new Float64Array(problem.workloads);
+    for (const { form, subjects } of rules) {
+      const apart = form === 'at-most' && isLarge ? KEPT_APART : 0;
+      for (const w of subjects) spread[w] = Math.max(spread[w], form === 'skew' ? replicas[w] + 1 : apart);
+    }
     const zones = rules[0]?.domains ?? 0;
     return Array.from({ length: zones * resources }, (_, at) => {
       const [zone, k] = [Math.floor(at / resources), at % resources];
-      const least = spread.reduce(
-        (sum, w) => sum + ((replicas[w] + 1) / zones) * demand[w * resources + k],
-        0,
-      );
+      const total = (counts: Float64Array | Int32Array): number =>
+        sum(counts.entries().map(([w, count]) => count * demand[w * resources + k]));
+      // Where nearly everything is spread, the guess must not ask for more than there is.
+      const least = Math.min(total(spread), 0.95 * total(replicas)) / zones;
       const nodes = Float64Array.from(columns, ({ nodes: [node] }) =>
         domainOf[node] === zone ? room[node * resources + k] : 0,
       );
