@@ -44,6 +44,19 @@ agent:
     requests: { cpu: 50m, memory: 512Mi }
     limits: { memory: 2Gi }
 
+# A DaemonSet that measures delay and bandwidth between nodes. The agent adds the results to its snapshots.
+probe:
+  enabled: false
+  # A Secret whose `token` has at least 16 characters. Without it, the chart generates restow-probe.
+  existingSecret: ''
+  clusterDomain: cluster.local
+  nodeSelector: { kubernetes.io/os: linux }
+  tolerations: [{ operator: Exists }]
+  # A CPU limit would distort the measurements.
+  resources:
+    requests: { cpu: 10m, memory: 64Mi }
+    limits: { memory: 192Mi }
+
 extender:
   # A Secret with the key `token`. Without it, the chart generates restow-extender.
   existingSecret: ''

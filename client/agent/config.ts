@@ -9,6 +9,7 @@ import type { Terms } from '../between/run-policy.ts';
 import { parseWindow } from '../between/window.ts';
 import { type GivenPrices, Prices } from '../cluster/prices-file.ts';
 import { readFile } from '../cluster/source.ts';
+import { MonitorConfig } from '../network/measure/monitor.ts';
 import { Failure } from '../terminal/failure.ts';
 import { errorText } from '../terminal/input-errors.ts';
 import type { Policy } from './policy.ts';
@@ -27,6 +28,7 @@ const Config = z.strictObject({
   service: z.strictObject({ url: z.url({ protocol: /^https?$/ }), deployment: PlainName }),
   snapshotSeconds: z.int().min(10).max(86_400).optional(),
   prices: Prices.optional(),
+  network: MonitorConfig.optional(),
   emptied: z.enum(['cluster-autoscaler', 'karpenter']).optional(),
   open: z.enum(['karpenter']).optional(),
   policy: z.strictObject({
@@ -47,6 +49,8 @@ export interface AgentConfig {
   /** How often the service is told of changes at most. */
   readonly snapshotSeconds: number;
   readonly prices: GivenPrices;
+  /** If set, snapshots include the probes' measurements. */
+  readonly network?: MonitorConfig;
   readonly policy: Policy;
   /** What every run keeps to between its slots. */
   readonly terms: Terms;
@@ -63,6 +67,7 @@ export function agentConfig(file: string): AgentConfig {
   const {
     service,
     prices,
+    network,
     snapshotSeconds = SNAPSHOT_SECONDS,
     emptied,
     open,
@@ -73,6 +78,7 @@ export function agentConfig(file: string): AgentConfig {
     service,
     snapshotSeconds,
     prices: (prices ?? {}) as GivenPrices,
+    ...(network && { network }),
     policy: limits,
     terms: {
       ...(windows && { windows }),

@@ -1,3 +1,4 @@
+import { network } from '../network/command.ts';
 import { abort } from './abort.ts';
 import { agent } from './agent.ts';
 import { apply } from './apply.ts';
@@ -47,6 +48,7 @@ export const COMMANDS: ReadonlyMap<string, Command> = new Map(
     uninstall,
     serve,
     'first-key': firstKey,
+    network,
     workload,
     delays,
     'call-graph': callGraph,

@@ -40,7 +40,16 @@ readinessProbe:
 {{- else if has "karpenter" (list $config.open $config.emptied) }}
 {{- fail "agent.config uses Karpenter: set karpenter.enabled" }}
 {{- end }}
+{{- if .Values.probe.enabled }}
+{{- $_ = set $config "network" ($config.network | default dict) }}
+{{- else if hasKey $config "network" }}
+{{- fail "agent.config.network needs probes: set probe.enabled" }}
+{{- end }}
 {{- toYaml $config }}
+{{- end }}
+
+{{- define "restow.probeToken" -}}
+{ name: RESTOW_PROBE_TOKEN, valueFrom: { secretKeyRef: { name: {{ .Values.probe.existingSecret | default "restow-probe" | quote }}, key: token } } }
 {{- end }}
 
 {{/* Binds roles. Arguments: a name prefix, subjects, roles, and namespaces or ["*"]. */}}
