@@ -44,16 +44,16 @@ function moveFocus(event: KeyboardEvent): void {
 
 export function NodeMap({ nodes, step, selected, onSelect }: Props): JSX.Element {
   const [focused, setFocused] = useState<string>();
+  const isCompact = nodes.length > MAX_LABELLED;
   const zones = useMemo(
     () =>
       grouped(
-        nodes.toSorted((a, b) => compare(a.outcome, b.outcome) || compare(a.name, b.name)),
+        nodes.toSorted((a, b) => (isCompact && compare(a.outcome, b.outcome)) || compare(a.name, b.name)),
         'zone',
       ).map(([zone, members]) => ({ zone, members, pools: grouped(members, 'pool') })),
     [nodes],
   );
   if (nodes.length === 0) return <p class="muted">No node matches.</p>;
-  const isCompact = nodes.length > MAX_LABELLED;
   const tabStop = nodes.find(({ name }) => name === focused) ?? zones[0].pools[0][1][0];
   const withNode =
     (use: (name: string) => void) =>
