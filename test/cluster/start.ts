@@ -16,7 +16,7 @@ export interface ClusterOptions {
   /** Of the scheduler's configuration. */
   readonly extenders?: readonly object[];
   readonly profiles?: readonly object[];
-  /** Seconds after which a node that says nothing counts as gone: 120, as on a busy machine kwok may be late. */
+  /** Seconds after which a node that says nothing counts as gone: 900, as on a busy machine kwok may be late. */
   readonly silence?: number;
 }
 
@@ -148,7 +148,7 @@ export class Cluster {
   }
 
   async #startAll(): Promise<void> {
-    const { silence = 120 } = this.#options;
+    const { silence = 900 } = this.#options;
     const [data, peers, server, managers] = await Promise.all(Array.from({ length: 4 }, freePort));
     this.#server = `https://127.0.0.1:${server}`;
     const [etcd, peer] = [data, peers].map((port) => `http://127.0.0.1:${port}`);

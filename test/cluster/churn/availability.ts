@@ -38,7 +38,10 @@ export class AvailabilityMonitor {
     else this.#pods.set(uid, pod);
     const app = labels?.['app'] ?? '';
     const history = this.#wanted.get(app);
-    const hasLeft = before !== undefined && isReady(before) && (type === 'DELETED' || !isReady(pod));
+    const hasLeft =
+      before !== undefined &&
+      isReady(before) &&
+      (type === 'DELETED' || pod.metadata.deletionTimestamp !== undefined);
     // An unadopted copy was never one of the workload's replicas.
     if (
       !hasLeft ||

@@ -31,8 +31,7 @@ const TWO_SLOTS: Snapshot = {
 
 /** What happens between slots and around a run. */
 export async function testBetween(cases: Cases): Promise<void> {
-  // Where pods are watched for restarts, no node may seem to be gone because the machine is busy.
-  const bed = new Bed({ silence: 120 });
+  const bed = new Bed();
   const play = (name: string, end: 'start' | 'planned', act: (scene: Scene) => Promise<unknown>) =>
     cases.run(name, () =>
       bed.play(TWO_SLOTS, async (cluster) => {
