@@ -7,6 +7,7 @@ import { Gatekeeper } from '../execute/act/gatekeeper.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { currentMinimums } from '../execute/nodes/retention.ts';
 import { unsupported } from '../execute/plan/capabilities.ts';
+import { NetworkMonitor } from '../network/measure/monitor.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { AgentConfig } from './config.ts';
 import { SNAPSHOT_SENT } from './counters.ts';
@@ -28,12 +29,14 @@ export class Agent {
   readonly #service: Service;
   readonly #orders: Orders;
   readonly #say: (line: string) => void;
+  readonly #network: NetworkMonitor | undefined;
   #sent: { digest: string; at: number } | undefined;
 
   constructor(kube: Kube, connection: Connection, config: AgentConfig, terminal: Terminal) {
     this.#kube = kube;
     this.#config = config;
     this.#say = terminal.say;
+    this.#network = config.network && new NetworkMonitor(kube, config.network, terminal);
     this.#service = new Service(config.service, terminal.env['RESTOW_API_KEY']);
     this.#orders = new Orders(kube, connection, config, this.#service, terminal);
   }
@@ -64,11 +67,12 @@ export class Agent {
     // The agent sweeps, too, so only the admission policy can be missing.
     const ungated = await (await Gatekeeper.of(this.#kube, { unguarded: true })).objection();
     const minimums = await currentMinimums(this.#kube, seen.collected, this.#say);
-    const snapshot = withPolicy(
+    const allowed = withPolicy(
       withMinimums(seen, minimums),
       policy,
       unsupported(seen, { ungated, adopt: policy.adopt ?? false }),
     );
+    const snapshot = (await this.#network?.addTo(allowed)) ?? allowed;
     const digest = await snapshotDigest(snapshot);
     const { digest: last, at = 0 } = this.#sent ?? {};
     if (!isNews && last === digest && Date.now() - at < CONFIRM_MS) return;

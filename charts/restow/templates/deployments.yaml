@@ -41,6 +41,9 @@ spec:
             - name: RESTOW_API_KEY
               valueFrom:
                 secretKeyRef: { name: {{ quote $values.existingSecret }}, key: api-key }
+            {{- if $.Values.probe.enabled }}
+            - {{ include "restow.probeToken" $ }}
+            {{- end }}
           args: [agent, --config, /etc/restow/agent.yaml]
           volumeMounts: [{ name: config, mountPath: /etc/restow, readOnly: true }]
       volumes: [{ name: config, configMap: { name: restow-agent-config } }]
