@@ -78,9 +78,10 @@ for (const [way, source] of Object.entries(SOURCES)) {
     assert.equal(sh(project, join(modules, '.bin/kubectl-restow'), '--version'), `${manifest.version}\n`);
     assert.match(sh(project, join(modules, '.bin/kubectl_complete-restow'), 'pl'), /^plan\t/);
   });
-  test(`${way}: the example commands of the getting-started page work`, () => {
-    const commands =
-      readFileSync(join(root, 'docs/getting-started.md'), 'utf8').match(/^restow .*examples\/.*/gm) ?? [];
+  test(`${way}: the example commands of the README and getting started work`, () => {
+    const commands = ['docs/getting-started.md', 'README.md'].flatMap(
+      (page) => readFileSync(join(root, page), 'utf8').match(/^restow .*examples\/.*/gm) ?? [],
+    );
     const output = commands
       .map((line) => restow(...line.replace('restow plan', '$& --work-limit 300000').split(' ').slice(1)))
       .join('');
@@ -117,6 +118,12 @@ for (const [way, source] of Object.entries(SOURCES)) {
     assert.match(stderr, /^Restow needs Node.js 22.19 .* 20.1.0.\n$/);
   });
 }
+
+test('the first command of the README plans in the checkout', () => {
+  const [, args] =
+    /^npm ci && npm (run [^#]*?) *#/m.exec(readFileSync(join(root, 'README.md'), 'utf8')) ?? [];
+  assert.match(sh(root, 'npm', ...args.split(' ')), /Remove +\d+ node/);
+});
 
 rmSync(scratch, { recursive: true });
 console.log(`${tally.passed} passed, ${tally.failed} failed`);
