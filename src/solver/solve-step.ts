@@ -8,6 +8,9 @@ import { decodeRun, encodeRun } from './run-state.ts';
 import { isOver, nextStep, outcomeOf, type Run, runStrategy, SHORT_STEP } from './run-strategy.ts';
 import { checked, draft, inTurn, type Prepared, prepare, type Solution } from './solve.ts';
 
+/** Groups above which the default strategy has a plan sooner than the heuristic. */
+const MANY_GROUPS = 5000;
+
 /** Where a question that is solved step by step stands. */
 export interface SolvedStep {
   /** For the step after this one: bytes to be stored. */
@@ -52,7 +55,8 @@ export function solveStep(
 async function unchecked(asked: Prepared, engine: Engine, before?: Run, units?: number) {
   const { problem, resolved, strategy } = asked;
   const { workLimit } = resolved;
-  if (!before && strategy !== heuristic && !strategy.breaksRules) {
+  const isSoonerAlone = strategy.pausesAnywhere && problem.groups > MANY_GROUPS;
+  if (!before && strategy !== heuristic && !strategy.breaksRules && !isSoonerAlone) {
     const { plan, run } = await firstPlan(asked, engine);
     return {
       ...{ state: encodeRun(run), isOver: false, work: 0, plan },
