@@ -8,7 +8,7 @@ const goldpinger = (part: string) =>
 /** Mean round trips. Goldpinger's first bucket ends at 5 ms, so its quantiles cannot tell near from far. */
 export const PINGS = [
   `${goldpinger('sum')} / ${goldpinger('count')}`,
-  'quantile_over_time(0.5, ping_rtt_mean_seconds[10m])',
+  'quantile_over_time(0.5, ping_rtt_mean_seconds[10m]) or restow_network_round_trip_seconds',
 ];
 
 /** Both proxies count a call. The first of these that has data is used. */
