@@ -21,7 +21,7 @@ import { embedded } from './planner/embedded.ts';
 import { errorText } from './terminal/input-errors.ts';
 
 // biome-ignore lint/performance/noBarrelFile: the package's entry point
-export { nodesToRemove } from '../src/model/removable.ts';
+export { nodesToRemove } from '../src/model/scheduling/removable.ts';
 export type { CheckAnswer, ClusterSnapshot, InputError, Options, Plan, PlanClaim, Snapshot };
 
 const Settings = z.strictObject({ ...Prices.shape, ...SETTINGS });

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { countReplicas } from '../../src/model/placement.ts';
+import { countReplicas } from '../../src/model/replicas/placement.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import type { Api, KubernetesObject, List } from '../../test/cluster/api.ts';
 import { runClient, startClient } from '../../test/cluster/client.ts';

@@ -1,4 +1,4 @@
-import { countReplicas } from '../../src/model/placement.ts';
+import { countReplicas } from '../../src/model/replicas/placement.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { COLOURS, STYLE, svgOf, titled } from '../plot.ts';
 import { billOf } from './clusters.ts';

@@ -3,7 +3,7 @@ import { AMOUNT_RULES } from '../../src/model/input/amount-rules.ts';
 import { inDocumentOrder } from '../../src/model/input/document-order.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
 import { structureOf } from '../../src/model/input/structure.ts';
-import { PlainName } from '../../src/model/names.ts';
+import { PlainName } from '../../src/model/values/names.ts';
 import { parseDuration } from '../between/duration.ts';
 import type { Terms } from '../between/run-policy.ts';
 import { parseWindow } from '../between/window.ts';

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { countsOf } from '../../src/model/placement.ts';
+import { countsOf } from '../../src/model/replicas/placement.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
 import { collect } from '../cluster/collect.ts';
 import type { Connection, Kube } from '../cluster/kube.ts';

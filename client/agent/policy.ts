@@ -1,8 +1,8 @@
-import { counted } from '../../src/model/counted.ts';
 import { isInPool, type Pool } from '../../src/model/options/pools.ts';
 import type { Move } from '../../src/model/plan.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
+import { counted } from '../../src/model/values/counted.ts';
 import { replicasByNode } from '../cluster/replicas-by-node.ts';
 import type { Seen } from '../cluster/source.ts';
 import type { Unsupported } from '../execute/plan/capabilities.ts';

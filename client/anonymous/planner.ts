@@ -1,6 +1,6 @@
 import type { ResolvedOptions } from '../../src/model/options.ts';
-import { byName } from '../../src/model/placement.ts';
 import type { Move, PlanClaim } from '../../src/model/plan.ts';
+import { byName } from '../../src/model/replicas/placement.ts';
 import type { Asked, Planner } from '../planner/types.ts';
 import { Failure } from '../terminal/failure.ts';
 import { fields, type Rename, same } from './fields.ts';

@@ -1,17 +1,17 @@
 import type {
-  LabelSelector,
-  PodAffinityTerm,
-  TopologySpreadConstraint,
-  WeightedPodAffinityTerm,
-} from '../../src/model/pod-scheduling.ts';
-import type {
   Affinity,
   NodeSelectorRequirement,
   NodeSelectorTerm,
   PreferredSchedulingTerm,
   Taint,
   Toleration,
-} from '../../src/model/scheduling.ts';
+} from '../../src/model/scheduling/node-scheduling.ts';
+import type {
+  LabelSelector,
+  PodAffinityTerm,
+  TopologySpreadConstraint,
+  WeightedPodAffinityTerm,
+} from '../../src/model/scheduling/pod-scheduling.ts';
 import type { Rename } from './fields.ts';
 import { fields, list, same } from './fields.ts';
 

@@ -1,7 +1,8 @@
 import { REASON_CODES } from '../../src/kubernetes/reasons.ts';
-import type { Bandwidth } from '../../src/model/bandwidth.ts';
-import type { DisruptionBudget, Quota } from '../../src/model/namespace-rules.ts';
-import type { LatencyPath } from '../../src/model/paths.ts';
+import type { Bandwidth } from '../../src/model/network/bandwidth.ts';
+import type { LatencyPath } from '../../src/model/network/paths.ts';
+import type { DisruptionBudget, Quota } from '../../src/model/scheduling/namespace-rules.ts';
+import type { Volume } from '../../src/model/scheduling/volumes.ts';
 import {
   type Call,
   type Node,
@@ -10,7 +11,6 @@ import {
   type Snapshot,
   type Workload,
 } from '../../src/model/snapshot.ts';
-import type { Volume } from '../../src/model/volumes.ts';
 import type { Rename } from './fields.ts';
 import { type Copy, fields, list, same } from './fields.ts';
 import type { NameKind, Pseudonyms } from './pseudonyms.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { counted } from '../../src/model/counted.ts';
+import { counted } from '../../src/model/values/counted.ts';
 import type { Tools } from '../execute/context.ts';
 import { slotGroups } from '../execute/journal/journal.ts';
 import { pause } from '../execute/journal/paused.ts';

@@ -4,7 +4,7 @@ import { inDocumentOrder } from '../../src/model/input/document-order.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
 import { field } from '../../src/model/input/readable.ts';
 import { structureOf } from '../../src/model/input/structure.ts';
-import { byName } from '../../src/model/placement.ts';
+import { byName } from '../../src/model/replicas/placement.ts';
 import { refKey, Snapshot, workloadKey } from '../../src/model/snapshot.ts';
 import { callGraph } from '../../src/network/call-graph.ts';
 import { Measurements } from '../../src/network/measured-delays.ts';

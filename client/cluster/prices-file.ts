@@ -1,13 +1,13 @@
 import { z } from 'zod';
 import { PriceRow } from '../../src/kubernetes/input/settings.ts';
 import type { Given } from '../../src/kubernetes/to-snapshot.ts';
-import { Money } from '../../src/model/amounts.ts';
 import { AMOUNT_RULES } from '../../src/model/input/amount-rules.ts';
 import { inDocumentOrder } from '../../src/model/input/document-order.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
 import { structureOf } from '../../src/model/input/structure.ts';
 import type { InputErrors } from '../../src/model/input-error.ts';
 import { Snapshot } from '../../src/model/snapshot.ts';
+import { Money } from '../../src/model/values/amounts.ts';
 
 /** The price file: rows by instance type alone, or an object that may also say the currency and prices by the names of nodes. */
 export const Prices = z.strictObject({

@@ -1,4 +1,4 @@
-import { countsOf } from '../../src/model/placement.ts';
+import { countsOf } from '../../src/model/replicas/placement.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 
 /** Of all workloads together. Nodes with none are left out. */

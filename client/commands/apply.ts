@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { counted } from '../../src/model/counted.ts';
+import { counted } from '../../src/model/values/counted.ts';
 import { TERMS_FLAGS, TERMS_HELP, termsOf } from '../between/run-policy.ts';
 import { throwUnless } from '../cluster/api-error.ts';
 import type { Collected } from '../cluster/collect.ts';

@@ -1,8 +1,8 @@
 import { recordAt } from '../../src/input/record.ts';
-import { counted } from '../../src/model/counted.ts';
 import { Options, resolveOptions } from '../../src/model/options.ts';
 import { Plan, PlanClaim } from '../../src/model/plan.ts';
 import { type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
+import { counted } from '../../src/model/values/counted.ts';
 import { assumedBy, CLUSTER_FLAGS, CLUSTER_HELP, seen, withPoolLabels } from '../cluster/source.ts';
 import { recheck } from '../execute/plan/recheck.ts';
 import { PLANNER_FLAGS, PLANNER_HELP, plannerFor } from '../planner/planner.ts';

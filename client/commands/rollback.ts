@@ -1,4 +1,4 @@
-import { counted } from '../../src/model/counted.ts';
+import { counted } from '../../src/model/values/counted.ts';
 import { collect } from '../cluster/collect.ts';
 import { read } from '../cluster/source.ts';
 import { finish } from '../execute/finish.ts';

@@ -1,4 +1,4 @@
-import { counted } from '../../src/model/counted.ts';
+import { counted } from '../../src/model/values/counted.ts';
 import { keepPseudonyms } from '../anonymous/pseudonyms.ts';
 import { anonymized } from '../anonymous/snapshot.ts';
 import { replicasByNode } from '../cluster/replicas-by-node.ts';

@@ -1,7 +1,7 @@
-import { counted } from '../../src/model/counted.ts';
 import { money } from '../../src/model/decimal.ts';
-import { replicasOf } from '../../src/model/replicas.ts';
+import { replicasOf } from '../../src/model/replicas/replicas.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
+import { counted } from '../../src/model/values/counted.ts';
 import type { Seen } from '../cluster/source.ts';
 import { unsupported } from '../execute/plan/capabilities.ts';
 import type { Finding } from './finding.ts';

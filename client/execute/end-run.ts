@@ -1,4 +1,4 @@
-import { counted } from '../../src/model/counted.ts';
+import { counted } from '../../src/model/values/counted.ts';
 import { removalCommand, type Terms } from '../between/run-policy.ts';
 import { listAll } from '../cluster/resources.ts';
 import { colour } from '../terminal/terminal.ts';

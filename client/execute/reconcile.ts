@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { counted } from '../../src/model/counted.ts';
 import type { Move } from '../../src/model/plan.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
+import { counted } from '../../src/model/values/counted.ts';
 import { type Collected, collect } from '../cluster/collect.ts';
 import { read } from '../cluster/source.ts';
 import type { Tools } from './context.ts';

@@ -1,4 +1,4 @@
-import { counted } from '../../src/model/counted.ts';
+import { counted } from '../../src/model/values/counted.ts';
 import { Between } from '../between/between.ts';
 import type { Collected } from '../cluster/collect.ts';
 import { moveBatch } from './batch.ts';

@@ -5,7 +5,7 @@ import { inDocumentOrder } from '../../src/model/input/document-order.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
 import { structureOf } from '../../src/model/input/structure.ts';
 import { LIMITS } from '../../src/model/limits.ts';
-import { LocationName, NodeName } from '../../src/model/names.ts';
+import { LocationName, NodeName } from '../../src/model/values/names.ts';
 import { Failure } from '../terminal/failure.ts';
 import { errorText } from '../terminal/input-errors.ts';
 

@@ -1,7 +1,7 @@
-import { POLICY_PINS, type PolicyPin } from '../../src/model/assumptions.ts';
 import { money } from '../../src/model/decimal.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
+import { POLICY_PINS, type PolicyPin } from '../../src/model/warnings/assumptions.ts';
 import { type Seen, withUnpinned } from '../cluster/source.ts';
 import { embedded } from '../planner/embedded.ts';
 import type { Asked } from '../planner/types.ts';

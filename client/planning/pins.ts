@@ -1,9 +1,9 @@
 import { REASON_CODES, type ReasonCode, remedyFor } from '../../src/kubernetes/reasons.ts';
 import type { ClusterSnapshot } from '../../src/kubernetes/to-snapshot.ts';
 import { money } from '../../src/model/decimal.ts';
-import { byName, occupiedNodes } from '../../src/model/placement.ts';
 import type { Plan } from '../../src/model/plan.ts';
-import { replicasOf } from '../../src/model/replicas.ts';
+import { byName, occupiedNodes } from '../../src/model/replicas/placement.ts';
+import { replicasOf } from '../../src/model/replicas/replicas.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
 
 type Cluster = Pick<ClusterSnapshot, 'snapshot' | 'immovable'>;

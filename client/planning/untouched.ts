@@ -2,7 +2,7 @@ import { idleNodesNeeded } from '../../src/kubernetes/groups/minimums.ts';
 import { showsMissingPods } from '../../src/kubernetes/input/completeness.ts';
 import type { ClusterSnapshot } from '../../src/kubernetes/to-snapshot.ts';
 import type { Options } from '../../src/model/options.ts';
-import { occupiedNodes } from '../../src/model/placement.ts';
+import { occupiedNodes } from '../../src/model/replicas/placement.ts';
 
 /** Empty nodes to keep and also exclude: filling one would let the plan remove another node in its place. */
 export function untouchedNodes(cluster: ClusterSnapshot, pools: Options['pools'] = []): string[] {

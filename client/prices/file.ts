@@ -1,8 +1,8 @@
 import { parseDocument } from '../../src/input/documents.ts';
 import { ReadError } from '../../src/input/read-error.ts';
 import { isRecord } from '../../src/input/record.ts';
-import { counted } from '../../src/model/counted.ts';
 import { parseMoney } from '../../src/model/decimal.ts';
+import { counted } from '../../src/model/values/counted.ts';
 import { type GivenPrices, readPrices } from '../cluster/prices-file.ts';
 import { failureIn, readText } from '../input/files.ts';
 import { Failure } from '../terminal/failure.ts';

@@ -1,4 +1,4 @@
-import { counted } from '../../src/model/counted.ts';
+import { counted } from '../../src/model/values/counted.ts';
 import { oneLine } from '../../src/network/drawing.ts';
 import type { ReportNode } from './nodes.ts';
 import type { Report } from './report.ts';

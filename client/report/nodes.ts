@@ -5,8 +5,8 @@ import { formatMoney, money } from '../../src/model/decimal.ts';
 import { inForce, targetNodes } from '../../src/model/options/in-force.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { resourceUnits } from '../../src/model/quantity.ts';
-import { nodesToRemove } from '../../src/model/removable.ts';
-import { replicasOf } from '../../src/model/replicas.ts';
+import { replicasOf } from '../../src/model/replicas/replicas.ts';
+import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
 import { type Node, type Snapshot, type Workload, workloadKey } from '../../src/model/snapshot.ts';
 
 export type Size = [millicores: number, bytes: number];

@@ -1,9 +1,9 @@
 import type { Immovable } from '../../src/kubernetes/immovable.ts';
-import { counted } from '../../src/model/counted.ts';
 import { money } from '../../src/model/decimal.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { resourceUnits } from '../../src/model/quantity.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
+import { counted } from '../../src/model/values/counted.ts';
 import type { Explanation } from '../../src/reasons/explanation.ts';
 import { type Blockers, heldNodes, rankPins } from '../planning/pins.ts';
 import { details } from '../terminal/plan-table.ts';

@@ -1,8 +1,8 @@
 /** The claims that the terminal, the reports and the page all make about a plan. */
 import { RATES } from '../../src/kubernetes/nodes/estimate.ts';
-import { counted } from '../../src/model/counted.ts';
 import { money } from '../../src/model/decimal.ts';
 import type { Plan } from '../../src/model/plan.ts';
+import { counted } from '../../src/model/values/counted.ts';
 import type { Blocker } from '../planning/pins.ts';
 import { percent } from '../terminal/plan-table.ts';
 

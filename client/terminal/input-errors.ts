@@ -1,5 +1,5 @@
-import { counted } from '../../src/model/counted.ts';
 import type { InputErrors } from '../../src/model/input-error.ts';
+import { counted } from '../../src/model/values/counted.ts';
 
 /** All errors of an input, each with its place. @param file where it came from */
 export function errorText(file: string, { errors, total }: InputErrors): string {

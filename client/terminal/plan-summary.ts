@@ -1,8 +1,8 @@
-import { counted } from '../../src/model/counted.ts';
 import { money } from '../../src/model/decimal.ts';
 import type { Plan } from '../../src/model/plan.ts';
-import { nodesToRemove } from '../../src/model/removable.ts';
+import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
+import { counted } from '../../src/model/values/counted.ts';
 import type { Blockers } from '../planning/pins.ts';
 import { disruption, ESTIMATE, effectOfLifting, monthly, pinnedShare, status } from '../report/wording.ts';
 import { condensed, labelled, someOf } from './layout.ts';

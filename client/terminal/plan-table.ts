@@ -1,5 +1,5 @@
-import { counted } from '../../src/model/counted.ts';
 import type { Move, Plan, Unreached } from '../../src/model/plan.ts';
+import { counted } from '../../src/model/values/counted.ts';
 import { textTable } from './text-table.ts';
 
 /** A plan as a person reads it: what is saved, how sure that is, what moves when, what else there is to know. */

@@ -1,4 +1,4 @@
-import { counted } from '../../src/model/counted.ts';
+import { counted } from '../../src/model/values/counted.ts';
 import type { Verification } from '../verify/verify.ts';
 import { textTable } from './text-table.ts';
 

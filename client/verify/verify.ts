@@ -1,7 +1,13 @@
 import { formatMoney, money } from '../../src/model/decimal.ts';
-import { byName, countReplicas, countsOf, occupiedNodes, sortedRecord } from '../../src/model/placement.ts';
 import type { Plan } from '../../src/model/plan.ts';
-import { nodesToRemove } from '../../src/model/removable.ts';
+import {
+  byName,
+  countReplicas,
+  countsOf,
+  occupiedNodes,
+  sortedRecord,
+} from '../../src/model/replicas/placement.ts';
+import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
 import { type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
 import { replicasByNode } from '../cluster/replicas-by-node.ts';
 

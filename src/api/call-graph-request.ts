@@ -6,7 +6,7 @@ import { field } from '../model/input/readable.ts';
 import { structureOf } from '../model/input/structure.ts';
 import type { InputErrors } from '../model/input-error.ts';
 import { LIMITS } from '../model/limits.ts';
-import { PlainName } from '../model/names.ts';
+import { PlainName } from '../model/values/names.ts';
 import { type CallGraph, callGraph } from '../network/call-graph.ts';
 import { type CallChange, difference } from '../network/difference.ts';
 import { toDot } from '../network/dot.ts';

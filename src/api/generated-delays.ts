@@ -1,13 +1,13 @@
 import { z } from '@hono/zod-openapi';
-import { Bandwidth } from '../model/bandwidth.ts';
-import { counted } from '../model/counted.ts';
 import { inDocumentOrder } from '../model/input/document-order.ts';
 import { eachDuplicate } from '../model/input/duplicates.ts';
 import { ErrorList, show } from '../model/input/error-list.ts';
 import { structureOf } from '../model/input/structure.ts';
 import type { InputErrors } from '../model/input-error.ts';
-import { NodeName } from '../model/names.ts';
+import { Bandwidth } from '../model/network/bandwidth.ts';
 import { Latency } from '../model/snapshot.ts';
+import { counted } from '../model/values/counted.ts';
+import { NodeName } from '../model/values/names.ts';
 import { drawScenario } from '../network/scenario.ts';
 import { random } from '../workloads/random.ts';
 

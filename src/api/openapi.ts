@@ -1,7 +1,7 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
-import { Money, Quantity } from '../model/amounts.ts';
-import { LabelSelector, PodAffinity } from '../model/pod-scheduling.ts';
-import { VolumeNodeAffinity } from '../model/volumes.ts';
+import { LabelSelector, PodAffinity } from '../model/scheduling/pod-scheduling.ts';
+import { VolumeNodeAffinity } from '../model/scheduling/volumes.ts';
+import { Money, Quantity } from '../model/values/amounts.ts';
 import { keepNames, type OpenApiDocument } from './keep-names.ts';
 import { portable } from './openapi/portable.ts';
 import { type AppEnv, jsonContent, operation } from './operation.ts';

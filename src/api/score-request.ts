@@ -7,13 +7,13 @@ import { hasErrors } from '../model/input/snapshot-errors.ts';
 import { structureOf } from '../model/input/structure.ts';
 import type { InputErrors } from '../model/input-error.ts';
 import { LIMITS } from '../model/limits.ts';
-import { WorkloadRef } from '../model/names.ts';
 import { inForce } from '../model/options/in-force.ts';
 import { Options, resolveOptions } from '../model/options.ts';
 import { PlanClaim } from '../model/plan.ts';
 import { type Question, questionErrors } from '../model/read-question.ts';
-import { replicasOf } from '../model/replicas.ts';
+import { replicasOf } from '../model/replicas/replicas.ts';
 import { refKey, Snapshot, workloadKey } from '../model/snapshot.ts';
+import { WorkloadRef } from '../model/values/names.ts';
 
 const others = {
   plan: PlanClaim.optional().describe(

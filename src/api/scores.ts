@@ -1,7 +1,7 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
-import { Amount } from '../model/amounts.ts';
 import { Plan } from '../model/plan.ts';
 import { MAX_PLACES, type PlaceScores, scorePlaces } from '../model/score-places.ts';
+import { Amount } from '../model/values/amounts.ts';
 import { RULES } from '../model/violation.ts';
 import { readBody, readInput } from './body.ts';
 import { example } from './examples.ts';

@@ -1,5 +1,5 @@
 import type { Context } from 'hono';
-import { countReplicas } from '../model/placement.ts';
+import { countReplicas } from '../model/replicas/placement.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import type { AppEnv } from './operation.ts';
 import { RequestProblem } from './problem.ts';

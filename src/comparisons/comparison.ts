@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { Communication } from '../model/communication.ts';
+import { Communication } from '../model/network/communication.ts';
 import { Options } from '../model/options.ts';
 import { Plan, PlanClaim } from '../model/plan.ts';
 import { Snapshot } from '../model/snapshot.ts';

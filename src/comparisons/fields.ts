@@ -1,5 +1,5 @@
 import { pointer } from '../model/input-error.ts';
-import { byName } from '../model/placement.ts';
+import { byName } from '../model/replicas/placement.ts';
 
 export interface FieldDifference {
   pointer: string;

@@ -1,6 +1,6 @@
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1';
 import { LIMITS } from '../model/limits.ts';
-import type { DisruptionBudget } from '../model/namespace-rules.ts';
+import type { DisruptionBudget } from '../model/scheduling/namespace-rules.ts';
 import type { Claimed } from './claimed.ts';
 import {
   type BudgetCount,

@@ -1,4 +1,4 @@
-import { matchesAnyTerm } from '../model/node-selection.ts';
+import { matchesAnyTerm } from '../model/scheduling/node-selection.ts';
 import type { ClusterNode } from './node.ts';
 import type { NodeDemands } from './node-demands.ts';
 import type { PodRules } from './pod-rules.ts';

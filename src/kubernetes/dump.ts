@@ -1,7 +1,7 @@
 import type { ObjectMeta } from 'kubernetes-types/meta/v1';
 import type { ErrorList } from '../model/input/error-list.ts';
 import { kindOf } from '../model/input/error-list.ts';
-import { byName } from '../model/placement.ts';
+import { byName } from '../model/replicas/placement.ts';
 import { Claimed, type Origin } from './claimed.ts';
 import { KINDS, type Kind, type Kinds, type Known, kindNamed } from './kinds.ts';
 import { warnOfMeta } from './known-objects.ts';

@@ -1,4 +1,4 @@
-import { byName } from '../model/placement.ts';
+import { byName } from '../model/replicas/placement.ts';
 import { aboutReason, type ReasonCode } from './reasons.ts';
 import { keyOf, type PlacedWorkload } from './workloads.ts';
 

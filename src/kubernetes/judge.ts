@@ -1,5 +1,5 @@
-import type { PolicyPin } from '../model/assumptions.ts';
-import type { Quota } from '../model/namespace-rules.ts';
+import type { Quota } from '../model/scheduling/namespace-rules.ts';
+import type { PolicyPin } from '../model/warnings/assumptions.ts';
 import { plus } from './amounts.ts';
 import { budgetReasons, type CoveringBudget } from './budgets.ts';
 import type { Dump } from './dump.ts';

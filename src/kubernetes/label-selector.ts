@@ -1,6 +1,6 @@
 import type { LabelSelector, LabelSelectorRequirement } from 'kubernetes-types/meta/v1';
-import { meets } from '../model/node-selection.ts';
-import type { NodeSelectorRequirement } from '../model/scheduling.ts';
+import type { NodeSelectorRequirement } from '../model/scheduling/node-scheduling.ts';
+import { meets } from '../model/scheduling/node-selection.ts';
 import type { Claimed } from './claimed.ts';
 import { isLabelKey, isLabelValue } from './label-syntax.ts';
 

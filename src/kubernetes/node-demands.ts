@@ -1,13 +1,13 @@
 import type { NodeSelector, PodSpec, NodeSelectorTerm as Term } from 'kubernetes-types/core/v1';
 import { LIMITS } from '../model/limits.ts';
-import { integer } from '../model/node-selection.ts';
 import {
   NODE_SELECTOR_OPERATORS,
   type NodeSelectorRequirement,
   type NodeSelectorTerm,
   TAINT_EFFECTS,
   type Toleration,
-} from '../model/scheduling.ts';
+} from '../model/scheduling/node-scheduling.ts';
+import { integer } from '../model/scheduling/node-selection.ts';
 import type { Claimed } from './claimed.ts';
 import { isKnownToleration } from './known-fields.ts';
 import { isLabelValue } from './label-syntax.ts';

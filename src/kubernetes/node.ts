@@ -1,5 +1,5 @@
 import type { Node } from 'kubernetes-types/core/v1';
-import { TAINT_EFFECTS, type Taint } from '../model/scheduling.ts';
+import { TAINT_EFFECTS, type Taint } from '../model/scheduling/node-scheduling.ts';
 import { type Amounts, readAmounts } from './amounts.ts';
 import { LABELS, LEAVING_TAINTS, PRICE } from './annotations.ts';
 import { capacityTypeOf } from './capacity-type.ts';

@@ -1,5 +1,5 @@
-import { portsConflict, type TakenPort, takenPort } from '../model/host-ports.ts';
 import { unitsOf } from '../model/quantity.ts';
+import { portsConflict, type TakenPort, takenPort } from '../model/scheduling/host-ports.ts';
 import { type Amounts, NO_AMOUNTS, plus } from './amounts.ts';
 import type { ClusterNode } from './node.ts';
 import type { ClusterPod } from './pod.ts';

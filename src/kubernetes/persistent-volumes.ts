@@ -1,8 +1,8 @@
 import type { PersistentVolume } from 'kubernetes-types/core/v1';
 import { LIMITS } from '../model/limits.ts';
-import { matchesAnyTerm } from '../model/node-selection.ts';
-import type { NodeSelectorTerm } from '../model/scheduling.ts';
-import { ACCESS_MODES, isShared, type Volume } from '../model/volumes.ts';
+import type { NodeSelectorTerm } from '../model/scheduling/node-scheduling.ts';
+import { matchesAnyTerm } from '../model/scheduling/node-selection.ts';
+import { ACCESS_MODES, isShared, type Volume } from '../model/scheduling/volumes.ts';
 import type { Amounts } from './amounts.ts';
 import { attachments, type CsiDrivers, readDriverName } from './csi-drivers.ts';
 import type { Dump } from './dump.ts';

@@ -1,4 +1,4 @@
-import type { Volume } from '../model/volumes.ts';
+import type { Volume } from '../model/scheduling/volumes.ts';
 import type { Amounts } from './amounts.ts';
 import type { NodeDemands } from './node-demands.ts';
 import type { Owner } from './owners.ts';

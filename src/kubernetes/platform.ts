@@ -1,5 +1,5 @@
-import { byName } from '../model/placement.ts';
-import type { NodeSelectorTerm } from '../model/scheduling.ts';
+import { byName } from '../model/replicas/placement.ts';
+import type { NodeSelectorTerm } from '../model/scheduling/node-scheduling.ts';
 import type { ClusterNode } from './node.ts';
 import { both, type NodeDemands } from './node-demands.ts';
 import type { Warnings } from './warnings.ts';

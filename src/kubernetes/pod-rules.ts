@@ -1,10 +1,10 @@
 import { LIMITS } from '../model/limits.ts';
-import { byName } from '../model/placement.ts';
+import { byName } from '../model/replicas/placement.ts';
 import type {
   PodAffinityTerm,
   TopologySpreadConstraint,
   WeightedPodAffinityTerm,
-} from '../model/pod-scheduling.ts';
+} from '../model/scheduling/pod-scheduling.ts';
 import type { Dump } from './dump.ts';
 import type { Selector } from './label-selector.ts';
 import { Namespaces } from './namespaces.ts';

@@ -1,5 +1,5 @@
 import type { TopologySpreadConstraint as Constraint, PodSpec } from 'kubernetes-types/core/v1';
-import { INCLUSION_POLICIES, type TopologySpreadConstraint } from '../model/pod-scheduling.ts';
+import { INCLUSION_POLICIES, type TopologySpreadConstraint } from '../model/scheduling/pod-scheduling.ts';
 import type { Claimed } from './claimed.ts';
 import { readSelector, type Selector } from './label-selector.ts';
 import { added, type Holder, readTopologyKey, requirementsOf } from './pod-terms.ts';

@@ -1,6 +1,6 @@
 import type { Pod, PodSpec } from 'kubernetes-types/core/v1';
 import type { OwnerReference } from 'kubernetes-types/meta/v1';
-import type { HostPort } from '../model/scheduling.ts';
+import type { HostPort } from '../model/scheduling/node-scheduling.ts';
 import type { Amounts } from './amounts.ts';
 import { MIRROR, MOVABLE, SAFE_TO_EVICT, SAFE_TO_EVICT_VOLUMES, spotSaid } from './annotations.ts';
 import type { Claimed } from './claimed.ts';

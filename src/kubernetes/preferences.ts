@@ -1,6 +1,6 @@
 import type { PodAffinity, PodSpec } from 'kubernetes-types/core/v1';
 import { LIMITS } from '../model/limits.ts';
-import type { PreferredSchedulingTerm } from '../model/scheduling.ts';
+import type { PreferredSchedulingTerm } from '../model/scheduling/node-scheduling.ts';
 import type { Claimed } from './claimed.ts';
 import { readTerm } from './node-demands.ts';
 import { type PodSpread, readSpread } from './pod-spread.ts';

@@ -1,7 +1,7 @@
 import type { PodSpec, ResourceQuota } from 'kubernetes-types/core/v1';
-import { isOnLimits, type Quota, quotaResource } from '../model/namespace-rules.ts';
-import { byName } from '../model/placement.ts';
 import { formatUnits, unitsOf } from '../model/quantity.ts';
+import { byName } from '../model/replicas/placement.ts';
+import { isOnLimits, type Quota, quotaResource } from '../model/scheduling/namespace-rules.ts';
 import { NO_AMOUNTS, ONE, readAmounts } from './amounts.ts';
 import type { Claimed } from './claimed.ts';
 import { limitsOf } from './container-requests.ts';

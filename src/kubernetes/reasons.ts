@@ -1,5 +1,5 @@
-import { POLICY_PINS } from '../model/assumptions.ts';
-import { byName } from '../model/placement.ts';
+import { byName } from '../model/replicas/placement.ts';
+import { POLICY_PINS } from '../model/warnings/assumptions.ts';
 
 /** Why a pod is pinned, and the change to the cluster that frees it. */
 const REASONS = {

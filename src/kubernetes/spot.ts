@@ -1,4 +1,4 @@
-import type { Spot } from '../model/spot.ts';
+import type { Spot } from '../model/scheduling/spot.ts';
 import type { PlacedPod } from './placed-pod.ts';
 
 /**

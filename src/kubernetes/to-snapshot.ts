@@ -1,7 +1,7 @@
-import { assumptionsField, type PolicyPin } from '../model/assumptions.ts';
 import type { ErrorList } from '../model/input/error-list.ts';
 import { hasErrors, snapshotErrors } from '../model/input/snapshot-errors.ts';
 import type { Snapshot } from '../model/snapshot.ts';
+import { assumptionsField, type PolicyPin } from '../model/warnings/assumptions.ts';
 import { plus } from './amounts.ts';
 import { disruptionBudgetsOf, readBudgets } from './budgets.ts';
 import type { Claimed } from './claimed.ts';

@@ -1,5 +1,5 @@
 import type { PersistentVolume } from 'kubernetes-types/core/v1';
-import type { NodeSelectorRequirement, NodeSelectorTerm } from '../model/scheduling.ts';
+import type { NodeSelectorRequirement, NodeSelectorTerm } from '../model/scheduling/node-scheduling.ts';
 import { LABELS } from './annotations.ts';
 import { type Known, metaOf } from './kinds.ts';
 import { both } from './node-demands.ts';

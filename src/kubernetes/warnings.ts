@@ -1,4 +1,4 @@
-import { byName } from '../model/placement.ts';
+import { byName } from '../model/replicas/placement.ts';
 
 export const DUMP_COMMAND =
   'kubectl get no,ns,po,deploy,rs,sts,pdb,hpa,pv,pvc,csinodes,quota,limits -A -o json';

@@ -1,8 +1,8 @@
 import { LIMITS } from '../model/limits.ts';
-import { untolerated, unwelcoming } from '../model/node-selection.ts';
-import { byName } from '../model/placement.ts';
 import { formatUnits, unitsOf } from '../model/quantity.ts';
-import type { Taint, Toleration } from '../model/scheduling.ts';
+import { byName } from '../model/replicas/placement.ts';
+import type { Taint, Toleration } from '../model/scheduling/node-scheduling.ts';
+import { untolerated, unwelcoming } from '../model/scheduling/node-selection.ts';
 import type { PlacedReplica, Workload } from '../model/snapshot.ts';
 import type { Amounts } from './amounts.ts';
 import { countingNodes } from './counted-nodes.ts';

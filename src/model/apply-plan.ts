@@ -1,5 +1,5 @@
 import type { Move, PlanClaim } from './plan.ts';
-import { replicasOf } from './replicas.ts';
+import { replicasOf } from './replicas/replicas.ts';
 import { type Snapshot, type Workload, workloadKey } from './snapshot.ts';
 
 type Slots = Pick<PlanClaim, 'slots'>;

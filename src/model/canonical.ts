@@ -1,25 +1,25 @@
-import { assumptionsField } from './assumptions.ts';
-import { canonicalBandwidth } from './canonical-bandwidth.ts';
-import { canonicalNamespaceRules } from './canonical-namespaces.ts';
-import { canonicalPaths } from './canonical-paths.ts';
-import { canonicalLabels, canonicalPodAffinity, canonicalSpreads } from './canonical-pods.ts';
-import { withPreferences } from './canonical-preferences.ts';
+import { canonicalBandwidth } from './canonical/bandwidth.ts';
+import { canonicalNamespaceRules } from './canonical/namespaces.ts';
+import { canonicalPaths } from './canonical/paths.ts';
+import { canonicalLabels, canonicalPodAffinity, canonicalSpreads } from './canonical/pods.ts';
+import { withPreferences } from './canonical/preferences.ts';
 import {
   canonicalNodeRules,
   canonicalPorts,
   canonicalSelection,
   canonicalVolumes,
-} from './canonical-selection.ts';
+} from './canonical/selection.ts';
 import { formatDecimal, formatMoney, money } from './decimal.ts';
-import { locationOf } from './latency-table.ts';
+import { locationOf } from './network/latency-table.ts';
 import { weighsPreferences } from './options/preference-price.ts';
 import { canonicalShare } from './options/share.ts';
-import { byName, countsOf, hasNames, sortedRecord } from './placement.ts';
 import { formatUnits, NANO_EXPONENT, parseQuantity, resourceUnits } from './quantity.ts';
-import { hasOwnReasons, replicasOf } from './replicas.ts';
+import { byName, countsOf, hasNames, sortedRecord } from './replicas/placement.ts';
+import { hasOwnReasons, replicasOf } from './replicas/replicas.ts';
+import { hasVariants } from './replicas/variants.ts';
+import type { Spot } from './scheduling/spot.ts';
 import { DEFAULT_CURRENCY, refKey, type Snapshot, type Workload, workloadKey } from './snapshot.ts';
-import type { Spot } from './spot.ts';
-import { hasVariants } from './variants.ts';
+import { assumptionsField } from './warnings/assumptions.ts';
 
 type Choice = Parameters<typeof weighsPreferences>[0];
 

@@ -1,11 +1,11 @@
 import { z } from 'zod';
-import { Money } from './amounts.ts';
 import { formatMoney, MONEY_SCALE, money, parseMoney } from './decimal.ts';
 import { choices, type ResolvedChoices, resolveChoices } from './options/choices.ts';
 import { withoutPlaceholders } from './options/placeholders.ts';
 import { Exclusion, Inclusion, type ResolvedExclusion, resolveExclusion } from './options/taking-part.ts';
-import { countMovable, occupiedNodes } from './placement.ts';
+import { countMovable, occupiedNodes } from './replicas/placement.ts';
 import type { Snapshot } from './snapshot.ts';
+import { Money } from './values/amounts.ts';
 
 /** The choices of the user. Whatever is not chosen is resolved here and echoed in the plan. */
 

@@ -1,12 +1,12 @@
 import { z } from 'zod';
-import { Amount } from './amounts.ts';
-import { Assumptions } from './assumptions.ts';
-import { Communication } from './communication.ts';
 import { LIMITS } from './limits.ts';
-import { NodeName } from './names.ts';
-import { ResolvedOptionsEcho } from './resolved-options.ts';
+import { Communication } from './network/communication.ts';
+import { ResolvedOptionsEcho } from './options/resolved.ts';
 import { MOVE_MODES } from './snapshot.ts';
+import { Amount } from './values/amounts.ts';
+import { NodeName } from './values/names.ts';
 import { RULES, Violation } from './violation.ts';
+import { Assumptions } from './warnings/assumptions.ts';
 
 /**
  * The public output format. A plan is data: it can be checked, previewed, applied to a snapshot

@@ -6,9 +6,9 @@ import { hostedInTheEnd } from './check/unmet.ts';
 import { formatMoney } from './decimal.ts';
 import { inForce, targetNodes } from './options/in-force.ts';
 import { type ResolvedOptions, resolveOptions } from './options.ts';
-import { byName } from './placement.ts';
 import type { Move, PlanClaim } from './plan.ts';
 import type { Question } from './read-question.ts';
+import { byName } from './replicas/placement.ts';
 import type { Rule } from './violation.ts';
 
 /**

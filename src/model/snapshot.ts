@@ -1,17 +1,17 @@
 import { z } from 'zod';
-import { Microseconds, Money, Quantity } from './amounts.ts';
-import { Assumptions, ConversionWarnings } from './assumptions.ts';
-import { Bandwidth } from './bandwidth.ts';
-import { LabelKey, Labels, LabelValue } from './labels.ts';
 import { LIMITS } from './limits.ts';
-import { LocationName, NodeName, PlainName, ResourceName, WorkloadRef } from './names.ts';
-import { DisruptionBudget, Quota } from './namespace-rules.ts';
-import { ObservedPeak } from './observed-peak.ts';
-import { LatencyPath } from './paths.ts';
-import { TopologySpreadConstraint } from './pod-scheduling.ts';
-import { Affinity, HostPort, Taint, Toleration } from './scheduling.ts';
-import { CAPACITY_TYPES, Spot } from './spot.ts';
-import { Volume } from './volumes.ts';
+import { Bandwidth } from './network/bandwidth.ts';
+import { LatencyPath } from './network/paths.ts';
+import { ObservedPeak } from './replicas/observed-peak.ts';
+import { LabelKey, Labels, LabelValue } from './scheduling/labels.ts';
+import { DisruptionBudget, Quota } from './scheduling/namespace-rules.ts';
+import { Affinity, HostPort, Taint, Toleration } from './scheduling/node-scheduling.ts';
+import { TopologySpreadConstraint } from './scheduling/pod-scheduling.ts';
+import { CAPACITY_TYPES, Spot } from './scheduling/spot.ts';
+import { Volume } from './scheduling/volumes.ts';
+import { Microseconds, Money, Quantity } from './values/amounts.ts';
+import { LocationName, NodeName, PlainName, ResourceName, WorkloadRef } from './values/names.ts';
+import { Assumptions, ConversionWarnings } from './warnings/assumptions.ts';
 
 /**
  * The public input format: one deployment at one instant. Names only, no indices. Unknown fields are

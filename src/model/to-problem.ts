@@ -1,9 +1,7 @@
-import { communicationScale } from './communication-scale.ts';
-import { longestRoundTrip } from './longest-round-trip.ts';
+import { communicationScale } from './network/communication-scale.ts';
+import { longestRoundTrip } from './network/longest-round-trip.ts';
 import { inForce } from './options/in-force.ts';
 import type { ResolvedOptions } from './options.ts';
-import { byName } from './placement.ts';
-import { preferenceScale } from './preference-scale.ts';
 import { arrivalsOf } from './problem/arrivals.ts';
 import { linksOf } from './problem/bandwidth.ts';
 import { bindingBudgets, snapshotBudgets } from './problem/budgets.ts';
@@ -26,6 +24,8 @@ import { targetOf } from './problem/target.ts';
 import { trafficOf } from './problem/traffic.ts';
 import { volumeHolds } from './problem/volumes.ts';
 import type { Problem } from './problem.ts';
+import { byName } from './replicas/placement.ts';
+import { preferenceScale } from './scheduling/preference-scale.ts';
 import type { Node, Snapshot } from './snapshot.ts';
 
 const indexOf = (names: readonly string[]) => new Map(names.map((name, index) => [name, index]));

@@ -1,6 +1,6 @@
 import type { ErrorList } from '../model/input/error-list.ts';
-import { byName } from '../model/placement.ts';
 import { NANO_EXPONENT, parseQuantity } from '../model/quantity.ts';
+import { byName } from '../model/replicas/placement.ts';
 import { countUp } from './counter.ts';
 import { type CallEdge, edgeOf, Pair } from './edge.ts';
 import { readAnswer, readAnswers } from './prometheus.ts';

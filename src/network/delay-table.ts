@@ -1,5 +1,5 @@
 import { type ErrorList, type Path, show } from '../model/input/error-list.ts';
-import { parseTimestamp } from '../model/timestamp.ts';
+import { parseTimestamp } from '../model/values/timestamp.ts';
 import type { Measurements } from './measured-delays.ts';
 
 /** Microseconds in one unit of the column of that name. */

@@ -1,4 +1,4 @@
-import { byName } from '../model/placement.ts';
+import { byName } from '../model/replicas/placement.ts';
 import type { CallEdge } from './edge.ts';
 
 /** What became of a call. `unknown`: one of the two graphs does not know its stress. */

@@ -1,6 +1,6 @@
 import { type ErrorList, kindOf, type Path, show } from '../model/input/error-list.ts';
 import { field } from '../model/input/readable.ts';
-import { byName } from '../model/placement.ts';
+import { byName } from '../model/replicas/placement.ts';
 
 /** What all answers of a question may have. A request body of 8 MiB has less; a file may have more. */
 export const MOST_SERIES = 200_000;

@@ -1,4 +1,4 @@
-import { WorkloadRef } from '../model/names.ts';
+import { WorkloadRef } from '../model/values/names.ts';
 import type { CallEdge } from './edge.ts';
 import { UNKNOWN } from './traffic-series.ts';
 

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { LIMITS } from '../model/limits.ts';
-import { NodeName } from '../model/names.ts';
 import { MAX_WORK_LIMIT } from '../model/options.ts';
 import { Plan } from '../model/plan.ts';
+import { NodeName } from '../model/values/names.ts';
 import { LIFT_RULES } from './lift-rules.ts';
 
 /** The public format of reasons. */

@@ -1,6 +1,6 @@
 import { resolveExclusion } from '../model/options/taking-part.ts';
-import { byName, countsOf, movableCountsOf } from '../model/placement.ts';
 import type { Question } from '../model/read-question.ts';
+import { byName, countsOf, movableCountsOf } from '../model/replicas/placement.ts';
 import { workloadKey } from '../model/snapshot.ts';
 import type { Demand } from './demand.ts';
 import type { Obstacle } from './lift-rule.ts';

@@ -1,6 +1,6 @@
 import { formatMoney } from '../model/decimal.ts';
-import { byName } from '../model/placement.ts';
 import type { Question } from '../model/read-question.ts';
+import { byName } from '../model/replicas/placement.ts';
 import { isWorthwhile } from '../solver/minimum-saving.ts';
 import { billOf, moneyUnits } from '../solver/plan/money.ts';
 import type { Asker, Best } from './asker.ts';

@@ -1,5 +1,5 @@
-import { counted } from '../model/counted.ts';
 import type { Question } from '../model/read-question.ts';
+import { counted } from '../model/values/counted.ts';
 import type { Demand } from './demand.ts';
 import { MINIMUM_SAVING, NOWHERE, type Reason, SAVING } from './explanation.ts';
 import type { Reasons } from './find-reasons.ts';

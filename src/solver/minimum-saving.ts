@@ -1,8 +1,8 @@
-import { counted } from '../model/counted.ts';
 import { money } from '../model/decimal.ts';
 import type { ResolvedOptions } from '../model/options.ts';
 import type { Warning } from '../model/plan.ts';
 import type { Problem } from '../model/problem.ts';
+import { counted } from '../model/values/counted.ts';
 import { evaluate, isProved, levelsOf, weighsPlaces } from './levels.ts';
 import { moneyText, moneyUnits } from './plan/money.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';

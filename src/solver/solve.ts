@@ -6,9 +6,9 @@ import { type Options, type ResolvedOptions, resolveOptions } from '../model/opt
 import type { Plan, Warning } from '../model/plan.ts';
 import type { Problem } from '../model/problem.ts';
 import type { Snapshot } from '../model/snapshot.ts';
-import { stressWarnings } from '../model/stress-warnings.ts';
 import type { Violation } from '../model/violation.ts';
-import { warningsOf } from '../model/warnings.ts';
+import { stressWarnings } from '../model/warnings/stress.ts';
+import { warningsOf } from '../model/warnings/warnings.ts';
 import type { Engine } from './highs.ts';
 import { evaluate, isProved, levelsOf, trivialBounds } from './levels.ts';
 import { worthwhile } from './minimum-saving.ts';

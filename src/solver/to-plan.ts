@@ -1,8 +1,8 @@
 import { inForce } from '../model/options/in-force.ts';
 import type { ResolvedOptions } from '../model/options.ts';
-import { movableCountsOf } from '../model/placement.ts';
 import type { Plan, Warning } from '../model/plan.ts';
 import type { Problem, Schedule } from '../model/problem.ts';
+import { movableCountsOf } from '../model/replicas/placement.ts';
 import { savedPercent } from '../model/score.ts';
 import { DEFAULT_CURRENCY, type Snapshot } from '../model/snapshot.ts';
 import { communicationAfter } from './communication.ts';

@@ -1,8 +1,8 @@
-import type { DisruptionBudget, Quota } from '../../src/model/namespace-rules.ts';
-import type { NodeSelectorTerm } from '../../src/model/scheduling.ts';
+import type { DisruptionBudget, Quota } from '../../src/model/scheduling/namespace-rules.ts';
+import type { NodeSelectorTerm } from '../../src/model/scheduling/node-scheduling.ts';
+import type { Volume } from '../../src/model/scheduling/volumes.ts';
 import type { PlacedReplica, Snapshot, Workload } from '../../src/model/snapshot.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
-import type { Volume } from '../../src/model/volumes.ts';
 import { withPeaks } from './peaks.ts';
 import { type Random, random } from './random.ts';
 

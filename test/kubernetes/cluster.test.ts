@@ -9,7 +9,7 @@ import type { ClusterSnapshot } from '../../src/kubernetes/to-snapshot.ts';
 import { checkPlan } from '../../src/model/check/index.ts';
 import { resolveOptions } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
-import { podDemands } from '../../src/model/pod-selection.ts';
+import { podDemands } from '../../src/model/scheduling/pod-selection.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
 

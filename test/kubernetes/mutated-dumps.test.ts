@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { clusterObjects, clusterPrices } from '../../scripts/examples/cluster.ts';
 import { readSnapshotRequest } from '../../src/api/snapshot-request.ts';
-import { countReplicas } from '../../src/model/placement.ts';
 import { readSnapshot } from '../../src/model/read-snapshot.ts';
+import { countReplicas } from '../../src/model/replicas/placement.ts';
 import { type Random, random } from '../generate/random.ts';
 
 /** Every value inside, with what holds it. */

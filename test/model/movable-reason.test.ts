@@ -3,7 +3,7 @@ import { applyPlan } from '../../src/model/apply-plan.ts';
 import { canonicalSnapshot } from '../../src/model/canonical.ts';
 import { resolveOptions } from '../../src/model/options.ts';
 import { readSnapshot } from '../../src/model/read-snapshot.ts';
-import { replicasOf } from '../../src/model/replicas.ts';
+import { replicasOf } from '../../src/model/replicas/replicas.ts';
 import type { Snapshot, Workload } from '../../src/model/snapshot.ts';
 import { toProblem } from '../../src/model/to-problem.ts';
 

@@ -5,7 +5,7 @@ import { resolveOptions } from '../../src/model/options.ts';
 import { readQuestion } from '../../src/model/read-question.ts';
 import { readSnapshot } from '../../src/model/read-snapshot.ts';
 import { toProblem } from '../../src/model/to-problem.ts';
-import { warningsOf } from '../../src/model/warnings.ts';
+import { warningsOf } from '../../src/model/warnings/warnings.ts';
 import { largerSnapshot } from '../generate/larger-snapshot.ts';
 import { type Random, random } from '../generate/random.ts';
 import { tinySnapshot } from '../generate/tiny-snapshot.ts';

@@ -4,7 +4,7 @@ import { prepareCheck } from '../../src/model/check/index.ts';
 import { money } from '../../src/model/decimal.ts';
 import { resolveOptions } from '../../src/model/options.ts';
 import type { Move, Plan } from '../../src/model/plan.ts';
-import { replicasOf } from '../../src/model/replicas.ts';
+import { replicasOf } from '../../src/model/replicas/replicas.ts';
 import { scorePlaces } from '../../src/model/score-places.ts';
 import { type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
 import type { Rule } from '../../src/model/violation.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { occupiedNodes } from '../../src/model/placement.ts';
+import { occupiedNodes } from '../../src/model/replicas/placement.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
-import { warningsOf } from '../../src/model/warnings.ts';
+import { warningsOf } from '../../src/model/warnings/warnings.ts';
 import { largerSnapshot } from '../generate/larger-snapshot.ts';
 import { respelled } from './respelled.ts';
 

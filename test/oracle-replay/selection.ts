@@ -1,4 +1,4 @@
-import type { NodeSelectorTerm, Taint } from '../../src/model/scheduling.ts';
+import type { NodeSelectorTerm, Taint } from '../../src/model/scheduling/node-scheduling.ts';
 import type { Node, Workload } from '../../src/model/snapshot.ts';
 
 /** Node selectors and tolerations once more, as sets of labels that would do, sharing nothing with `src/model`. */

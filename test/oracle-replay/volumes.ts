@@ -1,5 +1,5 @@
+import type { Volume } from '../../src/model/scheduling/volumes.ts';
 import type { Node } from '../../src/model/snapshot.ts';
-import type { Volume } from '../../src/model/volumes.ts';
 import type { Add } from './add.ts';
 import type { Deployed } from './copies.ts';
 import { isSelected } from './selection.ts';

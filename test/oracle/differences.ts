@@ -1,4 +1,10 @@
-import { HOSTNAME, labelled, podDemands, selectorOfTerm, selects } from '../../src/model/pod-selection.ts';
+import {
+  HOSTNAME,
+  labelled,
+  podDemands,
+  selectorOfTerm,
+  selects,
+} from '../../src/model/scheduling/pod-selection.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { UNSCHEDULABLE } from './draw-cluster.ts';
 import type { Copy } from './states.ts';

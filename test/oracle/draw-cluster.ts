@@ -1,4 +1,8 @@
-import type { HostPort, NodeSelectorRequirement, NodeSelectorTerm } from '../../src/model/scheduling.ts';
+import type {
+  HostPort,
+  NodeSelectorRequirement,
+  NodeSelectorTerm,
+} from '../../src/model/scheduling/node-scheduling.ts';
 import type { Node, PlacedReplica, Snapshot, Workload } from '../../src/model/snapshot.ts';
 import type { Random } from '../generate/random.ts';
 import { drawConstraints, drawLabels, drawTerms, NAMESPACES } from './draw-pod-rules.ts';

@@ -1,5 +1,5 @@
 import type { Container, Node as KubernetesNode, Namespace, Pod, Taint } from 'kubernetes-types/core/v1';
-import { HOSTNAME } from '../../src/model/pod-selection.ts';
+import { HOSTNAME } from '../../src/model/scheduling/pod-selection.ts';
 import type { Node, Snapshot, Workload } from '../../src/model/snapshot.ts';
 
 /** The objects of Kubernetes' API that a snapshot speaks of. Its shapes are theirs already; this only puts them in place. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { LATENCY_MODES, type Options, resolveOptions } from '../../src/model/options.ts';
 import type { Problem, Schedule } from '../../src/model/problem.ts';
-import { replicasOf } from '../../src/model/replicas.ts';
+import { replicasOf } from '../../src/model/replicas/replicas.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { toProblem } from '../../src/model/to-problem.ts';
 import { heuristicSchedule } from '../../src/solver/heuristic/heuristic.ts';

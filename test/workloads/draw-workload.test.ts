@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { readSnapshot } from '../../src/model/read-snapshot.ts';
-import { warningsOf } from '../../src/model/warnings.ts';
+import { warningsOf } from '../../src/model/warnings/warnings.ts';
 import { type DrawnWorkload, drawWorkload } from '../../src/workloads/draw-workload.ts';
 import { generateWorkload } from '../../src/workloads/generate.ts';
 import { PAPER_PARAMETERS } from '../../src/workloads/parameters.ts';

@@ -5,10 +5,10 @@ import type { Known } from '../../../src/kubernetes/kinds.ts';
 import { type ClusterNode, readNode } from '../../../src/kubernetes/node.ts';
 import { type ClusterPod, readPod } from '../../../src/kubernetes/pod.ts';
 import { Warnings } from '../../../src/kubernetes/warnings.ts';
-import { portsConflict, takenPort } from '../../../src/model/host-ports.ts';
 import { ErrorList } from '../../../src/model/input/error-list.ts';
-import { matchesAnyTerm, untolerated } from '../../../src/model/node-selection.ts';
 import { formatUnits, unitsOf } from '../../../src/model/quantity.ts';
+import { portsConflict, takenPort } from '../../../src/model/scheduling/host-ports.ts';
+import { matchesAnyTerm, untolerated } from '../../../src/model/scheduling/node-selection.ts';
 
 /** Why a pod can't start on a node now. */
 export interface Obstacle {

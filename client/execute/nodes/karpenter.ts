@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import type { ObjectMeta } from 'kubernetes-types/meta/v1';
-import { meets } from '../../../src/model/node-selection.ts';
-import { ZONE } from '../../../src/model/pod-selection.ts';
 import { parseQuantity } from '../../../src/model/quantity.ts';
-import type { NodeSelectorRequirement } from '../../../src/model/scheduling.ts';
+import type { NodeSelectorRequirement } from '../../../src/model/scheduling/node-scheduling.ts';
+import { meets } from '../../../src/model/scheduling/node-selection.ts';
+import { ZONE } from '../../../src/model/scheduling/pod-selection.ts';
 import type { Node as PlannedNode } from '../../../src/model/snapshot.ts';
 import { throwUnless } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';

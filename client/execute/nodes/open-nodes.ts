@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Node } from 'kubernetes-types/core/v1';
-import { ZONE } from '../../../src/model/pod-selection.ts';
+import { ZONE } from '../../../src/model/scheduling/pod-selection.ts';
 import type { Node as PlannedNode } from '../../../src/model/snapshot.ts';
 import { ApiError, throwUnless } from '../../cluster/api-error.ts';
 import { listAll } from '../../cluster/resources.ts';

@@ -2,7 +2,7 @@ import { formatMoney, money } from '../../../src/model/decimal.ts';
 import { withOpenable } from '../../../src/model/options/openable.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { Move, Plan } from '../../../src/model/plan.ts';
-import { nodesToRemove } from '../../../src/model/removable.ts';
+import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
 import type { Node, Snapshot } from '../../../src/model/snapshot.ts';
 import { namespaceOf } from '../observe/lookup.ts';
 

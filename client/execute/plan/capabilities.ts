@@ -1,4 +1,4 @@
-import { type Replica, replicasOf } from '../../../src/model/replicas.ts';
+import { type Replica, replicasOf } from '../../../src/model/replicas/replicas.ts';
 import { type Snapshot, type Workload, workloadKey } from '../../../src/model/snapshot.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import type { Seen } from '../../cluster/source.ts';

@@ -1,5 +1,5 @@
-import { countsOf } from '../../../src/model/placement.ts';
 import type { Move, Plan } from '../../../src/model/plan.ts';
+import { countsOf } from '../../../src/model/replicas/placement.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { workloadKey } from '../../../src/model/snapshot.ts';
 import type { GivenPrices } from '../../cluster/prices-file.ts';

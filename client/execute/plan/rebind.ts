@@ -1,6 +1,6 @@
 import { applyPlan } from '../../../src/model/apply-plan.ts';
 import type { Move } from '../../../src/model/plan.ts';
-import { replicasOf } from '../../../src/model/replicas.ts';
+import { replicasOf } from '../../../src/model/replicas/replicas.ts';
 import { type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
 import { podKey } from '../observe/lookup.ts';
 import { movesOf, type RunSlot } from './approval.ts';

@@ -1,6 +1,6 @@
 import { withoutPlaceholders } from '../../../src/model/options/placeholders.ts';
-import { occupiedNodes } from '../../../src/model/placement.ts';
 import type { Move, Plan } from '../../../src/model/plan.ts';
+import { occupiedNodes } from '../../../src/model/replicas/placement.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { approve } from './approval.ts';
 import { project, rebind } from './rebind.ts';

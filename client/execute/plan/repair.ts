@@ -1,8 +1,8 @@
-import { counted } from '../../../src/model/counted.ts';
 import { money } from '../../../src/model/decimal.ts';
 import type { Options } from '../../../src/model/options.ts';
-import { occupiedNodes } from '../../../src/model/placement.ts';
+import { occupiedNodes } from '../../../src/model/replicas/placement.ts';
 import { workloadKey } from '../../../src/model/snapshot.ts';
+import { counted } from '../../../src/model/values/counted.ts';
 import type { Violation } from '../../../src/model/violation.ts';
 import { embedded } from '../../planner/embedded.ts';
 import { podKey } from '../observe/lookup.ts';

@@ -1,4 +1,4 @@
-import { countsOf } from '../../../src/model/placement.ts';
+import { countsOf } from '../../../src/model/replicas/placement.ts';
 import { type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
 import { embedded } from '../../planner/embedded.ts';
 import type { Commission } from '../journal/journal.ts';

@@ -1,5 +1,5 @@
-import { counted } from '../../../src/model/counted.ts';
 import { formatMoney, money } from '../../../src/model/decimal.ts';
+import { counted } from '../../../src/model/values/counted.ts';
 import type { Progress } from '../journal/journal.ts';
 import type { Approval } from './approval.ts';
 

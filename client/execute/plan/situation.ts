@@ -1,8 +1,8 @@
 import { CORDONED } from '../../../src/kubernetes/annotations.ts';
 import { withoutPlaceholders } from '../../../src/model/options/placeholders.ts';
 import type { Options } from '../../../src/model/options.ts';
-import { occupiedNodes } from '../../../src/model/placement.ts';
-import { type Replica, replicasOf } from '../../../src/model/replicas.ts';
+import { occupiedNodes } from '../../../src/model/replicas/placement.ts';
+import { type Replica, replicasOf } from '../../../src/model/replicas/replicas.ts';
 import type { Node, Snapshot, Workload } from '../../../src/model/snapshot.ts';
 import { workloadKey } from '../../../src/model/snapshot.ts';
 import type { Collected } from '../../cluster/collect.ts';

@@ -1,7 +1,7 @@
 import { answerCheck } from '../../../src/model/check/answer.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { Move, Plan } from '../../../src/model/plan.ts';
-import { replicasOf } from '../../../src/model/replicas.ts';
+import { replicasOf } from '../../../src/model/replicas/replicas.ts';
 import { type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
 import type { Violation } from '../../../src/model/violation.ts';
 

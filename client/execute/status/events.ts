@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { counted } from '../../../src/model/counted.ts';
+import { counted } from '../../../src/model/values/counted.ts';
 import { ApiError } from '../../cluster/api-error.ts';
 import type { Tools } from '../context.ts';
 import { microTime } from '../journal/lease-object.ts';

@@ -1,5 +1,5 @@
 import type { Pod } from 'kubernetes-types/core/v1';
-import { counted } from '../../../src/model/counted.ts';
+import { counted } from '../../../src/model/values/counted.ts';
 import { durationText } from '../../between/duration.ts';
 import type { Stage } from '../decide/step.ts';
 import type { Journal, Progress } from '../journal/journal.ts';

@@ -1,6 +1,6 @@
 import { z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
-import { PlainName } from '../../model/names.ts';
+import { PlainName } from '../../model/values/names.ts';
 import { deploymentByName, type KnownDeployment, type StoredSnapshot } from '../../store/deployments.ts';
 import { storeOf } from '../access.ts';
 import { Moment, moment } from '../moments.ts';

@@ -1,7 +1,7 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
-import { Money } from '../../model/amounts.ts';
 import { formatMoney, money } from '../../model/decimal.ts';
 import type { Plan } from '../../model/plan.ts';
+import { Money } from '../../model/values/amounts.ts';
 import { appliedPlans } from '../../store/deployment-plans.ts';
 import { storeOf } from '../access.ts';
 import { Moment, moment } from '../moments.ts';

@@ -2,10 +2,10 @@ import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import { canonicalText, sha256 } from '../../model/canonical.ts';
 import { issueWords } from '../../model/input/issue-words.ts';
-import { PlainName } from '../../model/names.ts';
-import { countReplicas } from '../../model/placement.ts';
 import { readSnapshot } from '../../model/read-snapshot.ts';
+import { countReplicas } from '../../model/replicas/placement.ts';
 import { Snapshot } from '../../model/snapshot.ts';
+import { PlainName } from '../../model/values/names.ts';
 import { lapseApprovals } from '../../store/deployment-plans.ts';
 import {
   confirmSnapshot,

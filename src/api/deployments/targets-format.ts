@@ -1,8 +1,8 @@
 import { z } from '@hono/zod-openapi';
-import { Labels } from '../../model/labels.ts';
 import { LIMITS } from '../../model/limits.ts';
-import { LocationName, WorkloadRef } from '../../model/names.ts';
 import { Options } from '../../model/options.ts';
+import { Labels } from '../../model/scheduling/labels.ts';
+import { LocationName, WorkloadRef } from '../../model/values/names.ts';
 import { KEPT } from '../../network/service-levels.ts';
 import type { StoredDecision } from '../../store/deployment-targets.ts';
 import { Moment, moment } from '../moments.ts';

@@ -1,7 +1,7 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import { sha256 } from '../../model/canonical.ts';
-import { PlainName } from '../../model/names.ts';
+import { PlainName } from '../../model/values/names.ts';
 import { audit } from '../../store/audit.ts';
 import { drawId } from '../../store/draw-id.ts';
 import {

@@ -1,6 +1,6 @@
 import { z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
-import { PlainName } from '../../model/names.ts';
+import { PlainName } from '../../model/values/names.ts';
 import {
   type EndpointRules,
   endpointById,

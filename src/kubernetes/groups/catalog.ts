@@ -1,9 +1,9 @@
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import type { JsonRecord } from '../../input/record.ts';
 import { LIMITS } from '../../model/limits.ts';
-import { meets } from '../../model/node-selection.ts';
-import { byName } from '../../model/placement.ts';
 import { formatUnits } from '../../model/quantity.ts';
+import { byName } from '../../model/replicas/placement.ts';
+import { meets } from '../../model/scheduling/node-selection.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { type Amounts, larger, NO_AMOUNTS, ONE, plus, readAmounts } from '../amounts.ts';
 import { LABELS } from '../annotations.ts';

@@ -2,7 +2,7 @@ import { ReadError } from '../../input/read-error.ts';
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
 import { parseYaml } from '../../input/yaml.ts';
 import { isInPool, type Pool } from '../../model/options/pools.ts';
-import { byName, occupiedNodes } from '../../model/placement.ts';
+import { byName, occupiedNodes } from '../../model/replicas/placement.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { LABELS } from '../annotations.ts';
 import type { ClusterNode } from '../node.ts';

@@ -2,7 +2,11 @@ import type { Node, NodeSelectorTerm as Term } from 'kubernetes-types/core/v1';
 import { ReadError } from '../../input/read-error.ts';
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
 import { ErrorList } from '../../model/input/error-list.ts';
-import { type NodeSelectorRequirement, TAINT_EFFECTS, type Taint } from '../../model/scheduling.ts';
+import {
+  type NodeSelectorRequirement,
+  TAINT_EFFECTS,
+  type Taint,
+} from '../../model/scheduling/node-scheduling.ts';
 import { type Amounts, NO_AMOUNTS, ONE, plus, readAmounts } from '../amounts.ts';
 import { LEAVING_TAINTS } from '../annotations.ts';
 import { Claimed } from '../claimed.ts';

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { Money, Quantity } from '../../model/amounts.ts';
-import { Unpin } from '../../model/assumptions.ts';
+import { Money, Quantity } from '../../model/values/amounts.ts';
+import { Unpin } from '../../model/warnings/assumptions.ts';
 import { EMPTY_DIR_POLICIES } from '../empty-dirs.ts';
 
 const text = z.string().max(253);

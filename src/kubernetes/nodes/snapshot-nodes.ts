@@ -1,10 +1,10 @@
 import type { Node as NodeObject, Pod } from 'kubernetes-types/core/v1';
-import type { PolicyPin } from '../../model/assumptions.ts';
-import { preferredTerms, requiredTerms } from '../../model/node-selection.ts';
-import { byName } from '../../model/placement.ts';
-import { podDemands, podPreferences, ZONE } from '../../model/pod-selection.ts';
 import { formatUnits } from '../../model/quantity.ts';
+import { byName } from '../../model/replicas/placement.ts';
+import { preferredTerms, requiredTerms } from '../../model/scheduling/node-selection.ts';
+import { podDemands, podPreferences, ZONE } from '../../model/scheduling/pod-selection.ts';
 import type { Node, Workload } from '../../model/snapshot.ts';
+import type { PolicyPin } from '../../model/warnings/assumptions.ts';
 import { type ClusterNode, locationOf } from '../node.ts';
 import type { Overhead } from '../overhead.ts';
 import type { ClusterPod } from '../pod.ts';

@@ -1,6 +1,6 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import { recordAt, recordsIn } from '../../input/record.ts';
-import { parseTimestamp } from '../../model/timestamp.ts';
+import { parseTimestamp } from '../../model/values/timestamp.ts';
 import { DO_NOT_DISRUPT } from '../annotations.ts';
 import type { Dump } from '../dump.ts';
 import { parseDuration } from './duration.ts';

@@ -1,6 +1,6 @@
-import { countReplicas } from '../placement.ts';
+import { countReplicas } from '../replicas/placement.ts';
+import { isShared, type Volume } from '../scheduling/volumes.ts';
 import type { Snapshot } from '../snapshot.ts';
-import { isShared, type Volume } from '../volumes.ts';
 
 /** How many replicas name a claim of a namespace that only one node can have, through their workload or by themselves. */
 export function claimUsers({ workloads }: Snapshot): (namespace: string, claim: string) => number {

@@ -1,4 +1,4 @@
-import { type Communication, costOfCall, formatCommunication } from '../communication.ts';
+import { type Communication, costOfCall, formatCommunication } from '../network/communication.ts';
 import type { ResolvedOptions } from '../options.ts';
 import type { Deployment } from './deployment.ts';
 import type { Placed } from './facts.ts';

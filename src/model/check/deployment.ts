@@ -1,11 +1,11 @@
 import { money } from '../decimal.ts';
-import { takenPort } from '../host-ports.ts';
-import { preferredTerms, requiredTerms } from '../node-selection.ts';
-import { byName, countsOf } from '../placement.ts';
-import { replicasOf } from '../replicas.ts';
+import { byName, countsOf } from '../replicas/placement.ts';
+import { replicasOf } from '../replicas/replicas.ts';
+import { takenPort } from '../scheduling/host-ports.ts';
+import { preferredTerms, requiredTerms } from '../scheduling/node-selection.ts';
+import type { Volume } from '../scheduling/volumes.ts';
 import type { Snapshot, Workload } from '../snapshot.ts';
 import { workloadKey } from '../snapshot.ts';
-import type { Volume } from '../volumes.ts';
 import { claimUsers } from './claim-users.ts';
 import type { NodeFacts, Placed, WorkloadFacts } from './facts.ts';
 import { type LimitedCall, limitedCalls } from './limited-calls.ts';

@@ -1,4 +1,4 @@
-import { counted } from '../counted.ts';
+import { counted } from '../values/counted.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 

@@ -1,6 +1,6 @@
-import { matchesAnyTerm, untolerated } from '../node-selection.ts';
-import type { TopologySpreadConstraint } from '../pod-scheduling.ts';
-import { topologyValue, ZONE } from '../pod-selection.ts';
+import { matchesAnyTerm, untolerated } from '../scheduling/node-selection.ts';
+import type { TopologySpreadConstraint } from '../scheduling/pod-scheduling.ts';
+import { topologyValue, ZONE } from '../scheduling/pod-selection.ts';
 import type { NodeFacts, WorkloadFacts } from './facts.ts';
 
 /** Sets of nodes that a rule sees as one place. */

@@ -1,9 +1,14 @@
-import type { TakenPort } from '../host-ports.ts';
 import type { Move } from '../plan.ts';
-import type { NodeSelectorTerm, PreferredSchedulingTerm, Taint, Toleration } from '../scheduling.ts';
+import type { TakenPort } from '../scheduling/host-ports.ts';
+import type {
+  NodeSelectorTerm,
+  PreferredSchedulingTerm,
+  Taint,
+  Toleration,
+} from '../scheduling/node-scheduling.ts';
+import type { Spot } from '../scheduling/spot.ts';
+import type { Volume } from '../scheduling/volumes.ts';
 import type { MoveMode } from '../snapshot.ts';
-import type { Spot } from '../spot.ts';
-import type { Volume } from '../volumes.ts';
 import type { Requests } from './requests.ts';
 
 export interface NodeFacts {

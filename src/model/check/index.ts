@@ -1,8 +1,8 @@
 import { inForce, targetNodes } from '../options/in-force.ts';
 import { isCatalog } from '../options/openable.ts';
 import type { ResolvedOptions } from '../options.ts';
-import { byName } from '../placement.ts';
 import type { PlanClaim } from '../plan.ts';
+import { byName } from '../replicas/placement.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { RULES, type Rule, type Violation } from '../violation.ts';
 import { bandwidth } from './bandwidth.ts';

@@ -1,4 +1,4 @@
-import { byName } from '../placement.ts';
+import { byName } from '../replicas/placement.ts';
 import type { Violation } from '../violation.ts';
 import type { Deployment } from './deployment.ts';
 import { latencyViolation, plainExcess } from './latency-excess.ts';

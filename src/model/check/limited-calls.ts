@@ -1,4 +1,4 @@
-import { byName } from '../placement.ts';
+import { byName } from '../replicas/placement.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { refKey } from '../snapshot.ts';
 import type { WorkloadFacts } from './facts.ts';

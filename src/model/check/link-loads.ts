@@ -1,4 +1,4 @@
-import { loadOfPair } from '../bandwidth.ts';
+import { loadOfPair } from '../network/bandwidth.ts';
 import { resourceUnits } from '../quantity.ts';
 import { refKey, type Snapshot } from '../snapshot.ts';
 import type { CarriedMove, NodeFacts, WorkloadFacts } from './facts.ts';

@@ -1,5 +1,5 @@
-import { counted } from '../counted.ts';
 import { formatMoney, money } from '../decimal.ts';
+import { counted } from '../values/counted.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 import { walkPrice } from './price.ts';

@@ -1,7 +1,7 @@
-import { leftToMove } from '../left-to-move.ts';
 import type { Target } from '../options/target.ts';
-import { byName } from '../placement.ts';
 import type { Plan, Unreached } from '../plan.ts';
+import { leftToMove } from '../replicas/left-to-move.ts';
+import { byName } from '../replicas/placement.ts';
 
 /** What is left of a placement that a plan goes to, without the reasons. */
 export function missingFrom(target: Target, placement: Plan['placement']): Omit<Unreached, 'message'>[] {

@@ -1,6 +1,6 @@
-import { desiredHealthy, isOnLimits, type Quota, quotaResource } from '../namespace-rules.ts';
-import { countReplicas } from '../placement.ts';
 import { resourceUnits } from '../quantity.ts';
+import { countReplicas } from '../replicas/placement.ts';
+import { desiredHealthy, isOnLimits, type Quota, quotaResource } from '../scheduling/namespace-rules.ts';
 import { refKey, type Snapshot, type Workload, workloadKey } from '../snapshot.ts';
 import { amounts } from './requests.ts';
 

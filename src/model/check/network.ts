@@ -1,4 +1,4 @@
-import { latencyTable, locationOf } from '../latency-table.ts';
+import { latencyTable, locationOf } from '../network/latency-table.ts';
 import type { Snapshot } from '../snapshot.ts';
 
 /** Locations by number and the latency between them in microseconds; unknown is Infinity, which no limit allows. */

@@ -1,4 +1,4 @@
-import { matchesAnyTerm } from '../node-selection.ts';
+import { matchesAnyTerm } from '../scheduling/node-selection.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 import type { NodeFacts, WorkloadFacts } from './facts.ts';

@@ -1,5 +1,5 @@
-import { counted } from '../counted.ts';
-import { portsConflict } from '../host-ports.ts';
+import { portsConflict } from '../scheduling/host-ports.ts';
+import { counted } from '../values/counted.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 import type { WorkloadFacts } from './facts.ts';

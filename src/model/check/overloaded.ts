@@ -1,5 +1,5 @@
-import { BIT_DECIMALS, roomOn } from '../bandwidth.ts';
 import { formatDecimal } from '../decimal.ts';
+import { BIT_DECIMALS, roomOn } from '../network/bandwidth.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 import type { Deployment } from './deployment.ts';

@@ -1,5 +1,5 @@
-import { peakedResources, peakOf } from '../peaks.ts';
-import { replicasOf } from '../replicas.ts';
+import { peakedResources, peakOf } from '../replicas/peaks.ts';
+import { replicasOf } from '../replicas/replicas.ts';
 import type { Node, Snapshot, Workload } from '../snapshot.ts';
 import type { Counted } from './facts.ts';
 import { allocatableOf, amounts, type Requests, transience } from './requests.ts';

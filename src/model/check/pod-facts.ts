@@ -1,6 +1,6 @@
-import { PodIndex } from '../pod-index.ts';
-import type { TopologySpreadConstraint } from '../pod-scheduling.ts';
-import { labelled, podDemands, selectorOfSpread, selectorOfTerm } from '../pod-selection.ts';
+import { PodIndex } from '../scheduling/pod-index.ts';
+import type { TopologySpreadConstraint } from '../scheduling/pod-scheduling.ts';
+import { labelled, podDemands, selectorOfSpread, selectorOfTerm } from '../scheduling/pod-selection.ts';
 import type { Workload } from '../snapshot.ts';
 import { type DomainMap, Domains } from './domains.ts';
 import type { NodeFacts, WorkloadFacts } from './facts.ts';

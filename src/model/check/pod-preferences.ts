@@ -1,6 +1,6 @@
-import { FULL_WEIGHT } from '../node-selection.ts';
-import { PodIndex } from '../pod-index.ts';
-import { labelled, podPreferences, selectorOfSpread, selectorOfTerm } from '../pod-selection.ts';
+import { FULL_WEIGHT } from '../scheduling/node-selection.ts';
+import { PodIndex } from '../scheduling/pod-index.ts';
+import { labelled, podPreferences, selectorOfSpread, selectorOfTerm } from '../scheduling/pod-selection.ts';
 import type { Workload } from '../snapshot.ts';
 import type { DomainMap, Domains } from './domains.ts';
 import type { Placed, WorkloadFacts } from './facts.ts';

@@ -1,6 +1,6 @@
 import { money } from '../decimal.ts';
-import { FULL_WEIGHT, matchesAnyTerm, unwelcoming } from '../node-selection.ts';
 import type { ResolvedOptions } from '../options.ts';
+import { FULL_WEIGHT, matchesAnyTerm, unwelcoming } from '../scheduling/node-selection.ts';
 import type { Deployment } from './deployment.ts';
 import type { Placed } from './facts.ts';
 import { placedInTheEnd } from './outcome.ts';

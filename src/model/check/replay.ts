@@ -1,5 +1,5 @@
 import type { Move, PlanClaim } from '../plan.ts';
-import type { Volume } from '../volumes.ts';
+import type { Volume } from '../scheduling/volumes.ts';
 import type { Deployment } from './deployment.ts';
 import type { CarriedMove } from './facts.ts';
 import type { Requests } from './requests.ts';

@@ -1,5 +1,5 @@
-import { byName, countReplicas } from '../placement.ts';
 import { resourceUnits } from '../quantity.ts';
+import { byName, countReplicas } from '../replicas/placement.ts';
 import type { Snapshot, Workload } from '../snapshot.ts';
 
 /** What one replica requests, without zeros: the resource and the amount in its own unit. */

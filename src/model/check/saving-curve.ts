@@ -1,7 +1,7 @@
-import { counted } from '../counted.ts';
 import { formatMoney } from '../decimal.ts';
 import type { CurvePoint, Move, PlanClaim } from '../plan.ts';
 import { parseAmount } from '../score.ts';
+import { counted } from '../values/counted.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 import { walkPrice } from './price.ts';

@@ -1,5 +1,5 @@
-import { counted } from '../counted.ts';
-import { mostOnSpot } from '../spot.ts';
+import { mostOnSpot } from '../scheduling/spot.ts';
+import { counted } from '../values/counted.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 

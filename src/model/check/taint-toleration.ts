@@ -1,4 +1,4 @@
-import { untolerated } from '../node-selection.ts';
+import { untolerated } from '../scheduling/node-selection.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 

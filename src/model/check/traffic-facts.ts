@@ -1,5 +1,5 @@
-import { type CommunicationScale, communicationScale } from '../communication-scale.ts';
-import { longestRoundTrip } from '../longest-round-trip.ts';
+import { type CommunicationScale, communicationScale } from '../network/communication-scale.ts';
+import { longestRoundTrip } from '../network/longest-round-trip.ts';
 import type { ResolvedOptions } from '../options.ts';
 import { resourceUnits } from '../quantity.ts';
 import { refKey, type Snapshot } from '../snapshot.ts';

@@ -1,5 +1,5 @@
-import { counted } from '../counted.ts';
 import type { ResolvedOptions } from '../options.ts';
+import { counted } from '../values/counted.ts';
 import type { Violation } from '../violation.ts';
 import type { Deployment } from './deployment.ts';
 import type { Replay } from './replay.ts';

@@ -1,9 +1,9 @@
-import { counted } from '../counted.ts';
 import { inForce } from '../options/in-force.ts';
 import type { ResolvedOptions } from '../options.ts';
 import type { Move, PlanClaim, Unreached } from '../plan.ts';
-import { replicasOf } from '../replicas.ts';
+import { replicasOf } from '../replicas/replicas.ts';
 import { type Snapshot, workloadKey } from '../snapshot.ts';
+import { counted } from '../values/counted.ts';
 import type { Violation } from '../violation.ts';
 import { prepareCheck } from './index.ts';
 

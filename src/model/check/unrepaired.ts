@@ -1,6 +1,6 @@
-import { type Misplacing, misplacedReplicas } from '../misplaced.ts';
-import { taintsByChoice, untolerated } from '../node-selection.ts';
-import { byName } from '../placement.ts';
+import { byName } from '../replicas/placement.ts';
+import { type Misplacing, misplacedReplicas } from '../scheduling/misplaced.ts';
+import { taintsByChoice, untolerated } from '../scheduling/node-selection.ts';
 import type { Violation } from '../violation.ts';
 import type { Deployment, ReplicaFacts } from './deployment.ts';
 import type { Counted, NodeFacts, WorkloadFacts } from './facts.ts';

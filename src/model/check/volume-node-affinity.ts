@@ -1,6 +1,6 @@
-import { matchesAnyTerm } from '../node-selection.ts';
+import { matchesAnyTerm } from '../scheduling/node-selection.ts';
+import type { Volume } from '../scheduling/volumes.ts';
 import type { Violation } from '../violation.ts';
-import type { Volume } from '../volumes.ts';
 import type { CheckContext } from './context.ts';
 import type { NodeFacts } from './facts.ts';
 

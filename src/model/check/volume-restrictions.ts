@@ -1,5 +1,5 @@
+import { isShared } from '../scheduling/volumes.ts';
 import type { Violation } from '../violation.ts';
-import { isShared } from '../volumes.ts';
 import type { CheckContext } from './context.ts';
 
 /**

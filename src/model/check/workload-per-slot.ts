@@ -1,5 +1,5 @@
-import { counted } from '../counted.ts';
 import { countOfShare } from '../options/share.ts';
+import { counted } from '../values/counted.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 

@@ -1,5 +1,5 @@
 import { LIMITS } from '../limits.ts';
-import { countsOf } from '../placement.ts';
+import { countsOf } from '../replicas/placement.ts';
 import { refKey, type Snapshot, workloadKey } from '../snapshot.ts';
 import type { ErrorList } from './error-list.ts';
 

@@ -1,5 +1,5 @@
-import { counted } from '../counted.ts';
-import { NodeName } from '../names.ts';
+import { counted } from '../values/counted.ts';
+import { NodeName } from '../values/names.ts';
 import { eachDuplicate } from './duplicates.ts';
 import { type ErrorList, show } from './error-list.ts';
 import {

@@ -1,6 +1,6 @@
-import { WorkloadRef } from '../names.ts';
-import { quotaResource } from '../namespace-rules.ts';
+import { quotaResource } from '../scheduling/namespace-rules.ts';
 import { refKey } from '../snapshot.ts';
+import { WorkloadRef } from '../values/names.ts';
 import { comesWhole, isFraction } from './amounts.ts';
 import { eachDuplicate } from './duplicates.ts';
 import { type ErrorList, show } from './error-list.ts';

@@ -1,7 +1,7 @@
-import { WorkloadRef } from '../names.ts';
 import { parseQuantity, unitsOf } from '../quantity.ts';
-import { MAX_EXACT } from '../scale.ts';
 import { refKey } from '../snapshot.ts';
+import { WorkloadRef } from '../values/names.ts';
+import { MAX_EXACT } from '../values/scale.ts';
 import { eachDuplicate } from './duplicates.ts';
 import { type ErrorList, show } from './error-list.ts';
 import { callsOf, field, isWhole, keyOf, pairsOf, text, workloadsOf } from './readable.ts';

@@ -1,5 +1,5 @@
-import { WorkloadRef } from '../names.ts';
 import { refKey } from '../snapshot.ts';
+import { WorkloadRef } from '../values/names.ts';
 import { eachDuplicate } from './duplicates.ts';
 import { type ErrorList, show } from './error-list.ts';
 import { noWorkload } from './pairs.ts';

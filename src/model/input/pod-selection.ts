@@ -1,8 +1,8 @@
 import { LIMITS } from '../limits.ts';
-import { countReplicas } from '../placement.ts';
-import { PodIndex } from '../pod-index.ts';
-import { LABEL_SELECTOR_OPERATORS } from '../pod-scheduling.ts';
-import { labelled, podDemands, selectorOfSpread, selectorOfTerm } from '../pod-selection.ts';
+import { countReplicas } from '../replicas/placement.ts';
+import { PodIndex } from '../scheduling/pod-index.ts';
+import { LABEL_SELECTOR_OPERATORS } from '../scheduling/pod-scheduling.ts';
+import { labelled, podDemands, selectorOfSpread, selectorOfTerm } from '../scheduling/pod-selection.ts';
 import type { Snapshot } from '../snapshot.ts';
 import type { ErrorList, Path } from './error-list.ts';
 import { field, text, workloadsOf } from './readable.ts';

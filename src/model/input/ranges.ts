@@ -1,15 +1,15 @@
-import { communicationScale } from '../communication-scale.ts';
 import { formatMoney, money } from '../decimal.ts';
+import { communicationScale } from '../network/communication-scale.ts';
 import { inForce } from '../options/in-force.ts';
 import { isCatalog, withOpenable } from '../options/openable.ts';
 import { type Options, resolveOptions } from '../options.ts';
-import { peakedResources, peakOf } from '../peaks.ts';
-import { countReplicas } from '../placement.ts';
-import { preferenceScale } from '../preference-scale.ts';
 import { requestUnits } from '../problem/request-units.ts';
 import { formatUnits } from '../quantity.ts';
-import { type CostScale, MAX_EXACT, moneyScale, resourceScale } from '../scale.ts';
+import { peakedResources, peakOf } from '../replicas/peaks.ts';
+import { countReplicas } from '../replicas/placement.ts';
+import { preferenceScale } from '../scheduling/preference-scale.ts';
 import type { PlacedReplica, Snapshot } from '../snapshot.ts';
+import { type CostScale, MAX_EXACT, moneyScale, resourceScale } from '../values/scale.ts';
 import type { ErrorList } from './error-list.ts';
 
 /** Amounts so large and at once so fine that sums of them would not be exact, reported at the largest. */

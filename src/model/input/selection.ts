@@ -1,8 +1,8 @@
-import { demandsOnNodes } from '../canonical-selection.ts';
-import { LabelValue } from '../labels.ts';
+import { demandsOnNodes } from '../canonical/selection.ts';
 import { LIMITS } from '../limits.ts';
-import { integer } from '../node-selection.ts';
-import { NODE_SELECTOR_OPERATORS } from '../scheduling.ts';
+import { LabelValue } from '../scheduling/labels.ts';
+import { NODE_SELECTOR_OPERATORS } from '../scheduling/node-scheduling.ts';
+import { integer } from '../scheduling/node-selection.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { type ErrorList, type Path, show } from './error-list.ts';
 import { field, text, workloadsOf } from './readable.ts';

@@ -1,7 +1,7 @@
-import { counted } from '../counted.ts';
 import { openedIn } from '../options/openable.ts';
 import type { Options } from '../options.ts';
 import { refKey } from '../snapshot.ts';
+import { counted } from '../values/counted.ts';
 import { eachDuplicate } from './duplicates.ts';
 import { type ErrorList, show } from './error-list.ts';
 import {

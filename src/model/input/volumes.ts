@@ -1,4 +1,4 @@
-import { isShared } from '../volumes.ts';
+import { isShared } from '../scheduling/volumes.ts';
 import { type ErrorList, type Path, show } from './error-list.ts';
 import { field, replicaListOf, text, volumesOf, workloadsOf } from './readable.ts';
 import { nodeSelectorTerms } from './selection.ts';

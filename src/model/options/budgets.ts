@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { occupiedNodes } from '../placement.ts';
+import { occupiedNodes } from '../replicas/placement.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { canonicalShare, countOfShare, Share } from './share.ts';
 

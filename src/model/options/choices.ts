@@ -1,5 +1,5 @@
-import { BandwidthHeadroom } from '../bandwidth.ts';
-import { byName } from '../placement.ts';
+import { BandwidthHeadroom } from '../network/bandwidth.ts';
+import { byName } from '../replicas/placement.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { Budgets, type ResolvedBudgets, resolveBudgets } from './budgets.ts';
 import { CommunicationPrice } from './communication-price.ts';

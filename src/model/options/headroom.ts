@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { LIMITS } from '../limits.ts';
-import { ResourceName } from '../names.ts';
-import { byName } from '../placement.ts';
 import { formatUnits, parseQuantity, resourceUnits } from '../quantity.ts';
+import { byName } from '../replicas/placement.ts';
+import { ResourceName } from '../values/names.ts';
 import { percentOf } from './share.ts';
 
 /** "10%", or a quantity. */

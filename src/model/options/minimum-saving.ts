@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { Money } from '../amounts.ts';
 import { formatMoney, money, parseMoney } from '../decimal.ts';
-import { occupiedNodes } from '../placement.ts';
+import { occupiedNodes } from '../replicas/placement.ts';
 import type { Snapshot } from '../snapshot.ts';
+import { Money } from '../values/amounts.ts';
 import { percentOf } from './share.ts';
 
 /** Rule minimum-saving. */

@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { LIMITS } from '../limits.ts';
-import { NodeName } from '../names.ts';
-import { byName } from '../placement.ts';
+import { byName } from '../replicas/placement.ts';
 import type { Snapshot } from '../snapshot.ts';
+import { NodeName } from '../values/names.ts';
 
 const nodes = z.array(NodeName).meta({ maxItems: LIMITS.nodes });
 

@@ -1,13 +1,13 @@
 import { z } from 'zod';
-import { Money, Quantity } from '../amounts.ts';
 import { canonicalSnapshot } from '../canonical.ts';
-import { Labels } from '../labels.ts';
 import { LIMITS } from '../limits.ts';
-import { LocationName, PlainName, ResourceName } from '../names.ts';
-import { byName } from '../placement.ts';
-import { Taint } from '../scheduling.ts';
+import { byName } from '../replicas/placement.ts';
+import { Labels } from '../scheduling/labels.ts';
+import { Taint } from '../scheduling/node-scheduling.ts';
+import { CAPACITY_TYPES } from '../scheduling/spot.ts';
 import type { Node, Snapshot } from '../snapshot.ts';
-import { CAPACITY_TYPES } from '../spot.ts';
+import { Money, Quantity } from '../values/amounts.ts';
+import { LocationName, PlainName, ResourceName } from '../values/names.ts';
 
 export const OpenablePool = z
   .strictObject({

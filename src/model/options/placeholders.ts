@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { isOnLimits, type Quota, quotaResource } from '../namespace-rules.ts';
-import { countReplicas, countsOf } from '../placement.ts';
 import { formatUnits, resourceUnits } from '../quantity.ts';
+import { countReplicas, countsOf } from '../replicas/placement.ts';
+import { isOnLimits, type Quota, quotaResource } from '../scheduling/namespace-rules.ts';
 import { type Snapshot, type Workload, workloadKey } from '../snapshot.ts';
 
 /** Pods whose priority is below 0 hold room for others, as overprovisioning does; Kubernetes' Cluster Autoscaler ignores those below −10. */

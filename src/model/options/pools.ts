@@ -1,9 +1,9 @@
 import { z } from 'zod';
-import { Labels } from '../labels.ts';
 import { LIMITS } from '../limits.ts';
-import { PlainName } from '../names.ts';
-import { byName, occupiedNodes, sortedRecord } from '../placement.ts';
+import { byName, occupiedNodes, sortedRecord } from '../replicas/placement.ts';
+import { Labels } from '../scheduling/labels.ts';
 import type { Node, Snapshot } from '../snapshot.ts';
+import { PlainName } from '../values/names.ts';
 
 /** Rule pool-minimum. */
 export const Pool = z

@@ -1,5 +1,5 @@
-import { Money } from '../amounts.ts';
 import { formatMoney, money } from '../decimal.ts';
+import { Money } from '../values/amounts.ts';
 
 export const PreferencePrice = Money.describe(
   'Hourly price per replica and unit of weight of a missed preference. Covers preferred affinity and, with weight 100, `PreferNoSchedule` and `ScheduleAnyway`. Affects the objective, not the bill. Default: none.',

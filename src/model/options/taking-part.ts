@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { LIMITS } from '../limits.ts';
-import { NodeName, WorkloadRef } from '../names.ts';
-import { byName } from '../placement.ts';
+import { byName } from '../replicas/placement.ts';
 import { refKey, type Snapshot, workloadKey } from '../snapshot.ts';
+import { NodeName, WorkloadRef } from '../values/names.ts';
 
 /** Which nodes and workloads take part: rule excluded. */
 

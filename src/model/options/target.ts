@@ -1,8 +1,8 @@
 import { z } from 'zod';
 import { LIMITS } from '../limits.ts';
-import { NodeName, WorkloadRef } from '../names.ts';
-import { byName, sortedRecord } from '../placement.ts';
+import { byName, sortedRecord } from '../replicas/placement.ts';
 import { refKey } from '../snapshot.ts';
+import { NodeName, WorkloadRef } from '../values/names.ts';
 
 const WorkloadTarget = z
   .strictObject({

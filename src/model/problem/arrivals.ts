@@ -1,11 +1,11 @@
-import { demandsOnNodes } from '../canonical-selection.ts';
-import { preferredTerms } from '../node-selection.ts';
+import { demandsOnNodes } from '../canonical/selection.ts';
 import type { ResolvedOptions } from '../options.ts';
-import { podDemands, topologyValue } from '../pod-selection.ts';
 import type { Problem } from '../problem.ts';
-import type { NodeSelectorTerm } from '../scheduling.ts';
+import type { Variant } from '../replicas/variants.ts';
+import type { NodeSelectorTerm } from '../scheduling/node-scheduling.ts';
+import { preferredTerms } from '../scheduling/node-selection.ts';
+import { podDemands, topologyValue } from '../scheduling/pod-selection.ts';
 import type { Node, Workload } from '../snapshot.ts';
-import type { Variant } from '../variants.ts';
 import type { Groups, RunningWorkload } from './groups.ts';
 import { preferredKeys } from './preferences.ts';
 import { type JudgedNode, judged, refusing } from './repair.ts';

@@ -1,5 +1,5 @@
-import { PodIndex } from '../pod-index.ts';
-import { labelled, type PodSelector, type podDemands } from '../pod-selection.ts';
+import { PodIndex } from '../scheduling/pod-index.ts';
+import { labelled, type PodSelector, type podDemands } from '../scheduling/pod-selection.ts';
 import type { Node } from '../snapshot.ts';
 import type { Groups, RunningWorkload } from './groups.ts';
 import { Topologies } from './topologies.ts';

@@ -1,5 +1,5 @@
 import type { ResolvedOptions } from '../options.ts';
-import { podDemands } from '../pod-selection.ts';
+import { podDemands } from '../scheduling/pod-selection.ts';
 import type { Node } from '../snapshot.ts';
 import { domainFacts } from './domain-facts.ts';
 import type { Groups, RunningWorkload } from './groups.ts';

@@ -1,4 +1,4 @@
-import { ANY_ADDRESS, type TakenPort, takenPort } from '../host-ports.ts';
+import { ANY_ADDRESS, type TakenPort, takenPort } from '../scheduling/host-ports.ts';
 import type { RunningWorkload } from './groups.ts';
 
 /**

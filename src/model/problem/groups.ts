@@ -1,8 +1,8 @@
-import { byName, countsOf, hasNames, type MayMove, movableCountsOf } from '../placement.ts';
 import type { Problem } from '../problem.ts';
-import { replicasOf } from '../replicas.ts';
+import { byName, countsOf, hasNames, type MayMove, movableCountsOf } from '../replicas/placement.ts';
+import { replicasOf } from '../replicas/replicas.ts';
+import { hasVariants, type Variant, variantText } from '../replicas/variants.ts';
 import { type Node, type Snapshot, type Workload, workloadKey } from '../snapshot.ts';
-import { hasVariants, type Variant, variantText } from '../variants.ts';
 
 /** A workload that has replicas, and where they run. */
 export interface RunningWorkload {

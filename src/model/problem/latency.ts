@@ -1,7 +1,7 @@
-import { canonicalPaths } from '../canonical-paths.ts';
-import { locationOf } from '../latency-table.ts';
-import { byName } from '../placement.ts';
+import { canonicalPaths } from '../canonical/paths.ts';
+import { locationOf } from '../network/latency-table.ts';
 import type { Problem } from '../problem.ts';
+import { byName } from '../replicas/placement.ts';
 import { type Node, refKey, type Snapshot } from '../snapshot.ts';
 
 /** Where the nodes are. Locations are sorted by name. */

@@ -1,4 +1,4 @@
-import type { Misplacing } from '../misplaced.ts';
+import type { Misplacing } from '../scheduling/misplaced.ts';
 import type { Topology } from './topologies.ts';
 
 /** What communication costs in the objective, in money units per hour. */

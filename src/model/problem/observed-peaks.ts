@@ -1,5 +1,5 @@
-import { peakedResources, peakOf } from '../peaks.ts';
-import type { Variant } from '../variants.ts';
+import { peakedResources, peakOf } from '../replicas/peaks.ts';
+import type { Variant } from '../replicas/variants.ts';
 import type { Groups, RunningWorkload } from './groups.ts';
 import { requestUnits } from './request-units.ts';
 

@@ -1,4 +1,4 @@
-import { selectorOfTerm } from '../pod-selection.ts';
+import { selectorOfTerm } from '../scheduling/pod-selection.ts';
 import type { DomainFacts } from './domain-facts.ts';
 import type { Partner } from './side-rules.ts';
 

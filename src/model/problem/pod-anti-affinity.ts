@@ -1,5 +1,5 @@
-import { byName } from '../placement.ts';
-import { selectorOfTerm } from '../pod-selection.ts';
+import { byName } from '../replicas/placement.ts';
+import { selectorOfTerm } from '../scheduling/pod-selection.ts';
 import type { DomainFacts } from './domain-facts.ts';
 import type { AtMost } from './side-rules.ts';
 import type { Topology } from './topologies.ts';

@@ -1,6 +1,6 @@
-import { demandsOnNodes } from '../canonical-selection.ts';
-import { FULL_WEIGHT } from '../node-selection.ts';
-import { podPreferences, selectorOfSpread, selectorOfTerm } from '../pod-selection.ts';
+import { demandsOnNodes } from '../canonical/selection.ts';
+import { FULL_WEIGHT } from '../scheduling/node-selection.ts';
+import { podPreferences, selectorOfSpread, selectorOfTerm } from '../scheduling/pod-selection.ts';
 import type { Node } from '../snapshot.ts';
 import { domainFacts } from './domain-facts.ts';
 import type { Groups, RunningWorkload } from './groups.ts';

@@ -1,8 +1,8 @@
-import { FULL_WEIGHT, matchesAnyTerm, preferredTerms, unwelcoming } from '../node-selection.ts';
-import { podPreferences, topologyValue } from '../pod-selection.ts';
 import type { Problem } from '../problem.ts';
-import type { CostScale } from '../scale.ts';
+import { FULL_WEIGHT, matchesAnyTerm, preferredTerms, unwelcoming } from '../scheduling/node-selection.ts';
+import { podPreferences, topologyValue } from '../scheduling/pod-selection.ts';
 import type { Node, Workload } from '../snapshot.ts';
+import type { CostScale } from '../values/scale.ts';
 import type { Groups, RunningWorkload } from './groups.ts';
 import type { Preferences } from './objective-terms.ts';
 import { podPreferencesOf } from './pod-preferences.ts';

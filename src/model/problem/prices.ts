@@ -1,8 +1,8 @@
 import { money } from '../decimal.ts';
 import type { ResolvedOptions } from '../options.ts';
 import type { Problem } from '../problem.ts';
-import { type CostScale, MAX_EXACT, moneyScale } from '../scale.ts';
 import type { Node } from '../snapshot.ts';
+import { type CostScale, MAX_EXACT, moneyScale } from '../values/scale.ts';
 
 type Prices = Pick<
   Problem,

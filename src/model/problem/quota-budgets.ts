@@ -1,7 +1,7 @@
 import { gcd } from '../decimal.ts';
-import { isOnLimits, type Quota, quotaResource } from '../namespace-rules.ts';
-import { countReplicas } from '../placement.ts';
 import { resourceUnits } from '../quantity.ts';
+import { countReplicas } from '../replicas/placement.ts';
+import { isOnLimits, type Quota, quotaResource } from '../scheduling/namespace-rules.ts';
 import type { Snapshot, Workload } from '../snapshot.ts';
 import type { RunningWorkload } from './groups.ts';
 import { requestUnits } from './request-units.ts';

@@ -1,15 +1,15 @@
-import type { Misplacing } from '../misplaced.ts';
+import type { Problem } from '../problem.ts';
+import type { Variant } from '../replicas/variants.ts';
+import type { Misplacing } from '../scheduling/misplaced.ts';
+import type { NodeSelectorTerm, Taint } from '../scheduling/node-scheduling.ts';
 import {
   matchesAnyTerm,
   requiredTerms,
   type SelectedNode,
   taintsByChoice,
   untolerated,
-} from '../node-selection.ts';
-import type { Problem } from '../problem.ts';
-import type { NodeSelectorTerm, Taint } from '../scheduling.ts';
+} from '../scheduling/node-selection.ts';
 import type { Node, Workload } from '../snapshot.ts';
-import type { Variant } from '../variants.ts';
 import type { Groups, RunningWorkload } from './groups.ts';
 import type { Repair } from './objective-terms.ts';
 import { observedResource } from './observed-peaks.ts';

@@ -1,11 +1,11 @@
 import { withoutHeadroom } from '../options/headroom.ts';
 import type { ResolvedOptions } from '../options.ts';
-import { byName } from '../placement.ts';
 import type { Problem } from '../problem.ts';
 import { resourceUnits } from '../quantity.ts';
-import { MAX_EXACT, resourceScale } from '../scale.ts';
+import { byName } from '../replicas/placement.ts';
+import type { Variant } from '../replicas/variants.ts';
 import type { Node, Snapshot, Workload } from '../snapshot.ts';
-import type { Variant } from '../variants.ts';
+import { MAX_EXACT, resourceScale } from '../values/scale.ts';
 import { exclusiveResources } from './exclusive.ts';
 import type { Groups, RunningWorkload } from './groups.ts';
 import { peakName, peakResources } from './observed-peaks.ts';

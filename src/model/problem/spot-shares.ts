@@ -1,5 +1,5 @@
+import { mostOnSpot } from '../scheduling/spot.ts';
 import type { Node } from '../snapshot.ts';
-import { mostOnSpot } from '../spot.ts';
 import type { RunningWorkload } from './groups.ts';
 import type { AtMost } from './side-rules.ts';
 

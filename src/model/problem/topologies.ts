@@ -1,4 +1,4 @@
-import { topologyValue, ZONE } from '../pod-selection.ts';
+import { topologyValue, ZONE } from '../scheduling/pod-selection.ts';
 import type { Node } from '../snapshot.ts';
 
 /** A map of nodes to domains, as a domain rule has it. */

@@ -1,8 +1,8 @@
-import { demandsOnNodes } from '../canonical-selection.ts';
-import { matchesAnyTerm, requiredTerms, untolerated } from '../node-selection.ts';
-import { byName } from '../placement.ts';
-import type { TopologySpreadConstraint } from '../pod-scheduling.ts';
-import { selectorOfSpread, topologyValue } from '../pod-selection.ts';
+import { demandsOnNodes } from '../canonical/selection.ts';
+import { byName } from '../replicas/placement.ts';
+import { matchesAnyTerm, requiredTerms, untolerated } from '../scheduling/node-selection.ts';
+import type { TopologySpreadConstraint } from '../scheduling/pod-scheduling.ts';
+import { selectorOfSpread, topologyValue } from '../scheduling/pod-selection.ts';
 import type { DomainFacts } from './domain-facts.ts';
 import type { Even, Skew } from './side-rules.ts';
 import type { Topology } from './topologies.ts';

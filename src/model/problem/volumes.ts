@@ -1,7 +1,7 @@
-import type { NodeSelectorTerm } from '../scheduling.ts';
+import type { Variant } from '../replicas/variants.ts';
+import type { NodeSelectorTerm } from '../scheduling/node-scheduling.ts';
+import { isShared, type Volume } from '../scheduling/volumes.ts';
 import type { Snapshot, Workload } from '../snapshot.ts';
-import type { Variant } from '../variants.ts';
-import { isShared, type Volume } from '../volumes.ts';
 
 /** Volumes of a replica, its workload's among them. */
 export function volumesOf({ volumes = [] }: Workload, variant: Variant | undefined): readonly Volume[] {

@@ -1,4 +1,4 @@
-import { canonicalBandwidth } from '../../model/canonical-bandwidth.ts';
+import { canonicalBandwidth } from '../../model/canonical/bandwidth.ts';
 import type { Question } from '../../model/read-question.ts';
 import type { LiftRule } from '../lift-rule.ts';
 

@@ -1,9 +1,9 @@
 import { gcd } from '../../model/decimal.ts';
-import { locationOf } from '../../model/latency-table.ts';
-import { byName, countReplicas } from '../../model/placement.ts';
+import { locationOf } from '../../model/network/latency-table.ts';
 import { peakName } from '../../model/problem/observed-peaks.ts';
 import { formatUnits, resourceUnits } from '../../model/quantity.ts';
 import type { Question } from '../../model/read-question.ts';
+import { byName, countReplicas } from '../../model/replicas/placement.ts';
 import type { Node, Workload } from '../../model/snapshot.ts';
 import { type LiftRule, withNodes } from '../lift-rule.ts';
 import { peakUse } from '../peak-use.ts';

@@ -1,8 +1,8 @@
-import { counted } from '../../model/counted.ts';
 import { resolveExclusion } from '../../model/options/taking-part.ts';
-import { byName, countMovable, countReplicas } from '../../model/placement.ts';
 import type { Question } from '../../model/read-question.ts';
+import { byName, countMovable, countReplicas } from '../../model/replicas/placement.ts';
 import { workloadKey } from '../../model/snapshot.ts';
+import { counted } from '../../model/values/counted.ts';
 import type { LiftRule } from '../lift-rule.ts';
 
 /** What the options forbid. */

@@ -1,7 +1,7 @@
-import { counted } from '../../model/counted.ts';
-import { byName, countReplicas } from '../../model/placement.ts';
 import type { Question } from '../../model/read-question.ts';
+import { byName, countReplicas } from '../../model/replicas/placement.ts';
 import { type Call, refKey, workloadKey } from '../../model/snapshot.ts';
+import { counted } from '../../model/values/counted.ts';
 import type { LiftRule } from '../lift-rule.ts';
 
 /** Latency, call by call: lifted, the call has no limit. */

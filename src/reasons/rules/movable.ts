@@ -1,6 +1,6 @@
-import { byName, countsOf, movableCountsOf } from '../../model/placement.ts';
 import type { Question } from '../../model/read-question.ts';
-import { type Replica, replicasOf } from '../../model/replicas.ts';
+import { byName, countsOf, movableCountsOf } from '../../model/replicas/placement.ts';
+import { type Replica, replicasOf } from '../../model/replicas/replicas.ts';
 import { type PlacedReplica, type Workload, workloadKey } from '../../model/snapshot.ts';
 import { type LiftRule, withWorkloads } from '../lift-rule.ts';
 

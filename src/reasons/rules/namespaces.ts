@@ -1,4 +1,4 @@
-import { byName } from '../../model/placement.ts';
+import { byName } from '../../model/replicas/placement.ts';
 import type { LiftRule } from '../lift-rule.ts';
 
 /** What Kubernetes keeps per namespace. Subjects are namespace/name. */

@@ -1,5 +1,5 @@
-import { byName, occupiedNodes } from '../../model/placement.ts';
 import type { Question } from '../../model/read-question.ts';
+import { byName, occupiedNodes } from '../../model/replicas/placement.ts';
 import type { Node } from '../../model/snapshot.ts';
 import { type LiftRule, withNodes } from '../lift-rule.ts';
 

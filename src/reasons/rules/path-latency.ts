@@ -1,7 +1,7 @@
-import { canonicalPaths, pathName } from '../../model/canonical-paths.ts';
-import { counted } from '../../model/counted.ts';
-import { countReplicas } from '../../model/placement.ts';
+import { canonicalPaths, pathName } from '../../model/canonical/paths.ts';
+import { countReplicas } from '../../model/replicas/placement.ts';
 import { workloadKey } from '../../model/snapshot.ts';
+import { counted } from '../../model/values/counted.ts';
 import type { LiftRule } from '../lift-rule.ts';
 
 /** Latency from end to end, path by path: lifted, there is no such path. */

@@ -1,10 +1,10 @@
 import { gcd } from '../../model/decimal.ts';
-import { peakedResources, peakOf } from '../../model/peaks.ts';
-import { byName, countReplicas } from '../../model/placement.ts';
 import { peakName } from '../../model/problem/observed-peaks.ts';
 import { requestUnits } from '../../model/problem/request-units.ts';
 import { formatUnits, resourceUnits } from '../../model/quantity.ts';
 import type { Question } from '../../model/read-question.ts';
+import { peakedResources, peakOf } from '../../model/replicas/peaks.ts';
+import { byName, countReplicas } from '../../model/replicas/placement.ts';
 import type { Node, PlacedReplica, Workload } from '../../model/snapshot.ts';
 import { type LiftRule, withNodes, withWorkloads } from '../lift-rule.ts';
 import { peakUse } from '../peak-use.ts';

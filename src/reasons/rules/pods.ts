@@ -1,5 +1,5 @@
-import { byName, countReplicas } from '../../model/placement.ts';
 import type { Question } from '../../model/read-question.ts';
+import { byName, countReplicas } from '../../model/replicas/placement.ts';
 import { type Workload, workloadKey } from '../../model/snapshot.ts';
 import { type LiftRule, withWorkloads } from '../lift-rule.ts';
 

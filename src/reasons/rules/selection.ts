@@ -1,6 +1,6 @@
-import { matchesAnyTerm, requiredTerms, untolerated } from '../../model/node-selection.ts';
-import { byName, countReplicas } from '../../model/placement.ts';
 import type { Question } from '../../model/read-question.ts';
+import { byName, countReplicas } from '../../model/replicas/placement.ts';
+import { matchesAnyTerm, requiredTerms, untolerated } from '../../model/scheduling/node-selection.ts';
 import { type Node, type Workload, workloadKey } from '../../model/snapshot.ts';
 import { type LiftRule, withWorkloads } from '../lift-rule.ts';
 

@@ -1,7 +1,7 @@
-import { counted } from '../../model/counted.ts';
 import { DEFAULT_KEEP_SPREAD, resolveOptions } from '../../model/options.ts';
-import { byName, countsOf } from '../../model/placement.ts';
 import type { Question } from '../../model/read-question.ts';
+import { byName, countsOf } from '../../model/replicas/placement.ts';
+import { counted } from '../../model/values/counted.ts';
 import type { LiftRule } from '../lift-rule.ts';
 
 /** Choices of the user about slots and nodes. */

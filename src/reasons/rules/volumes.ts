@@ -1,7 +1,7 @@
-import { byName, countReplicas } from '../../model/placement.ts';
 import type { Question } from '../../model/read-question.ts';
+import { byName, countReplicas } from '../../model/replicas/placement.ts';
+import { isShared, type Volume } from '../../model/scheduling/volumes.ts';
 import { type Workload, workloadKey } from '../../model/snapshot.ts';
-import { isShared, type Volume } from '../../model/volumes.ts';
 import { type LiftRule, withWorkloads } from '../lift-rule.ts';
 
 /** What the volumes of a workload and of its replicas forbid. */

@@ -1,4 +1,4 @@
-import { type Communication, costOfCall, formatCommunication } from '../../model/communication.ts';
+import { type Communication, costOfCall, formatCommunication } from '../../model/network/communication.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { placedBy } from '../communication.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';

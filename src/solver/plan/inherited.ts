@@ -1,5 +1,5 @@
-import { BIT_DECIMALS } from '../../model/bandwidth.ts';
 import { formatDecimal } from '../../model/decimal.ts';
+import { BIT_DECIMALS } from '../../model/network/bandwidth.ts';
 import { observedResource } from '../../model/problem/observed-peaks.ts';
 import type { Problem } from '../../model/problem.ts';
 import { formatUnits } from '../../model/quantity.ts';

@@ -1,6 +1,6 @@
-import { byName } from '../../model/placement.ts';
 import type { Move, Plan } from '../../model/plan.ts';
 import { type Problem, released, SCHEDULE_ROW, type Schedule } from '../../model/problem.ts';
+import { byName } from '../../model/replicas/placement.ts';
 import { carryOut, initialProgress, type Progress, priceOf } from '../progress.ts';
 import { rowsOf } from '../schedule.ts';
 import type { Allocatable } from './allocatable.ts';

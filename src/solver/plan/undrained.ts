@@ -1,5 +1,5 @@
-import { counted } from '../../model/counted.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
+import { counted } from '../../model/values/counted.ts';
 import type { Violation } from '../../model/violation.ts';
 import { carryOut, initialProgress } from '../progress.ts';
 import { rowsOf } from '../schedule.ts';

@@ -1,6 +1,6 @@
-import { type Misplacing, misplacedReplicas } from '../../model/misplaced.ts';
-import { byName } from '../../model/placement.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
+import { byName } from '../../model/replicas/placement.ts';
+import { type Misplacing, misplacedReplicas } from '../../model/scheduling/misplaced.ts';
 import type { Violation } from '../../model/violation.ts';
 import { carryOut, initialProgress } from '../progress.ts';
 import { rowsOf } from '../schedule.ts';

@@ -1,5 +1,5 @@
-import { type Errand, leftToMove } from '../../model/left-to-move.ts';
 import type { Problem } from '../../model/problem.ts';
+import { type Errand, leftToMove } from '../../model/replicas/left-to-move.ts';
 
 /**
  * Where replicas are to be in the end, [workload] → [node] → replicas. Each workload has as many as it runs; those that are not

@@ -1,5 +1,5 @@
-import { leftToMove } from '../../model/left-to-move.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
+import { leftToMove } from '../../model/replicas/left-to-move.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import type { StepResult, Strategy } from '../strategy.ts';
 import type { Missing } from './errands.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { nodesToRemove } from '../../../src/model/removable.ts';
+import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
 import { budget, controller, deployment, list, pod, statefulSet } from '../../kubernetes/objects.ts';
 import { big, harness, priced, small, web } from './harness.ts';
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { RESOURCES } from '../../../client/cluster/resources.ts';
-import { nodesToRemove } from '../../../src/model/removable.ts';
+import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
 import { controller, deployment, list, pod } from '../../kubernetes/objects.ts';
 import { served } from '../served.ts';
 import { harness, priced, TYPE } from './harness.ts';

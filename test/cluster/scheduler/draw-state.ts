@@ -1,6 +1,6 @@
 import type { Container, Pod, PodSpec } from 'kubernetes-types/core/v1';
-import { untolerated } from '../../../src/model/node-selection.ts';
-import { replicasOf } from '../../../src/model/replicas.ts';
+import { replicasOf } from '../../../src/model/replicas/replicas.ts';
+import { untolerated } from '../../../src/model/scheduling/node-selection.ts';
 import type { Snapshot, Workload } from '../../../src/model/snapshot.ts';
 import type { Random } from '../../generate/random.ts';
 import { drawCluster } from '../../oracle/draw-cluster.ts';

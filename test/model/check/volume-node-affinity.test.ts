@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import type { Volume } from '../../../src/model/scheduling/volumes.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import type { Volume } from '../../../src/model/volumes.ts';
 import { broken, nodesOf, planOf } from './shorthand.ts';
 
 const inZone = (zone: string): Volume => ({

@@ -11,12 +11,12 @@ import type { ObjectSet } from '../../../src/kubernetes/input/object-set.ts';
 import { describesNodeGroups } from '../../../src/kubernetes/input/prune.ts';
 import { toSnapshot } from '../../../src/kubernetes/to-snapshot.ts';
 import { DUMP_COMMAND } from '../../../src/kubernetes/warnings.ts';
-import type { PolicyPin } from '../../../src/model/assumptions.ts';
 import { inDocumentOrder } from '../../../src/model/input/document-order.ts';
 import { ErrorList } from '../../../src/model/input/error-list.ts';
 import type { Options } from '../../../src/model/options.ts';
 import { readQuestion } from '../../../src/model/read-question.ts';
 import { readSnapshot } from '../../../src/model/read-snapshot.ts';
+import type { PolicyPin } from '../../../src/model/warnings/assumptions.ts';
 import { mount } from './files.ts';
 
 export interface Input {

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
 import type { ReportNode } from '../../../client/report/nodes.ts';
-import { counted } from '../../../src/model/counted.ts';
+import { counted } from '../../../src/model/values/counted.ts';
 import { NodeTile } from './node-tile.tsx';
 
 interface Props {

@@ -3,7 +3,7 @@ import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { Copy, ReportNode } from '../../../client/report/nodes.ts';
 import type { Report } from '../../../client/report/report.ts';
 import { monthly } from '../../../client/report/wording.ts';
-import { counted } from '../../../src/model/counted.ts';
+import { counted } from '../../../src/model/values/counted.ts';
 import { number } from '../ui/format.ts';
 import { List, Table } from '../ui/parts.tsx';
 import { loadAt } from './load.ts';

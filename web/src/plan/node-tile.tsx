@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import type { ReportNode } from '../../../client/report/nodes.ts';
 import { perMonth } from '../../../client/report/wording.ts';
-import { counted } from '../../../src/model/counted.ts';
+import { counted } from '../../../src/model/values/counted.ts';
 import { type Load, loadAt, total } from './load.ts';
 
 interface Props {

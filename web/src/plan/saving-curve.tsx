@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
 import { HOURS_PER_MONTH, monthly } from '../../../client/report/wording.ts';
-import { counted } from '../../../src/model/counted.ts';
 import { money } from '../../../src/model/decimal.ts';
 import type { Plan } from '../../../src/model/plan.ts';
+import { counted } from '../../../src/model/values/counted.ts';
 import { type Point, StepChart } from '../ui/chart.tsx';
 import { Card, Table } from '../ui/parts.tsx';
 

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import type { Report } from '../../../client/report/report.ts';
 import { perMonth } from '../../../client/report/wording.ts';
-import { counted } from '../../../src/model/counted.ts';
+import { counted } from '../../../src/model/values/counted.ts';
 import { gapOf, number } from '../ui/format.ts';
 import { Stat } from '../ui/parts.tsx';
 

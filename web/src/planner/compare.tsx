@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { perMonth } from '../../../client/report/wording.ts';
-import { nodesToRemove } from '../../../src/model/removable.ts';
+import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
 import { oneLine } from '../../../src/network/drawing.ts';
 import { gapOf } from '../ui/format.ts';
 import { Card, Table } from '../ui/parts.tsx';

@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { isRecord } from '../../../src/input/record.ts';
-import { POLICY_PINS } from '../../../src/model/assumptions.ts';
 import { DEFAULT_WORK_LIMIT, MAX_WORK_LIMIT, type Options } from '../../../src/model/options.ts';
+import { POLICY_PINS } from '../../../src/model/warnings/assumptions.ts';
 import type { Attempt, Run } from './use-planner.ts';
 
 const EFFORTS = new Map([

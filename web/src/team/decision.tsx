@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { DeploymentPlan, PlanReview, PlanState } from '../../../sdk/typescript/src/index.ts';
-import { counted } from '../../../src/model/counted.ts';
+import { counted } from '../../../src/model/values/counted.ts';
 import { Problem, Status } from '../api/problem.tsx';
 import { api } from '../api/session.ts';
 import { useQuery } from '../api/use-query.ts';

@@ -1,0 +1,18 @@
+import type { LatencyPath } from '../network/paths.ts';
+import { byName } from '../replicas/placement.ts';
+import { refKey } from '../snapshot.ts';
+
+/** How messages name a path, and what tells it from others. */
+export function pathName({ workloads }: LatencyPath): string {
+  return workloads.map((ref) => refKey(ref)).join(' -> ');
+}
+
+/** References written out, sorted by name. */
+export function canonicalPaths({ paths = [] }: { paths?: LatencyPath[] | undefined }): LatencyPath[] {
+  return paths
+    .map(({ workloads, maxLatencyMicroseconds }) => ({
+      workloads: workloads.map((ref) => refKey(ref)),
+      maxLatencyMicroseconds,
+    }))
+    .sort((a, b) => byName(pathName(a), pathName(b)));
+}

@@ -1,0 +1,53 @@
+import { z } from 'zod';
+import { LIMITS } from '../limits.ts';
+import { NodeName } from '../values/names.ts';
+
+/** 10⁶ bits per second. Solvers hold thousandths of a bit in doubles, so there is a most. */
+const MegabitsPerSecond = z.int().min(0).max(9_000_000);
+
+const BandwidthPair = z
+  .strictObject({ from: NodeName, to: NodeName, megabitsPerSecond: MegabitsPerSecond })
+  .meta({ id: 'BandwidthPair' });
+
+const Uplink = z.strictObject({ node: NodeName, megabitsPerSecond: MegabitsPerSecond }).meta({
+  id: 'Uplink',
+  description: 'Total bandwidth of a node, in each direction.',
+});
+
+export const Bandwidth = z
+  .strictObject({
+    pairs: z
+      .array(BandwidthPair)
+      .meta({ maxItems: LIMITS.bandwidthPairs })
+      .optional()
+      .describe('Bandwidth between two nodes. An unlisted pair is unlimited.'),
+    uplinks: z.array(Uplink).meta({ maxItems: LIMITS.nodes }).optional(),
+  })
+  .meta({
+    id: 'Bandwidth',
+    description: 'Bandwidth limits for the traffic of `calls` with `stress`.',
+  });
+export type Bandwidth = z.infer<typeof Bandwidth>;
+
+/** Of the option `bandwidthHeadroom`. */
+export const BandwidthHeadroom = z
+  .int()
+  .min(0)
+  .max(100)
+  .describe('Percent of every bandwidth that traffic of replicas must leave free. Default 0.');
+
+/** Rules bandwidth and uplink-bandwidth count thousandths of a bit per second, in whole numbers. */
+export const BIT_DECIMALS = 3;
+
+/** What a link may carry. @param headroom in percent */
+export function roomOn(megabitsPerSecond: number, headroom = 0): bigint {
+  return BigInt(megabitsPerSecond) * 10_000_000n * BigInt(100 - headroom);
+}
+
+/**
+ * What one pair of a caller and a callee sends, in each direction, rounded up.
+ * @param stress bytes per second, over all pairs of replicas together
+ */
+export function loadOfPair(stress: bigint, pairs: bigint): bigint {
+  return (8000n * stress + pairs - 1n) / pairs;
+}

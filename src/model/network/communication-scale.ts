@@ -1,0 +1,75 @@
+import { money } from '../decimal.ts';
+import type { ResolvedOptions } from '../options.ts';
+import { resourceUnits } from '../quantity.ts';
+import { countReplicas } from '../replicas/placement.ts';
+import { refKey, type Snapshot, workloadKey } from '../snapshot.ts';
+import type { CostScale } from '../values/scale.ts';
+import { BYTE_DECIMALS } from './communication.ts';
+import { longestRoundTrip } from './longest-round-trip.ts';
+
+/**
+ * What communication costs in the objective. Each pair of replicas pays for its bytes in whole steps, rounded up, so that the sum is
+ * linear in who is where and as coarse as it may be: proofs need small numbers. A step is the largest power of ten of which all pairs
+ * together cost at least `FINENESS` each on average when everything is as far apart as can be.
+ */
+export interface CommunicationScale extends CostScale {
+  /**
+   * Steps that one pair of replicas of a call costs.
+   * @param stress of the call, bytes per second
+   * @param pairs of replicas that the call has
+   * @returns by the microseconds of a round trip
+   */
+  stepsOf(stress: bigint, pairs: bigint): (microseconds: number) => number;
+}
+
+const FINENESS = 10_000n;
+
+/** `price` is that of a step, `weight` the most steps that there can be. Both are 0 where communication weighs nothing. */
+export function communicationScale(
+  snapshot: Snapshot,
+  { communicationPrice }: Pick<ResolvedOptions, 'communicationPrice'>,
+): CommunicationScale {
+  const none = { price: 0n, weight: 0n, stepsOf: () => () => 0 };
+  const longest = communicationPrice === undefined ? 0 : longestRoundTrip(snapshot);
+  if (communicationPrice === undefined || longest === 0) return none;
+  const perByte = money(communicationPrice);
+  const replicas = new Map(
+    snapshot.workloads.map((workload) => [workloadKey(workload), countReplicas(workload)]),
+  );
+  const calls = (snapshot.calls ?? []).flatMap(({ from, to, stress = 0 }) => {
+    const pairs = BigInt((replicas.get(refKey(from)) ?? 0) * (replicas.get(refKey(to)) ?? 0));
+    const bytes = resourceUnits('stress', stress);
+    return pairs === 0n || bytes === 0n ? [] : [{ stress: bytes, pairs }];
+  });
+  if (calls.length === 0) return none;
+  const allPairs = calls.reduce((sum, { pairs }) => sum + pairs, 0n);
+  const allStress = calls.reduce((sum, { stress }) => sum + stress, 0n);
+  const most = (perByte * allStress * BigInt(longest)) / MICRO;
+  const price = powerBelow(most / (allPairs * FINENESS));
+  const stepsOf = (stress: bigint, pairs: bigint) => roundedUp(perByte * stress, MICRO * price * pairs);
+  const weight = calls.reduce(
+    (sum, { stress, pairs }) => sum + pairs * BigInt(stepsOf(stress, pairs)(longest)),
+    0n,
+  );
+  return { price, weight, stepsOf };
+}
+
+const MICRO = 10n ** BigInt(BYTE_DECIMALS);
+
+/** The largest power of ten that is not above a number; 1 for what is less. */
+function powerBelow(limit: bigint): bigint {
+  return limit < 1n ? 1n : 10n ** BigInt(limit.toString().length - 1);
+}
+
+/** Relative errors of a quotient of two doubles and of its product with a third are well below this. */
+const ROUNDING = 2 ** -50;
+
+/** ⌈n · numerator / denominator⌉, exactly: by doubles, and where these are too close to a whole number to tell, by integers. */
+function roundedUp(numerator: bigint, denominator: bigint): (n: number) => number {
+  const ratio = Number(numerator) / Number(denominator);
+  return (n) => {
+    const about = n * ratio;
+    if (Math.abs(about - Math.round(about)) > about * ROUNDING) return Math.ceil(about);
+    return Number((numerator * BigInt(n) + denominator - 1n) / denominator);
+  };
+}

@@ -1,0 +1,18 @@
+import { z } from 'zod';
+import { LIMITS } from '../limits.ts';
+import { Microseconds } from '../values/amounts.ts';
+import { WorkloadRef } from '../values/names.ts';
+
+/** A latency limit from end to end, over several workloads that call each other in turn. */
+export const LatencyPath = z
+  .strictObject({
+    workloads: z
+      .array(WorkloadRef)
+      .meta({ minItems: 2, maxItems: LIMITS.pathWorkloads })
+      .describe('From the first caller to the last callee. They need not be in `calls`.'),
+    maxLatencyMicroseconds: Microseconds.describe(
+      'Limit on the summed latency along the path through any replicas, in the measure of `latency`.',
+    ),
+  })
+  .meta({ id: 'LatencyPath' });
+export type LatencyPath = z.infer<typeof LatencyPath>;

@@ -1,0 +1,59 @@
+import { z } from 'zod';
+import { LIMITS } from '../limits.ts';
+import { LATENCY_MODES, LexicographicObjective, STRATEGY_CHOICES } from '../options.ts';
+import { Amount } from '../values/amounts.ts';
+import { ResolvedBudgets } from './budgets.ts';
+import { Headroom } from './headroom.ts';
+import { ResolvedNodes } from './node-choice.ts';
+import { Openable } from './openable.ts';
+import { IgnorePriorityBelow } from './placeholders.ts';
+import { Pools } from './pools.ts';
+import { Repair } from './repair.ts';
+import { Target } from './target.ts';
+
+/** The options as a plan echoes them: what was not chosen is filled in. */
+
+const ResolvedWeighted = z
+  .strictObject({ kind: z.literal('weighted'), alpha: Amount })
+  .meta({ id: 'ResolvedWeighted' });
+export const ResolvedOptionsEcho = z
+  .strictObject({
+    objective: z
+      .discriminatedUnion('kind', [ResolvedWeighted, LexicographicObjective])
+      .meta({ id: 'ResolvedObjective' }),
+    maxSlots: z.int(),
+    maxMoves: z.int(),
+    latencyIn: z.enum(LATENCY_MODES),
+    strategy: z.enum(STRATEGY_CHOICES),
+    workLimit: z.int(),
+    exclude: z
+      .strictObject({
+        nodes: z.array(z.string()).meta({ maxItems: LIMITS.nodes }),
+        workloads: z.array(z.string()).meta({ maxItems: LIMITS.workloads }),
+      })
+      .meta({
+        id: 'ResolvedExclusion',
+        description: 'All excluded nodes and workloads, including those outside `include`. Sorted by name.',
+      }),
+    allowRecreate: z.boolean(),
+    maxDowntime: z.int(),
+    keepSpread: z.boolean(),
+    savingCurve: z.boolean(),
+    budgets: ResolvedBudgets.optional(),
+    keep: ResolvedNodes.optional(),
+    drain: ResolvedNodes.optional(),
+    repair: Repair.optional(),
+    headroom: Headroom.optional(),
+    pools: Pools.optional(),
+    openable: Openable.optional(),
+    minimumSaving: z
+      .strictObject({ plan: Amount.optional(), perMove: Amount.optional() })
+      .meta({ id: 'ResolvedMinimumSaving' })
+      .optional(),
+    ignorePriorityBelow: IgnorePriorityBelow.optional(),
+    preferencePrice: Amount.optional(),
+    communicationPrice: Amount.optional(),
+    bandwidthHeadroom: z.int().optional(),
+    target: Target.optional(),
+  })
+  .meta({ id: 'ResolvedOptions', description: 'The options in force, with defaults filled in.' });

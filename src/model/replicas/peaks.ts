@@ -1,0 +1,43 @@
+import { formatUnits, resourceUnits } from '../quantity.ts';
+import type { PlacedReplica, Workload } from '../snapshot.ts';
+import type { ObservedPeak } from './observed-peak.ts';
+import { byName, countReplicas, sortedRecord } from './placement.ts';
+
+/** Rule peak-usage: reading observed peaks. */
+
+type Owner = { peak?: ObservedPeak | undefined };
+
+/** In the resource's own unit; undefined where the owner does not say. */
+export function peakUnits({ peak = {} }: Owner, resource: string): bigint | undefined {
+  return peak[resource] === undefined ? undefined : resourceUnits(resource, peak[resource]);
+}
+
+/** Of a replica: its own, and what its workload says of resources of which it says nothing itself. */
+export function peakOf(workload: Owner, replica: Owner, resource: string): bigint {
+  return peakUnits(replica, resource) ?? peakUnits(workload, resource) ?? 0n;
+}
+
+/** The resources of which any replica has a peak above 0, sorted. */
+export function peakedResources(workloads: readonly Workload[]): string[] {
+  const names = new Set<string>();
+  for (const workload of workloads) {
+    if (countReplicas(workload) === 0) continue;
+    const replicas: readonly Owner[] = Array.isArray(workload.replicas) ? workload.replicas : [{}];
+    const given = new Set([workload, ...replicas].flatMap(({ peak = {} }) => Object.keys(peak)));
+    for (const resource of given)
+      if (replicas.some((replica) => peakOf(workload, replica, resource) > 0n)) names.add(resource);
+  }
+  return [...names].sort(byName);
+}
+
+/** The normal form of what a replica says otherwise than its workload; undefined where that is nothing. */
+export function ownPeak(workload: Workload, { peak = {} }: PlacedReplica): ObservedPeak | undefined {
+  const own = Object.keys(peak).filter(
+    (resource) => peakUnits({ peak }, resource) !== (peakUnits(workload, resource) ?? 0n),
+  );
+  return own.length > 0
+    ? sortedRecord(
+        own.map((resource) => [resource, formatUnits(resource, resourceUnits(resource, peak[resource]))]),
+      )
+    : undefined;
+}

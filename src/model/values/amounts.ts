@@ -1,0 +1,46 @@
+import { z } from 'zod';
+import { parseMoney } from '../decimal.ts';
+import { parseQuantity } from '../quantity.ts';
+
+/** Amounts in the public formats. */
+
+/** Microseconds, up to one hour. */
+export const Microseconds = z.int().min(0).max(3_600_000_000);
+
+export const Quantity = z
+  .union([z.string(), z.number()])
+  .refine((value) => (parseQuantity(value) ?? -1n) >= 0n, 'not a Kubernetes quantity of zero or more')
+  .meta({
+    id: 'Quantity',
+    description:
+      'A Kubernetes quantity of zero or more: "500m", "16Gi", "1.5", 2. cpu counts in milli-cores, everything else in whole units, rounded up. Numbers of more than 15 digits must be strings.',
+    type: ['string', 'number'],
+    maxLength: 64,
+    pattern: '^\\+?([0-9]+(\\.[0-9]*)?|\\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]+)?$',
+    minimum: 0,
+    examples: ['500m', '16Gi', 2],
+  });
+
+export const Money = z
+  .union([z.string(), z.number()])
+  .refine(
+    (value) => (parseMoney(value) ?? -1n) >= 0n,
+    'not a plain decimal of zero or more, of at most 12 digits before and after the point',
+  )
+  .meta({
+    id: 'Money',
+    description:
+      'An exact amount of money in the currency of the snapshot, as a plain decimal. Numbers of more than 15 digits must be strings.',
+    type: ['string', 'number'],
+    pattern: '^\\+?0*([0-9]{1,12}(\\.([0-9]{0,12}0*))?|\\.[0-9]{1,12}0*)$',
+    maxLength: 64,
+    minimum: 0,
+    examples: ['0.192', 10],
+  });
+
+/** What answers state: never a number, so that nothing is lost on the way. */
+export const Amount = z
+  .string()
+  .max(64)
+  .regex(/^-?\d+(\.\d+)?$/, 'not a plain decimal')
+  .meta({ id: 'Amount', description: 'An exact decimal.', examples: ['0.192'] });

@@ -1,0 +1,44 @@
+import { withoutPlaceholders } from '../options/placeholders.ts';
+import type { ResolvedOptions } from '../options.ts';
+import type { Warning } from '../plan.ts';
+import { resourceUnits } from '../quantity.ts';
+import { countReplicas } from '../replicas/placement.ts';
+import { type Call, refKey, type Snapshot, workloadKey } from '../snapshot.ts';
+
+/** Strategies that go by the traffic of calls. */
+const BY_TRAFFIC: ReadonlySet<string> = new Set([
+  'call-graph-aware',
+  'latency-aware',
+  'bandwidth-aware',
+  'hybrid',
+]);
+
+/** Calls with replicas on both sides. */
+function runningCalls({ calls = [], workloads }: Snapshot): Call[] {
+  const running = new Set(workloads.filter((one) => countReplicas(one) > 0).map(workloadKey));
+  return calls.filter(({ from, to }) => running.has(refKey(from)) && running.has(refKey(to)));
+}
+
+export function hasTraffic(snapshot: Snapshot): boolean {
+  return runningCalls(snapshot).some(({ stress = 0 }) => resourceUnits('stress', stress) > 0n);
+}
+
+/** Choices that change nothing, as no call is known to have traffic. */
+export function stressWarnings(
+  given: Snapshot,
+  { strategy, communicationPrice, ignorePriorityBelow }: ResolvedOptions,
+): Warning[] {
+  const snapshot = withoutPlaceholders(given, ignorePriorityBelow);
+  const isLimited = () =>
+    runningCalls(snapshot).some(({ maxLatencyMicroseconds }) => maxLatencyMicroseconds !== undefined);
+  // This one brings callers near to what they call within a limit, too, whatever they send.
+  const isIdle = BY_TRAFFIC.has(strategy) && !(strategy === 'latency-aware' && isLimited());
+  if ((!isIdle && communicationPrice === undefined) || hasTraffic(snapshot)) return [];
+  const why = 'No call between running workloads has any stress, so';
+  return [
+    ...(communicationPrice === undefined
+      ? []
+      : [{ subject: 'communicationPrice', message: `${why} communicationPrice weighs nothing.` }]),
+    ...(isIdle ? [{ subject: 'strategy', message: `${why} the strategy ${strategy} moves nothing.` }] : []),
+  ].map((warning) => ({ code: 'no-stress', ...warning }));
+}
