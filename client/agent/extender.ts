@@ -1,6 +1,6 @@
 import type { Pod } from 'kubernetes-types/core/v1';
-import { MOVE } from '../../src/kubernetes/annotations.ts';
 import { type ExtenderArgs, hasNode, identify } from '../../src/kubernetes/extender.ts';
+import { MOVE } from '../../src/kubernetes/pins/annotations.ts';
 import { byName } from '../../src/model/replicas/placement.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { controllerOf, isLive, uidOf } from '../execute/observe/pods.ts';

@@ -1,4 +1,4 @@
-import { REASON_CODES } from '../../src/kubernetes/reasons.ts';
+import { REASON_CODES } from '../../src/kubernetes/pins/reasons.ts';
 import type { Bandwidth } from '../../src/model/network/bandwidth.ts';
 import type { LatencyPath } from '../../src/model/network/paths.ts';
 import type { DisruptionBudget, Quota } from '../../src/model/scheduling/namespace-rules.ts';

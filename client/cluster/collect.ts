@@ -1,7 +1,7 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import type { ObjectMeta } from 'kubernetes-types/meta/v1';
 import { type JsonRecord, recordsIn } from '../../src/input/record.ts';
-import { groupOf, KINDS, type Kind, type Kinds } from '../../src/kubernetes/kinds.ts';
+import { groupOf, KINDS, type Kind, type Kinds } from '../../src/kubernetes/input/kinds.ts';
 import { ApiError, throwUnless } from './api-error.ts';
 import type { Kube } from './kube.ts';
 import { listPath } from './resources.ts';

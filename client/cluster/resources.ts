@@ -1,4 +1,4 @@
-import type { Kind, Kinds } from '../../src/kubernetes/kinds.ts';
+import type { Kind, Kinds } from '../../src/kubernetes/input/kinds.ts';
 import type { Kube } from './kube.ts';
 
 /** Where the API server has the kinds that a snapshot is made of. */

@@ -1,6 +1,6 @@
 import type { JsonRecord } from '../../src/input/record.ts';
-import { EMPTY_DIR_POLICIES } from '../../src/kubernetes/empty-dirs.ts';
 import { describesNodeGroups } from '../../src/kubernetes/input/prune.ts';
+import { EMPTY_DIR_POLICIES } from '../../src/kubernetes/pins/empty-dirs.ts';
 import { type ClusterSnapshot, type Given, toSnapshot } from '../../src/kubernetes/to-snapshot.ts';
 import { DUMP_COMMAND } from '../../src/kubernetes/warnings.ts';
 import { inDocumentOrder } from '../../src/model/input/document-order.ts';

@@ -2,7 +2,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { extname } from 'node:path';
 import { stringify } from 'csv-stringify/sync';
 import { readNodes } from '../../src/kubernetes/groups/templates.ts';
-import type { ClusterNode } from '../../src/kubernetes/node.ts';
+import type { ClusterNode } from '../../src/kubernetes/nodes/node.ts';
 import { byName } from '../../src/model/replicas/placement.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { CLUSTER_FLAGS, CONNECTION_FLAGS, seen } from '../cluster/source.ts';

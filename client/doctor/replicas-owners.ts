@@ -1,4 +1,4 @@
-import { type ReplicasOwner, replicasOwner } from '../../src/kubernetes/replicas-owner.ts';
+import { type ReplicasOwner, replicasOwner } from '../../src/kubernetes/workloads/replicas-owner.ts';
 import type { Seen } from '../cluster/source.ts';
 import type { Finding } from './finding.ts';
 

@@ -1,5 +1,5 @@
 import type { Deployment } from 'kubernetes-types/apps/v1';
-import { replicasOwner } from '../../src/kubernetes/replicas-owner.ts';
+import { replicasOwner } from '../../src/kubernetes/workloads/replicas-owner.ts';
 import type { Group } from './plan/group.ts';
 
 /** A group does not get where it should. What is said is all that is known. */

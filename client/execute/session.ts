@@ -1,4 +1,4 @@
-import type { Kinds } from '../../src/kubernetes/kinds.ts';
+import type { Kinds } from '../../src/kubernetes/input/kinds.ts';
 import { type Collected, collect } from '../cluster/collect.ts';
 import { Mirror } from '../cluster/mirror.ts';
 import { listPath, objectPath } from '../cluster/resources.ts';

@@ -1,8 +1,8 @@
 import { decodeStream, peek } from '../../src/input/bytes.ts';
 import { ReadError, TooLargeError } from '../../src/input/read-error.ts';
 import { isRecord, type JsonRecord } from '../../src/input/record.ts';
+import { KINDS } from '../../src/kubernetes/input/kinds.ts';
 import { ObjectSet } from '../../src/kubernetes/input/object-set.ts';
-import { KINDS } from '../../src/kubernetes/kinds.ts';
 import { DUMP_COMMAND } from '../../src/kubernetes/warnings.ts';
 import { Failure } from '../terminal/failure.ts';
 import { failureIn, type InputFile, visitFiles } from './files.ts';

@@ -1,4 +1,4 @@
-import { KINDS } from '../../src/kubernetes/kinds.ts';
+import { KINDS } from '../../src/kubernetes/input/kinds.ts';
 import { RESOURCES } from '../cluster/resources.ts';
 import { GATE, NAMESPACE, POLICY } from '../execute/names.ts';
 

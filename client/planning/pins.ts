@@ -1,4 +1,4 @@
-import { REASON_CODES, type ReasonCode, remedyFor } from '../../src/kubernetes/reasons.ts';
+import { REASON_CODES, type ReasonCode, remedyFor } from '../../src/kubernetes/pins/reasons.ts';
 import type { ClusterSnapshot } from '../../src/kubernetes/to-snapshot.ts';
 import { money } from '../../src/model/decimal.ts';
 import type { Plan } from '../../src/model/plan.ts';

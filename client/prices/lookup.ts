@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import { recordAt } from '../../src/input/record.ts';
-import type { ClusterNode } from '../../src/kubernetes/node.ts';
+import type { ClusterNode } from '../../src/kubernetes/nodes/node.ts';
 import { Amount } from '../../src/model/values/amounts.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { aws } from './aws.ts';

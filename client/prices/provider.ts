@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import pRetry, { AbortError } from 'p-retry';
-import type { ClusterNode } from '../../src/kubernetes/node.ts';
+import type { ClusterNode } from '../../src/kubernetes/nodes/node.ts';
 
 /** A kind of node to price. */
 export type Machine = Pick<ClusterNode, 'os' | 'capacityType' | 'capacity'> & {

@@ -1,6 +1,6 @@
-import { LABELS } from '../../src/kubernetes/annotations.ts';
 import { GROUP_LABELS } from '../../src/kubernetes/groups/templates.ts';
-import type { ClusterNode } from '../../src/kubernetes/node.ts';
+import type { ClusterNode } from '../../src/kubernetes/nodes/node.ts';
+import { LABELS } from '../../src/kubernetes/pins/annotations.ts';
 import { formatMoney, money } from '../../src/model/decimal.ts';
 import { inForce, targetNodes } from '../../src/model/options/in-force.ts';
 import type { Plan } from '../../src/model/plan.ts';

@@ -1,4 +1,4 @@
-import type { Immovable } from '../../src/kubernetes/immovable.ts';
+import type { Immovable } from '../../src/kubernetes/pins/immovable.ts';
 import { money } from '../../src/model/decimal.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { resourceUnits } from '../../src/model/quantity.ts';

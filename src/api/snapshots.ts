@@ -1,5 +1,5 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
-import { REASON_CODES } from '../kubernetes/reasons.ts';
+import { REASON_CODES } from '../kubernetes/pins/reasons.ts';
 import type { ClusterSnapshot } from '../kubernetes/to-snapshot.ts';
 import { SNAPSHOT_WARNING_CODES } from '../kubernetes/warnings.ts';
 import { Snapshot } from '../model/snapshot.ts';

@@ -1,9 +1,9 @@
 import type { Node } from 'kubernetes-types/core/v1';
 import { decimalOfNumber, formatMoney, parseMoney } from '../model/decimal.ts';
-import { normalizeCapacityType } from './capacity-type.ts';
 import type { PriceRow as PriceRowSchema } from './input/settings.ts';
-import { type ClusterNode, locationOf } from './node.ts';
+import { normalizeCapacityType } from './nodes/capacity-type.ts';
 import { estimatePrice } from './nodes/estimate.ts';
+import { type ClusterNode, locationOf } from './nodes/node.ts';
 import { retentionOf } from './nodes/retention.ts';
 import type { Warnings } from './warnings.ts';
 

@@ -11,7 +11,7 @@ import type { Hands } from '../../client/execute/context.ts';
 import { settleAll } from '../../client/execute/control-loop.ts';
 import { Interrupted, type Lease } from '../../client/execute/journal/lease.ts';
 import type { Group } from '../../client/execute/plan/group.ts';
-import { MOVE } from '../../src/kubernetes/annotations.ts';
+import { MOVE } from '../../src/kubernetes/pins/annotations.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'restow-settle-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -12,7 +12,7 @@ import {
   uidOf,
 } from '../../client/execute/observe/pods.ts';
 import type { Group } from '../../client/execute/plan/group.ts';
-import { MOVE } from '../../src/kubernetes/annotations.ts';
+import { MOVE } from '../../src/kubernetes/pins/annotations.ts';
 import type { Random } from '../generate/random.ts';
 
 /**

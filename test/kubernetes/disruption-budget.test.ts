@@ -1,5 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { type BudgetRule, disruptionsAllowedWithSurge } from '../../src/kubernetes/disruption-budget.ts';
+import {
+  type BudgetRule,
+  disruptionsAllowedWithSurge,
+} from '../../src/kubernetes/namespaces/disruption-budget.ts';
 import {
   budget,
   controller,

@@ -1,6 +1,6 @@
 import type { Pod } from 'kubernetes-types/core/v1';
-import { Claimed } from '../../src/kubernetes/claimed.ts';
-import { runningRequests } from '../../src/kubernetes/container-requests.ts';
+import { runningRequests } from '../../src/kubernetes/pods/container-requests.ts';
+import { Claimed } from '../../src/kubernetes/volumes/claimed.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
 import { unitsOf } from '../../src/model/quantity.ts';
 import { type Random, random } from '../generate/random.ts';

@@ -1,6 +1,6 @@
 import type { LabelSelector } from 'kubernetes-types/meta/v1';
-import { Claimed } from '../../src/kubernetes/claimed.ts';
-import { matches, readSelector } from '../../src/kubernetes/label-selector.ts';
+import { matches, readSelector } from '../../src/kubernetes/scheduling/label-selector.ts';
+import { Claimed } from '../../src/kubernetes/volumes/claimed.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
 import { type Random, random } from '../generate/random.ts';
 import type { Asked } from './program.ts';

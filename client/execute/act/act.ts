@@ -1,5 +1,5 @@
 import type { Pod } from 'kubernetes-types/core/v1';
-import { MOVE } from '../../../src/kubernetes/annotations.ts';
+import { MOVE } from '../../../src/kubernetes/pins/annotations.ts';
 import type { Kube, PatchOperation } from '../../cluster/kube.ts';
 import { objectPath } from '../../cluster/resources.ts';
 import type { Hands } from '../context.ts';

@@ -1,9 +1,9 @@
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1';
-import { MOVABLE, SAFE_TO_EVICT } from '../../../src/kubernetes/annotations.ts';
-import { Claimed } from '../../../src/kubernetes/claimed.ts';
-import { matches, readSelector } from '../../../src/kubernetes/label-selector.ts';
+import { MOVABLE, SAFE_TO_EVICT } from '../../../src/kubernetes/pins/annotations.ts';
 import { isDoNotDisrupt } from '../../../src/kubernetes/pods/do-not-disrupt.ts';
+import { matches, readSelector } from '../../../src/kubernetes/scheduling/label-selector.ts';
+import { Claimed } from '../../../src/kubernetes/volumes/claimed.ts';
 import { ErrorList } from '../../../src/model/input/error-list.ts';
 import { parseQuantity } from '../../../src/model/quantity.ts';
 import type { Kube } from '../../cluster/kube.ts';

@@ -1,9 +1,9 @@
 import type { Node, Pod } from 'kubernetes-types/core/v1';
-import { NO_AMOUNTS, ONE, plus } from '../../../src/kubernetes/amounts.ts';
-import { Claimed } from '../../../src/kubernetes/claimed.ts';
-import type { Known } from '../../../src/kubernetes/kinds.ts';
-import { type ClusterNode, readNode } from '../../../src/kubernetes/node.ts';
-import { type ClusterPod, readPod } from '../../../src/kubernetes/pod.ts';
+import { NO_AMOUNTS, ONE, plus } from '../../../src/kubernetes/input/amounts.ts';
+import type { Known } from '../../../src/kubernetes/input/kinds.ts';
+import { type ClusterNode, readNode } from '../../../src/kubernetes/nodes/node.ts';
+import { type ClusterPod, readPod } from '../../../src/kubernetes/pods/pod.ts';
+import { Claimed } from '../../../src/kubernetes/volumes/claimed.ts';
 import { Warnings } from '../../../src/kubernetes/warnings.ts';
 import { ErrorList } from '../../../src/model/input/error-list.ts';
 import { formatUnits, unitsOf } from '../../../src/model/quantity.ts';

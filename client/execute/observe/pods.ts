@@ -1,5 +1,5 @@
 import type { Pod } from 'kubernetes-types/core/v1';
-import { MOVE } from '../../../src/kubernetes/annotations.ts';
+import { MOVE } from '../../../src/kubernetes/pins/annotations.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { listPath, objectPath } from '../../cluster/resources.ts';
 import { GATE } from '../names.ts';

@@ -1,6 +1,6 @@
 import type { Deployment } from 'kubernetes-types/apps/v1';
 import type { Pod } from 'kubernetes-types/core/v1';
-import { replicasOwner } from '../../../src/kubernetes/replicas-owner.ts';
+import { replicasOwner } from '../../../src/kubernetes/workloads/replicas-owner.ts';
 import type { Move } from '../../../src/model/plan.ts';
 import type { Collected } from '../../cluster/collect.ts';
 import { Failure } from '../../terminal/failure.ts';

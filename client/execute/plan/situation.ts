@@ -1,4 +1,4 @@
-import { CORDONED } from '../../../src/kubernetes/annotations.ts';
+import { CORDONED } from '../../../src/kubernetes/pins/annotations.ts';
 import { withoutPlaceholders } from '../../../src/model/options/placeholders.ts';
 import type { Options } from '../../../src/model/options.ts';
 import { occupiedNodes } from '../../../src/model/replicas/placement.ts';

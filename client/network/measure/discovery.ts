@@ -1,6 +1,6 @@
 import type { Node, Pod, Secret } from 'kubernetes-types/core/v1';
-import { LABELS } from '../../../src/kubernetes/annotations.ts';
-import { type ClusterNode, locationOf } from '../../../src/kubernetes/node.ts';
+import { type ClusterNode, locationOf } from '../../../src/kubernetes/nodes/node.ts';
+import { LABELS } from '../../../src/kubernetes/pins/annotations.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { Failure } from '../../terminal/failure.ts';
 import { directPost, type Target } from './probe-client.ts';

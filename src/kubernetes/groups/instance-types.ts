@@ -1,6 +1,6 @@
 import { ReadError } from '../../input/read-error.ts';
-import { type Amounts, ONE, readAmounts } from '../amounts.ts';
-import type { ClusterNode } from '../node.ts';
+import { type Amounts, ONE, readAmounts } from '../input/amounts.ts';
+import type { ClusterNode } from '../nodes/node.ts';
 import { folded, type PriceRow } from '../prices.ts';
 import { archOf, claimed, commonLabels } from './templates.ts';
 

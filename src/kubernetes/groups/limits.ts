@@ -1,5 +1,5 @@
 import type { OpenablePool } from '../../model/options/openable.ts';
-import { type Amounts, ONE } from '../amounts.ts';
+import { type Amounts, ONE } from '../input/amounts.ts';
 import type { NodeTemplate } from './templates.ts';
 
 /** One instance type in one zone of one node group. */

@@ -4,8 +4,8 @@ import { parseYaml } from '../../input/yaml.ts';
 import { isInPool, type Pool } from '../../model/options/pools.ts';
 import { byName, occupiedNodes } from '../../model/replicas/placement.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
-import { LABELS } from '../annotations.ts';
-import type { ClusterNode } from '../node.ts';
+import type { ClusterNode } from '../nodes/node.ts';
+import { LABELS } from '../pins/annotations.ts';
 import { commonLabels, GROUP_LABELS, NODE_POOL } from './templates.ts';
 
 interface Group {

@@ -7,12 +7,12 @@ import {
   TAINT_EFFECTS,
   type Taint,
 } from '../../model/scheduling/node-scheduling.ts';
-import { type Amounts, NO_AMOUNTS, ONE, plus, readAmounts } from '../amounts.ts';
-import { LEAVING_TAINTS } from '../annotations.ts';
-import { Claimed } from '../claimed.ts';
-import { readDump } from '../dump.ts';
-import { type ClusterNode, readNode } from '../node.ts';
-import { readRequirement } from '../node-demands.ts';
+import { type Amounts, NO_AMOUNTS, ONE, plus, readAmounts } from '../input/amounts.ts';
+import { readDump } from '../input/dump.ts';
+import { type ClusterNode, readNode } from '../nodes/node.ts';
+import { LEAVING_TAINTS } from '../pins/annotations.ts';
+import { readRequirement } from '../scheduling/node-demands.ts';
+import { Claimed } from '../volumes/claimed.ts';
 import { Warnings } from '../warnings.ts';
 
 export const NODE_POOL = 'karpenter.sh/nodepool';

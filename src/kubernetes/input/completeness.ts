@@ -1,7 +1,7 @@
 import { recordAt } from '../../input/record.ts';
-import type { Dump } from '../dump.ts';
-import { type Kind, kindNamed, metaOf } from '../kinds.ts';
-import { type ClusterPod, controllersOf } from '../pod.ts';
+import { type ClusterPod, controllersOf } from '../pods/pod.ts';
+import type { Dump } from './dump.ts';
+import { type Kind, kindNamed, metaOf } from './kinds.ts';
 
 const ONE_NAMESPACE = 'All pods are in the namespace';
 const UNSEEN_PODS = 'The pods of running workloads are missing in';

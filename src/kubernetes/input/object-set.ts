@@ -1,8 +1,8 @@
 import { readDocuments } from '../../input/documents.ts';
 import { INPUT_LIMITS, ReadError, TooLargeError } from '../../input/read-error.ts';
 import { isRecord, type JsonRecord, recordAt } from '../../input/record.ts';
-import { KINDS, type Kind, kindNamed } from '../kinds.ts';
 import { withoutContainerLogs } from './container-logs.ts';
+import { KINDS, type Kind, kindNamed } from './kinds.ts';
 import { describesNodeGroups, prune } from './prune.ts';
 
 interface TypeMeta {

@@ -1,5 +1,5 @@
 import { isRecord, type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
-import { KINDS } from '../kinds.ts';
+import { KINDS } from './kinds.ts';
 
 const UNUSED_IN_CONTAINERS = [
   'args',

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { Money, Quantity } from '../../model/values/amounts.ts';
 import { Unpin } from '../../model/warnings/assumptions.ts';
-import { EMPTY_DIR_POLICIES } from '../empty-dirs.ts';
+import { EMPTY_DIR_POLICIES } from '../pins/empty-dirs.ts';
 
 const text = z.string().max(253);
 

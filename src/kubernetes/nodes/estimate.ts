@@ -1,5 +1,5 @@
 import { formatMoney, money } from '../../model/decimal.ts';
-import { type Amounts, ONE } from '../amounts.ts';
+import { type Amounts, ONE } from '../input/amounts.ts';
 
 /** USD per hour. 2 vCPUs and 8 GiB come to 0.096, the price of an AWS m5.large in us-east-1. */
 export const RATES = {

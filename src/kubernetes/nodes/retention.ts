@@ -1,6 +1,6 @@
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { recordAt, recordsIn } from '../../input/record.ts';
-import { CORDONED, DO_NOT_DISRUPT, SCALE_DOWN_DISABLED } from '../annotations.ts';
+import { CORDONED, DO_NOT_DISRUPT, SCALE_DOWN_DISABLED } from '../pins/annotations.ts';
 import { isStaticPod } from '../pods/daemons.ts';
 
 const ROLE = /^(control-?plane|master|etcd|api-server|arbiter|controller\+worker)$/;

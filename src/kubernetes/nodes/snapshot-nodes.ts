@@ -5,12 +5,12 @@ import { preferredTerms, requiredTerms } from '../../model/scheduling/node-selec
 import { podDemands, podPreferences, ZONE } from '../../model/scheduling/pod-selection.ts';
 import type { Node, Workload } from '../../model/snapshot.ts';
 import type { PolicyPin } from '../../model/warnings/assumptions.ts';
-import { type ClusterNode, locationOf } from '../node.ts';
-import type { Overhead } from '../overhead.ts';
-import type { ClusterPod } from '../pod.ts';
+import type { ClusterPod } from '../pods/pod.ts';
 import type { Prices } from '../prices.ts';
 import type { Warnings } from '../warnings.ts';
-import type { PlacedWorkload } from '../workloads.ts';
+import type { PlacedWorkload } from '../workloads/workloads.ts';
+import { type ClusterNode, locationOf } from './node.ts';
+import type { Overhead } from './overhead.ts';
 import { retentionOf } from './retention.ts';
 
 type Retained = ReadonlyMap<string, Node['removableReason']>;

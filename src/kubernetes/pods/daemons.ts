@@ -1,6 +1,6 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import { recordsIn } from '../../input/record.ts';
-import { MIRROR } from '../annotations.ts';
+import { MIRROR } from '../pins/annotations.ts';
 
 /** Cluster Autoscaler's mark for the pods of custom per-node controllers. */
 const DAEMON_POD = 'cluster-autoscaler.kubernetes.io/daemonset-pod';

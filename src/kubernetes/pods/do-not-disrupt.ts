@@ -1,8 +1,8 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import { recordAt, recordsIn } from '../../input/record.ts';
 import { parseTimestamp } from '../../model/values/timestamp.ts';
-import { DO_NOT_DISRUPT } from '../annotations.ts';
-import type { Dump } from '../dump.ts';
+import type { Dump } from '../input/dump.ts';
+import { DO_NOT_DISRUPT } from '../pins/annotations.ts';
 import { parseDuration } from './duration.ts';
 
 /** Karpenter's annotation is "true", or a duration from the pod's start. A duration holds unless it is known to be over. */

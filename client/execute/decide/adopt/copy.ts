@@ -1,7 +1,7 @@
 import type { ReplicaSet } from 'kubernetes-types/apps/v1';
 import type { Container, Pod, PodSpec } from 'kubernetes-types/core/v1';
 import type { LabelSelector } from 'kubernetes-types/meta/v1';
-import { MOVE } from '../../../../src/kubernetes/annotations.ts';
+import { MOVE } from '../../../../src/kubernetes/pins/annotations.ts';
 import { GATE } from '../../names.ts';
 
 /** The pod that the ReplicaSet would submit, plus our name, annotation and scheduling gate. */

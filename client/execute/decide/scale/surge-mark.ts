@@ -1,5 +1,5 @@
 import type { Deployment } from 'kubernetes-types/apps/v1';
-import { SURGE } from '../../../../src/kubernetes/annotations.ts';
+import { SURGE } from '../../../../src/kubernetes/pins/annotations.ts';
 import type { PatchOperation } from '../../../cluster/kube.ts';
 import { annotate, annotationPath } from '../../act/annotate.ts';
 

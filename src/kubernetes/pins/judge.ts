@@ -1,0 +1,145 @@
+import type { Quota } from '../../model/scheduling/namespace-rules.ts';
+import type { PolicyPin } from '../../model/warnings/assumptions.ts';
+import { plus } from '../input/amounts.ts';
+import type { Dump } from '../input/dump.ts';
+import { budgetReasons, type CoveringBudget } from '../namespaces/budgets.ts';
+import { LimitRanges } from '../namespaces/limit-ranges.ts';
+import { readQuotas } from '../namespaces/quotas.ts';
+import type { ClusterNode } from '../nodes/node.ts';
+import type { Overhead } from '../nodes/overhead.ts';
+import type { Platforms } from '../nodes/platform.ts';
+import type { PlacedPod } from '../pods/placed-pod.ts';
+import type { ClusterPod } from '../pods/pod.ts';
+import { Templates } from '../pods/template.ts';
+import { both } from '../scheduling/node-demands.ts';
+import type { RulesBetweenPods } from '../scheduling/pod-rules.ts';
+import { nodesOfLocalVolumes, type PersistentVolumes } from '../volumes/persistent-volumes.ts';
+import type { Warnings } from '../warnings.ts';
+import type { Owner } from '../workloads/owners.ts';
+import { type EmptyDirPolicy, keepsEmptyDirs } from './empty-dirs.ts';
+import { isPolicy, type Reason, type ReasonCode } from './reasons.ts';
+
+/** A dump as far as it has been read. */
+export interface Cluster {
+  readonly dump: Dump;
+  readonly nodes: ReadonlyMap<string, ClusterNode>;
+  readonly owners: ReadonlyMap<ClusterPod, Owner>;
+  readonly between: RulesBetweenPods;
+  readonly budgets: readonly CoveringBudget[];
+  readonly overhead: Overhead;
+  readonly volumes: PersistentVolumes;
+  /** Pods on the nodes that are no replicas. */
+  readonly strangers: readonly ClusterPod[];
+  readonly platforms: Platforms;
+  readonly emptyDirs: EmptyDirPolicy | undefined;
+  readonly unpin?: readonly PolicyPin[];
+}
+
+export interface Judged {
+  readonly placed: readonly PlacedPod[];
+  readonly quotas: readonly Quota[];
+  /** Nodes that hold a local PersistentVolume. */
+  readonly localData: ReadonlySet<string>;
+}
+
+/** What each pod takes and demands as a replica, and everything that speaks against moving it. */
+export function judge(
+  hosted: readonly { pod: ClusterPod; node: ClusterNode }[],
+  cluster: Cluster,
+  warnings: Warnings,
+): Judged {
+  const { dump, owners, between, overhead, platforms, volumes } = cluster;
+  const budgets = budgetReasons(cluster.budgets);
+  const taken = claimsOf(cluster.strangers);
+  const bound = nodesOfLocalVolumes(dump, [...cluster.nodes.values()]);
+  for (const name of bound) warnings.add('bound-volume', name);
+  const ranges = new LimitRanges(dump, warnings);
+  const templates = new Templates(
+    ranges,
+    Map.groupBy(
+      hosted.map(({ pod }) => pod),
+      (pod) => owners.get(pod) as Owner,
+    ),
+    warnings,
+  );
+  const judged = hosted.map(({ pod, node }): PlacedPod => {
+    const owner = owners.get(pod) as Owner;
+    const copy = templates.copyOf(pod, owner);
+    const inVolumes = volumes.demandsOf(pod, node.name);
+    const sharing = inVolumes.single.map(({ claim }) => taken.get(`${pod.namespace}/${claim}`)).find(Boolean);
+    if ([...copy.requests].some(([resource, amount]) => amount > (pod.requests.get(resource) ?? 0n)))
+      warnings.add('template-requests', `${owner.kind} ${pod.namespace}/${owner.name}`, pod.object.key);
+    const lifted: ReasonCode[] = [...(cluster.unpin ?? []), ...consentOf(pod, budgets.has(pod))];
+    const others: (Reason | false)[] = [
+      owner.isDaemon && { code: 'daemon-kept' },
+      keepsEmptyDirs(pod, owner, cluster.emptyDirs) && { code: 'empty-dir' },
+
+      (node.isKept || bound.has(node.name)) && {
+        code: 'node-kept',
+        object: `Node ${node.name}`,
+        isFixed: bound.has(node.name),
+      },
+      sharing !== undefined && { code: 'single-user-volume', object: `Pod ${sharing.object.key}` },
+      ranges.refusalOf(pod.object.claimed.at('spec'), pod.namespace) ?? false,
+      overhead.takesPortOf(pod) && { code: 'host-port-taken' },
+      platforms.isUnknownOn(node) && { code: 'architecture-unknown', object: `Node ${node.name}` },
+    ];
+    return {
+      pod,
+      node: node.name,
+      owner,
+      running: plus(pod.requests, inVolumes.attached),
+      requests: plus(copy.requests, inVolumes.attached),
+      rules: between.of(pod),
+      preferences: between.preferencesOf(pod),
+      volumes: inVolumes.single,
+      limits: copy.limits,
+      own: copy.demands,
+      demands: { ...copy.demands, terms: both(copy.demands.terms, inVolumes.terms) },
+      reasons: [
+        ...owner.reasons,
+        ...pod.reasons,
+        ...copy.reasons,
+        ...inVolumes.reasons,
+        ...between.reasonsOf(pod),
+        ...(budgets.get(pod) ?? []),
+        ...others.filter((reason) => reason !== false),
+      ].filter((reason) => !(isPolicy(reason) && lifted.includes(reason.code))),
+    };
+  });
+  return { ...withQuotas(judged, dump, warnings), localData: bound };
+}
+
+/** An annotation or a disruption budget shows that the pod's owner expects evictions. */
+function consentOf({ isSafeToEvict }: ClusterPod, hasBudget: boolean): PolicyPin[] {
+  if (isSafeToEvict) return ['job', 'owner-operated', 'owner-unknown'];
+  return hasBudget ? ['owner-operated'] : [];
+}
+
+/** Whose claims these are. */
+function claimsOf(pods: readonly ClusterPod[]): Map<string, ClusterPod> {
+  return new Map(
+    pods.flatMap((pod) =>
+      pod.volumes.flatMap((use) =>
+        use.kind === 'claim' ? [[`${pod.namespace}/${use.claim}`, pod] as const] : [],
+      ),
+    ),
+  );
+}
+
+/** Quotas come last: they ask what else could move. */
+function withQuotas(judged: readonly PlacedPod[], dump: Dump, warnings: Warnings): Omit<Judged, 'localData'> {
+  const movable = judged.filter(({ reasons }) => reasons.length === 0);
+  const { quotas, reasons } = readQuotas(dump, new Map(movable.map((one) => [one.pod, one])), warnings);
+  const keys = new Set(
+    quotas.flatMap(({ namespace, hard }) => Object.keys(hard).map((key) => `${namespace}/${key}`)),
+  );
+  const placed = judged.map((one): PlacedPod => {
+    const reason = reasons.get(one.pod);
+    const summed = [...one.limits].filter(([resource]) =>
+      keys.has(`${one.pod.namespace}/limits.${resource}`),
+    );
+    return { ...one, limits: new Map(summed), ...(reason && { reasons: [reason] }) };
+  });
+  return { placed, quotas };
+}

@@ -1,0 +1,157 @@
+import { byName } from '../../model/replicas/placement.ts';
+import { POLICY_PINS } from '../../model/warnings/assumptions.ts';
+
+/** Why a pod is pinned, and the change to the cluster that frees it. */
+const REASONS = {
+  'bare-pod': {
+    about: 'No controller would start another copy.',
+    remedy: 'run these pods under a Deployment',
+  },
+  'owner-unknown': {
+    about: 'Its controller is a custom resource, or is missing from the dump.',
+    remedy: 'add their controllers to the dump',
+  },
+  'owner-operated': {
+    about: 'An operator manages its StatefulSet, and no disruption budget or annotation allows eviction.',
+    remedy: 'add a PodDisruptionBudget',
+  },
+  job: {
+    about: 'A Job would count the move as a failure, or start its work again.',
+    remedy: 'wait for the Jobs to finish',
+  },
+  'daemon-kept': {
+    about: 'It is a daemon pod annotated do-not-disrupt.',
+    remedy: 'remove do-not-disrupt from the DaemonSet',
+  },
+  'opted-out': { about: 'The annotation restow.dev/movable says "false".', remedy: 'remove the annotation' },
+  'do-not-disrupt': {
+    about: 'The annotation karpenter.sh/do-not-disrupt (or do-not-evict) protects it.',
+    remedy: 'remove the annotation',
+  },
+  'not-safe-to-evict': {
+    about: 'The annotation cluster-autoscaler.kubernetes.io/safe-to-evict says "false".',
+    remedy: 'remove the annotation',
+  },
+  'system-namespace': {
+    about: 'It runs in kube-system. Only snapshots of earlier versions give this reason.',
+    remedy: 'take a new snapshot',
+  },
+  'other-scheduler': { about: 'A custom scheduler places it.', remedy: 'use the default scheduler' },
+  'rollout-under-way': {
+    about: 'Its workload is being rolled out or scaled.',
+    remedy: 'wait for the rollout to finish',
+  },
+  'not-ready': { about: 'It is not Ready: another copy may not get Ready either.', remedy: 'fix the pods' },
+  'template-differs': {
+    about: 'Its template has constraints that the running pod lacks.',
+    remedy: 'restart the workload',
+  },
+  'node-name': {
+    about: 'Its template sets nodeName, so every replacement runs on that node.',
+    remedy: 'remove nodeName from the template',
+  },
+  'node-kept': {
+    about: 'Its node is annotated against removal, or holds a local volume.',
+    remedy: 'move the local volumes to network storage',
+  },
+  'local-volume': {
+    about: 'It uses a hostPath or a local volume.',
+    remedy: 'move the data to network storage',
+  },
+  'unknown-field': {
+    about: 'It or its owner has an unknown field or value that may constrain scheduling.',
+    remedy: 'upgrade Restow, or remove the field',
+  },
+  'single-user-volume': {
+    about: 'It shares a single-node volume with a daemon or terminating pod.',
+    remedy: 'stop sharing the claim',
+  },
+  'empty-dir': {
+    about: 'It keeps something in an emptyDir on disk, which a move would lose.',
+    remedy: 'annotate the pods safe-to-evict',
+  },
+  'volume-unknown': {
+    about: 'A claim or volume of it is unbound, or missing from the dump.',
+    remedy: 'add claims and volumes to the dump',
+  },
+  'volume-driver': {
+    about: 'Its CSI driver is not registered on its node or, for an inline volume, on every node.',
+    remedy: 'add CSINodes to the dump, or install the driver',
+  },
+  'volume-other': {
+    about: 'It has a volume type that other nodes may be unable to attach.',
+    remedy: 'use a CSI volume',
+  },
+  'resource-claims': {
+    about: 'It uses dynamic resource allocation.',
+    remedy: 'request devices as extended resources',
+  },
+  'disruption-budget': {
+    about: 'Its disruption budget allows no eviction, even with one more healthy copy.',
+    remedy: 'relax the PodDisruptionBudget',
+  },
+  'two-disruption-budgets': {
+    about: 'Two disruption budgets cover it: the eviction API refuses that.',
+    remedy: 'remove one PodDisruptionBudget',
+  },
+  quota: { about: 'A ResourceQuota may reject its replacement.', remedy: 'raise the quota' },
+  'limit-range': {
+    about: 'A LimitRange of its namespace refuses another pod like it.',
+    remedy: 'fit the pods to the LimitRange',
+  },
+  'host-port-taken': {
+    about: 'A daemon or terminating pod uses one of its host ports on some node.',
+    remedy: 'change the host port',
+  },
+  'architecture-unknown': {
+    about: 'The cluster is mixed, and its node has no architecture or OS label.',
+    remedy: 'label the nodes',
+  },
+  'pod-affinity': {
+    about: 'Its required affinity selects a daemon or terminating pod, or cannot be resolved.',
+    remedy: 'make the affinity preferred',
+  },
+  'pod-affinity-partner': {
+    about: 'The affinity of a daemon or terminating pod, or an unresolved one, selects it.',
+    remedy: 'make the affinity preferred',
+  },
+  'pod-anti-affinity': {
+    about: 'Its required anti-affinity selects a daemon or terminating pod, or cannot be resolved.',
+    remedy: 'wait for terminating pods, or narrow the selector',
+  },
+  'pod-anti-affinity-match': {
+    about: 'The anti-affinity of a daemon or terminating pod, or an unresolved one, selects it.',
+    remedy: 'wait for terminating pods, or narrow the selector',
+  },
+  'topology-spread': {
+    about: 'Its spread constraint counts daemon pods or nodes it cannot use, or is too large.',
+    remedy: 'narrow the spread constraint',
+  },
+  'too-many-terms': {
+    about: 'Its node affinity has more than 100 alternatives.',
+    remedy: 'simplify the node affinity',
+  },
+} as const satisfies Record<string, { about: string; remedy: string }>;
+
+export type ReasonCode = keyof typeof REASONS;
+export const REASON_CODES = Object.keys(REASONS).sort(byName) as ReasonCode[];
+
+export function aboutReason(code: ReasonCode): string {
+  return REASONS[code].about;
+}
+
+export interface Reason {
+  readonly code: ReasonCode;
+  /** What stands in the way, as `PodDisruptionBudget shop/web`, when it is not the pod itself. */
+  readonly object?: string;
+  /** A fact that `unpin` cannot override, although its code usually stands for a policy. */
+  readonly isFixed?: boolean;
+}
+
+export function remedyFor(code: ReasonCode): string {
+  return REASONS[code].remedy;
+}
+
+export function isPolicy({ code, isFixed }: Reason): boolean {
+  return !isFixed && POLICY_PINS.some((pin) => pin === code);
+}

@@ -1,0 +1,159 @@
+import type { PodTemplateSpec } from 'kubernetes-types/core/v1';
+import { type Amounts, larger, NO_AMOUNTS } from '../input/amounts.ts';
+import type { LimitRanges } from '../namespaces/limit-ranges.ts';
+import { isPolicy, type Reason } from '../pins/reasons.ts';
+import { both, type NodeDemands, readDemands } from '../scheduling/node-demands.ts';
+import { readSpread } from '../scheduling/pod-spread.ts';
+import { readPodTerms } from '../scheduling/pod-terms.ts';
+import type { Claimed } from '../volumes/claimed.ts';
+import { readVolumes } from '../volumes/volumes.ts';
+import type { Warnings } from '../warnings.ts';
+import type { Owner } from '../workloads/owners.ts';
+import { limitsOf, templateRequests } from './container-requests.ts';
+import { type ClusterPod, readHostPorts, reasonsOfSpec } from './pod.ts';
+
+/** What a pod made now would be: that is what arrives. */
+export interface NewCopy {
+  readonly requests: Amounts;
+  readonly limits: Amounts;
+  readonly demands: NodeDemands;
+  readonly reasons: readonly Reason[];
+}
+
+interface Demanded {
+  readonly demands: NodeDemands;
+  readonly reasons: readonly Reason[];
+  /** By the labels of the pod. */
+  readonly others: Map<string, Others>;
+}
+
+/**
+ * New copies are made of the template, and admission adds to it what it added to the pods that run: tolerations, labels, sidecars, amounts. So
+ * what both demand is demanded, and tolerated what both tolerate. Where the template demands of other pods, ports or volumes what its
+ * pod does not, the new copy would be another pod than the one that runs: it stays.
+ */
+export class Templates {
+  readonly #ranges: LimitRanges;
+  readonly #pods: ReadonlyMap<Owner, readonly ClusterPod[]>;
+  readonly #warnings: Warnings;
+  readonly #amounts = new Map<Owner, Pick<NewCopy, 'requests' | 'limits'>>();
+  readonly #demands = new Map<Owner, Demanded>();
+
+  constructor(ranges: LimitRanges, pods: ReadonlyMap<Owner, readonly ClusterPod[]>, warnings: Warnings) {
+    this.#ranges = ranges;
+    this.#pods = pods;
+    this.#warnings = warnings;
+  }
+
+  copyOf(pod: ClusterPod, owner: Owner): NewCopy {
+    const { template } = owner;
+    const amounts = this.#amountsOf(pod, owner);
+    // What stays anyhow needs no comparison.
+    if (!template?.isGiven || !owner.reasons.every(isPolicy))
+      return { ...amounts, demands: pod.demands, reasons: [] };
+    const { demands, reasons, others: known } = this.#demandsOf(owner, template);
+    const object = `${owner.kind} ${pod.namespace}/${owner.name}`;
+    // Its terms may take values of the pod's labels.
+    const key = JSON.stringify([...pod.labels]);
+    const others = known.get(key) ?? othersOf(template, demands, pod);
+    known.set(key, others);
+    return {
+      ...amounts,
+      demands: strictest(pod.demands, demands, amounts.requests),
+      reasons: isOther(pod, others) ? [...reasons, { code: 'template-differs', object }] : reasons,
+    };
+  }
+
+  /** Of each resource the most that the template or a pod of it has: what admission gave to one it may give to another. */
+  #amountsOf(pod: ClusterPod, owner: Owner): Pick<NewCopy, 'requests' | 'limits'> {
+    const known = this.#amounts.get(owner);
+    if (known) return known;
+    const { requests, limits } = this.#ranges.defaultsOf(pod.namespace);
+    const spec = owner.template?.needed('spec');
+    const pods = this.#pods.get(owner) ?? [pod];
+    const amounts = {
+      requests: pods.reduce(
+        (sum, each) => larger(sum, each.requests),
+        spec ? templateRequests(spec, requests) : NO_AMOUNTS,
+      ),
+      limits: pods.reduce(
+        (sum, each) => larger(sum, limitsOf(each.object.claimed.at('spec'), NO_AMOUNTS)),
+        spec ? limitsOf(spec, limits) : NO_AMOUNTS,
+      ),
+    };
+    this.#amounts.set(owner, amounts);
+    return amounts;
+  }
+
+  #demandsOf(owner: Owner, template: Claimed<PodTemplateSpec>): Demanded {
+    const known = this.#demands.get(owner);
+    if (known) return known;
+    const spec = template.at('spec');
+    const read = {
+      demands: readDemands(spec, this.#warnings),
+      reasons: [
+        ...reasonsOfSpec(spec, this.#warnings),
+        ...(spec.at('nodeName').text() ? ['node-name' as const] : []),
+      ].map((code) => ({ code })),
+      others: new Map<string, Others>(),
+    };
+    this.#demands.set(owner, read);
+    return read;
+  }
+}
+
+function strictest(pod: NodeDemands, template: NodeDemands, requests: Amounts): NodeDemands {
+  const isSame = JSON.stringify(pod.terms) === JSON.stringify(template.terms);
+  const kept = new Set(template.tolerations.map((toleration) => JSON.stringify(toleration)));
+  return {
+    nodeSelector: new Map([...template.nodeSelector, ...pod.nodeSelector]),
+    terms: isSame ? pod.terms : both(pod.terms, template.terms),
+    // Admission lets every pod tolerate the troubles of nodes, and those that ask for devices the taints of these.
+    tolerations: pod.tolerations.filter(
+      (toleration) =>
+        kept.has(JSON.stringify(toleration)) ||
+        toleration.key?.startsWith('node.kubernetes.io/') ||
+        requests.has(toleration.key ?? ''),
+    ),
+  };
+}
+
+/** What is asked of a pod beside its node, as texts of which equal ones are equal demands. */
+interface Others {
+  readonly nodeSelector: ReadonlyMap<string, string>;
+  readonly texts: readonly ReadonlySet<string>[];
+}
+
+function othersOf(
+  template: Claimed<PodTemplateSpec>,
+  { nodeSelector }: NodeDemands,
+  pod: ClusterPod,
+): Others {
+  const spec = template.at('spec');
+  const affinity = spec.at('affinity');
+  const texts = textsOf({
+    labels: template.at('metadata').at('labels').texts(),
+    affinity: readPodTerms(affinity.at('podAffinity'), pod),
+    antiAffinity: readPodTerms(affinity.at('podAntiAffinity'), pod),
+    spread: readSpread(spec, pod),
+    hostPorts: readHostPorts(spec),
+    volumes: readVolumes(spec),
+  });
+  return { nodeSelector, texts };
+}
+
+function isOther(pod: ClusterPod, { nodeSelector, texts }: Others): boolean {
+  const own = pod.demands.nodeSelector;
+  if ([...nodeSelector].some(([key, value]) => (own.get(key) ?? value) !== value)) return true;
+  if (texts.every(({ size }) => size === 0)) return false;
+  const there = textsOf(pod);
+  return texts.some((wanted, i) => !wanted.isSubsetOf(there[i]));
+}
+
+type Asked = Pick<ClusterPod, 'labels' | 'affinity' | 'antiAffinity' | 'spread' | 'hostPorts' | 'volumes'>;
+
+function textsOf({ labels, affinity, antiAffinity, spread, hostPorts, volumes }: Asked): Set<string>[] {
+  const texts = (values: Iterable<unknown>) => new Set(Array.from(values, (value) => JSON.stringify(value)));
+  const keys = (terms: ClusterPod['affinity']) => new Set(terms.map(({ key }) => key));
+  return [texts(labels), keys(affinity), keys(antiAffinity), texts(spread), texts(hostPorts), texts(volumes)];
+}

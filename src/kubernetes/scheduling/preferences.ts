@@ -1,0 +1,76 @@
+import type { PodAffinity, PodSpec } from 'kubernetes-types/core/v1';
+import { LIMITS } from '../../model/limits.ts';
+import type { PreferredSchedulingTerm } from '../../model/scheduling/node-scheduling.ts';
+import type { Claimed } from '../volumes/claimed.ts';
+import { readTerm } from './node-demands.ts';
+import { type PodSpread, readSpread } from './pod-spread.ts';
+import { type Holder, type PodTerm, readPodTerm } from './pod-terms.ts';
+
+export interface PreferredTerm {
+  readonly weight: number;
+  readonly term: PodTerm;
+}
+
+/** What a pod prefers and does not require. It keeps no pod: what a snapshot can't say is left out. */
+export interface Preferences {
+  readonly nodes: readonly PreferredSchedulingTerm[];
+  readonly near: readonly PreferredTerm[];
+  readonly apart: readonly PreferredTerm[];
+  readonly spread: readonly PodSpread[];
+}
+
+/** Labels that controllers give to single pods, or to those of one template: the new copy has others. */
+const OF_ONE_POD = new Set([
+  'pod-template-hash',
+  'controller-revision-hash',
+  'pod-template-generation',
+  'statefulset.kubernetes.io/pod-name',
+  'apps.kubernetes.io/pod-index',
+]);
+
+export function readPreferences(spec: Claimed<PodSpec>, holder: Holder): Preferences {
+  const affinity = spec.at('affinity');
+  return {
+    nodes: sayable(
+      affinity
+        .at('nodeAffinity')
+        .at('preferredDuringSchedulingIgnoredDuringExecution')
+        .list()
+        .flatMap((preferred) => {
+          const preference = readTerm(preferred.needed('preference'));
+          return preference ? [{ weight: weightOf(preferred), preference }] : [];
+        }),
+    ),
+    near: readPreferred(affinity.at('podAffinity'), holder),
+    apart: readPreferred(affinity.at('podAntiAffinity'), holder),
+    spread: sayable(readSpread(spec, holder, 'ScheduleAnyway').flatMap(withoutLabelsOfOne)),
+  };
+}
+
+function readPreferred(affinity: Claimed<PodAffinity>, holder: Holder): readonly PreferredTerm[] {
+  const terms = affinity.at('preferredDuringSchedulingIgnoredDuringExecution').list();
+  return sayable(
+    terms.flatMap((preferred) =>
+      withoutLabelsOfOne(readPodTerm(preferred.needed('podAffinityTerm'), holder)).map((term) => ({
+        weight: weightOf(preferred),
+        term,
+      })),
+    ),
+  );
+}
+
+/** The API server takes 1 to 100. */
+function weightOf(preferred: Claimed<{ weight: number }>): number {
+  return Math.min(100, Math.max(1, preferred.needed('weight').count() ?? 1));
+}
+
+/** @returns none for what is about single pods alone: without its requirements it would be about all pods */
+function withoutLabelsOfOne<Selecting extends Pick<PodTerm, 'selector'>>(selecting: Selecting): Selecting[] {
+  const selector = selecting.selector?.filter(({ key }) => !OF_ONE_POD.has(key));
+  if (selector?.length === 0 && selecting.selector?.length !== 0) return [];
+  return [{ ...selecting, selector }];
+}
+
+function sayable<T>(list: readonly T[]): readonly T[] {
+  return list.length > LIMITS.selectorTerms ? [] : list;
+}

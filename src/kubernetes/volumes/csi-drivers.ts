@@ -1,0 +1,81 @@
+import { type Amounts, NO_AMOUNTS, ONE } from '../input/amounts.ts';
+import type { Dump } from '../input/dump.ts';
+import type { Claimed } from './claimed.ts';
+
+/** Of a driver that states no limit: more than a node can have. */
+const UNLIMITED = 1_000_000n * ONE;
+/** What names of drivers may have (pkg/apis/storage/validation, ValidateCSIDriverName). */
+const LONGEST_NAME = 63;
+
+/**
+ * The drivers of volumes, by node, and how many volumes of theirs a node takes: a resource by name, unless every node has the driver
+ * without a limit (kube-scheduler, plugin NodeVolumeLimits, which counts volumes of claims alone).
+ */
+export class CsiDrivers {
+  /** Limits, [node][driver]. */
+  readonly #nodes = new Map<string, ReadonlyMap<string, bigint>>();
+  readonly #everywhere: ReadonlySet<string>;
+  /** Everywhere without a limit. */
+  readonly #unlimited: ReadonlySet<string>;
+
+  constructor(dump: Dump) {
+    for (const { name } of dump.all('Node')) {
+      const drivers = dump.find('CSINode', '', name)?.claimed.at('spec').at('drivers').list() ?? [];
+      const limits = drivers.flatMap((driver): [string, bigint][] => {
+        const count = driver.at('allocatable').at('count').count();
+        const limit = count === undefined ? UNLIMITED : BigInt(count) * ONE;
+        const driverName = readDriverName(driver.at('name'));
+        return driverName === undefined ? [] : [[driverName, limit]];
+      });
+      this.#nodes.set(name, new Map(limits));
+    }
+    const all = [...this.#nodes.values()];
+    const [first = new Map<string, bigint>(), ...others] = all;
+    this.#everywhere = new Set(
+      [...first.keys()].filter((driver) => others.every((limits) => limits.has(driver))),
+    );
+    this.#unlimited = new Set(
+      [...this.#everywhere].filter((driver) => all.every((limits) => limits.get(driver) === UNLIMITED)),
+    );
+  }
+
+  isEverywhere(driver: string): boolean {
+    return this.#everywhere.has(driver);
+  }
+
+  isOn(driver: string, node: string): boolean {
+    return this.#nodes.get(node)?.has(driver) === true;
+  }
+
+  /** The resource that a volume of a claim takes one of; undefined where nothing is limited. */
+  resourceOf(driver: string): string | undefined {
+    return this.#unlimited.has(driver) ? undefined : nameOf(driver);
+  }
+
+  allocatableOf(node: string): Amounts {
+    const limits = this.#nodes.get(node);
+    if (limits === undefined) return NO_AMOUNTS;
+    return new Map(
+      [...limits]
+        .filter(([driver]) => this.resourceOf(driver))
+        .map(([driver, limit]) => [nameOf(driver), limit]),
+    );
+  }
+}
+
+function nameOf(driver: string): string {
+  return `attachable-volumes-csi-${driver}`;
+}
+
+export function readDriverName(name: Claimed<string>): string | undefined {
+  const text = name.text();
+  if (text === undefined || text.length <= LONGEST_NAME) return text;
+  return name.fault('range', `the name of a driver has at most ${LONGEST_NAME} characters`);
+}
+
+/** One of each, as often as it is named. */
+export function attachments(resources: readonly string[]): Amounts {
+  const counts = new Map<string, bigint>();
+  for (const resource of resources) counts.set(resource, (counts.get(resource) ?? 0n) + ONE);
+  return counts;
+}

@@ -1,0 +1,188 @@
+import type { PersistentVolume } from 'kubernetes-types/core/v1';
+import { LIMITS } from '../../model/limits.ts';
+import type { NodeSelectorTerm } from '../../model/scheduling/node-scheduling.ts';
+import { matchesAnyTerm } from '../../model/scheduling/node-selection.ts';
+import { ACCESS_MODES, isShared, type Volume } from '../../model/scheduling/volumes.ts';
+import type { Amounts } from '../input/amounts.ts';
+import type { Dump } from '../input/dump.ts';
+import type { Known } from '../input/kinds.ts';
+import type { ClusterNode } from '../nodes/node.ts';
+import type { Reason } from '../pins/reasons.ts';
+import type { ClusterPod } from '../pods/pod.ts';
+import { both, readTerms } from '../scheduling/node-demands.ts';
+import { attachments, type CsiDrivers, readDriverName } from './csi-drivers.ts';
+import { termsOfLabels } from './volume-zones.ts';
+import type { VolumeUse } from './volumes.ts';
+
+/** What volumes say against moving a pod, and where it may go with them. */
+export interface VolumeDemands {
+  readonly reasons: readonly Reason[];
+  /** Of volumes that many nodes can have at once. */
+  readonly terms: readonly NodeSelectorTerm[] | undefined;
+  /** Those that one node can have at a time. */
+  readonly single: readonly Volume[];
+  /** What it takes of the drivers' limits. */
+  readonly attached: Amounts;
+}
+
+interface ClaimDemands {
+  readonly reasons: readonly Reason[];
+  readonly terms: readonly NodeSelectorTerm[] | undefined;
+  readonly single?: Volume | undefined;
+  readonly driver?: string | undefined;
+}
+
+const NETWORK_FILES = ['nfs', 'cephfs', 'azureFile', 'glusterfs'] as const;
+
+export class PersistentVolumes {
+  readonly #dump: Dump;
+  readonly #drivers: CsiDrivers;
+  readonly #claims = new Map<string, ClaimDemands>();
+
+  constructor(dump: Dump, drivers: CsiDrivers) {
+    this.#dump = dump;
+    this.#drivers = drivers;
+  }
+
+  /** @param node that the pod is on; undefined: it is on none */
+  demandsOf(pod: ClusterPod, node: string | undefined): VolumeDemands {
+    const reasons: Reason[] = [];
+    const single: Volume[] = [];
+    const resources: string[] = [];
+    let terms: VolumeDemands['terms'];
+    for (const volume of distinct(pod.volumes)) {
+      const demands = this.#demands(volume, pod);
+      reasons.push(...demands.reasons);
+      terms = both(terms, demands.terms);
+      if (demands.single) single.push(demands.single);
+      if (demands.driver === undefined) continue;
+      const resource = this.#drivers.resourceOf(demands.driver);
+      if (resource !== undefined) resources.push(resource);
+      // It runs there, so the node is not what it says it is.
+      if (node !== undefined && !this.#drivers.isOn(demands.driver, node))
+        reasons.push({ code: 'volume-driver' });
+    }
+    if (single.length > LIMITS.volumes) reasons.push({ code: 'volume-other', isFixed: true });
+    return { reasons, terms, single: single.slice(0, LIMITS.volumes), attached: attachments(resources) };
+  }
+
+  /** Of the drivers' limits, what a pod takes that is no replica. */
+  attachedBy(pod: ClusterPod): Amounts {
+    return this.demandsOf(pod, pod.nodeName ?? '').attached;
+  }
+
+  #demands(volume: VolumeUse, { namespace, name }: ClusterPod): ClaimDemands {
+    switch (volume.kind) {
+      case 'claim': {
+        const key = `${namespace}/${volume.claim}`;
+        const known = this.#claims.get(key) ?? this.#claimed(namespace, volume.claim);
+        this.#claims.set(key, known);
+        return known;
+      }
+      case 'ephemeral':
+        return ofEphemeral(this.#claimed(namespace, `${name}-${volume.name}`));
+      case 'driver':
+        return because(this.#drivers.isEverywhere(volume.driver) ? [] : [{ code: 'volume-driver' }]);
+      case 'other':
+        return because([{ code: 'volume-other', isFixed: true }]);
+      default:
+        return because([]);
+    }
+  }
+
+  #claimed(namespace: string, name: string): ClaimDemands {
+    const object = `PersistentVolumeClaim ${namespace}/${name}`;
+    const claim = this.#dump.find('PersistentVolumeClaim', namespace, name);
+    const volumeName = claim?.claimed.at('spec').at('volumeName').text();
+    const volume = volumeName === undefined ? undefined : this.#dump.find('PersistentVolume', '', volumeName);
+    if (
+      claim === undefined ||
+      volume === undefined ||
+      claim.claimed.at('status').at('phase').text() !== 'Bound'
+    )
+      return because([{ code: 'volume-unknown', object }]);
+    const spec = volume.claimed.at('spec');
+    const required = spec.at('nodeAffinity').at('required');
+    const terms = both(required.isGiven ? readTerms(required) : undefined, termsOfLabels(volume));
+    const modes = claim.claimed.at('spec').at('accessModes').textList();
+    const accessModes = ACCESS_MODES.filter((mode) => modes.includes(mode));
+    const isSingle = !isShared({ accessModes });
+    const nodeAffinity = terms && { required: { nodeSelectorTerms: [...terms] } };
+    return {
+      reasons: kindOf(volume).map((reason) => ({ ...reason, object })),
+      terms: isSingle ? undefined : terms,
+      ...(isSingle && { single: { claim: name, accessModes, ...(nodeAffinity && { nodeAffinity }) } }),
+      driver: readDriverName(spec.at('csi').at('driver')) ?? migratedDriver(volume),
+    };
+  }
+}
+
+/** In-tree disks, and the CSI drivers to which Kubernetes migrates them. */
+const MIGRATED = [
+  ['awsElasticBlockStore', 'ebs.csi.aws.com'],
+  ['azureDisk', 'disk.csi.azure.com'],
+  ['cinder', 'cinder.csi.openstack.org'],
+  ['gcePersistentDisk', 'pd.csi.storage.gke.io'],
+  ['portworxVolume', 'pxd.portworx.com'],
+  ['vsphereVolume', 'csi.vsphere.vmware.com'],
+] as const;
+
+function migratedDriver({ claimed }: Known<PersistentVolume>): string | undefined {
+  return MIGRATED.find(([kind]) => claimed.at('spec').at(kind).isGiven)?.[1];
+}
+
+/** The new pod gets its own volume, so it can surge. It stays where provisioning is known to work. */
+function ofEphemeral({ single, terms, ...rest }: ClaimDemands): ClaimDemands {
+  return { ...rest, terms: terms ?? single?.nodeAffinity?.required.nodeSelectorTerms };
+}
+
+/** Each claim once: a pod may mount one as several volumes. */
+function distinct(volumes: readonly VolumeUse[]): VolumeUse[] {
+  return [...new Map(volumes.map((volume) => [JSON.stringify(volume), volume])).values()];
+}
+
+function kindOf(volume: Known<PersistentVolume>): Reason[] {
+  const spec = volume.claimed.at('spec');
+  if (isLocal(volume)) return [{ code: 'local-volume', isFixed: true }];
+  if (spec.at('csi').isGiven)
+    return spec.at('csi').needed('driver').text() === undefined ? [{ code: 'volume-driver' }] : [];
+  return migratedDriver(volume) || NETWORK_FILES.some((kind) => spec.at(kind).isGiven)
+    ? []
+    : [{ code: 'volume-other' }];
+}
+
+function because(reasons: readonly Reason[]): ClaimDemands {
+  return { reasons, terms: undefined };
+}
+
+function isLocal(volume: Known<PersistentVolume>): boolean {
+  const spec = volume.claimed.at('spec');
+  if (spec.at('local').isGiven || spec.at('hostPath').isGiven) return true;
+  // CSI drivers for local disks, such as TopoLVM and OpenEBS, tie a volume to one node by its affinity.
+  const required = spec.at('nodeAffinity').at('required');
+  const terms = spec.at('csi').isGiven && required.isGiven ? readTerms(required) : [];
+  return (
+    terms.length === 1 &&
+    (terms[0].matchExpressions ?? []).some(
+      ({ key, operator, values }) =>
+        /\/(hostname|node|nodename|nodeid)$/i.test(key) && operator === 'In' && values?.length === 1,
+    )
+  );
+}
+
+/** Nodes on which a bound volume lies: without the node its data are gone, whether a pod uses them now or not. */
+export function nodesOfLocalVolumes(dump: Dump, nodes: readonly ClusterNode[]): Set<string> {
+  const found = new Set<string>();
+  for (const volume of dump.all('PersistentVolume')) {
+    const required = volume.claimed.at('spec').at('nodeAffinity').at('required');
+    if (!isLocal(volume) || !required.isGiven) continue;
+    const phase = volume.claimed.at('status').at('phase').text();
+    const isRetained =
+      phase === 'Released' &&
+      volume.claimed.at('spec').at('persistentVolumeReclaimPolicy').text() === 'Retain';
+    if (phase !== 'Bound' && !isRetained) continue;
+    const terms = readTerms(required);
+    for (const node of nodes) if (matchesAnyTerm(terms, node)) found.add(node.name);
+  }
+  return found;
+}

@@ -1,0 +1,250 @@
+import type { ReplicaSet, StatefulSet } from 'kubernetes-types/apps/v1';
+import type { Pod, PodTemplateSpec } from 'kubernetes-types/core/v1';
+import type { ObjectMeta } from 'kubernetes-types/meta/v1';
+import type { Dump } from '../input/dump.ts';
+import { type Known, kindNamed, metaOf } from '../input/kinds.ts';
+import {
+  hasUnknownDeploymentFields,
+  hasUnknownReplicaSetFields,
+  hasUnknownStatefulSetFields,
+} from '../input/known-objects.ts';
+import { MOVABLE, spotSaid } from '../pins/annotations.ts';
+import type { Reason, ReasonCode } from '../pins/reasons.ts';
+import { isDaemonPod } from '../pods/daemons.ts';
+import { type ClusterPod, type Controller, controllersOf } from '../pods/pod.ts';
+import type { Claimed } from '../volumes/claimed.ts';
+import type { Warnings } from '../warnings.ts';
+
+/** What a pod belongs to: the workload is called after it. */
+export interface Owner {
+  readonly kind: string;
+  readonly name: string;
+  /** It comes and goes with its node. */
+  readonly isDaemon: boolean;
+  readonly reasons: readonly Reason[];
+  /** It lets old and new pods not run together. */
+  readonly isRecreated?: boolean;
+  /** On spot nodes, as its annotation says; undefined: it does not say. */
+  readonly mayUseSpot?: boolean | undefined;
+  /** Wanted replicas of its scale, by which the disruption controller counts; undefined when it has none that is known. */
+  readonly scale?: { readonly key: string; readonly replicas: number };
+  readonly template?: Claimed<PodTemplateSpec>;
+}
+
+/** Follows pods to their owners: ReplicaSet to Deployment, and what needs no following. */
+export class Owners {
+  readonly #dump: Dump;
+  readonly #warnings: Warnings;
+  readonly #known = new Map<string, Owner>();
+  /** Owners by kind and key, and the ReplicaSets of each that have pods. */
+  readonly #active = new Map<string, Set<string>>();
+
+  constructor(dump: Dump, pods: readonly ClusterPod[], warnings: Warnings) {
+    this.#dump = dump;
+    this.#warnings = warnings;
+    for (const { namespace, controllers, isTerminating } of pods) {
+      const set = controllers.length === 1 ? this.#replicaSet(controllers[0], namespace) : undefined;
+      const [above] = set ? controllersOf(metaOf(set).at('ownerReferences')) : [];
+      if (set === undefined || above === undefined || isTerminating) continue;
+      const key = `${above.kind} ${namespace}/${above.name}`;
+      this.#active.set(key, (this.#active.get(key) ?? new Set()).add(set.key));
+    }
+  }
+
+  of(pod: ClusterPod): Owner {
+    const [controller, another] = pod.controllers;
+    if (pod.isMirror || (controller?.kind === 'Node' && controller.apiVersion === 'v1'))
+      return { kind: 'Node', name: pod.name, isDaemon: true, reasons: [] };
+    if (isDaemonPod(pod.object.claimed.raw as Pod))
+      return { kind: 'DaemonSet', name: controller?.name ?? pod.name, isDaemon: true, reasons: [] };
+    if (controller === undefined)
+      return { kind: 'Pod', name: pod.name, isDaemon: false, reasons: [{ code: 'bare-pod' }] };
+    if (another !== undefined) return unknown(controller);
+    const key = JSON.stringify([
+      pod.namespace,
+      controller.apiVersion,
+      controller.kind,
+      controller.name,
+      controller.uid,
+    ]);
+    const owner = this.#known.get(key) ?? this.#follow(controller, pod.namespace);
+    this.#known.set(key, owner);
+    return owner;
+  }
+
+  #follow(controller: Controller, namespace: string): Owner {
+    const { name } = controller;
+    switch (kindNamed(controller.apiVersion, controller.kind)) {
+      case 'Job':
+        return { kind: 'Job', name, isDaemon: false, isRecreated: true, reasons: [{ code: 'job' }] };
+      case 'StatefulSet': {
+        const set = this.#dump.find('StatefulSet', namespace, name);
+        return set && isSame(set.uid, controller.uid)
+          ? ofStatefulSet(set, this.#warnings)
+          : unknown(controller);
+      }
+      case 'ReplicaSet': {
+        const set = this.#replicaSet(controller, namespace);
+        return set ? this.#ofReplicaSet(set) : unknown(controller);
+      }
+      default:
+        return custom(controller);
+    }
+  }
+
+  #replicaSet({ apiVersion, kind, name, uid }: Controller, namespace: string): Known<ReplicaSet> | undefined {
+    if (kindNamed(apiVersion, kind) !== 'ReplicaSet') return undefined;
+    const set = this.#dump.find('ReplicaSet', namespace, name);
+    return set && isSame(set.uid, uid) ? set : undefined;
+  }
+
+  #ofReplicaSet(set: Known<ReplicaSet>): Owner {
+    const [above, another] = controllersOf(metaOf(set).at('ownerReferences'));
+    if (above === undefined) return this.#replicaSetOwner(set);
+    this.#warnOfCycle(set, above);
+    const kind = kindNamed(above.apiVersion, above.kind);
+    if (another !== undefined || (kind !== undefined && kind !== 'Deployment')) return unknown(above);
+    return kind === undefined ? this.#replicaSetOwner(set, above) : this.#deployment(above, set.namespace);
+  }
+
+  /** A ReplicaSet on its own, or under a custom controller such as an Argo Rollout. */
+  #replicaSetOwner(set: Known<ReplicaSet>, above?: Controller): Owner {
+    const spec = set.claimed.at('spec');
+    const replicas = spec.at('replicas').count() ?? 1;
+    const active = above && this.#active.get(`${above.kind} ${set.namespace}/${above.name}`);
+    const isSettled =
+      (set.claimed.at('status').at('replicas').count() ?? 0) === replicas && (active?.size ?? 0) <= 1;
+    return {
+      kind: above?.kind ?? 'ReplicaSet',
+      name: above?.name ?? set.name,
+      isDaemon: false,
+      reasons: [
+        ...optOut(metaOf(set)),
+        ...ifSo(hasUnknownReplicaSetFields(spec, this.#warnings), 'unknown-field'),
+        ...ifSo(!isSettled, 'rollout-under-way'),
+      ],
+      mayUseSpot: spotSaid(metaOf(set).at('annotations').texts()),
+      scale: { key: `ReplicaSet ${set.key}`, replicas },
+      template: spec.at('template'),
+    };
+  }
+
+  #deployment(reference: Controller, namespace: string): Owner {
+    const deployment = this.#dump.find('Deployment', namespace, reference.name);
+    if (deployment === undefined || !isSame(deployment.uid, reference.uid)) return unknown(reference);
+    const meta = metaOf(deployment);
+    const spec = deployment.claimed.at('spec');
+    const status = deployment.claimed.at('status');
+    const replicas = spec.at('replicas').count() ?? 1;
+    const maxSurge = spec.at('strategy').at('rollingUpdate').at('maxSurge').raw;
+    const generation = meta.at('generation').count() ?? 0;
+    const isSettled =
+      (status.at('observedGeneration').count() ?? 0) >= generation &&
+      (status.at('replicas').count() ?? 0) === replicas &&
+      (status.at('updatedReplicas').count() ?? 0) === replicas &&
+      (this.#active.get(`Deployment ${deployment.key}`)?.size ?? 0) <= 1 &&
+      !meta.at('deletionTimestamp').isGiven;
+    const reasons = [
+      ...optOut(meta),
+      ...ifSo(hasUnknownDeploymentFields(spec, this.#warnings), 'unknown-field'),
+      ...ifSo(!isSettled, 'rollout-under-way'),
+    ];
+    return {
+      kind: 'Deployment',
+      name: deployment.name,
+      isDaemon: false,
+      reasons,
+      mayUseSpot: spotSaid(meta.at('annotations').texts()),
+      isRecreated:
+        spec.at('strategy').at('type').text() === 'Recreate' || maxSurge === 0 || maxSurge === '0%',
+      scale: { key: `Deployment ${deployment.key}`, replicas },
+      template: spec.at('template'),
+    };
+  }
+
+  /** Only said: whatever is in a cycle has no owner that is known. */
+  #warnOfCycle(set: Known<ReplicaSet>, above: Controller): void {
+    const seen = new Set([`ReplicaSet ${set.name}`]);
+    for (let next: Controller | undefined = above; next; ) {
+      const place = `${next.kind} ${next.name}`;
+      if (seen.has(place)) {
+        this.#warnings.add('owner-cycle', `ReplicaSet ${set.key}`);
+        return;
+      }
+      seen.add(place);
+      const kind = kindNamed(next.apiVersion, next.kind);
+      const object: Known<{ metadata?: ObjectMeta }> | undefined =
+        kind && this.#dump.find(kind, set.namespace, next.name);
+      [next] = object ? controllersOf(metaOf(object).at('ownerReferences')) : [];
+    }
+  }
+}
+
+/**
+ * An evicted pod comes back under its name, at the revision that is meant for it: with another than it has now, under OnDelete or a partition,
+ * the move would be an update.
+ */
+function ofStatefulSet(set: Known<StatefulSet>, warnings: Warnings): Owner {
+  const meta = metaOf(set);
+  const spec = set.claimed.at('spec');
+  const status = set.claimed.at('status');
+  const replicas = spec.at('replicas').count() ?? 1;
+  const isSettled =
+    (status.at('observedGeneration').count() ?? 0) >= (meta.at('generation').count() ?? 0) &&
+    (status.at('replicas').count() ?? 0) === replicas &&
+    (status.at('updatedReplicas').count() ?? 0) === replicas &&
+    // Under OnDelete, currentRevision lags even when every pod is updated.
+    (spec.at('updateStrategy').at('type').text() === 'OnDelete' ||
+      status.at('currentRevision').text() === status.at('updateRevision').text()) &&
+    !meta.at('deletionTimestamp').isGiven;
+  return {
+    kind: 'StatefulSet',
+    name: set.name,
+    isDaemon: false,
+    reasons: [
+      ...optOut(meta),
+      ...operatorOf(meta),
+      ...ifSo(hasUnknownStatefulSetFields(spec, warnings), 'unknown-field'),
+      ...ifSo(!isSettled, 'rollout-under-way'),
+    ],
+    isRecreated: true,
+    mayUseSpot: spotSaid(meta.at('annotations').texts()),
+    scale: { key: `StatefulSet ${set.key}`, replicas },
+    template: spec.at('template'),
+  };
+}
+
+function ifSo(holds: boolean, code: ReasonCode): Reason[] {
+  return holds ? [{ code }] : [];
+}
+
+/** What keeps data may have to be handed over first, as operators of databases do. A Deployment's replicas are as good as one another. */
+function operatorOf(meta: Claimed<ObjectMeta>): Reason[] {
+  const [operator] = controllersOf(meta.at('ownerReferences'));
+  return operator ? [{ code: 'owner-operated', object: `${operator.kind} ${operator.name}` }] : [];
+}
+
+function unknown({ kind, name }: Controller): Owner {
+  return {
+    kind,
+    name,
+    isDaemon: false,
+    reasons: [{ code: 'owner-unknown', object: `${kind} ${name}`, isFixed: true }],
+  };
+}
+
+/** A controller that Restow cannot scale. Its pods can only be evicted, trusting it to replace them. */
+function custom({ apiVersion, kind, name }: Controller): Owner {
+  const isTrusted = apiVersion === 'v1' && kind === 'ReplicationController';
+  const reasons: Reason[] = isTrusted ? [] : [{ code: 'owner-unknown', object: `${kind} ${name}` }];
+  return { kind, name, isDaemon: false, isRecreated: true, reasons };
+}
+
+/** An object of the name that has another uid is another object, made since. */
+function isSame(a: string | undefined, b: string | undefined): boolean {
+  return a === undefined || b === undefined || a === b;
+}
+
+function optOut(meta: Claimed<ObjectMeta>): Reason[] {
+  return meta.at('annotations').texts().get(MOVABLE) === 'false' ? [{ code: 'opted-out' }] : [];
+}
