@@ -1,4 +1,4 @@
-import { readCallGraphRequest } from '../src/api/call-graph-request.ts';
+import { readCallGraphRequest } from '../src/api/network/call-graph-request.ts';
 
 /**
  * What a large call graph costs: `npm run bench:call-graph`. 2,000 workloads make 20,000 calls, each with a counter of either

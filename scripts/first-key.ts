@@ -5,7 +5,7 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify, stripVTControlCharacters } from 'node:util';
-import { drawKey } from '../src/api/new-key.ts';
+import { drawKey } from '../src/api/auth/new-key.ts';
 
 /** @param where flags of wrangler that say which database */
 export async function makeFirstKey(tenant: string, where: string[]): Promise<string> {

@@ -1,7 +1,7 @@
 /** `npm run openapi`: writes openapi/openapi.json from the routes; with --check it only says whether it is stale. --exact prints the exact document. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describeApi, describeExactApi } from '../src/api/openapi.ts';
+import { describeApi, describeExactApi } from '../src/api/openapi/document.ts';
 import { createApp } from '../src/app.ts';
 
 const file = join(import.meta.dirname, '../openapi/openapi.json');

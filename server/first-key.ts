@@ -1,4 +1,4 @@
-import { drawKey } from '../src/api/new-key.ts';
+import { drawKey } from '../src/api/auth/new-key.ts';
 import { addKey } from '../src/store/keys.ts';
 import { openStore } from '../src/store/tenant-store.ts';
 import { openDatabase } from './database.ts';

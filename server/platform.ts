@@ -1,4 +1,4 @@
-import { faultOf } from '../src/api/observe.ts';
+import { faultOf } from '../src/api/http/observe.ts';
 import { KeyLimits } from '../src/durable/key-limits.ts';
 import { isLoopback } from '../src/events/receiver.ts';
 import { type Sender, sendDue } from '../src/events/send-due.ts';

@@ -1,5 +1,5 @@
 import { env } from 'cloudflare:workers';
-import { readBody, readInput } from '../../src/api/body.ts';
+import { readBody, readInput } from '../../src/api/http/body.ts';
 import { sha256 } from '../../src/model/canonical.ts';
 import { readQuestion } from '../../src/model/read-question.ts';
 import worker from '../../src/worker.ts';

@@ -1,7 +1,7 @@
 /** `node --max-old-space-size=MB bench/service/dump-memory.ts [PODS]`: whether a dump converts within a heap limit. */
-import { validate } from '../../src/api/body.ts';
-import { readDumpBody } from '../../src/api/dump-body.ts';
-import { readSnapshotRequest } from '../../src/api/snapshot-request.ts';
+import { validate } from '../../src/api/http/body.ts';
+import { readDumpBody } from '../../src/api/snapshots/dump-body.ts';
+import { readSnapshotRequest } from '../../src/api/snapshots/snapshot-request.ts';
 import { largeDump } from '../../test/api/large-dump.ts';
 // Loaded so that the heap holds the service's code and schemas, too.
 import '../../src/app.ts';

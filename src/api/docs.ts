@@ -1,6 +1,6 @@
 import type { OpenAPIHono } from '@hono/zod-openapi';
-import type { AppEnv } from './operation.ts';
-import { PROBLEM_CODES, problemKind } from './problem.ts';
+import { PROBLEM_CODES, problemKind } from './http/problem.ts';
+import type { AppEnv } from './openapi/operation.ts';
 import type { Service } from './service.ts';
 
 /** Nothing from elsewhere, and nothing in line. Swagger UI has `data:` pictures in its style sheet. */

@@ -1,4 +1,4 @@
-import { faultOf } from '../api/observe.ts';
+import { faultOf } from '../api/http/observe.ts';
 import type { RateLimit, Service } from '../api/service.ts';
 import { createApp } from '../app.ts';
 import type { Runner } from '../jobs/runner.ts';

@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import { MAX_BODY_BYTES, readBody, readInput } from '../../src/api/body.ts';
-import { RequestProblem } from '../../src/api/problem.ts';
+import { MAX_BODY_BYTES, readBody, readInput } from '../../src/api/http/body.ts';
+import { RequestProblem } from '../../src/api/http/problem.ts';
 
 function post(body: RequestInit['body'], headers: Record<string, string> = {}): Request {
   return new Request('http://localhost/', {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { type GeneratedDelays, readGeneratedDelays } from '../../src/api/generated-delays.ts';
+import { type GeneratedDelays, readGeneratedDelays } from '../../src/api/network/generated-delays.ts';
 import { readSnapshot } from '../../src/model/read-snapshot.ts';
 import { errorsOf } from '../model/good-question.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { type MeasuredDelays, readMeasuredDelays } from '../../src/api/measured-delays.ts';
+import { type MeasuredDelays, readMeasuredDelays } from '../../src/api/network/measured-delays.ts';
 import { readSnapshot } from '../../src/model/read-snapshot.ts';
 import { errorsOf } from '../model/good-question.ts';
 

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { openapiText } from '../../scripts/openapi.ts';
-import { example } from '../../src/api/examples.ts';
+import { PROBLEM_MEDIA_TYPE } from '../../src/api/http/problem.ts';
+import { example } from '../../src/api/openapi/examples.ts';
 import { receivedSchemas } from '../../src/api/openapi/schemas.ts';
-import { PROBLEM_MEDIA_TYPE } from '../../src/api/problem.ts';
 import { answerCheck } from '../../src/model/check/answer.ts';
 import { PlanClaim } from '../../src/model/plan.ts';
 

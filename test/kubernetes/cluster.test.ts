@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { clusterObjects, clusterPrices } from '../../scripts/examples/cluster.ts';
 import { formatJson, formatList } from '../../scripts/examples/format.ts';
 import { EXAMPLES_FOLDER } from '../../scripts/examples/read.ts';
-import { readSnapshotRequest } from '../../src/api/snapshot-request.ts';
+import { readSnapshotRequest } from '../../src/api/snapshots/snapshot-request.ts';
 import type { ClusterSnapshot } from '../../src/kubernetes/to-snapshot.ts';
 import { checkPlan } from '../../src/model/check/index.ts';
 import { resolveOptions } from '../../src/model/options.ts';

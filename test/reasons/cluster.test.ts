@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { EXAMPLES_FOLDER } from '../../scripts/examples/read.ts';
-import { readSnapshotRequest } from '../../src/api/snapshot-request.ts';
+import { readSnapshotRequest } from '../../src/api/snapshots/snapshot-request.ts';
 import { explain } from '../../src/reasons/explain.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 

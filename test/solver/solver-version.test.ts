@@ -36,7 +36,7 @@ describe('the solver version', () => {
     },
   );
 
-  test.each(['src/solver/version.ts', 'src/api/plans.ts', 'src/solver/notes.md'])(
+  test.each(['src/solver/version.ts', 'src/api/plans/plans.ts', 'src/solver/notes.md'])(
     'does not change with %s',
     (file) => {
       const before = solverVersion(copy);

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import plan from '../../examples/hand/plan.json';
 import reasons from '../../examples/hand/reasons.json';
 import snapshot from '../../examples/hand/snapshot.json';
-import type { Problem } from '../../src/api/problem.ts';
+import type { Problem } from '../../src/api/http/problem.ts';
 
 function post(body: unknown): Promise<Response> {
   return exports.default.fetch('http://localhost/v1/explanations', {

@@ -1,13 +1,13 @@
 import { env } from 'cloudflare:workers';
 import { OpenAPIHono } from '@hono/zod-openapi';
 import { expect, test } from 'vitest';
-import { access } from '../../src/api/access.ts';
-import { readBody } from '../../src/api/body.ts';
-import { answerTheRest } from '../../src/api/fallback.ts';
-import { idempotency } from '../../src/api/idempotency.ts';
-import { observe } from '../../src/api/observe.ts';
-import { type AppEnv, madeId, operation } from '../../src/api/operation.ts';
-import { RequestProblem } from '../../src/api/problem.ts';
+import { access } from '../../src/api/auth/access.ts';
+import { readBody } from '../../src/api/http/body.ts';
+import { answerTheRest } from '../../src/api/http/fallback.ts';
+import { idempotency } from '../../src/api/http/idempotency.ts';
+import { observe } from '../../src/api/http/observe.ts';
+import { RequestProblem } from '../../src/api/http/problem.ts';
+import { type AppEnv, madeId, operation } from '../../src/api/openapi/operation.ts';
 import type { Service } from '../../src/api/service.ts';
 
 /** An API that makes notes, whose writer may fail. */

@@ -4,7 +4,7 @@ import check from '../../examples/hand/check.json';
 import handPlan from '../../examples/hand/plan.json';
 import snapshot from '../../examples/hand/snapshot.json';
 import openapi from '../../openapi/openapi.json';
-import { PROBLEM_CODES, type Problem } from '../../src/api/problem.ts';
+import { PROBLEM_CODES, type Problem } from '../../src/api/http/problem.ts';
 import { STRATEGY_CHOICES } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
 

@@ -1,6 +1,6 @@
 import { env } from 'cloudflare:workers';
 import { expect, test } from 'vitest';
-import { SCOPES } from '../../src/api/access.ts';
+import { SCOPES } from '../../src/api/auth/access.ts';
 import { revokeKey } from '../../src/store/keys.ts';
 import { openStore } from '../../src/store/tenant-store.ts';
 import type { ExampleRequest } from '../api/example-requests.ts';

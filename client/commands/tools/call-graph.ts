@@ -1,4 +1,4 @@
-import { type DrawnGraph, readCallGraphRequest } from '../../../src/api/call-graph-request.ts';
+import { type DrawnGraph, readCallGraphRequest } from '../../../src/api/network/call-graph-request.ts';
 import type { InputErrors } from '../../../src/model/input-error.ts';
 import { parseJson } from '../../../src/model/json-text.ts';
 import { COUNTERS } from '../../../src/network/traffic-series.ts';

@@ -1,11 +1,11 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import { claimedPlan, countClaim, lapseApprovals } from '../../store/deployment-plans.ts';
-import { storeOf } from '../access.ts';
-import { readBody, readInput } from '../body.ts';
-import { fieldsOf } from '../fields.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../operation.ts';
-import { RequestProblem } from '../problem.ts';
+import { storeOf } from '../auth/access.ts';
+import { readBody, readInput } from '../http/body.ts';
+import { fieldsOf } from '../http/fields.ts';
+import { RequestProblem } from '../http/problem.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { answerChange, type Found, requireState } from './change.ts';
 import { DeploymentPlan, EXAMPLE_CLAIMED, planParams } from './plan-format.ts';

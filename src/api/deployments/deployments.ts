@@ -1,10 +1,10 @@
 import type { OpenAPIHono } from '@hono/zod-openapi';
 import { audit } from '../../store/audit.ts';
 import { eraseDeployment, listDeployments } from '../../store/deployments.ts';
-import { storeOf } from '../access.ts';
-import { auditEntry } from '../audit.ts';
-import { type AppEnv, jsonContent, operation } from '../operation.ts';
-import { listOf, PageQuery, readPage, toList } from '../pages.ts';
+import { storeOf } from '../auth/access.ts';
+import { auditEntry } from '../auth/audit.ts';
+import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
+import { type AppEnv, jsonContent, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import {
   Deployment,

@@ -2,10 +2,10 @@ import { z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import { PlainName } from '../../model/values/names.ts';
 import { deploymentByName, type KnownDeployment, type StoredSnapshot } from '../../store/deployments.ts';
-import { storeOf } from '../access.ts';
-import { Moment, moment } from '../moments.ts';
-import type { AppEnv } from '../operation.ts';
-import { RequestProblem } from '../problem.ts';
+import { storeOf } from '../auth/access.ts';
+import { Moment, moment } from '../http/moments.ts';
+import { RequestProblem } from '../http/problem.ts';
+import type { AppEnv } from '../openapi/operation.ts';
 
 /** Named deployments as the API shows them. */
 

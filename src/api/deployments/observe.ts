@@ -6,8 +6,8 @@ import { judgeServiceLevels, type Observation, type Watch } from '../../network/
 import { addDecision, rememberWatch, targetsOf } from '../../store/deployment-targets.ts';
 import { drawId } from '../../store/draw-id.ts';
 import type { Statement } from '../../store/tenant-store.ts';
-import { storeOf } from '../access.ts';
-import type { AppEnv } from '../operation.ts';
+import { storeOf } from '../auth/access.ts';
+import type { AppEnv } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { findDeployment } from './format.ts';
 import type { Judged, Targets } from './targets-format.ts';

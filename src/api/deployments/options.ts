@@ -7,10 +7,10 @@ import { readQuestion } from '../../model/read-question.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { audit } from '../../store/audit.ts';
 import { deploymentText, setOptions } from '../../store/deployments.ts';
-import { storeOf } from '../access.ts';
-import { auditEntry } from '../audit.ts';
-import { readBody, readInput } from '../body.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../operation.ts';
+import { storeOf } from '../auth/access.ts';
+import { auditEntry } from '../auth/audit.ts';
+import { readBody, readInput } from '../http/body.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { deploymentParams, findDeployment } from './format.ts';
 

@@ -8,11 +8,11 @@ import {
   stateNow,
 } from '../../store/deployment-plans.ts';
 import type { KnownDeployment, StoredDeployment } from '../../store/deployments.ts';
-import { storeOf } from '../access.ts';
-import { BestPlan, EXAMPLE_JOB_ID, progressExample } from '../job-format.ts';
-import { Moment, moment } from '../moments.ts';
-import type { AppEnv } from '../operation.ts';
-import { RequestProblem } from '../problem.ts';
+import { storeOf } from '../auth/access.ts';
+import { Moment, moment } from '../http/moments.ts';
+import { RequestProblem } from '../http/problem.ts';
+import { BestPlan, EXAMPLE_JOB_ID, progressExample } from '../jobs/format.ts';
+import type { AppEnv } from '../openapi/operation.ts';
 import { deploymentParams, EXAMPLE_SNAPSHOT, findDeployment } from './format.ts';
 
 /** Plans of a named deployment as the API shows them. */

@@ -5,15 +5,22 @@ import type { InputErrors } from '../../model/input-error.ts';
 import { deploymentPlan, listPlans } from '../../store/deployment-plans.ts';
 import { deploymentText } from '../../store/deployments.ts';
 import { drawId } from '../../store/draw-id.ts';
-import { storeOf } from '../access.ts';
-import { readInput, readOptionalBody } from '../body.ts';
-import { example } from '../examples.ts';
-import { OptionChanges, readChanges, wakeJobs } from '../jobs.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, madeId, operation, textHeader } from '../operation.ts';
-import { listOf, PageQuery, readPage, toList } from '../pages.ts';
-import { RequestProblem } from '../problem.ts';
+import { storeOf } from '../auth/access.ts';
+import { readInput, readOptionalBody } from '../http/body.ts';
+import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
+import { RequestProblem } from '../http/problem.ts';
+import { PreferHeader, pauses, preferredWait, sleep, waitForEnd } from '../http/wait.ts';
+import { OptionChanges, readChanges, wakeJobs } from '../jobs/jobs.ts';
+import { example } from '../openapi/examples.ts';
+import {
+  type AppEnv,
+  BODY_PROBLEMS,
+  jsonContent,
+  madeId,
+  operation,
+  textHeader,
+} from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
-import { PreferHeader, pauses, preferredWait, sleep, waitForEnd } from '../wait.ts';
 import { deploymentParams, findDeployment, nameOf } from './format.ts';
 import {
   DeploymentPlan,

@@ -20,15 +20,15 @@ import {
   snapshotById,
 } from '../../store/deployments.ts';
 import { drawId } from '../../store/draw-id.ts';
-import { storeOf } from '../access.ts';
-import { readBody, readInput } from '../body.ts';
-import { matches } from '../etags.ts';
-import { example } from '../examples.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, operation, textHeader } from '../operation.ts';
-import { listOf, PageQuery, readPage, toList } from '../pages.ts';
-import { RequestProblem } from '../problem.ts';
+import { storeOf } from '../auth/access.ts';
+import { readBody, readInput } from '../http/body.ts';
+import { matches } from '../http/etags.ts';
+import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
+import { RequestProblem } from '../http/problem.ts';
+import { example } from '../openapi/examples.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonContent, operation, textHeader } from '../openapi/operation.ts';
+import { requireCapacity } from '../plans/solving.ts';
 import type { Service } from '../service.ts';
-import { requireCapacity } from '../solving.ts';
 import {
   DeploymentSnapshot,
   deploymentParams,

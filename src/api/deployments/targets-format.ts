@@ -5,7 +5,7 @@ import { Labels } from '../../model/scheduling/labels.ts';
 import { LocationName, WorkloadRef } from '../../model/values/names.ts';
 import { KEPT } from '../../network/service-levels.ts';
 import type { StoredDecision } from '../../store/deployment-targets.ts';
-import { Moment, moment } from '../moments.ts';
+import { Moment, moment } from '../http/moments.ts';
 import { DeploymentPlan, EXAMPLE_PROPOSED } from './plan-format.ts';
 
 /** Targets, observations and decisions as the API shows them. */

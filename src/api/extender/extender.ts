@@ -11,10 +11,10 @@ import {
 import { sha256 } from '../../model/canonical.ts';
 import { kindOf } from '../../model/input/error-list.ts';
 import { extenderByAddress } from '../../store/extender-endpoints.ts';
-import { MAX_BODY_BYTES, parseForeign, readBytes } from '../body.ts';
-import { faultOf } from '../observe.ts';
-import { type AppEnv, jsonContent, operation, textHeader } from '../operation.ts';
-import { RequestProblem } from '../problem.ts';
+import { MAX_BODY_BYTES, parseForeign, readBytes } from '../http/body.ts';
+import { faultOf } from '../http/observe.ts';
+import { RequestProblem } from '../http/problem.ts';
+import { type AppEnv, jsonContent, operation, textHeader } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { FOLLOWED, type Followed, followEndpoint } from './follow.ts';
 

@@ -1,9 +1,9 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import { EVENT_TYPES, type EventType } from '../../store/events.ts';
 import { EXAMPLE_DEPLOYMENT, EXAMPLE_SNAPSHOT } from '../deployments/format.ts';
-import { EXAMPLE_JOB_ID } from '../job-format.ts';
-import { Moment } from '../moments.ts';
-import { type AppEnv, jsonContent } from '../operation.ts';
+import { Moment } from '../http/moments.ts';
+import { EXAMPLE_JOB_ID } from '../jobs/format.ts';
+import { type AppEnv, jsonContent } from '../openapi/operation.ts';
 import { EXAMPLE_SUBSCRIPTION } from './format.ts';
 
 /** The bodies of events: what happened to what, and nothing that would not bear being read by others. */

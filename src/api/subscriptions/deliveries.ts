@@ -2,11 +2,11 @@ import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import { drawId } from '../../store/draw-id.ts';
 import { deliverTo, insertEvent, type NewEvent, replay } from '../../store/events.ts';
 import { listDeliveries } from '../../store/subscriptions.ts';
-import { storeOf } from '../access.ts';
-import { readBody, readInput } from '../body.ts';
-import { fieldsOf } from '../fields.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../operation.ts';
-import { listOf, PageQuery, readPage, toList } from '../pages.ts';
+import { storeOf } from '../auth/access.ts';
+import { readBody, readInput } from '../http/body.ts';
+import { fieldsOf } from '../http/fields.ts';
+import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { Delivery, deliveryShown, EXAMPLE_DELIVERY, findSubscription, subscriptionParams } from './format.ts';
 

@@ -7,10 +7,10 @@ import {
   type StoredSubscription,
   subscriptionById,
 } from '../../store/subscriptions.ts';
-import { storeOf } from '../access.ts';
-import { Moment, moment } from '../moments.ts';
-import type { AppEnv } from '../operation.ts';
-import { RequestProblem } from '../problem.ts';
+import { storeOf } from '../auth/access.ts';
+import { Moment, moment } from '../http/moments.ts';
+import { RequestProblem } from '../http/problem.ts';
+import type { AppEnv } from '../openapi/operation.ts';
 
 /** Subscriptions to events as the API shows them. */
 

@@ -13,12 +13,12 @@ import {
   listSubscriptions,
   rotateSubscription,
 } from '../../store/subscriptions.ts';
-import { storeOf } from '../access.ts';
-import { auditEntry } from '../audit.ts';
-import { readBody, readInput } from '../body.ts';
-import { fieldsOf } from '../fields.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../operation.ts';
-import { listOf, PageQuery, readPage, toList } from '../pages.ts';
+import { storeOf } from '../auth/access.ts';
+import { auditEntry } from '../auth/audit.ts';
+import { readBody, readInput } from '../http/body.ts';
+import { fieldsOf } from '../http/fields.ts';
+import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import {
   EXAMPLE_SUBSCRIPTION,

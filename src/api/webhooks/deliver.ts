@@ -9,7 +9,7 @@ import { addDelivery, isOvertaken, knownTo, type StoredDelivery } from '../../st
 import type { StoredEndpoint } from '../../store/webhook-endpoints.ts';
 import type { Alert } from '../../webhooks/alert.ts';
 import { decide, OUTCOMES, type Outcome } from '../../webhooks/outcome.ts';
-import { RequestProblem } from '../problem.ts';
+import { RequestProblem } from '../http/problem.ts';
 import type { Service } from '../service.ts';
 
 /** How long an incident is remembered: told again within that time, it is a duplicate. */

@@ -9,10 +9,10 @@ import {
 } from '../../store/webhook-endpoints.ts';
 import { TOPIC_ARN } from '../../webhooks/sns.ts';
 import { SOURCE_NAMES } from '../../webhooks/sources.ts';
-import { storeOf } from '../access.ts';
-import { Moment, moment } from '../moments.ts';
-import type { AppEnv } from '../operation.ts';
-import { RequestProblem } from '../problem.ts';
+import { storeOf } from '../auth/access.ts';
+import { Moment, moment } from '../http/moments.ts';
+import { RequestProblem } from '../http/problem.ts';
+import type { AppEnv } from '../openapi/operation.ts';
 
 /** Webhook endpoints as the API shows them. */
 

@@ -9,10 +9,10 @@ import { openOutside } from '../../webhooks/outside.ts';
 import { isOneOf, secretOf } from '../../webhooks/secret.ts';
 import { type Outside, Unreadable, Untrusted } from '../../webhooks/source.ts';
 import { SOURCES, type SourceName } from '../../webhooks/sources.ts';
-import { parseForeign, readBytes } from '../body.ts';
-import { wakeJobs } from '../jobs.ts';
-import { type AppEnv, jsonContent, operation } from '../operation.ts';
-import { RequestProblem } from '../problem.ts';
+import { parseForeign, readBytes } from '../http/body.ts';
+import { RequestProblem } from '../http/problem.ts';
+import { wakeJobs } from '../jobs/jobs.ts';
+import { type AppEnv, jsonContent, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { deliver, hashed, OUTCOME, postponed } from './deliver.ts';
 

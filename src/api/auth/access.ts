@@ -1,0 +1,91 @@
+import type { Context, MiddlewareHandler } from 'hono';
+import { isLoopback } from '../../events/receiver.ts';
+import { goodSecrets } from '../../store/former-secrets.ts';
+import { findKey, type StoredKey } from '../../store/keys.ts';
+import { openStore, type TenantStore } from '../../store/tenant-store.ts';
+import type { Actor, AppEnv, Scope } from '../context.ts';
+import { RequestProblem } from '../http/problem.ts';
+import type { Service } from '../service.ts';
+import { readKey } from './new-key.ts';
+
+export type { Actor, Scope };
+
+export const SCOPES = ['read', 'plan', 'approve', 'execute', 'admin'] as const satisfies readonly Scope[];
+
+/** Everybody on this machine, where keys are off (`npm start`). */
+export const LOCAL: Actor = { id: 'local', tenant: 'local', scopes: ['admin'], expiresAt: null };
+
+/** Gives operations a way to let the sender in, or not. Who he is is asked only where an operation wants to know. */
+export function access(service: Service): MiddlewareHandler<AppEnv> {
+  return async (context, next) => {
+    context.set('admit', (scope) => admit(context, service, scope));
+    await next();
+  };
+}
+
+async function admit(context: Context<AppEnv>, service: Service, scope: Scope): Promise<void> {
+  const actor = await actorOf(context.req.raw, service);
+  const { scopes, tenant, id } = actor;
+  if (scope !== 'read' && !scopes.includes(scope) && !scopes.includes('admin'))
+    throw new RequestProblem('forbidden', `This operation requires the scope ${scope}.`);
+  context.set('actor', actor);
+  if (service.db) context.set('store', openStore(service.db, tenant));
+  // Where the count can't be had, nobody is turned away for it.
+  const limits = service.keys === 'on' ? await service.limit?.(id).catch(() => undefined) : undefined;
+  if (!limits) return;
+  context.set('rateLimit', limits);
+  if (limits.remaining < 0)
+    throw new RequestProblem('rate-limited', `The key ${id} has exceeded its rate limit.`, {
+      headers: { 'Retry-After': String(limits.resetSeconds) },
+    });
+}
+
+async function actorOf(request: Request, { db, keys, now, corsOrigins = [] }: Service): Promise<Actor> {
+  const header = request.headers.get('Authorization');
+  if (keys === 'off') {
+    if (!isLoopback(new URL(request.url).hostname))
+      throw new RequestProblem('forbidden', 'In local mode, the server accepts only loopback requests.');
+    if (isForeignPage(request.headers.get('Origin'), corsOrigins))
+      throw new RequestProblem('forbidden', 'In local mode, the server rejects requests from other sites.');
+    return LOCAL;
+  }
+  const given = await readKey(header?.replace(/^Bearer +/i, '') ?? '');
+  if (!given) throw unauthorized();
+  if (db === undefined)
+    throw new RequestProblem(
+      'database-unavailable',
+      'API keys cannot be verified because the database is unavailable.',
+    );
+  const key = await findKey(db, given.id);
+  if (!key || !isGood(key, given.hash, now())) throw unauthorized();
+  // `scopes` is written by us alone.
+  const scopes = key.scopes.split(' ') as Scope[];
+  return { id: key.id, tenant: key.tenant, scopes, expiresAt: key.expiresAt };
+}
+
+/** One answer for all reasons: it says nothing about which keys there are. */
+function unauthorized(): RequestProblem {
+  const detail =
+    'The API key is missing, unknown, expired or revoked. Send it as Authorization: Bearer rsk_…';
+  return new RequestProblem('unauthorized', detail, { headers: { 'WWW-Authenticate': 'Bearer' } });
+}
+
+/** Hashes of 256 random bits are compared: how long that takes says nothing about the secret. */
+function isGood(key: StoredKey, hash: string, now: number): boolean {
+  const { revokedAt, expiresAt, secretHash, formerSecrets } = key;
+  if (revokedAt !== null || (expiresAt !== null && expiresAt <= now)) return false;
+  return goodSecrets(secretHash, formerSecrets, now).includes(hash);
+}
+
+/** Any page can have the browser on this machine send requests. It may not read the answers, but they would do something. */
+function isForeignPage(origin: string | null, allowed: readonly string[]): boolean {
+  if (origin === null || allowed.includes(origin)) return false;
+  return !URL.canParse(origin) || !isLoopback(new URL(origin).hostname);
+}
+
+/** The rows of the sender's tenant, for an operation that is nothing without them. */
+export function storeOf(context: Context<AppEnv>): TenantStore {
+  const store = context.get('store');
+  if (!store) throw new RequestProblem('database-unavailable', 'No database is bound.');
+  return store;
+}

@@ -1,0 +1,75 @@
+import { type OpenAPIHono, z } from '@hono/zod-openapi';
+import type { Context } from 'hono';
+import { type AuditEntry, listAudit } from '../../store/audit.ts';
+import { drawId } from '../../store/draw-id.ts';
+import { Moment, moment } from '../http/moments.ts';
+import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
+import { type AppEnv, jsonContent, operation } from '../openapi/operation.ts';
+import type { Service } from '../service.ts';
+import { storeOf } from './access.ts';
+
+const Entry = z
+  .strictObject({
+    id: z.string(),
+    createdAt: Moment,
+    actor: z.string().describe('ID of the API key, or `local` if authentication is off.'),
+    action: z.string().describe('The operationId.'),
+    subject: z.string().describe('ID or name of the affected resource.'),
+  })
+  .meta({ id: 'AuditEntry', description: 'Who changed what, and when.' });
+
+/** The entry of what a request does now. */
+export function auditEntry(
+  context: Context<AppEnv>,
+  { now, newId }: Pick<Service, 'now' | 'newId'>,
+  action: string,
+  subject: string,
+): AuditEntry {
+  const id = drawId('aud', { newId });
+  return { id, createdAt: now(), actor: context.get('actor').id, action, subject };
+}
+
+/** GET /v1/audit-entries. */
+export function auditLog(app: OpenAPIHono<AppEnv>): void {
+  operation(
+    app,
+    {
+      method: 'get',
+      path: '/v1/audit-entries',
+      operationId: 'listAuditEntries',
+      tags: ['keys'],
+      scope: 'admin',
+      summary: 'List audit entries',
+      query: PageQuery,
+      responses: {
+        200: {
+          description: 'Newest first.',
+          content: jsonContent(listOf(Entry, 'AuditEntryList'), {
+            items: [
+              {
+                id: 'aud_0b1f6a2c9d3e4f5061728394a5b6c7d8',
+                createdAt: '2026-12-01T08:00:00.000Z',
+                actor: 'key_0b1f6a2c9d3e4f5061728394a5b6c7d8',
+                action: 'revokeKey',
+                subject: 'key_5b0f2c6e9d3a4187b2c4d6e8f0a1b3c5',
+              },
+            ],
+          }),
+        },
+      },
+    },
+    async (context) => {
+      const { page } = readPage(context, PageQuery);
+      const rows = await listAudit(storeOf(context), page);
+      return context.json(
+        toList(rows, page, ({ id, createdAt, actor, action, subject }) => ({
+          id,
+          createdAt: moment(createdAt),
+          actor,
+          action,
+          subject,
+        })),
+      );
+    },
+  );
+}

@@ -1,0 +1,196 @@
+import { type OpenAPIHono, z } from '@hono/zod-openapi';
+import type { Context } from 'hono';
+import { audit } from '../../store/audit.ts';
+import { addKey, keyById, listKeys, revokeKey, rotateKey, type StoredKey } from '../../store/keys.ts';
+import { readBody, readInput } from '../http/body.ts';
+import { fieldsOf } from '../http/fields.ts';
+import { Moment, moment } from '../http/moments.ts';
+import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
+import { RequestProblem } from '../http/problem.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
+import type { Service } from '../service.ts';
+import { SCOPES, storeOf } from './access.ts';
+import { auditEntry } from './audit.ts';
+import { drawKey } from './new-key.ts';
+
+const DAY = 24 * 3600 * 1000;
+
+const Key = z
+  .strictObject({
+    id: z.string(),
+    name: z.string(),
+    scopes: z.array(z.enum(SCOPES)),
+    createdAt: Moment,
+    expiresAt: Moment.optional(),
+    revokedAt: Moment.optional(),
+  })
+  .meta({ id: 'Key', description: 'An API key, without its secret.' });
+
+const NewKey = z
+  .strictObject({
+    ...Key.shape,
+    key: z.string().describe('The secret key. It is shown only once.'),
+  })
+  .meta({ id: 'NewKey' });
+
+const KeyRequest = z
+  .strictObject({
+    name: z.string().min(1).max(100).describe('A display name.'),
+    scopes: z
+      .array(z.enum(SCOPES))
+      .meta({ minItems: 1, maxItems: SCOPES.length })
+      .describe('Permissions. Every key can read, and `admin` includes all scopes.'),
+    expiresInDays: z.int().min(1).max(3650).optional().describe('Without it the key does not expire.'),
+  })
+  .meta({ id: 'KeyRequest' });
+
+const readRequest = fieldsOf(KeyRequest);
+
+const EXAMPLE: z.infer<typeof Key> = {
+  id: 'key_0b1f6a2c9d3e4f5061728394a5b6c7d8',
+  name: 'orchestrator',
+  scopes: ['read', 'plan'],
+  createdAt: '2026-12-01T08:00:00.000Z',
+};
+const EXAMPLE_SECRET = `rsk_${EXAMPLE.id.slice(4)}_${'5e'.repeat(32)}`;
+
+const keyParams = z.object({
+  id: z.string().openapi({ param: { name: 'id', in: 'path' }, example: EXAMPLE.id }),
+});
+
+/** Keys of the sender's tenant: GET, POST /v1/keys, POST /v1/keys/{id}/rotate, DELETE /v1/keys/{id}. */
+export function keys(app: OpenAPIHono<AppEnv>, service: Service): void {
+  const common = { tags: ['keys'], scope: 'admin' as const };
+  operation(
+    app,
+    {
+      ...common,
+      method: 'get',
+      path: '/v1/keys',
+      operationId: 'listKeys',
+      summary: 'List API keys',
+      query: PageQuery,
+      responses: {
+        200: {
+          description: 'Newest first.',
+          content: jsonContent(listOf(Key, 'KeyList'), { items: [EXAMPLE] }),
+        },
+      },
+    },
+    async (context) => {
+      const { page } = readPage(context, PageQuery);
+      return context.json(toList(await listKeys(storeOf(context), page), page, shown));
+    },
+  );
+
+  operation(
+    app,
+    {
+      ...common,
+      method: 'post',
+      path: '/v1/keys',
+      operationId: 'createKey',
+      summary: 'Create an API key',
+      request: {
+        body: {
+          required: true,
+          content: jsonContent(KeyRequest, { name: EXAMPLE.name, scopes: EXAMPLE.scopes }),
+        },
+      },
+      responses: {
+        201: { description: 'The key.', content: jsonContent(NewKey, { ...EXAMPLE, key: EXAMPLE_SECRET }) },
+      },
+      problems: BODY_PROBLEMS,
+    },
+    async (context) => {
+      const { name, scopes, expiresInDays } = readInput(await readBody(context.req.raw), readRequest);
+      const store = storeOf(context);
+      const createdAt = service.now();
+      const { id, key, hash } = await drawKey();
+      const row = {
+        id,
+        name,
+        secretHash: hash,
+        scopes: SCOPES.filter((scope) => scope === 'read' || scopes.includes(scope)).join(' '),
+        createdAt,
+        expiresAt: expiresInDays === undefined ? null : createdAt + expiresInDays * DAY,
+      };
+      await store.db.batch([addKey(store, row), audit(store, auditEntry(context, service, 'createKey', id))]);
+      return context.json({ ...shown({ ...row, revokedAt: null }), key }, 201);
+    },
+  );
+
+  operation(
+    app,
+    {
+      ...common,
+      method: 'post',
+      path: '/v1/keys/{id}/rotate',
+      operationId: 'rotateKey',
+      summary: 'Rotate an API key',
+      description: 'The previous secret stays valid for 24 hours.',
+      request: { params: keyParams },
+      responses: {
+        200: {
+          description: 'The key, with its new secret.',
+          content: jsonContent(NewKey, { ...EXAMPLE, key: EXAMPLE_SECRET }),
+        },
+      },
+      problems: ['not-found'],
+    },
+    async (context) => {
+      const store = storeOf(context);
+      const row = await named(context);
+      const { key, hash } = await drawKey(row.id);
+      await store.db.batch([
+        rotateKey(store, row.id, hash, service.now()),
+        audit(store, auditEntry(context, service, 'rotateKey', row.id)),
+      ]);
+      return context.json({ ...shown(row), key });
+    },
+  );
+
+  operation(
+    app,
+    {
+      ...common,
+      method: 'delete',
+      path: '/v1/keys/{id}',
+      operationId: 'revokeKey',
+      summary: 'Revoke an API key',
+      description: 'The key stops working immediately, but stays listed.',
+      request: { params: keyParams },
+      responses: { 204: { description: 'Revoked.' } },
+      problems: ['not-found'],
+    },
+    async (context) => {
+      const store = storeOf(context);
+      const { id } = await named(context);
+      await store.db.batch([
+        revokeKey(store, id, service.now()),
+        audit(store, auditEntry(context, service, 'revokeKey', id)),
+      ]);
+      return context.body(null, 204);
+    },
+  );
+}
+
+async function named(context: Context<AppEnv>): Promise<StoredKey> {
+  const id = context.req.param('id') ?? '';
+  const key = await keyById(storeOf(context), id);
+  if (!key || key.revokedAt !== null)
+    throw new RequestProblem('not-found', `There is no key ${id.slice(0, 100)}.`);
+  return key;
+}
+
+function shown(row: Omit<StoredKey, 'tenant' | 'secretHash' | 'formerSecrets'>) {
+  const { id, name, scopes, createdAt, expiresAt, revokedAt } = row;
+  return {
+    id,
+    name,
+    scopes: scopes.split(' '),
+    createdAt: moment(createdAt),
+    ...(expiresAt !== null && { expiresAt: moment(expiresAt) }),
+    ...(revokedAt !== null && { revokedAt: moment(revokedAt) }),
+  };
+}

@@ -1,0 +1,47 @@
+import { type OpenAPIHono, z } from '@hono/zod-openapi';
+import { Moment, moment } from '../http/moments.ts';
+import { type AppEnv, jsonContent, operation } from '../openapi/operation.ts';
+import { SCOPES } from './access.ts';
+
+const Me = z
+  .strictObject({
+    key: z.string().describe('ID of the API key, or `local` if authentication is off.'),
+    tenant: z.string(),
+    scopes: z.array(z.enum(SCOPES)),
+    expiresAt: Moment.optional(),
+  })
+  .meta({ id: 'Me', description: 'The tenant and scopes of an API key.' });
+
+/** GET /v1/me. */
+export function me(app: OpenAPIHono<AppEnv>): void {
+  operation(
+    app,
+    {
+      method: 'get',
+      path: '/v1/me',
+      operationId: 'getMe',
+      tags: ['keys'],
+      scope: 'read',
+      summary: 'Get the current API key',
+      responses: {
+        200: {
+          description: 'The key of the request.',
+          content: jsonContent(Me, {
+            key: 'key_0b1f6a2c9d3e4f5061728394a5b6c7d8',
+            tenant: 'acme',
+            scopes: ['read', 'plan'],
+          }),
+        },
+      },
+    },
+    (context) => {
+      const { id, tenant, scopes, expiresAt } = context.get('actor');
+      return context.json({
+        key: id,
+        tenant,
+        scopes,
+        ...(expiresAt !== null && { expiresAt: moment(expiresAt) }),
+      });
+    },
+  );
+}

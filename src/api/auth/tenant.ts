@@ -1,0 +1,36 @@
+import { type OpenAPIHono, z } from '@hono/zod-openapi';
+import { eraseTenant } from '../../store/erase-tenant.ts';
+import { RequestProblem } from '../http/problem.ts';
+import { type AppEnv, operation } from '../openapi/operation.ts';
+import { storeOf } from './access.ts';
+
+/** DELETE /v1/tenants/{tenant}. */
+export function tenant(app: OpenAPIHono<AppEnv>): void {
+  operation(
+    app,
+    {
+      method: 'delete',
+      path: '/v1/tenants/{tenant}',
+      operationId: 'eraseTenant',
+      tags: ['keys'],
+      scope: 'admin',
+      summary: 'Delete a tenant',
+      description:
+        "Permanently deletes all data and keys of the caller's tenant. The name in the URL confirms the request and must match `GET /v1/me`.",
+      request: {
+        params: z.object({
+          tenant: z.string().openapi({ param: { name: 'tenant', in: 'path' }, example: 'acme' }),
+        }),
+      },
+      responses: { 204: { description: 'Deleted.' } },
+      problems: ['not-found'],
+    },
+    async (context) => {
+      const store = storeOf(context);
+      if (context.req.param('tenant') !== store.tenant)
+        throw new RequestProblem('not-found', 'The API key belongs to a different tenant.');
+      await eraseTenant(store);
+      return context.body(null, 204);
+    },
+  );
+}

@@ -1,0 +1,181 @@
+import { place } from '../../model/input/error-list.ts';
+import type { InputErrors } from '../../model/input-error.ts';
+import { parseJson } from '../../model/json-text.ts';
+import { RequestProblem } from './problem.ts';
+
+/** Bytes that a request body may have: 8 MiB. */
+export const MAX_BODY_BYTES = 8 * 1024 * 1024;
+
+const SIZE_ADVICE = 'Remove whitespace, give replicas as counts per node, or run "restow plan" locally.';
+
+/**
+ * The bytes of a JSON request body.
+ * @throws RequestProblem `unsupported-media-type`, or as `readBytes` does
+ */
+export function readBody(request: Request): Promise<Uint8Array<ArrayBuffer>> {
+  requireJson(request.headers);
+  return readBytes(request);
+}
+
+/** The same where a request may have no body: it then says as much as `{}`. */
+export async function readOptionalBody(request: Request): Promise<Uint8Array> {
+  const body = await readBytes(request);
+  if (body.byteLength === 0) return new TextEncoder().encode('{}');
+  requireJson(request.headers);
+  return body;
+}
+
+/**
+ * JSON that others define: numbers may be longer than we would take them, and keys may come twice.
+ * @param what the body is, in words
+ * @throws RequestProblem `malformed-json`
+ */
+export function parseForeign(body: Uint8Array, what: string): unknown {
+  try {
+    return JSON.parse(new TextDecoder('utf-8', { fatal: true, ignoreBOM: false }).decode(body));
+  } catch {
+    throw new RequestProblem('malformed-json', `The ${what} is not JSON in UTF-8.`);
+  }
+}
+
+/**
+ * The bytes of a request body, inflated where it is sent as gzip.
+ * @throws RequestProblem `unsupported-media-type` for another coding, `malformed-json` for what is no gzip, or `body-too-large` as soon
+ * as more bytes are announced or have arrived than allowed. Chunked and deflated bodies announce nothing, so both are looked at.
+ */
+export async function readBytes(
+  request: Request,
+  limit = MAX_BODY_BYTES,
+  advice = SIZE_ADVICE,
+): Promise<Uint8Array<ArrayBuffer>> {
+  const pieces = await Array.fromAsync(streamBytes(request, limit, advice));
+  return joined(
+    pieces,
+    pieces.reduce((sum, piece) => sum + piece.byteLength, 0),
+  );
+}
+
+/**
+ * Like `readBytes`, one chunk at a time.
+ * @param advice tells the client what to do about a body over the limit
+ */
+export async function* streamBytes(
+  { headers, body }: Request,
+  limit: number,
+  advice: string,
+): AsyncGenerator<Uint8Array> {
+  const coding = (headers.get('Content-Encoding') ?? 'identity').toLowerCase();
+  if (coding !== 'identity' && coding !== 'gzip')
+    throw unsupported('Content-Encoding must be gzip or identity.');
+  if (Number(headers.get('Content-Length')) > limit) throw tooLarge(limit, advice);
+  if (body === null) return;
+  const stream = coding === 'gzip' ? body.pipeThrough(new DecompressionStream('gzip')) : body;
+  let length = 0;
+  try {
+    for await (const piece of stream.values({ preventCancel: true })) {
+      length += piece.byteLength;
+      if (length > limit) throw tooLarge(limit, advice);
+      yield piece;
+    }
+  } catch (error) {
+    throw coding === 'gzip' && !(error instanceof RequestProblem) ? notJson('The body is not gzip.') : error;
+  } finally {
+    // Not awaited: canceling a cloned body settles only when the original is canceled, too.
+    stream.cancel().catch(() => undefined);
+  }
+}
+
+export function requireJson(headers: Headers): void {
+  const [type = '', ...parameters] = (headers.get('Content-Type') ?? '').toLowerCase().split(';');
+  if (type.trim() !== 'application/json') {
+    const found = type.trim() === '' ? 'It has none.' : `It is ${type.trim().slice(0, 100)}.`;
+    throw unsupported(`The Content-Type of the request must be application/json. ${found}`);
+  }
+  for (const parameter of parameters) {
+    const [name = '', value = ''] = parameter.trim().split('=');
+    if (name === 'charset' && value.replaceAll('"', '') !== 'utf-8') {
+      throw unsupported('The request body must be UTF-8.');
+    }
+  }
+}
+
+/** RFC 9110 §15.5.16: the answer says which types and codings would do. */
+function unsupported(detail: string): RequestProblem {
+  return new RequestProblem('unsupported-media-type', detail, {
+    headers: { Accept: 'application/json', 'Accept-Encoding': 'gzip, identity' },
+  });
+}
+
+function tooLarge(limit: number, advice: string): RequestProblem {
+  return new RequestProblem('body-too-large', `The request body has more than ${limit} bytes. ${advice}`);
+}
+
+function joined(pieces: Uint8Array[], length: number): Uint8Array<ArrayBuffer> {
+  const all = new Uint8Array(length);
+  let end = 0;
+  for (const piece of pieces) {
+    all.set(piece, end);
+    end += piece.byteLength;
+  }
+  return all;
+}
+
+/**
+ * What a body says, by a reader of the model.
+ * @throws RequestProblem `malformed-json` or `invalid-input` with all that is wrong
+ */
+export function readInput<Input extends object>(
+  body: Uint8Array,
+  read: (value: unknown) => Input | InputErrors,
+): Input {
+  return validate(parseBody(decodeUtf8()(body)), read);
+}
+
+/** @throws RequestProblem `malformed-json` */
+export function parseBody(text: string): unknown {
+  const parsed = parseJson(text);
+  if ('errors' in parsed) throw new RequestProblem('malformed-json', summary(parsed), { input: parsed });
+  return parsed.value;
+}
+
+/** @throws RequestProblem `invalid-input` */
+export function validate<Input extends object>(
+  value: unknown,
+  read: (value: unknown) => Input | InputErrors,
+): Input {
+  const input = read(value);
+  if ('errors' in input) throw new RequestProblem('invalid-input', summary(input), { input });
+  return input;
+}
+
+/** A decoder for one body, whole or in chunks. It skips a byte order mark, as RFC 8259 allows. */
+export function decodeUtf8(): (bytes: Uint8Array, hasMore?: boolean) => string {
+  const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: false });
+  return (bytes, stream = false) => {
+    try {
+      return decoder.decode(bytes, { stream });
+    } catch {
+      throw notJson('The body is not UTF-8.');
+    }
+  };
+}
+
+export function notJson(message: string): RequestProblem {
+  const input = { errors: [{ pointer: '', code: 'json-syntax' as const, message }], total: 1 };
+  return new RequestProblem('malformed-json', summary(input), { input });
+}
+
+function summary({ errors, total }: InputErrors): string {
+  const [first] = errors;
+  const fault = first.pointer === '' ? first.message : `${first.pointer}: ${withoutPlace(first)}`;
+  return total === 1 ? fault : `${total} errors in the request body; the first: ${fault}`;
+}
+
+/** Most messages begin with their place, for people who see no pointer. It may be that within a part of the body. */
+function withoutPlace({ pointer, message }: InputErrors['errors'][0]): string {
+  const steps = pointer
+    .split('/')
+    .map((step) => (/^\d+$/.test(step) ? Number(step) : step.replaceAll('~1', '/').replaceAll('~0', '~')));
+  const places = steps.map((_, index) => place(steps.slice(index + 1)));
+  return message.slice(places.find((words) => message.startsWith(words))?.length);
+}

@@ -1,0 +1,35 @@
+import type { MiddlewareHandler } from 'hono';
+import { cors as honoCors } from 'hono/cors';
+import type { AppEnv } from '../openapi/operation.ts';
+
+/** Lets pages of these origins read the API from a browser. Without any it says nothing of origins, so none may. */
+export function cors(origins: readonly string[]): MiddlewareHandler<AppEnv> {
+  if (origins.length === 0) return (_context, next) => next();
+  return honoCors({
+    origin: [...origins],
+    allowMethods: ['GET', 'POST', 'PUT', 'PATCH', 'DELETE'],
+    allowHeaders: [
+      'Authorization',
+      'Content-Encoding',
+      'Content-Type',
+      'Idempotency-Key',
+      'If-Match',
+      'If-None-Match',
+      'Last-Event-ID',
+      'Prefer',
+    ],
+    exposeHeaders: [
+      'ETag',
+      'Idempotent-Replayed',
+      'Location',
+      'Preference-Applied',
+      'RateLimit',
+      'RateLimit-Policy',
+      'Restow-Cache',
+      'Restow-Extender',
+      'Restow-Request-Id',
+      'Retry-After',
+    ],
+    maxAge: 86_400,
+  });
+}

@@ -1,0 +1,68 @@
+import type { OpenAPIHono } from '@hono/zod-openapi';
+import type { Context } from 'hono';
+import { databaseFault } from '../../store/fault.ts';
+import type { AppEnv } from '../openapi/operation.ts';
+import type { Service } from '../service.ts';
+import { faultOf } from './observe.ts';
+import { problemBody, problemKind, problemResponse, RequestProblem } from './problem.ts';
+
+/**
+ * Answers what no operation answers: other methods of a known address, unknown addresses, errors. To be called when
+ * all operations are in place.
+ */
+export function answerTheRest(app: OpenAPIHono<AppEnv>, { log }: Pick<Service, 'log'>): void {
+  for (const [path, allow] of allowedMethods(app)) {
+    app.all(path, (context) => {
+      if (context.req.method === 'OPTIONS')
+        return new Response(null, { status: 204, headers: { Allow: allow } });
+      const detail = `${context.req.method} is not allowed on ${context.req.path.slice(0, 200)}.`;
+      return problemResponse(problemBody('method-not-allowed', detail), { Allow: allow });
+    });
+  }
+  app.notFound((context) =>
+    problemResponse(problemBody('not-found', `No route matches ${context.req.path.slice(0, 200)}.`)),
+  );
+  app.onError((error, context) => {
+    if (error instanceof RequestProblem) {
+      if (error.cause) log({ level: 'error', request: context.get('requestId'), ...faultOf(error.cause) });
+      const body = problemBody(error.code, error.detail, error.input);
+      return problemResponse(body, { ...(body.status === 503 && COME_AGAIN), ...error.headers });
+    }
+    if (databaseFault(error) !== null) return databaseUnavailable(error, context, log);
+    return internalError(error, context, log);
+  });
+}
+
+/** Of every 503 that does not say when itself. */
+const COME_AGAIN = { 'Retry-After': '5' };
+
+/** Whatever an operation could not do without its rows can be tried again. */
+function databaseUnavailable(error: Error, context: Context<AppEnv>, log: Service['log']): Response {
+  log({ level: 'error', request: context.get('requestId'), ...faultOf(error) });
+  const { example } = problemKind('database-unavailable');
+  return problemResponse(problemBody('database-unavailable', example), COME_AGAIN);
+}
+
+/** What the service must not show, its log does. */
+function internalError(error: Error, context: Context<AppEnv>, log: Service['log']): Response {
+  const request = context.get('requestId');
+  log({ level: 'error', request, ...faultOf(error) });
+  const body = problemBody(
+    'internal-error',
+    'An internal error occurred. Include the instance value when you report it.',
+  );
+  return problemResponse({ ...body, instance: `urn:uuid:${request}` });
+}
+
+/** For each address the value of its `Allow` header. Hono answers HEAD wherever there is a GET. */
+function allowedMethods(app: OpenAPIHono<AppEnv>): Map<string, string> {
+  const methods = new Map<string, Set<string>>();
+  for (const { path, method } of app.routes) {
+    if (method === 'ALL') continue;
+    const known = methods.get(path) ?? new Set();
+    known.add(method);
+    if (method === 'GET') known.add('HEAD');
+    methods.set(path, known);
+  }
+  return new Map([...methods].map(([path, known]) => [path, [...known, 'OPTIONS'].join(', ')]));
+}

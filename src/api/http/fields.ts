@@ -1,0 +1,19 @@
+import type { z } from '@hono/zod-openapi';
+import { AMOUNT_RULES } from '../../model/input/amount-rules.ts';
+import { inDocumentOrder } from '../../model/input/document-order.ts';
+import { ErrorList } from '../../model/input/error-list.ts';
+import { hasErrors } from '../../model/input/snapshot-errors.ts';
+import { structureOf } from '../../model/input/structure.ts';
+import type { InputErrors } from '../../model/input-error.ts';
+
+/** Reads bodies that a schema says all about, for `readInput`: the fields, or all that is wrong with them. */
+export function fieldsOf<Schema extends z.ZodObject | z.ZodDiscriminatedUnion>(
+  schema: Schema,
+): (value: unknown) => z.infer<Schema> | InputErrors {
+  const check = structureOf(schema, AMOUNT_RULES);
+  return (value) => {
+    const errors = new ErrorList();
+    check(value, [], errors);
+    return hasErrors([errors]) ? inDocumentOrder(value, '', [errors]) : (value as z.infer<Schema>);
+  };
+}

@@ -1,0 +1,108 @@
+import { z } from '@hono/zod-openapi';
+import type { Context, MiddlewareHandler } from 'hono';
+import { sha256 } from '../../model/canonical.ts';
+import { abandon, type Claim, claim, release, settle } from '../../store/idempotency.ts';
+import { storeOf } from '../auth/access.ts';
+import type { AppEnv, Once } from '../context.ts';
+import type { Service } from '../service.ts';
+import { readBytes } from './body.ts';
+import { problemKind, RequestProblem } from './problem.ts';
+
+/**
+ * `Idempotency-Key`: a request that is sent again, because its answer was lost, makes nothing twice. Kept is where the answer's
+ * resource is, not the answer: who sends the key again gets the resource as it is then.
+ */
+
+/** Milliseconds after which a request that was not answered is taken to be dead. */
+const LEASE = 60_000;
+
+export const IdempotencyHeader = z.object({
+  'Idempotency-Key': z
+    .string()
+    .min(1)
+    .max(255)
+    .optional()
+    .openapi({
+      param: { name: 'Idempotency-Key', in: 'header' },
+      description:
+        'A unique value per request. Repeating the request with the same key, URL and body within a day returns the original resource.',
+    }),
+});
+
+export const IDEMPOTENCY_PROBLEMS = ['idempotency-key-in-use', 'idempotency-key-reused', 'conflict'] as const;
+
+export type { Once };
+
+export function idempotency(service: Service): MiddlewareHandler<AppEnv> {
+  return async (context, next) => {
+    context.set('once', (made, answer) => {
+      const key = context.req.header('Idempotency-Key');
+      return key === undefined ? answer() : once(context, service, key, made, answer);
+    });
+    await next();
+  };
+}
+
+async function once(
+  context: Context<AppEnv>,
+  { now, newId }: Service,
+  key: string,
+  { operation, at, read }: Parameters<Once>[0],
+  answer: Parameters<Once>[1],
+): Promise<Response> {
+  if (key === '' || key.length > 255)
+    throw new RequestProblem('invalid-parameter', 'Idempotency-Key: 1 to 255 characters');
+  const store = storeOf(context);
+  const wanted: Claim = {
+    operation,
+    keyDigest: await sha256(key),
+    bodyDigest: await sha256(await readBytes(context.req.raw.clone())),
+    resource: newId().replaceAll('-', ''),
+    holder: context.get('requestId'),
+    leaseUntil: now() + LEASE,
+    status: null,
+    createdAt: now(),
+  };
+  const found = await claim(store, wanted, now());
+  const path = at(found.resource);
+  if (found.bodyDigest !== wanted.bodyDigest)
+    throw new RequestProblem(
+      'idempotency-key-reused',
+      'This Idempotency-Key was already used with a different body.',
+    );
+  if (found.status !== null) return again(await read(path), found.status, path);
+  if (found.holder !== wanted.holder)
+    throw new RequestProblem(
+      'idempotency-key-in-use',
+      'The first request with this Idempotency-Key is still in progress.',
+      { headers: { 'Retry-After': '2' } },
+    );
+  // Taken over from a request that died: it may have made the resource before that.
+  const left = found.resource === wanted.resource ? undefined : await read(path);
+  if (left?.ok) {
+    await settle(store, found, left.status);
+    return again(left, left.status, path);
+  }
+  context.set('madeId', found.resource);
+  const response = await answer().catch(async (error) => {
+    const isRefused = error instanceof RequestProblem && problemKind(error.code).status < 500;
+    await (isRefused ? release(store, found) : abandon(store, found));
+    throw error;
+  });
+  // Where this fails, the next try finds what was made.
+  await (response.ok ? settle(store, found, response.status) : release(store, found));
+  return response;
+}
+
+/** @throws RequestProblem `conflict` when what was made is no more: to make it anew is not what was asked for. */
+function again(resource: Response, status: number, path: string): Response {
+  if (resource.status === 404)
+    throw new RequestProblem(
+      'conflict',
+      'The resource created with this Idempotency-Key was deleted. Use a new key.',
+    );
+  const headers = new Headers(resource.headers);
+  headers.set('Idempotent-Replayed', 'true');
+  headers.set('Location', path);
+  return new Response(resource.body, { status: resource.ok ? status : resource.status, headers });
+}

@@ -1,0 +1,61 @@
+import { z } from '@hono/zod-openapi';
+import type { Context } from 'hono';
+import type { Page, Position } from '../../store/page.ts';
+import { type AppEnv, readQuery } from '../openapi/operation.ts';
+
+/** Lists come in parts, newest first: `?limit=50`, then `&cursor=` with the `next` of the part before. */
+
+const DEFAULT_LIMIT = 50;
+/** Where a row stands: its time and its id. */
+const CURSOR = /^(\d{1,16})\.(\w{1,100})$/;
+
+/** Query parameters of every list; one with filters extends it. */
+export const PageQuery = z.strictObject({
+  limit: z
+    .string()
+    .regex(/^([1-9]\d?|100)$/, 'not a whole number from 1 to 100')
+    .optional()
+    .openapi({ param: { name: 'limit', in: 'query' }, description: 'Page size, from 1 to 100. Default 50.' }),
+  cursor: z
+    .string()
+    .regex(CURSOR, 'not the `next` of a list')
+    .optional()
+    .openapi({
+      param: { name: 'cursor', in: 'query' },
+      description: 'The `next` value of the previous page.',
+    }),
+});
+
+/** The schema of a part of a list. */
+export function listOf<Item extends z.ZodType>(item: Item, name: string) {
+  const next = z.string().optional().describe('Cursor of the next page. Omitted on the last page.');
+  return z.strictObject({ items: z.array(item), next }).meta({ id: name });
+}
+
+/** The part that a request asks for. One row more is read, to know whether there is another part. */
+export function readPage<Schema extends typeof PageQuery>(
+  context: Context<AppEnv>,
+  schema: Schema,
+): { page: Page; query: z.infer<Schema> } {
+  const query = readQuery(context, schema);
+  const { limit, cursor } = query as z.infer<typeof PageQuery>;
+  const after = cursor === undefined ? undefined : decode(cursor);
+  return { page: { limit: Number(limit ?? DEFAULT_LIMIT) + 1, after }, query };
+}
+
+/** The answer of a list, from rows that were read for the page. */
+export function toList<Row extends Position, Item>(
+  rows: readonly Row[],
+  { limit }: Page,
+  show: (row: Row) => Item,
+): { items: Item[]; next?: string } {
+  const shown = rows.slice(0, limit - 1);
+  const last = shown.at(-1);
+  const items = shown.map(show);
+  return rows.length < limit || !last ? { items } : { items, next: `${last.createdAt}.${last.id}` };
+}
+
+function decode(cursor: string): Position {
+  const [, createdAt, id = ''] = CURSOR.exec(cursor) ?? [];
+  return { createdAt: Number(createdAt), id };
+}

@@ -1,0 +1,266 @@
+import { z } from '@hono/zod-openapi';
+import { InputError, type InputErrors } from '../../model/input-error.ts';
+
+/**
+ * Errors as RFC 9457 problem details. A problem's `type` never changes its meaning and leads to its
+ * description on /docs/problems.
+ */
+
+export const PROBLEM_CODES = [
+  'malformed-json',
+  'unknown-parameter',
+  'invalid-parameter',
+  'unauthorized',
+  'forbidden',
+  'untrusted-delivery',
+  'not-found',
+  'method-not-allowed',
+  'body-too-large',
+  'unsupported-media-type',
+  'invalid-input',
+  'idempotency-key-in-use',
+  'idempotency-key-reused',
+  'conflict',
+  'precondition-failed',
+  'rate-limited',
+  'internal-error',
+  'database-unavailable',
+  'delivery-postponed',
+] as const;
+export type ProblemCode = (typeof PROBLEM_CODES)[number];
+
+/** What every problem of a kind has in common; `about` is for people. */
+interface ProblemKind {
+  status: 400 | 401 | 403 | 404 | 405 | 409 | 412 | 413 | 415 | 422 | 429 | 500 | 503;
+  title: string;
+  about: string;
+  /** A `detail` as it may read, for the API's description. */
+  example: string;
+}
+
+export function problemKind(code: ProblemCode): ProblemKind {
+  switch (code) {
+    case 'malformed-json':
+      return {
+        status: 400,
+        title: 'Malformed JSON',
+        about:
+          'The body has a syntax error, invalid UTF-8, a duplicate key, an inexact number or too much nesting. `errors` gives the position.',
+        example: 'line 2, column 16: expected a value, found "]"',
+      };
+    case 'unknown-parameter':
+      return {
+        status: 400,
+        title: 'Unknown query parameter',
+        about: 'The operation does not accept this query parameter. Plan options belong in the body.',
+        example: 'This operation takes no query parameters, but there is "strategy".',
+      };
+    case 'invalid-parameter':
+      return {
+        status: 400,
+        title: 'Invalid parameter',
+        about: 'A parameter has an invalid value.',
+        example: 'limit: "0" is not a whole number from 1 to 100',
+      };
+    case 'unauthorized':
+      return {
+        status: 401,
+        title: 'Authentication required',
+        about:
+          'Send an API key as `Authorization: Bearer rsk_…`. Missing, unknown, expired and revoked keys get the same response.',
+        example:
+          'The API key is missing, unknown, expired or revoked. Send it as Authorization: Bearer rsk_…',
+      };
+    case 'forbidden':
+      return {
+        status: 403,
+        title: 'Permission denied',
+        about:
+          'The key lacks the required scope. `GET /v1/me` lists its scopes. In local mode, requests from other hosts and sites are denied.',
+        example: 'This operation requires the scope plan.',
+      };
+    case 'untrusted-delivery':
+      return {
+        status: 401,
+        title: 'Webhook authentication failed',
+        about:
+          'The secret of the webhook endpoint is missing or wrong, or the signature or token of the source is. `detail` says which.',
+        example: 'The delivery was rejected: the secret is missing or wrong.',
+      };
+    case 'not-found':
+      return {
+        status: 404,
+        title: 'Not found',
+        about: 'The resource does not exist.',
+        example: 'There is no plan pln_0.',
+      };
+    case 'method-not-allowed':
+      return {
+        status: 405,
+        title: 'Method not allowed',
+        about: 'The `Allow` header lists the methods that this URL supports.',
+        example: 'DELETE is not allowed on /v1/plans.',
+      };
+    case 'body-too-large':
+      return {
+        status: 413,
+        title: 'The request body is too large',
+        about:
+          'The request exceeds a size limit: 8 MiB after decompression for most operations. `detail` gives the limit and an alternative.',
+        example: 'The request body has more than 8388608 bytes.',
+      };
+    case 'unsupported-media-type':
+      return {
+        status: 415,
+        title: 'Unsupported media type',
+        about:
+          'Bodies are sent as `Content-Type: application/json`, in UTF-8, as they are or with `Content-Encoding: gzip`.',
+        example: 'The Content-Type of the request must be application/json. It is text/plain.',
+      };
+    case 'invalid-input':
+      return {
+        status: 422,
+        title: 'The request body is not valid',
+        about:
+          'The body failed validation. `errors` lists the first 100 errors, each with a JSON pointer and a stable code. `total` counts all errors.',
+        example: '2 errors in the request body; the first: /snapshot/nodes/0: "name" is missing',
+      };
+    case 'idempotency-key-in-use':
+      return {
+        status: 409,
+        title: 'Idempotency key in use',
+        about: 'The original request is still running. Retry after `Retry-After` seconds.',
+        example: 'The first request with this Idempotency-Key is still in progress.',
+      };
+    case 'idempotency-key-reused':
+      return {
+        status: 422,
+        title: 'Idempotency key reused',
+        about:
+          'A request with this `Idempotency-Key` and another body was sent before. A new request needs a new key.',
+        example: 'This Idempotency-Key was already used with a different body.',
+      };
+    case 'conflict':
+      return {
+        status: 409,
+        title: 'State conflict',
+        about: 'The current state of the resource does not allow this request.',
+        example: 'The plan dpl_0 is rejected: only a proposed or lapsed one can be approved.',
+      };
+    case 'precondition-failed':
+      return {
+        status: 412,
+        title: 'Precondition failed',
+        about: 'The `If-Match` or `If-None-Match` condition is false. Fetch the resource again.',
+        example: 'If-Match does not match the latest snapshot.',
+      };
+    case 'rate-limited':
+      return {
+        status: 429,
+        title: 'Too many requests',
+        about:
+          'The key exceeded its rate limit. Retry after `Retry-After` seconds. The `RateLimit` header shows the remaining quota.',
+        example: 'The key key_0 has exceeded its rate limit.',
+      };
+    case 'internal-error':
+      return {
+        status: 500,
+        title: 'Internal error',
+        about: 'A fault of the service. `instance` identifies the request in its logs.',
+        example: 'An internal error occurred. Include the instance value when you report it.',
+      };
+    case 'database-unavailable':
+      return {
+        status: 503,
+        title: 'The database is unavailable',
+        about: 'A database call failed. Writes are atomic. Retry after `Retry-After` seconds.',
+        example: 'The database is temporarily unavailable.',
+      };
+    case 'delivery-postponed':
+      return {
+        status: 503,
+        title: 'Delivery postponed',
+        about:
+          'There are too many deliveries, or the sender cannot be verified at the moment. Nothing was stored. Retry after `Retry-After` seconds.',
+        example: 'This endpoint has had too many deliveries.',
+      };
+  }
+}
+
+export const PROBLEM_MEDIA_TYPE = 'application/problem+json';
+
+export function problemType(code: ProblemCode): string {
+  return `/docs/problems#${code}`;
+}
+
+export const Problem = z
+  .strictObject({
+    type: z
+      .enum(PROBLEM_CODES.map(problemType))
+      .describe('Stable name of the kind of problem: a relative URI.'),
+    title: z.string().describe('A short summary of the problem type.'),
+    status: z.int().describe('The HTTP status.'),
+    detail: z.string().describe('What is wrong with this request.'),
+    instance: z.string().optional().describe('The request ID as a URN. Include it in bug reports.'),
+    errors: z.array(InputError).optional().describe('The first 100 input errors, in document order.'),
+    total: z.int().optional().describe('Total number of input errors.'),
+  })
+  .meta({ id: 'Problem', description: 'An error (RFC 9457 problem details).' });
+export type Problem = z.infer<typeof Problem>;
+
+/** A request that ends in a problem. Thrown by whoever finds out, answered by `app.onError`. */
+export class RequestProblem extends Error {
+  readonly code: ProblemCode;
+  readonly detail: string;
+  readonly input: InputErrors | undefined;
+  readonly headers: Record<string, string>;
+
+  constructor(
+    code: ProblemCode,
+    detail: string,
+    more: { input?: InputErrors; headers?: Record<string, string>; cause?: unknown } = {},
+  ) {
+    super(`${code}: ${detail}`, { cause: more.cause });
+    this.name = 'RequestProblem';
+    this.code = code;
+    this.detail = detail;
+    this.input = more.input;
+    this.headers = more.headers ?? {};
+  }
+}
+
+/** The body of a problem. Errors of the input are listed when there are any. */
+export function problemBody(code: ProblemCode, detail: string, input?: InputErrors): Problem {
+  const { status, title } = problemKind(code);
+  const problem = { type: problemType(code), title, status, detail };
+  return input ? { ...problem, errors: input.errors, total: input.total } : problem;
+}
+
+/** A problem as it may look, for the API's description. */
+export function problemExample(code: ProblemCode): Problem {
+  const body = problemBody(code, problemKind(code).example);
+  if (code === 'internal-error')
+    return { ...body, instance: 'urn:uuid:6f1c2b1e-8a53-4f7e-9c39-2d3a1b0c4d5e' };
+  const fault =
+    code === 'malformed-json'
+      ? EXAMPLE_FAULTS.syntax
+      : code === 'invalid-input'
+        ? EXAMPLE_FAULTS.input
+        : null;
+  return fault ? { ...body, errors: fault, total: fault.length } : body;
+}
+
+const EXAMPLE_FAULTS = {
+  syntax: [{ pointer: '', code: 'json-syntax', message: 'line 2, column 16: expected a value, found "]"' }],
+  input: [
+    { pointer: '/snapshot/nodes/0', code: 'required', message: 'nodes[0]: "name" is missing' },
+    { pointer: '/options/maxSlots', code: 'range', message: 'maxSlots: -1 is less than 0' },
+  ],
+} satisfies Record<string, InputError[]>;
+
+export function problemResponse(body: Problem, headers: Record<string, string> = {}): Response {
+  return new Response(JSON.stringify(body), {
+    status: body.status,
+    headers: { 'Content-Type': PROBLEM_MEDIA_TYPE, 'Cache-Control': 'no-store', ...headers },
+  });
+}

@@ -1,0 +1,34 @@
+import { z } from '@hono/zod-openapi';
+import type { Context } from 'hono';
+import { jobById, jobText, type StoredJob } from '../../store/jobs.ts';
+import { storeOf } from '../auth/access.ts';
+import { RequestProblem } from '../http/problem.ts';
+import type { AppEnv } from '../openapi/operation.ts';
+import { EXAMPLE_JOB_ID, metadataOf } from './format.ts';
+
+export const jobParams = z.object({
+  id: z.string().openapi({ param: { name: 'id', in: 'path' }, example: EXAMPLE_JOB_ID }),
+});
+
+/** The plan is sent as it is stored, unparsed. */
+export async function jobAnswer(context: Context<AppEnv>, job: StoredJob): Promise<Response> {
+  const plan = await jobText(storeOf(context), job.id, 'plan');
+  const metadata = JSON.stringify(metadataOf(job));
+  return context.body(plan === null ? metadata : `${metadata.slice(0, -1)},"plan":${plan}}`, 200, {
+    'Content-Type': 'application/json',
+  });
+}
+
+export function idOf(context: Context<AppEnv>): string {
+  return context.req.param('id') ?? '';
+}
+
+export async function findJob(context: Context<AppEnv>): Promise<StoredJob> {
+  const job = await jobById(storeOf(context), idOf(context));
+  if (!job) throw notFound(context);
+  return job;
+}
+
+export function notFound(context: Context<AppEnv>): RequestProblem {
+  return new RequestProblem('not-found', `There is no job ${idOf(context).slice(0, 100)}.`);
+}

@@ -1,0 +1,153 @@
+import { type OpenAPIHono, z } from '@hono/zod-openapi';
+import type { Context } from 'hono';
+import { createJob } from '../../jobs/create-job.ts';
+import type { InputErrors } from '../../model/input-error.ts';
+import { Options } from '../../model/options.ts';
+import { type Question, readQuestion } from '../../model/read-question.ts';
+import { jobText } from '../../store/jobs.ts';
+import { storeOf } from '../auth/access.ts';
+import { readBody, readInput, readOptionalBody } from '../http/body.ts';
+import { fieldsOf } from '../http/fields.ts';
+import { faultOf } from '../http/observe.ts';
+import { PreferHeader, preferredWait, waitForEnd } from '../http/wait.ts';
+import { example } from '../openapi/examples.ts';
+import {
+  type AppEnv,
+  BODY_PROBLEMS,
+  jsonContent,
+  madeId,
+  operation,
+  textHeader,
+} from '../openapi/operation.ts';
+import { PlanRequest } from '../plans/plans.ts';
+import { requireCapacity } from '../plans/solving.ts';
+import type { Service } from '../service.ts';
+import { findJob, jobAnswer, jobParams, notFound } from './answer.ts';
+import { endedExample, Job, metadataOf, queuedExample } from './format.ts';
+
+export const OptionChanges = z.strictObject({ options: Options.optional() }).meta({
+  id: 'OptionChanges',
+  description: 'Options to override. Omitted options are unchanged.',
+});
+
+const accepted = {
+  200: {
+    description: 'With `Prefer: wait=…`: the job has ended.',
+    headers: {
+      Location: textHeader('The job.'),
+      'Preference-Applied': textHeader('The maximum wait that was applied, in seconds.'),
+    },
+    content: jsonContent(Job, { ...endedExample, plan: example.plan }),
+  },
+  202: {
+    description: 'The job was accepted and will survive restarts.',
+    headers: {
+      Location: textHeader('The job.'),
+      'Retry-After': textHeader('Seconds to wait before polling.'),
+      'Preference-Applied': textHeader('The maximum wait that was applied, in seconds.'),
+    },
+    content: jsonContent(Job, queuedExample),
+  },
+};
+const jobPath = (id: string) => `/v1/jobs/job_${id}`;
+
+/** POST /v1/jobs and /v1/jobs/{id}/retry. */
+export function jobs(app: OpenAPIHono<AppEnv>, service: Service): void {
+  operation(
+    app,
+    {
+      method: 'post',
+      path: '/v1/jobs',
+      operationId: 'createJob',
+      tags: ['jobs'],
+      scope: 'plan',
+      made: jobPath,
+      summary: 'Create a job',
+      description:
+        'Plans in the background. A first plan is available early and then improves. The final plan is identical to that of `POST /v1/plans`.',
+      request: {
+        headers: PreferHeader,
+        body: { required: true, content: jsonContent(PlanRequest, { snapshot: example.snapshot }) },
+      },
+      responses: accepted,
+      problems: BODY_PROBLEMS,
+    },
+    async (context) => {
+      const question = readInput(await readBody(context.req.raw), readQuestion);
+      return answerNew(context, service, question);
+    },
+  );
+
+  operation(
+    app,
+    {
+      method: 'post',
+      path: '/v1/jobs/{id}/retry',
+      operationId: 'retryJob',
+      tags: ['jobs'],
+      scope: 'plan',
+      made: jobPath,
+      summary: 'Retry a job',
+      description: 'Creates a new job with the same snapshot and optional changes to the options.',
+      request: {
+        params: jobParams,
+        headers: PreferHeader,
+        body: {
+          required: false,
+          content: jsonContent(OptionChanges, { options: { workLimit: 60_000_000 } }),
+        },
+      },
+      responses: accepted,
+      problems: [...BODY_PROBLEMS, 'not-found'],
+    },
+    async (context) => {
+      const { id, deployment } = await findJob(context);
+      const old: Question = JSON.parse((await jobText(storeOf(context), id, 'input')) ?? '{}');
+      const question = readInput(await readOptionalBody(context.req.raw), (body) => readRetry(body, old));
+      return answerNew(context, service, question, {
+        retryOf: id,
+        ...(deployment !== null && { deployment }),
+      });
+    },
+  );
+}
+
+/** Stores a new job and, when asked to, waits for its end. */
+async function answerNew(
+  context: Context<AppEnv>,
+  service: Service,
+  question: Question,
+  more: { deployment?: string; retryOf?: string } = {},
+): Promise<Response> {
+  requireCapacity(service, question.snapshot);
+  const wait = preferredWait(context.req.header('Prefer'));
+  const store = storeOf(context);
+  const made = madeId(context, service);
+  const id = `job_${made}`;
+  const { solverVersion } = service;
+  await store.db.batch(createJob(store, question, { id, createdAt: service.now(), solverVersion, ...more }));
+  await wakeJobs(context, service);
+  context.header('Location', jobPath(made));
+  if (wait !== undefined) context.header('Preference-Applied', `wait=${wait}`);
+  const job = await waitForEnd(store, id, wait ?? 0);
+  if (!job) throw notFound(context);
+  if (job.endedAt !== null) return jobAnswer(context, job);
+  context.header('Retry-After', '1');
+  return context.json(metadataOf(job), 202);
+}
+
+/** The job is stored: whether the dispatcher hears of it now or later is no matter of the request. */
+export async function wakeJobs(context: Context<AppEnv>, { wakeJobs, log }: Service): Promise<void> {
+  await wakeJobs().catch((error) =>
+    log({ level: 'warn', request: context.get('requestId'), ...faultOf(error) }),
+  );
+}
+
+export const readChanges = fieldsOf(OptionChanges);
+
+function readRetry(body: unknown, { snapshot, options }: Question): Question | InputErrors {
+  const changes = readChanges(body);
+  return 'errors' in changes
+    ? changes
+    : readQuestion({ snapshot, options: { ...options, ...changes.options } });
+}

@@ -1,0 +1,124 @@
+import { type OpenAPIHono, z } from '@hono/zod-openapi';
+import type { Context } from 'hono';
+import { jobText, listJobs, type StoredJob } from '../../store/jobs.ts';
+import { storeOf } from '../auth/access.ts';
+import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
+import { example } from '../openapi/examples.ts';
+import { type AppEnv, jsonContent, operation } from '../openapi/operation.ts';
+import { PlanRequest } from '../plans/plans.ts';
+import type { Service } from '../service.ts';
+import { findJob, idOf, jobAnswer, jobParams, notFound } from './answer.ts';
+import { endedExample, Job, JobMetadata, JobState, metadataOf } from './format.ts';
+import { wakeJobs } from './jobs.ts';
+
+const JobQuery = PageQuery.extend({
+  state: JobState.optional().openapi({ param: { name: 'state', in: 'query' } }),
+  deployment: z
+    .string()
+    .max(253)
+    .optional()
+    .openapi({ param: { name: 'deployment', in: 'query' }, description: 'Name of a deployment.' }),
+});
+
+/** GET /v1/jobs, and a job with its plan, without it, and its question. */
+export function jobReads(app: OpenAPIHono<AppEnv>, service: Service): void {
+  const common = { method: 'get' as const, tags: ['jobs'], scope: 'read' as const };
+  operation(
+    app,
+    {
+      ...common,
+      path: '/v1/jobs',
+      operationId: 'listJobs',
+      summary: 'List jobs',
+      query: JobQuery,
+      responses: {
+        200: {
+          description: 'Newest first, without their plans.',
+          content: jsonContent(listOf(JobMetadata, 'JobList'), { items: [endedExample] }),
+        },
+      },
+    },
+    async (context) => {
+      const { page, query } = readPage(context, JobQuery);
+      return context.json(toList(await listJobs(storeOf(context), page, query), page, metadataOf));
+    },
+  );
+
+  operation(
+    app,
+    {
+      ...common,
+      path: '/v1/jobs/{id}',
+      operationId: 'getJob',
+      summary: 'Get a job',
+      request: { params: jobParams },
+      responses: {
+        200: {
+          description: 'The job.',
+          content: jsonContent(Job, { ...endedExample, plan: example.plan }),
+        },
+      },
+      problems: ['not-found'],
+    },
+    async (context) => {
+      const job = await findJob(context);
+      await wakeIfForgotten(context, service, job);
+      return jobAnswer(context, job);
+    },
+  );
+
+  operation(
+    app,
+    {
+      ...common,
+      path: '/v1/jobs/{id}/metadata',
+      operationId: 'getJobMetadata',
+      summary: "Get a job's status",
+      description: 'Omits the plan. Use this for polling.',
+      request: { params: jobParams },
+      responses: {
+        200: { description: 'The job.', content: jsonContent(JobMetadata, endedExample) },
+      },
+      problems: ['not-found'],
+    },
+    async (context) => {
+      const job = await findJob(context);
+      await wakeIfForgotten(context, service, job);
+      return context.json(metadataOf(job));
+    },
+  );
+
+  operation(
+    app,
+    {
+      ...common,
+      path: '/v1/jobs/{id}/input',
+      operationId: 'getJobInput',
+      summary: "Get a job's input",
+      request: { params: jobParams },
+      responses: {
+        200: {
+          description: 'The plan request.',
+          content: jsonContent(PlanRequest, { snapshot: example.snapshot, options: {} }),
+        },
+      },
+      problems: ['not-found'],
+    },
+    async (context) => {
+      const input = await jobText(storeOf(context), idOf(context), 'input');
+      if (input === null) throw notFound(context);
+      return new Response(input, { headers: { 'Content-Type': 'application/json' } });
+    },
+  );
+}
+
+/** Milliseconds after which a step that is due should have been sent. */
+const OVERDUE = 5_000;
+
+async function wakeIfForgotten(
+  context: Context<AppEnv>,
+  service: Service,
+  { wakeAt }: StoredJob,
+): Promise<void> {
+  if (wakeAt !== null && wakeAt + OVERDUE < service.now()) await wakeJobs(context, service);
+}

@@ -1,0 +1,56 @@
+import { type OpenAPIHono, z } from '@hono/zod-openapi';
+import { isAnswering } from '../../store/is-answering.ts';
+import { RequestProblem } from '../http/problem.ts';
+import { EXAMPLE_VERSION } from '../openapi/examples.ts';
+import { type AppEnv, jsonContent, operation } from '../openapi/operation.ts';
+import type { Service } from '../service.ts';
+
+const Health = z.strictObject({ status: z.literal('ok'), solverVersion: z.string() }).meta({
+  id: 'Health',
+  description: 'Health status.',
+});
+
+/** GET /healthz and GET /readyz. */
+export function health(
+  app: OpenAPIHono<AppEnv>,
+  { db, solverVersion }: Pick<Service, 'db' | 'solverVersion'>,
+): void {
+  const answer: z.infer<typeof Health> = { status: 'ok', solverVersion };
+  const common = {
+    method: 'get' as const,
+    tags: ['service'],
+    scope: null,
+    responses: {
+      200: {
+        description: 'The service is healthy.',
+        content: jsonContent(Health, { status: 'ok', solverVersion: EXAMPLE_VERSION }),
+      },
+    },
+  };
+  operation(
+    app,
+    {
+      ...common,
+      path: '/healthz',
+      operationId: 'getHealth',
+      summary: 'Check liveness',
+      description: 'Does not query the database.',
+    },
+    (context) => context.json(answer),
+  );
+  operation(
+    app,
+    {
+      ...common,
+      path: '/readyz',
+      operationId: 'getReadiness',
+      summary: 'Check readiness',
+      problems: ['database-unavailable'],
+    },
+    async (context) => {
+      if (!db || !(await isAnswering(db)))
+        throw new RequestProblem('database-unavailable', 'The database is temporarily unavailable.');
+      return context.json(answer);
+    },
+  );
+}

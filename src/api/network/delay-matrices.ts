@@ -1,0 +1,41 @@
+import { type OpenAPIHono, z } from '@hono/zod-openapi';
+import { readBody, readInput } from '../http/body.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
+import { DelayMatricesRequest, readDelayRequest } from './delay-request.ts';
+import { GeneratedDelays } from './generated-delays.ts';
+import { MeasuredDelays } from './measured-delays.ts';
+
+const DelayMatrices = z
+  .discriminatedUnion('kind', [GeneratedDelays, MeasuredDelays])
+  .meta({ id: 'DelayMatrices' });
+
+const EXAMPLE = { kind: 'generated', nodes: ['n1', 'n2', 'n3'], seed: 1, symmetric: true };
+
+/** POST /v1/delay-matrices. */
+export function delayMatrices(app: OpenAPIHono<AppEnv>): void {
+  operation(
+    app,
+    {
+      method: 'post',
+      path: '/v1/delay-matrices',
+      operationId: 'createDelayMatrices',
+      tags: ['network'],
+      scope: 'plan',
+      summary: 'Generate or import node latencies',
+      description:
+        'Generated delays are seeded: the same request gets the same bytes. Measured ones are medians between nodes, zones or regions. Every `latency` can be put into a snapshot as it is.',
+      request: { body: { required: true, content: jsonContent(DelayMatricesRequest, EXAMPLE) } },
+      responses: {
+        200: {
+          description: 'The delays.',
+          content: jsonContent(DelayMatrices, readDelayRequest(EXAMPLE)),
+        },
+      },
+      problems: BODY_PROBLEMS,
+    },
+    async (context) => {
+      const body = await readBody(context.req.raw);
+      return context.json<z.infer<typeof DelayMatrices>>(readInput(body, readDelayRequest));
+    },
+  );
+}

@@ -1,0 +1,106 @@
+import { type OpenAPIHono, z } from '@hono/zod-openapi';
+import { LabelSelector, PodAffinity } from '../../model/scheduling/pod-scheduling.ts';
+import { VolumeNodeAffinity } from '../../model/scheduling/volumes.ts';
+import { Money, Quantity } from '../../model/values/amounts.ts';
+import { keepNames, type OpenApiDocument } from './keep-names.ts';
+import { type AppEnv, jsonContent, operation } from './operation.ts';
+import { portable } from './portable.ts';
+
+const DESCRIPTION = `Restow plans how to move running replicas onto cheaper nodes, one slot of a rolling update at a time. An independent checker verifies every plan. Each plan reports its saving and its gap to the proven optimum.
+
+- **Size:** a request body may have 8 MiB unless the operation says otherwise. \`Content-Encoding: gzip\` is accepted.
+- **Amounts:** send money and quantities as strings. Numbers are also accepted.
+- **Caching:** equal requests return identical plans. The \`Restow-Cache\` header reports cache hits.
+- **Compatibility:** responses may gain fields and enum values. Ignore those that you do not know. Unknown fields in requests are rejected.
+- **Errors:** RFC 9457 problem details, listed at [/docs/problems](/docs/problems).`;
+
+/** The published OpenAPI document, which suits SDK generators. */
+export function describeApi(app: OpenAPIHono<AppEnv>): OpenApiDocument {
+  return portable(describeExactApi(app)) as unknown as OpenApiDocument;
+}
+
+/** The document with closed objects and exact unions, for validators, fuzzing and compatibility checks. */
+export function describeExactApi(app: OpenAPIHono<AppEnv>): OpenApiDocument {
+  const document = app.getOpenAPI31Document({
+    openapi: '3.1.0',
+    info: {
+      title: 'Restow',
+      version: '1',
+      description: DESCRIPTION,
+      license: { name: 'Apache-2.0', url: 'https://www.apache.org/licenses/LICENSE-2.0' },
+    },
+    // Wherever this document was fetched from.
+    servers: [{ url: '/' }],
+    tags: [
+      { name: 'plans', description: 'Compute plans from snapshots.' },
+      { name: 'jobs', description: 'Compute plans in the background.' },
+      { name: 'comparisons', description: 'Two plans or two snapshots side by side.' },
+      { name: 'explanations', description: 'Find the constraints that limit a plan.' },
+      { name: 'checks', description: 'Validate plans.' },
+      { name: 'scores', description: 'Node scores and the kube-scheduler extender.' },
+      { name: 'strategies', description: 'Solver strategies.' },
+      { name: 'workloads', description: 'Random deployments to try plans on.' },
+      { name: 'network', description: 'Call graphs, latency and bandwidth.' },
+      { name: 'snapshots', description: 'Convert Kubernetes objects to snapshots.' },
+      { name: 'deployments', description: 'Snapshot history, approvals and savings.' },
+      { name: 'events', description: 'Event subscriptions and deliveries.' },
+      { name: 'notifications', description: 'Events that Restow sends to subscribers.' },
+      { name: 'webhooks', description: 'Incoming alerts that trigger plans.' },
+      { name: 'keys', description: 'API keys, tenants and the audit log.' },
+      { name: 'service', description: 'Health, metrics and this document.' },
+    ],
+  });
+  return keepNames(document);
+}
+
+/** GET /openapi.json. */
+export function openapi(app: OpenAPIHono<AppEnv>): void {
+  app.openAPIRegistry.registerComponent('securitySchemes', 'key', {
+    type: 'http',
+    scheme: 'bearer',
+    description:
+      'An API key (`rsk_…`) with the scope that the operation requires. In local mode, authentication is off.',
+  });
+  app.openAPIRegistry.registerComponent('securitySchemes', 'ticket', {
+    type: 'apiKey',
+    in: 'query',
+    name: 'ticket',
+    description: 'Grants a browser access to the events of one job.',
+  });
+  // Components take the description of where they are seen first, unless they are declared by themselves.
+  // Copied, because a schema that was created before zod-openapi loaded lacks its methods.
+  for (const [name, schema] of Object.entries<z.ZodType>({
+    PodAffinity,
+    LabelSelector,
+    VolumeNodeAffinity,
+    Quantity,
+    Money,
+  }))
+    app.openAPIRegistry.register(name, schema.meta(schema.meta() ?? {}));
+  let document: OpenApiDocument | undefined;
+  operation(
+    app,
+    {
+      method: 'get',
+      path: '/openapi.json',
+      operationId: 'getOpenApi',
+      tags: ['service'],
+      scope: null,
+      summary: 'Get the OpenAPI document',
+      responses: {
+        200: {
+          description: 'An OpenAPI 3.1 document.',
+          content: jsonContent(z.record(z.string(), z.unknown()), {
+            openapi: '3.1.0',
+            info: { title: 'Restow', version: '1' },
+            paths: {},
+          }),
+        },
+      },
+    },
+    (context) => {
+      document ??= describeApi(app);
+      return context.json(document);
+    },
+  );
+}

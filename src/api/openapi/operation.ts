@@ -1,0 +1,164 @@
+import type { OpenAPIHono, RouteConfig, z } from '@hono/zod-openapi';
+import type { Context } from 'hono';
+import { issueWords } from '../../model/input/issue-words.ts';
+import type { AppEnv, Scope, Variables } from '../context.ts';
+import { holdWithoutTag } from '../http/etags.ts';
+import { IDEMPOTENCY_PROBLEMS, IdempotencyHeader } from '../http/idempotency.ts';
+import {
+  PROBLEM_MEDIA_TYPE,
+  Problem,
+  type ProblemCode,
+  problemExample,
+  problemKind,
+  RequestProblem,
+} from '../http/problem.ts';
+import type { Service } from '../service.ts';
+
+export type { AppEnv, Variables };
+
+export interface Operation extends Omit<RouteConfig, 'responses' | 'request'> {
+  operationId: string;
+  summary: string;
+  tags: string[];
+  /** What a key must be good for; null: anybody may. */
+  scope: Scope | null;
+  /** Lets a sender without a key in by `?ticket=…`, and sets his store. */
+  ticket?: (context: Context<AppEnv>, ticket: string) => Promise<boolean>;
+  request?: Omit<NonNullable<RouteConfig['request']>, 'query' | 'headers'> & { headers?: z.ZodObject };
+  /** Query parameters: a strict object of text. */
+  query?: z.ZodObject;
+  /** Answers that are no problem. */
+  responses: RouteConfig['responses'];
+  /** Problems that the operation can end in, beside those that all can. */
+  problems?: readonly ProblemCode[];
+  /** Where to read what the operation makes, by its id without dashes: then it takes an `Idempotency-Key`. */
+  made?: (id: string, context: Context<AppEnv>) => string;
+}
+
+/** Problems of every operation that asks for a key. */
+const KEY_PROBLEMS = ['unauthorized', 'forbidden', 'rate-limited', 'database-unavailable'] as const;
+
+/**
+ * Declares an operation and serves it. Bodies are not validated by zod-openapi: `JSON.parse` drops duplicate keys
+ * and rounds long numbers before a schema can see them, so handlers read the body themselves (`body.ts`).
+ */
+export function operation(
+  app: OpenAPIHono<AppEnv>,
+  { scope, ticket, query, problems = [], responses, request, made, ...route }: Operation,
+  handler: (context: Context<AppEnv>) => Response | Promise<Response>,
+): void {
+  const isOurs = route.path.startsWith('/v1/');
+  const isUntagged = /put|patch|delete/.test(route.method) && !request?.headers?.shape['If-Match'];
+  const codes = new Set<ProblemCode>([
+    ...(isOurs ? ['unknown-parameter' as const] : []),
+    ...(query ? ['invalid-parameter' as const] : []),
+    ...(scope ? KEY_PROBLEMS : []),
+    ...(made ? IDEMPOTENCY_PROBLEMS : []),
+    ...(isUntagged ? ['precondition-failed' as const] : []),
+    ...problems,
+    'internal-error',
+  ]);
+  app.openAPIRegistry.registerPath({
+    ...route,
+    request: {
+      ...request,
+      ...(query && { query }),
+      ...(made && { headers: IdempotencyHeader.extend(request?.headers?.shape ?? {}) }),
+    },
+    security: scope ? [{ key: [scope] }, ...(ticket ? [{ ticket: [] }] : [])] : [],
+    responses: { ...responses, ...problemResponses(...codes) },
+  });
+  const known = new Set([...Object.keys(query?.shape ?? {}), ...(ticket ? ['ticket'] : [])]);
+  app.on(route.method, route.path.replaceAll(/{(.+?)}/g, ':$1'), async (context) => {
+    const given = ticket && context.req.query('ticket');
+    if (scope && !(given && (await ticket(context, given)))) await context.get('admit')(scope);
+    if (isOurs) refuseParameters(context.req.url, known);
+    if (isUntagged && !holdWithoutTag(context.req.raw.headers))
+      throw new RequestProblem(
+        'precondition-failed',
+        'This resource has no ETag, so the condition cannot be met.',
+      );
+    const answer = async () => handler(context);
+    if (!made) return answer();
+    const { url, headers } = context.req.raw;
+    const Authorization = headers.get('Authorization');
+    const read = (path: string) =>
+      app.request(new Request(new URL(path, url), { headers: { ...(Authorization && { Authorization }) } }));
+    // The same key at another address, for another deployment say, is another request.
+    const operation = [route.operationId, ...Object.values(context.req.param())].join(' ');
+    return context.get('once')({ operation, at: (id) => made(id, context), read }, answer);
+  });
+}
+
+/** The id of what a request makes, without its prefix: the same again when the request is sent again with its `Idempotency-Key`. */
+export function madeId(context: Context<AppEnv>, { newId }: Pick<Service, 'newId'>): string {
+  return context.get('madeId') ?? newId().replaceAll('-', '');
+}
+
+/** A misplaced option must not go unnoticed: `?strategy=ilp` would be answered by something else. */
+function refuseParameters(url: string, known: ReadonlySet<string>): void {
+  const unknown = [...new URL(url).searchParams.keys()].find((name) => !known.has(name));
+  if (unknown === undefined) return;
+  const takes = known.size === 0 ? 'no query parameters' : `the query parameters ${[...known].join(', ')}`;
+  const detail = `This operation takes ${takes}, but there is "${unknown.slice(0, 100)}".`;
+  throw new RequestProblem('unknown-parameter', detail);
+}
+
+/**
+ * The query parameters of a request, read by the schema that the operation declared.
+ * @throws RequestProblem `invalid-parameter` with all that is wrong
+ */
+export function readQuery<Schema extends z.ZodObject>(
+  context: Context<AppEnv>,
+  schema: Schema,
+): z.infer<Schema> {
+  const { searchParams } = new URL(context.req.url);
+  const twice = [...new Set(searchParams.keys())].filter((name) => searchParams.getAll(name).length > 1);
+  if (twice.length > 0)
+    throw new RequestProblem('invalid-parameter', `${twice.join(', ').slice(0, 100)}: given more than once.`);
+  const given = Object.fromEntries(searchParams);
+  const read = schema.safeParse(given);
+  if (read.success) return read.data;
+  const faults = read.error.issues.map((issue) => {
+    const name = issue.path.join('.');
+    return `${name}: ${issueWords(issue, given[name])}`;
+  });
+  throw new RequestProblem('invalid-parameter', faults.join('; '));
+}
+
+/** A JSON answer, by example. */
+export function jsonContent(schema: z.ZodType, example: unknown) {
+  return { 'application/json': { schema, example } };
+}
+
+/** Problems that only the body of a request can have. */
+export const BODY_PROBLEMS = [
+  'malformed-json',
+  'body-too-large',
+  'unsupported-media-type',
+  'invalid-input',
+] as const satisfies readonly ProblemCode[];
+
+/** The `responses` of an operation that can end in these problems, with an example of each. */
+function problemResponses(...codes: ProblemCode[]): RouteConfig['responses'] {
+  const byStatus = Map.groupBy(codes, (code) => problemKind(code).status);
+  return Object.fromEntries(
+    [...byStatus].map(([status, kinds]) => [
+      status,
+      {
+        description: kinds.map((code) => problemKind(code).title).join('. '),
+        content: {
+          [PROBLEM_MEDIA_TYPE]: {
+            schema: Problem,
+            examples: Object.fromEntries(kinds.map((code) => [code, { value: problemExample(code) }])),
+          },
+        },
+      },
+    ]),
+  );
+}
+
+/** A header of text in a response. */
+export function textHeader(description: string, values?: string[]) {
+  return { description, schema: { type: 'string' as const, ...(values && { enum: values }) } };
+}

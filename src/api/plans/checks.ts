@@ -1,0 +1,106 @@
+import { type OpenAPIHono, z } from '@hono/zod-openapi';
+import { snapshotDigest } from '../../model/canonical.ts';
+import { answerCheck, MAX_VIOLATIONS } from '../../model/check/answer.ts';
+import { Options } from '../../model/options.ts';
+import { Level, Plan, PlanClaim, Slot } from '../../model/plan.ts';
+import { readCheck } from '../../model/read-question.ts';
+import { Snapshot } from '../../model/snapshot.ts';
+import { Violation } from '../../model/violation.ts';
+import { readBody, readInput } from '../http/body.ts';
+import { example } from '../openapi/examples.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
+
+const CheckRequest = z
+  .strictObject({ snapshot: Snapshot, options: Options.optional(), plan: PlanClaim })
+  .meta({
+    id: 'CheckRequest',
+    description:
+      'A plan and a snapshot to check it against. Only slots and moves are required. Any figures in the plan are verified too. `options` defaults to the options in the plan.',
+  });
+
+const { moves: _, ...slotNumbers } = Slot.shape;
+const RecomputedSlot = z.strictObject(slotNumbers).meta({ id: 'RecomputedSlot' });
+const LevelValue = z
+  .strictObject({ name: Level.shape.name, value: Level.shape.value })
+  .meta({ id: 'LevelValue' });
+const RecomputedScore = z
+  .strictObject({ ...Plan.shape.objective.shape, levels: z.array(LevelValue) })
+  .meta({ id: 'RecomputedScore' });
+
+const Recomputed = z
+  .strictObject({
+    cost: Plan.shape.cost,
+    slots: z.array(RecomputedSlot),
+    objective: RecomputedScore,
+    downtime: Plan.shape.downtime,
+    calls: Plan.shape.calls,
+    communication: Plan.shape.communication,
+    placement: Plan.shape.placement,
+    returnable: Plan.shape.returnable,
+    opened: Plan.shape.opened,
+    unmet: Plan.shape.unmet,
+    wouldFit: Plan.shape.wouldFit,
+  })
+  .meta({
+    id: 'Recomputed',
+    description: 'The numbers of the plan, from the snapshot, the options and the moves alone.',
+  });
+
+const Check = z
+  .strictObject({
+    valid: z.boolean().describe('Whether there are no violations.'),
+    violations: z
+      .array(Violation)
+      .meta({ maxItems: MAX_VIOLATIONS })
+      .describe(`Violations, sorted by slot, rule and subject: the first ${MAX_VIOLATIONS}.`),
+    total: z.int().describe('Total number of violations.'),
+    inherited: z
+      .array(Violation)
+      .describe('Violations that existed before the plan. They do not make it invalid.'),
+    recomputed: Recomputed,
+  })
+  .meta({ id: 'Check' });
+
+/** POST /v1/checks. */
+export function checks(app: OpenAPIHono<AppEnv>): void {
+  operation(
+    app,
+    {
+      method: 'post',
+      path: '/v1/checks',
+      operationId: 'checkPlan',
+      tags: ['checks'],
+      scope: 'plan',
+      summary: 'Check a plan against a snapshot',
+      description:
+        'The checker shares no code with the solvers. An invalid plan returns 200 with `valid: false`.',
+      request: {
+        body: {
+          required: true,
+          content: jsonContent(CheckRequest, { snapshot: example.snapshot, plan: example.moves }),
+        },
+      },
+      responses: {
+        200: { description: 'The result of the check.', content: jsonContent(Check, example.check) },
+      },
+      problems: BODY_PROBLEMS,
+    },
+    async (context) => {
+      const body = await readBody(context.req.raw);
+      const { snapshot, options, plan } = readInput(body, (value) => readCheck(withEchoedOptions(value)));
+      const answer = answerCheck(snapshot, options, plan, await snapshotDigest(snapshot, options));
+      return context.json<z.infer<typeof Check>>(answer);
+    },
+  );
+}
+
+/** A request without options asks for those that the plan echoes, if it echoes any. */
+function withEchoedOptions(body: unknown): unknown {
+  if (!isObject(body) || body['options'] !== undefined || !isObject(body['plan'])) return body;
+  const echoed = Options.safeParse(body['plan']['options']);
+  return echoed.success ? { ...body, options: echoed.data } : body;
+}
+
+function isObject(value: unknown): value is Record<string, unknown> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value);
+}

@@ -1,0 +1,55 @@
+import type { OpenAPIHono } from '@hono/zod-openapi';
+import { comparePlans } from '../../comparisons/compare-plans.ts';
+import { compareSnapshots } from '../../comparisons/compare-snapshots.ts';
+import { Comparison, ComparisonRequest } from '../../comparisons/comparison.ts';
+import { readComparison } from '../../comparisons/read-request.ts';
+import { readBody, readInput } from '../http/body.ts';
+import { example } from '../openapi/examples.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
+
+const STAYING = { slots: [] };
+
+/** POST /v1/comparisons. */
+export function comparisons(app: OpenAPIHono<AppEnv>): void {
+  operation(
+    app,
+    {
+      method: 'post',
+      path: '/v1/comparisons',
+      operationId: 'createComparison',
+      tags: ['comparisons'],
+      scope: 'plan',
+      summary: 'Compare two plans or two snapshots',
+      description:
+        'Compares cost, moves, slots, downtime, nodes and violations. Plan figures are recomputed from the moves.',
+      request: {
+        body: {
+          required: true,
+          content: jsonContent(ComparisonRequest, {
+            kind: 'plans',
+            snapshot: example.snapshot,
+            first: STAYING,
+            second: example.moves,
+          }),
+        },
+      },
+      responses: {
+        200: {
+          description: 'The second input compared with the first.',
+          content: jsonContent(
+            Comparison,
+            comparePlans(example.snapshot, {}, STAYING, example.moves as Parameters<typeof comparePlans>[3]),
+          ),
+        },
+      },
+      problems: BODY_PROBLEMS,
+    },
+    async (context) => {
+      const request = readInput(await readBody(context.req.raw), readComparison);
+      if (request.kind === 'snapshots')
+        return context.json(await compareSnapshots(request.first, request.second));
+      const { snapshot, options = {}, first, second, secondOptions } = request;
+      return context.json(comparePlans(snapshot, options, first, second, secondOptions));
+    },
+  );
+}

@@ -1,0 +1,52 @@
+import { type OpenAPIHono, z } from '@hono/zod-openapi';
+import { Options } from '../../model/options.ts';
+import { Snapshot } from '../../model/snapshot.ts';
+import { Explanation, ReasonsRequest } from '../../reasons/explanation.ts';
+import { readExplanationRequest } from '../../reasons/read-request.ts';
+import { readBody, readInput } from '../http/body.ts';
+import { example } from '../openapi/examples.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
+import type { Service } from '../service.ts';
+import { requireCapacity, whileSolving } from './solving.ts';
+
+const ExplanationRequest = z
+  .strictObject({ snapshot: Snapshot, options: Options.optional(), reasons: ReasonsRequest.optional() })
+  .meta({ id: 'ExplanationRequest', description: 'A plan request and the subjects to explain.' });
+
+/** POST /v1/explanations. */
+export function explanations(app: OpenAPIHono<AppEnv>, service: Service): void {
+  operation(
+    app,
+    {
+      method: 'post',
+      path: '/v1/explanations',
+      operationId: 'explainPlan',
+      tags: ['explanations'],
+      scope: 'plan',
+      summary: 'Explain a plan',
+      description:
+        'Returns the plan, with a minimal set of constraints that keeps each remaining node and workload in place. This takes many solves, limited by `reasons.workLimit`. The result is deterministic and is not stored.',
+      request: {
+        body: { required: true, content: jsonContent(ExplanationRequest, { snapshot: example.snapshot }) },
+      },
+      responses: {
+        200: {
+          description: 'The plan and the reasons.',
+          content: jsonContent(Explanation, example.explanation),
+        },
+      },
+      problems: BODY_PROBLEMS,
+    },
+    async (context) => {
+      const body = await readBody(context.req.raw);
+      const { reasons, ...question } = readInput(body, readExplanationRequest);
+      requireCapacity(service, question.snapshot);
+      const { explanation, rejected } = await whileSolving(context, service, () =>
+        service.explain(question, reasons),
+      );
+      context.set('work', explanation.plan.work + explanation.work);
+      context.set('rejected', rejected.length);
+      return context.json<Explanation>(explanation);
+    },
+  );
+}

@@ -1,0 +1,99 @@
+import { z } from '@hono/zod-openapi';
+import { AMOUNT_RULES } from '../../model/input/amount-rules.ts';
+import { inDocumentOrder } from '../../model/input/document-order.ts';
+import { ErrorList, show } from '../../model/input/error-list.ts';
+import { field, isWhole, keyOf, workloadsOf } from '../../model/input/readable.ts';
+import { hasErrors } from '../../model/input/snapshot-errors.ts';
+import { structureOf } from '../../model/input/structure.ts';
+import type { InputErrors } from '../../model/input-error.ts';
+import { LIMITS } from '../../model/limits.ts';
+import { inForce } from '../../model/options/in-force.ts';
+import { Options, resolveOptions } from '../../model/options.ts';
+import { PlanClaim } from '../../model/plan.ts';
+import { type Question, questionErrors } from '../../model/read-question.ts';
+import { replicasOf } from '../../model/replicas/replicas.ts';
+import { refKey, Snapshot, workloadKey } from '../../model/snapshot.ts';
+import { WorkloadRef } from '../../model/values/names.ts';
+
+const others = {
+  plan: PlanClaim.optional().describe(
+    'The plan to score. Only its moves are read, and they are not validated against the rules. If omitted, a plan is computed.',
+  ),
+  workloads: z
+    .array(WorkloadRef)
+    .meta({ maxItems: LIMITS.workloads })
+    .optional()
+    .describe('Score all replicas of these workloads. Default: the replicas that move.'),
+};
+
+export const ScoreRequest = z
+  .strictObject({ snapshot: Snapshot, options: Options.optional(), ...others })
+  .meta({ id: 'ScoreRequest', description: 'A plan request and the replicas to score.' });
+
+const checkOthers = structureOf(z.strictObject(others), AMOUNT_RULES);
+
+/** All errors at once, with pointers into the body. */
+export function readScoreRequest(
+  body: unknown,
+): (Question & { plan: PlanClaim | undefined; workloads: string[] | undefined }) | InputErrors {
+  const { lists, question } = questionErrors(body, ['snapshot'], ['options', 'plan', 'workloads']);
+  const { plan, workloads } = { plan: field(body, 'plan'), workloads: field(body, 'workloads') };
+  const errors = new ErrorList();
+  checkOthers(
+    { ...(plan !== undefined && { plan }), ...(workloads !== undefined && { workloads }) },
+    [],
+    errors,
+  );
+  const isReadable = errors.total === 0;
+  const refs = isReadable ? (workloads as string[] | undefined) : undefined;
+  unknownWorkloads(field(body, 'snapshot'), refs ?? [], errors);
+  // Options open nodes and ignore replicas, so what there is to move is known only of a question without errors.
+  if (isReadable && plan !== undefined && !hasErrors(lists))
+    unknownInMoves(question, plan as PlanClaim, errors);
+  lists.push(errors);
+  if (hasErrors(lists)) return inDocumentOrder(body, '', lists);
+  return { ...question, plan: plan as PlanClaim | undefined, workloads: refs?.map((ref) => refKey(ref)) };
+}
+
+function unknownWorkloads(snapshot: unknown, refs: readonly string[], errors: ErrorList): void {
+  const workloads = workloadsOf(snapshot);
+  if (!isWhole(snapshot, 'workloads', workloads)) return;
+  const known = new Set(workloads.map(keyOf));
+  for (const [i, ref] of refs.entries())
+    if (!known.has(refKey(ref)))
+      errors.add(['workloads', i], 'unknown-workload', () => `there is no workload ${show(refKey(ref))}`);
+}
+
+function unknownInMoves({ snapshot, options }: Question, { slots }: PlanClaim, errors: ErrorList): void {
+  const { nodes, workloads } = inForce(snapshot, resolveOptions(snapshot, options));
+  const nodeNames = new Set(nodes.map(({ name }) => name));
+  const replicas = new Map(
+    workloads.map((workload) => [
+      workloadKey(workload),
+      new Set(replicasOf(workload).map(({ name }) => name)),
+    ]),
+  );
+  for (const [s, { moves }] of slots.entries()) {
+    for (const [m, { workload, replica, from, to }] of moves.entries()) {
+      const place = ['plan', 'slots', s, 'moves', m];
+      const known = replicas.get(workload);
+      if (!known) {
+        const meant = replicas.has(refKey(workload)) ? `, but there is ${show(refKey(workload))}` : '';
+        errors.add(
+          [...place, 'workload'],
+          'unknown-workload',
+          () => `there is no workload ${show(workload)}${meant}`,
+        );
+      } else if (!known.has(replica)) {
+        errors.add(
+          [...place, 'replica'],
+          'unknown-replica',
+          () => `${show(workload)} has no replica ${show(replica)}`,
+        );
+      }
+      for (const [end, name] of Object.entries({ from, to }))
+        if (!nodeNames.has(name))
+          errors.add([...place, end], 'unknown-node', () => `there is no node ${show(name)}`);
+    }
+  }
+}

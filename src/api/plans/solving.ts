@@ -1,0 +1,43 @@
+import type { Context } from 'hono';
+import { countReplicas } from '../../model/replicas/placement.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
+import { RequestProblem } from '../http/problem.ts';
+import type { AppEnv } from '../openapi/operation.ts';
+import type { Service } from '../service.ts';
+
+/**
+ * Solves while the sender waits, unless his key has as many questions under way already as it may. When nobody can be asked for
+ * that, he is not made to suffer for it.
+ */
+export async function whileSolving<T>(
+  context: Context<AppEnv>,
+  { keys, solving }: Pick<Service, 'keys' | 'solving'>,
+  solve: () => Promise<T>,
+): Promise<T> {
+  if (keys === 'off' || !solving) return solve();
+  const [key, request] = [context.get('actor').id, context.get('requestId')];
+  if (!(await solving.begin(key, request).catch(() => true)))
+    throw new RequestProblem(
+      'rate-limited',
+      `The key ${key} has too many synchronous solves running. Use POST /v1/jobs instead.`,
+      { headers: { 'Retry-After': '5' } },
+    );
+  try {
+    return await solve();
+  } finally {
+    await solving.end(key, request).catch(() => undefined);
+  }
+}
+
+/** @throws RequestProblem `body-too-large` if planning the snapshot would exceed the platform's memory */
+export function requireCapacity(
+  { maxReplicas = Infinity }: Pick<Service, 'maxReplicas'>,
+  { workloads }: Snapshot,
+): void {
+  const replicas = workloads.reduce((sum, workload) => sum + countReplicas(workload), 0);
+  if (replicas > maxReplicas)
+    throw new RequestProblem(
+      'body-too-large',
+      `The snapshot has ${replicas} replicas, and this server has memory for ${maxReplicas}. Use "restow plan" or "restow serve", or plan one node pool at a time.`,
+    );
+}

@@ -1,0 +1,60 @@
+import { JsonSplitter } from '../../input/json-splitter.ts';
+import { MIB, ReadError, TooLargeError } from '../../input/read-error.ts';
+import { prune } from '../../kubernetes/input/prune.ts';
+import { decodeUtf8, MAX_BODY_BYTES, notJson, parseBody, requireJson, streamBytes } from '../http/body.ts';
+import { RequestProblem } from '../http/problem.ts';
+
+const MAX_DUMP_BYTES = 256 * MIB;
+
+/** etcd stores at most 1.5 MiB per object. The rest is room for indentation. */
+const MAX_OBJECT_CHARACTERS = 4 * MIB;
+
+const ADVICE = 'Convert the dump locally with "restow snapshot FILE -o json" and send the snapshot.';
+
+/**
+ * Parses a body with Kubernetes objects. Up to the usual size limit it gets the strict parser and its exact errors.
+ * A larger one is parsed as it arrives, and each object is reduced to the fields that planning uses.
+ * @param maxMemory bytes that the reduced objects may take
+ */
+export async function readDumpBody(request: Request, maxMemory = 512 * MIB): Promise<unknown> {
+  requireJson(request.headers);
+  const splitter = new JsonSplitter(pruneWithin(maxMemory), MAX_OBJECT_CHARACTERS);
+  const decode = decodeUtf8();
+  const pending: string[] = [];
+  const documents: unknown[] = [];
+  let size = 0;
+  try {
+    for await (const bytes of streamBytes(request, MAX_DUMP_BYTES, ADVICE)) {
+      size += bytes.byteLength;
+      pending.push(decode(bytes, true));
+      if (size <= MAX_BODY_BYTES) continue;
+      for (const document of pending.splice(0).flatMap((text) => splitter.push(text)))
+        if (documents.push(document) > 1) throw notJson('The body has more than one JSON value.');
+    }
+    decode(new Uint8Array(0));
+    splitter.end();
+  } catch (error) {
+    if (error instanceof TooLargeError)
+      throw new RequestProblem('body-too-large', `${error.message}. ${ADVICE}`);
+    throw error instanceof ReadError ? notJson(error.message) : error;
+  }
+  return size <= MAX_BODY_BYTES ? parseBody(pending.join('')) : documents[0];
+}
+
+function pruneWithin(maxMemory: number): (item: unknown) => unknown {
+  let used = 0;
+  return (item) => {
+    const kept = prune(item);
+    used += heapBytes(kept);
+    if (used > maxMemory)
+      throw new TooLargeError('The dump has more objects than fit in the memory of this server');
+    return kept;
+  };
+}
+
+/** An estimate for parsed JSON in V8. */
+function heapBytes(value: unknown): number {
+  if (typeof value === 'string') return 16 + value.length;
+  if (typeof value !== 'object' || value === null) return 8;
+  return Object.entries(value).reduce((sum, [key, child]) => sum + key.length + heapBytes(child), 32);
+}

@@ -1,0 +1,90 @@
+import { z } from '@hono/zod-openapi';
+import { PriceRow, SETTINGS } from '../../kubernetes/input/settings.ts';
+import type { Given } from '../../kubernetes/to-snapshot.ts';
+import { type ClusterSnapshot, toSnapshot } from '../../kubernetes/to-snapshot.ts';
+import { AMOUNT_RULES } from '../../model/input/amount-rules.ts';
+import { inDocumentOrder } from '../../model/input/document-order.ts';
+import { ErrorList, kindOf } from '../../model/input/error-list.ts';
+import { field } from '../../model/input/readable.ts';
+import { structureOf } from '../../model/input/structure.ts';
+import type { InputErrors } from '../../model/input-error.ts';
+import { LIMITS } from '../../model/limits.ts';
+import { Snapshot } from '../../model/snapshot.ts';
+import { Money } from '../../model/values/amounts.ts';
+import { NodeName } from '../../model/values/names.ts';
+
+/** What is asked of `POST /v1/snapshots`, and how a body is read that may be anything. */
+
+const CostSample = z
+  .strictObject({
+    metric: z.record(z.string().max(1_000), z.string().max(10_000)).meta({ maxProperties: 250 }),
+    value: z.tuple([z.number(), z.string().max(64)]),
+  })
+  .meta({ id: 'CostSample' });
+
+const others = {
+  currency: Snapshot.shape.currency,
+  nodePrices: z
+    .record(NodeName, Money)
+    .meta({ maxProperties: LIMITS.nodes })
+    .optional()
+    .describe('Hourly prices by node name. Overrides all other sources.'),
+  prices: z.array(PriceRow).meta({ maxItems: LIMITS.nodes }).optional().describe('Prices by instance type.'),
+  nodeTotalHourlyCost: z
+    .array(CostSample)
+    .meta({ maxItems: LIMITS.nodes })
+    .optional()
+    .describe(
+      '`data.result` of the Prometheus query `node_total_hourly_cost` (OpenCost). Used for nodes with no other price.',
+    ),
+  ...SETTINGS,
+};
+
+export const SnapshotRequest = z
+  .strictObject({
+    objects: z
+      .record(z.string(), z.unknown())
+      .describe('A List of Kubernetes objects, as `kubectl get nodes,pods,… -A -o json` prints it.'),
+    ...others,
+  })
+  .meta({
+    id: 'SnapshotRequest',
+    description:
+      'Objects of a cluster and prices of its nodes. The price of a node is, in this order, from `nodePrices`, the annotation or label `restow.dev/price-per-hour` of the node, `prices`, `nodeTotalHourlyCost`; without any it is unknown, never zero.',
+  });
+
+/** The objects are read by `kubernetes/`: here only that there are some. */
+const checkBody = structureOf(z.strictObject({ objects: z.literal(true), ...others }), AMOUNT_RULES);
+
+export function readSnapshotRequest(body: unknown): ClusterSnapshot | InputErrors {
+  const errors = new ErrorList();
+  const objects = field(body, 'objects');
+  const isObject = kindOf(body) === 'object';
+  checkBody(isObject && objects !== undefined ? { ...(body as object), objects: true } : body, [], errors);
+  const inObjects = new ErrorList();
+  const given = errors.total === 0 ? (body as Given) : {};
+  const answer = objects === undefined ? undefined : toSnapshot(objects, given, inObjects);
+  if (answer !== undefined && errors.total + inObjects.total === 0) return withWarnings(answer);
+  return inDocumentOrder(body, '', [errors, inObjects]);
+}
+
+const MAX_WARNINGS = 200;
+
+/** Copies the warnings into the snapshot, so that its plans repeat them. If there are too many, every code still appears. */
+function withWarnings(answer: ClusterSnapshot): ClusterSnapshot {
+  if (answer.warnings.length === 0) return answer;
+  const byCode = Map.groupBy(answer.warnings, ({ code }) => code);
+  const perCode =
+    answer.warnings.length <= MAX_WARNINGS ? Infinity : Math.floor(MAX_WARNINGS / byCode.size) - 1;
+  const warnings = [...byCode].flatMap(([code, all]) => [
+    ...all.slice(0, perCode).map(({ subject, message }) => ({
+      code,
+      subject: subject.slice(0, 2_000),
+      message: message.slice(0, 10_000),
+    })),
+    ...(all.length > perCode
+      ? [{ code, subject: code, message: `${all.length - perCode} more warnings of this kind are omitted.` }]
+      : []),
+  ]);
+  return { ...answer, snapshot: { ...answer.snapshot, warnings } };
+}
