@@ -20,7 +20,7 @@ export function exposition(samples: readonly Sample[]): string {
         : [],
     );
   return metricsText([
-    { type: 'gauge', name: ROUND_TRIP_METRIC, help: 'Median round trip.', samples: values('latency', 1e6) },
+    { type: 'gauge', name: ROUND_TRIP_METRIC, help: 'Lowest round trip.', samples: values('latency', 1e6) },
     {
       type: 'gauge',
       name: 'restow_network_bandwidth_bytes_per_second',

@@ -82,6 +82,11 @@ await test('a plan from measurements halves the response time of real services',
   );
 });
 
+// Needs `npm run cluster:build` first: the sandbox cannot download.
+if (process.argv.includes('--cluster'))
+  await test("an operator measures through the chart's roles and the API server's proxy", async () =>
+    (await import('./chart.ts')).measureThroughChart(hosts));
+
 await test('the pairs of a dead probe are unknown', async () => {
   await probes[2].stop();
   const { latency } = await measure(hosts);

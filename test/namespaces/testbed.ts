@@ -121,13 +121,10 @@ export class Host implements Target {
     return ['qdisc', 'class', 'filter'].map((kind) => this.tc(`${kind} show dev eth0`)).join('');
   }
 
-  /** The median round trip in milliseconds. */
+  /** The lowest round trip in milliseconds. */
   async ping({ address }: { address: string }): Promise<number> {
     const output = await this.start('ping', '-n', '-c', '11', '-i', '0.05', address).output();
-    return quantile(
-      [...output.matchAll(/time=([\d.]+)/g)].map(([, time]) => Number(time)),
-      0.5,
-    );
+    return Number(/ = ([\d.]+)\//.exec(output)?.[1]);
   }
 
   /** Delays both directions of this host's link in user space, which needs no netem. */

@@ -7,7 +7,7 @@ import { type Peer, sign } from './protocol.ts';
 
 const NONCE_BYTES = 16;
 const PACKET_BYTES = NONCE_BYTES + 32;
-const SAMPLES = 7;
+const SAMPLES = 11;
 const MAX_LOST = 3;
 const TIMEOUT_MS = 2_000;
 
@@ -45,7 +45,7 @@ function exchange(socket: Socket, peer: Peer, port: number, token: string): Prom
   });
 }
 
-/** @returns the median in microseconds, which ignores a first packet that waits for ARP */
+/** @returns the minimum in microseconds: on a busy node, the other samples include waiting for a CPU */
 export async function roundTrip(self: Peer, peer: Peer, port: number, token: string): Promise<number> {
   const socket = await bound(self.address, 0);
   const times: number[] = [];
@@ -61,5 +61,5 @@ export async function roundTrip(self: Peer, peer: Peer, port: number, token: str
   }
   if (times.length < lost)
     throw new Error(`${lost} of ${lost + times.length} packets to UDP port ${port} were lost`);
-  return Math.ceil(1000 * times.sort((a, b) => a - b)[Math.floor(times.length / 2)]);
+  return Math.ceil(1000 * Math.min(...times));
 }
