@@ -67,6 +67,7 @@ export function* packStage(context: Context, state: State): Task<StageEnd> {
     yield* annealing.polish(exchanges / 4);
     if (packing.value <= cutoff + alpha * slots) yield* schedule(state, packing, annealing);
   }
+  if (!isPacked && options.evictions === 'direct') attempts.isTight = true;
   const gain = before - weigh(problem, state.best, alpha);
   learn(
     state,
@@ -101,8 +102,12 @@ function freedomFor(
   const within = (more: number): number => Math.min(problem.maxSlots, Math.max(2, slots + more));
   if (problem.maxSlots === 1) return { evictions: 'none', slots: 1, heat: 1 };
   if (problem.groups > SMALL)
-    return { evictions: attempts.idle % 3 === 2 ? 'chained' : 'direct', slots: within(1), heat: 1 };
-  const draw = attempts.idle === 0 ? 1 : random.below(8);
+    return {
+      evictions: (attempts.isTight ? attempts.idle % 3 < 2 : attempts.idle % 3 === 2) ? 'chained' : 'direct',
+      slots: within(1),
+      heat: 1,
+    };
+  const draw = attempts.isTight ? random.below(24) : attempts.idle === 0 ? 1 : random.below(8);
   if (draw === 0) return { evictions: 'none', slots: within(0), heat: 1 };
   if (draw < 3) return { evictions: 'direct', slots: within(random.below(2)), heat: draw };
   return { evictions: 'chained', slots: within(random.below(5)), heat: 1 + random.below(4) };

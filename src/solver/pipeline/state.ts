@@ -37,6 +37,8 @@ export interface Attempts {
   idle: number;
   /** Whether the next stage works on the incumbent instead of a new choice of nodes. */
   isWarm: boolean;
+  /** Whether packing has failed with only the room that is free at the start for evictions. */
+  isTight: boolean;
   /** Choices that could not be packed: each demands a node that it did not have. */
   failures: Inequality[];
   /** Columns that rules kept from being emptied. */
@@ -69,6 +71,7 @@ export function initialState(problem: Problem): State {
       effort: 20,
       idle: 0,
       isWarm: false,
+      isTight: false,
       failures: [],
       held: [],
     },
