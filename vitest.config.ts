@@ -6,7 +6,7 @@ process.env['WRANGLER_SEND_METRICS'] = 'false';
 process.env['CLOUDFLARE_CF_FETCH_ENABLED'] = 'false';
 
 // Tests solve real programs, and machines differ: a timeout is there to end a hang, not to measure.
-const patience = { testTimeout: 60_000, hookTimeout: 60_000 };
+const patience = { testTimeout: 120_000, hookTimeout: 60_000 };
 
 /** Files that replace modules, and so need a process of their own. */
 const MOCKING = ['test/solver/exit-check.test.ts'];

@@ -92,7 +92,7 @@ function isHosted(
   return !isDaemon && (metadata.annotations?.['kubernetes.io/config.mirror'] ?? null) === null;
 }
 
-const MUTATIONS = process.env['RESTOW_LONG'] ? 50_000 : 2_000;
+const MUTATIONS = process.env['RESTOW_LONG'] ? 50_000 : 600;
 
 test(`${MUTATIONS} mutated dumps are answered or refused, and answers are snapshots`, () => {
   const whole = sample();

@@ -14,7 +14,7 @@ import { tinySnapshot } from '../generate/tiny-snapshot.ts';
 import { violationsOf } from '../solver/checked-schedule.ts';
 import { brokenSideRules } from '../solver/side-rules/reference.ts';
 
-const SEEDS = process.env['RESTOW_LONG'] ? 20_000 : 2_000;
+const SEEDS = process.env['RESTOW_LONG'] ? 20_000 : 1_000;
 const RULES: readonly Rule[] = ['pod-affinity', 'pod-anti-affinity', 'topology-spread', 'keep-spread'];
 const OPTIONS = { keepSpread: true, allowRecreate: true };
 

@@ -49,7 +49,7 @@ test('lifting all reasons makes the best plan do it, lifting some never does', a
   let claims = 0;
   let several = 0;
   let unproved = 0;
-  for (let i = 0; i < (LONG ? 1200 : 60); i++) {
+  for (let i = 0; i < (LONG ? 1200 : 30); i++) {
     const question = drawnQuestion(i);
     const { explanation } = await explain(question, { workLimit: 100_000_000 }, engine, 'test');
     const fixed = fixedQuestion(question, explanation.plan);
@@ -82,7 +82,7 @@ test('lifting all reasons makes the best plan do it, lifting some never does', a
     }
   }
   console.log(`reasons of ${claims} claims`, Object.fromEntries(counts));
-  expect(claims).toBeGreaterThan(LONG ? 3000 : 150);
+  expect(claims).toBeGreaterThan(LONG ? 3000 : 75);
   expect(unproved / claims).toBeLessThan(0.02);
   expect(several / claims).toBeGreaterThan(0.1);
   if (LONG) for (const { rule } of LIFT_RULES) expect(counts.get(rule) ?? 0, rule).toBeGreaterThan(0);

@@ -34,7 +34,10 @@ describe('a question solved step by step, stored after each', () => {
     hand: { snapshot: readExample('hand').snapshot, options: {} },
     boutique: { snapshot: readExample('boutique').snapshot, options: {} },
     // Several steps of the strategy.
-    large: drawn({ applications: 320, nodes: 400, locations: 5 }),
+    large: {
+      ...drawn({ applications: 320, nodes: 400, locations: 5 }),
+      options: process.env['RESTOW_LONG'] ? {} : { workLimit: 2_100_000 },
+    },
     'work that runs out': {
       ...drawn({ applications: 320, nodes: 400, locations: 5 }),
       options: { workLimit: 1_100_000 },

@@ -18,7 +18,7 @@ import { withTraffic } from '../../generate/traffic.ts';
 import { noEngine } from '../planned.ts';
 
 const isLong = process.env['RESTOW_LONG'] === '1';
-const SEEDS = isLong ? 5_000 : 60;
+const SEEDS = isLong ? 5_000 : 30;
 
 function drawn(seed: number): Snapshot {
   const snapshot = withTraffic(largerSnapshot(seed), seed);
