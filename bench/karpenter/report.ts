@@ -47,9 +47,9 @@ export function comparisonTable(rows: readonly Comparison[]): string {
   ].join('\n');
 }
 
-export function comparisonPlot(rows: readonly Comparison[]): Promise<string> {
+export async function comparisonPlot(rows: readonly Comparison[]): Promise<string> {
   const domain = Object.values(ARMS);
-  return svgOf({
+  const svg = await svgOf({
     config: STYLE,
     columns: 2,
     concat: Object.entries(METRICS).map(([title, metric]) => ({
@@ -71,4 +71,8 @@ export function comparisonPlot(rows: readonly Comparison[]): Promise<string> {
       },
     })),
   });
+  // Screen readers get one title instead of a role for every mark.
+  return svg
+    .replaceAll(/ (role|aria-\w+)="[^"]*"/g, '')
+    .replace('>', '><title>Restow beside Karpenter</title>');
 }
