@@ -60,6 +60,7 @@ export const approvals: Cases = {
     await audit(page, 'review');
     await tile(page, 'n3').click();
     await see(page.getByRole('complementary'), 'may not move');
+    await button(page, 'Close').click();
     await button(page, 'Approve 2 moves').click();
     await see(region(page, 'Decision'), /Approved/);
     assert.partialDeepStrictEqual(await call('GET', path), { state: 'approved', reason: 'Change 42' });
