@@ -15,7 +15,7 @@ function rowsOf(file: string): string[][] {
 }
 
 /**
- * The openb trace of Alibaba's cluster data (Weng et al., USENIX ATC 2023). It has no prices or placement: nodes are
+ * The openb trace of Alibaba's cluster data. It has no prices or placement: nodes are
  * priced at RATES, and each running pod starts on the emptier of two random nodes with room. A share of a GPU counts as
  * a whole one, as Kubernetes counts it.
  */
