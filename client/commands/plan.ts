@@ -8,6 +8,7 @@ import { type ClusterValues, type Seen, seenForPlanning } from '../cluster/sourc
 import { plannerFor } from '../planner/planner.ts';
 import { PLAN_FLAGS, type PlanValues, RUN_FLAGS, readPlanFlags, stopRulesOf } from '../planning/arguments.ts';
 import { findBlockers } from '../planning/blockers.ts';
+import { checkFiles } from '../planning/file-checks.ts';
 import { Search } from '../planning/progress.ts';
 import { type PlanRequest, planWithinLimits, prepareRequest } from '../planning/request.ts';
 import { reportRenderer } from '../report/formats.ts';
@@ -48,6 +49,7 @@ async function runPlan(
   const rules = stopRulesOf(values);
   // Report a mistyped value before reading a large input.
   optionsOf(values);
+  checkFiles(values);
   const planner = plannerFor(values, terminal.env);
   if (!planner.isLocal && Object.keys(rules).length > 0)
     throw new UsageError('--gap and --time-limit need the local solver: use --work-limit with --service');

@@ -1,4 +1,4 @@
-import { recordAt } from '../../input/record.ts';
+import { type JsonRecord, recordAt } from '../../input/record.ts';
 import { type ClusterPod, controllersOf } from '../pods/pod.ts';
 import type { Dump } from './dump.ts';
 import { type Kind, kindNamed, metaOf } from './kinds.ts';
@@ -51,4 +51,28 @@ function referencedKinds(dump: Dump, pods: readonly ClusterPod[]): Set<Kind> {
   if (dump.all('PersistentVolume').some(({ claimed }) => 'csi' in recordAt(claimed.raw, 'spec')))
     kinds.add('CSINode');
   return kinds;
+}
+
+/** A sign that owners report more ready replicas than the dump has pods of theirs. */
+export function signOfMissingReplicas(all: (kind: Kind) => readonly JsonRecord[]): string | undefined {
+  const counts = new Map<string, number>();
+  const addToOwners = (object: JsonRecord, count: number): void => {
+    const { namespace = 'default', ownerReferences } = recordAt(object, 'metadata');
+    for (const owner of Array.isArray(ownerReferences) ? ownerReferences : []) {
+      const key = `${owner?.kind} ${namespace}/${owner?.name}`;
+      counts.set(key, (counts.get(key) ?? 0) + count);
+    }
+  };
+  for (const pod of all('Pod')) addToOwners(pod, 1);
+  const short: string[] = [];
+  for (const kind of ['ReplicaSet', 'StatefulSet', 'Deployment'] as const)
+    for (const object of all(kind)) {
+      const { namespace = 'default', name } = recordAt(object, 'metadata');
+      const key = `${kind} ${namespace}/${name}`;
+      const count = counts.get(key) ?? 0;
+      const isTraceable = kind !== 'Deployment' || counts.has(key);
+      if (isTraceable && Number(recordAt(object, 'status')['readyReplicas']) > count) short.push(key);
+      addToOwners(object, count);
+    }
+  return short.length > 0 ? `${UNSEEN_PODS} ${short.sort().join(', ').slice(0, 200)}` : undefined;
 }
