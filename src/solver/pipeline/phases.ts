@@ -17,6 +17,8 @@ import { gapOf, initialState, offer, raiseBounds, type State } from './state.ts'
 /** Below the first gap more packing is not worth its time; above the second, slower methods are. */
 const SMALL_GAP = 0.002;
 const LARGE_GAP = 0.02;
+/** The same where only more packing can help: in the largest clusters, and after all other phases. */
+const LARGE_CLUSTER_GAP = 0.03;
 const HUGE_GAP = 0.04;
 /** Sizes up to which the heuristic and the search take next to no time. */
 const FEW_GROUPS = 1000;
@@ -81,8 +83,9 @@ function isImproving(problem: Problem, state: State): boolean {
   const { idle } = state.attempts;
   const gap = gapOf(problem, state);
   const work = Math.min(700_000 + 1000 * problem.movableReplicas, 2_600_000);
-  if (gap > LARGE_GAP)
-    return idle < 40 && state.spent < (needsFallback(problem, state) ? work + 1_000_000 : 4 * work);
+  // Too large for any later phase, and each stage takes many seconds.
+  if (slotWork(problem) >= LONGEST_SLOT) return state.spent < (gap > LARGE_CLUSTER_GAP ? 4 * work : work);
+  if (gap > LARGE_GAP) return idle < 40 && state.spent < work + 1_000_000;
   return idle < (gap > SMALL_GAP ? 24 : 2) && state.spent < work;
 }
 
