@@ -1,0 +1,46 @@
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, test } from 'vitest';
+
+const PAGES = globSync(['*.md', '{docs,bench,charts}/**/*.md', '{test,sdk}/*/README.md']);
+const prose = (page: string) => readFileSync(page, 'utf8').replace(/^```.*?^```/gms, '');
+const matches = (text: string, pattern: RegExp) => Array.from(text.matchAll(pattern), ([, found]) => found);
+const linksOf = (page: string) => matches(prose(page), /\]\((?!https?:)([^)]+)\)/g);
+const fileOf = (page: string, link: string) =>
+  link.startsWith('#') ? page : join(dirname(page), link.split('#')[0]);
+const anchorsOf = (page: string) =>
+  matches(prose(page), /^#+ (.*)/gm).map((title) =>
+    title
+      .toLowerCase()
+      .replace(/[^\w -]/g, '')
+      .replaceAll(' ', '-'),
+  );
+
+test('every link leads to a file and heading that exist', () => {
+  const broken = PAGES.flatMap((page) =>
+    linksOf(page)
+      .filter((link) => {
+        const [file, anchor] = [fileOf(page, link), link.split('#')[1]];
+        return !existsSync(file) || (anchor && !anchorsOf(file).includes(anchor));
+      })
+      .map((link) => `${page}: ${link}`),
+  );
+  expect(PAGES.length).toBeGreaterThan(20);
+  expect(broken).toEqual([]);
+});
+
+test('every page of the manual is linked', () => {
+  const linked = new Set(PAGES.flatMap((page) => linksOf(page).map((link) => fileOf(page, link))));
+  expect(PAGES.filter((page) => page.startsWith('docs') && !linked.has(page))).toEqual([]);
+});
+
+test('every source path and npm script that a page names exists', () => {
+  const { scripts } = JSON.parse(readFileSync('package.json', 'utf8'));
+  const text = PAGES.filter((page) => page !== 'CHANGELOG.md')
+    .map((page) => readFileSync(page, 'utf8'))
+    .join('\n');
+  expect(
+    matches(text, /`((?:src|client|test|bench|server)\/[\w./-]+)`/g).filter((path) => !existsSync(path)),
+  ).toEqual([]);
+  expect(matches(text, /npm run (?:-s )?([\w:-]+)/g).filter((name) => !(name in scripts))).toEqual([]);
+});
