@@ -33,7 +33,7 @@ Without FILE, Restow reads the current cluster. Ctrl-C prints the best plan so f
 -o html writes an interactive report as one file; -o markdown suits a pull request.
 
 ${flagHelp(RUN_FLAGS)}
-${ASK_HELP}`,
+${ASK_HELP.replace('json or yaml', 'json, yaml, html or markdown')}`,
   flags: PLAN_FLAGS,
   run: (argv, terminal) => runPlan(argv, terminal),
 };
@@ -131,6 +131,10 @@ function nextStep(
     return step('the dump looks partial, so remove no node yet. Plan from the cluster:', ['restow', 'plan']);
   // URLs may carry passwords.
   const again = ['restow', 'plan', ...argv.map((arg) => arg.replace(/\w+:\/\/.*/s, withoutCredentials))];
+  const codes = new Set(cluster.warnings.map(({ code }) => code));
+  const hasTypo = codes.has('price-unused') && codes.has('no-price');
+  if (hasTypo || codes.has('price-unreadable') || codes.has('price-ambiguous'))
+    return step('fix the prices named in the warnings, then plan again:', again);
   if (answer.slots.length === 0) return step('see why each node stays:', [...again, '--explain']);
   const shared = (['kubeconfig', 'context', 'prices', 'network'] as const).flatMap((flag) =>
     values[flag] === undefined ? [] : [`--${flag}`, values[flag]],

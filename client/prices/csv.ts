@@ -64,6 +64,7 @@ function readTable([header, ...rows]: Row[], delimiter: string, warn: (text: str
   const fields = header.record.map(fieldOf);
   const twice = fields.find((field, i) => field && fields.indexOf(field) < i);
   if (twice) throw new ReadError(`line ${header.info.lines}: two columns give ${twice}`);
+  if (rows.length === 0) warn('the price table has a header but no rows');
   const ignored = header.record.filter((heading, i) => heading && !fields[i]);
   if (ignored.length > 0) warn(`ignored the columns ${ignored.join(', ')}`);
   const prices: JsonRecord[] = [];

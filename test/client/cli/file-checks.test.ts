@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { list } from '../../kubernetes/objects.ts';
+import { list, node } from '../../kubernetes/objects.ts';
 import { big, harness, small, web } from './harness.ts';
 
 const { folder, file, restow, plan } = harness();
@@ -23,4 +23,15 @@ test('keeps a node that looks empty when a ready pod is missing', async () => {
     .map((each) => ({ ...each, status: { readyReplicas: 1 } }));
   const partial = file(list([big, ...small, ...owners]));
   expect((await plan(partial)).options.keep?.nodes).toEqual(['big']);
+});
+
+test('says what is wrong with the prices', async () => {
+  const unpriced = file(list([node('big'), ...small, ...web]));
+  const run = (csv: string) => restow('plan', unpriced, '--prices', file(csv));
+  expect((await run('node,price per hour\nbgi,1')).text).toContain('Next fix the prices');
+  expect((await run('node,price per hour\n')).err).toContain('no rows');
+});
+
+test('help lists the report formats', async () => {
+  expect((await restow('plan', '--help')).text).toContain('html or markdown');
 });
