@@ -5,6 +5,7 @@ import type { Plan } from '../../src/model/plan.ts';
 import type { Explanation } from '../../src/reasons/explanation.ts';
 import { withoutCredentials } from '../cluster/prometheus.ts';
 import { type ClusterValues, type Seen, seenForPlanning } from '../cluster/source.ts';
+import { unsupported } from '../execute/plan/capabilities.ts';
 import { plannerFor } from '../planner/planner.ts';
 import { PLAN_FLAGS, type PlanValues, RUN_FLAGS, readPlanFlags, stopRulesOf } from '../planning/arguments.ts';
 import { findBlockers } from '../planning/blockers.ts';
@@ -136,6 +137,13 @@ function nextStep(
   if (hasTypo || codes.has('price-unreadable') || codes.has('price-ambiguous'))
     return step('fix the prices named in the warnings, then plan again:', again);
   if (answer.slots.length === 0) return step('see why each node stays:', [...again, '--explain']);
+  const moving = new Set(answer.slots.flatMap(({ moves }) => moves.map(({ workload }) => workload)));
+  const refused = unsupported(cluster, { ungated: undefined }).filter(({ workload }) => moving.has(workload));
+  if (refused.length > 0)
+    return step(
+      `apply would refuse this plan. ${refused[0].reason}. Planning from the cluster leaves such workloads out:`,
+      ['restow', 'plan'],
+    );
   const shared = (['kubeconfig', 'context', 'prices', 'network'] as const).flatMap((flag) =>
     values[flag] === undefined ? [] : [`--${flag}`, values[flag]],
   );

@@ -57,7 +57,7 @@ Environment: KEYS, RETENTION, REQUESTS_PER_MINUTE, SOLVED_AT_ONCE, CORS_ORIGINS,
     terminal.say(`Restow is listening on ${server.url} (data: ${data})`);
     terminal.say(
       server.settings.keys === 'on'
-        ? `API keys are required. Create the first with: restow first-key --data ${values.data}`
+        ? `API keys are required. If you have none yet, run: restow first-key --data ${values.data}`
         : 'Authentication is off. Only this machine can connect.',
     );
     await stopped;

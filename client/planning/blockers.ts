@@ -45,12 +45,21 @@ export async function findBlockers(
     return { remedy, saving: saving > 0n ? saving : 0n };
   };
 
+  const recreating = held.has('recreate') ? await trial([], true) : undefined;
+  /** A pin gets no credit where --allow-recreate alone saves as much. */
+  const unpinning = async (pins: readonly PolicyPin[]): ReturnType<typeof trial> => {
+    const { remedy, saving } = await trial(pins, false);
+    const isNeedless =
+      saving !== undefined && needsRecreate(cluster, pins) && saving <= (recreating?.saving ?? 0n);
+    return { remedy, saving: isNeedless ? 0n : saving };
+  };
+
   const largest: Blocker[] = [];
   for (const blocker of ranked.slice(0, 3)) {
     const { cause } = blocker;
     const pins = liftable.filter((pin) => pin === cause);
-    if (pins.length > 0 || cause === 'recreate')
-      largest.push({ ...blocker, ...(await trial(pins, cause === 'recreate')) });
+    if (cause === 'recreate') largest.push({ ...blocker, ...recreating });
+    else if (pins.length > 0) largest.push({ ...blocker, ...(await unpinning(pins)) });
     else largest.push(blocker);
   }
   const { remedy = '', saving = 0n } =

@@ -11,6 +11,13 @@ import { textTable } from './text-table.ts';
 
 const MOVES_SHOWN = 8;
 
+/** Options that are in force without any flag, so their API names would mean nothing to the reader. */
+const LIMITS: Readonly<Record<string, string>> = {
+  allowRecreate: 'no downtime (see --allow-recreate)',
+  keepSpread: 'keeping workloads spread (see --pack)',
+  exclude: 'nodes or workloads left out by a flag or a warning',
+};
+
 type Line = readonly [label: string, text: string | false];
 
 function render(lines: readonly Line[], width: number): string {
@@ -42,7 +49,13 @@ export function planSummary(plan: Plan, snapshot: Snapshot, width: number, isWid
       ['Add', list((plan.opened ?? []).map(({ node }) => node))],
       ['Keep', controlPlane.length > 0 && counted(controlPlane.length, 'control plane nodes')],
       ['Moves', disruption(plan)],
-      ['Status', status(plan, unpriced.length > 0)],
+      [
+        'Status',
+        status(
+          { ...plan, binding: plan.binding.map((option) => LIMITS[option] ?? option) },
+          unpriced.length > 0,
+        ),
+      ],
       ...details(plan).map((line): Line => [line.slice(0, 10), line.slice(10)]),
       [
         'Prices',

@@ -7,7 +7,7 @@ export const DUMP_COMMAND =
 const MEANING = {
   'absent-kind': 'The dump has none, so none is assumed to exist.',
   'bound-volume': 'The node holds a local volume, so it cannot be removed and its pods stay.',
-  'empty-dir': 'Moves lose what is in its emptyDir volumes.',
+  'empty-dir': 'A move would lose the data in its emptyDir volumes.',
   'leaving-pods': 'Terminating pods still use capacity, but do not block node removal.',
   'no-architecture': 'The cluster is mixed and this label is missing, so the pods on these nodes stay.',
   'no-price': 'No price was found: emptying saves nothing, and nothing moves there while it is empty.',

@@ -1,4 +1,4 @@
-import { type JsonRecord, recordAt } from '../../input/record.ts';
+import { recordAt } from '../../input/record.ts';
 import { type ClusterPod, controllersOf } from '../pods/pod.ts';
 import type { Dump } from './dump.ts';
 import { type Kind, kindNamed, metaOf } from './kinds.ts';
@@ -54,9 +54,9 @@ function referencedKinds(dump: Dump, pods: readonly ClusterPod[]): Set<Kind> {
 }
 
 /** A sign that owners report more ready replicas than the dump has pods of theirs. */
-export function signOfMissingReplicas(all: (kind: Kind) => readonly JsonRecord[]): string | undefined {
+export function signOfMissingReplicas(all: (kind: Kind) => readonly unknown[]): string | undefined {
   const counts = new Map<string, number>();
-  const addToOwners = (object: JsonRecord, count: number): void => {
+  const addToOwners = (object: unknown, count: number): void => {
     const { namespace = 'default', ownerReferences } = recordAt(object, 'metadata');
     for (const owner of Array.isArray(ownerReferences) ? ownerReferences : []) {
       const key = `${owner?.kind} ${namespace}/${owner?.name}`;

@@ -211,3 +211,17 @@ test('a large plan fits one screen, and -o wide lists every move', async () => {
   ).toEqual([]);
   expect((await restow('plan', ...args, '-o', 'wide')).out.match(/surge$/gm)).toHaveLength(45);
 });
+
+test('a plan that apply would refuse is not recommended', async () => {
+  const dump = file(list(big, small, owned('batch/v1', 'Job')));
+  const { text } = await restow('plan', dump, '--unpin', 'job', '--allow-recreate');
+  expect(text).toContain('apply would refuse this plan');
+  expect(text).not.toContain('restow apply');
+});
+
+test('a pin gets no credit for what --allow-recreate saves alone', async () => {
+  const dump = file(list(big, small, statefulSet('db', ['big']), statefulSet('cache', ['small'], scratch)));
+  const { text } = await restow('plan', dump);
+  expect(text).toContain('(see --allow-recreate)');
+  expect(text).toContain('--unpin empty-dir --allow-recreate; gave no further saving');
+});
