@@ -41,6 +41,7 @@ const STRANGE = [
 
 function mutate(draw: Random, objects: object): void {
   const places = placesIn(objects);
+  if (places.length === 0) return;
   const [holder, key] = draw.pick(places);
   const [other, otherKey] = draw.pick(places);
   const kind = draw.int(0, 4);
@@ -61,7 +62,7 @@ function sample(): { items: object[] } {
   return {
     items: items.filter(({ kind, metadata, spec }) => {
       if (kind === 'Node' || kind === 'CSINode') return nodes.has(metadata.name);
-      if (spec?.nodeName !== undefined && !nodes.has(spec.nodeName)) return false;
+      if (spec?.nodeName !== undefined && !nodes.has(spec?.nodeName)) return false;
       return metadata.namespace === undefined || some.includes(metadata.namespace);
     }),
   };
@@ -75,7 +76,7 @@ interface PodLike {
     annotations?: Record<string, unknown>;
     ownerReferences?: { apiVersion: string; kind: string; controller?: unknown }[];
   };
-  spec: { nodeName?: string };
+  spec?: { nodeName?: string };
   status?: { phase?: unknown };
 }
 
@@ -84,7 +85,7 @@ function isHosted(
   { apiVersion, kind, metadata, spec, status }: PodLike,
   nodes: ReadonlySet<string>,
 ): boolean {
-  if (kind !== 'Pod' || apiVersion.includes('/') || !nodes.has(spec.nodeName ?? '')) return false;
+  if (kind !== 'Pod' || apiVersion.includes('/') || !nodes.has(spec?.nodeName ?? '')) return false;
   if (status?.phase === 'Succeeded' || status?.phase === 'Failed') return false;
   if ((metadata.deletionTimestamp ?? null) !== null) return false;
   const owners = (metadata.ownerReferences ?? []).filter(({ controller }) => controller === true);

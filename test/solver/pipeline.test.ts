@@ -30,7 +30,7 @@ test.each(['plain', 'rules', 'catalog'])(
       const fleet = drawFleet(15, seed, { hasRules: kind !== 'plain' });
       const snapshot = fleetSnapshot(fleet);
       const types = kind === 'catalog' ? machineTypes(1) : [];
-      const options = { openable: catalogOf(types, 15), workLimit: 500_000 };
+      const options = { openable: catalogOf(types, 15), ...(SEEDS === 1 && { workLimit: 500_000 }) };
       const plan = await planOf(snapshot, options);
       expect(valueOf(plan)).toBeLessThanOrEqual(greedyValue(fleet, options, types) + 1e-9);
       for (const strategy of ['search', 'heuristic'] as const)
