@@ -8,6 +8,12 @@ import { drawCluster } from './karpenter/clusters.ts';
 import { type Measured, measure } from './karpenter/measure.ts';
 import { ARMS, type Arm, comparisonPlot, comparisonTable } from './karpenter/report.ts';
 
+const PLAN_FLAGS: Partial<Record<Arm, readonly string[]>> = {
+  restow: [],
+  price: ['--lexicographic'],
+  after: [],
+};
+
 const { values } = readFlags(process.argv.slice(2), {
   nodes: { type: 'string', default: '15,20,25,30,40,50,60,80,100,120' },
   seed: { type: 'string', default: '7000' },
@@ -38,10 +44,7 @@ async function work(): Promise<void> {
       const from = arm === 'after' ? stored(start, 'karpenter')?.end : start;
       if (from === undefined || stored(start, arm) !== undefined) continue;
       try {
-        writeFileSync(
-          fileOf(start, arm),
-          JSON.stringify(await measure(from, arm === 'karpenter' ? arm : 'restow')),
-        );
+        writeFileSync(fileOf(start, arm), JSON.stringify(await measure(from, PLAN_FLAGS[arm])));
       } catch (error) {
         console.error(`${start.nodes.length} nodes, ${arm}:`, error);
         process.exitCode = 1;

@@ -1,4 +1,3 @@
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { countReplicas } from '../../src/model/replicas/placement.ts';
@@ -34,8 +33,11 @@ export interface Measured {
 const QUIET_MS = 90_000;
 const LIMIT_MS = 2_400_000;
 
-/** Lets one tool consolidate a fresh control plane. Karpenter provides and removes the nodes either way. */
-export async function measure(start: Snapshot, tool: 'karpenter' | 'restow'): Promise<Measured> {
+/**
+ * Lets one tool consolidate a fresh control plane. Karpenter provides and removes the nodes either way.
+ * @param planFlags of `restow plan`; without them, Karpenter consolidates
+ */
+export async function measure(start: Snapshot, planFlags?: readonly string[]): Promise<Measured> {
   const cluster = await startCluster({ silence: 600 });
   const { api } = cluster;
   try {
@@ -43,20 +45,9 @@ export async function measure(start: Snapshot, tool: 'karpenter' | 'restow'): Pr
     await populate(cluster, start, (spec) => {
       spec['strategy'] = {};
     });
-    if (tool === 'restow') {
-      await install(cluster);
-      await runClient(
-        cluster.kubeconfig,
-        'install',
-        '--user',
-        'restricted',
-        '--open-nodes',
-        '--delete-nodes',
-        '--yes',
-      );
-    }
+    if (planFlags) await install(cluster, '--open-nodes', '--delete-nodes');
     const stop = await watchPods(api, start);
-    const timing = await (tool === 'restow' ? runRestow(cluster) : runKarpenter(api)).finally(stop);
+    const timing = await (planFlags ? runRestow(cluster, planFlags) : runKarpenter(api)).finally(stop);
     return { ...timing, ...stop(), end: await endState(api, start) };
   } finally {
     await cluster.stop();
@@ -76,15 +67,26 @@ async function runKarpenter(api: Api): Promise<Pick<Measured, 'seconds' | 'isCom
   return { seconds: (changed - begun) / 1000, isComplete: Date.now() - changed >= QUIET_MS };
 }
 
-async function runRestow(cluster: Cluster): Promise<Pick<Measured, 'seconds' | 'isComplete'>> {
+async function runRestow(
+  cluster: Cluster,
+  flags: readonly string[],
+): Promise<Pick<Measured, 'seconds' | 'isComplete'>> {
   const { api, restrictedKubeconfig: kubeconfig } = cluster;
   const begun = Date.now();
   const prices = priceFile(cluster, TYPES);
   const file = join(cluster.folder, 'plan.json');
   // Karpenter keeps no spread that a workload does not ask for, hence --pack.
-  writeFileSync(
+  await runClient(
+    kubeconfig,
+    'plan',
+    '--prices',
+    prices,
+    '--catalog',
+    prices,
+    '--pack',
+    '--out',
     file,
-    await runClient(kubeconfig, 'plan', '--prices', prices, '--catalog', prices, '--pack', '-o', 'json'),
+    ...flags,
   );
   await allowDisruption(api, 'WhenEmpty');
   const args = ['apply', file, '--yes', '--prices', prices, '--open', 'karpenter', '--emptied', 'karpenter'];

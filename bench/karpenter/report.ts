@@ -4,7 +4,12 @@ import { COLOURS, STYLE, svgOf, titled } from '../plot.ts';
 import { billOf } from './clusters.ts';
 import type { Measured } from './measure.ts';
 
-export const ARMS = { karpenter: 'Karpenter', restow: 'Restow', after: 'Restow after Karpenter' } as const;
+export const ARMS = {
+  karpenter: 'Karpenter',
+  restow: 'Restow',
+  price: 'Restow, price first',
+  after: 'Restow after Karpenter',
+} as const;
 export type Arm = keyof typeof ARMS;
 
 export interface Comparison {
@@ -30,16 +35,18 @@ export function comparisonTable(rows: readonly Comparison[]): string {
       results.map((each) => (each ? `${metric(each)}${each.isComplete ? '' : '†'}` : '–')).join(' / '),
     ),
   ]);
-  const summaries = [1, 2].map((arm) => {
-    const changes = rows
-      .flatMap(({ results: { 0: base, [arm]: own } }) =>
-        base && own ? [100 * (billOf(own.end) / billOf(base.end) - 1)] : [],
-      )
-      .sort((a, b) => a - b);
-    if (changes.length === 0) return '';
-    const median = (changes[(changes.length - 1) >> 1] + changes[changes.length >> 1]) / 2;
-    return `${Object.values(ARMS)[arm]}, against Karpenter's bill: median ${median.toFixed(1)} %, worst ${changes.at(-1)?.toFixed(1)} %, ${changes.length} clusters`;
-  });
+  const summaries = Object.values(ARMS)
+    .slice(1)
+    .map((title, i) => {
+      const changes = rows
+        .flatMap(({ results: { 0: base, [i + 1]: own } }) =>
+          base && own ? [100 * (billOf(own.end) / billOf(base.end) - 1)] : [],
+        )
+        .sort((a, b) => a - b);
+      if (changes.length === 0) return '';
+      const median = (changes[(changes.length - 1) >> 1] + changes[changes.length >> 1]) / 2;
+      return `${title}, against Karpenter's bill: median ${median.toFixed(1)} %, worst ${changes.at(-1)?.toFixed(1)} %, ${changes.length} clusters`;
+    });
   return [
     ...[header, header.map(() => '---'), ...body].map((cells) => `| ${cells.join(' | ')} |`),
     '',

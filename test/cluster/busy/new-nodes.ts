@@ -5,7 +5,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { binary } from '../build/build.ts';
 import type { Cases } from '../cases.ts';
-import { runClient } from '../client.ts';
 import { allowDisruption, machine, populate, priceFile, startKarpenter, TYPE_LABEL } from '../karpenter.ts';
 import { install } from '../runs/run.ts';
 import { nodeObject, until } from '../scene.ts';
@@ -111,16 +110,7 @@ export function testKarpenter(cases: Cases): Promise<void> {
         const user = new Driver(cluster);
         await startKarpenter(cluster, CATALOG);
         await populate(cluster, ONLY_A);
-        await install(cluster);
-        await runClient(
-          cluster.kubeconfig,
-          'install',
-          '--user',
-          'restricted',
-          '--open-nodes',
-          '--delete-nodes',
-          '--yes',
-        );
+        await install(cluster, '--open-nodes', '--delete-nodes');
         const prices = await planWithCatalog(user);
         await user.apply(
           [...prices, '--open', 'karpenter', '--emptied', 'karpenter'],

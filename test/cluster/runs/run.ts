@@ -10,8 +10,8 @@ import type { Cluster } from '../start.ts';
 import { startSweeper } from '../sweeper.ts';
 
 /** As an administrator would, for the user that the client runs as in tests, and with somebody who opens the gates of clients that die. */
-export async function install(cluster: Cluster): Promise<void> {
-  await runClient(cluster.kubeconfig, 'install', '--user', 'restricted', '--yes');
+export async function install(cluster: Cluster, ...flags: string[]): Promise<void> {
+  await runClient(cluster.kubeconfig, 'install', '--user', 'restricted', '--yes', ...flags);
   await startSweeper(cluster);
 }
 
