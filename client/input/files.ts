@@ -58,7 +58,7 @@ function isTar(head: Uint8Array): boolean {
 }
 
 /** Links to folders are not followed: they may form cycles. */
-function dataFilesIn(folder: string): string[] {
+export function dataFilesIn(folder: string): string[] {
   return readdirSync(folder, { withFileTypes: true })
     .flatMap((entry) => {
       const path = join(folder, entry.name);

@@ -1,6 +1,7 @@
 import { statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { pricesFrom } from '../cluster/source.ts';
+import { dataFilesIn } from '../input/files.ts';
 import { Failure } from '../terminal/failure.ts';
 import type { PlanValues } from './arguments.ts';
 
@@ -23,8 +24,11 @@ function checkOutput(out: string, inputs: readonly (string | undefined)[]): void
   const target = stat(out);
   if (target?.isDirectory()) throw new Failure(`--out: ${out} is a folder`, 2);
   if (!target?.isFile()) return;
-  for (const input of inputs) {
-    const source = input ? stat(input) : undefined;
+  const files = inputs.flatMap((input) =>
+    !input ? [] : stat(input)?.isDirectory() ? dataFilesIn(input) : input,
+  );
+  for (const input of files) {
+    const source = stat(input);
     if (source?.ino === target.ino && source.dev === target.dev)
       throw new Failure(`--out would overwrite the input ${input}`, 2);
   }
