@@ -103,7 +103,7 @@ export async function seenForPlanning(values: ClusterValues, terminal: Terminal)
 
 async function fromCluster(values: ClusterValues, given: GivenPrices): Promise<Seen> {
   const cluster = read(await collect(new Kube(values)), given, 'the cluster');
-  // The API server was asked for every kind.
+  // The API server was asked for every kind, and a ready count above the pod count is only a stale status.
   const warnings = cluster.warnings.filter(({ code }) => code !== 'absent-kind' && code !== 'partial-dump');
   return { ...cluster, warnings, origin: 'cluster' };
 }

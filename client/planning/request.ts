@@ -3,7 +3,6 @@ import { buildCatalog, type Catalog } from '../../src/kubernetes/groups/catalog.
 import { withinLimits } from '../../src/kubernetes/groups/limits.ts';
 import { groupMinimums } from '../../src/kubernetes/groups/minimums.ts';
 import { readNodes } from '../../src/kubernetes/groups/templates.ts';
-import { showsMissingPods, signOfMissingReplicas } from '../../src/kubernetes/input/completeness.ts';
 import { Options } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { DEFAULT_CURRENCY, workloadKey } from '../../src/model/snapshot.ts';
@@ -52,7 +51,7 @@ export async function prepareRequest(
   const selectors = new Set(chosen.map(({ selector }) => JSON.stringify(selector)));
   const found = groupMinimums(groups, readNodes(seen.collected.all('Node')), warn);
   const pools = [...chosen, ...found.filter(({ selector }) => !selectors.has(JSON.stringify(selector)))];
-  const cluster = withReplicaWarning(withPoolLabels(seen, pools));
+  const cluster = withPoolLabels(seen, pools);
   if (pools.length > 0) options['pools'] = pools;
   const untouched = untouchedNodes(cluster, pools).filter((node) => !drain?.nodes.includes(node));
   if (untouched.length > 0) options['keep'] = { nodes: [...(keep?.nodes ?? []), ...untouched] };
@@ -109,15 +108,4 @@ export async function planWithinLimits(
   if (openable === undefined) return { answer, asked };
   const narrowed = { ...asked, options: { ...asked.options, openable } };
   return { answer: await plan(narrowed), asked: narrowed };
-}
-
-/** In a live cluster, a ready count above the pod count is only a stale status. */
-function withReplicaWarning(seen: Seen): Seen {
-  const code = 'partial-dump';
-  const isKnown = seen.warnings.some((each) => each.code === code && showsMissingPods(each.subject));
-  if (seen.origin === 'cluster' || isKnown) return seen;
-  const subject = signOfMissingReplicas((kind) => seen.collected.all(kind));
-  if (subject === undefined) return seen;
-  const message = `${subject}. The dump may be partial, so nodes that look empty are kept.`;
-  return { ...seen, warnings: [{ code, subject, count: 1, message }, ...seen.warnings] };
 }

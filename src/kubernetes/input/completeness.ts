@@ -24,6 +24,7 @@ export function signsOfPartialDump(dump: Dump, pods: readonly ClusterPod[]): str
       )
       .map(({ namespace }) => namespace),
   );
+  const lacking = unseen.size > 0 ? [...unseen] : ownersLackingPods(dump);
   // A cluster with real kubelets has system pods as well as applications.
   const hasKubelets = dump
     .all('Node')
@@ -32,7 +33,7 @@ export function signsOfPartialDump(dump: Dump, pods: readonly ClusterPod[]): str
   return [
     ...(missing.length > 0 ? [`There are no ${missing.map((kind) => `${kind}s`).join(', ')}`] : []),
     ...(isOneNamespace ? [`${ONE_NAMESPACE} ${[...namespaces][0].slice(0, 63)}`] : []),
-    ...(unseen.size > 0 ? [`${UNSEEN_PODS} ${[...unseen].join(', ').slice(0, 200)}`] : []),
+    ...(lacking.length > 0 ? [`${UNSEEN_PODS} ${lacking.join(', ').slice(0, 200)}`] : []),
   ];
 }
 
@@ -53,8 +54,9 @@ function referencedKinds(dump: Dump, pods: readonly ClusterPod[]): Set<Kind> {
   return kinds;
 }
 
-/** A sign that owners report more ready replicas than the dump has pods of theirs. */
-export function signOfMissingReplicas(all: (kind: Kind) => readonly unknown[]): string | undefined {
+/** Owners that report more ready replicas than the dump has pods of theirs. */
+function ownersLackingPods(dump: Dump): string[] {
+  const all = (kind: Kind): unknown[] => dump.all(kind).map(({ claimed }) => claimed.raw);
   const counts = new Map<string, number>();
   const addToOwners = (object: unknown, count: number): void => {
     const { namespace = 'default', ownerReferences } = recordAt(object, 'metadata');
@@ -74,5 +76,5 @@ export function signOfMissingReplicas(all: (kind: Kind) => readonly unknown[]): 
       if (isTraceable && Number(recordAt(object, 'status')['readyReplicas']) > count) short.push(key);
       addToOwners(object, count);
     }
-  return short.length > 0 ? `${UNSEEN_PODS} ${short.sort().join(', ').slice(0, 200)}` : undefined;
+  return short.sort();
 }

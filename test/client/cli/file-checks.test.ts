@@ -1,12 +1,17 @@
+import { cpSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { toSnapshot } from '../../../client/library.ts';
 import { list, node } from '../../kubernetes/objects.ts';
 import { big, harness, small, web } from './harness.ts';
 
 const { folder, file, restow, plan } = harness();
 const dump = file(list([big, ...small, ...web]));
+const bundle = `${folder}/bundle`;
+cpSync(dump, `${bundle}/nested/objects.json`);
 
 test.each([
   ['would overwrite', [dump, '--out', dump]],
+  ['would overwrite', [bundle, '--out', `${bundle}/nested/objects.json`]],
   ['there is no folder', [dump, '--out', `${folder}/none/p.json`]],
   ['put it first', ['--kubeconfig', `${folder}/none`, '--catalog', dump]],
 ])('refuses before planning: %s', async (text, args) => {
@@ -23,6 +28,19 @@ test('keeps a node that looks empty when a ready pod is missing', async () => {
     .map((each) => ({ ...each, status: { readyReplicas: 1 } }));
   const partial = file(list([big, ...small, ...owners]));
   expect((await plan(partial)).options.keep?.nodes).toEqual(['big']);
+});
+
+test('the conversion itself warns of an owner with more ready replicas than pods', () => {
+  const partial = (readyReplicas: number) =>
+    toSnapshot(
+      list([
+        big,
+        ...small,
+        ...web.map((each) => (each.kind === 'ReplicaSet' ? { ...each, status: { readyReplicas } } : each)),
+      ]),
+    ).warnings.filter(({ code }) => code === 'partial-dump');
+  expect(partial(1)).toEqual([]);
+  expect(partial(2)).toMatchObject([{ subject: expect.stringMatching(/missing in ReplicaSet \w+\/web/) }]);
 });
 
 test('says what is wrong with the prices', async () => {
