@@ -1,8 +1,8 @@
 import type { OpenablePool } from './options/openable.ts';
 import type { LatencyMode, ResolvedOptions } from './options.ts';
 import type { Links } from './problem/bandwidth.ts';
+import type { SideRules } from './problem/forms.ts';
 import type { Communication, Preferences, Repair } from './problem/objective-terms.ts';
-import type { SideRules } from './problem/side-rules.ts';
 import type { Traffic } from './problem/traffic.ts';
 
 /**

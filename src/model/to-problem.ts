@@ -4,29 +4,23 @@ import { inForce } from './options/in-force.ts';
 import type { ResolvedOptions } from './options.ts';
 import { arrivalsOf } from './problem/arrivals.ts';
 import { linksOf } from './problem/bandwidth.ts';
-import { bindingBudgets, snapshotBudgets } from './problem/budgets.ts';
+import { snapshotBudgets } from './problem/budgets.ts';
 import { communicationOf } from './problem/communication.ts';
-import { domainRulesOf } from './problem/domain-rules.ts';
-import { downtimeBudget } from './problem/downtime.ts';
-import type { Groups, RunningWorkload } from './problem/groups.ts';
 import { groupsOf, runningWorkloads } from './problem/groups.ts';
 import { delaysOf, limitedCalls, limitedPaths, locationsOf, roundTripOf } from './problem/latency.ts';
-import { poolMinimums } from './problem/pool-minimums.ts';
 import { preferencesOf } from './problem/preferences.ts';
 import { pricesOf } from './problem/prices.ts';
 import { repairOf } from './problem/repair.ts';
 import { resourcesOf } from './problem/resources.ts';
-import type { Budget, SideRules } from './problem/side-rules.ts';
-import { slotBudgets } from './problem/slot-budgets.ts';
+import { sideRulesOf } from './problem/side-rules.ts';
 import { speedsOf } from './problem/speeds.ts';
-import { spotShares } from './problem/spot-shares.ts';
 import { targetOf } from './problem/target.ts';
 import { trafficOf } from './problem/traffic.ts';
 import { volumeHolds } from './problem/volumes.ts';
 import type { Problem } from './problem.ts';
 import { byName } from './replicas/placement.ts';
 import { preferenceScale } from './scheduling/preference-scale.ts';
-import type { Node, Snapshot } from './snapshot.ts';
+import type { Snapshot } from './snapshot.ts';
 
 const indexOf = (names: readonly string[]) => new Map(names.map((name, index) => [name, index]));
 
@@ -90,25 +84,5 @@ export function toProblem(given: Snapshot, options: ResolvedOptions): Problem {
     maxMoves: options.maxMoves,
     latencyIn: options.latencyIn,
     ...(options.target && { target: targetOf(options.target, workloadIndex, indexOf(nodeNames)) }),
-  };
-}
-
-export function sideRulesOf(
-  nodes: readonly Node[],
-  running: readonly RunningWorkload[],
-  groups: Groups,
-  budgets: readonly Budget[],
-  options: ResolvedOptions,
-): SideRules {
-  const recreate = Uint8Array.from(running, ({ workload }) => (workload.mode === 'recreate' ? 1 : 0));
-  return {
-    domainRules: [...domainRulesOf(nodes, running, groups, recreate, options), ...spotShares(nodes, running)],
-    budgets: [
-      ...bindingBudgets([...budgets, downtimeBudget(recreate, options)], groups),
-      ...slotBudgets(running, options),
-    ],
-    floors: poolMinimums(nodes, options),
-    sourcesPerSlot: options.budgets?.nodesPerSlot ?? Number.POSITIVE_INFINITY,
-    recreate,
   };
 }

@@ -1,8 +1,8 @@
 import type { Snapshot } from '../snapshot.ts';
 import { disruptionBudgets } from './disruption-budgets.ts';
+import type { Budget } from './forms.ts';
 import type { Groups, RunningWorkload } from './groups.ts';
 import { quotaBudgets } from './quota-budgets.ts';
-import type { Budget } from './side-rules.ts';
 
 /** Budgets of a slot that the snapshot itself has, and workloads of which they let no replica move, ever. */
 export interface SnapshotBudgets {

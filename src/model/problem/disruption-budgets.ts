@@ -1,7 +1,7 @@
 import type { DisruptionBudget } from '../scheduling/namespace-rules.ts';
 import { refKey, type Snapshot } from '../snapshot.ts';
+import type { Budget } from './forms.ts';
 import type { RunningWorkload } from './groups.ts';
-import type { Budget } from './side-rules.ts';
 
 /**
  * Rule disruption-budget. With s surge and r recreate moves in a slot, of h healthy replicas and N wanted ones, the last of

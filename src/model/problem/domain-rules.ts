@@ -2,12 +2,15 @@ import type { ResolvedOptions } from '../options.ts';
 import { podDemands } from '../scheduling/pod-selection.ts';
 import type { Node } from '../snapshot.ts';
 import { domainFacts } from './domain-facts.ts';
+import type { DomainRule } from './forms.ts';
 import type { Groups, RunningWorkload } from './groups.ts';
 import { keepSpreadRules } from './keep-spread.ts';
 import { podAffinityRules } from './pod-affinity.ts';
 import { podAntiAffinityRules } from './pod-anti-affinity.ts';
-import type { DomainRule } from './side-rules.ts';
 import { topologySpreadRules } from './topology-spread.ts';
+
+// Released at this path.
+export { domainFacts };
 
 /**
  * Rules pod-affinity, pod-anti-affinity, topology-spread and keep-spread. Rules that no move can break are left out, and workloads

@@ -1,5 +1,5 @@
 import type { ResolvedOptions } from '../options.ts';
-import type { Budget } from './side-rules.ts';
+import type { Budget } from './forms.ts';
 
 /** Rule max-downtime: recreate moves of the plan. @param recreate 1 where replicas move so, [workload] */
 export function downtimeBudget(

@@ -1,5 +1,5 @@
 import type { DomainFacts } from './domain-facts.ts';
-import type { AtMost } from './side-rules.ts';
+import type { AtMost } from './forms.ts';
 import type { Topology } from './topologies.ts';
 
 /**

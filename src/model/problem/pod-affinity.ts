@@ -1,6 +1,6 @@
 import { selectorOfTerm } from '../scheduling/pod-selection.ts';
 import type { DomainFacts } from './domain-facts.ts';
-import type { Partner } from './side-rules.ts';
+import type { Partner } from './forms.ts';
 
 /**
  * Rule pod-affinity: one form for each topology key. Workloads with the same keys that count the same others share them. That a

@@ -1,7 +1,7 @@
 import { byName } from '../replicas/placement.ts';
 import { selectorOfTerm } from '../scheduling/pod-selection.ts';
 import type { DomainFacts } from './domain-facts.ts';
-import type { AtMost } from './side-rules.ts';
+import type { AtMost } from './forms.ts';
 import type { Topology } from './topologies.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { isInPool } from '../options/pools.ts';
 import type { ResolvedOptions } from '../options.ts';
 import type { Node } from '../snapshot.ts';
-import type { Floor } from './side-rules.ts';
+import type { Floor } from './forms.ts';
 
 /** Rule pool-minimum. */
 export function poolMinimums(nodes: readonly Node[], { pools = [] }: ResolvedOptions): Floor[] {

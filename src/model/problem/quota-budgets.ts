@@ -3,9 +3,9 @@ import { resourceUnits } from '../quantity.ts';
 import { countReplicas } from '../replicas/placement.ts';
 import { isOnLimits, type Quota, quotaResource } from '../scheduling/namespace-rules.ts';
 import type { Snapshot, Workload } from '../snapshot.ts';
+import type { Budget } from './forms.ts';
 import type { RunningWorkload } from './groups.ts';
 import { requestUnits } from './request-units.ts';
-import type { Budget } from './side-rules.ts';
 
 /**
  * Rule resource-quota, per quota and resource: what the new copies of a slot take beside old ones ≤ hard − used − what all replicas of the

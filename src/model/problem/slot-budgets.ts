@@ -1,7 +1,7 @@
 import { countOfShare } from '../options/share.ts';
 import type { ResolvedOptions } from '../options.ts';
+import type { Budget } from './forms.ts';
 import type { RunningWorkload } from './groups.ts';
-import type { Budget } from './side-rules.ts';
 
 /** Rules replicas-per-slot and workload-per-slot, where they can bind. */
 export function slotBudgets(

@@ -1,7 +1,7 @@
 import { mostOnSpot } from '../scheduling/spot.ts';
 import type { Node } from '../snapshot.ts';
+import type { AtMost } from './forms.ts';
 import type { RunningWorkload } from './groups.ts';
-import type { AtMost } from './side-rules.ts';
 
 /** Rule spot-share, of the workloads whose share of spot nodes is limited: all of these nodes are one domain. */
 export function spotShares(nodes: readonly Node[], running: readonly RunningWorkload[]): AtMost[] {

@@ -4,7 +4,7 @@ import { matchesAnyTerm, requiredTerms, untolerated } from '../scheduling/node-s
 import type { TopologySpreadConstraint } from '../scheduling/pod-scheduling.ts';
 import { selectorOfSpread, topologyValue } from '../scheduling/pod-selection.ts';
 import type { DomainFacts } from './domain-facts.ts';
-import type { Even, Skew } from './side-rules.ts';
+import type { Even, Skew } from './forms.ts';
 import type { Topology } from './topologies.ts';
 
 /** A constraint DoNotSchedule of a workload, with what it counts. */

@@ -5,6 +5,9 @@ import { firstSlot, misfit } from './fit.ts';
 import type { Search } from './repack.ts';
 import { overfullOn } from './room.ts';
 
+// Released at this path.
+export { overfullOn };
+
 /**
  * The option `repair`: sends off replicas that could not arrive where they are, and from nodes over their capacity those that need
  * not all be moved for it, the largest first, until the rest fits.
