@@ -5,27 +5,27 @@ import { Counter, Gauge, Histogram } from './metrics.ts';
 
 export const API_REQUESTS = new Counter(
   'restow_api_requests_total',
-  'Requests to the API server, by the status of the answer; 429: it has too much to do, or a disruption budget allows no eviction.',
+  'Number of API server requests, by HTTP status code. 429 means throttling, or an eviction blocked by a disruption budget.',
 );
 export const MOVE_SECONDS = new Histogram(
   'restow_move_duration_seconds',
-  'From when the new copy of a replica was made until it was Ready.',
+  'Seconds from the creation of a replacement pod until it is Ready.',
   [1, 2, 5, 10, 20, 30, 60, 120, 300, 600],
 );
 export const SLOTS_TAKEN_BACK = new Counter(
   'restow_slots_taken_back_total',
-  'Slots whose new copies were taken back.',
+  'Number of slots whose moves were undone.',
   [{}],
 );
 export const PLANS = new Counter(
   'restow_plans_total',
-  'Plans of the service that came to an end, by result.',
+  'Number of plans from the service that the agent finished, by result.',
   ['applied', 'failed', 'refused'].map((result) => ({ result })),
 );
 /** When the service took a snapshot last. */
 export const SNAPSHOT_SENT = new Gauge(
   'restow_last_snapshot_timestamp_seconds',
-  'When the service was last told what the cluster is like; only of the agent that tells it.',
+  'Unix time of the last snapshot upload. Only the agent replica that uploads snapshots reports it.',
 );
 export const COUNTED = [API_REQUESTS, MOVE_SECONDS, SLOTS_TAKEN_BACK, PLANS, SNAPSHOT_SENT];
 

@@ -35,28 +35,24 @@ export function exposition({ journal, pods, isSwept, isWorkedOn }: Observed, now
   const gated = pods.filter((pod) => isLive(pod) && isGated(pod));
   const oldest = Math.min(now, ...gated.map(({ metadata }) => Date.parse(metadata?.creationTimestamp ?? '')));
   return metricsText([
-    new Gauge(
-      'restow_run_open',
-      'Whether there is a run that is not finished.',
-      Number(journal !== undefined),
-    ),
-    new Gauge('restow_run_paused', 'Whether it waits for somebody to decide.', Number(paused !== undefined)),
+    new Gauge('restow_run_open', 'Whether an unfinished run exists.', Number(journal !== undefined)),
+    new Gauge('restow_run_paused', 'Whether the run is paused.', Number(paused !== undefined)),
     new Gauge(
       'restow_run_abandoned',
       'Whether the run has lost its client.',
       Number(journal !== undefined && !isWorkedOn && (paused === ABANDONED || needsClient(journal.progress))),
     ),
-    new Gauge('restow_run_slots', 'Slots of the run.', journal?.commission.slots.length ?? 0),
-    new Gauge('restow_run_slots_done', 'Slots of the run that are done.', slot),
-    new Gauge('restow_gated_pods', 'Pods that wait for their node.', gated.length),
+    new Gauge('restow_run_slots', 'Number of slots in the run.', journal?.commission.slots.length ?? 0),
+    new Gauge('restow_run_slots_done', 'Number of completed slots in the run.', slot),
+    new Gauge('restow_gated_pods', 'Number of pods held by the Restow scheduling gate.', gated.length),
     new Gauge(
       'restow_oldest_gated_pod_age_seconds',
-      'For how long the first of them has been there.',
+      'Age of the oldest gated pod, in seconds.',
       (now - oldest) / 1000,
     ),
     new Gauge(
       'restow_sweeper_alive',
-      'Whether somebody would let them go if a client died.',
+      'Whether a sweeper is running to release gated pods after a client crash.',
       Number(isSwept),
     ),
     ...COUNTED,

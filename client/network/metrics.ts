@@ -20,7 +20,12 @@ export function exposition(samples: readonly Sample[]): string {
         : [],
     );
   return metricsText([
-    { type: 'gauge', name: ROUND_TRIP_METRIC, help: 'Lowest round trip.', samples: values('latency', 1e6) },
+    {
+      type: 'gauge',
+      name: ROUND_TRIP_METRIC,
+      help: 'Lowest round-trip time, in seconds.',
+      samples: values('latency', 1e6),
+    },
     {
       type: 'gauge',
       name: 'restow_network_bandwidth_bytes_per_second',
