@@ -26,7 +26,7 @@ const manifest = {
   name: 'kubectl-restow',
   version,
   license,
-  description: 'Moves running pods onto cheaper nodes, never with a replica too few',
+  description: 'Moves running pods onto cheaper nodes, without reducing the number of Ready replicas',
   type: 'module',
   bin: { 'kubectl-restow': 'kubectl-restow.mjs', 'kubectl_complete-restow': 'kubectl_complete-restow' },
   engines: { node: '>=22.19' },

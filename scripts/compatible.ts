@@ -34,7 +34,7 @@ const changes = (JSON.parse(report) as Change[]).filter(({ id }) => id !== GROWT
 
 const idsOf = ({ paths }: Document) => new Set(operationsOf(paths).map(({ operationId }) => operationId));
 for (const operationId of idsOf(released).difference(idsOf(JSON.parse(current))))
-  changes.push({ id: 'operation-id', operationId, text: 'the operationId is gone' });
+  changes.push({ id: 'operation-id', operationId, text: 'the operationId was removed' });
 
 for (const { operationId, text } of changes) console.error(`${operationId}: ${text}`);
 const broken = new Set(changes.map(({ operationId }) => operationId));

@@ -31,13 +31,13 @@ async function demonstrate(url: string): Promise<void> {
   console.log(planTable(plan));
 
   const second = await post(`${url}/v1/plans`, { snapshot });
-  if (second.text !== first.text) throw new Error('the same question got another answer');
+  if (second.text !== first.text) throw new Error('the same request returned a different response');
   console.log(
-    `POST /v1/plans again: ${second.cache}, the same ${second.text.length} bytes, kept at ${second.location}`,
+    `POST /v1/plans again: ${second.cache}, the same ${second.text.length} bytes, stored at ${second.location}`,
   );
 
   const check: CheckAnswer = JSON.parse((await post(`${url}/v1/checks`, { snapshot, plan })).text);
-  if (!check.valid) throw new Error(`the checker does not agree: ${JSON.stringify(check.violations)}`);
+  if (!check.valid) throw new Error(`the checker rejected the plan: ${JSON.stringify(check.violations)}`);
   const { before, after, currency } = check.recomputed.cost;
   console.log(
     `POST /v1/checks: the independent checker agrees, ${before} -> ${after} ${currency} per hour, no violations`,
@@ -51,6 +51,6 @@ async function post(url: string, body: unknown) {
     body: JSON.stringify(body),
   });
   const text = await response.text();
-  if (!response.ok) throw new Error(`${url} answered ${response.status}: ${text}`);
+  if (!response.ok) throw new Error(`${url} returned ${response.status}: ${text}`);
   return { text, cache: response.headers.get('Restow-Cache'), location: response.headers.get('Location') };
 }

@@ -68,7 +68,7 @@ export async function startDevServer(options: {
   ];
   const dev = new Wrangler(args, show);
   const ended = dev.exit.then((code) => {
-    throw new Error(`wrangler ended with code ${code}\n${dev.log}`);
+    throw new Error(`wrangler exited with code ${code}\n${dev.log}`);
   });
   ended.catch(() => undefined);
   const url = `http://127.0.0.1:${port}`;
@@ -121,7 +121,7 @@ class Wrangler {
       const isRuntime = command.includes('workerd serve') && !command.includes(`:${port} `);
       if (Number(group) === this.#child.pid && isRuntime) return Number(id);
     }
-    throw new Error('no workerd runs the Worker');
+    throw new Error('cannot find the workerd process of the Worker');
   }
 
   /** Asks the group to end, and ends it when it does not within five seconds. */
@@ -169,5 +169,5 @@ async function answers(url: string, log: () => string): Promise<void> {
     if (response?.ok) return;
     await setTimeout(200);
   }
-  throw new Error(`${url} does not answer\n${log()}`);
+  throw new Error(`${url} is not responding\n${log()}`);
 }

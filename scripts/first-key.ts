@@ -41,6 +41,6 @@ if (import.meta.main) {
     },
   );
   console.log(
-    `${key}\n\nIt is shown this once. GET /v1/me with "Authorization: Bearer <key>" says whose it is.`,
+    `${key}\n\nThe key is shown only once. To verify it, call GET /v1/me with "Authorization: Bearer <key>".`,
   );
 }

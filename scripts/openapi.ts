@@ -9,7 +9,7 @@ const file = join(import.meta.dirname, '../openapi/openapi.json');
 /** The text of openapi/openapi.json as the routes say it now. */
 export function openapiText(kind: 'portable' | 'exact' = 'portable'): string {
   const none = () => {
-    throw new Error('only the description of the API is asked for');
+    throw new Error('this script serves only the OpenAPI document');
   };
   const app = createApp({
     db: undefined,

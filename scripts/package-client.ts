@@ -29,11 +29,11 @@ const manifest = {
     version: `v${version}`,
     homepage: values.homepage,
     shortDescription: 'Move running pods onto cheaper nodes',
-    description: `Plans which pods should move so that nodes can be given back, and moves
-them, slot by slot, never with a replica too few.
+    description: `Plans which pods to move so that nodes can be removed, and moves them
+slot by slot, without reducing the number of Ready replicas.
 `,
-    caveats: `It runs on Node.js ${engines.node.replace('>=', '')} or later, which must be on the PATH as \`node\`.
-For completion in the shell, link what completes it, too:
+    caveats: `Requires Node.js ${engines.node.replace('>=', '')} or later, which must be on the PATH as \`node\`.
+To enable shell completion, also link the completion script:
   ln -s "\${KREW_ROOT:-$HOME/.krew}/store/restow/v${version}/kubectl_complete-restow" \\
     "\${KREW_ROOT:-$HOME/.krew}/bin/"
 `,

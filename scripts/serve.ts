@@ -3,11 +3,11 @@ import { isFree, startDevServer } from './dev-server.ts';
 
 const port = Number(process.env['PORT'] ?? 8787);
 if (!(Number.isInteger(port) && port > 0 && port < 65_536)) {
-  console.error(`PORT is ${process.env['PORT']}: not a number from 1 to 65535`);
+  console.error(`PORT: expected a number from 1 to 65535, found "${process.env['PORT']}"`);
   process.exit(2);
 }
 if (!(await isFree(port))) {
-  console.error(`port ${port} is taken; choose another: PORT=8788 npm start`);
+  console.error(`port ${port} is in use; choose another: PORT=8788 npm start`);
   process.exit(1);
 }
 const keys = process.env['KEYS'] || 'off';
@@ -16,9 +16,7 @@ if (keys !== 'on' && keys !== 'off') {
   process.exit(2);
 }
 const server = await startDevServer({ port, keys, state: '.wrangler/state', show: process.stdout });
-console.log(
-  `Restow is listening on ${server.url}, its API is described at ${server.url}/docs (Ctrl-C stops it)`,
-);
+console.log(`Restow is listening on ${server.url}, with API docs at ${server.url}/docs (Ctrl-C stops it)`);
 if (keys === 'on')
   console.log('API keys are required. Create the first with: npm run first-key -- local --local');
 console.log('This is the development server. To host Restow for a team, use "restow serve".');

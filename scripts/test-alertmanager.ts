@@ -14,7 +14,7 @@ import { freePort, startDevServer } from './dev-server.ts';
 const program = process.env['ALERTMANAGER'] ?? 'prometheus-alertmanager';
 if (spawnSync(program, ['--version']).status !== 0) {
   console.error(
-    `There is no ${program}: apt-get install prometheus-alertmanager, or name it in ALERTMANAGER`,
+    `${program} not found: run apt-get install prometheus-alertmanager, or set ALERTMANAGER to its path`,
   );
   process.exit(1);
 }
@@ -78,26 +78,26 @@ try {
   const isReady = async () => (await fetch(`${alerts}/-/ready`).catch(() => null))?.ok;
   if (!(await until('Alertmanager is ready', isReady))) throw new Error(complaints);
   await alert('NodeCostHigh');
-  await until('a first alert asks for a job', () => came('NodeCostHigh', 'job'));
-  await until('its repetition is a duplicate', () => came('NodeCostHigh', 'duplicate'));
+  await until('the first alert creates a job', () => came('NodeCostHigh', 'job'));
+  await until('a repeated alert is a duplicate', () => came('NodeCostHigh', 'duplicate'));
   await alert('BudgetSpent');
   await until('another alert soon after joins the job', () => came('BudgetSpent', 'joined'));
   await alert('NodeCostHigh', new Date());
-  await until('its end is ignored', () => came('NodeCostHigh', 'resolved'));
+  await until('a resolved alert is ignored', () => came('NodeCostHigh', 'resolved'));
   await alert('Stranger');
   await until('a wrong secret is refused', async () => /stranger.*401/.test(complaints));
 
   await server.stop();
   await alert('WhileDown');
-  await until('Alertmanager meets no server', async () => /restow.*refused/.test(complaints));
+  await until('Alertmanager cannot reach the stopped server', async () => /restow.*refused/.test(complaints));
   server = await start();
-  await until('and comes again when there is one', () => came('WhileDown', 'joined'));
+  await until('Alertmanager retries once the server is back', () => came('WhileDown', 'joined'));
 
   const log = await deliveries();
   const jobs = new Set(log.flatMap(({ job }) => job ?? []));
-  results.push(['all of them asked for one job', jobs.size === 1]);
+  results.push(['all alerts share one job', jobs.size === 1]);
   const [job] = jobs;
-  await until('which ends with a plan', async () => {
+  await until('the job produces a plan', async () => {
     const { state } = await ask('GET', `${server.url}/v1/jobs/${job}/metadata`);
     return state === 'succeeded';
   });
@@ -105,7 +105,7 @@ try {
     ...[each.createdAt, each.summary, each.outcome],
     each.job ?? each.duplicateOf ?? '',
   ]);
-  console.log(textTable([['received', 'alert', 'outcome', 'job, or delivery before'], ...rows]).join('\n'));
+  console.log(textTable([['received', 'alert', 'outcome', 'job or earlier delivery'], ...rows]).join('\n'));
 } finally {
   alertmanager.kill();
   await server.stop();
@@ -146,6 +146,6 @@ async function ask(method: string, url: string, body?: string) {
   const headers = { 'Content-Type': 'application/json' };
   const answer = await fetch(url, { method, headers, ...(body !== undefined && { body }) });
   const text = await answer.text();
-  if (!answer.ok) throw new Error(`${method} ${url} answered ${answer.status}: ${text}`);
+  if (!answer.ok) throw new Error(`${method} ${url} returned ${answer.status}: ${text}`);
   return text === '' ? null : JSON.parse(text);
 }

@@ -91,7 +91,7 @@ export function NodePanel({
         }}
       />
       <h3>{headingOf(node, report)}</h3>
-      {arriving > 0 && <p>It takes {counted(arriving, 'pods')} from other nodes.</p>}
+      {arriving > 0 && <p>It receives {counted(arriving, 'pods')} from other nodes.</p>}
       {node.notes.length > 0 && <List items={node.notes} />}
       {node.outcome === 'kept' && (
         <>

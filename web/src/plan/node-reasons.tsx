@@ -9,7 +9,7 @@ const REMEDIES: Partial<Record<Reason['rule'], string>> = {
   movable: 'Unpin its pinned pods.',
   surge: 'Allow downtime for pods that cannot run twice.',
   'node-capacity': 'Add capacity elsewhere, or lower the requests.',
-  'transient-capacity': 'Add spare capacity for the new copies.',
+  'transient-capacity': 'Add spare capacity for the replacement pods.',
   'node-not-ready': 'Repair or delete the node that is not ready.',
   'node-unschedulable': 'Uncordon the target node.',
   'priced-target': 'Give the target node a price.',
@@ -44,7 +44,7 @@ export function NodeReasons({
       {!proved && (
         <p class="muted">
           {rulesProved
-            ? `No ${reasons.length > 0 ? 'other ' : ''}rule keeps it. The search ended before it could tell whether emptying it would pay.`
+            ? `No ${reasons.length > 0 ? 'other ' : ''}rule keeps it. The search ended before it could tell whether emptying it would save money.`
             : 'The search ended at its work limit, so there may be reasons that it did not find.'}
         </p>
       )}

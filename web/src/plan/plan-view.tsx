@@ -11,8 +11,8 @@ import { Timeline } from './timeline.tsx';
 
 const LEGEND = {
   running: 'Requested',
-  old: 'Old copy',
-  new: 'New copy',
+  old: 'Original pod',
+  new: 'Replacement pod',
   before: 'Before',
   removed: 'Removed node',
 };

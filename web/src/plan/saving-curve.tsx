@@ -23,7 +23,7 @@ export function SavingCurve({ plan }: { plan: Plan }): JSX.Element {
     ({ moves, cost }): Point => [moves, (Number(before) - Number(cost)) * HOURS_PER_MONTH],
   );
   return (
-    <Card title="Saving against moves" hint={`${currency} per month that a part of this plan saves.`}>
+    <Card title="Saving by number of moves" hint={`${currency} per month that a part of this plan saves.`}>
       <StepChart
         label="Saving by number of moves"
         series={[[[0, 0], ...points]]}
@@ -32,7 +32,7 @@ export function SavingCurve({ plan }: { plan: Plan }): JSX.Element {
       <details>
         <summary>Show as a table</summary>
         <Table
-          label="Parts of the plan"
+          label="Partial plans"
           rows={parts}
           columns={{
             Moves: ({ moves }) => moves,

@@ -35,7 +35,11 @@ export function Summary({
         </Stat>
         <Stat label="Moves" value={number(objective.moves)}>
           {counted(objective.slots, 'slots')},{' '}
-          {downtime > 0 ? <strong class="warn">{counted(downtime, 'pods')} down once</strong> : 'no downtime'}
+          {downtime > 0 ? (
+            <strong class="warn">{counted(downtime, 'pods')} with downtime</strong>
+          ) : (
+            'no downtime'
+          )}
         </Stat>
       </dl>
       <p class="muted facts">

@@ -69,7 +69,7 @@ export function Compare({
           Moves: ({ report }) => report.plan.objective.moves,
           Slots: ({ report }) => report.plan.objective.slots,
           'Pods down': ({ report }) => report.plan.downtime,
-          'Against the plan shown': (run) => run !== shown && changedNodes(run, shown),
+          'Compared with the plan shown': (run) => run !== shown && changedNodes(run, shown),
         }}
       />
     </Card>
