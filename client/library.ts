@@ -86,7 +86,7 @@ function converted({ list: objects, partial }: ObjectSet, settings: Settings): C
   checkSettings(settings, [], errors);
   if (errors.total > 0) throw new InvalidInputError(inDocumentOrder(settings, '', [errors]));
   if (!objects.items.some(({ kind }) => kind === 'Pod'))
-    errors.add(['objects'], 'required', () => 'there are no Pods');
+    errors.add(['objects'], 'required', () => 'the dump has no Pods');
   const cluster = convert(objects, { ...settings, partial: [...partial] }, errors);
   if (errors.total > 0) throw new InvalidInputError(inDocumentOrder({ objects }, '', [errors]));
   return cluster;

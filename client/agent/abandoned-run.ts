@@ -61,7 +61,9 @@ export async function cleanUpAbandoned(
     await journal.write({ stage: groups.length > 0 ? 'undo' : undefined, paused }, { groups, isGated: true });
     await removeUnused({ kube, journal, lease, say }, command).catch((error: unknown) => {
       throwUnless(403)(error);
-      say('Warning: the sweeper may not delete NodeClaims, so Karpenter has to remove the empty nodes');
+      say(
+        'Warning: the sweeper has no permission to delete NodeClaims, so Karpenter must remove the empty nodes',
+      );
     });
     // A node that is left over must be usable again for `resume`.
     await uncordon(kube, run, await cordonedBy(kube, run));

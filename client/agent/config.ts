@@ -18,11 +18,11 @@ const WindowText = z
   .string()
   .refine(
     (text) => typeof parseWindow(text, 'UTC') === 'object',
-    'no window such as "Mon-Fri 22:00-05:00 Europe/Berlin"',
+    'expected a window such as "Mon-Fri 22:00-05:00 Europe/Berlin"',
   );
 const DurationText = z
   .string()
-  .refine((text) => parseDuration(text) !== undefined, 'no duration such as 10m or 1h30m');
+  .refine((text) => parseDuration(text) !== undefined, 'expected a duration such as 10m or 1h30m');
 
 const Config = z.strictObject({
   service: z.strictObject({ url: z.url({ protocol: /^https?$/ }), deployment: PlainName }),

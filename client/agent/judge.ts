@@ -29,17 +29,16 @@ export function judge(
   movedToday: number,
 ): Judged | string {
   const read = Plan.safeParse(given);
-  if (!read.success) return 'this agent does not understand the plan: it may be older than the service';
+  if (!read.success) return 'cannot parse the plan: the agent may be older than the service';
   const plan = read.data;
   const refused = objections({ ...policy, movesPerSlot: undefined }, plan.slots, movedToday);
-  if (refused.length > 0) return `the policy of the cluster does not allow it: ${refused.join('; ')}`;
+  if (refused.length > 0) return `the plan violates the agent's policy: ${refused.join('; ')}`;
   const { ignorePriorityBelow: _, ...kept } = lastingOptions(plan);
   const options = { ...kept, allowRecreate: policy.allowRecreate ?? false };
   const moves = movesOf(plan.slots);
   const known = new Set(withOpenable(snapshot, plan.options.openable).nodes.map(({ name }) => name));
   const unknown = moves.find(({ to }) => !known.has(to));
-  if (unknown !== undefined)
-    return `it does not fit the cluster as it is now: there is no node ${unknown.to}`;
+  if (unknown !== undefined) return `the plan no longer fits the cluster: node ${unknown.to} does not exist`;
   // Only a node that the approved moves leave can be drained, whatever the plan lists as emptied.
   const used = new Set(plan.placement.flatMap(({ nodes }) => Object.keys(nodes)));
   const lastSlot = new Map(plan.slots.flatMap((slot, i) => slot.moves.map(({ from }) => [from, i] as const)));
@@ -49,7 +48,7 @@ export function judge(
   }));
   const approved = approve({ ...plan, slots, returnable: [] }, snapshot);
   if (approved.open?.length && terms.open === undefined)
-    return "it needs new nodes, and the agent's configuration lacks open: karpenter";
+    return "the plan needs new nodes; set open: karpenter in the agent's configuration";
   const approval = {
     ...approved,
     maxMoves: Math.min(approved.maxMoves, (policy.movesPerDay ?? Number.POSITIVE_INFINITY) - movedToday),

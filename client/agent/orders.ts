@@ -63,7 +63,7 @@ export class Orders {
         );
       });
     if (order.result === undefined && (await journal.isPauseWished())) {
-      await this.#renew(order, 'paused by somebody in the cluster');
+      await this.#renew(order, 'paused by a user in the cluster');
       return 'waiting';
     }
     // Nobody is there to decide. The next plan is made of what the cluster is like then.
@@ -95,7 +95,7 @@ export class Orders {
         ? judged
         : await noWay(this.#kube, judged.commission, seen.collected, this.#config.policy);
     if (typeof judged === 'string' || refusal !== undefined) {
-      this.#terminal.say(`Plan ${listed.id} is refused: ${refusal}`);
+      this.#terminal.say(`Plan ${listed.id} refused: ${refusal}`);
       await this.#service.end(listed.id, claim, 'failed', refusal);
       PLANS.add({ result: 'refused' });
       return 'ended';
@@ -103,7 +103,7 @@ export class Orders {
     const run = randomBytes(4).toString('hex');
     const order = { plan: listed.id, claim, run, places: judged.places };
     await this.#ledger.begin(order, judged.moves);
-    this.#terminal.say(`Plan ${listed.id} begins as run ${run}`);
+    this.#terminal.say(`Plan ${listed.id} started as run ${run}`);
     const begin = (kube: Kube, { epoch }: Lease) =>
       Journal.begin(
         kube,
@@ -123,7 +123,7 @@ export class Orders {
       const journal = await Journal.read(this.#kube).catch(() => undefined);
       await this.#renew(
         order,
-        journal === undefined ? 'begins' : headline(reportOf(journal, true, undefined)),
+        journal === undefined ? 'starting' : headline(reportOf(journal, true, undefined)),
       );
     }, RENEW_MS);
     try {
@@ -142,7 +142,9 @@ export class Orders {
       this.#terminal.say(`Warning: ${(error as Error).message}`);
       if (!(error instanceof ClaimLost)) return;
       // Somebody has rejected it there. The run stops before its next slot.
-      await this.#ledger.settle(run, 'failed', 'the service has taken it back').catch(() => undefined);
+      await this.#ledger
+        .settle(run, 'failed', 'the service revoked the claim on the plan')
+        .catch(() => undefined);
       await Journal.wish(this.#kube, 'pause').catch(() => undefined);
     }
   }
@@ -161,7 +163,7 @@ export class Orders {
     }
     await this.#ledger.end();
     PLANS.add({ result });
-    this.#terminal.say(`Plan ${plan} is ${result}${said ? `: ${said}` : ''}`);
+    this.#terminal.say(`Plan ${plan} ${result}${said ? `: ${said}` : ''}`);
     return 'ended';
   }
 

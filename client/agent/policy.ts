@@ -37,15 +37,15 @@ export function objections(
   const largest = Math.max(0, ...slots.map((slot) => slot.moves.length));
   const total = movedToday + moves.length;
   return [
-    ...(foreign.size > 0 ? [`replicas of ${[...foreign].sort().join(', ')} may not be moved`] : []),
+    ...(foreign.size > 0 ? [`policy.namespaces does not include ${[...foreign].sort().join(', ')}`] : []),
     ...(recreated > 0 && !allowRecreate
-      ? [`${counted(recreated, 'replicas')} would be down for a while`]
+      ? [`${counted(recreated, 'replicas')} would have downtime (policy.allowRecreate)`]
       : []),
     ...(largest > (movesPerSlot ?? Number.POSITIVE_INFINITY)
-      ? [`a slot moves ${largest} replicas, and ${movesPerSlot} is the most`]
+      ? [`a slot moves ${largest} replicas, over the limit of ${movesPerSlot} (policy.movesPerSlot)`]
       : []),
     ...(total > (movesPerDay ?? Number.POSITIVE_INFINITY)
-      ? [`${total} replicas would be moved within a day, and ${movesPerDay} is the most`]
+      ? [`${total} replicas would move within a day, over the limit of ${movesPerDay} (policy.movesPerDay)`]
       : []),
   ];
 }
@@ -63,7 +63,7 @@ export function withPolicy(
     const reason = isAllowed ? reasons.get(workloadKey(workload)) : undefined;
     if (reason !== undefined) return { ...workload, movable: false, movableReason: reason };
     if (movable === false || (isAllowed && (mode !== 'recreate' || allowRecreate))) return workload;
-    return { ...workload, movable: false, movableReason: "the policy of the cluster's agent keeps it" };
+    return { ...workload, movable: false, movableReason: "the agent's policy does not allow moving it" };
   });
   return { ...snapshot, workloads };
 }

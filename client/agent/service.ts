@@ -89,7 +89,7 @@ export class Service {
     });
     const answer = (await response.json().catch(() => ({}))) as { detail?: string; title?: string };
     if (response.ok) return answer;
-    const said = `the service answers ${response.status}: ${answer.detail ?? answer.title ?? ''}`;
+    const said = `the service returned ${response.status}: ${answer.detail ?? answer.title ?? ''}`;
     throw response.status === 409 ? new ClaimLost(said) : new Failure(said);
   }
 }

@@ -179,7 +179,7 @@ const CODES: ReadonlySet<string> = new Set(REASON_CODES);
 /** Reasons are a code each, and mostly an object: the code is enough. */
 function withoutObjects(reason: string): string {
   const codes = reason.split(', ').map((each) => each.split(' ')[0]);
-  return codes.filter((code) => CODES.has(code)).join(', ') || 'not told';
+  return codes.filter((code) => CODES.has(code)).join(', ') || 'redacted';
 }
 
 /** Values of the labels that some node affinity compares with a number. */

@@ -33,7 +33,7 @@ export class Between {
     const { soak: milliseconds = 0, health, healthQuery } = this.#terms;
     if (slot === proved || (milliseconds === 0 && (health ?? healthQuery) === undefined)) return;
     if (milliseconds > 0) {
-      say(`Watching slot ${slot} for ${durationText(milliseconds)}`);
+      say(`Soaking slot ${slot} for ${durationText(milliseconds)}`);
       await this.#wait('soak', milliseconds);
       const groups = slotGroups(journal.underWay);
       const fault = await soak(kube, groups, (signal) => this.#rest(milliseconds, signal));
@@ -48,8 +48,8 @@ export class Between {
     const { journal, ask } = this.#tools;
     const { slot } = journal.progress;
     const { moves } = journal.commission.slots[slot];
-    if (ask !== undefined && !(await ask(`Begin slot ${slot + 1} with ${counted(moves.length, 'moves')}?`)))
-      await pause(journal, `nobody said yes to slot ${slot + 1}`);
+    if (ask !== undefined && !(await ask(`Start slot ${slot + 1} with ${counted(moves.length, 'moves')}?`)))
+      await pause(journal, `slot ${slot + 1} was not confirmed`);
     await this.#windowOpens();
     if (!this.#isWell) await this.#assertWell();
     this.#isWell = false;
@@ -63,7 +63,7 @@ export class Between {
     if (left <= 0) return;
     this.#isWell = false;
     this.#tools.say(
-      `Waiting for the window to open, in ${durationText(left)} (${new Date(opening).toLocaleString()})`,
+      `Waiting for the maintenance window, which opens in ${durationText(left)} (${new Date(opening).toLocaleString()})`,
     );
     await this.#wait('window', left);
     await this.#rest(left);
@@ -100,7 +100,7 @@ export class Between {
     for (let asked = Date.now(); Date.now() < end && !signal?.aborted; ) {
       lease.assert();
       if (Date.now() - asked > WISH_MS) {
-        if (await journal.isPauseWished()) await pause(journal, 'somebody asked for it');
+        if (await journal.isPauseWished()) await pause(journal, 'a pause was requested');
         asked = Date.now();
       }
       await sleep(Math.min(LOOK_MS, end - Date.now()), undefined, signal && { signal }).catch(

@@ -28,7 +28,7 @@ async function askCommand(
     return undefined;
   } catch (error) {
     const { code, killed, stdout = '', stderr = '' } = error as Partial<Failed>;
-    const how = killed ? `did not end within ${COMMAND_MS / 1000} s` : `ended with ${code}`;
+    const how = killed ? `timed out after ${COMMAND_MS / 1000} s` : `exited with code ${code}`;
     const last = `${stdout}\n${stderr}`.trim().split('\n').at(-1);
     return `the health command ${how}${last ? `: ${last}` : ''}`;
   }
@@ -53,7 +53,7 @@ async function askPrometheus(asked: NonNullable<Terms['healthQuery']>): Promise<
     return verdict((await query(asked.prometheus, asked.query)) as Answer);
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
-    return `nobody says whether all is well: ${error.message}`;
+    return `the health query failed: ${error.message}`;
   }
 }
 
@@ -62,10 +62,10 @@ export function verdict({ data, warnings, isPartial }: Answer): string | undefin
   if (warnings?.length || isPartial)
     return `the health query's result may be partial: ${warnings?.join('; ') ?? 'isPartial'}`;
   if (data?.resultType !== 'vector')
-    return `the health query returns a ${data?.resultType}, not an instant vector`;
-  if (data.result.length === 0) return 'the health query returns nothing: its data are missing';
+    return `the health query returned a ${data?.resultType}, not an instant vector`;
+  if (data.result.length === 0) return 'the health query returned no data';
   const bad = data.result.find(({ value: [, value] }) => value === 'NaN' || Number(value) === 0);
   if (bad === undefined) return undefined;
   const labels = Object.entries(bad.metric).map(([name, value]) => `${name}=${JSON.stringify(value)}`);
-  return `the health query is ${bad.value[1]}${labels.length > 0 ? ` for {${labels.join(', ')}}` : ''}`;
+  return `the health query's result is ${bad.value[1]}${labels.length > 0 ? ` for {${labels.join(', ')}}` : ''}`;
 }

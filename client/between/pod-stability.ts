@@ -20,14 +20,14 @@ export class Steadiness {
       this.#pods.delete(uidOf(pod));
       const why = pod.status?.conditions?.find(({ type }) => type === 'DisruptionTarget');
       return why?.status === 'True' && !MEANT.has(why.reason ?? '')
-        ? `${title} was sent away: ${why.message ?? why.reason}`
+        ? `${title} was evicted: ${why.message ?? why.reason}`
         : undefined;
     }
     if (!isLive(pod))
-      return `${title} has ended: ${pod.status?.message ?? pod.status?.reason ?? pod.status?.phase}`;
+      return `${title} has terminated: ${pod.status?.message ?? pod.status?.reason ?? pod.status?.phase}`;
     if (known !== undefined && restarts > known.restarts)
       return `${title} has restarted${lastWords(pod, known.pod)}`;
-    if (known?.wasReady && !isReady(pod)) return `${title} is not Ready any more${reasonOf(pod)}`;
+    if (known?.wasReady && !isReady(pod)) return `${title} is no longer Ready${reasonOf(pod)}`;
     this.#pods.set(uidOf(pod), { wasReady: isReady(pod), restarts, pod });
     return undefined;
   }

@@ -38,7 +38,7 @@ export const TERMS_HELP = `  --soak DURATION      after each slot, moved workloa
   --window WINDOW      start slots only within "Mon-Fri 22:00-05:00 Europe/Berlin"; repeatable
   --health COMMAND     must exit with 0 before the first slot and after each one
   --health-query PROMQL --prometheus URL  the same as a query; every value must be non-zero
-  --open HOW           provide the plan's new nodes: karpenter, or a command
+  --open HOW           provision the plan's new nodes: karpenter, or a command
   --emptied HOW        remove empty nodes: none (default), cluster-autoscaler, karpenter, or a command
   --commit             wait for \`kubectl restow commit\` before removing nodes`;
 
@@ -62,7 +62,7 @@ export function termsOf(values: TermsValues, before: Terms = {}): Terms {
   const errors: string[] = [];
   const soak = values.soak === undefined ? undefined : parseDuration(values.soak);
   if (values.soak !== undefined && soak === undefined)
-    errors.push(`--soak is a duration such as 10m or 1h30m, not ${values.soak}`);
+    errors.push(`--soak must be a duration such as 10m or 1h30m, not ${values.soak}`);
   const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
   const windows = values.window?.map((text) => parseWindow(text, zone)) ?? [];
   for (const window of windows) if (typeof window === 'string') errors.push(`--window: ${window}`);
@@ -86,23 +86,23 @@ export function termsOf(values: TermsValues, before: Terms = {}): Terms {
 function faultsOfCommands({ emptied = 'none', open = 'karpenter' }: TermsValues): string[] {
   const errors: string[] = [];
   if (!isTaker(emptied))
-    errors.push(`--emptied is ${TAKERS.join(', ')} or a command, and there is no command ${emptied}`);
+    errors.push(`--emptied must be ${TAKERS.join(', ')} or a command; command not found: ${emptied}`);
   if (open !== 'karpenter' && !isCommand(open))
-    errors.push(`--open is karpenter or a command, and there is no command ${open}`);
+    errors.push(`--open must be karpenter or a command; command not found: ${open}`);
   return errors;
 }
 
 function faultsOfQuery(query: string | undefined, prometheus: string | undefined): string[] {
   const errors: string[] = [];
   if ((query === undefined) !== (prometheus === undefined))
-    errors.push('--health-query and --prometheus are given together');
+    errors.push('--health-query and --prometheus must be used together');
   if (prometheus !== undefined && !URL.canParse(prometheus))
     errors.push(
-      `--prometheus is an address such as http://localhost:9090, not ${withoutCredentials(prometheus)}`,
+      `--prometheus must be a URL such as http://localhost:9090, not ${withoutCredentials(prometheus)}`,
     );
   if (query !== undefined && filters(query))
     errors.push(
-      '--health-query: a comparison without `bool` leaves out what does not hold, and nothing tells it from missing data: write `< bool`',
+      '--health-query: a comparison without `bool` drops failing series, which then look like missing data; add `bool`, as in `< bool`',
     );
   return errors;
 }

@@ -37,7 +37,7 @@ export async function soak(
   try {
     await rest(stop.signal);
     if (fault === undefined) return steadiness.unready;
-    return (await isDown(kube, node)) ? `${fault}: its node is not ready` : fault;
+    return (await isDown(kube, node)) ? `${fault}: its node is not Ready` : fault;
   } finally {
     stop.abort();
     await following;

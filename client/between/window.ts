@@ -24,13 +24,13 @@ export interface Window {
  */
 export function parseWindow(text: string, zone: string): Window | string {
   const [, daysText, ...rest] = FORMAT.exec(text.trim()) ?? [];
-  if (rest.length === 0) return `"${text}" is no window such as "Mon-Fri 22:00-05:00 Europe/Berlin"`;
+  if (rest.length === 0) return `"${text}" is not a window such as "Mon-Fri 22:00-05:00 Europe/Berlin"`;
   const [fromHour, fromMinute, toHour, toMinute] = rest.slice(0, 4).map(Number);
   const days = daysText === undefined ? new Set(DAYS.keys()) : parseDays(daysText);
-  if (days === undefined) return `"${text}": days are ${DAYS.join(', ')}, as in Mon-Fri or Sat,Sun`;
+  if (days === undefined) return `"${text}": days must be ${DAYS.join(', ')}, as in Mon-Fri or Sat,Sun`;
   const [from, to] = [fromHour * 60 + fromMinute, toHour * 60 + toMinute];
   if (fromMinute > 59 || toMinute > 59 || from >= DAY_MINUTES || to > DAY_MINUTES || from === to)
-    return `"${text}": it opens from 00:00 to 23:59 and closes at another time, 24:00 at most`;
+    return `"${text}": the start must be from 00:00 to 23:59, and the end a different time up to 24:00`;
   const timeZone = rest[4] ?? zone;
   try {
     const clock = new Intl.DateTimeFormat('en-US', {
@@ -42,7 +42,7 @@ export function parseWindow(text: string, zone: string): Window | string {
     });
     return { text: rest[4] === undefined ? `${text.trim()} ${zone}` : text.trim(), days, from, to, clock };
   } catch {
-    return `"${text}": there is no time zone ${timeZone}`;
+    return `"${text}": unknown time zone ${timeZone}`;
   }
 }
 

@@ -66,7 +66,7 @@ export class Kube {
       if (kubeconfig === undefined) this.#config.loadFromDefault();
       else this.#config.loadFromFile(kubeconfig);
     } catch (error) {
-      throw new ApiError(0, 'NoConfig', `the kubeconfig can't be read: ${(error as Error).message}`);
+      throw new ApiError(0, 'NoConfig', `cannot read the kubeconfig: ${(error as Error).message}`);
     }
     if (context !== undefined) {
       if (this.#config.getContextObject(context) === null)
@@ -248,7 +248,7 @@ async function refuse(response: IncomingMessage): Promise<void> {
     // A proxy in between may answer in HTML: the status alone counts then.
   }
   const causes = (status.details?.causes ?? []).flatMap(({ message }) => message ?? []);
-  const message = status.message ?? `the server answered ${statusCode}`;
+  const message = status.message ?? `the API server returned ${statusCode}`;
   throw new ApiError(statusCode, status.reason ?? '', message, causes);
 }
 

@@ -11,7 +11,7 @@ const GAUGE = 'node_total_hourly_cost';
 export async function costsOfOpenCost(url: string): Promise<CostSample[]> {
   const samples = costsInText(await textAt(url, '/metrics'));
   if (samples.length === 0)
-    throw new Failure(`${withoutCredentials(url)} has no ${GAUGE}: OpenCost answers at port 9003`);
+    throw new Failure(`${withoutCredentials(url)} has no metric ${GAUGE}; OpenCost serves it on port 9003`);
   return samples;
 }
 

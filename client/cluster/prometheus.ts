@@ -54,7 +54,7 @@ export async function textAt(
     Boolean,
   );
   const redacted = secrets.reduce((rest, secret) => rest.replaceAll(secret, '***'), text);
-  throw new Failure(`${url.host} answered ${status}: ${serverText(redacted)}`);
+  throw new Failure(`${url.host} returned ${status}: ${serverText(redacted)}`);
 }
 
 interface Reply {
@@ -113,6 +113,6 @@ export async function query(prometheus: string, expression: string): Promise<unk
   try {
     return JSON.parse(text);
   } catch {
-    throw new Failure(`${withoutCredentials(prometheus)} is no Prometheus: it answers no JSON`);
+    throw new Failure(`${withoutCredentials(prometheus)} is not a Prometheus API: the response is not JSON`);
   }
 }

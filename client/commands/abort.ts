@@ -16,10 +16,10 @@ import { EXECUTION_FLAGS, EXECUTION_HELP, execute, takenOver } from './executing
 const FLAGS = { ...EXECUTION_FLAGS, ...CLEANUP_FLAGS } as const;
 
 export const abort: Command = {
-  summary: 'End a run where it is',
+  summary: 'End a run without rolling it back',
   help: `kubectl restow abort [options]
 
-Undoes the moves under way and keeps those that are done. If the run's ConfigMap was deleted, cleans up what it left.
+Undoes the moves in progress and keeps completed ones. If the run's ConfigMap was deleted, cleans up its leftover changes.
 
 ${CLEANUP_HELP}
 ${EXECUTION_HELP}`,
@@ -34,7 +34,8 @@ ${EXECUTION_HELP}`,
       await removeUnused(tools, await cleanupCommand(tools.journal, values, terminal));
       const emptied = await finish(tools);
       terminal.say(`Ended after ${progress.slot} of ${commission.slots.length} slots`);
-      if (emptied.length > 0) terminal.say(`Empty and cordoned, to be removed: ${emptied.join(', ')}`);
+      if (emptied.length > 0)
+        terminal.say(`Empty and cordoned, ready for you to remove: ${emptied.join(', ')}`);
     });
   },
 };
@@ -43,7 +44,7 @@ ${EXECUTION_HELP}`,
 async function tidyUp(kube: Kube, isForced: boolean, terminal: Terminal): Promise<0> {
   const remnants = remnantsOf(await collect(kube));
   const titles = titlesOf(remnants);
-  if (titles.length === 0) throw new Failure('there is no run');
+  if (titles.length === 0) throw new Failure('no run in progress');
   const lease = await Lease.take(kube, isForced);
   try {
     await openAllGates(kube);
@@ -51,6 +52,6 @@ async function tidyUp(kube: Kube, isForced: boolean, terminal: Terminal): Promis
   } finally {
     await lease.release(true);
   }
-  terminal.say(`There is no run; what one had left behind is taken back: ${titles.join(', ')}`);
+  terminal.say(`No run in progress. Undid the leftover changes of an earlier run: ${titles.join(', ')}`);
   return 0;
 }

@@ -17,12 +17,12 @@ const PORT = 8080;
 const SWEEP_MS = 10_000;
 
 export const agent: Command = {
-  summary: 'Run in a cluster as sweeper, or apply approved plans',
+  summary: 'Run the in-cluster sweeper, and optionally apply approved plans',
   help: `kubectl restow agent [options]
 
 Serves /metrics, /healthz, /readyz and the scheduler extender at /extender/$RESTOW_EXTENDER_TOKEN.
 
-  --config FILE        the service and the policy; the key is in RESTOW_API_KEY. Without it, only sweep
+  --config FILE        service and policy settings; the key is in RESTOW_API_KEY. Without a file, only the sweeper runs
   --port N             the port to listen on (${PORT})
 ${SWEEPER_HELP}`,
   flags: FLAGS,

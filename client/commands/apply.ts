@@ -46,7 +46,7 @@ export const apply: Command = {
 PLAN is the output of \`kubectl restow plan -o json\`; - reads standard input.
 The plan is repaired as the cluster changes. Exit code 1 when the run pauses or saves less than promised.
 
-  -y, --yes            do not ask
+  -y, --yes            skip the confirmation prompt
   --dry-run[=server]   change nothing; with =server, the API server also checks the first slot's writes
   --extra-moves N      moves that repairs may add (a quarter of the plan's, at least 10)
   --strict             refuse or pause instead of repairing the plan
@@ -60,7 +60,7 @@ ${EXECUTION_HELP}`,
     const { values, positionals } = readFlags(args, FLAGS);
     const dryRun = values['dry-run'];
     if (dryRun !== undefined && !['client', 'server', 'none'].includes(dryRun))
-      throw new UsageError(`--dry-run is client, server or none, not ${dryRun}`);
+      throw new UsageError(`--dry-run must be client, server or none, not ${dryRun}`);
     const file = onePlan(positionals);
     const terms = termsOf(values);
     const plan = planFrom(file);
@@ -122,7 +122,7 @@ function outlook(commission: Commission, repaired: Repaired): string {
   const idle = idleNodes(approval, commission.terms ?? {});
   const planned = movesOf(commission.slots).length;
   const lines: string[] = [];
-  if (open.length > 0) lines.push(`Opens: ${open.map(({ name }) => name).join(', ')}`);
+  if (open.length > 0) lines.push(`Adds nodes: ${open.map(({ name }) => name).join(', ')}`);
   if (idle.length > 0) lines.push(`Also removes, if still empty: ${idle.join(', ')}`);
   if (planned > 0 && !isStrict)
     lines.push(`Repairs may add up to ${counted(maxMoves - planned, 'moves')}, and no downtime`);

@@ -16,7 +16,7 @@ import { onePlan, planDocument } from './plan-file.ts';
 const FLAGS = { ...CLUSTER_FLAGS, ...PLANNER_FLAGS, ...OUTPUT_FLAGS } as const;
 
 export const check: Command = {
-  summary: 'Check a plan against the cluster as it is now',
+  summary: 'Check a plan against the current cluster',
   help: `kubectl restow check PLAN [FILE...] [options]
 
 PLAN is a saved plan, or - for standard input. FILE is a dump or a snapshot; the default is the
@@ -79,5 +79,5 @@ function claimFrom(
   });
   if (parsed.success) return parsed.data;
   const [{ path, message }] = parsed.error.issues;
-  throw new Failure(`${file} is no plan: /${path.join('/')}: ${message}`, 2);
+  throw new Failure(`${file} is not a plan: /${path.join('/')}: ${message}`, 2);
 }

@@ -38,7 +38,7 @@ export async function runCommand(
       return error instanceof Failure ? error.exitCode : 2;
     }
     if (error instanceof ApiError) {
-      const more = error.status === 403 ? '\n`kubectl restow doctor` says which rights are missing.' : '';
+      const more = error.status === 403 ? '\n`kubectl restow doctor` lists the missing permissions.' : '';
       terminal.say(`error: ${error.message}${more}`);
       return 1;
     }

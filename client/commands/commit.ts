@@ -14,7 +14,7 @@ export const commit: Command = {
 Ends a run started with --commit. It cannot be rolled back afterwards.
 
   --emptied HOW        overrides the value given to apply
-  -y, --yes            run the run's stored commands without asking
+  -y, --yes            run the run's stored commands without confirmation
 ${EXECUTION_HELP}`,
   flags: FLAGS,
   async run(argv, terminal) {
@@ -23,7 +23,7 @@ ${EXECUTION_HELP}`,
       const { progress, commission } = tools.journal;
       if (progress.isBack || progress.stage !== undefined || progress.slot < commission.slots.length)
         throw new Failure(
-          `${progress.slot} of ${commission.slots.length} slots are done: resume comes first`,
+          `${progress.slot} of ${commission.slots.length} slots are done; run \`kubectl restow resume\` first`,
         );
       if (!progress.isCommitted) await tools.journal.write({ isCommitted: true });
       await endRun(tools);

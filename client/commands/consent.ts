@@ -14,7 +14,8 @@ export async function requireYes(
   isGiven: boolean | undefined,
   terminal: Terminal,
 ): Promise<void> {
-  if (!isGiven && !(await terminal.confirm(question))) throw new Failure('nobody said yes; --yes does');
+  if (!isGiven && !(await terminal.confirm(question)))
+    throw new Failure('not confirmed; pass --yes to skip the prompt');
 }
 
 /**
@@ -31,9 +32,11 @@ export function consented(
     const commands = commandsOf(terms).filter(
       (each) => ![values.health, values.emptied, values.open].includes(each),
     );
-    const question = `The run brings commands along: ${commands.join('; ')}\nRun them here?`;
+    const question = `The run has stored commands: ${commands.join('; ')}\nRun them on this machine?`;
     if (commands.length > 0 && !values.yes && !(await terminal.confirm(question)))
-      throw new Failure(`the run would run commands here (${commands.join('; ')}): --yes agrees to that`);
+      throw new Failure(
+        `the run's stored commands were not confirmed (${commands.join('; ')}); pass --yes to run them on this machine`,
+      );
     const journal = await takenOver(kube, lease);
     if (JSON.stringify(terms) !== JSON.stringify(before)) await journal.amend(terms);
     return journal;
@@ -41,8 +44,8 @@ export function consented(
 }
 
 export const CLEANUP_FLAGS = { ...CONSENT_FLAGS, emptied: { type: 'string' } } as const;
-export const CLEANUP_HELP = `  --emptied COMMAND    remove unused nodes that the run opened by command
-  -y, --yes            use the run's own --emptied command for that, without asking`;
+export const CLEANUP_HELP = `  --emptied COMMAND    remove unused nodes that the run added with --open COMMAND
+  -y, --yes            use the run's stored --emptied command without confirmation`;
 
 /** The command with which `rollback` and `abort` remove the nodes that a run opened. One from the journal needs consent. */
 export async function cleanupCommand(

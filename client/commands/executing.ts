@@ -15,12 +15,12 @@ import { colour, type Terminal } from '../terminal/terminal.ts';
 /** What commands that change the cluster have in common. */
 
 export const EXECUTION_HELP = `  --slots N            pause after N slots
-  --step               ask before each slot
+  --step               ask for confirmation before each slot
   --ready-timeout S    seconds for a new pod or node to become Ready (600)
-  --eviction-timeout S seconds that a disruption budget may refuse an eviction (300)
+  --eviction-timeout S seconds that a disruption budget may block an eviction (300)
   --drain-timeout S    seconds to wait for Jobs and rollouts before skipping their nodes (${DRAIN_TIMEOUT_S})
   --adopt              move by adoption even where pods could be gated
-  --unguarded          gate pods although no sweeper runs
+  --unguarded          gate pods even if no sweeper is running
   --take-over          do not wait for a crashed client's lease to expire
   --kubeconfig FILE, --context NAME  as in kubectl`;
 
@@ -72,7 +72,7 @@ export async function execute(
   const lease = await Lease.take(new Kube(values, { timeout: RENEWAL_MS }), values['take-over'] ?? false);
   const kube = new Kube(values, { fence: () => lease.assertHeld() });
   const interrupt = () => {
-    terminal.say('Interrupted: opening the gate');
+    terminal.say('Interrupted: releasing gated pods');
     lease.interrupt();
   };
   // A second time ends it at once.
@@ -99,7 +99,7 @@ export async function execute(
     if (error instanceof LeaseLost) throw new Failure(error.message);
     if (!(error instanceof Paused || error instanceof Interrupted)) throw error;
     terminal.say(
-      `${colour('yellow', 'Paused')}: ${error.message}\nThen: kubectl restow resume, rollback or abort`,
+      `${colour('yellow', 'Paused')}: ${error.message}\nNext: kubectl restow resume, rollback or abort`,
     );
     return 1;
   } finally {
@@ -113,7 +113,7 @@ export async function execute(
 /** The run that the cluster has. @throws Failure when there is none */
 export async function runOf(kube: Kube): Promise<Journal> {
   const journal = await Journal.read(kube);
-  if (journal === undefined) throw new Failure('there is no run');
+  if (journal === undefined) throw new Failure('no run in progress');
   return journal;
 }
 

@@ -28,15 +28,15 @@ const FLAGS = {
 } as const;
 
 const HELP = `  --dry-run            print the objects and change nothing
-  -y, --yes            do not ask
-  --kubeconfig FILE, --context NAME  as kubectl has them`;
+  -y, --yes            skip the confirmation prompt
+  --kubeconfig FILE, --context NAME  as in kubectl`;
 
 export const install: Command = {
   summary: 'Install the roles and the admission policy that apply needs',
   help: `kubectl restow install [options]
 
 Creates the namespace restow-system, roles, and the MutatingAdmissionPolicy restow-gate where the cluster supports it.
-Needs an administrator. The Helm chart is the alternative.
+Requires administrator permissions. The Helm chart is the alternative.
 
   --user NAME, --group NAME, --service-account NAMESPACE/NAME  bind the roles to this subject
   --delete-nodes       also allow \`apply --emptied karpenter\`
@@ -78,7 +78,7 @@ ${HELP}`,
     terminal.say(`Installed: ${titles(objects)}`);
     if (image === undefined && !(await isSweeperAlive(kube)))
       terminal.say(
-        'No sweeper runs, so Deployments move by adoption and StatefulSets stay. To start one: install --image IMAGE, or kubectl restow sweep --every 10',
+        'No sweeper is running, so Deployments move by adoption and StatefulSets do not move. To start one: install --image IMAGE, or kubectl restow sweep --every 10',
       );
     return 0;
   },
@@ -109,7 +109,7 @@ ${HELP}`,
     }
     const run = (await Journal.read(kube))?.progress.run;
     if (run !== undefined)
-      throw new Failure(`the run ${run} is not finished: resume, rollback or abort it first`);
+      throw new Failure(`run ${run} is not finished; resume, roll back or abort it first`);
     await requireYes(`Remove from ${kube.title}: ${titles(objects)}?`, values.yes, terminal);
     // Bound to the policy of a later installation, they would gate pods again.
     await openAllGates(kube);
@@ -142,7 +142,7 @@ function agentOf(file: string) {
 
 function accountOf(text: string): Subject {
   const [namespace, name, ...rest] = text.split('/');
-  if (!name || rest.length > 0) throw new UsageError(`--service-account is NAMESPACE/NAME, not ${text}`);
+  if (!name || rest.length > 0) throw new UsageError(`--service-account must be NAMESPACE/NAME, not ${text}`);
   return { kind: 'ServiceAccount', namespace, name };
 }
 

@@ -13,7 +13,7 @@ export const pause: Command = {
     const kube = new Kube(readFlags(argv, CONNECTION_FLAGS).values);
     await runOf(kube);
     await Journal.wish(kube, 'pause');
-    terminal.say('The run pauses after its current slot');
+    terminal.say('The run will pause after its current slot');
     return 0;
   },
 };

@@ -9,7 +9,7 @@ import { UsageError } from '../terminal/flags.ts';
 
 /** The file that a command is given. @throws UsageError */
 export function onePlan([file, ...more]: readonly string[]): string {
-  if (file === undefined || more.length > 0) throw new UsageError('one PLAN is needed');
+  if (file === undefined || more.length > 0) throw new UsageError('expected exactly one PLAN');
   return file;
 }
 
@@ -17,12 +17,12 @@ export function onePlan([file, ...more]: readonly string[]): string {
 export function planFrom(file: string): Plan {
   const read = Plan.safeParse(planDocument(file));
   if (!read.success) throw noPlan(file);
-  if (read.data.violations?.length) throw new Failure('the plan breaks rules, as it says itself');
+  if (read.data.violations?.length) throw new Failure('the plan is infeasible: it lists rule violations');
   return read.data;
 }
 
 function noPlan(file: string, cause = ''): Failure {
-  return new Failure(`${file} is no plan: kubectl restow plan -o json prints one${cause}`, 2);
+  return new Failure(`${file} is not a plan${cause}; create one with \`kubectl restow plan -o json\``, 2);
 }
 
 /** The plan in a file, which may also be a job or an explanation. Only its outline is checked. @throws Failure */

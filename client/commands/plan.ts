@@ -129,7 +129,10 @@ function nextStep(
   const step = (text: string, ...commands: string[][]): string =>
     `${[labelled('Next', text, width), ...commands.map((words) => shellCommand(words, width))].join('\n')}\n`;
   if (cluster.warnings.some(({ code }) => code === 'partial-dump'))
-    return step('the dump looks partial, so remove no node yet. Plan from the cluster:', ['restow', 'plan']);
+    return step('the dump looks partial, so do not remove nodes yet. Plan from the cluster:', [
+      'restow',
+      'plan',
+    ]);
   // URLs may carry passwords.
   const again = ['restow', 'plan', ...argv.map((arg) => arg.replace(/\w+:\/\/.*/s, withoutCredentials))];
   const codes = new Set(cluster.warnings.map(({ code }) => code));

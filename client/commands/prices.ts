@@ -41,7 +41,7 @@ export const prices: Command = {
   help: `kubectl restow prices [FILE...] [options]
 
 Looks up list prices at AWS, Azure and Google Cloud (which needs GOOGLE_API_KEY), and leaves the
-rest blank for you to fill in. The lookups are untried against the real APIs: check the result.
+rest blank for you to fill in. The lookups are untested against the real APIs: check the result.
 
 ${flagHelp(FLAGS)}`,
   flags: FLAGS,
@@ -56,7 +56,7 @@ ${flagHelp(FLAGS)}`,
     if (out !== undefined && existsSync(out))
       throw new Failure(`${out} exists, and may hold prices that you entered: choose another name`, 2);
     const { collected, origin } = await seen({ ...values, files: positionals });
-    if (origin === 'snapshot') throw new Failure('a snapshot has no instance types: give a dump', 2);
+    if (origin === 'snapshot') throw new Failure('a snapshot has no instance types: pass a dump', 2);
     const nodes = readNodes(collected.all('Node'));
     const rows = await rowsFor(nodes.filter(hasType), values, terminal);
     const untyped = nodes.filter((node) => !hasType(node)).map(({ name }) => name);

@@ -47,7 +47,7 @@ export function questionOf(values: Values, { snapshot, options: inFile }: Seen):
 
 function within({ workloads }: Snapshot, namespace: string): string[] {
   const names = workloads.filter((workload) => (workload.namespace ?? 'default') === namespace);
-  if (names.length === 0) throw new Failure(`nothing runs in the namespace ${namespace}`);
+  if (names.length === 0) throw new Failure(`no workloads found in namespace ${namespace}`);
   return names.map(({ name }) => `${namespace}/${name}`);
 }
 

@@ -12,9 +12,9 @@ export const resume: Command = {
   summary: 'Resume a paused or crashed run',
   help: `kubectl restow resume [options]
 
-Finishes the moves under way first. The options given to apply still hold unless you override them.
+Finishes the moves in progress first. The options passed to apply stay in effect unless you override them.
 
-  -y, --yes            run the run's stored commands without asking
+  -y, --yes            run the run's stored commands without confirmation
 ${TERMS_HELP}
 ${EXECUTION_HELP}`,
   flags: FLAGS,

@@ -15,10 +15,10 @@ import { EXECUTION_FLAGS, EXECUTION_HELP, execute, takenOver } from './executing
 const FLAGS = { ...EXECUTION_FLAGS, ...CLEANUP_FLAGS } as const;
 
 export const rollback: Command = {
-  summary: 'Move pods back to where an unfinished run found them',
+  summary: 'Move the pods of an unfinished run back to their original nodes',
   help: `kubectl restow rollback [options]
 
-Plans the way back from the current state, reports what cannot be undone, and removes nodes that the run opened.
+Plans the rollback from the current state, reports what cannot be undone, and removes nodes that the run added.
 
 ${CLEANUP_HELP}
 ${EXECUTION_HELP}`,

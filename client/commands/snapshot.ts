@@ -24,7 +24,7 @@ ${flagHelp(FLAGS)}`,
     const { values, positionals } = readFlags(argv, FLAGS);
     const format = formatOf(values);
     if (values.anonymize && values.output !== 'json' && values.output !== 'yaml')
-      throw new UsageError('--anonymize is for --output json or yaml');
+      throw new UsageError('--anonymize needs --output json or yaml');
     const cluster = await seenForPlanning({ ...values, files: positionals }, terminal);
     sayWarnings(cluster, terminal);
     const snapshot = values.anonymize
@@ -67,7 +67,7 @@ function table({ snapshot, immovable, pending }: Seen): string {
     ]),
     '',
     `${counted(nodes.length, 'nodes')}, ${counted(workloads.length, 'workloads')}, ${counted(pending.length, 'pending pods')}`,
-    ...(staying.length > 0 ? ['', 'May not move:', ...staying] : []),
+    ...(staying.length > 0 ? ['', 'Pinned:', ...staying] : []),
   ];
   return `${lines.join('\n')}\n`;
 }

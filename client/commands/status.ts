@@ -23,7 +23,7 @@ ${OUTPUT_HELP}`,
     const kube = new Kube(values);
     const journal = await Journal.read(kube);
     if (journal === undefined) {
-      terminal.out(format({}, () => 'There is no run\n'));
+      terminal.out(format({}, () => 'No run in progress\n'));
       return 0;
     }
     const isWorkedOn = await Lease.isTaken(kube);

@@ -14,9 +14,9 @@ export const SWEEPER_FLAGS = {
   'abandon-after': { type: 'string' },
   emptied: { type: 'string' },
 } as const;
-export const SWEEPER_HELP = `  --namespaces A,B     the namespaces in which it has rights (all)
+export const SWEEPER_HELP = `  --namespaces A,B     the namespaces in which the sweeper has permissions (all)
   --abandon-after S    seconds without a client before a run is cleaned up (${ABANDON_AFTER_S})
-  --emptied COMMAND    remove unused nodes that an abandoned run opened by command
+  --emptied COMMAND    remove unused nodes that an abandoned run added with --open COMMAND
   --kubeconfig FILE, --context NAME  as in kubectl`;
 
 export function cleanupOf(
@@ -42,7 +42,9 @@ ${SWEEPER_HELP}`,
     const { values } = readFlags(argv, FLAGS);
     const every = wholeNumber('--every', values.every);
     if (every !== undefined && (every < 1 || every > MOST_S))
-      throw new UsageError(`--every is 1 to ${MOST_S} seconds: after 30 others take a sweeper for dead`);
+      throw new UsageError(
+        `--every must be 1 to ${MOST_S} seconds: clients consider a sweeper dead after 30`,
+      );
     const kube = new Kube(values);
     const namespaces = values.namespaces?.split(',');
     const cleanup = cleanupOf(values);

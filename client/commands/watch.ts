@@ -57,8 +57,8 @@ Prints a line per change. Exit code 0 when the run succeeds or awaits commit, ot
       }
       throw new Failure(
         journal === undefined
-          ? 'there is no run'
-          : 'nobody is at work any more: kubectl restow resume goes on',
+          ? 'no run in progress'
+          : 'the run has no active client; continue it with `kubectl restow resume`',
       );
     } finally {
       stop.abort();

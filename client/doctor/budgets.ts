@@ -3,12 +3,12 @@ import type { Finding } from './finding.ts';
 
 const ABOUT = {
   'two-disruption-budgets': {
-    reason: 'both cover it, and the API server evicts no pod that two cover: it stays where it is',
-    remedy: 'Change their selectors so that one of them covers each pod',
+    reason: 'select the same pods, so the API server refuses to evict them: the workload cannot move',
+    remedy: 'Change their selectors so that each pod matches only one budget',
   },
   'disruption-budget': {
-    reason: 'lets no pod go, not even with one more that is Ready: it stays where it is',
-    remedy: 'Let it allow one disruption, as `maxUnavailable: 1` does',
+    reason: 'allows no evictions, even with an extra Ready pod: the workload cannot move',
+    remedy: 'Allow one disruption, for example with `maxUnavailable: 1`',
   },
 } as const;
 

@@ -27,8 +27,8 @@ export function deschedulers(cluster: Cluster): Finding[] {
       severity: 'warning',
       code: 'descheduler',
       objects,
-      reason: 'The descheduler evicts pods by rules of its own, also such as a plan has just moved',
-      remedy: 'Suspend it while a plan is applied; afterwards, LowNodeUtilization undoes what plans do',
+      reason: 'The descheduler evicts pods by its own rules, including pods that a plan has just moved',
+      remedy: 'Suspend it while a plan is applied; afterwards, LowNodeUtilization undoes the consolidation',
     },
   ];
 }
@@ -42,9 +42,9 @@ export function clusterAutoscalers(cluster: Cluster): Finding[] {
       code: 'cluster-autoscaler',
       objects,
       reason:
-        'Cluster Autoscaler takes emptied nodes away by itself, some minutes later, and others that are in little use',
+        'Cluster Autoscaler removes emptied nodes after a few minutes, and also other underutilized nodes',
       remedy:
-        'Nothing has to be done; the annotation cluster-autoscaler.kubernetes.io/scale-down-disabled keeps a node',
+        'No action needed. To keep a node, set the annotation cluster-autoscaler.kubernetes.io/scale-down-disabled',
     },
   ];
 }
@@ -65,7 +65,7 @@ export function karpenterNodes({ collected }: Cluster): Finding[] {
       code: 'karpenter',
       objects: [...pools].sort().map((pool) => `NodePool ${pool}`),
       reason:
-        'A run shields its own nodes, but Karpenter may move pods from other nodes into the room that the plan needs',
+        'A run protects its own nodes, but Karpenter may move pods from other nodes into the capacity that the plan needs',
       remedy: 'Set consolidationPolicy: WhenEmpty, and apply with --open karpenter --emptied karpenter',
     },
   ];

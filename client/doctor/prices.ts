@@ -12,9 +12,9 @@ export function nodesWithoutPrice({ snapshot: { nodes } }: Pick<Seen, 'snapshot'
       code: 'no-price',
       objects: unknown.map(({ name }) => `Node ${name}`),
       reason: isNoneKnown
-        ? 'No node has a price, so there is nothing to save'
-        : 'Without a price it saves nothing to empty them, and nothing moves there while they are empty',
-      remedy: 'Give prices: --prices FILE, --opencost URL, or the annotation restow.dev/price-per-hour',
+        ? 'No node has a price, so a plan cannot save anything'
+        : 'These nodes have no price, so emptying them counts as no saving, and they receive no pods while empty',
+      remedy: 'Set prices with --prices FILE, --opencost URL, or the annotation restow.dev/price-per-hour',
     },
   ];
 }

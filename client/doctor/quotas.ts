@@ -17,8 +17,8 @@ export function fullQuotas({ snapshot }: Pick<Seen, 'snapshot'>): Finding[] {
           severity: 'warning',
           code: 'full-quota',
           objects: held.map((workload) => `Workload ${workloadKey(workload)}`),
-          reason: `ResourceQuota ${subject} ${left}, and a new copy starts before the old one goes: it stays where it is`,
-          remedy: 'Raise the quota by one copy, if only while a plan is applied',
+          reason: `ResourceQuota ${subject} ${left}, and a replacement pod must start before the original stops: the workload cannot move`,
+          remedy: 'Raise the quota by one pod, at least while a plan is applied',
         },
       ];
     },

@@ -14,8 +14,8 @@ export function remnants({ run, denied }: Pick<Server, 'run' | 'denied'>, collec
       code: 'remnants',
       objects,
       reason:
-        'A run has changed them and is gone: Deployments have more replicas than they should, nodes take no pods',
-      remedy: '`kubectl restow abort` takes it back',
+        'A run that no longer exists left changes behind: Deployments have extra replicas, or nodes are cordoned',
+      remedy: 'Run `kubectl restow abort` to undo the changes',
     },
   ];
 }

@@ -2,7 +2,7 @@ import { type ReplicasOwner, replicasOwner } from '../../src/kubernetes/workload
 import type { Seen } from '../cluster/source.ts';
 import type { Finding } from './finding.ts';
 
-const ADOPTED = 'its pods move by adoption, which leaves the count alone';
+const ADOPTED = 'its pods move by adoption, which does not change the replica count';
 const ABOUT: Readonly<Record<ReplicasOwner['code'], Pick<Finding, 'severity' | 'reason' | 'remedy'>>> = {
   operator: {
     severity: 'info',
@@ -11,13 +11,13 @@ const ABOUT: Readonly<Record<ReplicasOwner['code'], Pick<Finding, 'severity' | '
   },
   autoscaler: {
     severity: 'info',
-    reason: `sets the number of replicas: ${ADOPTED}`,
-    remedy: '`apply --dry-run=server` checks that admission treats the copies like the originals',
+    reason: `sets the replica count: ${ADOPTED}`,
+    remedy: 'Run `apply --dry-run=server` to check that admission treats replacement pods like the originals',
   },
   applier: {
     severity: 'info',
-    reason: `applies the number of replicas again and again: ${ADOPTED}`,
-    remedy: 'Nothing has to be done; without `replicas` in the manifest it moves as others do',
+    reason: `keeps resetting the replica count: ${ADOPTED}`,
+    remedy: 'No action needed. Without `replicas` in its manifest, it moves like any other Deployment',
   },
 };
 

@@ -73,17 +73,17 @@ export async function deniedRights(kube: Kube, namespaces: readonly string[] = [
 
 /** What one can't do without each role, and how bad that is. */
 const WITHOUT: Readonly<Record<string, readonly [Finding['severity'], string]>> = {
-  'restow-planner': ['error', 'no plan can be made'],
-  'restow-adopter': ['warning', 'nothing moves whose replicas are set by others'],
+  'restow-planner': ['error', 'you cannot create plans'],
+  'restow-adopter': ['warning', 'workloads stay in place if another controller sets their replica count'],
   'restow-node-groups': ['warning', 'plans ignore the minimum sizes of node groups'],
-  'restow-doctor': ['info', 'webhooks are not looked at'],
-  'restow-follower': ['info', '`watch` follows no run'],
+  'restow-doctor': ['info', 'webhooks are not checked'],
+  'restow-follower': ['info', '`watch` cannot follow runs'],
 };
 
 /** By role, as a role is what can be given. */
 export function missingRights(denied: readonly Right[]): Finding[] {
   return [...Map.groupBy(denied, ({ role }) => role)].map(([role, missing]) => {
-    const [severity, consequence] = WITHOUT[role] ?? ['error', 'no plan can be applied'];
+    const [severity, consequence] = WITHOUT[role] ?? ['error', 'you cannot apply plans'];
     const where = missing[0].namespace;
     const verbs = Map.groupBy(missing, ({ verb }) => verb);
     const list = [...verbs].map(([verb, all]) => `${verb} ${all.map(({ resource }) => resource).join(', ')}`);
@@ -91,9 +91,9 @@ export function missingRights(denied: readonly Right[]): Finding[] {
       severity,
       code: 'missing-rights',
       objects: [`ClusterRole ${role}`],
-      reason: `You may not ${list.join('; ')}${where ? ` in ${where}` : ''}: ${consequence}`,
+      reason: `No permission to ${list.join('; ')}${where ? ` in ${where}` : ''}: ${consequence}`,
       remedy:
-        'An administrator runs `kubectl restow install --user NAME`; `kubectl auth whoami` says your name',
+        'Ask an administrator to run `kubectl restow install --user NAME`; `kubectl auth whoami` prints your user name',
     };
   });
 }

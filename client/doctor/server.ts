@@ -42,7 +42,7 @@ export function oldVersion({ version }: Pick<Server, 'version'>): Finding[] {
       severity: 'error',
       code: 'old-server',
       objects: [`Kubernetes ${version}`],
-      reason: `Applying a plan needs scheduling gates, which Kubernetes has from 1.${OLDEST}`,
+      reason: `Applying a plan needs scheduling gates, which require Kubernetes 1.${OLDEST} or later`,
       remedy: 'Upgrade the cluster',
     },
   ];
@@ -55,8 +55,8 @@ export function notInstalled({ isInstalled }: Pick<Server, 'isInstalled'>): Find
       severity: 'error',
       code: 'not-installed',
       objects: [`Namespace ${NAMESPACE}`],
-      reason: 'It does not exist, so a run has no place for its state; plans can be made',
-      remedy: 'An administrator runs `kubectl restow install`',
+      reason: 'The namespace does not exist, so a run cannot store its state. Planning still works',
+      remedy: 'Ask an administrator to run `kubectl restow install`',
     },
   ];
 }
@@ -69,8 +69,9 @@ export function withoutPolicy({ policy, isInstalled }: Pick<Server, 'policy' | '
         severity: 'info',
         code: 'no-admission-policies',
         objects: ['MutatingAdmissionPolicy'],
-        reason: `The API server does not know it: ${otherwise}`,
-        remedy: 'None is needed; Kubernetes 1.36 has it, 1.34 and 1.35 where v1beta1 is switched on',
+        reason: `The API server does not serve this resource: ${otherwise}`,
+        remedy:
+          'No action needed. It is available in Kubernetes 1.36, and in 1.34 and 1.35 with v1beta1 enabled',
       },
     ];
   if (policy !== 'absent' || isInstalled === false) return [];
@@ -79,8 +80,8 @@ export function withoutPolicy({ policy, isInstalled }: Pick<Server, 'policy' | '
       severity: 'warning',
       code: 'no-gate-policy',
       objects: [`MutatingAdmissionPolicy ${POLICY}`],
-      reason: `It does not exist: ${otherwise}`,
-      remedy: 'An administrator runs `kubectl restow install` again',
+      reason: `The policy is not installed: ${otherwise}`,
+      remedy: 'Ask an administrator to run `kubectl restow install` again',
     },
   ];
 }
@@ -96,7 +97,7 @@ export function withoutSweeper({
       code: 'no-sweeper',
       objects: ['Lease restow-system/restow-sweeper'],
       reason:
-        'No sweeper runs, so pods are not gated: Deployments move by adoption, and StatefulSets do not move',
+        'No sweeper is running, so pods are not gated: Deployments move by adoption, and StatefulSets do not move',
       remedy:
         'Run `kubectl restow install --image IMAGE`, or `kubectl restow sweep --every 10` in the cluster',
     },
@@ -110,8 +111,8 @@ export function unfinishedRun({ run }: Pick<Server, 'run'>): Finding[] {
       severity: 'error',
       code: 'unfinished-run',
       objects: [`ConfigMap ${NAMESPACE}/restow-run`],
-      reason: `The run ${run} is not finished, and there is one at a time`,
-      remedy: '`kubectl restow status` says how far it is; then resume, rollback or abort',
+      reason: `Run ${run} is not finished, and only one run can exist at a time`,
+      remedy: 'Check its progress with `kubectl restow status`, then resume, roll back or abort it',
     },
   ];
 }

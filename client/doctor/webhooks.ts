@@ -46,8 +46,8 @@ export function deadWebhooks(webhooks: readonly ConfiguredWebhook[]): Finding[] 
         severity: 'error',
         code: 'dead-webhook',
         objects: [configuration],
-        reason: `No endpoint of its webhook ${name} is ready, and its failurePolicy is Fail: the API server refuses ${what}`,
-        remedy: `Bring Service ${clientConfig.service?.namespace}/${clientConfig.service?.name} back, or set the policy to Ignore`,
+        reason: `Webhook ${name} has no ready endpoints, and its failurePolicy is Fail: the API server rejects ${what}`,
+        remedy: `Restore Service ${clientConfig.service?.namespace}/${clientConfig.service?.name}, or set failurePolicy to Ignore`,
       },
     ];
   });

@@ -55,7 +55,7 @@ export async function moveBatch(
   await journal.write({ stage: undefined, ...(isLast ? { slot: slot + 1, moved: 0 } : { moved: done }) });
   await tell(tools, [
     ...ofSlot(groups, 'Moved'),
-    ...ofNodes(emptied, 'Emptied', 'its replicas have moved; it stays cordoned'),
+    ...ofNodes(emptied, 'Emptied', 'moved the replicas off this node; it stays cordoned'),
   ]);
 }
 

@@ -104,9 +104,9 @@ async function settle(
 }
 
 const LATE: Readonly<Record<Stage, string>> = {
-  arrive: 'the replacement pods are not Available in time',
-  leave: 'the original pods are not removed in time',
-  undo: 'the replacement pods are not removed in time',
+  arrive: 'the replacement pods did not become Available in time',
+  leave: 'the original pods were not removed in time',
+  undo: 'the replacement pods were not removed in time',
 };
 
 /** An ApiError is that of a disruption budget which refuses an eviction. */
@@ -142,7 +142,7 @@ async function attempt(hands: Hands, group: Group, stage: Stage, step: Step): Pr
     throw misplacement(
       hands,
       obstacle.node,
-      `${group.title} can't go to ${obstacle.node}: it ${obstacle.why}`,
+      `${group.title} cannot move to ${obstacle.node}: the node ${obstacle.why}`,
     );
   return 'made';
 }
@@ -181,7 +181,7 @@ function assertProgress(
     hands.kube.now,
   );
   if (pending !== undefined)
-    throw new Conflict(`${nameOf(pending)} finds no place: ${unschedulable(pending)}`);
+    throw new Conflict(`${nameOf(pending)} is unschedulable: ${unschedulable(pending)}`);
   if (rollout !== undefined) return;
   if (watcher.overruled >= CONTESTED) throw new Overruled(group, watcher.deployment);
   const live = pods.filter(isLive);
@@ -189,10 +189,11 @@ function assertProgress(
   for (const { id, to } of group.errands) {
     const pod = copies.get(id) ?? {};
     const why = hopeless(pod);
-    if (why !== undefined && !isReady(pod)) throw new Stuck(`${nameOf(pod)} does not start on ${to}: ${why}`);
+    if (why !== undefined && !isReady(pod))
+      throw new Stuck(`${nameOf(pod)} failed to start on ${to}: ${why}`);
     const node = pod.spec?.nodeName ?? to;
     if (stage === 'arrive' && node !== to) {
-      const trouble = troubleOf(hands.nodes.all, to) ?? 'had no room for it';
+      const trouble = troubleOf(hands.nodes.all, to) ?? 'had no capacity for it';
       throw misplacement(hands, to, `${nameOf(pod)} is on ${node}, not on ${to}, which ${trouble}`);
     }
   }

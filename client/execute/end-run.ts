@@ -29,7 +29,7 @@ export async function endRun(
     await journal.write({ waits: { for: 'commit' } });
     for (const [node, why] of Object.entries(skipped)) say(`${node} stays: ${why}`);
     say(
-      `${colour('green', 'All slots are done')}. kubectl restow commit ends the run; until then kubectl restow rollback undoes it`,
+      `${colour('green', 'All slots are done')}. End the run with kubectl restow commit, or undo it with kubectl restow rollback`,
     );
     return;
   }
@@ -46,14 +46,14 @@ export async function endRun(
   );
   const reasons = [...kept].map(([node, why]) => `${node} stays: ${skipped[node] ?? why}`);
   const unmade = approval.drain.length === 0 ? movesOf(deferred).length : 0;
-  if (unmade > 0) reasons.push(`${counted(unmade, 'moves')} could not be made`);
+  if (unmade > 0) reasons.push(`${counted(unmade, 'moves')} could not be applied`);
   const isShort = unmade > 0 || unused.length > 0 || approval.drain.some((node) => kept.has(node));
   const shortfall = isShort ? [saving, ...reasons].join('; ').slice(0, 2000) : undefined;
   if (shortfall !== journal.progress.shortfall || Object.keys(skipped).length > 0)
     await journal.write({ shortfall, skipped: {} });
   await record?.(shortfall);
   await finish(tools, [...given, ...left, ...unused]);
-  await tell(tools, ofNodes(given, 'GivenBack', 'it is empty and is being removed'));
+  await tell(tools, ofNodes(given, 'GivenBack', 'removing this empty node'));
   for (const line of reasons) say(line);
   say(
     `${isShort ? colour('yellow', 'Incomplete') : colour('green', 'Done')}: ${counted(movesOf(slots).length, 'moves')}`,

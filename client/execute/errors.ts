@@ -36,7 +36,7 @@ export class Overruled extends Conflict {
 
   constructor({ title, deployment }: Group, object: Deployment | undefined) {
     const who = object && replicasOwner({ ...object, kind: 'Deployment' }, [])?.title;
-    super(`${title}: ${who ?? 'somebody'} sets its replicas again and again`);
+    super(`${title}: ${who ?? 'a controller or user'} keeps resetting its replica count`);
     this.deployment = deployment;
   }
 }

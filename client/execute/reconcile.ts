@@ -121,7 +121,7 @@ export class Reconciler {
       return;
     const approval = approvalOf(commission);
     if (drift.length > 0 && !isDeepStrictEqual(slots, commission.slots)) {
-      say(`Repaired the plan, ${counted(movesOf(repaired.slots).length, 'moves')} to go. ${drift[0]}`);
+      say(`Repaired the plan, ${counted(movesOf(repaired.slots).length, 'moves')} left. ${drift[0]}`);
       say(savingText(approval, plannedNames(repaired.inUse, progress), 'expected'));
     }
     const known = new Set(commission.start.map(({ workload }) => workload));

@@ -47,7 +47,8 @@ export class Run {
       const { slot } = journal.progress;
       const { slots } = journal.commission;
       if (slot < slots.length && admitted !== slot) {
-        if (slot - first >= this.#most) return this.#pause(`asked to apply ${counted(this.#most, 'slots')}`);
+        if (slot - first >= this.#most)
+          return this.#pause(`reached the --slots limit of ${counted(this.#most, 'slots')}`);
         if (slot > first) await this.#heedPause();
         await between.beforeSlot();
         admitted = slot;
@@ -129,13 +130,13 @@ export class Run {
       this.#reconciler.refused.set(conflict.controller, conflict.message);
     else if (++this.#conflicts >= MAX_CONFLICTS) return false;
     say(
-      `Undid the moves under way: ${conflict.message}${conflict instanceof Overruled ? '. Switching to adoption' : ''}`,
+      `Undid the moves in progress: ${conflict.message}${conflict instanceof Overruled ? '. Switching to adoption' : ''}`,
     );
     return true;
   }
 
   async #heedPause(): Promise<void> {
-    if (await this.#tools.journal.isPauseWished()) await this.#pause('somebody asked for it');
+    if (await this.#tools.journal.isPauseWished()) await this.#pause('a pause was requested');
   }
 
   #pause(why: string): Promise<never> {

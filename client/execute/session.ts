@@ -65,7 +65,7 @@ async function takeOver({ kube, lease, run, deployments }: Hands, groups: readon
     const deployment = deployments.get(group.deployment ?? '');
     const mark = deployment && surgeOf(deployment);
     if (deployment === undefined || mark === undefined || mark.epoch === lease.epoch) continue;
-    if (mark.run !== run) throw new Stuck(`${group.title} is being moved by the run ${mark.run}`);
+    if (mark.run !== run) throw new Stuck(`${group.title} is being moved by run ${mark.run}`);
     const path = objectPath('Deployment', group.namespace, deployment.metadata?.name ?? '');
     deployments.put(await kube.patch(path, surgePatch(deployment, { ...mark, epoch: lease.epoch })));
   }

@@ -21,7 +21,7 @@ export function required(flag: string, text: string | undefined): string {
 export function countUpTo(max: number, flag: string, text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   if (!/^[1-9]\d*$/.test(text) || Number(text) > max)
-    throw new UsageError(`--${flag} is a whole number from 1 to ${max}, not ${text}`);
+    throw new UsageError(`--${flag} must be an integer from 1 to ${max}, not ${text}`);
   return Number(text);
 }
 
@@ -29,6 +29,6 @@ export function countUpTo(max: number, flag: string, text: string | undefined): 
 export function duration(flag: string, text: string): number {
   const milliseconds = parseDuration(text);
   if (!milliseconds || milliseconds > DAY_MS)
-    throw new UsageError(`--${flag} is a duration from 1s to 24h, such as 10m, not ${text}`);
+    throw new UsageError(`--${flag} must be a duration from 1s to 24h, such as 10m, not ${text}`);
   return milliseconds;
 }

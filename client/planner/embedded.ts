@@ -52,6 +52,6 @@ function valid<T extends object>(read: T | InputErrors): T {
 /** A rejected plan is a bug of ours: what is answered then is to stay, and it is said. */
 function accepted<T>(answer: T, rejected: readonly unknown[]): T {
   if (rejected.length > 0)
-    throw new Failure('the plan that was found breaks a rule, so there is none: please report it');
+    throw new Failure("the solver's plan breaks a rule and was discarded; please report this bug");
   return answer;
 }

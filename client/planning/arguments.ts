@@ -44,9 +44,9 @@ export function stopRulesOf({ gap, 'time-limit': time }: PlanValues): StopRules 
     ...(time !== undefined && { milliseconds: parseDuration(time) ?? parseDuration(`${time}s`) ?? 0 }),
   };
   if (rules.gap !== undefined && !(rules.gap >= 0 && rules.gap < 1))
-    throw new UsageError(`--gap is a percentage such as 1%, or a fraction such as 0.01, not ${gap}`);
+    throw new UsageError(`--gap must be a percentage such as 1%, or a fraction such as 0.01, not ${gap}`);
   if (rules.milliseconds === 0)
-    throw new UsageError(`--time-limit is a duration such as 10s or 2m, not ${time}`);
+    throw new UsageError(`--time-limit must be a duration such as 10s or 2m, not ${time}`);
   return rules;
 }
 
@@ -62,7 +62,7 @@ export interface PlanArguments {
 export function readArguments(argv: readonly string[]): PlanArguments {
   const values = readPlanFlags(argv);
   const { help = false, json = false, files } = values;
-  if (!help && files.length !== 1) throw new UsageError(`one FILE is needed, ${files.length} given`);
+  if (!help && files.length !== 1) throw new UsageError(`expected one FILE, found ${files.length}`);
   return {
     help,
     json,

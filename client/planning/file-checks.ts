@@ -20,7 +20,8 @@ export function checkFiles({ out, files, prices, catalog, network, kubeconfig }:
 }
 
 function checkOutput(out: string, inputs: readonly (string | undefined)[]): void {
-  if (!stat(dirname(out))?.isDirectory()) throw new Failure(`--out: there is no folder ${dirname(out)}`, 2);
+  if (!stat(dirname(out))?.isDirectory())
+    throw new Failure(`--out: folder ${dirname(out)} does not exist`, 2);
   const target = stat(out);
   if (target?.isDirectory()) throw new Failure(`--out: ${out} is a folder`, 2);
   if (!target?.isFile()) return;

@@ -38,7 +38,7 @@ export async function prepareRequest(
   const parsed = Options.safeParse(options);
   if (values.catalog !== undefined && seen.origin === 'snapshot')
     throw new Failure(
-      '--catalog needs a dump or a cluster. For a snapshot, give options.openable in the file.',
+      '--catalog needs a dump or a cluster. For a snapshot, set options.openable in the file.',
       2,
     );
   // The planner reports invalid options.

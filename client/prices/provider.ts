@@ -33,7 +33,7 @@ export function download<T>(
     const response = await fetch(url, { headers, signal }).finally(() => clearTimeout(timer));
     if (response.ok) return read(response);
     await response.body?.cancel();
-    const message = `${url.host} answered ${response.status}`;
+    const message = `${url.host} returned ${response.status}`;
     if (response.status !== 429 && response.status < 500) throw new AbortError(message);
     await setTimeout(1000 * Math.min(60, Number(response.headers.get('retry-after')) || 0));
     throw new Error(message);

@@ -95,7 +95,7 @@ function caveatsOf(
   return [
     violations.length > 0 && `This plan breaks ${counted(violations.length, 'rules')}. Do not apply it.`,
     missed > 0 && `This plan leaves ${counted(missed, 'demands')} unmet.`,
-    isPartial && 'The dump looks partial, so remove no node yet. Plan from a full dump or the cluster.',
+    isPartial && 'The dump looks partial, so do not remove nodes yet. Plan from a full dump or the cluster.',
     assumptions?.estimatedPrices && `Prices are ${ESTIMATE}. Add a price file for real figures.`,
     unpriced > 0 &&
       `No price for ${counted(unpriced, 'nodes')}. Such nodes count as free, so the plan may fill them.`,

@@ -31,7 +31,7 @@ export function sentence(text: string): string {
 
 export function disruption({ objective, downtime }: Plan): string {
   if (objective.moves === 0) return 'none';
-  const down = downtime === 0 ? 'no downtime' : `${counted(downtime, 'replicas')} down once`;
+  const down = downtime === 0 ? 'no downtime' : `${counted(downtime, 'replicas')} with downtime`;
   return `${counted(objective.moves, 'moves')} in ${counted(objective.slots, 'slots')}, ${down}`;
 }
 

@@ -7,10 +7,10 @@ export const CHOICE_FLAGS = {
   keep: valueFlag('A,B', 'never remove these nodes'),
   'nodes-per-slot': valueFlag(
     'N',
-    'most nodes disrupted per slot, or a percentage (default for a live cluster: 10%)',
+    'maximum nodes disrupted per slot, or a percentage (default for a live cluster: 10%)',
   ),
-  'replicas-per-slot': valueFlag('N', 'most replicas moved per slot, or a percentage'),
-  'workload-per-slot': valueFlag('N', 'the same for each workload'),
+  'replicas-per-slot': valueFlag('N', 'maximum replicas moved per slot, or a percentage'),
+  'workload-per-slot': valueFlag('N', 'like --replicas-per-slot, for each workload'),
   headroom: valueFlag('LIST', 'capacity to leave free on target nodes: cpu=10%,memory=1Gi'),
   'bandwidth-headroom': valueFlag('N', 'percent of each link to leave free'),
   'minimum-saving': valueFlag(
@@ -65,14 +65,14 @@ function priority(text: string): string | number {
 function roomsOf(text: string): Record<string, string> {
   const pairs = text.split(',').map((pair) => pair.split('='));
   if (pairs.some((pair) => pair.length !== 2))
-    throw new UsageError(`--headroom is a list such as cpu=10%,memory=1Gi, not ${text}`);
+    throw new UsageError(`--headroom must be a list such as cpu=10%,memory=1Gi, not ${text}`);
   return Object.fromEntries(pairs);
 }
 
 function poolOf(text: string, index: number): Pool {
   const [, labels, minimum] = /^([^=,]+=[^=,]*(?:,[^=,]+=[^=,]*)*):(\d{1,9})$/.exec(text) ?? [];
   if (labels === undefined)
-    throw new UsageError(`--pool is LABEL=VALUE:MINIMUM, such as agentpool=web:3, not ${text}`);
+    throw new UsageError(`--pool must be LABEL=VALUE:MINIMUM, such as agentpool=web:3, not ${text}`);
   return {
     name: `pool-${index + 1}`,
     selector: Object.fromEntries(labels.split(',').map((pair) => pair.split('='))),

@@ -6,7 +6,7 @@ const HOURS = 730;
 /** What will be different once a plan is carried out, in whichever slots: who moves from where to where, what gets empty, what that saves. */
 export function difference({ slots, cost, warnings, options }: Plan): string {
   const moves = whole(slots.flatMap((slot) => slot.moves));
-  if (moves.length === 0) return 'Nothing moves\n';
+  if (moves.length === 0) return 'No pods move\n';
   const rows = [...Map.groupBy(moves, ({ workload, from, to }) => `${workload} ${from} ${to}`).values()].map(
     (some) => {
       const [{ workload, from, to }] = some;
@@ -20,10 +20,10 @@ export function difference({ slots, cost, warnings, options }: Plan): string {
   const { saved, savedPercent, currency } = cost;
   const month = Math.round(Number(saved) * HOURS);
   return `${[
-    ...textTable([['Workload', 'Replicas', 'From', 'To', 'Down once'], ...rows]),
+    ...textTable([['Workload', 'Replicas', 'From', 'To', 'With downtime'], ...rows]),
     '',
-    emptied.length === 0 ? 'No node gets empty' : `Gets empty: ${emptied.join(', ')}`,
-    `Saves ${saved} ${currency} per hour${warnings.some(({ code }) => code === 'no-price') ? '' : ` (${savedPercent} %)`}, some ${month} a month`,
+    emptied.length === 0 ? 'Empties no nodes' : `Empties: ${emptied.join(', ')}`,
+    `Saves ${saved} ${currency} per hour${warnings.some(({ code }) => code === 'no-price') ? '' : ` (${savedPercent} %)`}, about ${month} per month`,
     ...warnings.map(({ message }) => `Warning: ${message}`),
   ].join('\n')}\n`;
 }

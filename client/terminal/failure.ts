@@ -13,5 +13,5 @@ export class Failure extends Error {
 /** @param error of `fetch`: its cause says more, but for a host with several addresses only by a code */
 export function unreachable(host: string, { message, cause }: Error): Failure {
   const { message: why, code } = (cause ?? {}) as { message?: string; code?: string };
-  return new Failure(`${host} can not be reached: ${why || code || message}`);
+  return new Failure(`cannot reach ${host}: ${why || code || message}`);
 }

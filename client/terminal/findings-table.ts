@@ -7,7 +7,7 @@ const NAMED = 3;
 
 /** A row for each finding, in cells of several lines. */
 export function findingsTable(findings: readonly Finding[]): string {
-  if (findings.length === 0) return 'Nothing was found that would get in the way\n';
+  if (findings.length === 0) return 'No problems found\n';
   const rows = findings.flatMap(({ severity, objects, reason, remedy }) => {
     const more = objects.length > NAMED ? ` and ${objects.length - NAMED} more` : '';
     const texts = [`${objects.slice(0, NAMED).join(', ')}${more}`, reason, remedy];

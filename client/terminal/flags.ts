@@ -93,6 +93,7 @@ export function oneOf<Choice extends string>(
   choices: readonly Choice[],
 ): Choice {
   const found = choices.find((each) => each === (text ?? choices[0]));
-  if (found === undefined) throw new UsageError(`--${flag} is one of ${choices.join(', ')}, not ${text}`);
+  if (found === undefined)
+    throw new UsageError(`--${flag} must be one of ${choices.join(', ')}, not ${text}`);
   return found;
 }

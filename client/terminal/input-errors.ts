@@ -3,9 +3,7 @@ import { counted } from '../../src/model/values/counted.ts';
 
 /** All errors of an input, each with its place. @param file where it came from */
 export function errorText(file: string, { errors, total }: InputErrors): string {
-  const lines = errors.map(
-    ({ pointer, code, message }) => `  ${pointer || '(all of it)'}: ${message} [${code}]`,
-  );
+  const lines = errors.map(({ pointer, code, message }) => `  ${pointer || '(root)'}: ${message} [${code}]`);
   const rest = total > errors.length ? [`  and ${total - errors.length} more`] : [];
   return [`${file}: ${counted(total, 'errors')}`, ...lines, ...rest].join('\n');
 }

@@ -30,10 +30,10 @@ function remarks(plan: Plan, most: number): string[][] {
   const lists = [
     returnable(plan),
     pending(plan),
-    listed('Broken by the plan', plan.violations ?? []),
-    listed('Demanded and not met', plan.unmet ?? []),
-    listed('Not reached', (plan.unreached ?? []).map(withRule)),
-    listed('Broken at the start', plan.inherited),
+    listed('Rules this plan breaks', plan.violations ?? []),
+    listed('Unmet demands', plan.unmet ?? []),
+    listed('Moves that could not be scheduled', (plan.unreached ?? []).map(withRule)),
+    listed('Rules already broken', plan.inherited),
     listed('Warnings', plan.warnings),
   ];
   const cut = (lines: string[]): string[] =>
@@ -58,7 +58,7 @@ function summary(plan: Plan): string[] {
     `Status    ${statusOf(plan)}`,
     `Options   ${optionsOf(plan)}`,
   ];
-  if (plan.downtime > 0) lines.push(`Downtime  ${counted(plan.downtime, 'replicas')} down once`);
+  if (plan.downtime > 0) lines.push(`Downtime  ${counted(plan.downtime, 'replicas')} recreated`);
   return [...lines, ...details(plan)];
 }
 
@@ -73,19 +73,20 @@ export function costLine({ cost, assumptions }: Plan, unpriced = 0, nodes = 0): 
 
 export function details({ cost, objective, calls, communication }: Plan): string[] {
   const lines: string[] = [];
-  if (cost.peak !== cost.before) lines.push(`Peak      ${cost.peak} ${cost.currency} per hour on the way`);
+  if (cost.peak !== cost.before)
+    lines.push(`Peak      ${cost.peak} ${cost.currency} per hour during the run`);
   if (objective.preferences) {
     const { before, after } = objective.preferences;
-    lines.push(`Unkept    preferences worth ${before} ${cost.currency} per hour before, ${after} after`);
+    lines.push(`Unmet     preferences worth ${before} ${cost.currency} per hour before, ${after} after`);
   }
   if (calls.limited > 0) {
     lines.push(
-      `Latency   ${calls.keptBefore} of ${calls.limited} limits kept before, ${calls.keptAfter} after`,
+      `Latency   ${calls.keptBefore} of ${calls.limited} limits met before, ${calls.keptAfter} after`,
     );
   }
   if (communication) {
     const { before, after } = communication;
-    lines.push(`Traffic   ${before} bytes on their way at a time before, ${after} after`);
+    lines.push(`Traffic   ${before} bytes in flight before, ${after} after`);
   }
   return lines;
 }
@@ -97,14 +98,14 @@ function moveCount(moves: number, slots: number): string {
 
 const STOPPED = {
   proof: '',
-  'strategy-end': ', nothing more to try',
+  'strategy-end': ', the strategy finished',
   'work-limit': ', the work limit was reached',
   stopped: ', stopped',
 } satisfies Record<Plan['stoppedBy'], string>;
 
 function statusOf({ status, stoppedBy, strategy, work, objective, binding, violations = [] }: Plan): string {
   const by = `(${strategy}, ${counted(work, 'work units')})`;
-  const limits = binding.length > 0 ? `, as far as ${binding.join(', ')} allow` : '';
+  const limits = binding.length > 0 ? `, limited by ${binding.join(', ')}` : '';
   if (status === 'optimal') return `proved optimal${limits} ${by}`;
   if (violations.length > 0)
     return `infeasible: ${counted(violations.length, 'broken rules')}, see below ${by}`;
@@ -129,7 +130,7 @@ function optionsOf({ options }: Plan): string {
     objective.kind === 'weighted'
       ? `${['price', ...others].join(' + ')} + ${objective.alpha} x (moves + slots)`
       : ['price', ...others, 'moves', 'slots'].join(', then ');
-  return `minimise ${minimised}; at most ${counted(maxMoves, 'moves')} in ${counted(maxSlots, 'slots')}; latency in ${latencyIn}`;
+  return `minimize ${minimised}; at most ${counted(maxMoves, 'moves')} in ${counted(maxSlots, 'slots')}; latency in ${latencyIn}`;
 }
 
 function slots({ slots, cost }: Plan): string[] {
@@ -173,7 +174,7 @@ function names(moves: readonly Move[]): string {
 export function savingCurve({ savingCurve = [], cost }: Plan): string[] {
   if (savingCurve.length === 0) return [];
   const rows = savingCurve.map((point) => [String(point.moves), String(point.slots), point.cost]);
-  return ['Parts of this plan:', ...textTable([['Moves', 'Slots', `${cost.currency}/h after`], ...rows])];
+  return ['Partial plans:', ...textTable([['Moves', 'Slots', `${cost.currency}/h after`], ...rows])];
 }
 
 function returnable({ returnable, cost }: Plan): string[] {
@@ -187,7 +188,10 @@ function returnable({ returnable, cost }: Plan): string[] {
 function pending({ wouldFit = [] }: Plan): string[] {
   if (wouldFit.length === 0) return [];
   const places = wouldFit.map(({ workload, node }) => `  ${workload} on ${node}`);
-  return ['Pending, and one replica of each by itself would fit in the end:', ...places];
+  return [
+    'Pending workloads that would fit after the plan (one replica, each checked separately):',
+    ...places,
+  ];
 }
 
 function withRule({ rule, message }: Unreached): { message: string } {

@@ -5,17 +5,17 @@ import { type FlagValues, flagHelp, switchFlag, UsageError, valueFlag } from './
 /** Planning options, shared by all commands that plan. */
 export const QUESTION_FLAGS = {
   'allow-recreate': switchFlag('also move pods that must stop before their replacement starts'),
-  'max-downtime': valueFlag('N', 'most replicas that may be recreated'),
+  'max-downtime': valueFlag('N', 'maximum number of recreated replicas'),
   strategy: valueFlag('NAME', `${STRATEGY_CHOICES.join(', ')} (default: auto)`),
   alpha: valueFlag(
     'AMOUNT',
     'hourly saving that justifies one move or slot (default: 1% of the mean node price)',
   ),
   lexicographic: switchFlag('minimize price, then moves, then slots'),
-  'max-slots': valueFlag('N', 'most slots'),
-  'max-moves': valueFlag('N', 'most moves'),
+  'max-slots': valueFlag('N', 'maximum number of slots'),
+  'max-moves': valueFlag('N', 'maximum number of moves'),
   'latency-in': valueFlag('WHEN', `when latency limits hold: ${LATENCY_MODES.join(', ')} (default: slots)`),
-  'work-limit': valueFlag('N', 'most work units, about a microsecond each'),
+  'work-limit': valueFlag('N', 'maximum work units, about a microsecond each'),
   'include-nodes': valueFlag('A,B', 'plan only for these nodes'),
   'include-workloads': valueFlag('A,B', 'move only these workloads (name or namespace/name)'),
   'exclude-nodes': valueFlag('A,B', 'move nothing from or to these nodes'),
@@ -56,7 +56,7 @@ export function optionsOf(values: Values): Record<string, unknown> {
 
 export const REASONS_FLAGS = {
   empty: valueFlag('A,B', 'explain what prevents emptying these nodes together'),
-  'explain-limit': valueFlag('N', 'most work units for the explanation'),
+  'explain-limit': valueFlag('N', 'maximum work units for the explanation'),
 } as const;
 export const REASONS_HELP = flagHelp(REASONS_FLAGS);
 
@@ -85,7 +85,6 @@ function named(nodes: string | undefined, workloads: string | undefined) {
 
 export function wholeNumber(option: string, text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
-  if (!/^\d{1,15}$/.test(text))
-    throw new UsageError(`${option} is a whole number of zero or more, not ${text}`);
+  if (!/^\d{1,15}$/.test(text)) throw new UsageError(`${option} must be a non-negative integer, not ${text}`);
   return Number(text);
 }

@@ -6,14 +6,14 @@ export function reasonsTable({ nodes, workloads, demand, relaxations, untried, w
   const staying = workloads.flatMap((one) => entry(one.workload, one));
   const sections = [
     demand ? demanded(demand) : [],
-    titled('Nodes that are kept, because', kept),
-    titled('Workloads that stay, because', staying),
+    titled('Why nodes stay', kept),
+    titled('Why workloads stay', staying),
     titled(
-      'One step more',
+      'Effect of relaxing a limit',
       relaxations.map(({ message, proved }) => `  ${message}${proved ? '' : ', or more'}`),
     ),
-    untried > 0 ? [`Limits that were not tried for lack of work: ${untried}`] : [],
-    [`Reasons took ${work} work units`],
+    untried > 0 ? [`Limits not tried within the work limit: ${untried}`] : [],
+    [`The explanation took ${work} work units`],
   ];
   return `${sections
     .filter((lines) => lines.length > 0)
@@ -35,16 +35,20 @@ function entry(name: string, { reasons, proved = false, rulesProved = false }: K
   if (reasons === undefined) return [];
   const lines = reasons.map(({ message }) => message);
   if (!proved && rulesProved && reasons.length > 0)
-    lines.push('nothing else stops it; whether it then pays is not known: the work ran out');
+    lines.push('no other rule blocks it; the saving is unknown: the work limit was reached');
   else if (!proved)
-    lines.push(reasons.length > 0 ? 'perhaps more: the work ran out' : 'not known: the work ran out');
+    lines.push(
+      reasons.length > 0
+        ? 'there may be more reasons: the work limit was reached'
+        : 'unknown: the work limit was reached',
+    );
   return lines.map((line, i) => (i === 0 ? `  ${name}: ${line}` : `  ${' '.repeat(name.length)}  ${line}`));
 }
 
 const POSSIBLE = {
   yes: 'can all be emptied',
-  no: 'can not all be emptied',
-  unknown: 'may be emptied or not',
+  no: 'cannot all be emptied',
+  unknown: 'may or may not be possible to empty',
 };
 
 function demanded({ nodes, possible, costs, ...known }: NonNullable<Explanation['demand']>): string[] {

@@ -3,11 +3,11 @@ import type { Verification } from '../verify/verify.ts';
 import { textTable } from './text-table.ts';
 
 const OUTCOMES = {
-  achieved: 'achieved: what was emptied is gone, and the cluster costs no more than the plan said',
+  achieved: 'achieved: the emptied nodes were removed, and the cluster costs no more than promised',
   missed: 'missed',
-  unknown: 'not known, as prices are missing',
+  unknown: 'unknown: prices are missing',
 } satisfies Record<Verification['outcome'], string>;
-const STATES = { gone: 'gone', empty: 'empty, and still paid for', 'in-use': 'in use' };
+const STATES = { gone: 'removed', empty: 'empty, still billed', 'in-use': 'in use' };
 
 /** What has come of a plan, as a person reads it. */
 export function verificationTable({
@@ -26,11 +26,12 @@ export function verificationTable({
   const lines = [
     `Outcome   ${OUTCOMES[outcome]}`,
     `Cost      ${before} ${currency} per hour before, ${promised} promised, ${atLeast}${now} now`,
-    `Replicas  ${replicas.planned} when it was planned, ${replicas.now} now`,
+    `Replicas  ${replicas.planned} when planned, ${replicas.now} now`,
     `Moved     ${workloads.length - elsewhere.length} of ${counted(workloads.length, 'workloads')} run where the plan put them`,
   ];
   if (withoutPrice.length > 0) lines.push(`No price  ${withoutPrice.join(', ')}`);
-  if (added.length > 0) lines.push(`New       ${counted(added.length, 'nodes')} since: ${added.join(', ')}`);
+  if (added.length > 0)
+    lines.push(`New       ${counted(added.length, 'nodes')} added since the plan: ${added.join(', ')}`);
   const nodes = emptied.map(({ node, state, replicas }) => [
     node,
     STATES[state] + (replicas > 0 ? ` by ${counted(replicas, 'replicas')}` : ''),
@@ -38,7 +39,7 @@ export function verificationTable({
   return `${[
     ...lines,
     ...table(['Emptied node', 'Now'], nodes),
-    ...table(['Workload', 'Planned, but not on', 'Instead on'], elsewhere),
+    ...table(['Workload', 'Missing from', 'Found on'], elsewhere),
   ].join('\n')}\n`;
 }
 

@@ -73,11 +73,11 @@ describe('a dump in place of a cluster', () => {
 test.each([
   [['plan', '--nonsense'], 2, 'Unknown option'],
   [['nonsense'], 2, 'unknown command "nonsense"'],
-  [['plan', ...source, '-o', 'xml'], 2, '--output is json, yaml or table, not xml'],
-  [['plan', ...source, '--max-slots', 'few'], 2, '--max-slots is a whole number'],
+  [['plan', ...source, '-o', 'xml'], 2, '--output must be json, yaml or table, not xml'],
+  [['plan', ...source, '--max-slots', 'few'], 2, '--max-slots must be a non-negative integer'],
   [['plan', ...source, '--exclude-nodes', 'none-such'], 2, 'none-such'],
-  [['plan', ...source, '-n', 'none-such'], 1, 'nothing runs in the namespace none-such'],
-  [['check', ...source], 2, 'one PLAN is needed'],
+  [['plan', ...source, '-n', 'none-such'], 1, 'no workloads found in namespace none-such'],
+  [['check', ...source], 2, 'expected exactly one PLAN'],
   [['plan', '--objects', join(example, 'none-such.json')], 2, 'no such file'],
 ])('%j ends with %i and says why', async (argv, code, why) => {
   const ended = await restow(...argv);

@@ -20,12 +20,12 @@ test('the difference is that between start and end, whatever happens on the way'
     warnings: [],
   };
   expect(difference(plan as unknown as Plan)).toBe(`\
-Workload  Replicas  From  To  Down once
---------  --------  ----  --  ---------
+Workload  Replicas  From  To  With downtime
+--------  --------  ----  --  -------------
 shop/web  2         n1    n3  1
 
-Gets empty: n1
-Saves 0.5 EUR per hour (25 %), some 365 a month
+Empties: n1
+Saves 0.5 EUR per hour (25 %), about 365 per month
 `);
-  expect(difference({ ...plan, slots: [] } as unknown as Plan)).toBe('Nothing moves\n');
+  expect(difference({ ...plan, slots: [] } as unknown as Plan)).toBe('No pods move\n');
 });

@@ -89,7 +89,7 @@ test('OpenCost has prices, and a file counts before it', async () => {
   expect(await snapshotWith({ opencost: `${url}/cost/`, prices })).toMatchObject({
     prices: ['0.1', '0.0384'],
   });
-  await expect(snapshotWith({ opencost: `${url}/elsewhere` })).rejects.toThrow('answered 404');
+  await expect(snapshotWith({ opencost: `${url}/elsewhere` })).rejects.toThrow('returned 404');
 });
 
 test('Prometheus has prices, latency between zones and traffic between workloads that there are', async () => {

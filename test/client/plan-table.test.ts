@@ -28,8 +28,8 @@ test('a plan is shown with what it saves, how sure that is, its slots, and what 
 Cost      12 -> 2 USD per hour, saves 10 (83.33 %)
 Moves     2 moves in 2 slots
 Status    proved optimal (ilp, 1234 work units)
-Options   minimise price + 0.04 x (moves + slots); at most 2 moves in 2 slots; latency in slots
-Latency   0 of 1 limits kept before, 1 after
+Options   minimize price + 0.04 x (moves + slots); at most 2 moves in 2 slots; latency in slots
+Latency   0 of 1 limits met before, 1 after
 
 Slot  Workload   Replicas  From  To  Empties  USD/h after
 ----  ---------  --------  ----  --  -------  -----------
@@ -39,7 +39,7 @@ Slot  Workload   Replicas  From  To  Empties  USD/h after
 Already empty, can be removed without a move:
   n4  unknown price
 
-Broken at the start:
+Rules already broken:
   default/B -> default/D takes 2 µs longer than allowed
 
 Warnings:
@@ -49,7 +49,8 @@ Warnings:
 });
 
 test('pending replicas that would fit are shown', () => {
-  const lines = 'Pending, and one replica of each by itself would fit in the end:\n  default/p on n2\n';
+  const lines =
+    'Pending workloads that would fit after the plan (one replica, each checked separately):\n  default/p on n2\n';
   expect(planTable({ ...plan, wouldFit: [{ workload: 'default/p', node: 'n2' }] })).toContain(lines);
   expect(planTable({ ...plan, wouldFit: [] })).not.toContain('Pending');
 });
@@ -60,18 +61,18 @@ test('what a policy achieves is shown, and what it does not reach with the rule 
   const nodes = snapshot.nodes.slice(0, 2);
   const workloads = snapshot.workloads.slice(0, 2);
   const full = planTable(await planOf({ nodes, workloads, calls, latency }, { strategy: 'hybrid' }));
-  expect(full).toContain('Traffic   1000 bytes on their way at a time before, 1000 after\n');
+  expect(full).toContain('Traffic   1000 bytes in flight before, 1000 after\n');
   const target = [{ workload: 'A', nodes: { n2: 1 } }];
   const table = planTable(await planOf({ nodes, workloads }, { strategy: 'target', target }));
   expect(table).toMatch(
-    /\nNot reached:\n {2}1 replica of default\/A stays on n1 .* \(transient-capacity\)\n/,
+    /\nMoves that could not be scheduled:\n {2}1 replica of default\/A stays on n1 .* \(transient-capacity\)\n/,
   );
   const [A, B] = workloads;
   const fitting = [{ ...A, requests: { cpu: 2 } }, B];
   const moved = planTable(
     await planOf({ nodes, workloads: fitting, calls, latency }, { strategy: 'hybrid' }),
   );
-  expect(moved).toContain('Traffic   1000 bytes on their way at a time before, 0 after\n');
+  expect(moved).toContain('Traffic   1000 bytes in flight before, 0 after\n');
 });
 
 test('a plan without moves says so, and shows no slots', async () => {
@@ -96,10 +97,10 @@ describe('the status', () => {
   test('rounds a gap up to a tenth of a percent', () => {
     const feasible = { status: 'feasible', stoppedBy: 'strategy-end' } as const;
     const shown = (gap: string) => statusOf({ ...feasible, objective: levels(gap) });
-    expect(shown('0.031')).toBe('feasible, gap 3.1 %, nothing more to try (ilp, 1 work unit)');
-    expect(shown('0.030001')).toBe('feasible, gap 3.1 %, nothing more to try (ilp, 1 work unit)');
-    expect(shown('0.000001')).toBe('feasible, gap 0.1 %, nothing more to try (ilp, 1 work unit)');
-    expect(shown('1')).toBe('feasible, gap 100 %, nothing more to try (ilp, 1 work unit)');
+    expect(shown('0.031')).toBe('feasible, gap 3.1 %, the strategy finished (ilp, 1 work unit)');
+    expect(shown('0.030001')).toBe('feasible, gap 3.1 %, the strategy finished (ilp, 1 work unit)');
+    expect(shown('0.000001')).toBe('feasible, gap 0.1 %, the strategy finished (ilp, 1 work unit)');
+    expect(shown('1')).toBe('feasible, gap 100 %, the strategy finished (ilp, 1 work unit)');
   });
 
   test('names the levels of a lexicographic objective, and the work limit', () => {
@@ -111,7 +112,7 @@ describe('the status', () => {
 
   test('names the options that an optimum may depend on', () => {
     expect(statusOf({ binding: ['latencyIn', 'maxSlots'] })).toBe(
-      'proved optimal, as far as latencyIn, maxSlots allow (ilp, 1 work unit)',
+      'proved optimal, limited by latencyIn, maxSlots (ilp, 1 work unit)',
     );
   });
 });
@@ -128,7 +129,7 @@ test('moves of a workload between two nodes share a row, which names the first t
 test('with a saving curve the parts of the plan are listed', async () => {
   const curved = await planOf(snapshot, { ...options, strategy: 'exact', savingCurve: true });
   expect(planTable(curved)).toContain(`
-Parts of this plan:
+Partial plans:
 Moves  Slots  USD/h after
 -----  -----  -----------
 0      0      12

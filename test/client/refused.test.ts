@@ -63,7 +63,7 @@ test('what only the last slot could not do is refused before anything is written
   const file = join(dirname(kubeconfig), 'plan.json');
   writeFileSync(file, JSON.stringify({ ...plan, options: { ...plan.options, allowRecreate: true } }));
   const applied = await restow('apply', file, '--yes');
-  expect(applied.text).toContain("can't be steered without admission policies");
+  expect(applied.text).toContain('cannot choose the node of a recreated pod without admission policies');
   expect(applied.code).toBe(1);
   expect(writes).toEqual([]);
 });

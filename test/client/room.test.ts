@@ -34,7 +34,7 @@ describe('a pod that is about to be let go', () => {
     const other = pod('other', '1501m', { spec: { priority: -10 } });
     const own = pod('new', '500m', { spec: { priority: 1000 } });
     expect(obstacleFor(own, node(), [other])).toEqual({
-      why: 'has 499m of cpu left, and it requests 500m of cpu',
+      why: 'has 499m of cpu free, but the pod requests 500m of cpu',
       isPassing: false,
     });
   });
@@ -44,7 +44,7 @@ describe('a pod that is about to be let go', () => {
     const own = pod('new', '500m');
     own.spec?.containers.push(sidecar);
     expect(obstacleFor(own, node(), [])?.why).toBe(
-      'has 4096Mi of memory left, and it requests 5120Mi of memory',
+      'has 4096Mi of memory free, but the pod requests 5120Mi of memory',
     );
   });
 
@@ -68,9 +68,9 @@ describe('a pod that is about to be let go', () => {
 
   test.each([
     [{}, { isReady: false }, 'is not Ready'],
-    [{}, { spec: { unschedulable: true } }, 'is cordoned, or about to go'],
+    [{}, { spec: { unschedulable: true } }, 'is cordoned or being removed'],
     [{}, { spec: { taints: [{ key: 'gpu', effect: 'NoSchedule' }] } }, 'has the taint gpu:NoSchedule'],
-    [{ nodeSelector: { disk: 'hdd' } }, {}, 'has not the label disk=hdd'],
+    [{ nodeSelector: { disk: 'hdd' } }, {}, 'lacks the label disk=hdd'],
   ])('with %j is not for a node with %j', (spec, given, why) => {
     expect(obstacleFor(pod('new', '1', { spec }), node(given), [])?.why).toContain(why);
   });
@@ -86,7 +86,7 @@ describe('a pod that is about to be let go', () => {
       const container = { name: 'main', ports: [{ containerPort: 80, hostPort: 80 }] };
       return pod(uid, '0', { spec: { containers: [container] } });
     };
-    expect(obstacleFor(ports('new'), node(), [ports('other')])?.why).toBe('has another pod on port 80');
+    expect(obstacleFor(ports('new'), node(), [ports('other')])?.why).toBe('has another pod on host port 80');
   });
 });
 

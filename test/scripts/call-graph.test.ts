@@ -37,9 +37,9 @@ test('prints the graph, its calls, or a picture, of files or of what Prometheus 
 test.each([
   [['broken'], 'broken: line 1'],
   [['page'], 'expected an answer of Prometheus'],
-  [['now', '--print', 'png'], '--print takes json'],
+  [['now', '--print', 'png'], '--print must be one of json'],
   [['now', '--namespace', '<b>'], 'namespace: '],
-  [[], 'there is no FILE'],
+  [[], 'expected a FILE'],
 ])('%j is refused: %s', async (argv, message) => {
   const { exitCode, stdout, stderr } = await run(...argv);
   expect([exitCode, stdout]).toEqual([2, '']);
@@ -56,6 +56,6 @@ test.each(['localhost', '127.0.0.1'])(
     const ask = async (url: URL) => (await fetch(url)).text();
     const printed = await callGraphCommand(['--prometheus', `http://${host}:${port}`], () => '', ask);
     expect([printed.exitCode, printed.stdout]).toEqual([1, '']);
-    expect(printed.stderr).toMatch(/^http:\S+ can not be reached: .*ECONNREFUSED.*\n$/);
+    expect(printed.stderr).toMatch(/^cannot reach http:\S+: .*ECONNREFUSED.*\n$/);
   },
 );

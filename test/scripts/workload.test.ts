@@ -40,7 +40,7 @@ test.each([
   [['--cpu-milli', '5-x'], 'cpuMilli[1]: '],
   [['--sizes', '{'], 'sizes: expected an array'],
   [['--seeds', '3'], "Unknown option '--seeds'"],
-  [['3'], '3 is no option'],
+  [['3'], 'unexpected argument 3'],
   [['--kind', 'planted', '--locations', '2'], 'locations: no such field'],
 ])('%j is refused with its reason', (argv, message) => {
   const { exitCode, stdout, stderr } = workloadCommand(argv);
@@ -52,6 +52,6 @@ test('runs as a script', () => {
   const script = join(import.meta.dirname, '../../bin/restow.js');
   const run = spawnSync(process.execPath, [script, 'workload', '--kind', 'planted'], { encoding: 'utf8' });
   expect(run.status).toBe(0);
-  expect(run.stderr).toMatch(/^A placement of \d+ per hour exists\.\n$/);
+  expect(run.stderr).toMatch(/^A placement that costs \d+ per hour exists\.\n$/);
   expect(JSON.parse(run.stdout).nodes).toHaveLength(12);
 });

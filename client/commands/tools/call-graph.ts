@@ -13,15 +13,15 @@ Prints the traffic between workloads in bytes per second.
 FILE is a Prometheus response with counters, or - for standard input. To query Prometheus instead:
   --prometheus URL        such as http://localhost:9090
   --window DURATION       default 10m
-  --at TIME               the end of the window, as Prometheus takes it; default now
+  --at TIME               the end of the window, in Prometheus time format; default now
 
   --print WHAT            json (default), calls (for a snapshot), svg, or dot
-  --before FILE           an earlier graph, as json: pictures then show what has changed
+  --before FILE           an earlier graph, as json: svg and dot then show the changes
   --reporters LIST        default source,waypoint,destination
-  --namespace NAME        of workloads whose series name none, default "default"
-  --replicas              splits calls over pairs of replicas
+  --namespace NAME        for series without a namespace label; default "default"
+  --replicas              split calls across pairs of replicas
 
-Exit code: 0 with a graph, 1 when Prometheus can not be reached, 2 when options or input are wrong.`;
+Exit code: 0 success; 1 Prometheus is unreachable; 2 invalid options or input.`;
 
 const FLAGS = {
   prometheus: { type: 'string' },
@@ -56,7 +56,7 @@ export async function callGraphCommand(
     const { values, positionals } = readFlags(argv, FLAGS);
     if (values.help) return { exitCode: 0, stdout: `${CALL_GRAPH_HELP}\n`, stderr: '' };
     const print = PRINTS.find((one) => one === values.print);
-    if (print === undefined) throw new UsageError(`--print takes ${PRINTS.join(', ')}`);
+    if (print === undefined) throw new UsageError(`--print must be one of ${PRINTS.join(', ')}`);
     const answers = positionals.map((file) => jsonOf(file, read(file)));
     if (values.prometheus !== undefined) {
       const { prometheus } = values;
@@ -65,7 +65,7 @@ export async function callGraphCommand(
       });
       answers.push(jsonOf(prometheus, answer));
     }
-    if (answers.length === 0) throw new UsageError('there is no FILE and no --prometheus');
+    if (answers.length === 0) throw new UsageError('expected a FILE or --prometheus');
     const graph = readCallGraphRequest({
       counters: answers,
       ...(values.reporters !== undefined && { reporters: values.reporters.split(',') }),

@@ -42,7 +42,7 @@ ${flagHelp(FLAGS)}`,
     const measure = oneOf('measure', values.measure, LATENCY_MEASURES);
     const maxAge = values['max-age'] === undefined ? undefined : Number(values['max-age']);
     if (maxAge !== undefined && !(maxAge >= 0))
-      throw new UsageError(`--max-age is a number of seconds, not ${values['max-age']}`);
+      throw new UsageError(`--max-age must be a number of seconds, not ${values['max-age']}`);
     const nodes = values.nodes === undefined ? undefined : nodesFrom(values.nodes);
     if (nodes === undefined && by !== 'node') throw new UsageError(`--by ${by} needs --nodes`);
     const nowhere = nodes?.find((node) => by !== 'node' && node[by] === undefined);

@@ -12,14 +12,14 @@ Prints a random snapshot for \`restow plan -\`. The same options give the same s
 
 Applications are call trees on nodes of several locations, by default as in the paper's evaluation:
   --seed N                       default 1
-  --applications N               default 8, each of
-  --microservices N              default 4
-  --replicas LOW-HIGH            of each microservice, default 1
+  --applications N               default 8
+  --microservices N              per application, default 4
+  --replicas LOW-HIGH            per microservice, default 1
   --nodes N                      default 10
   --locations N                  default 2; location r has price r
-  --pricing WHAT                 unit (default), or capacity: times the cores of the node
-  --sizes JSON                   kinds of nodes: [{"cpuMilli": 8000, "memoryMi": 1638, "priceFactor": 1}]
-  --instance-types NAMES         or real ones, at the prices of up to eight regions: any of
+  --pricing WHAT                 unit (default), or capacity: multiplied by the node's cores
+  --sizes JSON                   node sizes: [{"cpuMilli": 8000, "memoryMi": 1638, "priceFactor": 1}]
+  --instance-types NAMES         real instance types instead, priced in up to eight regions; any of
                                  ${INSTANCE_TYPE_NAMES.slice(0, 3).join(',')},
                                  ${INSTANCE_TYPE_NAMES.slice(3).join(',')}
   --cpu-milli LOW-HIGH           request of a replica, default 500-2500
@@ -27,16 +27,16 @@ Applications are call trees on nodes of several locations, by default as in the 
   --devices PER_NODE,PERCENT     a third resource, and the share of microservices that request one
   --occupancy-percent LOW-HIGH   share of all cpu that is requested, default 50-70
   --delay-microseconds LOW-HIGH  between two locations, default 20000-100000
-  --limit-microseconds LOW-HIGH  of a call, default 20000-100000
+  --limit-microseconds LOW-HIGH  latency limit per call, default 20000-100000
   --start HOW                    feasible (default), overcommitted or latency-breaking
 
-Planted instances cut some nodes exactly into replicas, then scatter these over all nodes:
+Planted instances fill some nodes exactly with replicas, then scatter the replicas over all nodes:
   --seed N, --nodes N            default 1 and 12
-  --kept N                       nodes that are cut, default 6
+  --kept N                       nodes to fill, default 6
   --replicas-per-node LOW-HIGH   default 3-6
   --prices LOW-HIGH              of the other nodes, default 5-9; a kept node costs at most the lowest
 
-Exit code: 0 with a snapshot, 2 when the options are wrong or no draw fits them.`;
+Exit code: 0 success; 2 invalid options, or no random sample satisfies them.`;
 
 type Field = Exclude<keyof ApplicationsRequest | keyof PlantedRequest, 'kind'>;
 
@@ -103,7 +103,7 @@ export function readRequest(argv: readonly string[]): Record<string, unknown> | 
   const fields = Object.entries(READERS);
   const { values, positionals } = readFlags(argv, FLAGS);
   if (values['help']) return undefined;
-  if (positionals.length > 0) throw new UsageError(`${positionals[0]} is no option`);
+  if (positionals.length > 0) throw new UsageError(`unexpected argument ${positionals[0]}`);
   const request: Record<string, unknown> = { kind: values['kind'] ?? 'applications' };
   for (const [field, read] of fields) {
     const text = values[flagOf(field)];
@@ -130,7 +130,7 @@ export function workloadCommand(argv: readonly string[]): PrintedWorkload {
   }
   if ('errors' in drawn) return refused(drawn.errors.map(({ message }) => message));
   const { snapshot, plantedCost }: DrawnWorkload = drawn;
-  const planted = plantedCost === undefined ? '' : `A placement of ${plantedCost} per hour exists.\n`;
+  const planted = plantedCost === undefined ? '' : `A placement that costs ${plantedCost} per hour exists.\n`;
   return { exitCode: 0, stdout: `${JSON.stringify(snapshot, null, 2)}\n`, stderr: planted };
 }
 

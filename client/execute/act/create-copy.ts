@@ -32,7 +32,7 @@ export async function make(
   if (readsLabel(reference, label))
     throw new Irreplaceable(
       group,
-      `its containers read the label ${label}, which a copy lacks when it starts`,
+      `its containers read the label ${label}, which a replacement pod lacks when it starts`,
     );
   let why = '';
   for (const candidate of copyCandidates(requested, reference, label)) {
@@ -46,7 +46,10 @@ export async function make(
     if (fields.length === 0) return pods.put(await kube.create(path, candidate));
     why = fields.slice(0, 3).join(', ');
   }
-  throw new Irreplaceable(group, `admission treats a copy differently from the ReplicaSet's pods: ${why}`);
+  throw new Irreplaceable(
+    group,
+    `admission treats a replacement pod differently from the ReplicaSet's pods: ${why}`,
+  );
 }
 
 function rejection(error: unknown): string {

@@ -65,7 +65,7 @@ export async function rehearse(
     }
     // Gated copies are made by the ReplicaSet. One of ours meets the same webhooks and quotas.
     if (way === 'adopt' || (way === 'scale' && (await mayMakePods(namespace))))
-      await attempt(`make a new copy of ${title}`, () =>
+      await attempt(`create a replacement pod for ${title}`, () =>
         make({ kube, pods: new Mirror<Pod>('', [], '0') }, group, errands[0]),
       );
     for (const { uid, name } of way === 'adopt' ? [] : errands) {
@@ -83,9 +83,9 @@ export function rehearsalText(objections: readonly Objection[]): string {
   );
   return `${[
     refused.length === 0
-      ? 'The API server would take what the first slot writes'
-      : 'The API server would refuse to',
+      ? "The API server would accept the first slot's writes"
+      : 'The API server would reject these writes:',
     ...refused,
-    ...(later.length === 0 ? [] : ['Allowed only once the new copies are Ready, as it should be:', ...later]),
+    ...(later.length === 0 ? [] : ['Blocked until the replacement pods are Ready, as expected:', ...later]),
   ].join('\n')}\n`;
 }

@@ -87,7 +87,7 @@ export class Gate {
     await this.bind();
     const heeded = await Promise.all(this.#bindings.map((binding) => this.#until(true, binding)));
     if (heeded.includes(false))
-      throw new Failure('the API server does not gate pods, although the policy is bound');
+      throw new Failure('the API server does not gate new pods, although the admission policy is bound');
   }
 
   /** Only asks for it. */

@@ -12,7 +12,7 @@ export interface GateWishes {
 }
 
 const NOBODY =
-  'without a sweeper for its namespace: run `kubectl restow sweep --every 10` in the cluster or `kubectl restow install --image IMAGE`, or take the risk with --unguarded';
+  'without a sweeper for its namespace: run `kubectl restow sweep --every 10` in the cluster or `kubectl restow install --image IMAGE`, or accept the risk with --unguarded';
 
 /** After an outage sweepers need as long as we do to be heard of again. */
 const BACK_MS = 15_000;

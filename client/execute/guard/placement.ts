@@ -26,7 +26,7 @@ export function hindered(
       : errands.find(({ name }) => way === 'recreate' && name === pod.metadata?.name);
   if (errand === undefined) return undefined;
   const node = nodeNamed(hands.nodes.all, errand.to);
-  if (node === undefined) return { node: errand.to, why: 'is gone', isPassing: false };
+  if (node === undefined) return { node: errand.to, why: 'no longer exists', isPassing: false };
   const obstacle = obstacleFor(pod, node, [...hands.pods.all].filter(isOn(errand.to, hands.steered)));
   if (obstacle !== undefined) return { ...obstacle, node: errand.to };
   if (step.do === 'evict') return undefined;

@@ -96,7 +96,7 @@ export function assertDisruptable(pod: Pod, now: number, unpin: readonly string[
 
 function assertTarget({ title }: Group, nodes: readonly Node[], name: string): void {
   const why = unfitReason(nodeNamed(nodes, name));
-  if (why !== undefined) throw new Unsafe(`${title} was to move to ${name}, which ${why}`);
+  if (why !== undefined) throw new Unsafe(`${title} cannot move to ${name}, which ${why}`);
 }
 
 /** @throws Unsafe unless every replacement is on a sound node and was admitted as its original was */
@@ -115,11 +115,11 @@ export function assertReplacements(group: Group, live: readonly Pod[], nodes: re
 function admissionLoss(original: Pod, copy: Pod): string | undefined {
   for (const { name, resources } of containersOf(original)) {
     const twin = containersOf(copy).find((each) => each.name === name);
-    if (twin === undefined) return `its replacement lacks the container ${name}`;
+    if (twin === undefined) return `its replacement pod lacks the container ${name}`;
     for (const [resource, before] of Object.entries(resources?.requests ?? {})) {
       const after = twin.resources?.requests?.[resource] ?? '0';
       if (4n * (parseQuantity(after) ?? 0n) < 3n * (parseQuantity(before) ?? 0n))
-        return `its replacement requests ${after} of ${resource} for ${name} instead of ${before}`;
+        return `its replacement pod requests ${after} of ${resource} for ${name} instead of ${before}`;
     }
   }
   return undefined;

@@ -49,16 +49,17 @@ export function lostLabels(pod: Pod, old: Pod): string[] {
 
 function unwilling({ ready, unschedulable }: ClusterNode): string | undefined {
   if (!ready) return 'is not Ready';
-  return unschedulable ? 'is cordoned, or about to go' : undefined;
+  return unschedulable ? 'is cordoned or being removed' : undefined;
 }
 
 function unwanted({ demands }: ClusterPod, node: ClusterNode): string | undefined {
   const taint = untolerated(node.taints, demands.tolerations);
-  if (taint !== undefined) return `has the taint ${taint.key}:${taint.effect}, which it does not tolerate`;
+  if (taint !== undefined)
+    return `has the taint ${taint.key}:${taint.effect}, which the pod does not tolerate`;
   const label = [...demands.nodeSelector].find(([key, value]) => node.labels.get(key) !== value);
-  if (label !== undefined) return `has not the label ${label.join('=')}, which it selects nodes by`;
+  if (label !== undefined) return `lacks the label ${label.join('=')}, which the pod's nodeSelector requires`;
   const isChosen = demands.terms === undefined || matchesAnyTerm(demands.terms, node);
-  return isChosen ? undefined : 'does not match its node affinity';
+  return isChosen ? undefined : "does not match the pod's node affinity";
 }
 
 function noRoom(own: ClusterPod, node: ClusterNode, others: readonly ClusterPod[]): string | undefined {
@@ -70,7 +71,7 @@ function noRoom(own: ClusterPod, node: ClusterNode, others: readonly ClusterPod[
     const free =
       unitsOf(resource, node.allocatable.get(resource) ?? 0n) - unitsOf(resource, taken.get(resource) ?? 0n);
     if (amount > 0n && amount > free)
-      return `has ${shown(resource, free < 0n ? 0n : free)} left, and it requests ${shown(resource, amount)}`;
+      return `has ${shown(resource, free < 0n ? 0n : free)} free, but the pod requests ${shown(resource, amount)}`;
   }
   return undefined;
 }
@@ -84,7 +85,7 @@ function shown(resource: string, units: bigint): string {
 function noPort({ hostPorts }: ClusterPod, others: readonly ClusterPod[]): string | undefined {
   const taken = others.flatMap((other) => other.hostPorts.map(takenPort));
   const port = hostPorts.map(takenPort).find((own) => taken.some((other) => portsConflict(own, other)));
-  return port && `has another pod on port ${port.hostPort}`;
+  return port && `has another pod on host port ${port.hostPort}`;
 }
 
 /** Objects do not change; those of a watch are new ones. */

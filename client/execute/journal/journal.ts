@@ -143,7 +143,7 @@ export class Journal {
       if (known?.progress.run === progress.run) return known;
       if (error.status !== 409) throw error;
       throw new Failure(
-        'a run is not finished: `kubectl restow status` says more, then resume, rollback or abort',
+        'another run is not finished; check it with `kubectl restow status`, then resume, roll back or abort it',
       );
     }
   }

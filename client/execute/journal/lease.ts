@@ -64,7 +64,9 @@ export class Lease {
     if (known === undefined) return new Lease(kube, await createLease(kube, NAME, specOf(1)), asked);
     const { holderIdentity, leaseTransitions = 0 } = known.spec;
     if (isHeld(known, DURATION_S) && !isForced)
-      throw new Failure(`${holderIdentity} is at work on a run. If it has crashed, use --take-over`);
+      throw new Failure(
+        `${holderIdentity} holds the run's lease. If that client has crashed, use --take-over`,
+      );
     // Carries the resource version that was read: of two that take over, one gets a conflict.
     const taken = await kube.replace<LeaseObject>(`${LEASES}/${NAME}`, {
       ...known,
@@ -106,7 +108,7 @@ export class Lease {
 
   /** As each write leaves. @throws LeaseLost or Away */
   assertHeld(): void {
-    if (this.#isLost) throw new LeaseLost('another client has taken over');
+    if (this.#isLost) throw new LeaseLost('another client has taken over the run');
     if (!this.isHeld) throw new Away('the lease was not renewed in time');
   }
 
@@ -137,7 +139,7 @@ export class Lease {
       if (this.#isLost) return this.assertHeld();
       if (this.isHeld) return;
       if (since(begin) > PATIENCE_MS)
-        throw new LeaseLost(`the API server has not answered for ${PATIENCE_MS / 60_000} minutes`);
+        throw new LeaseLost(`the API server has not responded for ${PATIENCE_MS / 60_000} minutes`);
     }
   }
 

@@ -21,7 +21,7 @@ export async function runForNode(
     () => lease.assert(),
   );
   if (code === 0) return;
-  const how = code === 'unknown' ? 'was killed: check the node, then abort' : `ended with ${code}`;
+  const how = code === 'unknown' ? 'was killed: check the node, then abort' : `exited with code ${code}`;
   await pause(journal, `the command for ${variables['RESTOW_NODE']} ${how}${last ? `: ${last}` : ''}`);
 }
 

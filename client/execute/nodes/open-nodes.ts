@@ -41,7 +41,7 @@ export async function openNodes(tools: Tools, targets: readonly string[]): Promi
   const waiting = new Set([...added, ...planned.filter(({ name }) => opened[name] === '')]);
   if (waiting.size === 0 || isBack) return false;
   const names = () => [...waiting].map(({ name }) => name).join(', ');
-  say(`Opening ${names()}`);
+  say(`Provisioning ${names()}`);
   if (added.length > 0)
     await journal.write({
       opened: { ...opened, ...Object.fromEntries(added.map(({ name }) => [name, ''])) },
@@ -51,7 +51,7 @@ export async function openNodes(tools: Tools, targets: readonly string[]): Promi
   await request(tools, [...waiting]);
   for (const end = performance.now() + patience.ready; waiting.size > 0; await sleep(POLL_MS)) {
     lease.assert();
-    if (performance.now() > end) return pause(journal, `new nodes are not Ready in time: ${names()}`);
+    if (performance.now() > end) return pause(journal, `new nodes did not become Ready in time: ${names()}`);
     if (journal.progress.waits === undefined) await journal.write({ waits: { for: 'nodes' } });
     for (const each of waiting) {
       const node = await findOpened(tools, each);

@@ -103,7 +103,7 @@ export async function removeUnused(tools: Context, command: string | undefined):
     await uncordon(kube, journal.progress.run, [name], 'stay');
     await forget(journal, planned.name, name);
   }
-  if (left.length > 0) say(`Requested by this run and unused, to be removed: ${left.join(', ')}`);
+  if (left.length > 0) say(`Unused nodes that this run requested, for you to remove: ${left.join(', ')}`);
   return left;
 }
 

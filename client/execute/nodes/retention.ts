@@ -22,7 +22,7 @@ export function occupant(
   const pod = pods.find(
     (each) => isLive(each) && !isDaemonPod(each) && (each.spec?.priority ?? 0) >= ignorePriorityBelow,
   );
-  return pod && `${nameOf(pod)} runs there`;
+  return pod && `${nameOf(pod)} is running on it`;
 }
 
 export function poolMinimum(
@@ -33,7 +33,7 @@ export function poolMinimum(
   for (const { name, selector, minimum } of pools) {
     const members = [...remaining].filter(({ metadata }) => isInPool(selector, { labels: metadata?.labels }));
     if (members.includes(node) && members.length <= minimum)
-      return `the node group ${name} is at its minimum of ${minimum}`;
+      return `the node group ${name} is at its minimum size of ${minimum}`;
   }
   return undefined;
 }

@@ -32,7 +32,7 @@ export function hindranceOf(
   // Where old copies go, none has to be made for them.
   const isNeeded = isLacking && (stage === 'arrive' || way === 'recreate');
   if (isNeeded && failure?.status === 'True')
-    return { why: `its ReplicaSet can't make pods: ${failure.message}`, isLasting: true };
+    return { why: `its ReplicaSet cannot create pods: ${failure.message}`, isLasting: true };
   const ids = new Set(errands.map((errand) => (stage === 'arrive' ? errand.id : errand.uid)));
   const counts = (pod: Pod) =>
     stage === 'arrive' ? ids.has(moveOf(pod) ?? '') : !ids.has(uidOf(pod)) && !isGated(pod);
@@ -40,7 +40,7 @@ export function hindranceOf(
   const found = waiting.map(({ metadata, spec }) => {
     const trouble = spec?.nodeName === undefined ? undefined : troubleOf(nodes.all, spec.nodeName);
     const where =
-      spec?.nodeName === undefined ? 'has no node yet' : `is on ${spec.nodeName} and not Available yet`;
+      spec?.nodeName === undefined ? 'is not scheduled yet' : `is on ${spec.nodeName} and not Available yet`;
     const why = `${metadata?.name} ${trouble ? `is on ${spec?.nodeName}, which ${trouble}` : where}`;
     return { why, isLasting: trouble !== undefined };
   });
@@ -54,7 +54,7 @@ function conditionOf(deployment: Deployment | undefined, type: string) {
 /** A version that does not start is found long before the Deployment controller gives up on it (`progressDeadlineSeconds`). */
 function rolloutHindrance(deployment: Deployment, pods: Iterable<Pod>): Hindrance {
   const ill = podsOfDeployment(deployment, pods).find((pod) => hopeless(pod) !== undefined);
-  const why = ill ? `, and does not start: ${hopeless(ill)}` : '';
+  const why = ill ? `, and fails to start: ${hopeless(ill)}` : '';
   const isLasting = ill !== undefined || conditionOf(deployment, 'Progressing')?.status === 'False';
   return { why: `a new version is being rolled out${why}`, isLasting };
 }

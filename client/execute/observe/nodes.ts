@@ -19,7 +19,7 @@ export function troubleOf(nodes: Iterable<Node>, name: string): string | undefin
 }
 
 export function outageOf(node: Node | undefined): string | undefined {
-  if (node === undefined) return 'is gone';
+  if (node === undefined) return 'no longer exists';
   const ready = node.status?.conditions?.find(({ type }) => type === 'Ready');
   return ready?.status === 'True' ? undefined : 'is not Ready';
 }

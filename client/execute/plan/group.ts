@@ -67,7 +67,7 @@ export function groupsOf(
   const found = moves.map((move, i) => {
     const pod = pods.get(podKey(move));
     if (pod === undefined || controllerOf(pod) === undefined)
-      throw new Failure(`pod ${podKey(move)} is gone`);
+      throw new Failure(`pod ${podKey(move)} no longer exists`);
     return { move, pod, id: `${slot}.${i}` };
   });
   const groups = [...Map.groupBy(found, ({ pod }) => controllerOf(pod)?.uid).values()].map((own): Group => {
@@ -130,12 +130,12 @@ export function unsupportedReason(
   ungated: string | undefined,
 ): string | undefined {
   if (controller.kind !== 'ReplicaSet' && controller.kind !== 'StatefulSet')
-    return `${title}: apply cannot steer pods owned by ${controller.kind}`;
+    return `${title}: apply cannot move pods owned by ${controller.kind}`;
   // Without this label nothing tells our copies from those of the ReplicaSet.
   if (controller.kind === 'ReplicaSet' && hash === undefined && deployment === undefined)
-    return `${title}: pods of a ReplicaSet move only where a Deployment or an Argo Rollout has made it`;
+    return `${title}: pods of a ReplicaSet can move only if a Deployment or an Argo Rollout owns it`;
   if (way === 'recreate' && ungated !== undefined)
-    return `${title}: a pod that is recreated can't be steered ${ungated}`;
+    return `${title}: apply cannot choose the node of a recreated pod ${ungated}`;
   return undefined;
 }
 

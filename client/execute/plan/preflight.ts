@@ -38,7 +38,10 @@ export async function preflight(
   const { drift, slots, waitsFor } = repaired;
   if (drift.length > 0 && (isStrict || (slots.length === 0 && waitsFor === undefined)))
     throw new Failure(
-      ['the plan does not fit the cluster as it is now: plan again', ...driftLines(repaired)].join('\n'),
+      [
+        'the plan does not fit the cluster in its current state; create a new plan',
+        ...driftLines(repaired),
+      ].join('\n'),
     );
   return repaired;
 }

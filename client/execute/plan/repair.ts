@@ -39,12 +39,12 @@ export async function repair(situation: Situation): Promise<Repaired> {
     ...[...blockers].map(([node, { why }]) => `${node}: ${why}`),
     ...violationsOf(situation, intent).map(({ slot, message }) => `slot ${slot}: ${message}`),
     ...leftOver(situation, intent).map((node) => `${node} has pods that the plan does not move`),
-    ...(movesOf(intent).length > movesLeft ? ['the allowance of extra moves is used up'] : []),
+    ...(movesOf(intent).length > movesLeft ? ['the limit on extra moves (--extra-moves) is reached'] : []),
   ];
   const slots = drift.length === 0 ? intent : await search(situation);
   const inUse = inUseAfter(situation, slots);
   const noWay = {
-    why: `no way was found to empty it at a saving, with ${counted(movesLeft, 'moves')} left`,
+    why: `found no way to empty it at a saving within the ${counted(movesLeft, 'moves')} left`,
     isTemporary: isSettling,
   };
   const skipped = new Map(

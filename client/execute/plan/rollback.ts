@@ -23,8 +23,8 @@ export async function wayBack(
     const now = workloads.get(String(workload));
     const counts = Object.entries(wanted);
     const gone = counts.find(([node]) => !nodes.has(node));
-    if (now === undefined) lost.push(`${workload} is gone`);
-    else if (gone !== undefined) lost.push(`${workload}: the node ${gone[0]} is gone`);
+    if (now === undefined) lost.push(`${workload} no longer exists`);
+    else if (gone !== undefined) lost.push(`${workload}: node ${gone[0]} no longer exists`);
     else if (total(counts.map(([, count]) => count)) !== total([...now.values()]))
       lost.push(`${workload} has been scaled`);
     else return true;

@@ -114,7 +114,7 @@ function restrictions(
     const workload = workloadKey(each);
     const mode = planned.get(podKey({ workload, replica: name }));
     if (impossible.has(workload)) return impossible.get(workload);
-    if (each.mode === 'recreate' && mode !== 'recreate') return 'that would add downtime';
+    if (each.mode === 'recreate' && mode !== 'recreate') return 'moving it would add downtime';
     const isCovered =
       !untouched.has(node) &&
       !excluded.has(ownerKey(workload)) &&

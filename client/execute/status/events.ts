@@ -84,5 +84,5 @@ export async function tell({ kube, journal, lease, say }: Tools, events: readonl
   );
   const failed = made.flatMap((each) => (each.status === 'rejected' ? [each.reason as Error] : []));
   const [unknown] = failed.filter((error) => !(error instanceof ApiError && error.status === 409));
-  if (unknown !== undefined) say(`Warning: no event could be made: ${unknown.message}`);
+  if (unknown !== undefined) say(`Warning: cannot create an Event: ${unknown.message}`);
 }

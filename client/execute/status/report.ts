@@ -16,9 +16,9 @@ export interface Report extends Progress {
 }
 
 const STAGES: Readonly<Record<Stage, string>> = {
-  arrive: 'new copies start',
-  leave: 'old copies go',
-  undo: 'new copies are taken back',
+  arrive: 'starting replacement pods',
+  leave: 'removing original pods',
+  undo: 'undoing the moves in progress',
 };
 
 /** @param pods of the whole cluster; undefined when they are not to be looked at */
@@ -44,23 +44,23 @@ export function headline(report: Report): string {
   const { slot, slots, stage, waits, paused } = report;
   if (paused !== undefined) return `Paused: ${paused}`;
   if (stage !== undefined) return `Slot ${slot + 1} of ${slots}: ${STAGES[stage]}`;
-  if (waits?.for === 'soak') return `Slot ${slot} of ${slots}: watched for whether it does well`;
-  if (waits?.for === 'window') return `Slot ${slot + 1} of ${slots}: waits for its window`;
+  if (waits?.for === 'soak') return `Slot ${slot} of ${slots}: soaking`;
+  if (waits?.for === 'window') return `Slot ${slot + 1} of ${slots}: waiting for the maintenance window`;
   if (waits?.for === 'drain')
     return `Waiting for Jobs and rollouts on ${Object.keys(report.skipped ?? {}).join(', ') || 'the workloads to move'}`;
-  if (waits?.for === 'nodes') return `Slot ${slot + 1} of ${slots}: waits for new nodes`;
-  if (waits?.for === 'commit') return 'All slots are done: waits for kubectl restow commit, or rollback';
-  return slot < slots ? `Slot ${slot + 1} of ${slots}: about to begin` : 'All slots are done';
+  if (waits?.for === 'nodes') return `Slot ${slot + 1} of ${slots}: waiting for new nodes`;
+  if (waits?.for === 'commit') return 'All slots are done: waiting for kubectl restow commit or rollback';
+  return slot < slots ? `Slot ${slot + 1} of ${slots}: starting` : 'All slots are done';
 }
 
 export function workloadLine({ workload, moves, ready, gone }: Whereabouts): string {
-  return `  ${workload}: ${ready} of ${moves} Ready, ${gone} old gone`;
+  return `  ${workload}: ${ready} of ${moves} Ready, ${gone} removed`;
 }
 
 /** How a run has ended for now, with the exit code that its client had; undefined while it goes on. */
 export function endOf(report: Report, isEnded: boolean): { code: 0 | 1; text: string } | undefined {
   const { slot, slots, paused, waits, isBack } = report;
-  if (isEnded && isBack) return { code: 1, text: 'It was taken back' };
+  if (isEnded && isBack) return { code: 1, text: 'Rolled back' };
   if (isEnded && slot < slots) return { code: 1, text: `Ended after ${slot} of ${counted(slots, 'slots')}` };
   if (isEnded && report.shortfall) return { code: 1, text: `Incomplete. ${report.shortfall}` };
   if (isEnded && Object.keys(report.skipped ?? {}).length > 0) return { code: 1, text: 'Incomplete' };
@@ -74,10 +74,10 @@ export function reportText(report: Report, now: number): string {
   const { run, isBack, moves, since, waits, paused, isWorkedOn, workloads = [] } = report;
   const ago = (time: string | undefined) =>
     time === undefined ? '' : `, for ${durationText(now - Date.parse(time))}`;
-  const until = waits?.until === undefined ? '' : `, ${durationText(Date.parse(waits.until) - now)} to go`;
+  const until = waits?.until === undefined ? '' : `, ${durationText(Date.parse(waits.until) - now)} left`;
   const isWaiting = paused !== undefined || waits?.for === 'commit';
   return [
-    `Run ${run}${isBack ? ', on its way back' : ''}: ${moves.done} of ${counted(moves.total, 'moves')} done`,
+    `Run ${run}${isBack ? ', rolling back' : ''}: ${moves.done} of ${counted(moves.total, 'moves')} done`,
     `${headline(report)}${ago(since)}${until}`,
     ...workloads.map((each) => {
       const [wait, ...more] = each.waits;
@@ -86,7 +86,7 @@ export function reportText(report: Report, now: number): string {
     }),
     ...(isWorkedOn || isWaiting
       ? []
-      : ['Nobody is at work: kubectl restow resume goes on, rollback or abort']),
+      : ['The run has no active client. Next: kubectl restow resume, rollback or abort']),
     '',
   ].join('\n');
 }

@@ -58,15 +58,16 @@ function leaving(pod: Pod | undefined): Wait[] {
   const node = pod.spec?.nodeName;
   return deletionTimestamp === undefined
     ? [{ text: `${name} is still on ${node}` }]
-    : [{ text: `${name} ends on ${node}`, since: deletionTimestamp }];
+    : [{ text: `${name} is terminating on ${node}`, since: deletionTimestamp }];
 }
 
 /** @returns nothing once it is Ready */
 function arriving({ name, to }: Errand, copy: Pod | undefined): Wait[] {
-  if (copy === undefined) return [{ text: `the next copy of ${name} is not there yet` }];
+  if (copy === undefined) return [{ text: `the replacement pod for ${name} does not exist yet` }];
   if (isReady(copy)) return [];
   const { metadata, spec } = copy;
-  const where = spec?.nodeName === undefined ? `waits for its place on ${to}` : `starts on ${spec.nodeName}`;
+  const where =
+    spec?.nodeName === undefined ? `is waiting to be scheduled on ${to}` : `is starting on ${spec.nodeName}`;
   const why = isGated(copy) ? undefined : (hopeless(copy) ?? unschedulable(copy));
   return [{ text: `${metadata?.name} ${where}${why ? `: ${why}` : ''}`, since: metadata?.creationTimestamp }];
 }

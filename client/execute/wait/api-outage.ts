@@ -29,10 +29,10 @@ export async function throughOutages(
         error instanceof Away || (error instanceof ApiError && (error.isPassing || error.status === 409));
       if (!isPassing || tries >= MOST_TRIES) throw error;
       if (performance.now() - begun > CALM_MS) tries = 0;
-      say(`Waiting: ${error.message}`);
+      say(`Retrying: ${error.message}`);
       await sleep(1000 * Math.min(2 ** tries, LONGEST_S));
       await lease.regain();
-      say('Going on');
+      say('Resuming');
     }
   }
 }

@@ -20,7 +20,7 @@ export async function withoutEnding(
   const nodes = known.all('Node');
   let ending = endingOf(known.all('Pod'), nodes);
   if (ending === undefined) return known;
-  say(`Waiting for ${ending.metadata?.namespace}/${ending.metadata?.name} to end`);
+  say(`Waiting for ${ending.metadata?.namespace}/${ending.metadata?.name} to terminate`);
   for (const end = performance.now() + PATIENCE_MS; ending && performance.now() < end; ) {
     lease.assert();
     await sleep(INTERVAL_MS);

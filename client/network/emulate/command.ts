@@ -19,7 +19,7 @@ const LAST_PHASE_MS = 600_000;
 function deviceOf(text: string | undefined): string {
   const device = required('interface', text);
   if (!/^\w[\w.-]{0,14}$/.test(device))
-    throw new UsageError(`--interface is a name such as eth0, not ${device}`);
+    throw new UsageError(`--interface must be a name such as eth0, not ${device}`);
   return device;
 }
 

@@ -57,7 +57,7 @@ export function readScenario(
   checkMatrix(base, hosts, `${file}: `);
   for (const [i, phase] of phases.entries()) {
     if (i > 0 && phase.startSeconds <= phases[i - 1].startSeconds)
-      throw invalid(`phases[${i}] does not start after the phase before`);
+      throw invalid(`phases[${i}] does not start after the previous phase`);
     checkMatrix(phase, hosts, `${file}: phases[${i}].`);
   }
   const matrices = (phases[0]?.startSeconds === 0 ? phases : [{ startSeconds: 0 }, ...phases]).map(

@@ -27,7 +27,7 @@ export function directPost(address: string, port: number): Target['post'] {
     });
     if (response.ok) return response.json();
     await response.body?.cancel();
-    throw new Error(response.status === 401 ? 'the probe has another token' : `HTTP ${response.status}`);
+    throw new Error(response.status === 401 ? 'the probe uses a different token' : `HTTP ${response.status}`);
   };
 }
 

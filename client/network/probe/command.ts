@@ -11,7 +11,7 @@ import { Probe } from './server.ts';
 export async function probe(argv: readonly string[], terminal: Terminal): Promise<0> {
   const values = onlyFlags(argv, PROBE_FLAGS);
   const address = required('address', values.address);
-  if (isIP(address) === 0) throw new UsageError(`--address is an IP address, not ${address}`);
+  if (isIP(address) === 0) throw new UsageError(`--address must be an IP address, not ${address}`);
   const port = countUpTo(65_534, 'port', values.port) ?? PROBE_PORT;
   const server = new Probe({
     name: required('node', values.node),

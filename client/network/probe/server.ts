@@ -68,7 +68,7 @@ export class Probe {
     if (route === 'GET /metrics') return [200, exposition([...this.#latest.values()])];
     if (route !== 'POST /tasks') return [404, { message: 'not found' }];
     const message = unseal<ProbeRequest>(token, 'request', await json(limited(request)));
-    if (!message) return [401, { message: 'the probe has another token' }];
+    if (!message) return [401, { message: 'the probe uses a different token' }];
     const reply = await this.#accept(message).catch((error: Error) => ({ error: error.message }));
     return [200, seal(token, `reply ${message.id}`, reply)];
   }

@@ -25,8 +25,10 @@ test('options of the service widen nothing', () => {
 });
 
 test('what can not be read, is not allowed, or does not fit is refused with the reason', () => {
-  expect(ask({ slots: [] })).toContain('does not understand the plan');
-  expect(ask(hand, { ...config, policy: { namespaces: ['shop'] } })).toContain('default may not be moved');
+  expect(ask({ slots: [] })).toContain('cannot parse the plan');
+  expect(ask(hand, { ...config, policy: { namespaces: ['shop'] } })).toContain(
+    'policy.namespaces does not include default',
+  );
   const [slot, ...others] = hand.slots;
   const moves = slot?.moves.map((move) => ({ ...move, to: 'nowhere' }));
   expect(ask({ ...hand, slots: [{ ...slot, moves }, ...others] })).toContain('does not fit the cluster');

@@ -17,10 +17,10 @@ describe('objections to a plan', () => {
   test('each limit that is just broken is named, all at once', () => {
     const policy = { namespaces: ['other'], movesPerSlot: 1, movesPerDay: 4 };
     expect(objections(policy, slots, 2)).toEqual([
-      'replicas of shop may not be moved',
-      '1 replica would be down for a while',
-      'a slot moves 2 replicas, and 1 is the most',
-      '5 replicas would be moved within a day, and 4 is the most',
+      'policy.namespaces does not include shop',
+      '1 replica would have downtime (policy.allowRecreate)',
+      'a slot moves 2 replicas, over the limit of 1 (policy.movesPerSlot)',
+      '5 replicas would move within a day, over the limit of 4 (policy.movesPerDay)',
     ]);
   });
 });

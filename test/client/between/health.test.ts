@@ -8,7 +8,7 @@ describe('a health command', () => {
 
   test('says what it said last when it is not', async () => {
     expect(await illness({ health: 'echo errors: 7 %; exit 3' }, {})).toBe(
-      'the health command ended with 3: errors: 7 %',
+      'the health command exited with code 3: errors: 7 %',
     );
   });
 });
@@ -31,15 +31,15 @@ describe('a health query', () => {
   test.each([
     ['one value is 0', answer('1', '0'), 'is 0 for {service="s1"}'],
     ['a value is none', answer('NaN'), 'is NaN'],
-    ['there is no data', answer(), 'returns nothing'],
-    ['it is a number alone', { data: { resultType: 'scalar', result: [] } }, 'returns a scalar'],
+    ['there is no data', answer(), 'returned no data'],
+    ['it is a number alone', { data: { resultType: 'scalar', result: [] } }, 'returned a scalar'],
   ])('is not when %s', (_, given, why) => {
     expect(verdict(given)).toContain(why);
   });
 
   test('that nobody answers is no good news', async () => {
     const healthQuery = { prometheus: 'http://127.0.0.1:1', query: 'up' };
-    expect(await illness({ healthQuery }, {})).toMatch(/nobody says.*127.0.0.1:1/);
+    expect(await illness({ healthQuery }, {})).toMatch(/the health query failed.*127.0.0.1:1/);
   });
 });
 

@@ -59,17 +59,17 @@ describe('the status', () => {
     ];
     expect(text({ stage: 'arrive' }, pods)).toBe(`\
 Run run: 0 of 2 moves done
-Slot 1 of 1: new copies start, for 2m
-  shop/web: 1 of 2 Ready, 0 old gone; y starts on n2, for 1m
+Slot 1 of 1: starting replacement pods, for 2m
+  shop/web: 1 of 2 Ready, 0 removed; y is starting on n2, for 1m
 `);
-    expect(text({ stage: 'leave' }, pods.slice(1))).toContain('2 Ready, 1 old gone; b is still on n1');
+    expect(text({ stage: 'leave' }, pods.slice(1))).toContain('2 Ready, 1 removed; b is still on n1');
   });
 
   test('says until when, why not, and that nobody is at work', () => {
     const waits = { for: 'window', until: '2026-07-01T20:00:00Z' } as const;
-    expect(text({ waits })).toContain('waits for its window, for 2m, 8h to go');
+    expect(text({ waits })).toContain('waiting for the maintenance window, for 2m, 8h left');
     expect(text({ paused: 'no room' }, [], false)).toMatch(/Paused: no room, for 2m\n$/);
-    expect(text({ stage: 'arrive' }, [], false)).toContain('Nobody is at work');
+    expect(text({ stage: 'arrive' }, [], false)).toContain('The run has no active client');
   });
 });
 

@@ -27,7 +27,7 @@ const sentAway = (reason: string) => ({
 });
 
 test.each([
-  ['stops being Ready', pod('a', false), 'shop/a on n1 is not Ready any more'],
+  ['stops being Ready', pod('a', false), 'shop/a on n1 is no longer Ready'],
   [
     'restarts, Ready again before anybody looks',
     pod('a', true, restarted),

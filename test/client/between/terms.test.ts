@@ -37,7 +37,7 @@ test('all that is wrong is said at once', () => {
     emptied: 'karpentr',
   };
   expect(() => termsOf(wrong)).toThrow(
-    /--soak[\s\S]*sometimes[\s\S]*closes[\s\S]*--prometheus[\s\S]*karpentr/,
+    /--soak[\s\S]*sometimes[\s\S]*the end a different time[\s\S]*--prometheus[\s\S]*karpentr/,
   );
 });
 

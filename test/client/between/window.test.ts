@@ -51,12 +51,12 @@ describe('a window', () => {
   });
 
   test.each([
-    ['at night', 'no window such as'],
-    ['Mo-Fr 22:00-05:00', 'days are'],
-    ['22:00-22:00', 'closes at another time'],
-    ['24:00-01:00', 'closes at another time'],
-    ['22:00-05:60', 'closes at another time'],
-    ['22:00-05:00 Berlin', 'no time zone Berlin'],
+    ['at night', 'is not a window such as'],
+    ['Mo-Fr 22:00-05:00', 'days must be'],
+    ['22:00-22:00', 'the end a different time'],
+    ['24:00-01:00', 'the end a different time'],
+    ['22:00-05:60', 'the end a different time'],
+    ['22:00-05:00 Berlin', 'unknown time zone Berlin'],
   ])('%j is none', (text, why) => {
     expect(parseWindow(text, 'UTC')).toContain(why);
   });

@@ -12,7 +12,7 @@ cpSync(dump, `${bundle}/nested/objects.json`);
 test.each([
   ['would overwrite', [dump, '--out', dump]],
   ['would overwrite', [bundle, '--out', `${bundle}/nested/objects.json`]],
-  ['there is no folder', [dump, '--out', `${folder}/none/p.json`]],
+  [`folder ${folder}/none does not exist`, [dump, '--out', `${folder}/none/p.json`]],
   ['put it first', ['--kubeconfig', `${folder}/none`, '--catalog', dump]],
 ])('refuses before planning: %s', async (text, args) => {
   expect(await restow('plan', ...args)).toMatchObject({

@@ -127,7 +127,7 @@ test('check judges the plan inside a file, and nothing else passes for one', asy
   for (const content of [utf16(broken), `{"id": "job", "plan": ${broken}}`])
     expect((await check(content)).code).toBe(1);
   for (const content of ['', [], { slots: [null] }, (await restow('plan', file(json))).out])
-    expect(await check(content)).toMatchObject({ code: 2, err: expect.stringContaining('is no plan') });
+    expect(await check(content)).toMatchObject({ code: 2, err: expect.stringContaining('is not a plan') });
 });
 
 test('control characters of foreign text do not reach the terminal', async () => {

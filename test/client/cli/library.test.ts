@@ -26,6 +26,6 @@ test('invalid input throws one error class, with pointers', async () => {
     errors: [{ pointer: '/options/maxMoves' }],
   });
   await expect(readDump('{"items": [')).rejects.toThrow(InvalidInputError);
-  expect(() => toSnapshot(list(big))).toThrow('there are no Pods');
+  expect(() => toSnapshot(list(big))).toThrow('the dump has no Pods');
   expect(() => toSnapshot(list(big, web), { nodePrices: { big: 'free' } })).toThrow('/nodePrices/big');
 });

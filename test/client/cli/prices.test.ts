@@ -168,7 +168,7 @@ n2-standard-4,east,linux,on-demand,,0.194236
   test('leaves a file to fill in when the API refuses, and never overwrites it', async () => {
     const out = join(folder, 'prices.yaml');
     expect((await prices(`${base}/closed`, dump, '--out', out)).err).toMatch(
-      /answered 403.*Fill in 2 blank prices/,
+      /returned 403.*Fill in 2 blank prices/,
     );
     expect(
       (await plan(dump, '--prices', file(readFileSync(out, 'utf8').replaceAll('null', '2')))).cost.before,

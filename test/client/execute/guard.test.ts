@@ -39,7 +39,7 @@ test('a replacement needs every container, and three quarters of each request', 
 });
 
 test.each([
-  ['is gone', node('c')],
+  ['no longer exists', node('c')],
   ['is not Ready', node('b', {}, { status: {} })],
   ['is cordoned', node('b', {}, { spec: { unschedulable: true } })],
   ['is being removed', node('b', {}, { spec: { taints: [{ key: 'ToBeDeletedByClusterAutoscaler' }] } })],

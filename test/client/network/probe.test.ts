@@ -64,7 +64,7 @@ describe.skipIf(process.platform !== 'linux')('probes on loopback', () => {
   });
 
   test('refuses wrong tokens, and stale, repeated, misaddressed or oversized requests', async () => {
-    await expect(callProbe(a, ping, 'wrong')).rejects.toThrow('another token');
+    await expect(callProbe(a, ping, 'wrong')).rejects.toThrow('a different token');
     await expect(callProbe({ ...a, name: 'b' }, ping, token)).rejects.toThrow('the probe of a');
     await expect(a.post({ payload: 'x'.repeat(5_000), signature: '' })).rejects.toThrow('HTTP 400');
     const send = async (time: number) =>

@@ -62,7 +62,10 @@ export async function testAgent(cases: Cases, isFull: boolean): Promise<void> {
         const agent = await start();
         const { id } = await service.propose();
         await service.decide(id);
-        await until('it waits', async () => (await service.plan(id)).reason?.includes('its window') ?? false);
+        await until(
+          'it waits',
+          async () => (await service.plan(id)).reason?.includes('the maintenance window') ?? false,
+        );
         await service.ask('POST', `/plans/${id}/reject`, {});
         const run = `/api/v1/namespaces/${SYSTEM}/configmaps/restow-run`;
         await until('its run ends', () =>

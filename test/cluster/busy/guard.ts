@@ -7,7 +7,7 @@ import { FAULT } from '../stages.ts';
 import { assertExit, DEFAULT_PODS, type Scenario } from './scenario.ts';
 
 const TARGET_FAILURES = {
-  'is gone': (api: Api) => api.delete('/api/v1/nodes/b'),
+  'no longer exists': (api: Api) => api.delete('/api/v1/nodes/b'),
   'is being removed': (api: Api) =>
     api.patch('/api/v1/nodes/b', {
       spec: { taints: [{ key: 'karpenter.sh/disrupted', effect: 'NoSchedule' }] },

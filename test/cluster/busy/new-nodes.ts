@@ -94,7 +94,7 @@ export const NEW_NODES: readonly Scenario[] = [
         user.onceArrived(() => user.api.post(maps, status)),
       );
       await user.api.delete(`${maps}/cluster-autoscaler-status`);
-      assertExit(ended, 1, /a stays.*minimum of 1/);
+      assertExit(ended, 1, /a stays.*minimum size of 1/);
       assert.deepEqual(await user.cordoned(), []);
     },
   },

@@ -112,7 +112,7 @@ export const OWNERS: readonly Scenario[] = [
       writeFileSync(dump, JSON.stringify((await seen({ kubeconfig: user.cluster.kubeconfig })).snapshot));
       await user.plan('--allow-recreate', dump);
       const ended = await user.apply();
-      assertExit(ended, 1, /cannot steer pods owned by example.com\/v1 Fleet/);
+      assertExit(ended, 1, /cannot move pods owned by example.com\/v1 Fleet/);
       assert.deepEqual(ended.writes, []);
     },
   },

@@ -124,14 +124,14 @@ async function closed(scene: Scene): Promise<void> {
   const text = String(hour).padStart(2, '0');
   const applied = scene.start(...scene.command, '--window', `${text}:00-${text}:30 UTC`);
   await scene.waits('window');
-  assertEnded(await scene.start('status'), 0, /waits for its window.* to go/);
+  assertEnded(await scene.start('status'), 0, /waiting for the maintenance window.* left/);
   await scene.run('pause');
-  assertEnded(await applied, 1, 'somebody asked for it');
+  assertEnded(await applied, 1, 'a pause was requested');
   // Whoever can't wait says so.
   assertEnded(
     await scene.start('resume', '--window', '00:00-24:00 UTC', '--slots', '1'),
     1,
-    'asked to apply 1 slot',
+    'reached the --slots limit of 1 slot',
   );
   await scene.run('rollback');
 }
@@ -140,7 +140,7 @@ async function ill(scene: Scene): Promise<void> {
   const health = 'echo seen after $RESTOW_SLOTS_DONE; test $RESTOW_SLOTS_DONE -lt 1';
   assertEnded(await scene.start(...scene.command, '--health', health), 1, 'seen after 1');
   // Whoever goes on must agree to commands that the journal brings along.
-  assertEnded(await scene.start('resume'), 1, '--yes agrees');
+  assertEnded(await scene.start('resume'), 1, 'pass --yes to run them');
   assertEnded(await scene.start('resume', '--yes'), 1, 'seen after 1');
   await scene.run('rollback');
 }
@@ -155,10 +155,10 @@ async function uncommitted(scene: Scene): Promise<void> {
     env: {},
   };
   const asked = [...scene.command, '--step', '--commit', '--kubeconfig', scene.cluster.restrictedKubeconfig];
-  if ((await run(asked, person)) !== 1 || !said.join().includes('nobody said yes to slot 2'))
+  if ((await run(asked, person)) !== 1 || !said.join().includes('slot 2 was not confirmed'))
     throw new Error(`--step ended with ${said.join()}`);
   assertEnded(await scene.start('resume'), 0, 'kubectl restow commit');
-  assertEnded(await scene.start('watch'), 0, 'waits for kubectl restow commit');
+  assertEnded(await scene.start('watch'), 0, 'waiting for kubectl restow commit');
   await scene.run('rollback');
 }
 

@@ -45,7 +45,7 @@ export async function carryOut(
   const client = startClient(cluster.kubeconfigOf('restricted', address), command);
   const { code, stderr } = await client.ended;
   proxy.stop();
-  if (code && !stderr.includes('there is no run'))
+  if (code && !stderr.includes('no run in progress'))
     throw new Error(`${command[0]} ended with ${code}\n${stderr}`);
   // Nothing has changed but by us, so that all can be undone.
   if (stderr.includes('Not undone')) throw new Error(stderr);

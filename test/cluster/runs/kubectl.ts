@@ -89,10 +89,10 @@ async function fromPlanToVerify(kubectl: Kubectl, cluster: Cluster): Promise<str
   const { slots }: Plan = JSON.parse(planned.stdout);
   const emptied = slots.flatMap((slot) => slot.emptied);
   const faults = await faultsOf(kubectl, own, [
-    ['restow doctor', 0, /Nothing was found/],
+    ['restow doctor', 0, /No problems found/],
     ['restow plan --context nowhere', 1, /context "nowhere" does not exist/],
     ['__complete restow plan --context ', 0, /^restricted\n:4\n/],
-    ['restow plan -n nowhere', 1, /nothing runs in the namespace nowhere/],
+    ['restow plan -n nowhere', 1, /no workloads found in namespace nowhere/],
     [`restow check ${file}`, 0, /The plan holds/],
     [
       `restow apply ${file} --strict --network ${limits}`,
@@ -100,11 +100,11 @@ async function fromPlanToVerify(kubectl: Kubectl, cluster: Cluster): Promise<str
       /slot 1: default.scaled -> default.adopted takes 900 µs longer/,
     ],
     // Nobody is there to be asked.
-    [`restow apply ${file}`, 1, /nobody said yes/],
+    [`restow apply ${file}`, 1, /not confirmed; pass --yes/],
     [`restow apply ${file} --yes`, 0, /Done/],
-    ['restow status', 0, /There is no run/],
+    ['restow status', 0, /No run in progress/],
     [`restow check ${file}`, 1, /The plan breaks/],
-    [`restow verify ${file}`, 1, /missed[\s\S]*dear +empty, and still paid for/],
+    [`restow verify ${file}`, 1, /missed[\s\S]*dear +empty, still billed/],
   ]);
   const gone = await kubectl.run(cluster.kubeconfig, 'delete', 'node', ...emptied);
   if (gone.code !== 0) faults.push(told('delete node', gone));

@@ -20,6 +20,6 @@ export function returned(pods: Iterable<Pod>, groups: readonly Group[]): string[
     const where = spec?.nodeName === undefined ? 'nowhere' : place;
     const why = hopeless(pod) ?? unschedulable(pod);
     const how = isReady(pod) ? '' : `, and not Ready${why === undefined ? '' : `: ${why}`}`;
-    return [`${name} did not get Ready on ${errand.to}, and is ${where}${how}`];
+    return [`${name} did not become Ready on ${errand.to}, and is ${where}${how}`];
   });
 }

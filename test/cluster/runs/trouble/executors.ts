@@ -22,7 +22,7 @@ export const EXECUTORS: readonly Trouble[] = [
       const file = join(cluster.folder, 'plan.json');
       const { code, stderr } = await startClient(cluster.kubeconfig, ['apply', file, '--yes']).ended;
       // Begun a little later, it finds the cluster changed already.
-      if (code !== 1 || !/is at work|does not fit/.test(stderr))
+      if (code !== 1 || !/holds the run's lease|does not fit/.test(stderr))
         throw new Error(`the second ended with ${code}: ${stderr}`);
       return async () => stop();
     },

@@ -56,7 +56,7 @@ export const NO_START: readonly Trouble[] = [
           await scene.api.delete(`${CLASSES}/filler`);
         };
       },
-      reason: /left, and it requests/,
+      reason: /free, but the pod requests/,
     };
   }),
 ];
