@@ -6,13 +6,13 @@ import type { Hands, Patience } from './context.ts';
 import { nextSteps } from './decide/next-steps.ts';
 import type { Observed, Stage, Step } from './decide/step.ts';
 import { Conflict, Overruled, Stuck, Unsafe } from './errors.ts';
-import { hindered } from './guard/placement.ts';
+import { placementObstacle } from './guard/placement.ts';
 import { assertReplacements, guardRemovals } from './guard/removal.ts';
 import { copiesOf } from './observe/copies.ts';
 import { nodeNamed, troubleOf, unfitReason } from './observe/nodes.ts';
 import { podsOfDeployment } from './observe/owners.ts';
 import { hopeless, isInGracePeriod, isLive, isReady, nameOf, unschedulable } from './observe/pods.ts';
-import { Doubt } from './observe/stall.ts';
+import { Stall } from './observe/stall.ts';
 import { Watcher } from './observe/watcher.ts';
 import type { Group } from './plan/group.ts';
 
@@ -69,7 +69,7 @@ async function settle(
   const watcher = new Watcher(hands, group);
   try {
     let acted = performance.now();
-    const doubt = new Doubt(hands, group, stage);
+    const stall = new Stall(hands, group, stage);
     // Time that the workload itself asks for does not count against the timeouts.
     const minReady = (group.minReadySeconds ?? 0) * 1000;
     const total = (group.errands.length + 1) * (Math.max(patience.ready, patience.eviction) + minReady);
@@ -79,7 +79,7 @@ async function settle(
       await watcher.refresh();
       hands.lease.assert();
       const isQuiet = performance.now() - Math.max(acted, watcher.changed) > QUIET_MS;
-      const observed = watcher.look(isQuiet, doubt.isBlocked, stage);
+      const observed = watcher.look(isQuiet, stall.isBlocked, stage);
       const { isDone, steps } = nextSteps(group, stage, observed);
       if (isDone) {
         if (stage === 'leave') countMoves(copiesOf(group, observed.pods).values());
@@ -92,10 +92,10 @@ async function settle(
       if (group.errands.some(({ uid }) => isInGracePeriod(hands.pods.get(uid) ?? {}, hands.kube.now)))
         graceSeen = now;
       const refusal = made.find((outcome) => outcome instanceof ApiError);
-      await doubt.ask(acted, observed, watcher.deployment, refusal);
+      await stall.ask(acted, observed, watcher.deployment, refusal);
       const limit = refusal ? patience.eviction : patience.ready + minReady;
       if (now - Math.max(acted, graceSeen) > limit || now - graceSeen > total)
-        throw new Stuck(`${group.title}: ${LATE[stage]}${doubt.reason}`);
+        throw new Stuck(`${group.title}: ${LATE[stage]}${stall.reason}`);
       if (!made.includes('made')) await changed;
     }
   } finally {
@@ -132,7 +132,7 @@ async function perform(
 }
 
 async function attempt(hands: Hands, group: Group, stage: Stage, step: Step): Promise<Outcome> {
-  const obstacle = hindered(hands, group, stage, step);
+  const obstacle = placementObstacle(hands, group, stage, step);
   if (obstacle === undefined) await act(hands, group, step);
   else if (obstacle.isPassing) return 'outdated';
   // Its original is already gone or going, so any node is better than none.

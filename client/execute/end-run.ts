@@ -5,7 +5,7 @@ import { colour } from '../terminal/terminal.ts';
 import type { Tools } from './context.ts';
 import { finish } from './finish.ts';
 import { uncordon } from './nodes/cordon.ts';
-import { giveBack, removeUnused } from './nodes/remove-nodes.ts';
+import { removeNodes, removeUnused } from './nodes/remove-nodes.ts';
 import { occupant } from './nodes/retention.ts';
 import { type Approval, approvalOf, movesOf } from './plan/approval.ts';
 import { plannedNames, savingText } from './plan/saving.ts';
@@ -34,7 +34,7 @@ export async function endRun(
     return;
   }
   const unused = await removeUnused(tools, removalCommand(terms));
-  const { given, left, kept } = await giveBack(tools, [...approval.drain, ...idleNodes(approval, terms)]);
+  const { given, left, kept } = await removeNodes(tools, [...approval.drain, ...idleNodes(approval, terms)]);
   const podsByNode = Map.groupBy(await listAll(kube, 'Pod'), ({ spec }) => spec?.nodeName ?? '');
   const occupied = [...podsByNode].flatMap(([node, pods]) =>
     !approval.drain.includes(node) && occupant(journal, pods) ? [node] : [],

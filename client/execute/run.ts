@@ -11,7 +11,7 @@ import { shield } from './nodes/shield.ts';
 import { movesOf } from './plan/approval.ts';
 import { groupsOf } from './plan/group.ts';
 import { type Batch, Reconciler } from './reconcile.ts';
-import { within } from './session.ts';
+import { withSession } from './session.ts';
 import { ofSlot, tell } from './status/events.ts';
 
 /** Batches that may be undone in a row before the run pauses. */
@@ -75,7 +75,7 @@ export class Run {
     if (risk !== undefined)
       return this.#pause(`slot ${progress.slot + 1} gates pods and cannot continue ${risk}`);
     try {
-      await within(this.#tools, underWay, known, (hands, openGate) =>
+      await withSession(this.#tools, underWay, known, (hands, openGate) =>
         moveBatch(this.#tools, hands, underWay, stage, openGate),
       );
       this.#conflicts = 0;

@@ -14,7 +14,7 @@ import type { Group } from './plan/group.ts';
  * Works on a slot with watches, and behind the gate where it was begun there. Whatever happens, no gate stays behind a client that lives.
  * @param known lists that are new enough for watches to go on from them
  */
-export async function within(
+export async function withSession(
   { kube, lease, journal, gatekeeper, say }: Tools,
   { isGated, groups }: UnderWay,
   known: Collected | undefined,

@@ -10,7 +10,7 @@ import { lostLabels, type Obstacle, obstacleFor } from './room.ts';
  * Looks at the last moment whether the node of a move takes the pod: before a new copy is let go, and before an old one goes that can't be there
  * together with it. Of two pods that are sent at once the second sees the first.
  */
-export function hindered(
+export function placementObstacle(
   hands: Hands,
   group: Group,
   stage: Stage,

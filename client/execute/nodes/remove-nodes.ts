@@ -36,7 +36,7 @@ export interface Removal {
  * Removes emptied nodes as `--emptied` says, each after a last check. It can be repeated after a crash.
  * @throws Paused when a command fails
  */
-export async function giveBack(tools: Context, names: readonly string[]): Promise<Removal> {
+export async function removeNodes(tools: Context, names: readonly string[]): Promise<Removal> {
   const { kube, journal, lease } = tools;
   const { emptied = 'none' } = journal.commission.terms ?? {};
   const removal: Removal = { given: [], left: [], kept: new Map() };

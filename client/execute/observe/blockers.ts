@@ -12,21 +12,21 @@ import { podsOfDeployment } from './owners.ts';
 import { hopeless, isGated, isLive, isReady, moveOf, uidOf } from './pods.ts';
 
 /** Why a group gets no further, as far as the cluster says it. */
-export interface Hindrance {
+export interface WaitReason {
   readonly why: string;
   /** Only what somebody does will end it: there is no use in waiting. */
   readonly isLasting: boolean;
 }
 
 /** What pods wait for that are to be Ready: new copies at first, then all that are to stay. */
-export function hindranceOf(
+export function waitReasonOf(
   { nodes, pods: known }: Pick<Hands, 'nodes' | 'pods'>,
   { errands, way }: Group,
   stage: Stage,
   { pods, rollout }: Pick<Observed, 'pods' | 'rollout'>,
   deployment: Deployment | undefined,
-): Hindrance | undefined {
-  if (deployment !== undefined && rollout !== undefined) return rolloutHindrance(deployment, known.all);
+): WaitReason | undefined {
+  if (deployment !== undefined && rollout !== undefined) return rolloutWaitReason(deployment, known.all);
   const failure = conditionOf(deployment, 'ReplicaFailure');
   const isLacking = pods.filter(isLive).length < (deployment?.spec?.replicas ?? 1);
   // Where old copies go, none has to be made for them.
@@ -52,7 +52,7 @@ function conditionOf(deployment: Deployment | undefined, type: string) {
 }
 
 /** A version that does not start is found long before the Deployment controller gives up on it (`progressDeadlineSeconds`). */
-function rolloutHindrance(deployment: Deployment, pods: Iterable<Pod>): Hindrance {
+function rolloutWaitReason(deployment: Deployment, pods: Iterable<Pod>): WaitReason {
   const ill = podsOfDeployment(deployment, pods).find((pod) => hopeless(pod) !== undefined);
   const why = ill ? `, and fails to start: ${hopeless(ill)}` : '';
   const isLasting = ill !== undefined || conditionOf(deployment, 'Progressing')?.status === 'False';
@@ -63,7 +63,11 @@ function rolloutHindrance(deployment: Deployment, pods: Iterable<Pod>): Hindranc
  * The budget that has refused an eviction: some allow none, however many pods are Ready.
  * @param refusal with status 429, or 500 where a pod has several budgets, which is never evicted
  */
-export async function budgetHindrance(kube: Kube, namespace: string, refusal: ApiError): Promise<Hindrance> {
+export async function budgetWaitReason(
+  kube: Kube,
+  namespace: string,
+  refusal: ApiError,
+): Promise<WaitReason> {
   const { api, plural } = RESOURCES.PodDisruptionBudget;
   const { items } = await kube.get<{ items: PodDisruptionBudget[] }>(
     `${api}/namespaces/${namespace}/${plural}`,

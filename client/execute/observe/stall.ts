@@ -4,18 +4,18 @@ import type { Hands } from '../context.ts';
 import type { Observed, Stage } from '../decide/step.ts';
 import { Stuck } from '../errors.ts';
 import type { Group } from '../plan/group.ts';
-import { budgetHindrance, type Hindrance, hindranceOf } from './blockers.ts';
+import { budgetWaitReason, type WaitReason, waitReasonOf } from './blockers.ts';
 
 /** So long without a step, and it is asked why. */
-const DOUBT_MS = 5_000;
+const STALL_MS = 5_000;
 
 /** What a group waits for: asked while nothing can be done, and said once. */
-export class Doubt {
+export class Stall {
   readonly #hands: Hands;
   readonly #group: Group;
   readonly #stage: Stage;
   #asked = performance.now();
-  #known: Hindrance | undefined;
+  #known: WaitReason | undefined;
   /** A disruption budget allows no eviction, however many are Ready. */
   isBlocked = false;
 
@@ -42,13 +42,13 @@ export class Doubt {
     refusal: ApiError | undefined,
   ): Promise<void> {
     const now = performance.now();
-    if (now - Math.max(acted, this.#asked) < DOUBT_MS) return;
+    if (now - Math.max(acted, this.#asked) < STALL_MS) return;
     const before = acted > this.#asked ? undefined : this.#known;
     this.#asked = now;
     const { kube, say } = this.#hands;
     const known = refusal
-      ? await budgetHindrance(kube, this.#group.namespace, refusal)
-      : hindranceOf(this.#hands, this.#group, this.#stage, observed, deployment);
+      ? await budgetWaitReason(kube, this.#group.namespace, refusal)
+      : waitReasonOf(this.#hands, this.#group, this.#stage, observed, deployment);
     this.#known = known;
     // While it is, nothing is asked that could be refused.
     if (refusal !== undefined) this.isBlocked = known?.isLasting === true;

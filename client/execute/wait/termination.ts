@@ -6,7 +6,7 @@ import { objectPath } from '../../cluster/resources.ts';
 import { releaseStranded } from '../act/release-gated.ts';
 import type { Hands } from '../context.ts';
 import { Stuck } from '../errors.ts';
-import { type Hindrance, hindranceOf } from '../observe/blockers.ts';
+import { type WaitReason, waitReasonOf } from '../observe/blockers.ts';
 import { troubleOf } from '../observe/nodes.ts';
 import { isSettled } from '../observe/owners.ts';
 import { controllerOf, isInGracePeriod, uidOf } from '../observe/pods.ts';
@@ -16,7 +16,7 @@ import type { Group } from '../plan/group.ts';
 /** Counted from the end of the last grace period. */
 const PATIENCE_MS = 120_000;
 /** So long, and it is said what is waited for. */
-const DOUBT_MS = 5_000;
+const STALL_MS = 5_000;
 /** An owner that is still unsettled by then is busy with something else, which plan repair handles. */
 const OWNER_MS = 30_000;
 const INTERVAL_MS = 200;
@@ -52,21 +52,21 @@ export async function settled(
     ];
     if (found.length === 0) return;
     const { why, isLasting } = found.find((each) => each.isLasting) ?? found[0];
-    if (performance.now() - graceSeen > PATIENCE_MS || (isLasting && age > 2 * DOUBT_MS))
+    if (performance.now() - graceSeen > PATIENCE_MS || (isLasting && age > 2 * STALL_MS))
       throw new Stuck(why);
-    if (age <= DOUBT_MS || said === why) continue;
+    if (age <= STALL_MS || said === why) continue;
     hands.say(`Waiting: ${why}`);
     said = why;
   }
 }
 
 /** Removes settled groups from `open`. */
-async function unsettledOwners(hands: Hands, open: Set<Group>): Promise<Hindrance[]> {
-  const found: Hindrance[] = [];
+async function unsettledOwners(hands: Hands, open: Set<Group>): Promise<WaitReason[]> {
+  const found: WaitReason[] = [];
   for (const group of open) {
-    const hindrance = await unsettled(hands, group);
-    if (hindrance === undefined) open.delete(group);
-    else found.push(hindrance);
+    const reason = await unsettled(hands, group);
+    if (reason === undefined) open.delete(group);
+    else found.push(reason);
   }
   return found;
 }
@@ -77,7 +77,7 @@ function isEndingOn(emptied: readonly string[], { metadata, spec }: Pod): boolea
 }
 
 /** Only its kubelet says that a pod has ended. */
-function lingering({ nodes }: Hands, { metadata, spec }: Pod): Hindrance {
+function lingering({ nodes }: Hands, { metadata, spec }: Pod): WaitReason {
   const name = `${metadata?.namespace}/${metadata?.name}`;
   const trouble = troubleOf(nodes.all, spec?.nodeName ?? '');
   const isLasting = trouble !== undefined;
@@ -87,7 +87,7 @@ function lingering({ nodes }: Hands, { metadata, spec }: Pod): Hindrance {
   };
 }
 
-async function unsettled(hands: Hands, group: Group): Promise<Hindrance | undefined> {
+async function unsettled(hands: Hands, group: Group): Promise<WaitReason | undefined> {
   const { kube, pods, deployments } = hands;
   const deployment = deployments.get(group.deployment ?? '');
   const rollout = deployment && rolloutOf(group, deployment);
@@ -99,7 +99,7 @@ async function unsettled(hands: Hands, group: Group): Promise<Hindrance | undefi
       : deployment;
   if (owner === undefined || isSettled(owner)) return undefined;
   const own = [...pods.all].filter((pod) => controllerOf(pod)?.uid === group.controller.uid);
-  const known = hindranceOf(hands, group, 'leave', { pods: own, rollout }, deployment);
+  const known = waitReasonOf(hands, group, 'leave', { pods: own, rollout }, deployment);
   const why = `${group.title}: ${known?.why ?? 'not all replicas are Ready'}`;
   return { why, isLasting: known?.isLasting ?? false };
 }
