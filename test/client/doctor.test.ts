@@ -168,7 +168,7 @@ describe('a webhook without an endpoint', () => {
 
   test('refuses what it is asked about', () => {
     expect(dead({})).toMatchObject([
-      { severity: 'error', reason: expect.stringMatching(/refuses CREATE pods$/) },
+      { severity: 'error', reason: expect.stringMatching(/rejects CREATE pods$/) },
     ]);
     const evictions = [{ operations: ['*'], apiGroups: [''], resources: ['*/*'] }];
     expect(dead({ rules: evictions })[0].reason).toContain('CREATE pods/eviction');

@@ -63,7 +63,7 @@ describe('a pod that is about to be let go', () => {
 
   test('needs a pod more to be allowed', () => {
     const others = ['a', 'b', 'c'].map((uid) => pod(uid, '0'));
-    expect(obstacleFor(pod('new', '0'), node(), others)?.why).toContain('0 of pods left');
+    expect(obstacleFor(pod('new', '0'), node(), others)?.why).toContain('0 of pods free');
   });
 
   test.each([

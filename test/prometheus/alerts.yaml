@@ -16,37 +16,37 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical }
             exp_annotations:
-              summary: New pods have waited for a node for 4m 0s
-              description: "`kubectl restow sweep` lets them go. `kubectl restow status` says whether a run is under way."
+              summary: A pod has been held by the Restow scheduling gate for 4m 0s
+              description: "Run `kubectl restow sweep` to release gated pods. `kubectl restow status` shows whether a run is in progress."
       - { eval_time: 10m, alertname: RestowNobodySweeps, exp_alerts: [] }
       - eval_time: 11m
         alertname: RestowNobodySweeps
         exp_alerts:
           - exp_labels: { severity: warning }
             exp_annotations:
-              summary: Nobody would let new pods go if a client died while it moves replicas
-              description: Look at the Deployment restow-sweeper. Until it runs, replicas are moved without gates.
+              summary: No sweeper is running to release gated pods after a client crash
+              description: Check the Deployment restow-sweeper. Until it is running, replicas move without scheduling gates.
       - { eval_time: 16m, alertname: RestowRunPaused, exp_alerts: [] }
       - eval_time: 17m
         alertname: RestowRunPaused
         exp_alerts:
           - exp_labels: { severity: warning }
             exp_annotations:
-              summary: A run waits for somebody to decide
-              description: "`kubectl restow status` says why; then resume, rollback or abort."
+              summary: A run is paused
+              description: "Run `kubectl restow status` for the reason, then `resume`, `rollback` or `abort`."
       - { eval_time: 2m, alertname: RestowSlotsTakenBack, exp_alerts: [] }
       - eval_time: 5m
         alertname: RestowSlotsTakenBack
         exp_alerts:
           - exp_labels: { severity: warning }
             exp_annotations:
-              summary: Moves fail again and again
-              description: The new copies did not get Ready where the plans wanted them, and were taken back. The log of the agent says why.
+              summary: Moves are failing repeatedly
+              description: Replacement pods did not become Ready on their target nodes, so the moves were undone. Check the agent's log.
       - { eval_time: 3h, alertname: RestowServiceNotTold, exp_alerts: [] }
       - eval_time: 200m
         alertname: RestowServiceNotTold
         exp_alerts:
           - exp_labels: { severity: warning }
             exp_annotations:
-              summary: The service has not heard of this cluster for 3h 20m 0s
-              description: Its plans are for what the cluster was like then. The log of the agent says why.
+              summary: The service has received no snapshot of this cluster for 3h 20m 0s
+              description: Plans are based on a stale snapshot. Check the agent's log.

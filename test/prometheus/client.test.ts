@@ -44,7 +44,7 @@ test('errors contain neither secrets nor control characters', async () => {
     ({ headers }, response) => response.writeHead(401).end(`\u001b[2Jhunter2\r${headers.authorization}`),
     login,
   );
-  await expect(query(quoting, 'up')).rejects.toThrow(/^127[\d.:]+ answered 401: \*{3} Basic \*{3}$/);
+  await expect(query(quoting, 'up')).rejects.toThrow(/^127[\d.:]+ returned 401: \*{3} Basic \*{3}$/);
   await expect(query(await mock((_, response) => response.end('<html>'), login), 'up')).rejects.toThrow(
     /^http:\/\/127/,
   );

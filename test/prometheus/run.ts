@@ -110,7 +110,7 @@ async function answersHealth(): Promise<boolean> {
   const [well, ill, missing, wrong] = await Promise.all(
     asked.map((query) => illness({ healthQuery: { prometheus: url, query } }, {})),
   );
-  const reasons = [ill?.endsWith(' is 0'), missing?.includes('nothing'), wrong?.includes('parse error')];
+  const reasons = [ill?.endsWith(' is 0'), missing?.includes('no data'), wrong?.includes('parse error')];
   return well === undefined && reasons.every(Boolean);
 }
 

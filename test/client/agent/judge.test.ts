@@ -31,5 +31,5 @@ test('what can not be read, is not allowed, or does not fit is refused with the 
   );
   const [slot, ...others] = hand.slots;
   const moves = slot?.moves.map((move) => ({ ...move, to: 'nowhere' }));
-  expect(ask({ ...hand, slots: [{ ...slot, moves }, ...others] })).toContain('does not fit the cluster');
+  expect(ask({ ...hand, slots: [{ ...slot, moves }, ...others] })).toContain('no longer fits the cluster');
 });
