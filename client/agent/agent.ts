@@ -43,6 +43,8 @@ export class Agent {
 
   /** Until the signal ends it. */
   async work(signal: AbortSignal): Promise<void> {
+    // Without a sample, an agent that never uploads would raise no alert.
+    SNAPSHOT_SENT.value ??= 0;
     const tell = async () => {
       // What a slot is in the middle of is nothing to make plans of.
       const journal = await Journal.read(this.#kube);

@@ -25,7 +25,7 @@ export const PLANS = new Counter(
 /** When the service took a snapshot last. */
 export const SNAPSHOT_SENT = new Gauge(
   'restow_last_snapshot_timestamp_seconds',
-  'Unix time of the last snapshot upload. Only the agent replica that uploads snapshots reports it.',
+  'Unix time of the last snapshot upload, or 0 before the first. Only the agent replica that uploads snapshots reports it.',
 );
 export const COUNTED = [API_REQUESTS, MOVE_SECONDS, SLOTS_TAKEN_BACK, PLANS, SNAPSHOT_SENT];
 

@@ -48,5 +48,5 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning }
             exp_annotations:
-              summary: The service has received no snapshot of this cluster for 3h 20m 0s
+              summary: The service has received no recent snapshot of this cluster
               description: Plans are based on a stale snapshot. Check the agent's log.

@@ -59,6 +59,5 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: The service has received no snapshot of this cluster for {{ $value |
-              humanizeDuration }}
+            summary: The service has received no recent snapshot of this cluster
             description: Plans are based on a stale snapshot. Check the agent's log.
