@@ -116,7 +116,7 @@ export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): C
     ...(disruptionBudgets.length > 0 && { disruptionBudgets }),
   };
   if (byLabels.isTooMuch)
-    errors.add(['objects'], 'too-many', () => 'more selectors and labels than are compared');
+    errors.add(['objects'], 'too-many', () => 'too many label selectors and labels to match');
   const answer = {
     snapshot: withPending(snapshot, waiting),
     warnings: warnings.sorted(),
@@ -191,9 +191,9 @@ function refuse(
           : list === 'workloads'
             ? (workloads[at]?.pods[0].pod.object.claimed as Claimed<unknown>)
             : undefined;
-      const what = `${field.join('.').slice(0, 200)} is nothing that a snapshot takes`;
+      const what = `${field.join('.').slice(0, 200)} is not valid in a snapshot`;
       if (from === undefined)
-        errors.add(['objects'], code, () => `the snapshot's ${path.join('.').slice(0, 200)} ${what}`);
+        errors.add(['objects'], code, () => `the snapshot's ${path.join('.').slice(0, 200)} is not valid`);
       else from.fault(code, what);
     }
 }

@@ -5,24 +5,27 @@ export const DUMP_COMMAND =
 
 /** Stable codes of warnings, each with what it means. `subject` is what they are grouped by. */
 const MEANING = {
-  'absent-kind': 'The dump has none, so none is assumed to exist.',
+  'absent-kind': 'The dump has no objects of this kind, so none are assumed to exist.',
   'bound-volume': 'The node holds a local volume, so it cannot be removed and its pods stay.',
   'empty-dir': 'A move would lose the data in its emptyDir volumes.',
   'leaving-pods': 'Terminating pods still use capacity, but do not block node removal.',
-  'no-architecture': 'The cluster is mixed and this label is missing, so the pods on these nodes stay.',
-  'no-price': 'No price was found: emptying saves nothing, and nothing moves there while it is empty.',
-  'no-resource': 'status.allocatable does not name it, so nothing that requests it can arrive.',
-  'node-not-ready': 'Not Ready: nothing leaves it and nothing arrives.',
+  'no-architecture':
+    'The cluster has mixed platforms and this label is missing, so the pods on these nodes are pinned.',
+  'no-price':
+    'No price was found: emptying the node saves nothing, and no pod moves to it while it is empty.',
+  'no-resource':
+    'The resource is missing from status.allocatable, so pods that request it cannot move to the node.',
+  'node-not-ready': 'The node is not Ready, so no pod moves to or from it.',
   'nominated-node': 'Capacity is reserved for a pending pod nominated to this node.',
   'overhead-too-large': 'Daemon and terminating pods request more than the node has.',
-  'owner-cycle': 'Its owners own each other.',
+  'owner-cycle': 'Its ownerReferences form a cycle.',
   'partial-dump': `The dump looks partial. Take a full one before you remove any node: ${DUMP_COMMAND}`,
-  'price-ambiguous': 'Prices contradict each other, so it has none.',
-  'price-unreadable': 'The price is not a plain decimal of zero or more, and is ignored.',
+  'price-ambiguous': 'The prices conflict, so the price is treated as unknown.',
+  'price-unreadable': 'The price is not a non-negative plain decimal, and is ignored.',
   'price-unused': 'This name in nodePrices matches no node.',
   'split-workload': 'Its pods differ in requests or constraints, so it is split into several workloads.',
   'template-requests':
-    'Its template and its pods request different amounts. New pods count with the largest.',
+    'Its template and its pods request different amounts. Replacement pods are assumed to request the largest.',
   'unknown-field': 'Unknown field, ignored.',
   'unknown-kind': 'Unknown kind, ignored.',
   'unknown-node': 'The node is not in the dump, so its pods are ignored.',
@@ -74,7 +77,7 @@ export class Warnings {
         const left = all.slice(MAX_SUBJECTS);
         if (left.length === 0) return listed;
         const count = left.reduce((sum, [, group]) => sum + group.count, 0);
-        const message = `${left.length} more subjects like these: ${MEANING[code]}`;
+        const message = `${left.length} more with the same warning: ${MEANING[code]}`;
         return [...listed, { code, subject: `${left.length} more`, count, message }];
       });
   }

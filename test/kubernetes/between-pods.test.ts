@@ -253,6 +253,6 @@ test('too many selectors for too many namespaces are refused', () => {
       pod('q', 'n1', { namespace: 't0', spec: { affinity: { podAntiAffinity } } }),
     );
   };
-  expect(faultsOf(asking(4_000))).toEqual([expect.stringContaining('more selectors')]);
+  expect(faultsOf(asking(4_000))).toEqual([expect.stringContaining('too many label selectors')]);
   expect(faultsOf(asking(50))).toEqual([]);
 });

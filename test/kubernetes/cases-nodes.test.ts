@@ -30,7 +30,9 @@ describe('nodes', () => {
     expect((await planned(list(node('n1'), node('n2', {}, silent), web()))).moves).toEqual([]);
     const { moves, answer } = await planned(list(node('n1', {}, silent), node('n2'), web()));
     expect(moves).toEqual([]);
-    expect(warningsOf(answer, 'node-not-ready')).toEqual([expect.stringContaining('n1: Not Ready')]);
+    expect(warningsOf(answer, 'node-not-ready')).toEqual([
+      expect.stringContaining('n1: The node is not Ready'),
+    ]);
   });
 
   test('taken out of the hands of autoscalers stay as they are', async () => {

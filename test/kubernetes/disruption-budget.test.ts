@@ -117,19 +117,19 @@ describe('a disruption budget', () => {
   });
 
   test.each([
-    [{ minAvailable: '3', selector: app }, 'neither a whole number nor a percentage'],
-    [{ minAvailable: -1, selector: app }, 'not a whole number of zero or more'],
-    [{ minAvailable: 1.5, selector: app }, 'not a whole number of zero or more'],
+    [{ minAvailable: '3', selector: app }, 'expected a whole number or a percentage'],
+    [{ minAvailable: -1, selector: app }, 'not a non-negative whole number'],
+    [{ minAvailable: 1.5, selector: app }, 'not a non-negative whole number'],
     [{ minAvailable: true, selector: app }, 'expected a number, found boolean'],
     [{ selector: { matchExpressions: [{ key: 'app', operator: 'Near' }] } }, 'not one of In, NotIn'],
-    [{ selector: { matchExpressions: [{ key: 'app', operator: 'In' }] } }, 'In and NotIn need values'],
-    [{ selector: { matchLabels: { 'a/b/c': 'web' } } }, 'not a label'],
-    [{ selector: { matchLabels: { app: 'web '.repeat(20) } } }, 'not a label'],
+    [{ selector: { matchExpressions: [{ key: 'app', operator: 'In' }] } }, 'In and NotIn require values'],
+    [{ selector: { matchLabels: { 'a/b/c': 'web' } } }, 'not a valid label'],
+    [{ selector: { matchLabels: { app: 'web '.repeat(20) } } }, 'not a valid label'],
     [
       { selector: { matchExpressions: [{ key: 'app', operator: 'NotIn', values: ['a b'] }] } },
-      'not the key or the value of a label',
+      'not a valid label key or value',
     ],
-    [{ selector: { matchNames: {} } }, 'a label selector has matchLabels and matchExpressions alone'],
+    [{ selector: { matchNames: {} } }, 'a label selector supports only matchLabels and matchExpressions'],
   ])('that says %j is a fault that names it', (spec, fault) => {
     const faults = faultsOf(list(node('n1'), three, budget('b', spec)));
     expect(faults).toEqual([expect.stringContaining(`PodDisruptionBudget shop/b: ${fault}`)]);

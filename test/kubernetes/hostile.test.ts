@@ -18,11 +18,15 @@ describe('a dump that can not be read for sure is refused, by object', () => {
   };
   const web = ['items', 3] as const;
   test.each<[string, unknown, string]>([
-    ['no list', null, 'the List: expected what `kubectl get'],
-    ['a list of lists', [], 'the List: expected what'],
-    ['items that are none', { kind: 'List', items: {} }, 'the List: expected what'],
-    ['no node', list(pod('p', 'n1')), 'the List: no Node is among the objects'],
-    ['a list that goes on', { ...list(n1), metadata: { continue: 'x' } }, 'the list goes on'],
+    ['no list', null, 'the List: expected the output of `kubectl get'],
+    ['a list of lists', [], 'the List: expected the output of'],
+    ['items that are none', { kind: 'List', items: {} }, 'the List: expected the output of'],
+    ['no node', list(pod('p', 'n1')), 'the List: no Node objects found'],
+    [
+      'a list that goes on',
+      { ...list(n1), metadata: { continue: 'x' } },
+      'the list is only one page of a paginated result',
+    ],
     ['an item that is null', { kind: 'List', items: [n1, null] }, 'item 1: expected an object, found null'],
     ['an item without a kind', at(undefined, ...web, 'kind'), 'item 3: "kind" is missing'],
     ['an item without a version', at(undefined, ...web, 'apiVersion'), 'item 3: "apiVersion" is missing'],
@@ -78,17 +82,17 @@ describe('a dump that can not be read for sure is refused, by object', () => {
     [
       'requests of pods',
       at({ pods: '1' }, ...web, 'spec', 'containers', 0, 'resources', 'requests'),
-      'Pod shop/web-0: "pods" is nothing that a container requests',
+      'Pod shop/web-0: "pods" is not a valid container resource',
     ],
     [
       'a port that is negative',
       at([{ hostPort: -1 }], ...web, 'spec', 'containers', 0, 'ports'),
-      'Pod shop/web-0: not a whole number',
+      'Pod shop/web-0: not a non-negative whole number',
     ],
     [
       'a port that is too large',
       at([{ hostPort: 70_000 }], ...web, 'spec', 'containers', 0, 'ports'),
-      'Pod shop/web-0: hostPorts.0.hostPort is nothing that a snapshot takes',
+      'Pod shop/web-0: hostPorts.0.hostPort is not valid in a snapshot',
     ],
     ['a name that no pod has', at('a b', ...web, 'metadata', 'name'), 'Pod shop/a b: '],
     [
@@ -99,7 +103,7 @@ describe('a dump that can not be read for sure is refused, by object', () => {
     [
       'a label that is none',
       at({ pool: 'a b' }, ...web, 'spec', 'nodeSelector'),
-      'Pod shop/web-0: nodeSelector.pool is nothing that a snapshot takes',
+      'Pod shop/web-0: nodeSelector.pool is not valid in a snapshot',
     ],
     [
       'an affinity with an unknown operator',
@@ -143,11 +147,11 @@ describe('a dump that can not be read for sure is refused, by object', () => {
       at('3', 'items', 1, 'spec', 'replicas'),
       'Deployment shop/web: expected a number, found string',
     ],
-    ['a pod twice', list(n1, pod('p', 'n1'), pod('p', 'n1')), 'Pod shop/p: stands twice'],
+    ['a pod twice', list(n1, pod('p', 'n1'), pod('p', 'n1')), 'Pod shop/p: duplicate object'],
     [
       'a uid twice',
       list(n1, pod('p', 'n1', { metadata: { uid: 'u' } }), pod('q', 'n1', { metadata: { uid: 'u' } })),
-      'Pod shop/q: has the uid of Pod shop/p',
+      'Pod shop/q: duplicate uid, also used by Pod shop/p',
     ],
   ])('%s', (_, objects, fault) => {
     expect(faultsOf(objects).join('\n')).toContain(fault);
@@ -171,7 +175,7 @@ describe('a dump that can not be read for sure is refused, by object', () => {
       },
     };
     expect(faultsOf(list(n1, pods, pod('q', 'n1', { spec: { affinity } })))).toEqual([
-      expect.stringContaining('more selectors'),
+      expect.stringContaining('too many label selectors'),
     ]);
   });
 });
@@ -199,7 +203,7 @@ test('what is not known is left out and said, in groups', () => {
   const many = Array.from({ length: 300 }, (_, i) => widget('w', `g${i}.example/v1`));
   const warned = warningsOf(converted(list(n1, many)), 'unknown-kind');
   expect(warned).toHaveLength(101);
-  expect(warned.at(-1)).toContain('200 more subjects');
+  expect(warned.at(-1)).toContain('200 more with the same warning');
 });
 
 test('kinds of rules that are absent are said', () => {

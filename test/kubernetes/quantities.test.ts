@@ -62,8 +62,8 @@ describe('a quantity in a pod', () => {
   ])('%j is a fault that names the pod and not the text', (quantity) => {
     const faults = faultsOf(requesting('memory', quantity)).sort();
     expect(faults).toHaveLength(2);
-    expect(faults[0]).toMatch(/Deployment shop\/web: (not a Kubernetes quantity|a quantity below zero)$/);
-    expect(faults[1]).toMatch(/Pod shop\/web-0: (not a Kubernetes quantity|a quantity below zero)$/);
+    expect(faults[0]).toMatch(/Deployment shop\/web: (not a Kubernetes quantity|a negative quantity)$/);
+    expect(faults[1]).toMatch(/Pod shop\/web-0: (not a Kubernetes quantity|a negative quantity)$/);
   });
 
   test.each(['500K', '-1', '', null])('%j in allocatable never counts as nothing in silence', (quantity) => {

@@ -184,7 +184,7 @@ test('a driver of volumes with a longer name than one has is a fault', () => {
     pod('p', 'n1', { spec: { volumes: [{ name: 'v', csi: { driver: name } }] } });
   expect(faultsOf(list(two, driver('d'.repeat(63)), mounting('d'.repeat(63))))).toEqual([]);
   expect(faultsOf(list(two, driver('d'.repeat(64)), mounting('d'.repeat(64))))).toEqual([
-    expect.stringContaining('CSINode n1: the name of a driver has at most 63'),
-    expect.stringContaining('Pod shop/p: the name of a driver has at most 63'),
+    expect.stringContaining('CSINode n1: the driver name is longer than 63'),
+    expect.stringContaining('Pod shop/p: the driver name is longer than 63'),
   ]);
 });

@@ -21,7 +21,7 @@ export function readAmounts(list: Claimed<Record<string, string | number>>, step
     const { raw } = quantity;
     const nano = typeof raw === 'string' || typeof raw === 'number' ? parseQuantity(raw) : null;
     if (nano === null) quantity.fault('format', 'not a Kubernetes quantity');
-    else if (nano < 0n) quantity.fault('range', 'a quantity below zero');
+    else if (nano < 0n) quantity.fault('range', 'a negative quantity');
     else amounts.set(resource, ((nano + step - 1n) / step) * step);
   }
   return amounts;

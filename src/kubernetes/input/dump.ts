@@ -45,13 +45,13 @@ export class Dump {
     const ofKind = this.#kinds.get(kind) ?? new Map<string, Known<unknown>>();
     this.#kinds.set(kind, ofKind);
     if (ofKind.has(key)) {
-      claimed.fault('duplicate-name', 'stands twice');
+      claimed.fault('duplicate-name', 'duplicate object');
       return;
     }
     ofKind.set(key, object);
     if (uid === undefined) return;
     const other = this.#uids.get(uid);
-    if (other !== undefined) claimed.fault('duplicate-name', `has the uid of ${other}`);
+    if (other !== undefined) claimed.fault('duplicate-name', `duplicate uid, also used by ${other}`);
     this.#uids.set(uid, claimed.origin.title);
   }
 }
@@ -62,11 +62,11 @@ export function readDump(input: unknown, errors: ErrorList, warnings: Warnings):
   const origin = (title: string): Origin => ({ title, errors, faulty: new Set() });
   const list = new Claimed<List>(input, origin('the List'), [], 'objects');
   if (kindOf(input) !== 'object' || !Array.isArray((input as Partial<List>).items)) {
-    list.fault('type', 'expected what `kubectl get … -o json` prints: an object with a list of "items"');
+    list.fault('type', 'expected the output of `kubectl get … -o json`: an object with an "items" array');
     return dump;
   }
   if ((list.at('metadata').at('continue').text() ?? '') !== '')
-    list.at('metadata').fault('too-many', 'the list goes on: take all of it');
+    list.at('metadata').fault('too-many', 'the list is only one page of a paginated result; fetch all pages');
   for (const [i, raw] of (input as List).items.entries()) {
     const place = ['objects', 'items'];
     const item = new Claimed<Item>(raw, origin(`item ${i}`), place, i);
@@ -77,7 +77,7 @@ export function readDump(input: unknown, errors: ErrorList, warnings: Warnings):
     warnOfMeta(claimed.at('metadata') as Claimed<ObjectMeta>, named.kind, warnings);
     dump.add({ ...named, claimed });
   }
-  if (!dump.has('Node')) list.fault('required', 'no Node is among the objects');
+  if (!dump.has('Node')) list.fault('required', 'no Node objects found');
   for (const [kind, { warnWhenAbsent }] of Object.entries(KINDS))
     if (warnWhenAbsent && !dump.has(kind as Kind)) warnings.add('absent-kind', kind);
   return dump;

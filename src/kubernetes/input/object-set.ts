@@ -70,7 +70,8 @@ export class ObjectSet {
   }
 
   #addList(list: JsonRecord, source: string, implied: TypeMeta): boolean {
-    if (recordAt(list, 'metadata')['continue']) this.partial.add(`${source} holds only one page of a list`);
+    if (recordAt(list, 'metadata')['continue'])
+      this.partial.add(`${source} contains only one page of a list`);
     const kind = /^(.+)List$/.exec(String(list['kind']))?.[1];
     return this.add(list['items'] ?? [], source, kind ? { kind, apiVersion: list['apiVersion'] } : implied);
   }
@@ -88,7 +89,9 @@ export class ObjectSet {
       const knownUid = recordAt(known.object, 'metadata')['uid'];
       const isOtherCluster = key === 'Namespace kube-system' && uid && knownUid && uid !== knownUid;
       if (isOtherCluster || (before + now === 0 && sortedText(known.object) !== sortedText(object)))
-        throw new ReadError(`${key} differs from the one in ${known.source}: give one dump of one cluster`);
+        throw new ReadError(
+          `${key} differs from the one in ${known.source}: use a single dump of one cluster`,
+        );
       if (now <= before) return;
     }
     this.#objects.set(key, { object, source });

@@ -16,9 +16,9 @@ export const PriceRow = z
     os: text.optional().describe('`linux` or `windows`. Default: any.'),
     pricePerHour: Money,
     cpu: Quantity.optional().describe('For catalogs: vCPUs of the instance type.'),
-    memory: Quantity.optional().describe('For catalogs: its memory, such as `16Gi`.'),
-    gpu: Quantity.optional().describe('For catalogs: its NVIDIA GPUs.'),
-    pods: Quantity.optional().describe('For catalogs: its pod limit.'),
+    memory: Quantity.optional().describe('For catalogs: memory of the instance type, such as `16Gi`.'),
+    gpu: Quantity.optional().describe('For catalogs: number of NVIDIA GPUs.'),
+    pods: Quantity.optional().describe('For catalogs: maximum number of pods.'),
     arch: text.optional().describe('For catalogs: `amd64` or `arm64`.'),
   })
   .meta({

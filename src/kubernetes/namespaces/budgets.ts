@@ -120,5 +120,5 @@ function readShare(value: Claimed<number | string>): Share | undefined {
   }
   const match = /^(\d{1,9})%$/.exec(value.raw);
   if (match) return { percent: Number(match[1]) };
-  return value.fault('format', 'neither a whole number nor a percentage');
+  return value.fault('format', 'expected a whole number or a percentage');
 }

@@ -4,7 +4,7 @@ import { POLICY_PINS } from '../../model/warnings/assumptions.ts';
 /** Why a pod is pinned, and the change to the cluster that frees it. */
 const REASONS = {
   'bare-pod': {
-    about: 'No controller would start another copy.',
+    about: 'It has no controller to create a replacement pod.',
     remedy: 'run these pods under a Deployment',
   },
   'owner-unknown': {
@@ -16,24 +16,24 @@ const REASONS = {
     remedy: 'add a PodDisruptionBudget',
   },
   job: {
-    about: 'A Job would count the move as a failure, or start its work again.',
+    about: 'A Job would count the move as a failure, or restart its work.',
     remedy: 'wait for the Jobs to finish',
   },
   'daemon-kept': {
     about: 'It is a daemon pod annotated do-not-disrupt.',
     remedy: 'remove do-not-disrupt from the DaemonSet',
   },
-  'opted-out': { about: 'The annotation restow.dev/movable says "false".', remedy: 'remove the annotation' },
+  'opted-out': { about: 'The annotation restow.dev/movable is "false".', remedy: 'remove the annotation' },
   'do-not-disrupt': {
     about: 'The annotation karpenter.sh/do-not-disrupt (or do-not-evict) protects it.',
     remedy: 'remove the annotation',
   },
   'not-safe-to-evict': {
-    about: 'The annotation cluster-autoscaler.kubernetes.io/safe-to-evict says "false".',
+    about: 'The annotation cluster-autoscaler.kubernetes.io/safe-to-evict is "false".',
     remedy: 'remove the annotation',
   },
   'system-namespace': {
-    about: 'It runs in kube-system. Only snapshots of earlier versions give this reason.',
+    about: 'It runs in kube-system. Only snapshots from earlier versions have this reason.',
     remedy: 'take a new snapshot',
   },
   'other-scheduler': { about: 'A custom scheduler places it.', remedy: 'use the default scheduler' },
@@ -41,7 +41,10 @@ const REASONS = {
     about: 'Its workload is being rolled out or scaled.',
     remedy: 'wait for the rollout to finish',
   },
-  'not-ready': { about: 'It is not Ready: another copy may not get Ready either.', remedy: 'fix the pods' },
+  'not-ready': {
+    about: 'It is not Ready, so a replacement pod may not become Ready either.',
+    remedy: 'fix the pods',
+  },
   'template-differs': {
     about: 'Its template has constraints that the running pod lacks.',
     remedy: 'restart the workload',
@@ -67,11 +70,11 @@ const REASONS = {
     remedy: 'stop sharing the claim',
   },
   'empty-dir': {
-    about: 'It keeps something in an emptyDir on disk, which a move would lose.',
+    about: 'It has a disk-backed emptyDir, whose data a move would lose.',
     remedy: 'annotate the pods safe-to-evict',
   },
   'volume-unknown': {
-    about: 'A claim or volume of it is unbound, or missing from the dump.',
+    about: 'One of its claims or volumes is unbound, or missing from the dump.',
     remedy: 'add claims and volumes to the dump',
   },
   'volume-driver': {
@@ -87,16 +90,16 @@ const REASONS = {
     remedy: 'request devices as extended resources',
   },
   'disruption-budget': {
-    about: 'Its disruption budget allows no eviction, even with one more healthy copy.',
+    about: 'Its disruption budget allows no eviction, even with one more healthy pod.',
     remedy: 'relax the PodDisruptionBudget',
   },
   'two-disruption-budgets': {
-    about: 'Two disruption budgets cover it: the eviction API refuses that.',
+    about: 'Two disruption budgets cover it, so the Eviction API rejects its eviction.',
     remedy: 'remove one PodDisruptionBudget',
   },
   quota: { about: 'A ResourceQuota may reject its replacement.', remedy: 'raise the quota' },
   'limit-range': {
-    about: 'A LimitRange of its namespace refuses another pod like it.',
+    about: 'A LimitRange in its namespace would reject its replacement.',
     remedy: 'fit the pods to the LimitRange',
   },
   'host-port-taken': {
@@ -104,7 +107,7 @@ const REASONS = {
     remedy: 'change the host port',
   },
   'architecture-unknown': {
-    about: 'The cluster is mixed, and its node has no architecture or OS label.',
+    about: 'The cluster has mixed platforms, and its node has no architecture or OS label.',
     remedy: 'label the nodes',
   },
   'pod-affinity': {

@@ -23,8 +23,7 @@ export function requestsOf(
   const requests = readAmounts(resources.at('requests'));
   const limits = readAmounts(resources.at('limits'));
   for (const resource of ['pods', 'count/pods'])
-    if (requests.has(resource))
-      resources.fault('format', `"${resource}" is nothing that a container requests`);
+    if (requests.has(resource)) resources.fault('format', `"${resource}" is not a valid container resource`);
   return new Map([...defaults, ...limits, ...requests]);
 }
 

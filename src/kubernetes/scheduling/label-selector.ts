@@ -15,9 +15,10 @@ export function readSelector(selector: Claimed<LabelSelector>): Selector | undef
   const requirements: NodeSelectorRequirement[] = [];
   for (const key of selector.keys())
     if (key !== 'matchLabels' && key !== 'matchExpressions')
-      selector.fault('selector', 'a label selector has matchLabels and matchExpressions alone');
+      selector.fault('selector', 'a label selector supports only matchLabels and matchExpressions');
   for (const [key, value] of selector.at('matchLabels').texts()) {
-    if (!isLabelKey(key) || !isLabelValue(value)) selector.at('matchLabels').fault('selector', 'not a label');
+    if (!isLabelKey(key) || !isLabelValue(value))
+      selector.at('matchLabels').fault('selector', 'not a valid label');
     requirements.push({ key, operator: 'In', values: [value] });
   }
   for (const expression of selector.at('matchExpressions').list())
@@ -31,9 +32,9 @@ function readExpression(expression: Claimed<LabelSelectorRequirement>): NodeSele
   const values = expression.at('values').textList();
   if (operator === undefined) expression.fault('selector', `not one of ${OPERATORS.join(', ')}`);
   else if ((operator === 'In' || operator === 'NotIn') !== values.length > 0)
-    expression.fault('selector', 'In and NotIn need values, the others take none');
+    expression.fault('selector', 'In and NotIn require values; other operators take none');
   else if ((key !== undefined && !isLabelKey(key)) || !values.every(isLabelValue))
-    expression.fault('selector', 'not the key or the value of a label');
+    expression.fault('selector', 'not a valid label key or value');
   else if (key !== undefined) return [{ key, operator, values }];
   return [];
 }

@@ -38,7 +38,7 @@ export function readSpread(
       if (isPreferred !== (kind === 'ScheduleAnyway')) return [];
       const own = requirementsOf(constraint.at('matchLabelKeys').textList(), 'In', holder);
       const maxSkew = constraint.needed('maxSkew').count() ?? 1;
-      if (maxSkew < 1) constraint.fault('format', 'the maxSkew is not a number above 0');
+      if (maxSkew < 1) constraint.fault('format', 'maxSkew must be greater than 0');
       return [
         {
           selector: own.reduce(added, readSelector(constraint.at('labelSelector'))),
@@ -58,6 +58,6 @@ function policyOf(
 ): Policy | undefined {
   const text = constraint.at(field).text();
   const policy = INCLUSION_POLICIES.find((known) => known === text);
-  if (text && policy === undefined) constraint.fault('format', `the ${field} is not Honor or Ignore`);
+  if (text && policy === undefined) constraint.fault('format', `${field} must be Honor or Ignore`);
   return policy;
 }

@@ -50,7 +50,7 @@ export function readPodTerm(term: Claimed<PodAffinityTerm>, holder: Holder): Pod
 /** @returns an empty text where there is a fault */
 export function readTopologyKey(term: Claimed<Pick<PodAffinityTerm, 'topologyKey'>>): string {
   const key = term.needed('topologyKey').text() ?? '';
-  if (key !== '' && !isLabelKey(key)) term.fault('selector', 'the topologyKey is not the key of a label');
+  if (key !== '' && !isLabelKey(key)) term.fault('selector', 'topologyKey is not a valid label key');
   return key;
 }
 

@@ -127,7 +127,7 @@ export class Claimed<T> {
     if (this.raw === undefined) return undefined;
     if (typeof this.raw !== 'number') return this.#expected('a number');
     if (Number.isInteger(this.raw) && Math.abs(this.raw + 0.5) < 2 ** 31) return this.raw;
-    return this.fault('range', 'not a whole number of 32 bits');
+    return this.fault('range', 'not a 32-bit integer');
   }
 
   /** A whole number of zero or more. */
@@ -135,6 +135,6 @@ export class Claimed<T> {
     if (this.raw === undefined) return undefined;
     if (typeof this.raw !== 'number') return this.#expected('a number');
     if (Number.isSafeInteger(this.raw) && this.raw >= 0) return this.raw;
-    return this.fault('range', 'not a whole number of zero or more');
+    return this.fault('range', 'not a non-negative whole number');
   }
 }

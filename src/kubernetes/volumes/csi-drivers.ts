@@ -70,7 +70,7 @@ function nameOf(driver: string): string {
 export function readDriverName(name: Claimed<string>): string | undefined {
   const text = name.text();
   if (text === undefined || text.length <= LONGEST_NAME) return text;
-  return name.fault('range', `the name of a driver has at most ${LONGEST_NAME} characters`);
+  return name.fault('range', `the driver name is longer than ${LONGEST_NAME} characters`);
 }
 
 /** One of each, as often as it is named. */
