@@ -18,7 +18,7 @@ export const ReasonsRequest = z
       .max(MAX_WORK_LIMIT)
       .optional()
       .describe(
-        `Work units for all reasons together, besides those of the plan. Default ${DEFAULT_REASONS_WORK_LIMIT}. What it does not reach is not \`proved\`.`,
+        `Total work units for the explanation, in addition to those of the plan. Default ${DEFAULT_REASONS_WORK_LIMIT}. Results cut short by the limit are not \`proved\`.`,
       ),
     empty: z
       .array(NodeName)
@@ -46,24 +46,24 @@ const ReasonAmount = z
     value: z.string().describe('An exact amount.'),
     unit: z
       .string()
-      .describe('What it counts: a resource, `microseconds`, `moves`, `slots`, or the currency (per hour).'),
-    least: z.boolean().describe('Whether less is certainly not enough.'),
+      .describe('The unit: a resource, `microseconds`, `moves`, `slots`, or the currency (per hour).'),
+    least: z.boolean().describe('Whether the amount is proved to be the minimum.'),
     nodes: z
       .array(z.string())
       .optional()
-      .describe('The nodes that would need it, in the plan that was found.'),
+      .describe('The nodes that need the additional amount in the plan that was found.'),
   })
-  .meta({ id: 'ReasonAmount', description: 'How much more of it would be enough.' });
+  .meta({ id: 'ReasonAmount', description: 'The additional amount that would be sufficient.' });
 
 export const Reason = z
   .strictObject({
     rule: z
       .enum(REASON_RULES)
       .describe(
-        'A rule, as in violations; `saving`: it costs more than it saves; `nowhere`: nothing that can be changed helps.',
+        'A rule name, as in violations. `saving`: the change costs more than it saves. `nowhere`: relaxing constraints does not help.',
       ),
     subject: z.string().describe('The node, workload, call, resource or option concerned.'),
-    replicas: z.array(z.string()).optional().describe('The replicas that it is about.'),
+    replicas: z.array(z.string()).optional().describe('The affected replicas.'),
     amount: ReasonAmount.optional(),
     message: z.string(),
   })
@@ -80,7 +80,7 @@ const reasonSet = {
   rulesProved: z
     .boolean()
     .describe(
-      'Whether the listed rules are proved minimal and complete. If only `proved` is false, it is open whether the move would pay without them.',
+      'Whether the listed rules are proved minimal and complete. If only `proved` is false, it is unknown whether the move would be worthwhile without them.',
     ),
 };
 
@@ -88,12 +88,12 @@ export const NodeReasons = z
   .strictObject({
     node: z.string(),
     state: z.enum(['emptied', 'kept']),
-    slot: z.int().optional().describe('The slot in which it is emptied.'),
+    slot: z.int().optional().describe('The slot in which the node is emptied.'),
     reasons: reasonSet.reasons.optional(),
     proved: reasonSet.proved.optional(),
     rulesProved: reasonSet.rulesProved.optional(),
   })
-  .meta({ id: 'NodeReasons', description: 'A node that hosts something before the plan or after it.' });
+  .meta({ id: 'NodeReasons', description: 'A node that hosts replicas before or after the plan.' });
 export type NodeReasons = z.infer<typeof NodeReasons>;
 
 export const WorkloadReasons = z
@@ -117,14 +117,14 @@ export const DemandReasons = z
       .meta({
         id: 'ExtraCost',
         description:
-          'How much worse the best plan that does it is, in the first level of the objective that differs.',
+          'How much worse the best plan with this change is, at the first objective level that differs.',
       })
       .optional(),
     ...reasonSet,
   })
   .meta({
     id: 'DemandReasons',
-    description: 'Whether the nodes of `empty` can all be emptied, and what stops it.',
+    description: 'Whether all nodes in `empty` can be emptied, and what prevents it.',
   });
 export type DemandReasons = z.infer<typeof DemandReasons>;
 
@@ -132,24 +132,24 @@ export const Relaxation = z
   .strictObject({
     rule: Reason.shape.rule,
     subject: Reason.shape.subject,
-    saves: z.string().describe('How much less the best plan costs per hour than this one.'),
+    saves: z.string().describe('Additional hourly saving of the best plan with the relaxed limit.'),
     proved: z.boolean().describe('Whether the saving is exact. Otherwise it is a lower bound.'),
     message: z.string(),
   })
-  .meta({ id: 'Relaxation', description: 'What one step of relaxing a limit saves.' });
+  .meta({ id: 'Relaxation', description: 'The saving from relaxing a limit by one step.' });
 export type Relaxation = z.infer<typeof Relaxation>;
 
 export const Explanation = z
   .strictObject({
     plan: Plan,
     nodes: z.array(NodeReasons).describe('Sorted by name.'),
-    workloads: z.array(WorkloadReasons).describe('Those that have replicas, sorted by name.'),
+    workloads: z.array(WorkloadReasons).describe('Workloads that have replicas, sorted by name.'),
     demand: DemandReasons.optional(),
     relaxations: z
       .array(Relaxation)
       .describe('Limits whose relaxation by one step saves money, largest saving first.'),
     untried: z.int().describe('Relaxations skipped because the work limit was reached.'),
-    work: z.int().describe('Work units spent on the reasons, besides those of the plan.'),
+    work: z.int().describe('Work units spent on the explanation, in addition to those of the plan.'),
   })
-  .meta({ id: 'Explanation', description: 'A plan, and why it does not do more.' });
+  .meta({ id: 'Explanation', description: 'A plan and the constraints that prevent further savings.' });
 export type Explanation = z.infer<typeof Explanation>;

@@ -28,5 +28,5 @@ function unknownNodes(snapshot: unknown, { empty = [] }: ReasonsRequest, errors:
   if (!isWhole(snapshot, 'nodes', nodes)) return;
   const known = new Set(nodes.map((node) => text(node, 'name')));
   for (const [i, name] of empty.entries())
-    if (!known.has(name)) errors.add(['empty', i], 'unknown-node', () => `there is no node ${show(name)}`);
+    if (!known.has(name)) errors.add(['empty', i], 'unknown-node', () => `unknown node ${show(name)}`);
 }

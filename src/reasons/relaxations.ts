@@ -51,7 +51,7 @@ function stepsOf(question: Question): Step[] {
             rule: name,
             subject,
             question: degrees.liftBy(question, subject, by),
-            message: ONE_MORE[name] ?? `${name} one more`,
+            message: ONE_MORE[name] ?? `raise ${name} by one`,
           },
         ];
       });
@@ -66,18 +66,18 @@ function withoutInclude({ snapshot, options: { include: _, ...options } }: Quest
 const ONE_MORE: Record<string, string> = {
   'max-moves': 'allow one more move',
   'slot-used': 'allow one more slot',
-  'nodes-per-slot': 'let one more node be left in a slot',
-  'replicas-per-slot': 'let one more replica move in a slot',
-  'workload-per-slot': 'let one more replica of a workload move in a slot',
-  'max-downtime': 'allow one more replica to be down once',
+  'nodes-per-slot': 'allow one more node to be disrupted per slot',
+  'replicas-per-slot': 'allow one more move per slot',
+  'workload-per-slot': 'allow one more move per workload and slot',
+  'max-downtime': 'allow downtime for one more replica',
 };
 
 function stepWords(rule: string, subject: string): string {
-  if (rule === 'excluded') return `let ${subject} take part`;
-  if (rule === 'headroom') return `keep no ${subject} free`;
-  if (rule === 'pool-minimum') return `let pool ${subject} have fewer nodes`;
-  if (rule === 'keep-spread') return 'let workloads end up on one node';
-  return rule === 'surge' ? `allow recreate for ${subject}` : `let ${subject} move`;
+  if (rule === 'excluded') return `include ${subject}`;
+  if (rule === 'headroom') return `remove the ${subject} headroom`;
+  if (rule === 'pool-minimum') return `lower the minimum size of pool ${subject}`;
+  if (rule === 'keep-spread') return 'allow workloads to run on a single node';
+  return rule === 'surge' ? `allow recreate for ${subject}` : `allow ${subject} to move`;
 }
 
 /**
@@ -108,7 +108,7 @@ export async function findRelaxations(
     if (units <= 0n || !isMade(plan, best)) continue;
     const saves = formatMoney(units);
     const proved = best.proved && plan.isBest;
-    const words = `${message}: saves ${saves} ${currency} per hour more`;
+    const words = `${message}: saves an additional ${saves} ${currency} per hour`;
     found.push({ rule, subject, saves, proved, message: words, units });
   }
   found.sort(

@@ -10,12 +10,11 @@ export function inWords(question: Question, demand: Demand, found: Reasons): Rea
   const subject = demand.kind === 'empty' ? demand.nodes.join(', ') : demand.workload;
   if (found.isHopeless) {
     const others = question.snapshot.nodes.length - (demand.kind === 'empty' ? demand.nodes.length : 1);
-    const message = others > 0 ? 'nothing that can be changed helps' : 'there is no other node';
+    const message = others > 0 ? 'relaxing constraints does not help' : 'there is no other node';
     return [{ rule: NOWHERE, subject, message }];
   }
   if (found.isHeldBack) {
-    const message =
-      'the best plan does it, and is not made because it saves less than minimumSaving asks for';
+    const message = 'the best plan includes this change, but saves less than minimumSaving';
     return [{ rule: MINIMUM_SAVING, subject: 'minimumSaving', message }];
   }
   const reasons = found.obstacles.map((obstacle, at): Reason => {
@@ -38,14 +37,14 @@ export function inWords(question: Question, demand: Demand, found: Reasons): Rea
 
 function enough({ value, unit, least, nodes = [] }: NonNullable<Reason['amount']>): string {
   const where = nodes.length > 0 ? ` on ${nodes.join(', ')}` : '';
-  return `; ${least ? '' : 'at most '}${counted(value, unit)} more${where} would do`;
+  return `; short by ${least ? '' : 'at most '}${counted(value, unit)}${where}`;
 }
 
 function savingWords({ snapshot }: Question, demand: Demand, { saving, obstacles }: Reasons): string {
   const { value, unit } = saving ?? { value: '0', unit: '' };
   const isMoney = /^[A-Z]{3}$/.test(unit);
   const [doing, it] = demand.kind === 'empty' ? ['emptying', 'it'] : ['moving', 'it'];
-  const even = obstacles.length > 0 ? 'even then ' : '';
+  const even = obstacles.length > 0 ? 'even without these constraints, ' : '';
   const unknown =
     demand.kind === 'empty' &&
     demand.nodes.every(
@@ -53,7 +52,8 @@ function savingWords({ snapshot }: Question, demand: Demand, { saving, obstacles
     )
       ? 'its price is unknown, and '
       : '';
-  if (value.startsWith('-')) return `${even}a better plan does it: this one is not the best`;
+  if (value.startsWith('-'))
+    return `${even}a better plan includes this change, so the current plan is not optimal`;
   if (value === '0') return `${even}${unknown}${doing} ${it} saves no more than it costs`;
   const most = saving?.least ? '' : 'at most ';
   return `${even}${unknown}${doing} ${it} costs ${most}${isMoney ? `${value} ${unit} per hour` : counted(value, unit)} more than it saves`;

@@ -50,7 +50,7 @@ describe('a node is kept because', () => {
         rule: 'node-capacity',
         subject: 'z cpu',
         amount: { value: '300m', unit: 'cpu', least: true, nodes: ['n2'] },
-        message: 'there is too little cpu in z; 300m cpu more on n2 would do',
+        message: 'insufficient cpu in z; short by 300m cpu on n2',
       },
     ]);
   });
@@ -68,13 +68,13 @@ describe('a node is kept because', () => {
       'a replica may not move',
       deployment({ movable: false }),
       {},
-      [{ rule: 'movable', subject: 'default/a on n1', message: 'a-0 of default/a on n1 may not move' }],
+      [{ rule: 'movable', subject: 'default/a on n1', message: 'a-0 of default/a on n1 cannot move' }],
     ],
     [
       'a replica may not move for a reason that is given',
       deployment({ movable: false, movableReason: 'job' }),
       {},
-      [{ rule: 'movable', subject: 'default/a on n1', message: 'a-0 of default/a on n1 may not move: job' }],
+      [{ rule: 'movable', subject: 'default/a on n1', message: 'a-0 of default/a on n1 cannot move: job' }],
     ],
     [
       'the only other node is cordoned',
@@ -96,7 +96,7 @@ describe('a node is kept because', () => {
         {
           rule: 'node-affinity',
           subject: 'default/a',
-          message: 'default/a selects its nodes: n1, n2 are none of them',
+          message: 'n1, n2 do not match the node selector or affinity of default/a',
         },
       ],
     ],
@@ -126,7 +126,7 @@ describe('a node is kept because', () => {
         {
           rule: 'slot-used',
           subject: 'maxSlots',
-          message: 'a plan may have 1 slot at most; 1 slot more would do',
+          message: 'the plan is limited to 1 slot; short by 1 slot',
         },
       ],
     ],
@@ -138,7 +138,7 @@ describe('a node is kept because', () => {
         {
           rule: 'max-moves',
           subject: 'maxMoves',
-          message: 'a plan may have 1 move at most; 1 move more would do',
+          message: 'the plan is limited to 1 move; short by 1 move',
         },
       ],
     ],
@@ -174,7 +174,7 @@ describe('a node is kept because', () => {
         {
           rule: 'workload-per-slot',
           subject: 'workloadPerSlot',
-          message: '0 replicas at most of a workload may move in a slot; 1 replica more would do',
+          message: 'at most 0 replicas of a workload may move per slot; short by 1 replica',
         },
       ],
     ],
@@ -266,7 +266,7 @@ describe('a node is kept because', () => {
           rule: 'latency',
           subject: 'default/a -> default/c',
           message:
-            'the call default/a -> default/c must stay within 500 microseconds; 200 microseconds more would do',
+            'the call default/a -> default/c must stay within 500 microseconds; short by 200 microseconds',
         },
       ],
     ],
@@ -286,7 +286,7 @@ describe('a node is kept because', () => {
         {
           rule: 'bandwidth',
           subject: 'n2 -> n3',
-          message: 'the network n2 -> n3 carries 1 Mbit/s',
+          message: 'the link n2 -> n3 is limited to 1 Mbit/s',
         },
       ],
     ],
@@ -356,7 +356,9 @@ describe('a node is kept because', () => {
     const { nodes } = await ask(snapshot, { strategy: 'heuristic' });
     expect(nodes[0]).toMatchObject({
       proved: false,
-      reasons: [{ rule: 'saving', message: 'a better plan does it: this one is not the best' }],
+      reasons: [
+        { rule: 'saving', message: 'a better plan includes this change, so the current plan is not optimal' },
+      ],
     });
   });
 });
@@ -410,12 +412,12 @@ test('a step of a limit says what it saves', async () => {
       subject: 'maxMoves',
       saves: '9',
       proved: true,
-      message: 'allow one more move: saves 9 USD per hour more',
+      message: 'allow one more move: saves an additional 9 USD per hour',
     },
   ]);
   const kept = deployment({ mode: 'recreate' });
   expect((await ask(kept)).relaxations).toMatchObject([
-    { rule: 'surge', message: 'allow recreate for default/a: saves 9 USD per hour more' },
+    { rule: 'surge', message: 'allow recreate for default/a: saves an additional 9 USD per hour' },
   ]);
 });
 

@@ -107,7 +107,7 @@ describe('npm run plan', () => {
   test('says why with --explain, as a table or as JSON', async () => {
     const { stdout } = await plan(['examples/hand/snapshot.json', '--explain', '--empty', 'n3']);
     expect(stdout).toMatch(/^Cost {6}12 -> 2/);
-    expect(stdout).toContain('n3 cannot all be emptied:\n  because: D-0 of default/D on n3 may not move\n');
+    expect(stdout).toContain('n3 cannot all be emptied:\n  because: D-0 of default/D on n3 cannot move\n');
     expect(stdout).toContain('  n2: emptying it costs 8.92 USD per hour more than it saves\n');
     const json = await plan(['examples/hand/snapshot.json', '--explain', '--json']);
     expect(JSON.parse(json.stdout)).toMatchObject({

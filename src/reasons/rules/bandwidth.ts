@@ -12,7 +12,7 @@ const bandwidthOf = ({ snapshot }: Question) => canonicalBandwidth(snapshot.band
 const hasTraffic = ({ snapshot }: Question) => snapshot.calls?.some(({ stress }) => stress !== undefined);
 
 const free = ({ options }: Question) =>
-  options.bandwidthHeadroom ? `, ${options.bandwidthHeadroom} % of which stay free` : '';
+  options.bandwidthHeadroom ? `, with ${options.bandwidthHeadroom} % reserved as headroom` : '';
 
 export const bandwidth: LiftRule = {
   rule: 'bandwidth',
@@ -23,7 +23,7 @@ export const bandwidth: LiftRule = {
   },
   words(question, subject) {
     const pair = question.snapshot.bandwidth?.pairs?.find((one) => nameOf(one) === subject);
-    return `the network ${subject} carries ${pair?.megabitsPerSecond ?? 0} Mbit/s${free(question)}`;
+    return `the link ${subject} is limited to ${pair?.megabitsPerSecond ?? 0} Mbit/s${free(question)}`;
   },
 };
 
@@ -37,6 +37,6 @@ export const uplinkBandwidth: LiftRule = {
   },
   words(question, subject) {
     const uplink = question.snapshot.bandwidth?.uplinks?.find(({ node }) => node === subject);
-    return `the uplink of ${subject} carries ${uplink?.megabitsPerSecond ?? 0} Mbit/s${free(question)}`;
+    return `the uplink of ${subject} is limited to ${uplink?.megabitsPerSecond ?? 0} Mbit/s${free(question)}`;
   },
 };

@@ -97,7 +97,7 @@ export const nodeCapacity: LiftRule = {
     return [...new Set(short)].sort(byName);
   },
   lift: (question, subjects) => addRoom(question, subjects),
-  words: (_, subject) => `there is too little ${resourceIn(subject)} in ${locationIn(subject)}`,
+  words: (_, subject) => `insufficient ${resourceIn(subject)} in ${locationIn(subject)}`,
   degrees: {
     most(question, subject) {
       const resource = resourceIn(subject);
@@ -143,7 +143,7 @@ export const transientCapacity: LiftRule = {
     return { snapshot: { ...snapshot, resources }, options };
   },
   words: (_, resource) =>
-    `old and new copies do not fit beside each other: ${resource} would have to be free as soon as an old copy goes`,
+    `insufficient ${resource} to run old replicas and their replacements at the same time`,
 };
 
 function largest(amounts: readonly bigint[]): bigint {

@@ -89,6 +89,6 @@ function mayMove({ snapshot, options }: Question) {
   return { exclude: resolveExclusion(snapshot, options), allowRecreate: options.allowRecreate ?? false };
 }
 
-export const maxMoves = limit('max-moves', 'maxMoves', 'moves', 'a plan may have N at most');
-export const maxSlots = limit('slot-used', 'maxSlots', 'slots', 'a plan may have N at most');
-export const maxDowntime = limit('max-downtime', 'maxDowntime', 'replicas', 'N at most may be down once');
+export const maxMoves = limit('max-moves', 'maxMoves', 'moves', 'the plan is limited to N');
+export const maxSlots = limit('slot-used', 'maxSlots', 'slots', 'the plan is limited to N');
+export const maxDowntime = limit('max-downtime', 'maxDowntime', 'replicas', 'downtime is limited to N');

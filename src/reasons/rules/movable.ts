@@ -50,7 +50,7 @@ export const movable: LiftRule = {
       stuck.map(({ movableReason }) => movableReason).filter((text) => text !== undefined),
     );
     const why = texts.size > 0 ? `: ${[...texts].join('; ')}` : '';
-    return `${stuck.map(({ name }) => name).join(', ')} of ${subject} may not move${why}`;
+    return `${stuck.map(({ name }) => name).join(', ')} of ${subject} cannot move${why}`;
   },
   replicas: (question, subject) => stuckOn(question, subject).map(({ name }) => name),
 };

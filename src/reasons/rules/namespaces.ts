@@ -14,7 +14,8 @@ export const resourceQuota: LiftRule = {
     const quotas = (snapshot.quotas ?? []).filter((quota) => !subjects.has(keyOf(quota)));
     return { snapshot: { ...snapshot, quotas }, options };
   },
-  words: (_, subject) => `the quota ${subject} has no room for new copies beside the old ones`,
+  words: (_, subject) =>
+    `ResourceQuota ${subject} has no room for replacement replicas while the old ones run`,
 };
 
 /** Lifted, there is no such budget. */
@@ -31,6 +32,6 @@ export const disruptionBudget: LiftRule = {
       budget?.minAvailable === undefined
         ? `maxUnavailable ${budget?.maxUnavailable}`
         : `minAvailable ${budget.minAvailable}`;
-    return `the PodDisruptionBudget ${subject} (${limit}) lets no replica of ${budget?.workloads.join(', ')} go`;
+    return `PodDisruptionBudget ${subject} (${limit}) allows no eviction of ${budget?.workloads.join(', ')}`;
   },
 };

@@ -20,7 +20,7 @@ export const nodeUnschedulable: LiftRule = {
     withNodes(question, ({ unschedulable, ...node }) =>
       unschedulable && !subjects.has(node.name) ? { ...node, unschedulable } : node,
     ),
-  words: (_, node) => `${node} is cordoned, so nothing may arrive there`,
+  words: (_, node) => `${node} is cordoned, so no replica can move to it`,
 };
 
 /** Lifted, the node answers. */
@@ -31,7 +31,7 @@ export const nodeNotReady: LiftRule = {
     withNodes(question, ({ ready, ...node }) =>
       ready === false && !subjects.has(node.name) ? { ...node, ready } : node,
     ),
-  words: (_, node) => `${node} is not ready, so nothing may leave or arrive there`,
+  words: (_, node) => `${node} is not ready, so no replica can move to or from it`,
 };
 
 /** Lifted, an empty node of unknown price may be opened, and costs nothing, as those of unknown price in use do. */
@@ -44,5 +44,5 @@ export const pricedTarget: LiftRule = {
       closed.has(node.name) && subjects.has(node.name) ? { ...node, pricePerHour: '0' } : node,
     );
   },
-  words: (_, node) => `${node} is empty and its price is unknown, so it is not opened`,
+  words: (_, node) => `${node} is empty and its price is unknown, so no replica can move to it`,
 };

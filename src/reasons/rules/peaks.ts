@@ -55,7 +55,7 @@ export const peakUsage: LiftRule = {
         replicas: workload.replicas.map((replica) => without(replica, subjects)),
       }),
     })),
-  words: (_, resource) => `at their observed peaks replicas would use more ${resource} than there is`,
+  words: (_, resource) => `insufficient ${resource} for the observed peak usage of the replicas`,
   degrees: {
     most(question, resource) {
       let total = 0n;

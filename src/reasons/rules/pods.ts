@@ -30,16 +30,12 @@ function podTerms(rule: string, kind: 'podAffinity' | 'podAntiAffinity', words: 
   };
 }
 
-export const podAffinity = podTerms(
-  'pod-affinity',
-  'podAffinity',
-  'must run near other replicas that it requires (pod affinity)',
-);
+export const podAffinity = podTerms('pod-affinity', 'podAffinity', 'is restricted by required pod affinity');
 
 export const podAntiAffinity = podTerms(
   'pod-anti-affinity',
   'podAntiAffinity',
-  'must run apart from other replicas (pod anti-affinity)',
+  'is restricted by required pod anti-affinity',
 );
 
 type Constraint = NonNullable<Workload['topologySpreadConstraints']>[number];

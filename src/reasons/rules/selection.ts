@@ -34,7 +34,7 @@ export const nodeAffinity: LiftRule = {
   words(question, subject) {
     const workload = running(question).find((one) => workloadKey(one) === subject);
     const nodes = question.snapshot.nodes.filter((node) => workload && !isSelected(workload, node));
-    return `${subject} selects its nodes: ${listed(nodes.map(({ name }) => name))} ${nodes.length === 1 ? 'is' : 'are'} none of them`;
+    return `${listed(nodes.map(({ name }) => name))} ${nodes.length === 1 ? 'does' : 'do'} not match the node selector or affinity of ${subject}`;
   },
 };
 
@@ -74,7 +74,7 @@ export const nodePorts: LiftRule = {
   words(question, subject) {
     const { hostPorts = [] } = running(question).find((one) => workloadKey(one) === subject) ?? {};
     const ports = hostPorts.map(({ hostPort, protocol = 'TCP' }) => `${hostPort}/${protocol}`);
-    return `${subject} takes host port ${listed(ports)}, which is taken`;
+    return `${subject} needs host port ${listed(ports)}, which is already in use`;
   },
 };
 

@@ -53,19 +53,19 @@ export const nodesPerSlot = budget(
   'nodes-per-slot',
   'nodesPerSlot',
   'nodes',
-  'replicas may leave N at most in a slot',
+  'at most N may be disrupted per slot',
 );
 export const replicasPerSlot = budget(
   'replicas-per-slot',
   'replicasPerSlot',
   'replicas',
-  'N at most may move in a slot',
+  'at most N may move per slot',
 );
 export const workloadPerSlot = budget(
   'workload-per-slot',
   'workloadPerSlot',
   'replicas',
-  'N at most of a workload may move in a slot',
+  'at most N of a workload may move per slot',
 );
 
 /** Lifted, replicas may arrive on the node, and it is not wanted empty. */
@@ -76,7 +76,7 @@ export const drain: LiftRule = {
     const nodes = (options.drain?.nodes ?? []).filter((name) => !subjects.has(name));
     return { snapshot, options: { ...options, drain: { nodes } } };
   },
-  words: (_, node) => `${node} is to be drained, so nothing may arrive there`,
+  words: (_, node) => `${node} is being drained, so no replica can move to it`,
 };
 
 /** Lifted, nodes need keep nothing of the resource free. */

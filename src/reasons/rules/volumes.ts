@@ -40,7 +40,7 @@ export const volumeNodeAffinity: LiftRule = {
   rule: 'volume-node-affinity',
   subjects: (question) => keysWhere(question, ({ nodeAffinity }) => nodeAffinity !== undefined),
   lift: (question, subjects) => withVolumes(question, subjects, ({ nodeAffinity: _, ...volume }) => volume),
-  words: (_, subject) => `${subject} has a volume that can be reached from some nodes only`,
+  words: (_, subject) => `${subject} has a volume that only some nodes can access`,
 };
 
 /** Lifted, several nodes can have its volumes at once. */
@@ -55,6 +55,6 @@ export const volumeRestrictions: LiftRule = {
       .filter((volume) => !isShared(volume))
       .flatMap(({ claim }) => claim ?? []);
     const named = claims.length > 0 ? ` (${[...new Set(claims)].sort(byName).join(', ')})` : '';
-    return `${subject} has a volume that one node can have at a time${named}, so copies can not coexist, nor its users part`;
+    return `${subject} has a single-node volume${named}, so a replica cannot run alongside its replacement, and replicas that share it must stay on one node`;
   },
 };
