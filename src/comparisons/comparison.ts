@@ -47,16 +47,16 @@ const PlanSide = z
     slots: z.int(),
     downtime: z.int(),
     communication: Communication.optional(),
-    nodesInUse: z.int().describe('Nodes that host something in the end.'),
-    valid: z.boolean().describe('Whether the plan breaks no rule.'),
+    nodesInUse: z.int().describe('Nodes that host replicas after the plan.'),
+    valid: z.boolean().describe('Whether the plan has no violations.'),
     violations: z.int(),
   })
-  .meta({ id: 'ComparedPlan', description: 'Recomputed from the moves, whatever the plan states.' });
+  .meta({ id: 'ComparedPlan', description: 'Recomputed from the moves. Figures in the plan are ignored.' });
 
 const Fate = z
   .enum(['kept', 'emptied', 'opened', 'unused'])
   .describe(
-    'kept: hosts something before and after; emptied: only before; opened: only after; unused: neither.',
+    '`kept`: hosts replicas before and after the plan. `emptied`: only before. `opened`: only after. `unused`: neither.',
   );
 
 const NodeDifference = z
@@ -65,7 +65,7 @@ const NodeDifference = z
 
 const WhereTo = z
   .strictObject({ to: z.string(), slot: z.int(), mode: z.string() })
-  .meta({ id: 'ComparedMove', description: 'Where a replica ends, in which slot it goes there, and how.' });
+  .meta({ id: 'ComparedMove', description: 'The destination, slot and mode of a move.' });
 
 const MoveDifference = z
   .strictObject({
@@ -74,16 +74,21 @@ const MoveDifference = z
     first: WhereTo.optional(),
     second: WhereTo.optional(),
   })
-  .meta({ id: 'MoveDifference', description: 'A replica that moves differently; absent: it stays.' });
+  .meta({
+    id: 'MoveDifference',
+    description: 'A replica that the two plans move differently. A side is omitted if the replica stays.',
+  });
 
 const RuleDifferences = z
   .strictObject({
-    onlyFirst: z.array(Violation).describe('Violations that only the first has, or has by another amount.'),
+    onlyFirst: z
+      .array(Violation)
+      .describe('Violations that only the first input has, or has with a different excess.'),
     onlySecond: z.array(Violation),
   })
   .meta({
     id: 'ComparedRules',
-    description: 'Rules that are broken: by the plans, or by the snapshots as they are.',
+    description: 'Violations of the plans, or existing violations in the snapshots.',
   });
 
 export const PlanComparison = z
@@ -93,7 +98,7 @@ export const PlanComparison = z
     first: PlanSide,
     second: PlanSide,
     difference: Difference,
-    nodes: z.array(NodeDifference).describe('Nodes that fare differently, sorted by name.'),
+    nodes: z.array(NodeDifference).describe('Nodes with different outcomes, sorted by name.'),
     moves: z.array(MoveDifference).describe('Sorted by workload and replica.'),
     rules: RuleDifferences,
   })
@@ -114,15 +119,15 @@ const SnapshotSide = z
 
 const FieldDifference = z
   .strictObject({
-    pointer: z.string().describe('JSON pointer into the node or workload, in normal form.'),
-    first: z.string().optional().describe('The value as JSON; absent where there is none.'),
+    pointer: z.string().describe('JSON pointer into the canonical form of the node or workload.'),
+    first: z.string().optional().describe('The value as JSON. Omitted if the field is not set.'),
     second: z.string().optional(),
   })
   .meta({ id: 'FieldDifference' });
 
 const Changed = z.strictObject({ name: z.string(), fields: z.array(FieldDifference) }).meta({
   id: 'ChangedThing',
-  description: 'A node, or a workload as namespace/name, and what of it changed.',
+  description: 'A changed node, or workload as namespace/name, and its changes.',
 });
 
 const Things = z
@@ -132,7 +137,7 @@ const Things = z
 export const SnapshotComparison = z
   .strictObject({
     kind: z.literal('snapshots'),
-    same: z.boolean().describe('Whether both mean the same.'),
+    same: z.boolean().describe('Whether the snapshots are equivalent.'),
     first: SnapshotSide,
     second: SnapshotSide,
     difference: Difference,

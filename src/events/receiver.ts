@@ -4,7 +4,7 @@ const PRIVATE =
 /** As public names are: what a resolver would take for something else is none. */
 const NAME = /^([a-z0-9_]([a-z0-9_-]*[a-z0-9_])?\.)+[a-z0-9-]+$/;
 
-const OWN = 'the address of this service itself';
+const OWN = 'the address of this service';
 
 /**
  * What keeps events from being sent to an address; null: nothing. What its name resolves to is not known here: see
@@ -23,7 +23,7 @@ export function receiverFault(
   if (!URL.canParse(address)) return 'not a URL';
   const { protocol, hostname, port, username, password } = new URL(address);
   const host = hostname.replace(/\.$/, '');
-  if (username || password) return 'a URL with a user or password';
+  if (username || password) return 'a URL with credentials';
   if (isLoopback(host) && allowsLoopback && /^https?:$/.test(protocol))
     return own && isLoopback(own.hostname) && port === own.port ? OWN : null;
   if (eventHosts.includes(host) && /^https?:$/.test(protocol))
@@ -31,7 +31,7 @@ export function receiverFault(
   if (protocol !== 'https:') return 'not an https URL';
   // The URL parser writes every spelling of an IPv4 address with dots, and IPv6 in brackets.
   if (/^[\d.]+$|^\[/.test(host)) return 'an IP address instead of a name';
-  if (!NAME.test(host) || PRIVATE.test(host)) return 'not a public name';
+  if (!NAME.test(host) || PRIVATE.test(host)) return 'not a public hostname';
   if (host === own?.hostname) return OWN;
   return null;
 }

@@ -38,7 +38,7 @@ export const InputError = z
     pointer: z
       .string()
       .describe(
-        'RFC 6901 JSON pointer into the request body; for a missing field, to the object that lacks it',
+        'RFC 6901 JSON pointer into the request body. For a missing field, it points to the parent object.',
       ),
     code: z.enum(INPUT_ERROR_CODES),
     message: z.string(),

@@ -32,7 +32,7 @@ export const WeightedObjective = z
   .strictObject({
     kind: z.literal('weighted'),
     alpha: Money.optional().describe(
-      'Disruption cost α: what one move, and one slot, must save per hour. Default: 1 % of the mean price of the nodes in use, rounded down to 4 decimals (of a smaller amount, to its first digit).',
+      'Disruption cost α: the hourly saving that each move and each slot must justify. Default: 1 % of the mean price of the nodes in use, rounded down to 4 decimals (smaller amounts to one significant digit).',
     ),
   })
   .meta({ id: 'WeightedObjective' });
@@ -74,7 +74,7 @@ export const Options = z
       .describe(
         'When latency limits hold: at the `end`, after all `slots` (default), or for all `copies` alive in a slot.',
       ),
-    strategy: z.enum(STRATEGY_CHOICES).optional().describe('How it is solved. Default `auto`.'),
+    strategy: z.enum(STRATEGY_CHOICES).optional().describe('The solver strategy. Default `auto`.'),
     workLimit: z
       .int()
       .min(1)
@@ -107,7 +107,7 @@ export const Options = z
     savingCurve: z
       .boolean()
       .optional()
-      .describe('Report what parts of the plan save, in `savingCurve`. Default false.'),
+      .describe('Whether to report the savings of partial plans in `savingCurve`. Default false.'),
   })
   .meta({ id: 'Options' });
 export type Options = z.infer<typeof Options>;

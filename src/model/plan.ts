@@ -20,7 +20,7 @@ export const Move = z
       .string()
       .max(600)
       .describe(
-        'Its name, or `<workload>-<i>` where the snapshot gives no names: replicas counted through the sorted nodes.',
+        'The replica name. If the snapshot has no names, it is `<workload>-<i>`, numbered in order of node name.',
       ),
     from: NodeName,
     to: NodeName,
@@ -34,7 +34,7 @@ export const PeakUse = z
   .meta({
     id: 'PeakUse',
     description:
-      'The node with the highest utilization of a resource during a slot, counting old and new copies. Ties go to the first name.',
+      'The node with the highest utilization of a resource during a slot, counting old replicas and their replacements. Ties go to the first name.',
   });
 export type PeakUse = z.infer<typeof PeakUse>;
 
@@ -44,15 +44,19 @@ export const Slot = z
       .array(Move)
       .meta({ maxItems: LIMITS.moves })
       .describe('Moves that run together. The next slot starts when all are done.'),
-    emptied: z.array(z.string()).describe('Nodes that this slot empties for good, sorted by name.'),
+    emptied: z.array(z.string()).describe('Nodes that are empty from this slot on, sorted by name.'),
     cost: Amount.describe(
       'Price per hour of the nodes in use after the slot: what you pay if you stop here.',
     ),
-    peakCost: Amount.describe('Price per hour of all nodes that host an old or new copy during the slot.'),
+    peakCost: Amount.describe(
+      'Price per hour of all nodes that host an old or replacement replica during the slot.',
+    ),
     downtime: z.int().describe('Number of `recreate` moves in the slot.'),
     peakUse: z
       .array(PeakUse)
-      .describe('One per resource that replicas request and some node limits, sorted by resource.'),
+      .describe(
+        'One entry per resource that replicas request and at least one node limits, sorted by resource.',
+      ),
   })
   .meta({ id: 'Slot' });
 export type Slot = z.infer<typeof Slot>;
@@ -95,7 +99,7 @@ export const Level = z
   .strictObject({
     name: z.enum(LEVEL_NAMES),
     value: Amount,
-    bound: Amount.describe('No plan within the echoed options is below this.'),
+    bound: Amount.describe('Lower bound for all plans within the echoed options.'),
     gap: Amount.describe('(value − bound) / value, rounded up to 6 decimals; 0 when equal.'),
   })
   .meta({ id: 'Level' });
@@ -112,16 +116,16 @@ export const CurvePoint = z
       .array(z.int().min(0))
       .meta({ maxItems: LIMITS.moves })
       .describe(
-        'Moves that this point adds to those of the points before, by their place in the plan, counted from 0 through its slots.',
+        'Moves that this point adds to the previous points, as zero-based indexes into the moves of all slots in order.',
       ),
     moves: z.int(),
-    slots: z.int().describe('Slots that are left when those without moves are dropped.'),
+    slots: z.int().describe('Number of slots, excluding empty ones.'),
     cost: Amount.describe('Price per hour of the nodes in use after these moves.'),
   })
   .meta({
     id: 'CurvePoint',
     description:
-      'A part of the plan that is a plan by itself: the moves of this point and of all points before, each in its slot.',
+      'A partial plan that is valid on its own: the moves of this point and all previous points, each in its original slot.',
   });
 export type CurvePoint = z.infer<typeof CurvePoint>;
 
@@ -138,7 +142,7 @@ export const Unreached = z
     workload: z.string(),
     from: z.string(),
     to: z.string(),
-    replicas: z.int().describe('How many are still to go.'),
+    replicas: z.int().describe('Number of replicas that were not moved.'),
     rule: z
       .enum(RULES)
       .optional()
@@ -164,12 +168,12 @@ export const Plan = z
       .strictObject({
         currency: z.string(),
         before: Amount.describe(
-          'Price per hour of the nodes in use now. Nodes without a price are not in it.',
+          'Price per hour of the nodes currently in use. Excludes nodes without a price.',
         ),
         after: Amount,
         saved: Amount,
         savedPercent: Amount.describe('Rounded down to 2 decimals.'),
-        peak: Amount.describe('Highest price per hour on the way.'),
+        peak: Amount.describe('Highest price per hour during the plan.'),
       })
       .meta({ id: 'Cost' }),
     objective: z
@@ -204,24 +208,25 @@ export const Plan = z
     downtime: z.int().describe('Number of `recreate` moves.'),
     calls: z.strictObject({ limited: z.int(), keptBefore: z.int(), keptAfter: z.int() }).meta({
       id: 'LatencyKept',
-      description: 'Calls with a latency limit, and how many keep it everywhere (unknown is not kept).',
+      description:
+        'Number of calls with a latency limit, and how many meet it everywhere. An unknown latency does not meet the limit.',
     }),
     communication: Communication.optional(),
-    placement: z
-      .array(WorkloadPlacement)
-      .describe('Where every replica runs in the end: all workloads, sorted by name.'),
+    placement: z.array(WorkloadPlacement).describe('The final placement of all workloads, sorted by name.'),
     returnable: z
       .array(NodePrice)
       .describe(
-        'Billed nodes that are empty throughout the plan and not kept, sorted by name. They can be removed without a move, and are in no cost.',
+        'Billed nodes that are empty throughout the plan and not kept, sorted by name. They can be removed without a move, and are excluded from all costs.',
       ),
     opened: z
       .array(NodePrice)
       .optional()
-      .describe('With the option `openable`: the new nodes that host something in the end, sorted by name.'),
+      .describe(
+        'With the option `openable`: the new nodes that host replicas after the plan, sorted by name.',
+      ),
     inherited: z
       .array(Violation)
-      .describe('Rules already broken at the start. A plan never makes them worse.'),
+      .describe('Violations that exist before the plan. A plan never makes them worse.'),
     unmet: z
       .array(Violation)
       .optional()
@@ -238,7 +243,7 @@ export const Plan = z
       .array(PendingPlace)
       .optional()
       .describe(
-        'Workloads of which one pending replica would fit after the plan, each with the first such node by name.',
+        'Workloads with a pending replica that would fit after the plan, each with the first suitable node by name.',
       ),
     warnings: z.array(Warning),
     assumptions: Assumptions.optional(),
@@ -251,7 +256,7 @@ export const Plan = z
       .meta({ maxItems: LIMITS.curvePoints })
       .optional()
       .describe(
-        'With `savingCurve`: growing parts of the plan, each cheaper than the last. Not the optimum for each number of moves.',
+        'With `savingCurve`: increasingly large partial plans, each cheaper than the last. They are not necessarily optimal for their number of moves.',
       ),
     work: z.int().describe('Work units spent.'),
     snapshotDigest: z.string().describe('SHA-256 of the canonical snapshot.'),

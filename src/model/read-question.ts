@@ -100,7 +100,7 @@ export function fieldErrors(
   }
   for (const key of Object.keys(body as object)) {
     if (!fields.includes(key))
-      errors.add([key], 'unknown-field', () => `no such field; there are ${fields.join(', ')}`);
+      errors.add([key], 'unknown-field', () => `unknown field; valid fields are ${fields.join(', ')}`);
   }
   return errors;
 }

@@ -26,15 +26,15 @@ export const Node = z
   .strictObject({
     name: NodeName,
     location: LocationName.optional().describe(
-      'Region, zone or the like, as latency names it. The node itself when absent.',
+      'The region, zone or other location, as named in `latency`. Default: the node name.',
     ),
     pricePerHour: Money.optional().describe(
-      'Price of the whole node per hour, used or not. Absent means unknown, never zero: nothing is saved by emptying the node, and it is not opened when empty.',
+      'Hourly price of the whole node, regardless of utilization. If omitted, the price is unknown, not zero: emptying the node saves nothing, and no replica moves to it while it is empty.',
     ),
     currency: z
       .string()
       .optional()
-      .describe('When given, it must be the currency of the snapshot: one currency per snapshot.'),
+      .describe('Must match the snapshot currency. A snapshot has only one currency.'),
     allocatable: z
       .record(ResourceName, Quantity)
       .meta({ maxProperties: LIMITS.resources })
@@ -45,13 +45,13 @@ export const Node = z
       .boolean()
       .optional()
       .describe(
-        'Whether the node is paid for while it hosts nothing. An empty billed node is listed as returnable, and is in no cost. Default true.',
+        'Whether the node is billed while empty. An empty billed node is listed in `returnable` and excluded from all costs. Default true.',
       ),
     removable: z
       .boolean()
       .optional()
       .describe(
-        'false: the node stays and is paid for even when empty, as if the option `keep` named it. Default true.',
+        'If false, the node stays and is billed even when empty, as with the option `keep`. Default true.',
       ),
     removableReason: z
       .enum(['control-plane', 'virtual', 'annotation', 'local-data'])
@@ -61,15 +61,17 @@ export const Node = z
       .enum(CAPACITY_TYPES)
       .optional()
       .describe(
-        'How the node is paid for. On `spot` nodes only replicas of workloads that allow it arrive. Default `on-demand`.',
+        'The purchase option of the node. Only workloads that allow spot nodes move to `spot` nodes. Default `on-demand`.',
       ),
     labels: Labels.optional(),
     taints: z.array(Taint).meta({ maxItems: LIMITS.selectorTerms }).optional(),
     unschedulable: z
       .boolean()
       .optional()
-      .describe('Cordoned or terminating: replicas may leave but not arrive. Default false.'),
-    ready: z.boolean().optional().describe('If false, no replica leaves or arrives. Default true.'),
+      .describe(
+        'Whether the node is cordoned or terminating. Replicas may move off it, but not to it. Default false.',
+      ),
+    ready: z.boolean().optional().describe('If false, no replica moves to or from the node. Default true.'),
   })
   .meta({ id: 'Node' });
 export type Node = z.infer<typeof Node>;
@@ -107,7 +109,7 @@ export const PlacedReplica = z
       .array(Volume)
       .meta({ maxItems: LIMITS.volumes })
       .optional()
-      .describe('Volumes of this replica alone, as in a StatefulSet.'),
+      .describe('Volumes specific to this replica, as in a StatefulSet.'),
   })
   .meta({ id: 'PlacedReplica' });
 export type PlacedReplica = z.infer<typeof PlacedReplica>;
@@ -131,7 +133,7 @@ export const Workload = z
     replicas: z
       .union([ReplicaCounts, ReplicaList])
       .describe(
-        'Where the replicas run: counts per node, or a list. Replicas without names are called name-0, name-1, … by sorted node.',
+        'Where the replicas run: counts per node, or a list. Unnamed replicas are named name-0, name-1, … in order of node name.',
       )
       .meta({ id: 'Replicas' }),
     pending: ReplicaCount.optional().describe(
@@ -144,7 +146,7 @@ export const Workload = z
       .enum(MOVE_MODES)
       .optional()
       .describe(
-        'How its replicas move. `surge` (default): the new copy is Ready before the old one goes. `recreate`: the old copy goes first, as with a StatefulSet, `strategy: Recreate` or a volume of one user; moves only with the option `allowRecreate`.',
+        'How replicas move. `surge` (default): the replacement is Ready before the old replica is removed. `recreate`: the old replica is removed first, as with a StatefulSet, `strategy: Recreate` or a single-node volume; requires the option `allowRecreate`.',
       ),
     priority: z
       .int()
@@ -152,7 +154,7 @@ export const Workload = z
       .max(2_147_483_647)
       .optional()
       .describe(
-        'Priority of its pods; the option `ignorePriorityBelow` makes placeholders of low ones. Default 0.',
+        'Pod priority. Workloads below the option `ignorePriorityBelow` are placeholders. Default 0.',
       ),
     labels: Labels.optional().describe('Pod labels, matched by selectors.'),
     spot: Spot.optional(),
@@ -160,7 +162,7 @@ export const Workload = z
       .record(LabelKey, LabelValue)
       .meta({ maxProperties: LIMITS.labels })
       .optional()
-      .describe('Labels that a node must have for a replica to arrive there.'),
+      .describe('Labels that a destination node must have.'),
     affinity: Affinity.optional(),
     tolerations: z.array(Toleration).meta({ maxItems: LIMITS.selectorTerms }).optional(),
     volumes: z
@@ -186,12 +188,14 @@ export const Latency = z
       .enum(LATENCY_MEASURES)
       .optional()
       .describe(
-        'What the microseconds of `pairs` and of every call limit mean: `round-trip` (default) or `one-way`. Both must be the same measure; Restow compares them and converts nothing.',
+        'Whether `pairs` and all call limits are `round-trip` (default) or `one-way` latencies. Both must use the same measure, because Restow does not convert them.',
       ),
     symmetric: z
       .boolean()
       .optional()
-      .describe('Whether a pair also holds the other way round unless that one is given too. Default true.'),
+      .describe(
+        'Whether a pair also applies in the reverse direction, unless that direction is listed. Default true.',
+      ),
     pairs: z
       .array(
         z
@@ -200,7 +204,7 @@ export const Latency = z
       )
       .meta({ maxItems: LIMITS.latencyPairs })
       .describe(
-        'Latency between locations. Within one location it is 0 unless given. A pair not given is unknown, never zero.',
+        'Latency between locations. It defaults to 0 within a location. An unlisted pair is unknown, not zero.',
       ),
   })
   .meta({ id: 'Latency' });
@@ -213,7 +217,7 @@ export const Call = z
     from: WorkloadRef.describe('The calling workload.'),
     to: WorkloadRef.describe('The called workload.'),
     maxLatencyMicroseconds: Microseconds.optional().describe(
-      'Latency limit, in the measure of `latency`. Absent: no limit.',
+      'Latency limit, measured as in `latency`. Default: no limit.',
     ),
     reach: z
       .enum(REACHES)
@@ -221,7 +225,7 @@ export const Call = z
       .describe(
         '`all` (default): the limit holds between all pairs of replicas. `nearest`: each calling replica needs one callee within it.',
       ),
-    stress: Quantity.optional().describe('Traffic between the two, in bytes per second.'),
+    stress: Quantity.optional().describe('Traffic between the two workloads, in bytes per second.'),
   })
   .meta({ id: 'Call' });
 export type Call = z.infer<typeof Call>;
@@ -231,7 +235,7 @@ export const ResourceRule = z
     transient: z
       .boolean()
       .describe(
-        'true: during its slot a moving replica uses the resource on both nodes (the default of every resource). false: the old node has it back at once.',
+        'If true (the default for every resource), a moving replica uses the resource on both nodes during its slot. If false, the source node releases it immediately.',
       ),
   })
   .meta({ id: 'ResourceRule' });

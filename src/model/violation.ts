@@ -52,11 +52,11 @@ export type Rule = (typeof RULES)[number];
 export const Violation = z
   .strictObject({
     rule: z.enum(RULES),
-    slot: z.int().describe('Number of the slot, from 1; 0: the start, or the plan as a whole.'),
+    slot: z.int().describe('Slot number, starting at 1. 0 means the initial state or the whole plan.'),
     subject: z
       .string()
       .describe(
-        'What breaks the rule: `n1 cpu`, `default/web -> default/cart`, `default/web web-0`, a node, an option, or a JSON pointer into the plan.',
+        'What violates the rule: `n1 cpu`, `default/web -> default/cart`, `default/web web-0`, a node, an option, or a JSON pointer into the plan.',
       ),
     excess: z
       .string()

@@ -73,8 +73,8 @@ function addCounters(
   const traffic = readAnswers(counters, ['counters'], errors).flatMap((series) => {
     const metric = series.labels['__name__'];
     if (metric === undefined) {
-      const why = 'functions drop it, and counters are taken as they were scraped';
-      errors.add([...series.path, 'metric'], 'required', () => `no "__name__": ${why}`);
+      const why = 'PromQL functions drop it, so query the raw counters';
+      errors.add([...series.path, 'metric'], 'required', () => `"__name__" is missing: ${why}`);
       return [];
     }
     const kind = familyOf(metric);

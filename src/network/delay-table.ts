@@ -57,7 +57,7 @@ export class DelayTable {
   end(): void {
     if (this.#rest !== '') this.#readLine(this.#rest);
     this.#rest = '';
-    if (this.#line === 0) this.#wrong('a table without a line that names its columns');
+    if (this.#line === 0) this.#wrong('the table has no header line');
     else if (!this.#columns)
       this.#wrong(
         `the first line must name the columns from, to and one of ${Object.keys(UNITS).join(', ')}`,
@@ -88,7 +88,7 @@ export class DelayTable {
 
   /** @returns what is wrong with the row */
   #readRow(fields: readonly string[], { from, to, latency, unit, time, count }: Columns): string | undefined {
-    if (fields.length !== count) return `${fields.length} fields, but ${count} columns`;
+    if (fields.length !== count) return `expected ${count} fields, found ${fields.length}`;
     const [source, target, value] = [fields[from].trim(), fields[to].trim(), fields[latency].trim()];
     if (source === '' || target === '') return `"${source === '' ? 'from' : 'to'}" is empty`;
     if (this.#delimiter !== ';' && /^[1-9]\d{0,2},\d{3}$/.test(value))
@@ -96,9 +96,9 @@ export class DelayTable {
     const moment = time < 0 ? '' : fields[time].trim();
     const microseconds = value === '' ? Number.NaN : Number(value.replace(',', '.')) * unit;
     const seconds = moment === '' ? undefined : secondsOf(moment);
-    if (value !== '' && !(microseconds >= 0)) return `${show(value)} is no latency`;
+    if (value !== '' && !(microseconds >= 0)) return `${show(value)} is not a valid latency`;
     if (seconds !== undefined && !(seconds >= 0 && seconds < 2 ** 32))
-      return `${show(moment)} is no Unix time in seconds`;
+      return `${show(moment)} is not a Unix time in seconds`;
     this.#measurements.add([source], [target], microseconds, seconds);
     return undefined;
   }

@@ -31,13 +31,13 @@ const LAST_SECOND = 253_402_300_799;
  */
 export function readAnswer(answer: unknown, path: Path, errors: ErrorList): Series[] {
   if (kindOf(answer) !== 'object') {
-    errors.add(path, 'type', () => `expected an answer of Prometheus, found ${kindOf(answer)}`);
+    errors.add(path, 'type', () => `expected a Prometheus response, found ${kindOf(answer)}`);
     return [];
   }
   const status = field(answer, 'status');
   if (status !== undefined && status !== 'success') {
     const message = field(answer, 'error');
-    errors.add([...path, 'status'], 'format', () => `Prometheus answered ${show(status)}: ${show(message)}`);
+    errors.add([...path, 'status'], 'format', () => `Prometheus returned ${show(status)}: ${show(message)}`);
     return [];
   }
   const data = field(answer, 'data');
@@ -45,7 +45,7 @@ export function readAnswer(answer: unknown, path: Path, errors: ErrorList): Seri
   const result = field(data, 'result');
   if ((type !== 'vector' && type !== 'matrix') || !Array.isArray(result)) {
     const found = typeof type === 'string' ? show(type) : 'neither';
-    errors.add(path, 'format', () => `expected data with the result of a vector or matrix, found ${found}`);
+    errors.add(path, 'format', () => `expected "data" with a vector or matrix result, found ${found}`);
     return [];
   }
   const at: Path = [...path, 'data', 'result'];
@@ -60,7 +60,7 @@ function readSeries(
 ): Series | undefined {
   const labels = field(series, 'metric');
   if (kindOf(labels) !== 'object') {
-    errors.add(path, 'required', () => 'a series without "metric"');
+    errors.add(path, 'required', () => 'the series has no "metric"');
     return undefined;
   }
   for (const [name, value] of Object.entries(labels as object)) {
@@ -71,7 +71,7 @@ function readSeries(
   const key = type === 'vector' ? 'value' : 'values';
   const found = field(series, key);
   if (!Array.isArray(found)) {
-    errors.add(path, 'required', () => `"${key}" is missing; native histograms are not read`);
+    errors.add(path, 'required', () => `"${key}" is missing; native histograms are not supported`);
     return undefined;
   }
   const samples: readonly unknown[] = type === 'vector' ? [found] : found;
@@ -84,7 +84,8 @@ function readSeries(
     errors.add(
       place,
       'format',
-      () => 'expected a time in seconds, later than the one before, and a value as text: [1718000000, "42"]',
+      () =>
+        'expected a timestamp in seconds, later than the previous one, and a string value: [1718000000, "42"]',
     );
     return undefined;
   }
@@ -110,8 +111,8 @@ export function readAnswers(answers: readonly unknown[], path: Path, errors: Err
   const series = answers.flatMap((answer, index) => readAnswer(answer, [...path, index], errors));
   const samples = series.reduce((sum, each) => sum + each.samples.length, 0);
   if (series.length > MOST_SERIES || samples > MOST_SAMPLES) {
-    const most = `at most ${MOST_SERIES} and ${MOST_SAMPLES} are taken`;
-    errors.add(path, 'too-many', () => `${series.length} series of ${samples} samples in all; ${most}`);
+    const most = `the limits are ${MOST_SERIES} series and ${MOST_SAMPLES} samples`;
+    errors.add(path, 'too-many', () => `${series.length} series with ${samples} samples in total; ${most}`);
     return [];
   }
   return answers.length === 1 ? series : merged(series);

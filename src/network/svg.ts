@@ -9,7 +9,7 @@ const QUIET = '#64748b';
 /** From light traffic to heavy. */
 const SHADES = ['#b6c2d1', '#8fa3ba', '#6483a6', '#3b6192', '#1f3f77'];
 const CHANGES = { new: '#b45309', more: '#b45309', less: '#1d4ed8', gone: '#1d4ed8', unknown: '#6b7280' };
-const LEGEND = 'Orange: more or new. Blue: less, dashed: gone.';
+const LEGEND = 'Orange: increased or new. Blue: decreased. Dashed: removed.';
 
 /**
  * A picture of the heaviest calls, as a document of its own: no scripts, no links, and names only as escaped text.
@@ -33,7 +33,7 @@ export function toSvg(edges: readonly DrawnEdge[]): string {
   const [wide, high] = [Math.ceil(Math.max(width, caption.length * 6 + 40)), Math.ceil(height) + 24];
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${wide}" height="${high}" viewBox="0 0 ${wide} ${high}" font-family="system-ui, Helvetica, Arial, sans-serif" font-size="13" fill="${INK}" text-anchor="middle">`,
-    '<title>Who calls whom</title>',
+    '<title>Call graph</title>',
     '<rect width="100%" height="100%" fill="#fff"/>',
     // Heavy lines lie on top.
     ...drawn.map((edge, index) => lineOf(edge, lines[index])).reverse(),
@@ -49,10 +49,10 @@ export function toSvg(edges: readonly DrawnEdge[]): string {
 
 function captionOf(edges: readonly DrawnEdge[], space: string): string {
   const isChange = edges.some(({ change }) => change !== undefined);
-  const what = isChange ? `What has changed. ${LEGEND}` : 'Bytes per second, the average of both directions.';
+  const what = isChange ? `Traffic changes. ${LEGEND}` : 'Bytes per second, the average of both directions.';
   const cut = edges.length > MOST_DRAWN ? ` The ${MOST_DRAWN} heaviest of ${edges.length} calls.` : '';
   const requests = edges.some(({ label }) => label.endsWith(REQUESTS))
-    ? ' Requests where bytes are unknown.'
+    ? ' Request rates are shown where bytes are unknown.'
     : '';
   return `${space === '' ? '' : `${space}: `}${what}${requests}${cut}`;
 }

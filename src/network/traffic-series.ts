@@ -67,7 +67,11 @@ const LABELS = {
 export function endsOf({ labels, path }: Series, namespace: string, errors: ErrorList): Ends | undefined {
   const all = [...LABELS.from, ...LABELS.to].map(([label]) => label);
   if (!all.some((label) => Object.hasOwn(labels, label))) {
-    errors.add([...path, 'metric'], 'required', () => `none of ${all.join(', ')}: keep them when you sum`);
+    errors.add(
+      [...path, 'metric'],
+      'required',
+      () => `the series has none of the labels ${all.join(', ')}; keep them when you aggregate`,
+    );
     return undefined;
   }
   return { from: workloadOf(labels, LABELS.from, namespace), to: workloadOf(labels, LABELS.to, namespace) };

@@ -4,13 +4,14 @@ import type { CallEdge } from './edge.ts';
 /** Stable codes, each with what it means. */
 const MEANING = {
   'missing-counter':
-    'Calls of which only one direction is counted: their stress is too low. `missing` names the counters.',
-  'no-bytes': 'Calls whose bytes nobody counted, or only once: their stress is unknown.',
-  'no-count': 'Series without a value that is a count; left out.',
+    'Calls with counters for only one direction, so their stress is underestimated. `missing` names the counters.',
+  'no-bytes': 'Calls with no byte counter or only one sample, so their stress is unknown.',
+  'no-count': 'Series with no valid counter value, ignored.',
   'not-in-calls':
-    'Edges that no snapshot can have: within a workload, of an unknown one, or of a name that Kubernetes does not take.',
-  'other-metric': 'Series of metrics that count no traffic between workloads; left out.',
-  restarts: 'Calls with counters that started again, came or went: `restarts` says how much that may hide.',
+    'Edges that are not valid in a snapshot: self-calls, unknown workloads or invalid Kubernetes names.',
+  'other-metric': 'Series of metrics that do not measure traffic between workloads, ignored.',
+  restarts:
+    'Calls with counters that were reset, appeared or disappeared. `restarts` bounds the traffic that may be missing.',
 } as const;
 export type GraphWarningCode = keyof typeof MEANING;
 export const GRAPH_WARNING_CODES = Object.keys(MEANING).sort(byName) as GraphWarningCode[];

@@ -43,7 +43,7 @@ export function worthwhile<Found extends Outcome>(
     most < Number.POSITIVE_INFINITY && !isWorthwhile(options.minimumSaving, moneyUnits(problem, most), 1);
   const values = levelsOf(problem, before);
   const proved = nonePays || isProved(values, found.bounds);
-  const message = `The best plan found saves ${moneyText(problem, saved)} per hour with ${counted(after.moves, 'moves')}, less than the minimum: everything stays`;
+  const message = `The best plan found saves ${moneyText(problem, saved)} per hour with ${counted(after.moves, 'moves')}, which is below the minimum saving, so no replica moves`;
   return {
     outcome: {
       ...found,

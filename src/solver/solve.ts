@@ -205,12 +205,12 @@ function stayInstead(snapshot: Snapshot, resolved: ResolvedOptions, plan: Plan, 
 
 function engineWarning({ engineFailed }: Ended): Warning[] {
   if (engineFailed === undefined) return [];
-  const message = `HiGHS failed, and the search went on without it: ${engineFailed}`;
+  const message = `HiGHS failed, and the search continued without it: ${engineFailed}`;
   return [{ code: 'engine-failed', subject: 'highs', message }];
 }
 
 function rejectionWarning([first, ...others]: Violation[]): Warning {
   const rest = others.length > 0 ? ` (and ${others.length} more)` : '';
-  const message = `The plan that was found breaks a rule, so everything stays: ${first.message}${rest}`;
+  const message = `The computed plan violates a rule, so no replica moves: ${first.message}${rest}`;
   return { code: 'rejected-by-check', subject: `${first.rule} ${first.subject}`, message };
 }

@@ -14,7 +14,7 @@ export const awsBudgets: Source = {
     if (Type === 'SubscriptionConfirmation') {
       const url = onHostOf(topic, SubscribeURL ?? '');
       if (url?.searchParams.get('Action') !== 'ConfirmSubscription')
-        throw new Untrusted('the address to confirm the subscription at is not of Amazon SNS');
+        throw new Untrusted('the subscription confirmation URL is not an Amazon SNS URL');
       await outside.visit(url.href);
     }
     // AWS Budgets publishes a test message when a topic is attached to a budget.

@@ -88,7 +88,7 @@ function parseData(data: string): unknown {
     const fault = {
       pointer: '/message/data',
       code: 'format',
-      message: 'message.data: not JSON in base64',
+      message: 'message.data: not base64-encoded JSON',
     } as const;
     throw new Unreadable({ errors: [fault], total: 1 });
   }

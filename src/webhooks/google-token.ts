@@ -24,8 +24,8 @@ export async function checkGoogleToken(
 ): Promise<void> {
   const [, token] = /^Bearer +(\S+)$/i.exec(authorization ?? '') ?? [];
   if (token === undefined)
-    throw new Untrusted('the push has no token: the subscription needs authentication');
-  if (!audience || !email) throw new Untrusted('the endpoint names no audience and no service account');
+    throw new Untrusted('the push request has no token: enable authentication on the subscription');
+  if (!audience || !email) throw new Untrusted('the endpoint has no audience or service account configured');
   const verified = await jwtVerify(token, googleKeys, {
     issuer: ['https://accounts.google.com', 'accounts.google.com'],
     audience,
@@ -34,9 +34,10 @@ export async function checkGoogleToken(
     currentDate: new Date(now()),
   }).catch((error: unknown) => {
     if (TOKEN_FAULTS.some((fault) => error instanceof fault))
-      throw new Untrusted("the push's token is not valid");
+      throw new Untrusted('the push token is not valid');
     throw error;
   });
   const { email: sender, email_verified: isVerified } = verified.payload;
-  if (sender !== email || isVerified !== true) throw new Untrusted('the push is of another service account');
+  if (sender !== email || isVerified !== true)
+    throw new Untrusted('the push token belongs to a different service account');
 }

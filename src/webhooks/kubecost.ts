@@ -15,7 +15,7 @@ const Message = z.object({
   blocks: z.array(z.object({ text: z.object({ text: z.string() }).nullish() })).nullish(),
 });
 
-const Payload = Message.refine((message) => textOf(message) !== '', 'there is no text that says anything');
+const Payload = Message.refine((message) => textOf(message) !== '', 'the message contains no text');
 
 function textOf({ text, title, summary, attachments, blocks }: z.infer<typeof Message>): string {
   const attached = (attachments ?? []).flatMap((each) => [each.title, each.text, each.fallback]);

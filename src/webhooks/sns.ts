@@ -28,19 +28,19 @@ const HASHES: Record<string, string> = { '1': 'SHA-1', '2': 'SHA-256' };
 
 /** Anybody can have Amazon sign messages of a topic of his own: so the topic must be the one that is expected. */
 export async function checkSignature(message: SnsMessage, topic: string, outside: Outside): Promise<void> {
-  if (message.TopicArn !== topic) throw new Untrusted('the message is of another topic');
+  if (message.TopicArn !== topic) throw new Untrusted('the message is from a different topic');
   const hash = HASHES[message.SignatureVersion];
-  if (hash === undefined) throw new Untrusted('the signature is of no version that is known');
+  if (hash === undefined) throw new Untrusted('the signature version is not supported');
   const url = onHostOf(topic, message.SigningCertURL);
   if (!url || !/^\/SimpleNotificationService-[0-9a-f]+\.pem$/.test(url.pathname) || url.search !== '')
-    throw new Untrusted("the certificate is not at the topic's region of Amazon SNS");
+    throw new Untrusted("the certificate URL is not an Amazon SNS URL in the topic's region");
   const key = await publicKey(await outside.certificate(url.href), hash);
   const signature = Uint8Array.from(atob(message.Signature), (char) => char.charCodeAt(0));
   const text = new TextEncoder().encode(signedText(message));
   if (!(await crypto.subtle.verify('RSASSA-PKCS1-v1_5', key, signature, text)))
     throw new Untrusted('the signature does not match');
   if (!(outside.now() - Date.parse(message.Timestamp) <= MAX_AGE))
-    throw new Untrusted('the message is too old to tell it from a replay');
+    throw new Untrusted('the message is too old and may be a replay');
 }
 
 /** An address on the host that serves the topic's region; null for every other. */

@@ -62,7 +62,7 @@ function drawDemands(draw: Random, nodes: readonly PlannedNode[], parameters: Wo
   const usual = (microservices * (cpuMilli[0] + cpuMilli[1]) * (replicas[0] + replicas[1])) / 4;
   throw new NoDraw(
     'occupancyPercent',
-    `no draw of requests uses ${occupancyPercent.join('–')} % of the cpu: the microservices usually request ${Math.round((usual * 100) / total)} %`,
+    `no random sample of requests uses ${occupancyPercent.join('–')} % of the cpu: the microservices usually request ${Math.round((usual * 100) / total)} %`,
   );
 }
 
@@ -118,7 +118,10 @@ function drawLimit(draw: Random, { limitMicroseconds, start }: WorkloadParameter
   const [low, high] = limitMicroseconds;
   if (start === 'latency-breaking') return draw.int(low, high);
   if (worst > high) {
-    throw new NoDraw('limitMicroseconds', `a drawn delay of ${worst} microseconds is above every limit`);
+    throw new NoDraw(
+      'limitMicroseconds',
+      `a generated latency of ${worst} microseconds exceeds every allowed limit`,
+    );
   }
   return draw.int(Math.max(low, worst), high);
 }

@@ -75,7 +75,7 @@ function cutNodes(draw: Random, { kept, replicasPerNode }: PlantedParameters): C
 function cut(draw: Random, whole: number, parts: number): number[] {
   const least = Math.floor(whole / 10);
   const free = whole - least * parts;
-  if (free < 0) throw new NoDraw('replicasPerNode', 'a node is cut into at most 10 replicas');
+  if (free < 0) throw new NoDraw('replicasPerNode', 'a node can be split into at most 10 replicas');
   const marks = Array.from({ length: parts - 1 }, () => draw.int(0, free)).sort((a, b) => a - b);
   return [...marks, free].map((mark, i) => least + mark - (i === 0 ? 0 : marks[i - 1]));
 }

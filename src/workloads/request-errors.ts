@@ -50,7 +50,11 @@ class Sense {
   tooMany(fields: readonly string[], count: number, most: number, things: string): void {
     if (count <= most || fields.some((name) => this.#broken.has(name))) return;
     const field = fields.find((name) => this.has(name));
-    this.errors.add(field === undefined ? [] : [field], 'range', () => `${count} ${things}; at most ${most}`);
+    this.errors.add(
+      field === undefined ? [] : [field],
+      'range',
+      () => `${count} ${things}; the limit is ${most}`,
+    );
   }
 
   ranges(): void {
@@ -58,7 +62,7 @@ class Sense {
       if (!Array.isArray(value)) continue;
       const [low, high] = value;
       if (typeof low === 'number' && low > high)
-        this.errors.add([field], 'range', () => `the lowest, ${low}, is above the highest, ${high}`);
+        this.errors.add([field], 'range', () => `the minimum ${low} is greater than the maximum ${high}`);
     }
   }
 }
@@ -66,20 +70,24 @@ class Sense {
 function applicationsErrors(sense: Sense, parameters: WorkloadParameters): void {
   const { applications, microservices, nodes, locations, replicas } = parameters;
   const all = applications * microservices;
-  sense.tooMany(['microservices', 'applications'], all, MOST.microservices, 'microservices in all');
+  sense.tooMany(['microservices', 'applications'], all, MOST.microservices, 'microservices in total');
   const most = all * replicas[1];
-  sense.tooMany(['replicas', 'microservices', 'applications'], most, MOST.replicas, 'replicas in all');
-  sense.tooMany(['locations', 'nodes'], locations, nodes, 'locations, each with a node');
+  sense.tooMany(['replicas', 'microservices', 'applications'], most, MOST.replicas, 'replicas in total');
+  sense.tooMany(['locations', 'nodes'], locations, nodes, 'locations that each need a node');
   if (parameters.instanceTypes.length === 0) return;
   sense.tooMany(['locations', 'instanceTypes'], locations, REGIONS.length, 'locations with known prices');
   for (const field of ['sizes', 'pricing']) {
     if (!sense.has(field)) continue;
-    sense.errors.add([field], 'unknown-field', () => 'instance types have sizes and prices of their own');
+    sense.errors.add(
+      [field],
+      'unknown-field',
+      () => 'cannot be combined with "instanceTypes", which define their own sizes and prices',
+    );
   }
 }
 
 function plantedErrors(sense: Sense, { nodes, kept, replicasPerNode }: PlantedParameters): void {
   sense.tooMany(['kept', 'nodes'], kept, nodes, 'kept nodes');
   const replicas = kept * replicasPerNode[1];
-  sense.tooMany(['replicasPerNode', 'kept'], replicas, MOST.microservices, 'replicas in all');
+  sense.tooMany(['replicasPerNode', 'kept'], replicas, MOST.microservices, 'replicas in total');
 }

@@ -16,7 +16,7 @@ export const MOST = {
 const range = (least: number, most: number) =>
   z
     .tuple([z.int().min(least).max(most), z.int().min(least).max(most)])
-    .meta({ minItems: 2, maxItems: 2, description: 'Lowest and highest value of a uniform draw.' });
+    .meta({ minItems: 2, maxItems: 2, description: 'Minimum and maximum of a uniform distribution.' });
 
 const CpuMilli = z.int().min(1).max(1_000_000);
 const MemoryMi = z.int().min(1).max(10_000_000);
@@ -28,7 +28,7 @@ const Seed = z
   .min(0)
   .max(999_999_999_999_999)
   .optional()
-  .describe('Equal parameters give equal bytes; another seed gives another deployment. Default 1.');
+  .describe('Random seed. Equal parameters return identical output. Default 1.');
 const Nodes = z.int().min(1).max(MOST.nodes).optional();
 
 const NodeSize = z
@@ -39,8 +39,8 @@ const NodeSize = z
       .number()
       .min(0.001)
       .max(1_000)
-      .refine((factor) => Math.round(factor * 1000) / 1000 === factor, 'finer than thousandths')
-      .describe('Multiplies the price; of at most 3 decimals.'),
+      .refine((factor) => Math.round(factor * 1000) / 1000 === factor, 'more precise than 3 decimals')
+      .describe('Price multiplier, with at most 3 decimals.'),
   })
   .meta({ id: 'NodeSize' });
 
@@ -60,51 +60,53 @@ const ApplicationsRequest = z
       .min(1)
       .max(MOST.microservices)
       .optional()
-      .describe('Applications, each a random call tree. Default 8.'),
+      .describe('Number of applications, each a random call tree. Default 8.'),
     microservices: z
       .int()
       .min(1)
       .max(MOST.microservices)
       .optional()
-      .describe('Microservices of each application. Default 4.'),
+      .describe('Microservices per application. Default 4.'),
     nodes: Nodes.describe('Default 10.'),
     locations: z
       .int()
       .min(1)
       .max(MOST.locations)
       .optional()
-      .describe('Nodes are spread over the locations in turn; the price of location r is r. Default 2.'),
+      .describe(
+        'Number of locations. Nodes are assigned round-robin, and location r has price r. Default 2.',
+      ),
     pricing: z
       .enum(['unit', 'capacity'])
       .optional()
       .describe(
-        '`unit` (default): a node costs the price of its location. `capacity`: that times its cores.',
+        '`unit` (default): a node costs the price of its location. `capacity`: that price times its cores.',
       ),
     sizes: z
       .array(NodeSize)
       .meta({ minItems: 1, maxItems: 20 })
       .optional()
-      .describe('Kinds of nodes; every location has all of them in turn. Default: 8 cores and 1638 Mi.'),
+      .describe('Node sizes, assigned round-robin within each location. Default: 8 cores and 1638 Mi.'),
     instanceTypes: z
       .array(z.enum(INSTANCE_TYPE_NAMES))
       .meta({ maxItems: INSTANCE_TYPE_NAMES.length })
       .optional()
       .describe(
-        'Real kinds of nodes at their real prices, instead of `sizes` and `pricing`. Locations are then regions of Azure, up to eight.',
+        'Real instance types with real prices, instead of `sizes` and `pricing`. Locations are then Azure regions, up to eight.',
       ),
-    cpuMilli: range(1, 1_000_000).optional().describe('Request of a replica. Default [500, 2500].'),
-    memoryMi: range(1, 10_000_000).optional().describe('Request of a replica. Default [205, 307].'),
+    cpuMilli: range(1, 1_000_000).optional().describe('CPU request per replica. Default [500, 2500].'),
+    memoryMi: range(1, 10_000_000).optional().describe('Memory request per replica. Default [205, 307].'),
     replicas: range(1, 1_000)
       .optional()
-      .describe('Replicas of a microservice, each placed on its own. Default [1, 1].'),
+      .describe('Replicas per microservice, placed independently. Default [1, 1].'),
     occupancyPercent: range(0, 1_000)
       .optional()
       .describe(
-        'Share of all cpu that is requested; requests are drawn again until it fits. Default [50, 70].',
+        'Requested share of the total cpu. Requests are resampled until it is in range. Default [50, 70].',
       ),
     delayMicroseconds: microseconds()
       .optional()
-      .describe('Latency between two locations, both ways. Default [20000, 100000].'),
+      .describe('Latency between two locations, the same in both directions. Default [20000, 100000].'),
     limitMicroseconds: microseconds()
       .optional()
       .describe('Latency limit of a call. Default [20000, 100000].'),
@@ -113,7 +115,7 @@ const ApplicationsRequest = z
       .enum(['feasible', 'overcommitted', 'latency-breaking'])
       .optional()
       .describe(
-        '`feasible` (default): breaks no rule. `overcommitted`: replicas are placed without looking at capacity. `latency-breaking`: limits are drawn without looking at the placement.',
+        '`feasible` (default): no violations. `overcommitted`: replicas are placed regardless of capacity. `latency-breaking`: limits are generated regardless of placement.',
       ),
   })
   .meta({
@@ -132,18 +134,16 @@ const PlantedRequest = z
       .min(1)
       .max(MOST.nodes)
       .optional()
-      .describe('Nodes that are cut exactly into replicas. Default 6.'),
-    replicasPerNode: range(1, 10)
-      .optional()
-      .describe('Replicas that a kept node is cut into. Default [3, 6].'),
+      .describe('Number of nodes whose capacity is split exactly into replicas. Default 6.'),
+    replicasPerNode: range(1, 10).optional().describe('Replicas per kept node. Default [3, 6].'),
     prices: range(1, 1_000_000)
       .optional()
-      .describe('Prices of the other nodes; a kept node costs at most the lowest. Default [5, 9].'),
+      .describe('Price range of the other nodes. A kept node costs at most the minimum. Default [5, 9].'),
   })
   .meta({
     id: 'PlantedRequest',
     description:
-      'Some nodes are cut exactly into replicas, which are then scattered over all nodes: a placement of known price exists.',
+      'The capacity of some nodes is split exactly into replicas, which are then scattered over all nodes, so a placement with a known price exists.',
   });
 
 export const WorkloadRequest = z

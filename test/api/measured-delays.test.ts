@@ -154,13 +154,13 @@ describe('a table', () => {
       }),
     );
     expect(wrong.errors.map(({ pointer, code, message }) => `${pointer} ${code} ${message}`)).toEqual([
-      '/nodes/0 required nodes[0]: "zone" is missing, by which latency is asked for',
-      '/nodes/1 required nodes[1]: "zone" is missing, by which latency is asked for',
-      '/nodes/1/name duplicate-name nodes[1].name: nodes[0] is called "node-a" too',
-      '/table format table: line 2: "-1" is no latency',
-      '/table format table: line 3: 2 fields, but 4 columns',
-      '/table format table: line 4: "x" is no Unix time in seconds',
-      '/answers/0/status format answers[0].status: Prometheus answered "error": "parse error"',
+      '/nodes/0 required nodes[0]: "zone" is missing; it is required to group latencies by zone',
+      '/nodes/1 required nodes[1]: "zone" is missing; it is required to group latencies by zone',
+      '/nodes/1/name duplicate-name nodes[1].name: duplicate name "node-a"; first defined at nodes[0]',
+      '/table format table: line 2: "-1" is not a valid latency',
+      '/table format table: line 3: expected 4 fields, found 2',
+      '/table format table: line 4: "x" is not a Unix time in seconds',
+      '/answers/0/status format answers[0].status: Prometheus returned "error": "parse error"',
     ]);
   });
 
@@ -174,6 +174,6 @@ test('without any measurement there is nothing to read', () => {
   const { errors } = errorsOf(readMeasuredDelays({ kind: 'measured' }));
   expect(errors.map(({ code, message }) => `${code} ${message}`)).toEqual([
     'required "nodes" is missing',
-    'required neither "answers" nor "table" is there',
+    'required "answers" or "table" is required',
   ]);
 });

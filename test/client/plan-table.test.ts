@@ -40,11 +40,11 @@ Already empty, can be removed without a move:
   n4  unknown price
 
 Rules already broken:
-  default/B -> default/D takes 2 µs longer than allowed
+  default/B -> default/D exceeds its latency limit by 2 µs
 
 Warnings:
-  default/B -> default/D has a latency limit, but these latencies are unknown and nothing moves into them: n1 -> n2, n1 -> n3, n1 -> n4 and 7 more.
-  The price of node n4 is unknown: emptying it saves nothing, and it is not opened when it is empty.
+  default/B -> default/D has a latency limit, but these latencies are unknown, so no move may depend on them: n1 -> n2, n1 -> n3, n1 -> n4 and 7 more.
+  The price of node n4 is unknown: emptying it saves nothing, and no replica moves to it while it is empty.
 `);
 });
 

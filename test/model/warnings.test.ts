@@ -57,7 +57,7 @@ test('locations of latency where no node is are named together', () => {
   const [warning, ...more] = warningsOf({ ...SNAPSHOT, latency: { pairs: [...pairs, ...far, own] } });
   expect(more).toEqual([]);
   expect(warning).toMatchObject({ code: 'unused-latency', subject: 'B' });
-  expect(warning.message).toContain('no node is: B, d, e and 1 more.');
+  expect(warning.message).toContain('have no nodes: B, d, e and 1 more.');
 });
 
 test('a rule for a resource that no replica requests is named when it would change something', () => {
@@ -126,7 +126,7 @@ test('traffic over an unknown latency is said once, with what it counts as', () 
   const [warning, ...more] = warningsOf({ ...busy, latency: { pairs } });
   expect(more).toEqual([]);
   expect(warning).toMatchObject({ code: 'assumed-latency', subject: 'a -> c' });
-  expect(warning.message).toContain('the longest that is known: a -> c, c -> a.');
+  expect(warning.message).toContain('the longest known latency for them: a -> c, c -> a.');
   const [nothing] = warningsOf({ ...busy, latency: { pairs: [] } });
   expect(nothing.message).toContain('communication has no cost');
   expect(named({ ...busy, calls: [{ from: 'x', to: 'idle', stress: 1 }], latency: { pairs } })).toEqual([]);

@@ -36,7 +36,7 @@ test('prints the graph, its calls, or a picture, of files or of what Prometheus 
 
 test.each([
   [['broken'], 'broken: line 1'],
-  [['page'], 'expected an answer of Prometheus'],
+  [['page'], 'expected a Prometheus response'],
   [['now', '--print', 'png'], '--print must be one of json'],
   [['now', '--namespace', '<b>'], 'namespace: '],
   [[], 'expected a FILE'],

@@ -41,7 +41,7 @@ test.each([
   [['--sizes', '{'], 'sizes: expected an array'],
   [['--seeds', '3'], "Unknown option '--seeds'"],
   [['3'], 'unexpected argument 3'],
-  [['--kind', 'planted', '--locations', '2'], 'locations: no such field'],
+  [['--kind', 'planted', '--locations', '2'], 'locations: unknown field'],
 ])('%j is refused with its reason', (argv, message) => {
   const { exitCode, stdout, stderr } = workloadCommand(argv);
   expect([exitCode, stdout]).toEqual([2, '']);

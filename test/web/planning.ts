@@ -66,7 +66,7 @@ export const planning: Cases = {
     await press('ArrowDown', 'ArrowDown', 'Enter');
     await see(
       page.getByRole('complementary'),
-      /D-0 of default\/D on n3 may not move.*What would free it.*Unpin/,
+      /D-0 of default\/D on n3 cannot move.*What would free it.*Unpin/,
     );
     await audit(page, 'reason');
     await press('Escape');

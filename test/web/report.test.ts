@@ -76,7 +76,7 @@ test('a drain onto a new, dearer node is an extra cost', async () => {
 
 test('--explain adds the reasons', async () => {
   expect(await run(example('hand/snapshot'), 'markdown', '--explain')).toMatch(
-    /Why nodes stay.*may not move/s,
+    /Why nodes stay.*cannot move/s,
   );
 });
 

@@ -59,7 +59,7 @@ export const approvals: Cases = {
     await page.getByLabel('Reason').fill('Change 42');
     await audit(page, 'review');
     await tile(page, 'n3').click();
-    await see(page.getByRole('complementary'), 'may not move');
+    await see(page.getByRole('complementary'), 'cannot move');
     await button(page, 'Close').click();
     await button(page, 'Approve 2 moves').click();
     await see(region(page, 'Decision'), /Approved/);

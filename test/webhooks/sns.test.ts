@@ -48,12 +48,14 @@ describe('a message is turned down', () => {
   test('when the version of the signature was changed', async () => {
     const message = await senders.sns({}, '2');
     await expect(authenticate({ ...message, SignatureVersion: '1' })).rejects.toThrow('does not match');
-    await expect(authenticate({ ...message, SignatureVersion: '3' })).rejects.toThrow('no version');
+    await expect(authenticate({ ...message, SignatureVersion: '3' })).rejects.toThrow(
+      'version is not supported',
+    );
   });
 
   test('of another topic, though well signed', async () => {
     const message = await senders.sns({ TopicArn: 'arn:aws:sns:us-east-1:999999999999:budgets' });
-    await expect(authenticate(message)).rejects.toThrow('another topic');
+    await expect(authenticate(message)).rejects.toThrow('a different topic');
   });
 
   test('when it is older than deliveries are remembered', async () => {

@@ -120,7 +120,7 @@ describe('keys', () => {
     const refused = await start()('/v1/keys', key, post({ name: 'ci', scopes: [] }));
     expect([refused.status, (await refused.json<{ detail: string }>()).detail]).toEqual([
       422,
-      '/scopes: 0 elements; at least 1 must be there',
+      '/scopes: 0 elements; the minimum is 1',
     ]);
     const list = await (await start()('/v1/keys?limit=0', key)).json<{ detail: string }>();
     expect(list.detail).toBe('limit: "0" is not a whole number from 1 to 100');

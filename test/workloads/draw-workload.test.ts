@@ -111,7 +111,7 @@ describe('all that is wrong is said at once, where it was given', () => {
     [
       { kind: 'applications', locations: 5, limitMicroseconds: [20_000, 20_000] },
       '/limitMicroseconds no-draw',
-      /above every limit/,
+      /exceeds every allowed limit/,
     ],
     [{ kind: 'planted', nodes: 6 }, '/nodes no-draw', /no random placement/],
   ])('no draw fits %j', (request, expected, message) => {

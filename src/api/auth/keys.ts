@@ -40,7 +40,7 @@ const KeyRequest = z
       .array(z.enum(SCOPES))
       .meta({ minItems: 1, maxItems: SCOPES.length })
       .describe('Permissions. Every key can read, and `admin` includes all scopes.'),
-    expiresInDays: z.int().min(1).max(3650).optional().describe('Without it the key does not expire.'),
+    expiresInDays: z.int().min(1).max(3650).optional().describe('If omitted, the key does not expire.'),
   })
   .meta({ id: 'KeyRequest' });
 

@@ -69,7 +69,7 @@ export function extender(app: OpenAPIHono<AppEnv>, service: Service): void {
       params: z.object({
         endpointId: z.string().openapi({
           param: { name: 'endpointId', in: 'path' },
-          description: 'As in the `urlPrefix` of a new extender endpoint.',
+          description: 'The ID in the `urlPrefix` of the extender endpoint.',
           example: `ext_${'4d'.repeat(16)}`,
         }),
       }),
@@ -94,7 +94,7 @@ export function extender(app: OpenAPIHono<AppEnv>, service: Service): void {
         'Called by kube-scheduler. Returns the planned node if it was offered. Otherwise, or on any failure, returns all offered nodes.',
       responses: {
         200: {
-          description: 'The nodes that are left.',
+          description: 'The remaining nodes.',
           headers,
           content: jsonContent(Filtered, filtered(readExtenderArgs(EXAMPLE_ARGS), 'n2')),
         },
@@ -115,7 +115,7 @@ export function extender(app: OpenAPIHono<AppEnv>, service: Service): void {
       operationId: 'prioritizeNodes',
       summary: 'Score nodes for a pod',
       description:
-        "For kube-scheduler: 10 for the plan's node, 0 for all others; 0 for all where `filter` leaves all.",
+        'Called by kube-scheduler. Scores the planned node 10 and all others 0. If `filter` would return all nodes, all score 0.',
       responses: {
         200: {
           description: 'Every node that was sent, with its score.',

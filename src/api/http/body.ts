@@ -88,7 +88,7 @@ export async function* streamBytes(
 export function requireJson(headers: Headers): void {
   const [type = '', ...parameters] = (headers.get('Content-Type') ?? '').toLowerCase().split(';');
   if (type.trim() !== 'application/json') {
-    const found = type.trim() === '' ? 'It has none.' : `It is ${type.trim().slice(0, 100)}.`;
+    const found = type.trim() === '' ? 'The header is missing.' : `Received ${type.trim().slice(0, 100)}.`;
     throw unsupported(`The Content-Type of the request must be application/json. ${found}`);
   }
   for (const parameter of parameters) {
@@ -107,7 +107,7 @@ function unsupported(detail: string): RequestProblem {
 }
 
 function tooLarge(limit: number, advice: string): RequestProblem {
-  return new RequestProblem('body-too-large', `The request body has more than ${limit} bytes. ${advice}`);
+  return new RequestProblem('body-too-large', `The request body exceeds ${limit} bytes. ${advice}`);
 }
 
 function joined(pieces: Uint8Array[], length: number): Uint8Array<ArrayBuffer> {

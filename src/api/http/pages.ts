@@ -18,7 +18,7 @@ export const PageQuery = z.strictObject({
     .openapi({ param: { name: 'limit', in: 'query' }, description: 'Page size, from 1 to 100. Default 50.' }),
   cursor: z
     .string()
-    .regex(CURSOR, 'not the `next` of a list')
+    .regex(CURSOR, 'not a `next` cursor from a previous page')
     .optional()
     .openapi({
       param: { name: 'cursor', in: 'query' },

@@ -53,7 +53,7 @@ export function problemKind(code: ProblemCode): ProblemKind {
         status: 400,
         title: 'Unknown query parameter',
         about: 'The operation does not accept this query parameter. Plan options belong in the body.',
-        example: 'This operation takes no query parameters, but there is "strategy".',
+        example: 'This operation takes no query parameters, but received "strategy".',
       };
     case 'invalid-parameter':
       return {
@@ -84,7 +84,7 @@ export function problemKind(code: ProblemCode): ProblemKind {
         status: 401,
         title: 'Webhook authentication failed',
         about:
-          'The secret of the webhook endpoint is missing or wrong, or the signature or token of the source is. `detail` says which.',
+          "The endpoint's secret, or the source's signature or token, is missing or wrong. `detail` says which.",
         example: 'The delivery was rejected: the secret is missing or wrong.',
       };
     case 'not-found':
@@ -107,15 +107,15 @@ export function problemKind(code: ProblemCode): ProblemKind {
         title: 'The request body is too large',
         about:
           'The request exceeds a size limit: 8 MiB after decompression for most operations. `detail` gives the limit and an alternative.',
-        example: 'The request body has more than 8388608 bytes.',
+        example: 'The request body exceeds 8388608 bytes.',
       };
     case 'unsupported-media-type':
       return {
         status: 415,
         title: 'Unsupported media type',
         about:
-          'Bodies are sent as `Content-Type: application/json`, in UTF-8, as they are or with `Content-Encoding: gzip`.',
-        example: 'The Content-Type of the request must be application/json. It is text/plain.',
+          'Send the body as `Content-Type: application/json` in UTF-8, uncompressed or with `Content-Encoding: gzip`.',
+        example: 'The Content-Type of the request must be application/json. Received text/plain.',
       };
     case 'invalid-input':
       return {
@@ -137,7 +137,7 @@ export function problemKind(code: ProblemCode): ProblemKind {
         status: 422,
         title: 'Idempotency key reused',
         about:
-          'A request with this `Idempotency-Key` and another body was sent before. A new request needs a new key.',
+          'This `Idempotency-Key` was already used with a different body. Use a new key for a new request.',
         example: 'This Idempotency-Key was already used with a different body.',
       };
     case 'conflict':
@@ -166,7 +166,7 @@ export function problemKind(code: ProblemCode): ProblemKind {
       return {
         status: 500,
         title: 'Internal error',
-        about: 'A fault of the service. `instance` identifies the request in its logs.',
+        about: 'The service failed unexpectedly. `instance` identifies the request in its logs.',
         example: 'An internal error occurred. Include the instance value when you report it.',
       };
     case 'database-unavailable':
@@ -197,7 +197,7 @@ export const Problem = z
   .strictObject({
     type: z
       .enum(PROBLEM_CODES.map(problemType))
-      .describe('Stable name of the kind of problem: a relative URI.'),
+      .describe('A stable relative URI that identifies the problem type.'),
     title: z.string().describe('A short summary of the problem type.'),
     status: z.int().describe('The HTTP status.'),
     detail: z.string().describe('What is wrong with this request.'),

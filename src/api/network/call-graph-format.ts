@@ -27,10 +27,12 @@ const ReplicaStress = z
 
 export const CallEdge = z
   .strictObject({
-    from: Workload.describe('`namespace/name` of the caller; `unknown` where the mesh could not tell.'),
+    from: Workload.describe(
+      '`namespace/name` of the caller, or `unknown` if the mesh could not identify it.',
+    ),
     to: Workload,
     stress: Stress.optional().describe(
-      'Bytes per second, (sent + received) / 2Δt: the average of both directions, rounded to the nearest, but at least 1 where there is traffic. Absent: unknown.',
+      'Bytes per second, (sent + received) / 2Δt: the average of both directions, rounded to the nearest integer, and at least 1 if there is traffic. Omitted if unknown.',
     ),
     requestsPerSecond: z.string().optional().describe('Up to three decimals. Omitted if unknown.'),
     missing: z
@@ -67,9 +69,9 @@ export const CallGraph = z
   .strictObject({
     window: z.strictObject({ from: z.number(), to: z.number() }).optional().meta({
       id: 'CounterWindow',
-      description: 'The first sample of a counter and the last, as Unix times in seconds.',
+      description: 'Times of the first and last counter samples, in Unix seconds.',
     }),
-    edges: z.array(CallEdge).describe('By caller, then callee.'),
+    edges: z.array(CallEdge).describe('Sorted by caller, then callee.'),
     calls: z
       .array(
         z
@@ -87,6 +89,6 @@ export const CallGraph = z
     svg: z
       .string()
       .optional()
-      .describe('A picture of its heaviest calls; of all changes when there is a `before`.'),
+      .describe('An image of the heaviest calls. With `before`, it shows all changes.'),
   })
   .meta({ id: 'CallGraph', description: 'Calls between workloads and their traffic.' });

@@ -23,11 +23,11 @@ export function delayMatrices(app: OpenAPIHono<AppEnv>): void {
       scope: 'plan',
       summary: 'Generate or import node latencies',
       description:
-        'Generated delays are seeded: the same request gets the same bytes. Measured ones are medians between nodes, zones or regions. Every `latency` can be put into a snapshot as it is.',
+        'Generated latencies are seeded, so equal requests return identical output. Measured latencies are medians between nodes, zones or regions. Each `latency` can be copied into a snapshot unchanged.',
       request: { body: { required: true, content: jsonContent(DelayMatricesRequest, EXAMPLE) } },
       responses: {
         200: {
-          description: 'The delays.',
+          description: 'The latencies.',
           content: jsonContent(DelayMatrices, readDelayRequest(EXAMPLE)),
         },
       },

@@ -17,7 +17,7 @@ export function readDelayRequest(body: unknown): GeneratedDelays | MeasuredDelay
   const kinds = '"generated", "measured"';
   const error =
     kind === undefined
-      ? { pointer: '', code: 'required' as const, message: `"kind" is missing: one of ${kinds}` }
+      ? { pointer: '', code: 'required' as const, message: `"kind" is missing; expected one of ${kinds}` }
       : { pointer: '/kind', code: 'format' as const, message: `kind: ${show(kind)} is not one of ${kinds}` };
   return { errors: [error], total: 1 };
 }

@@ -42,7 +42,7 @@ const BandwidthRange = z
   .meta({
     id: 'BandwidthRange',
     description:
-      'Absent: no bandwidths are drawn. From node i to node j of N: max(1, ⌊(base − U(0, reduction) · |i−j| / N) · U(0.5, 1.5)⌋) Mbit/s.',
+      'If omitted, no bandwidths are generated. From node i to node j of N: max(1, ⌊(base − U(0, reduction) · |i−j| / N) · U(0.5, 1.5)⌋) Mbit/s.',
   });
 
 export const GeneratedDelaysRequest = z
@@ -57,24 +57,28 @@ export const GeneratedDelaysRequest = z
       .min(0)
       .max(999_999_999_999_999)
       .optional()
-      .describe('Equal requests give equal bytes; another seed gives other delays. Default 1.'),
+      .describe('Random seed. Equal requests return identical output. Default 1.'),
     baseMilliseconds: base.describe('`bl`, the base latency. Default 5.'),
     additionalMilliseconds: base.describe('`mal`, the maximum additional latency. Default 10.'),
     symmetric: z
       .boolean()
       .optional()
-      .describe('Whether a delay is the same both ways. Default false: each way is drawn on its own.'),
+      .describe(
+        'Whether a delay is the same in both directions. Default false: each direction is sampled independently.',
+      ),
     phases: z
       .array(DelayPhase)
       .meta({ minItems: 1, maxItems: 1_000 })
       .optional()
-      .describe('Delays that change over time, each phase drawn anew. Default: one that begins at 0.'),
+      .describe(
+        'Phases for delays that change over time, each sampled independently. Default: one phase that starts at 0.',
+      ),
     bandwidth: BandwidthRange.optional(),
   })
   .meta({
     id: 'GeneratedDelaysRequest',
     description:
-      'Algorithm 2 of iDynamics: from node i to node j of N it takes ⌊(bl + U(0, mal) · |i−j| / N) · U(0.5, 1.5)⌋ milliseconds.',
+      'Algorithm 2 of iDynamics: the delay from node i to node j of N is ⌊(bl + U(0, mal) · |i−j| / N) · U(0.5, 1.5)⌋ milliseconds.',
   });
 type GeneratedDelaysRequest = z.infer<typeof GeneratedDelaysRequest>;
 
@@ -84,7 +88,7 @@ const PhaseMatrix = z
     latency: Latency.describe('One way, in microseconds.'),
     bandwidth: Bandwidth.optional(),
   })
-  .meta({ id: 'PhaseMatrix', description: 'The network of a phase, each field as a snapshot takes it.' });
+  .meta({ id: 'PhaseMatrix', description: 'The network during one phase, in snapshot format.' });
 
 export const GeneratedDelays = z
   .strictObject({
@@ -114,7 +118,11 @@ function senseErrors({ nodes, phases = [], bandwidth }: GeneratedDelaysRequest, 
     nodes,
     (name) => name as string,
     (n, name, first) => {
-      errors.add(['nodes', n], 'duplicate-name', () => `nodes[${first()}] is ${show(name)} too`);
+      errors.add(
+        ['nodes', n],
+        'duplicate-name',
+        () => `duplicate name ${show(name)}; first defined at nodes[${first()}]`,
+      );
     },
   );
   const pairs = nodes.length * (nodes.length - 1) * Math.max(1, phases.length);
@@ -122,14 +130,22 @@ function senseErrors({ nodes, phases = [], bandwidth }: GeneratedDelaysRequest, 
     errors.add(
       ['nodes'],
       'too-many',
-      () => `${counted(pairs, 'pairs')} in all phases; at most ${MOST_PAIRS}`,
+      () => `${counted(pairs, 'pairs')} across all phases; the limit is ${MOST_PAIRS}`,
     );
   for (const [index, { startSeconds }] of phases.entries()) {
     if (index > 0 && startSeconds <= phases[index - 1].startSeconds)
-      errors.add(['phases', index, 'startSeconds'], 'range', () => 'not after the start of the phase before');
+      errors.add(
+        ['phases', index, 'startSeconds'],
+        'range',
+        () => 'must be later than the start of the previous phase',
+      );
   }
   if (bandwidth && bandwidth.reductionMegabitsPerSecond > bandwidth.baseMegabitsPerSecond)
-    errors.add(['bandwidth', 'reductionMegabitsPerSecond'], 'range', () => 'more than the base');
+    errors.add(
+      ['bandwidth', 'reductionMegabitsPerSecond'],
+      'range',
+      () => 'must not exceed baseMegabitsPerSecond',
+    );
 }
 
 function generated(request: GeneratedDelaysRequest): GeneratedDelays {

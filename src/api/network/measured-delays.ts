@@ -35,7 +35,7 @@ const others = {
     .max(8_388_608)
     .optional()
     .describe(
-      'CSV whose first line names the columns `from`, `to`, one of `microseconds`, `milliseconds` and `seconds`, and perhaps `time` (Unix seconds).',
+      'CSV with a header line and the columns `from`, `to`, one of `microseconds`, `milliseconds` and `seconds`, and optionally `time` (Unix seconds).',
     ),
   nodes: z
     .array(MeasuredNode)
@@ -54,7 +54,7 @@ const others = {
     .min(0)
     .max(4_294_967_295)
     .optional()
-    .describe('Unix time in seconds that ages are counted from. Default: that of the latest sample.'),
+    .describe('Reference time for sample ages, in Unix seconds. Default: the time of the latest sample.'),
   maxAgeSeconds: z
     .int()
     .min(0)
@@ -137,11 +137,12 @@ export function readMeasuredDelays(body: unknown): MeasuredDelays | InputErrors 
   nodeErrors(nodes, by, errors);
   const table = field(body, 'table');
   if (answers === undefined && table === undefined)
-    errors.add([], 'required', () => 'neither "answers" nor "table" is there');
+    errors.add([], 'required', () => '"answers" or "table" is required');
   const measurements = new Measurements(new Places(nodes, by));
   const inAnswers = new ErrorList();
   if (Array.isArray(answers)) addPings(readAnswers(answers, ['answers'], inAnswers), measurements);
-  else if (answers !== undefined) inAnswers.add(['answers'], 'type', () => 'expected an array of answers');
+  else if (answers !== undefined)
+    inAnswers.add(['answers'], 'type', () => 'expected an array of Prometheus responses');
   const inTable = new ErrorList();
   if (typeof table === 'string') {
     const reader = new DelayTable(measurements, ['table'], inTable);
@@ -158,13 +159,17 @@ function nodeErrors(nodes: readonly PlacedNode[], by: (typeof PLACES)[number], e
     nodes,
     (node) => (node as PlacedNode).name,
     (n, name, first) => {
-      const message = () => `nodes[${first()}] is called ${show(name)} too`;
+      const message = () => `duplicate name ${show(name)}; first defined at nodes[${first()}]`;
       errors.add(['nodes', n, 'name'], 'duplicate-name', message);
     },
   );
   if (by === 'node') return;
   for (const [index, node] of nodes.entries()) {
     if (node[by] === undefined)
-      errors.add(['nodes', index], 'required', () => `"${by}" is missing, by which latency is asked for`);
+      errors.add(
+        ['nodes', index],
+        'required',
+        () => `"${by}" is missing; it is required to group latencies by ${by}`,
+      );
   }
 }

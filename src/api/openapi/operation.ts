@@ -100,7 +100,7 @@ function refuseParameters(url: string, known: ReadonlySet<string>): void {
   const unknown = [...new URL(url).searchParams.keys()].find((name) => !known.has(name));
   if (unknown === undefined) return;
   const takes = known.size === 0 ? 'no query parameters' : `the query parameters ${[...known].join(', ')}`;
-  const detail = `This operation takes ${takes}, but there is "${unknown.slice(0, 100)}".`;
+  const detail = `This operation takes ${takes}, but received "${unknown.slice(0, 100)}".`;
   throw new RequestProblem('unknown-parameter', detail);
 }
 

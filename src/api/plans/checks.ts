@@ -43,7 +43,7 @@ const Recomputed = z
   })
   .meta({
     id: 'Recomputed',
-    description: 'The numbers of the plan, from the snapshot, the options and the moves alone.',
+    description: 'The figures of the plan, recomputed from the snapshot, the options and the moves.',
   });
 
 const Check = z

@@ -61,7 +61,7 @@ function unknownWorkloads(snapshot: unknown, refs: readonly string[], errors: Er
   const known = new Set(workloads.map(keyOf));
   for (const [i, ref] of refs.entries())
     if (!known.has(refKey(ref)))
-      errors.add(['workloads', i], 'unknown-workload', () => `there is no workload ${show(refKey(ref))}`);
+      errors.add(['workloads', i], 'unknown-workload', () => `unknown workload ${show(refKey(ref))}`);
 }
 
 function unknownInMoves({ snapshot, options }: Question, { slots }: PlanClaim, errors: ErrorList): void {
@@ -78,11 +78,11 @@ function unknownInMoves({ snapshot, options }: Question, { slots }: PlanClaim, e
       const place = ['plan', 'slots', s, 'moves', m];
       const known = replicas.get(workload);
       if (!known) {
-        const meant = replicas.has(refKey(workload)) ? `, but there is ${show(refKey(workload))}` : '';
+        const meant = replicas.has(refKey(workload)) ? `; did you mean ${show(refKey(workload))}?` : '';
         errors.add(
           [...place, 'workload'],
           'unknown-workload',
-          () => `there is no workload ${show(workload)}${meant}`,
+          () => `unknown workload ${show(workload)}${meant}`,
         );
       } else if (!known.has(replica)) {
         errors.add(
@@ -93,7 +93,7 @@ function unknownInMoves({ snapshot, options }: Question, { slots }: PlanClaim, e
       }
       for (const [end, name] of Object.entries({ from, to }))
         if (!nodeNames.has(name))
-          errors.add([...place, end], 'unknown-node', () => `there is no node ${show(name)}`);
+          errors.add([...place, end], 'unknown-node', () => `unknown node ${show(name)}`);
     }
   }
 }

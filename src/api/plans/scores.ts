@@ -36,10 +36,10 @@ const ReplicaScores = z
     workload: z.string(),
     replica: z.string(),
     from: z.string(),
-    to: z.string().describe("The plan's node."),
-    slot: z.int().optional().describe('When it moves; absent when it stays.'),
-    nodes: z.array(ScoredNode).describe('Nodes that would take it once the plan is done, best first.'),
-    excluded: z.array(ExcludedNode).describe('All others, by name.'),
+    to: z.string().describe('The planned node.'),
+    slot: z.int().optional().describe('The slot in which the replica moves. Omitted if it stays.'),
+    nodes: z.array(ScoredNode).describe('Feasible nodes after the plan, best first.'),
+    excluded: z.array(ExcludedNode).describe('All other nodes, sorted by name.'),
   })
   .meta({ id: 'ReplicaScores' });
 

@@ -50,7 +50,7 @@ export const SnapshotRequest = z
   .meta({
     id: 'SnapshotRequest',
     description:
-      'Objects of a cluster and prices of its nodes. The price of a node is, in this order, from `nodePrices`, the annotation or label `restow.dev/price-per-hour` of the node, `prices`, `nodeTotalHourlyCost`; without any it is unknown, never zero.',
+      'Cluster objects and node prices. Price sources in order of precedence: `nodePrices`, the node annotation or label `restow.dev/price-per-hour`, `prices`, `nodeTotalHourlyCost`. Without any, the price is unknown, not zero.',
   });
 
 /** The objects are read by `kubernetes/`: here only that there are some. */

@@ -35,7 +35,7 @@ const ClusterSnapshotSchema = z
   .strictObject({
     snapshot: Snapshot,
     warnings: z.array(SnapshotWarning).describe('Conversion warnings, sorted by code and subject.'),
-    immovable: z.array(Immovable).describe('By workload and reason.'),
+    immovable: z.array(Immovable).describe('Sorted by workload and reason.'),
     pending: z.array(z.string()).describe('Unscheduled pods as namespace/name. They do not block a plan.'),
   })
   .meta({

@@ -40,7 +40,7 @@ export const EVENT_CATALOGUE: Record<EventType, { summary: string; data: z.ZodTy
   },
   'job.succeeded': { summary: 'A job succeeded', data: JobEventData, example: job },
   'job.stopped': {
-    summary: 'A job ended early, with the best plan until then',
+    summary: 'A job ended early with its best plan so far',
     data: JobEventData,
     example: job,
   },

@@ -55,7 +55,7 @@ export function webhooks(app: OpenAPIHono<AppEnv>, service: Service): void {
         params: z.object({
           address: z.string().openapi({
             param: { name: 'address', in: 'path' },
-            description: 'As in the `url` of a new webhook endpoint.',
+            description: 'The last path segment of the `url` of the webhook endpoint.',
             example: `wha_${'4d'.repeat(16)}`,
           }),
         }),

@@ -99,11 +99,11 @@ function boundDifferences(
   const pointer = `/objective/levels/${level}`;
   const [least, most] = [parseAmount(bound), parseAmount(value)];
   if (least === null || most === null || least < 0n || least > most) {
-    return [{ pointer: `${pointer}/bound`, message: `is not between 0 and the value, ${value}` }];
+    return [{ pointer: `${pointer}/bound`, message: `must be between 0 and the value, ${value}` }];
   }
   const expected = gapOf(most, least);
   if (parseAmount(gap) === parseAmount(expected)) return [];
-  return [{ pointer: `${pointer}/gap`, message: `is not (value − bound) / value rounded up, ${expected}` }];
+  return [{ pointer: `${pointer}/gap`, message: `must be ${expected}: (value − bound) / value, rounded up` }];
 }
 
 /** Optimal, stopped by proof, and bounds that reach the values: all of them or none. */
@@ -114,7 +114,9 @@ function statusDifferences(
   const optimal = status === undefined ? undefined : status === 'optimal';
   const byProof = stoppedBy === undefined ? undefined : stoppedBy === 'proof';
   const proved = objective === undefined ? (optimal ?? byProof) : isProved(objective, recomputed().objective);
-  const message = proved ? 'denies what the bounds prove' : 'states a proof that the bounds do not give';
+  const message = proved
+    ? 'does not report optimality, but the bounds prove it'
+    : 'reports optimality, but the bounds do not prove it';
   return [
     ...(optimal !== undefined && optimal !== proved ? [{ pointer: '/status', message }] : []),
     ...(byProof !== undefined && byProof !== proved ? [{ pointer: '/stoppedBy', message }] : []),

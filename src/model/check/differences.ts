@@ -47,9 +47,7 @@ export function differences(
     );
   }
   if (sameLeaf(claimed, expected, path.at(-1))) return [];
-  return [
-    { pointer: pointer(path), message: `states ${written(claimed)}, recomputed: ${written(expected)}` },
-  ];
+  return [{ pointer: pointer(path), message: `is ${written(claimed)}, expected ${written(expected)}` }];
 }
 
 function sameLeaf(claimed: unknown, expected: unknown, key: string | number | undefined): boolean {

@@ -21,7 +21,7 @@ export function disruptionBudget({ deployment, replay }: CheckContext): Violatio
       const [budget, second] = budgetsOf[workload];
       if (second !== undefined) {
         const { key } = workloads[workload];
-        const message = `${move.replica} of ${key} can't be evicted: the budgets ${budgets[budget].key} and ${budgets[second].key} both cover it`;
+        const message = `${move.replica} of ${key} cannot be evicted: PodDisruptionBudgets ${budgets[budget].key} and ${budgets[second].key} both cover it`;
         found.push({ rule: 'disruption-budget', slot, subject: key, excess: '1', message });
       }
       // A replica that is moved twice in a slot is evicted once.
@@ -36,7 +36,7 @@ export function disruptionBudget({ deployment, replay }: CheckContext): Violatio
       const { key, healthy, desired } = budgets[covering];
       const excess = desired(surge) - (healthy - recreate);
       if (excess <= 0) continue;
-      const message = `budget ${key} wants ${counted(desired(surge), 'healthy replicas')} in slot ${slot}, and sees ${healthy - recreate} at worst`;
+      const message = `PodDisruptionBudget ${key} requires ${counted(desired(surge), 'healthy replicas')} in slot ${slot}, but has ${healthy - recreate} in the worst case`;
       found.push({ rule: 'disruption-budget', slot, subject: key, excess: String(excess), message });
     }
     return found;

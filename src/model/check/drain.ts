@@ -11,7 +11,7 @@ export function drain({ deployment: { nodes }, options, replay }: CheckContext):
     carried.flatMap(({ to, move: { replica } }): Violation[] => {
       const { name } = nodes[to];
       if (!drained.has(name)) return [];
-      const message = `${replica} arrives on ${name}, which is to be drained`;
+      const message = `${replica} moves to ${name}, which is being drained`;
       return [{ rule: 'drain', slot: index + 1, subject: name, excess: '1', message }];
     }),
   );

@@ -29,7 +29,7 @@ export function keepSpread({ deployment, options, replay }: CheckContext): Viola
         const { key, counts } = workloads[workload];
         const replicas = counts.reduce((sum, { count }) => sum + count, 0);
         if (tallies.of(alone[workload], map).after(map.of[to]) < replicas) return [];
-        const message = `the slot leaves all ${replicas} replicas of ${key} on one ${one}, which were on several`;
+        const message = `the slot puts all ${replicas} replicas of ${key} in a single ${one}; they were spread over several`;
         return [{ rule: 'keep-spread', slot, subject: `${key} ${kind}`, excess: '1', message }];
       }),
   );

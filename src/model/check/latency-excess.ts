@@ -76,6 +76,6 @@ export function latencyViolation(slot: number, subject: string, excess: number):
   const unknown = excess === Number.POSITIVE_INFINITY;
   const message = unknown
     ? `the latency of ${subject} is unknown`
-    : `${subject} takes ${excess} µs longer than allowed`;
+    : `${subject} exceeds its latency limit by ${excess} µs`;
   return { rule: 'latency', slot, subject, excess: unknown ? 'unknown' : String(excess), message };
 }

@@ -13,7 +13,7 @@ export function maxDowntime({
 }: CheckContext): Violation[] {
   const down = replay.reduce((sum, slot) => sum + downtimeIn(slot), 0);
   if (!allowRecreate || down <= limit) return [];
-  const message = `the plan takes ${counted(down, 'replicas')} down once, the most is ${limit}`;
+  const message = `the plan causes downtime for ${counted(down, 'replicas')}; the limit is ${limit}`;
   return [{ rule: 'max-downtime', slot: 0, subject: 'maxDowntime', excess: String(down - limit), message }];
 }
 

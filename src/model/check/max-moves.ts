@@ -6,6 +6,6 @@ import type { CheckContext } from './context.ts';
 export function maxMoves({ options: { maxMoves: limit }, replay }: CheckContext): Violation[] {
   const moves = replay.reduce((sum, { stated }) => sum + stated.length, 0);
   if (moves <= limit) return [];
-  const message = `the plan has ${counted(moves, 'moves')}, the most is ${limit}`;
+  const message = `the plan has ${counted(moves, 'moves')}; the limit is ${limit}`;
   return [{ rule: 'max-moves', slot: 0, subject: 'maxMoves', excess: String(moves - limit), message }];
 }

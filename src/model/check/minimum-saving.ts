@@ -16,7 +16,7 @@ export function minimumSaving({ deployment, options, replay }: CheckContext): Vi
     const missing = least[subject] - saved;
     // What is not asked for is no reason, also where a plan costs more than it saves.
     if (least[subject] === 0n || missing <= 0n) return [];
-    const message = `the plan saves ${formatMoney(saved)} per hour with ${counted(moves, 'moves')}, it must save ${formatMoney(least[subject])}`;
+    const message = `the plan saves ${formatMoney(saved)} per hour with ${counted(moves, 'moves')}; the minimum is ${formatMoney(least[subject])}`;
     return [{ rule: 'minimum-saving', slot: 0, subject, excess: formatMoney(missing), message }];
   });
 }

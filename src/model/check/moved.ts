@@ -22,7 +22,7 @@ function mistake({ nodes }: Deployment, { move, replica, to }: ReplayedMove): st
   if (replica === undefined) return `${move.workload} has no replica ${move.replica}`;
   const here = nodes[replica.at].name;
   if (move.from !== here) return `${move.replica} is on ${here}, not on ${move.from}`;
-  if (to === undefined) return `${move.replica} moves to ${move.to}, which is no node of the snapshot`;
-  if (to === replica.at) return `${move.replica} is on ${here} already`;
+  if (to === undefined) return `${move.replica} moves to ${move.to}, which is not a node in the snapshot`;
+  if (to === replica.at) return `${move.replica} is already on ${here}`;
   return undefined;
 }

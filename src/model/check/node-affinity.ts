@@ -14,7 +14,7 @@ export function nodeAffinity({ deployment: { nodes, workloads }, replay }: Check
       const { key } = workloads[workload];
       const { name } = nodes[to];
       if (choosesNode(workloads[workload], nodes[to])) return [];
-      const message = `${replica} arrives on ${name}, which its node selector or affinity does not match`;
+      const message = `${replica} moves to ${name}, which does not match its node selector or affinity`;
       return [{ rule: 'node-affinity', slot: index + 1, subject: `${key} ${name}`, excess: '1', message }];
     }),
   );

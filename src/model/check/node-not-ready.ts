@@ -10,7 +10,7 @@ export function nodeNotReady({ deployment: { nodes }, replay }: CheckContext): V
     carried.flatMap(({ from, to, move: { replica } }) =>
       [
         { node: nodes[from], verb: 'leaves' },
-        { node: nodes[to], verb: 'arrives on' },
+        { node: nodes[to], verb: 'moves to' },
       ]
         .filter(({ node }) => !node.ready)
         .map(({ node: { name }, verb }): Violation => {

@@ -24,7 +24,7 @@ export function nodePorts({ deployment, replay }: CheckContext): Violation[] {
         if (conflict(workloads[workload], workloads[rival])) others += copies;
       if (others <= 0) return [];
       const { key } = workloads[workload];
-      const message = `${replica} arrives on ${nodes[to].name}, where one of its host ports is taken by ${counted(others, 'other replicas')}`;
+      const message = `${replica} moves to ${nodes[to].name}, where one of its host ports is in use by ${counted(others, 'other replicas')}`;
       const subject = `${key} ${nodes[to].name}`;
       return [{ rule: 'node-ports', slot: index + 1, subject, excess: String(others), message }];
     });

@@ -10,7 +10,7 @@ export function nodeUnschedulable({ deployment: { nodes }, replay }: CheckContex
     carried.flatMap(({ to, move: { replica } }): Violation[] => {
       const { name, unschedulable } = nodes[to];
       if (!unschedulable) return [];
-      const message = `${replica} arrives on ${name}, which is unschedulable`;
+      const message = `${replica} moves to ${name}, which is unschedulable`;
       return [{ rule: 'node-unschedulable', slot: index + 1, subject: name, excess: '1', message }];
     }),
   );

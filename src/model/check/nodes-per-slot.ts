@@ -9,7 +9,7 @@ export function nodesPerSlot({ options: { budgets }, replay }: CheckContext): Vi
     const sources = new Set(carried.map(({ from }) => from)).size;
     if (sources <= most) return [];
     const slot = index + 1;
-    const message = `replicas leave ${counted(sources, 'nodes')} in slot ${slot}, the most is ${most}`;
+    const message = `slot ${slot} disrupts ${counted(sources, 'nodes')}; the limit is ${most}`;
     return [
       { rule: 'nodes-per-slot', slot, subject: 'nodesPerSlot', excess: String(sources - most), message },
     ];

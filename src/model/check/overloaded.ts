@@ -48,6 +48,6 @@ function larger(a: bigint, b: bigint): bigint {
 
 function overload(rule: Rule, slot: number, { subject }: LimitedLink, over: bigint): Violation {
   const excess = formatDecimal(over, BIT_DECIMALS);
-  const link = rule === 'bandwidth' ? `the network ${subject}` : `the uplink of ${subject}`;
-  return { rule, slot, subject, excess, message: `${link} carries ${excess} bit/s more than it may` };
+  const link = rule === 'bandwidth' ? `the link ${subject}` : `the uplink of ${subject}`;
+  return { rule, slot, subject, excess, message: `${link} exceeds its bandwidth limit by ${excess} bit/s` };
 }

@@ -103,6 +103,6 @@ function pathViolation(slot: number, subject: string, excess: number): Violation
   const isUnknown = excess === Number.POSITIVE_INFINITY;
   const message = isUnknown
     ? `the latency along ${subject} is unknown`
-    : `${subject} takes ${excess} µs longer than allowed from end to end`;
+    : `${subject} exceeds its end-to-end latency limit by ${excess} µs`;
   return { rule: 'path-latency', slot, subject, excess: isUnknown ? 'unknown' : String(excess), message };
 }

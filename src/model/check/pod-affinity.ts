@@ -31,7 +31,7 @@ export function podAffinity({ deployment, replay }: CheckContext): Violation[] {
       if (wanting < 0) return [];
       const { key } = workloads[workload];
       const { name } = nodes[to];
-      const message = `${move.move.replica} arrives on ${name}, where for ${keys[wanting]} no replica that it requires nearby is sure to be`;
+      const message = `${move.move.replica} moves to ${name}, where its required pod affinity for ${keys[wanting]} may not be satisfied`;
       return [{ rule: 'pod-affinity', slot, subject: `${key} ${name}`, excess: '1', message }];
     },
   );

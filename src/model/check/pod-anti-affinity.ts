@@ -27,7 +27,7 @@ export function podAntiAffinity({ deployment, replay }: CheckContext): Violation
       if (!broken) return [];
       const { key } = workloads[workload];
       const { name } = nodes[to];
-      const message = `${replica} arrives on ${name}, but a required anti-affinity for ${broken.topologyKey} keeps it apart from a copy that may be there`;
+      const message = `${replica} moves to ${name}, where it may violate a required pod anti-affinity for ${broken.topologyKey}`;
       return [{ rule: 'pod-anti-affinity', slot, subject: `${key} ${name}`, excess: '1', message }];
     },
   );

@@ -15,7 +15,7 @@ export function poolMinimum({ deployment, options: { pools = [] }, replay }: Che
         hosted[n] > 0 && Object.entries(selector).every(([key, value]) => labels.get(key) === value),
     ).length;
     if (inUse >= minimum) return [];
-    const message = `the pool ${name} has ${counted(inUse, 'nodes')} in use in the end, its minimum is ${minimum}`;
+    const message = `pool ${name} ends with ${counted(inUse, 'nodes')} in use; the minimum is ${minimum}`;
     return [{ rule: 'pool-minimum', slot: 0, subject: name, excess: String(minimum - inUse), message }];
   });
 }

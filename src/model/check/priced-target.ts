@@ -10,7 +10,7 @@ export function pricedTarget({ deployment: { nodes }, replay }: CheckContext): V
     carried.flatMap(({ to, move: { replica } }): Violation[] => {
       const { name, price, hosted } = nodes[to];
       if (price !== undefined || hosted > 0) return [];
-      const message = `${replica} arrives on ${name}, which is empty and has no known price`;
+      const message = `${replica} moves to ${name}, which is empty and has no known price`;
       return [{ rule: 'priced-target', slot: index + 1, subject: name, excess: '1', message }];
     }),
   );

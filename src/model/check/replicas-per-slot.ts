@@ -9,7 +9,7 @@ export function replicasPerSlot({ options: { budgets }, replay }: CheckContext):
     const moving = carried.filter(({ last }) => last).length;
     if (moving <= most) return [];
     const slot = index + 1;
-    const message = `slot ${slot} moves ${counted(moving, 'replicas')}, at most ${most} may move`;
+    const message = `slot ${slot} moves ${counted(moving, 'replicas')}; the limit is ${most}`;
     return [
       { rule: 'replicas-per-slot', slot, subject: 'replicasPerSlot', excess: String(moving - most), message },
     ];

@@ -19,8 +19,8 @@ export function resourceQuota({ deployment, replay }: CheckContext): Violation[]
       const excess = formatUnits(resource, sum - room);
       const message =
         room < 0n
-          ? `the new copies of slot ${index + 1} may be refused, as quota ${subject} has no room for what runs`
-          : `the new copies of slot ${index + 1} take ${formatUnits(resource, sum)} of quota ${subject}, which has room for ${formatUnits(resource, room)}`;
+          ? `the replacement replicas of slot ${index + 1} may be rejected: quota ${subject} is already exceeded`
+          : `the replacement replicas of slot ${index + 1} need ${formatUnits(resource, sum)} of quota ${subject}, which has ${formatUnits(resource, room)} available`;
       return [{ rule: 'resource-quota', slot: index + 1, subject, excess, message }];
     }),
   );

@@ -24,10 +24,12 @@ export function savingCurve({ plan, deployment, options, violationsOf }: CheckCo
     cost = slots.at(-1)?.after ?? before;
     const message =
       wrong.length > 0
-        ? `names move ${wrong[0]}, which the plan does not have or the curve has had`
+        ? `refers to move ${wrong[0]}, which is not in the plan or is already in the curve`
         : (misstated(point, part, cost) ??
           violationsOf(part)[0]?.message ??
-          (previous !== undefined && cost >= previous ? 'is not cheaper than the point before' : undefined));
+          (previous !== undefined && cost >= previous
+            ? 'is not cheaper than the previous point'
+            : undefined));
     if (message === undefined) return [];
     const subject = `/savingCurve/${index}`;
     return [{ rule: 'saving-curve', slot: 0, subject, excess: '1', message: `${subject}: ${message}` }];
@@ -47,9 +49,8 @@ function misstated(
   recomputed: bigint,
 ): string | undefined {
   const count = part.slots.reduce((sum, slot) => sum + slot.moves.length, 0);
-  if (moves !== count) return `states ${counted(moves, 'moves')}, recomputed: ${count}`;
-  if (slots !== part.slots.length)
-    return `states ${counted(slots, 'slots')}, recomputed: ${part.slots.length}`;
+  if (moves !== count) return `reports ${counted(moves, 'moves')}, expected ${count}`;
+  if (slots !== part.slots.length) return `reports ${counted(slots, 'slots')}, expected ${part.slots.length}`;
   if (parseAmount(cost) === recomputed) return undefined;
-  return `states the cost ${cost}, recomputed: ${formatMoney(recomputed)}`;
+  return `reports a cost of ${cost}, expected ${formatMoney(recomputed)}`;
 }

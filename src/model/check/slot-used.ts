@@ -6,6 +6,6 @@ import type { CheckContext } from './context.ts';
 export function slotUsed({ options: { maxSlots }, replay }: CheckContext): Violation[] {
   const excess = replay.length - maxSlots;
   if (excess <= 0) return [];
-  const message = `the plan has ${counted(replay.length, 'slots')}, the most is ${maxSlots}`;
+  const message = `the plan has ${counted(replay.length, 'slots')}; the limit is ${maxSlots}`;
   return [{ rule: 'slot-used', slot: 0, subject: 'maxSlots', excess: String(excess), message }];
 }

@@ -23,7 +23,7 @@ export function spotShare({ deployment: { nodes, workloads }, replay }: CheckCon
       const most = mostOnSpot(spot, replicas);
       if (onSpot[w] <= most) return [];
       const slot = index + 1;
-      const message = `${key} has ${counted(onSpot[w], 'replicas')} on spot nodes after slot ${slot}, at most ${most} of ${replicas} may be there`;
+      const message = `${key} has ${counted(onSpot[w], 'replicas')} on spot nodes after slot ${slot}; the limit is ${most} of ${replicas}`;
       return [{ rule: 'spot-share', slot, subject: key, excess: String(onSpot[w] - most), message }];
     });
   });

@@ -10,8 +10,8 @@ export function surge({ deployment, replay, options: { allowRecreate } }: CheckC
     stated.flatMap(({ move: { workload, replica, mode }, replica: known }): Violation[] => {
       const own = known ? deployment.workloads[known.workload].mode : mode;
       if (mode === own && (mode === 'surge' || allowRecreate)) return [];
-      const why = mode === own ? 'no downtime is allowed' : `its workload says ${own}`;
-      const message = `${replica} moves by ${mode}, and ${why}`;
+      const why = mode === own ? 'allowRecreate is not set' : `the mode of its workload is ${own}`;
+      const message = `${replica} moves by ${mode}, but ${why}`;
       return [{ rule: 'surge', slot: index + 1, subject: `${workload} ${replica}`, excess: '1', message }];
     }),
   );

@@ -13,7 +13,7 @@ export function taintToleration({ deployment: { nodes, workloads }, replay }: Ch
       const { name, taints } = nodes[to];
       const taint = untolerated(taints, tolerations);
       if (!taint) return [];
-      const message = `${replica} arrives on ${name} without tolerating ${taint.key}${taint.value ? `=${taint.value}` : ''}:${taint.effect}`;
+      const message = `${replica} moves to ${name}, but does not tolerate the taint ${taint.key}${taint.value ? `=${taint.value}` : ''}:${taint.effect}`;
       return [{ rule: 'taint-toleration', slot: index + 1, subject: `${key} ${name}`, excess: '1', message }];
     }),
   );

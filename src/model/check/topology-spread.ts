@@ -40,7 +40,7 @@ export function spreadOnArrival({ deployment, replay }: CheckContext): Violation
   // The same workload and node may be judged differently by where the replicas come from.
   found.sort((a, b) => b.excess - a.excess);
   return found.map(({ slot, subject, replica, excess, key }): Violation => {
-    const message = `${replica} arrives where ${key} may then have ${excess} more than its spread constraint allows`;
+    const message = `moving ${replica} may exceed the maxSkew of the topology spread constraint for ${key} by ${excess}`;
     return { rule: 'topology-spread', slot, subject, excess: String(excess), message };
   });
 }
@@ -84,7 +84,7 @@ function leftApart({ deployment, replay }: CheckContext): Violation[] {
       const judge = (slot: number): Violation[] => {
         const excess = tally.skewAfter(isLow) - most;
         if (excess <= 0) return [];
-        const message = `the slot leaves what ${key} spreads over ${topologyKey} further apart than allowed, by ${excess}`;
+        const message = `after the slot, ${key} exceeds its allowed skew over ${topologyKey} by ${excess}`;
         const subject = `${key} ${topologyKey}`;
         return [{ rule: 'topology-spread', slot, subject, excess: String(excess), message }];
       };

@@ -31,7 +31,7 @@ function undrained(deployment: Deployment, nodes: readonly string[], replay: Rep
   return nodes.flatMap((name): Violation[] => {
     const left = hosted[deployment.findNode(name) as number];
     if (left === 0) return [];
-    const message = `${name} is to be drained, and still hosts ${counted(left, 'replicas')} in the end`;
+    const message = `${name} is not fully drained: it still hosts ${counted(left, 'replicas')} after the plan`;
     return [{ rule: 'drain', slot: replay.length, subject: name, excess: String(left), message }];
   });
 }

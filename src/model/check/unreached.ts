@@ -45,11 +45,11 @@ export function withReasons(
     if (!violation && move && alone++ < MOST_ALONE)
       violation = check({ slots: [...done, { moves: [move] }] }).violations.at(0);
     const { workload, from, to, replicas } = errand;
-    const why = violation?.message ?? 'no order of moves was found';
+    const why = violation?.message ?? 'no feasible move order was found';
     return {
       ...{ workload, from, to, replicas },
       ...(violation && { rule: violation.rule }),
-      message: `${counted(replicas, 'replicas')} of ${workload} ${replicas === 1 ? 'stays' : 'stay'} on ${from} and not on ${to}: ${why}`,
+      message: `${counted(replicas, 'replicas')} of ${workload} ${replicas === 1 ? 'stays' : 'stay'} on ${from} instead of moving to ${to}: ${why}`,
     };
   });
 }

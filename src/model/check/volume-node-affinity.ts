@@ -14,7 +14,7 @@ export function volumeNodeAffinity({ deployment: { nodes, workloads }, replay }:
       if (reachesVolumes(volumes, nodes[to])) return [];
       const { key } = workloads[workload];
       const { name } = nodes[to];
-      const message = `${replica} arrives on ${name}, from where one of its volumes can't be reached`;
+      const message = `${replica} moves to ${name}, which does not match the node affinity of one of its volumes`;
       return [
         { rule: 'volume-node-affinity', slot: index + 1, subject: `${key} ${name}`, excess: '1', message },
       ];

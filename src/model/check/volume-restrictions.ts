@@ -18,8 +18,10 @@ export function volumeRestrictions({ deployment, replay }: CheckContext): Violat
         ({ claim }) => claim !== undefined && claimUsers(namespace, claim) > 1,
       );
       if (single.length === 0 || (mode === 'recreate' && !isUsedByMore)) return [];
-      const why = isUsedByMore ? 'others use it too' : 'old and new copy would both need it';
-      const message = `${replica} of ${key} moves with a volume that one node can have at a time, and ${why}`;
+      const why = isUsedByMore
+        ? 'other replicas also use'
+        : 'the old replica and its replacement would both need';
+      const message = `${replica} of ${key} moves with a single-node volume that ${why}`;
       return [
         { rule: 'volume-restrictions', slot: index + 1, subject: `${key} ${replica}`, excess: '1', message },
       ];

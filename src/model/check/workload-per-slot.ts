@@ -18,7 +18,7 @@ export function workloadPerSlot({ deployment, options: { budgets }, replay }: Ch
       const most = countOfShare(share, replicas);
       if (length <= most) return [];
       const slot = index + 1;
-      const message = `slot ${slot} moves ${counted(length, 'replicas')} of ${key}, at most ${most} of ${replicas} may move`;
+      const message = `slot ${slot} moves ${counted(length, 'replicas')} of ${key}; the limit is ${most} of ${replicas}`;
       return [{ rule: 'workload-per-slot', slot, subject: key, excess: String(length - most), message }];
     });
   });

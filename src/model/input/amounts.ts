@@ -23,7 +23,7 @@ export function mixedCurrencies(snapshot: unknown, errors: ErrorList): void {
     const own = text(node, 'currency');
     if (own === undefined || own === currency) continue;
     errors.add(['nodes', n, 'currency'], 'mixed-currencies', () => {
-      return `${show(own)}, but the currency of the snapshot is ${show(currency)}${given === undefined ? ', as it names none' : ''}`;
+      return `${show(own)} does not match the snapshot currency ${show(currency)}${given === undefined ? ' (the default)' : ''}`;
     });
   }
 }
@@ -64,5 +64,5 @@ export function isFraction(resource: string, quantity: unknown): boolean {
 }
 
 export function comesWhole(resource: string, quantity: unknown): string {
-  return `${show(quantity)} is no whole number, but ${resource} comes whole`;
+  return `${show(quantity)} is not a whole number; ${resource} cannot be fractional`;
 }

@@ -11,7 +11,7 @@ export function unknownLinkEnds(snapshot: unknown, errors: ErrorList): void {
   const look = (list: string, i: number, element: unknown, key: string) => {
     const name = text(element, key);
     if (name === undefined || known.has(name)) return;
-    errors.add(['bandwidth', list, i, key], 'unknown-node', () => `there is no node ${show(name)}`);
+    errors.add(['bandwidth', list, i, key], 'unknown-node', () => `unknown node ${show(name)}`);
   };
   for (const [i, pair] of pairs.entries()) for (const end of ['from', 'to']) look('pairs', i, pair, end);
   for (const [i, uplink] of uplinks.entries()) look('uplinks', i, uplink, 'node');
@@ -21,7 +21,7 @@ export function linksToSelf(snapshot: unknown, errors: ErrorList): void {
   for (const [i, pair] of linksOf(snapshot).entries()) {
     const from = text(pair, 'from');
     if (from === undefined || from !== text(pair, 'to')) continue;
-    errors.add(['bandwidth', 'pairs', i], 'contradiction', () => 'traffic within a node takes no network');
+    errors.add(['bandwidth', 'pairs', i], 'contradiction', () => '"from" and "to" must be different nodes');
   }
 }
 
@@ -31,13 +31,21 @@ export function duplicateLinks(snapshot: unknown, errors: ErrorList): void {
     return from === undefined || to === undefined ? undefined : `${from} -> ${to}`;
   };
   eachDuplicate(linksOf(snapshot), nameOf, (i, name, first) => {
-    errors.add(['bandwidth', 'pairs', i], 'duplicate-pair', () => `pairs[${first()}] is ${name} too`);
+    errors.add(
+      ['bandwidth', 'pairs', i],
+      'duplicate-pair',
+      () => `duplicate pair ${name}; first defined at pairs[${first()}]`,
+    );
   });
   eachDuplicate(
     uplinksOf(snapshot),
     (uplink) => text(uplink, 'node'),
     (i, name, first) => {
-      errors.add(['bandwidth', 'uplinks', i], 'duplicate-name', () => `uplinks[${first()}] is ${name} too`);
+      errors.add(
+        ['bandwidth', 'uplinks', i],
+        'duplicate-name',
+        () => `duplicate uplink ${name}; first defined at uplinks[${first()}]`,
+      );
     },
   );
 }

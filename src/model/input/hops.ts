@@ -20,7 +20,7 @@ export function tooManyHops(
   for (const [place, count] of [['paths', along] as const, ['bandwidth', between] as const]) {
     if (count <= LIMITS.hops) continue;
     errors.add([place], 'too-many', () => {
-      return `${count} pairs of nodes between workloads that talk; at most ${LIMITS.hops} are taken`;
+      return `${count} node pairs between communicating workloads; the limit is ${LIMITS.hops}`;
     });
   }
 }

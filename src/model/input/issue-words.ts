@@ -1,4 +1,5 @@
 import type { z } from 'zod';
+import { counted } from '../values/counted.ts';
 import { kindOf, show } from './error-list.ts';
 
 /** What zod finds wrong with a value, in the words of all our errors. */
@@ -10,17 +11,18 @@ export function issueWords(issue: z.core.$ZodIssue, value: unknown): string {
         ? `${shown} is not a whole number`
         : `expected ${article(issue.expected)}, found ${kindOf(value)}`;
     case 'invalid_union':
-      return typeof value === 'number' ? `${shown} is not a finite number` : `${shown} is not taken here`;
+      return typeof value === 'number' ? `${shown} is not a finite number` : `${shown} is not a valid value`;
     case 'invalid_value':
       return `${shown} is not one of ${issue.values.map(show).join(', ')}`;
     case 'too_big':
-      if (Array.isArray(value)) return `${value.length} elements; at most ${issue.maximum} are taken`;
+      if (Array.isArray(value)) return `${counted(value.length, 'elements')}; the limit is ${issue.maximum}`;
       return issue.origin === 'string'
-        ? `${shown} has more than ${issue.maximum} characters`
-        : `${shown} is more than ${issue.maximum}`;
+        ? `${shown} is longer than ${issue.maximum} characters`
+        : `${shown} is greater than ${issue.maximum}`;
     case 'too_small':
-      if (Array.isArray(value)) return `${value.length} elements; at least ${issue.minimum} must be there`;
-      return issue.origin === 'string' ? 'is empty' : `${shown} is less than ${issue.minimum}`;
+      if (Array.isArray(value))
+        return `${counted(value.length, 'elements')}; the minimum is ${issue.minimum}`;
+      return issue.origin === 'string' ? 'must not be empty' : `${shown} is less than ${issue.minimum}`;
     default:
       // Of an object our schemas say a whole sentence, of any other value what it is; zod says "Invalid …".
       return typeof value === 'object'

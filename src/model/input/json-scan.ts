@@ -60,7 +60,7 @@ export class JsonScan {
   document(): void {
     this.#space();
     this.#value();
-    if (this.#at < this.#bytes.length) this.#fail('the end of the text');
+    if (this.#at < this.#bytes.length) this.#fail('the end of the input');
   }
 
   /** One value and the space behind it. Recursion ends at MAX_DEPTH. */
@@ -112,11 +112,7 @@ export class JsonScan {
     const isNew = this.#keys.add(start, this.#at, this.#escaped, this.#hash);
     const key = this.#keys.count - 1;
     this.#path[level] = -1 - key;
-    if (!isNew)
-      this.#add(
-        'json-duplicate-key',
-        () => `the key ${show(this.#keys.name(key))} stands twice in one object`,
-      );
+    if (!isNew) this.#add('json-duplicate-key', () => `duplicate key ${show(this.#keys.name(key))}`);
     if ((this.#escaped || this.#bytes[start + 1] === UNDERSCORE) && this.#keys.name(key) === '__proto__') {
       this.#add('json-forbidden-key', () => 'the key "__proto__" is not allowed');
     }
@@ -143,7 +139,7 @@ export class JsonScan {
       throw new ScanEnd({
         pointer: this.#pointer(),
         code: 'json-too-deep',
-        message: `more than ${MAX_DEPTH} objects and arrays inside each other`,
+        message: `nested more than ${MAX_DEPTH} levels deep`,
       });
     }
     this.#at++;
@@ -166,7 +162,9 @@ export class JsonScan {
         at++;
       } else {
         this.#at = at;
-        this.#fail(at < bytes.length ? 'no control character in a string' : 'a closing double quote');
+        this.#fail(
+          at < bytes.length ? 'control characters in a string to be escaped' : 'a closing double quote',
+        );
       }
     }
     this.#hash = hash;
@@ -217,12 +215,12 @@ export class JsonScan {
     if (digits > MAX_DIGITS) {
       this.#add(
         'json-number-too-long',
-        () => `a number of ${digits} digits; more than ${MAX_DIGITS} must stand in a string`,
+        () => `the number has ${digits} digits; send numbers of more than ${MAX_DIGITS} digits as strings`,
       );
     } else if (size === Number.POSITIVE_INFINITY) {
-      this.#add('json-number-too-long', () => 'a number too large for a double');
+      this.#add('json-number-too-long', () => 'the number is too large for a double');
     } else if (digits > 0 && size < LEAST_NORMAL) {
-      this.#add('json-number-too-long', () => 'a number too close to zero for a double');
+      this.#add('json-number-too-long', () => 'the number is too close to zero for a double');
     }
   }
 

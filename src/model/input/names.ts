@@ -19,13 +19,21 @@ const nameOf = (element: unknown) => text(element, 'name');
 
 export function duplicateNodes(snapshot: unknown, errors: ErrorList): void {
   eachDuplicate(nodesOf(snapshot), nameOf, (n, name, first) => {
-    errors.add(['nodes', n, 'name'], 'duplicate-name', () => `nodes[${first()}] is called ${show(name)} too`);
+    errors.add(
+      ['nodes', n, 'name'],
+      'duplicate-name',
+      () => `duplicate name ${show(name)}; first defined at nodes[${first()}]`,
+    );
   });
 }
 
 export function duplicateWorkloads(snapshot: unknown, errors: ErrorList): void {
   eachDuplicate(workloadsOf(snapshot), keyOf, (w, key, first) => {
-    errors.add(['workloads', w, 'name'], 'duplicate-name', () => `workloads[${first()}] is ${show(key)} too`);
+    errors.add(
+      ['workloads', w, 'name'],
+      'duplicate-name',
+      () => `duplicate workload ${show(key)}; first defined at workloads[${first()}]`,
+    );
   });
 }
 
@@ -33,7 +41,7 @@ export function duplicateReplicas(snapshot: unknown, errors: ErrorList): void {
   for (const [w, workload] of workloadsOf(snapshot).entries()) {
     eachDuplicate(replicaListOf(workload), nameOf, (i, name, first) => {
       errors.add(['workloads', w, 'replicas', i, 'name'], 'duplicate-name', () => {
-        return `replicas[${first()}] is called ${show(name)} too`;
+        return `duplicate name ${show(name)}; first defined at replicas[${first()}]`;
       });
     });
   }
@@ -46,7 +54,7 @@ export function partialNames(snapshot: unknown, errors: ErrorList): void {
     for (const replica of replicas) if (field(replica, 'name') !== undefined) named++;
     if (named === 0 || named === replicas.length) continue;
     errors.add(['workloads', w, 'replicas'], 'partial-names', () => {
-      return `names for ${named} of ${counted(replicas.length, 'replicas')}; give one to all or to none`;
+      return `names are set for ${named} of ${counted(replicas.length, 'replicas')}; name all replicas or none`;
     });
   }
 }
@@ -57,7 +65,7 @@ export function unknownNodes(snapshot: unknown, errors: ErrorList): void {
   const known = new Set(nodes.map((node) => text(node, 'name')));
   // A name that can't be one is an error of its own.
   const isUnknown = (name: string) => !known.has(name) && NodeName.safeParse(name).success;
-  const message = (name: string) => () => `there is no node ${show(name)}`;
+  const message = (name: string) => () => `unknown node ${show(name)}`;
   for (const [w, workload] of workloadsOf(snapshot).entries()) {
     for (const [i, replica] of replicaListOf(workload).entries()) {
       const node = text(replica, 'node');

@@ -14,7 +14,11 @@ export function duplicateNamespaceRules(snapshot: unknown, errors: ErrorList): v
     ['disruptionBudgets', budgetsOf(snapshot)],
   ] as const)
     eachDuplicate(elements, keyOf, (i, key, first) => {
-      errors.add([list, i, 'name'], 'duplicate-name', () => `${list}[${first()}] is ${show(key)} too`);
+      errors.add(
+        [list, i, 'name'],
+        'duplicate-name',
+        () => `duplicate name ${show(key)}; first defined at ${list}[${first()}]`,
+      );
     });
 }
 
@@ -36,7 +40,11 @@ export function budgetRules(snapshot: unknown, errors: ErrorList): void {
     if (given.length === 0)
       errors.add(path, 'required', () => '"minAvailable" or "maxUnavailable" is missing');
     if (given.length === 2)
-      errors.add([...path, 'maxUnavailable'], 'unknown-field', () => 'there is minAvailable already');
+      errors.add(
+        [...path, 'maxUnavailable'],
+        'unknown-field',
+        () => '"minAvailable" and "maxUnavailable" cannot both be set',
+      );
   }
 }
 
@@ -54,10 +62,10 @@ export function unknownBudgetWorkloads(snapshot: unknown, errors: ErrorList): vo
       const path = ['disruptionBudgets', b, 'workloads', i];
       if (!key.startsWith(`${namespace}/`))
         errors.add(path, 'unknown-workload', () => {
-          return `${show(key)} is not in the namespace of the budget, ${show(namespace)}`;
+          return `${show(key)} is not in the budget's namespace ${show(namespace)}`;
         });
       else if (known && !known.has(key))
-        errors.add(path, 'unknown-workload', () => `there is no workload ${show(key)}`);
+        errors.add(path, 'unknown-workload', () => `unknown workload ${show(key)}`);
     }
   }
 }

@@ -24,7 +24,7 @@ export function openedTwice(
       ['openable'],
       'too-many',
       () =>
-        `${total} nodes with those of the snapshot; at most ${LIMITS.nodes} are taken, except by the strategy auto`,
+        `${total} nodes including those in the snapshot; the limit is ${LIMITS.nodes} unless the strategy is auto`,
     );
     return;
   }
@@ -35,14 +35,18 @@ export function openedTwice(
       errors.add(
         ['openable', i, 'name'],
         'duplicate-name',
-        () => `openable[${first()}] is called ${show(name)} too`,
+        () => `duplicate name ${show(name)}; first defined at openable[${first()}]`,
       );
     },
   );
   for (const [i, { name, allocatable }] of openable.entries()) {
     const taken = clashes.get(name)?.[0];
     if (taken !== undefined)
-      errors.add(['openable', i, 'name'], 'duplicate-name', () => `the snapshot has a node ${show(taken)}`);
+      errors.add(
+        ['openable', i, 'name'],
+        'duplicate-name',
+        () => `the new node name ${show(taken)} is already used in the snapshot`,
+      );
     for (const [resource, quantity] of Object.entries(allocatable)) {
       if (!isFraction(resource, quantity)) continue;
       errors.add(['openable', i, 'allocatable', resource], 'fractional-resource', () =>

@@ -15,8 +15,7 @@ export function unknownNames(
     const known = new Set(nodes.map((node) => text(node, 'name')));
     const check = (path: Path, names: readonly string[] = []) => {
       for (const [i, name] of names.entries())
-        if (!known.has(name))
-          errors.add([...path, i], 'unknown-node', () => `there is no node ${show(name)}`);
+        if (!known.has(name)) errors.add([...path, i], 'unknown-node', () => `unknown node ${show(name)}`);
     };
     check(['include', 'nodes'], include?.nodes);
     check(['exclude', 'nodes'], exclude?.nodes);
@@ -32,11 +31,7 @@ export function unknownNames(
     })) {
       for (const [i, ref] of list.entries()) {
         if (known.has(refKey(ref))) continue;
-        errors.add(
-          [key, 'workloads', i],
-          'unknown-workload',
-          () => `there is no workload ${show(refKey(ref))}`,
-        );
+        errors.add([key, 'workloads', i], 'unknown-workload', () => `unknown workload ${show(refKey(ref))}`);
       }
     }
   }
@@ -51,7 +46,7 @@ export function duplicatePools({ pools = [] }: Options, errors: ErrorList): void
       errors.add(
         ['pools', i, 'name'],
         'duplicate-name',
-        () => `pools[${first()}] is called ${show(name)} too`,
+        () => `duplicate name ${show(name)}; first defined at pools[${first()}]`,
       );
     },
   );

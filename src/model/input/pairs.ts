@@ -26,7 +26,7 @@ export function unknownWorkloads(snapshot: unknown, errors: ErrorList): void {
 export function noWorkload(known: ReadonlySet<string | undefined>, ref: string): string {
   const elsewhere = namesakes(known, ref);
   const hint = elsewhere.length === 1 ? `; did you mean ${show(elsewhere[0])}?` : '';
-  return `there is no workload ${show(refKey(ref))}${hint}`;
+  return `unknown workload ${show(refKey(ref))}${hint}`;
 }
 
 /** Workloads of the same name in any namespace: most often the namespace was forgotten. */
@@ -46,21 +46,29 @@ export function selfCalls(snapshot: unknown, errors: ErrorList): void {
     const from = text(call, 'from');
     const to = text(call, 'to');
     if (from === undefined || to === undefined || refKey(from) !== refKey(to)) continue;
-    errors.add(['calls', c], 'self-call', () => `${show(refKey(from))} calls itself; leave such calls out`);
+    errors.add(['calls', c], 'self-call', () => `${show(refKey(from))} calls itself; remove this call`);
   }
 }
 
 export function duplicateCalls(snapshot: unknown, errors: ErrorList): void {
   const keyOfCall = (call: unknown) => pairKey(call, refKey);
   eachDuplicate(callsOf(snapshot), keyOfCall, (c, key, first) => {
-    errors.add(['calls', c], 'duplicate-pair', () => `calls[${first()}] is ${key} too`);
+    errors.add(
+      ['calls', c],
+      'duplicate-pair',
+      () => `duplicate call ${key}; first defined at calls[${first()}]`,
+    );
   });
 }
 
 export function duplicatePairs(snapshot: unknown, errors: ErrorList): void {
   const keyOfPair = (pair: unknown) => pairKey(pair, String);
   eachDuplicate(pairsOf(snapshot), keyOfPair, (i, key, first) => {
-    errors.add(['latency', 'pairs', i], 'duplicate-pair', () => `pairs[${first()}] is ${key} too`);
+    errors.add(
+      ['latency', 'pairs', i],
+      'duplicate-pair',
+      () => `duplicate pair ${key}; first defined at pairs[${first()}]`,
+    );
   });
 }
 
@@ -74,7 +82,7 @@ export function tooMuchStress(snapshot: unknown, errors: ErrorList): void {
     errors.add(
       ['calls', c, 'stress'],
       'quantity-range',
-      () => `${show(stress)} is more than 2^53 bytes per second, too many to count exactly`,
+      () => `${show(stress)} exceeds 2^53 bytes per second, the limit for exact arithmetic`,
     );
   }
 }

@@ -26,7 +26,11 @@ export function repeatedSteps(snapshot: unknown, errors: ErrorList): void {
     const steps = stepsOf(path).map((ref) => (typeof ref === 'string' ? refKey(ref) : undefined));
     for (const [i, key] of steps.entries()) {
       if (i === 0 || key === undefined || steps[i - 1] !== key) continue;
-      errors.add(['paths', p, 'workloads', i], 'self-call', () => `${show(key)} calls itself; name it once`);
+      errors.add(
+        ['paths', p, 'workloads', i],
+        'self-call',
+        () => `${show(key)} calls itself; list it only once`,
+      );
     }
   }
 }
@@ -39,6 +43,10 @@ export function duplicatePaths(snapshot: unknown, errors: ErrorList): void {
       : undefined;
   };
   eachDuplicate(pathsOf(snapshot), keyOfPath, (p, key, first) => {
-    errors.add(['paths', p], 'duplicate-name', () => `paths[${first()}] is ${key} too`);
+    errors.add(
+      ['paths', p],
+      'duplicate-name',
+      () => `duplicate path ${key}; first defined at paths[${first()}]`,
+    );
   });
 }

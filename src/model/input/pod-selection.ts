@@ -55,11 +55,11 @@ function spreadFields(constraints: Place, errors: ErrorList): void {
       errors.add(
         [...path, 'minDomains'],
         'selector',
-        () => 'only a constraint DoNotSchedule takes minDomains',
+        () => 'minDomains requires whenUnsatisfiable to be DoNotSchedule',
       );
     if (key === undefined || when === undefined) continue;
     if (seen.has(`${key} ${when}`))
-      errors.add(path, 'duplicate-pair', () => `there is another constraint ${when} for ${key}`);
+      errors.add(path, 'duplicate-pair', () => `duplicate ${when} constraint for ${key}`);
     seen.add(`${key} ${when}`);
   }
 }
@@ -83,6 +83,6 @@ export function tooManyPodMatches({ workloads }: Snapshot, errors: ErrorList): v
   for (const selector of selectors.values()) for (const w of index.candidates(selector)) total += sizes[w];
   if (total <= LIMITS.podMatches) return;
   errors.add(['workloads'], 'too-many', () => {
-    return `${selectors.size} different selectors of workloads look at ${total} workloads and replicas; at most ${LIMITS.podMatches} are taken`;
+    return `${selectors.size} distinct label selectors must be matched against ${total} workloads and replicas; the limit is ${LIMITS.podMatches}`;
   });
 }

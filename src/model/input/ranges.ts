@@ -45,7 +45,7 @@ export function quantityRange(snapshot: Snapshot, indexOf: Index, errors: ErrorL
     );
     errors.add(['workloads', indexOf(largest.workload), 'requests', resource], 'quantity-range', () => {
       const step = formatUnits(resource, unit);
-      return `requests of ${resource} in steps of ${step} add up to more than 2^52 steps, too many to count exactly; write rounder or smaller amounts`;
+      return `total ${resource} requests exceed 2^52 units of ${step}, the limit for exact arithmetic; use rounder or smaller amounts`;
     });
   }
 }
@@ -66,7 +66,7 @@ export function limitRange({ workloads }: Snapshot, indexOf: Index, errors: Erro
     );
     errors.add(['workloads', indexOf(workload), 'limits', resource], 'quantity-range', () => {
       const step = formatUnits(resource, unit);
-      return `limits of ${resource} in steps of ${step} add up to more than 2^52 steps, too many to count exactly; write rounder or smaller amounts`;
+      return `total ${resource} limits exceed 2^52 units of ${step}, the limit for exact arithmetic; use rounder or smaller amounts`;
     });
   }
 }
@@ -98,7 +98,7 @@ export function peakRange(snapshot: Snapshot, indexOf: Index, errors: ErrorList)
     );
     errors.add(['workloads', indexOf(largest.workload)], 'quantity-range', () => {
       const step = formatUnits(resource, unit);
-      return `observed peaks of ${resource} in steps of ${step} add up to more than 2^52 steps, too many to count exactly; write rounder or smaller amounts`;
+      return `total observed ${resource} peaks exceed 2^52 units of ${step}, the limit for exact arithmetic; use rounder or smaller amounts`;
     });
   }
 }
@@ -128,7 +128,7 @@ export function moneyRange(snapshot: Snapshot, options: Options, indexOf: Index,
         ['options', 'communicationPrice'],
         'money-range',
         () =>
-          `communication is worth so much more, or less, than everything else that both can't be counted exactly in steps of ${formatMoney(all.unit)}`,
+          `the communication cost is too large or too small relative to the other costs for exact arithmetic in units of ${formatMoney(all.unit)}`,
       );
     return;
   }
@@ -146,9 +146,9 @@ export function moneyRange(snapshot: Snapshot, options: Options, indexOf: Index,
           : ['snapshot', 'nodes', indexOf(largest.node), 'pricePerHour'];
   errors.add(path, 'money-range', () => {
     const step = formatMoney(unit);
-    const times = demands > 0 ? `, ${demands + 1} times over because drain or repair come first,` : '';
+    const times = demands > 0 ? `, counted ${demands + 1} times because drain or repair takes priority,` : '';
     const sums = unkept > 0n ? 'prices, preferences and' : 'prices and';
-    return `${sums} α × (moves + slots) in steps of ${step} add up${times} to more than 2^53 steps, too many to count exactly; write amounts with fewer decimals`;
+    return `the sum of ${sums} α × (moves + slots)${times} exceeds 2^53 units of ${step}, the limit for exact arithmetic; use amounts with fewer decimals`;
   });
 }
 

@@ -73,9 +73,10 @@ function valuesOf(requirement: unknown): readonly unknown[] {
 
 function fieldFault(requirement: unknown): string | undefined {
   const operator = text(requirement, 'operator');
-  if (text(requirement, 'key') !== 'metadata.name') return 'the only field to match is "metadata.name"';
-  if (operator !== 'In' && operator !== 'NotIn') return 'a field takes the operators In and NotIn';
-  return valuesOf(requirement).length === 1 ? undefined : 'a field takes exactly one value';
+  if (text(requirement, 'key') !== 'metadata.name') return 'matchFields supports only "metadata.name"';
+  if (operator !== 'In' && operator !== 'NotIn')
+    return 'matchFields supports only the operators In and NotIn';
+  return valuesOf(requirement).length === 1 ? undefined : 'matchFields requires exactly one value';
 }
 
 function expressionFault(requirement: unknown): string | undefined {
@@ -83,11 +84,11 @@ function expressionFault(requirement: unknown): string | undefined {
   const values = valuesOf(requirement);
   // A term with such a value matches no node, not even with NotIn (component-helpers, nodeSelectorRequirementsAsSelector).
   const odd = values.find((value) => typeof value === 'string' && !LabelValue.safeParse(value).success);
-  if (odd !== undefined) return `not a label value: ${show(odd)}`;
+  if (odd !== undefined) return `invalid label value ${show(odd)}`;
   switch (operator) {
     case 'In':
     case 'NotIn':
-      return values.length > 0 ? undefined : `${operator} needs values`;
+      return values.length > 0 ? undefined : `${operator} requires at least one value`;
     case 'Exists':
     case 'DoesNotExist':
       return values.length === 0 ? undefined : `${operator} takes no values`;
@@ -95,7 +96,7 @@ function expressionFault(requirement: unknown): string | undefined {
     case 'Lt':
       return values.length === 1 && integer(String(values[0])) !== undefined
         ? undefined
-        : `${operator} needs exactly one whole number`;
+        : `${operator} requires exactly one whole number`;
     default:
       return undefined;
   }
@@ -128,6 +129,6 @@ export function tooManyArrivals({ nodes, workloads }: Snapshot, errors: ErrorLis
   const cells = demands.size * nodes.length;
   if (cells <= LIMITS.arrivals) return;
   errors.add(['workloads'], 'too-many', () => {
-    return `${demands.size} different demands on nodes × nodes are ${cells} cells; at most ${LIMITS.arrivals} are taken`;
+    return `${demands.size} distinct sets of node constraints × nodes make ${cells} combinations; the limit is ${LIMITS.arrivals}`;
   });
 }

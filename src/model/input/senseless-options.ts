@@ -21,20 +21,28 @@ export function contradictions(
     const isExcluded = excluded.has(name);
     if (!isExcluded && (included.has(name) || !known.has(name))) continue;
     const why = isExcluded ? 'excluded' : 'not included';
-    errors.add(['drain', 'nodes', i], 'contradiction', () => `${show(name)} is ${why}: nothing leaves it`);
+    errors.add(
+      ['drain', 'nodes', i],
+      'contradiction',
+      () => `${show(name)} is ${why}, so it cannot be drained`,
+    );
   }
   if (drain !== undefined && drain.nodes.length > 0 && minimumSaving !== undefined) {
-    errors.add(['minimumSaving'], 'contradiction', () => 'nodes are to be drained whatever it saves');
+    errors.add(
+      ['minimumSaving'],
+      'contradiction',
+      () => 'cannot be combined with "drain", which empties nodes regardless of cost',
+    );
   }
   if (repair && minimumSaving !== undefined) {
     errors.add(
       ['minimumSaving'],
       'contradiction',
-      () => 'what is broken is to be repaired whatever it costs',
+      () => 'cannot be combined with "repair", which fixes violations regardless of cost',
     );
   }
   if (maxDowntime > 0 && !allowRecreate) {
-    errors.add(['maxDowntime'], 'contradiction', () => 'no replica may be down without "allowRecreate"');
+    errors.add(['maxDowntime'], 'contradiction', () => 'a value above 0 requires "allowRecreate"');
   }
 }
 
@@ -59,7 +67,7 @@ export function unknownResources(
     errors.add(
       ['headroom', name],
       'unknown-resource',
-      () => `no node has any ${show(name)}, and nothing requests it`,
+      () => `unknown resource ${show(name)}: no node provides it and no workload requests it`,
     );
   }
 }
@@ -78,12 +86,12 @@ export function tooSmallPools(
     const most = nodes.filter(has).length + opened;
     if (most >= minimum) continue;
     if (most === 0)
-      errors.add(['pools', i, 'selector'], 'unknown-node', () => 'there is no node with these labels');
+      errors.add(['pools', i, 'selector'], 'unknown-node', () => 'no node matches these labels');
     else
       errors.add(
         ['pools', i, 'minimum'],
         'contradiction',
-        () => `${minimum}, but the pool has ${most} in all`,
+        () => `${minimum} exceeds the pool size of ${most}`,
       );
   }
 }

@@ -24,11 +24,7 @@ export function tooManyReplicas(snapshot: unknown, errors: ErrorList): void {
     }
   }
   if (total <= LIMITS.replicas) return;
-  errors.add(
-    ['workloads'],
-    'too-many',
-    () => `${total} replicas in all; at most ${LIMITS.replicas} are taken`,
-  );
+  errors.add(['workloads'], 'too-many', () => `${total} replicas in total; the limit is ${LIMITS.replicas}`);
 }
 
 /** The solvers keep one number per resource for each node and each workload. */
@@ -38,7 +34,7 @@ export function tooManyAmounts(snapshot: unknown, errors: ErrorList): void {
   for (const workload of workloads) for (const [resource] of requestsOf(workload)) requested.add(resource);
   if (requested.size > LIMITS.resources) {
     errors.add(['workloads'], 'too-many', () => {
-      return `${requested.size} resources are requested in all; at most ${LIMITS.resources} are taken`;
+      return `${requested.size} distinct resources are requested; the limit is ${LIMITS.resources}`;
     });
   }
   const ports = new Set(
@@ -52,7 +48,7 @@ export function tooManyAmounts(snapshot: unknown, errors: ErrorList): void {
   const amounts = (requested.size + peaked.size + ports.size) * (workloads.length + nodesOf(snapshot).length);
   if (amounts <= LIMITS.amounts) return;
   errors.add(['workloads'], 'too-many', () => {
-    return `${requested.size} requested resources, ${peaked.size} with observed peaks and ${ports.size} host ports × nodes and workloads are ${amounts} amounts; at most ${LIMITS.amounts} are taken`;
+    return `${requested.size} requested resources, ${peaked.size} with observed peaks and ${ports.size} host ports × nodes and workloads make ${amounts} values; the limit is ${LIMITS.amounts}`;
   });
 }
 
@@ -65,6 +61,6 @@ export function tooManyLocations(snapshot: unknown, errors: ErrorList): void {
   }
   if (named.size <= LIMITS.latencyLocations) return;
   errors.add(['latency', 'pairs'], 'too-many', () => {
-    return `${named.size} locations of nodes have latencies; at most ${LIMITS.latencyLocations} are taken`;
+    return `${named.size} node locations have latencies; the limit is ${LIMITS.latencyLocations}`;
   });
 }

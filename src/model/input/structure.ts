@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { counted } from '../values/counted.ts';
 import { type ErrorList, kindOf, show } from './error-list.ts';
 import type { Check } from './value.ts';
 import { type ValueRules, valueCheck } from './value.ts';
@@ -81,7 +82,11 @@ function objectCheck(shape: z.core.$ZodShape, rules: ValueRules): Check {
       const check = fields.get(key);
       path.push(key);
       if (check === undefined) {
-        errors.add(path, 'unknown-field', () => `no such field; there are ${[...fields.keys()].join(', ')}`);
+        errors.add(
+          path,
+          'unknown-field',
+          () => `unknown field; valid fields are ${[...fields.keys()].join(', ')}`,
+        );
       } else if (value[key] !== undefined) check(value[key], path, errors);
       path.pop();
     }
@@ -92,10 +97,14 @@ function arrayCheck(element: Check, { least, most }: { least: number; most: numb
   return (value, path, errors) => {
     if (!Array.isArray(value)) return addType(path, errors, 'an array', value);
     if (value.length > most) {
-      return errors.add(path, 'too-many', () => `${value.length} elements; at most ${most} are taken`);
+      return errors.add(path, 'too-many', () => `${counted(value.length, 'elements')}; the limit is ${most}`);
     }
     if (value.length < least) {
-      return errors.add(path, 'required', () => `${value.length} elements; at least ${least} must be there`);
+      return errors.add(
+        path,
+        'required',
+        () => `${counted(value.length, 'elements')}; the minimum is ${least}`,
+      );
     }
     for (let i = 0; i < value.length; i++) {
       path.push(i);
@@ -109,7 +118,11 @@ function tupleCheck(elements: readonly Check[]): Check {
   return (value, path, errors) => {
     if (!Array.isArray(value)) return addType(path, errors, 'an array', value);
     if (value.length !== elements.length) {
-      return errors.add(path, 'format', () => `${value.length} elements; ${elements.length} are needed`);
+      return errors.add(
+        path,
+        'format',
+        () => `${counted(value.length, 'elements')}; expected exactly ${elements.length}`,
+      );
     }
     for (let i = 0; i < elements.length; i++) {
       path.push(i);
@@ -124,7 +137,7 @@ function recordCheck(name: Check, element: Check, maxProperties: number): Check 
     if (!isObject(value)) return addType(path, errors, 'an object', value);
     const keys = Object.keys(value);
     if (keys.length > maxProperties) {
-      return errors.add(path, 'too-many', () => `${keys.length} fields; at most ${maxProperties} are taken`);
+      return errors.add(path, 'too-many', () => `${keys.length} fields; the limit is ${maxProperties}`);
     }
     for (const key of keys) {
       path.push(key);
@@ -148,7 +161,7 @@ function variantCheck(discriminator: string, options: readonly z.core.$ZodType[]
     if (variant) return variant(value, path, errors);
     const names = [...variants.keys()].map(show).join(', ');
     if (value[discriminator] === undefined) {
-      return errors.add(path, 'required', () => `"${discriminator}" is missing: one of ${names}`);
+      return errors.add(path, 'required', () => `"${discriminator}" is missing; expected one of ${names}`);
     }
     errors.add(
       [...path, discriminator],

@@ -18,9 +18,9 @@ import {
 /** The strategy `target` needs a placement, and no other strategy takes one. */
 export function targetWithStrategy({ strategy, target }: Options, errors: ErrorList): void {
   if (strategy === 'target' && target === undefined)
-    errors.add([], 'required', () => '"target" is missing: where the strategy "target" is to go');
+    errors.add([], 'required', () => '"target" is missing; the strategy "target" requires a placement');
   if (strategy !== 'target' && target !== undefined)
-    errors.add(['target'], 'contradiction', () => 'only the strategy "target" goes to a given placement');
+    errors.add(['target'], 'contradiction', () => 'only the strategy "target" accepts a target placement');
 }
 
 /** A target names nodes and workloads that exist, each workload once and with as many replicas as it has. */
@@ -37,7 +37,7 @@ export function impossibleTarget(
       errors.add(
         ['target', i, 'workload'],
         'duplicate-name',
-        () => `target[${first()}] places ${show(key)} too`,
+        () => `duplicate workload ${show(key)}; first defined at target[${first()}]`,
       );
     },
   );
@@ -48,7 +48,7 @@ export function impossibleTarget(
     for (const [i, placed] of target.entries())
       for (const name of Object.keys(placed.nodes))
         if (!known.has(name) && !poolOf(name))
-          errors.add(['target', i, 'nodes', name], 'unknown-node', () => `there is no node ${show(name)}`);
+          errors.add(['target', i, 'nodes', name], 'unknown-node', () => `unknown node ${show(name)}`);
   }
   if (isWhole(snapshot, 'workloads', workloads)) {
     const known = new Map(workloads.map((workload) => [keyOf(workload), workload]));
@@ -64,7 +64,7 @@ function countErrors(
 ): void {
   const key = refKey(workload);
   if (!known.has(key)) {
-    errors.add(['target', i, 'workload'], 'unknown-workload', () => `there is no workload ${show(key)}`);
+    errors.add(['target', i, 'workload'], 'unknown-workload', () => `unknown workload ${show(key)}`);
     return;
   }
   const running = replicasIn(known.get(key));
@@ -73,7 +73,7 @@ function countErrors(
   errors.add(
     ['target', i, 'nodes'],
     'contradiction',
-    () => `${counted(placed, 'replicas')}, but ${show(key)} has ${running}`,
+    () => `places ${counted(placed, 'replicas')}, but ${show(key)} has ${running}`,
   );
 }
 

@@ -30,7 +30,7 @@ export function valueCheck(schema: z.core.$ZodType, rule?: ValueRule): Check {
     if (issue === undefined) return;
     errors.add(path, codeOf(issue), () => {
       const better = String(value).length > MAX_HINTED ? undefined : rule?.hint(value as string | number);
-      return issueWords(issue, value) + (better === undefined ? '' : `; write ${better}`);
+      return issueWords(issue, value) + (better === undefined ? '' : `; use ${better}`);
     });
   };
 }

@@ -21,8 +21,8 @@ export function volumeRules(snapshot: unknown, errors: ErrorList): void {
     claims.set(key, before);
     if (shared !== before)
       errors.add(path, 'contradiction', () => {
-        const [here, there] = shared ? ['several nodes', 'only one'] : ['only one node', 'several'];
-        return `here ${here} can have the claim ${show(claim)} at a time, and before ${there} could`;
+        const [here, there] = shared ? ['multi-node', 'single-node'] : ['single-node', 'multi-node'];
+        return `conflicting access modes: the claim ${show(claim)} is ${here} here, but ${there} in an earlier volume`;
       });
   }
 }

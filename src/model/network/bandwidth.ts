@@ -34,7 +34,7 @@ export const BandwidthHeadroom = z
   .int()
   .min(0)
   .max(100)
-  .describe('Percent of every bandwidth that traffic of replicas must leave free. Default 0.');
+  .describe('Percentage of each bandwidth limit that replica traffic must leave free. Default 0.');
 
 /** Rules bandwidth and uplink-bandwidth count thousandths of a bit per second, in whole numbers. */
 export const BIT_DECIMALS = 3;

@@ -9,9 +9,11 @@ export const LatencyPath = z
     workloads: z
       .array(WorkloadRef)
       .meta({ minItems: 2, maxItems: LIMITS.pathWorkloads })
-      .describe('From the first caller to the last callee. They need not be in `calls`.'),
+      .describe(
+        'The workloads in order, from the first caller to the last callee. They need not be in `calls`.',
+      ),
     maxLatencyMicroseconds: Microseconds.describe(
-      'Limit on the summed latency along the path through any replicas, in the measure of `latency`.',
+      'Limit on the total latency along the path through any replicas, measured as in `latency`.',
     ),
   })
   .meta({ id: 'LatencyPath' });

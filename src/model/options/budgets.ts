@@ -27,9 +27,9 @@ export const ResolvedBudgets = z
   .strictObject({
     nodesPerSlot: z.int().optional(),
     replicasPerSlot: z.int().optional(),
-    workloadPerSlot: Share.optional().describe('As given: it differs by workload.'),
+    workloadPerSlot: Share.optional().describe('Echoed unresolved, because the number differs by workload.'),
   })
-  .meta({ id: 'ResolvedBudgets', description: 'The budgets in force, as numbers.' });
+  .meta({ id: 'ResolvedBudgets', description: 'The effective budgets, as numbers.' });
 export type ResolvedBudgets = z.infer<typeof ResolvedBudgets>;
 
 /**

@@ -10,12 +10,11 @@ const Room = z
   .union([z.string(), z.number()])
   .refine(
     (value) => percentOf(value) !== undefined || (parseQuantity(value) ?? -1n) >= 0n,
-    'not a Kubernetes quantity of zero or more, or a percentage such as "10%"',
+    'not a non-negative Kubernetes quantity or a percentage such as "10%"',
   )
   .meta({
     id: 'Room',
-    description:
-      'A Kubernetes quantity, or a percentage from "0%" to "100%" of what is allocatable, rounded up.',
+    description: 'A Kubernetes quantity, or a percentage of allocatable from "0%" to "100%", rounded up.',
     type: ['string', 'number'],
     examples: ['10%', '500m', '2Gi'],
   });
@@ -25,7 +24,7 @@ export const Headroom = z.record(ResourceName, Room).meta({
   id: 'Headroom',
   maxProperties: LIMITS.resources,
   description:
-    'Capacity that must stay free on a node whenever a replica that requests the resource arrives there.',
+    'Capacity that must stay free on a node when a replica that requests the resource moves to it.',
 });
 export type Headroom = z.infer<typeof Headroom>;
 

@@ -12,11 +12,11 @@ export const MinimumSaving = z
       .union([z.string(), z.number()])
       .refine(
         (value) => percentOf(value) !== undefined || (parseMoney(value) ?? -1n) >= 0n,
-        'not an amount of money of zero or more, or a percentage such as "5%"',
+        'not a non-negative amount of money or a percentage such as "5%"',
       )
       .meta({
         id: 'LeastSaving',
-        description: 'Money per hour, or a percentage of what is paid now.',
+        description: 'An hourly amount, or a percentage of the current cost.',
         type: ['string', 'number'],
         examples: ['0.5', '5%'],
       })

@@ -16,12 +16,12 @@ export const Keep = z.strictObject({ nodes }).meta({
 export const Drain = z.strictObject({ nodes }).meta({
   id: 'Drain',
   description:
-    'Nodes to empty regardless of cost, such as for maintenance. Nothing arrives on them. Nodes that cannot be emptied are listed in `unmet`.',
+    'Nodes to empty regardless of cost, such as for maintenance. No replica moves to them. Nodes that cannot be emptied are listed in `unmet`.',
 });
 
 export const ResolvedNodes = z
   .strictObject({ nodes: z.array(z.string()).meta({ maxItems: LIMITS.nodes }) })
-  .meta({ id: 'ResolvedNodes', description: 'Sorted by name, each once.' });
+  .meta({ id: 'ResolvedNodes', description: 'Sorted by name, without duplicates.' });
 export type ResolvedNodes = z.infer<typeof ResolvedNodes>;
 
 /**

@@ -11,21 +11,23 @@ import { LocationName, PlainName, ResourceName } from '../values/names.ts';
 
 export const OpenablePool = z
   .strictObject({
-    name: PlainName.max(240).describe('The new nodes are called `<name>-new-1`, `<name>-new-2`, …'),
-    count: z.int().min(1).max(LIMITS.nodes).describe('How many nodes may be opened.'),
+    name: PlainName.max(240).describe('New nodes are named `<name>-new-1`, `<name>-new-2`, …'),
+    count: z.int().min(1).max(LIMITS.nodes).describe('Maximum number of nodes to add.'),
     pricePerHour: Money,
     allocatable: z
       .record(ResourceName, Quantity)
       .meta({ maxProperties: LIMITS.resources })
       .describe('Allocatable resources of each node, less DaemonSet requests.'),
-    location: LocationName.optional().describe('Of all of them. Each by itself when absent.'),
+    location: LocationName.optional().describe(
+      'Location of all nodes in the pool. Default: each node is its own location.',
+    ),
     capacityType: z.enum(CAPACITY_TYPES).optional(),
     labels: Labels.optional(),
     taints: z.array(Taint).meta({ maxItems: LIMITS.selectorTerms }).optional(),
   })
   .meta({
     id: 'OpenablePool',
-    description: 'A pool of new nodes that a plan may open.',
+    description: 'A pool of new nodes that a plan may add.',
   });
 export type OpenablePool = z.infer<typeof OpenablePool>;
 

@@ -10,7 +10,7 @@ export const IgnorePriorityBelow = z
   .min(-2_147_483_648)
   .max(2_147_483_647)
   .describe(
-    'Workloads of lower priority are placeholders: their replicas use nothing, keep no node in use, and do not move. Default: none are.',
+    'Workloads with a lower priority are placeholders: their replicas use no capacity, do not block node removal and do not move. Default: no placeholders.',
   );
 
 export function isPlaceholder({ priority = 0 }: Workload, ignorePriorityBelow: number | undefined): boolean {

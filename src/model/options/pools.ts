@@ -9,7 +9,7 @@ import { PlainName } from '../values/names.ts';
 export const Pool = z
   .strictObject({
     name: PlainName,
-    selector: Labels.describe('The nodes of the pool are those with all of these labels.'),
+    selector: Labels.describe('Selects the nodes that have all of these labels.'),
     minimum: z
       .int()
       .min(0)

@@ -56,4 +56,4 @@ export const ResolvedOptionsEcho = z
     bandwidthHeadroom: z.int().optional(),
     target: Target.optional(),
   })
-  .meta({ id: 'ResolvedOptions', description: 'The options in force, with defaults filled in.' });
+  .meta({ id: 'ResolvedOptions', description: 'The effective options, including defaults.' });

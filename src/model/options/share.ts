@@ -7,7 +7,7 @@ const MOST = 1_000_000;
 /** A whole number, or "20%". */
 export const Share = z
   .union([z.string(), z.number()])
-  .refine((value) => isShare(value), 'not a whole number of zero or more, or a percentage such as "20%"')
+  .refine((value) => isShare(value), 'not a non-negative whole number or a percentage such as "20%"')
   .meta({
     id: 'Share',
     description: 'A whole number, or a percentage from "0%" to "100%", rounded up.',

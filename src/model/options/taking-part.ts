@@ -11,8 +11,8 @@ const workloads = z.array(WorkloadRef).meta({ maxItems: LIMITS.workloads }).opti
 
 export const Exclusion = z
   .strictObject({
-    nodes: nodes.describe('Nodes that nothing leaves and nothing arrives on.'),
-    workloads: workloads.describe('Workloads of which no replica moves.'),
+    nodes: nodes.describe('Nodes that no replica moves to or from.'),
+    workloads: workloads.describe('Workloads whose replicas do not move.'),
   })
   .meta({
     id: 'Exclusion',
@@ -22,10 +22,8 @@ export const Exclusion = z
 
 export const Inclusion = z
   .strictObject({
-    nodes: nodes.describe(
-      'Nothing leaves, or arrives on, any other node of the snapshot. Default: all nodes.',
-    ),
-    workloads: workloads.describe('No replica of any other workload moves. Default: all workloads.'),
+    nodes: nodes.describe('Replicas move only to and from these nodes of the snapshot. Default: all nodes.'),
+    workloads: workloads.describe('Only replicas of these workloads move. Default: all workloads.'),
   })
   .meta({
     id: 'Inclusion',

@@ -10,7 +10,7 @@ const WorkloadTarget = z
     nodes: z
       .record(NodeName, z.int().min(0).max(LIMITS.replicas))
       .meta({ maxProperties: LIMITS.nodes })
-      .describe('Replicas on each node: together as many as the workload has.'),
+      .describe('Replica count per node. The counts must add up to the replicas of the workload.'),
   })
   .meta({ id: 'WorkloadTarget' });
 

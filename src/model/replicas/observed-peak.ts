@@ -8,6 +8,6 @@ export const ObservedPeak = z.record(ResourceName, Quantity).meta({
   id: 'ObservedPeak',
   maxProperties: LIMITS.resources,
   description:
-    'Observed peak usage of one replica. Where a replica arrives, the sum of max(request, peak) over all copies must fit the node.',
+    'Observed peak usage of one replica. On a destination node, the sum of max(request, peak) over all old and replacement replicas must fit.',
 });
 export type ObservedPeak = z.infer<typeof ObservedPeak>;

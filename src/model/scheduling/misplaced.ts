@@ -3,10 +3,10 @@ import type { Violation } from '../violation.ts';
 
 /** What replicas that run where they could not arrive are called: by the first of these rules that is in the way. */
 const WHY = {
-  'node-affinity': 'which its node selector or affinity does not match',
-  'taint-toleration': 'without tolerating its taints',
-  'spot-allowed': 'which may be reclaimed, and it does not allow spot nodes',
-  'volume-node-affinity': "from where one of its volumes can't be reached",
+  'node-affinity': 'which does not match its node selector or affinity',
+  'taint-toleration': 'whose taints it does not tolerate',
+  'spot-allowed': 'which is a spot node that the workload does not allow',
+  'volume-node-affinity': 'which does not match the node affinity of one of its volumes',
 } as const;
 export type Misplacing = keyof typeof WHY;
 

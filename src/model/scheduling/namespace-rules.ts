@@ -32,7 +32,10 @@ export const Quota = z
       'Current usage. Default: the sum over the replicas of the namespace.',
     ),
   })
-  .meta({ id: 'Quota', description: 'A ResourceQuota: while old and new copies coexist, both count.' });
+  .meta({
+    id: 'Quota',
+    description: 'A ResourceQuota. During a surge move, both the old replica and its replacement count.',
+  });
 export type Quota = z.infer<typeof Quota>;
 
 export const HealthyShare = z

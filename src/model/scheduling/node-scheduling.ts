@@ -22,11 +22,11 @@ export type Taint = z.infer<typeof Taint>;
 
 export const Toleration = z
   .strictObject({
-    key: LabelKey.optional().describe('Absent, with operator `Exists`: every taint.'),
+    key: LabelKey.optional().describe('If omitted with operator `Exists`, matches all taints.'),
     operator: z.enum(['Equal', 'Exists']).optional().describe('Default `Equal`.'),
     value: LabelValue.optional(),
-    effect: z.enum(TAINT_EFFECTS).optional().describe('Absent: every effect.'),
-    tolerationSeconds: z.int().optional().describe('Says nothing about where a replica may go.'),
+    effect: z.enum(TAINT_EFFECTS).optional().describe('If omitted, matches all effects.'),
+    tolerationSeconds: z.int().optional().describe('Accepted, but does not affect placement.'),
   })
   .meta({ id: 'Toleration' });
 export type Toleration = z.infer<typeof Toleration>;
@@ -43,11 +43,11 @@ export const HostPort = z
         'not an IP address',
       )
       .optional()
-      .describe('Absent, empty or 0.0.0.0: every address of the node.'),
+      .describe('If omitted, empty or 0.0.0.0: all addresses of the node.'),
   })
   .meta({
     id: 'HostPort',
-    description: 'A host port. Two copies with the same port cannot share a node.',
+    description: 'A host port. Two replicas with the same port cannot share a node.',
   });
 export type HostPort = z.infer<typeof HostPort>;
 
@@ -66,10 +66,15 @@ const Requirements = z.array(NodeSelectorRequirement).meta({ maxItems: LIMITS.se
 
 export const NodeSelectorTerm = z
   .strictObject({
-    matchExpressions: Requirements.optional().describe('About labels.'),
-    matchFields: Requirements.optional().describe('About `metadata.name` alone: `In` or `NotIn` one name.'),
+    matchExpressions: Requirements.optional().describe('Requirements on node labels.'),
+    matchFields: Requirements.optional().describe(
+      'Requirements on `metadata.name` only: `In` or `NotIn` with one name.',
+    ),
   })
-  .meta({ id: 'NodeSelectorTerm', description: 'All requirements hold. One without any matches no node.' });
+  .meta({
+    id: 'NodeSelectorTerm',
+    description: 'All requirements must hold. An empty term matches no node.',
+  });
 export type NodeSelectorTerm = z.infer<typeof NodeSelectorTerm>;
 
 const PreferredSchedulingTerm = z
@@ -83,7 +88,7 @@ export const NodeAffinity = z
       .strictObject({
         nodeSelectorTerms: z.array(NodeSelectorTerm).meta({ minItems: 1, maxItems: LIMITS.selectorTerms }),
       })
-      .meta({ id: 'NodeSelector', description: 'At least one of the terms matches.' })
+      .meta({ id: 'NodeSelector', description: 'At least one term must match.' })
       .optional(),
     preferredDuringSchedulingIgnoredDuringExecution: z
       .array(PreferredSchedulingTerm)
@@ -97,10 +102,10 @@ export const Affinity = z
   .strictObject({
     nodeAffinity: NodeAffinity.optional(),
     podAffinity: PodAffinity.optional().describe(
-      'Where a replica arrives there must be a replica, in the domain of each term, that matches all terms.',
+      'A replica can move to a node only if the topology domain of each term has a replica that matches all terms.',
     ),
     podAntiAffinity: PodAffinity.optional().describe(
-      'Where a replica arrives there must be none that a term matches, and none with a term that matches it.',
+      'A replica cannot move to a topology domain with a replica that one of its terms matches, or whose own terms match it.',
     ),
   })
   .meta({ id: 'Affinity' });

@@ -30,28 +30,31 @@ export const LabelSelector = z
 export type LabelSelector = z.infer<typeof LabelSelector>;
 
 const TopologyKey = LabelKey.describe(
-  'Label of nodes: those with the same value are one domain. A node without `kubernetes.io/hostname` is taken to have its name there.',
+  'A node label. Nodes with the same value form one topology domain. `kubernetes.io/hostname` defaults to the node name.',
 );
 
 export const PodAffinityTerm = z
   .strictObject({
-    labelSelector: LabelSelector.optional().describe('Absent: no workload.'),
+    labelSelector: LabelSelector.optional().describe('If omitted, matches no workload.'),
     namespaces: z
       .array(z.string().min(1).max(253))
       .meta({ maxItems: LIMITS.selectorTerms })
       .optional()
-      .describe('Absent or empty: the namespace of the workload itself.'),
+      .describe("If omitted or empty: the workload's own namespace."),
     namespaceSelector: z
       .strictObject({})
       .meta({
         id: 'EveryNamespace',
         description:
-          '`{}`: every namespace. Any other selector must be written as the `namespaces` it selects.',
+          '`{}` selects all namespaces. For any other selector, list the matching namespaces in `namespaces`.',
       })
       .optional(),
     topologyKey: TopologyKey,
   })
-  .meta({ id: 'PodAffinityTerm', description: 'Which workloads, and what counts as near.' });
+  .meta({
+    id: 'PodAffinityTerm',
+    description: 'Selects workloads and the topology domain to share or avoid.',
+  });
 export type PodAffinityTerm = z.infer<typeof PodAffinityTerm>;
 
 const WeightedPodAffinityTerm = z
@@ -84,14 +87,14 @@ export const TopologySpreadConstraint = z
       .enum(UNSATISFIABLE)
       .describe('`ScheduleAnyway` is a soft constraint, priced by `preferencePrice`.'),
     labelSelector: LabelSelector.optional().describe(
-      'Workloads of the same namespace whose replicas are counted. Absent or empty: none, as in kube-scheduler.',
+      'Selects the workloads in the same namespace whose replicas are counted. If omitted or empty, none are, as in kube-scheduler.',
     ),
     minDomains: z
       .int()
       .min(1)
       .max(1_000_000)
       .optional()
-      .describe('With fewer domains than this, the least is taken to be 0. Default 1.'),
+      .describe('With fewer domains than this, the global minimum is treated as 0. Default 1.'),
     nodeAffinityPolicy: z
       .enum(INCLUSION_POLICIES)
       .optional()

@@ -19,7 +19,7 @@ export const VolumeNodeAffinity = z
 export const Volume = z
   .strictObject({
     claim: PlainName.optional().describe(
-      'Its PersistentVolumeClaim, in the namespace of the workload: replicas that name the same one share it. Absent: each replica has its own.',
+      "Name of the PersistentVolumeClaim in the workload's namespace. Replicas that name the same claim share it. If omitted, each replica has its own.",
     ),
     accessModes: z
       .array(z.enum(ACCESS_MODES))
@@ -27,7 +27,7 @@ export const Volume = z
       .optional()
       .describe('Default `ReadWriteOnce`.'),
     nodeAffinity: VolumeNodeAffinity.optional().describe(
-      'From which nodes it can be reached, as in a PersistentVolume. Absent: from all.',
+      'The nodes that can access the volume, as in a PersistentVolume. Default: all nodes.',
     ),
   })
   .meta({ id: 'Volume', description: 'A volume that a replica keeps when it moves.' });

@@ -9,11 +9,11 @@ export const Microseconds = z.int().min(0).max(3_600_000_000);
 
 export const Quantity = z
   .union([z.string(), z.number()])
-  .refine((value) => (parseQuantity(value) ?? -1n) >= 0n, 'not a Kubernetes quantity of zero or more')
+  .refine((value) => (parseQuantity(value) ?? -1n) >= 0n, 'not a non-negative Kubernetes quantity')
   .meta({
     id: 'Quantity',
     description:
-      'A Kubernetes quantity of zero or more: "500m", "16Gi", "1.5", 2. cpu counts in milli-cores, everything else in whole units, rounded up. Numbers of more than 15 digits must be strings.',
+      'A non-negative Kubernetes quantity: "500m", "16Gi", "1.5", 2. cpu is rounded up to millicores, other resources to whole units. Numbers of more than 15 digits must be strings.',
     type: ['string', 'number'],
     maxLength: 64,
     pattern: '^\\+?([0-9]+(\\.[0-9]*)?|\\.[0-9]+)([KMGTPE]i|[numkMGTPE]|[eE][+-]?[0-9]+)?$',
@@ -25,7 +25,7 @@ export const Money = z
   .union([z.string(), z.number()])
   .refine(
     (value) => (parseMoney(value) ?? -1n) >= 0n,
-    'not a plain decimal of zero or more, of at most 12 digits before and after the point',
+    'not a non-negative plain decimal with at most 12 digits before and after the point',
   )
   .meta({
     id: 'Money',

@@ -24,7 +24,7 @@ export const Assumptions = z
     estimatedPrices: z
       .boolean()
       .optional()
-      .describe('All prices are estimates from node sizes, so all amounts of money are too.'),
+      .describe('Whether all prices, and therefore all costs and savings, are estimated from node sizes.'),
     unpin: Unpin.optional().describe('Pin reasons that were overridden.'),
   })
   .meta({

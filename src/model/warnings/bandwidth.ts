@@ -23,11 +23,11 @@ export function bandwidthWarnings({ nodes, bandwidth, calls = [], workloads }: S
   const names = nodes.map(({ name }) => name).sort(byName);
   const warnings: Warning[] = [];
   if (silent.length > 0) {
-    const message = `The stress of these calls is unknown, so no bandwidth counts their traffic: ${listed(silent.sort(byName), silent.length)}.`;
+    const message = `The stress of these calls is unknown, so their traffic does not count against bandwidth limits: ${listed(silent.sort(byName), silent.length)}.`;
     warnings.push({ code: 'no-stress', subject: silent[0], message });
   }
   if (!hasTraffic) {
-    const message = 'Bandwidths are given, but no call is known to have traffic: they ask nothing.';
+    const message = 'The bandwidth limits have no effect, because no call has known traffic.';
     return [...warnings, { code: 'unused-bandwidth', subject: 'bandwidth', message }];
   }
   const open = [...openPairs(names, bandwidth.pairs ?? []), ...openUplinks(names, bandwidth.uplinks ?? [])];

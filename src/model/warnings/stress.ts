@@ -38,7 +38,7 @@ export function stressWarnings(
   return [
     ...(communicationPrice === undefined
       ? []
-      : [{ subject: 'communicationPrice', message: `${why} communicationPrice weighs nothing.` }]),
+      : [{ subject: 'communicationPrice', message: `${why} communicationPrice has no effect.` }]),
     ...(isIdle ? [{ subject: 'strategy', message: `${why} the strategy ${strategy} moves nothing.` }] : []),
   ].map((warning) => ({ code: 'no-stress', ...warning }));
 }

@@ -48,7 +48,7 @@ function unknownPrices(snapshot: Snapshot): Warning[] {
     .map(({ name }) => ({
       code: 'no-price',
       subject: name,
-      message: `The price of node ${name} is unknown: emptying it saves nothing, and it is not opened when it is empty.`,
+      message: `The price of node ${name} is unknown: emptying it saves nothing, and no replica moves to it while it is empty.`,
     }));
 }
 
@@ -58,7 +58,7 @@ function placeholders({ workloads }: Snapshot, ignorePriorityBelow?: number): Wa
     .map((workload) => ({
       code: 'placeholder',
       subject: workloadKey(workload),
-      message: `${workloadKey(workload)} has priority ${workload.priority ?? 0}, less than ${ignorePriorityBelow}: its replicas count for nothing and may lose their node.`,
+      message: `${workloadKey(workload)} has priority ${workload.priority ?? 0}, below ${ignorePriorityBelow}: its replicas are ignored, and their nodes may be removed.`,
     }));
 }
 
@@ -72,7 +72,7 @@ function bestEffort(snapshot: Snapshot): Warning[] {
     .map((workload) => ({
       code: 'best-effort',
       subject: workloadKey(workload),
-      message: `${workloadKey(workload)} requests nothing: any number of its replicas fits on a node, but for a limit of pods.`,
+      message: `${workloadKey(workload)} has no resource requests: only the pod limit restricts how many of its replicas fit on a node.`,
     }));
 }
 
@@ -90,7 +90,7 @@ function allPinned(snapshot: Snapshot): Warning[] {
     {
       code: 'all-pinned',
       subject: node,
-      message: `Every node in use hosts a replica that may not move (${pins.get(node)} on ${node}), so none can be emptied and nothing saved. What comes and goes with a node, such as a DaemonSet, belongs off its allocatable instead.`,
+      message: `Every node in use hosts a pinned replica (${pins.get(node)} on ${node}), so no node can be emptied and nothing is saved. Subtract per-node pods, such as those of a DaemonSet, from allocatable instead of listing them as workloads.`,
     },
   ];
 }
@@ -131,7 +131,7 @@ function unusedLocations(snapshot: Snapshot): Warning[] {
     {
       code: 'unused-latency',
       subject: names[0],
-      message: `Latency is given for locations where no node is: ${names.slice(0, NAMED).join(', ')}${rest}.`,
+      message: `Latencies are listed for locations that have no nodes: ${names.slice(0, NAMED).join(', ')}${rest}.`,
     },
   ];
 }
@@ -143,7 +143,7 @@ function unusedPaths(snapshot: Snapshot): Warning[] {
   return canonicalPaths(snapshot).flatMap((path) => {
     const idle = path.workloads.find((key) => !running.has(key));
     if (idle === undefined) return [];
-    const message = `The latency limit of ${pathName(path)} asks nothing, as ${idle} has no replicas.`;
+    const message = `The latency limit of ${pathName(path)} has no effect, because ${idle} has no replicas.`;
     return [{ code: 'unused-path' as const, subject: pathName(path), message }];
   });
 }
@@ -156,7 +156,7 @@ function unusedResources(snapshot: Snapshot): Warning[] {
     .map(([name]) => ({
       code: 'unused-resource' as const,
       subject: name,
-      message: `${name} is said not to be transient, but no replica requests any of it.`,
+      message: `${name} is marked as not transient, but no replica requests it.`,
     }));
 }
 
@@ -168,7 +168,7 @@ function assumedLatencies(snapshot: Snapshot): Warning[] {
   const pairs = first.join(', ') + (total > first.length ? ` and ${total - first.length} more` : '');
   const made =
     longestRoundTrip(snapshot) > 0
-      ? 'so traffic counts them as the longest that is known'
+      ? 'so the communication cost uses the longest known latency for them'
       : 'as are all others, so communication has no cost';
   return [
     {
@@ -200,7 +200,7 @@ function unknownLatencies(snapshot: Snapshot): Warning[] {
   return Array.from(subjects, (subject) => ({
     code: 'no-latency',
     subject,
-    message: `${subject} has a latency limit, but these latencies are unknown and nothing moves into them: ${pairs}.`,
+    message: `${subject} has a latency limit, but these latencies are unknown, so no move may depend on them: ${pairs}.`,
   }));
 }
 

@@ -9,7 +9,7 @@ import { Scheduler } from './scheduler.ts';
  */
 export const recreate = baseline(
   'recreate',
-  'Baseline RC of the paper: every replica is deleted, then kube-scheduler places it anew. May break rules.',
+  'Baseline RC of the paper: deletes every replica and lets kube-scheduler reschedule it. May violate rules.',
   'recreate',
   recreateSchedule,
 );

@@ -10,7 +10,7 @@ import { Scheduler } from './scheduler.ts';
  */
 export const rollingUpdate = baseline(
   'rolling-update',
-  'Baseline RU of the paper: the replicas of the most expensive location are rolled over by kube-scheduler. May break rules.',
+  'Baseline RU of the paper: a rolling update of the replicas in the most expensive location, placed by kube-scheduler. May violate rules.',
   undefined,
   rollingUpdateSchedule,
 );

@@ -44,7 +44,7 @@ export async function attempt(
 
   const proven = provenValue(model, result);
   const knownValue = start ? model.constant + model.unit * objectiveOf(mip, start) : Number.POSITIVE_INFINITY;
-  const fault = faultOf(result) ?? (proven > knownValue ? 'a bound above a known solution' : undefined);
+  const fault = faultOf(result) ?? (proven > knownValue ? 'the bound exceeds a known solution' : undefined);
   const work = workOf(mip, result);
   if (fault !== undefined) {
     return {
@@ -71,7 +71,7 @@ export function unlessTooLarge(build: () => Model): Model | null {
 }
 
 function faultOf({ status, message }: MipResult): string | undefined {
-  if (status === 'infeasible') return 'a program called infeasible that has a solution';
+  if (status === 'infeasible') return 'the program was reported infeasible, but has a solution';
   if (status === 'failed' || status === 'too-large') return message ?? status;
   return undefined;
 }

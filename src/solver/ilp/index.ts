@@ -14,7 +14,7 @@ import { bestOf, decodeState, encodeState, initialState, type State } from './st
 export const ilp: Strategy = {
   name: 'ilp',
   summary:
-    "The paper's integer program on HiGHS: the best plan of any number of slots, with a proof, or bounds when work runs out.",
+    "The paper's integer program, solved by HiGHS. Returns a proved optimal plan over any number of slots, or bounds if the work limit is reached.",
   start: (problem) => encodeState(initialState(problem)),
   step,
 };

@@ -20,7 +20,7 @@ import { initialState, type State } from './state.ts';
 export const pipeline: Strategy = {
   name: 'auto',
   summary:
-    'The default: chooses the nodes by a small integer program, packs into them by local search, then proves what it can.',
+    'The default: selects nodes with a small integer program, packs them by local search, then tries to prove optimality.',
   pausesAnywhere: true,
   start: (problem) => encode({ state: initialState(problem), paid: 0, done: false } satisfies Checkpoint),
   step,

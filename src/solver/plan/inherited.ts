@@ -78,7 +78,7 @@ function late(problem: Problem): Violation[] {
     if (excess === Number.POSITIVE_INFINITY) {
       return [breach(subject, 'unknown', `the latency of ${subject} is unknown`)];
     }
-    return [breach(subject, String(excess), `${subject} takes ${excess} µs longer than allowed`)];
+    return [breach(subject, String(excess), `${subject} exceeds its latency limit by ${excess} µs`)];
   });
 }
 
@@ -96,7 +96,7 @@ function latePaths(problem: Problem): Violation[] {
         excess: isUnknown ? 'unknown' : String(excess),
         message: isUnknown
           ? `the latency along ${subject} is unknown`
-          : `${subject} takes ${excess} µs longer than allowed from end to end`,
+          : `${subject} exceeds its end-to-end latency limit by ${excess} µs`,
       },
     ];
   });
@@ -111,10 +111,12 @@ function overloaded(problem: Problem): Violation[] {
     if (over <= 0) return [];
     const isUplink = to < 0;
     const subject = isUplink ? nodeNames[from] : `${nodeNames[from]} -> ${nodeNames[to]}`;
-    const name = isUplink ? `the uplink of ${subject}` : `the network ${subject}`;
+    const name = isUplink ? `the uplink of ${subject}` : `the link ${subject}`;
     const excess = formatDecimal(BigInt(over), BIT_DECIMALS);
     const rule = isUplink ? 'uplink-bandwidth' : 'bandwidth';
-    return [{ rule, slot: 0, subject, excess, message: `${name} carries ${excess} bit/s more than it may` }];
+    return [
+      { rule, slot: 0, subject, excess, message: `${name} exceeds its bandwidth limit by ${excess} bit/s` },
+    ];
   });
 }
 

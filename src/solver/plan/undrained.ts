@@ -12,7 +12,7 @@ export function undrained(problem: Problem, schedule: Schedule, slots: number): 
   return nodeNames.flatMap((subject, n): Violation[] => {
     const left = progress.hosted[n];
     if (!drained[n] || left === 0) return [];
-    const message = `${subject} is to be drained, and still hosts ${counted(left, 'replicas')} in the end`;
+    const message = `${subject} is not fully drained: it still hosts ${counted(left, 'replicas')} after the plan`;
     return [{ rule: 'drain', slot: slots, subject, excess: String(left), message }];
   });
 }

@@ -10,7 +10,7 @@ import { sweep } from './sweep.ts';
 export const bandwidthAware: Policy = {
   name: 'bandwidth-aware',
   summary:
-    'Policy 3 of iDynamics: brings workloads with much traffic between them onto the same nodes, or onto nodes with much bandwidth between them. May cost more money.',
+    'Policy 3 of iDynamics: places workloads that exchange heavy traffic on the same nodes, or on nodes with high bandwidth between them. May increase cost.',
   on: (problem) => {
     const links = new Links(problem, neighboursOf(problem), transferTimesOf(problem));
     const workloads = hottestFirst(problem);

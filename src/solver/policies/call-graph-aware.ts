@@ -7,7 +7,7 @@ import { sweep } from './sweep.ts';
 export const callGraphAware: Policy = {
   name: 'call-graph-aware',
   summary:
-    'Policy 1 of iDynamics: brings workloads with much traffic between them onto the same nodes. May cost more money.',
+    'Policy 1 of iDynamics: places workloads that exchange heavy traffic on the same nodes. May increase cost.',
   on: (problem) => {
     // What is not on the same node is lost, so the highest score is the least cost.
     const links = new Links(problem, neighboursOf(problem), apart(problem));

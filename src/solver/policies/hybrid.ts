@@ -10,7 +10,7 @@ import { sweep } from './sweep.ts';
 export const hybrid: Policy = {
   name: 'hybrid',
   summary:
-    'Policy 4 of iDynamics: brings workloads with much traffic between them onto nodes with little delay. May cost more money.',
+    'Policy 4 of iDynamics: places workloads that exchange heavy traffic on nodes with low latency between them. May increase cost.',
   on: (problem) => {
     const links = new Links(problem, neighboursOf(problem), delaysOf(problem));
     const workloads = hottestFirst(problem);

@@ -11,7 +11,7 @@ import { sweep } from './sweep.ts';
 export const latencyAware: Policy = {
   name: 'latency-aware',
   summary:
-    'Policy 2 of iDynamics: brings workloads that call each other onto nodes with little delay, whatever they send. May cost more money.',
+    'Policy 2 of iDynamics: places workloads that call each other on nodes with low latency between them, regardless of traffic volume. May increase cost.',
   on: (problem) => {
     const limited = Array.from(problem.callFrom, (from, call) => ({
       from,

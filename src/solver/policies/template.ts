@@ -10,7 +10,7 @@ import { sweep } from './sweep.ts';
 export const template: Policy = {
   // Lower case with dashes, as in `STRATEGY_CHOICES` and `strategies.ts`.
   name: 'template',
-  summary: 'One sentence on what it brings where, and for what.',
+  summary: 'One sentence on which workloads the policy moves, where to, and why.',
   on: (problem) => {
     // Once for a problem: whatever does not depend on where replicas are.
     const links = new Links(problem, neighboursOf(problem), delaysOf(problem));

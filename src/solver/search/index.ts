@@ -38,7 +38,7 @@ import { Weights } from './weights.ts';
 export const search: Strategy = {
   name: 'search',
   summary:
-    'Local search for large deployments: empties nodes as a whole and repacks a few others at a time, guided and bounded by a relaxation.',
+    'Local search for large deployments: empties whole nodes and repacks a few others at a time, guided and bounded by a relaxation.',
   start: (problem) => encodeState(initialState(problem)),
   step: (problem, state, work) => Promise.resolve(step(problem, state, work)),
 };

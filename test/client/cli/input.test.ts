@@ -151,7 +151,7 @@ describe('delays', () => {
 
   test.each([
     ['Total,,3', [], 'line 2: "to" is empty'],
-    ['a,b,x', [], 'line 2: "x" is no latency'],
+    ['a,b,x', [], 'line 2: "x" is not a valid latency'],
     ['a,b,"1,200"', [], 'ambiguous'],
     ['', ['--by', 'zone'], '--by zone needs --nodes'],
   ])('refuses %j %j', async (row, flags, message) => {

@@ -97,7 +97,7 @@ async function fromPlanToVerify(kubectl: Kubectl, cluster: Cluster): Promise<str
     [
       `restow apply ${file} --strict --network ${limits}`,
       1,
-      /slot 1: default.scaled -> default.adopted takes 900 µs longer/,
+      /slot 1: default.scaled -> default.adopted exceeds its latency limit by 900 µs/,
     ],
     // Nobody is there to be asked.
     [`restow apply ${file}`, 1, /not confirmed; pass --yes/],

@@ -36,7 +36,7 @@ describe('drain', () => {
         slot: 1,
         subject: 'n1',
         excess: '3',
-        message: 'n1 is to be drained, and still hosts 3 replicas in the end',
+        message: 'n1 is not fully drained: it still hosts 3 replicas after the plan',
       },
     ]);
     expect(half.objective.levels).toEqual([

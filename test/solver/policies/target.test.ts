@@ -127,7 +127,7 @@ test('where a move saves too little, the reason has the saving that was asked fo
   for (const minimumSaving of [{ plan: 4.5 }, { perMove: 4.5 }, { plan: 4.5, perMove: 0 }]) {
     const { unreached } = await planOf({ ...SNAPSHOT, nodes }, { strategy: 'target', target, minimumSaving });
     expect(unreached).toMatchObject([{ workload: 'default/a', rule: 'minimum-saving' }]);
-    expect(unreached?.[0].message).toMatch(/saves -2 per hour with 1 move, it must save 4.5$/);
+    expect(unreached?.[0].message).toMatch(/saves -2 per hour with 1 move; the minimum is 4.5$/);
   }
 });
 
