@@ -1,13 +1,17 @@
+import { serveStatic } from '@hono/node-server/serve-static';
+import { Hono } from 'hono';
+import { etag } from 'hono/etag';
 import { faultOf } from '../src/api/http/observe.ts';
+import type { Service } from '../src/api/service.ts';
 import { KeyLimits } from '../src/durable/key-limits.ts';
 import { isLoopback } from '../src/events/receiver.ts';
 import { type Sender, sendDue } from '../src/events/send-due.ts';
 import { createRuntime, type Platform, type Runtime } from '../src/platform/platform.ts';
 import type { Settings } from '../src/platform/settings.ts';
 import type { Receiver } from '../src/store/due-events.ts';
-import { staticAssets } from './assets.ts';
 import { jobQueue } from './job-queue.ts';
 import { postEvent } from './post-event.ts';
+import { resourcePath } from './resources.ts';
 import { createSolverPool } from './solver-pool.ts';
 
 export interface NodeOptions extends Pick<Platform, 'db' | 'log'> {
@@ -106,4 +110,17 @@ function couriers(sender: Sender, onFault: (error: unknown) => void): Platform['
       .catch(onFault)
       .finally(() => active.delete(receiver.subscription));
   };
+}
+
+/** Serves `public/` like the Worker's assets binding: with ETags, and `index.html` for a folder. */
+export function staticAssets(root = resourcePath('public')): Service['assets'] {
+  const files = new Hono().use(
+    etag(),
+    (context, next) => {
+      context.header('Cache-Control', 'public, max-age=0, must-revalidate');
+      return next();
+    },
+    serveStatic({ root }),
+  );
+  return { fetch: async (request) => files.fetch(request) };
 }

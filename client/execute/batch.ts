@@ -1,7 +1,7 @@
 import { SLOTS_TAKEN_BACK } from '../agent/counters.ts';
 import type { Hands, Tools } from './context.ts';
 import { settleAll } from './control-loop.ts';
-import { returned } from './decide/recreate/undo-report.ts';
+import { returned } from './decide/recreate/steps.ts';
 import type { Stage } from './decide/step.ts';
 import { Stuck, Unsafe } from './errors.ts';
 import { assertReplacements } from './guard/removal.ts';

@@ -1,17 +1,18 @@
 import type { PersistentVolume } from 'kubernetes-types/core/v1';
 import { LIMITS } from '../../model/limits.ts';
-import type { NodeSelectorTerm } from '../../model/scheduling/node-scheduling.ts';
+import type { NodeSelectorRequirement, NodeSelectorTerm } from '../../model/scheduling/node-scheduling.ts';
 import { matchesAnyTerm } from '../../model/scheduling/node-selection.ts';
 import { ACCESS_MODES, isShared, type Volume } from '../../model/scheduling/volumes.ts';
 import type { Amounts } from '../input/amounts.ts';
 import type { Dump } from '../input/dump.ts';
 import type { Known } from '../input/kinds.ts';
+import { metaOf } from '../input/kinds.ts';
 import type { ClusterNode } from '../nodes/node.ts';
+import { LABELS } from '../pins/annotations.ts';
 import type { Reason } from '../pins/reasons.ts';
 import type { ClusterPod } from '../pods/pod.ts';
 import { both, readTerms } from '../scheduling/node-demands.ts';
 import { attachments, type CsiDrivers, readDriverName } from './csi-drivers.ts';
-import { termsOfLabels } from './volume-zones.ts';
 import type { VolumeUse } from './volumes.ts';
 
 /** What volumes say against moving a pod, and where it may go with them. */
@@ -185,4 +186,29 @@ export function nodesOfLocalVolumes(dump: Dump, nodes: readonly ClusterNode[]): 
     for (const node of nodes) if (matchesAnyTerm(terms, node)) found.add(node.name);
   }
   return found;
+}
+
+/**
+ * What the labels of a PersistentVolume demand of nodes, where its provisioner says by them in which zones and region it is
+ * (kube-scheduler, plugin VolumeZone).
+ * @returns undefined when it has none of them
+ */
+export function termsOfLabels(volume: Known<PersistentVolume>): readonly NodeSelectorTerm[] | undefined {
+  const labels = metaOf(volume).at('labels').texts();
+  let terms: readonly NodeSelectorTerm[] | undefined;
+  for (const [now, before] of [LABELS.zone, LABELS.region])
+    for (const key of [now, before]) {
+      // In several zones at once it has them all.
+      const values = labels.get(key)?.split('__') ?? [];
+      if (values.length === 0 || values.includes('')) continue;
+      const same = (name: string): NodeSelectorRequirement => ({ key: name, operator: 'In', values });
+      const renamed = key === before ? [{ matchExpressions: [without(before), same(now)] }] : [];
+      terms = both(terms, [{ matchExpressions: [same(key)] }, ...renamed]);
+    }
+  // A node that says nothing of where it is takes every volume.
+  return terms && [...terms, { matchExpressions: [...LABELS.zone, ...LABELS.region].map(without) }];
+}
+
+function without(key: string): NodeSelectorRequirement {
+  return { key, operator: 'DoesNotExist' };
 }

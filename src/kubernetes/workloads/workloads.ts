@@ -3,6 +3,7 @@ import { formatUnits, unitsOf } from '../../model/quantity.ts';
 import { byName } from '../../model/replicas/placement.ts';
 import type { Taint, Toleration } from '../../model/scheduling/node-scheduling.ts';
 import { untolerated, unwelcoming } from '../../model/scheduling/node-selection.ts';
+import type { Spot } from '../../model/scheduling/spot.ts';
 import type { PlacedReplica, Workload } from '../../model/snapshot.ts';
 import type { Amounts } from '../input/amounts.ts';
 import { countingNodes } from '../nodes/counted-nodes.ts';
@@ -10,7 +11,6 @@ import type { Platforms } from '../nodes/platform.ts';
 import type { Reason } from '../pins/reasons.ts';
 import type { PlacedPod } from '../pods/placed-pod.ts';
 import type { PodRules } from '../scheduling/pod-rules.ts';
-import { spotOf } from '../scheduling/spot.ts';
 import type { Warnings } from '../warnings.ts';
 import { Names } from './workload-names.ts';
 
@@ -229,4 +229,17 @@ function kindOf(
 function warnOfLosses(all: PlacedWorkload, warnings: Warnings): void {
   const isLost = all.pods.some(({ pod }, i) => pod.emptyDirs > 0 && all.reasons[i].length === 0);
   if (isLost) warnings.add('empty-dir', keyOf(all));
+}
+
+/**
+ * Whether replicas may arrive on spot nodes: as the annotation `restow.dev/spot` of all their pods, or of their workload, says, else as many as run there now. Nobody who
+ * pays for nodes that stay is led to cheap ones that may go.
+ */
+export function spotOf(pods: readonly PlacedPod[], spotNodes: ReadonlySet<string>): Spot | undefined {
+  const said = new Set(pods.map(({ pod, owner }) => pod.mayUseSpot ?? owner.mayUseSpot));
+  if (said.has(false)) return undefined;
+  if (said.has(true) && said.size === 1) return {};
+  const now = pods.filter(({ node }) => spotNodes.has(node)).length;
+  if (now === 0) return undefined;
+  return now === pods.length ? {} : { maxShare: now };
 }

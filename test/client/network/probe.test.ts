@@ -7,9 +7,8 @@ import { NetworkMonitor } from '../../../client/network/measure/monitor.ts';
 import { callProbe, directPost } from '../../../client/network/measure/probe-client.ts';
 import { networkOf } from '../../../client/network/measure/report.ts';
 import { exposition } from '../../../client/network/metrics.ts';
-import { isPeer } from '../../../client/network/probe/peers.ts';
 import { seal } from '../../../client/network/probe/protocol.ts';
-import { Probe } from '../../../client/network/probe/server.ts';
+import { isPeer, Probe } from '../../../client/network/probe/server.ts';
 
 const token = randomUUID();
 const port = 17_480;
