@@ -52,7 +52,7 @@ export async function replan(
   });
 }
 
-export function snapshotOf(
+function snapshotOf(
   { placement, delays, nodes, traffic }: Situation,
   { podCpuMilli }: Parameters,
 ): Snapshot {

@@ -11,7 +11,7 @@ export interface Call {
 }
 
 /** All requests enter here. */
-export const FRONTEND = 'nginx-thrift';
+const FRONTEND = 'nginx-thrift';
 
 /** The 27 microservices of the Social Network. Some serve none of the requests below, and run all the same. */
 export const SERVICES = [

@@ -26,7 +26,7 @@ const graphs = (nodes: Size, replicas: number): Setting => ({
 const delays = (nodes: Size, target: number): Setting => ({ study: 'delays', nodes, replicas: 1, target });
 
 /** What claims are judged by, with every variant of the parameters. */
-export const JUDGED: readonly Setting[] = [
+const JUDGED: readonly Setting[] = [
   ...SIZES.map((nodes) => graphs(nodes, 1)),
   graphs(15, 5),
   ...SIZES.map((nodes) => delays(nodes, GIVEN.delayTarget)),
@@ -35,7 +35,7 @@ export const JUDGED: readonly Setting[] = [
 ];
 
 /** The other replica counts, with the parameters as they are. */
-export const SHOWN: readonly Setting[] = [
+const SHOWN: readonly Setting[] = [
   graphs(5, 3),
   graphs(10, 3),
   graphs(15, 3),

@@ -35,7 +35,7 @@ export function measureMemory(): Row[] {
  * @param heapLimit megabytes of old space
  * @throws where the heap is too small
  */
-export function peakMemory(
+function peakMemory(
   args: string[],
   heapLimit: number,
 ): { heap: number; buffers: number; wasm: number } {

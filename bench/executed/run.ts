@@ -14,8 +14,8 @@ import { applyPlan, inDearestLocation, restart } from './carry-out.ts';
 import { withPreferences } from './scheduler.ts';
 
 /** A new pod is Ready so long after it was bound, and an old one gone so long after it was told to go. */
-export const READY_S = 5;
-export const GONE_S = 1;
+const READY_S = 5;
+const GONE_S = 1;
 /** Nothing more happens after this: what is not Ready now finds no place. */
 const QUIET_MS = 1000 * (READY_S + GONE_S + 10);
 

@@ -54,7 +54,7 @@ function keyOf(script: string, program: unknown, seconds: number): string {
 /** Libraries that would start threads of their own are told not to. */
 const ONE_THREAD = { OMP_NUM_THREADS: '1', OPENBLAS_NUM_THREADS: '1', MKL_NUM_THREADS: '1' };
 
-export function runPython(script: string, program: unknown, seconds: number): Answer {
+function runPython(script: string, program: unknown, seconds: number): Answer {
   const { stdout, stderr, status } = spawnSync(python(), [join(import.meta.dirname, script)], {
     input: JSON.stringify({ program, seconds }),
     encoding: 'utf8',

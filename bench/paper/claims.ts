@@ -25,7 +25,7 @@ export interface Claim {
 type Metric = Parameters<typeof valuesOf>[1];
 
 /** Settled before looking at the measured commit: what counts as comparable. */
-export const COMPARABLE = { reductionPercent: 2, restartsShare: 0.05 } as const;
+const COMPARABLE = { reductionPercent: 2, restartsShare: 0.05 } as const;
 
 const margin = (metric: Metric, size: Size) =>
   metric === 'restarts' ? COMPARABLE.restartsShare * Number.parseInt(size, 10) : COMPARABLE.reductionPercent;

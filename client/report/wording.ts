@@ -12,7 +12,7 @@ export const ESTIMATE = `estimated at ${RATES.cpu} USD per vCPU, ${RATES.memoryG
 const CENTS = new Intl.NumberFormat('en-US', { minimumFractionDigits: 2, maximumFractionDigits: 2 });
 
 /** As `money`, but a saving may be negative. */
-export function signedMoney(amount: string | number): bigint {
+function signedMoney(amount: string | number): bigint {
   return String(amount).startsWith('-') ? -money(String(amount).slice(1)) : money(amount);
 }
 

@@ -7,7 +7,7 @@ const CONTROL = /(?![\t\n])[\p{Cc}\u202A-\u202E\u2066-\u2069]/gu;
 const OWN_STYLES = /(\u001b\[(?:1|22|3[1239])m)/;
 
 /** Text from servers and files must not move the cursor, clear the screen or set the title. */
-export function printable(text: string): string {
+function printable(text: string): string {
   const parts = colour('red', '.') === '.' ? [text] : text.split(OWN_STYLES);
   return parts
     .map((part, i) => (i % 2 === 1 ? part : stripVTControlCharacters(part).replace(CONTROL, '')))

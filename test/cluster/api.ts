@@ -39,7 +39,7 @@ export interface Access {
 const LIMIT_MS = 30_000;
 
 /** An answer of the API server that is no success. */
-export class ApiError extends Error {
+class ApiError extends Error {
   override name = 'ApiError';
   readonly status: number;
   constructor(status: number, message: string) {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Access } from './api.ts';
 
 /** Who may ask the API server: `bed` is the test bed itself, `restricted` may do nothing until a role is bound to it. */
-export const USERS = {
+const USERS = {
   bed: ['system:masters'],
   admin: ['system:masters'],
   restricted: [],

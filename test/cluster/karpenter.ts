@@ -26,7 +26,7 @@ const is = (key: string, value: string) => ({ key, operator: 'In', values: [valu
 const requirements = [is('karpenter.sh/capacity-type', 'on-demand')];
 
 /** One NodePool, which disrupts nothing until `allowDisruption`. */
-export const NODE_POOL = {
+const NODE_POOL = {
   apiVersion: 'karpenter.sh/v1',
   kind: 'NodePool',
   metadata: { name: 'default' },

@@ -5,7 +5,7 @@ import type { Workload } from '../../src/model/snapshot.ts';
 type Json = Record<string, unknown>;
 /** Objects in shorthand, as an API server would print the part of them that matters. */
 
-export const READY = { conditions: [{ type: 'Ready', status: 'True' }] };
+const READY = { conditions: [{ type: 'Ready', status: 'True' }] };
 
 export function node(
   name: string,

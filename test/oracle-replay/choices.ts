@@ -87,7 +87,7 @@ export function headroomBreaches({ snapshot, options, slots }: Deployed, add: Ad
 }
 
 /** Percentages are rounded up. */
-export function shareOf(share: string | number | undefined, whole: number): number | undefined {
+function shareOf(share: string | number | undefined, whole: number): number | undefined {
   if (share === undefined || typeof share === 'number') return share;
   return Math.ceil((Number(share.replace('%', '')) * whole) / 100);
 }

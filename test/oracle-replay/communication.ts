@@ -6,7 +6,7 @@ import { delays } from './reach.ts';
 type Placement = ReadonlyMap<Replica, string>;
 
 /** Calls of which bytes flow between replicas that exist. */
-export function talks({ snapshot, replicas }: Deployed) {
+function talks({ snapshot, replicas }: Deployed) {
   const full = (ref: string) => (ref.includes('/') ? ref : `default/${ref}`);
   return (snapshot.calls ?? []).flatMap((call) => {
     const of = (ref: string) => replicas.filter(({ workload }) => workload === full(ref));
@@ -23,7 +23,7 @@ function wholeBytes({ stress = 0 }: Call): bigint {
 }
 
 /** Microseconds there and back between two nodes; an unknown way is as long as the longest that is known. */
-export function waits({ snapshot }: Deployed) {
+function waits({ snapshot }: Deployed) {
   const delay = delays(snapshot);
   const known = (a: string, b: string): number | undefined => {
     const [there, back] = [delay(a, b), delay(b, a)];

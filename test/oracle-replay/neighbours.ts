@@ -17,7 +17,7 @@ export type Term = {
   topologyKey: string;
 };
 
-export const spaceOf = ({ namespace }: Demands): string => namespace ?? 'default';
+const spaceOf = ({ namespace }: Demands): string => namespace ?? 'default';
 
 function picks(selector: Selector, labels: Record<string, string | undefined> = {}): boolean {
   if (!selector) return false;

@@ -12,7 +12,7 @@ const SCRAPE = 15;
 const SWELL = 45;
 
 /** What befalls the counters of a call: a scrape that fails now and then, a proxy that starts again, a pod that is replaced. */
-export const FATES = ['steady', 'gaps', 'reset', 'replaced'] as const;
+const FATES = ['steady', 'gaps', 'reset', 'replaced'] as const;
 export type Fate = (typeof FATES)[number];
 
 export interface Told extends Traffic {

@@ -178,7 +178,7 @@ export function valuesOf({ objective }: Plan, what: 'value' | 'bound'): bigint[]
 }
 
 /** Where a plan is not the proved best, in words. */
-export function planFaults(plan: Plan, expected: readonly bigint[]): string[] {
+function planFaults(plan: Plan, expected: readonly bigint[]): string[] {
   const faults: string[] = [];
   if (plan.status !== 'optimal' || plan.stoppedBy !== 'proof')
     faults.push(`${plan.status} by ${plan.stoppedBy}`);
@@ -192,7 +192,7 @@ export function planFaults(plan: Plan, expected: readonly bigint[]): string[] {
 }
 
 /** What a plan that is perhaps not the best states, and brute force refutes. */
-export function refuted(plan: Plan, best: readonly bigint[]): string[] {
+function refuted(plan: Plan, best: readonly bigint[]): string[] {
   const [value, bound] = [valuesOf(plan, 'value'), valuesOf(plan, 'bound')];
   const at = value.findIndex((amount, level) => amount !== best[level]);
   const faults: string[] = [];

@@ -42,7 +42,7 @@ const knapsack = mipOf(
 );
 
 /** Each of `items` goes to one of `nodes`; an open node costs its price. Column i·nodes + n, then one per node. */
-export function packing(items: number, nodes: number, capacity: number): Mip {
+function packing(items: number, nodes: number, capacity: number): Mip {
   const size = (item: number, resource: number) => 1 + ((item * (resource === 0 ? 37 : 53) + 11) % 9);
   const price = (node: number) => 3 + ((node * 29 + 7) % 20);
   const itemIds = Array.from({ length: items }, (_, item) => item);

@@ -83,7 +83,7 @@ export function withinAvailability(
 }
 
 /** @throws Conflict when the pod has asked to stay since the batch began */
-export function assertDisruptable(pod: Pod, now: number, unpin: readonly string[] = []): void {
+function assertDisruptable(pod: Pod, now: number, unpin: readonly string[] = []): void {
   const annotations = pod.metadata?.annotations ?? {};
   const pins = {
     'do-not-disrupt': isDoNotDisrupt(pod, now),

@@ -17,7 +17,7 @@ export interface Promised {
   readonly downtime?: Readonly<Record<string, number>>;
 }
 
-export const FAULTS = [
+const FAULTS = [
   'too-few-ready',
   'budget-broken',
   'left-too-early',

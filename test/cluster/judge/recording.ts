@@ -1,7 +1,7 @@
 import type { Api, KubernetesObject, List, WatchEvent } from '../api.ts';
 
 /** Kinds that are watched, and where they are listed. */
-export const WATCHED = {
+const WATCHED = {
   Pod: '/api/v1/pods',
   Node: '/api/v1/nodes',
   Deployment: '/apis/apps/v1/deployments',

@@ -4,7 +4,7 @@ export type Phase = 'running' | 'old' | 'new';
 export type Load = Record<Phase | 'before', Size> & { pods: Record<Phase, number> };
 
 /** @param step 0 is before the plan, 1 to n are its slots, and n + 1 is after it */
-export function phaseAt({ arrives = -1, leaves = Infinity }: Copy, step: number): Phase | undefined {
+function phaseAt({ arrives = -1, leaves = Infinity }: Copy, step: number): Phase | undefined {
   if (step < arrives || step > leaves) return undefined;
   if (step === arrives) return 'new';
   return step === leaves ? 'old' : 'running';
