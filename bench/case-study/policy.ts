@@ -52,10 +52,7 @@ export async function replan(
   });
 }
 
-function snapshotOf(
-  { placement, delays, nodes, traffic }: Situation,
-  { podCpuMilli }: Parameters,
-): Snapshot {
+function snapshotOf({ placement, delays, nodes, traffic }: Situation, { podCpuMilli }: Parameters): Snapshot {
   const all = Array.from({ length: nodes }, (_, node) => node);
   return {
     nodes: all.map((node) => ({

@@ -35,13 +35,7 @@ const JUDGED: readonly Setting[] = [
 ];
 
 /** The other replica counts, with the parameters as they are. */
-const SHOWN: readonly Setting[] = [
-  graphs(5, 3),
-  graphs(10, 3),
-  graphs(15, 3),
-  graphs(5, 5),
-  graphs(10, 5),
-];
+const SHOWN: readonly Setting[] = [graphs(5, 3), graphs(10, 3), graphs(15, 3), graphs(5, 5), graphs(10, 5)];
 
 /**
  * Added after a first look at the results: with pods of 100 m all that talk to each other fit on one node, and then the two policies do the same.

@@ -35,10 +35,7 @@ export function measureMemory(): Row[] {
  * @param heapLimit megabytes of old space
  * @throws where the heap is too small
  */
-function peakMemory(
-  args: string[],
-  heapLimit: number,
-): { heap: number; buffers: number; wasm: number } {
+function peakMemory(args: string[], heapLimit: number): { heap: number; buffers: number; wasm: number } {
   const file = join(import.meta.dirname, 'memory-run.ts');
   const flags = ['--trace-gc', `--max-old-space-size=${heapLimit}`];
   const { status, stdout, stderr } = spawnSync(process.execPath, [...flags, file, ...args], {

@@ -25,16 +25,18 @@ import type { Terminal } from '../terminal/terminal.ts';
 import { type Command, type Printed, runCommand } from './command.ts';
 import { ASK_HELP, sayWarnings } from './question.ts';
 
-export const plan: Command = {
-  summary: 'Plan moves onto cheaper nodes; changes nothing',
-  help: `kubectl restow plan [FILE...] [options]
+export const HELP = `kubectl restow plan [FILE...] [options]
 
 FILE is a snapshot or a cluster dump: JSON, YAML, a folder, a .tar.gz, or - for standard input.
 Without FILE, Restow reads the current cluster. Ctrl-C prints the best plan so far.
 -o html writes an interactive report as one file; -o markdown suits a pull request.
 
 ${flagHelp(RUN_FLAGS)}
-${ASK_HELP.replace('json or yaml', 'json, yaml, html or markdown')}`,
+${ASK_HELP.replace('json or yaml', 'json, yaml, html or markdown')}`;
+
+export const plan: Command = {
+  summary: 'Plan moves onto cheaper nodes; changes nothing',
+  help: HELP,
   flags: PLAN_FLAGS,
   run: (argv, terminal) => runPlan(argv, terminal),
 };
