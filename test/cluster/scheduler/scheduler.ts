@@ -85,6 +85,9 @@ async function recreate(api: Api, key: string, judge: Judge, recorder: Recorder)
   const { namespace, name } = old.metadata;
   const known = await waiting(api);
   await api.delete(`/api/v1/namespaces/${namespace}/pods/${name}`, { gracePeriodSeconds: 0 });
+  // The ReplicaSet reacts to the deletion timestamp, so the scheduler may judge its first successor beside the old pod.
+  const [first] = await refusedSince(api, known, 1);
+  await api.delete(`/api/v1/namespaces/${namespace}/pods/${first.metadata.name}`, { gracePeriodSeconds: 0 });
   const [next] = await refusedSince(api, known, 1);
   judge.compare(key, 'recreate', passed(next, recorder), name);
   await bind(api, next, old.spec.nodeName);

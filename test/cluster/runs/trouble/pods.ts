@@ -1,5 +1,6 @@
 import type { Api, KubernetesObject } from '../../api.ts';
 import { sabotage } from '../../faults.ts';
+import { until } from '../../scene.ts';
 import { FAULT } from '../../stages.ts';
 import { PODS, type Scene, type Trouble } from './trouble.ts';
 
@@ -12,10 +13,16 @@ async function fill(api: Api, { moves }: Scene, priority: number): Promise<Kuber
   await api.post(CLASSES, { metadata: { name }, value: priority });
   const resources = { requests: { cpu: '3500m' } };
   const containers = [{ name: 'main', image: 'registry.example/filler:1', resources }];
-  return api.post(PODS, {
-    metadata: { name },
-    spec: { nodeName: moves[0]?.to, priorityClassName: name, containers },
+  const pod = { metadata: { name }, spec: { nodeName: moves[0]?.to, priorityClassName: name, containers } };
+  // Admission learns of a new class, or of a changed one, a moment later.
+  await until('admission knows the class', async () => {
+    const admitted = await api.post<KubernetesObject & { spec: { priority: number } }>(
+      `${PODS}?dryRun=All`,
+      pod,
+    );
+    return admitted.spec.priority === priority;
   });
+  return api.post(PODS, pod);
 }
 
 /** New copies that can't be made, do not start, or find no room. */
