@@ -57,11 +57,10 @@ export function rulesOf({
 const topic = z.string().regex(TOPIC_ARN, 'not the ARN of an SNS topic').describe('ARN of the SNS topic.');
 const audience = z.string().min(1).max(500).describe('Audience of the push subscription.');
 const email = z.email().max(320).describe('Service account of the push subscription.');
-const PLAIN_SOURCES = ['alertmanager', 'kubecost', 'azure-budgets', 'cloudevents'] as const;
 
 export const EndpointRequest = z
   .discriminatedUnion('source', [
-    z.strictObject({ source: z.enum(PLAIN_SOURCES), ...rules }).meta({
+    z.strictObject({ source: z.enum(SOURCE_NAMES).exclude(['aws-budgets', 'gcp-budgets']), ...rules }).meta({
       id: 'PlainEndpointRequest',
       description: 'For sources that authenticate with the secret only.',
     }),
