@@ -18,12 +18,17 @@ export function rebind(slots: readonly Pick<RunSlot, 'moves'>[], snapshot: Snaps
       movable,
     })),
   );
-  const bound = new Map(replicas.map((each) => [podKey(each), each]));
-  const planned = new Set(movesOf(slots).map(podKey));
-  const spare = Map.groupBy(
+  // A StatefulSet's pod keeps its name when it restarts on another node, so the name alone does not bind it.
+  const routes = Map.groupBy(movesOf(slots), podKey);
+  const bound = new Map(
     replicas
-      .filter((each) => !planned.has(podKey(each)))
-      .sort((a, b) => Number(b.movable) - Number(a.movable)),
+      .filter((each) =>
+        routes.get(podKey(each))?.some(({ from, to }) => each.node === from || each.node === to),
+      )
+      .map((each) => [podKey(each), each]),
+  );
+  const spare = Map.groupBy(
+    replicas.filter((each) => !bound.has(podKey(each))).sort((a, b) => Number(b.movable) - Number(a.movable)),
     ({ workload, node }) => `${ownerKey(workload)} ${node}`,
   );
   const bind = (move: Move): Move[] => {
