@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Deployment } from 'kubernetes-types/apps/v1';
 import type { Pod } from 'kubernetes-types/core/v1';
 import { throwUnless, throwUnlessOutdated } from '../cluster/api-error.ts';
 import { type Connection, Kube } from '../cluster/kube.ts';
@@ -6,12 +7,21 @@ import { listAll, objectPath } from '../cluster/resources.ts';
 import { deletionCostPatch } from '../execute/act/act.ts';
 import { hasLowestCost } from '../execute/decide/adopt/steps.ts';
 import { surgeOf, surgePatch } from '../execute/decide/scale/surge-mark.ts';
+import { youngestUnsteered } from '../execute/decide/ungated.ts';
 import { Journal, type Progress } from '../execute/journal/journal.ts';
 import { Lease } from '../execute/journal/lease.ts';
 import { cordonedBy, uncordon } from '../execute/nodes/cordon.ts';
 import { removeUnused } from '../execute/nodes/remove-nodes.ts';
 import { unshield } from '../execute/nodes/shield.ts';
-import { isLive, isSpareCopy, moveOf, podPath, uidOf } from '../execute/observe/pods.ts';
+import {
+  controllerOf,
+  isGated,
+  isLive,
+  isSpareCopy,
+  moveOf,
+  podPath,
+  uidOf,
+} from '../execute/observe/pods.ts';
 import { rolloutOf } from '../execute/observe/watcher.ts';
 import type { Group } from '../execute/plan/group.ts';
 import { SLOTS_TAKEN_BACK } from './counters.ts';
@@ -79,7 +89,13 @@ export async function cleanUpAbandoned(
 async function withdraw(kube: Kube, groups: readonly Group[]): Promise<boolean> {
   const pods = (await listAll(kube, 'Pod')).filter(isLive);
   const byUid = new Map(pods.map((pod) => [uidOf(pod), pod]));
-  for (const group of groups) await withdrawPods(kube, group, pods, byUid);
+  const surged = await listAll(kube, 'Deployment');
+  for (const group of groups) {
+    const deployment = surged.find(({ metadata }) => metadata?.uid === group.deployment);
+    await withdrawPods(kube, group, pods, byUid);
+    for (const pod of deployment ? unsteered(group, deployment, pods) : [])
+      await setCost(kube, group, pod, true);
+  }
   await sleep(COST_DELAY_MS);
   let isComplete = true;
   for (const deployment of await listAll(kube, 'Deployment')) {
@@ -111,17 +127,38 @@ async function withdrawPods(
   pods: readonly Pod[],
   byUid: ReadonlyMap<string, Pod>,
 ): Promise<void> {
-  const setCost = (pod: Pod, isCheap: boolean) =>
-    kube.patch(podPath(pod), deletionCostPatch(group, pod, isCheap)).catch(throwUnlessOutdated);
   for (const { id, uid } of group.errands) {
     const original = byUid.get(uid);
     for (const copy of pods.filter((pod) => moveOf(pod) === id)) {
       if (isSpareCopy(copy))
         await kube.delete(podPath(copy), { preconditions: { uid: uidOf(copy) } }).catch(throwUnlessOutdated);
-      else if (group.way === 'scale' && original !== undefined) await setCost(copy, true);
+      else if (group.way === 'scale' && original !== undefined) await setCost(kube, group, copy, true);
     }
-    if (original !== undefined && hasLowestCost(original)) await setCost(original, false);
+    if (original !== undefined && hasLowestCost(original)) await setCost(kube, group, original, false);
   }
+}
+
+/**
+ * Surge pods that were released from the gate without a move, and run wherever the scheduler put them. Left unmarked, they
+ * might stay while the scale-down deletes a pod that the plan never touched.
+ */
+export function unsteered(
+  { errands, controller }: Group,
+  deployment: Deployment,
+  live: readonly Pod[],
+): Pod[] {
+  const own = live.filter((pod) => controllerOf(pod)?.uid === controller.uid);
+  const extra = surgeOf(deployment)?.extra ?? 0;
+  const surplus = Math.min(extra, own.length - ((deployment.spec?.replicas ?? 1) - extra));
+  const doubled = new Set(
+    errands.filter(({ uid }) => own.some((pod) => uidOf(pod) === uid)).map(({ id }) => id),
+  );
+  const goingFirst = own.filter((pod) => isGated(pod) || doubled.has(moveOf(pod) ?? ''));
+  return youngestUnsteered(errands, own, surplus - goingFirst.length);
+}
+
+async function setCost(kube: Kube, group: Group, pod: Pod, isCheap: boolean): Promise<void> {
+  await kube.patch(podPath(pod), deletionCostPatch(group, pod, isCheap)).catch(throwUnlessOutdated);
 }
 
 /** Every replica may do this: the run's lease lets one through. */

@@ -8,6 +8,11 @@ import type { Step } from './step.ts';
  * missing: the youngest pods that are nobody's copies are sent away, and what comes for them is gated.
  */
 export function escaped(errands: readonly Errand[], live: readonly Pod[], count: number): Step[] {
+  return youngestUnsteered(errands, live, count).map((pod) => ({ do: 'evict', pod }));
+}
+
+/** Pods that are neither originals, replacements nor gated: unready ones first, then the youngest. */
+export function youngestUnsteered(errands: readonly Errand[], live: readonly Pod[], count: number): Pod[] {
   // Nearly always; and all pods are sorted each time that a group is looked at.
   if (count <= 0) return [];
   const leaving = new Set(errands.map(({ uid }) => uid));
@@ -15,7 +20,7 @@ export function escaped(errands: readonly Errand[], live: readonly Pod[], count:
   const youngest = others.sort(
     (a, b) => Number(isReady(a)) - Number(isReady(b)) || createdAt(b) - createdAt(a),
   );
-  return youngest.slice(0, count).map((pod) => ({ do: 'evict', pod }));
+  return youngest.slice(0, count);
 }
 
 function createdAt({ metadata }: Pod): number {
