@@ -1,10 +1,12 @@
 import { spawnSync } from 'node:child_process';
 import { withoutCredentials } from '../cluster/prometheus.ts';
 import { UsageError } from '../terminal/flags.ts';
+import { wholeNumber } from '../terminal/question-arguments.ts';
 import { parseDuration } from './duration.ts';
 import { parseWindow } from './window.ts';
 
 const TAKERS = ['none', 'cluster-autoscaler', 'karpenter'] as const;
+const TIMEOUTS = ['ready', 'eviction', 'drain'] as const;
 
 /** What a run keeps to between its slots and at its end. Its journal has them, for whoever goes on with it. */
 export interface Terms {
@@ -21,6 +23,23 @@ export interface Terms {
   readonly open?: 'karpenter' | { readonly command: string };
   /** Whether the run waits for `kubectl restow commit` before it ends. */
   readonly commit?: boolean;
+  /** Whether Deployments move by adoption even where pods could be gated. */
+  readonly adopt?: boolean;
+  readonly timeouts?: Timeouts;
+}
+
+/** In milliseconds; only those that the user has set. */
+export type Timeouts = Readonly<Partial<Record<(typeof TIMEOUTS)[number], number>>>;
+export type TimeoutValues = Readonly<Partial<Record<`${keyof Timeouts}-timeout`, string | undefined>>>;
+
+/** @throws UsageError */
+export function timeoutsOf(values: TimeoutValues): Timeouts {
+  return Object.fromEntries(
+    TIMEOUTS.flatMap((name) => {
+      const seconds = wholeNumber(`--${name}-timeout`, values[`${name}-timeout`]);
+      return seconds === undefined ? [] : [[name, 1000 * seconds]];
+    }),
+  );
 }
 
 export const TERMS_FLAGS = {
@@ -42,7 +61,8 @@ export const TERMS_HELP = `  --soak DURATION      after each slot, moved workloa
   --emptied HOW        remove empty nodes: none (default), cluster-autoscaler, karpenter, or a command
   --commit             wait for \`kubectl restow commit\` before removing nodes`;
 
-export interface TermsValues {
+export interface TermsValues extends TimeoutValues {
+  readonly adopt?: boolean | undefined;
   readonly soak?: string | undefined;
   readonly window?: readonly string[] | undefined;
   readonly health?: string | undefined;
@@ -69,6 +89,7 @@ export function termsOf(values: TermsValues, before: Terms = {}): Terms {
   errors.push(...faultsOfQuery(query, prometheus));
   errors.push(...faultsOfCommands(values));
   if (errors.length > 0) throw new UsageError(errors.join('\n'));
+  const timeouts = { ...before.timeouts, ...timeoutsOf(values) };
   const given: Partial<Terms> = {
     ...(soak !== undefined && { soak }),
     ...(windows.length > 0 && { windows: windows.map((window) => (window as { text: string }).text) }),
@@ -79,6 +100,8 @@ export function termsOf(values: TermsValues, before: Terms = {}): Terms {
     }),
     ...(open !== undefined && { open: open === 'karpenter' ? open : { command: open } }),
     ...(values.commit && { commit: true }),
+    ...(values.adopt && { adopt: true }),
+    ...(Object.keys(timeouts).length > 0 && { timeouts }),
   };
   return { ...before, ...given };
 }

@@ -1,7 +1,8 @@
+import { type TimeoutValues, timeoutsOf } from '../between/run-policy.ts';
 import { Kube } from '../cluster/kube.ts';
 import { CONNECTION_FLAGS } from '../cluster/source.ts';
 import { Gatekeeper, type GateWishes } from '../execute/act/gatekeeper.ts';
-import type { Tools } from '../execute/context.ts';
+import type { Patience, Tools } from '../execute/context.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { Interrupted, Lease, LeaseLost } from '../execute/journal/lease.ts';
 import { Paused } from '../execute/journal/paused.ts';
@@ -18,7 +19,7 @@ export const EXECUTION_HELP = `  --slots N            pause after N slots
   --step               ask for confirmation before each slot
   --ready-timeout S    seconds for a new pod or node to become Ready (600)
   --eviction-timeout S seconds that a disruption budget may block an eviction (300)
-  --drain-timeout S    seconds to wait for Jobs and rollouts before skipping their nodes (${DRAIN_TIMEOUT_S})
+  --drain-timeout S    seconds to wait for Jobs, rollouts and budgets before skipping their nodes (${DRAIN_TIMEOUT_S})
   --adopt              move by adoption even where pods could be gated
   --unguarded          gate pods even if no sweeper is running
   --take-over          do not wait for a crashed client's lease to expire
@@ -36,17 +37,15 @@ export const EXECUTION_FLAGS = {
   'take-over': { type: 'boolean' },
 } as const;
 
-export interface ExecutionValues extends GateWishes {
+export interface ExecutionValues extends GateWishes, TimeoutValues {
   readonly kubeconfig?: string | undefined;
   readonly context?: string | undefined;
   readonly slots?: string | undefined;
   readonly step?: boolean | undefined;
-  readonly 'ready-timeout'?: string | undefined;
-  readonly 'eviction-timeout'?: string | undefined;
-  readonly 'drain-timeout'?: string | undefined;
   readonly 'take-over'?: boolean | undefined;
 }
 
+const DEFAULT_PATIENCE: Patience = { ready: 600_000, eviction: 300_000, drain: 1000 * DRAIN_TIMEOUT_S };
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
 /** A renewal that takes longer is tried again. */
@@ -63,11 +62,7 @@ export async function execute(
   work: (run: Run, tools: Tools) => Promise<void>,
 ): Promise<0 | 1> {
   const slots = wholeNumber('--slots', values.slots);
-  const patience = {
-    ready: 1000 * (wholeNumber('--ready-timeout', values['ready-timeout']) ?? 600),
-    eviction: 1000 * (wholeNumber('--eviction-timeout', values['eviction-timeout']) ?? 300),
-    drain: 1000 * (wholeNumber('--drain-timeout', values['drain-timeout']) ?? DRAIN_TIMEOUT_S),
-  };
+  const timeouts = timeoutsOf(values);
   if (!values['take-over']) await Lease.awaitExpiry(new Kube(values), terminal.say);
   const lease = await Lease.take(new Kube(values, { timeout: RENEWAL_MS }), values['take-over'] ?? false);
   const kube = new Kube(values, { fence: () => lease.assertHeld() });
@@ -79,9 +74,11 @@ export async function execute(
   for (const signal of SIGNALS) process.once(signal, interrupt);
   let journal: Journal | undefined;
   try {
-    const gatekeeper = await Gatekeeper.of(kube, values);
     const begun = await begin(kube, lease);
     journal = begun;
+    const { terms } = begun.commission;
+    const patience = { ...DEFAULT_PATIENCE, ...terms?.timeouts, ...timeouts };
+    const gatekeeper = await Gatekeeper.of(kube, { ...values, adopt: values.adopt ?? terms?.adopt });
     const { say } = terminal;
     const ask = values.step ? terminal.confirm : undefined;
     let shortfall: string | undefined;

@@ -12,7 +12,8 @@ export const resume: Command = {
   summary: 'Resume a paused or crashed run',
   help: `kubectl restow resume [options]
 
-Finishes the moves in progress first. The options passed to apply stay in effect unless you override them.
+Finishes the moves in progress first. The options passed to apply stay in effect unless you override them,
+except --slots, --step and --unguarded, which hold for one command.
 
   -y, --yes            run the run's stored commands without confirmation
 ${TERMS_HELP}
