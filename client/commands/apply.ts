@@ -11,7 +11,7 @@ import { oldVersion } from '../doctor/server.ts';
 import { rehearsalText, rehearse } from '../execute/act/dry-run.ts';
 import { Gatekeeper } from '../execute/act/gatekeeper.ts';
 import { endRun, idleNodes } from '../execute/end-run.ts';
-import { type Commission, Journal } from '../execute/journal/journal.ts';
+import { type Commission, Journal, UNFINISHED_RUN } from '../execute/journal/journal.ts';
 import { namespaceOf } from '../execute/observe/lookup.ts';
 import { approvalOf, approve, movesOf } from '../execute/plan/approval.ts';
 import { commissionOf } from '../execute/plan/commission.ts';
@@ -58,9 +58,7 @@ ${EXECUTION_HELP}`,
     // As kubectl has it: alone it is =client.
     const args = argv.map((arg) => (arg === '--dry-run' ? '--dry-run=client' : arg));
     const { values, positionals } = readFlags(args, FLAGS);
-    const dryRun = values['dry-run'];
-    if (dryRun !== undefined && !['client', 'server', 'none'].includes(dryRun))
-      throw new UsageError(`--dry-run must be client, server or none, not ${dryRun}`);
+    const dryRun = dryRunOf(positionals, values['dry-run']);
     const file = onePlan(positionals);
     const terms = termsOf(values);
     const plan = planFrom(file);
@@ -73,6 +71,8 @@ ${EXECUTION_HELP}`,
     const { snapshot, collected } = cluster;
     const network = values.network === undefined ? {} : readNetwork(readFile(values.network), values.network);
     const kube = new Kube(values);
+    // Otherwise that run's moves would show as drift first.
+    if (dryRun === 'none' && (await Journal.read(kube))) throw new Failure(UNFINISHED_RUN);
     const [tooOld] = oldVersion({
       version: (await kube.get<{ gitVersion: string }>('/version').catch(throwUnless(404)))?.gitVersion ?? '',
     });
@@ -82,7 +82,8 @@ ${EXECUTION_HELP}`,
     const approval = { ...approve(plan, snapshot, extraMoves), isStrict: values.strict, at: kube.now };
     const commission = { ...commissionOf(plan, snapshot, prices), network, terms, approval };
     const repaired = await preflight(kube, cluster, commission, ungated);
-    terminal.out(difference(plan) + outlook(commission, repaired));
+    const remaining = [...repaired.slots, ...repaired.deferred];
+    terminal.out(difference(plan, remaining) + outlook(commission, repaired));
     if (dryRun === 'client') return repaired.skipped.size > 0 ? 1 : 0;
     if (plan.slots.length === 0 && idleNodes(approval, terms).length === 0) return 0;
     if (dryRun === 'server') {
@@ -97,7 +98,7 @@ ${EXECUTION_HELP}`,
       terminal.out(rehearsalText(objections));
       return objections.every(({ isPassing }) => isPassing) ? 0 : 1;
     }
-    await requireYes(`Apply ${counted(plan.objective.moves, 'moves')}?`, values.yes, terminal);
+    await requireYes(`Apply ${counted(movesOf(remaining).length, 'moves')}?`, values.yes, terminal);
     const run = randomBytes(4).toString('hex');
     let known: Collected | undefined = collected;
     return execute(
@@ -115,6 +116,14 @@ ${EXECUTION_HELP}`,
   },
 };
 
+function dryRunOf(positionals: readonly string[], value = 'none'): string {
+  if (!['client', 'server', 'none'].includes(value))
+    throw new UsageError(`--dry-run must be client, server or none, not ${value}`);
+  if (positionals.length > 1 && positionals.includes('server'))
+    throw new UsageError('write --dry-run=server, with an equals sign');
+  return value;
+}
+
 /** What the user approves beyond the plan's moves. */
 function outlook(commission: Commission, repaired: Repaired): string {
   const approval = approvalOf(commission);
@@ -124,8 +133,12 @@ function outlook(commission: Commission, repaired: Repaired): string {
   const lines: string[] = [];
   if (open.length > 0) lines.push(`Adds nodes: ${open.map(({ name }) => name).join(', ')}`);
   if (idle.length > 0) lines.push(`Also removes, if still empty: ${idle.join(', ')}`);
-  if (planned > 0 && !isStrict)
-    lines.push(`Repairs may add up to ${counted(maxMoves - planned, 'moves')}, and no downtime`);
+  else if (approval.idle?.length)
+    lines.push(`Already empty, and removed only with --emptied: ${approval.idle.join(', ')}`);
+  if (planned > 0 && repaired.slots.length + repaired.deferred.length + repaired.drift.length === 0)
+    lines.push('The plan is already applied');
+  else if (planned > 0 && !isStrict)
+    lines.push(`Repairs may add up to ${counted(maxMoves - planned, 'moves')}, but no further downtime`);
   if (repaired.drift.length > 0)
     lines.push(
       'The cluster has changed since the plan was made:',

@@ -6,6 +6,7 @@ import { cordonedBy, reopen, uncordon } from '../execute/nodes/cordon.ts';
 import { removeUnused } from '../execute/nodes/remove-nodes.ts';
 import { movesOf } from '../execute/plan/approval.ts';
 import { wayBack } from '../execute/plan/rollback.ts';
+import { disruptionOf } from '../terminal/difference.ts';
 import { readFlags } from '../terminal/flags.ts';
 import { colour } from '../terminal/terminal.ts';
 import type { Command } from './command.ts';
@@ -18,7 +19,7 @@ export const rollback: Command = {
   summary: 'Move the pods of an unfinished run back to their original nodes',
   help: `kubectl restow rollback [options]
 
-Plans the rollback from the current state, reports what cannot be undone, and removes nodes that the run added.
+Plans the rollback from the current state within the plan's per-slot limits, reports what cannot be undone, and removes nodes that the run added.
 
 ${CLEANUP_HELP}
 ${EXECUTION_HELP}`,
@@ -34,6 +35,7 @@ ${EXECUTION_HELP}`,
       const { snapshot } = read(await collect(kube), commission.prices, 'the cluster');
       const back = await wayBack(commission, snapshot, (await gatekeeper.objection()) === undefined);
       for (const line of back.lost) terminal.say(`${colour('yellow', 'Not undone')}: ${line}`);
+      terminal.say(`Rolling back: ${disruptionOf(back.commission.slots)}`);
       await lease.hold();
       await journal.redirect(back.commission);
       await run.carryOut();

@@ -57,7 +57,10 @@ export class Reconciler {
     );
     await lease.hold();
     if (approval.isStrict && repaired.drift.length > 0)
-      return pause(journal, `the plan no longer fits the cluster: ${repaired.drift[0]}`);
+      return pause(
+        journal,
+        `the plan no longer fits the cluster, and --strict forbids repairs: ${repaired.drift[0]}`,
+      );
     const batches = batchesOf(repaired.slots[0]?.moves ?? [], collected, approval.batchSize);
     await this.#record(repaired, batches.flat(), seen.snapshot);
     const isCordoned = (name: string) => nodeNamed(collected.all('Node'), name)?.spec?.unschedulable;

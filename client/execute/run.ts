@@ -23,6 +23,7 @@ export class Run {
   readonly #most: number;
   readonly #reconciler: Reconciler;
   #conflicts = 0;
+  #announced: number | undefined;
 
   /** @param most slots to apply before pausing */
   constructor(tools: Tools, most = Number.POSITIVE_INFINITY) {
@@ -36,7 +37,7 @@ export class Run {
    * @throws Paused
    */
   async carryOut(known?: Collected): Promise<void> {
-    const { journal, say } = this.#tools;
+    const { journal } = this.#tools;
     const between = new Between(this.#tools);
     await this.finishSlot();
     await openNodes(this.#tools, []);
@@ -52,7 +53,6 @@ export class Run {
         if (slot > first) await this.#heedPause();
         await between.beforeSlot();
         admitted = slot;
-        say(`Slot ${slot + 1} of ${slots.length}: ${counted(slots[slot].moves.length, 'moves')}`);
       }
       const next = await this.#reconciler.next(lists);
       if (next === 'finished') return between.afterSlot();
@@ -89,9 +89,13 @@ export class Run {
 
   /** Journals the batch before any of it is done. */
   async #begin({ moves, collected, ungated }: Batch): Promise<void> {
-    const { kube, journal, lease } = this.#tools;
+    const { kube, journal, lease, say } = this.#tools;
     const { run, slot, moved = 0, batches = 0 } = journal.progress;
-    const rest = movesOf(journal.commission.slots.slice(slot));
+    const { slots } = journal.commission;
+    if (this.#announced !== slot)
+      say(`Slot ${slot + 1} of ${slots.length}: ${counted(slots[slot].moves.length, 'moves')}`);
+    this.#announced = slot;
+    const rest = movesOf(slots.slice(slot));
     // Sources too: an autoscaler would evict their pods without replacements, onto the room that the plan needs.
     const involved = new Set(rest.flatMap(({ from, to }) => [from, to]));
     await shield(
@@ -103,7 +107,7 @@ export class Run {
     if (
       await openNodes(
         this.#tools,
-        journal.commission.slots[slot].moves.slice(moved).map(({ to }) => to),
+        slots[slot].moves.slice(moved).map(({ to }) => to),
       )
     )
       return;

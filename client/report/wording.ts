@@ -29,7 +29,13 @@ export function sentence(text: string): string {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
-export function disruption({ objective, downtime }: Plan): string {
+export function disruption({
+  objective,
+  downtime,
+}: {
+  objective: Pick<Plan['objective'], 'moves' | 'slots'>;
+  downtime: number;
+}): string {
   if (objective.moves === 0) return 'none';
   const down = downtime === 0 ? 'no downtime' : `${counted(downtime, 'replicas')} with downtime`;
   return `${counted(objective.moves, 'moves')} in ${counted(objective.slots, 'slots')}, ${down}`;

@@ -1,11 +1,18 @@
 import type { Move, Plan } from '../../src/model/plan.ts';
+import { disruption, perMonth } from '../report/wording.ts';
 import { textTable } from './text-table.ts';
 
-const HOURS = 730;
+type Slot = { readonly moves: readonly Move[] };
 
-/** What will be different once a plan is carried out, in whichever slots: who moves from where to where, what gets empty, what that saves. */
-export function difference({ slots, cost, warnings, options }: Plan): string {
-  const moves = whole(slots.flatMap((slot) => slot.moves));
+/**
+ * What a plan changes: which pods move, which nodes are emptied, and the saving.
+ * @param remaining the plan's slots as repaired for the current cluster
+ */
+export function difference(
+  { slots, cost, warnings, options }: Plan,
+  remaining: readonly Slot[] = slots,
+): string {
+  const moves = whole(remaining.flatMap((slot) => slot.moves));
   if (moves.length === 0) return 'No pods move\n';
   const rows = [...Map.groupBy(moves, ({ workload, from, to }) => `${workload} ${from} ${to}`).values()].map(
     (some) => {
@@ -18,14 +25,20 @@ export function difference({ slots, cost, warnings, options }: Plan): string {
     (node) => !options?.keep?.nodes.includes(node),
   );
   const { saved, savedPercent, currency } = cost;
-  const month = Math.round(Number(saved) * HOURS);
   return `${[
     ...textTable([['Workload', 'Replicas', 'From', 'To', 'With downtime'], ...rows]),
     '',
+    `Disruption: ${disruptionOf(remaining)}`,
     emptied.length === 0 ? 'Empties no nodes' : `Empties: ${emptied.join(', ')}`,
-    `Saves ${saved} ${currency} per hour${warnings.some(({ code }) => code === 'no-price') ? '' : ` (${savedPercent} %)`}, about ${month} per month`,
+    `Saves ${saved} ${currency} per hour${warnings.some(({ code }) => code === 'no-price') ? '' : ` (${savedPercent} %)`}, ${perMonth(saved)} ${currency} per month`,
     ...warnings.map(({ message }) => `Warning: ${message}`),
   ].join('\n')}\n`;
+}
+
+export function disruptionOf(slots: readonly Slot[]): string {
+  const moves = slots.flatMap((slot) => slot.moves);
+  const downtime = moves.filter(({ mode }) => mode === 'recreate').length;
+  return disruption({ objective: { moves: moves.length, slots: slots.length }, downtime });
 }
 
 /** Each replica once, from where it is to where it ends; not at all when it comes back. */

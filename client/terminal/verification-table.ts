@@ -19,12 +19,13 @@ export function verificationTable({
   workloads,
 }: Verification): string {
   const { currency, before, promised, now, withoutPrice } = cost;
+  const billed = emptied.filter(({ state }) => state === 'empty').length;
   const atLeast = withoutPrice.length > 0 ? 'at least ' : '';
   const elsewhere = workloads
     .map(({ workload, planned, now }) => [workload, beyond(planned, now), beyond(now, planned)])
     .filter(([, missing, instead]) => missing !== '' || instead !== '');
   const lines = [
-    `Outcome   ${OUTCOMES[outcome]}`,
+    `Outcome   ${OUTCOMES[outcome]}${billed > 0 ? `: remove ${counted(billed, 'empty nodes')} to lower the bill` : ''}`,
     `Cost      ${before} ${currency} per hour before, ${promised} promised, ${atLeast}${now} now`,
     `Replicas  ${replicas.planned} when planned, ${replicas.now} now`,
     `Moved     ${workloads.length - elsewhere.length} of ${counted(workloads.length, 'workloads')} run where the plan put them`,

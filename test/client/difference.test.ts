@@ -24,8 +24,9 @@ Workload  Replicas  From  To  With downtime
 --------  --------  ----  --  -------------
 shop/web  2         n1    n3  1
 
+Disruption: 5 moves in 2 slots, 1 replica with downtime
 Empties: n1
-Saves 0.5 EUR per hour (25 %), about 365 per month
+Saves 0.5 EUR per hour (25 %), 365.00 EUR per month
 `);
   expect(difference({ ...plan, slots: [] } as unknown as Plan)).toBe('No pods move\n');
 });

@@ -9,6 +9,7 @@ import { DRIFT } from './busy/drift.ts';
 import { GUARD } from './busy/guard.ts';
 import { NEW_NODES, testKarpenter } from './busy/new-nodes.ts';
 import { OWNERS, OWNERS_CLUSTER } from './busy/owners.ts';
+import { RESUME } from './busy/resume.ts';
 import { playScenarios } from './busy/scenario.ts';
 import { UPGRADE } from './busy/upgrade.ts';
 import { Cases } from './cases.ts';
@@ -45,6 +46,7 @@ const PARTS = new Map<string, () => Promise<void>>([
   ['churn', () => testChurn(cases, seed + 2, Number(values.churn ?? (isFull ? 50 : 3)), widthOf('churn'))],
   ['guard', () => playScenarios(cases, [...GUARD, ...ADMISSION], isFull)],
   ['drift', () => playScenarios(cases, [...DRIFT, ...NEW_NODES, ...UPGRADE], isFull)],
+  ['resume', () => playScenarios(cases, RESUME, isFull)],
   ['trouble', () => testTrouble(cases, isFull)],
   ['example', () => testExample(cases, seed)],
   ['agent', () => testAgent(cases, isFull)],

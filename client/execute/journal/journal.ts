@@ -16,6 +16,8 @@ import { LeaseLost } from './lease.ts';
 
 const PATH = `/api/v1/namespaces/${NAMESPACE}/configmaps`;
 const NAME = 'restow-run';
+export const UNFINISHED_RUN =
+  'another run is not finished; check it with `kubectl restow status`, then resume, roll back or abort it';
 
 /** The plan of a run. Repairs rewrite the slots that are still to come. */
 export interface Commission {
@@ -142,9 +144,7 @@ export class Journal {
       const known = await Journal.read(kube).catch(() => undefined);
       if (known?.progress.run === progress.run) return known;
       if (error.status !== 409) throw error;
-      throw new Failure(
-        'another run is not finished; check it with `kubectl restow status`, then resume, roll back or abort it',
-      );
+      throw new Failure(UNFINISHED_RUN);
     }
   }
 

@@ -2,7 +2,7 @@ import { countsOf } from '../../../src/model/replicas/placement.ts';
 import { type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
 import { embedded } from '../../planner/embedded.ts';
 import type { Commission } from '../journal/journal.ts';
-import { impliedApproval } from './approval.ts';
+import { approvalOf, impliedApproval } from './approval.ts';
 
 /**
  * The way back to where a run began: planned anew on what there is now, because what the run has done need not be possible in reverse.
@@ -31,22 +31,32 @@ export async function wayBack(
     return false;
   });
   const options = { strategy: 'target', target, allowRecreate, keepSpread: false };
-  const { slots, unreached = [] } = await embedded.plan({ snapshot, options });
+  const { open: opened = [], limits, batchSize } = approvalOf(commission);
+  const budgets = limits?.budgets;
+  const paced = await embedded.plan({ snapshot, options: { ...options, ...(budgets && { budgets }) } });
+  // Pods that can only move together may not fit into one paced slot.
+  const unpaced = budgets && paced.unreached?.length ? await embedded.plan({ snapshot, options }) : paced;
+  const { slots, unreached = [] } = unpaced.objective.moves > paced.objective.moves ? unpaced : paced;
   lost.push(...unreached.map(({ message }) => message));
   const { latencyIn, headroom, ...kept } = commission.options;
   const { network, ...same } = commission;
   const back = slots.map(({ moves }) => ({ moves, emptied: [] }));
-  const { open, emptied } = commission.terms ?? {};
+  const { open, emptied, adopt, timeouts } = commission.terms ?? {};
   return {
     commission: {
       ...same,
       // Nothing is to be emptied on the way back.
       slots: back,
       deferred: [],
-      approval: { ...impliedApproval(back), open: commission.approval?.open ?? [] },
+      approval: { ...impliedApproval(back), open: opened, limits: { budgets }, batchSize },
       options: { ...kept, allowRecreate, keepSpread: false },
       // Whoever goes back does not wait.
-      terms: { ...(open && { open }), ...(open && emptied && { emptied }) },
+      terms: {
+        ...(open && { open }),
+        ...(open && emptied && { emptied }),
+        ...(adopt && { adopt }),
+        ...(timeouts && { timeouts }),
+      },
     },
     lost,
   };

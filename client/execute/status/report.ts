@@ -84,6 +84,7 @@ export function reportText(report: Report, now: number): string {
       const others = more.length > 0 ? ` (and ${more.length} more)` : '';
       return `${workloadLine(each)}${wait ? `; ${wait.text}${others}${ago(wait.since)}` : ''}`;
     }),
+    ...(paused === undefined ? [] : ['Next: kubectl restow resume, rollback or abort']),
     ...(isWorkedOn || isWaiting
       ? []
       : ['The run has no active client. Next: kubectl restow resume, rollback or abort']),

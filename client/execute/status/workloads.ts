@@ -63,7 +63,7 @@ function leaving(pod: Pod | undefined): Wait[] {
 
 /** @returns nothing once it is Ready */
 function arriving({ name, to }: Errand, copy: Pod | undefined): Wait[] {
-  if (copy === undefined) return [{ text: `the replacement pod for ${name} does not exist yet` }];
+  if (copy === undefined) return [{ text: `the replacement pod for ${name} is not assigned to ${to} yet` }];
   if (isReady(copy)) return [];
   const { metadata, spec } = copy;
   const where =

@@ -68,7 +68,9 @@ Slot 1 of 1: starting replacement pods, for 2m
   test('says until when, why not, and that nobody is at work', () => {
     const waits = { for: 'window', until: '2026-07-01T20:00:00Z' } as const;
     expect(text({ waits })).toContain('waiting for the maintenance window, for 2m, 8h left');
-    expect(text({ paused: 'no room' }, [], false)).toMatch(/Paused: no room, for 2m\n$/);
+    expect(text({ paused: 'no room' }, [], false)).toMatch(
+      /Paused: no room, for 2m\nNext: kubectl restow resume, rollback or abort\n$/,
+    );
     expect(text({ stage: 'arrive' }, [], false)).toContain('The run has no active client');
   });
 });

@@ -20,10 +20,12 @@ export const EXECUTORS: readonly Trouble[] = [
     strike: async ({ api, cluster }) => {
       const stop = await sabotage(api, { [FAULT.readyAfter]: '15s' }, () => true);
       const file = join(cluster.folder, 'plan.json');
-      const { code, stderr } = await startClient(cluster.kubeconfig, ['apply', file, '--yes']).ended;
-      // Begun a little later, it finds the cluster changed already.
-      if (code !== 1 || !/holds the run's lease|does not fit/.test(stderr))
-        throw new Error(`the second ended with ${code}: ${stderr}`);
+      assertExit(
+        await startClient(cluster.kubeconfig, ['apply', file, '--yes']).ended,
+        1,
+        /another run is not finished/,
+      );
+      assertExit(await startClient(cluster.kubeconfig, ['resume']).ended, 1, /holds the run's lease/);
       return async () => stop();
     },
   },
