@@ -146,7 +146,7 @@ function nextStep(
   const refused = unsupported(cluster, { ungated: undefined }).filter(({ workload }) => moving.has(workload));
   if (refused.length > 0)
     return step(
-      `apply would refuse this plan. ${refused[0].reason}. Planning from the cluster leaves such workloads out:`,
+      `plan from the cluster, which leaves out workloads that apply cannot move (${refused[0].reason}):`,
       ['restow', 'plan'],
     );
   const shared = (['kubeconfig', 'context', 'prices', 'network'] as const).flatMap((flag) =>

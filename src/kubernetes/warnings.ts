@@ -7,7 +7,7 @@ export const DUMP_COMMAND =
 const MEANING = {
   'absent-kind': 'The dump has no objects of this kind, so none are assumed to exist.',
   'bound-volume': 'The node holds a local volume, so it cannot be removed and its pods stay.',
-  'empty-dir': 'A move would lose the data in its emptyDir volumes.',
+  'empty-dir': 'Its pods may move, which loses the data in their emptyDir volumes.',
   'leaving-pods': 'Terminating pods still use capacity, but do not block node removal.',
   'no-architecture':
     'The cluster has mixed platforms and this label is missing, so the pods on these nodes are pinned.',

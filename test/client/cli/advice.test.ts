@@ -215,7 +215,7 @@ test('a large plan fits one screen, and -o wide lists every move', async () => {
 test('a plan that apply would refuse is not recommended', async () => {
   const dump = file(list(big, small, owned('batch/v1', 'Job')));
   const { text } = await restow('plan', dump, '--unpin', 'job', '--allow-recreate');
-  expect(text).toContain('apply would refuse this plan');
+  expect(text).toContain('plan from the cluster, which leaves out workloads that apply cannot move');
   expect(text).not.toContain('restow apply');
 });
 
