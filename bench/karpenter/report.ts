@@ -1,6 +1,7 @@
 import { countReplicas } from '../../src/model/replicas/placement.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { COLOURS, STYLE, svgOf, titled } from '../plot.ts';
+import { lowestBill } from './bound.ts';
 import { billOf } from './clusters.ts';
 import type { Measured } from './measure.ts';
 
@@ -26,27 +27,33 @@ const METRICS: Readonly<Record<string, (result: Measured) => string>> = {
 };
 
 export function comparisonTable(rows: readonly Comparison[]): string {
-  const header = ['Nodes', 'Pods', 'Bill at the start', ...Object.keys(METRICS)];
+  const header = ['Nodes', 'Pods', 'Bill at the start', 'Lower bound', ...Object.keys(METRICS)];
   const body = rows.map(({ start, results }) => [
     start.nodes.length,
     start.workloads.reduce((sum, each) => sum + countReplicas(each), 0),
     billOf(start).toFixed(2),
+    lowestBill(start).toFixed(2),
     ...Object.values(METRICS).map((metric) =>
       results.map((each) => (each ? `${metric(each)}${each.isComplete ? '' : '†'}` : '–')).join(' / '),
     ),
   ]);
-  const summaries = Object.values(ARMS)
-    .slice(1)
-    .map((title, i) => {
-      const changes = rows
-        .flatMap(({ results: { 0: base, [i + 1]: own } }) =>
-          base && own ? [100 * (billOf(own.end) / billOf(base.end) - 1)] : [],
-        )
-        .sort((a, b) => a - b);
-      if (changes.length === 0) return '';
-      const median = (changes[(changes.length - 1) >> 1] + changes[changes.length >> 1]) / 2;
-      return `${title}, against Karpenter's bill: median ${median.toFixed(1)} %, worst ${changes.at(-1)?.toFixed(1)} %, ${changes.length} clusters`;
-    });
+  const summary = (title: string, billIn: (row: Comparison) => number | undefined): string => {
+    const changes = rows
+      .flatMap((row) => {
+        const [base, own] = [row.results[0], billIn(row)];
+        return base && own !== undefined ? [100 * (own / billOf(base.end) - 1)] : [];
+      })
+      .sort((a, b) => a - b);
+    if (changes.length === 0) return '';
+    const median = (changes[(changes.length - 1) >> 1] + changes[changes.length >> 1]) / 2;
+    return `${title}, against Karpenter's bill: median ${median.toFixed(1)} %, worst ${changes.at(-1)?.toFixed(1)} %, ${changes.length} clusters`;
+  };
+  const summaries = [
+    ...Object.values(ARMS)
+      .map((title, arm) => summary(title, ({ results }) => results[arm] && billOf(results[arm].end)))
+      .slice(1),
+    summary('Lower bound', ({ start }) => lowestBill(start)),
+  ];
   return [
     ...[header, header.map(() => '---'), ...body].map((cells) => `| ${cells.join(' | ')} |`),
     '',
