@@ -142,11 +142,7 @@ async function withdrawPods(
  * Surge pods that were released from the gate without a move, and run wherever the scheduler put them. Left unmarked, they
  * might stay while the scale-down deletes a pod that the plan never touched.
  */
-export function unsteered(
-  { errands, controller }: Group,
-  deployment: Deployment,
-  live: readonly Pod[],
-): Pod[] {
+function unsteered({ errands, controller }: Group, deployment: Deployment, live: readonly Pod[]): Pod[] {
   const own = live.filter((pod) => controllerOf(pod)?.uid === controller.uid);
   const extra = surgeOf(deployment)?.extra ?? 0;
   const surplus = Math.min(extra, own.length - ((deployment.spec?.replicas ?? 1) - extra));

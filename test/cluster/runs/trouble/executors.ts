@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { assertExit } from '../../busy/scenario.ts';
 import { runClient, startClient } from '../../client.ts';
 import { sabotage } from '../../faults.ts';
 import { changesBy } from '../../judge/audit.ts';
