@@ -11,6 +11,13 @@ const patience = { testTimeout: 120_000, hookTimeout: 60_000 };
 /** Files that replace modules, and so need a process of their own. */
 const MOCKING = ['test/solver/exit-check.test.ts'];
 
+/** Their assertions need large samples, so they run as `test:properties` and not in `npm test`. */
+const PROPERTIES = [
+  'test/oracle-replay/mutated-plans.test.ts',
+  'test/solver/choices-brute-force.test.ts',
+  'test/reasons/minimality.test.ts',
+];
+
 export default defineConfig({
   test: {
     globalSetup: ['scripts/assets.ts'],
@@ -27,6 +34,7 @@ export default defineConfig({
           exclude: [
             'test/workers/**',
             ...MOCKING,
+            ...PROPERTIES,
             ...(process.env['RESTOW_LONG'] ? [] : ['test/solver/brute-force.test.ts']),
           ],
           environment: 'node',
@@ -34,6 +42,7 @@ export default defineConfig({
           isolate: false,
         },
       },
+      { test: { ...patience, name: 'properties', include: PROPERTIES } },
       { test: { ...patience, name: 'mocking', include: MOCKING } },
       {
         // The same API tests, on the platform of `restow serve`.

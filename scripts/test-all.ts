@@ -9,6 +9,7 @@ import { stripVTControlCharacters } from 'node:util';
 const SUITES: Record<string, readonly string[]> = {
   check: [],
   test: [],
+  'test:properties': [],
   demo: [],
   'test:install': [],
   'test:web': [],

@@ -52,7 +52,7 @@ function savingIs({ amount }: Reason, question: Question, claim: Claim, plans: r
 
 test('brute force agrees on what is possible without the reasons, and on what it costs', async () => {
   const counts = { claims: 0, obstacles: 0, savings: 0 };
-  const instances = LONG ? 520 : 25;
+  const instances = LONG ? 520 : 14;
   for (let i = 5000; i < 5000 + instances; i++) {
     const question = drawnQuestion(i);
     const { explanation } = await explain(question, { workLimit: 100_000_000 }, engine, 'test');

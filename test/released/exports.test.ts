@@ -11,28 +11,36 @@ const forwarding = forwardingModules();
 // Read from the source, because the modules of the Worker do not load in Node.
 function exportsOf(path: string): string[] {
   const text = forwarding.get(path) ?? readFileSync(path, 'utf8');
-  return ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true).statements.flatMap((statement) => {
-    if (ts.isExportDeclaration(statement)) {
-      const { exportClause, moduleSpecifier } = statement;
-      const source =
-        moduleSpecifier && exportsOf(posix.join(posix.dirname(path), moduleSpecifier.getText().slice(1, -1)));
-      if (!exportClause || !ts.isNamedExports(exportClause)) return source ?? [];
-      return exportClause.elements
-        .filter(({ name, propertyName = name }) => source?.includes(propertyName.text) ?? true)
-        .map(({ name }) => name.text);
-    }
-    if (
-      !(
-        ts.canHaveModifiers(statement) &&
-        ts.getModifiers(statement)?.some(({ kind }) => kind === ts.SyntaxKind.ExportKeyword)
+  return ts
+    .createSourceFile(path, text, {
+      languageVersion: ts.ScriptTarget.Latest,
+      jsDocParsingMode: ts.JSDocParsingMode.ParseNone,
+    })
+    .statements.flatMap((statement) => {
+      if (ts.isExportDeclaration(statement)) {
+        const { exportClause, moduleSpecifier } = statement;
+        const source =
+          moduleSpecifier &&
+          exportsOf(posix.join(posix.dirname(path), (moduleSpecifier as ts.StringLiteral).text));
+        if (!exportClause || !ts.isNamedExports(exportClause)) return source ?? [];
+        return exportClause.elements
+          .filter(({ name, propertyName = name }) => source?.includes(propertyName.text) ?? true)
+          .map(({ name }) => name.text);
+      }
+      if (
+        !(
+          ts.canHaveModifiers(statement) &&
+          ts.getModifiers(statement)?.some(({ kind }) => kind === ts.SyntaxKind.ExportKeyword)
+        )
       )
-    )
-      return [];
-    const declarations = ts.isVariableStatement(statement)
-      ? statement.declarationList.declarations
-      : [statement];
-    return declarations.map((each) => ts.getNameOfDeclaration(each as ts.Declaration)?.getText() ?? '');
-  });
+        return [];
+      const declarations = ts.isVariableStatement(statement)
+        ? statement.declarationList.declarations
+        : [statement];
+      return declarations.map(
+        (each) => (ts.getNameOfDeclaration(each as ts.Declaration) as ts.Identifier).text,
+      );
+    });
 }
 
 test('every function, class and constant of version 0.1 is still exported at its path', () => {

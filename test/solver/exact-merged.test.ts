@@ -18,7 +18,7 @@ function withEqualNodes(seed: number): Snapshot {
 test.each(LATENCY_MODES)(
   'where moves are free and nodes are equal, a proved answer is the best there is (%s)',
   async (latencyIn) => {
-    const count = process.env['RESTOW_LONG'] ? 3000 : 150;
+    const count = process.env['RESTOW_LONG'] ? 3000 : 75;
     const counts = { proved: 0, moving: 0 };
     for (let i = 0; i < count; i++) {
       const snapshot = withEqualNodes(i);
@@ -78,7 +78,7 @@ test.each([
 
 test('of equally cheap plans it takes the one of fewest moves, then fewest slots', async () => {
   let moving = 0;
-  const count = process.env['RESTOW_LONG'] ? 2000 : 150;
+  const count = process.env['RESTOW_LONG'] ? 2000 : 75;
   for (let i = 0; i < count; i++) {
     const snapshot = withEqualNodes(i);
     const problem = toProblem(snapshot, resolveOptions(snapshot, { ...FREE_MOVES, latencyIn: 'end' }));

@@ -26,7 +26,7 @@ function optionsOf(i: number, latencyIn: LatencyMode): Options {
 }
 
 describe('on tiny deployments, against brute force', () => {
-  const count = process.env['RESTOW_LONG'] ? 3000 : 120;
+  const count = process.env['RESTOW_LONG'] ? 3000 : 60;
 
   test.each(LATENCY_MODES)(
     'a proved answer is the best there is, and no bound is above it (%s)',

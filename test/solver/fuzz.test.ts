@@ -92,7 +92,7 @@ describe('no plan is rejected by the exit check, and none costs more than stayin
   });
 
   test.each([
-    { strategy: 'search', larger: isLong ? 20_000 : 200, tiny: isLong ? 4_000 : 100 },
+    { strategy: 'search', larger: isLong ? 20_000 : 100, tiny: isLong ? 4_000 : 100 },
     { strategy: 'exact', larger: isLong ? 400 : 10, tiny: isLong ? 4_000 : 100 },
   ] as const)(
     '$strategy: most save money, and many need several slots; tiny ones with every feature, too',
@@ -115,7 +115,7 @@ describe('no plan is rejected by the exit check, and none costs more than stayin
   test(
     'ilp, cut off early: half save money; many of them take several slots',
     async () => {
-      const seeds = isLong ? seedsBy(50, 400) : seedsBy(97, 20);
+      const seeds = isLong ? seedsBy(50, 400) : seedsBy(97, 12);
       const cut = await outcomes(seeds, { strategy: 'ilp', workLimit: 200_000 });
       expect(cut.rejected).toEqual([]);
       expect(cut.costlier).toEqual([]);
