@@ -11,11 +11,12 @@ const patience = { testTimeout: 120_000, hookTimeout: 60_000 };
 /** Files that replace modules, and so need a process of their own. */
 const MOCKING = ['test/solver/exit-check.test.ts'];
 
-/** Their assertions need large samples, so they run as `test:properties` and not in `npm test`. */
+/** The slowest property tests run as `test:properties`, which keeps `npm test` short. */
 const PROPERTIES = [
   'test/oracle-replay/mutated-plans.test.ts',
-  'test/solver/choices-brute-force.test.ts',
-  'test/reasons/minimality.test.ts',
+  'test/reasons/{brute-force,minimality}.test.ts',
+  'test/solver/{choices-brute-force,exact-merged,fixpoint,fuzz,fuzz-rules,kinds}.test.ts',
+  'test/solver/side-rules/proofs.test.ts',
 ];
 
 export default defineConfig({
@@ -42,7 +43,7 @@ export default defineConfig({
           isolate: false,
         },
       },
-      { test: { ...patience, name: 'properties', include: PROPERTIES } },
+      { test: { ...patience, name: 'properties', include: PROPERTIES, isolate: false } },
       { test: { ...patience, name: 'mocking', include: MOCKING } },
       {
         // The same API tests, on the platform of `restow serve`.
