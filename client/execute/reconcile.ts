@@ -15,6 +15,7 @@ import { approvalOf, movesOf } from './plan/approval.ts';
 import { batchesOf } from './plan/batches.ts';
 import { placementOf } from './plan/commission.ts';
 import { type Repaired, repair } from './plan/repair.ts';
+import { sourceNodesOf } from './plan/run-start.ts';
 import { plannedNames, savingText } from './plan/saving.ts';
 import { situationOf } from './plan/situation.ts';
 import { withoutEnding } from './wait/withdrawn-copies.ts';
@@ -132,9 +133,16 @@ export class Reconciler {
       ...commission.start,
       ...placementOf(movesOf(repaired.slots), snapshot).filter(({ workload }) => !known.has(workload)),
     ];
+    const recorded = commission.sourceNodes ?? [];
+    const sourceNodes = [
+      ...recorded,
+      ...sourceNodesOf(movesOf(repaired.slots), snapshot).filter(
+        (node) => !recorded.some(({ name }) => name === node.name),
+      ),
+    ];
     const isSlotOver = moved > 0 && next.length === 0;
     await journal.revise(
-      { slots, deferred, approval, start },
+      { slots, deferred, approval, start, sourceNodes },
       { skipped, ...(isSlotOver && { slot: slot + 1, moved: 0 }) },
     );
   }

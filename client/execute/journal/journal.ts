@@ -1,6 +1,7 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { Target } from '../../../src/model/options/target.ts';
 import type { Options } from '../../../src/model/options.ts';
+import type { Node } from '../../../src/model/snapshot.ts';
 import type { Terms } from '../../between/run-policy.ts';
 import { ApiError, throwUnless } from '../../cluster/api-error.ts';
 import type { Kube, PatchOperation } from '../../cluster/kube.ts';
@@ -33,6 +34,8 @@ export interface Commission {
   readonly network?: Network;
   /** Where the replicas of all workloads that move were at the start, for the way back. */
   readonly start: Target;
+  /** The nodes that moves leave, as they were before. Absent in older journals. */
+  readonly sourceNodes?: readonly Node[];
   readonly terms?: Terms;
 }
 

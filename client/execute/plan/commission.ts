@@ -5,6 +5,7 @@ import { workloadKey } from '../../../src/model/snapshot.ts';
 import type { GivenPrices } from '../../cluster/prices-file.ts';
 import type { Commission } from '../journal/journal.ts';
 import { movesOf } from './approval.ts';
+import { sourceNodesOf } from './run-start.ts';
 import { lastingOptions, renamed } from './slot-check.ts';
 
 /** What is to be carried out of a plan. @param snapshot of the cluster before the first move */
@@ -20,6 +21,7 @@ export function commissionOf(
     options: lastingOptions(plan),
     prices,
     start: placementOf(movesOf(plan.slots), snapshot),
+    sourceNodes: sourceNodesOf(movesOf(plan.slots), snapshot),
   };
 }
 

@@ -7,16 +7,16 @@ import type { Violation } from '../../../src/model/violation.ts';
 import { embedded } from '../../planner/embedded.ts';
 import { podKey } from '../observe/lookup.ts';
 import { movesOf, type RunSlot } from './approval.ts';
-import { batchesOf } from './batches.ts';
 import { pinReplicas } from './capabilities.ts';
 import { placementOf } from './commission.ts';
 import { project, withoutPods } from './rebind.ts';
+import { sinceStart } from './run-start.ts';
 import type { Blocker, Situation } from './situation.ts';
 import { brokenBy } from './slot-check.ts';
 
 /** The rest of a run, as it can be applied now. */
 export interface Repaired {
-  /** Accepted by the checker, batch by batch. */
+  /** Accepted by the checker. */
   readonly slots: readonly RunSlot[];
   readonly deferred: readonly RunSlot[];
   /** Nodes that these slots do not empty. */
@@ -131,10 +131,14 @@ async function extend(
     maxDowntime: Math.max(0, downtimeOf(intent) - downtimeOf(base)),
     workLimit: WORK_LIMIT,
   };
-  // A slot that is valid only as a whole cannot be split for maxSurge, so the second try needs no split.
-  for (const split of [{}, { workloadPerSlot: 1, ...(approval.batchSize && { replicasPerSlot: 1 }) }]) {
-    const budgets = { ...approval.limits?.budgets, ...split };
-    const plan = await embedded.plan({ snapshot, options: { ...options, ...limits, budgets, ...goal } });
+  const budgets = { ...approval.limits?.budgets };
+  // The solver takes the half-moved cluster for the start, and would preserve a spread that the run itself made.
+  const isHalfway = base.length > 0 || situation.start().moves.length > 0;
+  for (const relaxed of isHalfway ? [{ keepSpread: false }, {}] : [{}]) {
+    const plan = await embedded.plan({
+      snapshot,
+      options: { ...options, ...limits, budgets, ...relaxed, ...goal },
+    });
     const slots = [...base, ...plan.slots];
     if (isValid(situation, slots)) return slots;
   }
@@ -148,17 +152,13 @@ function pruned(situation: Situation, slots: readonly RunSlot[]): readonly RunSl
   return staying.size > 0 && isValid(situation, fewer) ? fewer : slots;
 }
 
-function violationsOf(
-  { snapshot, collected, options, approval }: Situation,
-  slots: readonly RunSlot[],
-): Violation[] {
-  const batches = slots.flatMap(({ moves }, i) =>
-    batchesOf(moves, collected, approval.batchSize).map((batch) => ({ moves: batch, slot: i + 1 })),
-  );
+/** Slots are judged whole. The checker covers every order of a slot's moves, and so every split into batches. */
+function violationsOf({ snapshot, start, options }: Situation, slots: readonly RunSlot[]): Violation[] {
   // The checker caps both at the number of movable pods. A run has its own allowance.
-  return brokenBy(batches, snapshot, options)
-    .filter(({ rule }) => rule !== 'max-moves' && rule !== 'slot-used')
-    .map((violation) => ({ ...violation, slot: batches[violation.slot - 1]?.slot ?? violation.slot }));
+  const violations = brokenBy(slots, snapshot, options).filter(
+    ({ rule }) => rule !== 'max-moves' && rule !== 'slot-used',
+  );
+  return sinceStart(violations, slots, start, options);
 }
 
 function isValid(situation: Situation, slots: readonly RunSlot[]): boolean {

@@ -1,11 +1,11 @@
 import { CORDONED } from '../../../src/kubernetes/pins/annotations.ts';
 import { withoutPlaceholders } from '../../../src/model/options/placeholders.ts';
 import type { Options } from '../../../src/model/options.ts';
+import type { Move } from '../../../src/model/plan.ts';
 import { occupiedNodes } from '../../../src/model/replicas/placement.ts';
 import { type Replica, replicasOf } from '../../../src/model/replicas/replicas.ts';
 import type { Node, Snapshot, Workload } from '../../../src/model/snapshot.ts';
 import { workloadKey } from '../../../src/model/snapshot.ts';
-import type { Collected } from '../../cluster/collect.ts';
 import { withNetwork } from '../../cluster/network.ts';
 import type { Seen } from '../../cluster/source.ts';
 import type { Commission, Progress } from '../journal/journal.ts';
@@ -15,6 +15,7 @@ import { controllerOf } from '../observe/pods.ts';
 import { type Approval, approvalOf, movesOf, type RunSlot } from './approval.ts';
 import { type Capabilities, pinReplicas, unsupported } from './capabilities.ts';
 import { ownerKey, rebind } from './rebind.ts';
+import { type RunStart, rewind } from './run-start.ts';
 
 /** Why a node cannot be emptied now. */
 export interface Blocker {
@@ -25,7 +26,8 @@ export interface Blocker {
 /** The cluster as a repair sees it. Whatever the approval does not cover is pinned or unschedulable. */
 export interface Situation {
   readonly snapshot: Snapshot;
-  readonly collected: Collected;
+  /** Computed on first use. */
+  readonly start: () => RunStart;
   readonly options: Options;
   readonly approval: Approval;
   /** The rest of the plan, bound to current pods. */
@@ -48,14 +50,16 @@ export function situationOf(
   { slot, moved = 0, opened = {} }: Pick<Progress, 'slot' | 'moved' | 'opened'>,
   capabilities: Capabilities,
 ): Situation {
-  const { slots, deferred = [], options, network = {} } = commission;
+  const { slots, deferred = [], options, network = {}, sourceNodes = [] } = commission;
   const approval = approvalOf(commission);
   const real = (node: string) => (Object.hasOwn(opened, node) && opened[node]) || node;
-  const current = withoutPlaceholders(withNetwork(seen.snapshot, network), options.ignorePriorityBelow);
+  const withRealNames = (move: Move) => ({ ...move, from: real(move.from), to: real(move.to) });
+  const completed = (snapshot: Snapshot) =>
+    withoutPlaceholders(withNetwork(snapshot, network), options.ignorePriorityBelow);
+  const current = completed(seen.snapshot);
+  const finished = [...movesOf(slots.slice(0, slot)), ...(slots[slot]?.moves.slice(0, moved) ?? [])];
   const rest = [...slots.slice(slot), ...deferred].map(({ moves }, i) => ({
-    moves: moves
-      .slice(i === 0 ? moved : 0)
-      .map((move) => ({ ...move, from: real(move.from), to: real(move.to) })),
+    moves: moves.slice(i === 0 ? moved : 0).map(withRealNames),
   }));
   const intent = rebind(rest, current);
   const used = occupiedNodes(current).union(new Set(movesOf(intent).map(({ to }) => to)));
@@ -84,9 +88,17 @@ export function situationOf(
       if (drain.includes(node) && blockers.get(node)?.isTemporary !== false) blockers.set(node, blocker);
     }
   }
+  const nodes = usableNodes(current, approval, real);
+  let start: RunStart | undefined;
+  const rewound = () => {
+    const existing = new Set(nodes.map(({ name }) => name));
+    const removed = sourceNodes.filter(({ name }) => !existing.has(name));
+    const whole = completed({ ...seen.snapshot, nodes: [...nodes, ...removed] });
+    return rewind(whole, finished.map(withRealNames), movesOf(intent));
+  };
   return {
-    snapshot: { ...restricted, nodes: usableNodes(current, approval, real) },
-    collected: seen.collected,
+    snapshot: { ...restricted, nodes },
+    start: () => (start ??= rewound()),
     options,
     approval,
     intent,
@@ -94,7 +106,7 @@ export function situationOf(
     blockers,
     pinned,
     isSettling,
-    movesLeft: Math.max(0, approval.maxMoves - movesOf(slots.slice(0, slot)).length - moved),
+    movesLeft: Math.max(0, approval.maxMoves - finished.length),
   };
 }
 

@@ -1,5 +1,5 @@
-import { answerCheck } from '../../../src/model/check/answer.ts';
-import type { Options } from '../../../src/model/options.ts';
+import { checkPlan } from '../../../src/model/check/index.ts';
+import { type Options, resolveOptions } from '../../../src/model/options.ts';
 import type { Move, Plan } from '../../../src/model/plan.ts';
 import { replicasOf } from '../../../src/model/replicas/replicas.ts';
 import { type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
@@ -39,5 +39,5 @@ export function brokenBy(
   options: Options,
 ): Violation[] {
   const plan = { slots: slots.map(({ moves }) => ({ moves: renamed(moves, snapshot) })) };
-  return answerCheck(snapshot, options, plan).violations;
+  return checkPlan(snapshot, resolveOptions(snapshot, options), plan).violations;
 }

@@ -1,0 +1,83 @@
+import { applyPlan } from '../../../src/model/apply-plan.ts';
+import type { Options } from '../../../src/model/options.ts';
+import type { Move } from '../../../src/model/plan.ts';
+import { replicasOf } from '../../../src/model/replicas/replicas.ts';
+import { type Node, type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
+import type { Rule, Violation } from '../../../src/model/violation.ts';
+import { podKey } from '../observe/lookup.ts';
+import { movesOf, type RunSlot } from './approval.ts';
+import { ownerKey } from './rebind.ts';
+import { brokenBy } from './slot-check.ts';
+
+/** Today's cluster with the run's finished moves taken back, so that changes made by others still count. */
+export interface RunStart {
+  readonly snapshot: Snapshot;
+  /** Lead from `snapshot` to the current placement. */
+  readonly moves: readonly Move[];
+}
+
+/** Rules whose limit depends on the initial placement. All other rules judge arrivals alone. */
+const RELATIVE_RULES: ReadonlySet<Rule> = new Set([
+  'keep-spread',
+  'topology-spread',
+  'latency',
+  'path-latency',
+  'bandwidth',
+  'uplink-bandwidth',
+]);
+
+/** The nodes that the moves leave. The journal keeps them, because a run may remove them before it ends. */
+export function sourceNodesOf(moves: readonly Move[], snapshot: Snapshot): Node[] {
+  const sources = new Set(moves.map(({ from }) => from));
+  return snapshot.nodes.filter(({ name }) => sources.has(name)).map((node) => ({ ...node, allocatable: {} }));
+}
+
+/**
+ * Takes finished moves back. A replacement has a new name, so any replica of the workload on the target stands for it.
+ * @param snapshot the current cluster, including source nodes that were removed
+ */
+export function rewind(snapshot: Snapshot, finished: readonly Move[], remaining: readonly Move[]): RunStart {
+  const toMove = new Set(remaining.map(podKey));
+  const nodes = new Set(snapshot.nodes.map(({ name }) => name));
+  const replicas = snapshot.workloads.flatMap((each) =>
+    replicasOf(each).map(
+      ({ name, node }): Move => ({
+        workload: workloadKey(each),
+        replica: name,
+        from: node,
+        to: node,
+        mode: each.mode ?? 'surge',
+      }),
+    ),
+  );
+  const byOwner = Map.groupBy(replicas, ({ workload }) => ownerKey(workload));
+  for (const move of finished.toReversed().filter(({ from }) => nodes.has(from))) {
+    const there = byOwner.get(ownerKey(move.workload))?.filter(({ from }) => from === move.to) ?? [];
+    // A replica that has yet to move was on the target all along.
+    const replica = there.find((each) => !toMove.has(podKey(each))) ?? there[0];
+    if (replica !== undefined) replica.from = move.from;
+  }
+  const moves = replicas.filter(({ from, to }) => from !== to);
+  const back = moves.map((move) => ({ ...move, from: move.to, to: move.from }));
+  return { snapshot: applyPlan(snapshot, { slots: [{ moves: back }] }), moves };
+}
+
+/** Drops the violations that exist only because the half-moved cluster was mistaken for the start. */
+export function sinceStart(
+  violations: readonly Violation[],
+  slots: readonly RunSlot[],
+  start: () => RunStart,
+  options: Options,
+): Violation[] {
+  // The scheduler judges an arrival's skew on the cluster as it is, so the start never excuses it.
+  const arrivals = new Set(movesOf(slots).map(({ workload, to }) => `${workload} ${to}`));
+  const isRelative = ({ rule, subject }: Violation) =>
+    RELATIVE_RULES.has(rule) && !(rule === 'topology-spread' && arrivals.has(subject));
+  if (!violations.some(isRelative)) return [...violations];
+  const { snapshot, moves } = start();
+  const key = ({ rule, subject }: Violation, slot: number) => `${slot} ${rule} ${subject}`;
+  const confirmed = new Set(
+    brokenBy([{ moves }, ...slots], snapshot, options).map((each) => key(each, each.slot - 1)),
+  );
+  return violations.filter((each) => !isRelative(each) || confirmed.has(key(each, each.slot)));
+}
