@@ -1,7 +1,7 @@
 import { withOpenable } from '../../src/model/options/openable.ts';
 import { Plan } from '../../src/model/plan.ts';
 import type { Seen } from '../cluster/source.ts';
-import type { Commission } from '../execute/journal/journal.ts';
+import type { RunSpec } from '../execute/journal/journal.ts';
 import { approve, movesOf } from '../execute/plan/approval.ts';
 import { commissionOf, placementOf } from '../execute/plan/commission.ts';
 import { project, rebind } from '../execute/plan/rebind.ts';
@@ -12,7 +12,7 @@ import { objections } from './policy.ts';
 
 /** What a plan comes to in this cluster. */
 export interface Judged {
-  readonly commission: Commission;
+  readonly commission: RunSpec;
   readonly places: Order['places'];
   readonly moves: number;
 }

@@ -2,7 +2,7 @@ import type { Collected } from '../cluster/collect.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { read } from '../cluster/source.ts';
 import { Gatekeeper } from '../execute/act/gatekeeper.ts';
-import type { Commission } from '../execute/journal/journal.ts';
+import type { RunSpec } from '../execute/journal/journal.ts';
 import { namespaceOf } from '../execute/observe/lookup.ts';
 import { approvalOf, movesOf } from '../execute/plan/approval.ts';
 import { preflight } from '../execute/plan/preflight.ts';
@@ -12,7 +12,7 @@ import type { Policy } from './policy.ts';
 /** Why this agent cannot apply a plan. */
 export async function noWay(
   kube: Kube,
-  commission: Pick<Commission, 'slots'> & Partial<Commission>,
+  commission: Pick<RunSpec, 'slots'> & Partial<RunSpec>,
   collected: Collected,
   { adopt = false }: Policy,
 ): Promise<string | undefined> {

@@ -5,7 +5,7 @@ import { collect } from '../cluster/collect.ts';
 import type { Connection, Kube } from '../cluster/kube.ts';
 import { read } from '../cluster/source.ts';
 import { execute, takenOver } from '../commands/executing.ts';
-import type { Tools } from '../execute/context.ts';
+import type { RunContext } from '../execute/context.ts';
 import { endRun } from '../execute/end-run.ts';
 import { finish } from '../execute/finish.ts';
 import { Journal } from '../execute/journal/journal.ts';
@@ -54,11 +54,11 @@ export class Orders {
     if (journal?.progress.run !== order.run) return this.#report(order);
     const { paused } = journal.progress;
     if (paused === undefined)
-      return this.#work(order, takenOver, async (run, tools) => {
+      return this.#work(order, takenOver, async (run, context) => {
         await run.carryOut();
-        const moves = movesOf(tools.journal.commission.slots).length;
+        const moves = movesOf(context.journal.commission.slots).length;
         // The service books the whole promised saving for an applied plan, so a shortfall is a failure.
-        await endRun(tools, (shortfall) =>
+        await endRun(context, (shortfall) =>
           this.#ledger.settle(order.run, shortfall === undefined ? 'applied' : 'failed', shortfall, moves),
         );
       });
@@ -67,9 +67,9 @@ export class Orders {
       return 'waiting';
     }
     // Nobody is there to decide. The next plan is made of what the cluster is like then.
-    return this.#work(order, takenOver, async (run, tools) => {
+    return this.#work(order, takenOver, async (run, context) => {
       await run.finishSlot(true);
-      const { slot } = tools.journal.progress;
+      const { slot } = context.journal.progress;
       const done = `ended after ${slot} of ${journal.commission.slots.length} slots: ${paused}`;
       await this.#ledger.settle(
         order.run,
@@ -77,8 +77,8 @@ export class Orders {
         order.reason ?? done,
         movesOf(journal.commission.slots).length,
       );
-      await removeUnused(tools, undefined);
-      await finish(tools);
+      await removeUnused(context, undefined);
+      await finish(context);
     });
   }
 
@@ -117,7 +117,7 @@ export class Orders {
   async #work(
     order: Order,
     begin: (kube: Kube, lease: Lease) => Promise<Journal>,
-    work: (run: Run, tools: Tools) => Promise<void>,
+    work: (run: Run, context: RunContext) => Promise<void>,
   ): Promise<'begun'> {
     const renewing = setInterval(async () => {
       const journal = await Journal.read(this.#kube).catch(() => undefined);

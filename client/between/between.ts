@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { counted } from '../../src/model/values/counted.ts';
-import type { Tools } from '../execute/context.ts';
+import type { RunContext } from '../execute/context.ts';
 import { slotGroups } from '../execute/journal/journal.ts';
 import { pause } from '../execute/journal/paused.ts';
 import { ofSlot, tell } from '../execute/status/events.ts';
@@ -16,19 +16,19 @@ const WISH_MS = 10_000;
 
 /** What a run does while no slot is under way. All that can stop it pauses it, with the reason. */
 export class Between {
-  readonly #tools: Tools;
+  readonly #context: RunContext;
   readonly #terms: Terms;
   /** Whether nothing has happened since somebody said that all is well. */
   #isWell = false;
 
-  constructor(tools: Tools) {
-    this.#tools = tools;
-    this.#terms = tools.journal.commission.terms ?? {};
+  constructor(context: RunContext) {
+    this.#context = context;
+    this.#terms = context.journal.commission.terms ?? {};
   }
 
   /** Once a slot is done: does it do well? Interrupted, it is asked anew. @throws Paused */
   async afterSlot(): Promise<void> {
-    const { journal, kube, say } = this.#tools;
+    const { journal, kube, say } = this.#context;
     const { slot, proved = 0 } = journal.progress;
     const { soak: milliseconds = 0, health, healthQuery } = this.#terms;
     if (slot === proved || (milliseconds === 0 && (health ?? healthQuery) === undefined)) return;
@@ -45,7 +45,7 @@ export class Between {
 
   /** Until the next slot may begin. @throws Paused */
   async beforeSlot(): Promise<void> {
-    const { journal, ask } = this.#tools;
+    const { journal, ask } = this.#context;
     const { slot } = journal.progress;
     const { moves } = journal.commission.slots[slot];
     if (ask !== undefined && !(await ask(`Start slot ${slot + 1} with ${counted(moves.length, 'moves')}?`)))
@@ -62,7 +62,7 @@ export class Between {
     const left = opening - Date.now();
     if (left <= 0) return;
     this.#isWell = false;
-    this.#tools.say(
+    this.#context.say(
       `Waiting for the maintenance window, which opens in ${durationText(left)} (${new Date(opening).toLocaleString()})`,
     );
     await this.#wait('window', left);
@@ -70,7 +70,7 @@ export class Between {
   }
 
   async #assertWell(): Promise<void> {
-    const { journal, lease } = this.#tools;
+    const { journal, lease } = this.#context;
     const { run, slot } = journal.progress;
     const why = await illness(this.#terms, { RESTOW_RUN: run, RESTOW_SLOTS_DONE: String(slot) });
     // Ctrl-C ends the command, too, which says nothing about health.
@@ -81,20 +81,20 @@ export class Between {
 
   /** Pauses, and says so also where the workloads of the last slot are looked at. */
   async #fail(why: string): Promise<never> {
-    const { journal } = this.#tools;
-    await tell(this.#tools, ofSlot(slotGroups(journal.underWay), 'Paused', why));
+    const { journal } = this.#context;
+    await tell(this.#context, ofSlot(slotGroups(journal.underWay), 'Paused', why));
     return pause(journal, why);
   }
 
   /** Says in the journal what is waited for. */
   #wait(what: 'soak' | 'window', milliseconds: number): Promise<void> {
     const until = new Date(Date.now() + milliseconds).toISOString();
-    return this.#tools.journal.write({ waits: { for: what, until } });
+    return this.#context.journal.write({ waits: { for: what, until } });
   }
 
   /** With the lease kept, until the time is over or the signal comes. @throws Paused when somebody wishes it */
   async #rest(milliseconds: number, signal?: AbortSignal): Promise<void> {
-    const { journal, lease } = this.#tools;
+    const { journal, lease } = this.#context;
     // By the clock of the wall: a machine that slept has not missed the window.
     const end = Date.now() + milliseconds;
     for (let asked = Date.now(); Date.now() < end && !signal?.aborted; ) {

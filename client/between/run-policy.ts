@@ -25,15 +25,15 @@ export interface Terms {
   readonly commit?: boolean;
   /** Whether Deployments move by adoption even where pods could be gated. */
   readonly adopt?: boolean;
-  readonly timeouts?: Timeouts;
+  readonly timeouts?: GivenTimeouts;
 }
 
 /** In milliseconds; only those that the user has set. */
-export type Timeouts = Readonly<Partial<Record<(typeof TIMEOUTS)[number], number>>>;
-export type TimeoutValues = Readonly<Partial<Record<`${keyof Timeouts}-timeout`, string | undefined>>>;
+export type GivenTimeouts = Readonly<Partial<Record<(typeof TIMEOUTS)[number], number>>>;
+export type TimeoutValues = Readonly<Partial<Record<`${keyof GivenTimeouts}-timeout`, string | undefined>>>;
 
 /** @throws UsageError */
-export function timeoutsOf(values: TimeoutValues): Timeouts {
+export function timeoutsOf(values: TimeoutValues): GivenTimeouts {
   return Object.fromEntries(
     TIMEOUTS.flatMap((name) => {
       const seconds = wholeNumber(`--${name}-timeout`, values[`${name}-timeout`]);
@@ -162,3 +162,6 @@ function filters(query: string): boolean {
   }
   return /(?:[=!]=|[<>]=?)(?!\s*bool\b)(?![=~])/.test(outside);
 }
+
+/** Released name. */
+export type { GivenTimeouts as Timeouts };

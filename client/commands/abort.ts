@@ -28,11 +28,11 @@ ${EXECUTION_HELP}`,
     const { values } = readFlags(argv, FLAGS);
     const kube = new Kube(values);
     if ((await Journal.read(kube)) === undefined) return tidyUp(kube, values['take-over'] ?? false, terminal);
-    return execute(values, terminal, takenOver, async (run, tools) => {
+    return execute(values, terminal, takenOver, async (run, context) => {
       await run.finishSlot(true);
-      const { progress, commission } = tools.journal;
-      await removeUnused(tools, await cleanupCommand(tools.journal, values, terminal));
-      const emptied = await finish(tools);
+      const { progress, commission } = context.journal;
+      await removeUnused(context, await cleanupCommand(context.journal, values, terminal));
+      const emptied = await finish(context);
       terminal.say(`Ended after ${progress.slot} of ${commission.slots.length} slots`);
       if (emptied.length > 0)
         terminal.say(`Empty and cordoned, ready for you to remove: ${emptied.join(', ')}`);

@@ -11,7 +11,7 @@ import { oldVersion } from '../doctor/server.ts';
 import { rehearsalText, rehearse } from '../execute/act/dry-run.ts';
 import { Gatekeeper } from '../execute/act/gatekeeper.ts';
 import { endRun, idleNodes } from '../execute/end-run.ts';
-import { type Commission, Journal, UNFINISHED_RUN } from '../execute/journal/journal.ts';
+import { Journal, type RunSpec, UNFINISHED_RUN } from '../execute/journal/journal.ts';
 import { namespaceOf } from '../execute/observe/lookup.ts';
 import { approvalOf, approve, movesOf } from '../execute/plan/approval.ts';
 import { commissionOf } from '../execute/plan/commission.ts';
@@ -105,12 +105,12 @@ ${EXECUTION_HELP}`,
       values,
       terminal,
       (kube, { epoch }) => Journal.begin(kube, commission, { run, epoch, slot: 0 }),
-      async (run, tools) => {
+      async (run, context) => {
         const lists = known;
         // Once: after an API server was away, they are of another time.
         known = undefined;
         await run.carryOut(lists);
-        await endRun(tools);
+        await endRun(context);
       },
     );
   },
@@ -125,7 +125,7 @@ function dryRunOf(positionals: readonly string[], value = 'none'): string {
 }
 
 /** What the user approves beyond the plan's moves. */
-function outlook(commission: Commission, repaired: Repaired): string {
+function outlook(commission: RunSpec, repaired: Repaired): string {
   const approval = approvalOf(commission);
   const { open = [], maxMoves, isStrict } = approval;
   const idle = idleNodes(approval, commission.terms ?? {});

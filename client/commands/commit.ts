@@ -19,14 +19,14 @@ ${EXECUTION_HELP}`,
   flags: FLAGS,
   async run(argv, terminal) {
     const { values } = readFlags(argv, FLAGS);
-    return execute(values, terminal, consented(values, terminal), async (_, tools) => {
-      const { progress, commission } = tools.journal;
+    return execute(values, terminal, consented(values, terminal), async (_, context) => {
+      const { progress, commission } = context.journal;
       if (progress.isBack || progress.stage !== undefined || progress.slot < commission.slots.length)
         throw new Failure(
           `${progress.slot} of ${commission.slots.length} slots are done; run \`kubectl restow resume\` first`,
         );
-      if (!progress.isCommitted) await tools.journal.write({ isCommitted: true });
-      await endRun(tools);
+      if (!progress.isCommitted) await context.journal.write({ isCommitted: true });
+      await endRun(context);
     });
   },
 };

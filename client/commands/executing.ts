@@ -2,7 +2,7 @@ import { type TimeoutValues, timeoutsOf } from '../between/run-policy.ts';
 import { Kube } from '../cluster/kube.ts';
 import { CONNECTION_FLAGS } from '../cluster/source.ts';
 import { Gatekeeper, type GateWishes } from '../execute/act/gatekeeper.ts';
-import type { Patience, Tools } from '../execute/context.ts';
+import type { RunContext, Timeouts } from '../execute/context.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { Interrupted, Lease, LeaseLost } from '../execute/journal/lease.ts';
 import { Paused } from '../execute/journal/paused.ts';
@@ -45,7 +45,7 @@ export interface ExecutionValues extends GateWishes, TimeoutValues {
   readonly 'take-over'?: boolean | undefined;
 }
 
-const DEFAULT_PATIENCE: Patience = { ready: 600_000, eviction: 300_000, drain: 1000 * DRAIN_TIMEOUT_S };
+const DEFAULT_TIMEOUTS: Timeouts = { ready: 600_000, eviction: 300_000, drain: 1000 * DRAIN_TIMEOUT_S };
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
 /** A renewal that takes longer is tried again. */
@@ -59,7 +59,7 @@ export async function execute(
   values: ExecutionValues,
   terminal: Terminal,
   begin: (kube: Kube, lease: Lease) => Promise<Journal>,
-  work: (run: Run, tools: Tools) => Promise<void>,
+  work: (run: Run, context: RunContext) => Promise<void>,
 ): Promise<0 | 1> {
   const slots = wholeNumber('--slots', values.slots);
   const timeouts = timeoutsOf(values);
@@ -77,7 +77,7 @@ export async function execute(
     const begun = await begin(kube, lease);
     journal = begun;
     const { terms } = begun.commission;
-    const patience = { ...DEFAULT_PATIENCE, ...terms?.timeouts, ...timeouts };
+    const patience = { ...DEFAULT_TIMEOUTS, ...terms?.timeouts, ...timeouts };
     const gatekeeper = await Gatekeeper.of(kube, { ...values, adopt: values.adopt ?? terms?.adopt });
     const { say } = terminal;
     const ask = values.step ? terminal.confirm : undefined;
@@ -87,8 +87,8 @@ export async function execute(
       // What was written last may not have been answered.
       journal = isAgain ? await Journal.read(kube) : begun;
       if (journal === undefined) return say('The run has ended');
-      const tools = { kube, lease, journal, gatekeeper, patience, say, ask };
-      await work(new Run(tools, slots), tools);
+      const context = { kube, lease, journal, gatekeeper, patience, say, ask };
+      await work(new Run(context, slots), context);
       shortfall = journal.progress.shortfall;
     });
     return shortfall === undefined ? 0 : 1;

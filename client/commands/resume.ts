@@ -21,10 +21,10 @@ ${EXECUTION_HELP}`,
   flags: FLAGS,
   async run(argv, terminal) {
     const { values } = readFlags(argv, FLAGS);
-    return execute(values, terminal, consented(values, terminal), async (run, tools) => {
-      await Journal.wish(tools.kube, '');
+    return execute(values, terminal, consented(values, terminal), async (run, context) => {
+      await Journal.wish(context.kube, '');
       await run.carryOut();
-      await endRun(tools);
+      await endRun(context);
     });
   },
 };

@@ -26,8 +26,8 @@ ${EXECUTION_HELP}`,
   flags: FLAGS,
   async run(argv, terminal) {
     const { values } = readFlags(argv, FLAGS);
-    return execute(values, terminal, takenOver, async (run, tools) => {
-      const { kube, lease, journal, gatekeeper } = tools;
+    return execute(values, terminal, takenOver, async (run, context) => {
+      const { kube, lease, journal, gatekeeper } = context;
       await run.finishSlot(true);
       const { commission, progress } = journal;
       await uncordon(kube, progress.run, await cordonedBy(kube, progress.run));
@@ -39,11 +39,11 @@ ${EXECUTION_HELP}`,
       await lease.hold();
       await journal.redirect(back.commission);
       await run.carryOut();
-      await removeUnused(tools, await cleanupCommand(journal, values, terminal));
+      await removeUnused(context, await cleanupCommand(journal, values, terminal));
       const staying = Object.values(journal.progress.opened ?? {}).filter(Boolean);
       if (staying.length > 0)
         terminal.say(`${colour('yellow', 'Not undone')}: the new nodes ${staying.join(', ')} remain`);
-      await finish(tools);
+      await finish(context);
       for (const { workload, from } of movesOf(journal.commission.deferred ?? []))
         terminal.say(`${colour('yellow', 'Not undone')}: a pod of ${workload} stays on ${from}`);
       const moves = journal.commission.slots.flatMap((slot) => slot.moves).length;

@@ -1,5 +1,5 @@
 import { SLOTS_TAKEN_BACK } from '../agent/counters.ts';
-import type { Hands, Tools } from './context.ts';
+import type { BatchContext, RunContext } from './context.ts';
 import { settleAll } from './control-loop.ts';
 import { returned } from './decide/recreate/steps.ts';
 import type { Stage } from './decide/step.ts';
@@ -19,30 +19,30 @@ import { detached } from './wait/volumes.ts';
  * @throws Stuck, after undoing the batch if it had not fully arrived or has become unsafe
  */
 export async function moveBatch(
-  tools: Tools,
-  hands: Hands,
+  context: RunContext,
+  batch: BatchContext,
   underWay: UnderWay,
   from: Stage,
   openGate: () => Promise<void>,
 ): Promise<void> {
-  const { kube, journal, patience } = tools;
+  const { kube, journal, patience } = context;
   const { groups } = underWay;
   const { run, slot, moved = 0 } = journal.progress;
-  if (from === 'undo') return undo(tools, hands, underWay);
+  if (from === 'undo') return undo(context, batch, underWay);
   try {
     if (from === 'arrive') {
       await cordon(kube, run, sourcesOf(journal));
-      await settleAll(hands, groups, 'arrive', patience);
+      await settleAll(batch, groups, 'arrive', patience);
       // A fast workload's target may have failed while a slow one was starting.
-      const [live, nodes] = [[...hands.pods.all].filter(isLive), [...hands.nodes.all]];
+      const [live, nodes] = [[...batch.pods.all].filter(isLive), [...batch.nodes.all]];
       for (const group of groups) assertReplacements(group, live, nodes);
       await journal.write({ stage: 'leave' });
     }
-    await settleAll(hands, groups, 'leave', patience);
+    await settleAll(batch, groups, 'leave', patience);
   } catch (error) {
     if (error instanceof Unsafe || (error instanceof Stuck && journal.progress.stage === 'arrive')) {
-      await undo(tools, hands, underWay);
-      await tell(tools, ofSlot(groups, 'TakenBack', error.message));
+      await undo(context, batch, underWay);
+      await tell(context, ofSlot(groups, 'TakenBack', error.message));
     }
     throw error;
   }
@@ -50,10 +50,10 @@ export async function moveBatch(
   const isLast = done >= journal.commission.slots[slot].moves.length;
   const emptied = isLast ? journal.commission.slots[slot].emptied : [];
   await openGate();
-  await settled(hands, groups, emptied);
-  await detached(hands, emptied);
+  await settled(batch, groups, emptied);
+  await detached(batch, emptied);
   await journal.write({ stage: undefined, ...(isLast ? { slot: slot + 1, moved: 0 } : { moved: done }) });
-  await tell(tools, [
+  await tell(context, [
     ...ofSlot(groups, 'Moved'),
     ...ofNodes(emptied, 'Emptied', 'moved the replicas off this node; it stays cordoned'),
   ]);
@@ -68,8 +68,8 @@ function sourcesOf({ commission, progress }: Journal): string[] {
 }
 
 async function undo(
-  { kube, journal, patience, say }: Tools,
-  hands: Hands,
+  { kube, journal, patience, say }: RunContext,
+  batch: BatchContext,
   underWay: UnderWay,
 ): Promise<void> {
   const { groups } = underWay;
@@ -77,12 +77,12 @@ async function undo(
   // A recreated pod that goes back needs its old node.
   await uncordon(kube, journal.progress.run, sourcesOf(journal));
   try {
-    await settleAll(hands, groups, 'undo', patience);
+    await settleAll(batch, groups, 'undo', patience);
   } catch (error) {
     if (!(error instanceof Stuck)) throw error;
     return pause(journal, `the slot cannot be undone yet: ${error.message}`);
   }
-  for (const line of returned(hands.pods.all, groups)) say(line);
+  for (const line of returned(batch.pods.all, groups)) say(line);
   await journal.write({ stage: undefined }, { ...underWay, groups: [] });
   SLOTS_TAKEN_BACK.add();
 }

@@ -8,7 +8,7 @@ import type { Journal } from './journal/journal.ts';
 import type { Lease } from './journal/lease.ts';
 
 /** Timeouts in milliseconds. */
-export interface Patience {
+export interface Timeouts {
   /** For a replacement pod to be Available, or a new node to be Ready. */
   readonly ready: number;
   /** For a disruption budget to allow an eviction. */
@@ -18,19 +18,19 @@ export interface Patience {
 }
 
 /** What lasts for a whole run. */
-export interface Tools {
+export interface RunContext {
   readonly kube: Kube;
   readonly lease: Lease;
   readonly journal: Journal;
   readonly gatekeeper: Gatekeeper;
-  readonly patience: Patience;
+  readonly patience: Timeouts;
   readonly say: (line: string) => void;
   /** Asks for confirmation before each slot, with `--step`. */
   readonly ask?: ((question: string) => Promise<boolean>) | undefined;
 }
 
 /** What lasts for one batch of moves: watch caches, and writes that the caches may not show yet. */
-export interface Hands {
+export interface BatchContext {
   readonly kube: Kube;
   readonly lease: Lease;
   readonly run: string;
@@ -47,3 +47,6 @@ export interface Hands {
   readonly unpin?: readonly string[] | undefined;
   readonly say: (line: string) => void;
 }
+
+/** Released names. */
+export type { BatchContext as Hands, RunContext as Tools, Timeouts as Patience };

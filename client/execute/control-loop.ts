@@ -2,7 +2,7 @@ import type { Pod } from 'kubernetes-types/core/v1';
 import { countMoves } from '../agent/counters.ts';
 import { ApiError } from '../cluster/api-error.ts';
 import { act } from './act/act.ts';
-import type { Hands, Patience } from './context.ts';
+import type { BatchContext, Timeouts } from './context.ts';
 import { nextSteps } from './decide/next-steps.ts';
 import type { Observed, Stage, Step } from './decide/step.ts';
 import { Conflict, Overruled, Stuck, Unsafe } from './errors.ts';
@@ -29,15 +29,15 @@ const LOOK_AGAIN_MS = 1_000;
  * @throws Stuck, Away, LeaseLost, Interrupted
  */
 export async function settleAll(
-  hands: Hands,
+  batch: BatchContext,
   groups: readonly Group[],
   stage: Stage,
-  patience: Patience,
+  patience: Timeouts,
 ): Promise<void> {
   const stop = new AbortController();
   await allEnded(
     groups.map((group) =>
-      settle(hands, group, stage, patience, stop.signal).catch((error: unknown) => {
+      settle(batch, group, stage, patience, stop.signal).catch((error: unknown) => {
         if (stage === 'arrive' || !(error instanceof Stuck)) stop.abort();
         throw error;
       }),
@@ -60,16 +60,16 @@ async function allEnded<T>(promises: readonly Promise<T>[]): Promise<T[]> {
  * @throws Stuck, Away, LeaseLost, Interrupted
  */
 async function settle(
-  hands: Hands,
+  batch: BatchContext,
   group: Group,
   stage: Stage,
-  patience: Patience,
+  patience: Timeouts,
   signal: AbortSignal,
 ): Promise<void> {
-  const watcher = new Watcher(hands, group);
+  const watcher = new Watcher(batch, group);
   try {
     let acted = performance.now();
-    const stall = new Stall(hands, group, stage);
+    const stall = new Stall(batch, group, stage);
     // Time that the workload itself asks for does not count against the timeouts.
     const minReady = (group.minReadySeconds ?? 0) * 1000;
     const total = (group.errands.length + 1) * (Math.max(patience.ready, patience.eviction) + minReady);
@@ -77,7 +77,7 @@ async function settle(
     while (!signal.aborted) {
       const changed = watcher.next(LOOK_AGAIN_MS);
       await watcher.refresh();
-      hands.lease.assert();
+      batch.lease.assert();
       const isQuiet = performance.now() - Math.max(acted, watcher.changed) > QUIET_MS;
       const observed = watcher.look(isQuiet, stall.isBlocked, stage);
       const { isDone, steps } = nextSteps(group, stage, observed);
@@ -85,11 +85,11 @@ async function settle(
         if (stage === 'leave') countMoves(copiesOf(group, observed.pods).values());
         return;
       }
-      assertProgress(hands, group, stage, observed, watcher);
-      const made = await perform(hands, group, stage, observed, steps, watcher);
+      assertProgress(batch, group, stage, observed, watcher);
+      const made = await perform(batch, group, stage, observed, steps, watcher);
       const now = performance.now();
       if (made.includes('made')) acted = now;
-      if (group.errands.some(({ uid }) => isInGracePeriod(hands.pods.get(uid) ?? {}, hands.kube.now)))
+      if (group.errands.some(({ uid }) => isInGracePeriod(batch.pods.get(uid) ?? {}, batch.kube.now)))
         graceSeen = now;
       const refusal = made.find((outcome) => outcome instanceof ApiError);
       await stall.ask(acted, observed, watcher.deployment, refusal);
@@ -114,7 +114,7 @@ type Outcome = 'made' | 'outdated' | ApiError;
 
 /** Guards, then acts. */
 async function perform(
-  hands: Hands,
+  batch: BatchContext,
   group: Group,
   stage: Stage,
   observed: Observed,
@@ -123,24 +123,24 @@ async function perform(
 ): Promise<Outcome[]> {
   const seen = watcher.changed;
   const failed = (error: unknown) => outcomeOf(error, group, stage);
-  const allowed = await guardRemovals(hands, group, stage, observed, steps).catch(failed);
+  const allowed = await guardRemovals(batch, group, stage, observed, steps).catch(failed);
   if (typeof allowed === 'string' || allowed instanceof ApiError) return [allowed];
   // The workload changed while the guard asked the API server.
   if (watcher.changed !== seen) return ['outdated'];
   for (const step of allowed) if (step.do === 'scale') watcher.isShrinking = step.extra === 0;
-  return allEnded(allowed.map((step) => attempt(hands, group, stage, step).catch(failed)));
+  return allEnded(allowed.map((step) => attempt(batch, group, stage, step).catch(failed)));
 }
 
-async function attempt(hands: Hands, group: Group, stage: Stage, step: Step): Promise<Outcome> {
-  const obstacle = placementObstacle(hands, group, stage, step);
-  if (obstacle === undefined) await act(hands, group, step);
+async function attempt(batch: BatchContext, group: Group, stage: Stage, step: Step): Promise<Outcome> {
+  const obstacle = placementObstacle(batch, group, stage, step);
+  if (obstacle === undefined) await act(batch, group, step);
   else if (obstacle.isPassing) return 'outdated';
   // Its original is already gone or going, so any node is better than none.
   else if (stage === 'leave' && group.way === 'scale' && step.do === 'steer')
-    await act(hands, group, { do: 'release', pod: step.pod });
+    await act(batch, group, { do: 'release', pod: step.pod });
   else
     throw misplacement(
-      hands,
+      batch,
       obstacle.node,
       `${group.title} cannot move to ${obstacle.node}: the node ${obstacle.why}`,
     );
@@ -148,7 +148,7 @@ async function attempt(hands: Hands, group: Group, stage: Stage, step: Step): Pr
 }
 
 /** A target that has filled up is routine, and the plan is repaired. A failing one pauses the run. */
-function misplacement({ nodes }: Hands, target: string, message: string): Unsafe {
+function misplacement({ nodes }: BatchContext, target: string, message: string): Unsafe {
   return unfitReason(nodeNamed(nodes.all, target)) === undefined
     ? new Conflict(message)
     : new Unsafe(message);
@@ -168,7 +168,7 @@ function outcomeOf(error: unknown, { title }: Group, stage: Stage): Outcome {
 
 /** @throws Stuck when waiting cannot help */
 function assertProgress(
-  hands: Hands,
+  batch: BatchContext,
   group: Group,
   stage: Stage,
   { pods, rollout }: Observed,
@@ -177,8 +177,8 @@ function assertProgress(
   if (stage === 'undo') return;
   // The undo uncordons the sources, which lets the pod start.
   const pending = longPending(
-    rollout === undefined ? pods : podsOfDeployment(watcher.deployment, hands.pods.all),
-    hands.kube.now,
+    rollout === undefined ? pods : podsOfDeployment(watcher.deployment, batch.pods.all),
+    batch.kube.now,
   );
   if (pending !== undefined)
     throw new Conflict(`${nameOf(pending)} is unschedulable: ${unschedulable(pending)}`);
@@ -193,11 +193,11 @@ function assertProgress(
       throw new Stuck(`${nameOf(pod)} failed to start on ${to}: ${why}`);
     const node = pod.spec?.nodeName ?? to;
     if (stage === 'arrive' && node !== to) {
-      const trouble = troubleOf(hands.nodes.all, to) ?? 'had no capacity for it';
-      throw misplacement(hands, to, `${nameOf(pod)} is on ${node}, not on ${to}, which ${trouble}`);
+      const trouble = troubleOf(batch.nodes.all, to) ?? 'had no capacity for it';
+      throw misplacement(batch, to, `${nameOf(pod)} is on ${node}, not on ${to}, which ${trouble}`);
     }
   }
-  assertReplacements(group, live, [...hands.nodes.all]);
+  assertReplacements(group, live, [...batch.nodes.all]);
 }
 
 function longPending(pods: readonly Pod[], now: number): Pod | undefined {

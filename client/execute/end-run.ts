@@ -2,7 +2,7 @@ import { counted } from '../../src/model/values/counted.ts';
 import { removalCommand, type Terms } from '../between/run-policy.ts';
 import { listAll } from '../cluster/resources.ts';
 import { colour } from '../terminal/terminal.ts';
-import type { Tools } from './context.ts';
+import type { RunContext } from './context.ts';
 import { finish } from './finish.ts';
 import { uncordon } from './nodes/cordon.ts';
 import { removeNodes, removeUnused } from './nodes/remove-nodes.ts';
@@ -17,10 +17,10 @@ import { ofNodes, tell } from './status/events.ts';
  * @throws Paused when a command for a node fails
  */
 export async function endRun(
-  tools: Tools,
+  context: RunContext,
   record?: (shortfall: string | undefined) => Promise<void>,
 ): Promise<void> {
-  const { kube, journal, say } = tools;
+  const { kube, journal, say } = context;
   const { slots, deferred = [], terms = {} } = journal.commission;
   const approval = approvalOf(journal.commission);
   const { skipped = {}, isCommitted, run } = journal.progress;
@@ -33,8 +33,11 @@ export async function endRun(
     );
     return;
   }
-  const unused = await removeUnused(tools, removalCommand(terms));
-  const { given, left, kept } = await removeNodes(tools, [...approval.drain, ...idleNodes(approval, terms)]);
+  const unused = await removeUnused(context, removalCommand(terms));
+  const { given, left, kept } = await removeNodes(context, [
+    ...approval.drain,
+    ...idleNodes(approval, terms),
+  ]);
   const podsByNode = Map.groupBy(await listAll(kube, 'Pod'), ({ spec }) => spec?.nodeName ?? '');
   const occupied = [...podsByNode].flatMap(([node, pods]) =>
     !approval.drain.includes(node) && occupant(journal, pods) ? [node] : [],
@@ -52,8 +55,8 @@ export async function endRun(
   if (shortfall !== journal.progress.shortfall || Object.keys(skipped).length > 0)
     await journal.write({ shortfall, skipped: {} });
   await record?.(shortfall);
-  await finish(tools, [...given, ...left, ...unused]);
-  await tell(tools, ofNodes(given, 'GivenBack', 'removing this empty node'));
+  await finish(context, [...given, ...left, ...unused]);
+  await tell(context, ofNodes(given, 'GivenBack', 'removing this empty node'));
   for (const line of reasons) say(line);
   say(
     `${isShort ? colour('yellow', 'Incomplete') : colour('green', 'Done')}: ${counted(movesOf(slots).length, 'moves')}`,

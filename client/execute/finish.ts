@@ -1,6 +1,6 @@
 import { listAll } from '../cluster/resources.ts';
 import { openAllGates } from './act/gate.ts';
-import type { Tools } from './context.ts';
+import type { RunContext } from './context.ts';
 import { cordonedBy, uncordon } from './nodes/cordon.ts';
 import { occupant } from './nodes/retention.ts';
 import { Claims } from './nodes/run-once.ts';
@@ -11,7 +11,7 @@ import { unshield } from './nodes/shield.ts';
  * @param emptied the nodes that stay cordoned; by default those of the run that are empty
  * @returns those nodes
  */
-export async function finish({ kube, journal }: Tools, emptied?: readonly string[]): Promise<string[]> {
+export async function finish({ kube, journal }: RunContext, emptied?: readonly string[]): Promise<string[]> {
   const { run, unmarked = [], claims = '', openClaims = '' } = journal.progress;
   const ours = await cordonedBy(kube, run);
   const pods = Map.groupBy(emptied ? [] : await listAll(kube, 'Pod'), ({ spec }) => spec?.nodeName);

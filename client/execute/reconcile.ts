@@ -5,7 +5,7 @@ import type { Snapshot } from '../../src/model/snapshot.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { type Collected, collect } from '../cluster/collect.ts';
 import { read } from '../cluster/source.ts';
-import type { Tools } from './context.ts';
+import type { RunContext } from './context.ts';
 import { pause } from './journal/paused.ts';
 import { cordon, uncordon } from './nodes/cordon.ts';
 import { neededNodes } from './nodes/retention.ts';
@@ -35,23 +35,23 @@ export class Reconciler {
   /** See `Capabilities`. */
   readonly contested = new Set<string | undefined>();
   readonly refused = new Map<string, string>();
-  readonly #tools: Tools;
+  readonly #context: RunContext;
   #waited = 0;
   #said = '';
 
-  constructor(tools: Tools) {
-    this.#tools = tools;
+  constructor(context: RunContext) {
+    this.#context = context;
   }
 
   /** @returns `again` after a wait, `finished` when nothing more can be done */
   async next(known?: Collected): Promise<Batch | 'again' | 'finished'> {
-    const { kube, journal, gatekeeper, lease } = this.#tools;
+    const { kube, journal, gatekeeper, lease } = this.#context;
     const begun = performance.now();
     const { commission, progress } = journal;
     const approval = approvalOf(commission);
     const namespaces = [...new Set(movesOf(commission.slots).map(namespaceOf))];
     const ungated = await gatekeeper.objection(namespaces);
-    const collected = await withoutEnding(this.#tools, known?.isFresh ? known : await collect(kube));
+    const collected = await withoutEnding(this.#context, known?.isFresh ? known : await collect(kube));
     const seen = read(collected, commission.prices, 'the cluster');
     const repaired = await repair(
       situationOf(seen, commission, progress, { ungated, contested: this.contested, refused: this.refused }),
@@ -80,7 +80,7 @@ export class Reconciler {
   }
 
   async #wait(repaired: Repaired, needed: readonly string[], begun: number): Promise<'again' | 'finished'> {
-    const { kube, journal, patience, say } = this.#tools;
+    const { kube, journal, patience, say } = this.#context;
     const waitsFor = needed.length > 0 ? `Pending pods to start on ${needed.join(', ')}` : repaired.waitsFor;
     const left = (patience.drain ?? DRAIN_TIMEOUT_S * 1000) - this.#waited;
     if (waitsFor === undefined || left <= 0) return 'finished';
@@ -101,7 +101,7 @@ export class Reconciler {
 
   /** @param next the moves of the first repaired slot, in batch order */
   async #record(repaired: Repaired, next: readonly Move[], snapshot: Snapshot): Promise<void> {
-    const { journal, say } = this.#tools;
+    const { journal, say } = this.#context;
     const { commission, progress } = journal;
     const { slot, moved = 0 } = progress;
     const [first, ...later] = repaired.slots;

@@ -2,7 +2,7 @@ import { counted } from '../../src/model/values/counted.ts';
 import { Between } from '../between/between.ts';
 import type { Collected } from '../cluster/collect.ts';
 import { moveBatch } from './batch.ts';
-import type { Tools } from './context.ts';
+import type { RunContext } from './context.ts';
 import { Conflict, Irreplaceable, Overruled, Stuck } from './errors.ts';
 import { slotGroups } from './journal/journal.ts';
 import { pause } from './journal/paused.ts';
@@ -19,17 +19,17 @@ const MAX_CONFLICTS = 5;
 
 /** Applies a plan from where its journal stands: reconcile, open nodes, move one batch, repeat. */
 export class Run {
-  readonly #tools: Tools;
+  readonly #context: RunContext;
   readonly #most: number;
   readonly #reconciler: Reconciler;
   #conflicts = 0;
   #announced: number | undefined;
 
   /** @param most slots to apply before pausing */
-  constructor(tools: Tools, most = Number.POSITIVE_INFINITY) {
-    this.#tools = tools;
+  constructor(context: RunContext, most = Number.POSITIVE_INFINITY) {
+    this.#context = context;
     this.#most = most;
-    this.#reconciler = new Reconciler(tools);
+    this.#reconciler = new Reconciler(context);
   }
 
   /**
@@ -37,10 +37,10 @@ export class Run {
    * @throws Paused
    */
   async carryOut(known?: Collected): Promise<void> {
-    const { journal } = this.#tools;
-    const between = new Between(this.#tools);
+    const { journal } = this.#context;
+    const between = new Between(this.#context);
     await this.finishSlot();
-    await openNodes(this.#tools, []);
+    await openNodes(this.#context, []);
     const first = journal.progress.slot;
     let admitted: number | undefined;
     for (let lists = known; ; lists = undefined) {
@@ -65,7 +65,7 @@ export class Run {
 
   /** Completes the batch that is under way, or undoes it as far as its originals still exist. */
   async finishSlot(isUndone = false, known?: Collected): Promise<void> {
-    const { journal, gatekeeper } = this.#tools;
+    const { journal, gatekeeper } = this.#context;
     const { underWay, progress } = journal;
     if (underWay === undefined || progress.stage === undefined) return;
     const stage = isUndone ? 'undo' : progress.stage;
@@ -75,21 +75,21 @@ export class Run {
     if (risk !== undefined)
       return this.#pause(`slot ${progress.slot + 1} gates pods and cannot continue ${risk}`);
     try {
-      await withSession(this.#tools, underWay, known, (hands, openGate) =>
-        moveBatch(this.#tools, hands, underWay, stage, openGate),
+      await withSession(this.#context, underWay, known, (batch, openGate) =>
+        moveBatch(this.#context, batch, underWay, stage, openGate),
       );
       this.#conflicts = 0;
     } catch (error) {
       if (!(error instanceof Stuck)) throw error;
       if (error instanceof Conflict && this.#retries(error)) return;
-      await tell(this.#tools, ofSlot(underWay.groups, 'Paused', error.message));
+      await tell(this.#context, ofSlot(underWay.groups, 'Paused', error.message));
       return this.#pause(error.message);
     }
   }
 
   /** Journals the batch before any of it is done. */
   async #begin({ moves, collected, ungated }: Batch): Promise<void> {
-    const { kube, journal, lease, say } = this.#tools;
+    const { kube, journal, lease, say } = this.#context;
     const { run, slot, moved = 0, batches = 0 } = journal.progress;
     const { slots } = journal.commission;
     if (this.#announced !== slot)
@@ -106,7 +106,7 @@ export class Run {
     // A real node differs from its catalogue entry, so the batch is judged again.
     if (
       await openNodes(
-        this.#tools,
+        this.#context,
         slots[slot].moves.slice(moved).map(({ to }) => to),
       )
     )
@@ -127,7 +127,7 @@ export class Run {
   }
 
   #retries(conflict: Conflict): boolean {
-    const { journal, say } = this.#tools;
+    const { journal, say } = this.#context;
     if (conflict instanceof Overruled) this.#reconciler.contested.add(conflict.deployment);
     else if (journal.commission.approval?.isStrict) return false;
     else if (conflict instanceof Irreplaceable)
@@ -140,10 +140,10 @@ export class Run {
   }
 
   async #heedPause(): Promise<void> {
-    if (await this.#tools.journal.isPauseWished()) await this.#pause('a pause was requested');
+    if (await this.#context.journal.isPauseWished()) await this.#pause('a pause was requested');
   }
 
   #pause(why: string): Promise<never> {
-    return pause(this.#tools.journal, why);
+    return pause(this.#context.journal, why);
   }
 }

@@ -4,7 +4,7 @@ import { Mirror } from '../cluster/mirror.ts';
 import { listPath, objectPath } from '../cluster/resources.ts';
 import { Gate } from './act/gate.ts';
 import { releaseStranded } from './act/release-gated.ts';
-import type { Hands, Tools } from './context.ts';
+import type { BatchContext, RunContext } from './context.ts';
 import { surgeOf, surgePatch } from './decide/scale/surge-mark.ts';
 import { Stuck } from './errors.ts';
 import type { UnderWay } from './journal/journal.ts';
@@ -15,10 +15,10 @@ import type { Group } from './plan/group.ts';
  * @param known lists that are new enough for watches to go on from them
  */
 export async function withSession(
-  { kube, lease, journal, gatekeeper, say }: Tools,
+  { kube, lease, journal, gatekeeper, say }: RunContext,
   { isGated, groups }: UnderWay,
   known: Collected | undefined,
-  work: (hands: Hands, open: () => Promise<void>) => Promise<void>,
+  work: (batch: BatchContext, open: () => Promise<void>) => Promise<void>,
 ): Promise<void> {
   const { run, slot } = journal.progress;
   const collected = known ?? (await collect(kube));
@@ -27,7 +27,7 @@ export async function withSession(
   const [pods, deployments, nodes] = [mirror('Pod'), mirror('Deployment'), mirror('Node')];
   const seen = { pods, deployments, nodes, sentAway: new Set<string>(), steered: new Map<string, string>() };
   const attachments = collected.all('VolumeAttachment');
-  const hands: Hands = {
+  const batch: BatchContext = {
     kube,
     lease,
     run,
@@ -41,16 +41,16 @@ export async function withSession(
   const { api } = gatekeeper;
   const gate = isGated && api ? new Gate(kube, api, `${run}-${slot}-${lease.term}`, groups) : undefined;
   try {
-    await takeOver(hands, groups);
+    await takeOver(batch, groups);
     lease.assert();
     await gate?.arm();
-    await work(hands, async () => gate?.disarm());
+    await work(batch, async () => gate?.disarm());
   } finally {
     try {
       // Without the lease it is another's to open.
       if (lease.isHeld) {
         await gate?.disarm();
-        await releaseStranded(hands, groups);
+        await releaseStranded(batch, groups);
       }
     } finally {
       end.abort();
@@ -60,7 +60,10 @@ export async function withSession(
 }
 
 /** A former holder may wake up: once each Deployment that it made larger has our epoch, no write of it is accepted any more. */
-async function takeOver({ kube, lease, run, deployments }: Hands, groups: readonly Group[]): Promise<void> {
+async function takeOver(
+  { kube, lease, run, deployments }: BatchContext,
+  groups: readonly Group[],
+): Promise<void> {
   for (const group of groups) {
     const deployment = deployments.get(group.deployment ?? '');
     const mark = deployment && surgeOf(deployment);

@@ -7,7 +7,7 @@ import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { afterAll, expect, test } from 'vitest';
 import { Kube } from '../../client/cluster/kube.ts';
 import { Mirror } from '../../client/cluster/mirror.ts';
-import type { Hands } from '../../client/execute/context.ts';
+import type { BatchContext } from '../../client/execute/context.ts';
 import { settleAll } from '../../client/execute/control-loop.ts';
 import { Interrupted, type Lease } from '../../client/execute/journal/lease.ts';
 import type { Group } from '../../client/execute/plan/group.ts';
@@ -47,7 +47,7 @@ function copyOf(name: string, version: number, more: object, waiting?: string): 
   } as unknown as Pod;
 }
 
-function handsWith(pods: readonly Pod[], assert: () => void): Hands {
+function handsWith(pods: readonly Pod[], assert: () => void): BatchContext {
   const kubeconfig = join(folder, 'kubeconfig');
   // Nobody answers there: what counts is whether it is asked.
   const config = {
@@ -73,20 +73,20 @@ function handsWith(pods: readonly Pod[], assert: () => void): Hands {
 
 test('once a copy can not start nobody works on, and makes again what is taken back', async () => {
   const copies = [copyOf('ill', 1, {}, 'ImagePullBackOff'), copyOf('well', 1, {})];
-  const hands = handsWith(copies, () => undefined);
-  const settled = settleAll(hands, [groupOf('well'), groupOf('ill')], 'arrive', PATIENCE);
+  const batch = handsWith(copies, () => undefined);
+  const settled = settleAll(batch, [groupOf('well'), groupOf('ill')], 'arrive', PATIENCE);
   await expect(settled).rejects.toThrow('ImagePullBackOff');
-  hands.pods.put(copyOf('well', 2, { deletionTimestamp: 'now' }));
+  batch.pods.put(copyOf('well', 2, { deletionTimestamp: 'now' }));
   await sleep(50);
-  expect(hands.kube.calls).toBe(0);
+  expect(batch.kube.calls).toBe(0);
 });
 
 test('an interrupt ends it also while there is only to be waited', async () => {
   let isInterrupted = false;
-  const hands = handsWith([copyOf('well', 1, {})], () => {
+  const batch = handsWith([copyOf('well', 1, {})], () => {
     if (isInterrupted) throw new Interrupted('interrupted');
   });
-  const settled = settleAll(hands, [groupOf('well')], 'arrive', PATIENCE);
+  const settled = settleAll(batch, [groupOf('well')], 'arrive', PATIENCE);
   isInterrupted = true;
   await expect(settled).rejects.toThrow(Interrupted);
 });

@@ -2,12 +2,12 @@ import type { Pod } from 'kubernetes-types/core/v1';
 import { MOVE } from '../../../src/kubernetes/pins/annotations.ts';
 import type { Kube, PatchOperation } from '../../cluster/kube.ts';
 import { objectPath } from '../../cluster/resources.ts';
-import type { Hands } from '../context.ts';
+import type { BatchContext } from '../context.ts';
 import { surgePatch } from '../decide/scale/surge-mark.ts';
 import type { Step } from '../decide/step.ts';
 import { GATE } from '../names.ts';
 import { DELETION_COST, LOWEST_COST, podPath, uidOf } from '../observe/pods.ts';
-import type { Errand, Group } from '../plan/group.ts';
+import type { Group, PodMove } from '../plan/group.ts';
 import { hashLabelOf } from '../plan/group.ts';
 import { annotate, annotationPath } from './annotate.ts';
 import { make } from './create-copy.ts';
@@ -16,21 +16,21 @@ import { make } from './create-copy.ts';
  * One step, as one write or two. Each tests what it was decided on, so that it may be sent twice, late, or by two holders of the lease: then
  * it is refused (`ApiError.isOutdated`), and the next look at the cluster decides anew.
  */
-export async function act(hands: Hands, group: Group, step: Step): Promise<void> {
-  const { kube, pods } = hands;
+export async function act(batch: BatchContext, group: Group, step: Step): Promise<void> {
+  const { kube, pods } = batch;
   switch (step.do) {
     case 'scale':
-      return scale(hands, group, step.extra);
+      return scale(batch, group, step.extra);
     case 'steer':
-      return steer(hands, step.pod, step.errand);
+      return steer(batch, step.pod, step.errand);
     case 'release':
       return pods.put(await kube.patch(podPath(step.pod), withoutGate(step.pod)));
     case 'evict':
       await evict(kube, step.pod);
-      hands.sentAway.add(uidOf(step.pod));
+      batch.sentAway.add(uidOf(step.pod));
       return;
     case 'make':
-      return make(hands, group, step.errand, step.before);
+      return make(batch, group, step.errand, step.before);
     case 'adopt': {
       // The ReplicaSet takes what its selector selects. A second time changes nothing.
       const path = `/metadata/labels/${hashLabelOf(group)}`;
@@ -43,7 +43,7 @@ export async function act(hands: Hands, group: Group, step: Step): Promise<void>
       await kube.delete(podPath(step.pod), {
         preconditions: { uid: uidOf(step.pod), resourceVersion: step.pod.metadata?.resourceVersion },
       });
-      hands.sentAway.add(uidOf(step.pod));
+      batch.sentAway.add(uidOf(step.pod));
       return;
     case 'cheapen':
       return pods.put(
@@ -55,7 +55,11 @@ export async function act(hands: Hands, group: Group, step: Step): Promise<void>
   }
 }
 
-async function scale({ kube, lease, run, deployments }: Hands, group: Group, extra: number): Promise<void> {
+async function scale(
+  { kube, lease, run, deployments }: BatchContext,
+  group: Group,
+  extra: number,
+): Promise<void> {
   const deployment = deployments.get(group.deployment ?? '');
   if (deployment === undefined) return;
   const path = objectPath('Deployment', group.namespace, deployment.metadata?.name ?? '');
@@ -66,7 +70,7 @@ async function scale({ kube, lease, run, deployments }: Hands, group: Group, ext
  * The scheduler tries the nominated node first and takes it if the pod fits there. Unlike a node selector this leaves no trace that would
  * keep the pod, or the node, for ever. Killed between the two writes, the pod is still gated, and is nominated anew.
  */
-async function steer({ kube, pods }: Hands, pod: Pod, { id, to }: Errand): Promise<void> {
+async function steer({ kube, pods }: BatchContext, pod: Pod, { id, to }: PodMove): Promise<void> {
   await kube.patch(`${podPath(pod)}/status`, [
     ...sameUid(pod),
     { op: 'add', path: '/status/nominatedNodeName', value: to },

@@ -3,10 +3,10 @@ import type { ReplicaSet } from 'kubernetes-types/apps/v1';
 import type { Pod } from 'kubernetes-types/core/v1';
 import { ApiError } from '../../cluster/api-error.ts';
 import { objectPath } from '../../cluster/resources.ts';
-import type { Hands } from '../context.ts';
+import type { BatchContext } from '../context.ts';
 import { copyCandidates, differingFields, readsLabel, replicaOf } from '../decide/adopt/copy.ts';
 import { Irreplaceable } from '../errors.ts';
-import { type Errand, type Group, hashLabelOf } from '../plan/group.ts';
+import { type Group, hashLabelOf, type PodMove } from '../plan/group.ts';
 
 /**
  * Creates a pod for its ReplicaSet to adopt later. A dry run shows what admission makes of the ReplicaSet's own pods, and the copy
@@ -14,9 +14,9 @@ import { type Errand, type Group, hashLabelOf } from '../plan/group.ts';
  * @throws Irreplaceable when no equal copy can be made
  */
 export async function make(
-  { kube, pods }: Pick<Hands, 'kube' | 'pods'>,
+  { kube, pods }: Pick<BatchContext, 'kube' | 'pods'>,
   group: Group,
-  errand: Errand,
+  errand: PodMove,
   before = 0,
 ): Promise<void> {
   const { namespace, controller } = group;

@@ -6,7 +6,7 @@ import { Mirror } from '../../cluster/mirror.ts';
 import { objectPath } from '../../cluster/resources.ts';
 import { surgePatch } from '../decide/scale/surge-mark.ts';
 import { Stuck } from '../errors.ts';
-import { type Commission, Journal } from '../journal/journal.ts';
+import { Journal, type RunSpec } from '../journal/journal.ts';
 import { cordon } from '../nodes/cordon.ts';
 import { uidOf } from '../observe/pods.ts';
 import type { Group } from '../plan/group.ts';
@@ -32,7 +32,7 @@ const RUN = 'dry-run';
  */
 export async function rehearse(
   kube: Kube,
-  commission: Commission,
+  commission: RunSpec,
   groups: readonly Group[],
   collected: Collected,
   api: string | undefined,

@@ -8,7 +8,7 @@ import { hashLabelOf } from '../plan/group.ts';
 
 /** v1 since Kubernetes 1.36; 1.34 and 1.35 have v1beta1 where it is switched on. */
 const VERSIONS = ['v1', 'v1beta1'];
-const PATIENCE_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 const PROBE_MS = 250;
 
 /** @returns where the API server has admission policies; undefined when it has none, or ours is not installed */
@@ -119,7 +119,7 @@ export class Gate {
   }
 
   async #until(isHeeded: boolean, { label, values }: Pick<Binding, 'label' | 'values'>): Promise<boolean> {
-    for (const end = performance.now() + PATIENCE_MS; performance.now() < end; await sleep(PROBE_MS))
+    for (const end = performance.now() + TIMEOUT_MS; performance.now() < end; await sleep(PROBE_MS))
       if ((await this.#isHeeded({ [label]: values[0] })) === isHeeded) return true;
     return false;
   }

@@ -1,12 +1,12 @@
 import { isGated, isLive, isSpareCopy, moveOf } from '../observe/pods.ts';
-import type { Group, Way } from '../plan/group.ts';
+import type { Group, MoveMethod } from '../plan/group.ts';
 import { adopt } from './adopt/steps.ts';
 import { recreate } from './recreate/steps.ts';
 import { scale } from './scale/steps.ts';
 import type { Next, Observed, Stage } from './step.ts';
 import { DONE, type Step, WAIT } from './step.ts';
 
-const WAYS: Readonly<Record<Way, (group: Group, stage: Stage, observed: Observed) => Next>> = {
+const METHODS: Readonly<Record<MoveMethod, (group: Group, stage: Stage, observed: Observed) => Next>> = {
   scale,
   adopt,
   recreate,
@@ -18,7 +18,7 @@ const WAYS: Readonly<Record<Way, (group: Group, stage: Stage, observed: Observed
  */
 export function nextSteps(group: Group, stage: Stage, observed: Observed): Next {
   return observed.rollout === undefined
-    ? WAYS[group.way](group, stage, observed)
+    ? METHODS[group.way](group, stage, observed)
     : superseded(group, stage, observed);
 }
 

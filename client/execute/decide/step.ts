@@ -1,5 +1,5 @@
 import type { Pod } from 'kubernetes-types/core/v1';
-import type { Errand } from '../plan/group.ts';
+import type { PodMove } from '../plan/group.ts';
 
 /** What a slot is at. All new copies of the slot are Ready before any old one goes; `undo` takes new copies back. */
 export type Stage = 'arrive' | 'leave' | 'undo';
@@ -8,13 +8,13 @@ export type Step =
   /** Change by how many the Deployment is larger than its owner wants it. */
   | { readonly do: 'scale'; readonly extra: number }
   /** Send a gated pod to the node of an errand. */
-  | { readonly do: 'steer'; readonly pod: Pod; readonly errand: Errand }
+  | { readonly do: 'steer'; readonly pod: Pod; readonly errand: PodMove }
   /** Open the gate of a pod that is none of ours. */
   | { readonly do: 'release'; readonly pod: Pod }
   | { readonly do: 'evict'; readonly pod: Pod }
   // The rest is for pods that are adopted.
   /** @param before how many copies of the errand there are already, which the ReplicaSet has taken for others */
-  | { readonly do: 'make'; readonly errand: Errand; readonly before: number }
+  | { readonly do: 'make'; readonly errand: PodMove; readonly before: number }
   | { readonly do: 'adopt'; readonly pod: Pod }
   | { readonly do: 'delete'; readonly pod: Pod }
   /** Let the ReplicaSet delete it before any other that is Ready, or no longer. */

@@ -1,5 +1,5 @@
 import type { Pod } from 'kubernetes-types/core/v1';
-import type { Hands } from '../context.ts';
+import type { BatchContext } from '../context.ts';
 import type { Stage, Step } from '../decide/step.ts';
 import { nodeNamed } from '../observe/nodes.ts';
 import { uidOf } from '../observe/pods.ts';
@@ -11,7 +11,7 @@ import { lostLabels, type Obstacle, obstacleFor } from './room.ts';
  * together with it. Of two pods that are sent at once the second sees the first.
  */
 export function placementObstacle(
-  hands: Hands,
+  batch: BatchContext,
   group: Group,
   stage: Stage,
   step: Step,
@@ -25,13 +25,13 @@ export function placementObstacle(
       ? step.errand
       : errands.find(({ name }) => way === 'recreate' && name === pod.metadata?.name);
   if (errand === undefined) return undefined;
-  const node = nodeNamed(hands.nodes.all, errand.to);
+  const node = nodeNamed(batch.nodes.all, errand.to);
   if (node === undefined) return { node: errand.to, why: 'no longer exists', isPassing: false };
-  const obstacle = obstacleFor(pod, node, [...hands.pods.all].filter(isOn(errand.to, hands.steered)));
+  const obstacle = obstacleFor(pod, node, [...batch.pods.all].filter(isOn(errand.to, batch.steered)));
   if (obstacle !== undefined) return { ...obstacle, node: errand.to };
   if (step.do === 'evict') return undefined;
-  hands.steered.set(uidOf(pod), errand.to);
-  warnOfLabels(hands, group, pod, hands.pods.get(errand.uid));
+  batch.steered.set(uidOf(pod), errand.to);
+  warnOfLabels(batch, group, pod, batch.pods.get(errand.uid));
   return undefined;
 }
 
@@ -39,7 +39,7 @@ export function placementObstacle(
 const warned = new WeakSet<Group>();
 
 /** The scheduler heeds the rules between pods, whatever their labels are; but who selects pods may count on them. */
-function warnOfLabels({ say }: Hands, group: Group, pod: Pod, old: Pod | undefined): void {
+function warnOfLabels({ say }: BatchContext, group: Group, pod: Pod, old: Pod | undefined): void {
   const lost = old === undefined || warned.has(group) ? [] : lostLabels(pod, old);
   if (lost.length === 0) return;
   warned.add(group);

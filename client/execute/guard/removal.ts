@@ -8,7 +8,7 @@ import { ErrorList } from '../../../src/model/input/error-list.ts';
 import { parseQuantity } from '../../../src/model/quantity.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { evict } from '../act/act.ts';
-import type { Hands } from '../context.ts';
+import type { BatchContext } from '../context.ts';
 import { containersOf } from '../decide/adopt/copy.ts';
 import type { Observed, Stage, Step } from '../decide/step.ts';
 import { Conflict, Irreplaceable, Stuck, Unsafe } from '../errors.ts';
@@ -24,7 +24,7 @@ import type { Group } from '../plan/group.ts';
  * @throws Unsafe when the batch must be undone, Stuck when it must pause
  */
 export async function guardRemovals(
-  hands: Hands,
+  batch: BatchContext,
   group: Group,
   stage: Stage,
   observed: Observed,
@@ -32,15 +32,15 @@ export async function guardRemovals(
 ): Promise<readonly Step[]> {
   const allowed = withinAvailability(group, observed, steps);
   if (stage === 'undo' || !allowed.some(isRemoval)) return allowed;
-  const { kube } = hands;
+  const { kube } = batch;
   const live = observed.pods.filter(isLive);
   const victims = allowed.flatMap((step) => victimsOf(group, live, step));
-  for (const pod of victims) assertDisruptable(pod, kube.now, hands.unpin);
+  for (const pod of victims) assertDisruptable(pod, kube.now, batch.unpin);
   if (stage === 'arrive') return allowed;
   // Originals count as Ready before their minReadySeconds are over, and must not stand in for Available pods.
   const isWarmingUp = live.some((pod) => isReady(pod) && !isAvailable(pod, group.minReadySeconds, kube.now));
   // A change that the Deployment controller has not seen yet may be the start of a rollout.
-  const { metadata, status } = hands.deployments.get(group.deployment ?? '') ?? {};
+  const { metadata, status } = batch.deployments.get(group.deployment ?? '') ?? {};
   const isChanging = (status?.observedGeneration ?? 0) < (metadata?.generation ?? 0);
   if (
     isWarmingUp ||

@@ -21,7 +21,7 @@ export const UNFINISHED_RUN =
   'another run is not finished; check it with `kubectl restow status`, then resume, roll back or abort it';
 
 /** The plan of a run. Repairs rewrite the slots that are still to come. */
-export interface Commission {
+export interface RunSpec {
   readonly slots: readonly RunSlot[];
   /** Planned moves that are impossible for now, and are tried again after the others. */
   readonly deferred?: readonly RunSlot[];
@@ -106,19 +106,19 @@ interface ConfigMap {
  */
 export class Journal {
   readonly #kube: Kube;
-  #commission: Commission;
+  #commission: RunSpec;
   #progress: Progress;
   #underWay: UnderWay | undefined;
   #isEnded = false;
 
-  private constructor(kube: Kube, commission: Commission, progress: Progress, underWay?: UnderWay) {
+  private constructor(kube: Kube, commission: RunSpec, progress: Progress, underWay?: UnderWay) {
     this.#kube = kube;
     this.#commission = commission;
     this.#progress = progress;
     this.#underWay = underWay;
   }
 
-  get commission(): Commission {
+  get commission(): RunSpec {
     return this.#commission;
   }
 
@@ -130,7 +130,7 @@ export class Journal {
     return this.#underWay;
   }
 
-  static async begin(kube: Kube, commission: Commission, begun: Progress): Promise<Journal> {
+  static async begin(kube: Kube, commission: RunSpec, begun: Progress): Promise<Journal> {
     const progress = { ...begun, since: new Date().toISOString() };
     const object = {
       apiVersion: 'v1',
@@ -204,7 +204,7 @@ export class Journal {
   }
 
   /** Another plan for the same run: the way back. */
-  async redirect(commission: Commission): Promise<void> {
+  async redirect(commission: RunSpec): Promise<void> {
     const { proved, moved, skipped, shortfall, ...kept } = this.#progress;
     await this.#replace(commission, { ...kept, slot: 0, isBack: true });
   }
@@ -214,11 +214,11 @@ export class Journal {
     await this.#replace({ ...this.#commission, terms }, this.#progress);
   }
 
-  async revise(changed: Partial<Commission>, progress: Partial<Progress> = {}): Promise<void> {
+  async revise(changed: Partial<RunSpec>, progress: Partial<Progress> = {}): Promise<void> {
     await this.#replace({ ...this.#commission, ...changed }, { ...this.#progress, ...progress });
   }
 
-  async #replace(commission: Commission, progress: Progress): Promise<void> {
+  async #replace(commission: RunSpec, progress: Progress): Promise<void> {
     const path = '/data/commission';
     await this.#patch([
       { op: 'test', path: '/data/progress', value: JSON.stringify(this.#progress) },
@@ -277,7 +277,7 @@ async function* changesOf(
   }
 }
 
-function withoutSecrets(commission: Commission): Commission {
+function withoutSecrets(commission: RunSpec): RunSpec {
   const { terms } = commission;
   if (terms?.healthQuery === undefined) return commission;
   const healthQuery = { ...terms.healthQuery, prometheus: withoutCredentials(terms.healthQuery.prometheus) };
@@ -292,3 +292,6 @@ function packed(value: object): string {
 function unpacked<T>(text: string): T {
   return JSON.parse(gunzipSync(Buffer.from(text, 'base64')).toString());
 }
+
+/** Released name. */
+export type { RunSpec as Commission };

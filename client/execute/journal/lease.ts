@@ -11,7 +11,7 @@ const RENEW_MS = 5_000;
 /** Before the lease ends for others, whatever their clocks say. */
 const DEADLINE_MS = 20_000;
 /** For how long an API server that does not answer is waited for. */
-const PATIENCE_MS = 300_000;
+const TIMEOUT_MS = 300_000;
 const AGAIN_MS = 1_000;
 
 /** Somebody else works now: nothing may be written any more. */
@@ -138,8 +138,8 @@ export class Lease {
       await this.#renew();
       if (this.#isLost) return this.assertHeld();
       if (this.isHeld) return;
-      if (since(begin) > PATIENCE_MS)
-        throw new LeaseLost(`the API server has not responded for ${PATIENCE_MS / 60_000} minutes`);
+      if (since(begin) > TIMEOUT_MS)
+        throw new LeaseLost(`the API server has not responded for ${TIMEOUT_MS / 60_000} minutes`);
     }
   }
 

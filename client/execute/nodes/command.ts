@@ -1,4 +1,4 @@
-import type { Tools } from '../context.ts';
+import type { RunContext } from '../context.ts';
 import type { Journal } from '../journal/journal.ts';
 import { pause } from '../journal/paused.ts';
 import { Claims } from './run-once.ts';
@@ -8,7 +8,7 @@ import { Claims } from './run-once.ts';
  * @throws Paused when it fails
  */
 export async function runForNode(
-  { journal, lease }: Pick<Tools, 'journal' | 'lease'>,
+  { journal, lease }: Pick<RunContext, 'journal' | 'lease'>,
   claims: Claims,
   key: string,
   command: string,

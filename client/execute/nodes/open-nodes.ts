@@ -5,7 +5,7 @@ import type { Node as PlannedNode } from '../../../src/model/snapshot.ts';
 import { ApiError, throwUnless } from '../../cluster/api-error.ts';
 import { listAll } from '../../cluster/resources.ts';
 import { Failure } from '../../terminal/failure.ts';
-import type { Tools } from '../context.ts';
+import type { RunContext } from '../context.ts';
 import { pause } from '../journal/paused.ts';
 import { getNode, nodeNamed, unfitReason } from '../observe/nodes.ts';
 import { approvalOf } from '../plan/approval.ts';
@@ -33,8 +33,8 @@ const STARTUP_TAINT = /not-ready$|uninitialized$|unregistered$|network-unavailab
  * @returns whether there were any
  * @throws Paused
  */
-export async function openNodes(tools: Tools, targets: readonly string[]): Promise<boolean> {
-  const { kube, journal, lease, patience, say } = tools;
+export async function openNodes(context: RunContext, targets: readonly string[]): Promise<boolean> {
+  const { kube, journal, lease, patience, say } = context;
   const { opened = {}, run, isBack } = journal.progress;
   const planned = approvalOf(journal.commission).open ?? [];
   const added = planned.filter(({ name }) => opened[name] === undefined && targets.includes(name));
@@ -48,13 +48,13 @@ export async function openNodes(tools: Tools, targets: readonly string[]): Promi
       requestedAt: kube.now,
       openClaims: undefined,
     });
-  await request(tools, [...waiting]);
+  await request(context, [...waiting]);
   for (const end = performance.now() + patience.ready; waiting.size > 0; await sleep(POLL_MS)) {
     lease.assert();
     if (performance.now() > end) return pause(journal, `new nodes did not become Ready in time: ${names()}`);
     if (journal.progress.waits === undefined) await journal.write({ waits: { for: 'nodes' } });
     for (const each of waiting) {
-      const node = await findOpened(tools, each);
+      const node = await findOpened(context, each);
       if (node === undefined) continue;
       await shield(kube, run, [node]);
       if (!hasStarted(node)) continue;
@@ -77,11 +77,11 @@ function hasStarted(node: Node): boolean {
   );
 }
 
-async function request(tools: Tools, nodes: readonly PlannedNode[]): Promise<void> {
-  const { kube, journal } = tools;
+async function request(context: RunContext, nodes: readonly PlannedNode[]): Promise<void> {
+  const { kube, journal } = context;
   const { open } = journal.commission.terms ?? {};
   if (typeof open !== 'object') {
-    const claims = await Promise.all(nodes.map(({ name }) => findClaim(tools, name)));
+    const claims = await Promise.all(nodes.map(({ name }) => findClaim(context, name)));
     const missing = nodes.filter((_, i) => claims[i] === undefined);
     try {
       for (const claim of nodeClaimsFor(journal.progress.run, missing, await nodePools(kube)))
@@ -97,7 +97,7 @@ async function request(tools: Tools, nodes: readonly PlannedNode[]): Promise<voi
   if (claims === undefined) return;
   for (const node of nodes) {
     const labels = requiredLabels(node);
-    await runForNode(tools, claims, node.name, open.command, {
+    await runForNode(context, claims, node.name, open.command, {
       RESTOW_NODE: node.name,
       RESTOW_POOL: poolName(node),
       RESTOW_INSTANCE_TYPE: labels[INSTANCE_TYPE],
@@ -108,7 +108,7 @@ async function request(tools: Tools, nodes: readonly PlannedNode[]): Promise<voi
 }
 
 function findClaim(
-  { kube, journal }: Pick<Tools, 'kube' | 'journal'>,
+  { kube, journal }: Pick<RunContext, 'kube' | 'journal'>,
   planned: string,
 ): Promise<NodeClaim | undefined> {
   return kube
@@ -118,14 +118,14 @@ function findClaim(
 
 /** The real node for a planned one. After a command: a new node with the printed or planned name, or else of the right type and zone. */
 export async function findOpened(
-  tools: Pick<Tools, 'kube' | 'journal'>,
+  context: Pick<RunContext, 'kube' | 'journal'>,
   planned: PlannedNode,
 ): Promise<Node | undefined> {
-  const { kube, journal } = tools;
+  const { kube, journal } = context;
   const { opened = {}, requestedAt = 0, openClaims = '' } = journal.progress;
   if (opened[planned.name]) return getNode(kube, opened[planned.name]);
   if (journal.commission.terms?.open === 'karpenter') {
-    const name = (await findClaim(tools, planned.name))?.status?.nodeName;
+    const name = (await findClaim(context, planned.name))?.status?.nodeName;
     return name === undefined ? undefined : getNode(kube, name);
   }
   const unclaimed = (await listAll(kube, 'Node')).filter(

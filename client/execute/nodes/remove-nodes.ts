@@ -6,7 +6,7 @@ import { collect } from '../../cluster/collect.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { listAll, objectPath } from '../../cluster/resources.ts';
 import { read } from '../../cluster/source.ts';
-import type { Tools } from '../context.ts';
+import type { RunContext } from '../context.ts';
 import type { Journal } from '../journal/journal.ts';
 import { pause } from '../journal/paused.ts';
 import { getNode, nodeNamed } from '../observe/nodes.ts';
@@ -21,7 +21,7 @@ import { currentMinimums, isStarved, neededBy, occupant, poolMinimum } from './r
 /** By which Karpenter ends a machine before its Node object goes. Without it, only the object would. */
 const KARPENTER = 'karpenter.sh/termination';
 
-type Context = Pick<Tools, 'kube' | 'journal' | 'lease' | 'say'>;
+type Context = Pick<RunContext, 'kube' | 'journal' | 'lease' | 'say'>;
 
 export interface Removal {
   /** Being removed. */
@@ -36,8 +36,8 @@ export interface Removal {
  * Removes emptied nodes as `--emptied` says, each after a last check. It can be repeated after a crash.
  * @throws Paused when a command fails
  */
-export async function removeNodes(tools: Context, names: readonly string[]): Promise<Removal> {
-  const { kube, journal, lease } = tools;
+export async function removeNodes(context: Context, names: readonly string[]): Promise<Removal> {
+  const { kube, journal, lease } = context;
   const { emptied = 'none' } = journal.commission.terms ?? {};
   const removal: Removal = { given: [], left: [], kept: new Map() };
   if (names.length === 0) return removal;
@@ -47,7 +47,7 @@ export async function removeNodes(tools: Context, names: readonly string[]): Pro
   const starved = new Set(collected.all('Pod').filter((pod) => isStarved(pod, at)));
   const podsByNode = Map.groupBy(collected.all('Pod'), ({ spec }) => spec?.nodeName);
   // Read again: a minimum may have been raised since the plan was made.
-  const pools = [...(limits?.pools ?? []), ...(await currentMinimums(kube, collected, tools.say))];
+  const pools = [...(limits?.pools ?? []), ...(await currentMinimums(kube, collected, context.say))];
   const retained = new Map([
     ...(limits?.keep?.nodes ?? []).map((name) => [name, 'the plan keeps it'] as const),
     ...snapshot.nodes.flatMap(({ name, removable, removableReason }) =>
@@ -65,8 +65,8 @@ export async function removeNodes(tools: Context, names: readonly string[]): Pro
       (required.includes(name) ? undefined : retained.get(name)) ??
       poolMinimum(node, remaining, pools) ??
       neededBy(starved, node, pods) ??
-      (await seal(tools, name)) ??
-      (isForOthers ? undefined : await remove(tools, node, emptied));
+      (await seal(context, name)) ??
+      (isForOthers ? undefined : await remove(context, node, emptied));
     if (why !== undefined) removal.kept.set(name, why);
     else {
       removal[isForOthers ? 'left' : 'given'].push(name);
@@ -81,20 +81,20 @@ export async function removeNodes(tools: Context, names: readonly string[]): Pro
  * @param command for nodes that a command opened
  * @returns those that the user has to remove
  */
-export async function removeUnused(tools: Context, command: string | undefined): Promise<string[]> {
-  const { kube, journal, say } = tools;
+export async function removeUnused(context: Context, command: string | undefined): Promise<string[]> {
+  const { kube, journal, say } = context;
   const left: string[] = [];
   for (const planned of approvalOf(journal.commission).open ?? []) {
     const requested = journal.progress.opened?.[planned.name];
     if (requested === undefined) continue;
-    const node = await findOpened(tools, planned);
+    const node = await findOpened(context, planned);
     const name = node?.metadata?.name ?? (requested || planned.name);
-    if (node && (occupant(journal, await podsOn(kube, name)) ?? (await seal(tools, name)))) continue;
+    if (node && (occupant(journal, await podsOn(kube, name)) ?? (await seal(context, name)))) continue;
     if (journal.commission.terms?.open === 'karpenter')
       await kube
         .delete(`${NODE_CLAIMS}/${claimName(journal.progress.run, planned.name)}`)
         .catch(throwUnless(404));
-    else if (node !== undefined && command !== undefined) await remove(tools, node, { command });
+    else if (node !== undefined && command !== undefined) await remove(context, node, { command });
     else if (node !== undefined || requested === '') {
       left.push(name);
       continue;
@@ -135,11 +135,11 @@ async function seal({ kube, journal }: Context, name: string): Promise<string | 
 
 /** @returns why it stays */
 async function remove(
-  tools: Context,
+  context: Context,
   { metadata, spec }: Node,
   how: Terms['emptied'],
 ): Promise<string | undefined> {
-  const { kube, journal, lease } = tools;
+  const { kube, journal, lease } = context;
   const { name = '', uid = '', finalizers = [] } = metadata ?? {};
   if (typeof how !== 'object') {
     if (!finalizers.includes(KARPENTER)) return 'Karpenter does not manage it';
@@ -155,7 +155,7 @@ async function remove(
       journal,
       `the command for ${name} may have run on another machine, or before a restart: check the nodes, then abort`,
     ));
-  await runForNode(tools, claims, uid, how.command, {
+  await runForNode(context, claims, uid, how.command, {
     RESTOW_NODE: name,
     RESTOW_PROVIDER_ID: spec?.providerID ?? '',
   });

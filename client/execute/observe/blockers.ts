@@ -4,7 +4,7 @@ import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1';
 import type { ApiError } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { RESOURCES } from '../../cluster/resources.ts';
-import type { Hands } from '../context.ts';
+import type { BatchContext } from '../context.ts';
 import type { Observed, Stage } from '../decide/step.ts';
 import type { Group } from '../plan/group.ts';
 import { troubleOf } from './nodes.ts';
@@ -20,7 +20,7 @@ export interface WaitReason {
 
 /** What pods wait for that are to be Ready: new copies at first, then all that are to stay. */
 export function waitReasonOf(
-  { nodes, pods: known }: Pick<Hands, 'nodes' | 'pods'>,
+  { nodes, pods: known }: Pick<BatchContext, 'nodes' | 'pods'>,
   { errands, way }: Group,
   stage: Stage,
   { pods, rollout }: Pick<Observed, 'pods' | 'rollout'>,

@@ -1,6 +1,6 @@
 import type { Deployment } from 'kubernetes-types/apps/v1';
 import type { ApiError } from '../../cluster/api-error.ts';
-import type { Hands } from '../context.ts';
+import type { BatchContext } from '../context.ts';
 import type { Observed, Stage } from '../decide/step.ts';
 import { Stuck } from '../errors.ts';
 import type { Group } from '../plan/group.ts';
@@ -11,7 +11,7 @@ const STALL_MS = 5_000;
 
 /** What a group waits for: asked while nothing can be done, and said once. */
 export class Stall {
-  readonly #hands: Hands;
+  readonly #batch: BatchContext;
   readonly #group: Group;
   readonly #stage: Stage;
   #asked = performance.now();
@@ -19,8 +19,8 @@ export class Stall {
   /** A disruption budget allows no eviction, however many are Ready. */
   isBlocked = false;
 
-  constructor(hands: Hands, group: Group, stage: Stage) {
-    this.#hands = hands;
+  constructor(batch: BatchContext, group: Group, stage: Stage) {
+    this.#batch = batch;
     this.#group = group;
     this.#stage = stage;
   }
@@ -45,10 +45,10 @@ export class Stall {
     if (now - Math.max(acted, this.#asked) < STALL_MS) return;
     const before = acted > this.#asked ? undefined : this.#known;
     this.#asked = now;
-    const { kube, say } = this.#hands;
+    const { kube, say } = this.#batch;
     const known = refusal
       ? await budgetWaitReason(kube, this.#group.namespace, refusal)
-      : waitReasonOf(this.#hands, this.#group, this.#stage, observed, deployment);
+      : waitReasonOf(this.#batch, this.#group, this.#stage, observed, deployment);
     this.#known = known;
     // While it is, nothing is asked that could be refused.
     if (refusal !== undefined) this.isBlocked = known?.isLasting === true;

@@ -2,7 +2,7 @@ import type { Deployment, ReplicaSet } from 'kubernetes-types/apps/v1';
 import type { Pod } from 'kubernetes-types/core/v1';
 import { throwUnless } from '../../cluster/api-error.ts';
 import { objectPath } from '../../cluster/resources.ts';
-import type { Hands } from '../context.ts';
+import type { BatchContext } from '../context.ts';
 import { surgeOf } from '../decide/scale/surge-mark.ts';
 import type { Observed, Stage } from '../decide/step.ts';
 import { type Group, revisionOf } from '../plan/group.ts';
@@ -15,7 +15,7 @@ const DISTURBED_MS = 3_000;
 
 /** What concerns a group, and when it last changed. */
 export class Watcher {
-  readonly #hands: Hands;
+  readonly #batch: BatchContext;
   readonly #group: Group;
   readonly #pods = new Map<string, Pod>();
   readonly #ends: (() => void)[];
@@ -29,18 +29,18 @@ export class Watcher {
   /** The run itself has asked to end the surge. */
   isShrinking = false;
 
-  constructor(hands: Hands, group: Group) {
-    this.#hands = hands;
+  constructor(batch: BatchContext, group: Group) {
+    this.#batch = batch;
     this.#group = group;
     const ids = new Set(group.errands.map(({ id }) => id));
     const concerns = (pod: Pod) =>
       controllerOf(pod)?.uid === group.controller.uid || ids.has(moveOf(pod) ?? '');
-    for (const pod of hands.pods.all) if (concerns(pod)) this.#keep(pod);
+    for (const pod of batch.pods.all) if (concerns(pod)) this.#keep(pod);
     this.#ends = [
-      hands.pods.onChange((pod) => {
+      batch.pods.onChange((pod) => {
         if (concerns(pod)) this.#keep(pod);
       }),
-      hands.deployments.onChange(({ metadata }) => {
+      batch.deployments.onChange(({ metadata }) => {
         if (metadata?.uid === group.deployment) this.#count();
       }),
     ];
@@ -48,7 +48,7 @@ export class Watcher {
   }
 
   get deployment(): Deployment | undefined {
-    return this.#hands.deployments.get(this.#group.deployment ?? '');
+    return this.#batch.deployments.get(this.#group.deployment ?? '');
   }
 
   /** Reads the size of a StatefulSet or of an Argo Rollout's ReplicaSet, which no watch covers. */
@@ -58,7 +58,7 @@ export class Watcher {
     if (deployment !== undefined || (kind === 'ReplicaSet' && hashLabel === undefined)) return;
     const path = objectPath(kind, namespace, controller.name);
     this.#setReplicas =
-      (await this.#hands.kube.get<ReplicaSet>(path).catch(throwUnless(404)))?.spec?.replicas ?? 0;
+      (await this.#batch.kube.get<ReplicaSet>(path).catch(throwUnless(404)))?.spec?.replicas ?? 0;
   }
 
   look(isQuiet: boolean, isBlocked: boolean, stage?: Stage): Observed {
@@ -67,7 +67,7 @@ export class Watcher {
     const isOwnerGone =
       this.#setReplicas === 0 || (this.#group.deployment !== undefined && !deployment?.spec?.replicas);
     const healthy = new Set(
-      [...this.#hands.nodes.all].flatMap((node) => (outageOf(node) ? [] : [node.metadata?.name])),
+      [...this.#batch.nodes.all].flatMap((node) => (outageOf(node) ? [] : [node.metadata?.name])),
     );
     return {
       replicas: deployment?.spec?.replicas ?? this.#setReplicas,
@@ -83,7 +83,7 @@ export class Watcher {
 
   /** Decisions count a pod as Ready only once it is Available on a live node: its own status outlasts a lost node. */
   #effective(pod: Pod, healthy: ReadonlySet<string | undefined>, stage: Stage | undefined): Pod {
-    const { sentAway, kube } = this.#hands;
+    const { sentAway, kube } = this.#batch;
     const { errands, minReadySeconds, way } = this.#group;
     if (sentAway.has(uidOf(pod))) return terminating(pod);
     // These would be evicted at once if they counted as unready, although they serve traffic.
@@ -112,7 +112,7 @@ export class Watcher {
 
   #keep(pod: Pod): void {
     const uid = pod.metadata?.uid ?? '';
-    if (this.#hands.pods.get(uid) === undefined) this.#pods.delete(uid);
+    if (this.#batch.pods.get(uid) === undefined) this.#pods.delete(uid);
     else this.#pods.set(uid, pod);
     this.#tell();
   }

@@ -3,7 +3,7 @@ import { countsOf } from '../../../src/model/replicas/placement.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { workloadKey } from '../../../src/model/snapshot.ts';
 import type { GivenPrices } from '../../cluster/prices-file.ts';
-import type { Commission } from '../journal/journal.ts';
+import type { RunSpec } from '../journal/journal.ts';
 import { movesOf } from './approval.ts';
 import { sourceNodesOf } from './run-start.ts';
 import { lastingOptions, renamed } from './slot-check.ts';
@@ -15,7 +15,7 @@ export function commissionOf(
   },
   snapshot: Snapshot,
   prices: GivenPrices,
-): Commission {
+): RunSpec {
   return {
     slots: plan.slots.map(({ moves, emptied }) => ({ moves, emptied })),
     options: lastingOptions(plan),
@@ -26,7 +26,7 @@ export function commissionOf(
 }
 
 /** Where the workloads of these moves run in the snapshot. */
-export function placementOf(moves: readonly Move[], snapshot: Snapshot): Commission['start'] {
+export function placementOf(moves: readonly Move[], snapshot: Snapshot): RunSpec['start'] {
   const moving = new Set(renamed(moves, snapshot).map(({ workload }) => workload));
   return snapshot.workloads
     .filter((workload) => moving.has(workloadKey(workload)))

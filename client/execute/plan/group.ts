@@ -14,10 +14,10 @@ import { controllerOf, DELETION_COST, HASH_LABELS, uidOf } from '../observe/pods
  *   pods can't be gated, and where an autoscaler, GitOps or an operator decides about the number of replicas.
  * - `recreate`: the old copy goes first. Its successor is gated and steered.
  */
-export type Way = 'scale' | 'adopt' | 'recreate';
+export type MoveMethod = 'scale' | 'adopt' | 'recreate';
 
 /** One replica on its way. */
-export interface Errand {
+export interface PodMove {
   /** `RUN/EPOCH.SLOT.NUMBER`: the new copy has it as an annotation. */
   readonly id: string;
   /** The pod that leaves. */
@@ -31,7 +31,7 @@ export interface Errand {
 
 /** All moves of a slot that concern the pods of one controller. */
 export interface Group {
-  readonly way: Way;
+  readonly way: MoveMethod;
   /** `shop/web`: the Deployment, or what controls the pods where there is none. */
   readonly title: string;
   readonly namespace: string;
@@ -46,7 +46,7 @@ export interface Group {
   /** The label that holds `hash`; `pod-template-hash` when absent. */
   readonly hashLabel?: string | undefined;
   readonly minReadySeconds?: number | undefined;
-  readonly errands: readonly Errand[];
+  readonly errands: readonly PodMove[];
 }
 
 /**
@@ -139,6 +139,9 @@ export function unsupportedReason(
   return undefined;
 }
 
-function errandOf(id: string, pod: Pod, { replica, from, to }: Move): Errand {
+function errandOf(id: string, pod: Pod, { replica, from, to }: Move): PodMove {
   return { id, name: replica, uid: uidOf(pod), from, to, cost: pod.metadata?.annotations?.[DELETION_COST] };
 }
+
+/** Released names. */
+export type { MoveMethod as Way, PodMove as Errand };

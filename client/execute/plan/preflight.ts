@@ -1,7 +1,7 @@
 import type { Kube } from '../../cluster/kube.ts';
 import type { Seen } from '../../cluster/source.ts';
 import { Failure } from '../../terminal/failure.ts';
-import type { Commission } from '../journal/journal.ts';
+import type { RunSpec } from '../journal/journal.ts';
 import { nodeClaimsFor, nodePools } from '../nodes/karpenter.ts';
 import { approvalOf, movesOf } from './approval.ts';
 import { unsupported } from './capabilities.ts';
@@ -17,7 +17,7 @@ const MOST_LINES = 20;
 export async function preflight(
   kube: Kube,
   seen: Seen,
-  commission: Commission,
+  commission: RunSpec,
   ungated: string | undefined,
 ): Promise<Repaired> {
   const { adopt, isStrict, open = [], targets } = approvalOf(commission);

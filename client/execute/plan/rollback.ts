@@ -1,7 +1,7 @@
 import { countsOf } from '../../../src/model/replicas/placement.ts';
 import { type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
 import { embedded } from '../../planner/embedded.ts';
-import type { Commission } from '../journal/journal.ts';
+import type { RunSpec } from '../journal/journal.ts';
 import { approvalOf, impliedApproval } from './approval.ts';
 
 /**
@@ -10,10 +10,10 @@ import { approvalOf, impliedApproval } from './approval.ts';
  * @returns what is to be carried out, and what can't be undone, with why
  */
 export async function wayBack(
-  commission: Commission,
+  commission: RunSpec,
   snapshot: Snapshot,
   allowRecreate: boolean,
-): Promise<{ commission: Commission; lost: string[] }> {
+): Promise<{ commission: RunSpec; lost: string[] }> {
   const workloads = new Map(
     snapshot.workloads.map((workload) => [workloadKey(workload), countsOf(workload)]),
   );

@@ -8,7 +8,7 @@ import type { Node, Snapshot, Workload } from '../../../src/model/snapshot.ts';
 import { workloadKey } from '../../../src/model/snapshot.ts';
 import { withNetwork } from '../../cluster/network.ts';
 import type { Seen } from '../../cluster/source.ts';
-import type { Commission, Progress } from '../journal/journal.ts';
+import type { Progress, RunSpec } from '../journal/journal.ts';
 import { namespaceOf, podKey, podsByName } from '../observe/lookup.ts';
 import { nodeNamed } from '../observe/nodes.ts';
 import { controllerOf } from '../observe/pods.ts';
@@ -46,7 +46,7 @@ const TEMPORARY: ReadonlySet<string> = new Set(['job', 'rollout-under-way', 'not
 
 export function situationOf(
   seen: Seen,
-  commission: Commission,
+  commission: RunSpec,
   { slot, moved = 0, opened = {} }: Pick<Progress, 'slot' | 'moved' | 'opened'>,
   capabilities: Capabilities,
 ): Situation {

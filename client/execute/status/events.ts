@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { counted } from '../../../src/model/values/counted.ts';
 import { ApiError } from '../../cluster/api-error.ts';
-import type { Tools } from '../context.ts';
+import type { RunContext } from '../context.ts';
 import { microTime } from '../journal/lease-object.ts';
 import type { Group } from '../plan/group.ts';
 
@@ -59,7 +59,10 @@ export function ofNodes(names: readonly string[], reason: 'Emptied' | 'GivenBack
  * Makes Events. Their names follow from what they say, so that none comes twice. That they can't be made is said, and changes nothing.
  * @see https://kubernetes.io/docs/reference/kubernetes-api/cluster-resources/event-v1/
  */
-export async function tell({ kube, journal, lease, say }: Tools, events: readonly Said[]): Promise<void> {
+export async function tell(
+  { kube, journal, lease, say }: RunContext,
+  events: readonly Said[],
+): Promise<void> {
   const { run, slot, batches = 0 } = journal.progress;
   const made = await Promise.allSettled(
     events.map(({ regarding, reason, note }) => {

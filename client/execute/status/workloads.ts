@@ -1,7 +1,7 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import type { Stage } from '../decide/step.ts';
 import { hopeless, isGated, isLive, isReady, moveOf, uidOf, unschedulable } from '../observe/pods.ts';
-import type { Errand, Group } from '../plan/group.ts';
+import type { Group, PodMove } from '../plan/group.ts';
 
 /** What a replica waits for. */
 export interface Wait {
@@ -62,7 +62,7 @@ function leaving(pod: Pod | undefined): Wait[] {
 }
 
 /** @returns nothing once it is Ready */
-function arriving({ name, to }: Errand, copy: Pod | undefined): Wait[] {
+function arriving({ name, to }: PodMove, copy: Pod | undefined): Wait[] {
   if (copy === undefined) return [{ text: `the replacement pod for ${name} is not assigned to ${to} yet` }];
   if (isReady(copy)) return [];
   const { metadata, spec } = copy;

@@ -4,7 +4,7 @@ import type { Pod } from 'kubernetes-types/core/v1';
 import { throwUnless } from '../../cluster/api-error.ts';
 import { objectPath } from '../../cluster/resources.ts';
 import { releaseStranded } from '../act/release-gated.ts';
-import type { Hands } from '../context.ts';
+import type { BatchContext } from '../context.ts';
 import { Stuck } from '../errors.ts';
 import { type WaitReason, waitReasonOf } from '../observe/blockers.ts';
 import { troubleOf } from '../observe/nodes.ts';
@@ -14,7 +14,7 @@ import { rolloutOf } from '../observe/watcher.ts';
 import type { Group } from '../plan/group.ts';
 
 /** Counted from the end of the last grace period. */
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 /** So long, and it is said what is waited for. */
 const STALL_MS = 5_000;
 /** An owner that is still unsettled by then is busy with something else, which plan repair handles. */
@@ -27,7 +27,7 @@ const INTERVAL_MS = 200;
  * @throws Stuck
  */
 export async function settled(
-  hands: Hands,
+  batch: BatchContext,
   groups: readonly Group[],
   emptied: readonly string[],
 ): Promise<void> {
@@ -36,35 +36,34 @@ export async function settled(
   const begun = performance.now();
   let graceSeen = begun;
   for (let said = ''; ; await sleep(INTERVAL_MS)) {
-    hands.lease.assert();
+    batch.lease.assert();
     // Somebody may have scaled up just before the gate was opened.
-    await releaseStranded(hands, groups);
+    await releaseStranded(batch, groups);
     const age = performance.now() - begun;
-    const ending = [...hands.pods.all].filter(
+    const ending = [...batch.pods.all].filter(
       (pod) =>
         isEndingOn(emptied, pod) ||
-        (originals.has(uidOf(pod)) && (pod.metadata?.deletionTimestamp || hands.sentAway.has(uidOf(pod)))),
+        (originals.has(uidOf(pod)) && (pod.metadata?.deletionTimestamp || batch.sentAway.has(uidOf(pod)))),
     );
-    if (ending.some((pod) => isInGracePeriod(pod, hands.kube.now))) graceSeen = performance.now();
+    if (ending.some((pod) => isInGracePeriod(pod, batch.kube.now))) graceSeen = performance.now();
     const found = [
-      ...ending.map((pod) => lingering(hands, pod)),
-      ...(age > OWNER_MS ? [] : await unsettledOwners(hands, open)),
+      ...ending.map((pod) => lingering(batch, pod)),
+      ...(age > OWNER_MS ? [] : await unsettledOwners(batch, open)),
     ];
     if (found.length === 0) return;
     const { why, isLasting } = found.find((each) => each.isLasting) ?? found[0];
-    if (performance.now() - graceSeen > PATIENCE_MS || (isLasting && age > 2 * STALL_MS))
-      throw new Stuck(why);
+    if (performance.now() - graceSeen > TIMEOUT_MS || (isLasting && age > 2 * STALL_MS)) throw new Stuck(why);
     if (age <= STALL_MS || said === why) continue;
-    hands.say(`Waiting: ${why}`);
+    batch.say(`Waiting: ${why}`);
     said = why;
   }
 }
 
 /** Removes settled groups from `open`. */
-async function unsettledOwners(hands: Hands, open: Set<Group>): Promise<WaitReason[]> {
+async function unsettledOwners(batch: BatchContext, open: Set<Group>): Promise<WaitReason[]> {
   const found: WaitReason[] = [];
   for (const group of open) {
-    const reason = await unsettled(hands, group);
+    const reason = await unsettled(batch, group);
     if (reason === undefined) open.delete(group);
     else found.push(reason);
   }
@@ -77,7 +76,7 @@ function isEndingOn(emptied: readonly string[], { metadata, spec }: Pod): boolea
 }
 
 /** Only its kubelet says that a pod has ended. */
-function lingering({ nodes }: Hands, { metadata, spec }: Pod): WaitReason {
+function lingering({ nodes }: BatchContext, { metadata, spec }: Pod): WaitReason {
   const name = `${metadata?.namespace}/${metadata?.name}`;
   const trouble = troubleOf(nodes.all, spec?.nodeName ?? '');
   const isLasting = trouble !== undefined;
@@ -87,8 +86,8 @@ function lingering({ nodes }: Hands, { metadata, spec }: Pod): WaitReason {
   };
 }
 
-async function unsettled(hands: Hands, group: Group): Promise<WaitReason | undefined> {
-  const { kube, pods, deployments } = hands;
+async function unsettled(batch: BatchContext, group: Group): Promise<WaitReason | undefined> {
+  const { kube, pods, deployments } = batch;
   const deployment = deployments.get(group.deployment ?? '');
   const rollout = deployment && rolloutOf(group, deployment);
   const owner =
@@ -99,7 +98,7 @@ async function unsettled(hands: Hands, group: Group): Promise<WaitReason | undef
       : deployment;
   if (owner === undefined || isSettled(owner)) return undefined;
   const own = [...pods.all].filter((pod) => controllerOf(pod)?.uid === group.controller.uid);
-  const known = waitReasonOf(hands, group, 'leave', { pods: own, rollout }, deployment);
+  const known = waitReasonOf(batch, group, 'leave', { pods: own, rollout }, deployment);
   const why = `${group.title}: ${known?.why ?? 'not all replicas are Ready'}`;
   return { why, isLasting: known?.isLasting ?? false };
 }

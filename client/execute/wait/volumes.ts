@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { VolumeAttachment } from 'kubernetes-types/storage/v1';
 import { listPath } from '../../cluster/resources.ts';
-import type { Hands } from '../context.ts';
+import type { BatchContext } from '../context.ts';
 import { Stuck } from '../errors.ts';
 
 /** A volume is detached seconds after its last pod has ended; clouds take up to some minutes. */
-const PATIENCE_MS = 300_000;
+const TIMEOUT_MS = 300_000;
 const INTERVAL_MS = 3_000;
 
 /**
@@ -14,11 +14,11 @@ const INTERVAL_MS = 3_000;
  * @throws Stuck
  */
 export async function detached(
-  { kube, lease, attachments }: Hands,
+  { kube, lease, attachments }: BatchContext,
   emptied: readonly string[],
 ): Promise<void> {
   let left = attachments.filter(({ spec }) => emptied.includes(spec.nodeName));
-  const end = performance.now() + PATIENCE_MS;
+  const end = performance.now() + TIMEOUT_MS;
   while (left.length > 0) {
     lease.assert();
     const { items } = await kube.get<{ items: VolumeAttachment[] }>(listPath('VolumeAttachment'));

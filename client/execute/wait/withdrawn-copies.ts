@@ -2,11 +2,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { type Collected, collect } from '../../cluster/collect.ts';
 import { listPath } from '../../cluster/resources.ts';
-import type { Tools } from '../context.ts';
+import type { RunContext } from '../context.ts';
 import { troubleOf } from '../observe/nodes.ts';
 import { moveOf } from '../observe/pods.ts';
 
-const PATIENCE_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 const INTERVAL_MS = 1_000;
 
 /**
@@ -14,14 +14,14 @@ const INTERVAL_MS = 1_000;
  * @returns the cluster without them, where they end in time
  */
 export async function withoutEnding(
-  { kube, lease, say }: Pick<Tools, 'kube' | 'lease' | 'say'>,
+  { kube, lease, say }: Pick<RunContext, 'kube' | 'lease' | 'say'>,
   known: Collected,
 ): Promise<Collected> {
   const nodes = known.all('Node');
   let ending = endingOf(known.all('Pod'), nodes);
   if (ending === undefined) return known;
   say(`Waiting for ${ending.metadata?.namespace}/${ending.metadata?.name} to terminate`);
-  for (const end = performance.now() + PATIENCE_MS; ending && performance.now() < end; ) {
+  for (const end = performance.now() + TIMEOUT_MS; ending && performance.now() < end; ) {
     lease.assert();
     await sleep(INTERVAL_MS);
     const { items } = await kube.get<{ items: Pod[] }>(listPath('Pod'));

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import type { Kube } from '../../../client/cluster/kube.ts';
-import type { Hands } from '../../../client/execute/context.ts';
+import type { BatchContext } from '../../../client/execute/context.ts';
 import { nextSteps } from '../../../client/execute/decide/next-steps.ts';
 import type { Observed } from '../../../client/execute/decide/step.ts';
 import { assertReplacements, withinAvailability } from '../../../client/execute/guard/removal.ts';
@@ -64,8 +64,8 @@ test('a terminating pod gets its grace period and two minutes', async () => {
       kube.now += 140_000;
     },
   };
-  const hands = { kube, lease, say: () => undefined, pods: { all: [slow] }, nodes: { all: [node('a')] } };
-  await expect(settled(hands as unknown as Hands, [], ['a'])).rejects.toThrow('still terminating');
+  const batch = { kube, lease, say: () => undefined, pods: { all: [slow] }, nodes: { all: [node('a')] } };
+  await expect(settled(batch as unknown as BatchContext, [], ['a'])).rejects.toThrow('still terminating');
   expect(kube.now).toBe(420_000);
 });
 

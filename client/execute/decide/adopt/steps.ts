@@ -10,7 +10,7 @@ import {
   moveOf,
   uidOf,
 } from '../../observe/pods.ts';
-import type { Errand, Group } from '../../plan/group.ts';
+import type { Group, PodMove } from '../../plan/group.ts';
 import { hashLabelOf } from '../../plan/group.ts';
 import { DONE, type Next, type Observed, type Stage, type Step, WAIT } from '../step.ts';
 
@@ -49,13 +49,13 @@ function arrive(group: Group, live: readonly Pod[]): Next {
 }
 
 /** Long before it counts: a ReplicaSet may not know of it for a second. */
-function cheapened(errands: readonly Errand[], live: readonly Pod[]): Step[] {
+function cheapened(errands: readonly PodMove[], live: readonly Pod[]): Step[] {
   const old = new Set(errands.map(({ uid }) => uid));
   const dear = live.filter((pod) => old.has(uidOf(pod)) && !hasLowestCost(pod));
   return dear.map((pod) => ({ do: 'cheapen', pod, isCheap: true }));
 }
 
-function arrival(errand: Errand, copy: Pod | undefined): Step[] {
+function arrival(errand: PodMove, copy: Pod | undefined): Step[] {
   if (copy === undefined) return [{ do: 'make', errand, before: 0 }];
   return isGated(copy) ? [{ do: 'steer', pod: copy, errand }] : [];
 }

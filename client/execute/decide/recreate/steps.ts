@@ -1,6 +1,6 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import { hopeless, isGated, isLive, isReady, moveOf, uidOf, unschedulable } from '../../observe/pods.ts';
-import type { Errand, Group } from '../../plan/group.ts';
+import type { Group, PodMove } from '../../plan/group.ts';
 import { DONE, type Next, type Observed, type Stage, type Step, WAIT } from '../step.ts';
 import { escaped } from '../ungated.ts';
 
@@ -9,10 +9,10 @@ export function recreate(group: Group, stage: Stage, observed: Observed): Next {
   if (stage === 'arrive') return DONE;
   if (stage === 'undo') return goBack(group, observed);
   const live = observed.pods.filter(isLive);
-  const isThere = ({ id }: Errand) => live.some((pod) => moveOf(pod) === id && isReady(pod));
+  const isThere = ({ id }: PodMove) => live.some((pod) => moveOf(pod) === id && isReady(pod));
   // A StatefulSet that is complete without the pod has been scaled down.
   const isComplete = group.controller.kind === 'StatefulSet' && live.length === observed.replicas;
-  const isObsolete = (each: Errand) => isComplete && oldOf(group, each, live) === undefined;
+  const isObsolete = (each: PodMove) => isComplete && oldOf(group, each, live) === undefined;
   const errand = group.errands.find((each) => !isThere(each) && !isObsolete(each));
   if (errand === undefined) return released(live);
   return { isDone: false, steps: recreateOne(group, errand, live, observed.replicas) };
@@ -27,7 +27,7 @@ function released(live: readonly Pod[]): Next {
 /** @returns nothing while it is to be waited for something */
 function recreateOne(
   group: Group,
-  errand: Errand,
+  errand: PodMove,
   live: readonly Pod[],
   replicas: number | undefined,
 ): Step[] {
@@ -41,13 +41,13 @@ function recreateOne(
 }
 
 /** A StatefulSet's pod keeps its name, and one that came back while nobody watched is as good as the old one. */
-function oldOf({ controller }: Group, errand: Errand, live: readonly Pod[]): Pod | undefined {
+function oldOf({ controller }: Group, errand: PodMove, live: readonly Pod[]): Pod | undefined {
   const isSet = controller.kind === 'StatefulSet';
   return live.find((pod) => (isSet ? pod.metadata?.name === errand.name : uidOf(pod) === errand.uid));
 }
 
 /** The errand of a pod that did not get Ready where it was to go: to its old node, or anywhere if there is no room left. */
-export function wayHome(errand: Errand): Errand {
+export function wayHome(errand: PodMove): PodMove {
   return { ...errand, id: `${errand.id}.back`, to: errand.from };
 }
 
@@ -66,7 +66,7 @@ function goBack(group: Group, observed: Observed): Next {
 
 function goBackWith(
   group: Group,
-  errand: Errand,
+  errand: PodMove,
   live: readonly Pod[],
   { replicas, isQuiet }: Observed,
 ): Next {

@@ -1,7 +1,7 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import { copiesOf } from '../../observe/copies.ts';
 import { isGated, isLive, isReady, uidOf } from '../../observe/pods.ts';
-import type { Errand, Group } from '../../plan/group.ts';
+import type { Group, PodMove } from '../../plan/group.ts';
 import { hasLowestCost } from '../adopt/steps.ts';
 import { DONE, type Next, type Observed, type Stage, type Step, WAIT } from '../step.ts';
 import { escaped } from '../ungated.ts';
@@ -38,7 +38,7 @@ function arrive(
   const there = new Set(live.map(uidOf));
   const due = errands.filter(({ uid }) => there.has(uid));
   if (extra < due.length) return { isDone: false, steps: [{ do: 'scale', extra: due.length }] };
-  const isOpen = ({ id }: Errand) => !copies.has(id);
+  const isOpen = ({ id }: PodMove) => !copies.has(id);
   const missing = due.filter(isOpen);
   const steps = sent(live.filter(isGated), [...new Set([...missing, ...errands.filter(isOpen)])]);
   if (steps.length > 0) return { isDone: false, steps };
@@ -50,7 +50,7 @@ function arrive(
 }
 
 /** Gated pods to the nodes of errands that have no copy, as far as there are any; the others where they like. */
-function sent(gated: readonly Pod[], open: readonly Errand[]): Step[] {
+function sent(gated: readonly Pod[], open: readonly PodMove[]): Step[] {
   return gated.map((pod, i) =>
     i < open.length ? { do: 'steer', pod, errand: open[i] } : { do: 'release', pod },
   );
@@ -67,7 +67,7 @@ function leave(
   { replicas = 0, extra, isMarked, isDisturbed, isBlocked, isQuiet }: Observed,
   live: readonly Pod[],
   left: readonly Pod[],
-  open: readonly Errand[] = [],
+  open: readonly PodMove[] = [],
 ): Next {
   const gated = live.filter(isGated);
   const spare = extra - left.length;
