@@ -9,7 +9,7 @@ import { labels } from './scheduling.ts';
 import { anonymized, nodeCopy, renamedWorkload } from './snapshot.ts';
 
 /** Options that name nodes or workloads, as the command line has them. */
-const CHOICES = ['include', 'exclude', 'keep', 'drain'] as const;
+const CHOICES = ['include', 'exclude', 'keep', 'drain', 'reserve'] as const;
 type Choice = { readonly nodes?: readonly string[]; readonly workloads?: readonly string[] };
 
 /** A planner that sees pseudonyms alone. What it answers has the names again, in messages, too. */
@@ -58,13 +58,14 @@ export function anonymous(planner: Planner): Planner {
 
 function optionsOf<Options extends object>(options: Options, rename: Rename): Options {
   const named = CHOICES.flatMap((option) => {
-    const choice = (options as Partial<Record<(typeof CHOICES)[number], Choice>>)[option];
-    if (choice === undefined) return [];
+    const choice = (options as Partial<Record<(typeof CHOICES)[number], Choice | 'none'>>)[option];
+    if (choice === undefined || choice === 'none') return [];
     const { nodes, workloads } = choice;
     return [
       [
         option,
         {
+          ...choice,
           ...(nodes && { nodes: nodes.map((name) => rename('node', name)) }),
           ...(workloads && { workloads: workloads.map((ref) => renamedWorkload(rename, ref)) }),
         },

@@ -1,4 +1,5 @@
 import type { Pool } from '../../src/model/options/pools.ts';
+import type { Reserve, ReserveParts } from '../../src/model/options/reserve.ts';
 import { type FlagValues, flagHelp, switchFlag, UsageError, valueFlag } from './flags.ts';
 
 export const CHOICE_FLAGS = {
@@ -11,6 +12,8 @@ export const CHOICE_FLAGS = {
   ),
   'replicas-per-slot': valueFlag('N', 'maximum replicas moved per slot, or a percentage'),
   'workload-per-slot': valueFlag('N', 'like --replicas-per-slot, for each workload'),
+  reserve: valueFlag('LIST', 'room to keep: rollouts,node-loss,scale-up=20%, or none'),
+  'reserve-nodes': valueFlag('A,B', 'limit the reserve to these nodes and their workloads'),
   headroom: valueFlag('LIST', 'capacity to leave free on target nodes: cpu=10%,memory=1Gi'),
   'bandwidth-headroom': valueFlag('N', 'percent of each link to leave free'),
   'minimum-saving': valueFlag(
@@ -41,6 +44,7 @@ export function choicesOf(values: Values): Record<string, unknown> {
     keep: values.keep === undefined ? undefined : { nodes: values.keep.split(',') },
     drain: values.drain === undefined ? undefined : { nodes: values.drain.split(',') },
     repair: values.repair,
+    reserve: reserveOf(values.reserve, values['reserve-nodes']),
     pools: values.pool?.map(poolOf),
     headroom: values.headroom === undefined ? undefined : roomsOf(values.headroom),
     bandwidthHeadroom:
@@ -67,6 +71,24 @@ function roomsOf(text: string): Record<string, string> {
   if (pairs.some((pair) => pair.length !== 2))
     throw new UsageError(`--headroom must be a list such as cpu=10%,memory=1Gi, not ${text}`);
   return Object.fromEntries(pairs);
+}
+
+function reserveOf(text: string | undefined, nodes: string | undefined): Reserve | undefined {
+  if (text === 'none' && nodes !== undefined)
+    throw new UsageError('--reserve none conflicts with --reserve-nodes');
+  if (text === 'none' || (text === undefined && nodes === undefined)) return text;
+  const reserve: ReserveParts = nodes === undefined ? {} : { nodes: nodes.split(',') };
+  for (const part of text?.split(',') ?? ['rollouts', 'node-loss']) {
+    const [, percent] = /^scale-up=(\d{1,4})%$/.exec(part) ?? [];
+    if (part === 'rollouts') reserve.rollouts = true;
+    else if (part === 'node-loss') reserve.nodeLoss = true;
+    else if (percent !== undefined) reserve.scaleUp = Number(percent);
+    else
+      throw new UsageError(
+        `--reserve must be none or a list such as rollouts,node-loss,scale-up=20%, not ${text}`,
+      );
+  }
+  return reserve;
 }
 
 function poolOf(text: string, index: number): Pool {

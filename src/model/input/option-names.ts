@@ -6,7 +6,7 @@ import { isWhole, keyOf, nodesOf, text, workloadsOf } from './readable.ts';
 
 /** A name that the snapshot does not have chooses nothing, which is not what was meant. */
 export function unknownNames(
-  { include, exclude, keep, drain }: Options,
+  { include, exclude, keep, drain, reserve }: Options,
   errors: ErrorList,
   snapshot: unknown,
 ): void {
@@ -21,6 +21,7 @@ export function unknownNames(
     check(['exclude', 'nodes'], exclude?.nodes);
     check(['keep', 'nodes'], keep?.nodes);
     check(['drain', 'nodes'], drain?.nodes);
+    if (reserve !== 'none') check(['reserve', 'nodes'], reserve?.nodes);
   }
   const workloads = workloadsOf(snapshot);
   if (isWhole(snapshot, 'workloads', workloads)) {

@@ -11,6 +11,7 @@ import { IgnorePriorityBelow } from './placeholders.ts';
 import { type Pool, Pools, resolvePools } from './pools.ts';
 import { PreferencePrice, resolvePreferencePrice } from './preference-price.ts';
 import { Repair } from './repair.ts';
+import { Reserve, type ReserveParts, resolveReserve } from './reserve.ts';
 import { resolveTarget, Target } from './target.ts';
 
 /** Options that are in force only when they are given. */
@@ -20,6 +21,7 @@ export const choices = {
   drain: Drain.optional(),
   repair: Repair.optional(),
   headroom: Headroom.optional(),
+  reserve: Reserve.optional(),
   pools: Pools.optional(),
   openable: Openable.optional(),
   minimumSaving: MinimumSaving.optional(),
@@ -36,6 +38,7 @@ export interface Choices {
   drain?: ResolvedNodes | undefined;
   repair?: boolean | undefined;
   headroom?: Headroom | undefined;
+  reserve?: Reserve | undefined;
   pools?: Pool[] | undefined;
   openable?: OpenablePool[] | undefined;
   minimumSaving?: MinimumSaving | undefined;
@@ -54,6 +57,7 @@ export interface ResolvedChoices {
   repair?: boolean;
   /** Of each resource a percentage or an amount. */
   headroom?: Record<string, string>;
+  reserve?: ReserveParts;
   pools?: Pool[];
   openable?: OpenablePool[];
   minimumSaving?: ResolvedMinimumSaving;
@@ -66,31 +70,24 @@ export interface ResolvedChoices {
 
 /** @param movable replicas that may move */
 export function resolveChoices(snapshot: Snapshot, given: Choices, movable: number): ResolvedChoices {
-  const budgets = resolveBudgets(snapshot, given.budgets ?? {}, movable);
-  const headroom = resolveHeadroom(given.headroom ?? {});
-  const pools = resolvePools(snapshot, given.pools ?? []);
-  const openable = resolveOpenable(given.openable ?? []);
   const keep = chosenNodes({ nodes: keptNodes(snapshot, given.keep?.nodes) });
-  const drain = chosenNodes(given.drain);
-  const preferencePrice = resolvePreferencePrice(given.preferencePrice);
-  const communicationPrice = resolvePreferencePrice(given.communicationPrice);
-  const target = resolveTarget(given.target ?? []);
-  const minimumSaving = resolveMinimumSaving(snapshot, given.minimumSaving ?? {}, keep?.nodes ?? []);
-  return {
-    ...(budgets && { budgets }),
-    ...(keep && { keep }),
-    ...(drain && { drain }),
-    ...(given.repair && { repair: true }),
-    ...(headroom && { headroom }),
-    ...(pools && { pools }),
-    ...(openable && { openable }),
-    ...(minimumSaving && { minimumSaving }),
-    ...(given.ignorePriorityBelow !== undefined && { ignorePriorityBelow: given.ignorePriorityBelow }),
-    ...(preferencePrice && { preferencePrice }),
-    ...(communicationPrice && { communicationPrice }),
-    ...(given.bandwidthHeadroom && { bandwidthHeadroom: given.bandwidthHeadroom }),
-    ...(target && { target }),
-  };
+  const resolved = {
+    budgets: resolveBudgets(snapshot, given.budgets ?? {}, movable),
+    keep,
+    drain: chosenNodes(given.drain),
+    repair: given.repair || undefined,
+    headroom: resolveHeadroom(given.headroom ?? {}),
+    reserve: resolveReserve(given.reserve),
+    pools: resolvePools(snapshot, given.pools ?? []),
+    openable: resolveOpenable(given.openable ?? []),
+    minimumSaving: resolveMinimumSaving(snapshot, given.minimumSaving ?? {}, keep?.nodes ?? []),
+    ignorePriorityBelow: given.ignorePriorityBelow,
+    preferencePrice: resolvePreferencePrice(given.preferencePrice),
+    communicationPrice: resolvePreferencePrice(given.communicationPrice),
+    bandwidthHeadroom: given.bandwidthHeadroom || undefined,
+    target: resolveTarget(given.target ?? []),
+  } satisfies { [Name in keyof ResolvedChoices]-?: unknown };
+  return Object.fromEntries(Object.entries(resolved).filter(([, value]) => value !== undefined));
 }
 
 function chosenNodes({ nodes }: ResolvedNodes = { nodes: [] }): ResolvedNodes | undefined {

@@ -9,6 +9,7 @@ import { Openable } from './openable.ts';
 import { IgnorePriorityBelow } from './placeholders.ts';
 import { Pools } from './pools.ts';
 import { Repair } from './repair.ts';
+import { ReserveParts } from './reserve.ts';
 import { Target } from './target.ts';
 
 /** The options as a plan echoes them: what was not chosen is filled in. */
@@ -44,6 +45,7 @@ export const ResolvedOptionsEcho = z
     drain: ResolvedNodes.optional(),
     repair: Repair.optional(),
     headroom: Headroom.optional(),
+    reserve: ReserveParts.optional(),
     pools: Pools.optional(),
     openable: Openable.optional(),
     minimumSaving: z
