@@ -39,6 +39,7 @@ export function structureOf(schema: z.core.$ZodType, rules: ValueRules): Check {
     case 'union':
       if (def.options.every(isValue)) return valueCheck(schema, rules.get(schema));
       refuseChecks(def);
+      if (def.options.some(isValue)) return valueOrObjectCheck(def.options, rules);
       return 'discriminator' in def
         ? variantCheck(String(def.discriminator), def.options, rules)
         : arrayOrRecordCheck(def.options, rules);
@@ -168,6 +169,20 @@ function variantCheck(discriminator: string, options: readonly z.core.$ZodType[]
       'format',
       () => `${show(value[discriminator])} is not one of ${names}`,
     );
+  };
+}
+
+/** A keyword such as `none`, or an object. */
+function valueOrObjectCheck(options: readonly z.core.$ZodType[], rules: ValueRules): Check {
+  const [keyword, object] = options;
+  if (options.length !== 2 || keyword._zod.def.type !== 'literal')
+    throw new TypeError('a union of more than a keyword and an object');
+  const keywords: ReadonlySet<unknown> = keyword._zod.values ?? new Set();
+  const check = structureOf(object, rules);
+  return (value, path, errors) => {
+    if (isObject(value)) check(value, path, errors);
+    else if (!keywords.has(value))
+      addType(path, errors, `${[...keywords].map(show).join(', ')} or an object`, value);
   };
 }
 
