@@ -40,7 +40,6 @@ const config = (options: NonNullable<InlineConfig['build']>): InlineConfig => ({
   publicDir: false,
   plugins: plugins(),
   worker: { plugins },
-  resolve: { alias: { 'csv-parse/sync': 'csv-parse/browser/esm/sync' } },
   build: { assetsDir: '', assetsInlineLimit: 0, reportCompressedSize: false, ...options },
 });
 

@@ -1,64 +1,12 @@
-import { parseDocument } from '../../src/input/documents.ts';
-import { ReadError } from '../../src/input/read-error.ts';
-import { isRecord } from '../../src/input/record.ts';
-import { parseMoney } from '../../src/model/decimal.ts';
-import { counted } from '../../src/model/values/counted.ts';
-import { type GivenPrices, readPrices } from '../cluster/prices-file.ts';
+import type { GivenPrices } from '../../src/prices/format.ts';
+import { parsePrices } from '../../src/prices/parse.ts';
 import { failureIn, readText } from '../input/files.ts';
-import { Failure } from '../terminal/failure.ts';
-import { errorText } from '../terminal/input-errors.ts';
-import { parsePriceCsv } from './csv.ts';
 
-type Warn = (text: string) => void;
-
-/** Finer than any price list, and coarse enough for exact sums over a large cluster. */
-const DECIMALS = 9;
-
-/** Reads a price file or a catalog in JSON, YAML or CSV. @throws Failure */
-export function readPriceFile(file: string, warn: Warn): GivenPrices {
-  const warnOfFile: Warn = (text) => warn(`${file}: ${text}`);
+/** Reads a price file or a catalog. @throws Failure */
+export function readPriceFile(file: string, warn: (text: string) => void): GivenPrices {
   try {
-    const text = readText(file);
-    const value = parsePriceCsv(text, warnOfFile) ?? parseDocument(text);
-    if (typeof value !== 'object' || value === null)
-      throw new ReadError('expected JSON, YAML, or CSV with the columns instanceType and pricePerHour');
-    const prices = readPrices(tidied(Array.isArray(value) ? { prices: value } : { ...value }, warnOfFile));
-    if ('errors' in prices) throw new Failure(errorText(file, prices), 2);
-    return prices;
+    return parsePrices(readText(file), (text) => warn(`${file}: ${text}`));
   } catch (error) {
     throw failureIn(file, error);
   }
-}
-
-/** Drops prices that are not filled in yet, and rounds the results of floating-point arithmetic. */
-function tidied(file: Record<string, unknown>, warn: Warn): unknown {
-  let blank = 0;
-  let rounded = 0;
-  const tidy = (given: unknown): unknown[] => {
-    const price = typeof given === 'string' ? given.trim() : given;
-    if (price === null || price === '') {
-      blank++;
-      return [];
-    }
-    const isNumeric =
-      (typeof price === 'number' || typeof price === 'string') && /^[\d.]+(e[+-]?\d+)?$/i.test(String(price));
-    if (!isNumeric || !(Number(price) < 1e12) || parseMoney(price) !== null) return [price];
-    const text = Number(price).toFixed(DECIMALS);
-    if (Number(text) !== Number(price)) rounded++;
-    return [text];
-  };
-  const { prices, nodePrices } = file;
-  if (Array.isArray(prices))
-    file['prices'] = prices.flatMap((row) =>
-      isRecord(row) && 'pricePerHour' in row
-        ? tidy(row['pricePerHour']).map((pricePerHour) => ({ ...row, pricePerHour }))
-        : [row],
-    );
-  if (isRecord(nodePrices))
-    file['nodePrices'] = Object.fromEntries(
-      Object.entries(nodePrices).flatMap(([name, price]) => tidy(price).map((each) => [name, each])),
-    );
-  if (blank > 0) warn(`skipped ${counted(blank, 'blank prices')}`);
-  if (rounded > 0) warn(`rounded ${counted(rounded, 'prices')} to ${DECIMALS} decimals`);
-  return file;
 }

@@ -1,6 +1,6 @@
-import { CsvError, parse } from 'csv-parse/sync';
-import { ReadError } from '../../src/input/read-error.ts';
-import type { JsonRecord } from '../../src/input/record.ts';
+import { CsvError, parse } from 'csv-parse/browser/esm/sync';
+import { ReadError } from '../input/read-error.ts';
+import type { JsonRecord } from '../input/record.ts';
 
 /** Headings, in lower case and without punctuation, by the field they stand for. */
 const HEADINGS: Readonly<Record<string, RegExp>> = {
