@@ -1,4 +1,5 @@
 import { REASON_CODES } from '../../src/kubernetes/pins/reasons.ts';
+import type { Defaults } from '../../src/model/cluster-facts.ts';
 import type { Bandwidth } from '../../src/model/network/bandwidth.ts';
 import type { LatencyPath } from '../../src/model/network/paths.ts';
 import type { DisruptionBudget, Quota } from '../../src/model/scheduling/namespace-rules.ts';
@@ -53,6 +54,18 @@ function renamed(snapshot: Snapshot, numbers: ReadonlySet<string>, rename: Renam
     assumptions: same,
     // Their texts name objects.
     warnings: () => [],
+    defaults: fields<Defaults>({
+      pools: list((pool) => ({
+        ...pool,
+        name: rename('object', pool.name),
+        selector: labels(renameLabel)(pool.selector),
+      })),
+      protectedNodes: list(node),
+      unsupported: list(({ workload }) => ({ workload: ref(workload), reason: 'redacted' })),
+      nodesPerSlot: same,
+    }),
+    // The offers that a request uses are in its options.
+    alternatives: () => ({ offers: [] }),
     nodes: list(nodeCopy(renameLabel)),
     workloads: list(workloadCopy(renameLabel)),
     resources: same,
@@ -118,6 +131,8 @@ function workloadCopy(rename: Rename): Copy<Workload> {
     peak: same,
     movable: same,
     movableReason: withoutObjects,
+    rescheduled: same,
+    maxReplicas: same,
     mode: same,
     priority: same,
     labels: labels(rename),

@@ -9,6 +9,7 @@ import {
   canonicalSelection,
   canonicalVolumes,
 } from './canonical/selection.ts';
+import type { Defaults } from './cluster-facts.ts';
 import { formatDecimal, formatMoney, money } from './decimal.ts';
 import { locationOf } from './network/latency-table.ts';
 import { weighsPreferences } from './options/preference-price.ts';
@@ -45,6 +46,7 @@ export function canonicalSnapshot(snapshot: Snapshot, options: Choice = {}): Sna
     currency: snapshot.currency ?? DEFAULT_CURRENCY,
     ...assumptionsField(snapshot.assumptions),
     ...(warnings.length > 0 && { warnings }),
+    ...(snapshot.defaults && { defaults: inOrder(snapshot.defaults) as Defaults }),
     nodes: snapshot.nodes.map((node) => canonicalNode(node, amounts)).sort((a, b) => byName(a.name, b.name)),
     workloads: snapshot.workloads
       .map((workload) => ({ key: workloadKey(workload), workload }))
@@ -131,6 +133,8 @@ function canonicalWorkload(workload: Workload, amounts: AmountTexts): Workload {
     ...(workload.movable === false && { movable: false }),
     ...(workload.movable === false &&
       workload.movableReason !== undefined && { movableReason: workload.movableReason }),
+    ...(workload.rescheduled === (workload.movable === false) && { rescheduled: workload.rescheduled }),
+    ...(workload.maxReplicas !== undefined && { maxReplicas: workload.maxReplicas }),
     ...(workload.mode === 'recreate' && { mode: workload.mode }),
     ...(workload.priority && { priority: workload.priority }),
     ...(workload.spot && { spot: canonicalSpot(workload.spot) }),

@@ -11,6 +11,7 @@ import { hasErrors, snapshotErrors } from './input/snapshot-errors.ts';
 import { structureOf } from './input/structure.ts';
 import { impossibleTarget, targetWithStrategy } from './input/target.ts';
 import type { InputErrors } from './input-error.ts';
+import { withDefaults } from './options/defaults.ts';
 import type { Options } from './options.ts';
 import { PlanClaim } from './plan.ts';
 import type { Snapshot } from './snapshot.ts';
@@ -56,6 +57,7 @@ export function questionErrors(body: unknown, required: readonly string[], optio
   lists.push(...inSnapshot);
   const question: Question = { snapshot: part, options: options as Options };
   if (inOptions.total === 0) lists.push(...choiceErrors(question, input, indexOf));
+  if (!hasErrors(lists)) question.options = withDefaults(part, question.options);
   return { lists, question };
 }
 

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { Alternatives, Defaults } from './cluster-facts.ts';
 import { LIMITS } from './limits.ts';
 import { Bandwidth } from './network/bandwidth.ts';
 import { LatencyPath } from './network/paths.ts';
@@ -142,6 +143,18 @@ export const Workload = z
     peak: ObservedPeak.optional().describe('Observed peak usage per replica. Default: the requests.'),
     movable: z.boolean().optional().describe('Whether a plan may move its replicas. Default true.'),
     movableReason: MovableReason.optional(),
+    rescheduled: z
+      .boolean()
+      .optional()
+      .describe(
+        'Whether a controller replaces its replicas on other nodes, so that the option `reserve` covers it. Default: the value of `movable`.',
+      ),
+    maxReplicas: z
+      .int()
+      .min(0)
+      .max(2_147_483_647)
+      .optional()
+      .describe('The most replicas that its autoscaler may request. Default: it has no autoscaler.'),
     mode: z
       .enum(MOVE_MODES)
       .optional()
@@ -252,6 +265,8 @@ export const Snapshot = z
       .describe('ISO 4217 code of every price. Default USD.'),
     assumptions: Assumptions.optional(),
     warnings: ConversionWarnings.optional(),
+    defaults: Defaults.optional(),
+    alternatives: Alternatives.optional(),
     nodes: z.array(Node).meta({ maxItems: LIMITS.nodes }),
     workloads: z.array(Workload).meta({ maxItems: LIMITS.workloads }),
     resources: z.record(ResourceName, ResourceRule).meta({ maxProperties: LIMITS.resources }).optional(),

@@ -2,34 +2,10 @@ import { z } from 'zod';
 import { canonicalSnapshot } from '../canonical.ts';
 import { LIMITS } from '../limits.ts';
 import { byName } from '../replicas/placement.ts';
-import { Labels } from '../scheduling/labels.ts';
-import { Taint } from '../scheduling/node-scheduling.ts';
-import { CAPACITY_TYPES } from '../scheduling/spot.ts';
 import type { Node, Snapshot } from '../snapshot.ts';
-import { Money, Quantity } from '../values/amounts.ts';
-import { LocationName, PlainName, ResourceName } from '../values/names.ts';
+import { OpenablePool } from '../values/node-groups.ts';
 
-export const OpenablePool = z
-  .strictObject({
-    name: PlainName.max(240).describe('New nodes are named `<name>-new-1`, `<name>-new-2`, …'),
-    count: z.int().min(1).max(LIMITS.nodes).describe('Maximum number of nodes to add.'),
-    pricePerHour: Money,
-    allocatable: z
-      .record(ResourceName, Quantity)
-      .meta({ maxProperties: LIMITS.resources })
-      .describe('Allocatable resources of each node, less DaemonSet requests.'),
-    location: LocationName.optional().describe(
-      'Location of all nodes in the pool. Default: each node is its own location.',
-    ),
-    capacityType: z.enum(CAPACITY_TYPES).optional(),
-    labels: Labels.optional(),
-    taints: z.array(Taint).meta({ maxItems: LIMITS.selectorTerms }).optional(),
-  })
-  .meta({
-    id: 'OpenablePool',
-    description: 'A pool of new nodes that a plan may add.',
-  });
-export type OpenablePool = z.infer<typeof OpenablePool>;
+export { OpenablePool };
 
 export const Openable = z.array(OpenablePool).meta({ maxItems: LIMITS.pools });
 

@@ -1,26 +1,10 @@
 import { z } from 'zod';
 import { LIMITS } from '../limits.ts';
 import { byName, occupiedNodes, sortedRecord } from '../replicas/placement.ts';
-import { Labels } from '../scheduling/labels.ts';
 import type { Node, Snapshot } from '../snapshot.ts';
-import { PlainName } from '../values/names.ts';
+import { Pool } from '../values/node-groups.ts';
 
-/** Rule pool-minimum. */
-export const Pool = z
-  .strictObject({
-    name: PlainName,
-    selector: Labels.describe('Selects the nodes that have all of these labels.'),
-    minimum: z
-      .int()
-      .min(0)
-      .max(LIMITS.nodes)
-      .describe('Minimum number of nodes in use at the end, capped at the number in use now.'),
-  })
-  .meta({
-    id: 'Pool',
-    description: 'A node pool with a minimum size.',
-  });
-export type Pool = z.infer<typeof Pool>;
+export { Pool };
 
 export const Pools = z.array(Pool).meta({ maxItems: LIMITS.pools });
 

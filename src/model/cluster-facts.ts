@@ -1,0 +1,88 @@
+/** What converting a cluster learns beyond nodes and workloads. A saved snapshot keeps it, so every route plans alike. */
+import { z } from 'zod';
+import { LIMITS } from './limits.ts';
+import { Share } from './options/share.ts';
+import { Quantity } from './values/amounts.ts';
+import { NodeName, ResourceName, WorkloadRef } from './values/names.ts';
+import { OpenablePool, Pool } from './values/node-groups.ts';
+
+const Sentence = z.string().max(2_000);
+const Resources = z.record(ResourceName, Quantity).meta({ maxProperties: LIMITS.resources });
+
+export const UnsupportedWorkload = z
+  .strictObject({ workload: WorkloadRef, reason: Sentence })
+  .meta({ id: 'UnsupportedWorkload', description: 'A workload that `restow apply` cannot move.' });
+export type UnsupportedWorkload = z.infer<typeof UnsupportedWorkload>;
+
+export const Defaults = z
+  .strictObject({
+    pools: z
+      .array(Pool)
+      .meta({ maxItems: LIMITS.pools })
+      .optional()
+      .describe('Minimum sizes of node groups. A pool in the options replaces one with the same selector.'),
+    protectedNodes: z
+      .array(NodeName)
+      .meta({ maxItems: LIMITS.nodes })
+      .optional()
+      .describe('Nodes that are neither removed nor filled, unless the option `drain` names them.'),
+    unsupported: z
+      .array(UnsupportedWorkload)
+      .meta({ maxItems: LIMITS.workloads })
+      .optional()
+      .describe('Workloads that are excluded from plans.'),
+    nodesPerSlot: Share.optional().describe('Default of the option `budgets.nodesPerSlot`.'),
+  })
+  .meta({
+    id: 'Defaults',
+    description:
+      'Safeguards of the cluster. They are added to the options of every request for this snapshot. Names that the snapshot lacks are ignored.',
+  });
+export type Defaults = z.infer<typeof Defaults>;
+
+export const OFFER_KINDS = ['standard', 'spot', 'arm'] as const;
+export type OfferKind = (typeof OFFER_KINDS)[number];
+
+export const Offer = z
+  .strictObject({
+    kind: z.enum(OFFER_KINDS).describe('`spot` and `arm` offers are used only on request.'),
+    pool: OpenablePool,
+    group: z.string().max(253).optional().describe('The entry of `limits` that these nodes count against.'),
+    capacity: Resources.optional().describe('What one node counts against that limit.'),
+  })
+  .meta({ id: 'Offer', description: 'One instance type in one zone of one node group.' });
+export type Offer = z.infer<typeof Offer>;
+
+export const GroupLimit = z
+  .strictObject({ group: z.string().max(253), remaining: Resources })
+  .meta({ id: 'GroupLimit', description: 'What a node group may still add, over all instance types.' });
+
+export const Alternatives = z
+  .strictObject({
+    offers: z
+      .array(Offer)
+      .meta({ maxItems: OFFER_KINDS.length * LIMITS.pools })
+      .describe('New nodes that the cluster can launch.'),
+    limits: z.array(GroupLimit).meta({ maxItems: LIMITS.pools }).optional(),
+    notes: z
+      .array(Sentence)
+      .meta({ maxItems: 100 })
+      .optional()
+      .describe('Why instance types are not offered, and what is assumed about those that are.'),
+    restartable: z
+      .array(WorkloadRef)
+      .meta({ maxItems: LIMITS.workloads })
+      .optional()
+      .describe('Workloads that `unpin: ["empty-dir"]` frees.'),
+    spotCandidates: z
+      .array(WorkloadRef)
+      .meta({ maxItems: LIMITS.workloads })
+      .optional()
+      .describe('Stateless workloads with several replicas that do not refuse spot nodes.'),
+  })
+  .meta({
+    id: 'Alternatives',
+    description:
+      "What the steps of a report may try. It does not affect plans, and is no part of the snapshot's digest.",
+  });
+export type Alternatives = z.infer<typeof Alternatives>;

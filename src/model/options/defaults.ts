@@ -1,0 +1,65 @@
+import type { Options } from '../options.ts';
+import { occupiedNodes } from '../replicas/placement.ts';
+import { type Node, refKey, type Snapshot, workloadKey } from '../snapshot.ts';
+import { isInPool, type Pool } from './pools.ts';
+import { ResolvedOptionsEcho } from './resolved.ts';
+
+/**
+ * Adds the snapshot's `defaults` to valid options. Adding them twice changes nothing.
+ * The options that a plan echoes are complete, so that a plan is always judged as it was made.
+ */
+export function withDefaults(snapshot: Snapshot, options: Options): Options {
+  const { defaults } = snapshot;
+  if (!defaults || ResolvedOptionsEcho.safeParse(options).success) return options;
+  const { nodesPerSlot, protectedNodes = [], unsupported = [] } = defaults;
+  const { budgets, keep, exclude, drain } = options;
+  const pools = mergedPools(options.pools ?? [], defaults.pools ?? []);
+  // These are also excluded: filling one would let the plan remove another node in its place.
+  const untouched = new Set([...idleNodesNeeded(snapshot, pools), ...protectedNodes])
+    .intersection(new Set(snapshot.nodes.map(({ name }) => name)))
+    .difference(new Set(drain?.nodes));
+  const unmovable = new Set(unsupported.map(({ workload }) => refKey(workload))).intersection(
+    new Set(snapshot.workloads.map(workloadKey)),
+  );
+  return {
+    ...options,
+    ...(nodesPerSlot !== undefined && { budgets: { nodesPerSlot, ...budgets } }),
+    ...(pools.length > 0 && { pools }),
+    ...(untouched.size > 0 && { keep: { nodes: [...new Set(keep?.nodes).union(untouched)] } }),
+    ...(untouched.size + unmovable.size > 0 && {
+      exclude: {
+        nodes: [...new Set(exclude?.nodes).union(untouched)],
+        workloads: [...new Set(exclude?.workloads).union(unmovable)],
+      },
+    }),
+  };
+}
+
+function mergedPools(chosen: readonly Pool[], found: readonly Pool[]): Pool[] {
+  const keyOf = ({ selector }: Pool): string => JSON.stringify(Object.entries(selector).sort());
+  const selectors = new Set(chosen.map(keyOf));
+  const names = new Set(chosen.map(({ name }) => name));
+  const added = found
+    .filter((pool) => !selectors.has(keyOf(pool)))
+    .map((pool) => {
+      let name = pool.name;
+      for (let n = 2; names.has(name); n++) name = `${pool.name.slice(0, 200)}-${n}`;
+      names.add(name);
+      return { ...pool, name };
+    });
+  return [...chosen, ...added];
+}
+
+/** Empty nodes that cannot be removed, because their pool would fall below its minimum. The cheapest stay. */
+function idleNodesNeeded(snapshot: Snapshot, pools: readonly Pool[]): string[] {
+  if (pools.length === 0) return [];
+  const occupied = occupiedNodes(snapshot);
+  const saving = ({ removable, pricePerHour = 0 }: Node): number =>
+    removable === false ? -1 : Number(pricePerHour);
+  return pools.flatMap(({ selector, minimum }) => {
+    const members = snapshot.nodes.filter((node) => isInPool(selector, node));
+    const idle = members.filter(({ name }) => !occupied.has(name));
+    idle.sort((a, b) => saving(a) - saving(b) || (a.name < b.name ? -1 : 1));
+    return idle.slice(0, Math.max(0, minimum - (members.length - idle.length))).map(({ name }) => name);
+  });
+}
