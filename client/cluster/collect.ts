@@ -91,7 +91,11 @@ export async function collectNodeGroups(kube: Kube, warn: (text: string) => void
   const pools = await optional('/apis/karpenter.sh/v1/nodepools');
   const status = await optional('/api/v1/namespaces/kube-system/configmaps/cluster-autoscaler-status');
   return [
-    ...recordsIn(pools?.['items']).map((pool) => ({ ...pool, kind: 'NodePool' })),
-    ...(status ? [status] : []),
+    ...recordsIn(pools?.['items']).map((pool) => ({
+      ...pool,
+      apiVersion: 'karpenter.sh/v1',
+      kind: 'NodePool',
+    })),
+    ...(status ? [{ ...status, apiVersion: 'v1', kind: 'ConfigMap' }] : []),
   ];
 }

@@ -3,17 +3,18 @@ import { type ClusterPod, controllersOf } from '../pods/pod.ts';
 import type { Dump } from './dump.ts';
 import { type Kind, kindNamed, metaOf } from './kinds.ts';
 
+const NO_PODS = 'There are no Pods';
 const ONE_NAMESPACE = 'All pods are in the namespace';
 const UNSEEN_PODS = 'The pods of running workloads are missing in';
 
 /** Whether a sign shows that the pods of applications are missing. */
 export function showsMissingPods(sign: string): boolean {
-  return sign === `${ONE_NAMESPACE} kube-system` || sign.startsWith(UNSEEN_PODS);
+  return sign === NO_PODS || sign === `${ONE_NAMESPACE} kube-system` || sign.startsWith(UNSEEN_PODS);
 }
 
 /** Signs that a dump lacks objects, so that nodes may look emptier than they are or pods less movable. */
 export function signsOfPartialDump(dump: Dump, pods: readonly ClusterPod[]): string[] {
-  if (!dump.has('Pod')) return ['There are no Pods'];
+  if (!dump.has('Pod')) return [NO_PODS];
   const missing = [...referencedKinds(dump, pods)].filter((kind) => !dump.has(kind)).sort();
   const namespaces = new Set(dump.all('Pod').map(({ namespace }) => namespace));
   const unseen = new Set(

@@ -15,6 +15,8 @@ export class ObjectSet {
   readonly #objects = new Map<string, { object: JsonRecord; source: string }>();
   /** Signs that objects are missing, for the `partial` field of `toSnapshot`. */
   readonly partial = new Set<string>();
+  /** Warnings about files that planning does not need. */
+  readonly notices = new Set<string>();
 
   get size(): number {
     return this.#objects.size;

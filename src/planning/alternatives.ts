@@ -1,0 +1,100 @@
+/** What the steps of a report may try. Conversion stores it in the snapshot, because a server never keeps the dump. */
+import { ReadError } from '../input/read-error.ts';
+import { buildCatalog } from '../kubernetes/groups/catalog.ts';
+import type { Offer as CatalogOffer } from '../kubernetes/groups/limits.ts';
+import type { Amounts } from '../kubernetes/input/amounts.ts';
+import { spotSaid } from '../kubernetes/pins/annotations.ts';
+import type { ClusterSnapshot, Given } from '../kubernetes/to-snapshot.ts';
+import type { Alternatives, Offer, OfferKind } from '../model/cluster-facts.ts';
+import { formatDecimal } from '../model/decimal.ts';
+import { NANO_EXPONENT } from '../model/quantity.ts';
+import { countReplicas } from '../model/replicas/placement.ts';
+import { DEFAULT_CURRENCY, type Snapshot, workloadKey } from '../model/snapshot.ts';
+import type { ObjectIndex } from './object-index.ts';
+
+export interface CatalogSettings extends Pick<Given, 'prices' | 'currency'> {
+  /** The instance types on offer. Default: those of `prices`, or without any the built-in ones. */
+  catalog?: Pick<Given, 'prices' | 'currency'> | undefined;
+}
+
+type Offers = Pick<Alternatives, 'offers' | 'limits' | 'notes'>;
+
+const MAX_NOTES = 100;
+
+/** @throws ReadError if `settings.catalog` cannot be used. Trouble with the default catalog is only a note. */
+export function alternativesOf(
+  cluster: ClusterSnapshot,
+  objects: ObjectIndex,
+  settings: CatalogSettings,
+): Alternatives {
+  const restartable = restartableWorkloads(cluster, objects);
+  const spotCandidates = cluster.snapshot.workloads
+    .filter((workload) => workload.mode !== 'recreate' && countReplicas(workload) > 1)
+    .filter((workload) => {
+      const said = objects
+        .ancestry(workload)
+        .map(({ metadata }) => spotSaid(new Map(Object.entries(metadata?.annotations ?? {}))));
+      return said.length > 0 && !said.includes(false);
+    })
+    .map(workloadKey);
+  const workloads = {
+    ...(restartable.length > 0 && { restartable }),
+    ...(spotCandidates.length > 0 && { spotCandidates }),
+  };
+  try {
+    return { ...offersOf(cluster.snapshot, objects, settings), ...workloads };
+  } catch (error) {
+    if (!(error instanceof ReadError) || settings.catalog) throw error;
+    return { offers: [], notes: [error.message.slice(0, 2_000)], ...workloads };
+  }
+}
+
+function offersOf(snapshot: Snapshot, objects: ObjectIndex, settings: CatalogSettings): Offers {
+  const { prices: rows = [], currency } = settings.catalog ?? settings;
+  const expected = snapshot.currency ?? DEFAULT_CURRENCY;
+  if (currency !== undefined && currency !== expected)
+    throw new ReadError(`the catalog is in ${currency}, the node prices are in ${expected}`);
+  const source = { snapshot, groups: objects.groups, nodes: objects.all('Node'), pods: objects.all('Pod') };
+  const notes: string[] = [];
+  const found: [OfferKind, readonly CatalogOffer[]][] = [
+    ['standard', buildCatalog(rows, source, (text) => notes.push(text.slice(0, 2_000))).offers],
+  ];
+  const offers = new Map<string, Offer>();
+  const limits = new Map<string, Record<string, string>>();
+  for (const [kind, some] of found)
+    for (const { pool, template, capacity } of some) {
+      if (offers.has(pool.name)) continue;
+      const isLimited = template.headroom.size > 0;
+      if (isLimited) limits.set(template.name, quantities(template.headroom));
+      offers.set(pool.name, {
+        kind,
+        pool,
+        ...(isLimited && { group: template.name, capacity: quantities(capacity) }),
+      });
+    }
+  return {
+    offers: [...offers.values()],
+    ...(limits.size > 0 && { limits: Array.from(limits, ([group, remaining]) => ({ group, remaining })) }),
+    ...(notes.length > 0 && { notes: notes.slice(0, MAX_NOTES) }),
+  };
+}
+
+function quantities(amounts: Amounts): Record<string, string> {
+  return Object.fromEntries(
+    Array.from(amounts, ([resource, nanos]) => [
+      resource,
+      nanos > 0n ? formatDecimal(nanos, NANO_EXPONENT) : '0',
+    ]),
+  );
+}
+
+/** Workloads pinned only by an emptyDir. A quota is read only for movable pods, so its namespace is left out. */
+function restartableWorkloads({ immovable }: ClusterSnapshot, objects: ObjectIndex): string[] {
+  const withQuota = new Set(objects.all('ResourceQuota').map(({ metadata }) => metadata?.namespace));
+  return [...Map.groupBy(immovable, ({ workload }) => workload)]
+    .filter(
+      ([key, pins]) =>
+        pins.every(({ reason }) => reason === 'empty-dir') && !withQuota.has(key.split('/')[0]),
+    )
+    .map(([key]) => key);
+}

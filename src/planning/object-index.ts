@@ -1,0 +1,47 @@
+import type { ObjectMeta, OwnerReference } from 'kubernetes-types/meta/v1';
+import { type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
+import { type Kind, type Kinds, kindNamed } from '../kubernetes/input/kinds.ts';
+import { describesNodeGroups } from '../kubernetes/input/prune.ts';
+import { replicasOf } from '../model/replicas/replicas.ts';
+import type { Workload } from '../model/snapshot.ts';
+
+interface Owned {
+  readonly metadata?: ObjectMeta;
+}
+
+/** The objects of a List that `toSnapshot` has accepted, by kind and by name. */
+export class ObjectIndex {
+  /** NodePools and the autoscaler's status. */
+  readonly groups: readonly JsonRecord[];
+  readonly #byKind: ReadonlyMap<string | undefined, readonly unknown[]>;
+  readonly #byName = new Map<string, Owned>();
+
+  constructor(list: unknown) {
+    const items = recordsIn(recordAt(list)['items']);
+    this.groups = items.filter(describesNodeGroups);
+    this.#byKind = Map.groupBy(items, ({ apiVersion, kind }) => kindNamed(String(apiVersion), String(kind)));
+    for (const kind of ['Pod', 'ReplicaSet', 'Deployment'] as const)
+      for (const object of this.all(kind)) {
+        const { namespace = 'default', name } = object.metadata ?? {};
+        this.#byName.set(`${kind} ${namespace}/${name}`, object);
+      }
+  }
+
+  all<K extends Kind>(kind: K): readonly Kinds[K][] {
+    return (this.#byKind.get(kind) ?? []) as readonly Kinds[K][];
+  }
+
+  /** A movable pod of the workload, then its ReplicaSet and Deployment, as far as they exist. */
+  ancestry(workload: Workload): Owned[] {
+    const named = ({ kind, name }: Partial<OwnerReference> = {}): Owned | undefined =>
+      this.#byName.get(`${kind} ${workload.namespace ?? 'default'}/${name}`);
+    const pod = named({ kind: 'Pod', name: replicasOf(workload).find(({ movable }) => movable)?.name ?? '' });
+    const set = named(controllerOf(pod));
+    return [pod, set, named(controllerOf(set))].filter((object) => object !== undefined);
+  }
+}
+
+export function controllerOf(object: Owned | undefined): OwnerReference | undefined {
+  const owners = object?.metadata?.ownerReferences;
+  return Array.isArray(owners) ? owners.find((owner) => owner?.controller) : undefined;
+}

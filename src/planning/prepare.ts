@@ -1,0 +1,119 @@
+/** The one way from Kubernetes objects to a snapshot for planning. The command, API, library, page and agent all call it. */
+import { groupMinimums } from '../kubernetes/groups/minimums.ts';
+import { GROUP_LABELS, readNodes } from '../kubernetes/groups/templates.ts';
+import { showsMissingPods } from '../kubernetes/input/completeness.ts';
+import type { ClusterNode } from '../kubernetes/nodes/node.ts';
+import { LABELS } from '../kubernetes/pins/annotations.ts';
+import { type ClusterSnapshot, type Given, toSnapshot } from '../kubernetes/to-snapshot.ts';
+import type { Defaults } from '../model/cluster-facts.ts';
+import type { ErrorList } from '../model/input/error-list.ts';
+import type { Pool } from '../model/options/pools.ts';
+import { occupiedNodes } from '../model/replicas/placement.ts';
+import type { Snapshot } from '../model/snapshot.ts';
+import { alternativesOf, type CatalogSettings } from './alternatives.ts';
+import { ObjectIndex } from './object-index.ts';
+import { unsupportedOwners } from './unsupported.ts';
+
+export interface Settings extends Given, CatalogSettings {
+  /** Pools of the request. Nodes keep the labels by which they select. */
+  pools?: readonly Pick<Pool, 'selector'>[] | undefined;
+  /** Whether the objects were listed from the API server, so that none is missing. */
+  isLive?: boolean | undefined;
+  /** Warnings from reading the input, such as a price file. */
+  notices?: readonly string[] | undefined;
+}
+
+type Warning = NonNullable<Snapshot['warnings']>[number];
+
+/** Karpenter's default disruption budget. */
+const LIVE_NODES_PER_SLOT = '10%';
+const MAX_WARNINGS = 200;
+
+/**
+ * Converts a List of Kubernetes objects. The snapshot carries the cluster's safeguards, its warnings, and what the
+ * steps of a report need.
+ * @param errors gets all faults, with paths from `objects` on; with any there, the result means nothing
+ * @throws ReadError if a requested catalog cannot be used
+ */
+export function prepareCluster(objects: unknown, settings: Settings, errors: ErrorList): ClusterSnapshot {
+  const cluster = toSnapshot(objects, settings, errors);
+  if (errors.total > 0) return cluster;
+  const index = new ObjectIndex(objects);
+  const { groups } = index;
+  const groupKinds = new Set(groups.map(({ kind, apiVersion }) => `${kind} (${apiVersion})`));
+  const warnings = cluster.warnings
+    .filter(({ code, subject }) => code !== 'unknown-kind' || !groupKinds.has(subject))
+    .filter((warning) => !settings.isLive || appliesToLiveCluster(warning));
+  const notices = [...(settings.notices ?? [])];
+  const nodes = readNodes(index.all('Node'));
+  const pools = groupMinimums(groups, nodes, (text) => notices.push(text));
+  const protectedNodes = seeminglyEmpty({ ...cluster, warnings });
+  const unsupported = unsupportedOwners(cluster.snapshot, index, settings.unpin);
+  const defaults: Defaults = {
+    ...(pools.length > 0 && { pools }),
+    ...(protectedNodes.length > 0 && { protectedNodes }),
+    ...(unsupported.length > 0 && { unsupported }),
+    ...(settings.isLive && { nodesPerSlot: LIVE_NODES_PER_SLOT }),
+  };
+  const carried = bounded([
+    // File readers drop unknown kinds early, so this warning would differ by route.
+    ...warnings.filter(({ code }) => code !== 'unknown-kind'),
+    ...notices.map((message, i) => ({ code: 'input', subject: `input ${i + 1}`, message })),
+  ]);
+  const snapshot: Snapshot = {
+    ...withGroupLabels(cluster.snapshot, nodes, [...pools, ...(settings.pools ?? [])]),
+    ...(carried.length > 0 && { warnings: carried }),
+    defaults,
+    alternatives: alternativesOf(cluster, index, settings),
+  };
+  return { ...cluster, warnings, snapshot };
+}
+
+/** The API server was asked for every kind, and a ready count above the pod count is only a stale status. */
+export function appliesToLiveCluster({ code }: Pick<Warning, 'code'>): boolean {
+  return code !== 'absent-kind' && code !== 'partial-dump';
+}
+
+/** Snapshots omit most node labels. This restores those that name a node's group and type, or that pools select by. */
+export function withGroupLabels(
+  snapshot: Snapshot,
+  nodes: readonly ClusterNode[],
+  pools: readonly Pick<Pool, 'selector'>[] = [],
+): Snapshot {
+  const keys = new Set([
+    ...GROUP_LABELS,
+    ...LABELS.instanceType,
+    ...pools.flatMap(({ selector }) => Object.keys(selector)),
+  ]);
+  const labels = new Map(nodes.map(({ name, labels }) => [name, labels]));
+  return {
+    ...snapshot,
+    nodes: snapshot.nodes.map((node) => {
+      const added = [...(labels.get(node.name) ?? [])].filter(([key]) => keys.has(key));
+      return added.length > 0 ? { ...node, labels: { ...node.labels, ...Object.fromEntries(added) } } : node;
+    }),
+  };
+}
+
+/** In a dump that lacks pods, a node without any is probably not empty. */
+function seeminglyEmpty({ snapshot, warnings }: ClusterSnapshot): string[] {
+  if (!warnings.some(({ code, subject }) => code === 'partial-dump' && showsMissingPods(subject))) return [];
+  const occupied = occupiedNodes(snapshot);
+  return snapshot.nodes.map(({ name }) => name).filter((name) => !occupied.has(name));
+}
+
+/** Cuts warnings to the limits of a snapshot. Every code still appears. */
+function bounded(warnings: readonly Warning[]): Warning[] {
+  const byCode = Map.groupBy(warnings, ({ code }) => code);
+  const perCode = warnings.length <= MAX_WARNINGS ? Infinity : Math.floor(MAX_WARNINGS / byCode.size) - 1;
+  return [...byCode].flatMap(([code, all]) => [
+    ...all.slice(0, perCode).map(({ subject, message }) => ({
+      code,
+      subject: subject.slice(0, 2_000),
+      message: message.slice(0, 10_000),
+    })),
+    ...(all.length > perCode
+      ? [{ code, subject: code, message: `${all.length - perCode} more warnings of this kind are omitted.` }]
+      : []),
+  ]);
+}

@@ -1,0 +1,123 @@
+/** Plans with the alternatives of a snapshot: new instance types, restarts, spot and Arm. */
+import type { Offer } from '../model/cluster-facts.ts';
+import { LIMITS } from '../model/limits.ts';
+import type { OpenablePool } from '../model/options/openable.ts';
+import type { Plan } from '../model/plan.ts';
+import { parseQuantity } from '../model/quantity.ts';
+import type { Question } from '../model/read-question.ts';
+import { refKey, type Snapshot, type Workload, workloadKey } from '../model/snapshot.ts';
+import { assumptionsField } from '../model/warnings/assumptions.ts';
+
+/** Returns a checked plan. It adds the snapshot's defaults to the options, as `readQuestion` does. */
+export type Solve = (request: Question) => Promise<Plan>;
+
+/** Which of a snapshot's offers a plan may use. `spot` and `arm` imply `catalog`. */
+export interface Permissions {
+  catalog?: boolean | undefined;
+  /** Also treats the snapshot's `spotCandidates` as opted in. */
+  spot?: boolean | undefined;
+  arm?: boolean | undefined;
+}
+
+/** The offers that the permissions allow. */
+export function permittedOffers({ alternatives }: Snapshot, { catalog, spot, arm }: Permissions): Offer[] {
+  return (alternatives?.offers ?? []).filter(({ kind, pool }) => {
+    if (kind === 'standard') return catalog || spot || arm;
+    return kind === 'spot' ? spot : arm && (spot || pool.capacityType !== 'spot');
+  });
+}
+
+/** The request with the permitted offers among its openable nodes. */
+export function withPermissions({ snapshot, options }: Question, permissions: Permissions): Question {
+  const own = options.openable ?? [];
+  const named = new Set(own.map(({ name }) => name));
+  const added = permittedOffers(snapshot, permissions)
+    .map(({ pool }) => pool)
+    .filter(({ name }) => !named.has(name));
+  const openable = [...own, ...added].slice(0, Math.max(own.length, LIMITS.pools));
+  const optedIn = permissions.spot ? snapshot.alternatives?.spotCandidates : [];
+  return {
+    snapshot: withWorkloads(snapshot, optedIn, (workload) => ({ ...workload, spot: {} })),
+    options: added.length > 0 ? { ...options, openable } : options,
+  };
+}
+
+/** The request with restarts allowed, also of the workloads that only an emptyDir pins. */
+export function withRestarts({ snapshot, options }: Question): Question {
+  const { restartable = [] } = snapshot.alternatives ?? {};
+  const freed = withWorkloads(snapshot, restartable, ({ movable: _, movableReason: __, ...workload }) => ({
+    ...workload,
+    replicas: Array.isArray(workload.replicas)
+      ? workload.replicas.map(({ movable: _, movableReason: __, ...replica }) => replica)
+      : workload.replicas,
+  }));
+  const unpin = [...(snapshot.assumptions?.unpin ?? []), 'empty-dir' as const];
+  return {
+    snapshot: {
+      ...freed,
+      ...(restartable.length > 0 && assumptionsField({ ...snapshot.assumptions, unpin })),
+    },
+    options: { ...options, allowRecreate: true },
+  };
+}
+
+function withWorkloads(
+  snapshot: Snapshot,
+  refs: readonly string[] = [],
+  change: (workload: Workload) => Workload,
+): Snapshot {
+  if (refs.length === 0) return snapshot;
+  const chosen = new Set(refs.map((ref) => refKey(ref)));
+  return {
+    ...snapshot,
+    workloads: snapshot.workloads.map((each) => (chosen.has(workloadKey(each)) ? change(each) : each)),
+  };
+}
+
+/** A plan and the request that it answers. */
+export interface Solved {
+  request: Question;
+  plan: Plan;
+}
+
+/** A node group's limits span instance types, which the solver cannot express. A plan beyond them is redone with fewer offers. */
+export async function solveWithinLimits(request: Question, solve: Solve): Promise<Solved> {
+  const plan = await solve(request);
+  const openable = withinLimits(request, plan);
+  if (openable === undefined) return { request, plan };
+  const narrowed = { ...request, options: { ...request.options, openable } };
+  return { request: narrowed, plan: await solve(narrowed) };
+}
+
+/** @returns undefined if the opened nodes keep all limits; otherwise as many of them as do, in the order of the options */
+export function withinLimits(
+  { snapshot, options }: Question,
+  { opened = [] }: Plan,
+): OpenablePool[] | undefined {
+  const { offers = [], limits = [] } = snapshot.alternatives ?? {};
+  const nanos = (amount: string | number = 0): bigint => parseQuantity(amount) ?? 0n;
+  const left = new Map(
+    limits.map(({ group, remaining }) => [
+      group,
+      new Map(Object.entries(remaining).map(([resource, amount]) => [resource, nanos(amount)])),
+    ]),
+  );
+  const offerOf = new Map(offers.map((offer) => [offer.pool.name, offer]));
+  const byPool = Map.groupBy(opened, ({ node }) => node.replace(/-new-\d+$/, ''));
+  let isCut = false;
+  const pools = (options.openable ?? []).flatMap((pool) => {
+    const { group, capacity } = offerOf.get(pool.name) ?? {};
+    const room = (group !== undefined && left.get(group)) || new Map<string, bigint>();
+    const sizeOf = (resource: string): bigint => nanos(resource === 'nodes' ? 1 : capacity?.[resource]);
+    const wanted = byPool.get(pool.name)?.length ?? 0;
+    const count = [...room].reduce(
+      (most, [resource, amount]) =>
+        sizeOf(resource) > 0n ? Math.min(most, Number(amount / sizeOf(resource))) : most,
+      wanted,
+    );
+    for (const [resource, amount] of room) room.set(resource, amount - BigInt(count) * sizeOf(resource));
+    isCut ||= count < wanted;
+    return count > 0 ? [{ ...pool, count }] : [];
+  });
+  return isCut ? pools : undefined;
+}

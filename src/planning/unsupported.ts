@@ -1,0 +1,52 @@
+import type { UnsupportedWorkload } from '../model/cluster-facts.ts';
+import { type Snapshot, workloadKey } from '../model/snapshot.ts';
+import type { PolicyPin } from '../model/warnings/assumptions.ts';
+import { controllerOf, type ObjectIndex } from './object-index.ts';
+
+/** Labels that tell the pods of a ReplicaSet from the copies that `apply` creates. */
+export const HASH_LABELS = ['pod-template-hash', 'rollouts-pod-template-hash'];
+
+/**
+ * Why `apply` cannot move the pods of a controller in any cluster.
+ * @param kind with its API version, unless that is `apps/v1`
+ * @param isTemplated whether a Deployment owns the ReplicaSet, or its pods have a hash label
+ */
+export function ownerObstacle(kind: string, isTemplated: boolean): string | undefined {
+  if (kind !== 'ReplicaSet' && kind !== 'StatefulSet') return `apply cannot move pods owned by ${kind}`;
+  if (kind === 'ReplicaSet' && !isTemplated)
+    return 'pods of a ReplicaSet can move only if a Deployment or an Argo Rollout owns it';
+  return undefined;
+}
+
+/**
+ * Movable workloads that `apply` refuses in every cluster.
+ * @param unpin whoever unpins Jobs or custom owners asks for their moves, and carries them out by other means
+ */
+export function unsupportedOwners(
+  { workloads }: Snapshot,
+  objects: ObjectIndex,
+  unpin: readonly PolicyPin[] = [],
+): UnsupportedWorkload[] {
+  return workloads.flatMap((workload) => {
+    const [pod, set] = objects.ancestry(workload);
+    if (!pod) return [];
+    const { apiVersion = 'v1', kind = 'Pod' } = controllerOf(pod) ?? {};
+    if (apiVersion !== 'apps/v1' && unpin.includes(kind === 'Job' ? 'job' : 'owner-unknown')) return [];
+    const isTemplated =
+      HASH_LABELS.some((label) => pod.metadata?.labels?.[label] !== undefined) ||
+      controllerOf(set)?.kind === 'Deployment';
+    const reason = ownerObstacle(apiVersion === 'apps/v1' ? kind : `${apiVersion} ${kind}`, isTemplated);
+    return reason === undefined ? [] : { workload: workloadKey(workload), reason: reason.slice(0, 2_000) };
+  });
+}
+
+/** Adds workloads that `apply` cannot move in one particular cluster. */
+export function withUnsupported(snapshot: Snapshot, more: readonly UnsupportedWorkload[]): Snapshot {
+  const known = snapshot.defaults?.unsupported ?? [];
+  const listed = new Set(known.map(({ workload }) => workload));
+  const added = more
+    .filter(({ workload }) => !listed.has(workload))
+    .map(({ workload, reason }) => ({ workload, reason: reason.replace(/^\S+: /, '').slice(0, 2_000) }));
+  if (added.length === 0) return snapshot;
+  return { ...snapshot, defaults: { ...snapshot.defaults, unsupported: [...known, ...added] } };
+}
