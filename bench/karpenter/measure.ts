@@ -75,19 +75,7 @@ async function runRestow(
   const begun = Date.now();
   const prices = priceFile(cluster, TYPES);
   const file = join(cluster.folder, 'plan.json');
-  // Karpenter keeps no spread that a workload does not ask for, hence --pack.
-  await runClient(
-    kubeconfig,
-    'plan',
-    '--prices',
-    prices,
-    '--catalog',
-    prices,
-    '--pack',
-    '--out',
-    file,
-    ...flags,
-  );
+  await runClient(kubeconfig, 'plan', '--prices', prices, '--catalog', prices, '--out', file, ...flags);
   await allowDisruption(api, 'WhenEmpty');
   const args = ['apply', file, '--yes', '--prices', prices, '--open', 'karpenter', '--emptied', 'karpenter'];
   const { code, stderr } = await startClient(kubeconfig, args, LIMIT_MS).ended;

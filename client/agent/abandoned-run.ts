@@ -12,6 +12,7 @@ import { Journal, type Progress } from '../execute/journal/journal.ts';
 import { Lease } from '../execute/journal/lease.ts';
 import { cordonedBy, uncordon } from '../execute/nodes/cordon.ts';
 import { removeUnused } from '../execute/nodes/remove-nodes.ts';
+import { reopenNeededNodes } from '../execute/nodes/reopen.ts';
 import { unshield } from '../execute/nodes/shield.ts';
 import {
   controllerOf,
@@ -52,8 +53,9 @@ export async function cleanUpAbandoned(
   say: (line: string) => void,
 ): Promise<void> {
   const known = await Journal.read(reader);
-  if (known === undefined || !needsClient(known.progress)) return;
-  if ((await Lease.idleTime(reader)) < after || (await Lease.isTaken(reader))) return;
+  if (known === undefined || (await Lease.isTaken(reader))) return;
+  await reopenNeededNodes(reader, known, say);
+  if (!needsClient(known.progress) || (await Lease.idleTime(reader)) < after) return;
   const lease = await Lease.take(reader, false);
   try {
     const kube = new Kube(connection, { fence: () => lease.assertHeld() });

@@ -35,6 +35,16 @@ export class ApiError extends Error {
     return this.status === 409 || this.status === 404 || this.status === 422;
   }
 
+  /** The namespace is being deleted, and accepts no new pods or evictions. */
+  get isNamespaceTerminating(): boolean {
+    return this.status === 403 && this.message.includes('because it is being terminated');
+  }
+
+  /** An admission webhook with `failurePolicy: Fail` did not answer. */
+  get isWebhookFailure(): boolean {
+    return this.status === 500 && this.message.includes('failed calling webhook');
+  }
+
   /** Worth another try as it is: no answer, too many requests, or a server that is not well. */
   get isPassing(): boolean {
     return this.status === 0 || this.status === 429 || this.status >= 500;

@@ -132,6 +132,8 @@ function outlook(commission: RunSpec, repaired: Repaired): string {
   const planned = movesOf(commission.slots).length;
   const lines: string[] = [];
   if (open.length > 0) lines.push(`Adds nodes: ${open.map(({ name }) => name).join(', ')}`);
+  if (commission.terms?.open === 'karpenter' && Object.values(approval.fallbacks ?? {}).flat().length > 0)
+    lines.push('If a launch fails, other types are tried that keep at least half of the saving');
   if (idle.length > 0) lines.push(`Also removes, if still empty: ${idle.join(', ')}`);
   else if (approval.idle?.length)
     lines.push(`Already empty, and removed only with --emptied: ${approval.idle.join(', ')}`);

@@ -1,7 +1,9 @@
+import { setMaxListeners } from 'node:events';
 import type { Pod } from 'kubernetes-types/core/v1';
 import { countMoves } from '../agent/counters.ts';
 import { ApiError } from '../cluster/api-error.ts';
 import { act } from './act/act.ts';
+import { overdueReleases } from './act/release-gated.ts';
 import type { BatchContext, Timeouts } from './context.ts';
 import { nextSteps } from './decide/next-steps.ts';
 import type { Observed, Stage, Step } from './decide/step.ts';
@@ -23,9 +25,15 @@ const QUIET_MS = 10_000;
 /** Nothing is missed for longer, whatever a watch did not say. */
 const LOOK_AGAIN_MS = 1_000;
 
+/** The groups of a batch that have yet to complete a stage. A finished group rejoins them when its workload changes. */
+interface Barrier {
+  readonly open: Set<Group>;
+  readonly stop: AbortController;
+}
+
 /**
- * All groups through a stage. When one can't arrive, the others stop where they are, as all is taken back; old copies that can go still do.
- * It throws once nothing is at work any more: what goes on behind would do again what is being undone.
+ * Reconciles all groups concurrently, until all are through a stage at once. A failed replacement cancels the others; a failed removal
+ * does not. It throws only when no group is acting any more, so that nothing redoes what is being undone.
  * @throws Stuck, Away, LeaseLost, Interrupted
  */
 export async function settleAll(
@@ -34,15 +42,22 @@ export async function settleAll(
   stage: Stage,
   patience: Timeouts,
 ): Promise<void> {
-  const stop = new AbortController();
+  const barrier = { open: new Set(groups), stop: new AbortController() };
+  setMaxListeners(0, barrier.stop.signal);
   await allEnded(
     groups.map((group) =>
-      settle(batch, group, stage, patience, stop.signal).catch((error: unknown) => {
-        if (stage === 'arrive' || !(error instanceof Stuck)) stop.abort();
+      settle(batch, group, stage, patience, barrier).catch((error: unknown) => {
+        if (stage === 'arrive' || !(error instanceof Stuck)) barrier.stop.abort();
+        pass(barrier, group);
         throw error;
       }),
     ),
   );
+}
+
+function pass({ open, stop }: Barrier, group: Group): void {
+  open.delete(group);
+  if (open.size === 0) stop.abort();
 }
 
 /** As `Promise.all`, but an error waits for the others to end. */
@@ -54,53 +69,77 @@ async function allEnded<T>(promises: readonly Promise<T>[]): Promise<T[]> {
   return Promise.all(promises);
 }
 
-/**
- * Looks and acts until a group is through a stage. Each step gives it time anew, but not for ever: where others undo what is done, as a second
- * controller might, it ends once every replica could have had its time.
- * @throws Stuck, Away, LeaseLost, Interrupted
- */
+/** Keeps a group through a stage until the barrier opens. A finished group is still watched, because its pods are still gated. */
 async function settle(
   batch: BatchContext,
   group: Group,
   stage: Stage,
   patience: Timeouts,
-  signal: AbortSignal,
+  barrier: Barrier,
 ): Promise<void> {
+  const { signal } = barrier.stop;
   const watcher = new Watcher(batch, group);
+  signal.addEventListener('abort', () => watcher.end());
   try {
-    let acted = performance.now();
-    const stall = new Stall(batch, group, stage);
-    // Time that the workload itself asks for does not count against the timeouts.
-    const minReady = (group.minReadySeconds ?? 0) * 1000;
-    const total = (group.errands.length + 1) * (Math.max(patience.ready, patience.eviction) + minReady);
-    let graceSeen = acted;
-    while (!signal.aborted) {
-      const changed = watcher.next(LOOK_AGAIN_MS);
-      await watcher.refresh();
-      batch.lease.assert();
-      const isQuiet = performance.now() - Math.max(acted, watcher.changed) > QUIET_MS;
-      const observed = watcher.look(isQuiet, stall.isBlocked, stage);
-      const { isDone, steps } = nextSteps(group, stage, observed);
-      if (isDone) {
-        if (stage === 'leave') countMoves(copiesOf(group, observed.pods).values());
-        return;
-      }
-      assertProgress(batch, group, stage, observed, watcher);
-      const made = await perform(batch, group, stage, observed, steps, watcher);
-      const now = performance.now();
-      if (made.includes('made')) acted = now;
-      if (group.errands.some(({ uid }) => isInGracePeriod(batch.pods.get(uid) ?? {}, batch.kube.now)))
-        graceSeen = now;
-      const refusal = made.find((outcome) => outcome instanceof ApiError);
-      await stall.ask(acted, observed, watcher.deployment, refusal);
-      const limit = refusal ? patience.eviction : patience.ready + minReady;
-      if (now - Math.max(acted, graceSeen) > limit || now - graceSeen > total)
-        throw new Stuck(`${group.title}: ${LATE[stage]}${stall.reason}`);
-      if (!made.includes('made')) await changed;
+    for (let isFirst = true; !signal.aborted; isFirst = false) {
+      const observed = await converge(batch, group, stage, patience, barrier, watcher);
+      if (observed === undefined) return;
+      if (stage === 'leave' && isFirst) countMoves(copiesOf(group, observed.pods).values());
+      const changed = watcher.next(QUIET_MS);
+      pass(barrier, group);
+      if (signal.aborted) watcher.end();
+      await changed;
     }
   } finally {
     watcher.end();
   }
+}
+
+/**
+ * Observes and acts until a group is through a stage. Each step restarts the timeout, up to one timeout per replica: another controller
+ * may keep undoing the steps.
+ * @returns the last observation; undefined when the batch was cancelled
+ * @throws Stuck, Away, LeaseLost, Interrupted
+ */
+async function converge(
+  batch: BatchContext,
+  group: Group,
+  stage: Stage,
+  patience: Timeouts,
+  { open, stop: { signal } }: Barrier,
+  watcher: Watcher,
+): Promise<Observed | undefined> {
+  let acted = performance.now();
+  const stall = new Stall(batch, group, stage);
+  // Time that the workload itself asks for does not count against the timeouts.
+  const minReady = (group.minReadySeconds ?? 0) * 1000;
+  const total = (group.errands.length + 1) * (Math.max(patience.ready, patience.eviction) + minReady);
+  let graceSeen = acted;
+  while (!signal.aborted) {
+    const changed = watcher.next(LOOK_AGAIN_MS);
+    await watcher.refresh();
+    batch.lease.assert();
+    if (signal.aborted) break;
+    const isQuiet = performance.now() - Math.max(acted, watcher.changed) > QUIET_MS;
+    const observed = watcher.look(isQuiet, stall.isBlocked, stage);
+    const next = nextSteps(group, stage, observed);
+    const steps = [...next.steps, ...overdueReleases(batch, group, observed.pods, next)];
+    if (next.isDone && steps.length === 0) return observed;
+    open.add(group);
+    assertProgress(batch, group, stage, observed, watcher);
+    const made = await perform(batch, group, stage, observed, steps, watcher);
+    const now = performance.now();
+    if (made.includes('made')) acted = now;
+    if (group.errands.some(({ uid }) => isInGracePeriod(batch.pods.get(uid) ?? {}, batch.kube.now)))
+      graceSeen = now;
+    const refusal = made.find((outcome) => outcome instanceof ApiError);
+    await stall.ask(acted, observed, watcher.deployment, refusal);
+    const limit = refusal ? patience.eviction : patience.ready + minReady;
+    if (now - Math.max(acted, graceSeen) > limit || now - graceSeen > total)
+      throw new Stuck(`${group.title}: ${LATE[stage]}${stall.reason}`);
+    if (!made.includes('made')) await changed;
+  }
+  return undefined;
 }
 
 const LATE: Readonly<Record<Stage, string>> = {
@@ -157,6 +196,9 @@ function misplacement({ nodes }: BatchContext, target: string, message: string):
 /** @throws Stuck where the API server will say the same again */
 function outcomeOf(error: unknown, { title }: Group, stage: Stage): Outcome {
   if (!(error instanceof ApiError)) throw error;
+  // The namespace controller deletes the owner next, which ends the group's moves.
+  if (error.isNamespaceTerminating) return 'outdated';
+  if (error.isWebhookFailure && stage === 'arrive') throw new Stuck(`${title}: ${error.message}`);
   if (error.status === 429 && error.causes.length > 0) return error;
   // Of a pod with several budgets: https://kubernetes.io/docs/concepts/scheduling-eviction/api-eviction/
   const isLasting = error.status === 500 && error.message.includes('DisruptionBudget');

@@ -11,6 +11,7 @@ import { cordon, uncordon } from './nodes/cordon.ts';
 import { neededNodes } from './nodes/retention.ts';
 import { namespaceOf } from './observe/lookup.ts';
 import { nodeNamed } from './observe/nodes.ts';
+import { listServices, type Services } from './observe/services.ts';
 import { approvalOf, movesOf } from './plan/approval.ts';
 import { batchesOf } from './plan/batches.ts';
 import { placementOf } from './plan/commission.ts';
@@ -36,6 +37,7 @@ export class Reconciler {
   readonly contested = new Set<string | undefined>();
   readonly refused = new Map<string, string>();
   readonly #context: RunContext;
+  #services: Services | undefined;
   #waited = 0;
   #said = '';
 
@@ -53,8 +55,14 @@ export class Reconciler {
     const ungated = await gatekeeper.objection(namespaces);
     const collected = await withoutEnding(this.#context, known?.isFresh ? known : await collect(kube));
     const seen = read(collected, commission.prices, 'the cluster');
+    this.#services ??= await listServices(kube);
     const repaired = await repair(
-      situationOf(seen, commission, progress, { ungated, contested: this.contested, refused: this.refused }),
+      situationOf(seen, commission, progress, {
+        ungated,
+        services: this.#services,
+        contested: this.contested,
+        refused: this.refused,
+      }),
     );
     await lease.hold();
     if (approval.isStrict && repaired.drift.length > 0)

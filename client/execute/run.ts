@@ -7,7 +7,8 @@ import { Conflict, Irreplaceable, Overruled, Stuck } from './errors.ts';
 import { slotGroups } from './journal/journal.ts';
 import { pause } from './journal/paused.ts';
 import { openNodes } from './nodes/open-nodes.ts';
-import { shield } from './nodes/shield.ts';
+import { whileReopening } from './nodes/reopen.ts';
+import { poolsOf, shield } from './nodes/shield.ts';
 import { movesOf } from './plan/approval.ts';
 import { groupsOf } from './plan/group.ts';
 import { type Batch, Reconciler } from './reconcile.ts';
@@ -36,7 +37,11 @@ export class Run {
    * @param known the lists that the plan was just judged on
    * @throws Paused
    */
-  async carryOut(known?: Collected): Promise<void> {
+  carryOut(known?: Collected): Promise<void> {
+    return whileReopening(this.#context, () => this.#applySlots(known));
+  }
+
+  async #applySlots(known?: Collected): Promise<void> {
     const { journal } = this.#context;
     const between = new Between(this.#context);
     await this.finishSlot();
@@ -96,13 +101,8 @@ export class Run {
       say(`Slot ${slot + 1} of ${slots.length}: ${counted(slots[slot].moves.length, 'moves')}`);
     this.#announced = slot;
     const rest = movesOf(slots.slice(slot));
-    // Sources too: an autoscaler would evict their pods without replacements, onto the room that the plan needs.
     const involved = new Set(rest.flatMap(({ from, to }) => [from, to]));
-    await shield(
-      kube,
-      run,
-      collected.all('Node').filter(({ metadata }) => involved.has(metadata?.name ?? '')),
-    );
+    await shield(kube, run, poolsOf(involved, collected.all('Node')));
     // A real node differs from its catalogue entry, so the batch is judged again.
     if (
       await openNodes(

@@ -33,6 +33,9 @@ const PLANNER: Rule[] = [...Map.groupBy(Object.entries(KINDS), ([, { group }]) =
   }),
 );
 
+/** Selectors tell whether an adopted copy gets traffic. */
+const SERVICES: Rule[] = [{ apiGroups: [''], resources: ['services'], verbs: ['list'] }];
+
 /** Minimum sizes and limits of node groups. */
 const NODE_GROUPS: Rule[] = [
   {
@@ -96,6 +99,8 @@ const REMOVER: Rule[] = [{ apiGroups: [''], resources: ['nodes'], verbs: ['delet
 const PROVISIONER: Rule[] = [
   { apiGroups: ['karpenter.sh'], resources: ['nodepools'], verbs: ['list'] },
   { apiGroups: ['karpenter.sh'], resources: ['nodeclaims'], verbs: ['create', 'get', 'delete'] },
+  // Karpenter reports the reason for a deleted claim only in an Event.
+  { apiGroups: [''], resources: ['events'], verbs: ['list'] },
 ];
 
 /** For the sweeper to remove the nodes that an abandoned run opened. */
@@ -162,7 +167,7 @@ const POLICY_MANIFEST: Manifest = {
 };
 
 const ROLES = {
-  planner: role('restow-planner', PLANNER),
+  planner: role('restow-planner', [...PLANNER, ...SERVICES]),
   'node-groups': role('restow-node-groups', NODE_GROUPS),
   executor: role('restow-executor', [...COORDINATOR, ...MOVER]),
   coordinator: role('restow-coordinator', COORDINATOR),

@@ -12,6 +12,7 @@ import { OWNERS, OWNERS_CLUSTER } from './busy/owners.ts';
 import { RESUME } from './busy/resume.ts';
 import { playScenarios } from './busy/scenario.ts';
 import { UPGRADE } from './busy/upgrade.ts';
+import { WAITS } from './busy/waits.ts';
 import { Cases } from './cases.ts';
 import { testChurn } from './churn/churn.ts';
 import { testFacts } from './facts/facts.ts';
@@ -46,6 +47,7 @@ const PARTS = new Map<string, () => Promise<void>>([
   ['churn', () => testChurn(cases, seed + 2, Number(values.churn ?? (isFull ? 50 : 3)), widthOf('churn'))],
   ['guard', () => playScenarios(cases, [...GUARD, ...ADMISSION], isFull)],
   ['drift', () => playScenarios(cases, [...DRIFT, ...NEW_NODES, ...UPGRADE], isFull)],
+  ['waits', () => playScenarios(cases, WAITS, isFull)],
   ['resume', () => playScenarios(cases, RESUME, isFull)],
   ['trouble', () => testTrouble(cases, isFull)],
   ['example', () => testExample(cases, seed)],

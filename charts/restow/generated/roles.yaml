@@ -57,6 +57,12 @@ rules:
       - priorityclasses
     verbs:
       - list
+  - apiGroups:
+      - ""
+    resources:
+      - services
+    verbs:
+      - list
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -405,6 +411,12 @@ rules:
       - create
       - get
       - delete
+  - apiGroups:
+      - ""
+    resources:
+      - events
+    verbs:
+      - list
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

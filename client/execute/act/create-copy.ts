@@ -54,6 +54,11 @@ export async function make(
 
 function rejection(error: unknown): string {
   // A sidecar that is injected twice can fail with a 500.
-  if (error instanceof ApiError && [400, 403, 422, 500].includes(error.status)) return error.message;
+  if (
+    error instanceof ApiError &&
+    !error.isNamespaceTerminating &&
+    [400, 403, 422, 500].includes(error.status)
+  )
+    return error.message;
   throw error;
 }

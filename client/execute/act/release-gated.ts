@@ -2,7 +2,8 @@ import type { Pod } from 'kubernetes-types/core/v1';
 import { throwUnlessOutdated } from '../../cluster/api-error.ts';
 import type { BatchContext } from '../context.ts';
 import { surgeOf } from '../decide/scale/surge-mark.ts';
-import { controllerOf, isGated, isLive } from '../observe/pods.ts';
+import type { Next, Step } from '../decide/step.ts';
+import { controllerOf, isGated, isLive, uidOf } from '../observe/pods.ts';
 import type { Group } from '../plan/group.ts';
 import { act } from './act.ts';
 
@@ -17,6 +18,25 @@ export async function releaseStranded(batch: BatchContext, groups: readonly Grou
   for (const group of groups)
     for (const pod of stranded(batch, group, byController.get(group.controller.uid) ?? []))
       await act(batch, group, { do: 'release', pod }).catch(throwUnlessOutdated);
+}
+
+/** A method steers the pods that it expects as soon as they appear. Creation times are rounded down to seconds. */
+const OVERDUE_MS = 3_000;
+
+/** Releases the gated pods that their owner wants and that the method's next steps ignore. */
+export function overdueReleases(batch: BatchContext, group: Group, pods: readonly Pod[], next: Next): Step[] {
+  const handled = new Set(next.steps.flatMap((step) => ('pod' in step ? [uidOf(step.pod)] : [])));
+  const gated = pods.filter(
+    (pod) => isGated(pod) && isLive(pod) && controllerOf(pod)?.uid === group.controller.uid,
+  );
+  // While the method acts on gated pods, it is not yet known which are left over.
+  if (gated.some((pod) => handled.has(uidOf(pod))) || next.steps.some((step) => step.do === 'scale'))
+    return [];
+  const isOverdue = ({ metadata }: Pod) =>
+    next.isDone || batch.kube.now - Date.parse(metadata?.creationTimestamp ?? '') > OVERDUE_MS;
+  return stranded(batch, group, gated)
+    .filter(isOverdue)
+    .map((pod) => ({ do: 'release', pod }));
 }
 
 /** Where a Deployment is larger for our sake, as many may wait as it has too many: they are deleted once it is as before. */

@@ -17,6 +17,7 @@ import { getNode, nodeNamed, unfitReason } from '../observe/nodes.ts';
 import { isOfOneVersion } from '../observe/owners.ts';
 import { isAvailable, isLive, isReady, nameOf, uidOf } from '../observe/pods.ts';
 import type { Group } from '../plan/group.ts';
+import { successorRefusal } from './successor.ts';
 
 /**
  * The one check before any pod is removed, by eviction or by adoption of its replacement.
@@ -49,6 +50,7 @@ export async function guardRemovals(
   )
     return allowed.filter((step) => !isRemoval(step));
   if (group.way === 'adopt') await assertBudgetsAllow(kube, group, victims);
+  if (group.way === 'recreate') await assertSuccessors(kube, group, victims);
   // Read last and directly, because a watch may lag.
   const names = new Set([...copiesOf(group, live).values()].flatMap(({ spec }) => spec?.nodeName ?? []));
   if (group.way === 'recreate') for (const { to } of group.errands) names.add(to);
@@ -58,6 +60,15 @@ export async function guardRemovals(
   for (const name of names) assertTarget(group, nodes, name);
   assertReplacements(group, live, nodes);
   return allowed;
+}
+
+/** A recreated pod goes before its successor exists. @throws Unsafe when admission would refuse that successor */
+async function assertSuccessors(kube: Kube, group: Group, victims: readonly Pod[]): Promise<void> {
+  for (const pod of victims) {
+    const why = await successorRefusal(kube, group, pod.metadata?.name ?? '');
+    if (why !== undefined)
+      throw new Unsafe(`${nameOf(pod)} stays, because the API server would refuse its successor: ${why}`);
+  }
 }
 
 function isRemoval(step: Step): boolean {

@@ -1,95 +1,20 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
-import type { Target } from '../../../src/model/options/target.ts';
-import type { Options } from '../../../src/model/options.ts';
-import type { Node } from '../../../src/model/snapshot.ts';
 import type { Terms } from '../../between/run-policy.ts';
 import { ApiError, throwUnless } from '../../cluster/api-error.ts';
 import type { Kube, PatchOperation } from '../../cluster/kube.ts';
-import type { Network } from '../../cluster/network.ts';
-import type { GivenPrices } from '../../cluster/prices-file.ts';
 import { withoutCredentials } from '../../cluster/prometheus.ts';
 import { Failure } from '../../terminal/failure.ts';
-import type { Stage } from '../decide/step.ts';
 import { NAMESPACE } from '../names.ts';
-import type { Approval, RunSlot } from '../plan/approval.ts';
 import type { Group } from '../plan/group.ts';
 import { LeaseLost } from './lease.ts';
+import type { Progress, RunSpec, UnderWay } from './records.ts';
+
+export type { Progress, RunSpec, UnderWay };
 
 const PATH = `/api/v1/namespaces/${NAMESPACE}/configmaps`;
 const NAME = 'restow-run';
 export const UNFINISHED_RUN =
   'another run is not finished; check it with `kubectl restow status`, then resume, roll back or abort it';
-
-/** The plan of a run. Repairs rewrite the slots that are still to come. */
-export interface RunSpec {
-  readonly slots: readonly RunSlot[];
-  /** Planned moves that are impossible for now, and are tried again after the others. */
-  readonly deferred?: readonly RunSlot[];
-  /** Absent in journals of version 0.1. */
-  readonly approval?: Approval;
-  /** What the checker holds each slot to. */
-  readonly options: Options;
-  readonly prices: GivenPrices;
-  /** Latency limits and the like, which the cluster does not say of itself. */
-  readonly network?: Network;
-  /** Where the replicas of all workloads that move were at the start, for the way back. */
-  readonly start: Target;
-  /** The nodes that moves leave, as they were before. Absent in older journals. */
-  readonly sourceNodes?: readonly Node[];
-  readonly terms?: Terms;
-}
-
-/** How far a run is. Short, as `kubectl get configmap` shows it. */
-export interface Progress {
-  readonly run: string;
-  readonly epoch: number;
-  /** The slot that is under way, or comes next, from 0. */
-  readonly slot: number;
-  /** Moves of that slot that are done, when `maxSurge` splits it into batches. */
-  readonly moved?: number;
-  /** Batches begun so far. Keeps move ids unique. */
-  readonly batches?: number;
-  /** Real names of new nodes by planned name; empty while a node is requested and has not joined. */
-  readonly opened?: Readonly<Record<string, string>>;
-  /** Why nodes are not being emptied, by name. */
-  readonly skipped?: Readonly<Record<string, string>>;
-  /** The epoch in which the sweeper cleaned the run up. */
-  readonly sweptIn?: number;
-  /** Set just before a run ends with less than it promised. */
-  readonly shortfall?: string | undefined;
-  /** What the slot is at; absent between slots. */
-  readonly stage?: Stage | undefined;
-  /** When all this began to be so, as ISO 8601 has it. */
-  readonly since?: string | undefined;
-  /** What is waited for between slots. */
-  readonly waits?:
-    | { readonly for: 'soak' | 'window' | 'commit' | 'drain' | 'nodes'; readonly until?: string }
-    | undefined;
-  /** Why it does not go on by itself. */
-  readonly paused?: string | undefined;
-  /** Slots that have been seen to do well, where that is asked for. */
-  readonly proved?: number;
-  /** Whether it goes back to where it began. */
-  readonly isBack?: boolean;
-  readonly isCommitted?: boolean;
-  /** The run is about to end: nodes of its own that stay cordoned, and may have lost the mark that says so. */
-  readonly unmarked?: readonly string[];
-  /** Where it is known for which nodes a command has run: the name of `Claims`. */
-  readonly claims?: string | undefined;
-  /** The same for `--open`, while nodes are being requested. */
-  readonly openClaims?: string | undefined;
-  /** When they were requested, in milliseconds by the API server's clock. */
-  readonly requestedAt?: number;
-}
-
-/** A slot that is under way, or was the last: all that is needed to finish it, or to undo it. */
-export interface UnderWay {
-  readonly groups: readonly Group[];
-  /** Of the slot's earlier batches. */
-  readonly earlier?: readonly Group[];
-  /** Whether the API server gates pods for it. */
-  readonly isGated: boolean;
-}
 
 export function slotGroups(underWay: UnderWay | undefined): Group[] {
   return [...(underWay?.earlier ?? []), ...(underWay?.groups ?? [])];
@@ -97,7 +22,7 @@ export function slotGroups(underWay: UnderWay | undefined): Group[] {
 
 interface ConfigMap {
   metadata: { name: string; resourceVersion: string };
-  data: { progress: string; commission: string; slot?: string; wish?: string };
+  data: { progress: string; commission: string; slot?: string; wish?: string; reopened?: string };
 }
 
 /**
@@ -109,6 +34,7 @@ export class Journal {
   #commission: RunSpec;
   #progress: Progress;
   #underWay: UnderWay | undefined;
+  #reopened: Readonly<Record<string, string>> = {};
   #isEnded = false;
 
   private constructor(kube: Kube, commission: RunSpec, progress: Progress, underWay?: UnderWay) {
@@ -178,7 +104,9 @@ export class Journal {
 
   static #of(kube: Kube, { data }: ConfigMap): Journal {
     const underWay = data.slot ? unpacked<UnderWay>(data.slot) : undefined;
-    return new Journal(kube, unpacked(data.commission), JSON.parse(data.progress), underWay);
+    const journal = new Journal(kube, unpacked(data.commission), JSON.parse(data.progress), underWay);
+    journal.#reopened = JSON.parse(data.reopened ?? '{}');
+    return journal;
   }
 
   /**
@@ -235,6 +163,20 @@ export class Journal {
       const isOther = error instanceof ApiError && (error.status === 422 || error.status === 404);
       throw isOther ? new LeaseLost('another client has changed the run') : error;
     });
+  }
+
+  /** Why nodes were uncordoned for Pending pods, by name. */
+  get reopened(): Readonly<Record<string, string>> {
+    return this.#reopened;
+  }
+
+  /** Has a key of its own, because the sweeper writes it without the lease. */
+  async noteReopened(node: string, why: string): Promise<void> {
+    this.#reopened = { ...this.#reopened, [node]: why };
+    const value = JSON.stringify(this.#reopened);
+    await this.#kube
+      .patch(`${PATH}/${NAME}`, [{ op: 'add', path: '/data/reopened', value }])
+      .catch(throwUnless(404));
   }
 
   /** Asks whoever is at work to stop after its slot. */

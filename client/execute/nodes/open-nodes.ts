@@ -10,6 +10,7 @@ import { pause } from '../journal/paused.ts';
 import { getNode, nodeNamed, unfitReason } from '../observe/nodes.ts';
 import { approvalOf } from '../plan/approval.ts';
 import { claimsOf, runForNode } from './command.ts';
+import { fallBack, launchFailure } from './failed-launch.ts';
 import {
   CAPACITY_TYPE,
   claimName,
@@ -35,7 +36,7 @@ const STARTUP_TAINT = /not-ready$|uninitialized$|unregistered$|network-unavailab
  */
 export async function openNodes(context: RunContext, targets: readonly string[]): Promise<boolean> {
   const { kube, journal, lease, patience, say } = context;
-  const { opened = {}, run, isBack } = journal.progress;
+  const { opened = {}, isBack } = journal.progress;
   const planned = approvalOf(journal.commission).open ?? [];
   const added = planned.filter(({ name }) => opened[name] === undefined && targets.includes(name));
   const waiting = new Set([...added, ...planned.filter(({ name }) => opened[name] === '')]);
@@ -53,17 +54,47 @@ export async function openNodes(context: RunContext, targets: readonly string[])
     lease.assert();
     if (performance.now() > end) return pause(journal, `new nodes did not become Ready in time: ${names()}`);
     if (journal.progress.waits === undefined) await journal.write({ waits: { for: 'nodes' } });
-    for (const each of waiting) {
-      const node = await findOpened(context, each);
-      if (node === undefined) continue;
-      await shield(kube, run, [node]);
-      if (!hasStarted(node)) continue;
-      await journal.write({ opened: { ...journal.progress.opened, [each.name]: node.metadata?.name ?? '' } });
-      say(`${each.name} is Ready as ${node.metadata?.name}`);
-      waiting.delete(each);
+    for (const each of [...waiting]) {
+      if (await isRelaunched(context, each, waiting)) continue;
+      if (await hasJoined(context, each)) waiting.delete(each);
     }
   }
   Claims.find(journal.progress.openClaims ?? '')?.end();
+  return true;
+}
+
+/** Shields the real node as soon as it exists, and records its name once it has started. */
+async function hasJoined(context: RunContext, planned: PlannedNode): Promise<boolean> {
+  const { kube, journal, say } = context;
+  const node = await findOpened(context, planned);
+  if (node === undefined) return false;
+  await shield(kube, journal.progress.run, [node]);
+  if (!hasStarted(node)) return false;
+  await journal.write({ opened: { ...journal.progress.opened, [planned.name]: node.metadata?.name ?? '' } });
+  say(`${planned.name} is Ready as ${node.metadata?.name}`);
+  return true;
+}
+
+/** Replaces a node in `waiting` whose launch has failed. @throws Paused when no approved type is left */
+async function isRelaunched(
+  context: RunContext,
+  node: PlannedNode,
+  waiting: Set<PlannedNode>,
+): Promise<boolean> {
+  const { kube, journal, say } = context;
+  if (journal.commission.terms?.open !== 'karpenter') return false;
+  const why = await launchFailure(kube, claimName(journal.progress.run, node.name));
+  if (why === undefined) return false;
+  const typeOf = (each: PlannedNode) => {
+    const labels = requiredLabels(each);
+    return `${labels[INSTANCE_TYPE]}${labels[ZONE] ? ` in ${labels[ZONE]}` : ''}`;
+  };
+  const failure = `Karpenter could not launch ${typeOf(node)}: ${why}`;
+  const next = (await fallBack(context, node)) ?? (await pause(journal, failure));
+  say(`${failure}. Trying ${typeOf(next)}`);
+  await request(context, [next]);
+  waiting.delete(node);
+  waiting.add(next);
   return true;
 }
 

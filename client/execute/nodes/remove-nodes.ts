@@ -16,10 +16,8 @@ import { claimsOf, runForNode } from './command.ts';
 import { cordon, uncordon } from './cordon.ts';
 import { claimName, NODE_CLAIMS } from './karpenter.ts';
 import { findOpened } from './open-nodes.ts';
+import { isKarpenterNode } from './removers.ts';
 import { currentMinimums, isStarved, neededBy, occupant, poolMinimum } from './retention.ts';
-
-/** By which Karpenter ends a machine before its Node object goes. Without it, only the object would. */
-const KARPENTER = 'karpenter.sh/termination';
 
 type Context = Pick<RunContext, 'kube' | 'journal' | 'lease' | 'say'>;
 
@@ -134,15 +132,11 @@ async function seal({ kube, journal }: Context, name: string): Promise<string | 
 }
 
 /** @returns why it stays */
-async function remove(
-  context: Context,
-  { metadata, spec }: Node,
-  how: Terms['emptied'],
-): Promise<string | undefined> {
+async function remove(context: Context, node: Node, how: Terms['emptied']): Promise<string | undefined> {
   const { kube, journal, lease } = context;
-  const { name = '', uid = '', finalizers = [] } = metadata ?? {};
+  const { name = '', uid = '' } = node.metadata ?? {};
   if (typeof how !== 'object') {
-    if (!finalizers.includes(KARPENTER)) return 'Karpenter does not manage it';
+    if (!isKarpenterNode(node)) return 'Karpenter does not manage it';
     await kube.delete(objectPath('Node', '', name), { preconditions: { uid } }).catch(throwUnless(404));
     return undefined;
   }
@@ -157,7 +151,7 @@ async function remove(
     ));
   await runForNode(context, claims, uid, how.command, {
     RESTOW_NODE: name,
-    RESTOW_PROVIDER_ID: spec?.providerID ?? '',
+    RESTOW_PROVIDER_ID: node.spec?.providerID ?? '',
   });
   return undefined;
 }

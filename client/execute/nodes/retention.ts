@@ -44,7 +44,7 @@ export function isStarved(pod: Pod, since: number): boolean {
   return (
     isNew &&
     isLive(pod) &&
-    /Insufficient|Too many pods|anti-affinity|free ports/.test(unschedulable(pod) ?? '')
+    /Insufficient|Too many pods|anti-affinity|free ports|were unschedulable/.test(unschedulable(pod) ?? '')
   );
 }
 

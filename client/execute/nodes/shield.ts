@@ -1,10 +1,21 @@
 import type { Node } from 'kubernetes-types/core/v1';
+import { GROUP_LABELS } from '../../../src/kubernetes/groups/templates.ts';
 import { throwUnless, throwUnlessOutdated } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { listAll, objectPath } from '../../cluster/resources.ts';
 import { annotate, setAnnotation } from '../act/annotate.ts';
 import { SHIELDED } from '../names.ts';
 import { HOLDS } from './cordon.ts';
+
+/**
+ * The named nodes and all others of their pools. An autoscaler that drained any of them would evict pods without replacements, onto the
+ * capacity that the plan needs. Nodes without a group label form one pool.
+ */
+export function poolsOf(names: ReadonlySet<string>, nodes: readonly Node[]): Node[] {
+  const poolOf = ({ metadata }: Node) => GROUP_LABELS.map((key) => metadata?.labels?.[key]).join();
+  const pools = new Set(nodes.filter(({ metadata }) => names.has(metadata?.name ?? '')).map(poolOf));
+  return nodes.filter((node) => pools.has(poolOf(node)) && !node.metadata?.deletionTimestamp);
+}
 
 /** Keeps autoscalers from consolidating the run's nodes. The marker records the annotations' earlier values. */
 export async function shield(kube: Kube, run: string, nodes: readonly Node[]): Promise<void> {

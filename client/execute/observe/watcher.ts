@@ -65,7 +65,9 @@ export class Watcher {
     const { deployment } = this;
     const mark = deployment && surgeOf(deployment);
     const isOwnerGone =
-      this.#setReplicas === 0 || (this.#group.deployment !== undefined && !deployment?.spec?.replicas);
+      this.#setReplicas === 0 ||
+      (this.#group.deployment !== undefined &&
+        (!deployment?.spec?.replicas || deployment.metadata?.deletionTimestamp !== undefined));
     const healthy = new Set(
       [...this.#batch.nodes.all].flatMap((node) => (outageOf(node) ? [] : [node.metadata?.name])),
     );

@@ -5,6 +5,7 @@ import type { Move, Plan } from '../../../src/model/plan.ts';
 import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
 import type { Node, Snapshot } from '../../../src/model/snapshot.ts';
 import { namespaceOf } from '../observe/lookup.ts';
+import { fallbackTypes } from './fallback-types.ts';
 
 export interface RunSlot {
   readonly moves: readonly Move[];
@@ -23,6 +24,8 @@ export interface Approval {
   readonly targets: readonly string[];
   /** Targets that do not exist yet. */
   readonly open?: readonly Node[];
+  /** Offers to try in order when a new node's launch fails, by its planned name. */
+  readonly fallbacks?: Readonly<Record<string, readonly Node[]>>;
   /** Planned moves plus the allowance for repairs. */
   readonly maxMoves: number;
   readonly limits?: Pick<Options, 'budgets' | 'exclude' | 'pools' | 'keep'>;
@@ -76,7 +79,7 @@ export function approve(plan: Plan, snapshot: Snapshot, extraMoves?: number): Ap
   const implied = impliedApproval(plan.slots, extraMoves);
   const { budgets, exclude, pools, keep, openable, drain: required } = plan.options;
   const existing = new Set(snapshot.nodes.map(({ name }) => name));
-  const open = withOpenable({ nodes: [], workloads: [] }, openable).nodes.filter(
+  const open = withOpenable({ nodes: [], workloads: [] }, openable, implied.targets).nodes.filter(
     ({ name }) => implied.targets.includes(name) && !existing.has(name),
   );
   // A new node that only stages pods is removed as unused.
@@ -88,6 +91,7 @@ export function approve(plan: Plan, snapshot: Snapshot, extraMoves?: number): Ap
     required: required?.nodes,
     idle: [...removable].filter((name) => !drain.includes(name) && !implied.targets.includes(name)),
     open,
+    fallbacks: fallbackTypes(plan, open, snapshot),
     limits: { budgets, exclude, pools, keep },
     // A plan for part of the cluster says nothing about workloads that have appeared elsewhere.
     namespaces: exclude.workloads.length > 0 ? implied.namespaces : undefined,

@@ -4,7 +4,8 @@ import type { Kube } from '../../cluster/kube.ts';
 import type { Seen } from '../../cluster/source.ts';
 import { hasPolicies } from '../../install/apply.ts';
 import { podKey, podsByName } from '../observe/lookup.ts';
-import { groupFor, unsupportedReason } from './group.ts';
+import { listServices, type Services, unservedReason } from '../observe/services.ts';
+import { groupFor, hashLabelOf, unsupportedReason } from './group.ts';
 
 /** What limits the ways of moving in a cluster. */
 export interface Capabilities {
@@ -12,6 +13,7 @@ export interface Capabilities {
   readonly ungated: string | undefined;
   /** False when pods may not be created. */
   readonly adopt?: boolean | undefined;
+  readonly services?: Services | undefined;
   /** Uids of Deployments whose replica count keeps being reset. */
   readonly contested?: ReadonlySet<string | undefined>;
   /** Why pods could not be replaced, by the uid of their controller. */
@@ -26,7 +28,7 @@ export interface Unsupported {
 /** Workloads that the snapshot lets move and `apply` cannot. */
 export function unsupported(
   { snapshot, collected }: Pick<Seen, 'snapshot' | 'collected'>,
-  { ungated, adopt, contested, refused }: Capabilities,
+  { ungated, adopt, services = [], contested, refused }: Capabilities,
 ): Unsupported[] {
   return snapshot.workloads.flatMap((each) => {
     const workload = workloadKey(each);
@@ -38,7 +40,12 @@ export function unsupported(
       group.way === 'adopt' && adopt === false
         ? `${group.title}: moving it needs the agent policy adopt: true`
         : undefined;
-    const reason = refused?.get(group.controller.uid) ?? unsupportedReason(group, ungated) ?? forbidden;
+    const unserved = group.way === 'adopt' ? unservedReason(pod, hashLabelOf(group), services) : undefined;
+    const reason =
+      refused?.get(group.controller.uid) ??
+      unsupportedReason(group, ungated) ??
+      (unserved && `${group.title}: ${unserved}`) ??
+      forbidden;
     return reason === undefined ? [] : [{ workload, reason }];
   });
 }
@@ -48,7 +55,8 @@ export async function unsupportedIn(
   kube: Kube,
   seen: Pick<Seen, 'snapshot' | 'collected'>,
 ): Promise<Unsupported[]> {
-  return unsupported(seen, { ungated: (await hasPolicies(kube)) ? undefined : 'without admission policies' });
+  const ungated = (await hasPolicies(kube)) ? undefined : 'without admission policies';
+  return unsupported(seen, { ungated, services: await listServices(kube) });
 }
 
 /** Pins the replicas for which there is a reason. */

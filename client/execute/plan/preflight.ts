@@ -1,10 +1,16 @@
+import type { Move } from '../../../src/model/plan.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import type { Seen } from '../../cluster/source.ts';
 import { Failure } from '../../terminal/failure.ts';
+import { successorRefusal } from '../guard/successor.ts';
 import type { RunSpec } from '../journal/journal.ts';
 import { nodeClaimsFor, nodePools } from '../nodes/karpenter.ts';
+import { foreignNodes } from '../nodes/removers.ts';
+import { podKey, podsByName } from '../observe/lookup.ts';
+import { listServices } from '../observe/services.ts';
 import { approvalOf, movesOf } from './approval.ts';
 import { unsupported } from './capabilities.ts';
+import { groupFor } from './group.ts';
 import { type Repaired, repair } from './repair.ts';
 import { situationOf } from './situation.ts';
 
@@ -21,13 +27,17 @@ export async function preflight(
   ungated: string | undefined,
 ): Promise<Repaired> {
   const { adopt, isStrict, open = [], targets } = approvalOf(commission);
-  const situation = situationOf(seen, commission, { slot: 0 }, { ungated });
+  const services = await listServices(kube);
+  const situation = situationOf(seen, commission, { slot: 0 }, { ungated, services });
   const moving = new Set(movesOf(situation.intent).map(({ workload }) => workload));
-  const impossible = unsupported(seen, { ungated, adopt }).filter(({ workload }) => moving.has(workload));
+  const impossible = unsupported(seen, { ungated, adopt, services }).filter(({ workload }) =>
+    moving.has(workload),
+  );
   if (impossible.length > 0) throw new Failure(impossible.map(({ reason }) => reason).join('\n'));
   const named = new Set([...targets, ...movesOf(commission.slots).map(({ from }) => from)]);
   if (named.size > 0 && !seen.snapshot.nodes.some(({ name }) => named.has(name)))
     throw new Failure('the plan does not fit the cluster: none of its nodes exists here');
+  assertRemovable(seen, commission);
   if (open.length > 0 && commission.terms?.open === undefined)
     throw new Failure(
       `the plan needs new nodes (${open.map(({ name }) => name).join(', ')}): use --open karpenter or --open COMMAND`,
@@ -43,7 +53,47 @@ export async function preflight(
         ...driftLines(repaired),
       ].join('\n'),
     );
+  await assertSuccessors(kube, seen, movesOf(slots));
   return repaired;
+}
+
+/** Emptying a node that nobody removes saves nothing, and a new node beside it raises the bill. */
+function assertRemovable({ collected }: Seen, commission: RunSpec): void {
+  const { drain, required = [] } = approvalOf(commission);
+  const remover = commission.terms?.emptied;
+  const foreign = [...foreignNodes(collected.all('Node'), remover)].filter(
+    ([name]) => drain.includes(name) && !required.includes(name),
+  );
+  if (foreign.length === 0) return;
+  throw new Failure(
+    [
+      `the plan empties nodes that --emptied ${remover} cannot remove; create it with \`restow plan --emptied ${remover}\``,
+      ...foreign.slice(0, MOST_LINES).map(([name, why]) => `  ${name}: ${why}`),
+    ].join('\n'),
+  );
+}
+
+/** The API server would refuse the replacement pods of these workloads. */
+export class SuccessorsRefused extends Failure {
+  readonly workloads: readonly string[];
+
+  constructor(refusals: ReadonlyMap<string, string>) {
+    const lines = [...refusals].slice(0, MOST_LINES).map(([workload, why]) => `  ${workload}: ${why}`);
+    super(['the API server would refuse replacement pods:', ...lines].join('\n'));
+    this.workloads = [...refusals.keys()];
+  }
+}
+
+async function assertSuccessors(kube: Kube, { collected }: Seen, moves: readonly Move[]): Promise<void> {
+  const refusals = await Promise.all(
+    [...Map.groupBy(moves, ({ workload }) => workload)].map(async ([workload, [move]]) => {
+      const pod = podsByName(collected).get(podKey(move));
+      const why =
+        pod && (await successorRefusal(kube, groupFor(pod, false, collected, undefined), move.replica));
+      return why === undefined ? [] : [[workload, why] as const];
+    }),
+  );
+  if (refusals.flat().length > 0) throw new SuccessorsRefused(new Map(refusals.flat()));
 }
 
 export function driftLines({ drift }: Repaired): string[] {

@@ -161,7 +161,7 @@ function violationsOf({ snapshot, start, options }: Situation, slots: readonly R
   return sinceStart(violations, slots, start, options);
 }
 
-function isValid(situation: Situation, slots: readonly RunSlot[]): boolean {
+export function isValid(situation: Situation, slots: readonly RunSlot[]): boolean {
   return movesOf(slots).length <= situation.movesLeft && violationsOf(situation, slots).length === 0;
 }
 

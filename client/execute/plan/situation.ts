@@ -64,7 +64,15 @@ export function situationOf(
   const intent = rebind(rest, current);
   const used = occupiedNodes(current).union(new Set(movesOf(intent).map(({ to }) => to)));
   const drain = approval.drain.filter((node) => used.has(node));
-  const restricted = pinReplicas(current, restrictions(seen, approval, intent, capabilities));
+  const terminating = new Set(
+    seen.collected
+      .all('Namespace')
+      .flatMap(({ metadata }) => (metadata?.deletionTimestamp ? [metadata.name] : [])),
+  );
+  const restriction = restrictions(seen, approval, intent, capabilities);
+  const restricted = pinReplicas(current, (workload, replica) =>
+    terminating.has(workload.namespace) ? 'its namespace is being deleted' : restriction(workload, replica),
+  );
   const isSettling =
     seen.immovable.some(({ reason }) => TEMPORARY.has(reason)) ||
     seen.collected.all('Pod').some(({ metadata }) => metadata?.deletionTimestamp !== undefined);
@@ -82,7 +90,7 @@ export function situationOf(
       const isJob = controllerOf(podsByName(seen.collected).get(key) ?? {})?.kind === 'Job';
       const blocker = {
         why: `${key} cannot move: ${(temporary ?? own[0])?.message ?? movableReason}`,
-        isTemporary: isJob || temporary !== undefined,
+        isTemporary: isJob || terminating.has(each.namespace) || temporary !== undefined,
       };
       pinned.set(key, blocker);
       if (drain.includes(node) && blockers.get(node)?.isTemporary !== false) blockers.set(node, blocker);

@@ -86,6 +86,12 @@ export async function tell(
     }),
   );
   const failed = made.flatMap((each) => (each.status === 'rejected' ? [each.reason as Error] : []));
-  const [unknown] = failed.filter((error) => !(error instanceof ApiError && error.status === 409));
+  const [unknown] = failed.filter(
+    (error) =>
+      !(
+        error instanceof ApiError &&
+        (error.status === 409 || error.status === 404 || error.isNamespaceTerminating)
+      ),
+  );
   if (unknown !== undefined) say(`Warning: cannot create an Event: ${unknown.message}`);
 }

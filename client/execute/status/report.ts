@@ -11,6 +11,8 @@ export interface Report extends Progress {
   readonly moves: { readonly done: number; readonly total: number };
   /** Whether a client holds the lease. */
   readonly isWorkedOn: boolean;
+  /** Why nodes were uncordoned for Pending pods, by name. */
+  readonly uncordoned?: Readonly<Record<string, string>>;
   /** Of the slot that is under way. */
   readonly workloads?: readonly Whereabouts[];
 }
@@ -23,7 +25,12 @@ const STAGES: Readonly<Record<Stage, string>> = {
 
 /** @param pods of the whole cluster; undefined when they are not to be looked at */
 export function reportOf(
-  { commission, progress, underWay }: Pick<Journal, 'commission' | 'progress' | 'underWay'>,
+  {
+    commission,
+    progress,
+    underWay,
+    reopened = {},
+  }: Pick<Journal, 'commission' | 'progress' | 'underWay'> & Partial<Pick<Journal, 'reopened'>>,
   isWorkedOn: boolean,
   pods: readonly Pod[] | undefined,
 ): Report {
@@ -35,6 +42,7 @@ export function reportOf(
     slots: slots.length,
     moves: { done: count(slots.slice(0, progress.slot)) + (progress.moved ?? 0), total: count(slots) },
     isWorkedOn,
+    ...(Object.keys(reopened).length > 0 && { uncordoned: reopened }),
     ...(stage && underWay && pods && { workloads: whereabouts(underWay.groups, stage, pods) }),
   };
 }
@@ -84,6 +92,7 @@ export function reportText(report: Report, now: number): string {
       const others = more.length > 0 ? ` (and ${more.length} more)` : '';
       return `${workloadLine(each)}${wait ? `; ${wait.text}${others}${ago(wait.since)}` : ''}`;
     }),
+    ...Object.entries(report.uncordoned ?? {}).map(([node, why]) => `Uncordoned ${node}: ${why}`),
     ...(paused === undefined ? [] : ['Next: kubectl restow resume, rollback or abort']),
     ...(isWorkedOn || isWaiting
       ? []

@@ -101,8 +101,30 @@ export const NEW_NODES: readonly Scenario[] = [
 ];
 
 /** Needs the Karpenter build, so it runs with `--full` or by name. */
-export function testKarpenter(cases: Cases): Promise<void> {
-  return cases.run(
+export async function testKarpenter(cases: Cases): Promise<void> {
+  await cases.run('a failed launch is noticed at once, and the next type is tried', async () => {
+    const cluster = await startCluster();
+    try {
+      const user = new Driver(cluster);
+      const medium = { name: 'medium', cpu: 4, memoryGi: 8, price: '2' };
+      // The catalog offers `small`, which this Karpenter cannot launch.
+      await startKarpenter(cluster, [LARGE, medium]);
+      await populate(cluster, ONLY_A);
+      await install(cluster, '--open-nodes', '--delete-nodes');
+      const prices = priceFile(cluster, [...CATALOG, medium]);
+      await user.plan('--prices', prices, '--catalog', prices);
+      assertExit(
+        await user.apply(['--prices', prices, '--open', 'karpenter', '--emptied', 'karpenter']),
+        0,
+        /could not launch small.*LaunchFailed.*Trying medium[\s\S]*9 USD promised, 8 achieved/,
+      );
+      await awaitTypes(user, 'medium');
+      return await user.marks();
+    } finally {
+      await cluster.stop();
+    }
+  });
+  await cases.run(
     'Karpenter provides a node, the sweeper removes it after a crash, and resume lowers the bill',
     async () => {
       const cluster = await startCluster();

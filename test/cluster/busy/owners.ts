@@ -46,7 +46,7 @@ export const OWNERS: readonly Scenario[] = [
       ),
   },
   {
-    name: "1.34: an Argo Rollout's pods move without a change to its ReplicaSet",
+    name: "1.34: an Argo Rollout's pods move without a change to its ReplicaSet, unless a Service selects their hash",
     snapshot: NO_PODS,
     async play(user) {
       const labels = { app: 'web', 'rollouts-pod-template-hash': 'abc' };
@@ -61,6 +61,17 @@ export const OWNERS: readonly Scenario[] = [
           spec,
         }),
       );
+      await user.plan();
+      const services = '/api/v1/namespaces/default/services';
+      await user.api.post(services, {
+        metadata: { name: 'stable' },
+        spec: { selector: labels, clusterIP: 'None' },
+      });
+      const refused = await user.apply();
+      assertExit(refused, 1, /Service default\/stable selects rollouts-pod-template-hash/);
+      assert.deepEqual(refused.writes, []);
+      assert.equal((await user.plan()).objective.moves, 0);
+      await user.api.delete(`${services}/stable`);
       assert.ok(!(await movesAll(user)).some((write) => write.includes('/apps/')));
     },
   },

@@ -54,7 +54,7 @@ export class Driver {
 
   async plan(...flags: string[]): Promise<Plan> {
     await this.settle();
-    const { plan, file } = await planFor(this.cluster, '--pack', '--work-limit', '1000000', ...flags);
+    const { plan, file } = await planFor(this.cluster, '--work-limit', '1000000', ...flags);
     this.file = file;
     return plan;
   }

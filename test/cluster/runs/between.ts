@@ -35,10 +35,10 @@ export async function testBetween(cases: Cases): Promise<void> {
   const play = (name: string, end: 'start' | 'planned', act: (scene: Scene) => Promise<unknown>) =>
     cases.run(name, () =>
       bed.play(TWO_SLOTS, async (cluster) => {
-        const { plan, file } = await planFor(cluster, '--pack', '--nodes-per-slot', '1');
+        const { plan, file } = await planFor(cluster, '--nodes-per-slot', '1');
         const faults = await judged(cluster, { slots: plan.slots, end }, () => act(new Scene(cluster, file)));
         // Where a node was given to somebody who takes it away.
-        return faults.filter((fault) => fault !== 'nodes /dear-1 is gone');
+        return faults.filter((fault) => !/^nodes \/dear-\d is gone$/.test(fault));
       }),
     );
   try {
@@ -183,15 +183,16 @@ async function karpenter(scene: Scene): Promise<void> {
   const { api, kubeconfig, auditLog } = scene.cluster;
   await runClient(kubeconfig, 'install', '--user', 'restricted', '--delete-nodes', '--yes');
   await api.patch('/api/v1/nodes/dear-1', { metadata: { finalizers: [FINALIZER] } });
+  const refused = await scene.start(...scene.command, '--emptied', 'karpenter');
+  assertEnded(refused, 1, /cannot remove.*\n {2}dear-2: Karpenter does not manage it/);
+  await api.patch('/api/v1/nodes/dear-2', { metadata: { finalizers: [FINALIZER] } });
   const applied = await scene.start(...scene.command, '--emptied', 'karpenter');
-  assertEnded(
-    applied,
-    1,
-    /dear-2 stays: Karpenter does not manage it[\s\S]*5 USD promised, 2 achieved[\s\S]*Removed: dear-1/,
-  );
-  const { metadata } = await api.get<KubernetesObject>('/api/v1/nodes/dear-1');
-  if (metadata.deletionTimestamp === undefined) throw new Error('dear-1 was not deleted');
-  await api.patch('/api/v1/nodes/dear-1', { metadata: { finalizers: null } });
+  assertEnded(applied, 0, /5 USD promised, 5 achieved[\s\S]*Removed: dear-1, dear-2/);
+  for (const path of ['/api/v1/nodes/dear-1', '/api/v1/nodes/dear-2']) {
+    const { metadata } = await api.get<KubernetesObject>(path);
+    if (metadata.deletionTimestamp === undefined) throw new Error(`${path} was not deleted`);
+    await api.patch(path, { metadata: { finalizers: null } });
+  }
   await api.delete('/apis/rbac.authorization.k8s.io/v1/clusterrolebindings/restow-remover');
   const asked = [...requests(readFileSync(auditLog, 'utf8'), 'restricted').keys()];
   const forbidden = asked.filter((each) => each.endsWith(' 403'));

@@ -19,7 +19,7 @@ export async function runWith(
       maxReplicas: 9,
     },
   });
-  const asked = ['--allow-recreate', '--pack', '--nodes-per-slot', '1', '--strategy', 'heuristic'];
+  const asked = ['--allow-recreate', '--nodes-per-slot', '1', '--strategy', 'heuristic'];
   const { plan, file } = await planFor(cluster, ...asked);
   return { slots: plan.slots, apply: ['apply', file, '--yes'] };
 }

@@ -8,6 +8,7 @@ import type { Ended } from '../client.ts';
 import { Kubectl } from '../kubectl.ts';
 import type { Cluster } from '../start.ts';
 import { diagnosed, ILL } from './doctor.ts';
+import { NO_RESERVE } from './run.ts';
 import { ALL_KINDS } from './scenes.ts';
 
 /** What a user does, by kubectl and with the package as it is published. */
@@ -80,7 +81,7 @@ const LIMITS = {
 
 async function fromPlanToVerify(kubectl: Kubectl, cluster: Cluster): Promise<string[]> {
   const own = cluster.restrictedKubeconfig;
-  const planned = await kubectl.run(own, 'restow', 'plan', '--allow-recreate', '-o', 'json');
+  const planned = await kubectl.run(own, 'restow', 'plan', ...NO_RESERVE, '--allow-recreate', '-o', 'json');
   if (planned.code !== 0) return [told('restow plan', planned)];
   const file = join(cluster.folder, 'by-kubectl.json');
   writeFileSync(file, planned.stdout);

@@ -6,7 +6,7 @@ import { type Deployment, onReplicas, WEB } from './web.ts';
 /** A client dies while `web` is larger than it should be, and somebody deletes all that is known of its run. Uninstalling would have been as bad. */
 export async function loseJournal(cluster: Cluster): Promise<string[]> {
   const { api, restrictedKubeconfig } = cluster;
-  const { plan, file } = await planFor(cluster, '--pack');
+  const { plan, file } = await planFor(cluster);
   const faults: string[] = [];
   const found = await judged(cluster, { slots: plan.slots, end: 'anywhere' }, async () => {
     const stop = await onReplicas(api, 7, () => client.process.kill('SIGKILL'));

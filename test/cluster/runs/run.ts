@@ -15,6 +15,9 @@ export async function install(cluster: Cluster, ...flags: string[]): Promise<voi
   await startSweeper(cluster);
 }
 
+/** The small scenes have no spare node, so the default reserve would leave nothing to do. */
+export const NO_RESERVE = ['--reserve', 'none'];
+
 /** Asks the client for a plan, and writes it down for `apply`. In this process, which has loaded the solver already. */
 export async function planFor(cluster: Cluster, ...args: string[]): Promise<{ plan: Plan; file: string }> {
   const printed: string[] = [];
@@ -25,7 +28,7 @@ export async function planFor(cluster: Cluster, ...args: string[]): Promise<{ pl
     confirm: async () => false,
     env: {},
   };
-  const asked = ['plan', '-o', 'json', '--kubeconfig', cluster.restrictedKubeconfig, ...args];
+  const asked = ['plan', '-o', 'json', '--kubeconfig', cluster.restrictedKubeconfig, ...NO_RESERVE, ...args];
   if ((await run(asked, terminal)) !== 0) throw new Error(said.join('\n'));
   const file = join(cluster.folder, 'plan.json');
   writeFileSync(file, printed.join(''));

@@ -12,7 +12,7 @@ const requests = { cpu: '500m', memory: '256Mi' };
  * once, with one of `adopted` and one of `stateful`, which goes before its next copy comes; in the second the last of `scaled` and `adopted`.
  */
 export const ALL_KINDS: Snapshot = {
-  nodes: [node('dear', '4'), node('less-dear', '2'), node('cheap', '1')],
+  nodes: [node('dear', '4'), node('less-dear', '2'), node('cheap', '1'), node('cheap-too', '0.5')],
   workloads: [
     { name: 'scaled', requests, replicas: { dear: 2, 'less-dear': 1 } },
     { name: 'adopted', requests, replicas: { dear: 1, 'less-dear': 1 } },

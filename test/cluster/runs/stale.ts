@@ -36,7 +36,7 @@ const SAID: Partial<Record<string, string>> = {
 /** With `--strict`, a plan that does not fit the cluster any more is refused, and nothing has been written by then. */
 export async function testStale(cases: Cases, bed: Bed): Promise<void> {
   await bed.play(ALL_KINDS, async (cluster) => {
-    const { plan, file } = await planFor(cluster, '--pack');
+    const { plan, file } = await planFor(cluster);
     const [{ to }] = plan.slots.flatMap((slot) => slot.moves);
     for (const [title, change] of Object.entries(CHANGES))
       await cases.run(`refused before anything is written: ${title}`, async () => {

@@ -16,10 +16,12 @@ import { testStale } from './stale.ts';
 import { type Deployment, onReplicas, WEB } from './web.ts';
 
 const requests = { cpu: '500m', memory: '256Mi' };
+/** Holds one replica, so that the workload stays spread over two nodes. */
+const TINY = { ...node('tiny', '0.1'), allocatable: { cpu: '500m', memory: '1Gi' } };
 /** All three replicas on the dear node go to the cheap one, in one slot. */
 const THREE: Snapshot = {
-  nodes: [node('dear', '3'), node('cheap', '1')],
-  workloads: [{ name: 'web', requests, replicas: { dear: 3, cheap: 1 } }],
+  nodes: [node('dear', '3'), node('cheap', '1'), TINY],
+  workloads: [{ name: 'web', requests, replicas: { dear: 3, tiny: 1 } }],
 };
 
 /** How replicas move, where it is not like in `example.ts`. */
@@ -48,7 +50,7 @@ export async function testWays(cases: Cases): Promise<void> {
 /** A plan would not ask for it: the budget comes when the slot is under way. */
 async function oneByOne(cluster: Cluster): Promise<string[]> {
   const { api } = cluster;
-  const { plan, file } = await planFor(cluster, '--pack');
+  const { plan, file } = await planFor(cluster);
   return judged(cluster, { slots: plan.slots }, async () => {
     const budgets = '/apis/policy/v1/namespaces/default/poddisruptionbudgets';
     const selector = { matchLabels: { app: 'web' } };
@@ -76,7 +78,7 @@ async function adoptAll(cluster: Cluster): Promise<string[]> {
     controller: true,
   };
   await api.patch(WEB, { metadata: { ownerReferences: [reference] } });
-  const { plan, file } = await planFor(cluster, '--pack');
+  const { plan, file } = await planFor(cluster);
   const before = await deployment(api);
   const faults = await judged(cluster, { slots: plan.slots }, () =>
     runClient(cluster.restrictedKubeconfig, 'apply', file, '--yes'),
@@ -89,7 +91,7 @@ async function adoptAll(cluster: Cluster): Promise<string[]> {
 
 async function detach(cluster: Cluster): Promise<string[]> {
   const { api } = cluster;
-  const { plan, file } = await planFor(cluster, '--pack');
+  const { plan, file } = await planFor(cluster);
   const attachments = '/apis/storage.k8s.io/v1/volumeattachments';
   const source = { persistentVolumeName: 'data' };
   const spec = { attacher: 'csi.example', nodeName: 'dear', source };
@@ -110,13 +112,13 @@ async function detach(cluster: Cluster): Promise<string[]> {
 }
 
 const STATEFUL: Snapshot = {
-  nodes: [node('dear', '3'), node('cheap', '1')],
-  workloads: [{ name: 'db', requests, replicas: { dear: 1, cheap: 1 }, mode: 'recreate' }],
+  nodes: [node('dear', '3'), node('cheap', '1'), TINY],
+  workloads: [{ name: 'db', requests, replicas: { dear: 1, tiny: 1 }, mode: 'recreate' }],
 };
 
 /** Its image can't be had where it was to go, and can again later. */
 async function goBack(cluster: Cluster): Promise<string[]> {
-  const { plan, file } = await planFor(cluster, '--pack', '--allow-recreate');
+  const { plan, file } = await planFor(cluster, '--allow-recreate');
   return judged(cluster, { slots: plan.slots, end: 'start', downtime: { 'default/db': 1 } }, async () => {
     const stop = await sabotage(cluster.api, { [FAULT.waiting]: 'ErrImagePull' }, () => true);
     const applied = await startClient(cluster.restrictedKubeconfig, ['apply', file, '--yes']).ended;

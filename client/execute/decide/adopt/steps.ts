@@ -15,7 +15,7 @@ import { hashLabelOf } from '../../plan/group.ts';
 import { DONE, type Next, type Observed, type Stage, type Step, WAIT } from '../step.ts';
 
 /**
- * A copy of our own, with all labels but the one by which its ReplicaSet knows its pods: Services send it requests already. Given that label, too,
+ * A copy of our own, with all labels but the one by which its ReplicaSet knows its pods: Services send it requests already, unless they select that label (`unservedReason`). Given that label, too,
  * the ReplicaSet adopts it, has one pod too many, and deletes the one of the lowest cost.
  */
 export function adopt(group: Group, stage: Stage, observed: Observed): Next {

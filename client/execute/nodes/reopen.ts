@@ -1,0 +1,65 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { CORDONED } from '../../../src/kubernetes/pins/annotations.ts';
+import type { Kube } from '../../cluster/kube.ts';
+import { listAll } from '../../cluster/resources.ts';
+import type { Journal } from '../journal/journal.ts';
+import { moveOf, podsWithoutNode } from '../observe/pods.ts';
+import { approvalOf } from '../plan/approval.ts';
+import { uncordon } from './cordon.ts';
+import { isStarved, neededBy } from './retention.ts';
+
+const INTERVAL_MS = 2_000;
+
+/** Uncordons the run's nodes that Pending pods need. Needs no lease: the patch tests that the cordon is this run's. */
+export async function reopenNeededNodes(
+  kube: Kube,
+  journal: Journal,
+  say: (line: string) => void,
+): Promise<void> {
+  const { run, claims } = journal.progress;
+  // Once a removal command has run, its nodes may be shutting down.
+  if (claims !== undefined) return;
+  const { at = 0 } = approvalOf(journal.commission);
+  // A replacement without a node makes its batch fail, which has its own undo.
+  const starved = new Set(
+    (await podsWithoutNode(kube)).filter((pod) => isStarved(pod, at) && moveOf(pod) === undefined),
+  );
+  if (starved.size === 0) return;
+  const nodes = await listAll(kube, 'Node');
+  // The scheduler may not have retried yet on the nodes that were just uncordoned, so they count first.
+  const reopened = nodes.filter(
+    ({ metadata, spec }) => !spec?.unschedulable && Object.hasOwn(journal.reopened, metadata?.name ?? ''),
+  );
+  const cordoned = nodes.filter(
+    ({ metadata, spec }) => spec?.unschedulable && metadata?.annotations?.[CORDONED] === run,
+  );
+  if (cordoned.length === 0) return;
+  const pods = Map.groupBy(await listAll(kube, 'Pod'), ({ spec }) => spec?.nodeName);
+  for (const node of [...reopened, ...cordoned]) {
+    const { name = '' } = node.metadata ?? {};
+    const why = neededBy(starved, node, pods.get(name) ?? []);
+    if (why === undefined || reopened.includes(node)) continue;
+    await uncordon(kube, run, [name]);
+    await journal.noteReopened(name, why);
+    say(`Uncordoned ${name}: ${why}`);
+  }
+}
+
+/** Does `work`, and meanwhile keeps the run's cordons from starving other pods, whatever the work is waiting for. */
+export async function whileReopening(
+  { kube, journal, say }: { kube: Kube; journal: Journal; say: (line: string) => void },
+  work: () => Promise<void>,
+): Promise<void> {
+  const stop = new AbortController();
+  const watching = (async () => {
+    while (await sleep(INTERVAL_MS, true, { signal: stop.signal }).catch(() => false))
+      // The work reports outages and a lost lease itself.
+      await reopenNeededNodes(kube, journal, say).catch(() => undefined);
+  })();
+  try {
+    await work();
+  } finally {
+    stop.abort();
+    await watching;
+  }
+}

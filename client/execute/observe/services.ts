@@ -1,0 +1,32 @@
+import type { Pod, Service } from 'kubernetes-types/core/v1';
+import { throwUnless } from '../../cluster/api-error.ts';
+import type { Kube } from '../../cluster/kube.ts';
+import { nameOf } from './pods.ts';
+
+/** `unknown`: the role of an older installation may not list Services. */
+export type Services = readonly Service[] | 'unknown';
+
+export async function listServices(kube: Kube): Promise<Services> {
+  const list = await kube.get<{ items: Service[] }>('/api/v1/services').catch(throwUnless(403, 404));
+  return list?.items ?? 'unknown';
+}
+
+/** An adopted copy lacks the hash label until its original is removed. @returns why it would get no traffic until then */
+export function unservedReason(pod: Pod, hashLabel: string, services: Services): string | undefined {
+  // Argo Rollouts adds the hash to its Services' selectors. Kubernetes never does so for a Deployment.
+  if (services === 'unknown')
+    return hashLabel.startsWith('rollouts-')
+      ? 'moving an Argo Rollout needs permission to list Services; run `kubectl restow install` again'
+      : undefined;
+  const { namespace, labels = {} } = pod.metadata ?? {};
+  const service = services.find(
+    ({ metadata, spec }) =>
+      spec?.selector?.[hashLabel] !== undefined &&
+      metadata?.namespace === namespace &&
+      Object.entries(spec.selector).every(([key, value]) => labels[key] === value),
+  );
+  return (
+    service &&
+    `Service ${nameOf(service)} selects ${hashLabel}, so a replacement would get no traffic before its original stops`
+  );
+}
