@@ -5,6 +5,7 @@ import { auditLog } from './api/auth/audit.ts';
 import { keys } from './api/auth/keys.ts';
 import { me } from './api/auth/me.ts';
 import { tenant } from './api/auth/tenant.ts';
+import { approvalPolicy } from './api/deployments/approval-policy.ts';
 import { planClaims } from './api/deployments/claims.ts';
 import { planDecisions } from './api/deployments/decisions.ts';
 import { deployments } from './api/deployments/deployments.ts';
@@ -91,6 +92,7 @@ export function createApp(service: Service): OpenAPIHono<AppEnv> {
   deploymentPlans(app, service);
   planReview(app);
   planDecisions(app, service);
+  approvalPolicy(app, service);
   planClaims(app, service);
   savings(app, service);
   deploymentTargets(app, service);

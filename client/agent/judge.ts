@@ -1,10 +1,10 @@
 import { withOpenable } from '../../src/model/options/openable.ts';
 import { Plan } from '../../src/model/plan.ts';
+import { rebind } from '../../src/planning/rebind.ts';
 import type { Seen } from '../cluster/source.ts';
 import type { RunSpec } from '../execute/journal/journal.ts';
-import { approve, movesOf } from '../execute/plan/approval.ts';
+import { approve, movesOf, project } from '../execute/plan/approval.ts';
 import { commissionOf, placementOf } from '../execute/plan/commission.ts';
-import { project, rebind } from '../execute/plan/rebind.ts';
 import { lastingOptions } from '../execute/plan/slot-check.ts';
 import type { AgentConfig } from './config.ts';
 import type { Order } from './ledger.ts';

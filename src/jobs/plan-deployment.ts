@@ -41,7 +41,14 @@ export function planDeployment(
   }: { plan: string; job: string; createdAt: number; solverVersion: string },
   { sharesSnapshot = false }: { sharesSnapshot?: boolean } = {},
 ): [Statement, ...Statement[]] {
-  const row = { id: plan, deployment: deployment.id, createdAt, snapshot: snapshot.id, job };
+  const row = {
+    id: plan,
+    deployment: deployment.id,
+    createdAt,
+    snapshot: snapshot.id,
+    job,
+    allowsRecreate: Number(question.options.allowRecreate ?? false),
+  };
   const made = {
     id: job,
     createdAt,

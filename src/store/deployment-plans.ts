@@ -9,6 +9,7 @@ import {
   isNotNull,
   lte,
   ne,
+  notInArray,
   or,
   type SQL,
   sql,
@@ -28,7 +29,8 @@ export const PLAN_STATES = deploymentPlans.state.enumValues;
 /** For the batch that makes its job. */
 export function addPlan(
   { db, tenant }: TenantStore,
-  plan: Pick<StoredDeploymentPlan, 'id' | 'deployment' | 'createdAt' | 'snapshot' | 'job'>,
+  plan: Pick<StoredDeploymentPlan, 'id' | 'deployment' | 'createdAt' | 'snapshot' | 'job'> &
+    Partial<Pick<StoredDeploymentPlan, 'allowsRecreate'>>,
 ): Statement {
   const { createdAt: changedAt } = plan;
   return db.insert(deploymentPlans).values({ tenant, ...plan, changedAt, state: 'planning' });
@@ -212,14 +214,30 @@ export function countClaim({ db, tenant }: TenantStore, { id, claims }: StoredDe
     .where(and(eq(deployments.tenant, tenant), eq(deployments.id, id)));
 }
 
-/** For the batch of what changes the deployment: what was approved for it as it was no longer is, unless somebody is at it. */
-export function lapseApprovals(store: TenantStore, deployment: StoredDeployment, now: number): Statement[] {
+/** For the batch of a new snapshot: these plans are approved for it too. */
+export function extendApprovals(
+  { db, tenant }: TenantStore,
+  ids: readonly string[],
+  snapshot: string,
+): Statement[] {
+  const kept = and(eq(deploymentPlans.tenant, tenant), inArray(deploymentPlans.id, ids));
+  return ids.length === 0 ? [] : [db.update(deploymentPlans).set({ approvedFor: snapshot }).where(kept)];
+}
+
+/** For the batch that changes a deployment: approvals lapse, except those of a claimed plan and of `surviving` plans. */
+export function lapseApprovals(
+  store: TenantStore,
+  deployment: StoredDeployment,
+  now: number,
+  surviving: readonly string[] = [],
+): Statement[] {
   const { db, tenant } = store;
   const approved = and(
     eq(deploymentPlans.tenant, tenant),
     eq(deploymentPlans.deployment, deployment.id),
     inArray(deploymentPlans.state, ['approved', 'claimed']),
     or(...isNow('approved', deployment, now)),
+    notInArray(deploymentPlans.id, [...surviving]),
   );
   const told = db
     .select({

@@ -139,6 +139,14 @@ export function replaceSnapshot(
   ]);
 }
 
+/** For the batch of a new snapshot. @param json a `BillHistory` */
+export function setBills({ db, tenant }: TenantStore, deployment: string, json: string): Statement {
+  return db
+    .update(deployments)
+    .set({ bills: json })
+    .where(and(eq(deployments.tenant, tenant), eq(deployments.id, deployment)));
+}
+
 /** The same snapshot was sent again. */
 export async function confirmSnapshot({ db, tenant }: TenantStore, id: string, now: number): Promise<void> {
   await db

@@ -1,4 +1,5 @@
 import { and, eq, isNotNull, type SQL, sql } from 'drizzle-orm';
+import { approveByPolicy } from './approval-policy.ts';
 import { deliver } from './events.ts';
 import { deploymentPlans, deployments, deploymentTexts } from './schema/deployments.ts';
 import { events } from './schema/events.ts';
@@ -82,7 +83,7 @@ export function afterEnd({ db, tenant }: TenantStore, job: string, now: number):
   const propose = db
     .update(deploymentPlans)
     .set({
-      state: sql`iif((${summary}) IS NULL, 'failed', 'proposed')`,
+      state: sql`iif((${summary}) IS NULL, 'failed', iif(${deploymentPlans.approvedFor} IS NULL, 'proposed', 'approved'))`,
       summary: sql`(${summary})`,
       cachedPlan: sql`(SELECT plan_id FROM ${jobs} WHERE ${hasEnded})`,
       changedAt: now,
@@ -96,6 +97,7 @@ export function afterEnd({ db, tenant }: TenantStore, job: string, now: number):
     tellOfPlan,
     deliver(store, eq(events.id, eventOf(sql`(${planned})`)), now),
     copyPlan,
+    ...approveByPolicy(store, and(hasEnded, isPlanning), now),
     propose,
   ];
 }

@@ -1,6 +1,7 @@
 import { env } from 'cloudflare:workers';
 import { expect, test } from 'vitest';
 import hand from '../../examples/hand/snapshot.json';
+import { replicasOf } from '../../src/model/replicas/replicas.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { keyOf } from './key-of.ts';
 import { startApp } from './start-app.ts';
@@ -64,8 +65,12 @@ async function start() {
     const { results } = await env.DB.prepare(query).bind(tenant).all();
     return results.map(({ type }) => type);
   };
+  const audited = async (actor: string) => {
+    const query = 'SELECT action FROM audit_entries WHERE tenant = ? AND actor = ?';
+    return (await env.DB.prepare(query).bind(tenant, actor).all()).results.map(({ action }) => action);
+  };
   await ask('PUT', '/snapshot', snapshot);
-  return { app, clock, agent, other, ask, plan, events };
+  return { app, clock, agent, other, ask, plan, events, audited };
 }
 
 test('a plan goes from the question to what it has saved', async () => {
@@ -102,32 +107,91 @@ test('a plan goes from the question to what it has saved', async () => {
   expect(await events()).toEqual(['job.succeeded', 'plan.ready', 'plan.approved', 'plan.applied']);
 });
 
-test('an approval lapses when the deployment changes, and may be given again while the plan holds', async () => {
+test('an approval survives other nodes and new pod names, and lapses with the prices or the rules', async () => {
   const { ask, plan, events } = await start();
+  const named = (suffix: string): Snapshot => ({
+    ...grown,
+    workloads: snapshot.workloads.map((workload) => ({
+      ...workload,
+      replicas: replicasOf(workload).map(({ name, node }) => ({ name: `${name}-${suffix}`, node })),
+    })),
+  });
+  await ask('PUT', '/snapshot', named('a'));
   const { id } = await plan();
   const approve = async () => (await ask('POST', `/plans/${id}/approve`, {})).status;
   const review = async () => (await ask('GET', `/plans/${id}/review`)).json();
-  expect(await approve()).toBe(200);
-  await ask('PUT', '/snapshot', snapshot);
-  expect(await (await ask('GET', `/plans/${id}`)).json()).toMatchObject({
-    state: 'approved',
-    isCurrent: true,
-  });
-  await ask('PUT', '/snapshot', grown);
-  expect(await (await ask('GET', `/plans/${id}`)).json()).toMatchObject({
-    state: 'lapsed',
-    isCurrent: false,
-  });
-  expect(await review()).toMatchObject({ holds: true, changes: { same: false, nodes: { added: ['new'] } } });
-  expect(await approve()).toBe(200);
-  expect(await approve()).toBe(409);
+  const stateAfter = async (next: Snapshot) => {
+    await ask('PUT', '/snapshot', next);
+    return (await (await ask('GET', `/plans/${id}`)).json<Shown>()).state;
+  };
+  expect(await stateAfter(named('b'))).toBe('proposed');
+  expect([await approve(), await approve()]).toEqual([200, 409]);
+  expect([await stateAfter(named('c')), await stateAfter(snapshot)]).toEqual(['approved', 'approved']);
 
-  await ask('PUT', '/snapshot', shrunk);
-  const broken = await review();
-  expect(broken).toMatchObject({ holds: false });
-  expect(JSON.stringify(broken)).toContain('"node-capacity"');
+  const repriced = { ...snapshot, nodes: snapshot.nodes.map((node) => ({ ...node, pricePerHour: '3' })) };
+  expect(await stateAfter(repriced)).toBe('lapsed');
+  await ask('PUT', '/snapshot', snapshot);
+  expect(await review()).toMatchObject({ holds: true, changes: { same: false, nodes: { gone: ['new'] } } });
+  expect(await approve()).toBe(200);
+
+  expect(await stateAfter(shrunk)).toBe('lapsed');
+  expect(JSON.stringify(await review())).toMatch(/"holds":false.*"node-capacity"/);
   expect(await approve()).toBe(409);
   expect((await events()).filter((type) => type === 'plan.lapsed')).toHaveLength(2);
+});
+
+test('a policy approves the plans within its limits, and only an approver sets it', async () => {
+  const { agent, ask, plan, events, audited } = await start();
+  const stateWith = async (policy: object) => {
+    expect((await ask('PUT', '/approval-policy', { automatic: true, ...policy })).status).toBe(204);
+    return (await plan()).state;
+  };
+  expect(await (await ask('GET', '/approval-policy')).json()).toEqual({ automatic: false });
+  expect((await ask('PUT', '/approval-policy', { automatic: true }, agent)).status).toBe(403);
+  for (const policy of [{ automatic: false }, { minimumSaving: '10.000000000001' }, { maxMoves: 1 }])
+    expect(await stateWith(policy)).toBe('proposed');
+  await ask('PUT', '/options', { allowRecreate: true });
+  expect(await stateWith({})).toBe('proposed');
+  expect(await stateWith({ minimumSaving: '9.5', allowRecreate: true })).toBe('approved');
+  await ask('PUT', '/options', {});
+  expect(await stateWith({ minimumSaving: '10.0' })).toBe('approved');
+  expect((await events()).filter((type) => type === 'plan.approved')).toHaveLength(2);
+  expect(await audited('policy')).toEqual(['approvePlan', 'approvePlan']);
+
+  const { id } = await plan();
+  expect((await ask('POST', `/plans/${id}/claims`, { seconds: 60 }, agent)).status).toBe(201);
+  expect((await plan()).state).toBe('proposed');
+  await ask('POST', `/plans/${id}/claims/1/end`, { result: 'applied' }, agent);
+  expect((await plan()).state).toBe('proposed');
+});
+
+test('the realized saving follows the nodes of later snapshots, also when they come back', async () => {
+  const { clock, agent, ask, plan } = await start();
+  const { id } = await plan();
+  await ask('POST', `/plans/${id}/approve`);
+  await ask('POST', `/plans/${id}/claims`, { seconds: 60 }, agent);
+  await ask('POST', `/plans/${id}/claims/1/end`, { result: 'applied' }, agent);
+  const anHourWith = async (...nodes: object[]) => {
+    const replicas = { n2: 1 };
+    const workloads = snapshot.workloads.map((workload) => ({ ...workload, replicas }));
+    await ask('PUT', '/snapshot', {
+      ...snapshot,
+      workloads,
+      nodes: [...snapshot.nodes.filter(isCheap), ...nodes],
+    });
+    clock.ahead += 3_600_000;
+    const { items, realized } = await (await ask('GET', '/savings')).json<{
+      items: { perHour: string }[];
+      realized: { perHour?: string; total: string };
+    }>();
+    return [items[0].perHour, realized.perHour, Math.round(Number(realized.total))];
+  };
+  const isCheap = ({ pricePerHour }: Snapshot['nodes'][number]) => Number(pricePerHour) < 10;
+  const [expensive] = snapshot.nodes.filter((node) => !isCheap(node));
+  expect(await anHourWith({ ...expensive, unschedulable: true })).toEqual(['10', '0', 0]);
+  expect(await anHourWith()).toEqual(['10', '10', 10]);
+  expect(await anHourWith({ ...expensive, pricePerHour: undefined })).toEqual(['10', undefined, 10]);
+  expect(await anHourWith({ ...expensive, pricePerHour: '14' })).toEqual(['10', '-4', 6]);
 });
 
 test('of many agents at once one carries out a plan', async () => {

@@ -1,10 +1,11 @@
+import { applyPlan } from '../../../src/model/apply-plan.ts';
 import { formatMoney, money } from '../../../src/model/decimal.ts';
 import { withOpenable } from '../../../src/model/options/openable.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { Move, Plan } from '../../../src/model/plan.ts';
 import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
 import type { Node, Snapshot } from '../../../src/model/snapshot.ts';
-import { namespaceOf } from '../observe/lookup.ts';
+import { namespaceOf, podKey } from '../observe/lookup.ts';
 import { fallbackTypes } from './fallback-types.ts';
 
 export interface RunSlot {
@@ -52,6 +53,18 @@ export interface Saving {
 
 export function movesOf(slots: readonly Pick<RunSlot, 'moves'>[]): Move[] {
   return slots.flatMap((slot) => slot.moves);
+}
+
+/** Drops every move of the pods that have a matching move, so that no pod is left with half its route. */
+export function withoutPods(slots: readonly RunSlot[], isDropped: (move: Move) => boolean): RunSlot[] {
+  const dropped = new Set(movesOf(slots).filter(isDropped).map(podKey));
+  return slots
+    .map((slot) => ({ ...slot, moves: slot.moves.filter((move) => !dropped.has(podKey(move))) }))
+    .filter(({ moves }) => moves.length > 0);
+}
+
+export function project(snapshot: Snapshot, slots: readonly RunSlot[]): Snapshot {
+  return applyPlan(snapshot, { slots: slots.map(({ moves }) => ({ moves: [...moves] })) });
 }
 
 /** What the slots alone imply, as for journals of version 0.1 and for rollbacks. */

@@ -2,8 +2,8 @@ import { withoutPlaceholders } from '../../../src/model/options/placeholders.ts'
 import type { Move, Plan } from '../../../src/model/plan.ts';
 import { occupiedNodes } from '../../../src/model/replicas/placement.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import { approve } from './approval.ts';
-import { project, rebind } from './rebind.ts';
+import { rebind } from '../../../src/planning/rebind.ts';
+import { approve, project } from './approval.ts';
 import { savingText } from './saving.ts';
 
 export interface Rechecked {

@@ -4,9 +4,9 @@ import type { Move } from '../../../src/model/plan.ts';
 import { replicasOf } from '../../../src/model/replicas/replicas.ts';
 import { type Node, type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
 import type { Rule, Violation } from '../../../src/model/violation.ts';
+import { ownerKey } from '../../../src/planning/rebind.ts';
 import { podKey } from '../observe/lookup.ts';
 import { movesOf, type RunSlot } from './approval.ts';
-import { ownerKey } from './rebind.ts';
 import { brokenBy } from './slot-check.ts';
 
 /** Today's cluster with the run's finished moves taken back, so that changes made by others still count. */

@@ -6,6 +6,7 @@ import { occupiedNodes } from '../../../src/model/replicas/placement.ts';
 import { type Replica, replicasOf } from '../../../src/model/replicas/replicas.ts';
 import type { Node, Snapshot, Workload } from '../../../src/model/snapshot.ts';
 import { workloadKey } from '../../../src/model/snapshot.ts';
+import { ownerKey, rebind } from '../../../src/planning/rebind.ts';
 import { withNetwork } from '../../cluster/network.ts';
 import type { Seen } from '../../cluster/source.ts';
 import type { Progress, RunSpec } from '../journal/journal.ts';
@@ -14,7 +15,6 @@ import { nodeNamed } from '../observe/nodes.ts';
 import { controllerOf } from '../observe/pods.ts';
 import { type Approval, approvalOf, movesOf, type RunSlot } from './approval.ts';
 import { type Capabilities, pinReplicas, unsupported } from './capabilities.ts';
-import { ownerKey, rebind } from './rebind.ts';
 import { type RunStart, rewind } from './run-start.ts';
 
 /** Why a node cannot be emptied now. */

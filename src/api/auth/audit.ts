@@ -12,7 +12,11 @@ const Entry = z
   .strictObject({
     id: z.string(),
     createdAt: Moment,
-    actor: z.string().describe('ID of the API key, or `local` if authentication is off.'),
+    actor: z
+      .string()
+      .describe(
+        'ID of the API key, `local` if authentication is off, or `policy` for an automatic approval.',
+      ),
     action: z.string().describe('The operationId.'),
     subject: z.string().describe('ID or name of the affected resource.'),
   })

@@ -40,7 +40,7 @@ export function planDecisions(app: OpenAPIHono<AppEnv>, service: Service): void 
       operationId: 'approvePlan',
       summary: 'Approve a plan',
       description:
-        'If the deployment has changed, the plan must be valid for the latest snapshot. The approval lapses on the next change, or when another plan is claimed.',
+        'If the deployment has changed, the plan must be valid for the latest snapshot. The approval covers nodes and limits, not pod names. It lapses when the moves become invalid or their nodes change price, or when another plan is claimed.',
       responses: {
         200: {
           description: 'The plan, approved.',

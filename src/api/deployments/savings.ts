@@ -1,8 +1,18 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import { formatMoney, money } from '../../model/decimal.ts';
 import type { Plan } from '../../model/plan.ts';
-import { Money } from '../../model/values/amounts.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
+import { Amount, Money } from '../../model/values/amounts.ts';
+import {
+  type BillHistory,
+  billOf,
+  realizedSaving,
+  startHistory,
+  withBill,
+} from '../../planning/realized-saving.ts';
 import { appliedPlans } from '../../store/deployment-plans.ts';
+import { deploymentText, type KnownDeployment, setBills } from '../../store/deployments.ts';
+import type { Statement, TenantStore } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
 import { Moment, moment } from '../http/moments.ts';
 import { type AppEnv, jsonContent, operation } from '../openapi/operation.ts';
@@ -30,8 +40,23 @@ const Saving = z
     steps: z.array(SavingStep).describe('One entry per applied plan, oldest first.'),
   })
   .meta({ id: 'Saving' });
+const RealizedSaving = z
+  .strictObject({
+    currency: z.string(),
+    since: Moment.describe('When the first snapshot after a claim arrived.'),
+    billBefore: Amount.describe('Hourly price of all nodes in the snapshot before that one.'),
+    billNow: Amount.describe('Hourly price of all nodes in the latest snapshot, including empty ones.'),
+    perHour: Amount.optional().describe(
+      'The difference. Negative if the bill has risen, and absent while more nodes lack a price than before.',
+    ),
+    total: Amount.describe('The difference, summed over time.'),
+  })
+  .meta({ id: 'RealizedSaving', description: 'The change in the node bill, whatever caused it.' });
 const Savings = z
-  .strictObject({ items: z.array(Saving).describe('One for each currency.') })
+  .strictObject({
+    items: z.array(Saving).describe('What the applied plans promised. One for each currency.'),
+    realized: RealizedSaving.optional(),
+  })
   .meta({ id: 'Savings' });
 
 /** GET /v1/deployments/{name}/savings. */
@@ -45,7 +70,8 @@ export function savings(app: OpenAPIHono<AppEnv>, { now }: Pick<Service, 'now'>)
       tags: ['deployments'],
       scope: 'read',
       summary: "Get a deployment's savings",
-      description: 'Uses the prices in each planned snapshot and ignores later changes to the cluster.',
+      description:
+        '`items` uses the prices in each planned snapshot and ignores later changes to the cluster. `realized` follows the nodes of later snapshots.',
       request: { params: deploymentParams },
       responses: {
         200: {
@@ -80,9 +106,39 @@ export function savings(app: OpenAPIHono<AppEnv>, { now }: Pick<Service, 'now'>)
       const items = [...Map.groupBy(applied, ({ currency }) => currency)].map(([currency, plans]) =>
         savingOf(currency, plans, until),
       );
-      return context.json<z.infer<typeof Savings>>({ items });
+      const history: BillHistory | null = JSON.parse(deployment.bills ?? 'null');
+      return context.json<z.infer<typeof Savings>>({
+        items,
+        ...(history && { realized: realizedOf(history, until) }),
+      });
     },
   );
+}
+
+/** Statements that add a new snapshot's bill to the history, which starts once a plan has been claimed. */
+export async function recordBill(
+  store: TenantStore,
+  { deployment, snapshot }: KnownDeployment,
+  next: Snapshot,
+  now: number,
+): Promise<Statement[]> {
+  if (deployment.claims === 0) return [];
+  const previous = async (): Promise<Snapshot> =>
+    JSON.parse((await deploymentText(store, deployment.id, snapshot.digest)) ?? '{}');
+  const history: BillHistory =
+    deployment.bills === null ? startHistory(billOf(await previous()), now) : JSON.parse(deployment.bills);
+  return [setBills(store, deployment.id, JSON.stringify(withBill(history, billOf(next), now)))];
+}
+
+function realizedOf(history: BillHistory, now: number): z.infer<typeof RealizedSaving> {
+  const { baseline, latest, since } = history;
+  return {
+    currency: baseline.currency,
+    since: moment(since),
+    billBefore: baseline.perHour,
+    billNow: latest.perHour,
+    ...realizedSaving(history, now),
+  };
 }
 
 interface AppliedPlan {

@@ -6,7 +6,7 @@ import { readSnapshot } from '../../model/read-snapshot.ts';
 import { countReplicas } from '../../model/replicas/placement.ts';
 import { Snapshot } from '../../model/snapshot.ts';
 import { PlainName } from '../../model/values/names.ts';
-import { lapseApprovals } from '../../store/deployment-plans.ts';
+import { extendApprovals, lapseApprovals } from '../../store/deployment-plans.ts';
 import {
   confirmSnapshot,
   createDeployment,
@@ -20,6 +20,7 @@ import {
   snapshotById,
 } from '../../store/deployments.ts';
 import { drawId } from '../../store/draw-id.ts';
+import type { Statement, TenantStore } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { matches } from '../http/etags.ts';
@@ -37,6 +38,8 @@ import {
   nameOf,
   snapshotShown,
 } from './format.ts';
+import { recordBill } from './savings.ts';
+import { survivingApprovals } from './still-holds.ts';
 
 const snapshotParams = deploymentParams.extend({
   id: z.string().openapi({ param: { name: 'id', in: 'path' }, example: EXAMPLE_SNAPSHOT.id }),
@@ -61,7 +64,7 @@ export function deploymentSnapshots(app: OpenAPIHono<AppEnv>, service: Service):
       scope: 'plan',
       summary: "Upload a deployment's snapshot",
       description:
-        'The first upload creates the deployment. An equivalent snapshot only updates `confirmedAt`. A different one makes approvals lapse.',
+        "The first upload creates the deployment. An equivalent snapshot only updates `confirmedAt`. An approval survives a different one if the plan's moves are still valid, whatever the pods are now called, and its nodes have the same prices.",
       request: {
         params: deploymentParams,
         headers: z.object({
@@ -207,13 +210,30 @@ async function putSnapshot(context: Context<AppEnv>, service: Service): Promise<
           before.deployment,
           row,
           json,
-          lapseApprovals(store, before.deployment, row.createdAt),
+          await consequences(store, before, row, json),
         )
       : await createDeployment(store, { id, name, json }, row);
     if (!isStored) continue;
     await service.wakeEvents();
     return answer({ ...row, confirmedAt: row.createdAt }, before ? 200 : 201);
   }
+}
+
+/** Statements for what a new snapshot means for approvals and savings. */
+async function consequences(
+  store: TenantStore,
+  before: KnownDeployment,
+  { id, createdAt }: NewSnapshot,
+  json: string,
+): Promise<Statement[]> {
+  // Stored snapshots are canonical, and are compared with this one.
+  const snapshot: Snapshot = JSON.parse(json);
+  const surviving = await survivingApprovals(store, before, snapshot, createdAt);
+  return [
+    ...lapseApprovals(store, before.deployment, createdAt, surviving),
+    ...extendApprovals(store, surviving, id),
+    ...(await recordBill(store, before, snapshot, createdAt)),
+  ];
 }
 
 /** @throws RequestProblem `precondition-failed` */

@@ -2,14 +2,66 @@ import { answerCheck, type CheckAnswer } from '../../model/check/answer.ts';
 import type { InputErrors } from '../../model/input-error.ts';
 import type { Plan } from '../../model/plan.ts';
 import { readQuestion } from '../../model/read-question.ts';
-import type { Snapshot } from '../../model/snapshot.ts';
+import { refKey, type Snapshot, workloadKey } from '../../model/snapshot.ts';
+import { rebind } from '../../planning/rebind.ts';
+import { listPlans } from '../../store/deployment-plans.ts';
+import { deploymentText, type KnownDeployment } from '../../store/deployments.ts';
+import type { TenantStore } from '../../store/tenant-store.ts';
+
+/** Older approvals lapse unchecked. Agents take the newest. */
+const MAX_SURVIVORS = 5;
 
 /**
- * Whether the moves of a plan may be made in a deployment as it is by now, within the options that the plan was made for. What it
- * states of costs is left out: that may be another.
+ * Checks a plan's moves against a later snapshot, within the options that the plan was made for. A move stands for any replica of its
+ * workload on its node, because pods are replaced all the time. Stated costs are not checked.
  */
 export function stillHolds(snapshot: Snapshot, { slots, options }: Plan): CheckAnswer | InputErrors {
-  const question = readQuestion({ snapshot, options });
+  const workloads = new Set(snapshot.workloads.map(workloadKey));
+  const nodes = new Set(snapshot.nodes.map(({ name }) => name));
+  // Leaving alone what no longer exists takes no effort.
+  const exclude = {
+    workloads: options.exclude.workloads.filter((ref) => workloads.has(refKey(ref))),
+    nodes: options.exclude.nodes.filter((name) => nodes.has(name)),
+  };
+  const keep = options.keep && { nodes: options.keep.nodes.filter((name) => nodes.has(name)) };
+  const question = readQuestion({ snapshot, options: { ...options, exclude, ...(keep && { keep }) } });
   if ('errors' in question) return question;
-  return answerCheck(snapshot, question.options, { slots: slots.map(({ moves }) => ({ moves })) });
+  const bound = rebind(slots, snapshot);
+  // A plan that matches no replica was applied already, or is for another cluster: the checker says so.
+  const checked = (bound.length > 0 ? bound : slots).map(({ moves }) => ({ moves: [...moves] }));
+  return answerCheck(snapshot, question.options, { slots: checked });
+}
+
+/** IDs of the approved plans that stay approved when `next` replaces the deployment's snapshot. */
+export async function survivingApprovals(
+  store: TenantStore,
+  { deployment, snapshot }: KnownDeployment,
+  next: Snapshot,
+  now: number,
+): Promise<string[]> {
+  const listed = await listPlans(store, deployment, { limit: MAX_SURVIVORS }, 'approved', now);
+  // After an expired claim, the change may be the run's own unfinished work.
+  const approved = listed.filter(({ state }) => state === 'approved');
+  if (approved.length === 0) return [];
+  const previous: Snapshot = JSON.parse(
+    (await deploymentText(store, deployment.id, snapshot.digest)) ?? '{}',
+  );
+  const surviving: string[] = [];
+  for (const { id } of approved) {
+    const json = await deploymentText(store, deployment.id, id);
+    const plan: Plan | undefined = json === null ? undefined : JSON.parse(json);
+    if (plan === undefined || termsOf(plan, previous) !== termsOf(plan, next)) continue;
+    const check = stillHolds(next, plan);
+    if (!('errors' in check) && check.valid) surviving.push(id);
+  }
+  return surviving;
+}
+
+/** The nodes that a plan empties or fills, with what decides its saving. */
+function termsOf(plan: Plan, { nodes, currency }: Snapshot): string {
+  const named = new Set(plan.slots.flatMap(({ moves, emptied }) => [...emptied, ...moves.map(({ to }) => to)]));
+  const terms = nodes
+    .filter(({ name }) => named.has(name))
+    .map(({ name, pricePerHour, removable }) => [name, pricePerHour, removable]);
+  return JSON.stringify([currency, terms]);
 }

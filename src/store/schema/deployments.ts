@@ -26,6 +26,10 @@ export const deployments = sqliteTable(
     options: text(),
     /** How often a plan was claimed, which is the number of the last claim. */
     claims: integer().notNull().default(0),
+    /** An `ApprovalPolicy` as JSON; null: every plan needs a person. */
+    approvalPolicy: text('approval_policy'),
+    /** A `BillHistory` as JSON, from the first snapshot after a claim. */
+    bills: text(),
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.id] }),
@@ -117,6 +121,8 @@ export const deploymentPlans = sqliteTable(
     cachedPlan: text('cached_plan'),
     /** 1 once retention has dropped the moves and snapshot of an applied plan. Its summary stays. */
     pruned: integer().notNull().default(0),
+    /** 1 if its options allow downtime, which an approval policy must permit. */
+    allowsRecreate: integer('allows_recreate').notNull().default(1),
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.id] }),

@@ -93,6 +93,7 @@ export const WAITS: readonly Scenario[] = [
   },
   {
     name: 'a soaking client uncordons the node that Pending pods need',
+    isSlow: true,
     snapshot: TWO_SLOTS,
     async play(user) {
       await user.plan();

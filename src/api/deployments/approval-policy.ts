@@ -1,0 +1,90 @@
+import { type OpenAPIHono, z } from '@hono/zod-openapi';
+import { formatMoney, money } from '../../model/decimal.ts';
+import { Money } from '../../model/values/amounts.ts';
+import { setApprovalPolicy } from '../../store/approval-policy.ts';
+import { audit } from '../../store/audit.ts';
+import { storeOf } from '../auth/access.ts';
+import { auditEntry } from '../auth/audit.ts';
+import { readBody, readInput } from '../http/body.ts';
+import { fieldsOf } from '../http/fields.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
+import type { Service } from '../service.ts';
+import { deploymentParams, findDeployment } from './format.ts';
+
+const ApprovalPolicy = z
+  .strictObject({
+    automatic: z
+      .boolean()
+      .describe('Whether plans within these limits are approved as soon as they are ready.'),
+    minimumSaving: Money.optional().describe(
+      'Minimum hourly saving. Without it, plans that raise the bill are approved too, such as those for a missed target.',
+    ),
+    maxMoves: z
+      .int()
+      .min(1)
+      .max(1_000_000)
+      .optional()
+      .describe('Maximum moves of a plan. Default: no limit.'),
+    allowRecreate: z.boolean().optional().describe('Whether plans may allow downtime. Default false.'),
+  })
+  .meta({ id: 'ApprovalPolicy', description: 'Which plans are approved without a person.' });
+
+const readPolicy = fieldsOf(ApprovalPolicy);
+const EXAMPLE = { automatic: true, minimumSaving: '0.5', maxMoves: 50 };
+const common = { path: '/v1/deployments/{name}/approval-policy', tags: ['deployments'] };
+
+/** GET and PUT /v1/deployments/{name}/approval-policy. */
+export function approvalPolicy(app: OpenAPIHono<AppEnv>, service: Service): void {
+  operation(
+    app,
+    {
+      ...common,
+      method: 'get',
+      operationId: 'getApprovalPolicy',
+      scope: 'read',
+      summary: "Get a deployment's approval policy",
+      request: { params: deploymentParams },
+      responses: { 200: { description: 'The policy.', content: jsonContent(ApprovalPolicy, EXAMPLE) } },
+      problems: ['not-found'],
+    },
+    async (context) => {
+      const { approvalPolicy: json } = (await findDeployment(context)).deployment;
+      return context.json<z.infer<typeof ApprovalPolicy>>(
+        json === null ? { automatic: false } : JSON.parse(json),
+      );
+    },
+  );
+
+  operation(
+    app,
+    {
+      ...common,
+      method: 'put',
+      operationId: 'putApprovalPolicy',
+      scope: 'approve',
+      summary: "Set a deployment's approval policy",
+      description:
+        'Applies to every plan that becomes ready from now on, including those that alerts trigger. A plan needs a person if it has no moves, if a newer snapshot has arrived, or while another plan is being applied.',
+      request: {
+        params: deploymentParams,
+        body: { required: true, content: jsonContent(ApprovalPolicy, EXAMPLE) },
+      },
+      responses: { 204: { description: 'Saved.' } },
+      problems: [...BODY_PROBLEMS, 'not-found'],
+    },
+    async (context) => {
+      const store = storeOf(context);
+      const { deployment } = await findDeployment(context);
+      const { minimumSaving, ...limits } = readInput(await readBody(context.req.raw), readPolicy);
+      const policy = {
+        ...limits,
+        ...(minimumSaving !== undefined && { minimumSaving: formatMoney(money(minimumSaving)) }),
+      };
+      await store.db.batch([
+        setApprovalPolicy(store, deployment.id, JSON.stringify(policy)),
+        audit(store, auditEntry(context, service, 'putApprovalPolicy', deployment.name)),
+      ]);
+      return context.body(null, 204);
+    },
+  );
+}

@@ -1,0 +1,65 @@
+/** The saving that happened: the change in the node bill since the first run, whatever caused it. */
+import { formatMoney, money } from '../model/decimal.ts';
+import { occupiedNodes } from '../model/replicas/placement.ts';
+import { DEFAULT_CURRENCY, type Snapshot } from '../model/snapshot.ts';
+
+const HOUR_MS = 3_600_000n;
+
+/** What all existing nodes cost, cordoned and empty ones included. */
+export interface Bill {
+  readonly currency: string;
+  readonly perHour: string;
+  /** Billed nodes without a price. */
+  readonly unpriced: number;
+}
+
+/** Stored by the server and the agent. It is a running sum, because old snapshots are deleted. */
+export interface BillHistory {
+  /** The bill before the first run. */
+  readonly baseline: Bill;
+  /** Times are milliseconds since 1970. */
+  readonly since: number;
+  readonly latest: Bill;
+  readonly at: number;
+  /** Saved up to `at`, in 10⁻¹² of the currency × milliseconds per hour, so that nothing is rounded. */
+  readonly accrued: string;
+}
+
+export function billOf(snapshot: Snapshot): Bill {
+  const occupied = occupiedNodes(snapshot);
+  const billed = snapshot.nodes.filter(
+    ({ name, billedWhenEmpty }) => billedWhenEmpty !== false || occupied.has(name),
+  );
+  return {
+    currency: snapshot.currency ?? DEFAULT_CURRENCY,
+    perHour: formatMoney(billed.reduce((sum, { pricePerHour = 0 }) => sum + money(pricePerHour), 0n)),
+    unpriced: billed.filter(({ pricePerHour }) => pricePerHour === undefined).length,
+  };
+}
+
+export function startHistory(baseline: Bill, now: number): BillHistory {
+  return { baseline, since: now, latest: baseline, at: now, accrued: '0' };
+}
+
+/** A bill holds until the next one is seen. A new currency starts a new history. */
+export function withBill(history: BillHistory, latest: Bill, now: number): BillHistory {
+  if (latest.currency !== history.baseline.currency) return startHistory(latest, now);
+  return { ...history, latest, at: Math.max(now, history.at), accrued: `${accruedUntil(history, now)}` };
+}
+
+/** `perHour` is undefined while there are more unpriced nodes than before, because they would look free. Such time adds nothing. */
+export function realizedSaving(history: BillHistory, now: number): { perHour?: string; total: string } {
+  const rate = rateOf(history);
+  return {
+    ...(rate !== undefined && { perHour: formatMoney(rate) }),
+    total: formatMoney(accruedUntil(history, now) / HOUR_MS),
+  };
+}
+
+function rateOf({ baseline, latest }: BillHistory): bigint | undefined {
+  return latest.unpriced > baseline.unpriced ? undefined : money(baseline.perHour) - money(latest.perHour);
+}
+
+function accruedUntil(history: BillHistory, now: number): bigint {
+  return BigInt(history.accrued) + (rateOf(history) ?? 0n) * BigInt(Math.max(0, now - history.at));
+}

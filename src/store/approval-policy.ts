@@ -1,0 +1,83 @@
+import { and, eq, inArray, type SQL, sql } from 'drizzle-orm';
+import { deliver } from './events.ts';
+import { deploymentPlans, deployments } from './schema/deployments.ts';
+import { events } from './schema/events.ts';
+import { jobs } from './schema/jobs.ts';
+import { auditEntries } from './schema/keys.ts';
+import type { Statement, TenantStore } from './tenant-store.ts';
+
+/** @param json an `ApprovalPolicy` whose `minimumSaving` is a canonical decimal */
+export function setApprovalPolicy({ db, tenant }: TenantStore, deployment: string, json: string): Statement {
+  return db
+    .update(deployments)
+    .set({ approvalPolicy: json })
+    .where(and(eq(deployments.tenant, tenant), eq(deployments.id, deployment)));
+}
+
+/** Compares canonical decimals exactly: the whole parts as integers, then the fractions as text. `least` is not negative. */
+function isAtLeast(amount: SQL, least: SQL): SQL {
+  const parts = (decimal: SQL) =>
+    sql`(CAST(${decimal} AS INTEGER), substr(${decimal}, instr(${decimal} || '.', '.')))`;
+  return sql`(${amount} NOT LIKE '-%' AND ${parts(amount)} >= ${parts(least)})`;
+}
+
+/** The conditions of a person's approval, and the policy's limits. */
+function isCovered(now: number): SQL {
+  const policy = (field: string) => sql`json_extract(${deployments.approvalPolicy}, ${`$.${field}`})`;
+  const best = (field: string) => sql`json_extract(${jobs.progress}, ${`$.best.${field}`})`;
+  const other = sql`SELECT 1 FROM deployment_plans AS other
+    WHERE other.tenant = ${deployments.tenant} AND other.deployment = ${deployments.id}`;
+  const confirmedAt = sql`SELECT confirmed_at FROM deployment_snapshots AS latest
+    WHERE latest.tenant = ${deployments.tenant} AND latest.id = ${deployments.snapshot}`;
+  return sql`${policy('automatic')}
+    AND ${best('objective.moves')} BETWEEN 1 AND coalesce(${policy('maxMoves')}, ${best('objective.moves')})
+    AND (${policy('minimumSaving')} IS NULL OR ${isAtLeast(best('cost.saved'), policy('minimumSaving'))})
+    AND (${policy('allowRecreate')} OR NOT ${deploymentPlans.allowsRecreate})
+    AND ${deploymentPlans.snapshot} = ${deployments.snapshot}
+    AND NOT EXISTS (${other} AND other.state = 'claimed' AND other.claimed_until > ${now})
+    AND NOT EXISTS (${other} AND other.claim IS NOT NULL AND other.changed_at > (${confirmedAt})
+      AND +other.state IN ('applied', 'failed', 'rejected'))`;
+}
+
+/**
+ * Approves the plan of a job that has just ended, if its deployment's policy covers it. The statements belong to the batch that ends the
+ * job, so that a crash cannot come between the two.
+ * @param isEnding selects the plan while it is still `planning`
+ * @returns statements that set `approvedFor`, by which the plan then becomes `approved` instead of `proposed`
+ */
+export function approveByPolicy(store: TenantStore, isEnding: SQL | undefined, now: number): Statement[] {
+  const { db, tenant } = store;
+  const ofJob = and(eq(deploymentPlans.tenant, jobs.tenant), eq(deploymentPlans.job, jobs.id));
+  const ofDeployment = and(
+    eq(deployments.tenant, deploymentPlans.tenant),
+    eq(deployments.id, deploymentPlans.deployment),
+  );
+  const covered = and(isEnding, isCovered(now));
+  const source = sql`${deploymentPlans} JOIN ${jobs} ON ${ofJob} JOIN ${deployments} ON ${ofDeployment} WHERE ${covered}`;
+  // The event `plan.ready` has the plan's own digits.
+  const idOf = (prefix: string) =>
+    sql`${prefix} || substr(${deploymentPlans.id}, 21) || substr(${deploymentPlans.id}, 5, 16)`;
+  const data = sql`json_object('deployment', ${deployments.name}, 'plan', ${deploymentPlans.id})`;
+  return [
+    db
+      .insert(events)
+      .select(sql`SELECT ${tenant}, ${idOf('evt_')}, ${now}, 'plan.approved', ${data} FROM ${source}`)
+      .onConflictDoNothing(),
+    deliver(store, inArray(events.id, sql`(SELECT ${idOf('evt_')} FROM ${source})`), now),
+    db
+      .insert(auditEntries)
+      .select(
+        sql`SELECT ${idOf('aud_')}, ${tenant}, ${now}, 'policy', 'approvePlan', ${deploymentPlans.id} FROM ${source}`,
+      )
+      .onConflictDoNothing(),
+    db
+      .update(deploymentPlans)
+      .set({ approvedFor: sql`${deploymentPlans.snapshot}`, reason: 'Approved by policy.' })
+      .where(
+        and(
+          eq(deploymentPlans.tenant, tenant),
+          inArray(deploymentPlans.id, sql`(SELECT ${deploymentPlans.id} FROM ${source})`),
+        ),
+      ),
+  ];
+}
