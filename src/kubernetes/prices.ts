@@ -1,6 +1,8 @@
 import type { Node } from 'kubernetes-types/core/v1';
 import { decimalOfNumber, formatMoney, parseMoney } from '../model/decimal.ts';
+import { DEFAULT_CURRENCY } from '../model/snapshot.ts';
 import type { PriceRow as PriceRowSchema } from './input/settings.ts';
+import { regionCode, regionOfZone } from './machines/regions.ts';
 import { normalizeCapacityType } from './nodes/capacity-type.ts';
 import { estimatePrice } from './nodes/estimate.ts';
 import { type ClusterNode, locationOf } from './nodes/node.ts';
@@ -21,7 +23,8 @@ export interface PriceSources {
   nodePrices?: Record<string, string | number> | undefined;
   prices?: readonly PriceRow[] | undefined;
   nodeTotalHourlyCost?: readonly CostSample[] | undefined;
-  /** Estimate from node sizes if there is no other source at all. */
+  currency?: string | undefined;
+  /** Estimate the prices that no source gives. */
   estimatePrices?: boolean | undefined;
 }
 
@@ -32,20 +35,36 @@ export class Prices {
   readonly #samples = new Map<string, Set<string>>();
   readonly #warnings: Warnings;
 
-  readonly isEstimated: boolean;
+  readonly #hasSources: boolean;
+  readonly #mayEstimate: boolean;
+  #isEstimated = false;
+
+  /** Whether a price returned so far is an estimate. */
+  get isEstimated(): boolean {
+    return this.#isEstimated;
+  }
 
   /** @param nodes all of the cluster, to report entries that match none */
   constructor(
-    { nodePrices = {}, prices = [], nodeTotalHourlyCost = [], estimatePrices = false }: PriceSources,
+    {
+      nodePrices = {},
+      prices = [],
+      nodeTotalHourlyCost = [],
+      estimatePrices = false,
+      currency,
+    }: PriceSources,
     warnings: Warnings,
     nodes?: readonly ClusterNode[],
   ) {
     this.#byName = new Map(Object.entries(nodePrices).map(([name, price]) => [name.trim(), price]));
-    this.#rows = Map.groupBy(prices, ({ instanceType }) => folded(instanceType));
-    this.isEstimated =
-      estimatePrices &&
-      this.#byName.size + prices.length + nodeTotalHourlyCost.length === 0 &&
-      !nodes?.some(({ statedPrice }) => statedPrice !== undefined);
+    const priced = prices.filter(({ pricePerHour }) => pricePerHour !== undefined);
+    this.#rows = Map.groupBy(priced, ({ instanceType }) => folded(instanceType));
+    this.#hasSources =
+      this.#byName.size + priced.length + nodeTotalHourlyCost.length > 0 ||
+      Boolean(nodes?.some(({ statedPrice }) => statedPrice !== undefined));
+    // Estimates are in USD, and cannot join prices in another currency.
+    this.#mayEstimate =
+      estimatePrices && (!this.#hasSources || (currency ?? DEFAULT_CURRENCY) === DEFAULT_CURRENCY);
     const names = nodes && new Set(nodes.map(({ name }) => name));
     for (const name of this.#byName.keys())
       if (names?.has(name) === false) warnings.add('price-unused', name);
@@ -60,9 +79,6 @@ export class Prices {
 
   /** Canonical money; undefined, and a warning, when there is none. */
   of(node: ClusterNode): string | undefined {
-    // Virtual nodes advertise capacity that nobody pays for.
-    if (this.isEstimated && retentionOf(node.object.claimed.raw as Node) !== 'virtual')
-      return estimatePrice(node.capacity, node.capacityType, node.os);
     const named = this.#byName.get(node.name);
     if (named !== undefined) return this.#read([String(named)], node, 'nodePrices');
     if (node.statedPrice !== undefined)
@@ -71,9 +87,29 @@ export class Prices {
     if (row.length > 0) return this.#read(row, node, 'prices');
     const samples = this.#samples.get(node.name);
     if (samples !== undefined) return this.#read([...samples].map(rounded), node, 'node_total_hourly_cost');
+    // Virtual nodes advertise capacity that nobody pays for.
+    const estimate =
+      this.#mayEstimate && retentionOf(node.object.claimed.raw as Node) !== 'virtual'
+        ? estimatePrice(node.capacity, node.capacityType, node.os, node.instanceType)
+        : undefined;
+    this.#isEstimated ||= estimate !== undefined;
+    if (estimate === undefined || this.#hasSources)
+      this.#warnings.add(
+        estimate === undefined ? 'no-price' : 'price-estimated',
+        this.#describe(node),
+        node.name,
+      );
+    return estimate;
+  }
+
+  /** What a row for the node must match, and where an existing row of its type differs. */
+  #describe(node: ClusterNode): string {
     const what = [node.instanceType ?? 'no instance type', locationOf(node) ?? 'no zone', node.capacityType];
-    this.#warnings.add('no-price', what.join(', '), node.name);
-    return undefined;
+    const [row] = this.#rows.get(folded(node.instanceType ?? '')) ?? [];
+    const field = row && PLACE_FIELDS.find((each) => !matches(row, each, node));
+    return (
+      what.join(', ') + (field ? `; its row has ${field} "${row[field]}", not "${node[field] ?? ''}"` : '')
+    );
   }
 
   /** Prices of the rows that fit the node and say the most about it. */
@@ -93,6 +129,7 @@ export class Prices {
       this.#warnings.add('price-ambiguous', source, node.name);
       return undefined;
     }
+    if (first === 0n) this.#warnings.add('price-zero', node.instanceType ?? source, node.name);
     return formatMoney(first);
   }
 }
@@ -110,19 +147,36 @@ export function folded(text: string): string {
   return text.trim().toLowerCase();
 }
 
+/** `Linux/UNIX` is `linux`; `Windows Server` and `mswin` are `windows`. */
+export function normalizeOs(text: string): string {
+  const name = folded(text);
+  if (/^(linux\/unix( \(amazon vpc\))?|linux|unix)$/.test(name)) return 'linux';
+  return /^(mswin|win|windows( server.*| \(amazon vpc\))?)$/.test(name) ? 'windows' : name;
+}
+
+const PLACE_FIELDS = ['region', 'zone', 'os'] as const;
+type Place = Pick<ClusterNode, (typeof PLACE_FIELDS)[number]>;
+
+function matches(row: PriceRow, field: keyof Place, node: Place): boolean {
+  const value = row[field];
+  if (value === undefined) return true;
+  if (field === 'os') return normalizeOs(value) === folded(node.os);
+  if (field === 'zone') return folded(value) === folded(node.zone ?? '');
+  return regionCode(value) === regionCode(node.region ?? regionOfZone(node.zone));
+}
+
 /** The most specific of one instance type's rows that match a node. */
 export function matchingRows(
   rows: readonly PriceRow[],
   node: Pick<ClusterNode, 'region' | 'zone' | 'os' | 'capacityType'>,
 ): PriceRow[] {
-  const fields = ['region', 'zone', 'os'] as const;
   const matching = rows.filter(
     (row) =>
-      fields.every((field) => row[field] === undefined || folded(row[field]) === folded(node[field] ?? '')) &&
+      PLACE_FIELDS.every((field) => matches(row, field, node)) &&
       normalizeCapacityType(row.capacityType ?? 'on-demand') === node.capacityType,
   );
   const rank = (row: PriceRow): number =>
-    fields.reduce((sum, field, i) => sum + (row[field] === undefined ? 0 : 2 ** i), 0);
+    PLACE_FIELDS.reduce((sum, field, i) => sum + (row[field] === undefined ? 0 : 2 ** i), 0);
   const best = matching.reduce((most, row) => Math.max(most, rank(row)), 0);
   return matching.filter((row) => rank(row) === best);
 }

@@ -1,7 +1,9 @@
+import { type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
 import type { ErrorList } from '../model/input/error-list.ts';
 import { hasErrors, snapshotErrors } from '../model/input/snapshot-errors.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import { assumptionsField, type PolicyPin } from '../model/warnings/assumptions.ts';
+import { isFrozen, NODE_POOL } from './groups/node-pool.ts';
 import { plus } from './input/amounts.ts';
 import { signsOfPartialDump } from './input/completeness.ts';
 import { readDump } from './input/dump.ts';
@@ -10,6 +12,7 @@ import { type ClusterNode, readNode } from './nodes/node.ts';
 import { Overhead } from './nodes/overhead.ts';
 import { Platforms } from './nodes/platform.ts';
 import { isSpot, nodesOf, retainedNodes } from './nodes/snapshot-nodes.ts';
+import { startingNodes } from './nodes/starting.ts';
 import type { EmptyDirPolicy } from './pins/empty-dirs.ts';
 import { type Immovable, immovableOf } from './pins/immovable.ts';
 import { judge } from './pins/judge.ts';
@@ -21,6 +24,7 @@ import { type PriceSources, Prices } from './prices.ts';
 import { RulesBetweenPods } from './scheduling/pod-rules.ts';
 import type { Claimed } from './volumes/claimed.ts';
 import { CsiDrivers } from './volumes/csi-drivers.ts';
+import { DiskSupport } from './volumes/disk-kinds.ts';
 import { PersistentVolumes } from './volumes/persistent-volumes.ts';
 import { type SnapshotWarning, Warnings } from './warnings.ts';
 import { Owners } from './workloads/owners.ts';
@@ -37,7 +41,8 @@ export interface ClusterSnapshot {
 }
 
 export interface Given extends PriceSources {
-  currency?: string | undefined;
+  /** Karpenter's NodePools, where they are not among the objects. */
+  nodeGroups?: readonly JsonRecord[] | undefined;
   emptyDirs?: EmptyDirPolicy | undefined;
   unpin?: readonly PolicyPin[] | undefined;
 
@@ -54,13 +59,15 @@ export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): C
   const warnings = new Warnings();
   const dump = readDump(objects, errors, warnings);
   const drivers = new CsiDrivers(dump);
+  const pools = nodePoolsIn([...recordsIn(recordAt(objects)['items']), ...(given.nodeGroups ?? [])]);
   const nodes = new Map(
     dump.all('Node').map((object) => {
       const node = readNode(object, warnings);
-      return [
-        object.name,
-        { ...node, allocatable: plus(node.allocatable, drivers.allocatableOf(object.name)) },
-      ];
+      const pool = node.labels.get(NODE_POOL);
+      const isInFrozenPool = isFrozen(pools.get(pool) ?? {}) && !given.unpin?.includes('node-kept');
+      if (isInFrozenPool) warnings.add('pool-frozen', `${pool}`, node.name);
+      const allocatable = plus(node.allocatable, drivers.allocatableOf(object.name));
+      return [object.name, { ...node, allocatable, isKept: node.isKept || isInFrozenPool }];
     }),
   );
   const now = timeOfDump(dump);
@@ -74,7 +81,7 @@ export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): C
   const byLabels = new PodsByLabels(pods);
   const overhead = new Overhead();
   const platforms = new Platforms(nodes, warnings);
-  const volumes = new PersistentVolumes(dump, drivers);
+  const volumes = new PersistentVolumes(dump, drivers, new DiskSupport(nodes.values()));
   const { hosted, pending } = placement(pods, nodes, owners, overhead, volumes, warnings);
   const budgets = readBudgets(dump, byLabels, owners, warnings);
   const present = pods.filter(({ nodeName, nominatedNode }) => nodes.has(nodeName ?? nominatedNode ?? ''));
@@ -102,15 +109,13 @@ export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): C
   const waiting = pendingWorkloads(pods, cluster, workloads);
   const all = [...nodes.values()];
   const prices = new Prices(given, warnings, all);
+  const starting = startingNodes(all, pods, pools, now);
+  const retained = retainedNodes(all, pods, { localData, starting }, unpin, warnings);
+  const priced = nodesOf(all, [...workloads, ...waiting], { overhead, prices, retained }, warnings);
   const snapshot: Snapshot = {
     ...(given.currency !== undefined && !prices.isEstimated && { currency: given.currency }),
     ...assumptionsField({ estimatedPrices: prices.isEstimated, unpin }),
-    nodes: nodesOf(
-      all,
-      [...workloads, ...waiting],
-      { overhead, prices, retained: retainedNodes(all, pods, localData, unpin) },
-      warnings,
-    ),
+    nodes: priced,
     workloads: workloads.map(({ workload }) => workload),
     ...(quotas.length > 0 && { quotas: [...quotas] }),
     ...(disruptionBudgets.length > 0 && { disruptionBudgets }),
@@ -125,6 +130,11 @@ export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): C
   };
   if (errors.total === 0 && answer.snapshot === snapshot) refuse(snapshot, workloads, nodes, errors);
   return answer;
+}
+
+function nodePoolsIn(objects: readonly JsonRecord[]): Map<unknown, JsonRecord> {
+  const pools = objects.filter(({ kind }) => kind === 'NodePool');
+  return new Map(pools.map((pool) => [recordAt(pool, 'metadata')['name'] ?? '', pool]));
 }
 
 /** A pending pod holds nothing back: where the format does not take one of them, none is said. */

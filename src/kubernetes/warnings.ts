@@ -1,11 +1,14 @@
 import { byName } from '../model/replicas/placement.ts';
 
 export const DUMP_COMMAND =
-  'kubectl get no,ns,po,deploy,rs,sts,pdb,hpa,pv,pvc,csinodes,quota,limits -A -o json';
+  'kubectl get no,ns,po,deploy,rs,sts,ds,pdb,hpa,pv,pvc,sc,csinodes,quota,limits -A -o json';
+/** A command of its own, because kubectl fails as a whole on a kind that the cluster lacks. */
+export const NODE_POOLS_COMMAND = 'kubectl get nodepools.karpenter.sh -o json >> dump.json';
 
 /** Stable codes of warnings, each with what it means. `subject` is what they are grouped by. */
 const MEANING = {
   'absent-kind': 'The dump has no objects of this kind, so none are assumed to exist.',
+  'billed-per-pod': 'It is billed by what its pods request, not as a node, so removing it saves nothing.',
   'bound-volume': 'The node holds a local volume, so it cannot be removed and its pods stay.',
   'empty-dir': 'Its pods may move, which loses the data in their emptyDir volumes.',
   'leaving-pods': 'Terminating pods still use capacity, but do not block node removal.',
@@ -15,15 +18,22 @@ const MEANING = {
     'No price was found: emptying the node saves nothing, and no pod moves to it while it is empty.',
   'no-resource':
     'The resource is missing from status.allocatable, so pods that request it cannot move to the node.',
+  'node-reserved': 'Its capacity is paid for whether used or not, so the node stays and is filled first.',
+  'node-starting': 'The node is still starting, or its pods have not arrived yet, so it stays.',
   'node-not-ready': 'The node is not Ready, so no pod moves to or from it.',
-  'nominated-node': 'Capacity is reserved for a pending pod nominated to this node.',
+  'nominated-node': 'Capacity is reserved for a pending pod that is bound for this node.',
   'overhead-too-large': 'Daemon and terminating pods request more than the node has.',
   'owner-cycle': 'Its ownerReferences form a cycle.',
   'partial-dump': `The dump looks partial. Take a full one before you remove any node: ${DUMP_COMMAND}`,
+  'pool-frozen':
+    'This NodePool has a disruption budget of 0, so its nodes and their pods stay. Override that with --unpin node-kept.',
   'price-ambiguous': 'The prices conflict, so the price is treated as unknown.',
+  'price-estimated': 'No price was given, so it is estimated.',
+  'price-zero': 'The price is 0, so these nodes count as free. If it is only unknown, leave it blank.',
   'price-unreadable': 'The price is not a non-negative plain decimal, and is ignored.',
   'price-unused': 'This name in nodePrices matches no node.',
   'split-workload': 'Its pods differ in requests or constraints, so it is split into several workloads.',
+  'system-pool': 'AKS needs a node in each system pool, so this one stays.',
   'template-requests':
     'Its template and its pods request different amounts. Replacement pods are assumed to request the largest.',
   'unknown-field': 'Unknown field, ignored.',

@@ -3,9 +3,10 @@ import { ReadError } from '../input/read-error.ts';
 import { buildCatalog } from '../kubernetes/groups/catalog.ts';
 import type { Offer as CatalogOffer } from '../kubernetes/groups/limits.ts';
 import type { Amounts } from '../kubernetes/input/amounts.ts';
+import type { SpecialKind } from '../kubernetes/machines/machine-type.ts';
 import { spotSaid } from '../kubernetes/pins/annotations.ts';
 import type { ClusterSnapshot, Given } from '../kubernetes/to-snapshot.ts';
-import type { Alternatives, Offer, OfferKind } from '../model/cluster-facts.ts';
+import { type Alternatives, OFFER_KINDS, type Offer, type OfferKind } from '../model/cluster-facts.ts';
 import { formatDecimal } from '../model/decimal.ts';
 import { NANO_EXPONENT } from '../model/quantity.ts';
 import { countReplicas } from '../model/replicas/placement.ts';
@@ -15,6 +16,8 @@ import type { ObjectIndex } from './object-index.ts';
 export interface CatalogSettings extends Pick<Given, 'prices' | 'currency'> {
   /** The instance types on offer. Default: those of `prices`, or without any the built-in ones. */
   catalog?: Pick<Given, 'prices' | 'currency'> | undefined;
+  /** Kinds of instance types to offer beside the ordinary ones. */
+  offer?: readonly SpecialKind[] | undefined;
 }
 
 type Offers = Pick<Alternatives, 'offers' | 'limits' | 'notes'>;
@@ -54,11 +57,27 @@ function offersOf(snapshot: Snapshot, objects: ObjectIndex, settings: CatalogSet
   const expected = snapshot.currency ?? DEFAULT_CURRENCY;
   if (currency !== undefined && currency !== expected)
     throw new ReadError(`the catalog is in ${currency}, the node prices are in ${expected}`);
-  const source = { snapshot, groups: objects.groups, nodes: objects.all('Node'), pods: objects.all('Pod') };
+  const source = {
+    snapshot,
+    groups: objects.groups,
+    nodes: objects.all('Node'),
+    pods: objects.all('Pod'),
+    daemonSets: objects.all('DaemonSet'),
+    volumes: objects.all('PersistentVolume'),
+    storageClasses: objects.all('StorageClass'),
+    prices: settings.prices,
+  };
   const notes: string[] = [];
-  const found: [OfferKind, readonly CatalogOffer[]][] = [
-    ['standard', buildCatalog(rows, source, (text) => notes.push(text.slice(0, 2_000))).offers],
-  ];
+  const special = Object.fromEntries((settings.offer ?? []).map((kind) => [kind, true]));
+  const found = OFFER_KINDS.map((kind): [OfferKind, readonly CatalogOffer[]] => {
+    const request = { ...special, spot: kind !== 'standard', arm: kind === 'arm' };
+    // The wider requests repeat the first one's exclusions with other counts.
+    const note = (text: string): unknown =>
+      (kind === 'standard' || /^(Arm|GKE|AKS) /.test(text)) &&
+      !notes.includes(text) &&
+      notes.push(text.slice(0, 2_000));
+    return [kind, buildCatalog(rows, source, note, request).offers];
+  });
   const offers = new Map<string, Offer>();
   const limits = new Map<string, Record<string, string>>();
   for (const [kind, some] of found)

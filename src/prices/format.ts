@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { isRecord, recordAt } from '../input/record.ts';
 import { PriceRow } from '../kubernetes/input/settings.ts';
 import type { Given } from '../kubernetes/to-snapshot.ts';
 import { AMOUNT_RULES } from '../model/input/amount-rules.ts';
@@ -26,5 +27,9 @@ export function readPrices(value: unknown): GivenPrices | InputErrors {
   const given = Array.isArray(value) ? { prices: value } : value;
   const errors = new ErrorList();
   check(given, [], errors);
+  const { prices } = recordAt(given);
+  for (const [i, row] of (Array.isArray(prices) ? prices : []).entries())
+    if (isRecord(row) && !['pricePerHour', 'cpu', 'offer'].some((key) => key in row))
+      errors.add(['prices', i], 'required', () => 'the field "pricePerHour" is missing');
   return errors.total === 0 ? (given as GivenPrices) : inDocumentOrder(given, '', [errors]);
 }

@@ -1,28 +1,64 @@
 import { parseDocument } from '../input/documents.ts';
 import { ReadError } from '../input/read-error.ts';
-import { isRecord } from '../input/record.ts';
+import { isRecord, type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
+import { countLines } from '../input/yaml.ts';
 import { parseMoney } from '../model/decimal.ts';
+import { parseJson } from '../model/json-text.ts';
 import { counted } from '../model/values/counted.ts';
-import { parsePriceCsv } from './csv.ts';
+import { MAX_CELL_LENGTH, toQuantity } from './cells.ts';
 import { type GivenPrices, readPrices } from './format.ts';
+import { readAwsListing, readProviderList } from './provider-lists.ts';
+import { parsePriceTable } from './table.ts';
 
 type Warn = (text: string) => void;
 
 /** Finer than any price list, and coarse enough for exact sums over a large cluster. */
 const DECIMALS = 9;
 
-/** Reads a price file or a catalog in JSON, YAML or CSV. @throws ReadError */
-export function parsePrices(text: string, warn: Warn): GivenPrices {
-  const value = parsePriceCsv(text, warn) ?? parseDocument(text);
-  if (typeof value !== 'object' || value === null)
-    throw new ReadError('expected JSON, YAML, or CSV with the columns instanceType and pricePerHour');
-  const prices = readPrices(tidied(Array.isArray(value) ? { prices: value } : { ...value }, warn));
+/** Reads a price file or a catalog: JSON, YAML, a table, or a provider's own list. @throws ReadError */
+export function parsePrices(content: string, warn: Warn): GivenPrices {
+  const text = content.replace(/^\uFEFF/, '');
+  const isJson = /^\s*[[{]/.test(text);
+  const value =
+    (isJson ? undefined : (parsePriceTable(text, warn) ?? readAwsListing(text))) ??
+    readDocument(text, isJson);
+  const prices = readPrices(tidied({ ...value }, warn));
   if (!('errors' in prices)) return prices;
   const lines = prices.errors.map(
     ({ pointer, code, message }) => `  ${pointer || '(root)'}: ${message} [${code}]`,
   );
   const rest = prices.total > lines.length ? [`  and ${prices.total - lines.length} more`] : [];
   throw new ReadError([counted(prices.total, 'errors'), ...lines, ...rest].join('\n'));
+}
+
+function readDocument(text: string, isJson: boolean): object {
+  const value = parseDocument(text);
+  if (typeof value !== 'object' || value === null)
+    throw new ReadError(
+      'expected JSON, YAML, or a table with the column instanceType, and with pricePerHour or with cpu and memory',
+    );
+  const list = readProviderList(value);
+  if (list) return list;
+  const scanned = isJson ? parseJson(text) : undefined;
+  const twice =
+    scanned && 'errors' in scanned && scanned.errors.find(({ code }) => code === 'json-duplicate-key');
+  if (twice) throw new ReadError(`${twice.pointer}: ${twice.message}`);
+  const file = Array.isArray(value) ? { prices: value } : recordAt(value);
+  const rows = recordsIn(file['prices']);
+  refuseDecimalCommas(text, [recordAt(file, 'nodePrices'), ...rows]);
+  return file;
+}
+
+/** Between braces, YAML reads `a: 1,92` as the price 1 and an empty entry named 92. */
+function refuseDecimalCommas(text: string, records: readonly JsonRecord[]): void {
+  const [stray] = records.flatMap((record) =>
+    Object.keys(record).filter((key) => /^\d{1,12}$/.test(key) && record[key] === null),
+  );
+  const found = stray === undefined ? null : /:\s*(\d{1,12}),(\d{1,12})\s*[,}]/.exec(text);
+  if (found)
+    throw new ReadError(
+      `line ${countLines(text.slice(0, found.index)) + 1}: ${found[1]},${found[2]} has a decimal comma: write ${found[1]}.${found[2]}`,
+    );
 }
 
 /** Drops prices that are not filled in yet, and rounds the results of floating-point arithmetic. */
@@ -36,7 +72,8 @@ function tidied(file: Record<string, unknown>, warn: Warn): unknown {
       return [];
     }
     const isNumeric =
-      (typeof price === 'number' || typeof price === 'string') && /^[\d.]+(e[+-]?\d+)?$/i.test(String(price));
+      (typeof price === 'number' || (typeof price === 'string' && price.length <= MAX_CELL_LENGTH)) &&
+      /^[\d.]+(e[+-]?\d+)?$/i.test(String(price));
     if (!isNumeric || !(Number(price) < 1e12) || parseMoney(price) !== null) return [price];
     const text = Number(price).toFixed(DECIMALS);
     if (Number(text) !== Number(price)) rounded++;
@@ -44,11 +81,13 @@ function tidied(file: Record<string, unknown>, warn: Warn): unknown {
   };
   const { prices, nodePrices } = file;
   if (Array.isArray(prices))
-    file['prices'] = prices.flatMap((row) =>
-      isRecord(row) && 'pricePerHour' in row
-        ? tidy(row['pricePerHour']).map((pricePerHour) => ({ ...row, pricePerHour }))
-        : [row],
-    );
+    file['prices'] = prices
+      .map(withMemoryAsQuantity)
+      .flatMap((row) =>
+        isRecord(row) && 'pricePerHour' in row
+          ? tidy(row['pricePerHour']).map((pricePerHour) => ({ ...row, pricePerHour }))
+          : [row],
+      );
   if (isRecord(nodePrices))
     file['nodePrices'] = Object.fromEntries(
       Object.entries(nodePrices).flatMap(([name, price]) => tidy(price).map((each) => [name, each])),
@@ -56,4 +95,10 @@ function tidied(file: Record<string, unknown>, warn: Warn): unknown {
   if (blank > 0) warn(`skipped ${counted(blank, 'blank prices')}`);
   if (rounded > 0) warn(`rounded ${counted(rounded, 'prices')} to ${DECIMALS} decimals`);
   return file;
+}
+
+function withMemoryAsQuantity(row: unknown): unknown {
+  const { memory } = recordAt(row);
+  if (typeof memory !== 'string' || memory.length > MAX_CELL_LENGTH) return row;
+  return { ...recordAt(row), memory: toQuantity(memory) ?? memory };
 }

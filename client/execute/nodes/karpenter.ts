@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 import type { ObjectMeta } from 'kubernetes-types/meta/v1';
+import { customLabelValues, NODE_POOL, readNodePool } from '../../../src/kubernetes/groups/node-pool.ts';
+import { builtInType } from '../../../src/kubernetes/machines/built-in.ts';
 import { parseQuantity } from '../../../src/model/quantity.ts';
-import type { NodeSelectorRequirement } from '../../../src/model/scheduling/node-scheduling.ts';
 import { meets } from '../../../src/model/scheduling/node-selection.ts';
 import { ZONE } from '../../../src/model/scheduling/pod-selection.ts';
 import type { Node as PlannedNode } from '../../../src/model/snapshot.ts';
@@ -12,7 +13,6 @@ import { Failure } from '../../terminal/failure.ts';
 export const NODE_CLAIMS = '/apis/karpenter.sh/v1/nodeclaims';
 export const INSTANCE_TYPE = 'node.kubernetes.io/instance-type';
 export const CAPACITY_TYPE = 'karpenter.sh/capacity-type';
-const NODE_POOL = 'karpenter.sh/nodepool';
 
 export interface NodePool {
   readonly metadata: ObjectMeta;
@@ -24,7 +24,11 @@ export interface NodePool {
       readonly metadata?: ObjectMeta;
       readonly spec: {
         readonly nodeClassRef: { readonly group: string; readonly kind: string; readonly name: string };
-        readonly requirements: readonly NodeSelectorRequirement[];
+        readonly requirements: readonly {
+          key: string;
+          operator: string;
+          values?: readonly string[] | undefined;
+        }[];
         readonly taints?: readonly { readonly key: string }[];
       };
     };
@@ -91,33 +95,46 @@ export function nodeClaimsFor(
   });
 }
 
-function allows({ metadata, spec: { template, replicas } }: NodePool, node: PlannedNode): boolean {
+function allows(pool: NodePool, node: PlannedNode): boolean {
   const labels = requiredLabels(node);
-  const fixed = { ...template.metadata?.labels, [NODE_POOL]: metadata.name };
+  const { obstacle, labels: fixed, requirements, taints } = readNodePool(pool);
   return (
-    // A static pool would remove a node to return to its size.
-    replicas === undefined &&
-    Object.entries(fixed).every(([key, value]) => (labels[key] ?? value) === value) &&
-    template.spec.requirements.every((each) => !(each.key in labels) || meets(each, labels[each.key])) &&
-    (template.spec.taints ?? []).every(({ key }) => node.taints?.some((taint) => taint.key === key))
+    obstacle === undefined &&
+    [...fixed].every(([key, value]) => (labels[key] ?? value) === value) &&
+    requirements.every((each) => !(each.key in labels) || meets(each, labels[each.key])) &&
+    taints.every(({ key }) => node.taints?.some((taint) => taint.key === key))
   );
 }
 
 function isWithinLimits({ spec, status }: NodePool, nodes: readonly PlannedNode[]): boolean {
   const amount = (quantity: string | number = 0) => parseQuantity(quantity) ?? 0n;
   return Object.entries(spec.limits ?? {}).every(([resource, limit]) => {
-    const added = nodes.reduce(
-      (sum, { allocatable }) => sum + amount(resource === 'nodes' ? 1 : allocatable[resource]),
-      0n,
-    );
+    const added = nodes.reduce((sum, node) => sum + amount(capacityOf(node)[resource]), 0n);
     return amount(status?.resources?.[resource]) + added <= amount(limit);
   });
 }
 
-function nodeClaim(name: string, node: PlannedNode, { metadata, spec: { template } }: NodePool): object {
+/** Limits count capacity, but a plan states only what is allocatable. */
+function capacityOf(node: PlannedNode): PlannedNode['allocatable'] {
+  const type = builtInType(requiredLabels(node)[INSTANCE_TYPE]);
+  return { ...node.allocatable, ...(type && { cpu: type.cpu }), nodes: 1 };
+}
+
+function nodeClaim(name: string, node: PlannedNode, pool: NodePool): object {
+  const {
+    metadata,
+    spec: { template },
+  } = pool;
   const { nodeClassRef, requirements } = template.spec;
   const keys = new Set([INSTANCE_TYPE, CAPACITY_TYPE, ZONE, ...requirements.map(({ key }) => key)]);
-  const pinned = Object.fromEntries(Object.entries(requiredLabels(node)).filter(([key]) => keys.has(key)));
+  // Karpenter turns custom requirements into labels only on its own claims, and a node without them has drifted.
+  const custom = [...customLabelValues(readNodePool(pool))].flatMap(([key, values]) =>
+    values.slice(0, 1).map((value) => [key, value]),
+  );
+  const pinned: Record<string, string> = Object.fromEntries([
+    ...custom,
+    ...Object.entries(requiredLabels(node)).filter(([key]) => keys.has(key)),
+  ]);
   // With the pool's hash, Karpenter detects drift as for its own claims.
   const hashes = Object.entries(metadata.annotations ?? {}).filter(([key]) =>
     key.startsWith(`${NODE_POOL}-hash`),

@@ -1,32 +1,35 @@
-import type { Node, Pod } from 'kubernetes-types/core/v1';
+import type { DaemonSet } from 'kubernetes-types/apps/v1';
+import type { Node, PersistentVolume, Pod } from 'kubernetes-types/core/v1';
+import type { StorageClass } from 'kubernetes-types/storage/v1';
 import type { JsonRecord } from '../../input/record.ts';
 import { LIMITS } from '../../model/limits.ts';
-import { formatUnits } from '../../model/quantity.ts';
+import { parseQuantity } from '../../model/quantity.ts';
 import { byName } from '../../model/replicas/placement.ts';
-import { meets } from '../../model/scheduling/node-selection.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
-import { type Amounts, larger, NO_AMOUNTS, ONE, plus, readAmounts } from '../input/amounts.ts';
-import { type ClusterNode, locationOf } from '../nodes/node.ts';
+import { NO_AMOUNTS, plus } from '../input/amounts.ts';
+import { diskKindsOf } from '../machines/names.ts';
+import type { ClusterNode } from '../nodes/node.ts';
+import { labelsAskedFor } from '../nodes/snapshot-nodes.ts';
 import { LABELS } from '../pins/annotations.ts';
-import { runningRequests } from '../pods/container-requests.ts';
-import { isDaemonPod } from '../pods/daemons.ts';
-import { folded, matchingRows, type PriceRow } from '../prices.ts';
-import { allocatableOf, type InstanceType, instanceTypeOf, smaller } from './instance-types.ts';
-import { fittingCount, type Offer } from './limits.ts';
-import {
-  archOf,
-  claimed,
-  commonLabels,
-  GROUP_LABELS,
-  NODE_POOL,
-  type NodeTemplate,
-  nodeTemplates,
-  readNodes,
-} from './templates.ts';
+import type { PriceRow } from '../prices.ts';
+import { diskKindOf } from '../volumes/disk-kinds.ts';
+import { DUMP_COMMAND } from '../warnings.ts';
+import { ATTACHMENTS } from './allocatable.ts';
+import { readDaemons } from './daemon-overhead.ts';
+import { type CatalogRequest, GroupOffers, type OfferContext, type TypeOffer } from './group-offers.ts';
+import { GPU, instanceTypes } from './instance-types.ts';
+import type { Offer } from './limits.ts';
+import { CAPACITY_TYPE } from './node-pool.ts';
+import { OfferPrices } from './offer-prices.ts';
+import { loadsOf } from './shortlist.ts';
+import { sitesOf } from './sites.ts';
+import { archOf, GROUP_LABELS, nodeTemplates, readNodes } from './templates.ts';
 
 export interface Catalog {
   /** Cheapest per vCPU first. */
   readonly offers: readonly Offer[];
+  /** Whether some offer has an estimated price. */
+  readonly isEstimated: boolean;
 }
 
 export interface CatalogSource {
@@ -34,89 +37,149 @@ export interface CatalogSource {
   readonly nodes: readonly Node[];
   readonly pods: readonly Pod[];
   readonly groups: readonly JsonRecord[];
+  readonly daemonSets?: readonly DaemonSet[];
+  readonly volumes?: readonly PersistentVolume[];
+  readonly storageClasses?: readonly StorageClass[];
+  /** Rows of the price file, for the types that the catalog lists without a price. */
+  readonly prices?: readonly PriceRow[] | undefined;
 }
 
-const CAPACITY_TYPE = 'karpenter.sh/capacity-type';
-const OFFER_LABELS = [NODE_POOL, CAPACITY_TYPE, LABELS.instanceType[0], LABELS.zone[0]];
+/** A catalog of more types than this is shortlisted, like the built-in one. */
+const MAX_LISTED_TYPES = 100;
+/** Shortlists aim at this many offers for each purchase option and architecture. */
+const SHORTLISTED_OFFERS = 36;
 
-/** A place where a group can start nodes. */
-interface Site extends Pick<ClusterNode, 'region' | 'zone' | 'os' | 'capacityType'> {
-  readonly arch: string;
-  readonly location: string | undefined;
-  readonly labels: readonly (readonly [string, string])[];
-}
-
-/** The new nodes that a plan may open: each priced instance type in each zone of each node group. @throws ReadError */
+/**
+ * The new nodes that a plan may open: instance types in the zones of each node group.
+ * @param rows the catalog; without any, the built-in types of the cluster's cloud
+ * @throws ReadError
+ */
 export function buildCatalog(
+  rows: readonly PriceRow[] | undefined,
+  source: CatalogSource,
+  warn: (text: string) => void,
+  request: CatalogRequest = {},
+): Catalog {
+  const notes = new Set<string>();
+  const offers = allOffers(rows ?? [], source, (text) => notes.add(text), request);
+  const perCpu = ({ pool, type }: TypeOffer): number => Number(pool.pricePerHour) / type.cpu;
+  offers.sort((a, b) => perCpu(a) - perCpu(b) || byName(a.pool.name, b.pool.name));
+  if (offers.length > LIMITS.pools)
+    notes.add(`Of ${offers.length} offers, only the ${LIMITS.pools} cheapest per vCPU are used.`);
+  for (const note of notes) warn(note);
+  return {
+    offers: withUniqueNames(fairShare(offers), source.snapshot),
+    isEstimated: offers.some(({ isEstimated }) => isEstimated),
+  };
+}
+
+function allOffers(
   rows: readonly PriceRow[],
   source: CatalogSource,
   warn: (text: string) => void,
-): Catalog {
-  const { snapshot } = source;
-  const special = new Set(
-    snapshot.nodes
-      .filter(({ removableReason: why }) => why === 'control-plane' || why === 'virtual')
-      .map(({ name }) => name),
-  );
-  const workers = readNodes(source.nodes).filter(({ name }) => !special.has(name));
-  const types = [...Map.groupBy(rows, ({ instanceType }) => folded(instanceType)).values()].map((own) => ({
-    own,
-    type: instanceTypeOf(own, workers),
+  request: CatalogRequest,
+): TypeOffer[] {
+  const { snapshot, daemonSets = [] } = source;
+  const workers = workersOf(source);
+  if (workers.length === 0) return [];
+  const { types, isBuiltIn } = instanceTypes(rows, workers, warn);
+  if (isBuiltIn && !types.some(({ builtIn }) => builtIn))
+    warn('Built-in instance types cover AWS, Azure and Google Cloud. For other nodes, pass a catalog file.');
+  if (types.length === 0) return [];
+  const loads = loadsOf(snapshot);
+  const selected = new Set(loads.selectors.flat(2).flatMap(({ key, values = [] }) => [key, ...values]));
+  const groups = nodeTemplates(source.groups, workers, warn).map((template) => ({
+    template,
+    sites: sitesOf(template, workers, request, selected),
   }));
-  const unsized = types.filter(({ type }) => !type).map(({ own }) => own[0].instanceType);
-  if (unsized.length > 0)
+  const zones = groups.reduce(
+    (sum, { sites }) => sum + new Set(sites.map(({ location }) => location)).size,
+    0,
+  );
+  const priced = new Set(
+    rows.filter(({ pricePerHour }) => pricePerHour !== undefined).map((row) => row.instanceType),
+  );
+  const morePrices = (source.prices ?? []).filter(({ instanceType }) => !priced.has(instanceType));
+  const context: OfferContext = {
+    snapshot,
+    request,
+    workers,
+    types,
+    isBuiltIn,
+    listedZones: new Set(isBuiltIn ? [] : rows.flatMap(({ zone }) => zone ?? [])),
+    warn,
+    typesPerSite:
+      isBuiltIn || types.length > MAX_LISTED_TYPES
+        ? Math.min(10, Math.max(3, Math.round(SHORTLISTED_OFFERS / zones)))
+        : undefined,
+    prices: new OfferPrices([...rows, ...morePrices], snapshot, workers, warn),
+    daemons: readDaemons(daemonSets, source.pods),
+    loads,
+    gpuNodes: workers.filter(({ capacity }) => capacity.get(GPU)),
+    diskKinds: diskKindsInUse(source, workers),
+    resources: new Set(snapshot.nodes.flatMap(({ allocatable }) => Object.keys(allocatable))),
+    total: workers.reduce((sum, { capacity }) => plus(sum, capacity), NO_AMOUNTS),
+    labelKeys: [
+      ...GROUP_LABELS,
+      CAPACITY_TYPE,
+      LABELS.instanceType[0],
+      ...labelsAskedFor(snapshot.workloads),
+    ],
+  };
+  const offers = groups.flatMap(({ template, sites }) => new GroupOffers(template, context).offersIn(sites));
+  for (const note of caveats(offers, context)) warn(note);
+  if (offers.length > 0 && daemonSets.length === 0 && context.daemons.some(({ isStatic }) => !isStatic))
     warn(
-      `The catalog gives no cpu and memory for ${unsized.length} of its types, such as ${unsized[0]}. They are not offered.`,
+      `The dump has no DaemonSets, so new nodes are assumed to run the daemons of their group. Add them with: ${DUMP_COMMAND}`,
     );
-  const daemons = daemonRequests(source.pods);
-  const total = workers.reduce((sum, { capacity }) => plus(sum, capacity), NO_AMOUNTS);
-  const isNeeded = labelFilter(snapshot);
-  const offers = (workers.length > 0 ? nodeTemplates(source.groups, workers) : []).flatMap((template) => {
-    const peers = template.members.length > 0 ? template.members : workers;
-    const overhead = peers.reduce(
-      (most, { name }) => larger(most, daemons.get(name) ?? NO_AMOUNTS),
-      NO_AMOUNTS,
-    );
-    const attachLimits = volumeLimits(snapshot, peers);
-    const sites = sitesOf(template, workers);
-    const own = types.flatMap(({ own: prices, type }) => {
-      if (!type) return [];
-      const allocatable = usable(plus(allocatableOf(type, peers), attachLimits), overhead, snapshot);
-      const count = fittingCount(enoughFor(total, type.capacity), type.capacity, template.headroom);
-      return sites.flatMap((site): Offer[] => {
-        const [row] = matchingRows(prices, site).toSorted(
-          (a, b) => Number(b.pricePerHour) - Number(a.pricePerHour),
-        );
-        const labels = labelsOf(template, type, site);
-        if (
-          !row ||
-          count === 0 ||
-          site.arch !== type.arch ||
-          !template.requirements.every((each) => meets(each, labels.get(each.key)))
-        )
-          return [];
-        const pool = {
-          ...placed(template, type, site),
-          count,
-          pricePerHour: row.pricePerHour,
-          allocatable,
-          labels: Object.fromEntries([...labels].filter(([key]) => isNeeded(key))),
-        };
-        return [{ pool, template, capacity: type.capacity }];
-      });
-    });
-    if (own.length === 0)
-      warn(
-        `No catalog type fits the node group ${template.name || `of ${peers[0].name}`}: check its region, architecture, requirements and limits.`,
-      );
-    return own;
+  return offers;
+}
+
+/** The nodes that groups can add more of, with the attach limits that the snapshot has for them. */
+function workersOf({ snapshot, nodes }: CatalogSource): ClusterNode[] {
+  const converted = new Map(snapshot.nodes.map((node) => [node.name, node]));
+  return readNodes(nodes).flatMap((node) => {
+    const { removableReason: why, allocatable = {} } = converted.get(node.name) ?? {};
+    if (why === 'control-plane' || why === 'virtual') return [];
+    const attachments = Object.entries(allocatable)
+      .filter(([resource]) => resource.startsWith(ATTACHMENTS))
+      .map(([resource, count]) => [resource, parseQuantity(count) ?? 0n] as const);
+    return { ...node, allocatable: new Map([...node.allocatable, ...attachments]) };
   });
-  const perCpu = ({ pool, capacity }: Offer): number =>
-    Number(pool.pricePerHour) / Number(capacity.get('cpu'));
-  offers.sort((a, b) => perCpu(a) - perCpu(b) || byName(a.pool.name, b.pool.name));
-  if (offers.length > LIMITS.pools)
-    warn(`Of ${offers.length} offers, only the ${LIMITS.pools} cheapest per vCPU are used.`);
-  return { offers: withUniqueNames(fairShare(offers), snapshot) };
+}
+
+/** Where the kind of some disk is unknown, it may be any that a running node attaches. */
+function diskKindsInUse(
+  { volumes, storageClasses = [] }: CatalogSource,
+  workers: readonly ClusterNode[],
+): string[] {
+  const classes = new Map(storageClasses.map((each) => [each.metadata?.name, each]));
+  const possible = [...new Set(workers.map(({ instanceType }) => instanceType))].flatMap(
+    (name) => diskKindsOf(name) ?? [],
+  );
+  const kinds = volumes?.map((volume) => diskKindOf(volume, (name) => classes.get(name)));
+  return [...new Set(kinds?.flatMap((kind) => (kind === 'unknown' ? possible : (kind ?? []))) ?? possible)];
+}
+
+/** What a user must know before relying on the offers. */
+function caveats(offers: readonly TypeOffer[], { prices, workers }: OfferContext): string[] {
+  const estimated = offers.find(({ isEstimated }) => isEstimated);
+  const hasArm = workers.some((node) => archOf(node) === 'arm64');
+  const newArm = offers.filter(({ type }) => type.arch === 'arm64' && !hasArm);
+  const isNewAzureSpot = ({ pool, type, template }: TypeOffer): boolean =>
+    pool.capacityType === 'spot' &&
+    type.builtIn?.cloud === 'azure' &&
+    !template.isKarpenter &&
+    template.members[0].capacityType !== 'spot';
+  return [
+    estimated && prices.describeEstimate(estimated.type),
+    newArm.length > 0 &&
+      'Arm nodes need arm64 images of every workload and DaemonSet that runs there, which a dump does not show.',
+    newArm.some(({ type }) => type.builtIn?.cloud === 'google') &&
+      'GKE taints Arm nodes: workloads must tolerate kubernetes.io/arch=arm64.',
+    offers.some(isNewAzureSpot) &&
+      'AKS taints spot nodes: workloads must tolerate kubernetes.azure.com/scalesetpriority=spot.',
+  ].filter((note) => typeof note === 'string');
 }
 
 /** Takes turns among groups and capacity types, so that spot offers do not crowd out all others. */
@@ -129,120 +192,10 @@ function fairShare(sorted: readonly Offer[]): Offer[] {
 
 function withUniqueNames(offers: readonly Offer[], { nodes }: Snapshot): Offer[] {
   const taken = new Set(nodes.map(({ name }) => name.replace(/-new-\d+$/, '')));
-  return offers.map((offer) => {
-    let { name } = offer.pool;
-    for (let n = 2; taken.has(name); n++) name = `${offer.pool.name}-${n}`;
+  return offers.map(({ pool, template, capacity }) => {
+    let { name } = pool;
+    for (let n = 2; taken.has(name); n++) name = `${pool.name}-${n}`;
     taken.add(name);
-    return { ...offer, pool: { ...offer.pool, name } };
+    return { pool: { ...pool, name }, template, capacity };
   });
-}
-
-/** Like existing nodes, new ones carry only the labels that something selects by. */
-function labelFilter({ workloads }: Snapshot): (key: string) => boolean {
-  const mentioned = new Set(JSON.stringify(workloads).split('"'));
-  return (key) => OFFER_LABELS.includes(key) || GROUP_LABELS.includes(key) || mentioned.has(key);
-}
-
-/** Only platforms and zones that the cluster already has: images may not run elsewhere, and a new zone changes spread. */
-function sitesOf(
-  { isKarpenter, members, requirements }: NodeTemplate,
-  workers: readonly ClusterNode[],
-): Site[] {
-  const nodes = isKarpenter ? workers : members;
-  const allowsSpot = requirements.some(({ key }) => key === CAPACITY_TYPE);
-  const capacityTypes = isKarpenter
-    ? ['on-demand', ...(allowsSpot ? ['spot'] : [])]
-    : [members[0].capacityType];
-  const systems = new Set((members.length > 0 ? members : workers).map(({ os }) => os));
-  const platforms = new Map(
-    nodes
-      .filter(({ os }) => systems.has(os))
-      .map((node) => [`${node.os} ${archOf(node)}`, { os: node.os, arch: archOf(node) }]),
-  );
-  return [...Map.groupBy(nodes, locationOf)].flatMap(([location, here]) => {
-    const [{ region, zone }] = here;
-    const labels = commonLabels(here).filter(([key]) => /zone|region/.test(key));
-    return [...platforms.values()].flatMap((platform) =>
-      capacityTypes.map((capacityType) => ({ ...platform, capacityType, region, zone, location, labels })),
-    );
-  });
-}
-
-function labelsOf(template: NodeTemplate, type: InstanceType, site: Site): Map<string, string> {
-  return new Map([
-    ...template.labels,
-    ...site.labels,
-    ...type.labels,
-    ...LABELS.instanceType.map((key) => [key, type.name] as const),
-    ['kubernetes.io/arch', type.arch],
-    ['kubernetes.io/os', site.os],
-    ...(template.isKarpenter ? [[CAPACITY_TYPE, site.capacityType] as const] : []),
-  ]);
-}
-
-function placed(
-  { name, taints }: NodeTemplate,
-  type: InstanceType,
-  { zone, location, capacityType }: Site,
-): Pick<Offer['pool'], 'name' | 'location' | 'capacityType' | 'taints'> {
-  const isSpot = capacityType === 'spot';
-  return {
-    name: [name, type.name, zone, isSpot && 'spot']
-      .filter(Boolean)
-      .join('-')
-      .toLowerCase()
-      .replaceAll(/[^a-z\d]+/g, '-')
-      .slice(0, 200),
-    ...(location !== undefined && { location }),
-    ...(isSpot && { capacityType }),
-    ...(taints.length > 0 && { taints: [...taints] }),
-  };
-}
-
-/** Nodes of one type that could replace the whole cluster. */
-function enoughFor(total: Amounts, capacity: Amounts): number {
-  const ratios = ['cpu', 'memory'].map((resource) =>
-    Number((total.get(resource) ?? 0n) / (capacity.get(resource) || ONE)),
-  );
-  return Math.min(LIMITS.nodes, Math.max(...ratios) + 1);
-}
-
-function daemonRequests(pods: readonly Pod[]): Map<string, Amounts> {
-  const sums = new Map<string, Amounts>();
-  for (const pod of pods) {
-    if (!isDaemonPod(pod) || ['Succeeded', 'Failed'].includes(pod.status?.phase ?? '')) continue;
-    const node = pod.spec?.nodeName ?? '';
-    sums.set(
-      node,
-      plus(sums.get(node) ?? NO_AMOUNTS, new Map([...runningRequests(claimed(pod, 'Pod')), ['pods', ONE]])),
-    );
-  }
-  return sums;
-}
-
-/** The lowest CSI attach limits among the peers. */
-function volumeLimits({ nodes }: Snapshot, peers: readonly ClusterNode[]): Amounts {
-  const names = new Set(peers.map(({ name }) => name));
-  const all = nodes
-    .filter(({ name }) => names.has(name))
-    .map(({ name, allocatable }) => readAmounts(claimed(allocatable, name)));
-  const resources = [...all[0].keys()].filter((resource) => resource.startsWith('attachable-volumes-csi-'));
-  return new Map(
-    resources.map((resource) => [resource, all.map((each) => each.get(resource) ?? 0n).reduce(smaller)]),
-  );
-}
-
-function usable(allocatable: Amounts, overhead: Amounts, { nodes }: Snapshot): Record<string, string> {
-  const resources = [...allocatable.keys()].filter((resource) =>
-    nodes.some((node) => resource in node.allocatable),
-  );
-  return Object.fromEntries(
-    resources.map((resource) => {
-      const left = (allocatable.get(resource) ?? 0n) - (overhead.get(resource) ?? 0n);
-      return [
-        resource,
-        formatUnits(resource, left > 0n ? left / (resource === 'cpu' ? ONE / 1000n : ONE) : 0n),
-      ];
-    }),
-  );
 }

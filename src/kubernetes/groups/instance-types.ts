@@ -1,110 +1,187 @@
 import { ReadError } from '../../input/read-error.ts';
-import { type Amounts, ONE, readAmounts } from '../input/amounts.ts';
+import { parseQuantity } from '../../model/quantity.ts';
+import { type Amounts, ONE } from '../input/amounts.ts';
+import { builtInType, builtInTypes } from '../machines/built-in.ts';
+import type { SpecialKind } from '../machines/machine-type.ts';
+import { archOfType, cloudOfType, familyOf, normalizeArch, specialKindOf } from '../machines/names.ts';
 import type { ClusterNode } from '../nodes/node.ts';
 import { folded, type PriceRow } from '../prices.ts';
-import { archOf, claimed, commonLabels } from './templates.ts';
+import { archOf } from './templates.ts';
+import type { TypeFacts } from './type-labels.ts';
 
-const GPU = 'nvidia.com/gpu';
-const MEBIBYTE = ONE << 20n;
-/** Graviton, Azure's `p` sizes, Tau T2A and Axion. */
-const ARM = /^(a1\.|[a-z]+\d+g[a-z]*\.|standard_[a-z]+\d+p|(t2a|c4a|n4a)-)/i;
-const AWS_NAME = /^(([a-z]+)(\d+)[a-z\d-]*)\.(.+)$/;
-const TYPE_LABEL = /\/instance-(?!id|group)|machine-family|\/sku-/;
+export const GPU = 'nvidia.com/gpu';
+export const MEBIBYTE = ONE << 20n;
 
-export interface InstanceType {
-  readonly name: string;
-  readonly arch: string;
+/** An instance type, from the catalog's rows, the running nodes and the built-in facts. */
+export interface InstanceType extends TypeFacts {
+  /** Undefined where no source tells. */
+  readonly arch: string | undefined;
+  /** vCPUs, memory and GPUs. */
   readonly capacity: Amounts;
-  readonly labels: readonly (readonly [string, string])[];
+  readonly kind: SpecialKind | undefined;
+  /** Empty for a type that only the built-in facts name. */
+  readonly rows: readonly PriceRow[];
+  /** What the catalog states beside the size. */
+  readonly stated: { readonly [Column in 'pods' | 'disks' | 'ephemeralStorage']: bigint | undefined };
+  readonly labels: ReadonlyMap<string, string>;
   /** Nodes of this type in the cluster. */
   readonly running: readonly ClusterNode[];
 }
 
-/** @param rows of one type @returns undefined if neither they nor a node give its size */
-export function instanceTypeOf(
-  rows: readonly PriceRow[],
-  nodes: readonly ClusterNode[],
-): InstanceType | undefined {
-  const running = nodes.filter(
-    ({ instanceType = '' }) => folded(instanceType) === folded(rows[0].instanceType),
-  );
-  const name = running[0]?.instanceType ?? rows[0].instanceType.trim();
-  const sized = rows.find(({ cpu, memory }) => cpu !== undefined && memory !== undefined);
-  const { cpu, memory, gpu = 0, pods } = sized ?? {};
-  const capacity = sized
-    ? readAmounts(claimed({ cpu, memory, [GPU]: gpu, ...(pods !== undefined && { pods }) }, name))
-    : running[0]?.capacity;
-  if (!capacity?.get('cpu')) return undefined;
-  if (sized && (capacity.get('memory') ?? 0n) < 64n * MEBIBYTE)
-    throw new ReadError(`catalog: the memory of ${name} needs a unit, such as ${memory}Gi`);
-  const stated = rows
-    .find((row) => row.arch)
-    ?.arch?.replace('x86_64', 'amd64')
-    .replace('aarch64', 'arm64');
-  const arch = stated ?? (running[0] ? archOf(running[0]) : ARM.test(name) ? 'arm64' : 'amd64');
-  const labels = [
-    ...providerLabels(name, capacity),
-    ...commonLabels(running).filter(([key]) => TYPE_LABEL.test(key)),
-  ];
-  return { name, arch, capacity, labels, running };
-}
-
-/** The labels of Karpenter's providers that follow from a type's name and size. */
-function providerLabels(name: string, capacity: Amounts): [string, string][] {
-  const sizes = {
-    cpu: `${(capacity.get('cpu') ?? 0n) / ONE}`,
-    memory: `${(capacity.get('memory') ?? 0n) / MEBIBYTE}`,
-  };
-  const prefixed = (prefix: string, values: Record<string, string>): [string, string][] =>
-    Object.entries({ ...sizes, ...values }).map(([key, value]) => [prefix + key, value]);
-  const [, family, category, generation, size] = AWS_NAME.exec(name) ?? [];
-  if (family)
-    return ['karpenter.k8s.aws', 'eks.amazonaws.com'].flatMap((domain) =>
-      prefixed(`${domain}/instance-`, { family, category, generation, size }),
-    );
-  const azure = /^Standard_([A-Z]).*?(?:_v(\d+))?$/.exec(name);
-  return azure
-    ? prefixed('karpenter.azure.com/sku-', { name, family: azure[1], version: azure[2] ?? '1' })
-    : [];
-}
+type Warn = (text: string) => void;
 
 /**
- * Allocatable resources of a new node: those of a node of its type, or else its size less what the peers reserve.
- * @param peers at least one node of its group
+ * The types of the rows. Rows that only price running types are no catalog, so the built-in types join them.
+ * @throws ReadError
  */
-export function allocatableOf(
-  { name, capacity, running }: InstanceType,
-  peers: readonly ClusterNode[],
-): Amounts {
-  const known = running.find((node) => peers.includes(node)) ?? running[0];
-  if (known) return known.allocatable;
-  const least = (of: (peer: ClusterNode) => bigint): bigint => peers.map(of).reduce(smaller);
-  const left = (resource: string): bigint =>
-    least((peer) => {
-      const [size, total, usable] = [capacity, peer.capacity, peer.allocatable].map(
-        (each) => each.get(resource) ?? 0n,
-      );
-      // The hypervisor and kernel take some nominal memory. A peer that reserves nothing is a simulated node.
-      const real = resource === 'memory' && usable < total ? (size * 925n) / 1000n : size;
-      return total === 0n ? real : smaller(real - (total - usable), (real * usable) / total);
-    });
-  const pods =
-    capacity.get('pods') ??
-    least((peer) => {
-      const limit = peer.allocatable.get('pods') ?? 0n;
-      // On AWS, network interfaces limit the pods of smaller types.
-      return AWS_NAME.test(name)
-        ? smaller(limit, (limit * (capacity.get('cpu') ?? 0n)) / (peer.capacity.get('cpu') || 1n))
-        : limit;
-    });
-  const storage = least((peer) => peer.allocatable.get('ephemeral-storage') ?? 0n);
-  return new Map([
-    ...capacity,
-    ['cpu', left('cpu')],
-    ['memory', left('memory')],
-    ['pods', pods],
-    ['ephemeral-storage', storage],
+export function instanceTypes(
+  rows: readonly PriceRow[],
+  workers: readonly ClusterNode[],
+  warn: Warn,
+): { types: InstanceType[]; isBuiltIn: boolean } {
+  const running = Map.groupBy(workers, ({ instanceType = '' }) => folded(instanceType));
+  const listed = Map.groupBy(rows, ({ instanceType }) => folded(instanceType));
+  const isBuiltIn = rows.every(
+    ({ instanceType, cpu }) => cpu === undefined && running.has(folded(instanceType)),
+  );
+  const clouds = new Set([...running.values()].map(([{ instanceType }]) => cloudOfType(instanceType)));
+  const known = isBuiltIn ? builtInTypes().filter(({ cloud }) => clouds.has(cloud)) : [];
+  const names = new Set([...listed.keys(), ...known.map(({ name }) => folded(name))]);
+  const unsized: string[] = [];
+  const assumed: string[] = [];
+  const types = [...names].flatMap((key) => {
+    const own = listed.get(key) ?? [];
+    const type = instanceTypeOf(key, own, running.get(key) ?? [], warn);
+    if (!type) unsized.push(own[0].instanceType);
+    if (!type || type.arch) return type ?? [];
+    const arch = archOfRelatives(type.name, workers);
+    if (arch && workers[0].labels.has('kubernetes.io/arch')) assumed.push(type.name);
+    return { ...type, arch };
+  });
+  if (unsized.length > 0)
+    warn(
+      `The catalog gives no cpu and memory for ${unsized.length} of its types, such as ${unsized[0]}. They are not offered.`,
+    );
+  const foreign = types.filter(
+    ({ name }) => cloudOfType(name) && !clouds.has(cloudOfType(name)) && !clouds.has(undefined),
+  );
+  if (foreign.length > 0)
+    warn(`The catalog has types of another cloud than the nodes, such as ${foreign[0].name}.`);
+  if (assumed.length > 0)
+    warn(
+      `The catalog gives no arch for ${assumed.length} of its types, such as ${assumed[0]}. They are assumed to have that of the running nodes: add the column arch.`,
+    );
+  return { types, isBuiltIn };
+}
+
+/** Types of one family share an architecture, and so do plain sizes such as `small` and `large` in a uniform cluster. */
+function archOfRelatives(name: string, workers: readonly ClusterNode[]): string | undefined {
+  const isPlainSize = /^([a-z]-\d+|[a-z_-]+)$/i.test(name);
+  const family = workers.filter(({ instanceType = '' }) => familyOf(instanceType) === familyOf(name));
+  const isUnlabelled = workers.every(({ labels }) => !labels.has('kubernetes.io/arch'));
+  const relatives = family.length > 0 ? family : isPlainSize || isUnlabelled ? workers : [];
+  const found = new Set(relatives.map(archOf));
+  return found.size === 1 ? [...found][0] : undefined;
+}
+
+/** @returns undefined if no source gives its size */
+function instanceTypeOf(
+  key: string,
+  rows: readonly PriceRow[],
+  running: readonly ClusterNode[],
+  warn: Warn,
+): InstanceType | undefined {
+  const builtIn = builtInType(key);
+  const name = running[0]?.instanceType ?? builtIn?.name ?? rows[0].instanceType.trim();
+  const column = (
+    field: 'cpu' | 'memory' | 'gpu' | 'pods' | 'disks' | 'ephemeralStorage',
+  ): bigint | undefined => {
+    const values = new Set(
+      rows.flatMap((row) => (row[field] === undefined ? [] : parseQuantity(row[field]))),
+    );
+    if (values.size > 1 && field !== 'pods' && field !== 'ephemeralStorage')
+      throw new ReadError(`catalog: the rows of ${name} differ in ${field}`);
+    return [...values].reduce<bigint | undefined>(
+      (least, value) => smaller(least ?? value ?? 0n, value ?? 0n),
+      undefined,
+    );
+  };
+  const kind = specialKindOf(name, Boolean(column('gpu')));
+  // Lists give a shared-core type's share of a vCPU, not what its node reports.
+  const isShared = kind === 'burstable' && builtIn?.cloud === 'google';
+  const listed = { cpu: isShared ? undefined : column('cpu'), memory: column('memory') };
+  if (listed.memory !== undefined && listed.memory < 64n * MEBIBYTE)
+    throw new ReadError(
+      `catalog: the memory of ${name} needs a unit, such as ${suggestedMemory(Number(listed.memory) / 1e9)}`,
+    );
+  const known = builtIn && {
+    cpu: BigInt(builtIn.cpu) * ONE,
+    memory: BigInt(Math.round(builtIn.memoryGi * 1024)) * MEBIBYTE,
+  };
+  const [cpu, memory] = (['cpu', 'memory'] as const).map((resource) => {
+    const [stated, real] = [listed[resource], known?.[resource]];
+    if (stated === undefined || real === undefined || stated * 100n <= real * 103n) return stated ?? real;
+    warn(`The catalog gives ${name} more ${resource} than it has. Its built-in size is used.`);
+    return real;
+  });
+  const seen = running[0]?.capacity;
+  const capacity = new Map([
+    ['cpu', cpu ?? seen?.get('cpu') ?? 0n],
+    ['memory', memory ?? seen?.get('memory') ?? 0n],
+    [GPU, column('gpu') ?? BigInt(builtIn?.gpus ?? 0) * ONE],
   ]);
+  if (!capacity.get('cpu') || !capacity.get('memory')) return undefined;
+  if (
+    !builtIn &&
+    memory !== undefined &&
+    memory > 256n * 1024n * (MEBIBYTE / ONE) * (capacity.get('cpu') ?? 0n)
+  )
+    throw new ReadError(`catalog: ${name} has more than 256 GiB per vCPU. Check the unit of its memory`);
+  return {
+    name,
+    builtIn,
+    arch: archOfRows(name, rows, running),
+    cpu: Number(capacity.get('cpu')) / 1e9,
+    memoryMi: memory === undefined ? undefined : Number(memory / MEBIBYTE),
+    capacity,
+    kind,
+    rows,
+    stated: { pods: column('pods'), disks: column('disks'), ephemeralStorage: column('ephemeralStorage') },
+    labels: new Map(rows.flatMap(({ labels = {} }) => Object.entries(labels))),
+    running,
+  };
+}
+
+/** @throws ReadError if the sources contradict each other */
+function archOfRows(
+  name: string,
+  rows: readonly PriceRow[],
+  running: readonly ClusterNode[],
+): string | undefined {
+  const seen = running[0]?.labels.get('kubernetes.io/arch');
+  const certain = builtInType(name) ? archOfType(name) : seen;
+  const stated = new Set(rows.flatMap(({ arch }) => (arch ? normalizeArch(arch) : [])));
+  if (stated.size > 1 || (stated.size === 1 && certain && !stated.has(certain)))
+    throw new ReadError(
+      `catalog: ${name} cannot be both ${[...stated.union(new Set(certain ? [certain] : []))].join(' and ')}`,
+    );
+  return [...stated][0] ?? (running[0] ? archOf(running[0]) : archOfType(name));
+}
+
+/** Old generations, promotions, and Azure's constrained and confidential sizes. */
+const NICHE = /^([a-z]+[1-4][a-z]*\.|basic_|standard_([ag]|[de]c|\w+-|\w+_promo|[a-z]+\d+s?(_v[23])?$))/i;
+
+/** Whether a shortlist should consider a type before the others. */
+export function isCurrent({ name, builtIn, rows }: InstanceType): boolean {
+  const isPriced = rows.some(({ pricePerHour }) => pricePerHour !== undefined);
+  // Only their built-in prices keep Azure's newest sizes back.
+  if (builtIn) return builtIn.isPreferred || (isPriced && name.endsWith('_v6'));
+  return isPriced && !NICHE.test(name);
+}
+
+/** A bare number with the unit that it most likely has. */
+export function suggestedMemory(number: number): string {
+  return `${number}${number >= 1000 ? 'Mi' : 'Gi'}`;
 }
 
 export function smaller(a: bigint, b: bigint): bigint {

@@ -1,21 +1,17 @@
-import type { Node, NodeSelectorTerm as Term } from 'kubernetes-types/core/v1';
-import { ReadError } from '../../input/read-error.ts';
-import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
+import type { Node } from 'kubernetes-types/core/v1';
+import type { JsonRecord } from '../../input/record.ts';
 import { ErrorList } from '../../model/input/error-list.ts';
-import {
-  type NodeSelectorRequirement,
-  TAINT_EFFECTS,
-  type Taint,
-} from '../../model/scheduling/node-scheduling.ts';
-import { type Amounts, NO_AMOUNTS, ONE, plus, readAmounts } from '../input/amounts.ts';
+import type { NodeSelectorRequirement, Taint } from '../../model/scheduling/node-scheduling.ts';
+import { type Amounts, NO_AMOUNTS, ONE, plus } from '../input/amounts.ts';
 import { readDump } from '../input/dump.ts';
 import { type ClusterNode, readNode } from '../nodes/node.ts';
+import { isStartupTaint } from '../nodes/starting.ts';
 import { LEAVING_TAINTS } from '../pins/annotations.ts';
-import { readRequirement } from '../scheduling/node-demands.ts';
-import { Claimed } from '../volumes/claimed.ts';
-import { Warnings } from '../warnings.ts';
+import { NODE_POOLS_COMMAND, Warnings } from '../warnings.ts';
+import { NODE_POOL, type NodePool, readNodePool } from './node-pool.ts';
+import { typeLabelPrefix } from './type-labels.ts';
 
-export const NODE_POOL = 'karpenter.sh/nodepool';
+export { NODE_POOL };
 
 /** Labels that name a node's group. */
 export const GROUP_LABELS = [
@@ -30,9 +26,11 @@ export const GROUP_LABELS = [
   'hcloud/node-group',
 ];
 
-/** Labels of one machine, zone or instance type, which other nodes of the group need not have. */
-const NOT_INHERITED =
-  /hostname|zone|instance-(?!group)|machine-family|[/.]sku-|accelerator|^nvidia\.com\/|^feature\.node\.|^restow\.dev\//;
+/** Labels of one machine or its place, which other nodes of the group need not have. */
+const NOT_INHERITED = /hostname|zone|instance-(type|id)|reservation|^restow\.dev\//;
+/** Domains whose labels come from the platform. Any other label of a lone node may have been added by hand. */
+const PLATFORM_LABEL =
+  /^[^/]*(amazonaws\.com|azure\.com|google\.com|gke\.io|kubernetes\.io|k8s\.io|karpenter\.[^/]+)\//;
 
 /** What new nodes of a group have in common. */
 export interface NodeTemplate {
@@ -40,6 +38,10 @@ export interface NodeTemplate {
   readonly isKarpenter: boolean;
   readonly members: readonly ClusterNode[];
   readonly labels: ReadonlyMap<string, string>;
+  /** Keys that all members have, but whose value on a new node nothing tells. */
+  readonly unknownKeys: ReadonlySet<string>;
+  /** Prefixes of the labels that describe the instance type on this group's nodes. */
+  readonly typePrefixes: ReadonlySet<string>;
   readonly taints: readonly Taint[];
   readonly requirements: readonly NodeSelectorRequirement[];
   /** What a NodePool's limits leave. New nodes start before old ones go, so all members count. */
@@ -54,44 +56,53 @@ export function readNodes(nodes: readonly Node[]): ClusterNode[] {
     .map((object) => readNode(object, warnings));
 }
 
-export function claimed<T>(value: unknown, title: string, errors = new ErrorList()): Claimed<T> {
-  return new Claimed<T>(value, { title, errors, faulty: new Set() }, [], 'spec');
+export function groupOfNode({ labels }: Pick<ClusterNode, 'labels'>): string {
+  return GROUP_LABELS.map((key) => labels.get(key)).find(Boolean) ?? '';
 }
 
-/** Karpenter's NodePools if there are any, otherwise the groups of the given nodes. */
+/** Karpenter's NodePools if there are any, otherwise the groups of the given nodes. @throws ReadError */
 export function nodeTemplates(
   groups: readonly JsonRecord[],
   workers: readonly ClusterNode[],
+  warn: (text: string) => void,
 ): NodeTemplate[] {
-  const pools = groups.filter(({ kind }) => kind === 'NodePool');
-  if (pools.length > 0) return pools.filter(canGrow).map((pool) => ofNodePool(pool, workers));
-  const nameOf = ({ labels }: ClusterNode): string =>
-    GROUP_LABELS.map((key) => labels.get(key)).find(Boolean) ?? '';
-  const alike = Map.groupBy(workers, (node) =>
-    JSON.stringify([nameOf(node), lastingTaints(node), node.os, archOf(node), node.capacityType]),
+  const pools = groups.filter(({ kind }) => kind === 'NodePool').map(readNodePool);
+  const unread = new Set(workers.flatMap(({ labels }) => labels.get(NODE_POOL) ?? []));
+  for (const { name, obstacle } of pools) {
+    unread.delete(name);
+    if (obstacle) warn(`NodePool ${name} offers no new nodes: ${obstacle}.`);
+  }
+  for (const name of unread)
+    warn(
+      `NodePool ${name} is not in the dump, so its requirements and limits are unknown and it may refuse the new nodes. Add it with: ${NODE_POOLS_COMMAND}`,
+    );
+  const others = workers.filter(
+    ({ labels }) => pools.length === 0 || unread.has(labels.get(NODE_POOL) ?? ''),
   );
-  return [...alike.values()].map((members) => ({
-    name: nameOf(members[0]),
-    isKarpenter: false,
-    members,
-    labels: inheritedLabels(members),
-    taints: lastingTaints(members[0]),
-    requirements: [],
-    headroom: NO_AMOUNTS,
-  }));
+  const alike = Map.groupBy(others, (node) =>
+    JSON.stringify([groupOfNode(node), lastingTaints(node), node.os, archOf(node), purchaseOption(node)]),
+  );
+  return [
+    ...pools.filter(({ obstacle }) => !obstacle).map((pool) => ofNodePool(pool, workers)),
+    ...Array.from(alike.values(), ofGroup),
+  ];
 }
 
 export function archOf({ labels }: ClusterNode): string {
   return labels.get('kubernetes.io/arch') ?? 'amd64';
 }
 
-function canGrow(pool: JsonRecord): boolean {
-  return recordAt(pool, 'spec')['replicas'] === undefined && !recordAt(pool, 'metadata')['deletionTimestamp'];
+/** How a further node like this one is paid for. A reservation has no known room for it. */
+export function purchaseOption({ capacityType }: ClusterNode): 'spot' | 'on-demand' {
+  return capacityType === 'spot' ? 'spot' : 'on-demand';
 }
 
 function lastingTaints({ taints }: ClusterNode): Taint[] {
   return taints.filter(
-    ({ key }) => !LEAVING_TAINTS.has(key) && !/^(node\.kubernetes\.io\/|DeletionCandidate)/.test(key),
+    ({ key }) =>
+      !LEAVING_TAINTS.has(key) &&
+      !isStartupTaint(key) &&
+      !/^(node\.kubernetes\.io\/|DeletionCandidate)/.test(key),
   );
 }
 
@@ -101,69 +112,64 @@ export function commonLabels(nodes: readonly ClusterNode[]): [string, string][] 
   );
 }
 
-function inheritedLabels(nodes: readonly ClusterNode[]): Map<string, string> {
-  return new Map(commonLabels(nodes).filter(([key]) => !NOT_INHERITED.test(key)));
+function inheritedLabels(nodes: readonly ClusterNode[]): [string, string][] {
+  return commonLabels(nodes).filter(([key]) => !NOT_INHERITED.test(key) && !typeLabelPrefix(key));
 }
 
-interface NodePoolSpec {
-  limits?: Record<string, string | number>;
-  template: {
-    metadata?: { labels?: Record<string, string> };
-    spec: { requirements?: Term['matchExpressions']; taints?: Taint[] };
+function unknownKeys(members: readonly ClusterNode[], known: ReadonlyMap<string, string>): Set<string> {
+  return new Set(
+    [...(members[0]?.labels.keys() ?? [])].filter(
+      (key) =>
+        !known.has(key) &&
+        !/hostname|reservation|^restow\.dev\//.test(key) &&
+        members.every(({ labels }) => labels.has(key)),
+    ),
+  );
+}
+
+function typePrefixes(members: readonly ClusterNode[], moreKeys: readonly string[] = []): Set<string> {
+  const keys = new Set([...moreKeys, ...members.flatMap(({ labels }) => [...labels.keys()])]);
+  return new Set([...keys].flatMap((key) => typeLabelPrefix(key) ?? []));
+}
+
+function ofGroup(members: readonly ClusterNode[]): NodeTemplate {
+  const labels = new Map(inheritedLabels(members));
+  return {
+    name: groupOfNode(members[0]),
+    isKarpenter: false,
+    members,
+    labels,
+    unknownKeys: unknownKeys(members, labels),
+    typePrefixes: typePrefixes(members),
+    taints: lastingTaints(members[0]),
+    requirements: [],
+    headroom: NO_AMOUNTS,
   };
 }
 
-function ofNodePool(pool: JsonRecord, workers: readonly ClusterNode[]): NodeTemplate {
-  const name = String(recordAt(pool, 'metadata')['name']);
-  const title = `NodePool ${name}`;
-  const errors = new ErrorList();
-  const spec = claimed<NodePoolSpec>(pool['spec'], title, errors);
+function ofNodePool(pool: NodePool, workers: readonly ClusterNode[]): NodeTemplate {
+  const { name, provider, requirements, taints, limits } = pool;
   const members = workers.filter(({ labels }) => labels.get(NODE_POOL) === name);
-  const requirements = recordsIn(recordAt(pool, 'spec', 'template', 'spec')['requirements']).flatMap((each) =>
-    readRequirement(claimed(exclusive(each), title, errors)),
+  const required = requirements.map(({ key }) => key);
+  const shared = inheritedLabels(members).filter(
+    ([key]) => !required.includes(key) && (members.length > 1 || PLATFORM_LABEL.test(key)),
   );
-  const taints = spec
-    .at('template')
-    .at('spec')
-    .at('taints')
-    .list()
-    .map((taint): Taint => {
-      const value = taint.at('value').text();
-      const effect = TAINT_EFFECTS.find((known) => known === taint.at('effect').text()) ?? 'NoSchedule';
-      return { key: taint.needed('key').text() ?? '', ...(value && { value }), effect };
-    });
-  // Karpenter turns requirements on custom keys into labels.
-  const custom = requirements.flatMap(({ key, operator, values = [] }) =>
-    operator === 'In' && !/kubernetes\.io\/|karpenter\.|topology\.|eks\.amazonaws/.test(key)
-      ? [[key, values[0]] as const]
-      : [],
-  );
-  const labels = new Map([
-    ...custom,
-    ...spec.at('template').at('metadata').at('labels').texts(),
-    [NODE_POOL, name],
-  ]);
+  const autoMode =
+    provider === 'eks.amazonaws.com' ? [['eks.amazonaws.com/compute-type', 'auto'] as const] : [];
+  const labels = new Map([...autoMode, ...shared, ...pool.labels]);
   const used = members.reduce<Amounts>(
     (sum, { capacity }) => plus(sum, capacity),
     new Map([['nodes', BigInt(members.length) * ONE]]),
   );
-  const headroom = new Map(
-    [...readAmounts(spec.at('limits'))].map(([resource, limit]) => [
-      resource,
-      limit - (used.get(resource) ?? 0n),
-    ]),
-  );
-  if (errors.total > 0) throw new ReadError(errors.found[0].message);
-  return { name, isKarpenter: true, members, labels, taints, requirements, headroom };
-}
-
-/** Karpenter adds Gte and Lte to Kubernetes' operators. */
-function exclusive(requirement: JsonRecord): JsonRecord {
-  const { operator, values } = requirement;
-  if (operator !== 'Gte' && operator !== 'Lte') return requirement;
   return {
-    ...requirement,
-    operator: operator.slice(0, 2),
-    values: [String(Number(values) + (operator === 'Gte' ? -1 : 1))],
+    name,
+    isKarpenter: true,
+    members,
+    labels,
+    unknownKeys: unknownKeys(members, labels),
+    typePrefixes: typePrefixes(members, [...required, `${provider}/instance-cpu`, `${provider}/sku-cpu`]),
+    taints,
+    requirements,
+    headroom: new Map([...limits].map(([resource, limit]) => [resource, limit - (used.get(resource) ?? 0n)])),
   };
 }

@@ -14,12 +14,28 @@ export const PriceRow = z
       .optional()
       .describe("`on-demand` (default), `spot` or `reserved`, in any cloud's spelling."),
     os: text.optional().describe('`linux` or `windows`. Default: any.'),
-    pricePerHour: Money,
+    pricePerHour: Money.optional().describe(
+      'A catalog row without it is priced by other rows, or estimated.',
+    ),
     cpu: Quantity.optional().describe('For catalogs: vCPUs of the instance type.'),
     memory: Quantity.optional().describe('For catalogs: memory of the instance type, such as `16Gi`.'),
     gpu: Quantity.optional().describe('For catalogs: number of NVIDIA GPUs.'),
     pods: Quantity.optional().describe('For catalogs: maximum number of pods.'),
     arch: text.optional().describe('For catalogs: `amd64` or `arm64`.'),
+    disks: Quantity.optional().describe('For catalogs: number of data disks that a node can attach.'),
+    ephemeralStorage: Quantity.optional().describe(
+      'For catalogs: allocatable ephemeral storage, such as `80Gi`.',
+    ),
+    labels: z
+      .record(z.string().max(317), text)
+      .optional()
+      .describe('For catalogs: node labels that come with the instance type.'),
+    offer: z
+      .enum(['always', 'on-request'])
+      .optional()
+      .describe(
+        'For catalogs: with `on-request`, a burstable, GPU, metal or spot row is offered only if that kind is requested. Default `always`.',
+      ),
   })
   .meta({
     id: 'PriceRow',
@@ -39,6 +55,6 @@ export const SETTINGS = {
     .boolean()
     .optional()
     .describe(
-      'If there is no price source at all, estimate USD prices from vCPUs, memory, GPUs and capacity type. Default false.',
+      'Estimate USD prices for nodes that no source prices: built-in list prices of known instance types, else rates per vCPU, GiB and GPU. Default false.',
     ),
 };

@@ -1,5 +1,6 @@
 import { formatMoney, money } from '../../model/decimal.ts';
 import { type Amounts, ONE } from '../input/amounts.ts';
+import { builtInType } from '../machines/built-in.ts';
 
 /** USD per hour. 2 vCPUs and 8 GiB come to 0.096, the price of an AWS m5.large in us-east-1. */
 export const RATES = {
@@ -10,16 +11,26 @@ export const RATES = {
   spotPercent: 35n,
 } as const;
 
-export function estimatePrice(capacity: Amounts, capacityType: string, os: string): string | undefined {
+/** The built-in list price of a known instance type, and flat rates for any other. */
+export function estimatePrice(
+  capacity: Amounts,
+  capacityType: string,
+  os: string,
+  instanceType?: string,
+): string | undefined {
   // Kubelets report slightly less than the nominal size, and not the same on every node of a type.
   const whole = (resource: string, unit = ONE): bigint => ((capacity.get(resource) ?? 0n) + unit - 1n) / unit;
-  const cpus = whole('cpu');
+  const known = builtInType(instanceType);
+  const cpus = known ? BigInt(known.cpu) : whole('cpu');
   if (cpus === 0n) return undefined;
   const gpus = [...capacity.keys()]
     .filter((name) => name.endsWith('/gpu'))
     .reduce((sum, name) => sum + whole(name), 0n);
-  const machine =
-    cpus * money(RATES.cpu) + whole('memory', ONE << 30n) * money(RATES.memoryGi) + gpus * money(RATES.gpu);
+  const base = known
+    ? money(known.price.toFixed(6))
+    : cpus * money(RATES.cpu) + whole('memory', ONE << 30n) * money(RATES.memoryGi);
+  // Google attaches GPUs to ordinary types, and bills them on top.
+  const machine = base + (known?.gpus ? 0n : gpus * money(RATES.gpu));
   const licence = os === 'windows' ? cpus * money(RATES.windowsCpu) : 0n;
   return formatMoney((capacityType === 'spot' ? (machine * RATES.spotPercent) / 100n : machine) + licence);
 }

@@ -17,7 +17,7 @@ export interface ClusterNode {
   readonly allocatable: Amounts;
   readonly unschedulable: boolean;
   readonly ready: boolean;
-  /** Annotated against removal. */
+  /** Annotated against removal, or in a NodePool that forbids disruption. */
   readonly isKept: boolean;
   /** Total resources; allocatable where the node does not state them. */
   readonly capacity: Amounts;

@@ -2,6 +2,7 @@ import { byName } from '../../model/replicas/placement.ts';
 import type { NodeSelectorTerm } from '../../model/scheduling/node-scheduling.ts';
 import { both, type NodeDemands } from '../scheduling/node-demands.ts';
 import type { Warnings } from '../warnings.ts';
+import { GpuModels } from './gpu-models.ts';
 import type { ClusterNode } from './node.ts';
 
 const LABELS = ['kubernetes.io/arch', 'kubernetes.io/os'] as const;
@@ -13,6 +14,7 @@ const LABELS = ['kubernetes.io/arch', 'kubernetes.io/os'] as const;
 export class Platforms {
   readonly #nodes: ReadonlyMap<string, ClusterNode>;
   readonly nodes: ClusterNode[];
+  readonly gpuModels: GpuModels;
   /** Labels in which nodes differ. */
   readonly #mixed: readonly string[];
 
@@ -20,6 +22,7 @@ export class Platforms {
     this.#nodes = nodes;
     const all = [...nodes.values()];
     this.nodes = all;
+    this.gpuModels = new GpuModels(all);
     this.#mixed = LABELS.filter((label) => new Set(all.map(({ labels }) => labels.get(label))).size > 1);
     for (const label of this.#mixed)
       for (const { name, labels } of all)

@@ -1,5 +1,5 @@
 import type { Node, Pod } from 'kubernetes-types/core/v1';
-import { recordAt, recordsIn } from '../../input/record.ts';
+import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
 import { CORDONED, DO_NOT_DISRUPT, SCALE_DOWN_DISABLED } from '../pins/annotations.ts';
 import { isStaticPod } from '../pods/daemons.ts';
 
@@ -14,31 +14,76 @@ const ROLE_KEYS = [
 /** MicroK8s, minikube, Mirantis, and the etcd members of k3s and RKE2. */
 const MARK =
   /^(node\.kubernetes\.io\/microk8s-controlplane|minikube\.k8s\.io\/primary|com\.docker\.ucp\.manager|etcd\.(k3s|rke2)\.cattle\.io\/node-name)$/;
+/** Capacity reservations, and Google's sole-tenant hosts, which are billed as a whole. */
+const PREPAID = [
+  'karpenter.k8s.aws/capacity-reservation-id',
+  'eks.amazonaws.com/capacity-reservation-id',
+  'cloud.google.com/reservation-name',
+  'compute.googleapis.com/node-group-name',
+];
 const COMPONENT = /^(etcd|kube-apiserver|kube-controller-manager|kube-scheduler)(-|$)/;
 
 /** Why a node must not be removed even when empty. Local volumes are a further reason, which snapshots add. */
 export function retentionOf(
   node: Node,
   pods: readonly Pod[] = [],
-): 'control-plane' | 'virtual' | 'annotation' | undefined {
+): 'control-plane' | 'virtual' | 'reserved' | 'annotation' | undefined {
   const labels = recordAt(node, 'metadata', 'labels');
   const annotations = recordAt(node, 'metadata', 'annotations');
   const taints = recordsIn(node.spec?.taints).map(({ key, value }) => [key, value] as const);
   const marks = [...Object.entries(labels), ...Object.entries(annotations), ...taints];
   if (marks.some(marksControlPlane) || pods.some(isControlPlanePod)) return 'control-plane';
-  if (labels['type'] === 'virtual-kubelet' || labels['eks.amazonaws.com/compute-type'] === 'fargate')
-    return 'virtual';
+  if (isBilledPerPod(node)) return 'virtual';
+  if (isPrepaid(labels)) return 'reserved';
   return isAnnotatedToStay(node) ? 'annotation' : undefined;
+}
+
+/** Virtual kubelets, Fargate, and GKE Autopilot, whose nodes are named `gk3-` or have an Autopilot compute class. */
+function isBilledPerPod(node: Node): boolean {
+  const labels = recordAt(node, 'metadata', 'labels');
+  return (
+    labels['type'] === 'virtual-kubelet' ||
+    labels['eks.amazonaws.com/compute-type'] === 'fargate' ||
+    'node-role.kubernetes.io/virtual-node' in labels ||
+    recordsIn(node.spec?.taints).some(({ key }) => key === 'virtual-kubelet.io/provider') ||
+    /^gk3-/.test(`${node.metadata?.name}`) ||
+    /^autopilot(-|$)/.test(`${labels['cloud.google.com/compute-class']}`) ||
+    Object.keys(labels).some(
+      (key) => /^cloud\.google\.com\/(gke-)?autopilot/.test(key) && labels[key] !== 'false',
+    )
+  );
+}
+
+function isPrepaid(labels: JsonRecord): boolean {
+  return (
+    /^(reserved|capacity[-_]block)$/i.test(
+      `${labels['karpenter.sh/capacity-type'] ?? labels['eks.amazonaws.com/capacityType']}`,
+    ) || PREPAID.some((key) => labels[key])
+  );
 }
 
 export function isAnnotatedToStay(node: Node): boolean {
   const annotations = recordAt(node, 'metadata', 'annotations');
-  // A run sets the autoscalers' annotations itself while it works on a node.
-  if (Object.keys(annotations).some((key) => key === CORDONED || key.startsWith('restow.dev/shielded')))
-    return false;
+  if (isHandledByRun(node)) return false;
+  // GKE resizes a multi-host TPU slice or a queued provisioning request only as a whole.
+  const labels = recordAt(node, 'metadata', 'labels');
+  if (labels['cloud.google.com/gke-queued'] === 'true' || isMultiHostSlice(node)) return true;
   return [...DO_NOT_DISRUPT, 'karpenter.sh/do-not-consolidate', SCALE_DOWN_DISABLED].some(
     (key) => annotations[key] === 'true',
   );
+}
+
+/** A run marks the nodes that it works on, and sets the autoscalers' annotations on them itself. */
+export function isHandledByRun(node: unknown): boolean {
+  return Object.keys(recordAt(node, 'metadata', 'annotations')).some(
+    (key) => key === CORDONED || key.startsWith('restow.dev/shielded'),
+  );
+}
+
+function isMultiHostSlice(node: Node): boolean {
+  const topology = recordAt(node, 'metadata', 'labels')['cloud.google.com/gke-tpu-topology'];
+  const chips = `${topology}`.split('x').reduce((product, side) => product * Number(side), 1);
+  return chips > Number(recordAt(node, 'status', 'allocatable')['google.com/tpu'] ?? 4);
 }
 
 function marksControlPlane([key, value]: readonly [unknown, unknown]): boolean {

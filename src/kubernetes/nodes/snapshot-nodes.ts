@@ -13,23 +13,50 @@ import { type ClusterNode, locationOf } from './node.ts';
 import type { Overhead } from './overhead.ts';
 import { retentionOf } from './retention.ts';
 
-type Retained = ReadonlyMap<string, Node['removableReason']>;
+/** `other` has no name in a snapshot. A warning gives the cause. */
+type Retained = ReadonlyMap<string, Node['removableReason'] | 'other'>;
 
 /** Why each node cannot be removed; undefined for those that can. */
 export function retainedNodes(
   nodes: readonly ClusterNode[],
   pods: readonly ClusterPod[],
-  localData: ReadonlySet<string>,
+  { localData, starting }: Readonly<Record<'localData' | 'starting', ReadonlySet<string>>>,
   unpin: readonly PolicyPin[],
+  warnings: Warnings,
 ): Retained {
   const byNode = Map.groupBy(pods, ({ nodeName }) => nodeName);
-  return new Map(
-    nodes.map(({ name, object }) => {
-      const own = (byNode.get(name) ?? []).map((pod) => pod.object.claimed.raw as Pod);
-      const reason = retentionOf(object.claimed.raw as NodeObject, own);
-      if (reason !== 'control-plane' && localData.has(name)) return [name, 'local-data'];
-      return [name, reason === 'annotation' && unpin.includes('node-kept') ? undefined : reason];
-    }),
+  const system = lastSystemNodes(nodes);
+  const reasonOf = ({ name, object, isKept, instanceType }: ClusterNode): ReturnType<Retained['get']> => {
+    const own = (byNode.get(name) ?? []).map((pod) => pod.object.claimed.raw as Pod);
+    const reason = retentionOf(object.claimed.raw as NodeObject, own);
+    if (reason !== 'control-plane' && localData.has(name)) return 'local-data';
+    if (reason === 'reserved') warnings.add('node-reserved', instanceType ?? 'no instance type', name);
+    if (reason === 'virtual') warnings.add('billed-per-pod', 'Autopilot, Fargate or virtual node', name);
+    if (reason && reason !== 'annotation') return reason === 'reserved' ? 'other' : reason;
+    return isKept && !unpin.includes('node-kept') ? 'annotation' : undefined;
+  };
+  const laterReasonOf = ({ name }: ClusterNode): 'other' | undefined => {
+    if (!starting.has(name) && !system.has(name)) return undefined;
+    warnings.add(starting.has(name) ? 'node-starting' : 'system-pool', name);
+    return 'other';
+  };
+  return new Map(nodes.map((node) => [node.name, reasonOf(node) ?? laterReasonOf(node)]));
+}
+
+/** AKS cannot scale a system pool to zero, so the first usable node of each stays. */
+function lastSystemNodes(nodes: readonly ClusterNode[]): Set<string> {
+  const pools = Map.groupBy(
+    nodes.filter(
+      ({ labels }) =>
+        labels.get('kubernetes.azure.com/mode') === 'system' && !labels.has('karpenter.sh/nodepool'),
+    ),
+    ({ labels }) => labels.get('kubernetes.azure.com/agentpool') ?? labels.get('agentpool'),
+  );
+  return new Set(
+    Array.from(
+      pools.values(),
+      (pool) => (pool.find(({ ready, unschedulable }) => ready && !unschedulable) ?? pool[0]).name,
+    ),
   );
 }
 
@@ -39,7 +66,7 @@ export function nodesOf(
   { overhead, prices, retained }: { overhead: Overhead; prices: Prices; retained: Retained },
   warnings: Warnings,
 ): Node[] {
-  const labels = labelsAskedFor(workloads);
+  const labels = labelsAskedFor(workloads.map(({ workload }) => workload));
   const requested = new Set(workloads.flatMap(({ workload }) => Object.keys(workload.requests)));
   const resources = [...requested.union(new Set(['cpu', 'memory', 'pods']))].sort(byName);
   return nodes.map((node): Node => {
@@ -53,7 +80,8 @@ export function nodesOf(
       ...(location !== undefined && { location }),
       ...(pricePerHour !== undefined && { pricePerHour }),
       allocatable: Object.fromEntries([...left].map(([name, units]) => [name, formatUnits(name, units)])),
-      ...(removableReason && { removable: false, removableReason }),
+      ...(removableReason && { removable: false }),
+      ...(removableReason && removableReason !== 'other' && { removableReason }),
       ...(own.length > 0 && { labels: Object.fromEntries(own) }),
       ...(node.taints.length > 0 && { taints: [...node.taints] }),
       ...(isSpot(node) && { capacityType: 'spot' as const }),
@@ -68,9 +96,9 @@ export function isSpot({ capacityType }: ClusterNode): boolean {
 }
 
 /** Labels by which workloads choose nodes or prefer them, and the zone, over which `keepSpread` spreads: no other leaves this place. */
-function labelsAskedFor(workloads: readonly PlacedWorkload[]): string[] {
+export function labelsAskedFor(workloads: readonly Workload[]): string[] {
   const keys = new Set<string>([ZONE]);
-  for (const { workload } of workloads) {
+  for (const workload of workloads) {
     const [demanded, preferred] = [podDemands(workload), podPreferences(workload)];
     const topologies = [
       ...[...demanded.affinityTerms, ...demanded.antiAffinityTerms, ...demanded.constraints],

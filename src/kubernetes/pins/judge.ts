@@ -95,7 +95,10 @@ export function judge(
       volumes: inVolumes.single,
       limits: copy.limits,
       own: copy.demands,
-      demands: { ...copy.demands, terms: both(copy.demands.terms, inVolumes.terms) },
+      demands: {
+        ...copy.demands,
+        terms: both(both(copy.demands.terms, inVolumes.terms), between.openDomainsOf(pod)),
+      },
       reasons: [
         ...owner.reasons,
         ...pod.reasons,

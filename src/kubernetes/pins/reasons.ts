@@ -54,7 +54,8 @@ const REASONS = {
     remedy: 'remove nodeName from the template',
   },
   'node-kept': {
-    about: 'Its node is annotated against removal, or holds a local volume.',
+    about:
+      'Its node is annotated against removal, is in a NodePool with a budget of 0, or holds a local volume.',
     remedy: 'move the local volumes to network storage',
   },
   'local-volume': {

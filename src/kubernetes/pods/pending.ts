@@ -41,6 +41,7 @@ export function pendingWorkloads(
     const requests = plus(pod.requests, volumes.attached);
     const places = [
       volumes.terms,
+      rules.openDomainsOf(pod),
       ...volumes.single.map(({ nodeAffinity }) => nodeAffinity?.required.nodeSelectorTerms),
     ];
     const demands = { ...pod.demands, terms: places.reduce(both, pod.demands.terms) };

@@ -14,6 +14,7 @@ import type { Claimed } from '../volumes/claimed.ts';
 import { readVolumes, type VolumeUse } from '../volumes/volumes.ts';
 import type { Warnings } from '../warnings.ts';
 import { runningRequests } from './container-requests.ts';
+import { isDaemonPod } from './daemons.ts';
 import { isDoNotDisrupt } from './do-not-disrupt.ts';
 
 /** The controller that an object names as its own. */
@@ -31,6 +32,7 @@ export interface ClusterPod {
   readonly name: string;
   readonly labels: ReadonlyMap<string, string>;
   readonly nodeName: string | undefined;
+  /** The node that a pending pod is bound for. */
   readonly nominatedNode: string | undefined;
   readonly isTerminating: boolean;
   readonly isReady: boolean;
@@ -85,6 +87,7 @@ export function readPod(object: Known<Pod>, warnings: Warnings, nowMs = 0): Clus
     !isReady && 'not-ready',
   ];
   const emptyDirNames = lost.flatMap((volume) => (volume.kind === 'empty-dir' ? [volume.name] : []));
+  const demands = readDemands(spec, warnings);
   const holder = { namespace: object.namespace, labels: meta.at('labels').texts() };
   return {
     object,
@@ -92,7 +95,7 @@ export function readPod(object: Known<Pod>, warnings: Warnings, nowMs = 0): Clus
     name: object.name,
     labels: holder.labels,
     nodeName: spec.at('nodeName').text() || undefined,
-    nominatedNode: status.at('nominatedNodeName').text() || undefined,
+    nominatedNode: status.at('nominatedNodeName').text() || nodeOfDaemon(object, demands),
     isTerminating: meta.at('deletionTimestamp').isGiven,
     isReady,
     isMirror: annotations.has(MIRROR),
@@ -100,7 +103,7 @@ export function readPod(object: Known<Pod>, warnings: Warnings, nowMs = 0): Clus
     mayUseSpot: spotSaid(annotations),
     controllers: controllersOf(meta.at('ownerReferences')),
     requests: runningRequests(object.claimed),
-    demands: readDemands(spec, warnings),
+    demands,
     hostPorts: readHostPorts(spec),
     affinity: readPodTerms(spec.at('affinity').at('podAffinity'), holder),
     antiAffinity: readPodTerms(spec.at('affinity').at('podAntiAffinity'), holder),
@@ -112,6 +115,14 @@ export function readPod(object: Known<Pod>, warnings: Warnings, nowMs = 0): Clus
     emptyDirNames,
     reasons: codes.filter((code) => code !== false).map((code) => ({ code })),
   };
+}
+
+/** The DaemonSet controller ties each pod to its node by name, before the pod is scheduled. */
+function nodeOfDaemon({ claimed }: Known<Pod>, { terms = [] }: NodeDemands): string | undefined {
+  const named = terms[0]?.matchFields?.find(
+    ({ operator, values }) => operator === 'In' && values?.length === 1,
+  );
+  return named && isDaemonPod(claimed.raw as Pod) ? named.values?.[0] : undefined;
 }
 
 /** Profiles of kube-scheduler that differ only in scoring. */

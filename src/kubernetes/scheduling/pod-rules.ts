@@ -1,5 +1,6 @@
 import { LIMITS } from '../../model/limits.ts';
 import { byName } from '../../model/replicas/placement.ts';
+import type { NodeSelectorTerm } from '../../model/scheduling/node-scheduling.ts';
 import type {
   PodAffinityTerm,
   TopologySpreadConstraint,
@@ -10,6 +11,7 @@ import { Namespaces } from '../namespaces/namespaces.ts';
 import type { Reason, ReasonCode } from '../pins/reasons.ts';
 import type { ClusterPod } from '../pods/pod.ts';
 import type { PodsByLabels } from '../pods/pods-by-labels.ts';
+import { ClosedDomains } from './closed-domains.ts';
 import type { Selector } from './label-selector.ts';
 import type { PodSpread } from './pod-spread.ts';
 import type { PodTerm } from './pod-terms.ts';
@@ -42,6 +44,7 @@ export class RulesBetweenPods {
   readonly #byLabels: PodsByLabels;
   readonly #namespaces: Namespaces;
   readonly #reasons = new Map<ClusterPod, Map<ReasonCode, Reason>>();
+  readonly #closed: ClosedDomains;
   readonly #asked = new Set<string>();
   /** Terms by their key, and whether each can be said. */
   readonly #terms = new Map<string, PodAffinityTerm | undefined>();
@@ -59,6 +62,7 @@ export class RulesBetweenPods {
     this.#present = new Set(pods);
     this.#strangers = strangers;
     this.#byLabels = byLabels;
+    this.#closed = new ClosedDomains(dump);
     this.#namespaces = new Namespaces(dump, byLabels);
     for (const [field, own, other] of KINDS) this.#read(pods, field, own, other);
     for (const { preferences } of pods) this.#askFor(preferences);
@@ -123,24 +127,51 @@ export class RulesBetweenPods {
       if (!this.#terms.has(term.key)) this.#terms.set(term.key, this.#toTerm(term));
       const isSaid = this.#terms.get(term.key) !== undefined && !all.some((pod) => isTooLong(pod[field]));
       if (isSaid) for (const { key } of term.selector ?? []) this.#asked.add(key);
-      this.#keepStrangersApart(term, all, isSaid, own, other);
+      const matched = this.#matched(term);
+      if (!isSaid) this.#pinAll(all, matched, own, other);
+      const topologyKey = isSaid && field === 'antiAffinity' ? term.topologyKey : undefined;
+      this.#respect(matched, all, own, topologyKey);
+      this.#respect(all, matched, other, topologyKey);
     }
   }
 
-  /** Who has a term about a pod that no snapshot has, or a term that can't be said; and whom a pod that no snapshot has means. */
-  #keepStrangersApart(
-    term: PodTerm,
+  /** A term that no snapshot can state pins the pods that have it and those that it matches. */
+  #pinAll(
     holders: readonly ClusterPod[],
-    isSaid: boolean,
+    matched: readonly ClusterPod[],
     own: ReasonCode,
     other: ReasonCode,
   ): void {
-    const matched = this.#matched(term);
-    const stranger = matched.find((pod) => this.#strangers.has(pod));
-    if (!isSaid || stranger)
-      for (const pod of holders) this.#keep(pod, own, stranger && `Pod ${stranger.object.key}`);
-    const demanding = isSaid ? holders.find((pod) => this.#strangers.has(pod)) : holders[0];
-    if (demanding) for (const pod of matched) this.#keep(pod, other, `Pod ${demanding.object.key}`);
+    const stranger = this.#firstStranger(matched);
+    for (const pod of holders) this.#keep(pod, own, stranger);
+    for (const pod of matched) this.#keep(pod, other, `Pod ${holders[0].object.key}`);
+  }
+
+  #firstStranger(pods: readonly ClusterPod[]): string | undefined {
+    const stranger = pods.find((pod) => this.#strangers.has(pod));
+    return stranger && `Pod ${stranger.object.key}`;
+  }
+
+  /**
+   * Pins `pods` if a stranger is among `others`.
+   * @param topologyKey of an anti-affinity term. A terminating pod then closes only its own domain.
+   */
+  #respect(
+    others: readonly ClusterPod[],
+    pods: readonly ClusterPod[],
+    code: ReasonCode,
+    topologyKey: string | undefined,
+  ): void {
+    const strangers = others.filter((pod) => this.#strangers.has(pod));
+    if (strangers.length === 0) return;
+    for (const pod of pods)
+      if (!topologyKey || !this.#closed.close(pod, strangers, topologyKey))
+        this.#keep(pod, code, this.#firstStranger(strangers));
+  }
+
+  /** Node affinity that keeps a pod away from terminating pods; undefined if none is in its way. */
+  openDomainsOf(pod: ClusterPod): readonly NodeSelectorTerm[] | undefined {
+    return this.#closed.termsOf(pod);
   }
 
   #readSpread(pod: ClusterPod, spread: PodSpread, seen: Map<string, ClusterPod | undefined>): void {

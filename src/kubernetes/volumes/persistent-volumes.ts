@@ -13,6 +13,7 @@ import type { Reason } from '../pins/reasons.ts';
 import type { ClusterPod } from '../pods/pod.ts';
 import { both, readTerms } from '../scheduling/node-demands.ts';
 import { attachments, type CsiDrivers, readDriverName } from './csi-drivers.ts';
+import { type DiskSupport, diskKindOf } from './disk-kinds.ts';
 import type { VolumeUse } from './volumes.ts';
 
 /** What volumes say against moving a pod, and where it may go with them. */
@@ -31,6 +32,7 @@ interface ClaimDemands {
   readonly terms: readonly NodeSelectorTerm[] | undefined;
   readonly single?: Volume | undefined;
   readonly driver?: string | undefined;
+  readonly diskKind?: string | undefined;
 }
 
 const NETWORK_FILES = ['nfs', 'cephfs', 'azureFile', 'glusterfs'] as const;
@@ -38,9 +40,11 @@ const NETWORK_FILES = ['nfs', 'cephfs', 'azureFile', 'glusterfs'] as const;
 export class PersistentVolumes {
   readonly #dump: Dump;
   readonly #drivers: CsiDrivers;
+  readonly #disks: DiskSupport;
   readonly #claims = new Map<string, ClaimDemands>();
 
-  constructor(dump: Dump, drivers: CsiDrivers) {
+  constructor(dump: Dump, drivers: CsiDrivers, disks: DiskSupport) {
+    this.#disks = disks;
     this.#dump = dump;
     this.#drivers = drivers;
   }
@@ -52,16 +56,16 @@ export class PersistentVolumes {
     const resources: string[] = [];
     let terms: VolumeDemands['terms'];
     for (const volume of distinct(pod.volumes)) {
-      const demands = this.#demands(volume, pod);
+      const demands = this.#attachable(this.#demands(volume, pod), node);
       reasons.push(...demands.reasons);
       terms = both(terms, demands.terms);
       if (demands.single) single.push(demands.single);
       if (demands.driver === undefined) continue;
       const resource = this.#drivers.resourceOf(demands.driver);
-      if (resource !== undefined) resources.push(resource);
-      // It runs there, so the node is not what it says it is.
+      // The pod runs there, so the node's limit is unknown, not zero.
       if (node !== undefined && !this.#drivers.isOn(demands.driver, node))
         reasons.push({ code: 'volume-driver' });
+      else if (resource !== undefined) resources.push(resource);
     }
     if (single.length > LIMITS.volumes) reasons.push({ code: 'volume-other', isFixed: true });
     return { reasons, terms, single: single.slice(0, LIMITS.volumes), attached: attachments(resources) };
@@ -69,7 +73,17 @@ export class PersistentVolumes {
 
   /** Of the drivers' limits, what a pod takes that is no replica. */
   attachedBy(pod: ClusterPod): Amounts {
-    return this.demandsOf(pod, pod.nodeName ?? '').attached;
+    return this.demandsOf(pod, pod.nodeName ?? pod.nominatedNode ?? '').attached;
+  }
+
+  /** Narrows a volume's nodes to those that can attach its kind of disk. */
+  #attachable(demands: ClaimDemands, host: string | undefined): ClaimDemands {
+    const { diskKind, single, terms } = demands;
+    const able = diskKind === undefined ? undefined : this.#disks.termsFor(diskKind, host);
+    if (able === undefined) return demands;
+    if (single === undefined) return { ...demands, terms: both(terms, able) };
+    const nodeSelectorTerms = [...(both(single.nodeAffinity?.required.nodeSelectorTerms, able) ?? [])];
+    return { ...demands, single: { ...single, nodeAffinity: { required: { nodeSelectorTerms } } } };
   }
 
   #demands(volume: VolumeUse, { namespace, name }: ClusterPod): ClaimDemands {
@@ -114,6 +128,10 @@ export class PersistentVolumes {
       terms: isSingle ? undefined : terms,
       ...(isSingle && { single: { claim: name, accessModes, ...(nodeAffinity && { nodeAffinity }) } }),
       driver: readDriverName(spec.at('csi').at('driver')) ?? migratedDriver(volume),
+      diskKind: diskKindOf(
+        volume.claimed.raw,
+        (named) => this.#dump.find('StorageClass', '', named)?.claimed.raw,
+      ),
     };
   }
 }

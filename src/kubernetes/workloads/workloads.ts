@@ -10,6 +10,7 @@ import { countingNodes } from '../nodes/counted-nodes.ts';
 import type { Platforms } from '../nodes/platform.ts';
 import type { Reason } from '../pins/reasons.ts';
 import type { PlacedPod } from '../pods/placed-pod.ts';
+import { both } from '../scheduling/node-demands.ts';
 import type { PodRules } from '../scheduling/pod-rules.ts';
 import type { Warnings } from '../warnings.ts';
 import { Names } from './workload-names.ts';
@@ -120,7 +121,7 @@ function placedWorkload(
 ): PlacedWorkload {
   const spot = spotOf(pods, spotNodes);
   const [{ pod, requests, limits, own, demands, rules, preferences }] = pods;
-  const terms = platforms.demands(demands, hosts);
+  const terms = both(platforms.demands(demands, hosts), platforms.gpuModels.termsFor(requests, own, hosts));
   const isTooMuch = (terms?.length ?? 0) > LIMITS.selectorTerms;
   const spread = countingNodes(rules.spread, own, terms, platforms.nodes);
   const constraints = [...(spread ?? []), ...preferences.spread];

@@ -82,7 +82,7 @@ test('new nodes have the labels, taints and daemons of their group', async () =>
   ]);
   expect(result.options.openable?.[2]).toMatchObject({
     taints,
-    allocatable: { cpu: '1', pods: '54' },
+    allocatable: { cpu: '1', pods: '34' },
     labels: { team: 'shop', [ZONE]: 'a', [TYPE]: 't3.large' },
   });
   vi.stubEnv('RESTOW_NAMES', join(folder, 'names.json'));

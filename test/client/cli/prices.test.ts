@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { list, node } from '../../kubernetes/objects.ts';
 import { harness, REGION, small, TYPE, web } from './harness.ts';
@@ -25,7 +26,7 @@ test.each([
 });
 
 test.each([
-  ['a,"1,200"', 'line 2: "1,200" is ambiguous'],
+  ['a,"1,200"', 'line 2, column 2 (pricePerHour): "1,200" is ambiguous'],
   ['a,0,1', 'line 2: 3 fields'],
   ['a,$1\nb,€1', 'line 3: prices are in both USD and EUR'],
   ['a,n/a', 'is not a price'],
@@ -41,7 +42,7 @@ test('a misspelt node and a rounded price are named, and no percentage is claime
     'plan',
     dump,
     '--prices',
-    file({ nodePrices: { bgi: 1, small: 92 / 730 } }),
+    file({ currency: 'EUR', nodePrices: { bgi: 1, small: 92 / 730 } }),
   );
   expect(err).toMatch(/rounded 1 price.*bgi: This name in nodePrices matches no node/);
   expect(text).toContain('1 of 2 nodes has no price');
@@ -66,13 +67,13 @@ test('a row can tell Windows from Linux', async () => {
 
 test('without any price, all are estimated and marked', async () => {
   expect(await plan(dump)).toMatchObject({
-    cost: { before: '0.384', after: '0.192' },
+    cost: { before: '0.222', after: '0.096' },
     assumptions: { estimatedPrices: true },
   });
-  expect((await restow('plan', dump)).text).toContain('an estimated 140.16 USD per month');
+  expect((await restow('plan', dump)).text).toContain('an estimated 91.98 USD per month');
   const gpu = node('big', { 'nvidia.com/gpu': '2' }, { labels: SPOT });
   expect((await plan(file(list(gpu, web)))).cost.before).toBe('0.7672');
-  expect((await plan(file(list(gpu, small, web)))).assumptions).toBeUndefined();
+  expect((await plan(file(list(gpu, small, web)))).cost.before).toBe('1.7672');
 });
 
 describe('restow prices, against local stand-ins for the price APIs', () => {
@@ -115,6 +116,22 @@ ${[
         Items: [item('D2 v5 Low Priority', 'Dv5', 0.01), item('D2 v5', 'Dv5 Windows', 0.2)],
         NextPageLink: `${base}/next`,
       });
+    else if (url.endsWith('/EU%20(Ireland)/Linux/index.json')) {
+      const offer = (type: string, price: string) => ({
+        'Instance Type': type,
+        vCPU: '2',
+        Memory: '8 GiB',
+        price,
+      });
+      const offers = { a: offer('m6a.large', '0.0963000000'), b: offer('t3.large', '0.0912000000') };
+      response.end(gzipSync(JSON.stringify({ manifest: {}, regions: { 'EU (Ireland)': offers } })));
+    } else if (url === '/spot.json') {
+      const sizes = [{ size: 'm6a.large', valueColumns: [{ name: 'linux', prices: { USD: '0.04' } }] }];
+      json({ config: { regions: [{ region: 'eu-west-1', instanceTypes: [{ sizes }] }] } });
+    } else if (url.endsWith('/pricing.yml'))
+      response.end(
+        'compute:\n  instance:\n    n2-standard-2: {cpu: 2, ram: 8, cost: {east: {hour: 0.1}, west: {hour: 1}}}',
+      );
     else if (url === '/next')
       json({ Items: [item('D2 v5', 'Dv5', 0.11), item('D2 v5 Spot', 'Dv5', 0.02)], NextPageLink: null });
     else if (!url.startsWith('/v1/services/') || headers['x-goog-api-key'] !== 'test-key')
@@ -163,6 +180,21 @@ n2-standard-4,east,linux,on-demand,,0.194236
 `);
     expect((await prices(base, mixed, '-o', 'csv')).out).toBe(out);
     expect(requests).toHaveLength(6);
+  });
+
+  test('--catalog lists the types of each region, and plan reads them', async () => {
+    const aws = machine('big', 'm5.4xlarge', { [REGION]: 'eu-west-1' });
+    const mixed = file(list(aws, machine('d', 'Standard_D2_v5'), machine('f', 'n2-standard-4')));
+    const { out } = await prices(base, mixed, '--catalog', '-o', 'csv');
+    expect(out).toBe(`instanceType,region,os,capacityType,cpu,memory,gpu,pricePerHour,offer
+m6a.large,eu-west-1,linux,on-demand,2,8Gi,,0.0963,
+m6a.large,eu-west-1,linux,spot,2,8Gi,,0.04,on-request
+t3.large,eu-west-1,linux,on-demand,2,8Gi,,0.0912,on-request
+Standard_D2_v5,east,linux,on-demand,2,8Gi,,0.11,
+Standard_D2_v5,east,linux,spot,2,8Gi,,0.02,on-request
+n2-standard-2,east,linux,on-demand,2,8Gi,,0.1,
+`);
+    expect((await plan(file(list(aws, web)), '--catalog', file(out))).cost.after).toBe('0.0963');
   });
 
   test('leaves a file to fill in when the API refuses, and never overwrites it', async () => {

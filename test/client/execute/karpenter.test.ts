@@ -47,3 +47,20 @@ test.each([
 ])('an unsuitable pool is refused: %#', (unsuitable, why) => {
   expect(() => nodeClaimsFor('run', [NODE], [unsuitable])).toThrow(why);
 });
+
+test("a claim labels every custom requirement, and Karpenter's Gte is understood", () => {
+  const generation = 'karpenter.k8s.aws/instance-generation';
+  const requirements = [
+    { key: 'team', operator: 'In', values: ['red', 'blue'] },
+    { key: 'example.com/tier', operator: 'Exists' },
+    { key: generation, operator: 'Gte', values: ['6'] },
+  ];
+  const claim = (value: string) =>
+    nodeClaimsFor(
+      'run',
+      [{ ...NODE, labels: { [generation]: value } }],
+      [pool('main', {}, { requirements })],
+    );
+  expect(claim('6')).toMatchObject([{ metadata: { labels: { team: 'red', 'example.com/tier': 'restow' } } }]);
+  expect(() => claim('5')).toThrow('no NodePool');
+});

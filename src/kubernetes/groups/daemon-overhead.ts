@@ -1,0 +1,96 @@
+import type { DaemonSet } from 'kubernetes-types/apps/v1';
+import type { Pod, PodSpec } from 'kubernetes-types/core/v1';
+import { recordAt, recordsIn } from '../../input/record.ts';
+import type { NodeSelectorRequirement, Toleration } from '../../model/scheduling/node-scheduling.ts';
+import { untolerated } from '../../model/scheduling/node-selection.ts';
+import { type Amounts, larger, NO_AMOUNTS, ONE, plus } from '../input/amounts.ts';
+import type { ClusterNode } from '../nodes/node.ts';
+import { runningRequests, templateRequests } from '../pods/container-requests.ts';
+import { isDaemonPod, isStaticPod } from '../pods/daemons.ts';
+import { readDemands } from '../scheduling/node-demands.ts';
+import { Warnings } from '../warnings.ts';
+import { claimed } from './node-pool.ts';
+import { labelTerms, type NewLabels, verdictOfTerms } from './sites.ts';
+import type { NodeTemplate } from './templates.ts';
+
+/** A DaemonSet, or the static pods or other per-node pods of one name. */
+export interface Daemon {
+  /** Whether the dump has its DaemonSet. The controller replaces the affinity of its pods, so they do not tell where it runs. */
+  readonly isDeclared: boolean;
+  readonly isStatic: boolean;
+  readonly terms: readonly (readonly NodeSelectorRequirement[])[];
+  readonly tolerations: readonly Toleration[];
+  readonly declaredRequests: Amounts;
+  /** What its pods request, by node. Admission and autoscalers may have raised that above the template. */
+  readonly requestsOn: Map<string, Amounts>;
+}
+
+export function readDaemons(daemonSets: readonly DaemonSet[], pods: readonly Pod[]): Daemon[] {
+  const read = (raw: unknown, isDeclared: boolean, isStatic: boolean): Daemon => {
+    const spec = claimed<PodSpec>(raw, 'DaemonSet');
+    const { nodeSelector, terms, tolerations } = readDemands(spec, new Warnings());
+    return {
+      isDeclared,
+      isStatic,
+      // A term that names nodes matches no new one.
+      terms: labelTerms(
+        nodeSelector,
+        terms?.filter(
+          ({ matchFields = [] }) => !isDeclared || matchFields.every(({ operator }) => operator === 'NotIn'),
+        ),
+      ),
+      tolerations,
+      declaredRequests: isDeclared ? templateRequests(spec, NO_AMOUNTS) : NO_AMOUNTS,
+      requestsOn: new Map(),
+    };
+  };
+  const daemons = new Map(
+    daemonSets.map((set) => [
+      `${set.metadata?.namespace ?? 'default'}/${set.metadata?.name}`,
+      read(recordAt(set, 'spec', 'template', 'spec'), true, false),
+    ]),
+  );
+  for (const pod of pods) {
+    const node = pod.spec?.nodeName;
+    if (!node || !isDaemonPod(pod) || ['Succeeded', 'Failed'].includes(pod.status?.phase ?? '')) continue;
+    const { namespace = 'default', name = '', ownerReferences } = pod.metadata ?? {};
+    const isStatic = isStaticPod(pod);
+    const owner = recordsIn(ownerReferences).find(({ controller }) => controller)?.['name'];
+    const key = `${namespace}/${isStatic ? `static ${name.replace(node, '')}` : (owner ?? name.replace(/-[^-]*$/, ''))}`;
+    const daemon = daemons.get(key) ?? read(pod.spec, false, isStatic);
+    daemons.set(key, daemon);
+    daemon.requestsOn.set(
+      node,
+      larger(daemon.requestsOn.get(node) ?? NO_AMOUNTS, runningRequests(claimed(pod, 'Pod'))),
+    );
+  }
+  return [...daemons.values()];
+}
+
+/** What the daemons that may run on a new node of the group request together. An unknown label counts as a match. */
+export function daemonOverhead(
+  daemons: readonly Daemon[],
+  { taints }: NodeTemplate,
+  peers: readonly ClusterNode[],
+): (labels: NewLabels) => Amounts {
+  const candidates = daemons.flatMap((daemon) => {
+    const { isDeclared, isStatic, terms, requestsOn } = daemon;
+    const onPeers = peers.flatMap(({ name }) => requestsOn.get(name) ?? []);
+    const isSeen = onPeers.length > 0;
+    const selects = isDeclared || (!isStatic && terms.some((term) => term.length > 0));
+    if (!isSeen && (!selects || untolerated(taints, daemon.tolerations))) return [];
+    const largest = (isSeen ? onPeers : [...requestsOn.values()]).reduce(larger, daemon.declaredRequests);
+    // Without its DaemonSet, nothing shows whether a sibling for other sizes would run in its place.
+    return { terms: isSeen && !isDeclared ? [[]] : terms, requests: new Map([...largest, ['pods', ONE]]) };
+  });
+  const sums = new Map<string, Amounts>();
+  return (labels) => {
+    const matches = candidates.map(({ terms }) => verdictOfTerms(terms, labels) !== false);
+    const key = matches.map(Number).join('');
+    const sum =
+      sums.get(key) ??
+      candidates.reduce((total, { requests }, i) => (matches[i] ? plus(total, requests) : total), NO_AMOUNTS);
+    sums.set(key, sum);
+    return sum;
+  };
+}

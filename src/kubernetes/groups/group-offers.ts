@@ -1,0 +1,269 @@
+/** The new nodes that one node group can launch. */
+import { LIMITS } from '../../model/limits.ts';
+import { formatUnits } from '../../model/quantity.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
+import { type Amounts, ONE } from '../input/amounts.ts';
+import type { SpecialKind } from '../machines/machine-type.ts';
+import { familyOf, specialKindOf } from '../machines/names.ts';
+import { normalizeCapacityType } from '../nodes/capacity-type.ts';
+import { type ClusterNode, locationOf } from '../nodes/node.ts';
+import { allocatableOf, oneOfEachSize, type Surroundings } from './allocatable.ts';
+import { type Daemon, daemonOverhead } from './daemon-overhead.ts';
+import { describeRequirement, Exclusions } from './exclusions.ts';
+import { type InstanceType, isCurrent } from './instance-types.ts';
+import { fittingCount, type Offer } from './limits.ts';
+import type { OfferPrices } from './offer-prices.ts';
+import { type Candidate, type Load, type Loads, nodesFor, shortlist } from './shortlist.ts';
+import { decisiveKeys, type NewLabels, type Site, typeLabels, verdict, verdictOfTerms } from './sites.ts';
+import type { NodeTemplate } from './templates.ts';
+import { UNKNOWN } from './type-labels.ts';
+
+/** What is offered only on request. */
+export type CatalogRequest = { readonly [Kind in SpecialKind | 'spot' | 'arm']?: boolean | undefined };
+
+/** What all groups of a cluster share. */
+export interface OfferContext extends Omit<Surroundings, 'peers'> {
+  readonly snapshot: Snapshot;
+  readonly request: CatalogRequest;
+  readonly workers: readonly ClusterNode[];
+  readonly types: readonly InstanceType[];
+  readonly isBuiltIn: boolean;
+  readonly listedZones: ReadonlySet<string | undefined>;
+  /** How many types each site gets; undefined offers them all. */
+  readonly typesPerSite: number | undefined;
+  readonly prices: OfferPrices;
+  readonly daemons: readonly Daemon[];
+  readonly loads: Loads;
+  /** The resources that the snapshot counts. */
+  readonly resources: ReadonlySet<string>;
+  /** The capacity of all workers. */
+  readonly total: Amounts;
+  /** Like existing nodes, new ones carry only the labels that something selects by. */
+  readonly labelKeys: readonly string[];
+  readonly warn: (text: string) => void;
+}
+
+export interface TypeOffer extends Offer {
+  readonly type: InstanceType;
+  readonly isEstimated: boolean;
+}
+
+interface Option extends Candidate {
+  readonly type: InstanceType;
+  readonly labels: NewLabels;
+  readonly amount: string;
+  readonly isEstimated: boolean;
+  readonly left: (resource: string) => bigint;
+  readonly allocatable: Amounts;
+}
+
+/** Spot nodes of one type can all be reclaimed at once, so no type may hold more than this part of the spot capacity. */
+const SPOT_TYPES = 3;
+
+export class GroupOffers {
+  readonly #template: NodeTemplate;
+  readonly #context: OfferContext;
+  readonly #peers: readonly ClusterNode[];
+  readonly #sizes: readonly ClusterNode[];
+  readonly #overhead: (labels: NewLabels) => Amounts;
+  readonly #exclusions = new Exclusions();
+  readonly #usesSpot: boolean;
+  readonly #families: ReadonlySet<string>;
+  readonly #decisiveKeys: readonly string[];
+  readonly #labels = new Map<InstanceType, NewLabels>();
+  readonly #allocatable = new Map<string, Amounts>();
+
+  constructor(template: NodeTemplate, context: OfferContext) {
+    this.#template = template;
+    this.#context = context;
+    this.#peers = template.members.length > 0 ? template.members : context.workers;
+    this.#sizes = oneOfEachSize(this.#peers);
+    this.#overhead = daemonOverhead(context.daemons, template, this.#peers);
+    this.#usesSpot =
+      context.request.spot || template.members.some(({ capacityType }) => capacityType === 'spot');
+    this.#families = new Set(this.#peers.map(({ instanceType = '' }) => familyOf(instanceType)));
+    this.#decisiveKeys = decisiveKeys(context.snapshot, template);
+  }
+
+  offersIn(sites: readonly Site[]): TypeOffer[] {
+    const zones = [...new Set(sites.map(({ location }) => location))];
+    const offers = sites.flatMap((site) => this.#offersAt(site, zones));
+    const { name } = this.#template;
+    const title = `node group ${name || `of ${this.#peers[0].name}`}`;
+    for (const note of this.#exclusions.notes(
+      title,
+      offers.map(({ type }) => type.name),
+    ))
+      this.#context.warn(note);
+    return offers;
+  }
+
+  #offersAt(site: Site, zones: readonly (string | undefined)[]): TypeOffer[] {
+    const { types, typesPerSite, loads, request, total } = this.#context;
+    const isSpot = site.capacityType === 'spot';
+    const wanted = types.filter((type) => this.#isWanted(type, site));
+    const isPreferred = (type: InstanceType): boolean =>
+      typesPerSite === undefined || isCurrent(type) || this.#families.has(familyOf(type.name));
+    const peers = this.#peers.filter(({ os }) => os === site.os);
+    const loadsOn = (nodes: readonly ClusterNode[]): Load[] =>
+      nodes.flatMap(({ name }) => loads.byNode.get(name) ?? []);
+    const [all, local] = [
+      loadsOn(peers),
+      loadsOn(peers.filter((node) => locationOf(node) === site.location)),
+    ];
+    const selectors = [...new Set(all.flatMap((load) => [...load.selectors]))];
+    const pick = (some: readonly InstanceType[]): Option[] => {
+      const options = some.flatMap((type) => this.#option(type, site, selectors) ?? []);
+      if (typesPerSite === undefined) return options;
+      return shortlist(
+        options,
+        local.length > 0 ? local : all,
+        typesPerSite + (isSpot ? SPOT_TYPES : 0),
+        isSpot ? SPOT_TYPES : 1,
+      );
+    };
+    const preferred = pick(wanted.filter(isPreferred));
+    const options = preferred.length > 0 ? preferred : pick(wanted.filter((type) => !isPreferred(type)));
+    const spreads = isSpot && (request.spot || typesPerSite !== undefined) && options.length >= SPOT_TYPES;
+    return options.flatMap((option, i) => {
+      const { capacity } = option.type;
+      const needed = nodesFor(all, option);
+      // A shortlisted type needs no more nodes than its zone's share of the load, with room for spread and reserve.
+      const useful =
+        typesPerSite === undefined
+          ? Infinity
+          : Math.max(local.length, Math.ceil((1.5 * needed) / zones.length)) + 2;
+      const turn = (zones.indexOf(site.location) + i) % zones.length;
+      const share = spreads
+        ? Math.ceil((Math.max(1, Math.floor(needed / SPOT_TYPES)) - turn) / zones.length)
+        : Infinity;
+      const enough = Math.max(enoughFor(total, capacity), typesPerSite === undefined ? 0 : local.length);
+      const count = fittingCount(Math.min(enough, useful, share), capacity, this.#template.headroom);
+      return count > 0 ? this.#offer(option, site, count) : [];
+    });
+  }
+
+  #isWanted({ arch, kind, rows, name }: InstanceType, site: Site): boolean {
+    const { request, isBuiltIn } = this.#context;
+    const isListed = (capacityType?: string): boolean =>
+      !isBuiltIn &&
+      rows.some(
+        (row) =>
+          row.offer !== 'on-request' &&
+          (!capacityType || normalizeCapacityType(row.capacityType ?? '') === capacityType),
+      );
+    if (kind && !request[kind] && !isListed()) {
+      if (this.#sizes.some(({ instanceType = '' }) => specialKindOf(instanceType) === kind))
+        this.#exclusions.exclude(name, `${kind} types need --offer ${kind}`);
+      return false;
+    }
+    if (site.capacityType === 'spot' && !this.#usesSpot && !isListed('spot')) return false;
+    if (arch === undefined)
+      this.#exclusions.exclude(name, 'their architecture is unknown (add the column arch)');
+    else if (arch !== site.arch && !isBuiltIn) this.#exclusions.exclude(name, `they are ${arch}`, true);
+    return arch === site.arch;
+  }
+
+  #option(type: InstanceType, site: Site, selectors: readonly number[]): Option | undefined {
+    const { prices, loads, gpuNodes } = this.#context;
+    const own = this.#labels.get(type) ?? typeLabels(type, this.#template, gpuNodes);
+    this.#labels.set(type, own);
+    const labels: NewLabels = (key) => (site.labels.has(key) ? site.labels.get(key) : own(key));
+    const obstacle = this.#obstacle(type, site, labels);
+    const price = obstacle === undefined ? prices.of(type, site, this.#usesSpot) : { missing: obstacle };
+    if ('missing' in price) {
+      this.#exclusions.exclude(type.name, price.missing);
+      return undefined;
+    }
+    this.#exclusions.admit(type.name);
+    const allocatable = this.#allocatableOf(type, site.os);
+    const overhead = this.#overhead(labels);
+    const left = (resource: string): bigint => {
+      const nanos = (allocatable.get(resource) ?? 0n) - (overhead.get(resource) ?? 0n);
+      return nanos > 0n ? nanos / (resource === 'cpu' ? ONE / 1000n : ONE) : 0n;
+    };
+    return {
+      ...price,
+      type,
+      labels,
+      left,
+      allocatable,
+      price: Number(price.amount),
+      room: loads.resources.map((resource) => Number(left(resource))),
+      refused: new Set(selectors.filter((s) => !verdictOfTerms(loads.selectors[s], labels))),
+    };
+  }
+
+  #obstacle(type: InstanceType, site: Site, labels: NewLabels): string | undefined {
+    const { requirements, headroom } = this.#template;
+    const failed = requirements.find((each) => verdict(each, labels) === false);
+    if (failed) return `they fail the requirement ${describeRequirement(failed)}`;
+    const unknown = [...requirements.map(({ key }) => key), ...this.#decisiveKeys].find(
+      (key) => labels(key) === UNKNOWN,
+    );
+    if (unknown) return `their label ${unknown} is unknown (add it to the catalog as a column)`;
+    const isListedHere = type.rows.some(({ zone }) => zone === undefined || zone === site.zone);
+    if (!isListedHere && type.rows.length > 0 && this.#context.listedZones.has(site.zone))
+      return 'the catalog lists them for other zones';
+    if (site.os === 'windows' && type.cpu < 2) return 'they are too small for Windows';
+    return fittingCount(1, type.capacity, headroom) === 0 ? "they exceed the NodePool's limits" : undefined;
+  }
+
+  #allocatableOf(type: InstanceType, os: string): Amounts {
+    const key = `${type.name} ${os}`;
+    const known = this.#allocatable.get(key);
+    if (known) return known;
+    const { gpuNodes, diskKinds, resources } = this.#context;
+    const peers = this.#sizes.filter((peer) => peer.os === os);
+    const allocatable = allocatableOf(type, { peers, gpuNodes, diskKinds }, (column, resource) => {
+      if (resources.has(resource)) this.#exclusions.assume(type.name, column);
+    });
+    this.#allocatable.set(key, allocatable);
+    return allocatable;
+  }
+
+  #offer(
+    { type, labels, amount, isEstimated, left, allocatable }: Option,
+    site: Site,
+    count: number,
+  ): TypeOffer {
+    const template = this.#template;
+    const { resources, labelKeys } = this.#context;
+    const { zone, location, capacityType } = site;
+    const isSpot = capacityType === 'spot';
+    const custom = template.requirements.map(({ key }) => key).filter((key) => site.labels.has(key));
+    const pool = {
+      name: [template.name, type.name, zone, isSpot && 'spot']
+        .filter(Boolean)
+        .join('-')
+        .toLowerCase()
+        .replaceAll(/[^a-z\d]+/g, '-')
+        .slice(0, 200),
+      ...(location !== undefined && { location }),
+      ...(isSpot && { capacityType }),
+      ...(template.taints.length > 0 && { taints: [...template.taints] }),
+      count,
+      pricePerHour: amount,
+      allocatable: Object.fromEntries(
+        [...allocatable.keys()]
+          .filter((name) => resources.has(name))
+          .map((name) => [name, formatUnits(name, left(name))]),
+      ),
+      labels: Object.fromEntries(
+        [...custom, ...labelKeys].flatMap((key) => {
+          const value = labels(key);
+          return typeof value === 'string' ? [[key, value]] : [];
+        }),
+      ),
+    };
+    return { pool, template, type, capacity: type.capacity, isEstimated };
+  }
+}
+
+/** Nodes of one type that could replace the whole cluster. */
+function enoughFor(total: Amounts, capacity: Amounts): number {
+  const ratios = ['cpu', 'memory'].map((resource) =>
+    Number((total.get(resource) ?? 0n) / (capacity.get(resource) || ONE)),
+  );
+  return Math.min(LIMITS.nodes, Math.max(...ratios) + 1);
+}

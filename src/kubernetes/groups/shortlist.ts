@@ -1,0 +1,150 @@
+/** Picks the few instance types of a long list that are worth offering, so that a solve stays quick. */
+import { resourceUnits } from '../../model/quantity.ts';
+import { countsOf } from '../../model/replicas/placement.ts';
+import type { NodeSelectorRequirement } from '../../model/scheduling/node-scheduling.ts';
+import { requiredTerms } from '../../model/scheduling/node-selection.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
+import { labelTerms } from './sites.ts';
+
+/** What the movable replicas of one node request, by the index of `Loads.resources`. */
+export interface Load {
+  readonly total: number[];
+  /** The largest request of any one replica. */
+  readonly largest: number[];
+  /** Indices of `Loads.selectors`. */
+  readonly selectors: Set<number>;
+}
+
+export interface Loads {
+  readonly resources: readonly string[];
+  /** The distinct ways in which workloads select nodes. */
+  readonly selectors: readonly (readonly (readonly NodeSelectorRequirement[])[])[];
+  readonly byNode: ReadonlyMap<string, Load>;
+}
+
+export interface Candidate {
+  readonly price: number;
+  /** What is left for replicas, by the index of `Loads.resources`. */
+  readonly room: readonly number[];
+  /** Selectors that the node fails. */
+  readonly refused: ReadonlySet<number>;
+}
+
+export function loadsOf({ workloads }: Snapshot): Loads {
+  const movable = workloads.filter(({ movable }) => movable !== false);
+  const resources = [
+    ...new Set(['cpu', 'memory', 'pods', ...movable.flatMap(({ requests }) => Object.keys(requests))]),
+  ];
+  const selectors = new Map<string, { index: number; terms: NodeSelectorRequirement[][] }>();
+  const byNode = new Map<string, Load>();
+  for (const workload of movable) {
+    const requests = resources.map((name) =>
+      Number(resourceUnits(name, name === 'pods' ? 1 : (workload.requests[name] ?? 0))),
+    );
+    const terms = labelTerms(Object.entries(workload.nodeSelector ?? {}), requiredTerms(workload));
+    const key = JSON.stringify(terms);
+    const selector = selectors.get(key) ?? { index: selectors.size, terms };
+    selectors.set(key, selector);
+    for (const [node, count] of countsOf(workload)) {
+      const load = byNode.get(node) ?? {
+        total: resources.map(() => 0),
+        largest: resources.map(() => 0),
+        selectors: new Set(),
+      };
+      byNode.set(node, load);
+      load.selectors.add(selector.index);
+      for (const [r, amount] of requests.entries()) {
+        load.total[r] += count * amount;
+        load.largest[r] = Math.max(load.largest[r], amount);
+      }
+    }
+  }
+  return { resources, selectors: Array.from(selectors.values(), ({ terms }) => terms), byNode };
+}
+
+function merged(loads: readonly Load[]): Load {
+  return {
+    total: loads[0].total.map((_, r) => loads.reduce((sum, { total }) => sum + total[r], 0)),
+    largest: loads[0].total.map((_, r) => loads.reduce((most, { largest }) => Math.max(most, largest[r]), 0)),
+    selectors: new Set(loads.flatMap(({ selectors }) => [...selectors])),
+  };
+}
+
+/** Nodes that the loads fill at least. */
+export function nodesFor(loads: readonly Load[], { room }: Candidate): number {
+  const shares = room.map((size, r) =>
+    size > 0 ? loads.reduce((sum, { total }) => sum + total[r], 0) / size : 0,
+  );
+  return Math.ceil(Math.max(0, ...shares));
+}
+
+/** An estimate of what a load costs on nodes of one type. */
+function costOn(load: Load, { price, room, refused }: Candidate): number {
+  let nodes = 1;
+  for (const [r, size] of room.entries()) {
+    if (load.largest[r] > size) return Infinity;
+    // Packing wastes about half a replica on every node but the last.
+    if (load.total[r] > size)
+      nodes = Math.max(nodes, Math.ceil(load.total[r] / (size - load.largest[r] / 2)));
+  }
+  return refused.size > 0 && !refused.isDisjointFrom(load.selectors) ? Infinity : nodes * price;
+}
+
+function dominates(a: Candidate, b: Candidate): boolean {
+  return (
+    a.price <= b.price && a.room.every((size, r) => size >= b.room[r]) && a.refused.isSubsetOf(b.refused)
+  );
+}
+
+/** Loads are merged in groups of these many nodes: replaced one by one, consolidated in part, or all together. */
+const GROUP_SIZES = [1, 4, Infinity];
+const MAX_SAMPLES = 40;
+
+/**
+ * Up to `count` candidates, the most useful first. Each next one lowers the estimated cost of the loads the most.
+ * @param rivals how many better candidates it takes to rule one out; more than one keeps alternatives of a size
+ */
+export function shortlist<T extends Candidate>(
+  candidates: readonly T[],
+  loads: readonly Load[],
+  count: number,
+  rivals = 1,
+): T[] {
+  const front: T[] = [];
+  for (const candidate of candidates.toSorted(
+    (a, b) => a.price - b.price || b.room[0] - a.room[0] || b.room[1] - a.room[1],
+  ))
+    if (
+      candidate.room.slice(0, 3).every((size) => size > 0) &&
+      front.filter((other) => dominates(other, candidate)).length < rivals
+    )
+      front.push(candidate);
+  if (loads.length === 0) return front.slice(0, 1);
+  const samples = GROUP_SIZES.flatMap((size) => {
+    const groups = [...Map.groupBy(loads, (_, i) => Math.floor(i / size)).values()];
+    const step = Math.ceil(groups.length / MAX_SAMPLES);
+    return groups
+      .filter((_, i) => i % step === 0)
+      .map((group) => {
+        const load = merged(group);
+        const costs = front.map((candidate) => step * costOn(load, candidate));
+        const cheapest = Math.min(...costs);
+        // Until a type is chosen for it, a load counts as staying where it is, at a high price.
+        return { costs, unserved: 4 * cheapest };
+      });
+  }).filter(({ unserved }) => unserved < Infinity);
+  const chosen = new Set<number>();
+  let best = samples.map(({ unserved }) => unserved);
+  for (let restarts = 0; chosen.size < Math.min(count, front.length) && restarts <= count; ) {
+    const gains = front.map((_, c) =>
+      chosen.has(c) ? 0 : samples.reduce((sum, { costs }, s) => sum + Math.max(0, best[s] - costs[c]), 0),
+    );
+    const next = gains.indexOf(Math.max(...gains));
+    // When nothing gains any more, the runners-up give the solver other shapes to pack.
+    const isStuck = gains[next] === 0;
+    if (isStuck) restarts++;
+    else chosen.add(next);
+    best = samples.map(({ costs, unserved }, s) => (isStuck ? unserved : Math.min(best[s], costs[next])));
+  }
+  return [...chosen].map((c) => front[c]);
+}

@@ -1,0 +1,112 @@
+/** What the headings of a price table mean. */
+
+export interface Column {
+  readonly field: string;
+  /** A loose heading, such as `Name` or `Price`, counts only where no exact one gives the field. */
+  readonly isLoose: boolean;
+  /** Of memory: `Gi` or `Mi`. */
+  readonly unit?: string | undefined;
+  readonly currency?: string | undefined;
+  /** Of a price: the hours that it pays for, if the heading tells. */
+  readonly hours?: number | undefined;
+  readonly os?: string | undefined;
+  readonly capacityType?: string | undefined;
+  /** Of a label column: its key. */
+  readonly label?: string | undefined;
+}
+
+export const HOURS_PER_MONTH = 730;
+const SYMBOLS: Readonly<Record<string, string>> = {
+  $: 'USD',
+  US$: 'USD',
+  '€': 'EUR',
+  '£': 'GBP',
+  '¥': 'JPY',
+  '₹': 'INR',
+};
+const CURRENCY = /US\$|[$€£¥₹]|(?<![a-z])(usd|eur|gbp|chf|jpy|cny|inr|cad|aud|sek|nok|dkk|pln|brl)(?![a-z])/i;
+
+export function currencyCode(text: string): string {
+  return SYMBOLS[text.toUpperCase()] ?? text.toUpperCase();
+}
+
+/** Exact and loose headings, in lower case and without punctuation, by the field that they stand for. */
+const HEADINGS: Readonly<Record<string, readonly [exact: RegExp, loose?: RegExp]>> = {
+  instanceType: [
+    /^((instance|machine|vm)(type|size)|apiname)$/,
+    /^(name|type|size|sku|armskuname|instance(name)?)$/,
+  ],
+  node: [/^node(name)?$/],
+  capacityType: [
+    /^capacitytype$/,
+    /^((instance)?lifecycle|purchase(option|type)|market(type|option)?|priority|provisioningmodel|pricingmodel)$/,
+  ],
+  spot: [/^(is)?(spot|preemptible)$/],
+  region: [/^region$/, /^(location|regioncode|armregionname)$/],
+  zone: [/^(availability)?zone$/],
+  os: [/^(os|operatingsystem)$/, /^(platform|productdescription)$/],
+  currency: [/^currency$/, /^currencycode$/],
+  cpu: [/^v?cpus?$/, /^(defaultvcpus|numberofcores|guestcpus|v?cpucount|cores)$/],
+  memory: [/^memory$/, /^((instance)?memory|mem|ram|sizein)(in)?([gm]i?b?)?$/],
+  gpu: [/^gpus?$/, /^(gpu|accelerator)count$/],
+  pods: [/^(max)?pods$/],
+  disks: [/^(disks|maxdisks|maxdatadisk(s|count))$/],
+  ephemeralStorage: [/^ephemeralstorage([gm]i?b?)?$/],
+  arch: [/^arch(itecture)?$/],
+  offer: [/^offer$/],
+  deprecated: [/^deprecated$/],
+};
+const EXACT_PRICE = /^((price|cost)(perhour|hour)|hourly(price|cost))$/;
+const PRICE =
+  /^(linux|windows)?(hourly|monthly|hour|month)?(ondemand|spot(?:average|minimum)?)?(?:list|unit|retail)?(price|cost|rate)?(?:in)?(?:per)?(hour|hr|h|month|mo)?(?:in)?$/;
+
+/** @returns undefined for a heading that means nothing here */
+export function columnOf(heading: string): Column | undefined {
+  if (heading.length > 320) return undefined;
+  const label = /^(?:label:\s*(\S+)|([a-z\d-]+(?:\.[a-z\d-]+)+\/[\w.-]+))$/.exec(heading.trim());
+  if (label) return { field: 'labels', isLoose: false, label: label[1] ?? label[2] };
+  // These occur in the lines of YAML and in comments.
+  if (/[:{#]/.test(heading)) return undefined;
+  const currency = CURRENCY.exec(heading)?.[0];
+  const name = heading
+    .replace(CURRENCY, '')
+    .toLowerCase()
+    .replaceAll(/[^a-z]/g, '');
+  const size = /([gm])i?b?$/.exec(name.replace(/^(mem|ram)$/, ''))?.[1];
+  for (const [field, [exact, loose]] of Object.entries(HEADINGS))
+    if (exact.test(name) || loose?.test(name))
+      return { field, isLoose: !exact.test(name), unit: size && `${size.toUpperCase()}i` };
+  return priceColumn(name, currency && currencyCode(currency));
+}
+
+function priceColumn(name: string, currency: string | undefined): Column | undefined {
+  const [, os, before, purchase, noun, after] = PRICE.exec(name) ?? [];
+  const period = before ?? after;
+  if (!noun && !purchase && !(period && (currency || before === 'hour'))) return undefined;
+  return {
+    field: 'pricePerHour',
+    isLoose: !EXACT_PRICE.test(name),
+    currency,
+    hours: period === undefined ? undefined : period.startsWith('h') ? 1 : HOURS_PER_MONTH,
+    os,
+    capacityType: purchase?.startsWith('spot') ? 'spot' : undefined,
+  };
+}
+
+/** The columns that count, by their position. Of several prices for the same thing, the most exact and then the last wins. */
+export function columnsOf(headings: readonly string[]): (Column | undefined)[] {
+  const all = headings.map(columnOf);
+  const keyOf = ({ field, os = 'linux', capacityType, label }: Column): string =>
+    `${field} ${os} ${capacityType} ${label}`;
+  const rank = ({ isLoose, hours }: Column): number =>
+    isLoose ? (hours === HOURS_PER_MONTH ? 0 : hours ? 2 : 1) : 3;
+  const isByNode = all.some((column) => column?.field === 'node');
+  return all.map((column, i) => {
+    if (!column || (isByNode && column.isLoose && column.field === 'instanceType')) return undefined;
+    const isOutranked = (other: Column | undefined, j: number): boolean =>
+      other !== undefined &&
+      keyOf(other) === keyOf(column) &&
+      (rank(other) > rank(column) || (rank(other) === rank(column) && column.isLoose && j > i));
+    return all.some(isOutranked) ? undefined : column;
+  });
+}

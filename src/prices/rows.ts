@@ -1,0 +1,76 @@
+/** Splits a text into the rows of a table: CSV with any delimiter, or columns aligned with spaces. */
+import { CsvError, parse } from 'csv-parse/browser/esm/sync';
+import { ReadError } from '../input/read-error.ts';
+
+export interface Row {
+  readonly cells: readonly string[];
+  readonly line: number;
+}
+
+export interface Table {
+  /** The header, then the data. */
+  readonly rows: readonly Row[];
+  readonly delimiter: string;
+}
+
+/** Spreadsheets may have titles above the header. */
+const MAX_TITLE_LINES = 20;
+const MAX_HEADER_LENGTH = 20_000;
+const RULE = /^[\s|+:]*-[\s|+:-]*$/;
+
+/** @returns undefined if no line is a header @throws ReadError */
+export function findTable(text: string, isHeader: (cells: readonly string[]) => boolean): Table | undefined {
+  const lines = text.split(/\r\n?|\n/);
+  for (const [index, line] of lines.slice(0, MAX_TITLE_LINES).entries()) {
+    if (line.length > MAX_HEADER_LENGTH || line.trimStart().startsWith('#')) continue;
+    const body = (): string[] =>
+      lines.map((each, i) => (i < index || (each.length < MAX_HEADER_LENGTH && RULE.test(each)) ? '' : each));
+    const delimiter = [',', ';', '\t', '|'].find((each) =>
+      isHeader(line.split(each).map((cell) => cell.trim().replaceAll('"', ''))),
+    );
+    if (delimiter) return { rows: delimitedRows(body().join('\n'), delimiter), delimiter };
+    if (isHeader(line.trim().split(/\s+/))) return { rows: alignedRows(body(), line), delimiter: ' ' };
+  }
+  return undefined;
+}
+
+function delimitedRows(text: string, delimiter: string): Row[] {
+  try {
+    const records = parse(text, {
+      delimiter,
+      info: true,
+      trim: true,
+      comment: '#',
+      comment_no_infix: true,
+      relax_column_count: true,
+      relax_quotes: true,
+      skip_records_with_empty_values: true,
+    }) as unknown as { record: string[]; info: { lines: number } }[];
+    return records.map(({ record, info }) => ({
+      cells: record.map((cell) => cell.trim()),
+      line: info.lines,
+    }));
+  } catch (error) {
+    throw error instanceof CsvError ? new ReadError(error.message.slice(0, 200)) : error;
+  }
+}
+
+/** Where a row has fewer or more words than the header, each belongs to the column under which it ends. */
+function alignedRows(lines: readonly string[], header: string): Row[] {
+  const starts = Array.from(header.matchAll(/\S+/g), ({ index }) => index);
+  return lines.flatMap((line, i) => {
+    const words = [...line.matchAll(/\S+/g)];
+    const cells = starts.map(() => '');
+    for (const [w, { 0: word, index }] of words.entries()) {
+      const column =
+        words.length === starts.length
+          ? w
+          : Math.max(
+              0,
+              starts.findLastIndex((start) => start < index + word.length),
+            );
+      cells[column] += cells[column] ? ` ${word}` : word;
+    }
+    return words.length > 0 ? { cells, line: i + 1 } : [];
+  });
+}
