@@ -156,6 +156,32 @@ export const PendingPlace = z
   .strictObject({ workload: z.string(), node: z.string() })
   .meta({ id: 'PendingPlace' });
 
+export const ReserveWitness = z
+  .strictObject({
+    lost: z.string().optional().describe('The lost node. Absent for the scale-up.'),
+    pods: z
+      .array(PendingPlace)
+      .meta({ maxItems: LIMITS.moves })
+      .describe('A node for each new pod, in an order in which the scheduler accepts them.'),
+  })
+  .meta({ id: 'ReserveWitness' });
+
+export const PlanReserve = z
+  .strictObject({
+    nodes: z
+      .array(NodePrice)
+      .meta({ maxItems: LIMITS.nodes })
+      .describe(
+        'Empty nodes that the reserve needs, sorted by name. They are billed before and after the plan, and are in neither `emptied` nor `returnable`.',
+      ),
+    witnesses: z
+      .array(ReserveWitness)
+      .meta({ maxItems: LIMITS.nodes + 1 })
+      .optional()
+      .describe('Proofs for the scenarios in which the checker does not find a placement by itself.'),
+  })
+  .meta({ id: 'PlanReserve', description: 'Present with the option `reserve`.' });
+
 export const Plan = z
   .strictObject({
     status: z.enum(STATUSES).describe('Whether the plan is proved optimal within the echoed options.'),
@@ -218,6 +244,7 @@ export const Plan = z
       .describe(
         'Billed nodes that are empty throughout the plan and not kept, sorted by name. They can be removed without a move, and are excluded from all costs.',
       ),
+    reserve: PlanReserve.optional(),
     opened: z
       .array(NodePrice)
       .optional()

@@ -3,6 +3,7 @@ import type { LatencyMode, ResolvedOptions } from './options.ts';
 import type { Links } from './problem/bandwidth.ts';
 import type { SideRules } from './problem/forms.ts';
 import type { Communication, Preferences, Repair } from './problem/objective-terms.ts';
+import type { Reserve } from './problem/reserve-form.ts';
 import type { Traffic } from './problem/traffic.ts';
 
 /**
@@ -53,6 +54,8 @@ export interface Problem extends SideRules, Links {
   readonly surcharge: number;
   /** Undefined where nothing is to be repaired. */
   readonly repair: Repair | undefined;
+  /** Strategies may ignore it: `src/solver/reserve` decides which of their plans keep it. */
+  readonly reserve?: Reserve;
   /** 1 where the price is known, [node]. */
   readonly priced: Uint8Array;
   /** Rules about where a replica may arrive that look at it and the node alone: class of each, [group]. */

@@ -56,6 +56,7 @@ const OF_NO_PLACE: ReadonlySet<Rule> = new Set<Rule>([
   ...(['moved', 'slot-used', 'one-move', 'contiguous', 'surge'] as const),
   ...(['nodes-per-slot', 'replicas-per-slot', 'workload-per-slot', 'disruption-budget'] as const),
   ...(['resource-quota', 'max-moves', 'max-downtime', 'minimum-saving', 'claims', 'saving-curve'] as const),
+  'reserve',
 ]);
 
 interface Subject {

@@ -11,6 +11,7 @@ import { delaysOf, limitedCalls, limitedPaths, locationsOf, roundTripOf } from '
 import { preferencesOf } from './problem/preferences.ts';
 import { pricesOf } from './problem/prices.ts';
 import { repairOf } from './problem/repair.ts';
+import { reserveOf } from './problem/reserve.ts';
 import { resourcesOf } from './problem/resources.ts';
 import { sideRulesOf } from './problem/side-rules.ts';
 import { speedsOf } from './problem/speeds.ts';
@@ -68,6 +69,9 @@ export function toProblem(given: Snapshot, options: ResolvedOptions): Problem {
     replicaName,
     ...prices,
     repair,
+    ...(options.reserve && {
+      reserve: reserveOf(snapshot, nodes, running, { groups, variants }, resources, options),
+    }),
     ...arrivals,
     preferences: preferencesOf(nodes, running, groups, arrivals, prices.moneyUnit, scale),
     ...resources,

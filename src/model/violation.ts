@@ -32,6 +32,7 @@ export const RULES = [
   'replicas-per-slot',
   'workload-per-slot',
   'headroom',
+  'reserve',
   'peak-usage',
   'pool-minimum',
   'spot-allowed',

@@ -9,12 +9,13 @@ import { evaluate, levelsOf, type Score } from '../solver/levels.ts';
 import { pipeline } from '../solver/pipeline/pipeline.ts';
 import { proverFor } from '../solver/pipeline/prover.ts';
 import { levelClaims } from '../solver/plan/level-claims.ts';
+import { scoreOf, spareNodes } from '../solver/reserve/acceptance.ts';
 import { EMPTY_SCHEDULE } from '../solver/schedule.ts';
 import { search } from '../solver/search/index.ts';
 import type { StepResult, Strategy } from '../solver/strategy.ts';
 import { construct, type NamedMove, replayed } from './construct.ts';
 import { type Demand, does, onlyDemand, withDemand, withMovers } from './demand.ts';
-import { isImpossible } from './impossible.ts';
+import { isImpossible, lacksRoomForReserve } from './impossible.ts';
 
 export type Verdict = 'yes' | 'no' | 'unknown';
 
@@ -80,6 +81,16 @@ export class Asker {
 
   /** Whether any plan does what is demanded, whatever it costs. */
   async can(question: Question, demand: Demand): Promise<Answer> {
+    const answer = await this.#canWithoutReserve(question, demand);
+    if (answer.verdict !== 'yes' || !answer.problem.reserve) return answer;
+    const { problem, schedule } = answer;
+    const emptied =
+      demand.kind === 'empty' ? demand.nodes.map((name) => problem.nodeNames.indexOf(name)) : [];
+    if (spareNodes(problem, schedule)?.every((node) => !emptied.includes(node))) return answer;
+    return { verdict: lacksRoomForReserve(problem, emptied) ? 'no' : 'unknown' };
+  }
+
+  async #canWithoutReserve(question: Question, demand: Demand): Promise<Answer> {
     const problem = this.#problemOf(question);
     if (problem === undefined) return { verdict: 'unknown' };
     const built = this.#build(problem, demand);
@@ -105,7 +116,7 @@ export class Asker {
   async glance(question: Question, demand: Demand, isBestWithout: boolean): Promise<Glance | undefined> {
     const problem = this.#problemOf(question);
     if (problem === undefined || !isLong(problem)) return undefined;
-    const first = (schedule: Schedule) => levelsOf(problem, evaluate(problem, schedule))[0];
+    const first = (schedule: Schedule) => levelsOf(problem, scoreOf(problem, schedule))[0];
     const given = this.#replayed(problem);
     const found: Schedule[] = given ? [given] : [];
     for (const moves of [this.moves, []]) {
@@ -128,7 +139,7 @@ export class Asker {
     }
     const least = (some: Schedule[]) => Math.min(...some.map(first));
     const [those, others] = [true, false].map((may) =>
-      found.filter((schedule) => does(problem, demand, schedule) === may),
+      found.filter((schedule) => does(problem, demand, schedule) === may && spareNodes(problem, schedule)),
     );
     const schedule = those.find((one) => first(one) === least(those));
     return {
@@ -155,8 +166,9 @@ export class Asker {
     const isEnough = ({ proved, bounds }: StepResult) => (demand && proved) || bounds[0] >= price;
     const found = await this.#run(asked, isEnough, demand ? (mayProve ? undefined : search) : pipeline);
     const schedule = found?.best ?? EMPTY_SCHEDULE;
-    if (evaluate(asked, schedule).price >= price) return undefined;
-    return bestOf(problem, schedule, found?.proved ?? false);
+    const spare = spareNodes(problem, schedule);
+    if (evaluate(asked, schedule).price >= price || !spare) return undefined;
+    return bestOf(problem, schedule, (found?.proved ?? false) && (!demand || spare.length === 0));
   }
 
   /** Undefined when there is no work left to make it with. */
@@ -219,7 +231,7 @@ function isLong({ movableReplicas, nodes }: Problem): boolean {
 
 /** A plan with what it comes to. */
 export function bestOf(problem: Problem, schedule: Schedule, proved: boolean): Best {
-  const score = evaluate(problem, schedule);
+  const score = scoreOf(problem, schedule);
   const levels = levelClaims(problem, score, levelsOf(problem, score));
   return { problem, schedule, score, levels, proved };
 }

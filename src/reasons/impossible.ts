@@ -1,4 +1,4 @@
-import { mayArrive, type Problem } from '../model/problem.ts';
+import { mayArrive, type Problem, released } from '../model/problem.ts';
 import type { Demand } from './demand.ts';
 
 /**
@@ -78,4 +78,29 @@ function isTooFull(problem: Problem, leaving: Uint8Array): boolean {
     if (wanted > room) return true;
   }
   return false;
+}
+
+/**
+ * Whether the nodes that remain cannot keep the reserve, by pooled room alone. Some node hosts a replica and may
+ * be lost, so at least the smallest node's room does not count.
+ */
+export function lacksRoomForReserve(problem: Problem, emptied: readonly number[]): boolean {
+  const { reserve, resources, demand, use, groupWorkload, groupCount } = problem;
+  if (!reserve) return false;
+  const left = [...problem.nodeNames.keys()].filter((node) => !emptied.includes(node));
+  const isTotal =
+    reserve.exempt.size === 0 && !reserve.rescheduled.includes(0) && !reserve.losable.includes(0);
+  return problem.resourceNames.slice(0, problem.requested).some((_, k) => {
+    const rooms = left.map((n) => Math.max(reserve.capacity[n * resources + k], use[n * resources + k]));
+    const needed = groupWorkload.reduce(
+      (sum, w, group) =>
+        sum + groupCount[group] * Math.min(demand[w * resources + k], released(problem, group, k)),
+      0,
+    );
+    const requests = (workloads: readonly number[]) => workloads.map((w) => demand[w * resources + k]);
+    const growth = requests(reserve.growth).reduce((a, b) => a + b, 0);
+    const surge = requests(reserve.rollouts).reduce((a, b) => Math.max(a, b), 0);
+    const lost = isTotal && needed > 0 ? Math.min(...rooms) : 0;
+    return rooms.reduce((a, b) => a + b, 0) < needed + Math.max(growth, surge, lost);
+  });
 }

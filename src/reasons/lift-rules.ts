@@ -18,6 +18,7 @@ import {
   nodesPerSlot,
   poolMinimum,
   replicasPerSlot,
+  reserve,
   workloadPerSlot,
 } from './rules/slot-choices.ts';
 import { volumeNodeAffinity, volumeRestrictions } from './rules/volumes.ts';
@@ -53,6 +54,7 @@ export const LIFT_RULES: readonly LiftRule[] = [
   nodeUnschedulable,
   keepSpread,
   headroom,
+  reserve,
   poolMinimum,
   drain,
   excluded,

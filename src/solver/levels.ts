@@ -90,8 +90,11 @@ export function relaxationBounds(problem: Problem, relaxed: number, best: Score)
   const [trivial, ...later] = levelsOf(problem, least);
   const [moving] = levelsOf(problem, { ...least, price: relaxed + leastUnrepairedPrice(problem) });
   const [staying] = levelsOf(problem, evaluate(problem, EMPTY_SCHEDULE));
-  const first = Math.min(staying, Math.max(trivial, moving));
+  // Staying may need spare nodes. The relaxation covers that plan too, but charges it a move and a slot.
+  const withSpare = problem.reserve ? Math.max(staying, relaxed - 2 * problem.alpha) : staying;
+  const first = Math.min(withSpare, Math.max(trivial, moving));
   if (problem.objective === 'weighted') return [first];
+  if (problem.reserve && staying <= best.price) return [first, ...later];
   // Once something beats staying, the optimum has a move and a slot.
   return [first, ...later.slice(0, -2), Math.min(best.moves, 1), Math.min(best.slots, 1)];
 }

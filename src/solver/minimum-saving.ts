@@ -5,6 +5,7 @@ import type { Problem } from '../model/problem.ts';
 import { counted } from '../model/values/counted.ts';
 import { evaluate, isProved, levelsOf, weighsPlaces } from './levels.ts';
 import { moneyText, moneyUnits } from './plan/money.ts';
+import { scoreOf } from './reserve/acceptance.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import type { Outcome } from './strategy.ts';
 
@@ -37,11 +38,12 @@ export function worthwhile<Found extends Outcome>(
   )
     return { outcome: found, warnings: [] };
   const isPriceBound =
-    problem.objective === 'lexicographic' || (problem.alpha === 0 && !weighsPlaces(problem));
+    (problem.objective === 'lexicographic' || (problem.alpha === 0 && !weighsPlaces(problem))) &&
+    !problem.reserve?.idle.length;
   const most = isPriceBound ? before.price - Math.ceil(found.bounds[0]) : Number.POSITIVE_INFINITY;
   const nonePays =
     most < Number.POSITIVE_INFINITY && !isWorthwhile(options.minimumSaving, moneyUnits(problem, most), 1);
-  const values = levelsOf(problem, before);
+  const values = levelsOf(problem, scoreOf(problem, EMPTY_SCHEDULE));
   const proved = nonePays || isProved(values, found.bounds);
   const message = `The best plan found saves ${moneyText(problem, saved)} per hour with ${counted(after.moves, 'moves')}, which is below the minimum saving, so no replica moves`;
   return {

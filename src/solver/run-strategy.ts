@@ -1,6 +1,7 @@
 import type { Problem } from '../model/problem.ts';
 import type { Engine } from './highs.ts';
-import { evaluate, isProved, levelsOf, trivialBounds } from './levels.ts';
+import { better, evaluate, isProved, levelsOf, trivialBounds } from './levels.ts';
+import { boundsWithReserve, scoreOf, withinReserve } from './reserve/acceptance.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import type { Outcome, StepResult, Strategy } from './strategy.ts';
 
@@ -55,12 +56,25 @@ export async function nextStep(
   units = STEP,
 ): Promise<Run> {
   if (Math.min(problem.movableReplicas, problem.maxMoves, problem.maxSlots) === 0)
-    return nothingMayMove(problem);
+    return { ...underReserve(problem, nothingMayMove(problem)), work: 0 };
   const spent = before?.work ?? 0;
   const state = before?.state ?? strategy.start(problem);
-  const step = await strategy.step(problem, state, Math.min(units, workLimit - spent), engine, workLimit);
+  const found = await strategy.step(problem, state, Math.min(units, workLimit - spent), engine, workLimit);
+  const step = strategy.keepsReserve || strategy.breaksRules ? found : underReserve(problem, found, before);
   const engineFailed = before?.engineFailed ?? step.engineFailed;
   return { ...step, work: spent + step.work, ...(engineFailed !== undefined && { engineFailed }) };
+}
+
+/** Cuts the plan of a strategy that ignores the reserve down to a part that keeps it. */
+function underReserve(problem: Problem, step: StepResult, before?: Run): StepResult {
+  if (!problem.reserve) return step;
+  const part = withinReserve(problem, step.best);
+  const isWorse =
+    part !== step.best && before && better(problem, scoreOf(problem, before.best), scoreOf(problem, part));
+  const best = isWorse ? before.best : part;
+  const bounds = boundsWithReserve(problem, step);
+  const proved = isProved(levelsOf(problem, scoreOf(problem, best)), bounds);
+  return { ...step, best, bounds, proved };
 }
 
 export function isOver({ done, work }: Run, workLimit: number): boolean {

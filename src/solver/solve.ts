@@ -1,5 +1,5 @@
 import { canonicalSnapshot, questionDigest, snapshotDigest } from '../model/canonical.ts';
-import { checkPlan } from '../model/check/index.ts';
+import { type CheckResult, prepareCheck } from '../model/check/index.ts';
 import type { Recomputed } from '../model/check/recompute.ts';
 import { withReasons } from '../model/check/unreached.ts';
 import { type Options, type ResolvedOptions, resolveOptions } from '../model/options.ts';
@@ -10,11 +10,12 @@ import type { Violation } from '../model/violation.ts';
 import { stressWarnings } from '../model/warnings/stress.ts';
 import { warningsOf } from '../model/warnings/warnings.ts';
 import type { Engine } from './highs.ts';
-import { evaluate, isProved, levelsOf, trivialBounds } from './levels.ts';
+import { isProved, levelsOf, trivialBounds } from './levels.ts';
 import { worthwhile } from './minimum-saving.ts';
 import { oneAtATime } from './one-at-a-time.ts';
 import { levelClaims } from './plan/level-claims.ts';
 import { billOf, moneyText } from './plan/money.ts';
+import { scoreOf } from './reserve/acceptance.ts';
 import { type Ended, type Run, runStrategy } from './run-strategy.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import { catalogProblem } from './selection/catalog.ts';
@@ -113,7 +114,7 @@ async function unchecked(
 }
 
 function progressOf(problem: Problem, { best, bounds, work }: Run): SolveProgress {
-  const score = evaluate(problem, best);
+  const score = scoreOf(problem, best);
   const [first, second] = levelClaims(problem, score, bounds);
   const { value, gap } = first.name === 'unmet' && first.value === first.bound ? second : first;
   return { work, cost: moneyText(problem, billOf(problem, score.price)), value, gap };
@@ -161,9 +162,11 @@ export function checked(
   snapshot: Snapshot,
   resolved: ResolvedOptions,
   strategy: Strategy,
-  plan: Plan,
+  drafted: Plan,
 ): Solution {
-  const { violations: rejected, recomputed } = checkPlan(snapshot, resolved, plan);
+  const check = prepareCheck(snapshot, resolved);
+  const { plan, result } = withNeededWitnesses(drafted, check);
+  const { violations: rejected, recomputed } = result;
   if (rejected.length === 0) return { plan: completed(snapshot, resolved, plan, recomputed), rejected };
   if (strategy.breaksRules)
     return {
@@ -175,9 +178,26 @@ export function checked(
       ),
       rejected: [],
     };
-  const staying = stayInstead(snapshot, resolved, plan, rejected);
-  const { recomputed: numbers } = checkPlan(snapshot, resolved, staying);
-  return { plan: completed(snapshot, resolved, staying, numbers), rejected };
+  const staying = withNeededWitnesses(stayInstead(snapshot, resolved, plan, rejected), check);
+  return { plan: completed(snapshot, resolved, staying.plan, staying.result.recomputed), rejected };
+}
+
+/** Checks a plan. Witnesses are as large as the placement, so it keeps only those without which the check fails. */
+function withNeededWitnesses(
+  drafted: Plan,
+  check: (plan: Plan) => CheckResult,
+): { plan: Plan; result: CheckResult } {
+  if (!drafted.reserve) return { plan: drafted, result: check(drafted) };
+  const { nodes, witnesses: all = [] } = drafted.reserve;
+  const bare = { ...drafted, reserve: { nodes } };
+  const result = check(bare);
+  const failed = new Set(result.violations.map(({ subject }) => subject));
+  const witnesses = all.filter(
+    ({ lost, pods }) => pods.length > 0 && failed.has(lost === undefined ? 'scale-up' : `node-loss ${lost}`),
+  );
+  if (witnesses.length === 0) return { plan: bare, result };
+  const plan = { ...drafted, reserve: { nodes, witnesses } };
+  return { plan, result: check(plan) };
 }
 
 /** The answer that always holds, when the strategy's does not. Nothing the strategy said is believed. */
@@ -186,7 +206,7 @@ function stayInstead(snapshot: Snapshot, resolved: ResolvedOptions, plan: Plan, 
   const problem = catalogProblem(canonical, resolved);
   const { strategy, work, snapshotDigest, questionDigest, solverVersion } = plan;
   const bounds = trivialBounds(problem);
-  const proved = isProved(levelsOf(problem, evaluate(problem, EMPTY_SCHEDULE)), bounds);
+  const proved = isProved(levelsOf(problem, scoreOf(problem, EMPTY_SCHEDULE)), bounds);
   const stoppedBy = proved ? 'proof' : 'strategy-end';
   const outcome: Outcome = {
     strategy,

@@ -17,6 +17,8 @@ export interface Strategy {
   readonly mode?: Move['mode'];
   /** Its plans may break rules: they are returned with their violations, to compare with, and `auto` never takes them. */
   readonly breaksRules?: true;
+  /** It optimizes under `Problem.reserve`. The plans of the others are cut down to keep it. */
+  readonly keepsReserve?: true;
   /** Where steps end changes neither its plan nor the work that it counts. */
   readonly pausesAnywhere?: true;
   start(problem: Problem): Uint8Array;

@@ -15,6 +15,7 @@ import { levelClaims } from './plan/level-claims.ts';
 import { moneyText, moneyUnits } from './plan/money.ts';
 import { openedNodes } from './plan/opened.ts';
 import { finalPlacement } from './plan/placement.ts';
+import { planReserve } from './plan/reserve.ts';
 import { returnableNodes } from './plan/returnable.ts';
 import { savingCurvePoints } from './plan/saving-curve.ts';
 import { replay } from './plan/slots.ts';
@@ -22,6 +23,8 @@ import { undrained } from './plan/undrained.ts';
 import { unreached } from './plan/unreached.ts';
 import { unrepaired } from './plan/unrepaired.ts';
 import { preferencesAfter } from './preferences.ts';
+import { spareNodes, withSpareKept } from './reserve/acceptance.ts';
+import { hasReserve } from './reserve/scenarios.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import type { Outcome } from './strategy.ts';
 
@@ -45,9 +48,12 @@ export function toPlan(
 ): Plan {
   const { schedule } = outcome;
   const snapshot = inForce(given, { ...options, openable: problem.openable ?? options.openable });
-  const score = evaluate(problem, schedule);
+  const spare = spareNodes(problem, schedule) ?? [];
+  const billed = withSpareKept(problem, spare);
+  const moved = evaluate(problem, schedule);
+  const score = { ...moved, price: spare.reduce((sum, node) => sum + problem.price[node], moved.price) };
   const allocatable = allocatableOf(problem, snapshot);
-  const { slots, before, after, peak } = replay(problem, allocatable, schedule, outcome.mode);
+  const { slots, before, after, peak } = replay(billed, allocatable, schedule, outcome.mode);
   const communication = communicationOf(problem, schedule);
   const levels = levelClaims(problem, score, outcome.bounds);
   const placement = finalPlacement(problem, snapshot, schedule);
@@ -101,7 +107,8 @@ export function toPlan(
     calls: callsKept(problem, schedule),
     ...(communication && { communication }),
     placement,
-    returnable: returnableNodes(problem, snapshot, slots),
+    returnable: returnableNodes(billed, snapshot, slots),
+    ...(hasReserve(problem) && { reserve: planReserve(problem, schedule, spare) }),
     ...(options.openable && { opened: openedNodes(problem, options.openable, schedule) }),
     inherited: inheritedBreaches(problem, allocatable),
     ...((options.drain || options.repair) && { unmet }),
@@ -109,7 +116,7 @@ export function toPlan(
     warnings: [...warnings],
     ...(given.assumptions && { assumptions: given.assumptions }),
     ...(options.savingCurve &&
-      !outcome.breaksRules && { savingCurve: savingCurvePoints(problem, options, schedule, slots) }),
+      !outcome.breaksRules && { savingCurve: savingCurvePoints(billed, options, schedule, slots, spare) }),
     work: outcome.work,
     ...identity,
   };
@@ -140,7 +147,16 @@ function choosing({ exclude, ...options }: ResolvedOptions): string[] {
   return [
     ...(exclude.nodes.length + exclude.workloads.length > 0 ? ['exclude'] : []),
     ...(
-      ['budgets', 'drain', 'repair', 'headroom', 'pools', 'minimumSaving', 'bandwidthHeadroom'] as const
+      [
+        'budgets',
+        'drain',
+        'repair',
+        'headroom',
+        'reserve',
+        'pools',
+        'minimumSaving',
+        'bandwidthHeadroom',
+      ] as const
     ).filter((choice) => options[choice] !== undefined),
   ];
 }

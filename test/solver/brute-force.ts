@@ -30,6 +30,8 @@ export interface Reached {
   used: ReadonlySet<string>;
   /** Workloads, as namespace/name, of which a replica moves. */
   moved: ReadonlySet<string>;
+  /** One shortest plan. */
+  path?: Slot[];
 }
 
 /** The same as the solvers count it. */
@@ -128,6 +130,7 @@ export function reachable(given: Snapshot, latencyIn: LatencyMode, options: Opti
       ...(options.repair && { unmet: BigInt(objective.levels[0].value) }),
       moves: moving.length,
       slots: path.length,
+      path,
       used: new Set(nodes),
       moved: new Set(moving.map(({ workload }) => workload)),
     };

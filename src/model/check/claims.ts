@@ -30,6 +30,9 @@ export function claims({ plan, options, recomputed, snapshotDigest }: CheckConte
     ...PLAIN.flatMap((field) =>
       plan[field] === undefined ? [] : differences(plan[field], recomputed()[field] ?? [], [field]),
     ),
+    ...(plan.reserve === undefined
+      ? []
+      : differences(plan.reserve.nodes, recomputed().reserve?.nodes ?? [], ['reserve', 'nodes'])),
     ...(plan.inherited === undefined
       ? []
       : listDifferences('inherited', plan.inherited, recomputed().inherited)),

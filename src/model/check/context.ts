@@ -29,6 +29,8 @@ export interface Recomputed {
   communication?: NonNullable<Plan['communication']>;
   placement: Plan['placement'];
   returnable: Plan['returnable'];
+  /** Absent without the option `reserve`. */
+  reserve?: Pick<NonNullable<Plan['reserve']>, 'nodes'>;
   inherited: Plan['inherited'];
   /** Absent where nothing may be opened. */
   opened?: NonNullable<Plan['opened']>;

@@ -103,6 +103,7 @@ export function readDeployment(snapshot: Snapshot): Deployment {
       mode: workload.mode ?? 'surge',
       spot: workload.spot,
       ...selectionOf(workload),
+      ...replacementOf(workload),
       requests,
       counts,
     };
@@ -200,6 +201,15 @@ function nodeFacts(node: Snapshot['nodes'][number], hosted: number): NodeFacts {
     price: pricePerHour === undefined ? undefined : money(pricePerHour),
     billedWhenEmpty: billedWhenEmpty !== false,
     hosted,
+  };
+}
+
+function replacementOf({ volumes = [], replicas, rescheduled, movable, maxReplicas }: Workload) {
+  return {
+    volumes,
+    hasOwnVolumes: Array.isArray(replicas) && replicas.some((replica) => replica.volumes?.length),
+    rescheduled: rescheduled ?? movable !== false,
+    maxReplicas,
   };
 }
 

@@ -40,6 +40,14 @@ export interface WorkloadFacts {
   readonly preferredNodes: readonly PreferredSchedulingTerm[];
   readonly tolerations: readonly Toleration[];
   readonly hostPorts: readonly TakenPort[];
+  /** Volumes of every replica. */
+  readonly volumes: readonly Volume[];
+  /** Whether some replica has further volumes. */
+  readonly hasOwnVolumes: boolean;
+  /** Whether a controller replaces its replicas on other nodes. */
+  readonly rescheduled: boolean;
+  /** Undefined without an autoscaler. */
+  readonly maxReplicas: number | undefined;
   /** What one replica requests, without zeros: the resource and the amount in its own unit. */
   readonly requests: Requests;
   /** Replicas at the start per node, sorted by node. */

@@ -38,6 +38,8 @@ import { pricedTarget } from './priced-target.ts';
 import { recompute } from './recompute.ts';
 import { replay } from './replay.ts';
 import { replicasPerSlot } from './replicas-per-slot.ts';
+import { reserve } from './reserve.ts';
+import { spareNodes } from './reserve-scenarios.ts';
 import { resourceQuota } from './resource-quota.ts';
 import { savingCurve } from './saving-curve.ts';
 import { slotUsed } from './slot-used.ts';
@@ -82,6 +84,7 @@ export const CHECKS: Record<Rule, (context: CheckContext) => Violation[]> = {
   'replicas-per-slot': replicasPerSlot,
   'workload-per-slot': workloadPerSlot,
   headroom,
+  reserve,
   'peak-usage': peakUsage,
   'pool-minimum': poolMinimum,
   'spot-allowed': spotAllowed,
@@ -150,7 +153,13 @@ function checkOn(
     let numbers: Recomputed | undefined;
     const recomputed = () => {
       if (numbers) return numbers;
-      const plain = recompute(deployment, options, replayed, inherited);
+      const plain = recompute(
+        deployment,
+        options,
+        replayed,
+        inherited,
+        spareNodes(deployment, options, plan),
+      );
       // Only where it is asked for: no rule needs it.
       numbers = isPending
         ? {

@@ -3,13 +3,14 @@ import { counted } from '../values/counted.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 import { walkPrice } from './price.ts';
+import { spareNodes } from './reserve-scenarios.ts';
 
 /** Rule minimum-saving: a plan with moves saves so much, and so much for each move. Excess in money, for the plan as a whole. */
-export function minimumSaving({ deployment, options, replay }: CheckContext): Violation[] {
+export function minimumSaving({ deployment, options, plan: claim, replay }: CheckContext): Violation[] {
   const { plan = '0', perMove = '0' } = options.minimumSaving ?? {};
   const moves = replay.reduce((sum, { stated }) => sum + stated.length, 0);
   if (options.minimumSaving === undefined || moves === 0) return [];
-  const { before, slots } = walkPrice(deployment, options, replay);
+  const { before, slots } = walkPrice(deployment, options, replay, spareNodes(deployment, options, claim));
   const saved = before - (slots.at(-1)?.after ?? before);
   const least = { plan: money(plan), perMove: money(perMove) * BigInt(moves) };
   return (['plan', 'perMove'] as const).flatMap((subject): Violation[] => {

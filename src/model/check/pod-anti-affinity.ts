@@ -34,7 +34,7 @@ export function podAntiAffinity({ deployment, replay }: CheckContext): Violation
 }
 
 /** Whose copies the term keeps a workload from. */
-function keptAway({ matched, holders, both }: Apart, workload: number): ReadonlySet<number> {
+export function keptAway({ matched, holders, both }: Apart, workload: number): ReadonlySet<number> {
   if (!holders.has(workload)) return holders;
   return matched.has(workload) ? both : matched;
 }

@@ -21,12 +21,14 @@ export interface PriceWalk {
   }[];
 }
 
+/** @param spare nodes of the reserve, which are billed throughout and never listed as emptied */
 export function walkPrice(
   { nodes }: Deployment,
   { keep }: Pick<ResolvedOptions, 'keep'>,
   replay: Replay,
+  spare: ReadonlySet<string> = new Set(),
 ): PriceWalk {
-  const kept = new Set(keep?.nodes);
+  const kept = spare.union(new Set(keep?.nodes));
   const saves = nodes.map(({ name, price = 0n }) => (kept.has(name) ? 0n : price));
   const hosted = nodes.map((node) => node.hosted);
   const emptiedIn = new Map<number, number>();
@@ -57,6 +59,6 @@ export function walkPrice(
     return { after: price, peak, emptied: [] };
   });
   for (const [node, index] of [...emptiedIn].sort(([a], [b]) => a - b))
-    slots[index].emptied.push(nodes[node].name);
+    if (!spare.has(nodes[node].name)) slots[index].emptied.push(nodes[node].name);
   return { before, peak: highest, slots };
 }

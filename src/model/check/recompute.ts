@@ -1,11 +1,11 @@
 import { formatMoney } from '../decimal.ts';
 import type { ResolvedOptions } from '../options.ts';
-import type { Slot } from '../plan.ts';
+import type { Plan, Slot } from '../plan.ts';
 import { disruption, levelValues, savedPercent } from '../score.ts';
 import type { Violation } from '../violation.ts';
 import { communication, communicationCosts } from './communication.ts';
 import type { Recomputed } from './context.ts';
-import type { Deployment } from './deployment.ts';
+import type { Deployment, NodeFacts } from './deployment.ts';
 import { downtimeIn } from './max-downtime.ts';
 import { openedNodes } from './opened.ts';
 import { callsKept, finalPlacement } from './outcome.ts';
@@ -23,15 +23,16 @@ export function recompute(
   options: ResolvedOptions,
   replay: Replay,
   inherited: Violation[],
+  spare: ReadonlySet<string> = new Set(),
 ): Recomputed {
   const { objective, keep } = options;
-  const price = walkPrice(deployment, options, replay);
+  const price = walkPrice(deployment, options, replay, spare);
   const { before, peak } = price;
   const after = price.slots.at(-1)?.after ?? before;
   const peaks = peakUses(deployment, replay);
   const moves = replay.reduce((sum, { stated }) => sum + stated.length, 0);
   const unmet = unmetDemands(deployment, options, replay);
-  const kept = new Set(keep?.nodes);
+  const kept = spare.union(new Set(keep?.nodes));
   const filled = new Set(replay.flatMap(({ carried }) => carried.map(({ to }) => to)));
   const preferences = preferenceCosts(deployment, options, replay);
   const bytes = communicationCosts(deployment, options, replay);
@@ -78,14 +79,22 @@ export function recompute(
     calls: callsKept(deployment, replay, inherited),
     ...(talk && { communication: talk }),
     placement: finalPlacement(deployment, replay),
-    returnable: deployment.nodes.flatMap(({ name, price, billedWhenEmpty, hosted }, node) => {
-      if (hosted > 0 || !billedWhenEmpty || kept.has(name) || filled.has(node)) return [];
-      return [price === undefined ? { node: name } : { node: name, pricePerHour: formatMoney(price) }];
+    returnable: deployment.nodes
+      .filter(
+        (node, n) => node.hosted === 0 && node.billedWhenEmpty && !kept.has(node.name) && !filled.has(n),
+      )
+      .map(withPrice),
+    ...(options.reserve && {
+      reserve: { nodes: deployment.nodes.filter(({ name }) => spare.has(name)).map(withPrice) },
     }),
     inherited,
     ...(options.openable && { opened: openedNodes(deployment, options.openable, replay) }),
     ...(unmet && { unmet: unmet.list }),
   };
+}
+
+function withPrice({ name, price }: NodeFacts): Plan['returnable'][number] {
+  return price === undefined ? { node: name } : { node: name, pricePerHour: formatMoney(price) };
 }
 
 /** The fullest node per resource during every slot. */

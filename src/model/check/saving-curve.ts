@@ -6,6 +6,7 @@ import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 import { walkPrice } from './price.ts';
 import { replay } from './replay.ts';
+import { spareNodes } from './reserve-scenarios.ts';
 
 /**
  * Rule saving-curve: each point of the curve is a plan. The moves that it and the points before add, each in its slot of
@@ -18,8 +19,9 @@ export function savingCurve({ plan, deployment, options, violationsOf }: CheckCo
   let cost: bigint | undefined;
   return (plan.savingCurve ?? []).flatMap((point, index): Violation[] => {
     const wrong = point.adds.filter((at) => at >= all.length || taken.size === taken.add(at).size);
-    const part = partOf(all, taken);
-    const { slots, before } = walkPrice(deployment, options, replay(deployment, part));
+    const part = { ...partOf(all, taken), ...(plan.reserve && { reserve: { nodes: plan.reserve.nodes } }) };
+    const spare = spareNodes(deployment, options, part);
+    const { slots, before } = walkPrice(deployment, options, replay(deployment, part), spare);
     const previous = cost;
     cost = slots.at(-1)?.after ?? before;
     const message =

@@ -1,3 +1,4 @@
+import { resolveReserve } from '../../model/options/reserve.ts';
 import { DEFAULT_KEEP_SPREAD, resolveOptions } from '../../model/options.ts';
 import type { Question } from '../../model/read-question.ts';
 import { byName, countsOf } from '../../model/replicas/placement.ts';
@@ -88,6 +89,17 @@ export const headroom: LiftRule = {
     return { snapshot, options: { ...options, headroom: Object.fromEntries(left) } };
   },
   words: ({ options }, resource) => `nodes must keep ${options.headroom?.[resource]} of ${resource} free`,
+};
+
+/** Lifted, the plan keeps no reserve. */
+export const reserve: LiftRule = {
+  rule: 'reserve',
+  subjects: ({ options }) => (resolveReserve(options.reserve) ? ['reserve'] : []),
+  lift: ({ snapshot, options }, subjects) => ({
+    snapshot,
+    options: subjects.has('reserve') ? { ...options, reserve: 'none' } : options,
+  }),
+  words: () => 'the cluster must keep room for rollouts, the loss of a node or a scale-up (reserve)',
 };
 
 /** Lifted, the pool may have any size. */

@@ -2,6 +2,7 @@ import { mayArrive } from '../../model/problem.ts';
 import { Meter, type Task } from '../pipeline/task.ts';
 import type { Fleet } from '../selection/fleet.ts';
 import { activity, type Inequality } from '../selection/inequality.ts';
+import type { LossCase } from '../selection/reserve-cuts.ts';
 import type { Annealing } from './anneal.ts';
 import { pick } from './index-set.ts';
 import { changeNodes, sendHome } from './open-close.ts';
@@ -81,15 +82,22 @@ export function* improveNodes(
   fleet: Fleet,
   inequalities: readonly Inequality[],
   work: number,
+  lossCases: readonly LossCase[] = [],
 ): Task<void> {
   const cuts = inequalities.filter(({ moves, slots }) => moves + slots === 0);
   for (const node of [...packing.open.members])
-    packing.setOpen(node, packing.hosted[node] > 0 || packing.problem.price[node] === 0);
+    packing.setOpen(
+      node,
+      packing.hosted[node] > 0 || packing.problem.price[node] === 0 || packing.heldBack.has(node),
+    );
   const point = [...countsOf(fleet, (node) => packing.open.has(node)), 0, 0];
   const slacks = cuts.map((cut) => activity(cut, point) - cut.least);
   const total = (nodes: readonly number[], { nodes: row }: Inequality): number =>
     nodes.reduce((sum, node) => sum + row[fleet.columnOf[node]], 0);
+  // A larger node would need a larger reserve.
+  const tooLarge = new Set(lossCases.findLast(({ unused }) => unused.every((c) => point[c] === 0))?.unused);
   const isPossible = ({ opened, closed }: Change): boolean =>
+    opened.every((node) => !tooLarge.has(fleet.columnOf[node])) &&
     cuts.every((cut, i) => slacks[i] + total(opened, cut) >= total(closed, cut));
   const meter = new Meter();
   // Each success earns some of the work back, so the search lasts while it pays.
@@ -132,7 +140,7 @@ function drawChange(
     const closed = drawSome(random.below(4) === 0 ? 2 : 1, () => {
       const [one, other] = [pick(random, open.members), pick(random, open.members)];
       const node = packing.hosted[one] <= packing.hosted[other] || draw % 2 ? one : other;
-      return columns[columnOf[node]].least > 0 ? undefined : node;
+      return packing.heldBack.has(node) || (columns[columnOf[node]]?.least ?? 1) > 0 ? undefined : node;
     });
     const opened = drawSome(random.below(3), () =>
       columns[random.below(columns.length)].nodes.find((node) => !open.has(node)),

@@ -52,6 +52,8 @@ export class Packing {
   readonly separation: Separation;
   readonly witness: Witness;
   readonly budgets: MoveBudgets;
+  /** Room that is kept free for the reserve and counts as used, by node. */
+  readonly heldBack = new Map<number, Float64Array>();
   looks = 0;
   /** Money units for nodes, and for where replicas end as far as replica and node alone decide. */
   #cost: number;
@@ -156,6 +158,18 @@ export class Packing {
     this.#journal.push(replica, this.node[replica], known, slot);
     this.#place(replica, target);
     return true;
+  }
+
+  /** Sets the room that a node keeps free. It is at most the room at the start, and is not rolled back. */
+  holdBack(node: number, amounts: Float64Array): void {
+    const free = this.free.subarray(node * amounts.length, (node + 1) * amounts.length);
+    const before = this.heldBack.get(node);
+    for (const [k, amount] of amounts.entries()) free[k] -= amount - (before?.[k] ?? 0);
+    this.heldBack.set(node, amounts);
+    this.overloaded.set(
+      node,
+      free.some((amount) => amount < 0),
+    );
   }
 
   /** A point to roll back to. */

@@ -1,3 +1,4 @@
+import { boundsWithReserve } from '../reserve/acceptance.ts';
 import type { Strategy } from '../strategy.ts';
 import type { Context, StageEnd } from './context.ts';
 import { offer, raiseBounds, type State } from './state.ts';
@@ -35,7 +36,7 @@ export async function* delegate(
   const result = await strategy.step(problem, before.state, slice, engine);
   offer(problem, state, result.best);
   // Named strategies know only the listed nodes, so their bounds say nothing about the rest of a catalogue.
-  if (!problem.unlisted) raiseBounds(state, result.bounds);
+  if (!problem.unlisted) raiseBounds(state, boundsWithReserve(problem, result));
   if (isProver) state.isProverDone = result.done;
   if (isProver && result.proved) state.binding = result.binding;
   if (result.engineFailed !== undefined) state.engineFailed ??= result.engineFailed;

@@ -1,17 +1,19 @@
-import type { Problem, Schedule } from '../../model/problem.ts';
-import { evaluate } from '../levels.ts';
+import type { Problem } from '../../model/problem.ts';
+import { evaluate, type Score } from '../levels.ts';
 import { Annealing } from '../packing/anneal.ts';
 import { countsOf, improveNodes, keepHome, removeOverload } from '../packing/node-search.ts';
 import { changeNodes } from '../packing/open-close.ts';
 import { orderMoves } from '../packing/order.ts';
 import { Packing, type PackingOptions } from '../packing/packing.ts';
 import { carryOut, initialProgress, priceOf } from '../progress.ts';
+import { scoreOf, spareNodes } from '../reserve/acceptance.ts';
+import { Holdback } from '../reserve/holdback.ts';
+import { hasReserve } from '../reserve/scenarios.ts';
 import { EMPTY_SCHEDULE, rowsOf } from '../schedule.ts';
 import { Draws } from '../search/draws.ts';
-import { selectNodes } from '../selection/branch-and-bound.ts';
+import { selectAmongCases } from '../selection/branch-and-bound.ts';
 import { locationGuesses, zoneGuesses } from '../selection/guesses.ts';
 import { activity, type Inequality } from '../selection/inequality.ts';
-import { Master } from '../selection/master.ts';
 import type { Context, StageEnd } from './context.ts';
 import { offer, type State } from './state.ts';
 import type { Task } from './task.ts';
@@ -35,7 +37,7 @@ export function* packStage(context: Context, state: State): Task<StageEnd> {
   const { attempts } = state;
   const random = new Draws(state.random);
   const alpha = guidingAlpha(problem);
-  const before = weigh(problem, state.best, alpha);
+  const before = weigh(scoreOf(problem, state.best), alpha);
   const target = attempts.isWarm ? undefined : yield* chooseTarget(context, state, alpha);
   yield 200 + problem.groups + problem.nodes;
   const slots = target?.at(-1) ?? evaluate(problem, state.best).slots;
@@ -46,29 +48,12 @@ export function* packStage(context: Context, state: State): Task<StageEnd> {
       ? EMPTY_SCHEDULE
       : state.best;
   const packing = new Packing(problem, context.replicas, random, options, start);
-  const cutoff = packing.value + before - weigh(problem, start, alpha);
-  const annealing = new Annealing(packing);
-  const exchanges = Math.min(
-    MOST_EXCHANGES + 12 * problem.movableReplicas,
-    attempts.effort * problem.movableReplicas,
-  );
+  const cutoff = packing.value + before - weigh(evaluate(problem, start), alpha);
   if (target) yield* moveTo(context, state, packing, target);
-  if (target || random.below(2) === 0) yield* annealing.anneal(exchanges);
-  const isPacked = yield* annealing.relieve(exchanges / 2);
-  if (yield* removeOverload(packing, annealing, cutoff)) {
-    const { fleet, fixedCuts } = context.model;
-    yield* improveNodes(
-      packing,
-      annealing,
-      fleet,
-      [...fixedCuts, ...state.cuts],
-      exchanges / (target ? 20 : 4),
-    );
-    yield* annealing.polish(exchanges / 4);
-    if (packing.value <= cutoff + alpha * slots) yield* schedule(state, packing, annealing);
-  }
+  else for (const node of spareNodes(problem, start) ?? []) packing.setOpen(node, true);
+  const isPacked = yield* fill(context, state, packing, { isWarm: !target, cutoff, slotCost: alpha * slots });
   if (!isPacked && options.evictions === 'direct') attempts.isTight = true;
-  const gain = before - weigh(problem, state.best, alpha);
+  const gain = before - weigh(scoreOf(problem, state.best), alpha);
   learn(
     state,
     target,
@@ -79,13 +64,46 @@ export function* packStage(context: Context, state: State): Task<StageEnd> {
   return { isLast: false };
 }
 
+/**
+ * Packs the open nodes, improves on them, and offers the plan if its value is below the cutoff.
+ * @returns whether the nodes were enough
+ */
+function* fill(
+  { problem, model }: Context,
+  state: State,
+  packing: Packing,
+  { isWarm, cutoff, slotCost }: { isWarm: boolean; cutoff: number; slotCost: number },
+): Task<boolean> {
+  const annealing = new Annealing(packing);
+  const exchanges = Math.min(
+    MOST_EXCHANGES + 12 * problem.movableReplicas,
+    state.attempts.effort * problem.movableReplicas,
+  );
+  const holdback = hasReserve(problem) ? new Holdback(problem, packing) : undefined;
+  function* secure(): Task<boolean> {
+    return !holdback || (yield* holdback.secure(annealing, cutoff + slotCost));
+  }
+  if (holdback) yield* holdback.estimate(isWarm);
+  if (!isWarm || packing.random.below(2) === 0) yield* annealing.anneal(exchanges);
+  const isRelieved = yield* annealing.relieve(exchanges / 2);
+  const chosen = packing.open.members.length;
+  const isValid = (yield* removeOverload(packing, annealing, cutoff)) && (yield* secure());
+  const isPacked = isRelieved && packing.open.members.length === chosen;
+  if (!isValid) return isPacked;
+  const cuts = [...model.fixedCuts, ...state.cuts];
+  yield* improveNodes(packing, annealing, model.fleet, cuts, exchanges / (isWarm ? 4 : 20), model.lossCases);
+  yield* annealing.polish(exchanges / 4);
+  if (packing.value <= cutoff + slotCost && (yield* secure()))
+    yield* schedule(state, packing, annealing, secure);
+  return isPacked;
+}
+
 /** Where moves cost nothing they still break ties: all of them together weigh less than a small share of one node. */
 function guidingAlpha({ alpha, bill, nodes, movableReplicas }: Problem): number {
   return alpha || (bill.reduce((sum, price) => sum + price, 1) / nodes / movableReplicas) * 0.02;
 }
 
-function weigh(problem: Problem, schedule: Schedule, alpha: number): number {
-  const { price, preferences, communication, moves, slots } = evaluate(problem, schedule);
+function weigh({ price, preferences, communication, moves, slots }: Score, alpha: number): number {
   return price + preferences + communication + alpha * (moves + slots);
 }
 
@@ -121,10 +139,11 @@ export function selectionWork({ movableReplicas, groupNode }: Problem): number {
 /** The cheapest choice of nodes that has the margin to spare and could beat the incumbent. */
 function* chooseTarget({ problem, model }: Context, state: State, alpha: number): Task<number[] | undefined> {
   const { attempts } = state;
-  const end = initialProgress(problem);
   const { hosted: atStart } = initialProgress(problem);
-  carryOut(problem, end, rowsOf(state.best));
   const start = [...countsOf(model.fleet, (node) => atStart[node] > 0 || problem.price[node] === 0), 0, 0];
+  const end = initialProgress(problem);
+  carryOut(problem, end, rowsOf(state.best));
+  for (const node of spareNodes(problem, state.best) ?? []) end.hosted[node] = 1;
   const cutoff = priceOf(problem, end.hosted) + alpha * (end.moves + evaluate(problem, state.best).slots);
   const least = model.fleet.columns.map((column) => column.least);
   for (const c of attempts.held) least[c] = 1;
@@ -140,9 +159,10 @@ function* chooseTarget({ problem, model }: Context, state: State, alpha: number)
   ];
   for (;;) {
     const cuts = [...attempts.failures, ...guesses];
-    const master = new Master(model, { alpha, restrictions: { least, margin, cuts } }, state.cuts);
-    const { point, isComplete } = yield* selectNodes(
-      master,
+    const { point, isComplete } = yield* selectAmongCases(
+      model,
+      { alpha, restrictions: { least, margin, cuts } },
+      state.cuts,
       cutoff,
       selectionWork(problem) * Math.min(4, 1 + attempts.idle),
     );
@@ -168,7 +188,12 @@ function* moveTo({ model }: Context, { attempts }: State, packing: Packing, targ
   attempts.held = [...attempts.held, ...held.map((node) => columnOf[node])];
 }
 
-function* schedule(state: State, packing: Packing, annealing: Annealing): Task<void> {
+function* schedule(
+  state: State,
+  packing: Packing,
+  annealing: Annealing,
+  secure: () => Task<boolean>,
+): Task<void> {
   for (let round = 0; round < ORDERING_ROUNDS; round++) {
     const { schedule: ordered, stuck } = yield* orderMoves(packing);
     offer(packing.problem, state, ordered);
@@ -179,7 +204,7 @@ function* schedule(state: State, packing: Packing, annealing: Annealing): Task<v
     for (const replica of undone) packing.frozen[replica] = 1;
     yield* keepHome(packing, undone);
     yield* annealing.relieve(Math.min(MOST_EXCHANGES / 4, 2000 * undone.length));
-    if (!(yield* removeOverload(packing, annealing, Number.POSITIVE_INFINITY))) return;
+    if (!(yield* removeOverload(packing, annealing, Number.POSITIVE_INFINITY)) || !(yield* secure())) return;
   }
 }
 

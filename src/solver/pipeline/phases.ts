@@ -1,11 +1,11 @@
 import { hasLatencyLimits, isNetworked, type Problem, type Schedule } from '../../model/problem.ts';
 import { exact } from '../exact/exact.ts';
 import { heuristic } from '../heuristic/heuristic.ts';
-import { evaluate, isProved, levelsOf, relaxationBounds, weighsPlaces } from '../levels.ts';
+import { isProved, levelsOf, relaxationBounds, weighsPlaces } from '../levels.ts';
+import { scoreOf } from '../reserve/acceptance.ts';
 import { rowsOf, type ScheduleRow, toSchedule } from '../schedule.ts';
 import { search, searchFrom } from '../search/index.ts';
-import { selectNodes } from '../selection/branch-and-bound.ts';
-import { Master } from '../selection/master.ts';
+import { selectAmongCases } from '../selection/branch-and-bound.ts';
 import { sideCountsOf } from '../side-rules/side-counts.ts';
 import type { Context, Phase, StageEnd } from './context.ts';
 import { delegate } from './delegate.ts';
@@ -20,6 +20,7 @@ const LARGE_GAP = 0.02;
 /** The same where only more packing can help: in the largest clusters, and after all other phases. */
 const LARGE_CLUSTER_GAP = 0.03;
 const HUGE_GAP = 0.04;
+const FAILED_GAP = 0.15;
 /** Sizes up to which the heuristic and the search take next to no time. */
 const FEW_GROUPS = 1000;
 const FEW_NODES = 300;
@@ -41,7 +42,9 @@ function slotWork({ groups, groupNode }: Problem): number {
 
 /** Whether the heuristic and the search are worth their time on a problem that is not small. */
 function needsFallback(problem: Problem, state: State): boolean {
-  return slotWork(problem) < LONGEST_SLOT && gapOf(problem, state) > LARGE_GAP;
+  // They ignore the reserve, so they help only where packing has failed.
+  const gap = problem.reserve ? FAILED_GAP : LARGE_GAP;
+  return slotWork(problem) < LONGEST_SLOT && gapOf(problem, state) > gap;
 }
 
 const construct = (isEarly: boolean): Phase => ({
@@ -64,9 +67,10 @@ const bound = (effort: number): Phase => ({
   *stage(context, state) {
     const { problem } = context;
     yield 100 + 2 * problem.groups + 10 * problem.nodes;
-    const score = evaluate(problem, state.best);
-    const master = new Master(context.model, { alpha: problem.alpha }, state.cuts);
-    const found = yield* selectNodes(master, levelsOf(problem, score)[0], effort * selectionWork(problem));
+    const score = scoreOf(problem, state.best);
+    const [cutoff] = levelsOf(problem, score);
+    const work = effort * selectionWork(problem);
+    const found = yield* selectAmongCases(context.model, { alpha: problem.alpha }, state.cuts, cutoff, work);
     raiseBounds(state, relaxationBounds(problem, Math.ceil(found.bound), score));
     return { isLast: true };
   },
@@ -91,7 +95,9 @@ function isImproving(problem: Problem, state: State): boolean {
 
 const pack: Phase = {
   isWanted: ({ problem }, state) =>
-    isProofAhead(problem) ? state.attempts.idle < (isProvable(problem) ? 3 : 8) : isImproving(problem, state),
+    isProofAhead(problem) && !problem.reserve
+      ? state.attempts.idle < (isProvable(problem) ? 3 : 8)
+      : isImproving(problem, state),
   stage: packStage,
 };
 
@@ -105,7 +111,8 @@ const packAgain: Phase = {
 const localSearch = (isWarm: boolean): Phase => ({
   isWanted({ problem }, state) {
     if (isWarm) return weighsPlaces(problem) || problem.repair !== undefined;
-    return (problem.groups <= FEW_GROUPS && problem.nodes <= FEW_NODES) || needsFallback(problem, state);
+    const isSmall = problem.groups <= FEW_GROUPS && problem.nodes <= FEW_NODES;
+    return (isSmall && !problem.reserve) || needsFallback(problem, state);
   },
   stage(context, state) {
     const { problem } = context;
@@ -121,6 +128,7 @@ const localSearch = (isWarm: boolean): Phase => ({
 const neighbourhoods: Phase = {
   isWanted: ({ problem }, state) =>
     problem.groups <= FEW_GROUPS &&
+    !problem.reserve &&
     !isProofAhead(problem) &&
     state.spent < (hasLatencyLimits(problem) || isNetworked(problem) ? 1_500_000 : 500_000) &&
     gapOf(problem, state) > LARGE_GAP,
@@ -140,7 +148,7 @@ const withoutNewNodes: Phase = {
     const schedule = state.base.best !== before && translate(base.problem, problem, state.base.best);
     if (schedule) offer(problem, state, schedule);
     if (state.base.engineFailed !== undefined) state.engineFailed ??= state.base.engineFailed;
-    const value = levelsOf(problem, evaluate(problem, state.best))[0] * Number(problem.moneyUnit);
+    const value = levelsOf(problem, scoreOf(problem, state.best))[0] * Number(problem.moneyUnit);
     const isBeaten = problem.surcharge === 0 && value < state.base.bounds[0] * Number(base.problem.moneyUnit);
     return { isLast: isLast || isBeaten, work };
   },
@@ -221,7 +229,7 @@ export async function* nextStage(context: Context, state: State): AsyncGenerator
 /** Where moves weigh nothing, a proved price leaves the tie between plans to be broken. */
 function isSettled(problem: Problem, { best, bounds, isProverDone }: State): boolean {
   const hasTies = problem.objective === 'weighted' && problem.alpha === 0 && best.length > 0;
-  return (isProverDone || !hasTies) && isProved(levelsOf(problem, evaluate(problem, best)), bounds);
+  return (isProverDone || !hasTies) && isProved(levelsOf(problem, scoreOf(problem, best)), bounds);
 }
 
 /** @returns whether a phase is left */

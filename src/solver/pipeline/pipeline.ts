@@ -5,6 +5,7 @@ import { toIncumbent } from '../exact/incumbent.ts';
 import { weightsOf } from '../exact/instance.ts';
 import type { Engine } from '../highs.ts';
 import { isProved, levelsOf } from '../levels.ts';
+import { scoreOf } from '../reserve/acceptance.ts';
 import type { StepResult, Strategy } from '../strategy.ts';
 import { decode, encode } from './codec.ts';
 import { Context, type StageEnd } from './context.ts';
@@ -22,6 +23,7 @@ export const pipeline: Strategy = {
   summary:
     'The default: selects nodes with a small integer program, packs them by local search, then tries to prove optimality.',
   pausesAnywhere: true,
+  keepsReserve: true,
   start: (problem) => encode({ state: initialState(problem), paid: 0, done: false } satisfies Checkpoint),
   step,
 };
@@ -54,13 +56,13 @@ async function step(
   const { state, done } = run.checkpoint;
   if (!done) paused.set(after, run);
   const weights = weightsOf(problem);
-  const { score, value } = toIncumbent(problem, weights, state.best);
+  const { value } = toIncumbent(problem, weights, state.best);
   return {
     state: after,
     best: state.best,
     bounds: state.bounds,
     done,
-    proved: isProved(levelsOf(problem, score), state.bounds),
+    proved: isProved(levelsOf(problem, scoreOf(problem, state.best)), state.bounds),
     binding: state.binding ?? bindingOf(problem, weights, value, true),
     work: spent,
     ...(state.engineFailed !== undefined && { engineFailed: state.engineFailed }),

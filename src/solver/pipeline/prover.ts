@@ -35,7 +35,7 @@ export function proofOf(problem: Problem, { best, bounds }: State): Delegation {
     ? {
         strategy,
         isProver: true,
-        start: () => exactFrom(problem, best, bounds[0]),
+        start: () => exactFrom(problem, best, problem.reserve ? 0 : bounds[0]),
         firstAtom: Math.min(1_500_000, 3 * cells * problem.movableReplicas),
       }
     : {

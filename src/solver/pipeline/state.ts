@@ -1,5 +1,6 @@
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { better, evaluate, levelsOf, trivialBounds } from '../levels.ts';
+import { scoreOf, withinReserve } from '../reserve/acceptance.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import { seedOf } from '../search/draws.ts';
 import type { Inequality } from '../selection/inequality.ts';
@@ -78,10 +79,16 @@ export function initialState(problem: Problem): State {
   };
 }
 
-/** Makes a schedule that keeps every rule the incumbent if it is better. @returns whether it is */
+/**
+ * Makes a schedule the incumbent if it is better. It must keep every rule but the reserve, to which it is cut down.
+ * @returns whether it is better
+ */
 export function offer(problem: Problem, state: State, schedule: Schedule): boolean {
-  const isBetter = better(problem, evaluate(problem, schedule), evaluate(problem, state.best));
-  if (isBetter) state.best = schedule;
+  const incumbent = scoreOf(problem, state.best);
+  if (!better(problem, evaluate(problem, schedule), incumbent)) return false;
+  const allowed = withinReserve(problem, schedule);
+  const isBetter = better(problem, scoreOf(problem, allowed), incumbent);
+  if (isBetter) state.best = allowed;
   return isBetter;
 }
 
@@ -91,6 +98,6 @@ export function raiseBounds(state: State, bounds: readonly number[]): void {
 
 /** The relative gap of the first level. Surcharges for unmet demands would dwarf it, so they are not in its base. */
 export function gapOf(problem: Problem, { best, bounds }: State): number {
-  const [value] = levelsOf(problem, evaluate(problem, best));
+  const [value] = levelsOf(problem, scoreOf(problem, best));
   return (value - bounds[0]) / Math.max(1, problem.surcharge > 0 ? value % problem.surcharge : value);
 }

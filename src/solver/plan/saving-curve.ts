@@ -3,6 +3,8 @@ import type { ResolvedOptions } from '../../model/options.ts';
 import type { CurvePoint, Plan } from '../../model/plan.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { isWorthwhile } from '../minimum-saving.ts';
+import { keepsReserve } from '../reserve/acceptance.ts';
+import { hasReserve } from '../reserve/scenarios.ts';
 import { rowsOf, type ScheduleRow } from '../schedule.ts';
 import { savingCurve } from '../search/curve.ts';
 import { billOf, moneyText, moneyUnits } from './money.ts';
@@ -17,6 +19,7 @@ export function savingCurvePoints(
   options: ResolvedOptions,
   schedule: Schedule,
   slots: Plan['slots'],
+  spare: readonly number[] = [],
 ): CurvePoint[] {
   const { rows, points } = savingCurve(problem, schedule, Math.max(1, slots.length));
   const placesOf = movePlaces(problem, schedule, slots);
@@ -33,7 +36,10 @@ export function savingCurvePoints(
     lowest = bills[i];
     return true;
   });
-  return someOf(cheaper).map(({ score, length: next }) => {
+  const safe = someOf(cheaper).filter(
+    (point) => !hasReserve(problem) || keepsReserve(problem, rows.slice(0, point.length), spare),
+  );
+  return safe.map(({ score, length: next }) => {
     const adds = rows.slice(length, next).flatMap(placesOf);
     length = next;
     return {

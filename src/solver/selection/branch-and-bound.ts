@@ -1,5 +1,6 @@
 import { Meter, type Task } from '../pipeline/task.ts';
-import type { Master } from './master.ts';
+import type { Inequality } from './inequality.ts';
+import { type Goal, Master, type SelectionModel } from './master.ts';
 
 /** The best choice of nodes that was found. */
 export interface Selection {
@@ -36,6 +37,34 @@ export function* selectNodes(master: Master, cutoff: number, work: number): Task
   while (tree.open.length > 0 && meter.spent < work) yield* meter.run(tree.dive());
   const bound = Math.min(tree.closedBound, tree.open.at(-1)?.bound ?? Number.POSITIVE_INFINITY);
   return { point: tree.best ?? fallback, bound, isComplete: tree.open.length === 0 };
+}
+
+/** Like `selectNodes`, for each size that the largest node may have under a reserve. */
+export function* selectAmongCases(
+  model: SelectionModel,
+  goal: Goal,
+  learned: Inequality[],
+  cutoff: number,
+  work: number,
+): Task<Selection> {
+  if (model.lossCases.length === 0) return yield* selectNodes(new Master(model, goal, learned), cutoff, work);
+  const cases: { master: Master; bound: number }[] = [];
+  for (const loss of model.lossCases) {
+    const master = new Master(model, { ...goal, loss }, learned);
+    const isSolved = yield* master.relax();
+    const bound = master.simplex.bound() * master.scale;
+    if (isSolved || !goal.restrictions) cases.push({ master, bound });
+  }
+  const all = { point: undefined as number[] | undefined, bound: Number.POSITIVE_INFINITY, isComplete: true };
+  let best = cutoff;
+  for (const { master, bound } of cases.sort((a, b) => a.bound - b.bound)) {
+    const found =
+      bound < best ? yield* selectNodes(master, best, work) : { point: undefined, bound, isComplete: true };
+    if (found.point) [all.point, best] = [found.point, master.priceOf(found.point)];
+    all.bound = Math.min(all.bound, Math.max(bound, found.bound));
+    all.isComplete &&= found.isComplete;
+  }
+  return all;
 }
 
 class Tree {

@@ -9,6 +9,8 @@ export interface Inequality {
   readonly least: number;
   /** Whether it compares room with requests, so that packing needs some slack in it. */
   readonly isCapacity: boolean;
+  /** Whether it also holds without any one node whose loss the reserve covers. */
+  readonly survivesLoss?: boolean;
 }
 
 /** The left side at a point: counts by column, then moves, then slots. */

@@ -6,6 +6,7 @@ import { type Fleet, fleetOf } from './fleet.ts';
 import { FlowProgram } from './flow-program.ts';
 import { activity, type Inequality } from './inequality.ts';
 import { type NodeClasses, nodeClassesOf, sum } from './node-classes.ts';
+import { isLossLikeMoves, type LossCase, lossCases, reserveCuts } from './reserve-cuts.ts';
 import { ruleCuts } from './rule-cuts.ts';
 import { OPERATIONS_PER_UNIT, runSimplex } from './run-simplex.ts';
 import { zonedFleets } from './zoned-fleets.ts';
@@ -16,22 +17,35 @@ export interface SelectionModel {
   /** The fleet itself, then its zoned relaxations. */
   readonly subproblems: readonly { readonly fleet: Fleet; readonly classes: NodeClasses }[];
   readonly fixedCuts: readonly Inequality[];
+  readonly lossCases: readonly LossCase[];
+  /** Whether Benders cuts on the room of the fleet survive the loss of a node. */
+  readonly cutsSurviveLoss: boolean;
 }
 
 export function selectionModel(problem: Problem): SelectionModel {
   const fleet = fleetOf(problem);
-  const fixedCuts = [...pooledCuts(fleet), ...ruleCuts(fleet)].filter(({ least }) => least > 0);
+  const fixedCuts = [...pooledCuts(fleet), ...ruleCuts(fleet), ...reserveCuts(fleet)].filter(
+    ({ least }) => least > 0,
+  );
   const subproblems = [fleet, ...zonedFleets(fleet)].map((one) => ({
     fleet: one,
     classes: nodeClassesOf(one),
   }));
-  return { fleet, subproblems, fixedCuts };
+  return {
+    fleet,
+    subproblems,
+    fixedCuts,
+    lossCases: lossCases(fleet),
+    cutsSurviveLoss: isLossLikeMoves(problem),
+  };
 }
 
 /** What to minimise, and within what. Without `restrictions` the program is a relaxation of the problem. */
 export interface Goal {
   /** Money units for a move, and for a slot. */
   readonly alpha: number;
+  /** Limits the program to the plans of one case. */
+  readonly loss?: LossCase | undefined;
   readonly restrictions?: {
     /** Nodes of each column that must stay. */
     readonly least: readonly number[];
@@ -70,11 +84,12 @@ export class Master {
   readonly #upper: readonly number[];
   #waiting: Waiting[];
   readonly #flows: FlowProgram[] = [];
+  #flowAfterLoss: FlowProgram | undefined;
 
   /** @param learned Benders cuts found so far; new ones are added to it */
   constructor(model: SelectionModel, goal: Goal, learned: Inequality[]) {
     const { problem, columns } = model.fleet;
-    const { alpha, restrictions } = goal;
+    const { alpha, restrictions, loss } = goal;
     this.fleet = model.fleet;
     this.#model = model;
     this.#goal = goal;
@@ -82,6 +97,7 @@ export class Master {
     const prices = columns.map(({ nodes }) => problem.price[nodes[0]]);
     this.scale = sum(prices) / prices.length || 1;
     const most = columns.map((column) => (restrictions ? column.listed : column.most));
+    for (const c of loss?.unused ?? []) most[c] = restrictions?.least[c] ?? 0;
     this.#prices = [...prices, alpha, alpha];
     this.#upper = [...most, problem.maxMoves, problem.maxSlots];
     this.simplex = new DualSimplex(
@@ -89,7 +105,12 @@ export class Master {
       [...(restrictions?.least ?? columns.map(({ least }) => least)), 1, 1],
       this.#upper,
     );
-    this.#waiting = [...model.fixedCuts, ...learned, ...(restrictions?.cuts ?? [])].map((cut) => ({
+    this.#waiting = [
+      ...model.fixedCuts,
+      ...oneOf(loss?.largest ?? [], columns.length),
+      ...learned,
+      ...(restrictions?.cuts ?? []),
+    ].map((cut) => ({
       cut,
       least: this.#leastOf(cut),
     }));
@@ -116,7 +137,26 @@ export class Master {
   *separate(): Task<boolean> {
     if (this.#learned.length >= Math.min(MOST_CUTS, MOST_CELLS / this.fleet.columns.length)) return false;
     for (const index of this.#model.subproblems.keys()) if (yield* this.#separateBy(index)) return true;
-    return false;
+    return this.#model.cutsSurviveLoss && (yield* this.#separateAfterLoss());
+  }
+
+  /** The same for the solution without one of its largest nodes. */
+  *#separateAfterLoss(): Task<boolean> {
+    const largest = this.#goal.loss?.largest ?? [];
+    const inUse = sum(largest.map((c) => this.simplex.value[c]));
+    if (inUse < 0.5) return false;
+    const point = this.simplex.value.slice();
+    for (const c of largest) point[c] *= Math.max(0, 1 - 1 / inUse);
+    const { fleet, classes } = this.#model.subproblems[0];
+    this.#flowAfterLoss ??= new FlowProgram(fleet, classes);
+    const flow = yield* this.#flowAfterLoss.solve(point);
+    if (flow.isFeasible) return false;
+    yield cutWork(fleet, classes);
+    const cut = { ...bendersCut(fleet, classes, flow, 0), survivesLoss: true };
+    if (!(cut.least + this.#lossIn(cut) - activity(cut, this.simplex.value) > 1e-6 * cut.least)) return false;
+    this.#learned.push(cut);
+    this.#addRow(cut, this.#leastOf(cut));
+    return true;
   }
 
   *#separateBy(subproblem: number): Task<boolean> {
@@ -124,11 +164,11 @@ export class Master {
     const point = this.simplex.value;
     this.#flows[subproblem] ??= new FlowProgram(fleet, classes);
     const flow = yield* this.#flows[subproblem].solve(point);
-    const cells = sum(fleet.columns.map(({ residents }) => 4 + residents.length)) + 4 * fleet.shapes.length;
     for (const moves of [0, 1] as const) {
       if (moves === 0 ? flow.isFeasible : subproblem > 0) continue;
-      yield 20 + (4 * cells * (classes.classes.length + 4)) / OPERATIONS_PER_UNIT;
-      const cut = bendersCut(fleet, classes, flow, moves);
+      yield cutWork(fleet, classes);
+      const survivesLoss = this.#model.cutsSurviveLoss && subproblem === 0 && moves === 0;
+      const cut = { ...bendersCut(fleet, classes, flow, moves), ...(survivesLoss && { survivesLoss }) };
       const tolerance = moves ? 0.01 + MOVES_TOLERANCE * point[cut.nodes.length] : 1e-6 * cut.least;
       if (!(cut.least - activity(cut, point) > tolerance)) continue;
       this.#learned.push(cut);
@@ -147,7 +187,12 @@ export class Master {
   /** The solution rounded up, which breaks no inequality; undefined unless it costs less than the cutoff. */
   roundedUp(cutoff: number): number[] | undefined {
     const point = this.#prices.map((_, j) => Math.max(0, Math.ceil(this.simplex.value[j] - 1e-6)));
-    return sum(point.map((count, j) => count * this.#prices[j])) < cutoff - 0.5 ? point : undefined;
+    return this.priceOf(point) < cutoff - 0.5 ? point : undefined;
+  }
+
+  /** The objective at a point, in money units. */
+  priceOf(point: readonly number[]): number {
+    return sum(point.map((count, j) => count * this.#prices[j]));
   }
 
   /** A variable for the number of nodes in some columns. */
@@ -158,7 +203,16 @@ export class Master {
   }
 
   #leastOf(cut: Inequality): number {
-    return cut.least + (this.#goal.restrictions?.margin(cut) ?? 0);
+    return cut.least + this.#lossIn(cut) + (this.#goal.restrictions?.margin(cut) ?? 0);
+  }
+
+  /** What the left side loses with the largest node: the least that it may be for a bound, the most for a target. */
+  #lossIn({ nodes, survivesLoss }: Inequality): number {
+    const { loss, restrictions } = this.#goal;
+    if (!survivesLoss || !loss?.largest.length) return 0;
+    return loss.largest
+      .map((c) => nodes[c])
+      .reduce((a, b) => (restrictions ? Math.max(a, b) : Math.min(a, b)));
   }
 
   #addRow(cut: Inequality, least: number): void {
@@ -174,4 +228,16 @@ export class Master {
     );
     this.simplex.operations += 40 * row.length;
   }
+}
+
+function cutWork(fleet: Fleet, { classes }: NodeClasses): number {
+  const cells = sum(fleet.columns.map(({ residents }) => 4 + residents.length)) + 4 * fleet.shapes.length;
+  return 20 + (4 * cells * (classes.length + 4)) / OPERATIONS_PER_UNIT;
+}
+
+/** At least one node of the columns is in use. */
+function oneOf(chosen: readonly number[], columns: number): Inequality[] {
+  const nodes = new Float64Array(columns);
+  for (const c of chosen) nodes[c] = 1;
+  return chosen.length > 0 ? [{ nodes, moves: 0, slots: 0, least: 1, isCapacity: false }] : [];
 }

@@ -1,0 +1,41 @@
+import type { Deployment } from './deployment.ts';
+import { idleNodes, type ReserveOptions, Scenarios } from './reserve-scenarios.ts';
+import type { NewPod } from './simulated-scheduler.ts';
+
+/** What the option `reserve` requires of a plan: the scenarios that it names, less what fails before the plan. */
+export interface ReserveDemand {
+  /** Workloads that need room for a surge pod. */
+  readonly rollouts: readonly number[];
+  /** Pods that need room together. */
+  readonly growth: readonly NewPod[];
+  /** Whether the replicas on a node need room elsewhere, [node]. */
+  readonly losable: readonly boolean[];
+  /** Whether a controller replaces its replicas, [workload]. */
+  readonly rescheduled: readonly boolean[];
+  /** By node: the workloads that its loss leaves with a Pending pod before the plan. */
+  readonly exempt: ReadonlyMap<number, ReadonlySet<number>>;
+}
+
+/** This test defines the rule, so the solver takes its result as input. */
+export function reserveDemand(deployment: Deployment, options: ReserveOptions): ReserveDemand {
+  const { nodes, workloads } = deployment;
+  const { rollouts, nodeLoss = false, scaleUp = 0, nodes: scope } = options.reserve ?? {};
+  const named = scope && new Set(scope);
+  const inScope = nodes.map(({ name }) => named?.has(name) ?? true);
+  const isCovered = (workload: number) => workloads[workload].counts.some(({ node }) => inScope[node]);
+  const before = new Scenarios(deployment, options, [], idleNodes(deployment, options));
+  const workloadsOf = (pods: readonly NewPod[]) => new Set(pods.map(({ workload }) => workload));
+  const growth = before.growth(scaleUp).filter(({ workload }) => isCovered(workload));
+  const stuck = workloadsOf(before.pendingAfterGrowth(growth));
+  const losable = inScope.map((is) => is && nodeLoss);
+  const exempt = before.nodesInUse
+    .filter((node) => losable[node])
+    .map((node) => [node, workloadsOf(before.pendingAfterLoss(node))] as const);
+  return {
+    rollouts: rollouts ? before.rolling.filter((w) => isCovered(w) && before.canSurge(w)) : [],
+    growth: growth.filter(({ workload }) => !stuck.has(workload)),
+    losable,
+    rescheduled: workloads.map((_, w) => before.isRescheduled(w)),
+    exempt: new Map(exempt.filter(([, { size }]) => size > 0)),
+  };
+}

@@ -1,0 +1,124 @@
+import type { Plan, PlanClaim } from '../plan.ts';
+import { isShared } from '../scheduling/volumes.ts';
+import type { Deployment } from './deployment.ts';
+import { type Replay, replicaId } from './replay.ts';
+import { type Binding, type NewPod, type Scenario, SimulatedScheduler } from './simulated-scheduler.ts';
+
+export type ReserveOptions = Pick<Plan['options'], 'reserve' | 'keep' | 'drain'>;
+
+/** Billed nodes that are empty at the start and could take pods. A plan removes them unless its reserve lists them. */
+export function idleNodes({ nodes }: Deployment, { keep, drain }: ReserveOptions): Set<string> {
+  const others = new Set([...(keep?.nodes ?? []), ...(drain?.nodes ?? [])]);
+  const idle = nodes.filter(
+    (node) => node.hosted === 0 && node.billedWhenEmpty && node.ready && !node.unschedulable,
+  );
+  return new Set(idle.map(({ name }) => name)).difference(others);
+}
+
+/** The nodes that a plan keeps for its reserve. A plan that does not list them keeps every idle node that it does not use. */
+export function spareNodes(
+  deployment: Deployment,
+  options: ReserveOptions,
+  plan: Pick<PlanClaim, 'slots' | 'reserve'>,
+): Set<string> {
+  if (!options.reserve) return new Set();
+  if (!plan.reserve) {
+    const used = new Set(plan.slots.flatMap(({ moves }) => moves.map(({ to }) => to)));
+    return idleNodes(deployment, options).difference(used);
+  }
+  const listed = new Set(plan.reserve.nodes.map(({ node }) => node));
+  const billed = deployment.nodes.filter((node) => node.billedWhenEmpty && listed.has(node.name));
+  return new Set(billed.map(({ name }) => name));
+}
+
+/** The cluster after a replay, without the nodes that are then removed, and what may happen to it. */
+export class Scenarios {
+  readonly #deployment: Deployment;
+  readonly #scheduler: SimulatedScheduler;
+  readonly #moved: ReadonlyMap<string, number>;
+  readonly #witnesses = new Map<string, Binding[]>();
+
+  constructor(
+    deployment: Deployment,
+    { keep, drain }: ReserveOptions,
+    replay: Replay,
+    spare: ReadonlySet<string>,
+    witnesses: NonNullable<PlanClaim['reserve']>['witnesses'] = [],
+  ) {
+    const staying = spare.union(new Set(keep?.nodes));
+    const staysEmpty = (node: number) => staying.has(deployment.nodes[node].name);
+    this.#deployment = deployment;
+    this.#scheduler = new SimulatedScheduler(deployment, replay, staysEmpty, new Set(drain?.nodes));
+    this.#moved = new Map(
+      replay.flatMap(({ carried }) =>
+        carried.map(({ workload, move, to }) => [replicaId(workload, move), to]),
+      ),
+    );
+    for (const { lost = '', pods } of witnesses) {
+      const bindings = pods.map((pod) => ({
+        workload: deployment.findWorkload(pod.workload) ?? -1,
+        node: deployment.findNode(pod.node) ?? -1,
+      }));
+      this.#witnesses.set(lost, bindings);
+    }
+  }
+
+  /** Nodes that host a replica. */
+  get nodesInUse(): number[] {
+    return this.#scheduler.residents.flatMap(({ size }, node) => (size > 0 ? [node] : []));
+  }
+
+  /** Workloads whose rolling update starts with a surge pod. */
+  get rolling(): number[] {
+    return this.#deployment.workloads.flatMap(({ mode, counts, volumes, hasOwnVolumes }, w) => {
+      const surges = mode === 'surge' && !hasOwnVolumes && volumes.every(isShared);
+      return surges && counts.length > 0 && this.isRescheduled(w) ? [w] : [];
+    });
+  }
+
+  /** The pods that autoscalers add when each grows its workload by a percentage, rounded up. */
+  growth(percent: number): NewPod[] {
+    return this.#deployment.workloads.flatMap(({ counts, volumes, maxReplicas = 0 }, workload) => {
+      const replicas = counts.reduce((sum, { count }) => sum + count, 0);
+      const length = Math.min(maxReplicas - replicas, Math.ceil((replicas * percent) / 100));
+      return length > 0 && this.isRescheduled(workload)
+        ? Array.from({ length }, () => ({ workload, volumes }))
+        : [];
+    });
+  }
+
+  /** Replicas that share a single-node volume cannot be rescheduled one by one. */
+  isRescheduled(workload: number): boolean {
+    const { key, rescheduled, volumes } = this.#deployment.workloads[workload];
+    const users = (claim: string) => this.#deployment.claimUsers(key.split('/')[0], claim);
+    return rescheduled && volumes.every((volume) => isShared(volume) || users(volume.claim ?? '') <= 1);
+  }
+
+  canSurge(workload: number): boolean {
+    const { volumes } = this.#deployment.workloads[workload];
+    return this.#scheduler.pending({ pods: [{ workload, volumes }] }).length === 0;
+  }
+
+  pendingAfterGrowth(pods: readonly NewPod[]): readonly NewPod[] {
+    return this.#scheduler.pending({ pods }, this.#witnesses.get(''));
+  }
+
+  /** @param exempt workloads whose pods need no place */
+  pendingAfterLoss(lost: number, exempt?: ReadonlySet<number>): readonly NewPod[] {
+    const pods = [...this.#scheduler.residents[lost]].flatMap(([workload, count]) =>
+      this.isRescheduled(workload) && !exempt?.has(workload) ? this.#podsOn(lost, workload, count) : [],
+    );
+    const scenario: Scenario = { lost, pods };
+    return this.#scheduler.pending(scenario, this.#witnesses.get(this.#deployment.nodes[lost].name));
+  }
+
+  #podsOn(node: number, workload: number, length: number): NewPod[] {
+    const { volumes, hasOwnVolumes } = this.#deployment.workloads[workload];
+    if (!hasOwnVolumes) return Array.from({ length }, () => ({ workload, volumes }));
+    return [...this.#deployment.replicas(workload)]
+      .filter(
+        ([replica, start]) => (this.#moved.get(replicaId(workload, { replica })) ?? start.node) === node,
+      )
+      .map(([, replica]) => ({ workload, volumes: replica.volumes }));
+  }
+}

@@ -1,0 +1,54 @@
+import { counted } from '../values/counted.ts';
+import type { Violation } from '../violation.ts';
+import type { CheckContext } from './context.ts';
+import type { Deployment } from './deployment.ts';
+import { type ReserveDemand, reserveDemand } from './reserve-demand.ts';
+import { idleNodes, Scenarios, spareNodes } from './reserve-scenarios.ts';
+import type { NewPod } from './simulated-scheduler.ts';
+
+/** A deployment is read for one set of options, and may be checked against many plans. */
+const demands = new WeakMap<Deployment, ReserveDemand>();
+
+/**
+ * Rule reserve: once the plan is applied and its nodes are removed, kube-scheduler can place a surge pod of each workload,
+ * the replicas of any one node, and the pods of a scale-up. Excess in Pending pods, for the plan as a whole.
+ */
+export function reserve({ deployment, options, plan, replay }: CheckContext): Violation[] {
+  if (!options.reserve) return [];
+  const spare = spareNodes(deployment, options, plan);
+  const isUnchanged = replay.every(({ carried }) => carried.length === 0);
+  if (isUnchanged && idleNodes(deployment, options).isSubsetOf(spare)) return [];
+  const demand = demands.get(deployment) ?? reserveDemand(deployment, options);
+  demands.set(deployment, demand);
+  const { nodes, workloads } = deployment;
+  const after = new Scenarios(deployment, options, replay, spare, plan.reserve?.witnesses);
+  const pending = (subject: string, event: string, pods: readonly NewPod[]): Violation[] => {
+    if (pods.length === 0) return [];
+    const message = `after the plan, ${event} would leave ${counted(pods.length, 'pods')} Pending, such as one of ${workloads[pods[0].workload].key}`;
+    return [{ rule: 'reserve', slot: 0, subject, excess: String(pods.length), message }];
+  };
+  return [
+    ...demand.rollouts
+      .filter((workload) => !after.canSurge(workload))
+      .map((workload): Violation => {
+        const { key } = workloads[workload];
+        const message = `after the plan, no node has room for a surge pod of ${key}`;
+        return { rule: 'reserve', slot: 0, subject: `rollout ${key}`, excess: '1', message };
+      }),
+    ...after.nodesInUse
+      .filter((node) => demand.losable[node])
+      .flatMap((node) => {
+        const { name } = nodes[node];
+        return pending(
+          `node-loss ${name}`,
+          `losing ${name}`,
+          after.pendingAfterLoss(node, demand.exempt.get(node)),
+        );
+      }),
+    ...pending(
+      'scale-up',
+      `a scale-up by ${options.reserve.scaleUp}%`,
+      after.pendingAfterGrowth(demand.growth),
+    ),
+  ];
+}

@@ -1,0 +1,53 @@
+import { inForce, targetNodes } from '../options/in-force.ts';
+import type { Plan } from '../plan.ts';
+import type { Snapshot } from '../snapshot.ts';
+import { type Deployment, readDeployment } from './deployment.ts';
+import { replay } from './replay.ts';
+import { idleNodes, Scenarios, spareNodes } from './reserve-scenarios.ts';
+
+export interface ResilienceCount {
+  /** How many workloads or nodes were tested. */
+  readonly total: number;
+  /** The names of those that fail, sorted. */
+  readonly failing: readonly string[];
+}
+
+/** What a placement can absorb, by the tests of the rule reserve. */
+export interface Resilience {
+  /** Workloads without room for a surge pod. */
+  readonly rollouts: ResilienceCount;
+  /** Nodes whose loss leaves pods Pending. */
+  readonly nodeLoss: ResilienceCount;
+  /** Autoscaled workloads that cannot grow when all do: by the reserve's percentage, or else by 1%, rounded up. */
+  readonly scaleUp: ResilienceCount;
+}
+
+/** Tests the whole cluster now, and after the plan and the removal of its nodes. The plan needs no reserve. */
+export function resilienceOf(
+  snapshot: Snapshot,
+  plan: Pick<Plan, 'slots' | 'options' | 'reserve'>,
+): { before: Resilience; after: Resilience } {
+  const { options } = plan;
+  const deployment = readDeployment(inForce(snapshot, options, targetNodes(plan)));
+  const percent = options.reserve?.scaleUp ?? 1;
+  const spare = spareNodes(deployment, options, plan);
+  const before = new Scenarios(deployment, options, [], idleNodes(deployment, options));
+  const after = new Scenarios(deployment, options, replay(deployment, plan), spare, plan.reserve?.witnesses);
+  return { before: measure(deployment, before, percent), after: measure(deployment, after, percent) };
+}
+
+function measure({ nodes, workloads }: Deployment, scenarios: Scenarios, percent: number): Resilience {
+  const { rolling, nodesInUse } = scenarios;
+  const growth = scenarios.growth(percent);
+  const growing = [...new Set(growth.map(({ workload }) => workload))];
+  const stuck = new Set(scenarios.pendingAfterGrowth(growth).map(({ workload }) => workload));
+  const keyOf = (workload: number) => workloads[workload].key;
+  return {
+    rollouts: { total: rolling.length, failing: rolling.filter((w) => !scenarios.canSurge(w)).map(keyOf) },
+    nodeLoss: {
+      total: nodesInUse.length,
+      failing: nodesInUse.filter((n) => scenarios.pendingAfterLoss(n).length > 0).map((n) => nodes[n].name),
+    },
+    scaleUp: { total: growing.length, failing: growing.filter((w) => stuck.has(w)).map(keyOf) },
+  };
+}

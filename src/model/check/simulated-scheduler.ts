@@ -1,0 +1,262 @@
+import { portsConflict } from '../scheduling/host-ports.ts';
+import { untolerated } from '../scheduling/node-selection.ts';
+import type { Volume } from '../scheduling/volumes.ts';
+import type { Deployment } from './deployment.ts';
+import type { DomainMap } from './domains.ts';
+import type { Placed } from './facts.ts';
+import { choosesNode } from './node-affinity.ts';
+import { placedInTheEnd } from './outcome.ts';
+import { keptAway } from './pod-anti-affinity.ts';
+import type { Replay } from './replay.ts';
+import { walkUse } from './use.ts';
+import { reachesVolumes } from './volume-node-affinity.ts';
+
+/** A pod that a controller creates from the template of its workload. */
+export interface NewPod {
+  readonly workload: number;
+  readonly volumes: readonly Volume[];
+}
+
+/** Pods that need a node at the same time, optionally after a node and its pods are lost. */
+export interface Scenario {
+  readonly lost?: number;
+  readonly pods: readonly NewPod[];
+}
+
+export interface Binding {
+  readonly workload: number;
+  readonly node: number;
+}
+
+/** One try at a scenario. */
+interface Attempt {
+  readonly lost: number | undefined;
+  readonly bound: Binding[];
+  /** Requests of the bound pods, by cell [node * resources + resource]. */
+  readonly added: Map<number, bigint>;
+}
+
+/** Applies kube-scheduler's filters to new pods in the placement after a replay. No scenario changes that placement. */
+export class SimulatedScheduler {
+  /** Replicas per node, [workload]. */
+  readonly placed: readonly Placed[];
+  /** Replicas per workload, [node]. */
+  readonly residents: readonly Map<number, number>[];
+  readonly #deployment: Deployment;
+  readonly #exists: readonly boolean[];
+  /** Undefined where there is no limit, [node * resources + resource]. */
+  readonly #free: readonly (bigint | undefined)[];
+  /** Nodes that take pods, the emptiest first. */
+  readonly #targets: readonly number[];
+  /** The most that any target from a position on has free, [position][resource]. */
+  readonly #mostFree: (bigint | undefined)[][] = [];
+  readonly #counts = new Map<ReadonlySet<number>, Map<DomainMap, Map<number, number>>>();
+  readonly #domains = new Map<DomainMap, number>();
+  readonly #portRivals = new Map<number, ReadonlySet<number>>();
+
+  /**
+   * @param staysEmpty whether a node exists although it hosts nothing
+   * @param drained nodes that take no pods
+   */
+  constructor(
+    deployment: Deployment,
+    replay: Replay,
+    staysEmpty: (node: number) => boolean,
+    drained: ReadonlySet<string>,
+  ) {
+    const { nodes, resources, allocatable } = deployment;
+    this.#deployment = deployment;
+    this.placed = placedInTheEnd(deployment, replay);
+    this.residents = nodes.map(() => new Map());
+    for (const [workload, placed] of this.placed.entries())
+      for (const { node, count } of placed) this.residents[node].set(workload, count);
+    this.#exists = nodes.map((_, node) => this.residents[node].size > 0 || staysEmpty(node));
+    const walk = walkUse(deployment);
+    for (const slot of replay) {
+      walk.enter(slot);
+      walk.leave(slot);
+    }
+    this.#free = allocatable.map((amount, cell) =>
+      amount === undefined ? undefined : amount - walk.use[cell],
+    );
+    const freeOn = (node: number) => this.#free.slice(node * resources.length, (node + 1) * resources.length);
+    const room = nodes.map((_, node) => this.#sizeOf(freeOn(node)));
+    this.#targets = [...nodes.keys()]
+      .filter(
+        (n) => this.#exists[n] && nodes[n].ready && !nodes[n].unschedulable && !drained.has(nodes[n].name),
+      )
+      .sort((a, b) => room[b] - room[a]);
+    for (let at = this.#targets.length - 1; at >= 0; at--) {
+      const own = freeOn(this.#targets[at]);
+      this.#mostFree[at] = own.map((free, k) => larger(free, (this.#mostFree[at + 1] ?? own)[k]));
+    }
+  }
+
+  /**
+   * The pods that stay Pending. Pods with rules about other pods go first, then the largest. They go to the first node
+   * that takes them, trying the emptiest nodes first and, if that fails, the fullest.
+   * @param witness bindings to try before that, in order; each is judged like any other
+   */
+  pending({ lost, pods }: Scenario, witness: readonly Binding[] = []): readonly NewPod[] {
+    const sorted = pods
+      .map((pod) => ({ pod, rank: this.#rankOf(pod) }))
+      .sort((a, b) => b.rank - a.rank)
+      .map(({ pod }) => pod);
+    const first = this.#attempt(lost, sorted, witness, false);
+    if (first.length === 0 || pods.length === 1) return first;
+    const second = this.#attempt(lost, sorted, [], true);
+    return second.length < first.length ? second : first;
+  }
+
+  #attempt(
+    lost: number | undefined,
+    pods: readonly NewPod[],
+    witness: readonly Binding[],
+    isFullestFirst: boolean,
+  ): NewPod[] {
+    const attempt: Attempt = { lost, bound: [], added: new Map() };
+    let waiting = [...pods];
+    const targets = new Set(witness.length > 0 ? this.#targets : []);
+    for (const { workload, node } of witness.filter((binding) => targets.has(binding.node))) {
+      const at = waiting.findIndex((pod) => pod.workload === workload && this.#bind(attempt, pod, [node]));
+      if (at >= 0) waiting.splice(at, 1);
+    }
+    // A pod that was bound may satisfy the affinity or spread constraint of one before it.
+    for (let before = Number.POSITIVE_INFINITY; waiting.length < before; ) {
+      before = waiting.length;
+      waiting = waiting.filter((pod) => !this.#bind(attempt, pod, this.#candidates(pod, isFullestFirst)));
+    }
+    return waiting;
+  }
+
+  /** The targets up to the last position at which one may have room. */
+  *#candidates({ workload }: NewPod, isFullestFirst: boolean): Generator<number> {
+    const { requests } = this.#deployment.workloads[workload];
+    let [low, high] = [0, this.#targets.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (requests.every(({ resource, units }) => units <= (this.#mostFree[middle][resource] ?? units)))
+        low = middle + 1;
+      else high = middle;
+    }
+    for (let at = 0; at < low; at++) yield this.#targets[isFullestFirst ? low - 1 - at : at];
+  }
+
+  #bind(attempt: Attempt, { workload, volumes }: NewPod, candidates: Iterable<number>): boolean {
+    const { nodes, workloads, resources } = this.#deployment;
+    const facts = workloads[workload];
+    const { added } = attempt;
+    let filters: ((node: number) => boolean)[] | undefined;
+    for (const node of candidates) {
+      const row = node * resources.length;
+      const fits = facts.requests.every(({ resource, units }) => {
+        const free = this.#free[row + resource];
+        return free === undefined || units + (added.get(row + resource) ?? 0n) <= free;
+      });
+      if (!fits || node === attempt.lost || !choosesNode(facts, nodes[node])) continue;
+      if (untolerated(nodes[node].taints, facts.tolerations) || !reachesVolumes(volumes, nodes[node]))
+        continue;
+      filters ??= this.#podFilters(attempt, workload);
+      if (!filters.every((allows) => allows(node))) continue;
+      for (const { resource, units } of facts.requests)
+        added.set(row + resource, (added.get(row + resource) ?? 0n) + units);
+      attempt.bound.push({ workload, node });
+      return true;
+    }
+    return false;
+  }
+
+  /** Host ports, pod affinity, pod anti-affinity and topology spread. */
+  #podFilters(attempt: Attempt, workload: number): ((node: number) => boolean)[] {
+    const { pods, workloads } = this.#deployment;
+    const awayFrom = (counted: ReadonlySet<number>, map: DomainMap) => {
+      const counts = this.#countsIn(attempt, counted, map);
+      return (node: number) => !counts.has(map.of[node]);
+    };
+    const filters = pods.antiAffinity[workload].map((term) => awayFrom(keptAway(term, workload), term.map));
+    if (workloads[workload].hostPorts.length > 0)
+      filters.push(awayFrom(this.#rivalsOf(workload), pods.domains.eachNode()));
+    const near = pods.affinity[workload];
+    if (near) {
+      const counts = near.maps.map((map) => this.#countsIn(attempt, near.counted, map));
+      const isFirst = near.counted.has(workload) && counts.every(({ size }) => size === 0);
+      filters.push((node) =>
+        near.maps.every(({ of }, i) => of[node] >= 0 && (isFirst || counts[i].has(of[node]))),
+      );
+    }
+    for (const { constraint, map, counted } of pods.spread[workload]) {
+      const counts = this.#countsIn(attempt, counted, map);
+      const domains = this.#domainsOf(map);
+      const isLow = counts.size < domains || domains < (constraint.minDomains ?? 1);
+      const most = constraint.maxSkew + (isLow ? 0 : Math.min(...counts.values()));
+      filters.push(
+        (node) =>
+          map.of[node] >= 0 && (counts.get(map.of[node]) ?? 0) + Number(counted.has(workload)) <= most,
+      );
+    }
+    return filters;
+  }
+
+  /** Pods of some workloads per domain, without zeros. */
+  #countsIn({ lost, bound }: Attempt, counted: ReadonlySet<number>, map: DomainMap): Map<number, number> {
+    const add = (to: Map<number, number>, node: number, count: number): void => {
+      const sum = (to.get(map.of[node]) ?? 0) + count;
+      if (sum > 0 && map.of[node] >= 0) to.set(map.of[node], sum);
+      else to.delete(map.of[node]);
+    };
+    const known = this.#counts.get(counted) ?? new Map<DomainMap, Map<number, number>>();
+    this.#counts.set(counted, known);
+    if (!known.has(map)) {
+      const running = new Map<number, number>();
+      for (const w of counted) for (const { node, count } of this.placed[w]) add(running, node, count);
+      known.set(map, running);
+    }
+    const counts = new Map(known.get(map));
+    if (lost !== undefined)
+      for (const [w, count] of this.residents[lost]) if (counted.has(w)) add(counts, lost, -count);
+    for (const { workload, node } of bound) if (counted.has(workload)) add(counts, node, 1);
+    return counts;
+  }
+
+  /** A lost node still counts, as a cordoned or unreachable one does for kube-scheduler. A removed node does not. */
+  #domainsOf(map: DomainMap): number {
+    const domains =
+      this.#domains.get(map) ?? new Set(map.of.filter((d, n) => d >= 0 && this.#exists[n])).size;
+    this.#domains.set(map, domains);
+    return domains;
+  }
+
+  #rivalsOf(workload: number): ReadonlySet<number> {
+    const { workloads } = this.#deployment;
+    const own = workloads[workload].hostPorts;
+    const conflicts = (w: number) => workloads[w].hostPorts.some((a) => own.some((b) => portsConflict(a, b)));
+    const rivals = this.#portRivals.get(workload) ?? new Set([...workloads.keys()].filter(conflicts));
+    this.#portRivals.set(workload, rivals);
+    return rivals;
+  }
+
+  #rankOf({ workload }: NewPod): number {
+    const { pods, workloads, resources } = this.#deployment;
+    const amounts = resources.map(() => 0n);
+    for (const { resource, units } of workloads[workload].requests) amounts[resource] = units;
+    const isRuled = pods.spread[workload].length + pods.antiAffinity[workload].length > 0;
+    return this.#sizeOf(amounts) + (isRuled || pods.affinity[workload] ? resources.length : 0);
+  }
+
+  #totals: number[] | undefined;
+
+  /** The sum of the amounts, each as a share of what all replicas request. It only orders pods and nodes. */
+  #sizeOf(amounts: readonly (bigint | undefined)[]): number {
+    const { use, resources } = this.#deployment;
+    this.#totals ??= resources.map((_, k) =>
+      Number(use.reduce((sum, units, cell) => (cell % resources.length === k ? sum + units : sum), 1n)),
+    );
+    return this.#totals.reduce((sum, total, k) => sum + Math.min(1, Number(amounts[k] ?? total) / total), 0);
+  }
+}
+
+/** Undefined is no limit. */
+function larger(a: bigint | undefined, b: bigint | undefined): bigint | undefined {
+  if (a === undefined || b === undefined) return undefined;
+  return a > b ? a : b;
+}

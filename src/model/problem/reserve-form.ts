@@ -1,0 +1,43 @@
+/** The rule reserve as the solvers see it. Destinations are judged as kube-scheduler would, not by the plan's options. */
+export interface Reserve {
+  /** Allocatable, without headroom; infinite for peaks and where there is no limit, [node * resources + resource]. */
+  readonly capacity: Float64Array;
+  /** 1 where a new pod may run as far as it and the node decide, [group][node]. Equal rows are one object. */
+  readonly allowed: readonly Uint8Array[];
+  /** The same for a pod without volumes of its own, [workload][node]. */
+  readonly allowedTemplate: readonly Uint8Array[];
+  /** Rules about other pods, [workload]. */
+  readonly filters: readonly (readonly PodFilter[])[];
+  readonly tallies: readonly Tally[];
+  /** Workloads that need room for a surge pod. */
+  readonly rollouts: readonly number[];
+  /** The workload of each pod of the scale-up. */
+  readonly growth: readonly number[];
+  /** 1 where the replicas on the node need room elsewhere, [node]. */
+  readonly losable: Uint8Array;
+  /** 1 where a controller replaces its replicas, [workload]. */
+  readonly rescheduled: Uint8Array;
+  /** By node: workloads that need no room when it is lost. */
+  readonly exempt: ReadonlyMap<number, ReadonlySet<number>>;
+  /** Empty nodes that a plan may keep for the reserve, at their price. */
+  readonly idle: readonly number[];
+}
+
+/** The replicas of some workloads, counted per topology domain. */
+export interface Tally {
+  readonly counted: readonly number[];
+  /** −1 where the node is in no domain, [node]. */
+  readonly domainOf: Int32Array;
+}
+
+/** Tallies are positions in `Reserve.tallies`. `self` is 1 where the new pod is counted too. */
+export type PodFilter =
+  | { readonly kind: 'anti-affinity'; readonly tally: number }
+  | { readonly kind: 'affinity'; readonly tallies: readonly number[]; readonly self: number }
+  | {
+      readonly kind: 'spread';
+      readonly tally: number;
+      readonly self: number;
+      readonly maxSkew: number;
+      readonly minDomains: number;
+    };

@@ -1,0 +1,139 @@
+import { demandsOnNodes } from '../canonical/selection.ts';
+import { readDeployment } from '../check/deployment.ts';
+import { reserveDemand } from '../check/reserve-demand.ts';
+import type { ResolvedOptions } from '../options.ts';
+import type { Problem } from '../problem.ts';
+import type { Variant } from '../replicas/variants.ts';
+import { podDemands, selectorOfSpread, selectorOfTerm } from '../scheduling/pod-selection.ts';
+import type { Node, Snapshot, Workload } from '../snapshot.ts';
+import { type DomainFacts, domainFacts } from './domain-facts.ts';
+import type { Grouped, RunningWorkload } from './groups.ts';
+import { podAntiAffinityRules } from './pod-anti-affinity.ts';
+import { judged, refusing } from './repair.ts';
+import type { PodFilter, Reserve, Tally } from './reserve-form.ts';
+import { allocatableUnits } from './resources.ts';
+import { countedNodes } from './topology-spread.ts';
+import { volumesOf, volumeTerms } from './volumes.ts';
+
+type Resources = Pick<Problem, 'resourceNames' | 'resourceUnit' | 'requested' | 'peaks'>;
+
+/** @param nodes sorted by name */
+export function reserveOf(
+  snapshot: Snapshot,
+  nodes: readonly Node[],
+  running: readonly RunningWorkload[],
+  { groups, variants }: Pick<Grouped, 'groups' | 'variants'>,
+  resources: Resources,
+  options: ResolvedOptions,
+): Reserve {
+  const drained = new Set(options.drain?.nodes);
+  const takesPods = nodes.map(
+    (node) => !node.unschedulable && node.ready !== false && !drained.has(node.name),
+  );
+  const allowedFor = allowedNodes(nodes, takesPods);
+  const allowedTemplate = running.map(({ workload }) => allowedFor(workload, undefined));
+  const others = new Set([
+    ...(options.keep?.nodes ?? []),
+    ...running.flatMap(({ counts }) => [...counts.keys()]),
+  ]);
+  const demands = running.map(({ workload }) => podDemands(workload));
+  return {
+    capacity: capacityOf(nodes, resources),
+    allowed: Array.from(groups.groupWorkload, (w, group) =>
+      variants[group]?.volumes ? allowedFor(running[w].workload, variants[group]) : allowedTemplate[w],
+    ),
+    allowedTemplate,
+    ...filtersOf(domainFacts(nodes, running, groups, new Uint8Array(running.length), demands)),
+    ...demandOf(snapshot, running, options),
+    idle: [...nodes.keys()].filter(
+      (n) => takesPods[n] && nodes[n].billedWhenEmpty !== false && !others.has(nodes[n].name),
+    ),
+  };
+}
+
+/** What the cluster can absorb before the plan is defined by the checker's test. Both sort nodes by name. */
+function demandOf(
+  snapshot: Snapshot,
+  running: readonly RunningWorkload[],
+  options: ResolvedOptions,
+): Pick<Reserve, 'rollouts' | 'growth' | 'losable' | 'rescheduled' | 'exempt'> {
+  const deployment = readDeployment(snapshot);
+  const demand = reserveDemand(deployment, options);
+  const checked = running.map(({ key }) => deployment.findWorkload(key) as number);
+  const own = new Map(checked.map((workload, w) => [workload, w]));
+  const indexOf = (workload: number): number => own.get(workload) as number;
+  return {
+    rollouts: demand.rollouts.map(indexOf),
+    growth: demand.growth.map(({ workload }) => indexOf(workload)),
+    losable: Uint8Array.from(demand.losable, Number),
+    rescheduled: Uint8Array.from(checked, (workload) => Number(demand.rescheduled[workload])),
+    exempt: new Map(
+      [...demand.exempt].map(([node, workloads]) => [node, new Set([...workloads].map(indexOf))]),
+    ),
+  };
+}
+
+function capacityOf(
+  nodes: readonly Node[],
+  { resourceNames, resourceUnit, requested, peaks }: Resources,
+): Float64Array {
+  const amountOf = (node: Node, k: number): number => {
+    if (k >= requested + peaks) return 1;
+    const units = k < requested ? allocatableUnits(node, resourceNames[k]) : undefined;
+    return units === undefined ? Number.POSITIVE_INFINITY : Number(units / resourceUnit[k]);
+  };
+  return Float64Array.from(nodes.flatMap((node) => resourceNames.map((_, k) => amountOf(node, k))));
+}
+
+function allowedNodes(
+  nodes: readonly Node[],
+  takesPods: readonly boolean[],
+): (workload: Workload, variant: Variant | undefined) => Uint8Array {
+  // kube-scheduler knows nothing of the rule spot-allowed.
+  const facts = nodes.map((node) => ({ ...judged(node), isSpot: false }));
+  const rows = new Map<string, Uint8Array>();
+  return (workload, variant) => {
+    const reached = volumeTerms(volumesOf(workload, variant));
+    const key = JSON.stringify([demandsOnNodes(workload), reached]);
+    const row =
+      rows.get(key) ??
+      Uint8Array.from(facts, (node, n) => Number(takesPods[n] && !refusing(workload, reached, node)));
+    rows.set(key, row);
+    return row;
+  };
+}
+
+function filtersOf(facts: DomainFacts): Pick<Reserve, 'filters' | 'tallies'> {
+  const tallies: Tally[] = [];
+  const known = new Map<readonly number[], Map<Int32Array, number>>();
+  const tallyOf = (counted: readonly number[], domainOf: Int32Array): number => {
+    const byMap = known.get(counted) ?? new Map<Int32Array, number>();
+    const tally = byMap.get(domainOf) ?? tallies.push({ counted, domainOf }) - 1;
+    known.set(counted, byMap.set(domainOf, tally));
+    return tally;
+  };
+  const filters = facts.demands.map(({ affinityTerms, constraints }, w): PodFilter[] => {
+    const demands = constraints.length > 0 ? JSON.stringify(demandsOnNodes(facts.running[w].workload)) : '';
+    const spreads = constraints.map((constraint): PodFilter => {
+      const counted = facts.select(selectorOfSpread(constraint, facts.namespaces[w]));
+      const { domainOf } = countedNodes(w, constraint, constraints, demands, facts);
+      const { maxSkew, minDomains = 1 } = constraint;
+      const self = Number(counted.includes(w));
+      return { kind: 'spread', tally: tallyOf(counted, domainOf), self, maxSkew, minDomains };
+    });
+    if (affinityTerms.length === 0) return spreads;
+    const counted = affinityTerms
+      .map((term) => facts.select(selectorOfTerm(term, facts.namespaces[w])))
+      .reduce((all, list) => [...new Set(all).intersection(new Set(list))]);
+    const near = affinityTerms.map((term) =>
+      tallyOf(counted, facts.topologies.ofKey(term.topologyKey).domainOf),
+    );
+    return [...spreads, { kind: 'affinity', tallies: near, self: Number(counted.includes(w)) }];
+  });
+  // Unlike a move, a new pod may be of a pinned workload, and adds to its replicas.
+  const groups = { ...facts.groups, replicas: facts.groups.replicas.map((count) => count + 1) };
+  const apart = podAntiAffinityRules({ ...facts, groups, movable: (workloads) => [...workloads] });
+  for (const { counted, domainOf, subjects } of apart)
+    for (const w of subjects) filters[w].push({ kind: 'anti-affinity', tally: tallyOf(counted, domainOf) });
+  return { filters, tallies };
+}

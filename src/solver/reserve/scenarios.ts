@@ -1,0 +1,97 @@
+import type { Reserve } from '../../model/problem/reserve-form.ts';
+import type { Problem } from '../../model/problem.ts';
+import type { ScheduleRow } from '../schedule.ts';
+
+export interface ReservedProblem extends Problem {
+  readonly reserve: Reserve;
+}
+
+export function hasReserve(problem: Problem): problem is ReservedProblem {
+  return problem.reserve !== undefined;
+}
+
+/** A pod that a controller creates. */
+export interface Pod {
+  readonly workload: number;
+  /** 1 where it may run, [node]. */
+  readonly allowed: Uint8Array;
+  /** Its requests, each relative to the mean replica. */
+  readonly size: number;
+}
+
+/** Pods that need a node at the same time. */
+export interface Scenario {
+  /** The node that is lost with its pods, or −1. */
+  readonly lost: number;
+  /** The smallest first. */
+  readonly pods: readonly Pod[];
+}
+
+/** What depends on the problem alone. */
+export interface Pods {
+  readonly ofGroup: readonly Pod[];
+  readonly rollouts: readonly Scenario[];
+  readonly growth: Scenario;
+  /** The tallies that count a workload, [workload]. */
+  readonly talliesOf: readonly (readonly number[])[];
+  /** 1 / the mean request of a replica; 0 for peaks and ports, [resource]. */
+  readonly weight: Float64Array;
+}
+
+const known = new WeakMap<Reserve, Pods>();
+
+export function podsOf(problem: ReservedProblem): Pods {
+  const { reserve, resources, demand, replicas } = problem;
+  const cached = known.get(reserve);
+  if (cached) return cached;
+  const count = replicas.reduce((a, b) => a + b, 0);
+  const weight = Float64Array.from({ length: resources }, (_, k) =>
+    k < problem.requested
+      ? count / replicas.reduce((sum, n, w) => sum + n * demand[w * resources + k], 1)
+      : 0,
+  );
+  const templates = reserve.allowedTemplate.map((allowed, workload): Pod => {
+    const size = weight.reduce((sum, each, k) => sum + each * demand[workload * resources + k], 0);
+    return { workload, allowed, size };
+  });
+  const talliesOf = templates.map((): number[] => []);
+  for (const [tally, { counted }] of reserve.tallies.entries())
+    for (const w of counted) talliesOf[w].push(tally);
+  const pods: Pods = {
+    ofGroup: reserve.allowed.map((allowed, group) => {
+      const template = templates[problem.groupWorkload[group]];
+      return allowed === template.allowed ? template : { ...template, allowed };
+    }),
+    rollouts: bySize(reserve.rollouts.map((w) => templates[w]))
+      .reverse()
+      .map((pod) => ({ lost: -1, pods: [pod] })),
+    growth: { lost: -1, pods: bySize(reserve.growth.map((w) => templates[w])) },
+    talliesOf,
+    weight,
+  };
+  known.set(reserve, pods);
+  return pods;
+}
+
+/** The replicas that end on each node, the smallest first. */
+export function residentsAfter(problem: ReservedProblem, rows: readonly ScheduleRow[]): Pod[][] {
+  const { ofGroup } = podsOf(problem);
+  const residents = problem.nodeNames.map((): Pod[] => []);
+  const left = problem.groupCount.slice();
+  for (const [group, target, , count] of rows) {
+    left[group] -= count;
+    for (let i = 0; i < count; i++) residents[target].push(ofGroup[group]);
+  }
+  for (const [group, count] of left.entries())
+    for (let i = 0; i < count; i++) residents[problem.groupNode[group]].push(ofGroup[group]);
+  return residents.map(bySize);
+}
+
+export function lossOf({ rescheduled, exempt }: Reserve, lost: number, residents: readonly Pod[]): Scenario {
+  const skipped = exempt.get(lost);
+  return { lost, pods: residents.filter(({ workload }) => rescheduled[workload] && !skipped?.has(workload)) };
+}
+
+function bySize(pods: Pod[]): Pod[] {
+  return pods.sort((a, b) => a.size - b.size || a.workload - b.workload);
+}

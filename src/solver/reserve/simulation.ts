@@ -1,0 +1,199 @@
+import type { PodFilter } from '../../model/problem/reserve-form.ts';
+import { carryOut, initialProgress } from '../progress.ts';
+import type { ScheduleRow } from '../schedule.ts';
+import {
+  lossOf,
+  type Pod,
+  podsOf,
+  type ReservedProblem,
+  residentsAfter,
+  type Scenario,
+} from './scenarios.ts';
+
+/**
+ * `cautious`: the smallest pods first, each on the emptiest node. kube-scheduler takes pods in any order and prefers empty
+ * nodes, and this order leaves the least room for large pods. The other two take the largest pods first.
+ */
+export type Order = 'cautious' | 'spread' | 'tight';
+
+export interface Run {
+  /** In the order of binding. */
+  readonly bound: readonly (readonly [pod: Pod, node: number])[];
+  readonly pending: readonly Pod[];
+}
+
+/** Makes room for a pod by raising `Simulation.free`. Returns the node, or −1. */
+export type MakeRoom = (pod: Pod, allows: (node: number) => boolean) => number;
+
+/** Once a pod has a node, only so many of the emptiest nodes are compared with it. */
+const COMPARED = 16;
+/** Looks at a node or pod in one work unit. */
+const LOOKS_PER_UNIT = 50;
+
+/** Schedules the pods of the reserve's scenarios into a final placement. */
+export class Simulation {
+  readonly problem: ReservedProblem;
+  readonly residents: readonly (readonly Pod[])[];
+  /** Between runs, [node * resources + resource]. */
+  readonly free: Float64Array;
+  /** What the pods of the current run take, [node * resources + resource]. */
+  readonly taken: Float64Array;
+  /** The nodes that exist, the emptiest first. */
+  readonly nodes: number[];
+  #looks: number;
+  /** Pods per domain, without zeros, [tally]. */
+  readonly #counts: Map<number, number>[];
+  readonly #domains = new Map<Int32Array, number>();
+  readonly #talliesOf: readonly (readonly number[])[];
+  readonly #weight: Float64Array;
+
+  /** @param spare empty nodes that stay, beside those that the options keep */
+  constructor(problem: ReservedProblem, rows: readonly ScheduleRow[], spare: Iterable<number>) {
+    const { reserve } = problem;
+    const end = initialProgress(problem);
+    carryOut(problem, end, rows);
+    const staying = new Set(spare);
+    this.problem = problem;
+    this.residents = residentsAfter(problem, rows);
+    this.free = reserve.capacity.map((amount, at) => Math.max(0, amount - end.use[at]));
+    this.taken = new Float64Array(this.free.length);
+    this.nodes = [...end.hosted.keys()].filter((n) => end.hosted[n] > 0 || problem.kept[n] || staying.has(n));
+    ({ talliesOf: this.#talliesOf, weight: this.#weight } = podsOf(problem));
+    this.#counts = reserve.tallies.map(() => new Map());
+    this.#looks = 20 * problem.groups + 10 * problem.nodes;
+    for (const node of this.nodes) for (const pod of this.residents[node]) this.#count(pod, node, 1);
+    this.sortNodes();
+  }
+
+  /** Every scenario that the reserve demands: node losses, the fullest node first, then the scale-up and rollouts. */
+  scenarios(): Scenario[] {
+    const { reserve } = this.problem;
+    const { growth, rollouts } = podsOf(this.problem);
+    const losses = this.nodes
+      .filter((node) => reserve.losable[node])
+      .map((node) => lossOf(reserve, node, this.residents[node]))
+      .map((loss) => ({ loss, load: loss.pods.reduce((sum, { size }) => sum + size, 0) }))
+      .sort((a, b) => b.load - a.load || a.loss.lost - b.loss.lost);
+    return [...losses.map(({ loss }) => loss), growth, ...rollouts].filter(({ pods }) => pods.length > 0);
+  }
+
+  /** Call after changing `free`. */
+  sortNodes(): void {
+    const room = new Map(this.nodes.map((node) => [node, this.roomOn(node)]));
+    this.nodes.sort((a, b) => (room.get(b) as number) - (room.get(a) as number) || a - b);
+    this.#looks += 10 * this.nodes.length;
+  }
+
+  /** Mean replicas that fit on the node, counting the resources that it has. */
+  roomOn(node: number): number {
+    const { resources, requested, reserve } = this.problem;
+    let room = Number.MAX_SAFE_INTEGER;
+    for (let k = 0, at = node * resources; k < requested; k++, at++)
+      if (reserve.capacity[at] > 0) room = Math.min(room, (this.free[at] - this.taken[at]) * this.#weight[k]);
+    return room;
+  }
+
+  run({ lost, pods }: Scenario, order: Order, makeRoom?: MakeRoom): Run {
+    const bound: [Pod, number][] = [];
+    const tryAll = (waiting: readonly Pod[], last?: MakeRoom): Pod[] =>
+      waiting.filter((pod) => {
+        const allows = this.#filterOf(pod, lost);
+        let node = this.#choose(pod, allows, order);
+        if (node < 0 && last) node = last(pod, allows);
+        if (node < 0) return true;
+        this.#take(pod, node, 1);
+        bound.push([pod, node]);
+        return false;
+      });
+    for (const pod of this.residents[lost] ?? []) this.#count(pod, lost, -1);
+    let pending = order === 'cautious' ? pods : pods.toReversed();
+    // A pod that was bound may satisfy the affinity or spread constraint of one before it.
+    for (let before = Number.POSITIVE_INFINITY; pending.length > 0 && pending.length < before; ) {
+      before = pending.length;
+      pending = tryAll(pending, makeRoom);
+    }
+    for (const [pod, node] of bound) this.#take(pod, node, -1);
+    for (const pod of this.residents[lost] ?? []) this.#count(pod, lost, 1);
+    return { bound, pending };
+  }
+
+  /** The work units since the last call. */
+  takeWork(): number {
+    const work = this.#looks / LOOKS_PER_UNIT;
+    this.#looks = 0;
+    return work;
+  }
+
+  #choose({ workload }: Pod, allows: (node: number) => boolean, order: Order): number {
+    const { resources, demand } = this.problem;
+    const { nodes, free, taken } = this;
+    const row = workload * resources;
+    let best = -1;
+    let bestRoom = 0;
+    let i = 0;
+    for (; i < nodes.length && (best < 0 || i < COMPARED || order === 'tight'); i++) {
+      const at = nodes[i] * resources;
+      let k = 0;
+      while (k < resources && demand[row + k] <= free[at + k] - taken[at + k]) k++;
+      if (k < resources || !allows(nodes[i])) continue;
+      const room = (order === 'tight' ? -1 : 1) * this.roomOn(nodes[i]);
+      this.#looks += 2;
+      if (best >= 0 && room <= bestRoom) continue;
+      best = nodes[i];
+      bestRoom = room;
+    }
+    this.#looks += 10 + i;
+    return best;
+  }
+
+  #filterOf({ workload, allowed }: Pod, lost: number): (node: number) => boolean {
+    const filters = this.problem.reserve.filters[workload].map((filter) => this.#testOf(filter));
+    if (filters.length === 0) return (node) => node !== lost && allowed[node] === 1;
+    this.#looks += 20;
+    return (node) => node !== lost && allowed[node] === 1 && filters.every((test) => test(node));
+  }
+
+  #testOf(filter: PodFilter): (node: number) => boolean {
+    const { tallies } = this.problem.reserve;
+    if (filter.kind === 'affinity') {
+      const isFirst = filter.self === 1 && filter.tallies.every((tally) => this.#counts[tally].size === 0);
+      return (node) =>
+        filter.tallies.every((tally) => {
+          const domain = tallies[tally].domainOf[node];
+          return domain >= 0 && (isFirst || this.#counts[tally].has(domain));
+        });
+    }
+    const { domainOf } = tallies[filter.tally];
+    const counts = this.#counts[filter.tally];
+    if (filter.kind === 'anti-affinity') return (node) => !counts.has(domainOf[node]);
+    const domains = this.#domainsIn(domainOf);
+    const least = counts.size < domains || domains < filter.minDomains ? 0 : Math.min(...counts.values());
+    return (node) =>
+      domainOf[node] >= 0 && (counts.get(domainOf[node]) ?? 0) + filter.self - least <= filter.maxSkew;
+  }
+
+  /** A lost node keeps its domain. */
+  #domainsIn(domainOf: Int32Array): number {
+    const domains =
+      this.#domains.get(domainOf) ?? new Set(this.nodes.map((n) => domainOf[n]).filter((d) => d >= 0)).size;
+    this.#domains.set(domainOf, domains);
+    return domains;
+  }
+
+  #take(pod: Pod, node: number, count: 1 | -1): void {
+    const { resources, demand } = this.problem;
+    for (let k = 0; k < resources; k++)
+      this.taken[node * resources + k] += count * demand[pod.workload * resources + k];
+    this.#count(pod, node, count);
+  }
+
+  #count({ workload }: Pod, node: number, count: 1 | -1): void {
+    for (const tally of this.#talliesOf[workload]) {
+      const domain = this.problem.reserve.tallies[tally].domainOf[node];
+      const sum = (this.#counts[tally].get(domain) ?? 0) + count;
+      if (sum > 0 && domain >= 0) this.#counts[tally].set(domain, sum);
+      else this.#counts[tally].delete(domain);
+      this.#looks += 3;
+    }
+  }
+}

@@ -1,0 +1,144 @@
+import { expect, test } from 'vitest';
+import { checkPlan, prepareCheck } from '../../src/model/check/index.ts';
+import { resilienceOf } from '../../src/model/check/resilience.ts';
+import { money } from '../../src/model/decimal.ts';
+import { type Options, resolveOptions } from '../../src/model/options.ts';
+import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
+import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
+import { solve } from '../../src/solver/solve.ts';
+import { withPodRules } from '../generate/pod-rules.ts';
+import { reachable } from './brute-force.ts';
+import { bestReached, instance, levels, objectives, valuesOf } from './brute-force-compare.ts';
+
+const engine = createEngine(loadHighsNode);
+const reserve = { rollouts: true, nodeLoss: true };
+const ZONE = 'topology.kubernetes.io/zone';
+
+async function planOf(snapshot: Snapshot, options: Options) {
+  const { plan, rejected } = await solve(snapshot, { workLimit: 150_000, ...options }, engine, 'test');
+  expect(rejected).toEqual([]);
+  return plan;
+}
+
+/** Nodes of four cores, with so many one-core replicas each. */
+function cluster(counts: number[], workload: Partial<Snapshot['workloads'][number]> = {}): Snapshot {
+  const replicas = Object.fromEntries(counts.map((count, i) => [`n${i}`, count]));
+  return {
+    nodes: counts.map((_, i) => ({
+      name: `n${i}`,
+      pricePerHour: 1,
+      allocatable: { cpu: 4 },
+      labels: { [ZONE]: `z${i % 2}` },
+    })),
+    workloads: [{ name: 'web', labels: { app: 'web' }, requests: { cpu: 1 }, replicas, ...workload }],
+  };
+}
+
+function broken(snapshot: Snapshot, options: Options, moves: [replica: number, from: number, to: number][]) {
+  const slots = moves.map(([replica, from, to]) => ({
+    moves: [
+      {
+        workload: 'default/web',
+        replica: `web-${replica}`,
+        from: `n${from}`,
+        to: `n${to}`,
+        mode: 'surge' as const,
+      },
+    ],
+  }));
+  const { violations } = checkPlan(snapshot, resolveOptions(snapshot, options), {
+    slots,
+    reserve: { nodes: [] },
+  });
+  return violations.filter(({ rule }) => rule === 'reserve').map(({ subject }) => subject);
+}
+
+test('the checker rejects a plan that leaves no room to surge or to lose a node', () => {
+  const snapshot = cluster([3, 3, 1, 1]);
+  expect(broken(snapshot, { reserve }, [[7, 3, 1]])).toEqual([]);
+  expect(
+    broken(snapshot, { reserve }, [
+      [7, 3, 1],
+      [6, 2, 0],
+    ]),
+  ).toEqual(['node-loss n0', 'node-loss n1', 'rollout default/web']);
+  expect(
+    broken(snapshot, { reserve: { nodeLoss: true, nodes: ['n1'] } }, [
+      [7, 3, 1],
+      [6, 2, 0],
+    ]),
+  ).toEqual(['node-loss n1']);
+});
+
+test('a lost node still counts as a topology domain', () => {
+  const topologySpreadConstraints = [
+    {
+      maxSkew: 1,
+      topologyKey: ZONE,
+      whenUnsatisfiable: 'DoNotSchedule' as const,
+      labelSelector: { matchLabels: { app: 'web' } },
+    },
+  ];
+  expect(broken(cluster([1, 1, 1, 1], { topologySpreadConstraints }), { reserve }, [[3, 3, 1]])).toEqual([
+    'node-loss n1',
+  ]);
+  expect(broken(cluster([1, 1, 1, 1]), { reserve }, [[3, 3, 1]])).toEqual([]);
+});
+
+test('a loss that fails before the plan is not required', () => {
+  expect(broken(cluster([4, 3, 3]), { reserve }, [[9, 2, 1]])).toEqual([]);
+});
+
+test.each(['auto', 'heuristic', 'search', 'exact'] as const)('%s keeps one node more', async (strategy) => {
+  const snapshot = cluster([2, 2, 2, 2]);
+  const [packed, safe] = [
+    await planOf(snapshot, { strategy }),
+    await planOf(snapshot, { strategy, reserve }),
+  ];
+  expect([packed.cost.after, safe.cost.after]).toEqual(['2', '3']);
+  expect(resilienceOf(snapshot, packed).after).toMatchObject({
+    rollouts: { total: 1, failing: ['default/web'] },
+    nodeLoss: { total: 2, failing: [expect.any(String), expect.any(String)] },
+  });
+  expect(resilienceOf(snapshot, safe).after).toMatchObject({
+    rollouts: { failing: [] },
+    nodeLoss: { failing: [] },
+  });
+});
+
+test('scale-up keeps room for the growth that the autoscaler allows', async () => {
+  const costWith = async (maxReplicas: number) =>
+    (await planOf(cluster([2, 2, 2, 2], { maxReplicas }), { reserve: { scaleUp: 100 } })).cost.after;
+  expect([await costWith(8), await costWith(12), await costWith(20)]).toEqual(['2', '3', '4']);
+});
+
+test('an empty node that the reserve needs is billed and not removed', async () => {
+  const plan = await planOf(cluster([4, 4, 0, 0]), { reserve });
+  expect(plan.reserve).toEqual({ nodes: [{ node: 'n2', pricePerHour: '1' }] });
+  expect(plan.cost).toMatchObject({ before: '3', after: '3' });
+  expect(nodesToRemove(plan)).toEqual(['n3']);
+});
+
+function subsets<T>(items: T[]): T[][] {
+  return items.reduce((all, item) => all.flatMap((some) => [some, [...some, item]]), [[]] as T[][]);
+}
+
+test('no bound is above the optimum, and the checker accepts every plan', { timeout: 600_000 }, async () => {
+  for (let seed = 0; seed < Number(process.env['RESERVE_SEEDS'] ?? 16); seed++) {
+    const snapshot = seed % 2 ? withPodRules(instance(seed), seed) : instance(seed);
+    const options = { ...objectives(seed)[(seed >> 1) % 2], reserve, savingCurve: true };
+    const plan = await planOf(snapshot, options);
+    const check = prepareCheck(snapshot, resolveOptions(snapshot, options));
+    const reached = reachable(snapshot, 'slots').flatMap((one) =>
+      subsets(snapshot.nodes.filter(({ name }) => !one.used.has(name))).flatMap((spare) => {
+        const nodes = spare.map(({ name }) => ({ node: name }));
+        const { violations, recomputed } = check({ slots: one.path ?? [], reserve: { nodes } });
+        const isKept = violations.every(({ rule }) => rule !== 'reserve');
+        return isKept ? [{ ...one, price: money(recomputed.cost.after) }] : [];
+      }),
+    );
+    const [optimum] = levels(snapshot, options, bestReached(snapshot, options, reached));
+    expect(valuesOf(plan, 'bound')[0], `seed ${seed}`).toBeLessThanOrEqual(optimum);
+  }
+});
