@@ -56,26 +56,34 @@ ${OUTPUT_HELP}`,
 };
 
 /** The moves, and the options resolved for today's snapshot. The plan's figures were for another one. */
-function claimed({ slots, options }: PlanClaim, snapshot: Snapshot): PlanClaim {
+function claimed({ slots, options, reserve }: PlanClaim, snapshot: Snapshot): PlanClaim {
   const given = Options.safeParse(options).data;
   if (!options || !given) return { slots, ...(options && { options }) };
   const known = new Set([...snapshot.nodes.map(({ name }) => name), ...snapshot.workloads.map(workloadKey)]);
   const existing = (names: readonly string[] = []): string[] => names.filter((name) => known.has(name));
   const exclude = { nodes: existing(options.exclude.nodes), workloads: existing(options.exclude.workloads) };
+  // Spare nodes are kept like any other, whatever they cost today.
+  const spare = reserve?.nodes.map(({ node }) => node) ?? [];
+  const keep = { nodes: existing([...(options.keep?.nodes ?? []), ...spare]) };
+  const scope = options.reserve?.nodes && {
+    reserve: { ...options.reserve, nodes: existing(options.reserve.nodes) },
+  };
   return {
     slots,
-    options: resolveOptions(snapshot, { ...given, exclude, keep: { nodes: existing(options.keep?.nodes) } }),
+    ...(reserve && { reserve: { ...reserve, nodes: [] } }),
+    options: resolveOptions(snapshot, { ...given, exclude, keep, ...scope }),
   };
 }
 
 function claimFrom(
-  { slots, options, assumptions }: ReturnType<typeof planDocument>,
+  { slots, options, assumptions, reserve }: ReturnType<typeof planDocument>,
   file: string,
 ): PlanClaim {
   const parsed = PlanClaim.safeParse({
     slots: slots.map((slot) => ({ moves: recordAt(slot)['moves'] })),
     options,
     assumptions,
+    reserve,
   });
   if (parsed.success) return parsed.data;
   const [{ path, message }] = parsed.error.issues;

@@ -143,6 +143,9 @@ function rare(tried: ReadonlyMap<string, number>): string[] {
   return [...tried].filter(([kind, n]) => n < (kind.startsWith('options/') ? 1 : 5)).map(([kind]) => kind);
 }
 
+/** The replay oracle does not know the reserve, which test/solver/reserve.test.ts covers. */
+const REPLAYED = RULES.filter((rule) => rule !== 'reserve');
+
 describe('the checker and the second replay agree', { timeout: 600_000 }, () => {
   const held: Case[] = [];
   beforeAll(async () => {
@@ -178,7 +181,7 @@ describe('the checker and the second replay agree', { timeout: 600_000 }, () => 
       }
     }
     expect(mutated).toBeGreaterThan(2_000);
-    expect(RULES.filter((rule) => (rules.get(rule) ?? 0) < 10)).toEqual([]);
+    expect(REPLAYED.filter((rule) => (rules.get(rule) ?? 0) < 10)).toEqual([]);
     for (const [name, { sides }] of Object.entries(MUTATIONS)) {
       const seen = { name, breaks: (broken.get(name) ?? 0) >= 8, holds: (unbroken.get(name) ?? 0) >= 8 };
       expect(seen).toEqual({ name, breaks: sides !== 'holds', holds: sides !== 'breaks' });
@@ -195,7 +198,7 @@ describe('the checker and the second replay agree', { timeout: 600_000 }, () => 
     }
     // These plans are short, empty few nodes and claim nothing.
     const rarely = ['pool-minimum', 'claims', 'saving-curve'];
-    expect(RULES.filter((rule) => (rules.get(rule) ?? 0) < 10)).toEqual(rarely);
+    expect(REPLAYED.filter((rule) => (rules.get(rule) ?? 0) < 10)).toEqual(rarely);
   });
 
   test('on every claim: another number breaks it, the same number written at greater length does not', () => {

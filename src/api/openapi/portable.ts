@@ -22,13 +22,16 @@ export function portable(exact: object): Document {
   for (const schema of receivedSchemas(document)) if (schema.properties) schema.additionalProperties = true;
   nameEnumConstants(document);
   for (const schema of reachable(document)) typeOptionalScalars(document, schema);
-  const { Key, Ticket, Replicas } = document.components.schemas;
+  const { Key, Ticket, Replicas, Reserve } = document.components.schemas;
   // ogen gives these names to the security schemes.
   Key['x-ogen-name'] = 'APIKey';
   Ticket['x-ogen-name'] = 'JobTicket';
   // Java does not compile with a map in `anyOf`. No value is both a map and a list, so `oneOf` means the same.
   Replicas.oneOf = Replicas.anyOf ?? [];
   delete Replicas.anyOf;
+  // Generators make a sum type of a keyword and an object only from `oneOf`.
+  Reserve.oneOf = Reserve.anyOf ?? [];
+  delete Reserve.anyOf;
   delete document.components.schemas['HealthyShare'];
   return document;
 }
@@ -36,7 +39,7 @@ export function portable(exact: object): Document {
 /** Generators reject "string or number", or wrap it in a class. Left untyped, both pass. `x-types` keeps the types. */
 function relaxScalarUnion(schema: Schema): void {
   const types = schema.anyOf?.map(({ type }) => type) ?? schema.type;
-  if (!Array.isArray(types) || !types.includes('string')) return;
+  if (!Array.isArray(types) || !types.includes('string') || types.includes(undefined)) return;
   for (const keyword of Object.keys(schema))
     if (keyword !== 'description' && keyword !== 'examples') delete schema[keyword];
   schema['x-types'] = types;

@@ -87,6 +87,7 @@ describe('checkPlan', () => {
         keepSpread: true,
         drain: { nodes: [given.nodes[0].name] },
         headroom: { cpu: '50%' },
+        reserve: { rollouts: true, nodeLoss: true },
         pools: [{ name: 'all', selector: {}, minimum: 2 }],
         minimumSaving: { perMove: 1 },
         budgets: { nodesPerSlot: 1, replicasPerSlot: 1, workloadPerSlot: 1 },
