@@ -55,7 +55,7 @@ export const Node = z
         'If false, the node stays and is billed even when empty, as with the option `keep`. Default true.',
       ),
     removableReason: z
-      .enum(['control-plane', 'virtual', 'annotation', 'local-data'])
+      .enum(['control-plane', 'virtual', 'annotation', 'local-data', 'reserved', 'starting', 'system-pool'])
       .optional()
       .describe('Why the node is not removable. For display only.'),
     capacityType: z

@@ -13,13 +13,8 @@ import {
 } from './objects.ts';
 import { planned } from './planned.ts';
 
-/** Why the first node stays: its `removableReason`, or else the code of its warning. */
-function reasonFor(...items: Parameters<typeof list>) {
-  const { snapshot, warnings } = converted(list(...items));
-  const [{ removable, removableReason }] = snapshot.nodes;
-  if (removable !== false) return undefined;
-  return removableReason ?? warnings.find(({ code }) => code.startsWith('node-'))?.code.slice('node-'.length);
-}
+const reasonFor = (...items: Parameters<typeof list>) =>
+  converted(list(...items)).snapshot.nodes[0].removableReason;
 const base = deployment('base', ['n2'], { annotations: { 'restow.dev/movable': 'false' } });
 
 test.each([

@@ -13,8 +13,7 @@ import { type ClusterNode, locationOf } from './node.ts';
 import type { Overhead } from './overhead.ts';
 import { retentionOf } from './retention.ts';
 
-/** `other` has no name in a snapshot. A warning gives the cause. */
-type Retained = ReadonlyMap<string, Node['removableReason'] | 'other'>;
+type Retained = ReadonlyMap<string, Node['removableReason']>;
 
 /** Why each node cannot be removed; undefined for those that can. */
 export function retainedNodes(
@@ -26,19 +25,19 @@ export function retainedNodes(
 ): Retained {
   const byNode = Map.groupBy(pods, ({ nodeName }) => nodeName);
   const system = lastSystemNodes(nodes);
-  const reasonOf = ({ name, object, isKept, instanceType }: ClusterNode): ReturnType<Retained['get']> => {
+  const reasonOf = ({ name, object, isKept, instanceType }: ClusterNode): Node['removableReason'] => {
     const own = (byNode.get(name) ?? []).map((pod) => pod.object.claimed.raw as Pod);
     const reason = retentionOf(object.claimed.raw as NodeObject, own);
     if (reason !== 'control-plane' && localData.has(name)) return 'local-data';
     if (reason === 'reserved') warnings.add('node-reserved', instanceType ?? 'no instance type', name);
     if (reason === 'virtual') warnings.add('billed-per-pod', 'Autopilot, Fargate or virtual node', name);
-    if (reason && reason !== 'annotation') return reason === 'reserved' ? 'other' : reason;
+    if (reason && reason !== 'annotation') return reason;
     return isKept && !unpin.includes('node-kept') ? 'annotation' : undefined;
   };
-  const laterReasonOf = ({ name }: ClusterNode): 'other' | undefined => {
+  const laterReasonOf = ({ name }: ClusterNode): Node['removableReason'] => {
     if (!starting.has(name) && !system.has(name)) return undefined;
     warnings.add(starting.has(name) ? 'node-starting' : 'system-pool', name);
-    return 'other';
+    return starting.has(name) ? 'starting' : 'system-pool';
   };
   return new Map(nodes.map((node) => [node.name, reasonOf(node) ?? laterReasonOf(node)]));
 }
@@ -80,8 +79,7 @@ export function nodesOf(
       ...(location !== undefined && { location }),
       ...(pricePerHour !== undefined && { pricePerHour }),
       allocatable: Object.fromEntries([...left].map(([name, units]) => [name, formatUnits(name, units)])),
-      ...(removableReason && { removable: false }),
-      ...(removableReason && removableReason !== 'other' && { removableReason }),
+      ...(removableReason && { removable: false, removableReason }),
       ...(own.length > 0 && { labels: Object.fromEntries(own) }),
       ...(node.taints.length > 0 && { taints: [...node.taints] }),
       ...(isSpot(node) && { capacityType: 'spot' as const }),

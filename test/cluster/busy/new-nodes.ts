@@ -9,6 +9,7 @@ import { allowDisruption, machine, populate, priceFile, startKarpenter, TYPE_LAB
 import { install } from '../runs/run.ts';
 import { nodeObject, until } from '../scene.ts';
 import { startCluster } from '../start.ts';
+import { testNodePoolRequirements } from './node-pools.ts';
 import { assertExit, Driver, type Scenario, twoNodes } from './scenario.ts';
 
 const LARGE = { name: 'large', cpu: 8, memoryGi: 16, price: '10' };
@@ -102,6 +103,7 @@ export const NEW_NODES: readonly Scenario[] = [
 
 /** Needs the Karpenter build, so it runs with `--full` or by name. */
 export async function testKarpenter(cases: Cases): Promise<void> {
+  await testNodePoolRequirements(cases);
   await cases.run('a failed launch is noticed at once, and the next type is tried', async () => {
     const cluster = await startCluster();
     try {
