@@ -1,3 +1,4 @@
+import { Inflate } from 'pako';
 import { INPUT_LIMITS, MIB, ReadError, TooLargeError } from './read-error.ts';
 
 /** A web stream, a Node stream or any other source of chunks. */
@@ -49,29 +50,33 @@ export class ByteBudget {
 /** Decompresses gzip and passes anything else through. */
 export async function* decompressed(input: Bytes): Bytes {
   const [head, all] = await peek(input, 2);
-  if (head[0] !== 0x1f || head[1] !== 0x8b) return yield* all;
-  const iterator = all[Symbol.asyncIterator]();
-  let packed = 0;
-  let unpacked = 0;
-  const source = new ReadableStream({
-    async pull(controller) {
-      const next = await iterator.next();
-      if (next.done) return controller.close();
-      packed += next.value.length;
-      controller.enqueue(next.value);
-    },
-  });
-  try {
-    for await (const chunk of source.pipeThrough<Uint8Array>(new DecompressionStream('gzip'))) {
-      unpacked += chunk.length;
+  yield* head[0] === 0x1f && head[1] === 0x8b ? gunzip(all) : all;
+}
+
+/** Input that is inflated in one call. Deflate expands it a thousand times at most. */
+const SLICE = 16_384;
+
+/** Reads all members of a gzip file, as `gzip >> file` writes them. `DecompressionStream` refuses all but the first. */
+export async function* gunzip(input: Bytes): Bytes {
+  const damaged = new ReadError('the gzip data is damaged or truncated');
+  const output: Uint8Array[] = [];
+  let member: Inflate | undefined;
+  let [packed, unpacked] = [0, 0];
+  for await (const chunk of input)
+    for (let at = 0; at < chunk.length; at += SLICE) {
+      const slice = chunk.subarray(at, at + SLICE);
+      // Tape archivers pad the last block with zeros.
+      if (member?.ended && slice.every((byte) => byte === 0)) continue;
+      if (!member || member.ended)
+        member = Object.assign(new Inflate({ windowBits: 31 }), { onData: output.push.bind(output) });
+      if (!member.push(slice)) throw damaged;
+      packed += slice.length;
+      unpacked += output.reduce((sum, { length }) => sum + length, 0);
       if (unpacked > 64 * MIB && unpacked > packed * INPUT_LIMITS.compressionRatio)
         throw new TooLargeError(`expands to more than ${INPUT_LIMITS.compressionRatio} times its size`);
-      yield chunk;
+      yield* output.splice(0);
     }
-  } catch (error) {
-    if (error instanceof ReadError) throw error;
-    throw new ReadError('the gzip data is damaged or truncated', { cause: error });
-  }
+  if (!member?.ended) throw damaged;
 }
 
 /** UTF-16 by its byte order mark, otherwise UTF-8. The decoder drops the mark. */

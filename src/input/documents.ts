@@ -1,10 +1,12 @@
 import { JsonSplitter } from './json-splitter.ts';
 import { INPUT_LIMITS, MIB, ReadError, TooLargeError } from './read-error.ts';
-import { parseYaml } from './yaml.ts';
+import { parseYaml, takeFinishedYaml } from './yaml.ts';
 
 /** Flow-style YAML also starts with a bracket, but its first key has no quotes. */
 const JSON_START = /^\s*(\[[\s[]*(\{\s*)?|\{\s*)(["\]}\d-]|$)/;
 const SNIFF_LENGTH = 1024;
+/** Once YAML has outgrown one piece, it is parsed in parts of this length. */
+const YAML_PIECE = MIB;
 
 export interface DocumentOptions {
   /** Applied to each item of a JSON list as soon as it is parsed. */
@@ -13,7 +15,7 @@ export interface DocumentOptions {
   readonly maxCharacters?: number | undefined;
 }
 
-/** The JSON or YAML documents of a text. JSON is streamed. @throws ReadError */
+/** The JSON or YAML documents of a text. JSON is streamed, and so is YAML that is too long for one piece. @throws ReadError */
 export async function* readDocuments(
   chunks: AsyncIterable<string> | Iterable<string>,
   { mapItem = (item) => item, maxCharacters = INPUT_LIMITS.documentCharacters }: DocumentOptions = {},
@@ -21,16 +23,23 @@ export async function* readDocuments(
   const splitter = new JsonSplitter(mapItem, maxCharacters);
   let isJson: boolean | undefined;
   let text = '';
+  let line = 1;
   for await (const chunk of chunks) {
     text += chunk;
     if (text.length >= SNIFF_LENGTH) isJson ??= JSON_START.test(text);
     if (isJson) {
       yield* splitter.push(text);
       text = '';
-    } else if (text.length > maxCharacters)
-      throw new TooLargeError(`YAML is limited to ${maxCharacters / MIB} MiB per file: use -o json`);
+    } else if (text.length > Math.min(maxCharacters, YAML_PIECE)) {
+      const taken =
+        text.length > maxCharacters || line > 1 ? takeFinishedYaml(text, line, mapItem) : undefined;
+      yield* taken?.documents ?? [];
+      ({ rest: text, line } = taken ?? { rest: text, line });
+      if (text.length > maxCharacters)
+        throw new TooLargeError(`one YAML value exceeds ${maxCharacters / MIB} MiB: use -o json`);
+    }
   }
-  yield* (isJson ?? JSON_START.test(text)) ? splitter.push(text) : parseYaml(text);
+  yield* (isJson ?? JSON_START.test(text)) ? splitter.push(text) : parseYaml(text, line);
   splitter.end();
 }
 

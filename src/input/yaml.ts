@@ -7,16 +7,46 @@ const schema = CORE_SCHEMA.extend({
 });
 
 /** The non-empty documents of a YAML text. */
-export function parseYaml(text: string): unknown[] {
+export function parseYaml(text: string, startLine = 1): unknown[] {
   // `kubectl get -o yaml >> file` writes no separator between documents.
   const isAppended = text.startsWith('apiVersion:') && !/^---/m.test(text);
-  let firstLine = 1;
+  let firstLine = startLine;
   return (isAppended ? text.split(/^(?=apiVersion:)/m) : [text]).flatMap((part) => {
     const documents = load(part, firstLine);
     refuseAliasExpansion(documents, 100_000 + 10 * part.length);
     firstLine += countLines(part);
     return documents.filter((document) => document !== null && document !== undefined);
   });
+}
+
+/**
+ * Parses what is finished of YAML that is still arriving: whole documents, or the items of a List as `kubectl` prints it.
+ * An alias cannot refer to an item that was taken before.
+ * @param line of the start of the text, in the file
+ * @returns the rest, which is valid YAML once it is complete, and the line at which it would start
+ */
+export function takeFinishedYaml(
+  text: string,
+  line: number,
+  mapItem: (item: unknown) => unknown,
+): { documents: unknown[]; rest: string; line: number } {
+  const end =
+    Math.max(text.lastIndexOf('\n---'), text.includes('\n---') ? -1 : text.lastIndexOf('\napiVersion:')) + 1;
+  if (end > 0 && !/^---\s*$|^(#.*\n)*$/.test(text.slice(0, end))) {
+    const finished = text.slice(0, end);
+    return { documents: parseYaml(finished, line), rest: text.slice(end), line: line + countLines(finished) };
+  }
+  const key = /^items:\r?\n(?=( *)- )/m.exec(text);
+  const first = key ? key.index + key[0].length : 0;
+  const last = key ? text.lastIndexOf(`\n${key[1]}- `) + 1 : 0;
+  if (last <= first) return { documents: [], rest: text, line };
+  const [head, items] = [text.slice(0, first), text.slice(first, last)];
+  const [parsed] = parseYaml(items, line + countLines(head));
+  return {
+    documents: [{ items: Array.isArray(parsed) ? parsed.map(mapItem) : parsed }],
+    rest: head + text.slice(last),
+    line: line + countLines(items),
+  };
 }
 
 export function countLines(text: string): number {

@@ -1,3 +1,5 @@
+import { gunzip } from '../../input/bytes.ts';
+import { ReadError, TooLargeError } from '../../input/read-error.ts';
 import { place } from '../../model/input/error-list.ts';
 import type { InputErrors } from '../../model/input-error.ts';
 import { parseJson } from '../../model/json-text.ts';
@@ -69,19 +71,20 @@ export async function* streamBytes(
     throw unsupported('Content-Encoding must be gzip or identity.');
   if (Number(headers.get('Content-Length')) > limit) throw tooLarge(limit, advice);
   if (body === null) return;
-  const stream = coding === 'gzip' ? body.pipeThrough(new DecompressionStream('gzip')) : body;
+  const sent = body.values({ preventCancel: true });
   let length = 0;
   try {
-    for await (const piece of stream.values({ preventCancel: true })) {
+    for await (const piece of coding === 'gzip' ? gunzip(sent) : sent) {
       length += piece.byteLength;
       if (length > limit) throw tooLarge(limit, advice);
       yield piece;
     }
   } catch (error) {
-    throw coding === 'gzip' && !(error instanceof RequestProblem) ? notJson('The body is not gzip.') : error;
+    if (error instanceof TooLargeError) throw tooLarge(limit, advice);
+    throw error instanceof ReadError ? notJson('The body is not gzip.') : error;
   } finally {
     // Not awaited: canceling a cloned body settles only when the original is canceled, too.
-    stream.cancel().catch(() => undefined);
+    body.cancel().catch(() => undefined);
   }
 }
 

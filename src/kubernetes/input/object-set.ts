@@ -3,6 +3,7 @@ import { INPUT_LIMITS, ReadError, TooLargeError } from '../../input/read-error.t
 import { isRecord, type JsonRecord, recordAt } from '../../input/record.ts';
 import { withoutContainerLogs } from './container-logs.ts';
 import { KINDS, type Kind, kindNamed } from './kinds.ts';
+import { refuseTables } from './kubectl-text.ts';
 import { describesNodeGroups, prune } from './prune.ts';
 
 interface TypeMeta {
@@ -17,6 +18,13 @@ export class ObjectSet {
   readonly partial = new Set<string>();
   /** Warnings about files that planning does not need. */
   readonly notices = new Set<string>();
+
+  readonly #reduce: typeof prune;
+
+  /** @param reduce `prune`, or a version of it that limits memory */
+  constructor(reduce: typeof prune = prune) {
+    this.#reduce = reduce;
+  }
 
   get size(): number {
     return this.#objects.size;
@@ -41,11 +49,11 @@ export class ObjectSet {
     source: string,
     maxCharacters?: number,
   ): Promise<unknown[]> {
-    const chunks = withoutContainerLogs(text, () =>
+    const chunks = withoutContainerLogs(refuseTables(text), () =>
       this.partial.add('`kubectl cluster-info dump` omits several kinds and, without -A, most namespaces'),
     );
     const others: unknown[] = [];
-    for await (const document of readDocuments(chunks, { mapItem: prune, maxCharacters }))
+    for await (const document of readDocuments(chunks, { mapItem: this.#reduce, maxCharacters }))
       if (!this.add(document, source) && others.length < 2) others.push(document);
     return others;
   }
@@ -67,7 +75,8 @@ export class ObjectSet {
     const apiVersion = String(value['apiVersion'] || implied.apiVersion || defaultVersion(kind));
     const object = Object.assign(value, { kind, apiVersion });
     if (kindNamed(apiVersion, kind) || describesNodeGroups(object))
-      this.#put(prune(object) as JsonRecord, source);
+      // An item of a typed list has only now got its kind, which decides what is dropped.
+      this.#put(prune(this.#reduce(object)) as JsonRecord, source);
     return true;
   }
 
