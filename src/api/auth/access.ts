@@ -15,6 +15,9 @@ export const SCOPES = ['read', 'plan', 'approve', 'execute', 'admin'] as const s
 /** Everybody on this machine, where keys are off (`npm start`). */
 export const LOCAL: Actor = { id: 'local', tenant: 'local', scopes: ['admin'], expiresAt: null };
 
+/** A proxy that rewrites `Host` would make every caller look local. */
+const PROXY_HEADERS = ['Forwarded', 'X-Forwarded-For', 'X-Forwarded-Host', 'X-Real-IP', 'Via'];
+
 /** Gives operations a way to let the sender in, or not. Who he is is asked only where an operation wants to know. */
 export function access(service: Service): MiddlewareHandler<AppEnv> {
   return async (context, next) => {
@@ -45,6 +48,11 @@ async function actorOf(request: Request, { db, keys, now, corsOrigins = [] }: Se
   if (keys === 'off') {
     if (!isLoopback(new URL(request.url).hostname))
       throw new RequestProblem('forbidden', 'In local mode, the server accepts only loopback requests.');
+    if (PROXY_HEADERS.some((name) => request.headers.has(name)))
+      throw new RequestProblem(
+        'forbidden',
+        'In local mode, the server rejects requests through a proxy. Start it with --keys on.',
+      );
     if (isForeignPage(request.headers.get('Origin'), corsOrigins))
       throw new RequestProblem('forbidden', 'In local mode, the server rejects requests from other sites.');
     return LOCAL;
