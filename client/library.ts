@@ -1,32 +1,42 @@
-/** `import { plan, check, toSnapshot } from 'restow'` */
+/** `import { report, plan, check, toSnapshot } from 'restow'` */
+
 import { z } from 'zod';
-import { ByteBudget, decodeStream, decompressed } from '../src/input/bytes.ts';
+import { ByteBudget, type Bytes, decodeStream, decompressed } from '../src/input/bytes.ts';
 import { ReadError } from '../src/input/read-error.ts';
 import { isRecord } from '../src/input/record.ts';
 import { ObjectSet } from '../src/kubernetes/input/object-set.ts';
 import { SETTINGS } from '../src/kubernetes/input/settings.ts';
-import { type ClusterSnapshot, toSnapshot as convert } from '../src/kubernetes/to-snapshot.ts';
+import type { ClusterSnapshot } from '../src/kubernetes/to-snapshot.ts';
 import { answerCheck, type CheckAnswer } from '../src/model/check/answer.ts';
 import { AMOUNT_RULES } from '../src/model/input/amount-rules.ts';
 import { inDocumentOrder } from '../src/model/input/document-order.ts';
 import { ErrorList } from '../src/model/input/error-list.ts';
 import { structureOf } from '../src/model/input/structure.ts';
 import type { InputError, InputErrors } from '../src/model/input-error.ts';
+import { Pools } from '../src/model/options/pools.ts';
 import type { Options } from '../src/model/options.ts';
 import type { Plan, PlanClaim } from '../src/model/plan.ts';
 import { readCheck, readQuestion } from '../src/model/read-question.ts';
 import type { Snapshot } from '../src/model/snapshot.ts';
+import { holdsSnapshot, prepareDump } from '../src/planning/input.ts';
+import type { Report } from '../src/planning/report/format.ts';
+import { createReport } from '../src/planning/report/report.ts';
+import { type Permissions, withPermissions } from '../src/planning/solve-request.ts';
 import { Prices } from './cluster/prices-file.ts';
 import { embedded } from './planner/embedded.ts';
 import { errorText } from './terminal/input-errors.ts';
 
 // biome-ignore lint/performance/noBarrelFile: the package's entry point
 export { nodesToRemove } from '../src/model/scheduling/removable.ts';
-export type { CheckAnswer, ClusterSnapshot, InputError, Options, Plan, PlanClaim, Snapshot };
+export type { CheckAnswer, ClusterSnapshot, InputError, Options, Plan, PlanClaim, Report, Snapshot };
 
-const Settings = z.strictObject({ ...Prices.shape, ...SETTINGS });
+const Settings = z.strictObject({ ...Prices.shape, ...SETTINGS, catalog: Prices.optional() });
 export type Settings = z.infer<typeof Settings>;
 const checkSettings = structureOf(Settings, AMOUNT_RULES);
+
+/** `catalog` lets the plan add nodes: of the default types if true, otherwise of the given ones. */
+export type ReportSettings = Omit<Settings, 'catalog'> &
+  Pick<Permissions, 'spot' | 'arm' | 'allowRecreate'> & { catalog?: boolean | Settings['catalog'] };
 
 /** A snapshot, or an object that holds one, such as the result of `toSnapshot`. */
 export type Input = Snapshot | { readonly snapshot: Snapshot; readonly options?: Options };
@@ -47,6 +57,35 @@ export async function plan(input: Input, options?: Options): Promise<Plan> {
   return embedded.plan(valid(readQuestion(requestOf(input, options))));
 }
 
+/**
+ * The plan, what it means for the cluster, and what else could be saved. Missing prices of a dump are estimated.
+ * @param input a snapshot, the result of `toSnapshot`, or a dump: its objects, its text or a stream of its bytes
+ * @param settings what the plan may use; for a dump also its prices and pins
+ * @throws InvalidInputError
+ */
+export async function report(
+  input: Input | string | AsyncIterable<Uint8Array> | object,
+  options?: Options,
+  { catalog, spot, arm, allowRecreate, ...settings }: ReportSettings = {},
+): Promise<Report> {
+  const offered = typeof catalog === 'object' ? catalog : undefined;
+  const conversion = {
+    estimatePrices: true,
+    ...(!settings.prices && !settings.nodePrices && offered),
+    ...settings,
+    ...(offered && { catalog: offered }),
+  };
+  const source = holdsSnapshot(input)
+    ? (input as Input)
+    : converted(await objectsOf(input), conversion, options?.pools);
+  const request = requestOf(source, options);
+  const { snapshot } = valid(readQuestion(request));
+  const permissions = { catalog: Boolean(catalog), spot, arm, allowRecreate, unpin: settings.unpin };
+  return createReport(withPermissions({ snapshot, options: request.options }, permissions), (each) =>
+    plan(each),
+  );
+}
+
 /** Checks a plan's moves and figures, by default under the options that it states. @throws InvalidInputError */
 export function check(
   input: Input,
@@ -59,13 +98,7 @@ export function check(
 
 /** Converts Kubernetes objects: a List, or an array of objects and lists. @throws InvalidInputError */
 export function toSnapshot(objects: unknown, settings: Settings = {}): ClusterSnapshot {
-  const set = new ObjectSet();
-  try {
-    set.add(structuredClone(objects), 'objects');
-  } catch (error) {
-    throw asInvalid(error);
-  }
-  return converted(set, settings);
+  return converted(objectsIn(objects), settings);
 }
 
 /** As `toSnapshot`, from the text of a JSON or YAML dump or a stream of its bytes. @throws InvalidInputError */
@@ -73,23 +106,39 @@ export async function readDump(
   dump: string | AsyncIterable<Uint8Array>,
   settings: Settings = {},
 ): Promise<ClusterSnapshot> {
+  return converted(await objectsOf(dump), settings);
+}
+
+function objectsIn(objects: unknown): ObjectSet {
   const set = new ObjectSet();
-  const text = typeof dump === 'string' ? [dump] : decodeStream(new ByteBudget().count(decompressed(dump)));
+  try {
+    set.add(structuredClone(objects), 'objects');
+  } catch (error) {
+    throw asInvalid(error);
+  }
+  return set;
+}
+
+async function objectsOf(dump: string | object): Promise<ObjectSet> {
+  if (typeof dump !== 'string' && !(Symbol.asyncIterator in Object(dump))) return objectsIn(dump);
+  const set = new ObjectSet();
+  const text =
+    typeof dump === 'string' ? [dump] : decodeStream(new ByteBudget().count(decompressed(dump as Bytes)));
   await set.read(text, 'the dump').catch((error) => {
     throw asInvalid(error);
   });
-  return converted(set, settings);
+  return set;
 }
 
-function converted({ list: objects, partial }: ObjectSet, settings: Settings): ClusterSnapshot {
+function converted(objects: ObjectSet, settings: Settings, pools?: Options['pools']): ClusterSnapshot {
   const errors = new ErrorList();
   checkSettings(settings, [], errors);
   if (errors.total > 0) throw new InvalidInputError(inDocumentOrder(settings, '', [errors]));
-  if (!objects.items.some(({ kind }) => kind === 'Pod'))
-    errors.add(['objects'], 'required', () => 'the dump has no Pods');
-  const cluster = convert(objects, { ...settings, partial: [...partial] }, errors);
-  if (errors.total > 0) throw new InvalidInputError(inDocumentOrder({ objects }, '', [errors]));
-  return cluster;
+  try {
+    return valid(prepareDump(objects, { ...settings, pools: Pools.safeParse(pools).data }));
+  } catch (error) {
+    throw asInvalid(error);
+  }
 }
 
 function requestOf(input: Input, options: Options | undefined): { snapshot: unknown; options: Options } {

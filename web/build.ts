@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto';
 import { existsSync, globSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, relative } from 'node:path';
 import { build, type InlineConfig, normalizePath, type Plugin, type Rolldown } from 'vite';
-import { DATA_MARKER, unicodeEscape } from '../client/report/html.ts';
 import { generateTypeScript } from '../sdk/build.ts';
+import { DATA_MARKER, unicodeEscape } from '../src/planning/report/html.ts';
 import { recordBuild } from './build-cache.ts';
 
 const ROOT = join(import.meta.dirname, '..');

@@ -1,5 +1,9 @@
+import { existsSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { join } from 'node:path';
 import type { JsonRecord } from '../../src/input/record.ts';
-import { describesNodeGroups } from '../../src/kubernetes/input/prune.ts';
+import { readNodes } from '../../src/kubernetes/groups/templates.ts';
+import type { ObjectSet } from '../../src/kubernetes/input/object-set.ts';
 import { EMPTY_DIR_POLICIES } from '../../src/kubernetes/pins/empty-dirs.ts';
 import { type ClusterSnapshot, type Given, toSnapshot } from '../../src/kubernetes/to-snapshot.ts';
 import { DUMP_COMMAND } from '../../src/kubernetes/warnings.ts';
@@ -7,9 +11,14 @@ import { inDocumentOrder } from '../../src/model/input/document-order.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
 import type { Options } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
-import { readQuestion } from '../../src/model/read-question.ts';
-import { readSnapshot } from '../../src/model/read-snapshot.ts';
-import { POLICY_PINS, type PolicyPin } from '../../src/model/warnings/assumptions.ts';
+import { POLICY_PINS } from '../../src/model/warnings/assumptions.ts';
+import { prepareDump, readSavedRequest } from '../../src/planning/input.ts';
+import {
+  appliesToLiveCluster,
+  prepareCluster,
+  type Settings,
+  withGroupLabels,
+} from '../../src/planning/prepare.ts';
 import { readClusterFiles } from '../input/cluster-files.ts';
 import { readDocument } from '../input/files.ts';
 import { readPriceFile } from '../prices/file.ts';
@@ -20,7 +29,7 @@ import { warner } from '../terminal/layout.ts';
 import { wholeNumber } from '../terminal/question-arguments.ts';
 import { sanitized } from '../terminal/sanitize.ts';
 import { TERMINAL, type Terminal } from '../terminal/terminal.ts';
-import { type Collected, collect, collectedFrom } from './collect.ts';
+import { type Collected, collect, collectedFrom, collectNodeGroups } from './collect.ts';
 import { Kube } from './kube.ts';
 import { measuredNetwork, readNetwork, withZoneLatency } from './network.ts';
 import { costsOfOpenCost, costsOfPrometheus } from './node-costs.ts';
@@ -56,10 +65,6 @@ export type ClusterValues = FlagValues<typeof CLUSTER_FLAGS> & {
 export interface Seen extends ClusterSnapshot {
   readonly collected: Collected;
   readonly origin?: 'cluster' | 'dump' | 'snapshot';
-  /** The prices and settings of the conversion. */
-  readonly given?: GivenPrices;
-  /** Of a dump: its NodePools and autoscaler status. */
-  readonly nodeGroups?: readonly JsonRecord[];
   /** Of a snapshot file: the options that it holds. */
   readonly options?: Options;
 }
@@ -67,19 +72,79 @@ export interface Seen extends ClusterSnapshot {
 type Warn = (text: string) => void;
 const warnOnStderr: Warn = warner(sanitized(TERMINAL));
 
-/** Reads the cluster, dump or snapshot that the flags name. @param assumed defaults, which flags override */
+/** Reads the cluster, dump or snapshot that the flags name, to check a plan against it. @param assumed defaults, which flags override */
 export async function seen(
   values: ClusterValues,
   assumed: GivenPrices = {},
   warn: Warn = warnOnStderr,
 ): Promise<Seen> {
+  return load(values, warn, async (source, prices, title) => {
+    const given = { ...assumed, ...prices };
+    if (source instanceof Kube) {
+      const cluster = read(await collect(source), given, title);
+      return { ...cluster, warnings: cluster.warnings.filter(appliesToLiveCluster) };
+    }
+    const collected = collectedFrom(source.list.items);
+    if (collected.all('Node').length === 0)
+      throw new Failure(`${title}: the dump has no Nodes. Take a full one:\n  ${DUMP_COMMAND}`, 2);
+    return read(collected, { ...given, partial: [...source.partial] }, title);
+  });
+}
+
+/** As `seen`, through the planning core. Missing prices are estimated, and warnings end up in the snapshot. */
+export async function seenForPlanning(
+  values: ClusterValues & { readonly catalog?: string | undefined },
+  terminal: Terminal,
+  pools?: Settings['pools'],
+): Promise<Seen> {
+  terminal.status?.('Reading the cluster...');
+  const notices: string[] = [];
+  const note: Warn = (text) => notices.push(text);
+  const cluster = await load(values, note, async (source, prices, title) => {
+    const catalog = values.catalog && values.catalog !== values.prices && pricesFrom(values.catalog, note);
+    const settings = { estimatePrices: true, ...prices, ...(catalog && { catalog }), pools, notices };
+    try {
+      if (source instanceof Kube) return await prepareLive(source, settings);
+      const prepared = prepareDump(source, settings);
+      if ('errors' in prepared) throw new Failure(objectErrorText(title, prepared), 2);
+      return { ...prepared, collected: collectedFrom(source.list.items) };
+    } finally {
+      notices.length = 0;
+    }
+  });
+  // What is left came from measuring the network.
+  for (const text of notices) warner(terminal)(text);
+  return cluster;
+}
+
+/** Lists a cluster's objects and node groups, and prepares them for planning. @throws Failure */
+export async function prepareLive(kube: Kube, settings: Settings): Promise<Seen> {
+  const notices = [...(settings.notices ?? [])];
+  const collected = await collect(kube);
+  const groups = await collectNodeGroups(kube, (text) => notices.push(text));
+  const objects = { ...collected.objects, items: [...collected.objects.items, ...groups] };
+  const errors = new ErrorList();
+  const cluster = prepareCluster(objects, { ...settings, notices, isLive: true }, errors);
+  if (errors.total > 0)
+    throw new Failure(objectErrorText('the cluster', inDocumentOrder({ objects }, '', [errors])), 2);
+  return { ...cluster, collected };
+}
+
+type Convert = (source: Kube | ObjectSet, prices: GivenPrices, title: string) => Promise<Seen>;
+
+async function load(values: ClusterValues, warn: Warn, convert: Convert): Promise<Seen> {
   const paths = [...(values.files ?? []), ...(values.objects === undefined ? [] : [values.objects])];
   if ([...paths, values.prices, values.network].filter((path) => path === '-').length > 1)
     throw new UsageError('only one input can come from standard input');
   const network = values.network === undefined ? {} : readNetwork(readFile(values.network), values.network);
   const between = wholeNumber('--zone-latency', values['zone-latency']);
-  const given = { ...assumed, ...(await pricesOf(values, warn)) };
-  const cluster = paths.length > 0 ? await fromFiles(paths, values, given) : await fromCluster(values, given);
+  const prices = await pricesOf(values, warn);
+  const title = paths.join(', ');
+  const input = paths.length > 0 ? await readClusterFiles(paths, values.readText) : undefined;
+  let cluster: Seen;
+  if (!input) cluster = { ...(await convert(connect(values), prices, 'the cluster')), origin: 'cluster' };
+  else if ('objects' in input) cluster = { ...(await convert(input.objects, prices, title)), origin: 'dump' };
+  else cluster = fromSnapshot(input.document, values, title);
   const { snapshot, collected } = cluster;
   const measured =
     values.prometheus === undefined
@@ -89,56 +154,28 @@ export async function seen(
   return { ...cluster, snapshot: between === undefined ? known : withZoneLatency(known, between) };
 }
 
-/** As `seen`, but estimates prices if there are none, and refuses a dump in which every node would look empty. */
-export async function seenForPlanning(values: ClusterValues, terminal: Terminal): Promise<Seen> {
-  terminal.status?.('Reading the cluster...');
-  const cluster = await seen(values, { estimatePrices: true }, warner(terminal));
-  if (cluster.origin === 'dump' && cluster.collected.all('Pod').length === 0)
+function connect(values: ClusterValues): Kube {
+  const home = join(homedir(), '.kube', 'config');
+  const { KUBECONFIG, KUBERNETES_SERVICE_HOST } = process.env;
+  if (!values.kubeconfig && !KUBECONFIG && !KUBERNETES_SERVICE_HOST && !existsSync(home))
     throw new Failure(
-      `the dump has no Pods, so every node would look empty. Take a full one:\n  ${DUMP_COMMAND}`,
+      `no kubeconfig was found. Pass --kubeconfig FILE, or give a dump as FILE. To take one:\n  ${DUMP_COMMAND} > dump.json`,
       2,
     );
-  return cluster;
+  return new Kube(values);
 }
 
-async function fromCluster(values: ClusterValues, given: GivenPrices): Promise<Seen> {
-  const cluster = read(await collect(new Kube(values)), given, 'the cluster');
-  // The API server was asked for every kind, and a ready count above the pod count is only a stale status.
-  const warnings = cluster.warnings.filter(({ code }) => code !== 'absent-kind' && code !== 'partial-dump');
-  return { ...cluster, warnings, origin: 'cluster' };
-}
-
-async function fromFiles(paths: readonly string[], values: ClusterValues, given: GivenPrices): Promise<Seen> {
-  const input = await readClusterFiles(paths, values.readText);
-  const title = paths.join(', ');
-  if ('document' in input) {
-    const flag = (['prices', 'opencost', 'unpin', 'empty-dirs'] as const).find(
-      (name) => values[name] !== undefined,
-    );
-    if (flag)
-      throw new UsageError(
-        `${title} is a snapshot, which has its own prices and pins: --${flag} needs a dump`,
-      );
-    return fromSnapshot(input.document, title);
-  }
-  const { items } = input.objects.list;
-  const collected = collectedFrom(items);
-  if (collected.all('Node').length === 0)
-    throw new Failure(`${title}: the dump has no Nodes. Take a full one:\n  ${DUMP_COMMAND}`, 2);
+function fromSnapshot(document: JsonRecord, values: ClusterValues, title: string): Seen {
+  // A converted snapshot knows which workloads only an emptyDir pins.
+  const flag = (['prices', 'opencost', 'unpin', 'empty-dirs'] as const).find(
+    (name) => values[name] !== undefined && `${name} ${values[name]}` !== 'unpin empty-dir',
+  );
+  if (flag)
+    throw new UsageError(`${title} is a snapshot, which has its own prices and pins: --${flag} needs a dump`);
+  const request = readSavedRequest(document);
+  if ('errors' in request) throw new Failure(errorText(title, request), 2);
   return {
-    ...read(collected, { ...given, partial: [...input.objects.partial] }, title),
-    origin: 'dump',
-    nodeGroups: items.filter(describesNodeGroups),
-  };
-}
-
-/** @param document a snapshot, a plan request, or the response of `POST /v1/snapshots` */
-function fromSnapshot(document: JsonRecord, title: string): Seen {
-  const { warnings: _, immovable: __, pending: ___, reasons: ____, ...request } = document;
-  const parsed = 'snapshot' in document ? readQuestion(request) : readSnapshot(document);
-  if ('errors' in parsed) throw new Failure(errorText(title, parsed), 2);
-  return {
-    ...parsed,
+    ...request,
     warnings: [],
     immovable: [],
     pending: [],
@@ -147,33 +184,10 @@ function fromSnapshot(document: JsonRecord, title: string): Seen {
   };
 }
 
-/** The same cluster with further pins overridden. */
-export function withUnpinned(cluster: Seen, pins: readonly PolicyPin[]): Seen {
-  const { given, collected } = cluster;
-  if (given === undefined || pins.length === 0) return cluster;
-  const { snapshot, immovable } = read(
-    collected,
-    { ...given, unpin: [...(given.unpin ?? []), ...pins] },
-    'the cluster',
-  );
-  const nodes = snapshot.nodes.map((node, i) => ({
-    ...node,
-    labels: { ...cluster.snapshot.nodes[i].labels, ...node.labels },
-  }));
-  return { ...cluster, immovable, snapshot: { ...cluster.snapshot, ...snapshot, nodes } };
-}
-
 /** Restores the node labels that pools select by, which snapshots otherwise omit. */
 export function withPoolLabels(cluster: Seen, pools: Options['pools'] = []): Seen {
-  const keys = new Set(pools.flatMap(({ selector }) => Object.keys(selector)));
-  const labels = new Map(
-    cluster.collected.all('Node').map(({ metadata }) => [metadata?.name, metadata?.labels]),
-  );
-  const nodes = cluster.snapshot.nodes.map((node) => {
-    const added = Object.entries(labels.get(node.name) ?? {}).filter(([key]) => keys.has(key));
-    return added.length > 0 ? { ...node, labels: { ...node.labels, ...Object.fromEntries(added) } } : node;
-  });
-  return { ...cluster, snapshot: { ...cluster.snapshot, nodes } };
+  const nodes = readNodes(cluster.collected.all('Node'));
+  return { ...cluster, snapshot: withGroupLabels(cluster.snapshot, nodes, pools) };
 }
 
 function settingsOf({ unpin, 'empty-dirs': emptyDirs }: ClusterValues): GivenPrices {
@@ -208,7 +222,7 @@ export function read(collected: Collected, prices: Given, title: string): Seen {
   const snapshot = toSnapshot(objects, prices, errors);
   if (errors.total > 0)
     throw new Failure(objectErrorText(title, inDocumentOrder({ objects }, '', [errors])), 2);
-  return { ...snapshot, collected, given: prices };
+  return { ...snapshot, collected };
 }
 
 /** JSON or YAML; `-` is standard input. */

@@ -1,24 +1,23 @@
 import { writeFileSync } from 'node:fs';
-import { NODE_POOL, readNodes } from '../../src/kubernetes/groups/templates.ts';
-import { MAX_WORK_LIMIT } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
+import type { Question } from '../../src/model/read-question.ts';
+import type { Report } from '../../src/planning/report/format.ts';
+import { inputWarnings, reportOn } from '../../src/planning/report/report.ts';
+import { furtherSteps } from '../../src/planning/report/steps.ts';
+import { type Solved, solveWithinLimits } from '../../src/planning/solve-request.ts';
 import type { Explanation } from '../../src/reasons/explanation.ts';
-import { withoutCredentials } from '../cluster/prometheus.ts';
-import { type ClusterValues, type Seen, seenForPlanning } from '../cluster/source.ts';
-import { unsupported } from '../execute/plan/capabilities.ts';
 import { plannerFor } from '../planner/planner.ts';
+import type { Planner } from '../planner/types.ts';
 import { PLAN_FLAGS, type PlanValues, RUN_FLAGS, readPlanFlags, stopRulesOf } from '../planning/arguments.ts';
-import { findBlockers } from '../planning/blockers.ts';
 import { checkFiles } from '../planning/file-checks.ts';
+import { nextCommands } from '../planning/next-commands.ts';
 import { Search } from '../planning/progress.ts';
-import { type PlanRequest, planWithinLimits, prepareRequest } from '../planning/request.ts';
+import { readRequest } from '../planning/request.ts';
 import { reportRenderer } from '../report/formats.ts';
-import { machinesOf } from '../report/nodes.ts';
-import { buildReport } from '../report/report.ts';
 import { flagHelp, UsageError } from '../terminal/flags.ts';
 import { formatOf } from '../terminal/format.ts';
-import { labelled, shellCommand, widthOf } from '../terminal/layout.ts';
-import { blockersSummary, planSummary } from '../terminal/plan-summary.ts';
+import { widthOf } from '../terminal/layout.ts';
+import { adviceSummary, keptNodes, planNotes, planSummary } from '../terminal/plan-summary.ts';
 import { optionsOf, reasonsOf } from '../terminal/question-arguments.ts';
 import { reasonsTable } from '../terminal/reasons-table.ts';
 import type { Terminal } from '../terminal/terminal.ts';
@@ -29,10 +28,18 @@ export const HELP = `kubectl restow plan [FILE...] [options]
 
 FILE is a snapshot or a cluster dump: JSON, YAML, a folder, a .tar.gz, or - for standard input.
 Without FILE, Restow reads the current cluster. Ctrl-C prints the best plan so far.
--o html writes an interactive report as one file; -o markdown suits a pull request.
+
+Examples:
+  restow plan dump.json                    the saving, and what else could be saved
+  restow plan --catalog --out plan.json    also use cheaper instance types, and save the plan
+  restow plan dump.json -o html >r.html    an interactive report as one file
+  restow plan dump.json -o report          the report as JSON, as POST /v1/reports returns it
 
 ${flagHelp(RUN_FLAGS)}
-${ASK_HELP.replace('json or yaml', 'json, yaml, html or markdown')}`;
+${ASK_HELP.replace('json or yaml', 'json or yaml for the plan; report, html or markdown')}`;
+
+/** About three seconds. Every node already has a reason when this search starts. */
+const TERMINAL_EXPLAIN_LIMIT = 3_000_000;
 
 export const plan: Command = {
   summary: 'Plan moves onto cheaper nodes; changes nothing',
@@ -56,108 +63,80 @@ async function runPlan(
   const planner = plannerFor(values, terminal.env);
   if (!planner.isLocal && Object.keys(rules).length > 0)
     throw new UsageError('--gap and --time-limit need the local solver: use --work-limit with --service');
-  const isTable = values.output !== 'json' && values.output !== 'yaml';
-  const isWide = values.output === 'wide';
-  const width = widthOf(terminal);
-
-  const { source, request, notices } = await readRequest({ ...values, readText }, terminal);
-  const { cluster } = request;
-  sayWarnings(cluster, terminal, isTable && !isWide);
+  const request = await readRequest({ ...values, readText }, terminal);
   const search = new Search(planner, rules, terminal);
-  const { answer, asked } = await planWithinLimits(request, (each) => search.plan(each));
+  const { plan: answer, request: asked } = await solveWithinLimits(request, (each) => search.plan(each));
   if (search.stoppedBy && answer.stoppedBy === 'work-limit')
     terminal.say(
       `Stopped by ${search.stoppedBy}. --work-limit ${answer.options.workLimit} reproduces this plan.`,
     );
-
-  if (!render && (isTable || !values.explain))
-    terminal.out(format(answer, () => planSummary(answer, asked.snapshot, width, isWide)));
   if (values.out !== undefined) writeFileSync(values.out, `${JSON.stringify(answer, null, 2)}\n`);
-  const explain = (): Promise<Explanation> => {
+
+  const solved: Solved = { request, plan: answer };
+  const explain = (workLimit?: number): Promise<Explanation> => {
     terminal.status?.('Explaining...');
-    const reasons = { ...reasonsOf(values), ...(search.stoppedBy === 'Ctrl-C' && { workLimit: 1 }) };
-    return planner.explain(
-      { ...asked, options: { ...asked.options, workLimit: answer.options.workLimit }, reasons },
-      answer,
+    const limit = search.stoppedBy === 'Ctrl-C' ? 1 : (reasonsOf(values)['workLimit'] ?? workLimit);
+    return explained(planner, asked, answer, {
+      ...reasonsOf(values),
+      ...(limit !== undefined && { workLimit: limit }),
+    });
+  };
+  const report = async (): Promise<Report> => {
+    terminal.status?.('Trying further steps...');
+    return reportOn(
+      solved,
+      search.isOutOfTime ? [] : await furtherSteps(solved, (each) => planner.plan(each)),
     );
   };
-  const explanation = values.explain ? await explain() : undefined;
+  const isTable = !render && values.output !== 'json' && values.output !== 'yaml';
   if (render) {
-    const blockers = await findBlockers(cluster, asked, answer, !search.isOutOfTime);
-    const machines = machinesOf(readNodes(cluster.collected.all('Node')));
-    const warnings = [...cluster.warnings, ...notices];
-    terminal.out(render(buildReport({ ...cluster, warnings, machines }, answer, { blockers, explanation })));
-  } else if (explanation) terminal.out(format(explanation, () => `\n${reasonsTable(explanation)}`));
-  else if (isTable) {
-    terminal.status?.('Trying the plan without pins...');
-    const blockers = await findBlockers(cluster, asked, answer, !search.isOutOfTime);
-    const sections = [
-      blockersSummary(blockers, answer, width),
-      nextStep(argv, source, cluster, answer, width),
-    ];
-    terminal.out(sections.flatMap((text) => (text ? `\n${text}` : [])).join(''));
-  }
+    const { nodes, relaxations } = values.explain ? await explain() : {};
+    terminal.out(
+      render({ ...(await report()), ...(nodes && relaxations && { reasons: { nodes, relaxations } }) }),
+    );
+  } else if (isTable)
+    await printSummary(argv, values, terminal, { first: reportOn(solved), report, explain });
+  else terminal.out(format(values.explain ? await explain() : answer, () => ''));
+  sayWarnings({ warnings: inputWarnings(request) }, terminal, isTable && values.output !== 'wide');
   return 0;
 }
 
-/** @returns also the warnings printed on the way, because the reader of a report never sees the terminal */
-async function readRequest(
-  values: PlanValues & ClusterValues,
-  terminal: Terminal,
-): Promise<{ source: PlanValues; request: PlanRequest; notices: { code: string; message: string }[] }> {
-  const notices: { code: string; message: string }[] = [];
-  const recording: Terminal = {
-    ...terminal,
-    say: (text) => {
-      notices.push({ code: 'input', message: text.replace(/^Warning:\s*/, '').replace(/\n +/g, ' ') });
-      terminal.say(text);
-    },
-  };
-  const hasPrices = values.prices ?? values.opencost ?? values.prometheus;
-  const source = { ...values, ...(values.catalog && !hasPrices && { prices: values.catalog }) };
-  const request = await prepareRequest(values, await seenForPlanning(source, recording), recording);
-  if (values['time-limit'] !== undefined) request.asked.options['workLimit'] ??= MAX_WORK_LIMIT;
-  if (values.output === 'html') request.asked.options['savingCurve'] ??= true;
-  return { source, request, notices };
+function explained(
+  planner: Planner,
+  { snapshot, options }: Question,
+  answer: Plan,
+  reasons: Record<string, unknown>,
+): Promise<Explanation> {
+  return planner.explain(
+    { snapshot, options: { ...options, workLimit: answer.options.workLimit }, reasons },
+    answer,
+  );
 }
 
-function nextStep(
+/** The plan is printed at once. The steps, or the search for reasons, take longer and follow. */
+async function printSummary(
   argv: readonly string[],
   values: PlanValues,
-  cluster: Seen,
-  answer: Plan,
-  width: number,
-): string {
-  const step = (text: string, ...commands: string[][]): string =>
-    `${[labelled('Next', text, width), ...commands.map((words) => shellCommand(words, width))].join('\n')}\n`;
-  if (cluster.warnings.some(({ code }) => code === 'partial-dump'))
-    return step('the dump looks partial, so do not remove nodes yet. Plan from the cluster:', [
-      'restow',
-      'plan',
-    ]);
-  // URLs may carry passwords.
-  const again = ['restow', 'plan', ...argv.map((arg) => arg.replace(/\w+:\/\/.*/s, withoutCredentials))];
-  const codes = new Set(cluster.warnings.map(({ code }) => code));
-  const hasTypo = codes.has('price-unused') && codes.has('no-price');
-  if (hasTypo || codes.has('price-unreadable') || codes.has('price-ambiguous'))
-    return step('fix the prices named in the warnings, then plan again:', again);
-  if (answer.slots.length === 0) return step('see why each node stays:', [...again, '--explain']);
-  const moving = new Set(answer.slots.flatMap(({ moves }) => moves.map(({ workload }) => workload)));
-  const refused = unsupported(cluster, { ungated: undefined }).filter(({ workload }) => moving.has(workload));
-  if (refused.length > 0)
-    return step(
-      `plan from the cluster, which leaves out workloads that apply cannot move (${refused[0].reason}):`,
-      ['restow', 'plan'],
-    );
-  const shared = (['kubeconfig', 'context', 'prices', 'network'] as const).flatMap((flag) =>
-    values[flag] === undefined ? [] : [`--${flag}`, values[flag]],
-  );
-  const isKarpenter = answer.options.openable?.every(({ labels = {} }) => NODE_POOL in labels);
-  const open = answer.opened?.length ? ['--open', isKarpenter ? 'karpenter' : 'COMMAND'] : [];
-  const apply = ['restow', 'apply', values.out ?? 'plan.json', ...shared, ...open];
-  return values.out === undefined
-    ? step('save the plan and apply it:', [...again, '--out', 'plan.json'], apply)
-    : step('apply the plan:', apply);
+  terminal: Terminal,
+  answers: {
+    first: Report;
+    report: () => Promise<Report>;
+    explain: (workLimit: number) => Promise<Explanation>;
+  },
+): Promise<void> {
+  const width = widthOf(terminal);
+  const isWide = values.output === 'wide';
+  const print = (text: string): unknown => text && terminal.out(`\n${text}`);
+  terminal.out(planSummary(answers.first, width, isWide));
+  if (values.explain) {
+    print(keptNodes(answers.first));
+    print(reasonsTable(await answers.explain(TERMINAL_EXPLAIN_LIMIT)));
+  } else {
+    const report = await answers.report();
+    print(adviceSummary(report, width, isWide));
+    print(nextCommands(argv, values, report, width));
+  }
+  if (!isWide) print(planNotes(answers.first, width));
 }
 
 /** Runs the command in memory. @param read the text of each FILE */

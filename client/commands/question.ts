@@ -1,4 +1,5 @@
 import type { Snapshot } from '../../src/model/snapshot.ts';
+import type { ReportWarning } from '../../src/planning/report/format.ts';
 import { CLUSTER_FLAGS, CLUSTER_HELP, type Seen } from '../cluster/source.ts';
 import { PLANNER_FLAGS, PLANNER_HELP } from '../planner/planner.ts';
 import type { Asked } from '../planner/types.ts';
@@ -52,7 +53,11 @@ function within({ workloads }: Snapshot, namespace: string): string[] {
 }
 
 /** What one should know of the snapshot before one trusts a plan of it. */
-export function sayWarnings({ warnings }: Seen, terminal: Terminal, isBrief = false): void {
+export function sayWarnings(
+  { warnings }: { readonly warnings: readonly ReportWarning[] },
+  terminal: Terminal,
+  isBrief = false,
+): void {
   if (isBrief) for (const text of condensed(warnings)) warner(terminal)(text);
   else for (const { message } of warnings) terminal.say(`Warning: ${message}`);
 }

@@ -26,7 +26,7 @@ ${flagHelp(FLAGS)}`,
     if (values.anonymize && values.output !== 'json' && values.output !== 'yaml')
       throw new UsageError('--anonymize needs --output json or yaml');
     const cluster = await seenForPlanning({ ...values, files: positionals }, terminal);
-    sayWarnings(cluster, terminal);
+    sayWarnings({ warnings: cluster.snapshot.warnings ?? [] }, terminal);
     const snapshot = values.anonymize
       ? keepPseudonyms((pseudonyms) => anonymized(cluster.snapshot, pseudonyms))
       : cluster.snapshot;

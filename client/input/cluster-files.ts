@@ -1,18 +1,25 @@
 import { decodeStream, peek } from '../../src/input/bytes.ts';
 import { ReadError, TooLargeError } from '../../src/input/read-error.ts';
-import { isRecord, type JsonRecord } from '../../src/input/record.ts';
+import type { JsonRecord } from '../../src/input/record.ts';
 import { KINDS } from '../../src/kubernetes/input/kinds.ts';
 import { ObjectSet } from '../../src/kubernetes/input/object-set.ts';
 import { DUMP_COMMAND } from '../../src/kubernetes/warnings.ts';
+import { holdsSnapshot } from '../../src/planning/input.ts';
 import { Failure } from '../terminal/failure.ts';
 import { failureIn, type InputFile, visitFiles } from './files.ts';
 
 /** A dump's objects, or a document that is a snapshot or holds one. */
 export type ClusterFiles = { objects: ObjectSet } | { document: JsonRecord };
 
-const NEEDED_CONTENT = new RegExp(
-  `kind"?: *"?(${Object.keys(KINDS).join('|')})(List)?\\b|^\\s*\\[\\s*\\{\\s*"metadata"`,
-);
+const NEEDED_KIND = new RegExp(`^(${Object.keys(KINDS).join('|')})(List)?$`);
+
+/** Whether the start of a file shows objects that planning needs. Kinds in owner references are nested deeper. */
+function looksNeeded(start: string): boolean {
+  if (/^\s*\[\s*\{\s*"metadata"/.test(start)) return true;
+  const own = start.replace(/"ownerReferences": *\[[^\]]*\]?|^( *)ownerReferences:\r?\n(\1[ -].*\n?)*/gm, '');
+  const kinds = Array.from(own.matchAll(/\bkind"?: *"?(\w+)/g), ([, kind]) => kind);
+  return NEEDED_KIND.test(kinds.find((kind) => kind !== 'List') ?? '');
+}
 
 /** @param readText replaces the file system @throws Failure */
 export async function readClusterFiles(
@@ -25,7 +32,7 @@ export async function readClusterFiles(
     const others = await objects.read(text, name).catch((error) => {
       throw failureIn(name, error);
     });
-    if (!others.every(isSnapshot))
+    if (!others.every(holdsSnapshot))
       throw new Failure(
         `${name}: neither Kubernetes objects ("kind" is missing) nor a snapshot ("nodes" is missing)`,
         2,
@@ -46,10 +53,6 @@ export async function readClusterFiles(
   return { objects };
 }
 
-function isSnapshot(document: unknown): document is JsonRecord {
-  return isRecord(document) && ['snapshot', 'nodes', 'workloads'].some((key) => key in document);
-}
-
 /** Bundles hold all sorts of files. A broken one is an error only if it has objects that planning needs. */
 async function readMember(objects: ObjectSet, { name, bytes }: InputFile): Promise<void> {
   const [head, all] = await peek(bytes, 4096);
@@ -58,7 +61,12 @@ async function readMember(objects: ObjectSet, { name, bytes }: InputFile): Promi
   } catch (error) {
     if (!(error instanceof ReadError) || error instanceof TooLargeError) throw error;
     const start = new TextDecoder().decode(head).replaceAll('\0', '');
-    if (NEEDED_CONTENT.test(start)) throw error;
-    if (/\bmetadata"?:/.test(start)) objects.partial.add(`${name} was skipped (${error.message})`);
+    if (looksNeeded(start)) throw error;
+    const skipped = `${name} was skipped (${error.message})`;
+    // Without any kind in sight, the file may hold needed objects after all.
+    if (/\bmetadata"?:/.test(start))
+      (/\bkind"?:/.test(start.replace(/kind"?: *"?List/, '')) ? objects.notices : objects.partial).add(
+        skipped,
+      );
   }
 }

@@ -6,7 +6,12 @@ import { optionsOf, REASONS_FLAGS, reasonsOf } from '../terminal/question-argume
 export const RUN_FLAGS = {
   out: valueFlag('FILE', 'also save the plan as JSON, for `restow apply`'),
   json: switchFlag('same as -o json'),
-  catalog: valueFlag('FILE', 'allow new nodes of these instance types; without FILE, those of --prices'),
+  catalog: valueFlag(
+    'FILE',
+    'allow new nodes of these instance types; without FILE, those of --prices or the built-in ones',
+  ),
+  spot: switchFlag('also allow spot nodes, for stateless workloads with several replicas'),
+  arm: switchFlag('also allow new Arm nodes'),
   gap: valueFlag('GAP', 'stop once the plan is proved this close to optimal, such as 1%'),
   'time-limit': valueFlag('DURATION', 'stop the search after this time, such as 10s'),
   explain: switchFlag('after the plan, print why each node and workload stays'),
@@ -24,8 +29,6 @@ export function readPlanFlags(argv: readonly string[]): PlanValues {
   const { values, positionals } = readFlags(args, PLAN_FLAGS);
   if (!values.explain && Object.keys(reasonsOf(values)).length > 0)
     throw new UsageError('--empty and --explain-limit need --explain');
-  if (values.catalog === '' && values.prices === undefined)
-    throw new UsageError('--catalog needs a FILE, or --prices');
   if (values.json && (values.output ?? 'json') !== 'json')
     throw new UsageError('--json conflicts with --output');
   return { ...values, ...(values.json && { output: 'json' }), files: positionals };

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Plan } from '../../src/model/plan.ts';
+import { percent } from '../../src/planning/report/wording.ts';
 import type { Asked, Planner } from '../planner/types.ts';
-import { percent } from '../terminal/plan-table.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { StopRules } from './arguments.ts';
 

@@ -1,12 +1,13 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { resourcePath } from '../../server/resources.ts';
-import { htmlReport } from './html.ts';
-import { markdownReport } from './markdown.ts';
-import type { Report } from './report.ts';
+import type { Report } from '../../src/planning/report/format.ts';
+import { htmlReport } from '../../src/planning/report/html.ts';
+import { markdownReport } from '../../src/planning/report/markdown.ts';
 
 /** Undefined for an output format that is not a report. */
 export function reportRenderer(output: string | undefined): ((report: Report) => string) | undefined {
+  if (output === 'report') return (report) => `${JSON.stringify(report, null, 2)}\n`;
   if (output === 'markdown') return markdownReport;
   if (output !== 'html') return undefined;
   // A package ships the template. A checkout rebuilds it when its source has changed.

@@ -1,5 +1,5 @@
 import type { Move, Plan } from '../../src/model/plan.ts';
-import { disruption, perMonth } from '../report/wording.ts';
+import { disruption, perMonth } from '../../src/planning/report/wording.ts';
 import { textTable } from './text-table.ts';
 
 type Slot = { readonly moves: readonly Move[] };

@@ -1,7 +1,9 @@
 import wrapAnsi from 'wrap-ansi';
+import { someOf } from '../../src/planning/report/wording.ts';
 import type { Terminal } from './terminal.ts';
 
 const LABEL_WIDTH = 10;
+const STANDALONE: readonly string[] = ['input', 'catalog', 'unsupported'];
 
 export function widthOf({ columns, env }: Terminal): number {
   return Math.max(40, columns || Number(env['COLUMNS']) || 80);
@@ -15,21 +17,13 @@ export function labelled(label: string, text: string, width: number, indent = LA
   );
 }
 
-/** As many names as fit in the given characters. */
-export function someOf(names: readonly string[], characters: number): string {
-  let length = 0;
-  const shown = names.filter((name, i) => {
-    length += name.length + 2;
-    return i === 0 || length <= characters;
-  });
-  return shown.join(', ') + (shown.length < names.length ? ` and ${names.length - shown.length} more` : '');
-}
-
 /** One message for each code. */
 export function condensed(warnings: readonly { code: string; subject: string; message: string }[]): string[] {
-  return [...Map.groupBy(warnings, ({ code }) => code).values()].map((group) => {
+  return [...Map.groupBy(warnings, ({ code }) => code).values()].flatMap((group) => {
     const [{ subject, message }] = group;
     if (group.length === 1) return message;
+    // These are sentences of their own, which have only their origin in common.
+    if (STANDALONE.includes(group[0].code)) return group.map((each) => each.message);
     if (!message.startsWith(`${subject}: `)) return `${message} (${group.length - 1} more like this)`;
     return (
       someOf(

@@ -1,22 +1,25 @@
-import { money } from '../../src/model/decimal.ts';
+/** A report as the terminal shows it. */
 import type { Plan } from '../../src/model/plan.ts';
-import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
-import type { Snapshot } from '../../src/model/snapshot.ts';
 import { counted } from '../../src/model/values/counted.ts';
-import type { Blockers } from '../planning/pins.ts';
-import { disruption, ESTIMATE, effectOfLifting, monthly, pinnedShare, status } from '../report/wording.ts';
-import { condensed, labelled, someOf } from './layout.ts';
-import { costLine, details, planDetails, savingCurve } from './plan-table.ts';
+import type { Blocker, Report, Step } from '../../src/planning/report/format.ts';
+import {
+  change,
+  details,
+  disruption,
+  groupTitle,
+  percent,
+  remedyText,
+  roughly,
+  someOf,
+  status,
+  utilizationColumns,
+} from '../../src/planning/report/wording.ts';
+import { condensed, labelled } from './layout.ts';
+import { costLine, planDetails, savingCurve } from './plan-table.ts';
 import { textTable } from './text-table.ts';
 
 const MOVES_SHOWN = 8;
-
-/** Options that are in force without any flag, so their API names would mean nothing to the reader. */
-const LIMITS: Readonly<Record<string, string>> = {
-  allowRecreate: 'no downtime (see --allow-recreate)',
-  keepSpread: 'keeping workloads spread (see --pack)',
-  exclude: 'nodes or workloads left out by a flag or a warning',
-};
+const BLOCKERS_SHOWN = 3;
 
 type Line = readonly [label: string, text: string | false];
 
@@ -24,44 +27,38 @@ function render(lines: readonly Line[], width: number): string {
   return lines.flatMap(([label, text]) => (text ? `${labelled(label, text, width)}\n` : [])).join('');
 }
 
-/** The first screen of a plan. @param isWide list every node, move and warning */
-export function planSummary(plan: Plan, snapshot: Snapshot, width: number, isWide: boolean): string {
+function asText(lines: readonly string[]): string {
+  return lines.map((line) => `${line}\n`).join('');
+}
+
+/** The headline, the cluster and the plan. @param isWide list every node group, node, move and warning */
+export function planSummary(report: Report, width: number, isWide: boolean): string {
+  const { headline, plan, nodes, nodesToRemove, cluster } = report;
+  const { before } = cluster;
   const list = (names: readonly string[]): string =>
     names.length === 0
       ? ''
-      : `${counted(names.length, 'nodes')}: ${someOf(names, isWide ? Number.POSITIVE_INFINITY : 2 * width - 50)}`;
-  const idle = plan.returnable.reduce((sum, { pricePerHour = '0' }) => sum + money(pricePerHour), 0n);
-  const unpriced = snapshot.nodes
-    .filter(({ pricePerHour }) => pricePerHour === undefined)
-    .map(({ name }) => name);
-  const controlPlane = snapshot.nodes.filter(({ removableReason }) => removableReason === 'control-plane');
+      : `${counted(names.length, 'nodes')}: ${someOf(names, isWide ? Number.POSITIVE_INFINITY : width - 32)}`;
+  const unpriced = nodes.filter(({ pricePerHour }) => pricePerHour === undefined).map(({ name }) => name);
+  const controlPlane = nodes.filter(({ isControlPlane }) => isControlPlane).length;
+  const idle =
+    plan.returnable.length > 0 ? `, not counting ${counted(plan.returnable.length, 'empty nodes')}` : '';
   const head = render(
     [
-      ['Cost', costLine(plan, unpriced.length, snapshot.nodes.length)],
       [
-        'Saving',
-        monthly(plan.cost.saved, plan) +
-          (idle > 0n
-            ? `, plus ${monthly(idle, plan)} for ${counted(plan.returnable.length, 'already empty nodes')}`
-            : ''),
+        'Cluster',
+        `${counted(before.nodes, 'nodes')}${controlPlane > 0 ? ` (${controlPlane} control plane)` : ''}, ${counted(before.pods, 'pods')}; requested: CPU ${change(cluster, (side) => side.cpuPercent)} %, memory ${change(cluster, (side) => side.memoryPercent)} %`,
       ],
-      ['Remove', list(nodesToRemove(plan)) || 'no nodes'],
+      ['Cost', costLine(plan, unpriced.length, before.nodes) + idle],
+      ['Remove', list(nodesToRemove) || 'no nodes'],
       ['Add', list((plan.opened ?? []).map(({ node }) => node))],
-      ['Keep', controlPlane.length > 0 && counted(controlPlane.length, 'control plane nodes')],
-      ['Moves', disruption(plan)],
       [
-        'Status',
-        status(
-          { ...plan, binding: plan.binding.map((option) => LIMITS[option] ?? option) },
-          unpriced.length > 0,
-        ),
+        'Moves',
+        plan.slots.length > 0 &&
+          `${disruption(plan)}${isWide || fewMoves(plan, width) ? '' : '; -o wide lists them'}`,
       ],
-      ...details(plan).map((line): Line => [line.slice(0, 10), line.slice(10)]),
-      [
-        'Prices',
-        plan.assumptions?.estimatedPrices === true &&
-          `${ESTIMATE}. \`restow prices\` writes a file for --prices.`,
-      ],
+      ['Status', status(plan)],
+      ...details(plan),
       [
         'No price',
         unpriced.length > 0 &&
@@ -71,34 +68,91 @@ export function planSummary(plan: Plan, snapshot: Snapshot, width: number, isWid
     width,
   );
   const rest = isWide
-    ? [planDetails(plan)]
-    : [
-        fewMoves(plan, width),
-        savingCurve(plan)
-          .map((line) => `${line}\n`)
-          .join(''),
-        notes(plan, width),
-      ];
-  return [head, ...rest].filter(Boolean).join('\n');
+    ? [groupTable(report), planDetails(plan)]
+    : [fewMoves(plan, width), asText(savingCurve(plan))];
+  return [`${labelled('', headline, width, 0)}\n`, head, ...rest].filter(Boolean).join('\n');
 }
 
+function groupTable({ cluster, currency }: Report): string {
+  const columns = utilizationColumns(currency);
+  const rows = cluster.groups.map((group) => [
+    groupTitle(group),
+    ...Object.values(columns).map((cell) => cell(group)),
+  ]);
+  return asText(textTable([['Group', ...Object.keys(columns)], ...rows]));
+}
+
+/** The moves, if they are few and fit the width. */
 function fewMoves({ slots }: Plan, width: number): string {
   const rows = slots.flatMap(({ moves }, i) =>
     moves.map(({ workload, from, to }) => [`${i + 1}`, workload, from, to]),
   );
-  if (rows.length === 0) return '';
-  const lines = textTable([['Slot', 'Workload', 'From', 'To'], ...rows.slice(0, MOVES_SHOWN)]);
-  const fits = rows.length <= MOVES_SHOWN && lines.every((line) => line.length <= width);
-  return fits ? `${lines.join('\n')}\n` : 'Use -o wide to list every move.\n';
+  if (rows.length === 0 || rows.length > MOVES_SHOWN) return '';
+  const lines = textTable([['Slot', 'Workload', 'From', 'To'], ...rows]);
+  return lines.every((line) => line.length <= width) ? asText(lines) : '';
 }
 
-function notes(plan: Plan, width: number): string {
+/** The further steps, and what keeps the other nodes. */
+export function adviceSummary(report: Report, width: number, isWide: boolean): string {
+  const { blockers, currency } = report;
+  const shown = isWide ? blockers : blockers.slice(0, BLOCKERS_SHOWN);
+  const lines = shown.map(
+    (blocker, i): Line => [i === 0 ? 'Blockers' : '', blockerText(blocker, currency, isWide)],
+  );
+  return [stepsTable(report, width, isWide), render(lines, width)].filter(Boolean).join('\n');
+}
+
+function stepsTable({ steps, currency }: Report, width: number, isWide: boolean): string {
+  const further = steps.slice(1);
+  // Spot and Arm are for those who ask, so missing data for them is no news on the first screen.
+  const shown = further.filter(
+    ({ id, status }) =>
+      status === 'saves' || (status === 'needs-data' && (isWide || id === 'instance-types')),
+  );
+  const idle = further.filter(({ status }) => status === 'no-saving').map(({ title }) => title);
+  const figures = ({ monthlySaving, monthlyCost, gap }: Step): string[] =>
+    monthlySaving && monthlyCost && gap
+      ? [roughly(monthlySaving), roughly(monthlyCost), percent(gap)]
+      : ['?', '', ''];
+  const [head, , ...rows] = textTable([
+    [`What else, in ${currency} a month`, 'Saving', 'Cost', 'Gap'],
+    ...shown.map((step) => [`+ ${step.title}`, ...figures(step)]),
+  ]);
+  const indented = (text: string | false | undefined): string[] =>
+    text ? [labelled('', text, width, 4)] : [];
+  const lines = shown.flatMap(({ status, risk, requires, flags }, i) => [
+    rows[i],
+    ...indented(status === 'saves' && flags.join(' ')),
+    ...indented([status === 'saves' && risk, requires].filter(Boolean).join(' ')),
+  ]);
+  if (lines.length === 0) return '';
+  return asText([
+    head,
+    ...lines,
+    ...(idle.length > 0 ? [labelled('', `No further saving: ${idle.join('; ')}`, width, 0)] : []),
+  ]);
+}
+
+function blockerText(blocker: Blocker, currency: string, isWide: boolean): string {
+  const { cause, nodes, workloads, monthlyCost } = blocker;
+  const names = someOf(workloads.length > 0 ? workloads : nodes, isWide ? Number.POSITIVE_INFINITY : 40);
+  return `${names}: ${cause} keeps ${counted(nodes.length, 'nodes')} (${roughly(monthlyCost)} ${currency} a month); ${remedyText(blocker)}`;
+}
+
+/** One line for each node that stays. */
+export function keptNodes({ nodes }: Report): string {
+  const lines = nodes.flatMap(({ name, reason }) => (reason ? `  ${name}: ${reason}` : []));
+  return lines.length > 0 ? asText(['Why nodes stay:', ...lines]) : '';
+}
+
+/** What the plan itself warns of. Warnings about the input go to standard error. */
+export function planNotes({ plan }: Report, width: number): string {
   const first = (entries: readonly { message: string }[] = []): string | false =>
     entries.length > 0 &&
     entries[0].message + (entries.length > 1 ? ` (and ${entries.length - 1} more)` : '');
   // These have their own lines.
   const warnings = plan.warnings.filter(
-    ({ code }) => !['no-price', 'estimated-prices', 'all-pinned'].includes(code),
+    ({ code }) => !['no-price', 'estimated-prices', 'all-pinned', 'conversion'].includes(code),
   );
   return render(
     [
@@ -112,28 +166,12 @@ function notes(plan: Plan, width: number): string {
           width - 25,
         ),
       ],
-      ...condensed(warnings).map((text): Line => ['Warning', text]),
-    ],
-    width,
-  );
-}
-
-/** What holds the saving back. */
-export function blockersSummary({ price, largest, combined }: Blockers, plan: Plan, width: number): string {
-  if (largest.length === 0) return '';
-  return render(
-    [
-      ['Pinned', pinnedShare(price, plan)],
-      ...largest.map(
-        (one, i): Line => [
-          `       ${i + 1}.`,
-          `${one.cause} (${counted(one.nodes, 'nodes')}): ${one.remedy}; ${effectOfLifting(one, plan)}`,
-        ],
-      ),
       [
-        'Together',
-        combined !== undefined && `${combined.remedy} saves ${monthly(combined.saving, plan)} more`,
+        'Prices',
+        plan.assumptions?.estimatedPrices === true &&
+          'are estimates. `restow prices` writes a file for --prices.',
       ],
+      ...condensed(warnings).map((text): Line => ['Warning', text]),
     ],
     width,
   );

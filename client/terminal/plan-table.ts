@@ -1,5 +1,6 @@
 import type { Move, Plan, Unreached } from '../../src/model/plan.ts';
 import { counted } from '../../src/model/values/counted.ts';
+import { details, percent } from '../../src/planning/report/wording.ts';
 import { textTable } from './text-table.ts';
 
 /** A plan as a person reads it: what is saved, how sure that is, what moves when, what else there is to know. */
@@ -59,7 +60,7 @@ function summary(plan: Plan): string[] {
     `Options   ${optionsOf(plan)}`,
   ];
   if (plan.downtime > 0) lines.push(`Downtime  ${counted(plan.downtime, 'replicas')} recreated`);
-  return [...lines, ...details(plan)];
+  return [...lines, ...details(plan).map(([label, text]) => label.padEnd(10) + text)];
 }
 
 /** A percentage is claimed only when every node has a price. */
@@ -69,26 +70,6 @@ export function costLine({ cost, assumptions }: Plan, unpriced = 0, nodes = 0): 
       ? ` (${cost.savedPercent} %)`
       : `; ${unpriced} of ${nodes} nodes ${unpriced === 1 ? 'has' : 'have'} no price`;
   return `${cost.before} -> ${cost.after} ${cost.currency} per hour, saves ${cost.saved}${share}${assumptions?.estimatedPrices ? ', estimated' : ''}`;
-}
-
-export function details({ cost, objective, calls, communication }: Plan): string[] {
-  const lines: string[] = [];
-  if (cost.peak !== cost.before)
-    lines.push(`Peak      ${cost.peak} ${cost.currency} per hour during the run`);
-  if (objective.preferences) {
-    const { before, after } = objective.preferences;
-    lines.push(`Unmet     preferences worth ${before} ${cost.currency} per hour before, ${after} after`);
-  }
-  if (calls.limited > 0) {
-    lines.push(
-      `Latency   ${calls.keptBefore} of ${calls.limited} limits met before, ${calls.keptAfter} after`,
-    );
-  }
-  if (communication) {
-    const { before, after } = communication;
-    lines.push(`Traffic   ${before} bytes in flight before, ${after} after`);
-  }
-  return lines;
 }
 
 function moveCount(moves: number, slots: number): string {
@@ -113,11 +94,6 @@ function statusOf({ status, stoppedBy, strategy, work, objective, binding, viola
     name === 'weighted' ? `gap ${percent(gap)}` : `${name} gap ${percent(gap)}`,
   );
   return `${status}, ${gaps.join(', ')}${STOPPED[stoppedBy]} ${by}`;
-}
-
-/** Per mille, rounded up: a gap is never shown smaller than it is. */
-export function percent(gap: string): string {
-  return `${Math.ceil(Math.round(Number(gap) * 1e6) / 1000) / 10} %`;
 }
 
 function optionsOf({ options }: Plan): string {

@@ -1,19 +1,25 @@
+import { counted } from '../../src/model/values/counted.ts';
 import type { Explanation, Reason } from '../../src/reasons/explanation.ts';
 
 /** Reasons as a person reads them: what is kept and stays, each with what stands in its way. */
 export function reasonsTable({ nodes, workloads, demand, relaxations, untried, work }: Explanation): string {
   const kept = nodes.flatMap((one) => entry(one.node, one));
   const staying = workloads.flatMap((one) => entry(one.workload, one));
+  const open = (entries: readonly Known[]): number => entries.filter(({ proved }) => proved === false).length;
+  const unfinished = Object.entries({ nodes: open(nodes), workloads: open(workloads), limits: untried })
+    .filter(([, count]) => count > 0)
+    .map(([things, count]) => counted(count, things));
   const sections = [
     demand ? demanded(demand) : [],
-    titled('Why nodes stay', kept),
+    titled('What would have to change to empty a node', kept),
     titled('Why workloads stay', staying),
     titled(
       'Effect of relaxing a limit',
       relaxations.map(({ message, proved }) => `  ${message}${proved ? '' : ', or more'}`),
     ),
-    untried > 0 ? [`Limits not tried within the work limit: ${untried}`] : [],
-    [`The explanation took ${work} work units`],
+    [
+      `The explanation took ${work} work units${unfinished.length > 0 ? `. It did not finish for ${unfinished.join(', ')}; raise --explain-limit.` : ''}`,
+    ],
   ];
   return `${sections
     .filter((lines) => lines.length > 0)
@@ -28,21 +34,12 @@ function titled(title: string, lines: readonly string[]): string[] {
 interface Known {
   reasons?: readonly Reason[] | undefined;
   proved?: boolean | undefined;
-  rulesProved?: boolean | undefined;
 }
 
-function entry(name: string, { reasons, proved = false, rulesProved = false }: Known): string[] {
-  if (reasons === undefined) return [];
-  const lines = reasons.map(({ message }) => message);
-  if (!proved && rulesProved && reasons.length > 0)
-    lines.push('no other rule blocks it; the saving is unknown: the work limit was reached');
-  else if (!proved)
-    lines.push(
-      reasons.length > 0
-        ? 'there may be more reasons: the work limit was reached'
-        : 'unknown: the work limit was reached',
-    );
-  return lines.map((line, i) => (i === 0 ? `  ${name}: ${line}` : `  ${' '.repeat(name.length)}  ${line}`));
+function entry(name: string, { reasons = [] }: Known): string[] {
+  return reasons.map(
+    ({ message }, i) => `  ${i === 0 ? `${name}:` : ' '.repeat(name.length + 1)} ${message}`,
+  );
 }
 
 const POSSIBLE = {
@@ -55,5 +52,6 @@ function demanded({ nodes, possible, costs, ...known }: NonNullable<Explanation[
   const price = costs ? `, at ${costs.value} ${costs.unit} more than the plan` : '';
   const title = `${nodes.join(', ')} ${POSSIBLE[possible]}${price}`;
   if (possible === 'yes') return [title];
-  return [`${title}:`, ...entry('because', known)];
+  const more = known.proved ? [] : ['  there may be more reasons; raise --explain-limit'];
+  return [`${title}:`, ...entry('because', known), ...more];
 }

@@ -96,6 +96,13 @@ export function fieldErrors(
     errors.add([], 'type', () => `expected an object, found ${kindOf(body)}`);
     return errors;
   }
+  const isDump = ['items', 'objects', 'apiVersion'].some((key) => field(body, key) !== undefined);
+  if (isDump && required.includes('snapshot') && field(body, 'snapshot') === undefined) {
+    const advice =
+      'this is a dump of Kubernetes objects. Send it to POST /v1/reports, or convert it with POST /v1/snapshots';
+    errors.add([], 'required', () => `"snapshot" is missing: ${advice}`);
+    return errors;
+  }
   const fields = [...required, ...optional];
   for (const key of required) {
     if (field(body, key) === undefined) errors.add([], 'required', () => `"${key}" is missing`);

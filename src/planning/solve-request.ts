@@ -11,12 +11,15 @@ import { assumptionsField } from '../model/warnings/assumptions.ts';
 /** Returns a checked plan. It adds the snapshot's defaults to the options, as `readQuestion` does. */
 export type Solve = (request: Question) => Promise<Plan>;
 
-/** Which of a snapshot's offers a plan may use. `spot` and `arm` imply `catalog`. */
+/** Which of a snapshot's alternatives a plan may use. `spot` and `arm` imply `catalog`. */
 export interface Permissions {
   catalog?: boolean | undefined;
   /** Also treats the snapshot's `spotCandidates` as opted in. */
   spot?: boolean | undefined;
   arm?: boolean | undefined;
+  allowRecreate?: boolean | undefined;
+  /** Of the pins, only `empty-dir` can still be lifted after the conversion. */
+  unpin?: readonly string[] | undefined;
 }
 
 /** The offers that the permissions allow. */
@@ -27,38 +30,42 @@ export function permittedOffers({ alternatives }: Snapshot, { catalog, spot, arm
   });
 }
 
-/** The request with the permitted offers among its openable nodes. */
+/** The request with the permitted alternatives in force. Workloads that do not change keep their identity. */
 export function withPermissions({ snapshot, options }: Question, permissions: Permissions): Question {
+  const { catalog, spot, arm, allowRecreate, unpin } = permissions;
   const own = options.openable ?? [];
   const named = new Set(own.map(({ name }) => name));
   const added = permittedOffers(snapshot, permissions)
     .map(({ pool }) => pool)
     .filter(({ name }) => !named.has(name));
   const openable = [...own, ...added].slice(0, Math.max(own.length, LIMITS.pools));
-  const optedIn = permissions.spot ? snapshot.alternatives?.spotCandidates : [];
+  const optedIn = withWorkloads(snapshot, spot ? snapshot.alternatives?.spotCandidates : [], (workload) =>
+    workload.spot && workload.spot.maxShare === undefined ? workload : { ...workload, spot: {} },
+  );
   return {
-    snapshot: withWorkloads(snapshot, optedIn, (workload) => ({ ...workload, spot: {} })),
-    options: added.length > 0 ? { ...options, openable } : options,
+    snapshot: unpin?.includes('empty-dir') ? withoutEmptyDirPins(optedIn) : optedIn,
+    options: {
+      ...options,
+      ...((catalog || spot || arm) && { openable }),
+      ...(allowRecreate && { allowRecreate }),
+    },
   };
 }
 
-/** The request with restarts allowed, also of the workloads that only an emptyDir pins. */
-export function withRestarts({ snapshot, options }: Question): Question {
-  const { restartable = [] } = snapshot.alternatives ?? {};
-  const freed = withWorkloads(snapshot, restartable, ({ movable: _, movableReason: __, ...workload }) => ({
-    ...workload,
-    replicas: Array.isArray(workload.replicas)
-      ? workload.replicas.map(({ movable: _, movableReason: __, ...replica }) => replica)
-      : workload.replicas,
-  }));
-  const unpin = [...(snapshot.assumptions?.unpin ?? []), 'empty-dir' as const];
-  return {
-    snapshot: {
-      ...freed,
-      ...(restartable.length > 0 && assumptionsField({ ...snapshot.assumptions, unpin })),
-    },
-    options: { ...options, allowRecreate: true },
-  };
+function withoutEmptyDirPins(snapshot: Snapshot): Snapshot {
+  const { assumptions: { unpin = [], ...assumed } = {}, alternatives } = snapshot;
+  if (!alternatives?.restartable || unpin.includes('empty-dir')) return snapshot;
+  const freed = withWorkloads(
+    snapshot,
+    alternatives.restartable,
+    ({ movable: _, movableReason: __, replicas, ...workload }) => ({
+      ...workload,
+      replicas: Array.isArray(replicas)
+        ? replicas.map(({ movable: _, movableReason: __, ...replica }) => replica)
+        : replicas,
+    }),
+  );
+  return { ...freed, ...assumptionsField({ ...assumed, unpin: [...unpin, 'empty-dir'] }) };
 }
 
 function withWorkloads(

@@ -34,7 +34,7 @@ export function unsupportedOwners(
     if (apiVersion !== 'apps/v1' && unpin.includes(kind === 'Job' ? 'job' : 'owner-unknown')) return [];
     const isTemplated =
       HASH_LABELS.some((label) => pod.metadata?.labels?.[label] !== undefined) ||
-      controllerOf(set)?.kind === 'Deployment';
+      ['Deployment', 'Rollout'].includes(controllerOf(set)?.kind ?? '');
     const reason = ownerObstacle(apiVersion === 'apps/v1' ? kind : `${apiVersion} ${kind}`, isTemplated);
     return reason === undefined ? [] : { workload: workloadKey(workload), reason: reason.slice(0, 2_000) };
   });

@@ -88,7 +88,7 @@ export const planning: Cases = {
     await button(page, 'Plan 1').click();
     await button(page, 'Change options').click();
     await audit(page, 'compare');
-    assert.match(await downloaded(page, 'Markdown'), /saves 7,300.00 USD/);
+    assert.match(await downloaded(page, 'Markdown'), /Save 7,300 USD a month/);
     await openOffline(page, await downloaded(page, 'HTML'));
     await see(region(page, 'Summary'), '7,300.00 USD');
   },
@@ -122,7 +122,7 @@ export const planning: Cases = {
     const expected = JSON.parse(await restow('plan', file, '-o', 'json', '--saving-curve'));
     await see(region(page, 'Summary'), /Estimated saving.*Prices are estimated/);
     await see(page.getByRole('heading'), MARKUP);
-    await see(region(page, 'Pins'), /Pins hold \d+ % of the bill/);
+    await see(region(page, 'Blockers'), /recreate.*--allow-recreate/);
     const plan = JSON.parse(await downloaded(page, 'plan.json'));
     assert.deepEqual([plan.questionDigest, plan.slots], [expected.questionDigest, expected.slots]);
     assert.match(sent.join(), /"snapshot"/);
@@ -139,7 +139,25 @@ export const planning: Cases = {
     await page.getByLabel('Unpin').first().check();
     await button(page, 'Plan again').click();
     await see(tile(page, items[0].metadata.name), '1,460.00');
-    await see(region(page, 'Summary'), /^Saving per month.*despite these pins/);
+    await see(region(page, 'Summary'), /^Save \d.*Saving per month.*despite these pins/);
+  },
+
+  async 'a dump and its prices are chosen together, and a step is planned by its button'(page) {
+    const files = ['objects', 'prices'].map((name) => ({
+      name: `${name}.json`,
+      mimeType: 'application/json',
+      buffer: Buffer.from(
+        JSON.stringify(name === 'objects' ? { items: smallDump() } : example('cluster/prices')),
+      ),
+    }));
+    await page.getByLabel('Choose files').setInputFiles(files);
+    await see(region(page, 'Summary'), /^(Save \d|Nothing to save).*Next:/);
+    await see(region(page, 'Node groups'), /CPU requested.*m\w+\.\w*large/);
+    const step = region(page, 'What else could be saved').getByRole('listitem').nth(1);
+    const [, saving] = /Saves ([\d,]+) USD/.exec(await step.textContent());
+    await audit(page, 'steps');
+    await step.getByRole('button').click();
+    await see(region(page, 'Summary'), `Save ${saving} USD a month`);
   },
 
   async 'a folder with a partial dump is flagged'(page) {

@@ -3,14 +3,15 @@ import fc from 'fast-check';
 import { marked } from 'marked';
 import { expect, test } from 'vitest';
 import { planCommand } from '../../client/commands/plan.ts';
-import { DATA_MARKER, htmlReport } from '../../client/report/html.ts';
-import { markdownReport } from '../../client/report/markdown.ts';
-import { buildReport } from '../../client/report/report.ts';
 import { resourceUnits } from '../../src/model/quantity.ts';
+import { DATA_MARKER, htmlReport } from '../../src/planning/report/html.ts';
+import { markdownReport } from '../../src/planning/report/markdown.ts';
+import { reportOn } from '../../src/planning/report/report.ts';
 import { loadAt, total } from '../../web/src/plan/load.ts';
 
 const example = (path) => JSON.parse(readFileSync(`examples/${path}.json`, 'utf8'));
-const hand = () => buildReport({ snapshot: example('hand/snapshot') }, example('hand/plan'));
+const hand = () =>
+  reportOn({ request: { snapshot: example('hand/snapshot'), options: {} }, plan: example('hand/plan') });
 
 async function run(input, format, ...flags) {
   const { stdout, stderr, exitCode } = await planCommand(
@@ -30,13 +31,13 @@ test.each(['boutique/snapshot', 'cluster/objects'])(
     expect(plan.slots.length).toBeGreaterThan(0);
     expect(plan.slots).toEqual(JSON.parse(await run(example(name), 'json')).slots);
     for (const [i, { peakUse }] of plan.slots.entries())
-      for (const [k, resource] of ['cpu', 'memory'].entries()) {
+      for (const resource of ['cpu', 'memory'] as const) {
         const peak = peakUse.find((use) => use.resource === resource);
         const load = loadAt(
           nodes.find((node) => node.name === peak.node),
           i + 1,
         );
-        expect(total(load, k)).toBe(Number(resourceUnits(resource, peak.used)));
+        expect(total(load, resource)).toBe(Number(resourceUnits(resource, peak.used)));
       }
     for (const node of nodes)
       expect(loadAt(node, plan.slots.length + 1).pods.running).toBe(
@@ -47,7 +48,7 @@ test.each(['boutique/snapshot', 'cluster/objects'])(
 
 test('Markdown states estimates, warnings and pins', async () => {
   expect(await run(example('cluster/objects'), 'markdown')).toMatch(
-    /saves an estimated .*Prices are estimated.*emptyDir.*Nodes to remove.*Pins hold.*--allow-recreate/s,
+    /^## Save about .*Prices are estimated.*Allow restarts.*Nodes to remove.*Blockers.*--allow-recreate.*emptyDir/s,
   );
 });
 
@@ -69,9 +70,9 @@ test('a drain onto a new, dearer node is an extra cost', async () => {
     },
   };
   expect(await run(request, 'markdown')).toMatch(
-    /costs 730.00 USD per month more.*\| Nodes \| 1 \| 1 \|.*Nodes to add \(1\)/s,
+    /Pay 730 USD a month more.*\| Cluster \| 1 \| 1 \| 50 % → 25 % .*Nodes to add \(1\)/s,
   );
-  expect(await run(request, 'table')).toContain('-730.00 USD per month');
+  expect(await run(request, 'table')).toContain('Pay 730 USD a month more');
 });
 
 test('--explain adds the reasons', async () => {
@@ -83,9 +84,12 @@ test('--explain adds the reasons', async () => {
 test('no text changes the structure of a report', () => {
   const withText = (text) => {
     const report = hand();
-    Object.assign(report.nodes[0], { name: text, zone: text, pool: text });
+    Object.assign(report.nodes[0], { name: text, zone: text, group: text, instanceType: text });
+    Object.assign(report.nodes[1], { reason: text });
+    Object.assign(report.cluster.groups[0], { group: text });
+    Object.assign(report.blockers[0], { workloads: [text] });
     report.plan.slots[0].moves[0].replica = text;
-    return { ...report, findings: [{ title: 'Warnings', messages: [text] }] };
+    return { ...report, warnings: [{ code: 'input', subject: text, message: text }] };
   };
   const structure = (text) =>
     marked.parse(markdownReport(withText(text)), { async: false }).replace(/<code>[^<]*<\/code>/g, '<code/>');
@@ -113,7 +117,7 @@ test('no text changes the structure of a report', () => {
       expect(structure(text)).toBe(plain);
       const html = htmlReport(DATA_MARKER, withText(text));
       expect(html.match(/</g)).toHaveLength(2);
-      expect(dataOf(html).nodes[0].pool).toBe(text);
+      expect(dataOf(html).nodes[0].group).toBe(text);
     }),
     { seed: 1, numRuns: 300 },
   );
@@ -122,10 +126,13 @@ test('no text changes the structure of a report', () => {
 test('a large plan fits a GitHub comment and says what it omits', () => {
   const report = hand();
   report.plan.slots[0].moves = Array(20_000).fill(report.plan.slots[0].moves[0]);
-  report.nodes = ['removed', 'added'].flatMap((outcome) =>
+  report.nodes = ['removed', 'added', 'kept'].flatMap((outcome) =>
     Array(2_000).fill({ ...report.nodes[0], outcome }),
   );
-  report.findings = Array(5).fill({ title: 'Warnings', messages: Array(500).fill('x'.repeat(100)) });
+  const many = Array.from({ length: 500 }, (_, i) => ({ message: `${i}${'x'.repeat(100)}` }));
+  Object.assign(report.plan, { violations: many, unmet: many, inherited: many });
+  Object.assign(report, { warnings: many, blockers: Array(500).fill(report.blockers[0]) });
+  report.cluster.groups = Array(500).fill(report.cluster.groups[0]);
   const text = markdownReport(report);
   expect(text.length).toBeLessThan(65_536);
   expect(text).toMatch(/Moves \(20001\).*And \d+ more/s);

@@ -1,6 +1,6 @@
 import './styles/index.css';
 import { type JSX, render } from 'preact';
-import type { Report } from '../../client/report/report.ts';
+import type { Report } from '../../src/planning/report/format.ts';
 import { PlanView } from './plan/plan-view.tsx';
 import { downloadPlan } from './ui/download.ts';
 import { Header } from './ui/parts.tsx';

@@ -1,15 +1,17 @@
 import { JsonSplitter } from '../../input/json-splitter.ts';
 import { MIB, ReadError, TooLargeError } from '../../input/read-error.ts';
+import { isRecord } from '../../input/record.ts';
 import { prune } from '../../kubernetes/input/prune.ts';
 import { decodeUtf8, MAX_BODY_BYTES, notJson, parseBody, requireJson, streamBytes } from '../http/body.ts';
 import { RequestProblem } from '../http/problem.ts';
 
-const MAX_DUMP_BYTES = 256 * MIB;
+export const MAX_DUMP_BYTES = 256 * MIB;
 
 /** etcd stores at most 1.5 MiB per object. The rest is room for indentation. */
 const MAX_OBJECT_CHARACTERS = 4 * MIB;
 
-const ADVICE = 'Convert the dump locally with "restow snapshot FILE -o json" and send the snapshot.';
+export const DUMP_ADVICE =
+  'Convert the dump locally with "restow snapshot FILE -o json" and send the snapshot.';
 
 /**
  * Parses a body with Kubernetes objects. Up to the usual size limit it gets the strict parser and its exact errors.
@@ -24,7 +26,7 @@ export async function readDumpBody(request: Request, maxMemory = 512 * MIB): Pro
   const documents: unknown[] = [];
   let size = 0;
   try {
-    for await (const bytes of streamBytes(request, MAX_DUMP_BYTES, ADVICE)) {
+    for await (const bytes of streamBytes(request, MAX_DUMP_BYTES, DUMP_ADVICE)) {
       size += bytes.byteLength;
       pending.push(decode(bytes, true));
       if (size <= MAX_BODY_BYTES) continue;
@@ -35,16 +37,20 @@ export async function readDumpBody(request: Request, maxMemory = 512 * MIB): Pro
     splitter.end();
   } catch (error) {
     if (error instanceof TooLargeError)
-      throw new RequestProblem('body-too-large', `${error.message}. ${ADVICE}`);
+      throw new RequestProblem('body-too-large', `${error.message}. ${DUMP_ADVICE}`);
     throw error instanceof ReadError ? notJson(error.message) : error;
   }
   return size <= MAX_BODY_BYTES ? parseBody(pending.join('')) : documents[0];
 }
 
-function pruneWithin(maxMemory: number): (item: unknown) => unknown {
+/** `prune`, with a limit on what all results take. An object that is passed again counts once. */
+export function pruneWithin(maxMemory: number): (item: unknown) => unknown {
   let used = 0;
+  const counted = new WeakSet<object>();
   return (item) => {
+    if (isRecord(item) && counted.has(item)) return item;
     const kept = prune(item);
+    if (isRecord(kept)) counted.add(kept);
     used += heapBytes(kept);
     if (used > maxMemory)
       throw new TooLargeError('The dump has more objects than fit in the memory of this server');

@@ -1,7 +1,6 @@
 import { z } from '@hono/zod-openapi';
 import { PriceRow, SETTINGS } from '../../kubernetes/input/settings.ts';
-import type { Given } from '../../kubernetes/to-snapshot.ts';
-import { type ClusterSnapshot, toSnapshot } from '../../kubernetes/to-snapshot.ts';
+import type { ClusterSnapshot, Given } from '../../kubernetes/to-snapshot.ts';
 import { AMOUNT_RULES } from '../../model/input/amount-rules.ts';
 import { inDocumentOrder } from '../../model/input/document-order.ts';
 import { ErrorList, kindOf } from '../../model/input/error-list.ts';
@@ -12,6 +11,7 @@ import { LIMITS } from '../../model/limits.ts';
 import { Snapshot } from '../../model/snapshot.ts';
 import { Money } from '../../model/values/amounts.ts';
 import { NodeName } from '../../model/values/names.ts';
+import { prepareCluster } from '../../planning/prepare.ts';
 
 /** What is asked of `POST /v1/snapshots`, and how a body is read that may be anything. */
 
@@ -63,28 +63,7 @@ export function readSnapshotRequest(body: unknown): ClusterSnapshot | InputError
   checkBody(isObject && objects !== undefined ? { ...(body as object), objects: true } : body, [], errors);
   const inObjects = new ErrorList();
   const given = errors.total === 0 ? (body as Given) : {};
-  const answer = objects === undefined ? undefined : toSnapshot(objects, given, inObjects);
-  if (answer !== undefined && errors.total + inObjects.total === 0) return withWarnings(answer);
+  const answer = objects === undefined ? undefined : prepareCluster(objects, given, inObjects);
+  if (answer !== undefined && errors.total + inObjects.total === 0) return answer;
   return inDocumentOrder(body, '', [errors, inObjects]);
-}
-
-const MAX_WARNINGS = 200;
-
-/** Copies the warnings into the snapshot, so that its plans repeat them. If there are too many, every code still appears. */
-function withWarnings(answer: ClusterSnapshot): ClusterSnapshot {
-  if (answer.warnings.length === 0) return answer;
-  const byCode = Map.groupBy(answer.warnings, ({ code }) => code);
-  const perCode =
-    answer.warnings.length <= MAX_WARNINGS ? Infinity : Math.floor(MAX_WARNINGS / byCode.size) - 1;
-  const warnings = [...byCode].flatMap(([code, all]) => [
-    ...all.slice(0, perCode).map(({ subject, message }) => ({
-      code,
-      subject: subject.slice(0, 2_000),
-      message: message.slice(0, 10_000),
-    })),
-    ...(all.length > perCode
-      ? [{ code, subject: code, message: `${all.length - perCode} more warnings of this kind are omitted.` }]
-      : []),
-  ]);
-  return { ...answer, snapshot: { ...answer.snapshot, warnings } };
 }

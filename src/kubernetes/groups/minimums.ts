@@ -1,9 +1,8 @@
 import { ReadError } from '../../input/read-error.ts';
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
 import { parseYaml } from '../../input/yaml.ts';
-import { isInPool, type Pool } from '../../model/options/pools.ts';
-import { byName, occupiedNodes } from '../../model/replicas/placement.ts';
-import type { Snapshot } from '../../model/snapshot.ts';
+import type { Pool } from '../../model/options/pools.ts';
+import { byName } from '../../model/replicas/placement.ts';
 import type { ClusterNode } from '../nodes/node.ts';
 import { LABELS } from '../pins/annotations.ts';
 import { commonLabels, GROUP_LABELS, NODE_POOL } from './templates.ts';
@@ -96,17 +95,4 @@ function selectorOf(group: string, nodes: readonly ClusterNode[]): Pool['selecto
     .filter(([key, value]) => key !== NODE_POOL && value !== '' && words(prefix).includes(words(value)))
     .sort((a, b) => b[1].length - a[1].length);
   return longest && Object.fromEntries([longest]);
-}
-
-/** Empty nodes that cannot be removed, because their pool would fall below its minimum. The cheapest stay. */
-export function idleNodesNeeded(snapshot: Snapshot, pools: readonly Pool[]): string[] {
-  const occupied = occupiedNodes(snapshot);
-  return pools.flatMap(({ selector, minimum }) => {
-    const members = snapshot.nodes.filter((node) => isInPool(selector, node));
-    const idle = members.filter(({ name }) => !occupied.has(name));
-    const saving = ({ removable, pricePerHour = 0 }: Snapshot['nodes'][number]): number =>
-      removable === false ? -1 : Number(pricePerHour);
-    idle.sort((a, b) => saving(a) - saving(b));
-    return idle.slice(0, Math.max(0, minimum - (members.length - idle.length))).map(({ name }) => name);
-  });
 }

@@ -3,7 +3,7 @@ import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
 import { budget, controller, deployment, list, pod, statefulSet } from '../../kubernetes/objects.ts';
 import { big, harness, priced, small, web } from './harness.ts';
 
-const { file, restow, plan } = harness();
+const { file, restow, plan, report } = harness();
 const SAFE = { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'true' };
 const staticPod = pod('etcd-big', 'big', { annotations: { 'kubernetes.io/config.mirror': 'x' } });
 const volume = (source: object, key: string, phase = 'Bound') => ({
@@ -114,8 +114,6 @@ test.each([
     'recreate',
     deployment('web', ['big'], { deployment: { spec: { strategy: { rollingUpdate: { maxSurge: 0 } } } } }),
   ],
-  ['a consenting custom owner', 'recreate', owned('x.example/v1', 'Thing', SAFE)],
-  ['a ReplicationController', 'recreate', owned('v1', 'ReplicationController')],
   [
     'an operator with a budget',
     'recreate',
@@ -139,6 +137,19 @@ test.each([
 });
 
 test.each([
+  ['a consenting custom owner', owned('x.example/v1', 'Thing', SAFE)],
+  ['a ReplicationController', owned('v1', 'ReplicationController')],
+])('a pod of %s, which apply cannot move, is planned only on request', async (_, objects) => {
+  const dump = file(list(big, small, objects));
+  const { plan: kept, blockers, warnings } = await report(dump, '--allow-recreate');
+  expect(kept.slots.flatMap(({ moves }) => moves.map(({ from }) => from))).not.toContain('big');
+  expect(blockers).toMatchObject([{ cause: 'unsupported', nodes: ['big'], workloads: ['shop/one'] }]);
+  expect(warnings).toContainEqual(expect.objectContaining({ code: 'unsupported', subject: 'shop/one' }));
+  const { cost, slots } = await plan(dump, '--allow-recreate', '--unpin', 'owner-unknown');
+  expect([cost.after, slots[0].moves[0].mode]).toEqual(['1', 'recreate']);
+});
+
+test.each([
   ['job', owned('batch/v1', 'Job')],
   ['owner-unknown', owned('x.example/v1', 'Thing')],
   ['owner-operated', operated],
@@ -148,11 +159,19 @@ test.each([
   ['local-volume', deployment('web', ['big'], { spec: { volumes: [{ name: 'v', hostPath: {} }] } })],
 ])('the pin %s is priced, lifted by its flag, and remembered by the plan', async (pin, objects) => {
   const dump = file(list(big, small, objects));
-  const { text } = await restow('plan', dump);
-  expect(text).toContain('pins hold 90 % of the bill');
-  const [, flags] =
-    new RegExp(`1. ${pin} \\(1 node\\): (.*?); saves 6,570.00 USD per month more`).exec(text) ?? [];
-  const lifted = await plan(dump, ...flags.split(' '));
+  const blocker = (await report(dump)).blockers.find(({ cause }) => cause === pin);
+  expect(blocker).toMatchObject({
+    nodes: ['big'],
+    monthlyCost: '7300',
+    workloads: [expect.stringMatching(/^shop/)],
+  });
+  // No flag is suggested whose moves apply would refuse.
+  const isRefused = pin === 'job' || pin === 'owner-unknown';
+  expect(blocker?.flags.length === 0).toBe(isRefused);
+  const lifted = await plan(
+    dump,
+    ...(isRefused ? ['--unpin', pin, '--allow-recreate'] : (blocker?.flags ?? [])),
+  );
   expect(lifted.cost.after).toBe('1');
   expect((await restow('check', file(lifted), dump)).code).toBe(0);
   expect((await restow('check', file({ ...lifted, assumptions: undefined }), dump)).code).toBe(1);
@@ -176,7 +195,7 @@ test.each([
     '--unpin',
     'owner-unknown',
   );
-  expect(text).toMatch(new RegExp(`11 -> 10 .* 1. ${pin} \\(1 node\\): [a-z].*frees up to 7,300.00`));
+  expect(text).toMatch(new RegExp(`11 -> 10 .* ${pin} keeps 1 node \\(7,300 USD a month\\); [a-z][^(]*Next`));
 });
 
 test('partial dumps are refused or named, with the command for a full one', async () => {
@@ -201,7 +220,9 @@ test('a large plan fits one screen, and -o wide lists every move', async () => {
     'heuristic',
   ];
   const { out } = await restow('plan', ...args);
-  expect(out).toContain('32,850.00 USD per month\nRemove    45 nodes');
+  expect(out).toMatch(
+    /^Save 32,850 USD a month \(75 %\): 60 → 15 nodes, 45 moves, no downtime\n.*\nRemove {4}45 nodes/s,
+  );
   expect(out.split('\n').length).toBeLessThan(24);
   expect(
     out
@@ -215,13 +236,16 @@ test('a large plan fits one screen, and -o wide lists every move', async () => {
 test('a plan that apply would refuse is not recommended', async () => {
   const dump = file(list(big, small, owned('batch/v1', 'Job')));
   const { text } = await restow('plan', dump, '--unpin', 'job', '--allow-recreate');
-  expect(text).toContain('plan from the cluster, which leaves out workloads that apply cannot move');
+  expect(text).toContain('apply cannot move Jobs or pods of custom owners');
   expect(text).not.toContain('restow apply');
 });
 
-test('a pin gets no credit for what --allow-recreate saves alone', async () => {
-  const dump = file(list(big, small, statefulSet('db', ['big']), statefulSet('cache', ['small'], scratch)));
-  const { text } = await restow('plan', dump);
-  expect(text).toContain('(see --allow-recreate)');
-  expect(text).toContain('--unpin empty-dir --allow-recreate; gave no further saving');
+test('with nothing to save, the first line says why, and the next command plans the step that saves', async () => {
+  const dump = file(list(big, small, statefulSet('db', ['big'], scratch), statefulSet('cache', ['small'])));
+  const { out, text } = await restow('plan', dump);
+  expect(out).toMatch(/^Nothing to save as it is: pods that cannot move keep all 2 removable nodes\n/);
+  expect(text).toMatch(/Allow restarts 7,300 .* 1 pod is briefly down, and emptyDir data is lost in 1 pod/);
+  expect(text).toMatch(
+    /Next plan the step "Allow restarts": restow plan \S+ (\\ )?--allow-recreate (\\ )?--unpin/,
+  );
 });

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, expect } from 'vitest';
 import { run } from '../../../client/run.ts';
 import { Plan } from '../../../src/model/plan.ts';
+import { Report } from '../../../src/planning/report/format.ts';
 import { deployment, node } from '../../kubernetes/objects.ts';
 
 export const TYPE = 'node.kubernetes.io/instance-type';
@@ -56,5 +57,10 @@ export function harness() {
     expect(code, err).toBe(0);
     return Plan.parse(JSON.parse(out));
   };
-  return { folder, file, restow, plan };
+  const report = async (...argv: string[]) => {
+    const { code, out, err } = await restow('plan', ...argv, '-o', 'report');
+    expect(code, err).toBe(0);
+    return Report.parse(JSON.parse(out));
+  };
+  return { folder, file, restow, plan, report };
 }

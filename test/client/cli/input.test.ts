@@ -59,8 +59,11 @@ test.each([
   ['gzip', gzipSync(json)],
   ['a tar', tar],
   ['a tar.gz', gzipSync(tar)],
-])("%s gives the clean file's plan", async (_, content) => {
-  expect(await plan(file(content))).toEqual(clean);
+])("%s gives the clean file's plan", async (form, content) => {
+  // Only a cluster-info dump adds a warning, and with it other digests.
+  const { warnings, snapshotDigest, questionDigest } = clean;
+  const own = form === 'cluster-info dump' && { warnings, snapshotDigest, questionDigest };
+  expect({ ...(await plan(file(content))), ...own }).toEqual(clean);
 });
 
 test('so do a folder, several files, and the snapshot in any format', async () => {

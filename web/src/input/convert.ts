@@ -1,22 +1,10 @@
 import { readClusterFiles } from '../../../client/input/cluster-files.ts';
-import { untouchedNodes } from '../../../client/planning/untouched.ts';
 import { readPriceFile } from '../../../client/prices/file.ts';
-import { machinesOf } from '../../../client/report/nodes.ts';
-import type { ReportSource } from '../../../client/report/report.ts';
 import { errorText, objectErrorText } from '../../../client/terminal/input-errors.ts';
 import { ReadError } from '../../../src/input/read-error.ts';
-import { groupMinimums } from '../../../src/kubernetes/groups/minimums.ts';
-import { readNodes } from '../../../src/kubernetes/groups/templates.ts';
-import type { ObjectSet } from '../../../src/kubernetes/input/object-set.ts';
-import { describesNodeGroups } from '../../../src/kubernetes/input/prune.ts';
-import { toSnapshot } from '../../../src/kubernetes/to-snapshot.ts';
-import { DUMP_COMMAND } from '../../../src/kubernetes/warnings.ts';
-import { inDocumentOrder } from '../../../src/model/input/document-order.ts';
-import { ErrorList } from '../../../src/model/input/error-list.ts';
-import type { Options } from '../../../src/model/options.ts';
-import { readQuestion } from '../../../src/model/read-question.ts';
-import { readSnapshot } from '../../../src/model/read-snapshot.ts';
+import type { Question } from '../../../src/model/read-question.ts';
 import type { PolicyPin } from '../../../src/model/warnings/assumptions.ts';
+import { prepareDump, readSavedRequest } from '../../../src/planning/input.ts';
 import { mount } from './files.ts';
 
 export interface Input {
@@ -26,65 +14,38 @@ export interface Input {
   unpin?: PolicyPin[];
 }
 
-export interface Cluster extends ReportSource {
+export interface Cluster extends Question {
   isDump: boolean;
-  /** From a plan request, or implied by a dump's node groups. */
-  options: Options;
 }
 
-export async function convert(input: Input): Promise<Cluster> {
-  const content = await readClusterFiles(input.files.map(mount));
-  if ('objects' in content) return fromDump(content.objects, input);
-  const { warnings, immovable: _, pending: __, reasons: ___, ...request } = content.document;
-  const isWrapped = 'snapshot' in request;
-  const parsed = isWrapped ? readQuestion(request) : readSnapshot(content.document);
-  if ('errors' in parsed) throw new ReadError(errorText(input.title, parsed));
-  const listed = isWrapped && Array.isArray(warnings) ? warnings : [];
-  return {
-    options: {},
-    ...parsed,
-    warnings: listed.filter((each) => typeof each?.message === 'string'),
-    isDump: false,
-  };
+const CLUSTER_CONTENT = /\b(kind|items|metadata|snapshot|nodes|workloads)"?:|[^\t-~\u00a0-\ufffc]/;
+
+/** Price files and catalogs among several chosen files: text that has none of the keys of a dump or snapshot. */
+async function priceListsIn(files: readonly File[]): Promise<File[]> {
+  const chosen = files.length > 1 ? files.filter(({ name }) => !name.includes('/')) : [];
+  const heads = await Promise.all(chosen.map((file) => file.slice(0, 4096).text()));
+  // UTF-16 has a zero in every other byte.
+  return chosen.filter((_, i) => !CLUSTER_CONTENT.test(heads[i].replace(/^\ufffd\ufffd|\ufffd$|\0/g, '')));
 }
 
-function fromDump({ list, partial }: ObjectSet, { title, prices, unpin }: Input): Cluster {
-  for (const needed of ['Node', 'Pod'])
-    if (!list.items.some(({ kind }) => kind === needed))
-      throw new ReadError(`${title}: the dump has no ${needed}s. Take a full one:\n  ${DUMP_COMMAND}`);
-  const notices: { code: string; message: string }[] = [];
-  const warn = (message: string): unknown => notices.push({ code: 'input', message });
-  const objects = { ...list, items: list.items.filter((item) => !describesNodeGroups(item)) };
-  const errors = new ErrorList();
-  const given = {
-    estimatePrices: true,
-    unpin,
-    partial: [...partial],
-    ...(prices && readPriceFile(mount(prices), warn)),
-  };
-  const cluster = toSnapshot(objects, given, errors);
-  if (errors.total > 0)
-    throw new ReadError(objectErrorText(title, inDocumentOrder({ objects }, '', [errors])));
-
-  const nodes = readNodes(list.items.filter(({ kind }) => kind === 'Node'));
-  const pools = groupMinimums(list.items.filter(describesNodeGroups), nodes, warn);
-  // Pools select by labels that snapshots otherwise omit.
-  const keys = new Set(pools.flatMap(({ selector }) => Object.keys(selector)));
-  const poolLabels = new Map(
-    nodes.map(({ name, labels }) => [name, [...labels].filter(([key]) => keys.has(key))]),
+export async function convert({ title, files, unpin, ...input }: Input): Promise<Cluster> {
+  const lists = await priceListsIn(files);
+  const content = await readClusterFiles(files.filter((file) => !lists.includes(file)).map(mount));
+  if ('document' in content) {
+    if (lists.length > 0) throw new ReadError(`${lists[0].name}: a snapshot has its own prices`);
+    const request = readSavedRequest(content.document);
+    if ('errors' in request) throw new ReadError(errorText(title, request));
+    return { ...request, isDump: false };
+  }
+  const catalogFile = lists.find(({ name }) => /catalog/i.test(name));
+  const [pricesFile, extra] = lists.filter((file) => file !== catalogFile);
+  if (extra) throw new ReadError(`${extra.name}: choose one price file, and one with "catalog" in its name`);
+  const notices: string[] = [];
+  const [prices, catalog] = [input.prices ?? pricesFile, catalogFile].map(
+    (file) => file && readPriceFile(mount(file), (text) => notices.push(text)),
   );
-  for (const node of cluster.snapshot.nodes)
-    for (const [key, value] of poolLabels.get(node.name) ?? [])
-      node.labels = { ...node.labels, [key]: value };
-  const untouched = { nodes: untouchedNodes(cluster, pools) };
-  return {
-    ...cluster,
-    warnings: [...cluster.warnings, ...notices],
-    machines: machinesOf(nodes),
-    isDump: true,
-    options: {
-      ...(pools.length > 0 && { pools }),
-      ...(untouched.nodes.length > 0 && { keep: untouched, exclude: untouched }),
-    },
-  };
+  const settings = { estimatePrices: true, unpin, ...(prices ?? catalog), catalog, notices };
+  const cluster = prepareDump(content.objects, settings);
+  if ('errors' in cluster) throw new ReadError(objectErrorText(title, cluster));
+  return { snapshot: cluster.snapshot, options: {}, isDump: true };
 }

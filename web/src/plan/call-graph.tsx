@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import type { Report } from '../../../client/report/report.ts';
 import { oneLine, withPrefix } from '../../../src/network/drawing.ts';
 import { layOut, type Point } from '../../../src/network/layout.ts';
+import type { Report } from '../../../src/planning/report/format.ts';
 import { Card, Scroller, Table } from '../ui/parts.tsx';
 
 type Call = Report['calls'][number];
@@ -10,7 +10,8 @@ type Call = Report['calls'][number];
 const MAX_DRAWN = 60;
 const traffic = ({ bytesPerSecond }: Call): string =>
   bytesPerSecond === undefined ? '' : `${withPrefix(bytesPerSecond)}B/s`;
-const latency = ({ limit }: Call): string => (limit === undefined ? '' : `≤ ${limit / 1000} ms`);
+const latency = ({ maxLatencyMicroseconds: limit }: Call): string =>
+  limit === undefined ? '' : `≤ ${limit / 1000} ms`;
 const shortName = (name: string): string => oneLine(name.split('/')[1], 28);
 
 function curve(points: readonly Point[]): string {

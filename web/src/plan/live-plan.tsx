@@ -1,10 +1,10 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { htmlReport } from '../../../client/report/html.ts';
-import { markdownReport } from '../../../client/report/markdown.ts';
-import type { Report } from '../../../client/report/report.ts';
 import type { PlanRequest } from '../../../sdk/typescript/src/index.ts';
 import { MAX_WORK_LIMIT } from '../../../src/model/options.ts';
+import type { Report } from '../../../src/planning/report/format.ts';
+import { htmlReport } from '../../../src/planning/report/html.ts';
+import { markdownReport } from '../../../src/planning/report/markdown.ts';
 import { fetchAsset } from '../api/fetch-asset.ts';
 import { Problem } from '../api/problem.tsx';
 import { api } from '../api/session.ts';
@@ -12,10 +12,14 @@ import { useQuery } from '../api/use-query.ts';
 import { download, downloadPlan } from '../ui/download.ts';
 import type { PanelExtras } from './node-panel.tsx';
 import { PlanView } from './plan-view.tsx';
+import type { StepsProps } from './steps.tsx';
 
 interface Props extends Pick<PanelExtras, 'actions'> {
   report: Report;
   request: () => Promise<PlanRequest>;
+  /** The job whose report has the further steps. */
+  job: string;
+  onStep?: StepsProps['onPlan'];
   children?: ComponentChildren;
 }
 
@@ -26,8 +30,10 @@ function OnMount({ run }: { run: () => void }): null {
   return null;
 }
 
-/** A plan with a server behind it: reasons are computed when the first node is opened. */
-export function LivePlan({ report: given, request, actions, children }: Props): JSX.Element {
+/** A plan with a server behind it. Further steps load at once; reasons are computed when the first node is opened. */
+export function LivePlan({ report: first, job, request, onStep, actions, children }: Props): JSX.Element {
+  const whole = useQuery(async () => (await api().waitForReport(job, { maxOutageMs: 0 })) as Report, [job]);
+  const given = whole.data ?? first;
   const { plan } = given;
   const [workLimit, setWorkLimit] = useState(0);
   const [downloadError, setDownloadError] = useState<unknown>();
@@ -79,7 +85,12 @@ export function LivePlan({ report: given, request, actions, children }: Props): 
     );
   };
   return (
-    <PlanView report={report} explain={explain} actions={actions}>
+    <PlanView
+      report={report}
+      explain={explain}
+      actions={actions}
+      steps={{ onPlan: onStep, status: <Problem {...whole} />, isLoading: whole.isLoading }}
+    >
       <div class="row downloads">
         <span class="muted">Download</span>
         <button type="button" onClick={() => downloadPlan(plan)}>

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import type { ReportNode } from '../../../client/report/nodes.ts';
 import { counted } from '../../../src/model/values/counted.ts';
+import type { ReportNode } from '../../../src/planning/report/format.ts';
 import { NodeTile } from './node-tile.tsx';
 
 interface Props {
@@ -14,7 +14,7 @@ interface Props {
 const MAX_LABELLED = 90;
 const { compare } = new Intl.Collator('en', { numeric: true });
 
-function grouped(nodes: ReportNode[], field: 'zone' | 'pool'): [string, ReportNode[]][] {
+function grouped(nodes: ReportNode[], field: 'zone' | 'group'): [string, ReportNode[]][] {
   return [...Map.groupBy(nodes, (node) => node[field] ?? '')].sort(([a], [b]) => compare(a, b));
 }
 
@@ -50,7 +50,7 @@ export function NodeMap({ nodes, step, selected, onSelect }: Props): JSX.Element
       grouped(
         nodes.toSorted((a, b) => (isCompact && compare(a.outcome, b.outcome)) || compare(a.name, b.name)),
         'zone',
-      ).map(([zone, members]) => ({ zone, members, pools: grouped(members, 'pool') })),
+      ).map(([zone, members]) => ({ zone, members, pools: grouped(members, 'group') })),
     [nodes],
   );
   if (nodes.length === 0) return <p class="muted">No node matches.</p>;

@@ -1,9 +1,8 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import type { Copy, ReportNode } from '../../../client/report/nodes.ts';
-import type { Report } from '../../../client/report/report.ts';
-import { monthly } from '../../../client/report/wording.ts';
 import { counted } from '../../../src/model/values/counted.ts';
+import type { Report, ReportNode, ReportPod, Size } from '../../../src/planning/report/format.ts';
+import { perMonth, remedyText, sentence } from '../../../src/planning/report/wording.ts';
 import { number } from '../ui/format.ts';
 import { List, Table } from '../ui/parts.tsx';
 import { loadAt } from './load.ts';
@@ -15,7 +14,7 @@ export interface PanelExtras {
   actions?: (node: ReportNode) => ComponentChildren;
 }
 
-function fateOf({ pin, arrives, leaves }: Copy): JSX.Element {
+function fateOf({ pin, arrives, leaves }: ReportPod): JSX.Element {
   if (arrives) return <span class="badge good">arrives in slot {arrives}</span>;
   if (leaves) return <span class="badge warn">leaves in slot {leaves}</span>;
   return <span class="muted">{pin ?? 'stays'}</span>;
@@ -51,11 +50,11 @@ export function NodePanel({
   const { plan, reasons } = report;
   const { before, running } = loadAt(node, plan.slots.length + 1);
   const amount =
-    (size: number[]) =>
-    (k: number): string =>
-      number(size[k] / [1000, 2 ** 30][k]);
-  const arriving = node.copies.filter(({ arrives }) => arrives).length;
-  const pins = report.pins.filter(({ nodes }) => nodes.includes(node.name));
+    (size: Size) =>
+    (resource: keyof Size): string =>
+      number(size[resource] / { cpu: 1000, memory: 2 ** 30 }[resource]);
+  const arriving = node.pods.filter(({ arrives }) => arrives).length;
+  const blockers = report.blockers.filter(({ nodes }) => nodes.includes(node.name));
   return (
     <aside
       class={coversOpener ? 'panel stack left' : 'panel stack'}
@@ -72,27 +71,28 @@ export function NodePanel({
       <p class="muted">
         {[
           node.zone,
-          node.pool,
-          node.type,
+          node.isControlPlane && 'control plane',
+          node.group,
+          node.instanceType,
           node.isSpot && 'spot',
-          node.price ? monthly(node.price, plan) : 'no price',
+          node.pricePerHour ? `${perMonth(node.pricePerHour)} ${report.currency} a month` : 'no price',
         ]
           .filter(Boolean)
           .join(' · ')}
       </p>
       <Table
         label="Requests"
-        rows={[0, 1].filter((k) => node.capacity[k] > 0)}
+        rows={(['cpu', 'memory'] as const).filter((k) => node.capacity[k] > 0)}
         columns={{
-          Requests: (k) => ['CPU, cores', 'Memory, GiB'][k],
+          Requests: (k) => ({ cpu: 'CPU, cores', memory: 'Memory, GiB' })[k],
           Before: amount(before),
           After: amount(running),
           Allocatable: amount(node.capacity),
         }}
       />
       <h3>{headingOf(node, report)}</h3>
-      {arriving > 0 && <p>It receives {counted(arriving, 'pods')} from other nodes.</p>}
-      {node.notes.length > 0 && <List items={node.notes} />}
+      {node.reason && <p>{node.reason.startsWith('it ') ? sentence(node.reason) : `${node.reason}.`}</p>}
+      {!node.reason && arriving > 0 && <p>It receives {counted(arriving, 'pods')} from other nodes.</p>}
       {node.outcome === 'kept' && (
         <>
           {reasons && <NodeReasons name={node.name} reasons={reasons} />}
@@ -100,23 +100,23 @@ export function NodePanel({
             ? explain(node)
             : !reasons && (
                 <p class="muted">
-                  For the solver's reasons, write this report with <code>--explain</code>.
+                  For what would have to change, write this report with <code>--explain</code>.
                 </p>
               )}
         </>
       )}
-      {pins.length > 0 && (
+      {blockers.length > 0 && (
         <>
-          <h3>Pins on this node</h3>
-          <List items={pins.map(({ cause, remedy }) => `${cause}: ${remedy}`)} />
+          <h3>Blockers on this node</h3>
+          <List items={blockers.map((blocker) => `${blocker.cause}: ${remedyText(blocker)}`)} />
         </>
       )}
       {actions?.(node)}
-      {node.copies.length > 0 && (
+      {node.pods.length > 0 && (
         <Table
           label="Pods"
           initial={30}
-          rows={node.copies}
+          rows={node.pods}
           columns={{
             Pod: ({ workload, name }) => `${workload.split('/')[0]}/${name}`,
             'In this plan': fateOf,

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { Reasons } from '../../../client/report/report.ts';
+import type { Reasons } from '../../../src/planning/report/format.ts';
 import type { Reason } from '../../../src/reasons/explanation.ts';
 import { List } from '../ui/parts.tsx';
 

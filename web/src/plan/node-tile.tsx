@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import type { ReportNode } from '../../../client/report/nodes.ts';
-import { perMonth } from '../../../client/report/wording.ts';
 import { counted } from '../../../src/model/values/counted.ts';
+import type { ReportNode } from '../../../src/planning/report/format.ts';
+import { perMonth } from '../../../src/planning/report/wording.ts';
 import { type Load, loadAt, total } from './load.ts';
 
 interface Props {
@@ -13,7 +13,10 @@ interface Props {
   isTabStop: boolean;
 }
 
-const RESOURCES = ['CPU', 'Mem'];
+const RESOURCES = [
+  ['cpu', 'CPU'],
+  ['memory', 'Mem'],
+] as const;
 
 function stateOf({ outcome }: ReportNode, { pods }: Load, step: number): string {
   if (pods.old + pods.new > 0)
@@ -28,7 +31,7 @@ export function NodeTile({ node, step, isCompact, isSelected, isTabStop }: Props
   const state = stateOf(node, load, step);
   // A slot leaves most nodes as they are. Preact skips an element that it has seen before.
   return useMemo(() => {
-    const bars = RESOURCES.flatMap((name, k) => {
+    const bars = RESOURCES.flatMap(([k, name]) => {
       if (node.capacity[k] === 0) return [];
       const [before, running, old, all] = [
         load.before[k],
@@ -39,8 +42,17 @@ export function NodeTile({ node, step, isCompact, isSelected, isTabStop }: Props
       const style = `--before:${before}%;--running:${running}%;--old:${old}%;--all:${all}%`;
       return { name, style, text: before === all ? `${all}%` : `${before} → ${all}%` };
     });
-    const price = node.price === undefined ? 'no price' : `${perMonth(node.price)}/mo`;
-    const label = [node.name, price, state, ...bars.map(({ name, text }) => `${name} ${text}`)].join(', ');
+    const price = node.pricePerHour === undefined ? 'no price' : `${perMonth(node.pricePerHour)}/mo`;
+    const kind = [node.isControlPlane && 'control plane', node.instanceType, node.isSpot && 'spot']
+      .filter(Boolean)
+      .join(', ');
+    const label = [
+      node.name,
+      ...(kind ? [kind] : []),
+      price,
+      state,
+      ...bars.map(({ name, text }) => `${name} ${text}`),
+    ].join(', ');
     return (
       <button
         type="button"
@@ -56,9 +68,9 @@ export function NodeTile({ node, step, isCompact, isSelected, isTabStop }: Props
           <>
             <span class="identity">
               <b>{node.name}</b>
+              {kind && <span>{kind}</span>}
               <span>
-                {price}
-                {node.isSpot && ' spot'} · <span class="state">{state}</span>
+                {price} · <span class="state">{state}</span>
               </span>
             </span>
             <span class="meters">
@@ -74,5 +86,12 @@ export function NodeTile({ node, step, isCompact, isSelected, isTabStop }: Props
         )}
       </button>
     );
-  }, [node, state, isCompact, isSelected, isTabStop, ...load.running, ...load.old, ...load.new]);
+  }, [
+    node,
+    state,
+    isCompact,
+    isSelected,
+    isTabStop,
+    ...[load.running, load.old, load.new].flatMap(Object.values),
+  ]);
 }

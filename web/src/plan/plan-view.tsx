@@ -1,11 +1,20 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useMemo, useState } from 'preact/hooks';
-import type { Report } from '../../../client/report/report.ts';
+import type { Report } from '../../../src/planning/report/format.ts';
+import {
+  findingsOf,
+  groupTitle,
+  remedyText,
+  roughly,
+  someOf,
+  utilizationColumns,
+} from '../../../src/planning/report/wording.ts';
 import { Card, List, Table } from '../ui/parts.tsx';
 import { CallGraph } from './call-graph.tsx';
 import { NodeMap } from './node-map.tsx';
 import { NodePanel, type PanelExtras } from './node-panel.tsx';
 import { SavingCurve } from './saving-curve.tsx';
+import { Steps, type StepsProps } from './steps.tsx';
 import { Summary } from './summary.tsx';
 import { Timeline } from './timeline.tsx';
 
@@ -21,9 +30,11 @@ const LEGEND = {
 export function PlanView({
   report,
   children,
+  steps,
   ...extras
-}: PanelExtras & { report: Report; children?: ComponentChildren }): JSX.Element {
-  const { plan, pins, findings, calls } = report;
+}: PanelExtras & { steps?: StepsProps; report: Report; children?: ComponentChildren }): JSX.Element {
+  const { plan, blockers, calls, currency, cluster } = report;
+  const findings = useMemo(() => findingsOf(report), [report]);
   const [step, setStep] = useState(plan.slots.length + 1);
   const [filter, setFilter] = useState('');
   const [selected, setSelected] = useState<string>();
@@ -32,8 +43,9 @@ export function PlanView({
   const nodes = useMemo(
     () =>
       report.nodes.filter(
-        ({ name, zone, pool, type, outcome, copies }) =>
-          [name, zone, pool, type, outcome].some(matches) || copies.some(({ workload }) => matches(workload)),
+        ({ name, zone, group, instanceType, outcome, pods }) =>
+          [name, zone, group, instanceType, outcome].some(matches) ||
+          pods.some(({ workload }) => matches(workload)),
       ),
     [report.nodes, query],
   );
@@ -53,7 +65,16 @@ export function PlanView({
   return (
     <>
       <Summary report={report} />
+      <Steps report={report} {...steps} />
       {children}
+      <Card title="Node groups" hint="Requests are a share of the capacity that DaemonSets leave.">
+        <Table
+          label="Node groups before and after"
+          initial={6}
+          rows={cluster.groups}
+          columns={{ Group: groupTitle, ...utilizationColumns(currency) }}
+        />
+      </Card>
       <section class="card stack" aria-label="Nodes">
         <div class="row spread">
           <div>
@@ -120,19 +141,20 @@ export function PlanView({
       )}
       <div class="columns">
         {curve}
-        {pins.length > 0 && (
-          <Card title="Pins" hint={report.pinSummary}>
+        {blockers.length > 0 && (
+          <Card title="Blockers" hint="What keeps nodes in use, the most expensive first.">
             <Table
-              label="Pins by cost"
+              label="Blockers by cost"
               initial={4}
-              rows={pins}
+              rows={blockers}
               columns={{
                 Cause: ({ cause }) => <span class="badge">{cause}</span>,
-                Nodes: (pin) => pin.nodes.length,
-                'To lift it': ({ remedy, effect }) => (
+                Nodes: ({ nodes }) => nodes.length,
+                [`${currency} a month`]: ({ monthlyCost }) => roughly(monthlyCost),
+                'To free them': (blocker) => (
                   <>
-                    {remedy}
-                    <p class="muted">{effect}</p>
+                    {remedyText(blocker)}
+                    <p class="muted">{someOf(blocker.workloads, 80)}</p>
                   </>
                 ),
               }}

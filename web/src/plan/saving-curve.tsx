@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
-import { HOURS_PER_MONTH, monthly } from '../../../client/report/wording.ts';
 import { money } from '../../../src/model/decimal.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import { counted } from '../../../src/model/values/counted.ts';
+import { formatAmount, HOURS_PER_MONTH, monthlyAmount } from '../../../src/planning/report/wording.ts';
 import { type Point, StepChart } from '../ui/chart.tsx';
 import { Card, Table } from '../ui/parts.tsx';
 
@@ -36,7 +36,8 @@ export function SavingCurve({ plan }: { plan: Plan }): JSX.Element {
           rows={parts}
           columns={{
             Moves: ({ moves }) => moves,
-            Saving: ({ cost }) => monthly(money(before) - money(cost), plan),
+            Saving: ({ cost }) =>
+              `${formatAmount(monthlyAmount(money(before) - money(cost)))} ${currency} a month`,
           }}
         />
       </details>

@@ -1,37 +1,37 @@
 import type { JSX } from 'preact';
-import type { Report } from '../../../client/report/report.ts';
-import { perMonth } from '../../../client/report/wording.ts';
 import { counted } from '../../../src/model/values/counted.ts';
+import type { Report } from '../../../src/planning/report/format.ts';
+import { change, findingsOf, formatAmount } from '../../../src/planning/report/wording.ts';
 import { gapOf, number } from '../ui/format.ts';
 import { Stat } from '../ui/parts.tsx';
 
-export function Summary({
-  report: { plan, nodes, isPriced, facts, caveats, findings },
-}: {
-  report: Report;
-}): JSX.Element {
-  const { cost, objective, downtime } = plan;
-  const [kept, removed, added] = ['kept', 'removed', 'added'].map(
-    (kind) => nodes.filter(({ outcome }) => outcome === kind).length,
-  );
-  const isDearer = cost.saved.startsWith('-');
+export function Summary({ report }: { report: Report }): JSX.Element {
+  const { headline, plan, cluster, monthlySaving, savedPercent, currency, facts, caveats, next } = report;
+  const { objective, downtime } = plan;
+  const removed = report.nodesToRemove.length;
+  const added = cluster.after.nodes - cluster.before.nodes + removed;
+  const isDearer = monthlySaving.startsWith('-');
   const label = isDearer ? 'Extra cost per month' : 'Saving per month';
   return (
     <section class="card stack" aria-label="Summary">
-      <dl class={Number(cost.saved) > 0 && !plan.violations?.length ? 'stats saving' : 'stats'}>
+      <h2 class="headline">{headline}</h2>
+      <dl class={Number(monthlySaving) > 0 && !plan.violations?.length ? 'stats saving' : 'stats'}>
         <Stat
-          label={plan.assumptions?.estimatedPrices ? `Estimated ${label.toLowerCase()}` : label}
-          value={perMonth(cost.saved.replace('-', ''))}
-          unit={cost.currency}
+          label={report.isEstimated ? `Estimated ${label.toLowerCase()}` : label}
+          value={formatAmount(monthlySaving.replace('-', ''))}
+          unit={currency}
         >
-          {perMonth(cost.before)} → {perMonth(cost.after)}
-          {isPriced && !isDearer && ` (${cost.savedPercent}\u00a0%\u00a0less)`}
+          {change(cluster, ({ monthlyCost }) => formatAmount(monthlyCost))}
+          {Number(savedPercent) > 0 && ` (${savedPercent}\u00a0%\u00a0less)`}
         </Stat>
         <Stat label="Gap to the best plan" value={gapOf(plan)}>
           {plan.status === 'optimal' ? 'Proved optimal' : 'Not proved optimal'}
         </Stat>
-        <Stat label="Nodes" value={`${number(kept + removed)} → ${number(kept + added)}`}>
+        <Stat label="Nodes" value={change(cluster, ({ nodes }) => number(nodes))}>
           {removed} removed{added > 0 && `, ${added} added`}
+        </Stat>
+        <Stat label="CPU requested" value={change(cluster, ({ cpuPercent }) => cpuPercent)} unit="%">
+          Memory {change(cluster, ({ memoryPercent }) => memoryPercent)} %
         </Stat>
         <Stat label="Moves" value={number(objective.moves)}>
           {counted(objective.slots, 'slots')},{' '}
@@ -44,7 +44,7 @@ export function Summary({
       </dl>
       <p class="muted facts">
         {facts.join(' ')}
-        {findings.map(({ title, messages }) => (
+        {findingsOf(report).map(({ title, messages }) => (
           <button
             key={title}
             type="button"
@@ -60,6 +60,9 @@ export function Summary({
           {text}
         </p>
       ))}
+      <p>
+        <strong>Next:</strong> {next.message}: <code>{next.command}</code>
+      </p>
     </section>
   );
 }

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
-import { perMonth } from '../../../client/report/wording.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import { counted } from '../../../src/model/values/counted.ts';
+import { perMonth } from '../../../src/planning/report/wording.ts';
 import { number } from '../ui/format.ts';
 
 function describe({ slots, cost }: Plan, step: number): [title: string, detail: string] {

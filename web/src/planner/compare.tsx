@@ -1,16 +1,17 @@
 import type { JSX } from 'preact';
-import { perMonth } from '../../../client/report/wording.ts';
 import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
 import { oneLine } from '../../../src/network/drawing.ts';
+import { formatAmount } from '../../../src/planning/report/wording.ts';
 import { gapOf } from '../ui/format.ts';
 import { Card, Table } from '../ui/parts.tsx';
 import type { Run } from './use-planner.ts';
 
 function changedSettings(run: Run, first: Run): string {
   const [now, then] = [run, first].map(
-    ({ options, input }): Record<string, unknown> => ({
+    ({ options, input, permissions }): Record<string, unknown> => ({
       ...options,
-      unpin: input.unpin,
+      ...permissions,
+      unpin: input.unpin ?? permissions.unpin,
       prices: input.prices?.name,
     }),
   );
@@ -63,8 +64,8 @@ export function Compare({
             </button>
           ),
           Options: (run) => changedSettings(run, runs[0]),
-          'Saving per month': ({ report: { plan } }) =>
-            `${perMonth(plan.cost.saved)} ${plan.cost.currency}${plan.assumptions?.estimatedPrices ? ', estimated' : ''}`,
+          'Saving per month': ({ report }) =>
+            `${formatAmount(report.monthlySaving)} ${report.currency}${report.isEstimated ? ', estimated' : ''}`,
           Gap: ({ report }) => gapOf(report.plan),
           Moves: ({ report }) => report.plan.objective.moves,
           Slots: ({ report }) => report.plan.objective.slots,

@@ -11,6 +11,12 @@ const EFFORTS = new Map([
   [MAX_WORK_LIMIT, 'Thorough'],
 ]);
 
+const OFFERS = [
+  ['catalog', 'Cheaper instance types'],
+  ['spot', 'Spot nodes'],
+  ['arm', 'Arm nodes'],
+] as const;
+
 function Check({
   label,
   checked,
@@ -63,6 +69,7 @@ export function OptionsForm({
   onSubmit: (attempt: Attempt) => void;
 }): JSX.Element {
   const [options, setOptions] = useState(run.options);
+  const [permissions, setPermissions] = useState(run.permissions);
   const [input, setInput] = useState(run.input);
   const [draft, setDraft] = useState<{ text: string; error?: string }>();
   const change = (changes: Options): void => {
@@ -81,12 +88,12 @@ export function OptionsForm({
   };
   const { unpin = [] } = input;
   const pins = POLICY_PINS.filter(
-    (pin) => run.input.unpin?.includes(pin) || run.report.pins.some(({ cause }) => cause === pin),
+    (pin) => run.input.unpin?.includes(pin) || run.report.blockers.some(({ cause }) => cause === pin),
   );
   const { workLimit = DEFAULT_WORK_LIMIT } = options;
   const submit = (event: Event): void => {
     event.preventDefault();
-    onSubmit({ input, options, cluster: input === run.input ? run.cluster : undefined });
+    onSubmit({ input, options, permissions, cluster: input === run.input ? run.cluster : undefined });
   };
   return (
     <form class="card stack" aria-label="Options" onSubmit={submit}>
@@ -131,9 +138,21 @@ export function OptionsForm({
         />
         <Check
           label="Allow downtime (--allow-recreate)"
-          checked={options.allowRecreate ?? false}
-          onChange={(allowRecreate) => change({ allowRecreate })}
+          checked={permissions.allowRecreate ?? options.allowRecreate ?? false}
+          onChange={(allowRecreate) => {
+            setPermissions({ ...permissions, allowRecreate: undefined, unpin: undefined });
+            change({ allowRecreate });
+          }}
         />
+        {run.cluster.snapshot.alternatives &&
+          OFFERS.map(([name, label]) => (
+            <Check
+              key={name}
+              label={label}
+              checked={permissions[name] ?? false}
+              onChange={(isOn) => setPermissions({ ...permissions, [name]: isOn })}
+            />
+          ))}
       </div>
       {run.cluster.isDump && (
         <>

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { ReportNode } from '../../../client/report/nodes.ts';
 import type { Options } from '../../../src/model/options.ts';
+import type { ReportNode } from '../../../src/planning/report/format.ts';
 import { Problem } from '../api/problem.tsx';
 import { LivePlan } from '../plan/live-plan.tsx';
 import { Compare } from './compare.tsx';
@@ -53,7 +53,7 @@ export function Planner({ isVisible }: { isVisible: boolean }): JSX.Element | nu
         <button
           type="button"
           disabled={!!progress}
-          onClick={() => plan({ ...run, options: withNode(run.options, wanted, name) })}
+          onClick={() => plan({ ...run, job: undefined, options: withNode(run.options, wanted, name) })}
         >
           Plan with this node {wanted === 'keep' ? 'kept' : 'drained'}
         </button>
@@ -90,7 +90,14 @@ export function Planner({ isVisible }: { isVisible: boolean }): JSX.Element | nu
       <LivePlan
         key={index}
         report={run.report}
-        request={async () => ({ snapshot: run.cluster.snapshot, options: run.options })}
+        job={run.job}
+        request={async () => run.request}
+        onStep={
+          progress
+            ? undefined
+            : ({ options }) =>
+                plan({ ...run, job: undefined, permissions: { ...run.permissions, ...options } })
+        }
         actions={actions}
       />
     </>

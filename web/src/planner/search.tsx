@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { HOURS_PER_MONTH, perMonth } from '../../../client/report/wording.ts';
+import { HOURS_PER_MONTH, perMonth } from '../../../src/planning/report/wording.ts';
 import { type Point, StepChart } from '../ui/chart.tsx';
 import { gapOf, number } from '../ui/format.ts';
 import { Stat } from '../ui/parts.tsx';

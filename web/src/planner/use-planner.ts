@@ -1,7 +1,10 @@
 import { useRef, useState } from 'preact/hooks';
-import { buildReport, type Report } from '../../../client/report/report.ts';
 import { type BestPlan, JobFailedError, type JobMetadata } from '../../../sdk/typescript/src/index.ts';
 import type { Options } from '../../../src/model/options.ts';
+import type { Question } from '../../../src/model/read-question.ts';
+import type { Report, StepOptions } from '../../../src/planning/report/format.ts';
+import { reportOn } from '../../../src/planning/report/report.ts';
+import { withPermissions } from '../../../src/planning/solve-request.ts';
 import { api } from '../api/session.ts';
 import type { Cluster, Input } from '../input/convert.ts';
 import { readInput } from '../input/read.ts';
@@ -11,10 +14,13 @@ export interface Attempt {
   input: Input;
   cluster?: Cluster;
   options?: Options;
+  /** The steps of a report that the user has chosen. */
+  permissions?: StepOptions;
   job?: string;
 }
 
-export interface Run extends Required<Omit<Attempt, 'job'>> {
+export interface Run extends Required<Attempt> {
+  request: Question;
   report: Report;
 }
 
@@ -58,21 +64,35 @@ export function usePlanner(onRun: (run: Run) => void): Planning {
     try {
       show('Reading the files');
       attempt.cluster ??= await readInput(attempt.input, signal);
-      const { input, cluster, options = { savingCurve: true, ...cluster.options } } = attempt;
+      const {
+        input,
+        cluster,
+        options = { savingCurve: true, ...cluster.options },
+        permissions = {},
+      } = attempt;
+      const request = withPermissions({ snapshot: cluster.snapshot, options }, permissions);
       show('Waiting for the solver');
-      attempt.job ??= (await api().createJob({ body: { snapshot: cluster.snapshot, options } })).data.id;
+      attempt.job ??= (await api().createJob({ body: request })).data.id;
       const id = attempt.job;
       const job = await api()
-        .waitForJob(id, { onProgress, signal })
+        .waitForJob(id, { onProgress, signal, maxOutageMs: 0 })
         .catch(async (error) => {
           if (!signal.aborted) throw error;
           show('Stopping');
           await api().stopJob({ path: { id } });
-          return api().waitForJob(id);
+          return api().waitForJob(id, { maxOutageMs: 0 });
         });
       attempt.job = undefined;
       if (!job.plan) throw new JobFailedError(job);
-      onRun({ input, cluster, options, report: buildReport(cluster, job.plan) });
+      onRun({
+        input,
+        cluster,
+        options,
+        permissions,
+        request,
+        job: id,
+        report: reportOn({ request, plan: job.plan }),
+      });
     } catch (error) {
       if (error !== signal.reason) setFailure({ error, retry: () => start(attempt) });
     } finally {

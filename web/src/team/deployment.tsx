@@ -1,12 +1,12 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { HOURS_PER_MONTH, perMonth } from '../../../client/report/wording.ts';
 import {
   type DeploymentPlan,
   type PlanState,
   paginate,
   type Saving,
 } from '../../../sdk/typescript/src/index.ts';
+import { HOURS_PER_MONTH, perMonth } from '../../../src/planning/report/wording.ts';
 import { Status } from '../api/problem.tsx';
 import { api } from '../api/session.ts';
 import { useQuery } from '../api/use-query.ts';

@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
-import { buildReport } from '../../../client/report/report.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { reportOn } from '../../../src/planning/report/report.ts';
 import { Status } from '../api/problem.tsx';
 import { api } from '../api/session.ts';
 import { useQuery } from '../api/use-query.ts';
@@ -20,7 +20,7 @@ export function Review({ name, id }: { name: string; id: string }): JSX.Element 
   const report = useQuery(async () => {
     if (!record || !plan) return undefined;
     const { data: snapshot } = await api().getSnapshot({ path: { name, id: record.snapshot } });
-    return buildReport({ snapshot: snapshot as Snapshot }, plan);
+    return reportOn({ request: { snapshot: snapshot as Snapshot, options: plan.options }, plan });
   }, [!!plan]);
   return (
     <>
@@ -36,6 +36,7 @@ export function Review({ name, id }: { name: string; id: string }): JSX.Element 
       {record && report.data && (
         <LivePlan
           report={report.data}
+          job={record.job}
           request={async () => (await api().getJobInput({ path: { id: record.job } })).data}
         >
           <Decision name={name} plan={record} onChange={current.retry} />

@@ -1,5 +1,5 @@
-import { percent } from '../../../client/terminal/plan-table.ts';
 import type { Plan } from '../../../src/model/plan.ts';
+import { percent } from '../../../src/planning/report/wording.ts';
 
 export const number = new Intl.NumberFormat('en-US', { maximumFractionDigits: 2 }).format;
 

@@ -1,0 +1,29 @@
+import type { Report } from '../../src/planning/report/format.ts';
+import { withoutCredentials } from '../cluster/prometheus.ts';
+import { labelled, shellCommand } from '../terminal/layout.ts';
+import type { PlanValues } from './arguments.ts';
+import { pricesFileOf } from './request.ts';
+
+/** The report's next command, completed with the arguments of this run. */
+export function nextCommands(
+  argv: readonly string[],
+  values: PlanValues,
+  { next }: Report,
+  width: number,
+): string {
+  const text = (message: string, ...commands: string[][]): string =>
+    `${[labelled('Next', `${message}:`, width), ...commands.map((words) => shellCommand(words, width))].join('\n')}\n`;
+  const words = next.command.split(' ');
+  if (next.action === 'plan-cluster') return text(next.message, words);
+  // URLs may carry passwords.
+  const again = ['restow', 'plan', ...argv.map((arg) => arg.replace(/\w+:\/\/.*/s, withoutCredentials))];
+  if (next.action !== 'apply') return text(next.message, [...again, ...words.slice(2)]);
+  const source = { ...values, prices: pricesFileOf(values) };
+  const shared = (['kubeconfig', 'context', 'prices', 'network'] as const).flatMap((flag) =>
+    source[flag] === undefined ? [] : [`--${flag}`, source[flag]],
+  );
+  const apply = ['restow', 'apply', values.out ?? 'plan.json', ...shared, ...words.slice(3)];
+  return values.out === undefined
+    ? text(next.message, [...again, '--out', 'plan.json'], apply)
+    : text(next.message.replace('save the plan and apply it', 'apply the plan'), apply);
+}

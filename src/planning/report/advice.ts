@@ -1,0 +1,98 @@
+/** The first line of a report, and what to do next. */
+import { nodesToRemove } from '../../model/scheduling/removable.ts';
+import { counted } from '../../model/values/counted.ts';
+import type { SimpleReason } from '../../reasons/simple.ts';
+import type { Next, Report } from './format.ts';
+import { isKarpenter } from './steps.ts';
+import { downtimeText, percent, roughly } from './wording.ts';
+
+type Figures = Pick<
+  Report,
+  'currency' | 'monthlySaving' | 'savedPercent' | 'isEstimated' | 'cluster' | 'plan' | 'warnings'
+>;
+
+/** Above this gap, an empty plan says more about the search than about the cluster. */
+const LARGE_GAP = 0.05;
+
+/** @param reasons why each node stays */
+export function headlineOf(figures: Figures, reasons: readonly SimpleReason[]): string {
+  const { currency, monthlySaving, savedPercent, isEstimated, cluster, plan } = figures;
+  const { moves } = plan.objective;
+  if (plan.violations?.length)
+    return `This plan breaks ${counted(plan.violations.length, 'rules')}: do not apply it`;
+  if (moves === 0 && cluster.after.nodes === cluster.before.nodes)
+    return `Nothing to save as it is: ${whyNothing(figures, reasons)}`;
+  const change = `${cluster.before.nodes} → ${counted(cluster.after.nodes, 'nodes')}, ${counted(moves, 'moves')}, ${downtimeText(plan.downtime)}`;
+  const amount = `${isEstimated ? 'about ' : ''}${roughly(monthlySaving.replace('-', ''))} ${currency}`;
+  if (Number(monthlySaving) < 0) return `Pay ${amount} a month more: ${change}`;
+  if (Number(monthlySaving) === 0) return `No known saving: ${change}`;
+  const share = savedPercent === undefined ? '' : ` (${Math.floor(Number(savedPercent)) || '<1'} %)`;
+  return `Save ${amount} a month${share}: ${change}`;
+}
+
+function whyNothing({ plan, warnings, cluster }: Figures, reasons: readonly SimpleReason[]): string {
+  if (reasons.length === 0) return 'the snapshot has no billed nodes';
+  if (warnings.some(({ code }) => code === 'minimum-saving'))
+    return 'the best plan saves less than the minimum saving';
+  if (plan.options.maxMoves === 0 && reasons.some(({ kind }) => kind === 'other'))
+    return 'the options allow no move';
+  const free = reasons.filter(({ kind }) => kind !== 'protected');
+  if (free.length === 0)
+    return warnings.some(({ code }) => code === 'partial-dump')
+      ? 'the dump lacks pods, so no node is offered for removal'
+      : 'every node is protected from removal';
+  const gap = plan.objective.levels.find((level) => Number(level.gap) > LARGE_GAP)?.gap;
+  if (gap) return `the search found no plan, but one may save up to ${percent(gap)}`;
+  const [[kind, { length }]] = [...Map.groupBy(free, (reason) => reason.kind)].sort(
+    (a, b) => b[1].length - a[1].length,
+  );
+  const whole = free.length === 1 ? 'the only removable node' : `all ${free.length} removable nodes`;
+  const some = length === free.length ? whole : `${length} of ${free.length} removable nodes`;
+  if (kind === 'pin') return `pods that cannot move keep ${some}`;
+  if (kind === 'minimum') return `node group minimums keep ${some}`;
+  if (kind === 'no-price') return `there is no price for ${some}`;
+  if (kind === 'no-node') return `pods have no other node that they may use, on ${some}`;
+  if (kind === 'no-room')
+    return `no node's pods fit on the others (${cluster.before.cpuPercent} % of CPU and ${cluster.before.memoryPercent} % of memory are requested)`;
+  return `the placement rules and the cost of moves keep ${some}`;
+}
+
+export function nextOf({ plan, steps, warnings }: Pick<Report, 'plan' | 'steps' | 'warnings'>): Next {
+  const codes = new Set(warnings.map(({ code }) => code));
+  const fromCluster = (message: string): Next => ({
+    action: 'plan-cluster',
+    message,
+    command: 'restow plan',
+  });
+  if (codes.has('partial-dump'))
+    return fromCluster('the dump looks partial, so do not remove nodes yet. Plan from the cluster');
+  const hasTypo = codes.has('price-unused') && codes.has('no-price');
+  if (hasTypo || codes.has('price-unreadable') || codes.has('price-ambiguous'))
+    return {
+      action: 'fix-prices',
+      message: 'fix the prices named in the warnings, then plan again',
+      command: 'restow plan',
+    };
+  const isEmpty = plan.slots.length === 0 && nodesToRemove(plan).length === 0;
+  if (isEmpty || plan.violations?.length) {
+    const step = steps.slice(1).find(({ status }) => status === 'saves');
+    if (!step)
+      return { action: 'explain', message: 'see why each node stays', command: 'restow plan --explain' };
+    return {
+      action: 'plan-step',
+      message: `plan the step "${step.title}"`,
+      command: ['restow plan', ...step.flags].join(' '),
+    };
+  }
+  if (plan.downtime > 0 && plan.assumptions?.unpin?.some((pin) => pin === 'job' || pin === 'owner-unknown'))
+    return fromCluster(
+      'apply cannot move Jobs or pods of custom owners. Plan from the cluster, which leaves them out',
+    );
+  const open = plan.opened?.length ? ` --open ${isKarpenter(plan) ? 'karpenter' : 'COMMAND'}` : '';
+  const changes = steps.filter(({ id, status }) => status === 'included' && (id === 'spot' || id === 'arm'));
+  const message = [
+    ...changes.map(({ requires }) => requires),
+    changes.length > 0 ? 'Then save the plan and apply it' : 'save the plan and apply it',
+  ].join(' ');
+  return { action: 'apply', message, command: `restow apply plan.json${open}` };
+}

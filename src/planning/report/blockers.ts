@@ -1,0 +1,86 @@
+import { REASON_CODES, type ReasonCode, remedyFor } from '../../kubernetes/pins/reasons.ts';
+import type { Plan } from '../../model/plan.ts';
+import { byName, occupiedNodes } from '../../model/replicas/placement.ts';
+import { replicasOf } from '../../model/replicas/replicas.ts';
+import { type Node, refKey, type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
+import { POLICY_PINS } from '../../model/warnings/assumptions.ts';
+import type { Blocker } from './format.ts';
+import { monthlyAmount, sumOfPrices } from './wording.ts';
+
+const REMEDIES: Readonly<Record<string, string>> = {
+  recreate: 'accept a restart of each pod',
+  unsupported: 'run the pods under a Deployment or StatefulSet that apply can move',
+  'local-data': 'move the local volumes to network storage',
+  'node-not-ready': 'repair or delete the nodes',
+  'node-kept': 'remove the annotation that protects the node',
+  pinned: 'remove movable: false',
+};
+
+/** `apply` cannot move these pods, or the pin is often a fact, so no flag is suggested. */
+const NOT_SUGGESTED: readonly string[] = ['job', 'owner-unknown', 'volume-other'];
+
+interface Hold {
+  readonly cause: string;
+  readonly node: Node;
+  readonly workload?: Workload;
+}
+
+/** Every cause that keeps nodes, the most expensive first. Nodes that stay in any case are left out. */
+export function blockersOf(snapshot: Snapshot, plan: Plan): Blocker[] {
+  const blockers = Array.from(
+    Map.groupBy([...nodeHolds(snapshot), ...podHolds(snapshot, plan)], ({ cause }) => cause),
+    ([cause, holds]): Blocker => {
+      const nodes = [...new Set(holds.map(({ node }) => node))];
+      const workloads = [...new Set(holds.flatMap(({ workload }) => workload ?? []))];
+      return {
+        cause,
+        nodes: nodes.map(({ name }) => name).sort(byName),
+        workloads: workloads.map(workloadKey).sort(byName),
+        monthlyCost: monthlyAmount(sumOfPrices(nodes)),
+        remedy: REMEDIES[cause] ?? remedyFor(cause as ReasonCode),
+        flags: flagsFor(cause, workloads, plan),
+      };
+    },
+  );
+  return blockers.sort((a, b) => Number(b.monthlyCost) - Number(a.monthlyCost) || byName(a.cause, b.cause));
+}
+
+function flagsFor(cause: string, workloads: readonly Workload[], { options, assumptions }: Plan): string[] {
+  if (cause === 'recreate') return ['--allow-recreate'];
+  const pin = POLICY_PINS.find((each) => each === cause);
+  if (!pin || NOT_SUGGESTED.includes(pin) || assumptions?.unpin?.includes(pin)) return [];
+  const restarts = !options.allowRecreate && workloads.some(({ mode }) => mode === 'recreate');
+  return ['--unpin', pin, ...(restarts ? ['--allow-recreate'] : [])];
+}
+
+function nodeHolds(snapshot: Snapshot): Hold[] {
+  const occupied = occupiedNodes(snapshot);
+  return snapshot.nodes.flatMap((node) => {
+    const { name, removableReason, ready } = node;
+    if (removableReason === 'annotation') return { cause: 'node-kept', node };
+    if (removableReason === 'local-data') return { cause: 'local-data', node };
+    return ready === false && !removableReason && occupied.has(name) ? { cause: 'node-not-ready', node } : [];
+  });
+}
+
+function podHolds({ nodes, workloads, defaults }: Snapshot, { options }: Plan): Hold[] {
+  const kept = new Set([...(options.keep?.nodes ?? []), ...options.exclude.nodes]);
+  const removable = new Map(nodes.filter(({ name }) => !kept.has(name)).map((node) => [node.name, node]));
+  const unsupported = new Set(defaults?.unsupported?.map(({ workload }) => refKey(workload)));
+  return workloads.flatMap((workload) => {
+    const isHeldUp = workload.mode === 'recreate' && !options.allowRecreate;
+    const own = unsupported.has(workloadKey(workload)) ? ['unsupported'] : isHeldUp ? ['recreate'] : [];
+    return replicasOf(workload).flatMap((replica) => {
+      const node = removable.get(replica.node);
+      const causes = replica.movable ? own : codesIn(replica.movableReason);
+      return node ? causes.map((cause) => ({ cause, node, workload })) : [];
+    });
+  });
+}
+
+/** A snapshot has its pin reasons as text. */
+function codesIn(reason = ''): string[] {
+  const words = reason.split(', ').map((part) => part.split(' ')[0]);
+  const codes = REASON_CODES.filter((code) => words.includes(code));
+  return codes.length > 0 ? codes : ['pinned'];
+}

@@ -1,0 +1,171 @@
+/** The public format of a report. The terminal summary, Markdown, HTML and the page are views of it. */
+import { z } from 'zod';
+import { Plan } from '../../model/plan.ts';
+import { Amount } from '../../model/values/amounts.ts';
+import { Explanation } from '../../reasons/explanation.ts';
+
+const Size = z
+  .strictObject({ cpu: z.number().describe('Millicores.'), memory: z.number().describe('Bytes.') })
+  .meta({ id: 'ReportSize' });
+export type Size = z.infer<typeof Size>;
+
+const ReportPod = z
+  .strictObject({
+    workload: z.string(),
+    name: z.string(),
+    size: Size,
+    pin: z.string().optional().describe('Why the pod cannot move.'),
+    arrives: z.int().optional().describe('The slot in which it starts here, counted from 1.'),
+    leaves: z.int().optional().describe('The slot in which it leaves.'),
+  })
+  .meta({ id: 'ReportPod', description: 'A pod on one node. A pod that moves is listed on both nodes.' });
+export type ReportPod = z.infer<typeof ReportPod>;
+
+const machine = {
+  group: z.string().optional().describe('The node group or NodePool.'),
+  instanceType: z.string().optional(),
+  isSpot: z.boolean(),
+  isControlPlane: z.boolean(),
+};
+
+const ReportNode = z
+  .strictObject({
+    name: z.string(),
+    ...machine,
+    zone: z.string().optional(),
+    pricePerHour: Amount.optional(),
+    capacity: Size.describe('Allocatable resources, less DaemonSet requests.'),
+    outcome: z.enum(['kept', 'removed', 'added', 'unused']),
+    reason: z.string().optional().describe('For a kept node: why it stays, in one line.'),
+    pods: z.array(ReportPod),
+  })
+  .meta({ id: 'ReportNode' });
+export type ReportNode = z.infer<typeof ReportNode>;
+
+const Utilization = z
+  .strictObject({
+    nodes: z.int(),
+    pods: z.int().describe('Pods other than those of DaemonSets.'),
+    cpuPercent: z.int().describe('Requested share of the CPU that DaemonSets leave.'),
+    memoryPercent: z.int().describe('The same for memory.'),
+    monthlyCost: Amount.describe('Price of the nodes that have one.'),
+  })
+  .meta({ id: 'Utilization' });
+export type Utilization = z.infer<typeof Utilization>;
+
+const ReportGroup = z
+  .strictObject({ ...machine, before: Utilization, after: Utilization })
+  .meta({ id: 'ReportGroup', description: 'The nodes of one instance type in one node group.' });
+export type ReportGroup = z.infer<typeof ReportGroup>;
+
+export const STEP_IDS = ['consolidate', 'instance-types', 'restarts', 'spot', 'arm'] as const;
+export type StepId = (typeof STEP_IDS)[number];
+
+const StepRequest = z
+  .strictObject({
+    catalog: z.boolean().optional(),
+    allowRecreate: z.boolean().optional(),
+    unpin: z.array(z.string()).optional(),
+    spot: z.boolean().optional(),
+    arm: z.boolean().optional(),
+  })
+  .meta({
+    id: 'StepOptions',
+    description: 'Query parameters of `POST /v1/reports` that make this step the plan of the report.',
+  });
+export type StepOptions = z.infer<typeof StepRequest>;
+
+const Step = z
+  .strictObject({
+    id: z.enum(STEP_IDS),
+    title: z.string(),
+    status: z
+      .enum(['saves', 'no-saving', 'included', 'needs-data'])
+      .describe(
+        "`saves`: cheaper than the step before. `included`: the report's own plan already allows it. `needs-data`: see `requires`.",
+      ),
+    monthlyCost: Amount.optional().describe('The cost with this step and all steps before it.'),
+    monthlySaving: Amount.optional().describe("Today's cost less `monthlyCost`."),
+    gap: Amount.optional().describe('How far the step can be from its optimum, as a fraction.'),
+    risk: z.string().describe('What the step risks, in one sentence.'),
+    requires: z
+      .string()
+      .optional()
+      .describe('What to supply, or to change before `restow apply` can run it.'),
+    flags: z.array(z.string()).describe('Arguments to add to `restow plan`.'),
+    options: StepRequest,
+    plan: Plan.optional().describe('The checked plan of a further step that saves.'),
+  })
+  .meta({
+    id: 'Step',
+    description: 'One way to save. Further steps get a short search, so planning one in full may save more.',
+  });
+export type Step = z.infer<typeof Step>;
+
+const Blocker = z
+  .strictObject({
+    cause: z
+      .string()
+      .describe('A pin reason, or `recreate`, `unsupported`, `local-data` or `node-not-ready`.'),
+    nodes: z.array(z.string()),
+    workloads: z.array(z.string()),
+    monthlyCost: Amount.describe('Price of these nodes. It is no saving: their pods need room elsewhere.'),
+    remedy: z.string().describe('The change that frees them.'),
+    flags: z.array(z.string()).describe('Arguments of `restow plan` that override the cause, if any do.'),
+  })
+  .meta({ id: 'Blocker', description: 'Something that keeps nodes in use.' });
+export type Blocker = z.infer<typeof Blocker>;
+
+const Next = z
+  .strictObject({
+    action: z.enum(['apply', 'plan-step', 'plan-cluster', 'fix-prices', 'explain']),
+    message: z.string(),
+    command: z.string().describe('For `restow plan`, add your input and flags.'),
+  })
+  .meta({ id: 'NextAction' });
+export type Next = z.infer<typeof Next>;
+
+const ReportWarning = z
+  .strictObject({ code: z.string(), subject: z.string(), message: z.string() })
+  .meta({ id: 'ReportWarning' });
+export type ReportWarning = z.infer<typeof ReportWarning>;
+
+const ReportCall = z
+  .strictObject({
+    from: z.string(),
+    to: z.string(),
+    bytesPerSecond: z.number().optional(),
+    maxLatencyMicroseconds: z.int().optional(),
+  })
+  .meta({ id: 'ReportCall' });
+
+export const Report = z
+  .strictObject({
+    headline: z.string().describe('The saving, or why there is none.'),
+    currency: z.string(),
+    monthlySaving: Amount.describe('Over 730 hours. It includes nodes that are already empty.'),
+    savedPercent: Amount.optional().describe('Rounded down. Absent unless every node has a price.'),
+    isEstimated: z.boolean().describe('Whether some prices are estimates.'),
+    cluster: z
+      .strictObject({ before: Utilization, after: Utilization, groups: z.array(ReportGroup) })
+      .meta({ id: 'ReportCluster' }),
+    steps: z.array(Step).describe('Cumulative. The first is `plan`.'),
+    blockers: z.array(Blocker).describe('The most expensive first.'),
+    next: Next,
+    nodesToRemove: z.array(z.string()).describe('Nodes that can be removed once the plan is applied.'),
+    facts: z.array(z.string()).describe('What the plan proves and keeps, as sentences.'),
+    caveats: z.array(z.string()).describe('What limits trust in the saving.'),
+    warnings: z.array(ReportWarning),
+    plan: Plan,
+    nodes: z.array(ReportNode),
+    calls: z.array(ReportCall),
+    reasons: Explanation.pick({ nodes: true, relaxations: true })
+      .meta({ id: 'ReportReasons', description: 'With `restow plan --explain`: the result of the search.' })
+      .optional(),
+  })
+  .meta({
+    id: 'Report',
+    description: 'A plan, what it means for the cluster, and what else could be saved.',
+  });
+export type Report = z.infer<typeof Report>;
+export type Reasons = NonNullable<Report['reasons']>;

@@ -1,0 +1,142 @@
+import { counted } from '../../model/values/counted.ts';
+import { oneLine } from '../../network/drawing.ts';
+import type { Report, ReportNode, Step } from './format.ts';
+import {
+  disruption,
+  findingsOf,
+  formatAmount,
+  groupTitle,
+  percent,
+  perMonth,
+  remedyText,
+  sentence,
+  someOf,
+  utilizationColumns,
+} from './wording.ts';
+
+/** Characters per list. All lists together fit the 65,536 of a GitHub comment. */
+const BUDGET = { moves: 22_000, nodes: 5_000, text: 2_500 };
+
+/** A code span also stops links, @mentions and emoji, which backslashes do not. */
+function code(text: string): string {
+  const line = oneLine(text, 600);
+  const fence = '`'.repeat(1 + Math.max(0, ...(line.match(/`+/g) ?? []).map((run) => run.length)));
+  return fence.length > 1 ? `${fence} ${line} ${fence}` : `\`${line}\``;
+}
+
+function row(...cells: (string | number)[]): string {
+  // Parsers disagree about a backslash before an escaped pipe, so a space separates them.
+  return `| ${cells.map((cell) => String(cell).replaceAll('\\|', '\\ |').replaceAll('|', '\\|')).join(' | ')} |`;
+}
+
+function header(...titles: string[]): string {
+  return `${row(...titles)}\n${row(...titles.map(() => '---'))}\n`;
+}
+
+function section(title: string, lines: string[], budget: number, head = '', isOpen = false): string {
+  if (lines.length === 0) return '';
+  let length = 0;
+  const shown = lines.filter((line) => {
+    length += line.length + 1;
+    return length <= budget;
+  });
+  const rest =
+    shown.length < lines.length ? `\n\nAnd ${lines.length - shown.length} more. \`-o html\` lists all.` : '';
+  return `<details${isOpen ? ' open' : ''}><summary>${title} (${lines.length})</summary>\n\n${head}${shown.join('\n')}${rest}\n\n</details>`;
+}
+
+function stepRow({
+  title,
+  status,
+  monthlyCost,
+  monthlySaving = '0',
+  gap = '0',
+  risk,
+  requires,
+  flags,
+}: Step): string {
+  // What to supply can quote names from the input.
+  if (monthlyCost === undefined) return row(title, '', '', '', code(requires ?? ''), '');
+  const note = status === 'saves' ? [risk, requires].filter(Boolean).join(' ') : 'No further saving.';
+  const command = status === 'saves' && flags.length > 0 ? code(flags.join(' ')) : '';
+  return row(title, formatAmount(monthlyCost), formatAmount(monthlySaving), percent(gap), note, command);
+}
+
+export function markdownReport(report: Report): string {
+  const { headline, currency, cluster, steps, blockers, next, plan, nodes, facts, caveats, reasons } = report;
+  const having = (outcome: ReportNode['outcome']): ReportNode[] =>
+    nodes.filter((node) => node.outcome === outcome);
+  const nodeTable = (title: string, some: ReportNode[]): string =>
+    section(
+      title,
+      some.map(({ name, zone, group, instanceType, pricePerHour }) =>
+        row(
+          ...[name, zone, group, instanceType].map((text) => (text ? code(text) : '')),
+          pricePerHour ? perMonth(pricePerHour) : 'no price',
+        ),
+      ),
+      BUDGET.nodes,
+      header('Node', 'Zone', 'Group', 'Type', `${currency} per month`),
+    );
+  const columns = utilizationColumns(currency);
+  const utilization = (title: string, sides: Pick<Report['cluster'], 'before' | 'after'>): string =>
+    row(title, ...Object.values(columns).map((cell) => cell(sides)));
+  const searched = new Map(reasons?.nodes.map(({ node, reasons = [] }) => [node, reasons]));
+  const blocks = [
+    `## ${headline}`,
+    [plan.slots.length > 0 ? sentence(disruption(plan)) : 'No pod moves.', ...facts].join(' '),
+    ...caveats.map((text) => `> **Note:** ${text}`),
+    header('', ...Object.keys(columns)) + utilization('Cluster', cluster),
+    steps.length > 1 &&
+      `### What else could be saved\n\nEach step includes those above it.\n\n${header('Step', `${currency} per month`, 'Saving', 'Gap', 'Risk', 'Flags')}${steps
+        .filter(({ status }) => status !== 'included')
+        .map(stepRow)
+        .join('\n')}`,
+    `**Next:** ${sentence(next.message)} ${code(next.command)}`,
+    section(
+      'Node groups',
+      cluster.groups.map((group) => utilization(code(groupTitle(group)), group)),
+      BUDGET.nodes,
+      header('Group', ...Object.keys(columns)),
+    ),
+    nodeTable('Nodes to remove', having('removed')),
+    nodeTable('Nodes to add', having('added')),
+    section(
+      'Moves',
+      plan.slots.flatMap(({ moves }, i) =>
+        moves.map(({ workload, replica, from, to, mode }) =>
+          row(i + 1, ...[workload, replica, from, to].map(code), mode),
+        ),
+      ),
+      BUDGET.moves,
+      header('Slot', 'Workload', 'Pod', 'From', 'To', 'Mode'),
+    ),
+    section(
+      'Blockers',
+      blockers.map((blocker) => {
+        const { cause, nodes, workloads } = blocker;
+        const whose = workloads.length > 0 ? ` (${code(someOf(workloads, 120))})` : '';
+        return `- ${code(cause)} keeps ${counted(nodes.length, 'nodes')}${whose}: ${remedyText(blocker)}`;
+      }),
+      BUDGET.text,
+    ),
+    section(
+      'Why nodes stay',
+      having('kept').map(({ name, reason = '' }) => {
+        const found = searched.get(name)?.map(({ message }) => message) ?? [];
+        return `- ${code(name)}: ${(found.length > 0 ? found : [reason]).map(code).join('; ')}`;
+      }),
+      BUDGET.nodes,
+    ),
+    ...findingsOf(report).map(({ title, messages }) =>
+      section(
+        title,
+        messages.map((text) => `- ${code(text)}`),
+        BUDGET.text,
+        '',
+        true,
+      ),
+    ),
+  ];
+  return `${blocks.filter(Boolean).join('\n\n')}\n`;
+}

@@ -1,0 +1,114 @@
+import { formatDecimal, formatMoney } from '../../model/decimal.ts';
+import type { Plan } from '../../model/plan.ts';
+import { resourceUnits } from '../../model/quantity.ts';
+import type { Question } from '../../model/read-question.ts';
+import { nodesToRemove } from '../../model/scheduling/removable.ts';
+import { refKey, workloadKey } from '../../model/snapshot.ts';
+import { counted } from '../../model/values/counted.ts';
+import { simpleReasons } from '../../reasons/simple.ts';
+import { type Solve, type Solved, solveWithinLimits } from '../solve-request.ts';
+import { headlineOf, nextOf } from './advice.ts';
+import { blockersOf } from './blockers.ts';
+import type { Report, ReportWarning, Step } from './format.ts';
+import { clusterOf, reportNodes } from './nodes.ts';
+import { firstStep, furtherSteps } from './steps.ts';
+import { details, sentence, signedMoney, someOf, status } from './wording.ts';
+
+/** Plans a request and every further step. The same request gives the same report by every route. */
+export async function createReport(request: Question, solve: Solve): Promise<Report> {
+  const solved = { request, plan: (await solveWithinLimits(request, solve)).plan };
+  return reportOn(solved, await furtherSteps(solved, solve));
+}
+
+/** The report on a plan that is already solved. */
+export function reportOn({ request, plan }: Solved, further: readonly Step[] = []): Report {
+  const { snapshot } = request;
+  const reasons = simpleReasons(snapshot, plan);
+  const nodes = reportNodes(snapshot, plan, reasons);
+  const cluster = clusterOf(nodes);
+  const [before, after] = [cluster.before, cluster.after].map(({ monthlyCost }) => signedMoney(monthlyCost));
+  const unpriced = snapshot.nodes.filter(({ pricePerHour }) => pricePerHour === undefined).length;
+  const warnings = warningsOf(request, plan);
+  const steps = [firstStep(plan), ...further];
+  const saving = {
+    currency: plan.cost.currency,
+    monthlySaving: formatMoney(before - after),
+    ...(unpriced === 0 &&
+      before > 0n && { savedPercent: formatDecimal(((before - after) * 10_000n) / before, 2) }),
+    isEstimated: plan.assumptions?.estimatedPrices === true,
+  };
+  return {
+    headline: headlineOf({ ...saving, cluster, plan, warnings }, [...reasons.values()]),
+    ...saving,
+    cluster,
+    steps,
+    blockers: blockersOf(snapshot, plan),
+    next: nextOf({ plan, steps, warnings }),
+    nodesToRemove: nodesToRemove(plan),
+    facts: factsOf(plan),
+    caveats: caveatsOf(plan, unpriced, warnings),
+    warnings,
+    plan,
+    nodes,
+    calls: (snapshot.calls ?? []).map(({ from, to, stress, maxLatencyMicroseconds }) => ({
+      from: refKey(from),
+      to: refKey(to),
+      ...(stress !== undefined && { bytesPerSecond: Number(resourceUnits('memory', stress)) }),
+      ...(maxLatencyMicroseconds !== undefined && { maxLatencyMicroseconds }),
+    })),
+  };
+}
+
+/** Warnings about the input: those of the conversion, and what this request makes of the snapshot. */
+export function inputWarnings({ snapshot, options }: Question): ReportWarning[] {
+  const restarting = new Set(snapshot.workloads.filter(({ mode }) => mode === 'recreate').map(workloadKey));
+  const excluded = (snapshot.defaults?.unsupported ?? []).filter(
+    ({ workload }) => options.allowRecreate || !restarting.has(refKey(workload)),
+  );
+  const notes = options.openable ? (snapshot.alternatives?.notes ?? []) : [];
+  return [
+    ...(snapshot.warnings ?? []),
+    ...Array.from(
+      Map.groupBy(excluded, ({ reason }) => reason),
+      ([reason, some]) => {
+        const subject = someOf(
+          some.map(({ workload }) => workload),
+          100,
+        );
+        return { code: 'unsupported', subject, message: `Excluded ${subject}: ${reason}.` };
+      },
+    ),
+    ...notes.map((message) => ({ code: 'catalog', subject: 'catalog', message })),
+  ];
+}
+
+function warningsOf(request: Question, plan: Plan): ReportWarning[] {
+  const own = plan.warnings.filter(({ code }) => code !== 'conversion' && code !== 'estimated-prices');
+  return [...inputWarnings(request), ...own];
+}
+
+function factsOf(plan: Plan): string[] {
+  return [
+    status(plan),
+    ...(plan.stoppedBy === 'stopped' ? ['the search was stopped; this is its best plan'] : []),
+    ...details(plan).map(([label, text]) => `${label}: ${text}`),
+  ].map(sentence);
+}
+
+function caveatsOf(
+  { violations = [], unmet = [], unreached = [], assumptions }: Plan,
+  unpriced: number,
+  warnings: readonly ReportWarning[],
+): string[] {
+  const missed = unmet.length + unreached.length;
+  return [
+    violations.length > 0 && `This plan breaks ${counted(violations.length, 'rules')}. Do not apply it.`,
+    missed > 0 && `This plan leaves ${counted(missed, 'demands')} unmet.`,
+    warnings.some(({ code }) => code === 'partial-dump') &&
+      'The dump looks partial, so do not remove nodes yet. Plan from a full dump or the cluster.',
+    assumptions?.estimatedPrices && 'Prices are estimated. Add a price file for real figures.',
+    unpriced > 0 &&
+      `No price for ${counted(unpriced, 'nodes')}. Such nodes count as free, so the plan may fill them.`,
+    assumptions?.unpin?.length && `Pods may move despite these pins: ${assumptions.unpin.join(', ')}.`,
+  ].filter((text) => typeof text === 'string');
+}

@@ -1,0 +1,170 @@
+/** Amounts and claims, worded alike in the terminal, the reports and the page. */
+import { formatMoney, MONEY_SCALE, money } from '../../model/decimal.ts';
+import type { Plan } from '../../model/plan.ts';
+import { counted } from '../../model/values/counted.ts';
+import type { Blocker, Report, ReportGroup, Utilization } from './format.ts';
+
+export const HOURS_PER_MONTH = 730;
+
+const CENT = 10n ** BigInt(MONEY_SCALE - 2);
+
+/** As `money`, but a saving may be negative, and a sum may be longer than a price. */
+export function signedMoney(amount: string): bigint {
+  const [whole, fraction = ''] = amount.split('.');
+  return BigInt(whole + fraction.padEnd(MONEY_SCALE, '0').slice(0, MONEY_SCALE));
+}
+
+/** The exact monthly amount of an hourly one. */
+export function monthlyAmount(perHour: bigint | string): string {
+  return formatMoney(
+    (typeof perHour === 'bigint' ? perHour : signedMoney(perHour)) * BigInt(HOURS_PER_MONTH),
+  );
+}
+
+/** An amount with thousands separators, rounded to cents or to whole units. */
+export function formatAmount(amount: string, decimals: 0 | 2 = 2): string {
+  const units = signedMoney(amount);
+  const step = decimals === 0 ? 100n * CENT : CENT;
+  const digits = String(((units < 0n ? -units : units) + step / 2n) / step).padStart(decimals + 1, '0');
+  const whole = digits.slice(0, digits.length - decimals).replace(/\B(?=(\d{3})+$)/g, ',');
+  return `${units < 0n ? '-' : ''}${whole}${decimals > 0 ? `.${digits.slice(-decimals)}` : ''}`;
+}
+
+/** Whole units, unless that would hide most of the amount. */
+export function roughly(amount: string): string {
+  return formatAmount(amount, Math.abs(Number(amount)) < 10 && Number(amount) !== 0 ? 2 : 0);
+}
+
+export function perMonth(perHour: string | number): string {
+  return formatAmount(monthlyAmount(typeof perHour === 'number' ? money(perHour) : perHour));
+}
+
+export function sumOfPrices(nodes: readonly { pricePerHour?: string | number | undefined }[]): bigint {
+  return nodes.reduce((sum, { pricePerHour = 0 }) => sum + money(pricePerHour), 0n);
+}
+
+/** Per mille, rounded up: a gap is never shown smaller than it is. */
+export function percent(gap: string): string {
+  return `${Math.ceil(Math.round(Number(gap) * 1e6) / 1000) / 10} %`;
+}
+
+export function sentence(text: string): string {
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
+}
+
+/** As many names as fit in the given characters. */
+export function someOf(names: readonly string[], characters: number): string {
+  let length = 0;
+  const shown = names.filter((name, i) => {
+    length += name.length + 2;
+    return i === 0 || length <= characters;
+  });
+  return shown.join(', ') + (shown.length < names.length ? ` and ${names.length - shown.length} more` : '');
+}
+
+export function groupTitle({ group, instanceType, isSpot, isControlPlane }: ReportGroup): string {
+  const parts = [isControlPlane && 'control plane', group, instanceType, isSpot && 'spot'];
+  return parts.filter(Boolean).join(', ') || 'other';
+}
+
+export function downtimeText(downtime: number): string {
+  return downtime === 0 ? 'no downtime' : `${counted(downtime, 'replicas')} with downtime`;
+}
+
+export function disruption({
+  objective,
+  downtime,
+}: {
+  objective: Pick<Plan['objective'], 'moves' | 'slots'>;
+  downtime: number;
+}): string {
+  if (objective.moves === 0) return 'none';
+  return `${counted(objective.moves, 'moves')} in ${counted(objective.slots, 'slots')}, ${downtimeText(downtime)}`;
+}
+
+/** Options that are in force without any flag, so their API names would mean nothing to the reader. */
+const LIMITS: Readonly<Record<string, string>> = {
+  allowRecreate: 'no downtime',
+  keepSpread: 'keeping workloads spread',
+  exclude: 'excluded nodes or workloads',
+  maxMoves: 'the number of moves',
+  maxSlots: 'the number of slots',
+  maxDowntime: 'the number of restarts',
+  pools: 'node group minimums',
+  reserve: 'the reserve',
+};
+
+export function status({ status, objective, binding, options, violations = [] }: Plan): string {
+  if (violations.length > 0) return `infeasible: ${counted(violations.length, 'broken rules')}`;
+  const open = objective.levels.find(({ gap }) => Number(gap) > 0);
+  const proof =
+    status === 'optimal' || !open
+      ? 'proved optimal'
+      : `${open.name === 'weighted' ? '' : `${open.name} `}gap at most ${percent(open.gap)}`;
+  const limits = binding.map((option) => LIMITS[option] ?? option).join(', ');
+  return `checked; ${proof} for the existing ${options.openable ? 'and catalog ' : ''}nodes and the movable pods${limits && `; limited by ${limits}`}`;
+}
+
+/** Figures of a plan beside its cost, each with a label. */
+export function details({ cost, objective, calls, communication }: Plan): [label: string, text: string][] {
+  const { preferences } = objective;
+  const lines: [string, string | false | undefined][] = [
+    ['Peak', cost.peak !== cost.before && `${cost.peak} ${cost.currency} per hour during the run`],
+    [
+      'Unmet',
+      preferences &&
+        `preferences worth ${preferences.before} ${cost.currency} per hour before, ${preferences.after} after`,
+    ],
+    [
+      'Latency',
+      calls.limited > 0 &&
+        `${calls.keptBefore} of ${calls.limited} limits met before, ${calls.keptAfter} after`,
+    ],
+    [
+      'Traffic',
+      communication && `${communication.before} bytes in flight before, ${communication.after} after`,
+    ],
+  ];
+  return lines.flatMap(([label, text]) => (text ? [[label, text] as [string, string]] : []));
+}
+
+/** The lists that the views show last, without the empty ones. */
+export function findingsOf({ plan, warnings }: Report): { title: string; messages: string[] }[] {
+  return Object.entries({
+    'Rules this plan breaks': plan.violations ?? [],
+    'Unmet demands': [...(plan.unmet ?? []), ...(plan.unreached ?? [])],
+    Warnings: warnings,
+    'Rules already broken': plan.inherited,
+    'Pending pods that would fit': (plan.wouldFit ?? []).map(({ workload, node }) => ({
+      message: `${workload} on ${node}`,
+    })),
+  })
+    .map(([title, entries]) => ({ title, messages: [...new Set(entries.map(({ message }) => message))] }))
+    .filter(({ messages }) => messages.length > 0);
+}
+
+type Sides = Record<'before' | 'after', Utilization>;
+
+/** A figure before and after the plan, or once if it does not change. */
+export function change({ before, after }: Sides, show: (side: Utilization) => string | number): string {
+  const [from, to] = [before, after].map(show);
+  return from === to ? String(from) : `${from} → ${to}`;
+}
+
+/** The columns of the table of node groups. */
+export function utilizationColumns(currency: string): Record<string, (sides: Sides) => string> {
+  const share = (field: 'cpuPercent' | 'memoryPercent') => (sides: Sides) =>
+    change(sides, (side) => (side.nodes > 0 ? `${side[field]} %` : '-'));
+  return {
+    Nodes: (sides) => change(sides, ({ nodes }) => nodes),
+    Pods: (sides) => change(sides, ({ pods }) => pods),
+    'CPU requested': share('cpuPercent'),
+    'Memory requested': share('memoryPercent'),
+    [`${currency} a month`]: (sides) => change(sides, ({ monthlyCost }) => roughly(monthlyCost)),
+  };
+}
+
+/** The change that frees a blocker's nodes, with the flags that do so. */
+export function remedyText({ cause, remedy, flags }: Blocker): string {
+  return flags.length > 0 ? `${remedy} (${cause === 'recreate' ? '' : 'or '}${flags.join(' ')})` : remedy;
+}

@@ -1,0 +1,244 @@
+/** Why each node stays, in one line and without a search. Every line states a fact about the final placement. */
+import { applyPlan } from '../model/apply-plan.ts';
+import { inForce, targetNodes } from '../model/options/in-force.ts';
+import { isInPool } from '../model/options/pools.ts';
+import type { Plan } from '../model/plan.ts';
+import { requestUnits } from '../model/problem/request-units.ts';
+import { formatUnits, resourceUnits } from '../model/quantity.ts';
+import { byName } from '../model/replicas/placement.ts';
+import { type Replica, replicasOf } from '../model/replicas/replicas.ts';
+import { matchesAnyTerm, requiredTerms, untolerated } from '../model/scheduling/node-selection.ts';
+import {
+  HOSTNAME,
+  labelled,
+  podDemands,
+  selectorOfTerm,
+  selects,
+} from '../model/scheduling/pod-selection.ts';
+import { nodesToRemove } from '../model/scheduling/removable.ts';
+import { type Node, type Snapshot, type Workload, workloadKey } from '../model/snapshot.ts';
+import { counted } from '../model/values/counted.ts';
+
+export interface SimpleReason {
+  readonly kind: 'protected' | 'pin' | 'minimum' | 'no-price' | 'no-node' | 'no-room' | 'other';
+  readonly message: string;
+}
+
+interface Hosted {
+  readonly workload: Workload;
+  readonly replica: Replica;
+}
+
+const RETAINED: Readonly<Record<string, string>> = {
+  'control-plane': 'it runs the control plane',
+  virtual: 'it is a virtual node',
+  annotation: 'it is marked against removal',
+  'local-data': 'it holds a local volume',
+};
+
+/** A reason for every node that the plan does not remove. */
+export function simpleReasons(given: Snapshot, plan: Plan): Map<string, SimpleReason> {
+  const layout = new FinalPlacement(given, plan);
+  const existing = new Set(given.nodes.map(({ name }) => name));
+  return new Map(
+    layout.nodes
+      .filter(({ name }) => existing.has(name))
+      .map((node) => [
+        node.name,
+        layout.protection(node) ??
+          layout.pin(node) ??
+          layout.policy(node) ??
+          layout.obstacle(node) ??
+          layout.rest(node),
+      ]),
+  );
+}
+
+class FinalPlacement {
+  /** The nodes that exist after the plan. */
+  readonly nodes: readonly Node[];
+  readonly #plan: Plan;
+  readonly #protected: ReadonlySet<string>;
+  readonly #kept: ReadonlySet<string>;
+  readonly #excluded: ReadonlySet<string>;
+  readonly #hosted: ReadonlyMap<string, readonly Hosted[]>;
+  readonly #arrivals: ReadonlyMap<string, readonly string[]>;
+  /** Nodes that accept pods, also those that the plan removes. */
+  readonly #open: readonly Node[];
+  readonly #allowed = new Map<string, readonly Node[]>();
+  readonly #free = new Map<string, ReadonlyMap<Node, bigint>>();
+
+  constructor(given: Snapshot, plan: Plan) {
+    const { options } = plan;
+    const before = inForce(given, options, targetNodes(plan));
+    const after = plan.violations?.length ? before : applyPlan(before, plan);
+    const workloads = after.workloads.toSorted((a, b) => byName(workloadKey(a), workloadKey(b)));
+    const hosted = workloads.flatMap((workload) =>
+      replicasOf(workload).map((replica) => ({ workload, replica })),
+    );
+    const removed = new Set(nodesToRemove(plan));
+    this.#plan = plan;
+    this.#protected = new Set(given.defaults?.protectedNodes);
+    this.#kept = new Set(options.keep?.nodes);
+    this.#excluded = new Set([...options.exclude.nodes, ...options.exclude.workloads]);
+    this.#hosted = Map.groupBy(hosted, ({ replica }) => replica.node);
+    this.#arrivals = Map.groupBy(targetNodes(plan), (node) => node);
+    this.nodes = after.nodes.filter(
+      ({ name, billedWhenEmpty }) =>
+        !removed.has(name) && (billedWhenEmpty !== false || this.#hosted.has(name)),
+    );
+    this.#open = after.nodes.filter(
+      ({ name, ready, unschedulable }) => ready !== false && !unschedulable && !this.#excluded.has(name),
+    );
+  }
+
+  protection({ name, removable, removableReason, ready }: Node): SimpleReason | undefined {
+    const message =
+      (removable === false && (RETAINED[removableReason ?? ''] ?? 'it is marked as not removable')) ||
+      (this.#protected.has(name) && 'it looks empty only because the dump lacks pods') ||
+      (this.#kept.has(name) && !this.#bindingPool(name) && 'the option keep lists it') ||
+      (this.#excluded.has(name) && !this.#kept.has(name) && 'it is excluded from planning') ||
+      (ready === false && 'it is not Ready, so its pods cannot move');
+    return message ? { kind: 'protected', message } : undefined;
+  }
+
+  pin({ name }: Node): SimpleReason | undefined {
+    const pins = (this.#hosted.get(name) ?? []).flatMap(({ workload, replica }) => {
+      const key = workloadKey(workload);
+      if (!replica.movable)
+        return `${key} is pinned${replica.movableReason ? ` (${replica.movableReason})` : ''}`;
+      if (this.#excluded.has(key)) return `${key} is excluded from planning`;
+      return workload.mode === 'recreate' && !this.#plan.options.allowRecreate
+        ? `${key} moves only with a restart`
+        : [];
+    });
+    const more = pins.length > 1 ? `, and ${counted(pins.length - 1, 'more pods')} cannot move` : '';
+    return pins.length > 0 ? { kind: 'pin', message: pins[0] + more } : undefined;
+  }
+
+  policy({ name, pricePerHour }: Node): SimpleReason | undefined {
+    const pool = this.#bindingPool(name);
+    if (pool) return { kind: 'minimum', message: `its node group must keep ${counted(pool, 'nodes')}` };
+    if (pricePerHour === undefined)
+      return { kind: 'no-price', message: 'it has no price, so emptying it saves nothing' };
+    return undefined;
+  }
+
+  /** A pod that has nowhere to go. */
+  obstacle(node: Node): SimpleReason | undefined {
+    const workloads = [...new Set(this.#hosted.get(node.name)?.map(({ workload }) => workload))];
+    for (const workload of workloads) {
+      const allowed = this.#allowedFor(workload);
+      const key = workloadKey(workload);
+      if (allowed.every((other) => other === node))
+        return {
+          kind: 'no-node',
+          message: `no other node that accepts pods matches the selectors and tolerations of ${key}`,
+        };
+      const separation = separationOf(workload);
+      if (
+        separation &&
+        allowed.every(({ name }) => this.#hosted.get(name)?.some((each) => each.workload === workload))
+      )
+        return {
+          kind: 'no-node',
+          message: `every node that ${key} may use already runs it, and ${separation} allows one per node`,
+        };
+    }
+    for (const workload of workloads) {
+      const needs = [...new Set(['pods', ...Object.keys(workload.requests).sort(byName)])]
+        .map((resource) => ({
+          resource,
+          amount: requestUnits(workload, resource),
+          free: this.#freeOf(resource),
+        }))
+        .filter(({ amount }) => amount > 0n);
+      const fits = (other: Node): boolean =>
+        needs.every(({ amount, free }) => (free.get(other) ?? 0n) >= amount);
+      if (this.#allowedFor(workload).some((other) => other !== node && fits(other))) continue;
+      const size = needs
+        .filter(({ resource }) => resource !== 'pods')
+        .map(({ resource, amount }) => `${formatUnits(resource, amount)} ${resource}`);
+      const message = `no other remaining node has room for ${workloadKey(workload)}${size.length > 0 ? ` (${size.join(', ')})` : ''}`;
+      return { kind: 'no-room', message };
+    }
+    return undefined;
+  }
+
+  rest({ name }: Node): SimpleReason {
+    const pods = this.#hosted.get(name)?.length ?? 0;
+    const arrivals = this.#arrivals.get(name)?.length ?? 0;
+    if (pods === 0) return { kind: 'other', message: 'it is empty, and kept as spare capacity' };
+    if (arrivals > 0)
+      return { kind: 'no-room', message: `it takes ${counted(arrivals, 'pods')} from other nodes` };
+    const found =
+      this.#plan.status === 'optimal' ? 'no better plan moves' : 'the search found no better plan that moves';
+    return {
+      kind: 'other',
+      message: `${found} its ${counted(pods, 'pods')} within the rules and the cost of moves`,
+    };
+  }
+
+  /** The minimum of a pool of this node that has no node to spare, or 0. */
+  #bindingPool(name: string): number {
+    const pools = this.#plan.options.pools ?? [];
+    const node = pools.length > 0 ? this.nodes.find((each) => each.name === name) : undefined;
+    for (const { selector, minimum } of pools) {
+      if (!node || !isInPool(selector, node)) continue;
+      const members = this.nodes.filter((each) => isInPool(selector, each));
+      const inUse = members.filter((each) => this.#hosted.has(each.name)).length;
+      if (inUse <= minimum && (this.#hosted.has(name) || this.#excluded.has(name))) return members.length;
+    }
+    return 0;
+  }
+
+  #allowedFor(workload: Workload): readonly Node[] {
+    const { nodeSelector = {}, tolerations = [], spot } = workload;
+    const terms = requiredTerms(workload);
+    const key = JSON.stringify([nodeSelector, terms, tolerations, !spot]);
+    const allowed =
+      this.#allowed.get(key) ??
+      this.#open.filter(
+        (node) =>
+          isInPool(nodeSelector, node) &&
+          (spot || node.capacityType !== 'spot') &&
+          !untolerated(node.taints ?? [], tolerations) &&
+          (!terms ||
+            matchesAnyTerm(terms, { name: node.name, labels: new Map(Object.entries(node.labels ?? {})) })),
+      );
+    this.#allowed.set(key, allowed);
+    return allowed;
+  }
+
+  /** What each remaining node has left of a resource. */
+  #freeOf(resource: string): ReadonlyMap<Node, bigint> {
+    const known = this.#free.get(resource);
+    if (known) return known;
+    const requests = new Map<Workload, bigint>();
+    const usedBy = ({ workload, replica: { variant } }: Hosted): bigint => {
+      if (variant?.requests) return requestUnits({ ...workload, requests: variant.requests }, resource);
+      if (!requests.has(workload)) requests.set(workload, requestUnits(workload, resource));
+      return requests.get(workload) ?? 0n;
+    };
+    const free = new Map(
+      this.nodes.map((node) => {
+        // A node that names no pod limit has none.
+        const total = resourceUnits(resource, node.allocatable[resource] ?? (resource === 'pods' ? 1e9 : 0));
+        return [node, (this.#hosted.get(node.name) ?? []).reduce((left, each) => left - usedBy(each), total)];
+      }),
+    );
+    this.#free.set(resource, free);
+    return free;
+  }
+}
+
+/** The rule that keeps the replicas of a workload on different nodes, if there is one. */
+function separationOf(workload: Workload): string | undefined {
+  if (workload.hostPorts?.length) return 'its host port';
+  const own = labelled(workload);
+  const avoidsItself = podDemands(workload).antiAffinityTerms.some((term) => {
+    const selector = selectorOfTerm(term, own.namespace);
+    return term.topologyKey === HOSTNAME && selects(selector, own);
+  });
+  return avoidsItself ? 'its anti-affinity' : undefined;
+}

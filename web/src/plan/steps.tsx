@@ -1,0 +1,72 @@
+import type { ComponentChildren, JSX } from 'preact';
+import type { Report, Step } from '../../../src/planning/report/format.ts';
+import { percent, roughly } from '../../../src/planning/report/wording.ts';
+import { Card } from '../ui/parts.tsx';
+
+/** What only the live page adds. */
+export interface StepsProps {
+  onPlan?: (step: Step) => void;
+  isLoading?: boolean;
+  status?: ComponentChildren;
+}
+
+/** One bar for each step: today's bill, split into what is left and what is saved. */
+export function Steps({
+  report,
+  onPlan,
+  isLoading,
+  status,
+}: StepsProps & { report: Report }): JSX.Element | null {
+  const { steps, currency, cluster } = report;
+  const [first, ...further] = steps;
+  if (further.length === 0 && !status) return null;
+  const today = Number(cluster.before.monthlyCost);
+  const idle = further.filter((step) => step.status === 'no-saving').map(({ title }) => title);
+  const row = (step: Step): JSX.Element => {
+    const { id, title, monthlyCost = '0', monthlySaving = '0', gap = '0', risk, requires, flags } = step;
+    const share = today > 0 ? Math.min(100, (100 * Number(monthlyCost)) / today) : 100;
+    return (
+      <li key={id}>
+        <strong>{step === first ? 'This plan' : `+ ${title}`}</strong>
+        <div class="amounts">
+          <i class="cost" style={`--cost:${share}%`} />
+          <span>
+            <strong class={Number(monthlySaving) > 0 ? 'good' : ''}>
+              Saves {roughly(monthlySaving)} {currency} a month
+            </strong>
+            , leaving {roughly(monthlyCost)}; gap {percent(gap)}
+          </span>
+          {step !== first && (
+            <span class="muted">
+              {risk} {requires} <code>{flags.join(' ')}</code>
+            </span>
+          )}
+        </div>
+        {step !== first && onPlan && (
+          <button type="button" aria-label={`Plan this step: ${title}`} onClick={() => onPlan(step)}>
+            Plan this step
+          </button>
+        )}
+      </li>
+    );
+  };
+  return (
+    <Card title="What else could be saved" hint="Each step includes those above it, and is a checked plan.">
+      <ol class="steps">{[first, ...further.filter((step) => step.status === 'saves')].map(row)}</ol>
+      {isLoading && (
+        <p role="status" class="muted busy">
+          Trying further steps…
+        </p>
+      )}
+      {status}
+      {idle.length > 0 && <p class="muted">No further saving: {idle.join('; ')}.</p>}
+      {further
+        .filter((step) => step.status === 'needs-data')
+        .map(({ id, title, requires }) => (
+          <p key={id} class="muted">
+            {title}: {requires}
+          </p>
+        ))}
+    </Card>
+  );
+}
