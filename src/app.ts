@@ -38,6 +38,7 @@ import { explanations } from './api/plans/explanations.ts';
 import { plans } from './api/plans/plans.ts';
 import { scores } from './api/plans/scores.ts';
 import { strategies } from './api/plans/strategies.ts';
+import { reports } from './api/reports/reports.ts';
 import type { Service } from './api/service.ts';
 import { snapshots } from './api/snapshots/snapshots.ts';
 import { workloads } from './api/snapshots/workloads.ts';
@@ -70,6 +71,7 @@ export function createApp(service: Service): OpenAPIHono<AppEnv> {
       overwrite: false,
     }),
   );
+  reports(app, service);
   plans(app, service);
   jobs(app, service);
   jobReads(app, service);

@@ -2,9 +2,14 @@
 package restow
 
 import (
+	"bytes"
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
+	"io"
 	"iter"
+	"net"
 	"net/http"
 	"os"
 	"reflect"
@@ -22,11 +27,14 @@ type Config struct {
 	MaxRetries int
 	// HTTPClient defaults to a client whose timeout covers the longest solve.
 	HTTPClient *http.Client
+	// MaxOutage is how long a wait keeps polling while the server is unreachable. It defaults to five minutes.
+	MaxOutage time.Duration
 }
 
 // Restow has a method for each operation. An error response is returned as an *APIError.
 type Restow struct {
 	*ClientWithResponses
+	maxOutage time.Duration
 }
 
 // New creates a client.
@@ -40,7 +48,7 @@ func New(config Config) (*Restow, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Restow{client}, nil
+	return &Restow{client, config.MaxOutage}, nil
 }
 
 // Plan plans as a job and returns the final plan.
@@ -66,7 +74,9 @@ func (r *Restow) Plan(ctx context.Context, request PlanRequest) (*Plan, error) {
 func (r *Restow) WaitForJob(ctx context.Context, id string, onProgress func(JobMetadata)) (*Job, error) {
 	var last *JobMetadata
 	for pause := 100 * time.Millisecond; ; pause = min(time.Second, pause*3/2) {
-		status, err := r.GetJobMetadataWithResponse(ctx, id)
+		status, err := poll(ctx, r, id, func() (*GetJobMetadataResponse, error) {
+			return r.GetJobMetadataWithResponse(ctx, id)
+		})
 		if err != nil {
 			return nil, err
 		}
@@ -83,7 +93,7 @@ func (r *Restow) WaitForJob(ctx context.Context, id string, onProgress func(JobM
 			return nil, err
 		}
 	}
-	job, err := r.GetJobWithResponse(ctx, id)
+	job, err := poll(ctx, r, id, func() (*GetJobResponse, error) { return r.GetJobWithResponse(ctx, id) })
 	if err != nil {
 		return nil, err
 	}
@@ -91,6 +101,62 @@ func (r *Restow) WaitForJob(ctx context.Context, id string, onProgress func(JobM
 		return nil, errNotJSON
 	}
 	return job.JSON200, nil
+}
+
+// Report returns the report for a dump, snapshot or request as it was saved. params may be nil.
+func (r *Restow) Report(ctx context.Context, dump []byte, params *CreateReportParams) (*Report, error) {
+	created, err := r.CreateReportWithBodyWithResponse(ctx, params, "application/octet-stream", bytes.NewReader(dump))
+	switch {
+	case err != nil:
+		return nil, err
+	case created.JSON200 != nil:
+		return created.JSON200, nil
+	case created.JSON202 != nil:
+		return r.WaitForReport(ctx, created.JSON202.Job)
+	}
+	return nil, errNotJSON
+}
+
+// WaitForReport polls until the report on a job's plan is ready.
+func (r *Restow) WaitForReport(ctx context.Context, id string) (*Report, error) {
+	wait := "wait=20"
+	for {
+		response, err := poll(ctx, r, id, func() (*GetJobReportResponse, error) {
+			return r.GetJobReportWithResponse(ctx, id, &GetJobReportParams{Prefer: &wait})
+		})
+		switch {
+		case err != nil:
+			return nil, err
+		case response.JSON200 != nil:
+			return response.JSON200, nil
+		case response.JSON202 == nil:
+			return nil, errNotJSON
+		}
+		if err := sleep(ctx, 200*time.Millisecond); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// poll repeats a request while the server restarts, because the job survives that.
+func poll[Result any](ctx context.Context, r *Restow, id string, request func() (Result, error)) (Result, error) {
+	deadline := time.Now().Add(cmp.Or(r.maxOutage, 5*time.Minute))
+	for {
+		result, err := request()
+		var failure *APIError
+		var network net.Error
+		isOutage := errors.As(err, &network) || errors.Is(err, io.ErrUnexpectedEOF) ||
+			errors.As(err, &failure) && failure.Status >= 502 && failure.Status <= 504
+		if !isOutage || ctx.Err() != nil {
+			return result, err
+		}
+		if !time.Now().Before(deadline) {
+			return result, fmt.Errorf("%w (job %s may still be running)", err, id)
+		}
+		if err := sleep(ctx, time.Second); err != nil {
+			return result, err
+		}
+	}
 }
 
 // Paginate yields the items of all pages. list calls a list operation with the given cursor.

@@ -9,6 +9,7 @@ import {
 } from '../store/due-events.ts';
 import type { StoredEvent } from '../store/events.ts';
 import type { StoredSubscription } from '../store/subscriptions.ts';
+import { planLinks } from './links.ts';
 import { receiverFault } from './receiver.ts';
 import { signedHeaders } from './sign.ts';
 
@@ -94,7 +95,9 @@ async function send(
   // It was looked at when it was set; but perhaps elsewhere, or by rules that were others then.
   if (receiverFault(target.url, { allowsLoopback, eventHosts }) !== null) return 'refused';
   const timestamp = new Date(createdAt).toISOString();
-  const body = JSON.stringify({ type, timestamp, data: JSON.parse(data) });
+  const about = JSON.parse(data);
+  const links = type === 'plan.ready' ? planLinks(about.deployment, about.plan) : {};
+  const body = JSON.stringify({ type, timestamp, data: { ...about, ...links } });
   try {
     const response = await fetch(target.url, {
       method: 'POST',

@@ -1,6 +1,7 @@
 import { and, asc, eq, gt, type InferSelectModel, isNotNull, type SQL, sql } from 'drizzle-orm';
 import { afterEnd } from './job-end.ts';
 import { from, newestFirst, type Page } from './page.ts';
+import { deploymentPlans } from './schema/deployments.ts';
 import { jobEvents, jobs } from './schema/jobs.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
 import { cachedPlanText, insertText, readTexts } from './texts.ts';
@@ -41,6 +42,15 @@ export async function jobById({ db, tenant }: TenantStore, id: string): Promise<
     .from(jobs)
     .where(and(eq(jobs.tenant, tenant), eq(jobs.id, id)));
   return job;
+}
+
+/** The deployment plan that a job solves. */
+export async function planIdOfJob({ db, tenant }: TenantStore, job: string): Promise<string | undefined> {
+  const [plan] = await db
+    .select({ id: deploymentPlans.id })
+    .from(deploymentPlans)
+    .where(and(eq(deploymentPlans.tenant, tenant), eq(deploymentPlans.job, job)));
+  return plan?.id;
 }
 
 export function listJobs(

@@ -47,7 +47,8 @@ test('a POST needs a body only where something in it is required', () => {
   for (const { post } of Object.values(document.paths)) {
     const { $ref = '' } = (post?.requestBody?.content['application/json']?.schema ?? {}) as { $ref?: string };
     const schema = schemas[$ref.split('/').at(-1) ?? ''];
-    if (schema?.['type'] !== 'object') continue;
+    // A report needs one of two fields, or a dump.
+    if (schema?.['type'] !== 'object' || post?.operationId === 'createReport') continue;
     expect(post?.requestBody?.required ?? false, post?.operationId).toBe(schema['required'] !== undefined);
   }
 });

@@ -118,6 +118,8 @@ async function check(language: string, install: Install) {
       after: '2',
       // One of the example and two of the scenario, although each POST arrived three times.
       jobs: 3,
+      report: '7300',
+      jobReport: '7300',
       progress: 'succeeded',
       invalid: [422, 'invalid-input', '/options/maxMoves'],
       unauthorized: 'unauthorized',

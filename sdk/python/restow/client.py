@@ -2,11 +2,14 @@ import os
 import time
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, Self, TypeVar, cast
+from urllib.parse import quote
 
-from .errors import JobFailedError
+import httpx
+
+from .errors import JobFailedError, RestowError
 from .generated.api.jobs import get_job, get_job_metadata
 from .generated.client import AuthenticatedClient
-from .generated.models import Job, JobMetadata, Options, Plan, Problem, Snapshot
+from .generated.models import Job, JobMetadata, Options, Plan, Problem, Report, Snapshot
 from .generated.types import Response, Unset
 from .transport import RetryingClient
 
@@ -14,7 +17,10 @@ T = TypeVar("T")
 
 
 class Restow:
-    """The Restow API. `url` and `key` default to RESTOW_URL and RESTOW_KEY. Other options go to httpx."""
+    """The Restow API. `url` and `key` default to RESTOW_URL and RESTOW_KEY. Other options go to httpx.
+
+    A wait keeps polling for `max_outage` seconds while the server is unreachable.
+    """
 
     def __init__(
         self,
@@ -23,6 +29,7 @@ class Restow:
         *,
         max_retries: int = 4,
         timeout: float = 330,
+        max_outage: float = 300,
         **httpx_options: Any,
     ) -> None:
         url = url or os.environ.get("RESTOW_URL") or "http://127.0.0.1:8787"
@@ -30,6 +37,7 @@ class Restow:
         # Checked here, because the HTTP library's error would quote the key.
         if not (key.isascii() and key.isprintable()):
             raise ValueError("The API key contains invalid characters.")
+        self._max_outage = max_outage
         self._http = RetryingClient(max_retries, base_url=url, timeout=timeout, **httpx_options)
         if key:
             self._http.headers["Authorization"] = f"Bearer {key}"
@@ -68,11 +76,11 @@ class Restow:
         """Poll until a job ends. After a TimeoutError the job keeps running."""
         started, pause, last = time.monotonic(), 0.1, None
         while True:
-            job: JobMetadata = self.call(get_job_metadata.sync_detailed, job_id)
+            job: JobMetadata = self._poll(job_id, lambda: self.call(get_job_metadata.sync_detailed, job_id))
             if on_progress and job != last:
                 on_progress(job)
             if job.ended_at:
-                return self.call(get_job.sync_detailed, job_id)
+                return self._poll(job_id, lambda: self.call(get_job.sync_detailed, job_id))
             if timeout is not None and time.monotonic() - started >= timeout:
                 raise TimeoutError(f"Job {job_id} is still {job.state}.")
             time.sleep(pause)
@@ -86,6 +94,39 @@ class Restow:
         if isinstance(job.plan, Unset):
             raise JobFailedError(job)
         return job.plan
+
+    def report(self, dump: bytes | str | Mapping[str, Any], **query: bool | str) -> Report:
+        """Report on a dump or snapshot as it was saved, or on a request: `report(data, catalog=True)`."""
+        if isinstance(dump, Mapping):
+            response = self._http.post("/v1/reports", json=dict(dump), params=query)
+        else:
+            response = self._http.post("/v1/reports", content=dump, params=query)
+        if response.status_code == 202:
+            return self.wait_for_report(response.json()["job"])
+        return Report.from_dict(response.json())
+
+    def wait_for_report(self, job_id: str) -> Report:
+        """Poll until the report on a job's plan is ready."""
+        path = f"/v1/jobs/{quote(job_id, safe='')}/report"
+        while True:
+            response = self._poll(job_id, lambda: self._http.get(path, headers={"Prefer": "wait=20"}))
+            if response.status_code != 202:
+                return Report.from_dict(response.json())
+            time.sleep(0.2)
+
+    def _poll(self, job_id: str, request: Callable[[], T]) -> T:
+        """Repeat a request while the server restarts, because the job survives that."""
+        deadline = time.monotonic() + self._max_outage
+        while True:
+            try:
+                return request()
+            except (httpx.TransportError, RestowError) as error:
+                if isinstance(error, RestowError) and error.status not in (502, 503, 504):
+                    raise
+                if time.monotonic() >= deadline:
+                    error.args = (f"{error} Job {job_id} may still be running.",)
+                    raise
+            time.sleep(1)
 
     def close(self) -> None:
         self._http.close()

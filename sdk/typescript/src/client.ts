@@ -1,7 +1,15 @@
-import { JobFailedError } from './errors.ts';
+import { ConnectionError, JobFailedError, RestowError } from './errors.ts';
 import { createClient } from './generated/client/index.ts';
 import { Operations } from './generated/sdk.gen.ts';
-import type { Job, JobMetadata, Plan, PlanRequest } from './generated/types.gen.ts';
+import type {
+  CreateReportData,
+  Job,
+  JobMetadata,
+  Plan,
+  PlanRequest,
+  Report,
+  ReportRequest,
+} from './generated/types.gen.ts';
 import { createTransport, sleep, type TransportOptions } from './transport.ts';
 
 export interface RestowOptions extends TransportOptions {
@@ -16,6 +24,13 @@ export interface WaitOptions {
   onProgress?: (job: JobMetadata) => void;
   /** Ends the wait. The job keeps running until you call `stopJob`. */
   signal?: AbortSignal | null;
+  /** How long to keep polling while the server is unreachable. Default: 300,000. */
+  maxOutageMs?: number;
+}
+
+export interface ReportOptions extends Omit<WaitOptions, 'onProgress'> {
+  /** What the plan may use, such as `{ catalog: 'true' }`. */
+  query?: CreateReportData['query'];
 }
 
 /** The Restow API, with one method per `operationId`. Failures throw `RestowError` or `ConnectionError`. */
@@ -33,6 +48,32 @@ export class Restow extends Operations {
     });
   }
 
+  /** The report for a request, or for a dump or snapshot as it was saved. It waits if the server makes a job of it. */
+  async report(
+    input: ReportRequest | string | Uint8Array | Blob,
+    { query = {}, ...options }: ReportOptions = {},
+  ): Promise<Report> {
+    const isFile = typeof input === 'string' || input instanceof Uint8Array || input instanceof Blob;
+    const { data } = await this.createReport({
+      body: input as ReportRequest,
+      query,
+      signal: options.signal ?? null,
+      ...(isFile && { bodySerializer: null, headers: { 'Content-Type': 'application/octet-stream' } }),
+    });
+    return 'job' in data ? this.waitForReport(data.job, options) : data;
+  }
+
+  /** Polls until the report on a job's plan is ready. */
+  async waitForReport(id: string, options: Omit<WaitOptions, 'onProgress'> = {}): Promise<Report> {
+    const { signal = null } = options;
+    for (;;) {
+      const poll = () => this.getJobReport({ path: { id }, headers: { Prefer: 'wait=20' }, signal });
+      const { data } = await throughOutage(id, poll, options);
+      if (!('job' in data)) return data;
+      await sleep(200, signal);
+    }
+  }
+
   /** Plans as a job and returns the final plan. @throws JobFailedError */
   async plan(request: PlanRequest, options: WaitOptions = {}): Promise<Plan> {
     const { data } = await this.createJob({ body: request, signal: options.signal ?? null });
@@ -42,17 +83,49 @@ export class Restow extends Operations {
   }
 
   /** Polls until a job has succeeded, stopped or failed, and returns it with its best plan. */
-  async waitForJob(id: string, { onProgress, signal = null }: WaitOptions = {}): Promise<Job> {
+  async waitForJob(id: string, options: WaitOptions = {}): Promise<Job> {
+    const { onProgress, signal = null } = options;
     let last = '';
     for (let pause = 100; ; pause = Math.min(1_000, pause * 1.5)) {
-      const { data: job } = await this.getJobMetadata({ path: { id }, signal });
+      const { data: job } = await throughOutage(
+        id,
+        () => this.getJobMetadata({ path: { id }, signal }),
+        options,
+      );
       const current = JSON.stringify(job);
       if (current !== last) onProgress?.(job);
       last = current;
-      if (job.endedAt) return (await this.getJob({ path: { id }, signal })).data;
+      if (job.endedAt)
+        return (await throughOutage(id, () => this.getJob({ path: { id }, signal }), options)).data;
       await sleep(pause, signal);
     }
   }
+}
+
+/** Repeats a poll while the server restarts, because the job survives that. */
+async function throughOutage<T>(
+  id: string,
+  poll: () => Promise<T>,
+  { maxOutageMs = 300_000, signal = null }: WaitOptions,
+): Promise<T> {
+  const deadline = performance.now() + maxOutageMs;
+  for (;;) {
+    try {
+      return await poll();
+    } catch (error) {
+      const isOutage =
+        error instanceof ConnectionError ||
+        (error instanceof RestowError && [502, 503, 504].includes(error.status));
+      if (!isOutage) throw error;
+      if (performance.now() >= deadline) throw withJob(error, id);
+      await sleep(1_000, signal);
+    }
+  }
+}
+
+/** Keeps the error's class, which callers match on. */
+function withJob(error: ConnectionError | RestowError, jobId: string): Error {
+  return Object.assign(error, { jobId, message: `${error.message} Job ${jobId} may still be running.` });
 }
 
 /** Yields the items of all pages: `paginate((query) => restow.listJobs({ query }))`. */

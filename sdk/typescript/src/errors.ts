@@ -11,6 +11,8 @@ export class RestowError extends Error {
   /** Invalid fields, each with a JSON pointer. */
   readonly errors: InputError[];
   readonly requestId: string | null;
+  /** Set if the error ended a wait for this job. */
+  jobId?: string;
 
   constructor(response: Response, problem: Partial<Problem> | null) {
     super(problem?.detail ?? `The server responded with status ${response.status}.`);
@@ -24,6 +26,8 @@ export class RestowError extends Error {
 /** The server could not be reached, or did not respond in time. */
 export class ConnectionError extends Error {
   override readonly name = 'ConnectionError';
+  /** Set if the error ended a wait for this job. */
+  jobId?: string;
 }
 
 /** A job ended without a plan. */

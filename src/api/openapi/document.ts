@@ -31,6 +31,7 @@ export function describeExactApi(app: OpenAPIHono<AppEnv>): OpenApiDocument {
     // Wherever this document was fetched from.
     servers: [{ url: '/' }],
     tags: [
+      { name: 'reports', description: 'Post a dump, and get the saving and what else could be saved.' },
       { name: 'plans', description: 'Compute plans from snapshots.' },
       { name: 'jobs', description: 'Compute plans in the background.' },
       { name: 'comparisons', description: 'Two plans or two snapshots side by side.' },

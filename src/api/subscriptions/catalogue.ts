@@ -1,4 +1,5 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
+import { planLinks } from '../../events/links.ts';
 import { EVENT_TYPES, type EventType } from '../../store/events.ts';
 import { EXAMPLE_DEPLOYMENT, EXAMPLE_SNAPSHOT } from '../deployments/format.ts';
 import { Moment } from '../http/moments.ts';
@@ -11,7 +12,14 @@ import { EXAMPLE_SUBSCRIPTION } from './format.ts';
 const id = z.string();
 const deployment = z.string().describe('Name of the deployment.');
 
-const PlanEventData = z.strictObject({ deployment, plan: id }).meta({ id: 'PlanEventData' });
+const PlanEventData = z
+  .strictObject({
+    deployment,
+    plan: id,
+    planUrl: z.string().optional().describe('With `plan.ready`: the path of the plan.'),
+    reportUrl: z.string().optional().describe('With `plan.ready`: the path of its report.'),
+  })
+  .meta({ id: 'PlanEventData' });
 const JobEventData = z
   .strictObject({ job: id, deployment: deployment.optional() })
   .meta({ id: 'JobEventData' });
@@ -24,7 +32,11 @@ const job = { job: EXAMPLE_JOB_ID };
 
 /** What each type of event tells. */
 export const EVENT_CATALOGUE: Record<EventType, { summary: string; data: z.ZodType; example: object }> = {
-  'plan.ready': { summary: 'A plan is ready for review', data: PlanEventData, example: plan },
+  'plan.ready': {
+    summary: 'A plan is ready for review',
+    data: PlanEventData,
+    example: { ...plan, ...planLinks(plan.deployment, PLAN) },
+  },
   'plan.approved': { summary: 'A plan was approved', data: PlanEventData, example: plan },
   'plan.rejected': { summary: 'A plan was rejected', data: PlanEventData, example: plan },
   'plan.lapsed': {

@@ -1,7 +1,9 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
+import { planLinks } from '../../events/links.ts';
 import { sha256 } from '../../model/canonical.ts';
 import { goodSecrets } from '../../store/former-secrets.ts';
+import { planIdOfJob } from '../../store/jobs.ts';
 import { openStore } from '../../store/tenant-store.ts';
 import { endpointByAddress, type StoredEndpoint } from '../../store/webhook-endpoints.ts';
 import type { Alert } from '../../webhooks/alert.ts';
@@ -22,7 +24,15 @@ const MAX_BYTES = 256 * 1024;
 const ADDRESS = /^wha_[0-9a-f]{32}$/;
 
 const Receipt = z
-  .strictObject({ id: z.string(), outcome: OUTCOME })
+  .strictObject({
+    id: z.string(),
+    outcome: OUTCOME,
+    planUrl: z
+      .string()
+      .optional()
+      .describe('Path of the plan that answers the alert. Reading it needs an API key.'),
+    reportUrl: z.string().optional().describe('Path of its report.'),
+  })
   .meta({ id: 'WebhookReceipt', description: 'The stored delivery and its outcome.' });
 
 const SecretQuery = z.strictObject({
@@ -91,9 +101,10 @@ export function webhooks(app: OpenAPIHono<AppEnv>, service: Service): void {
       const alert = await readDelivery(context, endpoint, outside);
       if (alert === null) return context.body(null, 204);
       const store = openStore(service.db, endpoint.tenant);
-      const { id, outcome } = await deliver(store, endpoint, await hashed(alert), service);
+      const { id, outcome, job } = await deliver(store, endpoint, await hashed(alert), service);
       if (outcome === 'job') await wakeJobs(context, service);
-      return context.json({ id, outcome });
+      const plan = job === null ? undefined : await planIdOfJob(store, job);
+      return context.json({ id, outcome, ...(plan && planLinks(endpoint.deployment, plan)) });
     },
   );
 }

@@ -31,6 +31,9 @@ func main() {
 	}
 	result["jobs"] = jobs
 
+	result["report"] = must(client.Report(ctx, must(os.ReadFile(os.Args[1])), nil)).MonthlySaving
+	result["jobReport"] = must(client.WaitForReport(ctx, cmp.Or(created.JSON200, created.JSON202).Id)).MonthlySaving
+
 	negative := -1
 	request.Options = &restow.Options{MaxMoves: &negative}
 	var failure *restow.APIError

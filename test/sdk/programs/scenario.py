@@ -25,7 +25,8 @@ snapshot = json.loads(Path(sys.argv[1]).read_text())
 plan = restow.plan(Snapshot.from_dict(snapshot))
 assert Plan.from_dict({**plan.to_dict(), "stoppedBy": "added-later"}).stopped_by == "added-later"
 progress = []
-restow.wait_for_job(restow.create_job(snapshot).id, on_progress=progress.append)
+job_id = restow.create_job(snapshot).id
+restow.wait_for_job(job_id, on_progress=progress.append)
 invalid = raised(RestowError, lambda: restow.plan(snapshot, {"maxMoves": -1}))
 raised(httpx.TransportError, lambda: restow.call(create_key.sync_detailed, body=KeyRequest("once", ["read"])))
 event = json.loads(os.environ["EVENT"])
@@ -34,6 +35,8 @@ raised(WebhookVerificationError, lambda: verify_event(event["secret"], event["bo
 result = {
     "after": plan.cost.after,
     "jobs": len(list(restow.paginate(list_jobs.sync_detailed, limit="2"))),
+    "report": restow.report(Path(sys.argv[1]).read_bytes(), allowRecreate=True).monthly_saving,
+    "jobReport": restow.wait_for_report(job_id).monthly_saving,
     "progress": progress[-1].state,
     "invalid": [invalid.status, invalid.code, invalid.errors[0].pointer],
     "unauthorized": raised(RestowError, lambda: Restow(key="wrong").call(get_me.sync_detailed)).code,

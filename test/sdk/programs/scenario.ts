@@ -25,6 +25,8 @@ console.log(
     after: plan.cost.after,
     jobs: (await Array.fromAsync(paginate((query) => restow.listJobs({ query: { ...query, limit: '2' } }))))
       .length,
+    report: (await restow.report(readFileSync(process.argv[2]))).monthlySaving,
+    jobReport: (await restow.waitForReport(job.id)).monthlySaving,
     progress: states.at(-1),
     invalid: [invalid.status, invalid.code, invalid.errors[0].pointer],
     unauthorized: await new Restow({ key: 'wrong' }).getMe().catch((error) => error.code),

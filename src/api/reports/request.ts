@@ -1,0 +1,214 @@
+/** Reads the body and query of `POST /v1/reports`: a dump as it was saved, a request around one, or a snapshot. */
+import { z } from '@hono/zod-openapi';
+import { ByteBudget, type Bytes, decode, decodeStream, decompressed } from '../../input/bytes.ts';
+import { parseDocument } from '../../input/documents.ts';
+import { MIB, ReadError, TooLargeError } from '../../input/read-error.ts';
+import { isRecord, type JsonRecord } from '../../input/record.ts';
+import { ObjectSet } from '../../kubernetes/input/object-set.ts';
+import { DUMP_COMMAND } from '../../kubernetes/warnings.ts';
+import { inDocumentOrder } from '../../model/input/document-order.ts';
+import { optionsErrors } from '../../model/input/options-errors.ts';
+import { Options } from '../../model/options.ts';
+import { type Question, readQuestion } from '../../model/read-question.ts';
+import { Snapshot } from '../../model/snapshot.ts';
+import { POLICY_PINS } from '../../model/warnings/assumptions.ts';
+import { holdsSnapshot, prepareDump, readSavedRequest } from '../../planning/input.ts';
+import type { Settings } from '../../planning/prepare.ts';
+import { type Permissions, withPermissions } from '../../planning/solve-request.ts';
+import { parsePrices } from '../../prices/parse.ts';
+import { MAX_BODY_BYTES, readBytes, streamBytes, validate } from '../http/body.ts';
+import { fieldsOf } from '../http/fields.ts';
+import { RequestProblem } from '../http/problem.ts';
+import { DUMP_ADVICE, MAX_DUMP_BYTES, pruneWithin } from '../snapshots/dump-body.ts';
+import { SnapshotRequest } from '../snapshots/snapshot-request.ts';
+
+const { objects, prices: _, ...conversion } = SnapshotRequest.shape;
+
+const PERMISSIONS = {
+  allowRecreate: z.boolean().optional().describe('The same as the option `allowRecreate`.'),
+  spot: z
+    .boolean()
+    .optional()
+    .describe('Also allow spot nodes, for stateless workloads with several replicas.'),
+  arm: z.boolean().optional().describe('Also allow new Arm nodes.'),
+};
+
+export const ReportRequest = z
+  .strictObject({
+    objects: objects.optional(),
+    snapshot: Snapshot.optional(),
+    options: Options.optional(),
+    prices: z.unknown().optional().describe('Price rows, a price file as an object, or the text of one.'),
+    catalog: z
+      .unknown()
+      .optional()
+      .describe(
+        'Lets the plan add nodes. `true`: of the types in `prices`, or without any the built-in ones. Otherwise a catalog, in the forms of `prices`.',
+      ),
+    ...conversion,
+    estimatePrices: z.boolean().optional().describe('Estimate the prices that are not given. Default true.'),
+    ...PERMISSIONS,
+  })
+  .meta({ id: 'ReportRequest', description: 'Either `objects` with prices and settings, or a `snapshot`.' });
+
+const parameter = (name: string, schema: z.ZodType<string>, description: string) =>
+  schema.optional().openapi({ param: { name, in: 'query' }, description });
+const flag = (name: string, description: string) => parameter(name, z.enum(['true', 'false']), description);
+
+export const ReportQuery = z.strictObject({
+  catalog: flag('catalog', 'Let the plan add nodes of cheaper instance types.'),
+  allowRecreate: flag('allowRecreate', 'Also move pods that must stop before their replacement starts.'),
+  spot: flag('spot', 'Also allow spot nodes.'),
+  arm: flag('arm', 'Also allow new Arm nodes.'),
+  unpin: parameter(
+    'unpin',
+    z
+      .string()
+      .regex(
+        new RegExp(`^(${POLICY_PINS.join('|')})(,(${POLICY_PINS.join('|')}))*$`),
+        'not a list of pin reasons',
+      ),
+    'Pin reasons to override, separated by commas.',
+  ),
+  reserve: parameter('reserve', z.enum(['none']), 'Keep no reserve for rollouts and node loss.'),
+  options: parameter(
+    'options',
+    z.string().max(10_000),
+    'Planning options as JSON. They override those of the body.',
+  ),
+});
+type Query = z.infer<typeof ReportQuery>;
+
+const readSettings = fieldsOf(z.strictObject({ ...conversion, ...PERMISSIONS }));
+
+/**
+ * @param maxMemory bytes that the reduced objects may take
+ * @returns a valid request, without the snapshot's defaults
+ * @throws RequestProblem
+ */
+export async function readReportRequest(
+  request: Request,
+  query: Query,
+  maxMemory = 512 * MIB,
+): Promise<Question> {
+  try {
+    const set = new ObjectSet(pruneWithin(maxMemory));
+    const body = await readBody(request, set);
+    const { catalog, allowRecreate, spot, arm, unpin, ...rest } = {
+      ...body,
+      ...fromQuery(query, body),
+    } as JsonRecord;
+    const given = validate({ allowRecreate, spot, arm, unpin }, (fields) => readSettings(defined(fields)));
+    const permissions: Permissions = { ...given, catalog: catalog !== undefined && catalog !== false };
+    const question =
+      set.size > 0 || 'objects' in rest
+        ? fromDump(set, defined({ ...rest, catalog, unpin }))
+        : fromSnapshot(rest, catalog, permissions);
+    const permitted = withPermissions(question, permissions);
+    validate(permitted, readQuestion);
+    return permitted;
+  } catch (error) {
+    if (error instanceof TooLargeError)
+      throw new RequestProblem('body-too-large', `${error.message}. ${DUMP_ADVICE}`);
+    throw error instanceof ReadError ? invalid(error.message) : error;
+  }
+}
+
+/** Objects go into the set. @returns the other fields of the request */
+async function readBody(request: Request, set: ObjectSet): Promise<JsonRecord> {
+  if (/^multipart\/form-data/i.test(request.headers.get('Content-Type') ?? '')) return readForm(request, set);
+  return readFile(streamBytes(request, MAX_DUMP_BYTES, DUMP_ADVICE), set, 'the dump');
+}
+
+async function readFile(bytes: Bytes, set: ObjectSet, name: string): Promise<JsonRecord> {
+  const text = decodeStream(new ByteBudget(MAX_DUMP_BYTES).count(decompressed(bytes)));
+  const [body, ...more] = await set.read(text, name, MAX_BODY_BYTES);
+  if (body === undefined && set.size > 0) return {};
+  if (more.length > 0 || set.size > 0)
+    throw new ReadError('a snapshot or request cannot be combined with other documents');
+  if (isRecord(body) && 'objects' in body) {
+    if (!set.add(body['objects'], 'objects'))
+      throw invalid('expected a List of Kubernetes objects', '/objects');
+    return body;
+  }
+  if (!holdsSnapshot(body))
+    throw new ReadError(`found neither Nodes and Pods nor a snapshot. Take a dump with: ${DUMP_COMMAND}`);
+  return 'snapshot' in body ? body : { snapshot: body };
+}
+
+/** The form of `curl -F dump=@dump.json -F prices=@prices.csv`. It is buffered, so the usual size limit holds. */
+async function readForm(request: Request, set: ObjectSet): Promise<JsonRecord> {
+  const bytes = await readBytes(request, MAX_BODY_BYTES, 'Gzip the dump, or send it as the whole body.');
+  const headers = { 'Content-Type': request.headers.get('Content-Type') ?? '' };
+  const form = await new Response(bytes, { headers }).formData().catch(() => {
+    throw new ReadError('the multipart form is damaged');
+  });
+  const body: JsonRecord = {};
+  for (const [name, value] of form) {
+    const content = new Uint8Array(await new Blob([value]).arrayBuffer());
+    if (name === 'dump') Object.assign(body, await readFile(once(content), set, name));
+    else if (name === 'prices' || name === 'catalog') body[name] = decode(content);
+    else if (name === 'options') body[name] = parseDocument(decode(content));
+    else throw new ReadError(`the form takes dump, prices, catalog and options, not ${name.slice(0, 100)}`);
+  }
+  return body['catalog'] === 'true' ? { ...body, catalog: true } : body;
+}
+
+async function* once(bytes: Uint8Array): Bytes {
+  yield bytes;
+}
+
+/** The query's fields in the form of the body's. */
+function fromQuery({ unpin, reserve, options, ...flags }: Query, body: JsonRecord): JsonRecord {
+  const chosen = options === undefined ? {} : parseDocument(options);
+  if (!isRecord(chosen)) throw new RequestProblem('invalid-parameter', 'options: expected a JSON object');
+  const switches = Object.entries(flags).filter(
+    ([name, text]) => !(name === 'catalog' && text === 'true' && body[name]),
+  );
+  const own = body['options'] ?? {};
+  return {
+    ...Object.fromEntries(switches.map(([name, text]) => [name, text === 'true'])),
+    ...(unpin && { unpin: [body['unpin'] ?? [], unpin.split(',')].flat() }),
+    options: isRecord(own) ? { ...own, ...chosen, ...(reserve && { reserve }) } : own,
+  };
+}
+
+function fromDump(set: ObjectSet, { objects: _, options, prices, catalog, ...fields }: JsonRecord): Question {
+  const errors = optionsErrors(options, ['options']);
+  if (errors.total > 0) validate({ options }, (body) => inDocumentOrder(body, '', [errors]));
+  const notices: string[] = [];
+  const [priced, offered] = Object.entries({ prices, catalog }).map(([name, value]) => {
+    if (value === undefined || (name === 'catalog' && typeof value === 'boolean')) return undefined;
+    try {
+      return parsePrices(typeof value === 'string' ? value : JSON.stringify(value), (text) =>
+        notices.push(`${name}: ${text}`),
+      );
+    } catch (error) {
+      throw error instanceof ReadError ? invalid(error.message, `/${name}`) : error;
+    }
+  });
+  const settings = validate(fields, readSettings) as Settings;
+  const { pools } = options as Options;
+  // As on the command line, a catalog also prices the running nodes unless something else does.
+  const base = priced ?? (settings.nodeTotalHourlyCost ? undefined : offered);
+  const { snapshot } = validate(set, () =>
+    prepareDump(set, { estimatePrices: true, ...base, ...settings, catalog: offered, pools, notices }),
+  );
+  return { snapshot, options: options as Options };
+}
+
+function fromSnapshot(body: JsonRecord, catalog: unknown, { unpin = [] }: Permissions): Question {
+  if (catalog !== undefined && typeof catalog !== 'boolean')
+    throw invalid('a catalog needs a dump; for a snapshot, set options.openable', '/catalog');
+  if (unpin.some((pin) => pin !== 'empty-dir')) throw invalid('a snapshot has its own pins', '/unpin');
+  return validate(body, () => readSavedRequest(body));
+}
+
+function defined(fields: unknown): JsonRecord {
+  return Object.fromEntries(Object.entries(fields as JsonRecord).filter(([, value]) => value !== undefined));
+}
+
+function invalid(message: string, pointer = ''): RequestProblem {
+  const input = { errors: [{ pointer, code: 'format' as const, message }], total: 1 };
+  return new RequestProblem('invalid-input', pointer === '' ? message : `${pointer}: ${message}`, { input });
+}

@@ -1,0 +1,5 @@
+/** Paths of a deployment's plan and of its report. They are relative, because a server may have several addresses. */
+export function planLinks(deployment: string, plan: string): { planUrl: string; reportUrl: string } {
+  const planUrl = `/v1/deployments/${encodeURIComponent(deployment)}/plans/${plan}`;
+  return { planUrl, reportUrl: `${planUrl}/report` };
+}

@@ -1,0 +1,164 @@
+import { env, exports } from 'cloudflare:workers';
+import { expect, test } from 'vitest';
+import { stringify } from 'yaml';
+import hand from '../../examples/hand/snapshot.json';
+import { Report } from '../../src/planning/report/format.ts';
+import { deployment, list, node, statefulSet } from '../kubernetes/objects.ts';
+import { startApp } from './start-app.ts';
+
+const TYPE = 'node.kubernetes.io/instance-type';
+const SECRET = 'canary-7f3a';
+const sized = (name: string, type: string) => node(name, {}, { labels: { [TYPE]: type } });
+const dump = list(
+  sized('a', 'dear'),
+  sized('b', 'cheap'),
+  statefulSet('db', ['a']),
+  deployment('web', ['b'], { annotations: { note: SECRET } }),
+  statefulSet('cache', ['b']),
+);
+const prices = 'instanceType,pricePerHour\ndear,3\ncheap,1\n';
+const options = { reserve: 'none' };
+
+function post(body: BodyInit, query = '', headers: Record<string, string> = {}): Promise<Response> {
+  return exports.default.fetch(`http://localhost/v1/reports${query}`, { method: 'POST', headers, body });
+}
+
+async function reportOf(response: Response | Promise<Response>): Promise<Report> {
+  const answer = await response;
+  expect(answer.status, await answer.clone().text()).toBe(200);
+  return Report.parse(await answer.json());
+}
+
+async function gzip(text: string): Promise<Uint8Array> {
+  const stream = new Blob([text]).stream().pipeThrough(new CompressionStream('gzip'));
+  return new Uint8Array(await new Response(stream).arrayBuffer());
+}
+
+test('a dump gives the same report however it was saved, and is solved once', async () => {
+  const json = JSON.stringify(dump);
+  const first = await post(json, '', { 'Content-Type': 'application/x-www-form-urlencoded' });
+  expect(first.headers.get('Restow-Cache')).toBe('miss');
+  const expected = await reportOf(first);
+  expect(expected).toMatchObject({ isEstimated: true, cluster: { before: { nodes: 2, pods: 3 } } });
+  const appended = new Blob([await gzip(json.slice(0, 500)), await gzip(json.slice(500))]);
+  const { app } = startApp({ solve: () => Promise.reject(new Error('a repeated report solves nothing')) });
+  const bodies: [BodyInit, Record<string, string>?][] = [
+    [`\ufeff${stringify(dump).replaceAll('\n', '\r\n')}`],
+    [await gzip(json)],
+    [appended],
+    [appended, { 'Content-Encoding': 'gzip' }],
+    [JSON.stringify({ objects: dump })],
+  ];
+  for (const [body, headers = {}] of bodies) {
+    const again = await app.request('http://localhost/v1/reports', { method: 'POST', body, headers });
+    expect(again.headers.get('Restow-Cache')).toBe('hit');
+    expect(await reportOf(again)).toEqual(expected);
+  }
+  const { results } = await env.DB.prepare('SELECT json FROM plan_chunks').all();
+  expect(JSON.stringify([results, expected])).not.toContain(SECRET);
+});
+
+test("a step's options make it the plan, and prices come as text, rows or a form", async () => {
+  const request = JSON.stringify({ objects: dump, prices, options });
+  const report = await reportOf(post(request));
+  const step = report.steps.find(({ id }) => id === 'restarts');
+  expect([report.monthlySaving, report.next.action]).toEqual(['0', 'plan-step']);
+  expect(step).toMatchObject({ status: 'saves', monthlyCost: '730', monthlySaving: '2190', gap: '0' });
+  const query = new URLSearchParams(
+    Object.entries(step?.options ?? {}).map(([key, value]) => [key, `${value}`]),
+  );
+  const planned = await reportOf(post(request, `?${query}`));
+  expect(planned.headline).toBe('Save 2,190 USD a month (75 %): 2 → 1 node, 1 move, 1 replica with downtime');
+  expect(planned.plan.slots).toEqual(step?.plan?.slots);
+
+  const rows = [
+    { instanceType: 'dear', pricePerHour: 3 },
+    { instanceType: 'cheap', pricePerHour: 1 },
+  ];
+  const form = new FormData();
+  form.set('dump', new Blob([await gzip(stringify(dump))]), 'dump.yaml.gz');
+  form.set('prices', new Blob([prices]), 'prices.csv');
+  for (const body of [JSON.stringify({ objects: dump, prices: rows }), form])
+    expect(await reportOf(post(body, '?reserve=none'))).toEqual(report);
+});
+
+test('Accept chooses Markdown or HTML', async () => {
+  const markdown = await post(JSON.stringify(hand), '', { Accept: 'text/markdown' });
+  expect(markdown.headers.get('Content-Type')).toBe('text/markdown; charset=utf-8');
+  expect(await markdown.text()).toMatch(/^## Save 7,300 USD a month \(83 %\): 3 → 2 nodes/);
+  const html = await post(JSON.stringify(hand), '', { Accept: 'text/html,*/*;q=0.8' });
+  expect(html.headers.get('Content-Security-Policy')).toMatch(/^default-src 'none'; script-src 'sha256-/);
+  expect(await html.text()).toContain('id="report">{"headline":"Save 7,300');
+});
+
+test('a report that runs as a job ends as the same document', async () => {
+  const request = JSON.stringify({ objects: dump, prices, options: { ...options, workLimit: 30_000_000 } });
+  const accepted = await post(request);
+  const { reportUrl } = await accepted.json<{ reportUrl: string }>();
+  expect([accepted.status, accepted.headers.get('Location')]).toEqual([202, reportUrl]);
+  const report = await reportOf(
+    exports.default.fetch(`http://localhost${reportUrl}`, { headers: { Prefer: 'wait=50' } }),
+  );
+  expect(report.steps.find(({ id }) => id === 'restarts')?.monthlyCost).toBe('730');
+  const small = JSON.stringify({ objects: dump, prices, options });
+  expect(await reportOf(post(small, '', { Prefer: 'respond-async, wait=50' }))).toEqual(
+    await reportOf(post(small)),
+  );
+});
+
+test('the steps of a large snapshot run as jobs, each once', async () => {
+  const snapshot = {
+    nodes: ['a', 'b'].map((name, i) => ({ name, pricePerHour: 2 - i, allocatable: { cpu: 100 } })),
+    workloads: [
+      { name: 'many', requests: { cpu: '1m' }, movable: false, replicas: { b: 5_001 } },
+      { name: 'db', requests: { cpu: 1 }, mode: 'recreate', replicas: { a: 1 } },
+    ],
+  };
+  const report = await reportOf(post(JSON.stringify(snapshot), '', { Prefer: 'wait=50' }));
+  expect(report.steps.find(({ id }) => id === 'restarts')?.monthlySaving).toBe('1460');
+  expect(await env.DB.prepare('SELECT count(*) AS jobs FROM jobs').first()).toEqual({ jobs: 2 });
+});
+
+test.each([
+  ['nothing', '', /Take a dump with: kubectl get/],
+  ['a table', 'NAME   STATUS   ROLES\na      Ready    <none>\n', /output of kubectl get, as a table/],
+  ['broken JSON', '{"items": [\n{"kind": }]}', /^line 2/],
+  ['a dump without pods', JSON.stringify(list(sized('a', 'dear'))), /no Pods/],
+  ['a wrong price', JSON.stringify({ objects: dump, prices: [{ instanceType: 'dear' }] }), /^\/prices: /],
+  ['an unknown option', JSON.stringify({ objects: dump, options: { fast: true } }), /^\/options\/fast/],
+  ['an unknown field', JSON.stringify({ objects: dump, price: [] }), /^\/price: unknown field/],
+  ['an unknown node', JSON.stringify({ objects: dump, options: { drain: { nodes: ['z'] } } }), /drain/],
+  ['prices for a snapshot', JSON.stringify({ snapshot: hand, prices }), /^\/prices/],
+])('%s is refused with its cause', async (_, body, detail) => {
+  const response = await post(body);
+  expect([response.status, await response.json()]).toMatchObject([
+    422,
+    { detail: expect.stringMatching(detail) },
+  ]);
+});
+
+test('a dump sent for a plan is told where to go', async () => {
+  const response = await exports.default.fetch('http://localhost/v1/plans', {
+    method: 'POST',
+    headers: { 'Content-Type': 'application/json' },
+    body: JSON.stringify(dump),
+  });
+  expect(await response.json()).toMatchObject({
+    status: 422,
+    detail: expect.stringContaining('POST /v1/reports'),
+  });
+});
+
+test('a dump that does not fit the memory is refused', async () => {
+  const { app } = startApp({ maxDumpMemory: 2_000 });
+  const response = await app.request('http://localhost/v1/reports', {
+    method: 'POST',
+    body: stringify(dump),
+  });
+  expect(response.status).toBe(413);
+});
+
+test('in local mode, a request through a proxy is refused', async () => {
+  const response = await post(JSON.stringify(hand), '', { 'X-Forwarded-For': '203.0.113.9' });
+  expect(await response.json()).toMatchObject({ status: 403, detail: expect.stringContaining('--keys on') });
+});
