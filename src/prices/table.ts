@@ -9,6 +9,8 @@ import { findTable, type Row } from './rows.ts';
 type Warn = (text: string) => void;
 type Fail = (message: string) => never;
 
+/** The first cell of a spreadsheet's row of sums. */
+const TOTAL = /^(grand |sub)?totals?:?$/i;
 const NOT_OFFERED = /^(unavailable|N\/A\*)$/i;
 
 /** A price table or a list of sizes as a price file's object; undefined if the text has no such header. @throws ReadError */
@@ -25,7 +27,8 @@ export function parsePriceTable(text: string, warn: Warn): JsonRecord | undefine
   const [header, ...rows] = table.rows;
   if (rows.length === 0) warn('the price table has a header but no rows');
   const reader = new TableReader(header, table.delimiter, warn);
-  for (const row of rows) if (row.cells.join() !== header.cells.join()) reader.read(row);
+  for (const row of rows)
+    if (row.cells.join() !== header.cells.join() && !TOTAL.test(row.cells[0])) reader.read(row);
   return reader.result();
 }
 

@@ -6,6 +6,7 @@ import { converted, deployment, list, warningsOf } from './objects.ts';
 const read = (text: string) => parsePrices(text, () => {});
 
 test.each([
+  ['instanceType,pricePerHour\nown,1\nTotal,1', { prices: [{ instanceType: 'own' }] }],
   ['Instance type;Cost (£ per hour)\nm6i.large;0,1', { currency: 'GBP', prices: [{ pricePerHour: '0.1' }] }],
   ['instanceType,Monthly price (USD)\nm6i.large,"1,460.00"', { prices: [{ pricePerHour: '2.000000000' }] }],
   ['instanceType,vCPUs,RAM (MiB),pricePerHour\nown,2,8192,1', { prices: [{ memory: '8192Mi' }] }],
