@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
 import { resourcePath } from './resources.ts';
@@ -29,6 +29,25 @@ export function openDatabase(folder: string): DatabaseSync {
   } catch (error) {
     sqlite.close();
     throw error;
+  }
+}
+
+/** Writes a consistent copy to a new file. Copying the database file would miss what is still in its write-ahead log. */
+export function backUp(folder: string, file: string): void {
+  if (!existsSync(join(folder, 'restow.sqlite'))) throw new Error('it has no restow.sqlite');
+  const sqlite = connect(folder, 'restow.sqlite');
+  try {
+    // Created first, so that no file is overwritten and only the owner can read the secrets.
+    writeFileSync(file, '', { flag: 'wx', mode: 0o600 });
+    try {
+      sqlite.exec('PRAGMA busy_timeout = 5000');
+      sqlite.prepare('VACUUM INTO ?').run(file);
+    } catch (error) {
+      rmSync(file);
+      throw error;
+    }
+  } finally {
+    sqlite.close();
   }
 }
 

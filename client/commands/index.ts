@@ -2,6 +2,7 @@ import { network } from '../network/command.ts';
 import { abort } from './abort.ts';
 import { agent } from './agent.ts';
 import { apply } from './apply.ts';
+import { backup } from './backup.ts';
 import { check } from './check.ts';
 import type { Command } from './command.ts';
 import { commit } from './commit.ts';
@@ -24,33 +25,15 @@ import { workload } from './tools/workload.ts';
 import { verify } from './verify.ts';
 import { watch } from './watch.ts';
 
-/** All commands, in the order in which they are listed. */
+/** The commands by task, in the order in which they are listed. */
+export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Command>>>> = {
+  'Plan (changes nothing):': { plan, explain, snapshot, check, prices },
+  'Apply a plan:': { doctor, apply, status, watch, pause, resume, commit, rollback, abort, verify },
+  'Run in the cluster:': { install, uninstall, agent, sweep },
+  'Serve the API:': { serve, 'first-key': firstKey, backup },
+  'Measure the network and generate input:': { network, delays, 'call-graph': callGraph, workload },
+};
+
 export const COMMANDS: ReadonlyMap<string, Command> = new Map(
-  Object.entries({
-    snapshot,
-    plan,
-    explain,
-    check,
-    prices,
-    doctor,
-    apply,
-    status,
-    watch,
-    pause,
-    resume,
-    commit,
-    rollback,
-    abort,
-    verify,
-    sweep,
-    agent,
-    install,
-    uninstall,
-    serve,
-    'first-key': firstKey,
-    network,
-    workload,
-    delays,
-    'call-graph': callGraph,
-  }),
+  Object.values(COMMAND_GROUPS).flatMap(Object.entries),
 );

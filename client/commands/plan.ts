@@ -12,6 +12,7 @@ import { PLAN_FLAGS, type PlanValues, RUN_FLAGS, readPlanFlags, stopRulesOf } fr
 import { checkFiles } from '../planning/file-checks.ts';
 import { nextCommands } from '../planning/next-commands.ts';
 import { Search } from '../planning/progress.ts';
+import { ASK_HELP, sayWarnings } from '../planning/question.ts';
 import { readRequest } from '../planning/request.ts';
 import { reportRenderer } from '../report/formats.ts';
 import { flagHelp, UsageError } from '../terminal/flags.ts';
@@ -22,7 +23,6 @@ import { optionsOf, reasonsOf } from '../terminal/question-arguments.ts';
 import { reasonsTable } from '../terminal/reasons-table.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { type Command, type Printed, runCommand } from './command.ts';
-import { ASK_HELP, sayWarnings } from './question.ts';
 
 export const HELP = `kubectl restow plan [FILE...] [options]
 

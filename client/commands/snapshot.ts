@@ -4,11 +4,11 @@ import { anonymized } from '../anonymous/snapshot.ts';
 import { replicasByNode } from '../cluster/replicas-by-node.ts';
 import { CLUSTER_FLAGS, type Seen, seenForPlanning } from '../cluster/source.ts';
 import { PLANNER_FLAGS } from '../planner/planner.ts';
+import { sayWarnings } from '../planning/question.ts';
 import { flagHelp, readFlags, UsageError } from '../terminal/flags.ts';
 import { formatOf, OUTPUT_FLAGS } from '../terminal/format.ts';
 import { textTable } from '../terminal/text-table.ts';
 import type { Command } from './command.ts';
-import { sayWarnings } from './question.ts';
 
 const FLAGS = { ...CLUSTER_FLAGS, ...OUTPUT_FLAGS, anonymize: PLANNER_FLAGS.anonymize } as const;
 

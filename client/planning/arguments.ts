@@ -1,7 +1,7 @@
 import { parseDuration } from '../../src/kubernetes/pods/duration.ts';
-import { ASK_FLAGS } from '../commands/question.ts';
 import { type FlagValues, readFlags, switchFlag, UsageError, valueFlag } from '../terminal/flags.ts';
 import { optionsOf, REASONS_FLAGS, reasonsOf } from '../terminal/question-arguments.ts';
+import { ASK_FLAGS } from './question.ts';
 
 export const RUN_FLAGS = {
   out: valueFlag('FILE', 'also save the plan as JSON, for `restow apply`'),

@@ -4,13 +4,13 @@ import { withPermissions } from '../../src/planning/solve-request.ts';
 import { withUnsupported } from '../../src/planning/unsupported.ts';
 import { Kube } from '../cluster/kube.ts';
 import { type ClusterValues, seenForPlanning } from '../cluster/source.ts';
-import { questionOf } from '../commands/question.ts';
 import { unsupportedIn } from '../execute/plan/capabilities.ts';
 import { Failure } from '../terminal/failure.ts';
 import { errorText } from '../terminal/input-errors.ts';
 import { optionsOf } from '../terminal/question-arguments.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { PlanValues } from './arguments.ts';
+import { questionOf } from './question.ts';
 
 /** The request that the flags of `restow plan` make. @throws Failure or UsageError */
 export async function readRequest(values: PlanValues & ClusterValues, terminal: Terminal): Promise<Question> {

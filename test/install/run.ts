@@ -91,7 +91,7 @@ for (const [way, source] of Object.entries(SOURCES)) {
     assert.ok(existsSync(join(modules, 'restow/dist/package/public/web/index.html')));
     assert.match(
       restow('plan', 'examples/hand/snapshot.json', '-o', 'html'),
-      /id="report">\{"plan".*<\/html>\n$/s,
+      /id="report">\{"headline".*<\/html>\n$/s,
     );
   });
   test(`${way}: the library has types, plans and checks`, () => {

@@ -169,3 +169,51 @@ test('check fails when a new pod keeps a node that the plan counts on', async ()
   const { code, out } = await restow('check', file(clean), file(list(items, deployment('new', ['big']))));
   expect([code, out]).toEqual([1, expect.stringContaining('does not move run on big')]);
 });
+
+test('appended gzip members are read, and a damaged one is refused', async () => {
+  const members = [json.slice(0, 500), json.slice(500)].map((part) => gzipSync(part));
+  expect(await plan(file(Buffer.concat(members)))).toEqual(clean);
+  members[1][members[1].length - 6] ^= 1;
+  expect((await restow('plan', file(Buffer.concat(members)))).err).toContain('damaged or truncated');
+});
+
+test.each([
+  [
+    'a List',
+    stringify({ apiVersion: 'v1', items, kind: 'List' }, { indentSeq: false, aliasDuplicateObjects: false }),
+  ],
+  ['an indented List', stringify({ kind: 'List', items }, { aliasDuplicateObjects: false })],
+  ['documents', items.map((each) => `---\n${stringify(each)}`).join('')],
+])('YAML that is too long for one piece is read in parts: %s', async (_, text) => {
+  const read = async (content: string, maxCharacters?: number) => {
+    const set = new ObjectSet();
+    await set.read(content.match(/.{1,100}/gs) ?? [], 'dump', maxCharacters);
+    return set.list;
+  };
+  expect(text.length).toBeGreaterThan(2_000);
+  expect(await read(text, 1_500)).toEqual(await read(text));
+  const line = text.split('\n').length;
+  await expect(read(`${text}\tx: [`, 1_500)).rejects.toThrow(new RegExp(`^line (${line}|${line + 1}):`));
+});
+
+test.each([
+  ['kubectl describe', '$ kubectl describe nodes\nName:      a\nRoles:     <none>\nLabels:    a=b\n'],
+  ['kubectl get, as a table', 'NAMESPACE   NAME   READY   STATUS\nshop        web    1/1     Running\n'],
+])('the output of %s is answered with the command for a dump', async (form, text) => {
+  expect(await restow('plan', file(text))).toMatchObject({
+    code: 2,
+    err: expect.stringMatching(`output of ${form}, .* kubectl get no,`),
+  });
+});
+
+test('a damaged file of a bundle is skipped with a warning, unless planning needs it', async () => {
+  const broken = (kind: string) =>
+    `- apiVersion: x/v1\n  kind: ${kind}\n  metadata:\n    ownerReferences:\n    - kind: Node\n    name: ***HIDDEN***\n`;
+  const root = join(file(json, 'redacted/dump.json'), '..');
+  file(broken('InstanceManager'), 'redacted/other.yaml');
+  const { code, text, err } = await restow('plan', root);
+  expect([code, text]).toEqual([0, expect.stringContaining('restow apply')]);
+  expect(err).toMatch(/other\.yaml was skipped/);
+  file(broken('Pod'), 'redacted/other.yaml');
+  expect((await restow('plan', root)).code).toBe(2);
+});
