@@ -11,6 +11,12 @@ tolerations: []
 # Required. The namespaces whose pods may move. They must exist. ['*'] grants rights in all of them.
 namespaces: []
 
+# report: plan and publish the report, and change nothing.
+# approve: ask a service for plans, and apply the approved ones.
+# automatic: plan and apply, without a service.
+# The default is approve if the agent has a service, and report otherwise.
+mode: ''
+
 # RBAC subjects who may run `kubectl restow apply` in those namespaces, such as { kind: User, name: ann }.
 operators: []
 
@@ -27,10 +33,13 @@ sweeper:
     limits: { memory: 1Gi }
 
 agent:
-  enabled: false
+  # false: run only the sweeper. true: also use this chart's server, if it is enabled.
+  enabled: null
   replicas: 2
-  # A Secret whose `api-key` has the scopes plan and execute.
+  # With a service: a Secret whose `api-key` has the scopes plan and execute.
   existingSecret: restow-service
+  # The text of a price file: --set-file agent.prices=prices.csv. Without it, prices are estimated.
+  prices: ''
   # The agent's configuration file. policy.namespaces comes from `namespaces`.
   config:
     service:
@@ -38,8 +47,17 @@ agent:
       url: ''
       deployment: cluster
     policy:
+      interval: 5m
+      # A plan must save this much per hour: an amount, or a share of the bill.
+      minimumSaving: 1%
+      # Nodes are removed once they have been surplus for this long.
+      surplusFor: 10m
+      # A workload that has moved stays in place for this long.
+      cooldown: 1h
       allowRecreate: false
-      adopt: false
+      # Whether the agent may create pods. Needed before Kubernetes 1.36, and for HPA and GitOps workloads.
+      # The default is true in automatic mode and false in approve mode.
+      adopt: null
   resources:
     requests: { cpu: 50m, memory: 512Mi }
     limits: { memory: 2Gi }

@@ -1,96 +1,123 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { snapshotDigest } from '../../src/model/canonical.ts';
-import { collect } from '../cluster/collect.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
 import type { Connection, Kube } from '../cluster/kube.ts';
-import { read } from '../cluster/source.ts';
-import { Gatekeeper } from '../execute/act/gatekeeper.ts';
 import { Journal } from '../execute/journal/journal.ts';
-import { currentMinimums } from '../execute/nodes/retention.ts';
-import { unsupported } from '../execute/plan/capabilities.ts';
 import { NetworkMonitor } from '../network/measure/monitor.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import type { AgentConfig } from './config.ts';
+import { type ClusterView, viewCluster } from './cluster-view.ts';
+import type { AgentConfig, Planning } from './config.ts';
 import { SNAPSHOT_SENT } from './counters.ts';
+import { type DuePlan, PlanningCycle } from './cycle.ts';
 import { Orders } from './orders.ts';
-import { withMinimums, withPolicy } from './policy.ts';
 import { Service } from './service.ts';
 
-/** After trouble, and while somebody else is to do something. */
+/** After an error, and while somebody else has to act. */
 const PAUSE_MS = 10_000;
-/** Also a service that does not wait for plans is not to be asked without end. */
-const BREATH_MS = 1_000;
-/** A service takes a deployment that it has not heard of for a day for abandoned. */
+/** Limits the request rate if a service does not hold long polls. */
+const POLL_MS = 1_000;
+/** A service considers a deployment stale after a day without uploads. */
 const CONFIRM_MS = 3_600_000;
 
-/** The one agent of a cluster that talks to the service: tells it what the cluster is like, and carries out what it was given. */
+/** One step of a loop. @returns milliseconds until the next */
+type Step = () => Promise<number>;
+
+/** The active agent of a cluster. It plans at each interval, uploads snapshots if there is a service, and applies what its mode allows. */
 export class Agent {
   readonly #kube: Kube;
   readonly #config: AgentConfig;
-  readonly #service: Service;
+  readonly #service: Service | undefined;
   readonly #orders: Orders;
   readonly #say: (line: string) => void;
   readonly #network: NetworkMonitor | undefined;
   #sent: { digest: string; at: number } | undefined;
+  #requested: string | undefined;
 
   constructor(kube: Kube, connection: Connection, config: AgentConfig, terminal: Terminal) {
     this.#kube = kube;
     this.#config = config;
     this.#say = terminal.say;
     this.#network = config.network && new NetworkMonitor(kube, config.network, terminal);
-    this.#service = new Service(config.service, terminal.env['RESTOW_API_KEY']);
+    this.#service = config.service && new Service(config.service, terminal.env['RESTOW_API_KEY']);
     this.#orders = new Orders(kube, connection, config, this.#service, terminal);
   }
 
   /** Until the signal ends it. */
   async work(signal: AbortSignal): Promise<void> {
-    // Without a sample, an agent that never uploads would raise no alert.
-    SNAPSHOT_SENT.value ??= 0;
-    const tell = async () => {
-      // What a slot is in the middle of is nothing to make plans of.
-      const journal = await Journal.read(this.#kube);
-      if (journal?.progress.stage === undefined) await this.#send();
-      return this.#config.snapshotSeconds * 1000;
-    };
-    const obey = async () => {
-      const outcome = await this.#orders.next(signal);
-      // Nothing can be approved until the service knows what a plan has made of the cluster.
-      if (outcome === 'ended') await this.#send(true);
-      return outcome === 'waiting' ? PAUSE_MS : BREATH_MS;
-    };
-    // A service has no plans for what it has never heard of.
-    const rest = await this.#attempt(tell, signal);
-    await Promise.all([this.#repeat(tell, signal, rest), this.#repeat(obey, signal, 0)]);
+    const { mode = 'approve', planning, snapshotSeconds } = this.#config;
+    const loops: Promise<void>[] = [];
+    if (this.#service !== undefined) {
+      // Without a sample, an agent that never uploads would raise no alert.
+      SNAPSHOT_SENT.value ??= 0;
+      const upload = async () => {
+        // A batch in progress has two copies of its pods.
+        const journal = await Journal.read(this.#kube);
+        if (journal?.progress.stage === undefined) await this.#send((await this.#view()).snapshot);
+        return snapshotSeconds * 1000;
+      };
+      // The first upload creates the deployment.
+      loops.push(this.#repeat(upload, signal, await this.#attempt(upload, signal)));
+    }
+    if (mode === 'approve') loops.push(this.#repeat(() => this.#advance(signal), signal, 0));
+    if (planning !== undefined) loops.push(this.#repeat(this.#planningStep(planning, signal), signal, 0));
+    await Promise.all(loops);
   }
 
-  /** @param isNews also when nothing has changed */
-  async #send(isNews = false): Promise<void> {
-    const seen = read(await collect(this.#kube), this.#config.prices, 'the cluster');
-    const { policy } = this.#config;
-    // The agent sweeps, too, so only the admission policy can be missing.
-    const ungated = await (await Gatekeeper.of(this.#kube, { unguarded: true })).objection();
-    const minimums = await currentMinimums(this.#kube, seen.collected, this.#say);
-    const allowed = withPolicy(
-      withMinimums(seen, minimums),
-      policy,
-      unsupported(seen, { ungated, adopt: policy.adopt ?? false }),
-    );
-    const snapshot = (await this.#network?.addTo(allowed)) ?? allowed;
+  /** Takes the next step of the current plan, or waits for an approved one. */
+  async #advance(signal: AbortSignal): Promise<number> {
+    const outcome = await this.#orders.next(signal);
+    // Nothing can be approved until the service has seen the cluster after a run.
+    if (outcome === 'ended' && this.#service) await this.#send((await this.#view()).snapshot, true);
+    return outcome === 'waiting' ? PAUSE_MS : POLL_MS;
+  }
+
+  #planningStep(planning: Planning, signal: AbortSignal): Step {
+    const cycle = new PlanningCycle(this.#kube, this.#config, planning, this.#say);
+    const isAutomatic = this.#config.mode === 'automatic';
+    return async () => {
+      if (isAutomatic && (await this.#orders.isUnderWay())) return this.#advance(signal);
+      if ((await Journal.read(this.#kube)) !== undefined) return Math.min(planning.interval, PAUSE_MS);
+      const at = Date.now();
+      const view = await this.#view();
+      const due = await cycle.run(view, at, signal);
+      if (due && isAutomatic && (await this.#orders.start(due, view.seen))) return 0;
+      if (due && !isAutomatic) await this.#request(due);
+      return planning.interval;
+    };
+  }
+
+  async #view(): Promise<ClusterView> {
+    const view = await viewCluster(this.#kube, this.#config, (text) => this.#say(`Warning: ${text}`));
+    return { ...view, snapshot: (await this.#network?.addTo(view.snapshot)) ?? view.snapshot };
+  }
+
+  /** Asks the service for a plan, unless it has one for the same request. */
+  async #request({ request: { snapshot, options } }: DuePlan): Promise<void> {
+    await this.#send(snapshot);
+    const key = JSON.stringify([this.#sent?.digest, options]);
+    if (key === this.#requested) return;
+    this.#say(`Requested the plan ${await this.#service?.requestPlan(options)}`);
+    this.#requested = key;
+  }
+
+  /** @param isForced also when nothing has changed */
+  async #send(snapshot: Snapshot, isForced = false): Promise<void> {
     const digest = await snapshotDigest(snapshot);
     const { digest: last, at = 0 } = this.#sent ?? {};
-    if (!isNews && last === digest && Date.now() - at < CONFIRM_MS) return;
-    await this.#service.send(snapshot);
+    if (!isForced && last === digest && Date.now() - at < CONFIRM_MS) return;
+    await this.#service?.send(snapshot);
     this.#sent = { digest, at: Date.now() };
     SNAPSHOT_SENT.value = Math.floor(Date.now() / 1000);
   }
 
-  /** @param step returns how long to rest after it @param rest before the first */
-  async #repeat(step: () => Promise<number>, signal: AbortSignal, rest: number): Promise<void> {
-    for (let next = rest; !signal.aborted; next = await this.#attempt(step, signal))
-      await sleep(next, undefined, { signal }).catch(() => undefined);
+  /** @param delay before the first step */
+  async #repeat(step: Step, signal: AbortSignal, delay: number): Promise<void> {
+    for (let next = delay; await sleep(Math.min(next, 2 ** 31 - 1), true, { signal }).catch(() => false); )
+      next = await this.#attempt(step, signal);
   }
 
-  /** Whatever goes wrong is said, and to be tried again. */
-  #attempt(step: () => Promise<number>, signal: AbortSignal): Promise<number> {
+  /** Logs an error, after which the step is retried. */
+  #attempt(step: Step, signal: AbortSignal): Promise<number> {
     return step().catch((error: Error) => {
       if (!signal.aborted) this.#say(`Warning: ${error.message}`);
       return PAUSE_MS;

@@ -1,19 +1,27 @@
+import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
 import { AMOUNT_RULES } from '../../src/model/input/amount-rules.ts';
 import { inDocumentOrder } from '../../src/model/input/document-order.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
 import { structureOf } from '../../src/model/input/structure.ts';
+import { Budgets } from '../../src/model/options/budgets.ts';
+import { MinimumSaving } from '../../src/model/options/minimum-saving.ts';
+import { Options } from '../../src/model/options.ts';
 import { PlainName } from '../../src/model/values/names.ts';
 import { parseDuration } from '../between/duration.ts';
 import type { Terms } from '../between/run-policy.ts';
 import { parseWindow } from '../between/window.ts';
 import { type GivenPrices, Prices } from '../cluster/prices-file.ts';
-import { readFile } from '../cluster/source.ts';
+import { pricesFrom, readFile } from '../cluster/source.ts';
 import { MonitorConfig } from '../network/measure/monitor.ts';
 import { Failure } from '../terminal/failure.ts';
 import { errorText } from '../terminal/input-errors.ts';
 import type { Policy } from './policy.ts';
 
+const MODES = ['report', 'approve', 'automatic'] as const;
+export type Mode = (typeof MODES)[number];
+
+const HttpUrl = z.url({ protocol: /^https?$/ });
 const WindowText = z
   .string()
   .refine(
@@ -25,9 +33,13 @@ const DurationText = z
   .refine((text) => parseDuration(text) !== undefined, 'expected a duration such as 10m or 1h30m');
 
 const Config = z.strictObject({
-  service: z.strictObject({ url: z.url({ protocol: /^https?$/ }), deployment: PlainName }),
+  mode: z.enum(MODES).optional(),
+  service: z.strictObject({ url: HttpUrl, deployment: PlainName }).optional(),
   snapshotSeconds: z.int().min(10).max(86_400).optional(),
   prices: Prices.optional(),
+  pricesFile: z.string().min(1).optional(),
+  catalog: z.boolean().optional(),
+  prometheus: HttpUrl.optional(),
   network: MonitorConfig.optional(),
   emptied: z.enum(['cluster-autoscaler', 'karpenter']).optional(),
   open: z.enum(['karpenter']).optional(),
@@ -39,24 +51,58 @@ const Config = z.strictObject({
     movesPerDay: z.int().min(1).optional(),
     windows: z.array(WindowText).optional(),
     soak: DurationText.optional(),
+    interval: z
+      .string()
+      .refine((text) => (parseDuration(text) ?? 0) > 0, 'expected a duration of at least 1s, such as 5m')
+      .optional(),
+    surplusFor: DurationText.optional(),
+    cooldown: DurationText.optional(),
+    minimumSaving: MinimumSaving.shape.plan,
+    nodesPerSlot: Budgets.shape.nodesPerSlot,
+    reserve: Options.shape.reserve,
+    workLimit: Options.shape.workLimit,
   }),
 });
+type Config = z.infer<typeof Config>;
 const check = structureOf(Config, AMOUNT_RULES);
 
-/** What an agent does, by a file in its own cluster: nothing that a service says changes it. */
+/** How the agent plans. Durations are milliseconds. */
+export interface Planning {
+  readonly interval: number;
+  readonly surplusFor: number;
+  readonly cooldown: number;
+  /** Whether plans may use new instance types. */
+  readonly catalog: boolean;
+  readonly options: Options;
+}
+
+/** The agent's configuration file. Nothing that a service says changes it. */
 export interface AgentConfig {
-  readonly service: { readonly url: string; readonly deployment: string };
-  /** How often the service is told of changes at most. */
+  /** Default: `approve`. */
+  readonly mode?: Mode;
+  readonly service?: { readonly url: string; readonly deployment: string } | undefined;
+  /** The shortest time between two uploads. */
   readonly snapshotSeconds: number;
   readonly prices: GivenPrices;
+  readonly prometheus?: string | undefined;
   /** If set, snapshots include the probes' measurements. */
   readonly network?: MonitorConfig;
   readonly policy: Policy;
+  /** Without it, the agent only uploads snapshots and applies approved plans. */
+  readonly planning?: Planning;
   /** What every run keeps to between its slots. */
   readonly terms: Terms;
 }
 
 const SNAPSHOT_SECONDS = 300;
+/** `surplusFor` is the Cluster Autoscaler's `scale-down-unneeded-time`. */
+export const DEFAULT_POLICY = {
+  interval: '5m',
+  surplusFor: '10m',
+  cooldown: '1h',
+  minimumSaving: '1%',
+  workLimit: 5_000_000,
+} as const;
 
 /** @throws Failure that names all errors, each with its place */
 export function agentConfig(file: string): AgentConfig {
@@ -64,27 +110,73 @@ export function agentConfig(file: string): AgentConfig {
   const errors = new ErrorList();
   check(given, [], errors);
   if (errors.total > 0) throw new Failure(errorText(file, inDocumentOrder(given, '', [errors])), 2);
+  const config = given as Config;
   const {
     service,
-    prices,
     network,
+    prometheus,
+    pricesFile,
     snapshotSeconds = SNAPSHOT_SECONDS,
     emptied,
     open,
-    policy,
-  } = given as z.infer<typeof Config>;
-  const { windows, soak, ...limits } = policy;
+  } = config;
+  const { mode = service ? 'approve' : 'report', catalog = open !== undefined && mode !== 'approve' } =
+    config;
+  const conflicts = conflictsOf({ ...config, mode, catalog });
+  if (conflicts.length > 0) throw new Failure(conflicts.map((line) => `${file}: ${line}`).join('\n'), 2);
+  const {
+    windows,
+    soak,
+    interval,
+    surplusFor,
+    cooldown,
+    minimumSaving,
+    nodesPerSlot,
+    reserve,
+    workLimit,
+    ...limits
+  } = {
+    ...DEFAULT_POLICY,
+    ...config.policy,
+  };
+  const milliseconds = (text = '0s') => parseDuration(text) ?? 0;
+  const listed = pricesFile === undefined ? {} : pricesFrom(resolve(dirname(file), pricesFile));
   return {
+    mode,
     service,
     snapshotSeconds,
-    prices: (prices ?? {}) as GivenPrices,
+    prices: { estimatePrices: true, ...listed, ...(config.prices as GivenPrices) },
+    prometheus,
     ...(network && { network }),
-    policy: limits,
+    // Most clusters need adoption: all before Kubernetes 1.36, and any with an autoscaled or GitOps workload.
+    policy: { ...limits, adopt: limits.adopt ?? mode !== 'approve' },
+    planning: {
+      interval: milliseconds(interval),
+      surplusFor: milliseconds(surplusFor),
+      cooldown: milliseconds(cooldown),
+      catalog,
+      options: {
+        minimumSaving: { plan: minimumSaving },
+        workLimit,
+        ...(limits.allowRecreate && { allowRecreate: true }),
+        ...(nodesPerSlot !== undefined && { budgets: { nodesPerSlot } }),
+        ...(reserve !== undefined && { reserve }),
+      },
+    },
     terms: {
       ...(windows && { windows }),
-      ...(soak !== undefined && { soak: parseDuration(soak) ?? 0 }),
+      ...(soak !== undefined && { soak: milliseconds(soak) }),
       ...(open && { open }),
       ...(emptied && { emptied }),
     },
   };
+}
+
+function conflictsOf({ mode, service, catalog, open, emptied }: Config): string[] {
+  const acts = mode !== 'report';
+  return [
+    mode === 'approve' && !service && 'mode: approve needs a service, where plans are approved',
+    acts && catalog && !open && 'catalog needs open: karpenter, to launch the new nodes',
+    acts && catalog && !emptied && 'catalog needs emptied, or replaced nodes would stay on the bill',
+  ].filter((line) => typeof line === 'string');
 }

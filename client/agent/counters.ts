@@ -19,7 +19,7 @@ export const SLOTS_TAKEN_BACK = new Counter(
 );
 export const PLANS = new Counter(
   'restow_plans_total',
-  'Number of plans from the service that the agent finished, by result.',
+  'Number of plans that the agent finished, by result.',
   ['applied', 'failed', 'refused'].map((result) => ({ result })),
 );
 /** When the service took a snapshot last. */

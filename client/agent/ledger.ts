@@ -1,4 +1,8 @@
-import { throwUnless } from '../cluster/api-error.ts';
+import { isDeepStrictEqual } from 'node:util';
+import type { History, Surplus } from '../../src/planning/damping.ts';
+import { type Bill, type BillHistory, startHistory, withBill } from '../../src/planning/realized-saving.ts';
+import { ownerKey } from '../../src/planning/rebind.ts';
+import { ApiError, throwUnless } from '../cluster/api-error.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { NAMESPACE } from '../execute/names.ts';
 import type { Result } from './service.ts';
@@ -7,9 +11,9 @@ const PATH = `/api/v1/namespaces/${NAMESPACE}/configmaps`;
 const NAME = 'restow-agent';
 const DAY_MS = 24 * 3_600_000;
 
-/** A plan of the service that is being carried out. */
+/** A plan that is being applied. */
 export interface Order {
-  /** Its id, and the number of our claim. */
+  /** Its id in the service, and the number of our claim; 0 for the agent's own plan. */
   readonly plan: string;
   readonly claim: number;
   /** Id of the run that carries it out. */
@@ -21,7 +25,9 @@ export interface Order {
   readonly reason?: string | undefined;
 }
 
-interface Entries {
+interface Entries extends History {
+  /** From the first run on. */
+  readonly bills?: BillHistory | undefined;
   readonly order?: Order | undefined;
   /** Replicas that were to be moved, by when that began. */
   readonly moved?: readonly { readonly at: string; readonly moves: number }[] | undefined;
@@ -44,17 +50,28 @@ export class Ledger {
     return recent(read(await this.#text())).reduce((sum, { moves }) => sum + moves, 0);
   }
 
-  /** @param moves that it will make: counted before any is made */
-  begin(order: Order, moves: number): Promise<void> {
+  async history(): Promise<History> {
+    return read(await this.#text());
+  }
+
+  /**
+   * @param moves that it will make: counted before any is made
+   * @param bill of the cluster before the run
+   */
+  begin(order: Order, moves: number, bill?: Bill): Promise<void> {
     return this.#write((entries) => ({
+      ...entries,
       order,
+      surplus: undefined,
       moved: [...recent(entries), { at: new Date().toISOString(), moves }],
+      bills: entries.bills ?? (bill && startHistory(bill, Date.now())),
     }));
   }
 
-  /** Says what became of the order of a run. @param moves with those that repairs added */
+  /** Records the result of a run's order. @param moves with those that repairs added */
   settle(run: string, result: Result, reason?: string, moves = 0): Promise<void> {
     return this.#write(({ order, ...entries }) => ({
+      ...entries,
       moved: entries.moved?.map((each, i, all) =>
         i === all.length - 1 ? { ...each, moves: Math.max(each.moves, moves) } : each,
       ),
@@ -62,8 +79,30 @@ export class Ledger {
     }));
   }
 
+  /** Starts the cooldown of workloads, and forgets those whose cooldown is over. */
+  coolDown(workloads: readonly string[], cooldown: number): Promise<void> {
+    const now = Date.now();
+    return this.#write(({ movedAt = {}, ...entries }) => ({
+      ...entries,
+      movedAt: Object.fromEntries([
+        ...Object.entries(movedAt).filter(([, at]) => now - at < cooldown),
+        ...workloads.map((workload) => [ownerKey(workload), now]),
+      ]),
+    }));
+  }
+
+  /** Records what a planning cycle saw. @returns the bills since the first run */
+  async observe(bill: Bill, surplus: Surplus | undefined, now: number): Promise<BillHistory | undefined> {
+    let latest: BillHistory | undefined;
+    await this.#write(({ bills, ...entries }) => {
+      latest = bills && !isDeepStrictEqual(bills.latest, bill) ? withBill(bills, bill, now) : bills;
+      return { ...entries, surplus, bills: latest };
+    });
+    return latest;
+  }
+
   end(): Promise<void> {
-    return this.#write(({ moved }) => ({ moved }));
+    return this.#write(({ order: _, ...entries }) => entries);
   }
 
   async #text(): Promise<string | undefined> {
@@ -71,19 +110,30 @@ export class Ledger {
     return (await this.#kube.get<{ data: { ledger: string } }>(path).catch(throwUnless(404)))?.data.ledger;
   }
 
-  /** Tests what it was decided on: of two agents the second is refused. */
-  async #write(change: (entries: Entries) => Entries): Promise<void> {
+  /** A change is based on the text that it replaces, and is made again if another loop of the agent wrote in between. */
+  async #write(change: (entries: Entries) => Entries, tries = 3): Promise<void> {
     const text = await this.#text();
     const ledger = JSON.stringify(change(read(text)));
-    if (text === undefined) {
-      const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: NAME }, data: { ledger } };
-      await this.#kube.create(PATH, object);
-      return;
+    if (isDeepStrictEqual(read(ledger), read(text))) return;
+    try {
+      if (text === undefined)
+        await this.#kube.create(PATH, {
+          apiVersion: 'v1',
+          kind: 'ConfigMap',
+          metadata: { name: NAME },
+          data: { ledger },
+        });
+      else
+        await this.#kube.patch(`${PATH}/${NAME}`, [
+          { op: 'test', path: '/data/ledger', value: text },
+          { op: 'replace', path: '/data/ledger', value: ledger },
+        ]);
+    } catch (error) {
+      // Of two agents that start or end an order at once, the second must fail.
+      const isRetried = tries > 1 && isDeepStrictEqual(await this.order(), read(text).order);
+      if (!(error instanceof ApiError && error.isOutdated && isRetried)) throw error;
+      await this.#write(change, tries - 1);
     }
-    await this.#kube.patch(`${PATH}/${NAME}`, [
-      { op: 'test', path: '/data/ledger', value: text },
-      { op: 'replace', path: '/data/ledger', value: ledger },
-    ]);
   }
 }
 

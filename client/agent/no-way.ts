@@ -10,12 +10,12 @@ import { Failure } from '../terminal/failure.ts';
 import type { Policy } from './policy.ts';
 
 /** Why this agent cannot apply a plan. */
-export async function noWay(
+export async function preflightFailure(
   kube: Kube,
   commission: Pick<RunSpec, 'slots'> & Partial<RunSpec>,
   collected: Collected,
   { adopt = false }: Policy,
-): Promise<string | undefined> {
+): Promise<Failure | undefined> {
   const whole = {
     options: {},
     prices: {},
@@ -28,7 +28,12 @@ export async function noWay(
     await preflight(kube, read(collected, whole.prices, 'the cluster'), whole, ungated);
     return undefined;
   } catch (error) {
-    if (error instanceof Failure) return error.message;
+    if (error instanceof Failure) return error;
     throw error;
   }
+}
+
+/** The released form of `preflightFailure`. */
+export async function noWay(...args: Parameters<typeof preflightFailure>): Promise<string | undefined> {
+  return (await preflightFailure(...args))?.message;
 }

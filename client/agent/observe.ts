@@ -6,6 +6,8 @@ import { isGated, isLive, podsWithoutNode } from '../execute/observe/pods.ts';
 import { ABANDONED, needsClient } from './abandoned-run.ts';
 import { COUNTED } from './counters.ts';
 import { Gauge, metricsText } from './metrics.ts';
+import { type Figures, publishedFigures } from './published.ts';
+import { reportMetrics } from './report-metrics.ts';
 import { isSweeperAlive } from './sweeper-lease.ts';
 
 /** What is true of the cluster, and not of one agent. */
@@ -16,21 +18,23 @@ interface Observed {
   readonly isSwept: boolean;
   /** Whether a client holds the run's lease. */
   readonly isWorkedOn?: boolean;
+  readonly figures?: Figures | undefined;
 }
 
 /** The metrics of an agent. What can be is read from the cluster, so that all agents say the same, and runs of people count, too. */
 export async function observe(kube: Kube): Promise<string> {
-  const [journal, pods, isSwept, isWorkedOn] = await Promise.all([
+  const [journal, pods, isSwept, isWorkedOn, figures] = await Promise.all([
     Journal.read(kube),
     podsWithoutNode(kube),
     isSweeperAlive(kube),
     Lease.isTaken(kube),
+    publishedFigures(kube),
   ]);
-  return exposition({ journal, pods, isSwept, isWorkedOn }, Date.now());
+  return exposition({ journal, pods, isSwept, isWorkedOn, figures }, Date.now());
 }
 
 /** @param now in milliseconds since 1970 */
-export function exposition({ journal, pods, isSwept, isWorkedOn }: Observed, now: number): string {
+export function exposition({ journal, pods, isSwept, isWorkedOn, figures }: Observed, now: number): string {
   const { slot = 0, paused } = journal?.progress ?? {};
   const gated = pods.filter((pod) => isLive(pod) && isGated(pod));
   const oldest = Math.min(now, ...gated.map(({ metadata }) => Date.parse(metadata?.creationTimestamp ?? '')));
@@ -56,5 +60,6 @@ export function exposition({ journal, pods, isSwept, isWorkedOn }: Observed, now
       Number(isSwept),
     ),
     ...COUNTED,
+    ...(figures ? reportMetrics(figures, now) : []),
   ]);
 }

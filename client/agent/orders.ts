@@ -1,40 +1,52 @@
 import { randomBytes } from 'node:crypto';
 import { countsOf } from '../../src/model/replicas/placement.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
+import { billOf } from '../../src/planning/realized-saving.ts';
 import { collect } from '../cluster/collect.ts';
 import type { Connection, Kube } from '../cluster/kube.ts';
-import { read } from '../cluster/source.ts';
+import { read, type Seen } from '../cluster/source.ts';
 import { execute, takenOver } from '../commands/executing.ts';
 import type { RunContext } from '../execute/context.ts';
 import { endRun } from '../execute/end-run.ts';
 import { finish } from '../execute/finish.ts';
-import { Journal } from '../execute/journal/journal.ts';
+import { Journal, type RunSpec } from '../execute/journal/journal.ts';
 import type { Lease } from '../execute/journal/lease.ts';
 import { removeUnused } from '../execute/nodes/remove-nodes.ts';
-import { approvalOf, movesOf } from '../execute/plan/approval.ts';
+import { approvalOf, approve, movesOf } from '../execute/plan/approval.ts';
+import { SuccessorsRefused } from '../execute/plan/preflight.ts';
 import type { Run } from '../execute/run.ts';
 import { headline, reportOf } from '../execute/status/report.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { AgentConfig } from './config.ts';
 import { PLANS } from './counters.ts';
-import { judge } from './judge.ts';
+import type { DuePlan } from './cycle.ts';
+import { type Judged, judge } from './judge.ts';
 import { Ledger, type Order } from './ledger.ts';
-import { noWay } from './no-way.ts';
+import { preflightFailure } from './no-way.ts';
 import { ClaimLost, type Service } from './service.ts';
+import { isStopped, STOPPED } from './stop-switch.ts';
 
 const CLAIM_S = 300;
 const RENEW_MS = 30_000;
 
-/** Carries out plans that a person has approved, one after the other. */
+const STOP_CHECK_MS = 2_000;
+
+/** Applies plans one after the other: those that the service has approved, or in automatic mode the agent's own. */
 export class Orders {
   readonly #kube: Kube;
   readonly #ledger: Ledger;
   readonly #connection: Connection;
   readonly #config: AgentConfig;
-  readonly #service: Service;
+  readonly #service: Service | undefined;
   readonly #terminal: Terminal;
 
-  constructor(kube: Kube, connection: Connection, config: AgentConfig, service: Service, terminal: Terminal) {
+  constructor(
+    kube: Kube,
+    connection: Connection,
+    config: AgentConfig,
+    service: Service | undefined,
+    terminal: Terminal,
+  ) {
     this.#kube = kube;
     this.#ledger = new Ledger(kube);
     this.#connection = connection;
@@ -56,7 +68,7 @@ export class Orders {
     if (paused === undefined)
       return this.#work(order, takenOver, async (run, context) => {
         await run.carryOut();
-        const moves = movesOf(context.journal.commission.slots).length;
+        const moves = await this.#coolDown(context.journal.commission);
         // The service books the whole promised saving for an applied plan, so a shortfall is a failure.
         await endRun(context, (shortfall) =>
           this.#ledger.settle(order.run, shortfall === undefined ? 'applied' : 'failed', shortfall, moves),
@@ -75,35 +87,75 @@ export class Orders {
         order.run,
         'failed',
         order.reason ?? done,
-        movesOf(journal.commission.slots).length,
+        await this.#coolDown(journal.commission),
       );
       await removeUnused(context, undefined);
       await finish(context);
     });
   }
 
-  /** Waits for a plan, and begins it. */
-  async #take(signal: AbortSignal): Promise<'begun' | 'ended' | 'waiting'> {
-    const listed = await this.#service.approved(signal);
-    const claim = listed && (await this.#service.claim(listed.id, CLAIM_S));
-    if (listed === undefined || claim === undefined) return 'begun';
-    const plan = await this.#service.plan(listed.id);
-    const seen = read(await collect(this.#kube), this.#config.prices, 'the cluster');
-    const judged = judge(plan, seen, this.#config, await this.#ledger.movedToday());
-    const refusal =
-      typeof judged === 'string'
-        ? judged
-        : await noWay(this.#kube, judged.commission, seen.collected, this.#config.policy);
-    if (typeof judged === 'string' || refusal !== undefined) {
-      this.#terminal.say(`Plan ${listed.id} refused: ${refusal}`);
-      await this.#service.end(listed.id, claim, 'failed', refusal);
+  async isUnderWay(): Promise<boolean> {
+    return (await this.#ledger.order()) !== undefined;
+  }
+
+  /** Starts the agent's own plan. @returns false when it is refused */
+  async start({ plan, movesPerDay }: DuePlan, seen: Seen): Promise<boolean> {
+    const config = { ...this.#config, policy: { ...this.#config.policy, movesPerDay } };
+    const judged = await this.#accept(plan, seen, config);
+    if (typeof judged === 'string') {
+      this.#terminal.say(`Plan refused: ${judged}`);
       PLANS.add({ result: 'refused' });
-      return 'ended';
+      return false;
     }
+    // Unlike a service, the agent trusts its own list of empty nodes.
+    const { idle = [] } = approve(plan, seen.snapshot);
+    const commission = { ...judged.commission, approval: { ...approvalOf(judged.commission), idle } };
+    await this.#begin({ plan: 'automatic', claim: 0 }, { ...judged, commission }, seen);
+    return true;
+  }
+
+  /** Waits for an approved plan, and starts it. */
+  async #take(signal: AbortSignal): Promise<'begun' | 'ended' | 'waiting'> {
+    const service = this.#service;
+    const listed = await service?.approved(signal);
+    if (service === undefined || (await isStopped(this.#kube))) return 'waiting';
+    const claim = listed && (await service.claim(listed.id, CLAIM_S));
+    if (listed === undefined || claim === undefined) return 'begun';
+    const plan = await service.plan(listed.id);
+    const seen = read(await collect(this.#kube), this.#config.prices, 'the cluster');
+    const judged = await this.#accept(plan, seen, this.#config);
+    if (typeof judged !== 'string') return this.#begin({ plan: listed.id, claim }, judged, seen);
+    this.#terminal.say(`Plan ${listed.id} refused: ${judged}`);
+    await service.end(listed.id, claim, 'failed', judged);
+    PLANS.add({ result: 'refused' });
+    return 'ended';
+  }
+
+  /** Checks a plan against the policy and the cluster. @returns why it is refused, if it is */
+  async #accept(plan: unknown, seen: Seen, config: AgentConfig): Promise<Judged | string> {
+    const judged = judge(plan, seen, config, await this.#ledger.movedToday());
+    if (typeof judged === 'string') return judged;
+    const failure = await preflightFailure(this.#kube, judged.commission, seen.collected, config.policy);
+    // Otherwise one such workload would block every later plan.
+    if (failure instanceof SuccessorsRefused)
+      await this.#ledger.coolDown(failure.workloads, config.planning?.cooldown ?? 0);
+    return failure?.message ?? judged;
+  }
+
+  /** @returns the number of moves */
+  async #coolDown({ slots }: RunSpec): Promise<number> {
+    const workloads = movesOf(slots).map(({ workload }) => workload);
+    await this.#ledger.coolDown(workloads, this.#config.planning?.cooldown ?? 0);
+    return workloads.length;
+  }
+
+  async #begin(source: Pick<Order, 'plan' | 'claim'>, judged: Judged, { snapshot }: Seen): Promise<'begun'> {
     const run = randomBytes(4).toString('hex');
-    const order = { plan: listed.id, claim, run, places: judged.places };
-    await this.#ledger.begin(order, judged.moves);
-    this.#terminal.say(`Plan ${listed.id} started as run ${run}`);
+    const order = { ...source, run, places: judged.places };
+    await this.#ledger.begin(order, judged.moves, billOf(snapshot));
+    // Also here, because a person may abort the run.
+    await this.#coolDown(judged.commission);
+    this.#terminal.say(`Plan ${order.plan} started as run ${run}`);
     const begin = (kube: Kube, { epoch }: Lease) =>
       Journal.begin(
         kube,
@@ -126,27 +178,33 @@ export class Orders {
         journal === undefined ? 'starting' : headline(reportOf(journal, true, undefined)),
       );
     }, RENEW_MS);
+    const watching = setInterval(async () => {
+      if (await isStopped(this.#kube).catch(() => false)) await this.#cancel(order, STOPPED);
+    }, STOP_CHECK_MS);
     try {
       await execute(this.#connection, this.#terminal, begin, work);
       return 'begun';
     } finally {
       clearInterval(renewing);
+      clearInterval(watching);
     }
   }
 
   /** A claim that has run out can still be renewed, as long as nobody else has made one: while the service is away, the run goes on. */
-  async #renew({ plan, claim, run }: Order, far: string): Promise<void> {
+  async #renew(order: Order, far: string): Promise<void> {
+    const { plan, claim } = order;
     try {
-      await this.#service.renew(plan, claim, CLAIM_S, far);
+      if (claim > 0) await this.#service?.renew(plan, claim, CLAIM_S, far);
     } catch (error) {
       this.#terminal.say(`Warning: ${(error as Error).message}`);
-      if (!(error instanceof ClaimLost)) return;
-      // Somebody has rejected it there. The run stops before its next slot.
-      await this.#ledger
-        .settle(run, 'failed', 'the service revoked the claim on the plan')
-        .catch(() => undefined);
-      await Journal.wish(this.#kube, 'pause').catch(() => undefined);
+      if (error instanceof ClaimLost) await this.#cancel(order, 'the service revoked the claim on the plan');
     }
+  }
+
+  /** Ends the run before its next slot. If a write fails, the caller's next check repeats it. */
+  async #cancel({ run }: Order, reason: string): Promise<void> {
+    await this.#ledger.settle(run, 'failed', reason).catch(() => undefined);
+    await Journal.wish(this.#kube, 'pause').catch(() => undefined);
   }
 
   /** The run has ended, by us or by a person. */
@@ -156,7 +214,7 @@ export class Orders {
     const { result = isThere ? 'applied' : 'failed', reason } = order;
     const said = reason ?? (result === 'failed' ? 'the run was ended in the cluster' : undefined);
     try {
-      await this.#service.end(plan, claim, result, said);
+      if (claim > 0) await this.#service?.end(plan, claim, result, said);
     } catch (error) {
       if (!(error instanceof ClaimLost)) throw error;
       this.#terminal.say(`Warning: ${error.message}`);

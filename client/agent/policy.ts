@@ -1,10 +1,7 @@
-import { isInPool, type Pool } from '../../src/model/options/pools.ts';
 import type { Move } from '../../src/model/plan.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
 import { counted } from '../../src/model/values/counted.ts';
-import { replicasByNode } from '../cluster/replicas-by-node.ts';
-import type { Seen } from '../cluster/source.ts';
 import type { Unsupported } from '../execute/plan/capabilities.ts';
 
 /** What an agent carries out in its cluster, whoever has approved it. */
@@ -66,28 +63,4 @@ export function withPolicy(
     return { ...workload, movable: false, movableReason: "the agent's policy does not allow moving it" };
   });
   return { ...snapshot, workloads };
-}
-
-/** A snapshot cannot state a node group's minimum size, so that many of the group's fullest nodes are marked as kept. */
-export function withMinimums(
-  { snapshot, collected }: Pick<Seen, 'snapshot' | 'collected'>,
-  pools: readonly Pool[],
-): Snapshot {
-  const load = replicasByNode(snapshot);
-  const fullest = collected
-    .all('Node')
-    .map(({ metadata }) => ({ name: metadata?.name ?? '', labels: metadata?.labels }))
-    .sort((a, b) => (load.get(b.name) ?? 0) - (load.get(a.name) ?? 0));
-  const kept = new Set(
-    pools.flatMap(({ selector, minimum }) =>
-      fullest
-        .filter((node) => isInPool(selector, node))
-        .slice(0, minimum)
-        .map(({ name }) => name),
-    ),
-  );
-  return {
-    ...snapshot,
-    nodes: snapshot.nodes.map((node) => (kept.has(node.name) ? { ...node, removable: false } : node)),
-  };
 }

@@ -6,6 +6,7 @@ import type { Kube } from '../cluster/kube.ts';
 import { Extender } from './extender.ts';
 import { METRICS_TYPE } from './metrics.ts';
 import { observe } from './observe.ts';
+import { publishedReport, reportText } from './published.ts';
 import { isSweeperAlive } from './sweeper-lease.ts';
 
 interface Answer {
@@ -15,7 +16,7 @@ interface Answer {
 }
 
 /**
- * What an agent answers: `/healthz` and `/readyz` to the kubelet, `/metrics` to Prometheus, `/extender/filter` and `/extender/prioritize` to
+ * What an agent answers: `/healthz` and `/readyz` to the kubelet, `/metrics` to Prometheus, `/report` to people, `/extender/filter` and `/extender/prioritize` to
  * kube-scheduler.
  * @param token required as `/extender/TOKEN/VERB`, because kube-scheduler cannot send headers
  */
@@ -58,9 +59,21 @@ async function answer(
       return { status: 200, body: 'ok' };
     case 'GET /metrics':
       return { status: 200, type: METRICS_TYPE, body: await observe(kube) };
+    case 'GET /report':
+    case 'GET /report.json':
+      return reportAnswer(kube, request.url === '/report.json');
     default:
       return { status: 404 };
   }
+}
+
+async function reportAnswer(kube: Kube, isJson: boolean): Promise<Answer> {
+  const report = await publishedReport(kube);
+  if (report === undefined)
+    return { status: 503, body: 'There is no report yet. See the log of restow-agent.\n' };
+  return isJson
+    ? { status: 200, type: 'application/json', body: JSON.stringify(report) }
+    : { status: 200, type: 'text/plain; charset=utf-8', body: reportText(report) };
 }
 
 function digest(text: string): Buffer {

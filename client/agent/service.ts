@@ -1,3 +1,4 @@
+import type { Options } from '../../src/model/options.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { Failure, unreachable } from '../terminal/failure.ts';
 
@@ -33,6 +34,24 @@ export class Service {
 
   async send(snapshot: Snapshot): Promise<void> {
     await this.#ask('PUT', '/snapshot', { body: snapshot });
+  }
+
+  /** Starts a plan for the latest snapshot. The deployment's own options take precedence, but cannot undo the damping. @returns its id */
+  async requestPlan(own: Options): Promise<string> {
+    const stored = (await this.#ask('GET', '/options')) as Options;
+    const both = (a: readonly string[] = [], b: readonly string[] = []) => [...new Set([...a, ...b])];
+    const options: Options = {
+      ...own,
+      ...stored,
+      maxMoves: Math.min(own.maxMoves ?? 1_000_000, stored.maxMoves ?? 1_000_000),
+      keep: {
+        nodes: both(own.keep?.nodes, stored.keep?.nodes).filter(
+          (name) => !stored.drain?.nodes.includes(name),
+        ),
+      },
+      exclude: { ...stored.exclude, workloads: both(own.exclude?.workloads, stored.exclude?.workloads) },
+    };
+    return ((await this.#ask('POST', '/plans', { body: { options } })) as Listed).id;
   }
 
   /** The newest plan that somebody has approved; waits for one. */

@@ -17,12 +17,12 @@ const PORT = 8080;
 const SWEEP_MS = 10_000;
 
 export const agent: Command = {
-  summary: 'Run the in-cluster sweeper, and optionally apply approved plans',
+  summary: 'Run the in-cluster sweeper, or the agent that plans and applies continuously',
   help: `kubectl restow agent [options]
 
-Serves /metrics, /healthz, /readyz and the scheduler extender at /extender/$RESTOW_EXTENDER_TOKEN.
+Serves /report, /metrics, /healthz, /readyz and the scheduler extender at /extender/$RESTOW_EXTENDER_TOKEN.
 
-  --config FILE        service and policy settings; the key is in RESTOW_API_KEY. Without a file, only the sweeper runs
+  --config FILE        mode and policy; a service's key is in RESTOW_API_KEY. Without a file, only the sweeper runs
   --port N             the port to listen on (${PORT})
 ${SWEEPER_HELP}`,
   flags: FLAGS,
@@ -38,11 +38,16 @@ ${SWEEPER_HELP}`,
       say('Warning: RESTOW_EXTENDER_TOKEN is not set, so the scheduler extender is unauthenticated');
     const server = serve(kube, wholeNumber('--port', values.port) ?? PORT, say, token);
     await once(server, 'listening');
-    const duties = [
-      keepSweeping(kube, SWEEP_MS, stopped, say, values.namespaces?.split(',') ?? config?.policy.namespaces),
-    ];
+    const namespaces = values.namespaces?.split(',') ?? config?.policy.namespaces;
+    // In report mode the agent has no permission to release pods.
+    const duties = config?.mode === 'report' ? [] : [keepSweeping(kube, SWEEP_MS, stopped, say, namespaces)];
     if (config === undefined) duties.push(keepCleaningUp(kube, cleanup, SWEEP_MS, stopped, say));
     else {
+      say(`Mode: ${config.mode}`);
+      if (config.mode === 'automatic' && config.terms.emptied === undefined)
+        say(
+          'Warning: emptied is not set, so empty nodes stay cordoned and billed until something removes them',
+        );
       const one = new Agent(kube, values, config, terminal);
       duties.push(new Election(kube, 'restow-agent').serve(stopped, say, (term) => one.work(term)));
     }

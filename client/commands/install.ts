@@ -3,7 +3,7 @@ import { stringify } from 'yaml';
 import { agentConfig } from '../agent/config.ts';
 import { isSweeperAlive } from '../agent/sweeper-lease.ts';
 import { Kube } from '../cluster/kube.ts';
-import { CONNECTION_FLAGS } from '../cluster/source.ts';
+import { CONNECTION_FLAGS, readFile } from '../cluster/source.ts';
 import { openAllGates } from '../execute/act/gate.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { install as make, policyVersion, uninstall as remove, staleBindings } from '../install/apply.ts';
@@ -137,7 +137,10 @@ function accountsOf(objects: readonly Manifest[]): string[] {
 }
 
 function agentOf(file: string) {
-  return { config: agentConfig(file), text: readFileSync(file, 'utf8') };
+  const config = agentConfig(file);
+  if (Object.hasOwn(readFile(file) as object, 'pricesFile'))
+    throw new Failure(`${file}: install cannot mount pricesFile; use prices, or the Helm chart`, 2);
+  return { config, text: readFileSync(file, 'utf8') };
 }
 
 function accountOf(text: string): Subject {

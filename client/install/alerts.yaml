@@ -50,3 +50,10 @@ spec:
           annotations:
             summary: The service has received no recent snapshot of this cluster
             description: Plans are based on a stale snapshot. Check the agent's log.
+        - alert: RestowNotPlanning
+          expr: time() - max(restow_last_plan_timestamp_seconds) > 6 * 3600 and max(restow_run_open) == 0
+          for: 10m
+          labels: { severity: warning }
+          annotations:
+            summary: The agent has not planned the cluster for six hours
+            description: Check the agent's log.

@@ -3,7 +3,7 @@ import type { AgentConfig } from '../agent/config.ts';
 import { NAMESPACE } from '../execute/names.ts';
 import { bindings, type Manifest, type RoleName } from './manifests.ts';
 
-/** What runs in a cluster: always somebody who sweeps, and an agent where there is a service. */
+/** What runs in a cluster: always somebody who sweeps, and an agent if it is configured. */
 
 const PORT = 8080;
 const CONFIG = '/etc/restow';
@@ -23,7 +23,7 @@ interface Running {
   readonly mayOpenNodes?: boolean | undefined;
   /** The agent's config, and its text; without it there is no agent. */
   readonly agent?:
-    | { readonly config: Pick<AgentConfig, 'policy' | 'terms'>; readonly text: string }
+    | { readonly config: Pick<AgentConfig, 'mode' | 'policy' | 'terms'>; readonly text: string }
     | undefined;
 }
 
@@ -45,12 +45,13 @@ export function workloads({ image, agent, mayOpenNodes }: Running): Manifest[] {
   };
   if (agent === undefined) return [...sweeper, service];
   const { config, text } = agent;
-  const roles: RoleName[] = [
-    ...(['planner', 'node-groups', 'coordinator', 'mover', 'keeper'] as const),
+  const acting: RoleName[] = [
+    ...(['coordinator', 'mover'] as const),
     ...(config.terms.open === 'karpenter' ? ['provisioner' as const] : []),
     ...(config.policy.adopt ? ['adopter' as const] : []),
     ...(config.terms.emptied === 'karpenter' ? ['remover' as const] : []),
   ];
+  const roles: RoleName[] = ['planner', 'node-groups', 'keeper', ...(config.mode === 'report' ? [] : acting)];
   return [
     ...sweeper,
     {

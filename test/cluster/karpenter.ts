@@ -32,14 +32,18 @@ const NODE_POOL = {
   metadata: { name: 'default' },
   spec: {
     template: { metadata: { labels: { [ALIVE]: 'true' } }, spec: { nodeClassRef, requirements } },
-    disruption: { consolidateAfter: '0s', budgets: [{ nodes: '0' }] },
+    disruption: { consolidateAfter: 'Never' },
   },
 };
 
 /** Runs the real Karpenter with its kwok provider. */
-export async function startKarpenter(cluster: Cluster, types: readonly MachineType[]): Promise<void> {
+export async function startKarpenter(
+  cluster: Cluster,
+  types: readonly MachineType[],
+  program = binary('karpenter'),
+  moreFlags: readonly string[] = [],
+): Promise<void> {
   const { api } = cluster;
-  const program = binary('karpenter');
   const cwd = join(import.meta.dirname, 'build/karpenter');
   const { Dir } = JSON.parse(
     execFileSync('go', ['mod', 'download', '-json', 'sigs.k8s.io/karpenter'], { cwd, encoding: 'utf8' }),
@@ -72,6 +76,7 @@ export async function startKarpenter(cluster: Cluster, types: readonly MachineTy
   writeFileSync(file, JSON.stringify(catalogue));
   const flags = [
     `--instance-types-file-path=${file}`,
+    ...moreFlags,
     '--disable-leader-election',
     '--disable-cluster-state-observability',
     `--metrics-port=${await freePort()}`,
@@ -133,7 +138,7 @@ export async function allowDisruption(
   consolidationPolicy: 'WhenEmpty' | 'WhenEmptyOrUnderutilized',
 ): Promise<void> {
   await api.patch(`${POOLS}/default`, {
-    spec: { disruption: { consolidationPolicy, budgets: [{ nodes: '10%' }] } },
+    spec: { disruption: { consolidationPolicy, consolidateAfter: '0s', budgets: [{ nodes: '10%' }] } },
   });
 }
 

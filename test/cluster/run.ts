@@ -1,6 +1,7 @@
 /** `npm run test:cluster`: Restow on real control planes. See README.md. The last line is `N passed, N failed`. */
 
 import { readFlags, UsageError } from '../../client/terminal/flags.ts';
+import { testAutomatic } from './agent/automatic.ts';
 import { testChart } from './agent/chart.ts';
 import { testExtender } from './agent/extender.ts';
 import { testAgent } from './agent/plans.ts';
@@ -59,6 +60,7 @@ const PARTS = new Map<string, () => Promise<void>>([
         await testChart(cases, version);
     },
   ],
+  ['automatic', () => testAutomatic(cases, isFull)],
   ['owners', () => playScenarios(cases, OWNERS, isFull, OWNERS_CLUSTER)],
   ['extender', () => testExtender(cases)],
   ['between', () => testBetween(cases)],

@@ -22,7 +22,17 @@ export function checkAgent(promtool: string, folder: string): [string, boolean][
   };
   MOVE_SECONDS.observe(3);
   SLOTS_TAKEN_BACK.add();
-  const text = exposition({ journal: undefined, pods: [], isSwept: true }, 0);
+  const figures = {
+    mode: 'automatic' as const,
+    at: 0,
+    isStopped: false,
+    currency: 'USD',
+    billPerHour: '1.5',
+    nodes: 2,
+    surplusNodes: 0,
+    movesToday: 0,
+  };
+  const text = exposition({ journal: undefined, pods: [], isSwept: true, figures }, 0);
   const manifest = readFileSync(join(import.meta.dirname, '../../client/install/alerts.yaml'), 'utf8');
   const { spec } = parse(manifest) as { spec: object };
   writeFileSync(join(folder, 'rules.yaml'), stringify(spec));

@@ -30,11 +30,55 @@ readinessProbe:
   timeoutSeconds: 5
 {{- end }}
 
+{{- define "restow.hasAgent" -}}
+{{- if ne (toString .Values.agent.enabled) "false" }}true{{ end }}
+{{- end }}
+
+{{/* Empty if the agent has no service. */}}
+{{- define "restow.serviceUrl" -}}
+{{- $usesServer := and .Values.server.enabled (or .Values.agent.enabled (eq (toString .Values.mode) "approve")) }}
+{{- .Values.agent.config.service.url | default (ternary "http://restow-server.restow-system.svc:8787" "" (not (not $usesServer))) }}
+{{- end }}
+
+{{- define "restow.mode" -}}
+{{- $hasService := not (empty (include "restow.serviceUrl" .)) }}
+{{- $mode := .Values.mode | default .Values.agent.config.mode | default (ternary "approve" "report" $hasService) }}
+{{- if not (has $mode (list "report" "approve" "automatic")) }}
+{{- fail (printf "mode must be report, approve or automatic, not %v" $mode) }}
+{{- else if and (eq $mode "approve") (not $hasService) }}
+{{- fail "mode approve needs agent.config.service.url or server.enabled" }}
+{{- end }}
+{{- $mode }}
+{{- end }}
+
+{{- define "restow.adopts" -}}
+{{- $adopt := .Values.agent.config.policy.adopt }}
+{{- if ternary $adopt (ne (include "restow.mode" .) "approve") (kindIs "bool" $adopt) }}true{{ end }}
+{{- end }}
+
+{{/* The API version of MutatingAdmissionPolicy; empty if the cluster has none. */}}
+{{- define "restow.policyApi" -}}
+{{- range list "admissionregistration.k8s.io/v1" "admissionregistration.k8s.io/v1beta1" }}
+{{- if $.Capabilities.APIVersions.Has (printf "%s/MutatingAdmissionPolicy" .) }}
+{{- . }}
+{{- break }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{- define "restow.agentConfig" -}}
 {{- $config := deepCopy .Values.agent.config }}
-{{- $_ := set $config.policy "namespaces" .Values.namespaces }}
-{{- $url := $config.service.url | default (ternary "http://restow-server.restow-system.svc:8787" "" .Values.server.enabled) }}
-{{- $_ = set $config.service "url" (required "set agent.config.service.url or server.enabled" $url) }}
+{{- $_ := set $config "mode" (include "restow.mode" .) }}
+{{- $_ = set $config.policy "namespaces" .Values.namespaces }}
+{{- $_ = set $config.policy "adopt" (not (empty (include "restow.adopts" .))) }}
+{{- with include "restow.serviceUrl" . }}
+{{- $_ = set $config.service "url" . }}
+{{- else }}
+{{- $_ = unset $config "service" }}
+{{- end }}
+{{- if .Values.agent.prices }}
+{{- $_ = set $config "pricesFile" "prices" }}
+{{- end }}
 {{- if .Values.karpenter.enabled }}
 {{- $config = merge $config (dict "open" "karpenter" "emptied" "karpenter") }}
 {{- else if has "karpenter" (list $config.open $config.emptied) }}

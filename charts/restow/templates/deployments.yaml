@@ -1,4 +1,4 @@
-{{- range $part := ternary (list "sweeper" "agent") (list "sweeper") .Values.agent.enabled }}
+{{- range $part := ternary (list "sweeper" "agent") (list "sweeper") (not (empty (include "restow.hasAgent" .))) }}
 {{- $values := index $.Values $part }}
 {{- $isAgent := eq $part "agent" }}
 ---
@@ -17,7 +17,7 @@ spec:
     metadata:
       labels: { app.kubernetes.io/name: restow-{{ $part }}, app.kubernetes.io/part-of: restow }
       {{- if $isAgent }}
-      annotations: { checksum/config: {{ include "restow.agentConfig" $ | sha256sum | quote }} }
+      annotations: { checksum/config: {{ print (include "restow.agentConfig" $) ($values.prices | default "") | sha256sum | quote }} }
       {{- end }}
     spec:
       serviceAccountName: restow-{{ $part }}
@@ -38,9 +38,11 @@ spec:
               valueFrom:
                 secretKeyRef: { name: {{ $.Values.extender.existingSecret | default "restow-extender" | quote }}, key: token }
           {{- if $isAgent }}
+            {{- if include "restow.serviceUrl" $ }}
             - name: RESTOW_API_KEY
               valueFrom:
                 secretKeyRef: { name: {{ quote $values.existingSecret }}, key: api-key }
+            {{- end }}
             {{- if $.Values.probe.enabled }}
             - {{ include "restow.probeToken" $ }}
             {{- end }}
@@ -51,7 +53,7 @@ spec:
           args: [agent, --namespaces, {{ join "," $.Values.namespaces | quote }}, --abandon-after, {{ int $values.abandonAfter | quote }}]
           {{- end }}
 {{- end }}
-{{- if .Values.agent.enabled }}
+{{- if include "restow.hasAgent" . }}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -59,4 +61,7 @@ metadata: { name: restow-agent-config, namespace: {{ .Release.Namespace }} }
 data:
   agent.yaml: |
     {{- include "restow.agentConfig" . | nindent 4 }}
+  {{- with .Values.agent.prices }}
+  prices: {{ toJson . }}
+  {{- end }}
 {{- end }}

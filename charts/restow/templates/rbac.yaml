@@ -16,10 +16,14 @@
 {{ include "restow.bindings" (list "restow-sweeper" $sweeper (list "cleaner") $scoped) }}
 {{ include "restow.bindings" (list "restow-sweeper" $sweeper (list "elector") $own) }}
 
-{{- if .Values.agent.enabled }}
+{{- if include "restow.hasAgent" . }}
 {{- $agent := list (dict "kind" "ServiceAccount" "name" "restow-agent" "namespace" .Release.Namespace) }}
+{{- if eq (include "restow.mode" .) "report" }}
+{{ include "restow.bindings" (list "restow-agent" $agent (list "planner" "node-groups") $all) }}
+{{- else }}
 {{ include "restow.bindings" (list "restow-agent" $agent $running $all) }}
-{{ include "restow.bindings" (list "restow-agent" $agent (ternary (list "mover" "adopter") (list "mover") .Values.agent.config.policy.adopt) $scoped) }}
+{{ include "restow.bindings" (list "restow-agent" $agent (ternary (list "mover") (list "mover" "adopter") (empty (include "restow.adopts" .))) $scoped) }}
+{{- end }}
 {{ include "restow.bindings" (list "restow-agent" $agent (list "keeper") $own) }}
 {{- end }}
 

@@ -1,5 +1,6 @@
 import type { Node } from 'kubernetes-types/core/v1';
 import { GROUP_LABELS } from '../../../src/kubernetes/groups/templates.ts';
+import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { Terms } from '../../between/run-policy.ts';
 
 /** Karpenter terminates the machine before it lets the Node object go. Without this finalizer, only the object would be deleted. */
@@ -31,4 +32,13 @@ export function foreignNodes(nodes: readonly Node[], remover: Terms['emptied']):
       return reason === undefined ? [] : [[node.metadata?.name ?? '', reason] as const];
     }),
   );
+}
+
+/** Marks the nodes that the remover does not own as not removable, so that plans keep and fill them. */
+export function withRemover(snapshot: Snapshot, nodes: readonly Node[], remover: Terms['emptied']): Snapshot {
+  const foreign = foreignNodes(nodes, remover);
+  return {
+    ...snapshot,
+    nodes: snapshot.nodes.map((node) => (foreign.has(node.name) ? { ...node, removable: false } : node)),
+  };
 }

@@ -1,5 +1,6 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import { MOVE } from '../../../src/kubernetes/pins/annotations.ts';
+import { HASH_LABELS } from '../../../src/planning/unsupported.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { listPath, objectPath } from '../../cluster/resources.ts';
 import { GATE } from '../names.ts';
@@ -90,9 +91,6 @@ export function isAvailable(pod: Pod, minReadySeconds: number | undefined, now: 
 export function isInGracePeriod({ metadata }: Pod, now: number): boolean {
   return Date.parse(metadata?.deletionTimestamp ?? '') > now;
 }
-
-/** Of Deployments and of Argo Rollouts. */
-export const HASH_LABELS = ['pod-template-hash', 'rollouts-pod-template-hash'];
 
 /** A copy that may be deleted. Once it has the hash label, its ReplicaSet may already be deleting the original for it. */
 export function isSpareCopy(pod: Pod): boolean {

@@ -2,10 +2,11 @@ import type { Deployment } from 'kubernetes-types/apps/v1';
 import type { Pod } from 'kubernetes-types/core/v1';
 import { replicasOwner } from '../../../src/kubernetes/workloads/replicas-owner.ts';
 import type { Move } from '../../../src/model/plan.ts';
+import { HASH_LABELS, ownerObstacle } from '../../../src/planning/unsupported.ts';
 import type { Collected } from '../../cluster/collect.ts';
 import { Failure } from '../../terminal/failure.ts';
 import { ownersOf, podKey, podsByName } from '../observe/lookup.ts';
-import { controllerOf, DELETION_COST, HASH_LABELS, uidOf } from '../observe/pods.ts';
+import { controllerOf, DELETION_COST, uidOf } from '../observe/pods.ts';
 
 /**
  * How replicas of an owner move.
@@ -129,11 +130,8 @@ export function unsupportedReason(
   { way, title, controller, hash, deployment }: Group,
   ungated: string | undefined,
 ): string | undefined {
-  if (controller.kind !== 'ReplicaSet' && controller.kind !== 'StatefulSet')
-    return `${title}: apply cannot move pods owned by ${controller.kind}`;
-  // Without this label nothing tells our copies from those of the ReplicaSet.
-  if (controller.kind === 'ReplicaSet' && hash === undefined && deployment === undefined)
-    return `${title}: pods of a ReplicaSet can move only if a Deployment or an Argo Rollout owns it`;
+  const obstacle = ownerObstacle(controller.kind, hash !== undefined || deployment !== undefined);
+  if (obstacle !== undefined) return `${title}: ${obstacle}`;
   if (way === 'recreate' && ungated !== undefined)
     return `${title}: apply cannot choose the node of a recreated pod ${ungated}`;
   return undefined;

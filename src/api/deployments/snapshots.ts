@@ -1,6 +1,6 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
-import { canonicalText, sha256 } from '../../model/canonical.ts';
+import { canonicalSnapshot, sha256 } from '../../model/canonical.ts';
 import { issueWords } from '../../model/input/issue-words.ts';
 import { readSnapshot } from '../../model/read-snapshot.ts';
 import { countReplicas } from '../../model/replicas/placement.ts';
@@ -182,8 +182,10 @@ async function putSnapshot(context: Context<AppEnv>, service: Service): Promise<
   if (fault) throw new RequestProblem('invalid-parameter', `name: ${issueWords(fault, name)}`);
   const { snapshot } = readInput(await readBody(context.req.raw), (body) => readSnapshot(body));
   requireCapacity(service, snapshot);
-  const json = canonicalText(snapshot);
-  const digest = await sha256(json);
+  const canonical = canonicalSnapshot(snapshot);
+  const digest = await sha256(JSON.stringify(canonical));
+  // Reports need the alternatives, which are no part of the digest.
+  const json = JSON.stringify({ ...canonical, alternatives: snapshot.alternatives });
   const row: NewSnapshot = {
     id: drawId('snp', service),
     createdAt: service.now(),

@@ -59,7 +59,9 @@ export async function survivingApprovals(
 
 /** The nodes that a plan empties or fills, with what decides its saving. */
 function termsOf(plan: Plan, { nodes, currency }: Snapshot): string {
-  const named = new Set(plan.slots.flatMap(({ moves, emptied }) => [...emptied, ...moves.map(({ to }) => to)]));
+  const named = new Set(
+    plan.slots.flatMap(({ moves, emptied }) => [...emptied, ...moves.map(({ to }) => to)]),
+  );
   const terms = nodes
     .filter(({ name }) => named.has(name))
     .map(({ name, pricePerHour, removable }) => [name, pricePerHour, removable]);

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { judge } from '../../../client/agent/judge.ts';
-import { withMinimums } from '../../../client/agent/policy.ts';
 import { collectedFrom } from '../../../client/cluster/collect.ts';
 import { read } from '../../../client/cluster/source.ts';
 import { type Approval, approve, movesOf } from '../../../client/execute/plan/approval.ts';
@@ -120,9 +119,4 @@ test('the agent splits large slots, and keeps repairs within its daily limit', (
   expect(judge(plan, cluster(WEB), { policy, prices: {}, terms: {} }, 7)).toMatchObject({
     commission: { approval: { batchSize: 1, maxMoves: 3, adopt: false, namespaces: ['shop'], idle: [] } },
   });
-});
-
-test("the agent's snapshots keep a node group at its minimum", () => {
-  const { nodes } = withMinimums(cluster(WEB), [{ name: 'all', selector: {}, minimum: 1 }]);
-  expect(nodes.filter(({ removable }) => removable === false).map(({ name }) => name)).toEqual(['a']);
 });

@@ -11,6 +11,7 @@ import { assertExit, Driver, twoNodes } from '../busy/scenario.ts';
 import type { Cases } from '../cases.ts';
 import { PROGRAM } from '../client.ts';
 import type { Pod } from '../pods.ts';
+import type { RunningProgram } from '../programs.ts';
 import { node } from '../runs/scenes.ts';
 import { bringToLife, until } from '../scene.ts';
 import { type Cluster, startCluster } from '../start.ts';
@@ -18,6 +19,7 @@ import { InCluster } from './in-cluster.ts';
 import { Service } from './service.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
+export const CHART = join(ROOT, 'charts/restow');
 const SYSTEM = '/namespaces/restow-system';
 const [web] = twoNodes().workloads;
 const SCENE: Snapshot = {
@@ -33,12 +35,14 @@ interface PodTemplate {
   }[];
 }
 
-function helm(cluster: Cluster, ...args: string[]): Promise<unknown> {
-  return promisify(execFile)(
+/** @returns what it prints */
+export async function helm(cluster: Cluster, ...args: string[]): Promise<string> {
+  const { stdout } = await promisify(execFile)(
     binary('helm'),
     [...args, '--namespace', 'restow-system', '--kubeconfig', cluster.kubeconfig],
     { env: { ...process.env, HOME: cluster.folder } },
   );
+  return stdout;
 }
 
 async function templateOf({ api }: Cluster, path: string): Promise<PodTemplate> {
@@ -51,7 +55,10 @@ async function dataOf({ api }: Cluster, path: string): Promise<Record<string, st
 }
 
 /** Runs the image's files and entry point as a process, with the Deployment's arguments, secrets, configuration and account. */
-async function runContainer(cluster: Cluster, name: string): Promise<{ account: InCluster; url: string }> {
+export async function runContainer(
+  cluster: Cluster,
+  name: string,
+): Promise<{ account: InCluster; url: string; program: RunningProgram }> {
   const {
     serviceAccountName,
     containers: [{ args, env = [] }],
@@ -74,10 +81,9 @@ async function runContainer(cluster: Cluster, name: string): Promise<{ account: 
     arg.replace(/^\/restow/, dirname(PROGRAM)).replace(/^\/etc\/restow/, cluster.folder),
   );
   const url = `http://127.0.0.1:${port}`;
-  await cluster
-    .runAlongside(name, process.execPath, [...local, '--port', `${port}`], variables)
-    .until(name, async () => (await fetch(`${url}/readyz`)).ok);
-  return { account, url };
+  const program = cluster.runAlongside(name, process.execPath, [...local, '--port', `${port}`], variables);
+  await program.until(name, async () => (await fetch(`${url}/readyz`)).ok);
+  return { account, url, program };
 }
 
 export async function testChart(cases: Cases, version: KubernetesVersion): Promise<void> {
@@ -87,17 +93,7 @@ export async function testChart(cases: Cases, version: KubernetesVersion): Promi
   const settings =
     'image.repository=registry.example/restow,namespaces={default},agent.enabled=true,operators[0].kind=User,operators[0].name=restricted';
   const upgrade = (more: string) =>
-    helm(
-      cluster,
-      'upgrade',
-      '--install',
-      'restow',
-      join(ROOT, 'charts/restow'),
-      '--set',
-      settings,
-      '--set',
-      more,
-    );
+    helm(cluster, 'upgrade', '--install', 'restow', CHART, '--set', settings, '--set', more);
   const check = (name: string, act: () => Promise<unknown>) =>
     cases.run(`chart on ${version}: ${name}`, () => act().then(() => []));
   const podCount = (count: number) =>

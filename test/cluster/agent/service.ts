@@ -54,7 +54,7 @@ export class Service {
   /** A plan for the cluster as the agent has told it. */
   async propose(): Promise<ShownPlan> {
     await until('the service knows the cluster', () => this.ask('GET', '').then(() => true));
-    const options = { allowRecreate: true, keepSpread: false };
+    const options = { allowRecreate: true, reserve: 'none' };
     const { id } = await this.ask<ShownPlan>('POST', '/plans', { options });
     await until('there is a plan', async () => (await this.plan(id)).state === 'proposed');
     return this.plan(id);
@@ -87,6 +87,6 @@ export class Service {
       ...(body && { body: JSON.stringify(body) }),
     });
     if (!response.ok) throw new Error(`${method} ${path}: ${response.status} ${await response.text()}`);
-    return (await response.json()) as Answer;
+    return (response.status === 204 ? undefined : await response.json()) as Answer;
   }
 }

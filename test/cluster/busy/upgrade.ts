@@ -11,7 +11,7 @@ import { WEB } from '../runs/web.ts';
 import { assertExit, JOURNAL, type Scenario } from './scenario.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
-const RELEASE = '191d912';
+const RELEASES = ['191d912', 'cbf18b4'];
 
 /** Runs of version 0.1 can be finished. */
 export const UPGRADE: readonly Scenario[] = [
@@ -57,34 +57,36 @@ export const UPGRADE: readonly Scenario[] = [
       await user.assertOn('b,b');
     },
   },
-  {
-    name: 'a run whose version 0.1 client was killed resumes',
-    isSlow: true,
-    snapshot: ALL_KINDS,
-    async play(user) {
-      const { cluster } = user;
-      const folder = join(cluster.folder, 'released');
-      mkdirSync(folder);
-      execFileSync('tar', ['x', '-C', folder], {
-        input: execFileSync('git', ['archive', RELEASE, 'client', 'src', 'package.json'], {
-          cwd: ROOT,
-          maxBuffer: 2 ** 28,
-        }),
-      });
-      symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
-      const { slots, apply } = await runWith(cluster);
-      const faults = await judged(cluster, { slots, downtime: { 'default/stateful': 1 } }, async () => {
-        const old = cluster.runAlongside(
-          'released',
-          process.execPath,
-          [join(folder, 'client/kubectl-restow.ts'), ...apply],
-          { KUBECONFIG: cluster.restrictedKubeconfig },
-        );
-        await old.until('the released client', async () => (await user.pods('adopted')).length > 2);
-        await old.crash();
-        assertExit(await user.run(['resume', '--take-over']), 0, /Done/);
-      });
-      assert.deepEqual(faults, []);
-    },
-  },
+  ...RELEASES.map(
+    (release): Scenario => ({
+      name: `a run whose client of ${release} was killed resumes`,
+      isSlow: true,
+      snapshot: ALL_KINDS,
+      async play(user) {
+        const { cluster } = user;
+        const folder = join(cluster.folder, release);
+        mkdirSync(folder);
+        execFileSync('tar', ['x', '-C', folder], {
+          input: execFileSync('git', ['archive', release, 'client', 'server', 'src', 'package.json'], {
+            cwd: ROOT,
+            maxBuffer: 2 ** 28,
+          }),
+        });
+        symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
+        const { slots, apply } = await runWith(cluster);
+        const faults = await judged(cluster, { slots, downtime: { 'default/stateful': 1 } }, async () => {
+          const old = cluster.runAlongside(
+            'released',
+            process.execPath,
+            [join(folder, 'client/kubectl-restow.ts'), ...apply],
+            { KUBECONFIG: cluster.restrictedKubeconfig },
+          );
+          await old.until('the released client', async () => (await user.pods('adopted')).length > 2);
+          await old.crash();
+          assertExit(await user.run(['resume', '--take-over']), 0, /Done/);
+        });
+        assert.deepEqual(faults, []);
+      },
+    }),
+  ),
 ];

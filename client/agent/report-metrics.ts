@@ -1,0 +1,45 @@
+import { realizedSaving } from '../../src/planning/realized-saving.ts';
+import type { Metric } from './metrics.ts';
+import type { Figures } from './published.ts';
+
+type Sample = readonly [labels: Record<string, string>, value: number | string | boolean | undefined];
+
+function gauge(name: string, help: string, ...samples: Sample[]): Metric {
+  return {
+    name: `restow_${name}`,
+    help,
+    type: 'gauge',
+    samples: () =>
+      samples.flatMap(([labels, value]) =>
+        value === undefined ? [] : [['', labels, Number(value)] as const],
+      ),
+  };
+}
+
+/** The figures of the latest planning cycle. A figure that is unknown has no sample. */
+export function reportMetrics(figures: Figures, now: number): Metric[] {
+  const { mode, at, isStopped, currency, billPerHour, nodes, surplusNodes, movesToday, bills, report } =
+    figures;
+  const realized = bills && realizedSaving(bills, now);
+  const money = { currency };
+  return [
+    gauge('agent_mode', 'The mode of the agent, as a label.', [{ mode }, 1]),
+    gauge('agent_stopped', 'Whether the annotation restow.dev/paused stops the agent.', [{}, isStopped]),
+    gauge('last_plan_timestamp_seconds', 'Unix time of the last planning cycle.', [{}, at / 1000]),
+    gauge('nodes', 'Number of nodes.', [{}, nodes]),
+    gauge('bill_per_hour', 'Hourly price of all nodes that have one.', [money, billPerHour]),
+    gauge('prices_estimated', 'Whether some prices are estimates.', [{}, report?.isEstimated]),
+    gauge('possible_saving_per_month', "Saving of the report's plan.", [money, report?.monthlySaving]),
+    gauge('removable_nodes', "Number of nodes that the report's plan removes.", [{}, report?.removableNodes]),
+    gauge('surplus_nodes', 'Number of nodes that the agent removes if they stay surplus.', [
+      {},
+      surplusNodes,
+    ]),
+    gauge('moves_last_day', 'Number of moves in the last 24 hours.', [{}, movesToday]),
+    gauge('realized_saving_per_hour', 'The bill before the first run, less the bill now.', [
+      money,
+      realized?.perHour,
+    ]),
+    gauge('realized_saving', 'The realized saving, summed over time.', [money, realized?.total]),
+  ];
+}

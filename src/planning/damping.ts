@@ -1,0 +1,93 @@
+/** Decides when continuous consolidation acts, so that it does not chase noise. */
+import type { Plan } from '../model/plan.ts';
+import type { Question } from '../model/read-question.ts';
+import { occupiedNodes } from '../model/replicas/placement.ts';
+import { nodesToRemove } from '../model/scheduling/removable.ts';
+import { workloadKey } from '../model/snapshot.ts';
+import { ownerKey } from './rebind.ts';
+import { type Solve, type Solved, solveWithinLimits } from './solve-request.ts';
+
+/** Nodes that every plan since a time could remove. Times are milliseconds since 1970, and durations milliseconds. */
+export interface Surplus {
+  readonly nodes: readonly string[];
+  readonly since: number;
+}
+
+export interface Damping {
+  /** How long nodes must have been surplus. */
+  readonly surplusFor: number;
+  /** How long a workload stays in place after a move. */
+  readonly cooldown: number;
+  readonly movesLeft: number;
+  /** Whether nodes that are already empty are removed. */
+  readonly removesIdle: boolean;
+}
+
+export interface History {
+  readonly surplus?: Surplus | undefined;
+  /** The last move of each workload. */
+  readonly movedAt?: Readonly<Record<string, number>> | undefined;
+}
+
+export interface Decision {
+  /** To remember for the next cycle. */
+  readonly surplus?: Surplus;
+  /** The plan to apply now. Its request keeps every node that is not surplus. */
+  readonly due?: Solved;
+}
+
+/**
+ * Plans one cycle. Equivalent nodes take turns in successive plans, so the first plan's nodes are followed: later plans may only choose
+ * among them, and those that become needed drop out.
+ */
+export async function decide(
+  request: Question,
+  damping: Damping,
+  { surplus, movedAt = {} }: History,
+  now: number,
+  solve: Solve,
+): Promise<Decision> {
+  const allowed = withoutRecentMoves(
+    request,
+    damping,
+    (owner) => now - (movedAt[owner] ?? -Infinity) < damping.cooldown,
+  );
+  const removedBy = (plan: Plan) => removedNodes(allowed, plan, damping.removesIdle);
+  let solved = await solveWithinLimits(allowed, solve);
+  if (removedBy(solved.plan).length === 0) return {};
+  let since = now;
+  if (surplus !== undefined) {
+    const isFollowed = removedBy(solved.plan).every((name) => surplus.nodes.includes(name));
+    const followed = isFollowed
+      ? solved
+      : await solveWithinLimits(keepingAllBut(allowed, surplus.nodes), solve);
+    if (removedBy(followed.plan).length > 0) [solved, since] = [followed, surplus.since];
+  }
+  const nodes = removedBy(solved.plan);
+  const due = { plan: solved.plan, request: keepingAllBut(solved.request, nodes) };
+  return { surplus: { nodes, since }, ...(now - since >= damping.surplusFor && { due }) };
+}
+
+function withoutRecentMoves(
+  { snapshot, options }: Question,
+  { movesLeft }: Damping,
+  isRecent: (owner: string) => boolean,
+): Question {
+  const recent = snapshot.workloads.map(workloadKey).filter((key) => isRecent(ownerKey(key)));
+  const workloads = [...(options.exclude?.workloads ?? []), ...recent];
+  const maxMoves = Math.max(0, Math.min(movesLeft, options.maxMoves ?? 1_000_000));
+  return { snapshot, options: { ...options, maxMoves, exclude: { ...options.exclude, workloads } } };
+}
+
+function keepingAllBut({ snapshot, options }: Question, nodes: readonly string[]): Question {
+  const others = snapshot.nodes.map(({ name }) => name).filter((name) => !nodes.includes(name));
+  return {
+    snapshot,
+    options: { ...options, keep: { nodes: [...new Set([...(options.keep?.nodes ?? []), ...others])] } },
+  };
+}
+
+function removedNodes({ snapshot }: Question, plan: Plan, removesIdle: boolean): string[] {
+  const candidates = removesIdle ? new Set(snapshot.nodes.map(({ name }) => name)) : occupiedNodes(snapshot);
+  return nodesToRemove(plan).filter((name) => candidates.has(name));
+}

@@ -1,0 +1,65 @@
+import { expect, test } from 'vitest';
+import { embedded } from '../../../client/planner/embedded.ts';
+import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { type Damping, decide, type History } from '../../../src/planning/damping.ts';
+
+const DAMPING = { surplusFor: 10, cooldown: 60, movesLeft: 100, removesIdle: true };
+
+/** Nodes `a` and `b` cost 5 and `big` 1. Each workload has one replica of 1 CPU. */
+function cluster(free: number, homes: Record<string, string> = { one: 'a', two: 'b' }): Snapshot {
+  return {
+    nodes: [
+      { name: 'a', pricePerHour: '5', allocatable: { cpu: 1 } },
+      { name: 'b', pricePerHour: '4', allocatable: { cpu: 1 } },
+      { name: 'big', pricePerHour: '1', allocatable: { cpu: 1 + free } },
+    ],
+    workloads: Object.entries({ base: 'big', ...homes }).map(([name, node]) => ({
+      name,
+      requests: { cpu: 1 },
+      replicas: { [node]: 1 },
+    })),
+  };
+}
+
+async function cycle(snapshot: Snapshot, history: History, now: number, changed: Partial<Damping> = {}) {
+  const request = { snapshot, options: { workLimit: 50_000 } };
+  const { surplus, due } = await decide(request, { ...DAMPING, ...changed }, history, now, embedded.plan);
+  return { surplus, emptied: due?.plan.slots.flatMap((slot) => slot.emptied).sort() };
+}
+
+test('nodes go only after they have been surplus for long enough', async () => {
+  const { surplus, emptied } = await cycle(cluster(2), {}, 0);
+  expect([surplus, emptied]).toEqual([{ nodes: ['a', 'b'], since: 0 }, undefined]);
+  expect((await cycle(cluster(2), { surplus }, 9)).emptied).toBeUndefined();
+  expect((await cycle(cluster(2), { surplus }, 10)).emptied).toEqual(['a', 'b']);
+});
+
+test('a dip does not take a second node along with one that has been surplus', async () => {
+  const { surplus } = await cycle(cluster(1), {}, 0);
+  expect((await cycle(cluster(2), { surplus }, 10)).emptied).toEqual(['a']);
+});
+
+test('a node that was needed in between starts over', async () => {
+  const first = await cycle(cluster(2), {}, 0);
+  const busy = await cycle(cluster(0), first, 5);
+  expect(await cycle(cluster(2), busy, 10)).toEqual({
+    surplus: { nodes: ['a', 'b'], since: 10 },
+    emptied: undefined,
+  });
+});
+
+test('a workload is not moved again during its cooldown', async () => {
+  const movedAt = { 'default/one': 0 };
+  expect((await cycle(cluster(2), { movedAt }, 59, { surplusFor: 0 })).emptied).toEqual(['b']);
+  expect((await cycle(cluster(2), { movedAt }, 60, { surplusFor: 0 })).emptied).toEqual(['a', 'b']);
+});
+
+test('a plan fits into the moves that are left for the day', async () => {
+  expect((await cycle(cluster(2), {}, 0, { surplusFor: 0, movesLeft: 1 })).emptied).toEqual(['a']);
+  expect((await cycle(cluster(2), {}, 0, { movesLeft: -3 })).surplus).toBeUndefined();
+});
+
+test('empty nodes are surplus only where something removes them', async () => {
+  expect((await cycle(cluster(0, {}), {}, 0)).surplus?.nodes).toEqual(['a', 'b']);
+  expect((await cycle(cluster(0, {}), {}, 0, { removesIdle: false })).surplus).toBeUndefined();
+});
