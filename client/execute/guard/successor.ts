@@ -3,10 +3,11 @@ import type { Pod } from 'kubernetes-types/core/v1';
 import { ApiError } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { objectPath } from '../../cluster/resources.ts';
+import { isAllowed } from '../../doctor/rights.ts';
 import type { Group } from '../plan/group.ts';
 
 /**
- * Refusals that do not predict the real pod's fate: the caller may not create pods, or the quota still counts the original.
+ * Refusals that do not predict the real pod's fate: the caller may not read the controller, or the quota still counts the original.
  * The checker's rule `resource-quota` covers the latter.
  */
 const INCONCLUSIVE = /cannot (create|get) resource|exceeded quota/;
@@ -22,6 +23,7 @@ export async function successorRefusal(
   name: string,
 ): Promise<string | undefined> {
   const kind = controller.kind === 'StatefulSet' ? 'StatefulSet' : 'ReplicaSet';
+  if (!(await isAllowed(kube, { group: '', resource: 'pods', verb: 'create', namespace }))) return undefined;
   try {
     const { spec } = await kube.get<StatefulSet>(objectPath(kind, namespace, controller.name));
     const { metadata, spec: template = { containers: [] } } = spec?.template ?? {};

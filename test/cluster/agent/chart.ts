@@ -24,7 +24,7 @@ const SYSTEM = '/namespaces/restow-system';
 const [web] = twoNodes().workloads;
 const SCENE: Snapshot = {
   nodes: [node('a', '10'), node('b', '1'), node('c', '5')],
-  workloads: [web, { ...web, name: 'plain', replicas: { a: 1, c: 2 } }],
+  workloads: [web, { ...web, name: 'plain', replicas: { c: 3 } }],
 };
 
 interface PodTemplate {
@@ -165,7 +165,7 @@ export async function testChart(cases: Cases, version: KubernetesVersion): Promi
       await user.awaitJournal('sweeper');
       await user.settle();
       await user.assertOn('a,a');
-      await user.assertOn('a,c,c', 'plain');
+      await user.assertOn('c,c,c', 'plain');
       assert.deepEqual([...(await user.marks()), ...(await user.cordoned())], []);
       await until('the metric shows it', async () =>
         (await (await fetch(`${url}/metrics`)).text()).includes('restow_run_abandoned 1'),

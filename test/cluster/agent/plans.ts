@@ -100,7 +100,9 @@ export async function testAgent(cases: Cases, isFull: boolean): Promise<void> {
         await agent.stop();
         const { items } = await service.ask<{ items: { perHour: string }[] }>('GET', '/savings');
         // The agent's own memory stays.
-        const others = faults.filter((fault) => !fault.startsWith(`configmaps ${SYSTEM}/restow-agent`));
+        const others = faults.filter(
+          (fault) => !/^configmaps restow-system\/restow-(agent|report) /.test(fault),
+        );
         if (items[0]?.perHour !== plan?.cost.saved) others.push(JSON.stringify(items));
         return others.length === 0 ? [] : [...others, account.said];
       },
