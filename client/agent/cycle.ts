@@ -7,19 +7,20 @@ import type { Snapshot } from '../../src/model/snapshot.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { type Decision, decide } from '../../src/planning/damping.ts';
 import { billOf } from '../../src/planning/realized-saving.ts';
-import { type Solved, solveWithinLimits, withPermissions } from '../../src/planning/solve-request.ts';
+import { createReport } from '../../src/planning/report/report.ts';
+import { type Solved, withPermissions } from '../../src/planning/solve-request.ts';
 import { nextOpening, parseWindow, type Window } from '../between/window.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { embedded } from '../planner/embedded.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { AgentConfig, Planning } from './config.ts';
 import { Ledger } from './ledger.ts';
-import { type Figures, figuresOf, publish, reportOn } from './published.ts';
+import { type Figures, figuresOf, publish } from './published.ts';
 import { isStopped, STOPPED } from './stop-switch.ts';
 
 /** A cycle asks for at most so many plans, and an unchanged cluster asks for the same ones again. */
 const CACHED_PLANS = 4;
-/** A report takes a search of its own. It is renewed only after this multiple of the time that the last one took. */
+/** A report takes several searches. It is renewed only after this multiple of the time that the last one took. */
 const REPORT_REST = 20;
 /** Lets a very small cluster be consolidated within a day. */
 const LEAST_MOVES_PER_DAY = 20;
@@ -104,10 +105,7 @@ export class PlanningCycle {
       await publish(this.#kube, { ...figures, ...(known && { report: known.figures }) });
       return;
     }
-    const report = reportOn(
-      request.snapshot,
-      (await solveWithinLimits(request, (each) => solve(each, signal))).plan,
-    );
+    const report = await createReport(request, (each) => solve(each, signal));
     const next = performance.now() + REPORT_REST * (performance.now() - begun);
     await publish(this.#kube, { ...figures, report: figuresOf(report) }, report);
     if (report.monthlySaving !== known?.figures.monthlySaving) this.#say(report.headline);

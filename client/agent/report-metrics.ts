@@ -22,6 +22,8 @@ export function reportMetrics(figures: Figures, now: number): Metric[] {
     figures;
   const realized = bills && realizedSaving(bills, now);
   const money = { currency };
+  const by = (label: string, amounts: Readonly<Record<string, string>> = {}) =>
+    Object.entries(amounts).map(([key, amount]): Sample => [{ ...money, [label]: key }, amount]);
   return [
     gauge('agent_mode', 'The mode of the agent, as a label.', [{ mode }, 1]),
     gauge('agent_stopped', 'Whether the annotation restow.dev/paused stops the agent.', [{}, isStopped]),
@@ -31,6 +33,16 @@ export function reportMetrics(figures: Figures, now: number): Metric[] {
     gauge('prices_estimated', 'Whether some prices are estimates.', [{}, report?.isEstimated]),
     gauge('possible_saving_per_month', "Saving of the report's plan.", [money, report?.monthlySaving]),
     gauge('removable_nodes', "Number of nodes that the report's plan removes.", [{}, report?.removableNodes]),
+    gauge(
+      'step_saving_per_month',
+      'Cumulative saving of each step of the report.',
+      ...by('step', report?.steps),
+    ),
+    gauge(
+      'blocked_cost_per_month',
+      'Price of the nodes that each cause keeps in use.',
+      ...by('cause', report?.blockers),
+    ),
     gauge('surplus_nodes', 'Number of nodes that the agent removes if they stay surplus.', [
       {},
       surplusNodes,

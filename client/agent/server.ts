@@ -3,10 +3,11 @@ import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { filtered, prioritized, readExtenderArgs } from '../../src/kubernetes/extender.ts';
 import type { Kube } from '../cluster/kube.ts';
+import { reportRenderer } from '../report/formats.ts';
 import { Extender } from './extender.ts';
 import { METRICS_TYPE } from './metrics.ts';
 import { observe } from './observe.ts';
-import { publishedReport, reportText } from './published.ts';
+import { publishedReport } from './published.ts';
 import { isSweeperAlive } from './sweeper-lease.ts';
 
 interface Answer {
@@ -60,20 +61,21 @@ async function answer(
     case 'GET /metrics':
       return { status: 200, type: METRICS_TYPE, body: await observe(kube) };
     case 'GET /report':
+      return reportAnswer(kube, 'html', 'text/html');
+    case 'GET /report.md':
+      return reportAnswer(kube, 'markdown', 'text/markdown');
     case 'GET /report.json':
-      return reportAnswer(kube, request.url === '/report.json');
+      return reportAnswer(kube, 'report', 'application/json');
     default:
       return { status: 404 };
   }
 }
 
-async function reportAnswer(kube: Kube, isJson: boolean): Promise<Answer> {
+async function reportAnswer(kube: Kube, format: string, type: string): Promise<Answer> {
   const report = await publishedReport(kube);
   if (report === undefined)
     return { status: 503, body: 'There is no report yet. See the log of restow-agent.\n' };
-  return isJson
-    ? { status: 200, type: 'application/json', body: JSON.stringify(report) }
-    : { status: 200, type: 'text/plain; charset=utf-8', body: reportText(report) };
+  return { status: 200, type: `${type}; charset=utf-8`, body: reportRenderer(format)?.(report) ?? '' };
 }
 
 function digest(text: string): Buffer {

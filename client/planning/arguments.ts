@@ -12,6 +12,7 @@ export const RUN_FLAGS = {
   ),
   spot: switchFlag('also allow spot nodes, for stateless workloads with several replicas'),
   arm: switchFlag('also allow new Arm nodes'),
+  emptied: valueFlag('WHO', 'keep the nodes that karpenter or cluster-autoscaler cannot remove'),
   gap: valueFlag('GAP', 'stop once the plan is proved this close to optimal, such as 1%'),
   'time-limit': valueFlag('DURATION', 'stop the search after this time, such as 10s'),
   explain: switchFlag('after the plan, print why each node and workload stays'),

@@ -1,11 +1,14 @@
 import { MAX_WORK_LIMIT, Options } from '../../src/model/options.ts';
 import { type Question, readQuestion } from '../../src/model/read-question.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
 import { withPermissions } from '../../src/planning/solve-request.ts';
 import { withUnsupported } from '../../src/planning/unsupported.ts';
 import { Kube } from '../cluster/kube.ts';
-import { type ClusterValues, seenForPlanning } from '../cluster/source.ts';
+import { type ClusterValues, type Seen, seenForPlanning } from '../cluster/source.ts';
+import { withRemover } from '../execute/nodes/removers.ts';
 import { unsupportedIn } from '../execute/plan/capabilities.ts';
 import { Failure } from '../terminal/failure.ts';
+import { oneOf, UsageError } from '../terminal/flags.ts';
 import { errorText } from '../terminal/input-errors.ts';
 import { optionsOf } from '../terminal/question-arguments.ts';
 import type { Terminal } from '../terminal/terminal.ts';
@@ -23,7 +26,7 @@ export async function readRequest(values: PlanValues & ClusterValues, terminal: 
       2,
     );
   const unsupported = cluster.origin === 'cluster' ? await unsupportedIn(new Kube(values), cluster) : [];
-  const snapshot = withUnsupported(cluster.snapshot, unsupported);
+  const snapshot = withUnsupported(withinRemover(cluster, values.emptied), unsupported);
   const { options } = questionOf(values, cluster);
   if (values['time-limit'] !== undefined) options['workLimit'] ??= MAX_WORK_LIMIT;
   if (values.output === 'html') options['savingCurve'] ??= true;
@@ -40,4 +43,12 @@ export async function readRequest(values: PlanValues & ClusterValues, terminal: 
 /** A catalog also prices the running nodes, unless something else does. */
 export function pricesFileOf({ prices, opencost, prometheus, catalog }: PlanValues): string | undefined {
   return prices ?? ((opencost ?? prometheus) === undefined && catalog ? catalog : undefined);
+}
+
+/** A file may lack the finalizers and provider IDs that show who owns a node. */
+function withinRemover({ snapshot, collected, origin }: Seen, emptied: string | undefined): Snapshot {
+  if (emptied === undefined) return snapshot;
+  const remover = oneOf('emptied', emptied, ['karpenter', 'cluster-autoscaler'] as const);
+  if (origin !== 'cluster') throw new UsageError('--emptied needs a live cluster. For a file, use --keep');
+  return withRemover(snapshot, collected.all('Node'), remover);
 }

@@ -37,13 +37,9 @@ const NODE_POOL = {
 };
 
 /** Runs the real Karpenter with its kwok provider. */
-export async function startKarpenter(
-  cluster: Cluster,
-  types: readonly MachineType[],
-  program = binary('karpenter'),
-  moreFlags: readonly string[] = [],
-): Promise<void> {
+export async function startKarpenter(cluster: Cluster, types: readonly MachineType[]): Promise<void> {
   const { api } = cluster;
+  const program = binary('karpenter');
   const cwd = join(import.meta.dirname, 'build/karpenter');
   const { Dir } = JSON.parse(
     execFileSync('go', ['mod', 'download', '-json', 'sigs.k8s.io/karpenter'], { cwd, encoding: 'utf8' }),
@@ -76,7 +72,6 @@ export async function startKarpenter(
   writeFileSync(file, JSON.stringify(catalogue));
   const flags = [
     `--instance-types-file-path=${file}`,
-    ...moreFlags,
     '--disable-leader-election',
     '--disable-cluster-state-observability',
     `--metrics-port=${await freePort()}`,

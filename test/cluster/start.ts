@@ -138,11 +138,6 @@ export class Cluster {
     return program;
   }
 
-  /** Ends a program that was started elsewhere with the cluster. */
-  adopt(name: string, program: RunningProgram): void {
-    this.#running.set(name, program);
-  }
-
   async stop(): Promise<void> {
     this.#api?.close();
     const running = [...this.#running.values()];

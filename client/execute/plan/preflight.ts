@@ -67,7 +67,7 @@ function assertRemovable({ collected }: Seen, commission: RunSpec): void {
   if (foreign.length === 0) return;
   throw new Failure(
     [
-      `the plan empties nodes that --emptied ${remover} cannot remove; plan again with --keep for them`,
+      `the plan empties nodes that --emptied ${remover} cannot remove; create it with \`restow plan --emptied ${remover}\``,
       ...foreign.slice(0, MOST_LINES).map(([name, why]) => `  ${name}: ${why}`),
     ].join('\n'),
   );

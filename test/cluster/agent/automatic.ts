@@ -78,7 +78,7 @@ export async function testAutomatic(cases: Cases, isFull: boolean): Promise<void
       assert.equal(await metric('bill_per_hour'), 15);
       const { headline } = (await (await fetch(`${url}/report.json`)).json()) as { headline: string };
       assert.ok(running.account.said.includes(headline));
-      assert.match(await (await fetch(`${url}/report`)).text(), /^Removing \d nodes.*\nNodes to remove: /);
+      assert.match(await (await fetch(`${url}/report`)).text(), /^<!doctype html>/i);
       assert.deepEqual(
         (await running.account.misfits()).filter((line) =>
           /forbidden|evict|patch (nodes|pods|deployments)/.test(line),

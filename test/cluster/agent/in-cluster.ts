@@ -23,12 +23,12 @@ export class InCluster {
   }
 
   /** @param account that `install --image` has made */
-  static async as(cluster: Cluster, account: string, expirationSeconds = 3600): Promise<InCluster> {
+  static async as(cluster: Cluster, account: string): Promise<InCluster> {
     const path = `/api/v1/namespaces/${SYSTEM}/serviceaccounts/${account}/token`;
     const { status } = await cluster.api.post<{ status: { token: string } }>(path, {
       apiVersion: 'authentication.k8s.io/v1',
       kind: 'TokenRequest',
-      spec: { expirationSeconds },
+      spec: { expirationSeconds: 3600 },
     });
     const config = JSON.parse(readFileSync(cluster.kubeconfig, 'utf8'));
     config.users[0].user = { token: status.token };

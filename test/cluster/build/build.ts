@@ -1,6 +1,6 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 
@@ -51,45 +51,6 @@ function built(module: Module): string {
     const flags = ['-trimpath', '-ldflags', ['-s', '-w', ...version].join(' ')];
     run('go', ['build', ...flags, '-o', target, ...MODULES[module]], source);
   });
-}
-
-/** Karpenter's consolidation timers are constants, by the file that declares them. */
-const KARPENTER_TIMERS = {
-  'pkg/controllers/disruption/consolidation.go': 'const commandValidationDelay = 15 * time.Second',
-  'pkg/controllers/disruption/controller.go': 'const pollingPeriod = 10 * time.Second',
-  // After this time, a cluster that could not be consolidated is examined again.
-  'pkg/controllers/state/cluster.go': 'c.clock.Since(state) < time.Minute*5',
-};
-
-/** The path of a Karpenter whose consolidation timers run `speed` times as fast. Nothing else differs. */
-export function fastKarpenter(speed: number): string {
-  const source = join(import.meta.dirname, 'karpenter');
-  const folder = cached(
-    'karpenter-fast',
-    `${speed} ${readFileSync(join(source, 'go.mod'), 'utf8')}`,
-    (target) => {
-      const [module, copy] = [join(target, 'module'), join(target, 'source')];
-      const download = execFileSync('go', ['mod', 'download', '-json', 'sigs.k8s.io/karpenter'], {
-        cwd: source,
-      });
-      cpSync(JSON.parse(download.toString()).Dir, copy, { recursive: true });
-      run('chmod', ['-R', 'u+w', copy], target);
-      for (const [file, declaration] of Object.entries(KARPENTER_TIMERS)) {
-        const text = readFileSync(join(copy, file), 'utf8');
-        if (!text.includes(declaration)) throw new Error(`${file} no longer has: ${declaration}`);
-        writeFileSync(join(copy, file), text.replace(declaration, `${declaration} / ${speed}`));
-      }
-      cpSync(source, module, { recursive: true });
-      run('go', ['mod', 'edit', `-replace=sigs.k8s.io/karpenter=${copy}`], module);
-      run(
-        'go',
-        ['build', '-trimpath', '-ldflags', '-s -w', '-o', join(target, 'karpenter'), ...MODULES.karpenter],
-        module,
-      );
-      for (const each of [module, copy]) rmSync(each, { recursive: true });
-    },
-  );
-  return join(folder, 'karpenter');
 }
 
 function cached(name: string, key: string, fill: (folder: string) => void): string {

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { run } from '../../../client/run.ts';
+import type { Plan } from '../../../src/model/plan.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { KubernetesObject, List } from '../api.ts';
 import { Bed } from '../bed.ts';
@@ -10,7 +11,7 @@ import { requests } from '../judge/audit.ts';
 import { until } from '../scene.ts';
 import type { Cluster } from '../start.ts';
 import { carryOut } from './carry-out.ts';
-import { judged, planFor } from './run.ts';
+import { judged, NO_RESERVE, planFor } from './run.ts';
 
 const node = (name: string, pricePerHour: string) => ({
   name,
@@ -185,6 +186,9 @@ async function karpenter(scene: Scene): Promise<void> {
   await api.patch('/api/v1/nodes/dear-1', { metadata: { finalizers: [FINALIZER] } });
   const refused = await scene.start(...scene.command, '--emptied', 'karpenter');
   assertEnded(refused, 1, /cannot remove.*\n {2}dear-2: Karpenter does not manage it/);
+  const planned = await runClient(kubeconfig, 'plan', ...NO_RESERVE, '--emptied', 'karpenter', '--json');
+  const emptied = (JSON.parse(planned) as Plan).slots.flatMap((slot) => slot.emptied).join();
+  if (emptied !== 'dear-1') throw new Error(`plan --emptied karpenter empties ${emptied}`);
   await api.patch('/api/v1/nodes/dear-2', { metadata: { finalizers: [FINALIZER] } });
   const applied = await scene.start(...scene.command, '--emptied', 'karpenter');
   assertEnded(applied, 0, /5 USD promised, 5 achieved[\s\S]*Removed: dear-1, dear-2/);
