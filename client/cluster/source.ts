@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { JsonRecord } from '../../src/input/record.ts';
 import { readNodes } from '../../src/kubernetes/groups/templates.ts';
 import type { ObjectSet } from '../../src/kubernetes/input/object-set.ts';
+import { SPECIAL_KINDS } from '../../src/kubernetes/machines/machine-type.ts';
 import { EMPTY_DIR_POLICIES } from '../../src/kubernetes/pins/empty-dirs.ts';
 import { type ClusterSnapshot, type Given, toSnapshot } from '../../src/kubernetes/to-snapshot.ts';
 import { DUMP_COMMAND } from '../../src/kubernetes/warnings.ts';
@@ -53,6 +54,7 @@ export const CLUSTER_FLAGS = {
   'zone-latency': valueFlag('N', 'microseconds between zones that have no measurement'),
   'empty-dirs': valueFlag('POLICY', 'whether pods with an emptyDir move: by-owner (default), move or stay'),
   unpin: { ...valueFlag('A,B', `move pods despite these pins: ${POLICY_PINS.join(', ')}`), multiple: true },
+  offer: valueFlag('A,B', `for --catalog, also offer these types: ${SPECIAL_KINDS.join(', ')}`),
 } as const;
 export const CLUSTER_HELP = flagHelp(CLUSTER_FLAGS);
 
@@ -102,7 +104,8 @@ export async function seenForPlanning(
   const note: Warn = (text) => notices.push(text);
   const cluster = await load(values, note, async (source, prices, title) => {
     const catalog = values.catalog && values.catalog !== values.prices && pricesFrom(values.catalog, note);
-    const settings = { estimatePrices: true, ...prices, ...(catalog && { catalog }), pools, notices };
+    const offer = values.offer?.split(',').map((kind) => oneOf('offer', kind.trim(), SPECIAL_KINDS));
+    const settings = { estimatePrices: true, ...prices, ...(catalog && { catalog }), offer, pools, notices };
     try {
       if (source instanceof Kube) return await prepareLive(source, settings);
       const prepared = prepareDump(source, settings);

@@ -1,11 +1,12 @@
 /** A report as the terminal shows it. */
 import type { Plan } from '../../src/model/plan.ts';
 import { counted } from '../../src/model/values/counted.ts';
-import type { Blocker, Report, Step } from '../../src/planning/report/format.ts';
+import type { Blocker, GroupChange, Report, Step } from '../../src/planning/report/format.ts';
 import {
   change,
   details,
   disruption,
+  groupChangeText,
   groupTitle,
   percent,
   remedyText,
@@ -19,6 +20,7 @@ import { costLine, planDetails, savingCurve } from './plan-table.ts';
 import { textTable } from './text-table.ts';
 
 const MOVES_SHOWN = 8;
+const GROUP_CHANGES_SHOWN = 3;
 const BLOCKERS_SHOWN = 3;
 
 type Line = readonly [label: string, text: string | false];
@@ -52,6 +54,7 @@ export function planSummary(report: Report, width: number, isWide: boolean): str
       ['Cost', costLine(plan, unpriced.length, before.nodes) + idle],
       ['Remove', list(nodesToRemove) || 'no nodes'],
       ['Add', list((plan.opened ?? []).map(({ node }) => node))],
+      ['Groups', groupChangesText(report.groupChanges, isWide)],
       [
         'Moves',
         plan.slots.length > 0 &&
@@ -71,6 +74,12 @@ export function planSummary(report: Report, width: number, isWide: boolean): str
     ? [groupTable(report), planDetails(plan)]
     : [fewMoves(plan, width), asText(savingCurve(plan))];
   return [`${labelled('', headline, width, 0)}\n`, head, ...rest].filter(Boolean).join('\n');
+}
+
+function groupChangesText(changes: readonly GroupChange[] = [], isWide = false): string {
+  const shown = isWide ? changes : changes.slice(0, GROUP_CHANGES_SHOWN);
+  const rest = changes.length - shown.length;
+  return [...shown.map(groupChangeText), ...(rest > 0 ? [`${rest} more with -o wide`] : [])].join('; ');
 }
 
 function groupTable({ cluster, currency }: Report): string {
@@ -120,9 +129,10 @@ function stepsTable({ steps, currency }: Report, width: number, isWide: boolean)
   ]);
   const indented = (text: string | false | undefined): string[] =>
     text ? [labelled('', text, width, 4)] : [];
-  const lines = shown.flatMap(({ status, risk, requires, flags }, i) => [
+  const lines = shown.flatMap(({ id, status, risk, requires, flags, groupChanges }, i) => [
     rows[i],
     ...indented(status === 'saves' && flags.join(' ')),
+    ...indented((isWide || id === 'instance-types') && groupChangesText(groupChanges, isWide)),
     ...indented([status === 'saves' && risk, requires].filter(Boolean).join(' ')),
   ]);
   if (lines.length === 0) return '';

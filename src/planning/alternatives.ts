@@ -73,7 +73,7 @@ function offersOf(snapshot: Snapshot, objects: ObjectIndex, settings: CatalogSet
     const request = { ...special, spot: kind !== 'standard', arm: kind === 'arm' };
     // The wider requests repeat the first one's exclusions with other counts.
     const note = (text: string): unknown =>
-      (kind === 'standard' || /^(Arm|GKE|AKS) /.test(text)) &&
+      (kind === 'standard' || offerKindOfNote(text)) &&
       !notes.includes(text) &&
       notes.push(text.slice(0, 2_000));
     return [kind, buildCatalog(rows, source, note, request).offers];
@@ -96,6 +96,12 @@ function offersOf(snapshot: Snapshot, objects: ObjectIndex, settings: CatalogSet
     ...(limits.size > 0 && { limits: Array.from(limits, ([group, remaining]) => ({ group, remaining })) }),
     ...(notes.length > 0 && { notes: notes.slice(0, MAX_NOTES) }),
   };
+}
+
+/** The kind of offers that a note is about, if it does not concern the standard ones. */
+export function offerKindOfNote(note: string): OfferKind | undefined {
+  if (/^(Arm nodes|GKE taints Arm)/.test(note)) return 'arm';
+  return note.startsWith('AKS taints spot') ? 'spot' : undefined;
 }
 
 function quantities(amounts: Amounts): Record<string, string> {

@@ -13,9 +13,9 @@ export interface NodeGroupChange {
   /** `create` needs a new group with the labels and taints of `group`, since a group has one instance type. */
   readonly action: 'create' | 'resize';
   /** Undefined for nodes without a group label. */
-  readonly group: string | undefined;
-  readonly instanceType: string | undefined;
-  readonly zone: string | undefined;
+  readonly group?: string | undefined;
+  readonly instanceType?: string | undefined;
+  readonly zone?: string | undefined;
   readonly capacityType: (typeof CAPACITY_TYPES)[number];
   readonly before: number;
   readonly after: number;

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { Money, Quantity } from '../../model/values/amounts.ts';
 import { Unpin } from '../../model/warnings/assumptions.ts';
+import { SPECIAL_KINDS } from '../machines/machine-type.ts';
 import { EMPTY_DIR_POLICIES } from '../pins/empty-dirs.ts';
 
 const text = z.string().max(253);
@@ -51,6 +52,11 @@ export const SETTINGS = {
       'Whether pods with an emptyDir on disk move, which loses its contents. `by-owner` (default): all but those of StatefulSets; `move`: all; `stay`: none.',
     ),
   unpin: Unpin.optional().describe('Pin reasons to override. Pods pinned only for these reasons may move.'),
+  offer: z
+    .array(z.enum(SPECIAL_KINDS))
+    .meta({ maxItems: 10 })
+    .optional()
+    .describe('Kinds of instance types to offer as new nodes, beside the ordinary ones.'),
   estimatePrices: z
     .boolean()
     .optional()

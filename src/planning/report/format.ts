@@ -58,6 +58,33 @@ const ReportGroup = z
   .meta({ id: 'ReportGroup', description: 'The nodes of one instance type in one node group.' });
 export type ReportGroup = z.infer<typeof ReportGroup>;
 
+const NodeGroupChange = z
+  .strictObject({
+    action: z
+      .enum(['create', 'resize'])
+      .describe(
+        '`create`: a new group with the labels and taints of `group`, since a group has one instance type.',
+      ),
+    group: z.string().optional(),
+    instanceType: z.string().optional(),
+    zone: z.string().optional(),
+    capacityType: z.string(),
+    before: z.int(),
+    after: z.int(),
+  })
+  .meta({
+    id: 'NodeGroupChange',
+    description: 'The number of nodes of one type in one zone of a node group.',
+  });
+export type GroupChange = z.infer<typeof NodeGroupChange>;
+
+const groupChanges = z
+  .array(NodeGroupChange)
+  .optional()
+  .describe(
+    'For a plan that adds nodes without Karpenter: the node groups to create or resize, growing ones first.',
+  );
+
 export const STEP_IDS = ['consolidate', 'instance-types', 'restarts', 'spot', 'arm'] as const;
 export type StepId = (typeof STEP_IDS)[number];
 
@@ -94,6 +121,7 @@ const Step = z
       .describe('What to supply, or to change before `restow apply` can run it.'),
     flags: z.array(z.string()).describe('Arguments to add to `restow plan`.'),
     options: StepRequest,
+    groupChanges,
     plan: Plan.optional().describe('The checked plan of a further step that saves.'),
   })
   .meta({
@@ -153,6 +181,7 @@ export const Report = z
     blockers: z.array(Blocker).describe('The most expensive first.'),
     next: Next,
     nodesToRemove: z.array(z.string()).describe('Nodes that can be removed once the plan is applied.'),
+    groupChanges,
     facts: z.array(z.string()).describe('What the plan proves and keeps, as sentences.'),
     caveats: z.array(z.string()).describe('What limits trust in the saving.'),
     warnings: z.array(ReportWarning),

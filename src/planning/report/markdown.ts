@@ -5,6 +5,7 @@ import {
   disruption,
   findingsOf,
   formatAmount,
+  groupChangeText,
   groupTitle,
   percent,
   perMonth,
@@ -98,6 +99,16 @@ export function markdownReport(report: Report): string {
       cluster.groups.map((group) => utilization(code(groupTitle(group)), group)),
       BUDGET.nodes,
       header('Group', ...Object.keys(columns)),
+    ),
+    ...[
+      { title: '', groupChanges: report.groupChanges },
+      ...steps.filter(({ id }) => id === 'instance-types'),
+    ].map(({ title, groupChanges = [] }) =>
+      section(
+        `Node groups to create or resize${title && ` for ${title.toLowerCase()}`}`,
+        groupChanges.map((change) => `- ${code(groupChangeText(change))}`),
+        BUDGET.text / 2,
+      ),
     ),
     nodeTable('Nodes to remove', having('removed')),
     nodeTable('Nodes to add', having('added')),

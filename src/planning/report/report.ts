@@ -1,3 +1,5 @@
+import { nodeGroupChanges } from '../../kubernetes/groups/changes.ts';
+import { ESTIMATED_OFFERS } from '../../kubernetes/groups/offer-prices.ts';
 import { formatDecimal, formatMoney } from '../../model/decimal.ts';
 import type { Plan } from '../../model/plan.ts';
 import { resourceUnits } from '../../model/quantity.ts';
@@ -6,6 +8,7 @@ import { nodesToRemove } from '../../model/scheduling/removable.ts';
 import { refKey, workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
 import { simpleReasons } from '../../reasons/simple.ts';
+import { offerKindOfNote } from '../alternatives.ts';
 import { type Solve, type Solved, solveWithinLimits } from '../solve-request.ts';
 import { headlineOf, nextOf } from './advice.ts';
 import { blockersOf } from './blockers.ts';
@@ -29,13 +32,18 @@ export function reportOn({ request, plan }: Solved, further: readonly Step[] = [
   const [before, after] = [cluster.before, cluster.after].map(({ monthlyCost }) => signedMoney(monthlyCost));
   const unpriced = snapshot.nodes.filter(({ pricePerHour }) => pricePerHour === undefined).length;
   const warnings = warningsOf(request, plan);
-  const steps = [firstStep(plan), ...further];
+  const steps = [
+    firstStep(plan),
+    ...further.map((step) => ({ ...step, ...(step.plan && groupChangesOf(step.plan, snapshot)) })),
+  ];
   const saving = {
     currency: plan.cost.currency,
     monthlySaving: formatMoney(before - after),
     ...(unpriced === 0 &&
       before > 0n && { savedPercent: formatDecimal(((before - after) * 10_000n) / before, 2) }),
-    isEstimated: plan.assumptions?.estimatedPrices === true,
+    isEstimated:
+      plan.assumptions?.estimatedPrices === true ||
+      Boolean(plan.opened?.length && warnings.some(({ message }) => message.startsWith(ESTIMATED_OFFERS))),
   };
   return {
     headline: headlineOf({ ...saving, cluster, plan, warnings }, [...reasons.values()]),
@@ -45,6 +53,7 @@ export function reportOn({ request, plan }: Solved, further: readonly Step[] = [
     blockers: blockersOf(snapshot, plan),
     next: nextOf({ plan, steps, warnings }),
     nodesToRemove: nodesToRemove(plan),
+    ...groupChangesOf(plan, snapshot),
     facts: factsOf(plan),
     caveats: caveatsOf(plan, unpriced, warnings),
     warnings,
@@ -59,13 +68,24 @@ export function reportOn({ request, plan }: Solved, further: readonly Step[] = [
   };
 }
 
+function groupChangesOf(plan: Plan, snapshot: Question['snapshot']): Pick<Report, 'groupChanges'> {
+  const groupChanges = plan.opened?.length ? nodeGroupChanges(plan, snapshot) : [];
+  return groupChanges.some(({ before, after }) => after > before) ? { groupChanges } : {};
+}
+
 /** Warnings about the input: those of the conversion, and what this request makes of the snapshot. */
 export function inputWarnings({ snapshot, options }: Question): ReportWarning[] {
   const restarting = new Set(snapshot.workloads.filter(({ mode }) => mode === 'recreate').map(workloadKey));
   const excluded = (snapshot.defaults?.unsupported ?? []).filter(
     ({ workload }) => options.allowRecreate || !restarting.has(refKey(workload)),
   );
-  const notes = options.openable ? (snapshot.alternatives?.notes ?? []) : [];
+  const openable = new Set(options.openable?.map(({ name }) => name));
+  const { offers = [], notes: all = [] } = snapshot.alternatives ?? {};
+  const kinds = new Set(offers.filter(({ pool }) => openable.has(pool.name)).map(({ kind }) => kind));
+  const notes = all.filter((note) => {
+    const kind = offerKindOfNote(note);
+    return kind ? kinds.has(kind) : options.openable;
+  });
   return [
     ...(snapshot.warnings ?? []),
     ...Array.from(

@@ -2,7 +2,7 @@
 import { formatMoney, MONEY_SCALE, money } from '../../model/decimal.ts';
 import type { Plan } from '../../model/plan.ts';
 import { counted } from '../../model/values/counted.ts';
-import type { Blocker, Report, ReportGroup, Utilization } from './format.ts';
+import type { Blocker, GroupChange, Report, ReportGroup, Utilization } from './format.ts';
 
 export const HOURS_PER_MONTH = 730;
 
@@ -167,4 +167,20 @@ export function utilizationColumns(currency: string): Record<string, (sides: Sid
 /** The change that frees a blocker's nodes, with the flags that do so. */
 export function remedyText({ cause, remedy, flags }: Blocker): string {
   return flags.length > 0 ? `${remedy} (${cause === 'recreate' ? '' : 'or '}${flags.join(' ')})` : remedy;
+}
+
+/** Such as `create 2 c6a.large in us-east-1a, like web`. */
+export function groupChangeText({
+  action,
+  group,
+  instanceType,
+  zone,
+  capacityType,
+  before,
+  after,
+}: GroupChange): string {
+  const nodes = `${capacityType === 'spot' ? 'spot ' : ''}${instanceType ?? 'nodes'}${zone ? ` in ${zone}` : ''}`;
+  return action === 'create'
+    ? `create ${after} ${nodes}${group ? `, like ${group}` : ''}`
+    : `resize ${group ? `${group}: ` : ''}${nodes} from ${before} to ${after}`;
 }

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { RESOURCES } from '../../../client/cluster/resources.ts';
 import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
+import { machine } from '../../kubernetes/machines.ts';
 import { controller, deployment, list, pod } from '../../kubernetes/objects.ts';
 import { served } from '../served.ts';
 import { harness, priced, TYPE } from './harness.ts';
@@ -110,4 +111,14 @@ test.each([
   };
   const dump = file(list(workers({ 'karpenter.sh/nodepool': 'main' }), apps(), pool));
   expect((await plan(dump, '--catalog', catalog, ...QUICK)).cost.after).toBe(cost);
+});
+
+test('without any file, the report names smaller types and the groups to change', async () => {
+  const large = machine('n1', 'r6i.4xlarge', { [GROUP]: 'shop' });
+  const dump = file(list(large, deployment('web', ['n1'])));
+  expect((await restow('plan', dump)).text).toMatch(
+    /Cheaper instance types.*create 1 c6a.large in zone-a, like shop; resize shop: r6i.4xlarge in zone-a from 1 to 0/,
+  );
+  const { opened } = await plan(dump, '--catalog', '--offer', 'burstable', '--reserve', 'none');
+  expect(opened?.[0].node).toMatch(/^shop-t3a-/);
 });
