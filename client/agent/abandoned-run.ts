@@ -25,7 +25,7 @@ import {
 } from '../execute/observe/pods.ts';
 import { rolloutOf } from '../execute/observe/watcher.ts';
 import type { Group } from '../execute/plan/group.ts';
-import { SLOTS_TAKEN_BACK } from './counters.ts';
+import { SLOTS_TAKEN_BACK } from '../metrics/counters.ts';
 
 export const ABANDON_AFTER_S = 90;
 /** For a ReplicaSet to notice a deletion cost. */

@@ -2,13 +2,13 @@ import type { Pod } from 'kubernetes-types/core/v1';
 import type { Kube } from '../cluster/kube.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { Lease } from '../execute/journal/lease.ts';
+import { isSweeperAlive } from '../execute/journal/sweeper-lease.ts';
 import { isGated, isLive, podsWithoutNode } from '../execute/observe/pods.ts';
+import { COUNTED } from '../metrics/counters.ts';
+import { Gauge, metricsText } from '../metrics/prometheus.ts';
 import { ABANDONED, needsClient } from './abandoned-run.ts';
-import { COUNTED } from './counters.ts';
-import { Gauge, metricsText } from './metrics.ts';
 import { type Figures, publishedFigures } from './published.ts';
 import { reportMetrics } from './report-metrics.ts';
-import { isSweeperAlive } from './sweeper-lease.ts';
 
 /** What is true of the cluster, and not of one agent. */
 interface Observed {

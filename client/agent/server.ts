@@ -3,12 +3,12 @@ import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { filtered, prioritized, readExtenderArgs } from '../../src/kubernetes/extender.ts';
 import type { Kube } from '../cluster/kube.ts';
+import { isSweeperAlive } from '../execute/journal/sweeper-lease.ts';
+import { METRICS_TYPE } from '../metrics/prometheus.ts';
 import { reportRenderer } from '../report/formats.ts';
 import { Extender } from './extender.ts';
-import { METRICS_TYPE } from './metrics.ts';
 import { observe } from './observe.ts';
 import { publishedReport } from './published.ts';
-import { isSweeperAlive } from './sweeper-lease.ts';
 
 interface Answer {
   readonly status: number;

@@ -4,8 +4,8 @@ import type { Kube } from '../cluster/kube.ts';
 import { withoutGate } from '../execute/act/act.ts';
 import { armedGates, gateApi, openGates } from '../execute/act/gate.ts';
 import { Lease } from '../execute/journal/lease.ts';
+import { covers, sweeperElection } from '../execute/journal/sweeper-lease.ts';
 import { isGated, isLive, podPath, podsWithoutNode } from '../execute/observe/pods.ts';
-import { covers, sweeperElection } from './sweeper-lease.ts';
 
 /**
  * Opens gates that no living client keeps. First the bindings, so that no more pods come behind them, then the pods. Both are listed before it

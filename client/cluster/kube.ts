@@ -4,7 +4,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TLSSocket } from 'node:tls';
 import { KubeConfig } from '@kubernetes/client-node';
-import { API_REQUESTS } from '../agent/counters.ts';
+import { API_REQUESTS } from '../metrics/counters.ts';
 import { ApiError } from './api-error.ts';
 
 /** Which cluster, as kubectl is told. */

@@ -1,6 +1,7 @@
 import { collect } from '../cluster/collect.ts';
 import { Kube } from '../cluster/kube.ts';
 import { openAllGates } from '../execute/act/gate.ts';
+import { EXECUTION_FLAGS, EXECUTION_HELP, execute, takenOver } from '../execute/executing.ts';
 import { finish } from '../execute/finish.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { Lease } from '../execute/journal/lease.ts';
@@ -11,7 +12,6 @@ import { readFlags } from '../terminal/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { Command } from './command.ts';
 import { CLEANUP_FLAGS, CLEANUP_HELP, cleanupCommand } from './consent.ts';
-import { EXECUTION_FLAGS, EXECUTION_HELP, execute, takenOver } from './executing.ts';
 
 const FLAGS = { ...EXECUTION_FLAGS, ...CLEANUP_FLAGS } as const;
 

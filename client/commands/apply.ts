@@ -11,6 +11,7 @@ import { oldVersion } from '../doctor/server.ts';
 import { rehearsalText, rehearse } from '../execute/act/dry-run.ts';
 import { Gatekeeper } from '../execute/act/gatekeeper.ts';
 import { endRun, idleNodes } from '../execute/end-run.ts';
+import { EXECUTION_FLAGS, EXECUTION_HELP, execute } from '../execute/executing.ts';
 import { Journal, type RunSpec, UNFINISHED_RUN } from '../execute/journal/journal.ts';
 import { namespaceOf } from '../execute/observe/lookup.ts';
 import { approvalOf, approve, movesOf } from '../execute/plan/approval.ts';
@@ -25,7 +26,6 @@ import { readFlags, UsageError } from '../terminal/flags.ts';
 import { wholeNumber } from '../terminal/question-arguments.ts';
 import type { Command } from './command.ts';
 import { requireYes } from './consent.ts';
-import { EXECUTION_FLAGS, EXECUTION_HELP, execute } from './executing.ts';
 import { onePlan, planFrom } from './plan-file.ts';
 
 const FLAGS = {

@@ -1,9 +1,9 @@
 import { endRun } from '../execute/end-run.ts';
+import { EXECUTION_FLAGS, EXECUTION_HELP, execute } from '../execute/executing.ts';
 import { Failure } from '../terminal/failure.ts';
 import { readFlags } from '../terminal/flags.ts';
 import type { Command } from './command.ts';
 import { CONSENT_FLAGS, consented } from './consent.ts';
-import { EXECUTION_FLAGS, EXECUTION_HELP, execute } from './executing.ts';
 
 const FLAGS = { ...EXECUTION_FLAGS, ...CONSENT_FLAGS, emptied: { type: 'string' } } as const;
 

@@ -1,10 +1,10 @@
 import { commandsOf, removalCommand, type TermsValues, termsOf } from '../between/run-policy.ts';
 import type { Kube } from '../cluster/kube.ts';
+import { runOf, takenOver } from '../execute/executing.ts';
 import type { Journal } from '../execute/journal/journal.ts';
 import type { Lease } from '../execute/journal/lease.ts';
 import { Failure } from '../terminal/failure.ts';
 import type { Terminal } from '../terminal/terminal.ts';
-import { runOf, takenOver } from './executing.ts';
 
 export const CONSENT_FLAGS = { yes: { type: 'boolean', short: 'y' } } as const;
 

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { stringify } from 'yaml';
 import { agentConfig } from '../agent/config.ts';
-import { isSweeperAlive } from '../agent/sweeper-lease.ts';
 import { Kube } from '../cluster/kube.ts';
 import { CONNECTION_FLAGS, readFile } from '../cluster/source.ts';
 import { openAllGates } from '../execute/act/gate.ts';
 import { Journal } from '../execute/journal/journal.ts';
+import { isSweeperAlive } from '../execute/journal/sweeper-lease.ts';
 import { install as make, policyVersion, uninstall as remove, staleBindings } from '../install/apply.ts';
 import { type Manifest, manifests, type Subject } from '../install/manifests.ts';
 import { workloads } from '../install/workloads.ts';

@@ -1,9 +1,9 @@
 import { Kube } from '../cluster/kube.ts';
 import { CONNECTION_FLAGS } from '../cluster/source.ts';
+import { runOf } from '../execute/executing.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { readFlags } from '../terminal/flags.ts';
 import type { Command } from './command.ts';
-import { runOf } from './executing.ts';
 
 export const pause: Command = {
   summary: 'Pause the run after its current slot',

@@ -1,10 +1,10 @@
 import { TERMS_FLAGS, TERMS_HELP } from '../between/run-policy.ts';
 import { endRun } from '../execute/end-run.ts';
+import { EXECUTION_FLAGS, EXECUTION_HELP, execute } from '../execute/executing.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { readFlags } from '../terminal/flags.ts';
 import type { Command } from './command.ts';
 import { CONSENT_FLAGS, consented } from './consent.ts';
-import { EXECUTION_FLAGS, EXECUTION_HELP, execute } from './executing.ts';
 
 const FLAGS = { ...EXECUTION_FLAGS, ...TERMS_FLAGS, ...CONSENT_FLAGS } as const;
 

@@ -1,6 +1,7 @@
 import { counted } from '../../src/model/values/counted.ts';
 import { collect } from '../cluster/collect.ts';
 import { read } from '../cluster/source.ts';
+import { EXECUTION_FLAGS, EXECUTION_HELP, execute, takenOver } from '../execute/executing.ts';
 import { finish } from '../execute/finish.ts';
 import { cordonedBy, reopen, uncordon } from '../execute/nodes/cordon.ts';
 import { removeUnused } from '../execute/nodes/remove-nodes.ts';
@@ -11,7 +12,6 @@ import { readFlags } from '../terminal/flags.ts';
 import { colour } from '../terminal/terminal.ts';
 import type { Command } from './command.ts';
 import { CLEANUP_FLAGS, CLEANUP_HELP, cleanupCommand } from './consent.ts';
-import { EXECUTION_FLAGS, EXECUTION_HELP, execute, takenOver } from './executing.ts';
 
 const FLAGS = { ...EXECUTION_FLAGS, ...CLEANUP_FLAGS } as const;
 

@@ -1,3 +1,4 @@
+import { isAllowed } from '../cluster/access-review.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { isPerNamespace, type Manifest, manifests } from '../install/manifests.ts';
 import type { Finding } from './finding.ts';
@@ -45,18 +46,7 @@ export function rights(): Right[] {
   );
 }
 
-const REVIEWS = '/apis/authorization.k8s.io/v1/selfsubjectaccessreviews';
-
-/** Whether the user of the kubeconfig has a right. */
-export async function isAllowed(kube: Kube, { group, verb, namespace, name, ...right }: Omit<Right, 'role'>) {
-  const [resource, subresource] = right.resource.split('/');
-  const { status } = await kube.create<{ status: { allowed: boolean } }>(REVIEWS, {
-    apiVersion: 'authorization.k8s.io/v1',
-    kind: 'SelfSubjectAccessReview',
-    spec: { resourceAttributes: { group, resource, subresource, verb, namespace, name } },
-  });
-  return status.allowed;
-}
+export { isAllowed };
 
 /** Those that the user does not have. Asked one by one, as a list of rules may be incomplete. @param namespaces that the installation covers */
 export async function deniedRights(kube: Kube, namespaces: readonly string[] = ['*']): Promise<Right[]> {

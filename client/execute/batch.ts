@@ -1,4 +1,4 @@
-import { SLOTS_TAKEN_BACK } from '../agent/counters.ts';
+import { SLOTS_TAKEN_BACK } from '../metrics/counters.ts';
 import type { BatchContext, RunContext } from './context.ts';
 import { settleAll } from './control-loop.ts';
 import { returned } from './decide/recreate/steps.ts';

@@ -1,7 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import type { Pod } from 'kubernetes-types/core/v1';
-import { countMoves } from '../agent/counters.ts';
 import { ApiError } from '../cluster/api-error.ts';
+import { countMoves } from '../metrics/counters.ts';
 import { act } from './act/act.ts';
 import { overdueReleases } from './act/release-gated.ts';
 import type { BatchContext, Timeouts } from './context.ts';

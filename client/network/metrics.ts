@@ -1,4 +1,4 @@
-import { metricsText } from '../agent/metrics.ts';
+import { metricsText } from '../metrics/prometheus.ts';
 
 /** One measurement: microseconds of a round trip, or bits per second. A failed one has no value. */
 export interface Sample {

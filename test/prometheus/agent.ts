@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
-import { MOVE_SECONDS, SLOTS_TAKEN_BACK } from '../../client/agent/counters.ts';
 import { exposition } from '../../client/agent/observe.ts';
+import { MOVE_SECONDS, SLOTS_TAKEN_BACK } from '../../client/metrics/counters.ts';
 
 /**
  * What an agent tells Prometheus, and the alerts on it, by promtool.

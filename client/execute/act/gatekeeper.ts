@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isSweeperAlive } from '../../agent/sweeper-lease.ts';
 import type { Kube } from '../../cluster/kube.ts';
+import { isSweeperAlive } from '../journal/sweeper-lease.ts';
 import { gateApi } from './gate.ts';
 
 /** What the user says about gates. */

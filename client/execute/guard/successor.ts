@@ -1,9 +1,9 @@
 import type { StatefulSet } from 'kubernetes-types/apps/v1';
 import type { Pod } from 'kubernetes-types/core/v1';
+import { isAllowed } from '../../cluster/access-review.ts';
 import { ApiError } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { objectPath } from '../../cluster/resources.ts';
-import { isAllowed } from '../../doctor/rights.ts';
 import type { Group } from '../plan/group.ts';
 
 /**

@@ -1,5 +1,5 @@
 import type { Pod } from 'kubernetes-types/core/v1';
-import { Counter, Gauge, Histogram } from './metrics.ts';
+import { Counter, Gauge, Histogram } from './prometheus.ts';
 
 /** What is counted while a run is carried out. Outside of an agent nobody reads it. */
 

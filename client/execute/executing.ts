@@ -1,17 +1,17 @@
 import { type TimeoutValues, timeoutsOf } from '../between/run-policy.ts';
 import { Kube } from '../cluster/kube.ts';
 import { CONNECTION_FLAGS } from '../cluster/source.ts';
-import { Gatekeeper, type GateWishes } from '../execute/act/gatekeeper.ts';
-import type { RunContext, Timeouts } from '../execute/context.ts';
-import { Journal } from '../execute/journal/journal.ts';
-import { Interrupted, Lease, LeaseLost } from '../execute/journal/lease.ts';
-import { Paused } from '../execute/journal/paused.ts';
-import { DRAIN_TIMEOUT_S } from '../execute/reconcile.ts';
-import { Run } from '../execute/run.ts';
-import { throughOutages } from '../execute/wait/api-outage.ts';
 import { Failure } from '../terminal/failure.ts';
 import { wholeNumber } from '../terminal/question-arguments.ts';
 import { colour, type Terminal } from '../terminal/terminal.ts';
+import { Gatekeeper, type GateWishes } from './act/gatekeeper.ts';
+import type { RunContext, Timeouts } from './context.ts';
+import { Journal } from './journal/journal.ts';
+import { Interrupted, Lease, LeaseLost } from './journal/lease.ts';
+import { Paused } from './journal/paused.ts';
+import { DRAIN_TIMEOUT_S } from './reconcile.ts';
+import { Run } from './run.ts';
+import { throughOutages } from './wait/api-outage.ts';
 
 /** What commands that change the cluster have in common. */
 

@@ -1,15 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ApiError } from '../cluster/api-error.ts';
-import type { Kube } from '../cluster/kube.ts';
-import {
-  createLease,
-  findLease,
-  isHeld,
-  LEASES,
-  type LeaseObject,
-  microTime,
-  SELF,
-} from '../execute/journal/lease-object.ts';
+import { ApiError } from '../../cluster/api-error.ts';
+import type { Kube } from '../../cluster/kube.ts';
+import { createLease, findLease, isHeld, LEASES, type LeaseObject, microTime, SELF } from './lease-object.ts';
 
 /** How often whoever has won is to be heard of. */
 const RENEW_MS = 10_000;

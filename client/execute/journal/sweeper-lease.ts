@@ -1,6 +1,6 @@
-import type { Kube } from '../cluster/kube.ts';
-import { findLease } from '../execute/journal/lease-object.ts';
+import type { Kube } from '../../cluster/kube.ts';
 import { Election } from './election.ts';
+import { findLease } from './lease-object.ts';
 
 /** The Lease of whoever sweeps, renewed after each sweep that worked. */
 const NAME = 'restow-sweeper';
