@@ -61,6 +61,7 @@ function renamed(snapshot: Snapshot, numbers: ReadonlySet<string>, rename: Renam
         selector: labels(renameLabel)(pool.selector),
       })),
       protectedNodes: list(node),
+      reserve: (reserve) => ({ ...reserve, ...(reserve.nodes && { nodes: reserve.nodes.map(node) }) }),
       unsupported: list(({ workload }) => ({ workload: ref(workload), reason: 'redacted' })),
       nodesPerSlot: same,
     }),

@@ -1,6 +1,7 @@
 /** What converting a cluster learns beyond nodes and workloads. A saved snapshot keeps it, so every route plans alike. */
 import { z } from 'zod';
 import { LIMITS } from './limits.ts';
+import { ReserveParts } from './options/reserve.ts';
 import { Share } from './options/share.ts';
 import { Quantity } from './values/amounts.ts';
 import { NodeName, ResourceName, WorkloadRef } from './values/names.ts';
@@ -31,6 +32,9 @@ export const Defaults = z
       .meta({ maxItems: LIMITS.workloads })
       .optional()
       .describe('Workloads that are excluded from plans.'),
+    reserve: ReserveParts.optional().describe(
+      'Default of the option `reserve`, unless `drain`, `repair` or `target` dictate the moves.',
+    ),
     nodesPerSlot: Share.optional().describe('Default of the option `budgets.nodesPerSlot`.'),
   })
   .meta({

@@ -12,6 +12,7 @@ import { occupiedNodes } from '../model/replicas/placement.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import { alternativesOf, type CatalogSettings } from './alternatives.ts';
 import { ObjectIndex } from './object-index.ts';
+import { defaultReserve, withAutoscalers } from './reserve.ts';
 import { unsupportedOwners } from './unsupported.ts';
 
 export interface Settings extends Given, CatalogSettings {
@@ -53,6 +54,7 @@ export function prepareCluster(objects: unknown, settings: Settings, errors: Err
     ...(pools.length > 0 && { pools }),
     ...(protectedNodes.length > 0 && { protectedNodes }),
     ...(unsupported.length > 0 && { unsupported }),
+    ...defaultReserve(groups, nodes),
     ...(settings.isLive && { nodesPerSlot: LIVE_NODES_PER_SLOT }),
   };
   const carried = bounded([
@@ -62,6 +64,7 @@ export function prepareCluster(objects: unknown, settings: Settings, errors: Err
   ]);
   const snapshot: Snapshot = {
     ...withGroupLabels(cluster.snapshot, nodes, [...pools, ...(settings.pools ?? [])]),
+    workloads: withAutoscalers(cluster.snapshot.workloads, index),
     ...(carried.length > 0 && { warnings: carried }),
     defaults,
     alternatives: alternativesOf(cluster, index, settings),

@@ -36,9 +36,11 @@ function file(name: string, text: string): string {
   return path;
 }
 
+const HEURISTIC = ['--strategy', 'heuristic', '--reserve', 'none'];
+
 describe('a dump in place of a cluster', () => {
   test('gives a plan, which checks, and a changed one that does not', async () => {
-    const planned = await restow('plan', ...source, '--strategy', 'heuristic', '-o', 'json');
+    const planned = await restow('plan', ...source, ...HEURISTIC, '-o', 'json');
     expect(planned.code).toBe(0);
     const plan = Plan.parse(JSON.parse(planned.out));
     expect(plan.slots.length).toBeGreaterThan(0);
@@ -63,7 +65,7 @@ describe('a dump in place of a cluster', () => {
   });
 
   test('moves nothing outside the namespace that is named', async () => {
-    const { out } = await restow('plan', ...source, '-n', 'shop', '--strategy', 'heuristic', '-o', 'json');
+    const { out } = await restow('plan', ...source, '-n', 'shop', ...HEURISTIC, '-o', 'json');
     const moves = Plan.parse(JSON.parse(out)).slots.flatMap(({ moves }) => moves);
     expect(moves.length).toBeGreaterThan(0);
     expect(moves.filter(({ workload }) => !workload.startsWith('shop/'))).toEqual([]);

@@ -39,6 +39,8 @@ async function restow(...argv: string[]) {
 test('what only the last slot could not do is refused before anything is written', async () => {
   const planned = await restow(
     'plan',
+    '--reserve',
+    'none',
     '--strategy',
     'heuristic',
     '--exclude-workloads',

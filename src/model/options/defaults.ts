@@ -23,6 +23,7 @@ export function withDefaults(snapshot: Snapshot, options: Options): Options {
   );
   return {
     ...options,
+    ...defaultReserve(snapshot, options),
     ...(nodesPerSlot !== undefined && { budgets: { nodesPerSlot, ...budgets } }),
     ...(pools.length > 0 && { pools }),
     ...(untouched.size > 0 && { keep: { nodes: [...new Set(keep?.nodes).union(untouched)] } }),
@@ -32,6 +33,16 @@ export function withDefaults(snapshot: Snapshot, options: Options): Options {
         workloads: [...new Set(exclude?.workloads).union(unmovable)],
       },
     }),
+  };
+}
+
+/** A reserve could forbid the moves that `drain`, `repair` and `target` ask for, so with these it must be chosen. */
+function defaultReserve({ defaults, nodes }: Snapshot, options: Options): Pick<Options, 'reserve'> {
+  const reserve = defaults?.reserve;
+  if (!reserve || options.reserve || options.drain || options.repair || options.target) return {};
+  const known = new Set(nodes.map(({ name }) => name));
+  return {
+    reserve: { ...reserve, ...(reserve.nodes && { nodes: reserve.nodes.filter((name) => known.has(name)) }) },
   };
 }
 

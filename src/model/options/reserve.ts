@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import { LIMITS } from '../limits.ts';
-import { byName } from '../replicas/placement.ts';
 import { NodeName } from '../values/names.ts';
 
 export const ReserveParts = z
@@ -49,6 +48,6 @@ export function resolveReserve(reserve: Reserve = 'none'): ReserveParts | undefi
     ...(rollouts && { rollouts }),
     ...(nodeLoss && { nodeLoss }),
     ...(scaleUp && { scaleUp }),
-    ...(nodes && { nodes: [...new Set(nodes)].sort(byName) }),
+    ...(nodes && { nodes: [...new Set(nodes)].sort() }),
   };
 }

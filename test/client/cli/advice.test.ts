@@ -246,6 +246,6 @@ test('with nothing to save, the first line says why, and the next command plans 
   expect(out).toMatch(/^Nothing to save as it is: pods that cannot move keep all 2 removable nodes\n/);
   expect(text).toMatch(/Allow restarts 7,300 .* 1 pod is briefly down, and emptyDir data is lost in 1 pod/);
   expect(text).toMatch(
-    /Next plan the step "Allow restarts": restow plan \S+ (\\ )?--allow-recreate (\\ )?--unpin/,
+    /Next plan the step "Allow restarts": restow plan \S+ (\\ )?--reserve (\\ )?none (\\ )?--allow-recreate (\\ )?--unpin/,
   );
 });

@@ -23,8 +23,11 @@ export const big = priced('big', 10);
 export const small = [priced('small', 1), ...deployment('base', ['small'])];
 export const web = deployment('web', ['big']);
 
-/** A scratch folder for one test file, and the command in this process. */
-export function harness() {
+/**
+ * A scratch folder for one test file, and the command in this process.
+ * @param planFlags added to `plan`. Most cases have two nodes, so the default reserve would leave nothing to do.
+ */
+export function harness(planFlags = ['--reserve', 'none']) {
   const folder = mkdtempSync(join(tmpdir(), 'restow-cli-'));
   afterAll(() => rmSync(folder, { recursive: true }));
   let count = 0;
@@ -43,7 +46,7 @@ export function harness() {
     const out: string[] = [];
     const err: string[] = [];
     const env = { XDG_CACHE_HOME: folder, GOOGLE_API_KEY: 'test-key' };
-    const code = await run(argv, {
+    const code = await run(argv[0] === 'plan' ? [...argv, ...planFlags] : argv, {
       out: (text) => out.push(text),
       say: (text) => err.push(text),
       confirm: async () => false,

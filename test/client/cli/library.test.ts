@@ -10,7 +10,7 @@ test('the library converts, plans and checks, and leaves its arguments alone', a
   const cluster = toSnapshot(objects);
   expect(JSON.stringify(objects)).toBe(text);
   expect(await readDump(new Blob([text]).stream())).toEqual(cluster);
-  const result = await plan(cluster, { maxMoves: 1 });
+  const result = await plan(cluster, { maxMoves: 1, reserve: 'none' });
   expect([nodesToRemove(result), check(cluster.snapshot, result).valid]).toEqual([['big'], true]);
   expect(check(cluster, { ...result, cost: { ...result.cost, after: '0' } }).valid).toBe(false);
 });

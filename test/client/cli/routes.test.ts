@@ -7,7 +7,7 @@ import { deployment, list, statefulSet } from '../../kubernetes/objects.ts';
 import { startTestServer } from '../../server/test-server.ts';
 import { harness, priced } from './harness.ts';
 
-const { file, restow, plan, report } = harness();
+const { file, restow, plan, report } = harness([]);
 const server = await startTestServer();
 afterAll(() => server.stop());
 const key = await server.createKey();
@@ -35,7 +35,7 @@ const apps = names.flatMap((name) => deployment(`app-${name}`, [name]));
 test.each([
   ['a node group minimum', list(workers, apps, minimumOfThree), 1],
   ['only system pods', list(workers, deployment('dns', ['n1'], { namespace: 'kube-system' })), 0],
-  ['a database', list(workers, apps, statefulSet('db', ['n1', 'n2'])), 2],
+  ['a database', list(workers, apps, statefulSet('db', ['n1', 'n2'])), 1],
 ])('a dump with %s gives one plan and one report by every route', async (_, dump, removed) => {
   const path = file(dump);
   const expected = await plan(path);

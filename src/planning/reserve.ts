@@ -1,0 +1,54 @@
+/** What the reserve needs to know about a cluster: where no autoscaler adds nodes, and which workloads have an HPA. */
+import { type JsonRecord, recordAt } from '../input/record.ts';
+import { GROUP_LABELS, NODE_POOL } from '../kubernetes/groups/templates.ts';
+import type { ClusterNode } from '../kubernetes/nodes/node.ts';
+import type { Defaults } from '../model/cluster-facts.ts';
+import type { Workload } from '../model/snapshot.ts';
+import { controllerOf, type ObjectIndex } from './object-index.ts';
+
+/** Rollouts and node loss are reserved wherever no autoscaler adds a node for Pending pods. */
+export function defaultReserve(
+  groups: readonly JsonRecord[],
+  nodes: readonly ClusterNode[],
+): Pick<Defaults, 'reserve'> {
+  const grows = isAutoscaled(groups);
+  const fixed = nodes.filter((node) => !grows(node)).map(({ name }) => name);
+  if (fixed.length === 0) return {};
+  const scope = fixed.length < nodes.length && { nodes: fixed.sort() };
+  return { reserve: { rollouts: true, nodeLoss: true, ...scope } };
+}
+
+/** A group that cannot be matched to Cluster Autoscaler's status counts as fixed, which is the safe side. */
+function isAutoscaled(groups: readonly JsonRecord[]): (node: ClusterNode) => boolean {
+  const staticPools = groups
+    .filter((group) => group['kind'] === 'NodePool' && recordAt(group, 'spec')['replicas'] !== undefined)
+    .map((pool) => recordAt(pool, 'metadata')['name']);
+  const words = (text: string): string => `-${text.replaceAll(/[./]/g, '-')}-`;
+  const names = groups.flatMap((group) =>
+    Array.from(String(recordAt(group, 'data')['status']).matchAll(/\bname: +(\S+)/gi), ([, name]) =>
+      words(name),
+    ),
+  );
+  return ({ labels }) => {
+    if (labels.has(NODE_POOL)) return !staticPools.includes(labels.get(NODE_POOL));
+    const values = GROUP_LABELS.flatMap((key) => labels.get(key) || []);
+    return values.some((value) => names.some((name) => name.includes(words(value))));
+  };
+}
+
+/** Adds `maxReplicas` to the workloads that a HorizontalPodAutoscaler scales. */
+export function withAutoscalers(workloads: readonly Workload[], index: ObjectIndex): Workload[] {
+  const limits = new Map(
+    index.all('HorizontalPodAutoscaler').map(({ metadata, spec }) => {
+      const target = `${metadata?.namespace ?? 'default'} ${spec?.scaleTargetRef?.kind} ${spec?.scaleTargetRef?.name}`;
+      return [target, spec?.maxReplicas ?? -1];
+    }),
+  );
+  return workloads.map((workload) => {
+    const maxReplicas = (limits.size > 0 ? index.ancestry(workload) : [])
+      .map(controllerOf)
+      .map((owner) => limits.get(`${workload.namespace ?? 'default'} ${owner?.kind} ${owner?.name}`) ?? -1)
+      .find((limit) => Number.isInteger(limit) && limit >= 0 && limit < 2 ** 31);
+    return maxReplicas === undefined ? workload : { ...workload, maxReplicas };
+  });
+}
