@@ -3,7 +3,9 @@ import type { Plan } from '../../src/model/plan.ts';
 import type { Question } from '../../src/model/read-question.ts';
 import type { Report } from '../../src/planning/report/format.ts';
 import { inputWarnings, reportOn } from '../../src/planning/report/report.ts';
+import { planWithoutReserve } from '../../src/planning/report/resilience.ts';
 import { furtherSteps } from '../../src/planning/report/steps.ts';
+import type { Solve } from '../../src/planning/solve-request.ts';
 import { type Solved, solveWithinLimits } from '../../src/planning/solve-request.ts';
 import type { Explanation } from '../../src/reasons/explanation.ts';
 import { plannerFor } from '../planner/planner.ts';
@@ -83,10 +85,9 @@ async function runPlan(
   };
   const report = async (): Promise<Report> => {
     terminal.status?.('Trying further steps...');
-    return reportOn(
-      solved,
-      search.isOutOfTime ? [] : await furtherSteps(solved, (each) => planner.plan(each)),
-    );
+    if (search.isOutOfTime) return reportOn(solved);
+    const solve: Solve = (each) => planner.plan(each);
+    return reportOn(solved, await furtherSteps(solved, solve), await planWithoutReserve(solved, solve));
   };
   const isTable = !render && values.output !== 'json' && values.output !== 'yaml';
   if (render) {

@@ -2,6 +2,7 @@
 import type { Plan } from '../../src/model/plan.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import type { Blocker, GroupChange, Report, Step } from '../../src/planning/report/format.ts';
+import { reserveCostText, resilienceText } from '../../src/planning/report/resilience.ts';
 import {
   change,
   details,
@@ -60,6 +61,7 @@ export function planSummary(report: Report, width: number, isWide: boolean): str
         plan.slots.length > 0 &&
           `${disruption(plan)}${isWide || fewMoves(plan, width) ? '' : '; -o wide lists them'}`,
       ],
+      ['Room', resilienceText(report.resilience)],
       ['Status', status(plan)],
       ...details(plan),
       [
@@ -108,7 +110,8 @@ export function adviceSummary(report: Report, width: number, isWide: boolean): s
   const lines = shown.map(
     (blocker, i): Line => [i === 0 ? 'Blockers' : '', blockerText(blocker, currency, isWide)],
   );
-  return [stepsTable(report, width, isWide), render(lines, width)].filter(Boolean).join('\n');
+  const reserve: Line = ['Reserve', reserveCostText(report)];
+  return [stepsTable(report, width, isWide), render([reserve, ...lines], width)].filter(Boolean).join('\n');
 }
 
 function stepsTable({ steps, currency }: Report, width: number, isWide: boolean): string {

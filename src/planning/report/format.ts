@@ -167,6 +167,29 @@ const ReportCall = z
   })
   .meta({ id: 'ReportCall' });
 
+const Failures = z
+  .strictObject({
+    before: z.int(),
+    after: z.int().describe('After the plan and the removal of its nodes.'),
+    total: z.int().describe('How many were tested after the plan.'),
+  })
+  .meta({ id: 'ReportFailures' });
+
+const Resilience = z
+  .strictObject({
+    rollouts: Failures,
+    nodeLoss: Failures,
+    scaleUp: Failures,
+    monthlyCost: Amount.optional().describe(
+      'With a reserve: how much less the plan of a short search without it costs.',
+    ),
+  })
+  .meta({
+    id: 'ReportResilience',
+    description:
+      'Workloads without room for a surge pod, nodes whose loss leaves pods Pending, and autoscaled workloads that cannot grow when all do.',
+  });
+
 export const Report = z
   .strictObject({
     headline: z.string().describe('The saving, or why there is none.'),
@@ -177,6 +200,7 @@ export const Report = z
     cluster: z
       .strictObject({ before: Utilization, after: Utilization, groups: z.array(ReportGroup) })
       .meta({ id: 'ReportCluster' }),
+    resilience: Resilience,
     steps: z.array(Step).describe('Cumulative. The first is `plan`.'),
     blockers: z.array(Blocker).describe('The most expensive first.'),
     next: Next,

@@ -14,17 +14,22 @@ import { headlineOf, nextOf } from './advice.ts';
 import { blockersOf } from './blockers.ts';
 import type { Report, ReportWarning, Step } from './format.ts';
 import { clusterOf, reportNodes } from './nodes.ts';
+import { planWithoutReserve, reserveCostText, resilienceReport, resilienceText } from './resilience.ts';
 import { firstStep, furtherSteps } from './steps.ts';
 import { details, sentence, signedMoney, someOf, status } from './wording.ts';
 
 /** Plans a request and every further step. The same request gives the same report by every route. */
 export async function createReport(request: Question, solve: Solve): Promise<Report> {
   const solved = { request, plan: (await solveWithinLimits(request, solve)).plan };
-  return reportOn(solved, await furtherSteps(solved, solve));
+  return reportOn(solved, await furtherSteps(solved, solve), await planWithoutReserve(solved, solve));
 }
 
-/** The report on a plan that is already solved. */
-export function reportOn({ request, plan }: Solved, further: readonly Step[] = []): Report {
+/** The report on a plan that is already solved. @param unreserved the plan against which the reserve is priced */
+export function reportOn(
+  { request, plan }: Solved,
+  further: readonly Step[] = [],
+  unreserved?: Plan,
+): Report {
   const { snapshot } = request;
   const reasons = simpleReasons(snapshot, plan);
   const nodes = reportNodes(snapshot, plan, reasons);
@@ -36,6 +41,7 @@ export function reportOn({ request, plan }: Solved, further: readonly Step[] = [
     firstStep(plan),
     ...further.map((step) => ({ ...step, ...(step.plan && groupChangesOf(step.plan, snapshot)) })),
   ];
+  const resilience = resilienceReport({ request, plan }, unreserved);
   const saving = {
     currency: plan.cost.currency,
     monthlySaving: formatMoney(before - after),
@@ -49,12 +55,13 @@ export function reportOn({ request, plan }: Solved, further: readonly Step[] = [
     headline: headlineOf({ ...saving, cluster, plan, warnings }, [...reasons.values()]),
     ...saving,
     cluster,
+    resilience,
     steps,
     blockers: blockersOf(snapshot, plan),
     next: nextOf({ plan, steps, warnings }),
     nodesToRemove: nodesToRemove(plan),
     ...groupChangesOf(plan, snapshot),
-    facts: factsOf(plan),
+    facts: factsOf(plan, resilience),
     caveats: caveatsOf(plan, unpriced, warnings),
     warnings,
     plan,
@@ -107,12 +114,17 @@ function warningsOf(request: Question, plan: Plan): ReportWarning[] {
   return [...inputWarnings(request), ...own];
 }
 
-function factsOf(plan: Plan): string[] {
+function factsOf(plan: Plan, resilience: Report['resilience']): string[] {
+  const cost = reserveCostText({ resilience, currency: plan.cost.currency });
   return [
     status(plan),
     ...(plan.stoppedBy === 'stopped' ? ['the search was stopped; this is its best plan'] : []),
     ...details(plan).map(([label, text]) => `${label}: ${text}`),
-  ].map(sentence);
+    resilienceText(resilience),
+    cost && `the reserve ${cost}`,
+  ]
+    .filter(Boolean)
+    .map(sentence);
 }
 
 function caveatsOf(

@@ -1,0 +1,24 @@
+import { expect, test } from 'vitest';
+import { deployment, list } from '../../kubernetes/objects.ts';
+import { harness, priced } from './harness.ts';
+
+const { file, restow, report } = harness([]);
+const names = ['n1', 'n2', 'n3'];
+const dump = file(
+  list(
+    names.map((name) => priced(name, 10)),
+    names.flatMap((name) => deployment(`app-${name}`, [name])),
+  ),
+);
+
+test('by default a dump can still lose a node, and the report prices that', async () => {
+  const { nodesToRemove, resilience } = await report(dump);
+  expect(nodesToRemove).toHaveLength(1);
+  expect(resilience).toMatchObject({ nodeLoss: { before: 0, after: 0, total: 2 }, monthlyCost: '7300' });
+  expect((await restow('plan', dump)).text).toContain('Reserve costs 7,300 USD a month');
+});
+
+test('without a reserve, the summary says what the cluster can no longer absorb', async () => {
+  const { text } = await restow('plan', dump, '--reserve', 'none');
+  expect(text).toContain('node losses that leave pods Pending 0 → 1 of 1');
+});
