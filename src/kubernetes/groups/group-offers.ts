@@ -3,6 +3,7 @@ import { LIMITS } from '../../model/limits.ts';
 import { formatUnits } from '../../model/quantity.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { type Amounts, ONE } from '../input/amounts.ts';
+import { isLabelValue } from '../input/label-syntax.ts';
 import type { SpecialKind } from '../machines/machine-type.ts';
 import { familyOf, specialKindOf } from '../machines/names.ts';
 import { normalizeCapacityType } from '../nodes/capacity-type.ts';
@@ -196,6 +197,7 @@ export class GroupOffers {
 
   #obstacle(type: InstanceType, site: Site, labels: NewLabels): string | undefined {
     const { requirements, headroom } = this.#template;
+    if (!isLabelValue(type.name)) return 'their name cannot be a node label';
     const failed = requirements.find((each) => verdict(each, labels) === false);
     if (failed) return `they fail the requirement ${describeRequirement(failed)}`;
     const unknown = [...requirements.map(({ key }) => key), ...this.#decisiveKeys].find(
@@ -252,7 +254,7 @@ export class GroupOffers {
       labels: Object.fromEntries(
         [...custom, ...labelKeys].flatMap((key) => {
           const value = labels(key);
-          return typeof value === 'string' ? [[key, value]] : [];
+          return typeof value === 'string' && isLabelValue(value) ? [[key, value]] : [];
         }),
       ),
     };

@@ -4,6 +4,7 @@ import { ErrorList } from '../../model/input/error-list.ts';
 import type { NodeSelectorRequirement, Taint } from '../../model/scheduling/node-scheduling.ts';
 import { type Amounts, NO_AMOUNTS, ONE, plus } from '../input/amounts.ts';
 import { readDump } from '../input/dump.ts';
+import { isLabelValue } from '../input/label-syntax.ts';
 import { type ClusterNode, readNode } from '../nodes/node.ts';
 import { isStartupTaint } from '../nodes/starting.ts';
 import { LEAVING_TAINTS } from '../pins/annotations.ts';
@@ -48,12 +49,19 @@ export interface NodeTemplate {
   readonly headroom: Amounts;
 }
 
-/** @param nodes already validated by `toSnapshot` */
+/**
+ * Label values that Kubernetes would refuse are dropped, because these labels end up in snapshots.
+ * @param nodes already validated by `toSnapshot`
+ */
 export function readNodes(nodes: readonly Node[]): ClusterNode[] {
   const warnings = new Warnings();
   return readDump({ items: nodes }, new ErrorList(), warnings)
     .all('Node')
-    .map((object) => readNode(object, warnings));
+    .map((object) => readNode(object, warnings))
+    .map((node) => ({
+      ...node,
+      labels: new Map([...node.labels].filter(([, value]) => isLabelValue(value))),
+    }));
 }
 
 export function groupOfNode({ labels }: Pick<ClusterNode, 'labels'>): string {
