@@ -23,10 +23,11 @@ import { savingText } from '../execute/plan/saving.ts';
 import { difference } from '../terminal/difference.ts';
 import { Failure } from '../terminal/failure.ts';
 import { readFlags, UsageError } from '../terminal/flags.ts';
+import { warner } from '../terminal/layout.ts';
 import { wholeNumber } from '../terminal/question-arguments.ts';
 import type { Command } from './command.ts';
 import { requireYes } from './consent.ts';
-import { onePlan, planFrom } from './plan-file.ts';
+import { onePlan, planFrom, warnOfMissingReserve } from './plan-file.ts';
 
 const FLAGS = {
   ...EXECUTION_FLAGS,
@@ -78,6 +79,7 @@ ${EXECUTION_HELP}`,
     });
     if (tooOld !== undefined) throw new Failure(tooOld.reason);
     const gatekeeper = await Gatekeeper.of(kube, values);
+    warnOfMissingReserve(plan, snapshot, warner(terminal));
     const ungated = await gatekeeper.objection(movesOf(plan.slots).map(namespaceOf));
     const approval = { ...approve(plan, snapshot, extraMoves), isStrict: values.strict, at: kube.now };
     const commission = { ...commissionOf(plan, snapshot, prices), network, terms, approval };

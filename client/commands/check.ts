@@ -11,7 +11,7 @@ import { readFlags } from '../terminal/flags.ts';
 import { formatOf, OUTPUT_FLAGS, OUTPUT_HELP } from '../terminal/format.ts';
 import { warner } from '../terminal/layout.ts';
 import type { Command } from './command.ts';
-import { onePlan, planDocument } from './plan-file.ts';
+import { onePlan, planDocument, warnOfMissingReserve } from './plan-file.ts';
 
 const FLAGS = { ...CLUSTER_FLAGS, ...PLANNER_FLAGS, ...OUTPUT_FLAGS } as const;
 
@@ -39,6 +39,7 @@ ${OUTPUT_HELP}`,
     );
     const { snapshot } = withPoolLabels(cluster, stated.options?.pools);
     const whole = cluster.origin === 'snapshot' ? undefined : Plan.safeParse(document).data;
+    if (whole) warnOfMissingReserve(whole, snapshot, warner(terminal));
     const { slots = stated.slots, shortfall } = whole ? recheck(whole, snapshot) : {};
     // As in `apply`, a live pod may have been replaced by another replica. A file is judged by the names as given.
     const plan = claimed(cluster.origin === 'cluster' ? { ...stated, slots } : stated, snapshot);

@@ -121,7 +121,10 @@ test('a plan that somebody makes for an anonymous snapshot is taken as it is', a
     return { code, out };
   };
   const printed = await restow('snapshot', ...source, '--anonymize', '-o', 'json');
-  const plan = await embedded.plan({ ...JSON.parse(printed.out), options: { strategy: 'heuristic' } });
+  const plan = await embedded.plan({
+    ...JSON.parse(printed.out),
+    options: { strategy: 'heuristic', reserve: 'none' },
+  });
   expect(plan.slots[0].moves[0].from).toMatch(/^anon-node-/);
   const file = join(folder, 'plan.json');
   writeFileSync(file, JSON.stringify(plan));

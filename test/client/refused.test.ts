@@ -50,7 +50,9 @@ test('what only the last slot could not do is refused before anything is written
     '-o',
     'json',
   );
-  const plan = Plan.parse(JSON.parse(planned.text.slice(planned.text.indexOf('{'))));
+  const plan = Plan.parse(
+    JSON.parse(planned.text.slice(planned.text.indexOf('{'), planned.text.lastIndexOf('\n}') + 2)),
+  );
   const [last, ...others] = plan.slots.map(({ moves }) => moves).reverse();
   const before = new Set(others.flat().map(({ workload }) => workload));
   const move = last.find(({ workload }) => !before.has(workload));

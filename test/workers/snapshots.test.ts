@@ -24,7 +24,7 @@ test('a cluster becomes a snapshot, and the snapshot a plan, in two requests', a
   const { snapshot, immovable } = await response.json<ClusterSnapshot>();
   expect(snapshot.nodes.length).toBeGreaterThanOrEqual(30);
   expect(immovable.length).toBeGreaterThan(0);
-  const answer = await post('/v1/plans', { snapshot });
+  const answer = await post('/v1/plans', { snapshot, options: { reserve: 'none' } });
   expect(answer.status).toBe(200);
   const plan = await answer.json<Plan>();
   expect(plan.warnings).toContainEqual(

@@ -46,7 +46,8 @@ export function harness(planFlags = ['--reserve', 'none']) {
     const out: string[] = [];
     const err: string[] = [];
     const env = { XDG_CACHE_HOME: folder, GOOGLE_API_KEY: 'test-key' };
-    const code = await run(argv[0] === 'plan' ? [...argv, ...planFlags] : argv, {
+    const isPlain = argv[0] === 'plan' && !argv.includes('--reserve');
+    const code = await run(isPlain ? [...argv, ...planFlags] : argv, {
       out: (text) => out.push(text),
       say: (text) => err.push(text),
       confirm: async () => false,

@@ -18,6 +18,12 @@ test('by default a dump can still lose a node, and the report prices that', asyn
   expect((await restow('plan', dump)).text).toContain('Reserve costs 7,300 USD a month');
 });
 
+test('a saved plan without a reserve still holds, with a warning', async () => {
+  const { out } = await restow('plan', dump, '--reserve', 'none', '--json');
+  const { code, err } = await restow('check', file(out), dump);
+  expect([code, err]).toEqual([0, expect.stringContaining('The plan keeps no reserve')]);
+});
+
 test('without a reserve, the summary says what the cluster can no longer absorb', async () => {
   const { text } = await restow('plan', dump, '--reserve', 'none');
   expect(text).toContain('node losses that leave pods Pending 0 → 1 of 1');
