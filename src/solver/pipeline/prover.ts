@@ -16,8 +16,16 @@ function pairsOfPlaces({ communication, traffic, replicas, locations }: Problem)
   return sizes.reduce((sum, size) => sum + size * locations ** 2, 0);
 }
 
+/** The pipeline asks before every stage, and with many nodes the answer takes longer than a stage. */
+const provers = new WeakMap<Problem, Strategy | undefined>();
+
 /** The strategy most likely to prove a plan optimal; undefined where the problem is too large for both. */
 export function proverFor(problem: Problem): Strategy | undefined {
+  if (!provers.has(problem)) provers.set(problem, chooseProver(problem));
+  return provers.get(problem);
+}
+
+function chooseProver(problem: Problem): Strategy | undefined {
   const isSmall = problem.groups * problem.nodes <= ILP_PLACEMENTS && pairsOfPlaces(problem) <= ILP_PAIRS;
   // Topology spread and budgets of a slot are in the program as they are; the patterns of `exact` only see parts of them.
   const isSpread = problem.domainRules.some(({ form }) => form === 'skew');
