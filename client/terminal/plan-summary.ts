@@ -142,7 +142,7 @@ function stepsTable({ steps, currency }: Report, width: number, isWide: boolean)
   return asText([
     head,
     ...lines,
-    ...(idle.length > 0 ? [labelled('', `No further saving: ${idle.join('; ')}`, width, 0)] : []),
+    ...(idle.length > 0 ? [labelled('', `No further saving found: ${idle.join('; ')}`, width, 0)] : []),
   ]);
 }
 

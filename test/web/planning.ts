@@ -5,6 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { stringify } from 'yaml';
 import { drawFleet, fleetSnapshot } from '../generate/fleet.ts';
+import { list, node, statefulSet } from '../kubernetes/objects.ts';
 import {
   audit,
   button,
@@ -107,6 +108,7 @@ export const planning: Cases = {
 
   async 'a dump gives the plan of the command, and its secrets stay in the browser'(page) {
     const items = smallDump();
+    // Not a valid label value, so the snapshot leaves it out.
     items[0].metadata.labels['karpenter.sh/nodepool'] = MARKUP;
     for (const pod of items.filter(({ kind }) => kind === 'Pod'))
       pod.spec.containers[0].env = [{ name: 'PASSWORD', value: 'hunter2' }];
@@ -121,8 +123,7 @@ export const planning: Cases = {
     await page.getByLabel('Choose files').setInputFiles(file);
     const expected = JSON.parse(await restow('plan', file, '-o', 'json', '--saving-curve'));
     await see(region(page, 'Summary'), /Estimated saving.*Prices are estimated/);
-    await see(page.getByRole('heading'), MARKUP);
-    await see(region(page, 'Blockers'), /recreate.*--allow-recreate/);
+    await see(region(page, 'Blockers'), /disruption-budget.*relax the PodDisruptionBudget/);
     const plan = JSON.parse(await downloaded(page, 'plan.json'));
     assert.deepEqual([plan.questionDigest, plan.slots], [expected.questionDigest, expected.slots]);
     assert.match(sent.join(), /"snapshot"/);
@@ -143,21 +144,22 @@ export const planning: Cases = {
   },
 
   async 'a dump and its prices are chosen together, and a step is planned by its button'(page) {
-    const files = ['objects', 'prices'].map((name) => ({
-      name: `${name}.json`,
-      mimeType: 'application/json',
-      buffer: Buffer.from(
-        JSON.stringify(name === 'objects' ? { items: smallDump() } : example('cluster/prices')),
-      ),
-    }));
+    const names = ['a', 'b', 'c', 'd'];
+    const labels = { 'node.kubernetes.io/instance-type': 'm5.xlarge' };
+    const dump = list(
+      names.flatMap((name) => [node(name, {}, { labels }), ...statefulSet(`db-${name}`, [name])]),
+    );
+    const files = Object.entries({
+      'dump.json': JSON.stringify(dump),
+      'prices.csv': 'instanceType,pricePerHour\nm5.xlarge,1\n',
+    }).map(([name, text]) => ({ name, mimeType: 'text/plain', buffer: Buffer.from(text) }));
     await page.getByLabel('Choose files').setInputFiles(files);
-    await see(region(page, 'Summary'), /^(Save \d|Nothing to save).*Next:/);
-    await see(region(page, 'Node groups'), /CPU requested.*m\w+\.\w*large/);
-    const step = region(page, 'What else could be saved').getByRole('listitem').nth(1);
-    const [, saving] = /Saves ([\d,]+) USD/.exec(await step.textContent());
+    await see(region(page, 'Summary'), /^Nothing to save as it is: pods that cannot move/);
+    await see(region(page, 'Node groups'), /m5.xlarge.*2,920/);
+    await see(region(page, 'What else could be saved'), /Allow restarts.*Saves 1,460 USD a month/);
     await audit(page, 'steps');
-    await step.getByRole('button').click();
-    await see(region(page, 'Summary'), `Save ${saving} USD a month`);
+    await button(page, 'Plan this step: Allow restarts').click();
+    await see(region(page, 'Summary'), /^Save 1,460 USD a month \(50 %\): 4 → 2 nodes/);
   },
 
   async 'a folder with a partial dump is flagged'(page) {

@@ -11,7 +11,7 @@ import { added, type Rows, readRows, restoreRows } from './rows.ts';
 const HOUR = 3_600_000;
 
 /** Plans are looked up and kept where it is possible: they are made without that, too. */
-const CACHED = ['createPlan'];
+const CACHED = ['createReport', 'createPlan'];
 
 interface World {
   rows: Rows;

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, test } from 'vitest';
 import { SOURCE_NAMES, SOURCES } from '../../src/webhooks/sources.ts';
 import { NOW, TOPIC } from '../webhooks/senders.ts';
+import { endJobs } from './end-jobs.ts';
 import { failingAt } from './failing-db.ts';
 import { startApp } from './start-app.ts';
 import {
@@ -234,4 +235,16 @@ test('whatever fails on the way, an alert that comes again has asked for one job
       expect(await jobs()).toHaveLength(before + 1);
     }
   }
+});
+
+test('the response to an alert links to its plan and report', async () => {
+  const { path, secret } = await connect('alertmanager');
+  const sent = await call('POST', path, await incident('alertmanager', 1), {
+    Authorization: `Bearer ${secret}`,
+  });
+  const { planUrl, reportUrl } = await sent.json<{ planUrl: string; reportUrl: string }>();
+  expect(await (await call('GET', planUrl)).json()).toMatchObject({ state: 'planning' });
+  expect((await call('GET', reportUrl)).status).toBe(202);
+  await endJobs();
+  expect(await (await call('GET', reportUrl)).json()).toMatchObject({ monthlySaving: '7300' });
 });

@@ -58,7 +58,7 @@ function stepRow({
 }: Step): string {
   // What to supply can quote names from the input.
   if (monthlyCost === undefined) return row(title, '', '', '', code(requires ?? ''), '');
-  const note = status === 'saves' ? [risk, requires].filter(Boolean).join(' ') : 'No further saving.';
+  const note = status === 'saves' ? [risk, requires].filter(Boolean).join(' ') : 'No further saving found.';
   const command = status === 'saves' && flags.length > 0 ? code(flags.join(' ')) : '';
   return row(title, formatAmount(monthlyCost), formatAmount(monthlySaving), percent(gap), note, command);
 }

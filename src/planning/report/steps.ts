@@ -1,9 +1,11 @@
 /** "What else could I save?": each step relaxes the request of the step before it, and is solved and checked. */
+
 import { NODE_POOL } from '../../kubernetes/groups/templates.ts';
 import { formatDecimal } from '../../model/decimal.ts';
 import { DEFAULT_WORK_LIMIT } from '../../model/options.ts';
 import type { Level, Plan } from '../../model/plan.ts';
 import { type Question, readQuestion } from '../../model/read-question.ts';
+import { countReplicas } from '../../model/replicas/placement.ts';
 import { refKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
 import {
@@ -16,8 +18,8 @@ import {
 import type { Step, StepId, StepOptions } from './format.ts';
 import { monthlyAmount, signedMoney, sumOfPrices } from './wording.ts';
 
-/** A step gets this share of the plan's work, but at least the floor, so that a report costs a few plans. */
-const STEP_WORK = { share: 0.5, floor: 1_500_000 };
+/** A step gets a share of the plan's work, but at least what choosing and packing new nodes takes at this size. */
+const STEP_WORK = { share: 0.3, base: 1_000_000, perReplica: 600 };
 
 const OPTIMIZING: readonly string[] = ['auto', 'heuristic', 'search', 'exact', 'ilp'];
 
@@ -165,9 +167,10 @@ async function tryStep(
 
 /** The request for a short search. */
 export function briefly({ request: { snapshot, options }, plan }: Solved): Question {
+  const replicas = snapshot.workloads.reduce((sum, workload) => sum + countReplicas(workload), 0);
   const workLimit = Math.min(
     options.workLimit ?? DEFAULT_WORK_LIMIT,
-    Math.max(STEP_WORK.floor, Math.round(plan.work * STEP_WORK.share)),
+    Math.max(STEP_WORK.base + STEP_WORK.perReplica * replicas, Math.round(plan.work * STEP_WORK.share)),
   );
   return { snapshot, options: { ...options, workLimit, savingCurve: false } };
 }

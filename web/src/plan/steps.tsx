@@ -59,7 +59,7 @@ export function Steps({
         </p>
       )}
       {status}
-      {idle.length > 0 && <p class="muted">No further saving: {idle.join('; ')}.</p>}
+      {idle.length > 0 && <p class="muted">No further saving found: {idle.join('; ')}.</p>}
       {further
         .filter((step) => step.status === 'needs-data')
         .map(({ id, title, requires }) => (

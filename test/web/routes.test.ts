@@ -1,11 +1,17 @@
 import { gzipSync } from 'node:zlib';
 import { afterAll, expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import * as library from '../../../client/library.ts';
-import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
-import { deployment, list, statefulSet } from '../../kubernetes/objects.ts';
-import { startTestServer } from '../../server/test-server.ts';
-import { harness, priced } from './harness.ts';
+import { viewCluster } from '../../client/agent/cluster-view.ts';
+import { agentConfig } from '../../client/agent/config.ts';
+import { Kube } from '../../client/cluster/kube.ts';
+import { RESOURCES } from '../../client/cluster/resources.ts';
+import * as library from '../../client/library.ts';
+import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
+import { convert } from '../../web/src/input/convert.ts';
+import { harness, priced } from '../client/cli/harness.ts';
+import { served } from '../client/served.ts';
+import { deployment, list, statefulSet } from '../kubernetes/objects.ts';
+import { startTestServer } from '../server/test-server.ts';
 
 const { file, restow, plan, report } = harness([]);
 const server = await startTestServer();
@@ -21,6 +27,17 @@ async function post(path: string, body: unknown) {
   expect(response.status).toBe(200);
   return JSON.parse(await response.text());
 }
+
+let live = list();
+const kubeconfig = served(({ url = '' }, response) => {
+  const [kind, resource] =
+    Object.entries(RESOURCES).find(([, { plural }]) => url.split('?')[0].endsWith(`/${plural}`)) ?? [];
+  const items = live.items.filter((item) => item.kind === (kind ?? 'ConfigMap'));
+  if (resource)
+    response.end(JSON.stringify({ apiVersion: resource.api.replace(/^\/apis?\//, ''), metadata: {}, items }));
+  else if (url.endsWith('autoscaler-status') && items[0]) response.end(JSON.stringify(items[0]));
+  else response.writeHead(404).end('{}');
+});
 
 const names = ['n1', 'n2', 'n3', 'n4'];
 const workers = names.map((name) => priced(name, 10, { labels: { 'eks.amazonaws.com/nodegroup': 'web' } }));
@@ -48,9 +65,20 @@ test.each([
     saved: await plan(saved),
     rest: await post('/v1/plans', { snapshot }),
     library: await library.plan(converted),
+    // Outside a browser, the page's reader takes the file's name as its path.
+    page: await library.plan(await convert({ title: 'dump', files: [new File([], path)] })),
   };
   for (const [route, found] of Object.entries(plans)) expect(found, route).toEqual(expected);
   expect((await post('/v1/checks', { snapshot, plan: expected })).valid).toBe(true);
+
+  // A live cluster has all its pods, so only a dump can look partial.
+  if (removed > 0) {
+    live = dump;
+    const config = agentConfig(file({ policy: { namespaces: ['*'] } }));
+    const view = await viewCluster(new Kube({ kubeconfig }), config, () => undefined);
+    const { slots, cost } = await library.plan(view.snapshot, { budgets: { nodesPerSlot: '100%' } });
+    expect({ slots, cost }).toEqual({ slots: expected.slots, cost: expected.cost });
+  }
 
   const whole = await report(path);
   expect(whole.plan).toEqual(expected);
