@@ -18,7 +18,7 @@ for (const [name, run] of Object.entries({ ...planning, ...failures, ...approval
   page.on('pageerror', (error) => faults.push(error.message));
   page.on(
     'console',
-    (message) => /Content.Security.Policy/.test(message.text()) && faults.push(message.text()),
+    (message) => /Content.Security.Policy|NaN/.test(message.text()) && faults.push(message.text()),
   );
   page.on('request', (request) => {
     const url = request.url();

@@ -64,7 +64,7 @@ export function someOf(names: readonly string[], characters: number): string {
 
 export function groupTitle({ group, instanceType, isSpot, isControlPlane }: ReportGroup): string {
   const parts = [isControlPlane && 'control plane', group, instanceType, isSpot && 'spot'];
-  return parts.filter(Boolean).join(', ') || 'other';
+  return parts.filter(Boolean).join(', ') || 'no group or type';
 }
 
 export function downtimeText(downtime: number): string {
@@ -92,6 +92,10 @@ const LIMITS: Readonly<Record<string, string>> = {
   maxDowntime: 'the number of restarts',
   pools: 'node group minimums',
   reserve: 'the reserve',
+  latencyIn: 'latency limits during the moves',
+  workLimit: 'the length of the search',
+  minimumSaving: 'the minimum saving',
+  budgets: 'the disruption budget per slot',
 };
 
 export function status({ status, objective, binding, options, violations = [] }: Plan): string {

@@ -70,11 +70,15 @@ export function CallGraph({ calls, moving }: { calls: Call[]; moving: ReadonlySe
               marker-end="url(#arrow)"
             />
           ))}
-          {lines.map(({ label }, i) => (
-            <text key={i} class="label" x={label.x} y={label.y + 4}>
-              {edges[i].label}
-            </text>
-          ))}
+          {/* The layout gives an empty label no position. */}
+          {lines.map(
+            ({ label }, i) =>
+              edges[i].label && (
+                <text key={i} class="label" x={label.x} y={label.y + 4}>
+                  {edges[i].label}
+                </text>
+              ),
+          )}
           {[...boxes].map(([name, box]) => (
             <g key={name} class={moving.has(name) ? 'moving' : ''}>
               <title>{name}</title>
