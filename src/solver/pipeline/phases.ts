@@ -89,6 +89,8 @@ function isImproving(problem: Problem, state: State): boolean {
   const work = Math.min(700_000 + 1000 * problem.movableReplicas, 2_600_000);
   // Too large for any later phase, and each stage takes many seconds.
   if (slotWork(problem) >= LONGEST_SLOT) return state.spent < (gap > LARGE_CLUSTER_GAP ? 4 * work : work);
+  // Room for a lost node comes in pieces, which the bound ignores, so here a large gap is no sign of a poor plan.
+  if (problem.reserve) return idle < (gap > SMALL_GAP ? 10 : 2) && state.spent < work;
   if (gap > LARGE_GAP) return idle < 40 && state.spent < work + 1_000_000;
   return idle < (gap > SMALL_GAP ? 24 : 2) && state.spent < work;
 }
@@ -104,7 +106,8 @@ const pack: Phase = {
 /** After a proof that did not finish, or from the plan of another phase. */
 const packAgain: Phase = {
   isWanted: ({ problem }, state) =>
-    (isProofAhead(problem) || gapOf(problem, state) > HUGE_GAP) && isImproving(problem, state),
+    (isProofAhead(problem) || gapOf(problem, state) > (problem.reserve ? FAILED_GAP : HUGE_GAP)) &&
+    isImproving(problem, state),
   stage: packStage,
 };
 
