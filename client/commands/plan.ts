@@ -128,12 +128,14 @@ async function printSummary(
   const width = widthOf(terminal);
   const isWide = values.output === 'wide';
   const print = (text: string): unknown => text && terminal.out(`\n${text}`);
-  terminal.out(planSummary(answers.first, width, isWide));
+  // With nothing to save, the headline names the step that does, so it waits for the steps.
+  const early = values.explain || answers.first.plan.slots.length > 0 ? undefined : await answers.report();
+  terminal.out(planSummary(early ?? answers.first, width, isWide));
   if (values.explain) {
     print(keptNodes(answers.first));
     print(reasonsTable(await answers.explain(TERMINAL_EXPLAIN_LIMIT)));
   } else {
-    const report = await answers.report();
+    const report = early ?? (await answers.report());
     print(adviceSummary(report, width, isWide));
     print(nextCommands(argv, values, report, width));
   }

@@ -35,7 +35,11 @@ export function withPermissions({ snapshot, options }: Question, permissions: Pe
   const { catalog, spot, arm, allowRecreate, unpin } = permissions;
   const own = options.openable ?? [];
   const named = new Set(own.map(({ name }) => name));
-  const added = permittedOffers(snapshot, permissions)
+  // Where spot nodes are already allowed, allowing Arm includes its spot offers.
+  const hasSpot = snapshot.alternatives?.offers.some(
+    ({ kind, pool }) => kind === 'spot' && named.has(pool.name),
+  );
+  const added = permittedOffers(snapshot, { ...permissions, spot: spot || (arm && hasSpot) })
     .map(({ pool }) => pool)
     .filter(({ name }) => !named.has(name));
   const openable = [...own, ...added].slice(0, Math.max(own.length, LIMITS.pools));

@@ -175,7 +175,7 @@ class FinalPlacement {
       this.#plan.status === 'optimal' ? 'no better plan moves' : 'the search found no better plan that moves';
     return {
       kind: 'other',
-      message: `${found} its ${counted(pods, 'pods')} within the rules and the cost of moves`,
+      message: `${found} its ${counted(pods, 'pods')} within ${this.#plan.options.reserve ? 'the reserve, ' : ''}the rules and the cost of moves`,
     };
   }
 

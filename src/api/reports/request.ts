@@ -66,7 +66,7 @@ export const ReportQuery = z.strictObject({
       .string()
       .regex(
         new RegExp(`^(${POLICY_PINS.join('|')})(,(${POLICY_PINS.join('|')}))*$`),
-        'not a list of pin reasons',
+        `not a list of ${POLICY_PINS.join(', ')}`,
       ),
     'Pin reasons to override, separated by commas.',
   ),

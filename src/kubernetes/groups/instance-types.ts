@@ -46,6 +46,8 @@ export function instanceTypes(
   );
   const clouds = new Set([...running.values()].map(([{ instanceType }]) => cloudOfType(instanceType)));
   const known = isBuiltIn ? builtInTypes().filter(({ cloud }) => clouds.has(cloud)) : [];
+  if (rows.length > 0 && known.length > 0)
+    warn('The file prices only the running types, so the built-in types are offered too.');
   const names = new Set([...listed.keys(), ...known.map(({ name }) => folded(name))]);
   const unsized: string[] = [];
   const assumed: string[] = [];

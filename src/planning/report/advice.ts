@@ -8,7 +8,7 @@ import { downtimeText, percent, roughly } from './wording.ts';
 
 type Figures = Pick<
   Report,
-  'currency' | 'monthlySaving' | 'savedPercent' | 'isEstimated' | 'cluster' | 'plan' | 'warnings'
+  'currency' | 'monthlySaving' | 'savedPercent' | 'isEstimated' | 'cluster' | 'plan' | 'warnings' | 'steps'
 >;
 
 /** Above this gap, an empty plan says more about the search than about the cluster. */
@@ -21,13 +21,21 @@ export function headlineOf(figures: Figures, reasons: readonly SimpleReason[]): 
   if (plan.violations?.length)
     return `This plan breaks ${counted(plan.violations.length, 'rules')}: do not apply it`;
   if (moves === 0 && cluster.after.nodes === cluster.before.nodes)
-    return `Nothing to save as it is: ${whyNothing(figures, reasons)}`;
-  const change = `${cluster.before.nodes} → ${counted(cluster.after.nodes, 'nodes')}, ${counted(moves, 'moves')}, ${downtimeText(plan.downtime)}`;
+    return `Nothing to save as it is: ${whyNothing(figures, reasons)}${outlook(figures)}`;
+  const added = plan.opened?.length ? ` (${plan.opened.length} new)` : '';
+  const change = `${cluster.before.nodes} → ${counted(cluster.after.nodes, 'nodes')}${added}, ${counted(moves, 'moves')}, ${downtimeText(plan.downtime)}`;
   const amount = `${isEstimated ? 'about ' : ''}${roughly(monthlySaving.replace('-', ''))} ${currency}`;
   if (Number(monthlySaving) < 0) return `Pay ${amount} a month more: ${change}`;
   if (Number(monthlySaving) === 0) return `No known saving: ${change}`;
   const share = savedPercent === undefined ? '' : ` (${Math.floor(Number(savedPercent)) || '<1'} %)`;
   return `Save ${amount} a month${share}: ${change}`;
+}
+
+/** The first further step that saves, so that a reader of the headline alone does not stop there. */
+function outlook({ steps, currency, isEstimated }: Figures): string {
+  const { title, monthlySaving } = steps.find(({ status }) => status === 'saves') ?? {};
+  if (!title || !monthlySaving) return '';
+  return `. The step "${title}" saves ${isEstimated ? 'about ' : ''}${roughly(monthlySaving)} ${currency} a month`;
 }
 
 function whyNothing({ plan, warnings, cluster }: Figures, reasons: readonly SimpleReason[]): string {
@@ -46,14 +54,21 @@ function whyNothing({ plan, warnings, cluster }: Figures, reasons: readonly Simp
   const [[kind, { length }]] = [...Map.groupBy(free, (reason) => reason.kind)].sort(
     (a, b) => b[1].length - a[1].length,
   );
-  const whole = free.length === 1 ? 'the only removable node' : `all ${free.length} removable nodes`;
+  const whole =
+    free.length === 1
+      ? 'the only removable node'
+      : free.length === 2
+        ? 'both removable nodes'
+        : `all ${free.length} removable nodes`;
   const some = length === free.length ? whole : `${length} of ${free.length} removable nodes`;
   if (kind === 'pin') return `pods that cannot move keep ${some}`;
   if (kind === 'minimum') return `node group minimums keep ${some}`;
   if (kind === 'no-price') return `there is no price for ${some}`;
-  if (kind === 'no-node') return `pods have no other node that they may use, on ${some}`;
+  if (kind === 'no-node') return `pods that may run nowhere else keep ${some}`;
   if (kind === 'no-room')
     return `no node's pods fit on the others (${cluster.before.cpuPercent} % of CPU and ${cluster.before.memoryPercent} % of memory are requested)`;
+  if (plan.options.reserve)
+    return `the reserve for rollouts and node loss, or a placement rule, keeps ${some}`;
   return `the placement rules and the cost of moves keep ${some}`;
 }
 
@@ -89,7 +104,9 @@ export function nextOf({ plan, steps, warnings }: Pick<Report, 'plan' | 'steps' 
       'apply cannot move Jobs or pods of custom owners. Plan from the cluster, which leaves them out',
     );
   const open = plan.opened?.length ? ` --open ${isKarpenter(plan) ? 'karpenter' : 'COMMAND'}` : '';
-  const changes = steps.filter(({ id, status }) => status === 'included' && (id === 'spot' || id === 'arm'));
+  const changes = steps.filter(
+    ({ id, status, requires }) => status === 'included' && requires && (id === 'spot' || id === 'arm'),
+  );
   const message = [
     ...changes.map(({ requires }) => requires),
     changes.length > 0 ? 'Then save the plan and apply it' : 'save the plan and apply it',

@@ -57,7 +57,7 @@ function stepRow({
   flags,
 }: Step): string {
   // What to supply can quote names from the input.
-  if (monthlyCost === undefined) return row(title, '', '', '', code(requires ?? ''), '');
+  if (monthlyCost === undefined) return row(title, '', '', '', `Not planned: ${code(requires ?? '')}`, '');
   const note = status === 'saves' ? [risk, requires].filter(Boolean).join(' ') : 'No further saving found.';
   const command = status === 'saves' && flags.length > 0 ? code(flags.join(' ')) : '';
   return row(title, formatAmount(monthlyCost), formatAmount(monthlySaving), percent(gap), note, command);

@@ -52,7 +52,7 @@ export function reportOn(
       Boolean(plan.opened?.length && warnings.some(({ message }) => message.startsWith(ESTIMATED_OFFERS))),
   };
   return {
-    headline: headlineOf({ ...saving, cluster, plan, warnings }, [...reasons.values()]),
+    headline: headlineOf({ ...saving, cluster, plan, warnings, steps }, [...reasons.values()]),
     ...saving,
     cluster,
     resilience,

@@ -2,11 +2,13 @@
 
 import { NODE_POOL } from '../../kubernetes/groups/templates.ts';
 import { formatDecimal } from '../../model/decimal.ts';
+import { inForce, targetNodes } from '../../model/options/in-force.ts';
+import { openedIn } from '../../model/options/openable.ts';
 import { DEFAULT_WORK_LIMIT } from '../../model/options.ts';
 import type { Level, Plan } from '../../model/plan.ts';
 import { type Question, readQuestion } from '../../model/read-question.ts';
 import { countReplicas } from '../../model/replicas/placement.ts';
-import { refKey } from '../../model/snapshot.ts';
+import { type Node, refKey, type Snapshot } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
 import {
   permittedOffers,
@@ -33,6 +35,8 @@ interface StepRule {
   /** What to supply, if the step cannot be planned. */
   lacks?(request: Question): string | undefined;
   risk(request: Question, plan?: Plan): string;
+  /** Whether the plan makes use of the step. Otherwise a saving is only a luckier search. Default: yes. */
+  isUsed?(request: Question, plan: Plan): boolean;
   /** What to change before `apply` can run the plan. */
   requires(plan: Plan): string | undefined;
 }
@@ -66,6 +70,8 @@ const STEPS: readonly StepRule[] = [
     id: 'spot',
     title: 'Spot nodes',
     options: () => ({ spot: true }),
+    isUsed: ({ snapshot }, plan) =>
+      receivingNodes(snapshot, plan).some(({ capacityType }) => capacityType === 'spot'),
     lacks: (request) =>
       request.snapshot.nodes.some(({ capacityType }) => capacityType === 'spot')
         ? undefined
@@ -77,11 +83,23 @@ const STEPS: readonly StepRule[] = [
     id: 'arm',
     title: 'Arm nodes',
     options: () => ({ arm: true }),
+    isUsed: ({ snapshot }, { opened = [] }) => {
+      const pools = snapshot.alternatives?.offers
+        .filter(({ kind }) => kind === 'arm')
+        .map(({ pool }) => pool);
+      const find = openedIn(pools ?? []);
+      return opened.some(({ node }) => find(node));
+    },
     lacks: (request) => lacksOffers(request, 'arm', 'Arm types'),
     risk: () => 'An image without an arm64 build does not start.',
     requires: () => 'Build the images for arm64, and allow both architectures in their node affinity.',
   },
 ];
+
+function receivingNodes(snapshot: Snapshot, plan: Plan): Node[] {
+  const targets = new Set(targetNodes(plan));
+  return inForce(snapshot, plan.options, targets).nodes.filter(({ name }) => targets.has(name));
+}
 
 /** The plan of the report, as a step. */
 export function firstStep(plan: Plan): Step {
@@ -143,9 +161,10 @@ async function tryStep(
   const lacking = rule.lacks?.(reached.request);
   if (lacking) return [stepOf('needs-data', options, lacking), reached];
   const request = withPermissions(reached.request, options);
+  const uses = (plan: Plan): boolean => rule.isUsed?.(request, plan) ?? true;
   if (!differs(reached.request, request)) {
     const step = isIncluded(rule.id, first.request)
-      ? stepOf('included', reached.options, rule.requires(first.plan))
+      ? stepOf('included', reached.options, uses(first.plan) ? rule.requires(first.plan) : undefined)
       : stepOf('no-saving', reached.options);
     return [{ ...step, ...reached.figures }, reached];
   }
@@ -153,7 +172,8 @@ async function tryStep(
   if (fault) return [stepOf('needs-data', options, fault), reached];
   const { plan } = await solveWithinLimits(request, solve);
   // The earlier plan also holds for this step, so the cost never rises.
-  const best = signedMoney(plan.cost.after) < signedMoney(reached.best.cost.after) ? plan : reached.best;
+  const isCheaper = signedMoney(plan.cost.after) < signedMoney(reached.best.cost.after);
+  const best = isCheaper && uses(plan) ? plan : reached.best;
   const figures = figuresOf(best, plan, first.plan);
   const step =
     best === reached.best

@@ -242,10 +242,38 @@ test('a plan that apply would refuse is not recommended', async () => {
 
 test('with nothing to save, the first line says why, and the next command plans the step that saves', async () => {
   const dump = file(list(big, small, statefulSet('db', ['big'], scratch), statefulSet('cache', ['small'])));
-  const { out, text } = await restow('plan', dump);
-  expect(out).toMatch(/^Nothing to save as it is: pods that cannot move keep all 2 removable nodes\n/);
+  const { text } = await restow('plan', dump);
+  expect(text).toMatch(
+    /^Nothing to save as it is: pods that cannot move keep both removable nodes. The step "Allow restarts" saves 7,300 USD/,
+  );
   expect(text).toMatch(/Allow restarts 7,300 .* 1 pod is briefly down, and emptyDir data is lost in 1 pod/);
   expect(text).toMatch(
     /Next plan the step "Allow restarts": restow plan \S+ (\\ )?--reserve (\\ )?none (\\ )?--allow-recreate (\\ )?--unpin/,
   );
+});
+
+test('each step builds on the steps in force, and the next command says what to change first', async () => {
+  const offer = (kind: string, name: string, pricePerHour: number, capacityType = 'on-demand') => ({
+    kind,
+    pool: { name, count: 1, pricePerHour, capacityType, allocatable: { cpu: 4 } },
+  });
+  const snapshot = file({
+    nodes: [{ name: 'a', pricePerHour: 10, allocatable: { cpu: 4 } }],
+    workloads: [{ name: 'web', requests: { cpu: 1 }, replicas: { a: 2 } }],
+    alternatives: {
+      offers: [
+        offer('standard', 'x86', 8),
+        offer('spot', 'spot', 4, 'spot'),
+        offer('arm', 'arm', 6),
+        offer('arm', 'arm-spot', 2, 'spot'),
+      ],
+      spotCandidates: ['web'],
+    },
+  });
+  const costs = async (...flags: string[]) =>
+    (await report(snapshot, ...flags)).steps.map(({ monthlyCost }) => Number(monthlyCost) / 730);
+  expect(await costs()).toEqual([10, 8, 8, 4, 2]);
+  expect(await costs('--spot')).toEqual([4, 4, 4, 4, 2]);
+  expect((await report(snapshot, '--spot')).next.message).toMatch(/^Annotate/);
+  expect((await report(snapshot, '--arm')).next.message).toMatch(/^Build the images/);
 });
