@@ -104,12 +104,7 @@ export function nextOf({ plan, steps, warnings }: Pick<Report, 'plan' | 'steps' 
       'apply cannot move Jobs or pods of custom owners. Plan from the cluster, which leaves them out',
     );
   const open = plan.opened?.length ? ` --open ${isKarpenter(plan) ? 'karpenter' : 'COMMAND'}` : '';
-  const changes = steps.filter(
-    ({ id, status, requires }) => status === 'included' && requires && (id === 'spot' || id === 'arm'),
-  );
-  const message = [
-    ...changes.map(({ requires }) => requires),
-    changes.length > 0 ? 'Then save the plan and apply it' : 'save the plan and apply it',
-  ].join(' ');
+  const [{ requires }] = steps;
+  const message = `${requires ? `${requires} Then ` : ''}save the plan and apply it`;
   return { action: 'apply', message, command: `restow apply plan.json${open}` };
 }

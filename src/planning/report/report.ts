@@ -38,7 +38,7 @@ export function reportOn(
   const unpriced = snapshot.nodes.filter(({ pricePerHour }) => pricePerHour === undefined).length;
   const warnings = warningsOf(request, plan);
   const steps = [
-    firstStep(plan),
+    firstStep({ request, plan }),
     ...further.map((step) => ({ ...step, ...(step.plan && groupChangesOf(step.plan, snapshot)) })),
   ];
   const resilience = resilienceReport({ request, plan }, unreserved);

@@ -102,7 +102,10 @@ function receivingNodes(snapshot: Snapshot, plan: Plan): Node[] {
 }
 
 /** The plan of the report, as a step. */
-export function firstStep(plan: Plan): Step {
+export function firstStep({ request, plan }: Solved): Step {
+  const requires = STEPS.filter(({ id, isUsed }) => isIncluded(id, request) && isUsed?.(request, plan))
+    .map((rule) => rule.requires(plan))
+    .join(' ');
   const figures = figuresOf(plan, plan, plan);
   return {
     id: 'consolidate',
@@ -110,6 +113,7 @@ export function firstStep(plan: Plan): Step {
     status: Number(figures.monthlySaving) > 0 ? 'saves' : 'no-saving',
     ...figures,
     risk: 'Fuller nodes leave less room for load above the requests.',
+    ...(requires && { requires }),
     flags: [],
     options: {},
   };
@@ -161,11 +165,8 @@ async function tryStep(
   const lacking = rule.lacks?.(reached.request);
   if (lacking) return [stepOf('needs-data', options, lacking), reached];
   const request = withPermissions(reached.request, options);
-  const uses = (plan: Plan): boolean => rule.isUsed?.(request, plan) ?? true;
   if (!differs(reached.request, request)) {
-    const step = isIncluded(rule.id, first.request)
-      ? stepOf('included', reached.options, uses(first.plan) ? rule.requires(first.plan) : undefined)
-      : stepOf('no-saving', reached.options);
+    const step = stepOf(isIncluded(rule.id, first.request) ? 'included' : 'no-saving', reached.options);
     return [{ ...step, ...reached.figures }, reached];
   }
   const fault = faultOf(request);
@@ -173,7 +174,7 @@ async function tryStep(
   const { plan } = await solveWithinLimits(request, solve);
   // The earlier plan also holds for this step, so the cost never rises.
   const isCheaper = signedMoney(plan.cost.after) < signedMoney(reached.best.cost.after);
-  const best = isCheaper && uses(plan) ? plan : reached.best;
+  const best = isCheaper && (rule.isUsed?.(request, plan) ?? true) ? plan : reached.best;
   const figures = figuresOf(best, plan, first.plan);
   const step =
     best === reached.best
