@@ -1,6 +1,7 @@
 import type { ObjectMeta, OwnerReference } from 'kubernetes-types/meta/v1';
 import { type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
 import { type Kind, type Kinds, kindNamed } from '../kubernetes/input/kinds.ts';
+import { isPodMetrics } from '../kubernetes/input/pod-metrics.ts';
 import { describesNodeGroups } from '../kubernetes/input/prune.ts';
 import { replicasOf } from '../model/replicas/replicas.ts';
 import type { Workload } from '../model/snapshot.ts';
@@ -13,12 +14,15 @@ interface Owned {
 export class ObjectIndex {
   /** NodePools and the autoscaler's status. */
   readonly groups: readonly JsonRecord[];
+  /** Usage samples. */
+  readonly metrics: readonly JsonRecord[];
   readonly #byKind: ReadonlyMap<string | undefined, readonly unknown[]>;
   readonly #byName = new Map<string, Owned>();
 
   constructor(list: unknown) {
     const items = recordsIn(recordAt(list)['items']);
     this.groups = items.filter(describesNodeGroups);
+    this.metrics = items.filter(isPodMetrics);
     this.#byKind = Map.groupBy(items, ({ apiVersion, kind }) => kindNamed(String(apiVersion), String(kind)));
     for (const kind of ['Pod', 'ReplicaSet', 'Deployment'] as const)
       for (const object of this.all(kind)) {

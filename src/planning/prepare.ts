@@ -1,4 +1,5 @@
 /** The one way from Kubernetes objects to a snapshot for planning. The command, API, library, page and agent all call it. */
+
 import { groupMinimums } from '../kubernetes/groups/minimums.ts';
 import { GROUP_LABELS, readNodes } from '../kubernetes/groups/templates.ts';
 import { showsMissingPods } from '../kubernetes/input/completeness.ts';
@@ -14,6 +15,7 @@ import { alternativesOf, type CatalogSettings } from './alternatives.ts';
 import { ObjectIndex } from './object-index.ts';
 import { defaultReserve, withAutoscalers } from './reserve.ts';
 import { unsupportedOwners } from './unsupported.ts';
+import { withUsage } from './usage.ts';
 
 export interface Settings extends Given, CatalogSettings {
   /** Pools of the request. Nodes keep the labels by which they select. */
@@ -34,16 +36,18 @@ const MAX_WARNINGS = 200;
  * Converts a List of Kubernetes objects. The snapshot carries the cluster's safeguards, its warnings, and what the
  * steps of a report need.
  * @param errors gets all faults, with paths from `objects` on; with any there, the result means nothing
- * @throws ReadError if a requested catalog cannot be used
+ * @throws ReadError if a requested catalog or a usage sample cannot be used
  */
 export function prepareCluster(objects: unknown, settings: Settings, errors: ErrorList): ClusterSnapshot {
   const cluster = toSnapshot(objects, settings, errors);
   if (errors.total > 0) return cluster;
   const index = new ObjectIndex(objects);
   const { groups } = index;
-  const groupKinds = new Set(groups.map(({ kind, apiVersion }) => `${kind} (${apiVersion})`));
+  const usedKinds = new Set(
+    [...groups, ...index.metrics].map(({ kind, apiVersion }) => `${kind} (${apiVersion})`),
+  );
   const warnings = cluster.warnings
-    .filter(({ code, subject }) => code !== 'unknown-kind' || !groupKinds.has(subject))
+    .filter(({ code, subject }) => code !== 'unknown-kind' || !usedKinds.has(subject))
     .filter((warning) => !settings.isLive || appliesToLiveCluster(warning));
   const notices = [...(settings.notices ?? [])];
   const nodes = readNodes(index.all('Node'));
@@ -57,14 +61,16 @@ export function prepareCluster(objects: unknown, settings: Settings, errors: Err
     ...defaultReserve(groups, nodes),
     ...(settings.isLive && { nodesPerSlot: LIVE_NODES_PER_SLOT }),
   };
+  const { snapshot: measured, evidence } = withUsage(cluster.snapshot, index.metrics);
   const carried = bounded([
+    ...(evidence ? [{ code: 'usage', subject: 'usage', message: evidence }] : []),
     // File readers drop unknown kinds early, so this warning would differ by route.
     ...warnings.filter(({ code }) => code !== 'unknown-kind'),
     ...notices.map((message, i) => ({ code: 'input', subject: `input ${i + 1}`, message })),
   ]);
   const snapshot: Snapshot = {
     ...withGroupLabels(cluster.snapshot, nodes, [...pools, ...(settings.pools ?? [])]),
-    workloads: withAutoscalers(cluster.snapshot.workloads, index),
+    workloads: withAutoscalers(measured.workloads, index),
     ...(carried.length > 0 && { warnings: carried }),
     defaults,
     alternatives: alternativesOf(cluster, index, settings),

@@ -1,4 +1,5 @@
 import { z } from '@hono/zod-openapi';
+import { ReadError } from '../../input/read-error.ts';
 import { PriceRow, SETTINGS } from '../../kubernetes/input/settings.ts';
 import type { ClusterSnapshot, Given } from '../../kubernetes/to-snapshot.ts';
 import { AMOUNT_RULES } from '../../model/input/amount-rules.ts';
@@ -63,7 +64,13 @@ export function readSnapshotRequest(body: unknown): ClusterSnapshot | InputError
   checkBody(isObject && objects !== undefined ? { ...(body as object), objects: true } : body, [], errors);
   const inObjects = new ErrorList();
   const given = errors.total === 0 ? (body as Given) : {};
-  const answer = objects === undefined ? undefined : prepareCluster(objects, given, inObjects);
+  let answer: ClusterSnapshot | undefined;
+  try {
+    answer = objects === undefined ? undefined : prepareCluster(objects, given, inObjects);
+  } catch (error) {
+    if (!(error instanceof ReadError)) throw error;
+    inObjects.add(['objects'], 'format', () => error.message);
+  }
   if (answer !== undefined && errors.total + inObjects.total === 0) return answer;
   return inDocumentOrder(body, '', [errors, inObjects]);
 }

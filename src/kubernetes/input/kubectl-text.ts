@@ -1,5 +1,6 @@
-import { ReadError } from '../../input/read-error.ts';
+import { MIB, ReadError, TooLargeError } from '../../input/read-error.ts';
 import { DUMP_COMMAND } from '../warnings.ts';
+import { metricsOfTop, TOP_HEADER } from './pod-metrics.ts';
 
 /** How output of `kubectl` that is meant for people starts. */
 const FORMS: readonly (readonly [start: RegExp, command: string])[] = [
@@ -7,27 +8,35 @@ const FORMS: readonly (readonly [start: RegExp, command: string])[] = [
   [/^(NAMESPACE {2,})?NAME {2,}(STATUS|READY|DESIRED|AGE)\b/, 'kubectl get, as a table'],
 ];
 const HEAD_LENGTH = 600;
+const MAX_TABLE_LENGTH = 16 * MIB;
 
-/** Passes text through, unless it is a description or table, which lacks the rules that planning needs. @throws ReadError */
-export async function* refuseTables(
+/**
+ * Passes JSON and YAML through, and turns the table of `kubectl top pods` into JSON.
+ * @throws ReadError for any other table or description, which lacks the rules that planning needs
+ */
+export async function* withoutTables(
   chunks: AsyncIterable<string> | Iterable<string>,
 ): AsyncGenerator<string> {
-  let head: string | undefined = '';
+  let held = '';
+  let form: 'objects' | 'usage' | undefined;
   for await (const chunk of chunks) {
-    if (head === undefined) yield chunk;
-    else head += chunk;
-    if (head === undefined || head.length < HEAD_LENGTH) continue;
-    yield checked(head);
-    head = undefined;
+    held += chunk;
+    if (held.length >= HEAD_LENGTH) form ??= formOf(held);
+    if (held.length > MAX_TABLE_LENGTH && form === 'usage')
+      throw new TooLargeError(`a usage table is limited to ${MAX_TABLE_LENGTH / MIB} MiB`);
+    if (form !== 'objects') continue;
+    yield held;
+    held = '';
   }
-  if (head !== undefined) yield checked(head);
+  yield (form ?? formOf(held)) === 'usage' ? JSON.stringify(metricsOfTop(held)) : held;
 }
 
-function checked(head: string): string {
+function formOf(head: string): 'objects' | 'usage' {
   // Pasted output often starts with its prompt and command.
   const start = head.slice(0, HEAD_LENGTH).replace(/^\s*(.*\bkubectl .*\r?\n)?/, '');
+  if (TOP_HEADER.test(start)) return 'usage';
   const [, command] = FORMS.find(([form]) => form.test(start)) ?? [];
-  if (command === undefined) return head;
+  if (command === undefined) return 'objects';
   throw new ReadError(
     `this is the output of ${command}, which lacks the scheduling rules. Take a dump with: ${DUMP_COMMAND} > dump.json`,
   );

@@ -3,7 +3,8 @@ import { INPUT_LIMITS, ReadError, TooLargeError } from '../../input/read-error.t
 import { isRecord, type JsonRecord, recordAt } from '../../input/record.ts';
 import { withoutContainerLogs } from './container-logs.ts';
 import { KINDS, type Kind, kindNamed } from './kinds.ts';
-import { refuseTables } from './kubectl-text.ts';
+import { withoutTables } from './kubectl-text.ts';
+import { isPodMetrics } from './pod-metrics.ts';
 import { describesNodeGroups, prune } from './prune.ts';
 
 interface TypeMeta {
@@ -49,7 +50,7 @@ export class ObjectSet {
     source: string,
     maxCharacters?: number,
   ): Promise<unknown[]> {
-    const chunks = withoutContainerLogs(refuseTables(text), () =>
+    const chunks = withoutContainerLogs(withoutTables(text), () =>
       this.partial.add('`kubectl cluster-info dump` omits several kinds and, without -A, most namespaces'),
     );
     const others: unknown[] = [];
@@ -74,7 +75,7 @@ export class ObjectSet {
     if (typeof kind !== 'string') return false;
     const apiVersion = String(value['apiVersion'] || implied.apiVersion || defaultVersion(kind));
     const object = Object.assign(value, { kind, apiVersion });
-    if (kindNamed(apiVersion, kind) || describesNodeGroups(object))
+    if (kindNamed(apiVersion, kind) || describesNodeGroups(object) || isPodMetrics(object))
       // An item of a typed list has only now got its kind, which decides what is dropped.
       this.#put(prune(this.#reduce(object)) as JsonRecord, source);
     return true;
@@ -91,7 +92,9 @@ export class ObjectSet {
   #put(object: JsonRecord, source: string): void {
     const { namespace, name, uid } = recordAt(object, 'metadata');
     if (typeof name !== 'string') throw new ReadError(`a ${object['kind']} has no metadata.name`);
-    const key = `${object['kind']} ${namespace ? `${namespace}/` : ''}${name}`;
+    // A pod may have many usage samples.
+    const sample = isPodMetrics(object) ? ` ${sortedText(object)}` : '';
+    const key = `${object['kind']} ${namespace ? `${namespace}/` : ''}${name}${sample}`;
     const known = this.#objects.get(key);
     if (known) {
       const [before, now] = [known.object, object].map(

@@ -1,5 +1,6 @@
 import { isRecord, type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
 import { KINDS } from './kinds.ts';
+import { isPodMetrics } from './pod-metrics.ts';
 
 const UNUSED_IN_CONTAINERS = [
   'args',
@@ -33,6 +34,7 @@ export function describesNodeGroups(object: JsonRecord): boolean {
 export function prune(item: unknown): unknown {
   if (!isRecord(item) || 'items' in item) return item;
   const { apiVersion, kind } = item;
+  if (isPodMetrics(item)) return item;
   if (typeof kind === 'string' && !Object.hasOwn(KINDS, kind) && !describesNodeGroups(item))
     return { apiVersion, kind };
   const status = recordAt(item, 'status');

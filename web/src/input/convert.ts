@@ -18,7 +18,8 @@ export interface Cluster extends Question {
   isDump: boolean;
 }
 
-const CLUSTER_CONTENT = /\b(kind|items|metadata|snapshot|nodes|workloads)"?:|[^\t-~\u00a0-\ufffc]/;
+const CLUSTER_CONTENT =
+  /\b(kind|items|metadata|snapshot|nodes|workloads)"?:|CPU\(cores\)|[^\t-~\u00a0-\ufffc]/;
 
 /** Price files and catalogs among several chosen files: text that has none of the keys of a dump or snapshot. */
 async function priceListsIn(files: readonly File[]): Promise<File[]> {

@@ -1,0 +1,61 @@
+import { expect, test } from 'vitest';
+import { deployment, list } from '../../kubernetes/objects.ts';
+import { big, harness, small, web } from './harness.ts';
+
+const { file, restow, report } = harness();
+const dump = file(list(big, small, web));
+const sample = (name: string, ...cpus: string[]) => ({
+  metadata: { namespace: 'shop', name },
+  containers: cpus.map((cpu) => ({ usage: { cpu, memory: '1024Ki' } })),
+});
+const [base, busy] = [deployment('base', ['small']), web].map(
+  (objects) => (objects.at(-1) as { metadata: { name: string } }).metadata.name,
+);
+const metrics = (...items: object[]) => ({
+  apiVersion: 'metrics.k8s.io/v1beta1',
+  kind: 'PodMetricsList',
+  items,
+});
+
+test.each([
+  [
+    'the metrics API',
+    metrics(sample(base, '2500000001n'), sample(busy, '1', '1500m')),
+    /2 of 2 pods, from one sample/,
+  ],
+  [
+    'kubectl top',
+    `NAMESPACE  NAME  CPU(cores)  MEMORY(bytes)\r\nshop  ${busy}  3500m  1Mi\r\n`,
+    /1 of 2 pods.*others/,
+  ],
+  [
+    'repeated kubectl top with containers',
+    ['100m', '1750m']
+      .map((cpu) => `POD NAME CPU(cores) MEMORY(bytes)\n${busy} a ${cpu} 1Mi\n${busy} b ${cpu} 1Mi\n`)
+      .join(''),
+    /highest of up to 2 samples/,
+  ],
+])('usage from %s keeps busy pods apart, and the report names the evidence', async (_, usage, evidence) => {
+  const { plan, warnings } = await report(dump, file(usage));
+  expect(plan.slots).toEqual([]);
+  expect(warnings).toContainEqual({
+    code: 'usage',
+    subject: 'usage',
+    message: expect.stringMatching(evidence),
+  });
+});
+
+test('low usage, or usage of other pods, changes nothing', async () => {
+  for (const usage of [sample(busy, '10m'), sample('other', '4')])
+    expect((await report(dump, file(metrics(usage)))).nodesToRemove).toEqual(['big']);
+});
+
+test.each([
+  [`NAME CPU(cores) MEMORY(bytes)\n${busy} many 1Mi\n`, 'line 2: expected the columns'],
+  [metrics(sample(busy, 'many')), `PodMetrics shop/${busy}: usage.cpu is not a quantity`],
+])('unreadable usage is refused with its place', async (usage, message) => {
+  expect(await restow('plan', dump, file(usage))).toMatchObject({
+    code: 2,
+    err: expect.stringContaining(message),
+  });
+});
