@@ -82,7 +82,10 @@ export function reports(app: OpenAPIHono<AppEnv>, service: Service): void {
       query: ReportQuery,
       request: {
         headers: PreferHeader,
-        body: { required: true, content: jsonContent(ReportRequest, { snapshot: example.snapshot, allowRecreate: true }) },
+        body: {
+          required: true,
+          content: jsonContent(ReportRequest, { snapshot: example.snapshot, allowRecreate: true }),
+        },
       },
       responses,
       problems: ['body-too-large', 'malformed-json', 'unsupported-media-type', 'invalid-input', 'conflict'],
