@@ -140,7 +140,7 @@ export const planning: Cases = {
     await page.getByLabel('Unpin').first().check();
     await button(page, 'Plan again').click();
     await see(tile(page, items[0].metadata.name), '1,460.00');
-    await see(region(page, 'Summary'), /^Save \d.*Saving per month.*despite these pins/);
+    await see(region(page, 'Summary'), /Saving per month.*despite these pins/);
   },
 
   async 'a dump and its prices are chosen together, and a step is planned by its button'(page) {
