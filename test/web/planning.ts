@@ -145,17 +145,17 @@ export const planning: Cases = {
 
   async 'a dump and its prices are chosen together, and a step is planned by its button'(page) {
     const names = ['a', 'b', 'c', 'd'];
-    const labels = { 'node.kubernetes.io/instance-type': 'm5.xlarge' };
+    const labels = { 'node.kubernetes.io/instance-type': 'own-large' };
     const dump = list(
       names.flatMap((name) => [node(name, {}, { labels }), ...statefulSet(`db-${name}`, [name])]),
     );
     const files = Object.entries({
       'dump.json': JSON.stringify(dump),
-      'prices.csv': 'instanceType,pricePerHour\nm5.xlarge,1\n',
+      'prices.csv': 'instanceType,pricePerHour\nown-large,1\n',
     }).map(([name, text]) => ({ name, mimeType: 'text/plain', buffer: Buffer.from(text) }));
     await page.getByLabel('Choose files').setInputFiles(files);
     await see(region(page, 'Summary'), /^Nothing to save as it is: pods that cannot move/);
-    await see(region(page, 'Node groups'), /m5.xlarge.*2,920/);
+    await see(region(page, 'Node groups'), /own-large.*2,920/);
     await see(region(page, 'What else could be saved'), /Allow restarts.*Saves 1,460 USD a month/);
     await audit(page, 'steps');
     await button(page, 'Plan this step: Allow restarts').click();
