@@ -1,4 +1,5 @@
 import { type Problem, released, type Schedule } from '../model/problem.ts';
+import { NodeBill } from './bill/node-bill.ts';
 import { communicationAfter } from './communication.ts';
 import { leastCommunication } from './least-communication.ts';
 import { leastPreferences, preferencesAfter } from './preferences.ts';
@@ -19,7 +20,8 @@ export interface Score {
   slots: number;
 }
 
-export function evaluate(problem: Problem, schedule: Schedule): Score {
+/** @param spare empty nodes that are paid for as well */
+export function evaluate(problem: Problem, schedule: Schedule, spare: readonly number[] = []): Score {
   const hosted = new Int32Array(problem.nodes);
   for (let group = 0; group < problem.groups; group++)
     hosted[problem.groupNode[group]] += problem.groupCount[group];
@@ -34,10 +36,10 @@ export function evaluate(problem: Problem, schedule: Schedule): Score {
     moves += count;
     slots = Math.max(slots, slot);
   }
-  let price = (stayPrice && stays ? stayPrice.price : 0) + unrepairedPrice(problem, schedule);
-  for (let node = 0; node < problem.nodes; node++) if (hosted[node] > 0) price += problem.price[node];
+  for (const node of spare) hosted[node] += 1;
+  const surcharges = (stayPrice && stays ? stayPrice.price : 0) + unrepairedPrice(problem, schedule);
   return {
-    price,
+    price: new NodeBill(problem, hosted).total + surcharges,
     preferences: preferencesAfter(problem, schedule),
     communication: communicationAfter(problem, schedule),
     moves,

@@ -1,4 +1,5 @@
 import { type Problem, released } from '../model/problem.ts';
+import { NodeBill } from './bill/node-bill.ts';
 import type { ScheduleRow } from './schedule.ts';
 
 /** The deployment after the slots decided so far. */
@@ -36,7 +37,5 @@ export function carryOut(problem: Problem, progress: Progress, rows: Iterable<Sc
 
 /** Money units per hour of the nodes that host something. */
 export function priceOf(problem: Problem, hosted: Int32Array): number {
-  let price = 0;
-  for (let n = 0; n < problem.nodes; n++) if (hosted[n] > 0) price += problem.price[n];
-  return price;
+  return new NodeBill(problem, hosted).total;
 }

@@ -50,8 +50,7 @@ export function toPlan(
   const snapshot = inForce(given, { ...options, openable: problem.openable ?? options.openable });
   const spare = spareNodes(problem, schedule) ?? [];
   const billed = withSpareKept(problem, spare);
-  const moved = evaluate(problem, schedule);
-  const score = { ...moved, price: spare.reduce((sum, node) => sum + problem.price[node], moved.price) };
+  const score = evaluate(problem, schedule, spare);
   const allocatable = allocatableOf(problem, snapshot);
   const { slots, before, after, peak } = replay(billed, allocatable, schedule, outcome.mode);
   const communication = communicationOf(problem, schedule);

@@ -1,7 +1,8 @@
 import { mayArrive, type Problem, type Schedule } from '../../model/problem.ts';
+import { NodeBill } from '../bill/node-bill.ts';
 import { CommunicationCosts } from '../communication.ts';
 import { PodPreferenceCounts } from '../pod-preferences.ts';
-import { initialProgress, priceOf } from '../progress.ts';
+import { initialProgress } from '../progress.ts';
 import { rowsOf } from '../schedule.ts';
 import type { Draws } from '../search/draws.ts';
 import { IndexSet, removeAt } from './index-set.ts';
@@ -55,8 +56,9 @@ export class Packing {
   /** Room that is kept free for the reserve and counts as used, by node. */
   readonly heldBack = new Map<number, Float64Array>();
   looks = 0;
-  /** Money units for nodes, and for where replicas end as far as replica and node alone decide. */
-  #cost: number;
+  readonly #bill: NodeBill;
+  /** Money units for where replicas end, as far as replica and node alone decide. */
+  #placeCosts = 0;
   readonly #pods: PodPreferenceCounts | undefined;
   readonly #communication: CommunicationCosts | undefined;
   readonly #position: Int32Array;
@@ -88,7 +90,7 @@ export class Packing {
       new Set(this.witness.board.problem.domainRules),
     );
     this.budgets = new MoveBudgets(problem);
-    this.#cost = priceOf(problem, this.hosted);
+    this.#bill = new NodeBill(problem, this.hosted);
     this.#pods = problem.preferences && new PodPreferenceCounts(problem, problem.preferences.pods);
     this.#communication = problem.communication && new CommunicationCosts(problem, problem.communication);
     const next = replicas.first.slice();
@@ -103,7 +105,7 @@ export class Packing {
 
   /** The objective without slots, up to a constant. */
   get value(): number {
-    return this.#cost + this.options.alpha * this.budgets.moves + this.couplingCost;
+    return this.#bill.total + this.#placeCosts + this.options.alpha * this.budgets.moves + this.couplingCost;
   }
 
   /** The part of the value that depends on several replicas at once. */
@@ -254,11 +256,12 @@ export class Packing {
     }
     this.overloaded.set(node, isOverloaded);
     this.hosted[node] += count;
-    if (this.hosted[node] === (count > 0 ? 1 : 0)) this.#cost += count * problem.price[node];
+    if (count > 0 && this.hosted[node] === 1) this.#bill.open(node);
+    else if (this.hosted[node] === 0) this.#bill.close(node);
     const group = replicas.group[replica];
     if (node === replicas.home[replica]) this.budgets.add(problem.groupWorkload[group], -count);
     else {
-      this.#cost += count * this.placeCost(replica, node);
+      this.#placeCosts += count * this.placeCost(replica, node);
       this.#pods?.change(group, node, count);
       this.#communication?.change(group, node, count);
     }

@@ -89,9 +89,9 @@ function fewestSpare(problem: ReservedProblem, rows: readonly ScheduleRow[]): nu
 
 /** `evaluate` with the price of the spare nodes. The price is infinite if the schedule breaks the reserve. */
 export function scoreOf(problem: Problem, schedule: Schedule): Score {
-  const score = evaluate(problem, schedule);
-  const extra = spareNodes(problem, schedule)?.reduce((sum, node) => sum + problem.price[node], 0);
-  return { ...score, price: score.price + (extra ?? Number.POSITIVE_INFINITY) };
+  const spare = spareNodes(problem, schedule);
+  const score = evaluate(problem, schedule, spare);
+  return spare ? score : { ...score, price: Number.POSITIVE_INFINITY };
 }
 
 /** The schedule if it keeps the reserve. Otherwise a part of it that does, which may be empty. */

@@ -1,9 +1,10 @@
 import { mayArrive, type Problem } from '../../model/problem.ts';
+import { NodeBill } from '../bill/node-bill.ts';
 import { CommunicationCosts } from '../communication.ts';
 import type { Score } from '../levels.ts';
 import { PodPreferenceCounts } from '../pod-preferences.ts';
 import { costOfPlaces } from '../preferences.ts';
-import { initialProgress, priceOf } from '../progress.ts';
+import { initialProgress } from '../progress.ts';
 import { EMPTY_SCHEDULE, type ScheduleRow, toSchedule } from '../schedule.ts';
 import { type SideCounts, sideCountsOf } from '../side-rules/side-counts.ts';
 import { Crossings } from './crossings.ts';
@@ -33,7 +34,7 @@ export class Board {
   readonly arrived: Int32Array;
   /** Moves in each slot, [slot − 1]. */
   readonly #movesIn: Int32Array;
-  price: number;
+  readonly #bill: NodeBill;
   /** Money units of the preferences that are not kept in the end, as far as replica and node alone decide. */
   #places: number;
   readonly #pods: PodPreferenceCounts | undefined;
@@ -65,12 +66,17 @@ export class Board {
     this.hosted = hosted;
     this.arrived = new Int32Array(problem.nodes);
     this.#movesIn = new Int32Array(slots);
-    this.price = priceOf(problem, hosted);
+    this.#bill = new NodeBill(problem, hosted);
     const { places = undefined, pods = [] } = problem.preferences ?? {};
     this.#places = places ? costOfPlaces(problem, places, EMPTY_SCHEDULE) : 0;
     this.#pods = pods.length > 0 ? new PodPreferenceCounts(problem, pods) : undefined;
     this.#communication = problem.communication && new CommunicationCosts(problem, problem.communication);
     this.#broken = problem.repair?.most ?? 0;
+  }
+
+  /** Money units per hour of the nodes in use in the end. */
+  get price(): number {
+    return this.#bill.total;
   }
 
   /** Capacity less use in the end, [node * resources + resource]. */
@@ -207,7 +213,7 @@ export class Board {
   }
 
   #change(group: number, target: number, slot: number, count: number): void {
-    const { groupWorkload, groupNode, location, price, repair } = this.problem;
+    const { groupWorkload, groupNode, location, repair } = this.problem;
     const source = groupNode[group];
     const workload = groupWorkload[group];
     this.changes += 1;
@@ -227,13 +233,13 @@ export class Board {
     this.#movesIn[slot - 1] += count;
     if (slot > this.last) this.last = slot;
     while (this.last > 0 && this.#movesIn[this.last - 1] === 0) this.last -= 1;
-    if (this.hosted[target] === 0) this.price += price[target];
-    if (this.hosted[source] === 0) this.price += price[source];
+    if (this.hosted[target] === 0) this.#bill.open(target);
+    if (this.hosted[source] === 0) this.#bill.open(source);
     this.arrived[target] += count;
     this.hosted[target] += count;
     this.hosted[source] -= count;
-    if (this.hosted[target] === 0) this.price -= price[target];
-    if (this.hosted[source] === 0) this.price -= price[source];
+    if (this.hosted[target] === 0) this.#bill.close(target);
+    if (this.hosted[source] === 0) this.#bill.close(source);
     this.crossings.change(workload, location[source], location[target], slot, count);
   }
 
