@@ -1,6 +1,6 @@
 import type { Problem, Schedule } from '../model/problem.ts';
-import { Board } from '../solver/search/board.ts';
 import { firstSlot } from '../solver/search/fit.ts';
+import { ScheduleState } from '../solver/state/schedule-state.ts';
 import type { Demand } from './demand.ts';
 
 /** A move of a plan by names: what means the same in a question in which something was lifted. */
@@ -31,23 +31,25 @@ const MOST_SLOTS = 3;
  */
 export function construct(problem: Problem, demand: Demand, first: readonly NamedMove[] = []): Construction {
   const last = first.reduce((most, { slot }) => Math.max(most, slot), 0);
-  const board = new Board(problem, Math.min(problem.maxSlots, Math.max(MOST_SLOTS, last)));
-  replay(board, first, demand);
-  const done = demand.kind === 'empty' ? emptyNodes(board, demand.nodes) : moveOne(board, demand.workload);
-  const work = Math.ceil(board.looks + board.asked + board.changes * 3 + problem.groups + problem.nodes);
-  return { schedule: done ? board.schedule() : undefined, work };
+  const draft = new ScheduleState(problem, Math.min(problem.maxSlots, Math.max(MOST_SLOTS, last)));
+  replay(draft, first, demand);
+  const done = demand.kind === 'empty' ? emptyNodes(draft, demand.nodes) : moveOne(draft, demand.workload);
+  const work = Math.ceil(
+    draft.evaluations + draft.asked + draft.changes * 3 + problem.groups + problem.nodes,
+  );
+  return { schedule: done ? draft.schedule() : undefined, work };
 }
 
 /** A plan whose moves are all made, in a question in which something was lifted; undefined where one may not be made. */
 export function replayed(problem: Problem, moves: readonly NamedMove[]): Schedule | undefined {
   const last = moves.reduce((most, { slot }) => Math.max(most, slot), 0);
-  const board = new Board(problem, Math.min(problem.maxSlots, last));
-  replay(board, moves);
-  return board.moves === moves.length ? board.schedule() : undefined;
+  const draft = new ScheduleState(problem, Math.min(problem.maxSlots, last));
+  replay(draft, moves);
+  return draft.moves === moves.length ? draft.schedule() : undefined;
 }
 
-function replay(board: Board, moves: readonly NamedMove[], demand?: Demand): void {
-  const { problem } = board;
+function replay(draft: ScheduleState, moves: readonly NamedMove[], demand?: Demand): void {
+  const { problem } = draft;
   const nodes = indexOf(problem.nodeNames);
   const workloads = indexOf(problem.workloadNames);
   const closed = new Set(demand?.kind === 'empty' ? demand.nodes : []);
@@ -55,16 +57,16 @@ function replay(board: Board, moves: readonly NamedMove[], demand?: Demand): voi
     const [source, target, w] = [nodes.get(from), nodes.get(to), workloads.get(workload)];
     if (source === undefined || target === undefined || w === undefined || closed.has(to)) continue;
     for (let group = problem.groupStart[w]; group < problem.groupStart[w + 1]; group++) {
-      if (problem.groupNode[group] !== source || slot > board.slots) continue;
-      if (!board.may(group, target, slot)) continue;
-      board.move(group, target, slot, 1);
+      if (problem.groupNode[group] !== source || slot > draft.slots) continue;
+      if (!draft.may(group, target, slot)) continue;
+      draft.move(group, target, slot, 1);
       break;
     }
   }
 }
 
-function emptyNodes(board: Board, names: readonly string[]): boolean {
-  const { groups, groupNode, groupMovable, groupWorkload, nodeNames } = board.problem;
+function emptyNodes(draft: ScheduleState, names: readonly string[]): boolean {
+  const { groups, groupNode, groupMovable, groupWorkload, nodeNames } = draft.problem;
   const leaving = Uint8Array.from(nodeNames, () => 0);
   for (const name of names) leaving[nodeNames.indexOf(name)] = 1;
   const all: number[] = [];
@@ -73,58 +75,58 @@ function emptyNodes(board: Board, names: readonly string[]): boolean {
     if (!groupMovable[group]) return false;
     all.push(group);
   }
-  const size = all.map((group) => ({ group, size: shareOf(board.problem, groupWorkload[group]) }));
+  const size = all.map((group) => ({ group, size: shareOf(draft.problem, groupWorkload[group]) }));
   size.sort((a, b) => b.size - a.size || a.group - b.group);
   for (const { group } of size) {
-    while (board.left[group] > 0) {
-      const [target, slot] = bestFit(board, group, leaving);
+    while (draft.left[group] > 0) {
+      const [target, slot] = bestFit(draft, group, leaving);
       if (target < 0) return false;
-      board.move(group, target, slot, 1);
+      draft.move(group, target, slot, 1);
     }
   }
   return true;
 }
 
-function moveOne(board: Board, name: string): boolean {
-  const { groupStart, workloadNames, nodeNames } = board.problem;
+function moveOne(draft: ScheduleState, name: string): boolean {
+  const { groupStart, workloadNames, nodeNames } = draft.problem;
   const workload = workloadNames.indexOf(name);
   const none = Uint8Array.from(nodeNames, () => 0);
   const groups = Array.from(
     { length: groupStart[workload + 1] - groupStart[workload] },
     (_, i) => groupStart[workload] + i,
   );
-  if (groups.some((group) => board.left[group] < board.problem.groupCount[group])) return true;
+  if (groups.some((group) => draft.left[group] < draft.problem.groupCount[group])) return true;
   let best: { group: number; target: number; slot: number; price: number } | undefined;
   for (const group of groups) {
-    const [target, slot] = bestFit(board, group, none);
+    const [target, slot] = bestFit(draft, group, none);
     if (target < 0) continue;
-    const price = opening(board, target);
+    const price = opening(draft, target);
     if (best === undefined || price < best.price) best = { group, target, slot, price };
   }
   if (best === undefined) return false;
-  board.move(best.group, best.target, best.slot, 1);
+  draft.move(best.group, best.target, best.slot, 1);
   return true;
 }
 
 /** What a node costs if a replica arrives there. */
-function opening({ hosted, problem }: Board, target: number): number {
+function opening({ hosted, problem }: ScheduleState, target: number): number {
   return hosted[target] > 0 ? 0 : problem.price[target];
 }
 
 /** The cheapest node, of equally cheap ones that with the least room left over, and the first slot; −1 when there is none. */
-function bestFit(board: Board, group: number, closed: Uint8Array): [target: number, slot: number] {
-  const { nodes } = board.problem;
+function bestFit(draft: ScheduleState, group: number, closed: Uint8Array): [target: number, slot: number] {
+  const { nodes } = draft.problem;
   let best: [number, number] = [-1, 0];
   let leastPrice = Number.POSITIVE_INFINITY;
   let leastRoom = Number.POSITIVE_INFINITY;
-  if (board.left[group] === 0) return best;
+  if (draft.left[group] === 0) return best;
   for (let target = 0; target < nodes; target++) {
     if (closed[target]) continue;
-    const price = opening(board, target);
+    const price = opening(draft, target);
     if (price > leastPrice) continue;
-    const slot = firstSlot(board, group, target);
+    const slot = firstSlot(draft, group, target);
     if (slot === 0) continue;
-    const room = roomLeft(board, target);
+    const room = roomLeft(draft, target);
     if (price === leastPrice && room >= leastRoom) continue;
     [leastPrice, leastRoom, best] = [price, room, [target, slot]];
   }
@@ -132,7 +134,7 @@ function bestFit(board: Board, group: number, closed: Uint8Array): [target: numb
 }
 
 /** Free room as the sum over resources of its share of what all replicas use. */
-function roomLeft({ free, problem: { resources, capacity } }: Board, target: number): number {
+function roomLeft({ free, problem: { resources, capacity } }: ScheduleState, target: number): number {
   let sum = 0;
   for (let k = 0; k < resources; k++) {
     const at = target * resources + k;

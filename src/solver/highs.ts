@@ -17,52 +17,19 @@ import {
   rounded,
   tolerance,
 } from './mip.ts';
+import {
+  failed,
+  type MipLimits,
+  type MipOutcome,
+  type MipResult,
+  solveEmpty,
+  unsolved,
+} from './mip-result.ts';
 
-export type { Mip } from './mip.ts';
+export type { Mip, MipLimits, MipResult };
 
 /** A running HiGHS instance. Its memory starts at about 20 MiB and only grows. */
 export type HighsModule = Highs;
-
-/** Budgets of work. A limit is a normal outcome, `limit`, with the best point and bound so far. */
-export interface MipLimits {
-  /** Branch-and-bound nodes. 0 still presolves and takes over the start. */
-  nodes: number;
-  /**
-   * HiGHS's `mipInterrupt` callbacks, the only way to stop inside the root node; the spacing ranges from well below
-   * a millisecond to about a second. An LP gets 1000 simplex iterations for each.
-   */
-  callbacks: number;
-  /** Size of the WASM memory in bytes, looked at in every callback. The instance that exceeds it is dropped. */
-  heapBytes: number;
-  /** Entries of A; a larger program is refused as `too-large` before anything is built. */
-  nonZeros: number;
-}
-
-export interface MipResult {
-  /**
-   * - `optimal`: `values` is proven best (gap 0, both absolute and relative)
-   * - `infeasible`: proven that no point satisfies the program and its cutoff
-   * - `limit`: a limit was hit; `values` is the best known point, or null
-   * - `too-large`: refused unseen; `values` is null
-   * - `failed`: unbounded, malformed, or the WASM instance crashed (it has been dropped); `message` says which
-   */
-  status: 'optimal' | 'infeasible' | 'limit' | 'too-large' | 'failed';
-  /** `columns` entries, integer columns rounded to exact integers. */
-  values: Float64Array | null;
-  /** cost·values, added up in column order. */
-  objective: number | null;
-  /** No solution costs less. −Infinity when HiGHS has none, +Infinity or the cutoff when infeasible. */
-  bound: number;
-  /** Branch-and-bound nodes, 0 for an LP. */
-  nodes: number;
-  /** Simplex iterations, those of all nodes together. */
-  iterations: number;
-  /** `mipInterrupt` callbacks seen, 0 for an LP. */
-  callbacks: number;
-  /** Size of the WASM memory after the run, in bytes. Depends on what the instance solved before. */
-  heapBytes: number;
-  message?: string;
-}
 
 export interface Engine {
   /** Solves one program at a time; further calls wait their turn. Never rejects: a crash is `failed`. */
@@ -244,8 +211,6 @@ function modelData(mip: Mip, isLp: boolean) {
   };
 }
 
-type Outcome = Pick<MipResult, 'status' | 'values' | 'objective' | 'bound'> & { message?: string };
-
 /** What a HiGHS status means here. `stated` is the dual bound before the cutoff is thought of. */
 function outcome(
   highs: HighsModule,
@@ -253,11 +218,11 @@ function outcome(
   modelStatus: number,
   values: Float64Array | null,
   stated: number,
-): Outcome {
+): MipOutcome {
   const code = highs.constants.modelStatus;
   const cutoff = mip.objectiveCutoff ?? Infinity;
   const objective = values && objectiveOf(mip, values);
-  const infeasible: Outcome = { status: 'infeasible', values: null, objective: null, bound: cutoff };
+  const infeasible: MipOutcome = { status: 'infeasible', values: null, objective: null, bound: cutoff };
   // A node whose bound is above the cutoff is pruned, so HiGHS's own bound no longer counts it.
   const bound = Math.min(stated, cutoff, objective ?? Infinity);
   switch (modelStatus) {
@@ -281,21 +246,4 @@ function outcome(
     default:
       return failed(`HiGHS model status ${modelStatus}`);
   }
-}
-
-function failed(message: string): Outcome & { message: string } {
-  return { status: 'failed', values: null, objective: null, bound: -Infinity, message };
-}
-
-function unsolved(status: 'too-large' | 'failed', message: string): MipResult {
-  return { ...failed(message), status, nodes: 0, iterations: 0, callbacks: 0, heapBytes: 0 };
-}
-
-/** HiGHS refuses to solve a program without columns. */
-function solveEmpty(mip: Mip): MipResult {
-  const values = new Float64Array(0);
-  const isFeasible = firstFault(mip, values) === null && (mip.objectiveCutoff ?? 0) >= 0;
-  const work = { nodes: 0, iterations: 0, callbacks: 0, heapBytes: 0 };
-  if (isFeasible) return { status: 'optimal', values, objective: 0, bound: 0, ...work };
-  return { status: 'infeasible', values: null, objective: null, bound: Infinity, ...work };
 }

@@ -5,7 +5,7 @@ import { boundsWithReserve, scoreOf, withinReserve } from './reserve/acceptance.
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import type { Outcome, StepResult, Strategy } from './strategy.ts';
 
-/** Work units per step. The sequence of atoms does not depend on it, only how often the work limit is looked at. */
+/** Work units per step. The sequence of iterations does not depend on it, only how often the work limit is looked at. */
 export const STEP = 1_000_000;
 /** The same for a strategy that pauses anywhere, while its progress is watched or its steps have been killed. */
 export const SHORT_STEP = 150_000;
@@ -24,7 +24,7 @@ export interface Ended extends Outcome {
 }
 
 /**
- * Lets a strategy work until it is done or has spent its work units; the last atom may exceed them.
+ * Lets a strategy work until it is done or has spent its work units; the last iteration may exceed them.
  * @param shouldStop asked between steps. A run that it ends is the run whose limit is the work spent so far.
  */
 export async function runStrategy(
@@ -45,7 +45,7 @@ export async function runStrategy(
  * The first step, or the one after `before`. Where steps end decides what work is counted, so that a run which is to give
  * the same bytes takes the steps of `runStrategy`.
  *
- * @param units of this step at most, but for its last atom
+ * @param units of this step at most, but for its last iteration
  */
 export async function nextStep(
   problem: Problem,

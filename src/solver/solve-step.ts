@@ -30,7 +30,7 @@ export interface SolvedStep {
  * the others are the steps of the strategy itself.
  *
  * @param before state of the step before, by the same version of the solver
- * @param units undefined for a step as `solve` takes it; 1 for a single atom: the plan is as good, but the work that it
+ * @param units undefined for a step as `solve` takes it; 1 for a single iteration: the plan is as good, but the work that it
  * counts may differ
  */
 export function solveStep(
@@ -63,7 +63,7 @@ async function unchecked(asked: Prepared, engine: Engine, before?: Run, units?: 
       ...{ strategy: heuristic.name, resolved, asked: strategy },
     };
   }
-  // Such a strategy has no atoms: it would take a step for every unit.
+  // Such a strategy has no iterations: it would take a step for every unit.
   const size = units === 1 && strategy.pausesAnywhere ? SHORT_STEP : units;
   const run = await nextStep(problem, strategy, workLimit, engine, before, size);
   const over = isOver(run, workLimit);

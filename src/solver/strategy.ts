@@ -1,13 +1,13 @@
 import type { Move, Plan } from '../model/plan.ts';
 import type { Problem, Schedule } from '../model/problem.ts';
 import type { Engine } from './highs.ts';
-import type { Missing } from './policies/errands.ts';
+import type { Missing } from './policies/pending-moves.ts';
 
 /**
- * How a strategy meets the rest. It is a pure machine: `start` gives a state, `step` runs atoms until
- * at least `work` units are spent or nothing is left to do. An atom is one bounded chunk of search or one HiGHS call
- * with fixed limits. The sequence of atoms depends on the problem alone; `work` only says how many run in this step,
- * so any division into steps gives the same bytes. The state is plain bytes: it can be stored and resumed elsewhere.
+ * A strategy is a pure state machine. `start` gives a state, and `step` runs iterations until it has spent at least `work`
+ * units or is done. An iteration is one bounded piece of search or one HiGHS call with fixed limits. The sequence of
+ * iterations depends on the problem alone, so any division into steps gives the same bytes. The state is plain bytes and
+ * can be resumed elsewhere.
  */
 export interface Strategy {
   readonly name: string;

@@ -3,7 +3,7 @@ import type { Problem, Schedule } from '../../model/problem.ts';
 import type { Strategy } from '../strategy.ts';
 
 /**
- * A strategy to compare with, of one atom. It may break rules: its plan is returned with the violations that the checker
+ * A strategy to compare with, of one iteration. It may break rules: its plan is returned with the violations that the checker
  * finds, `auto` never picks it and nothing applies it.
  */
 export function baseline(

@@ -4,7 +4,7 @@ import { baseline } from './baseline.ts';
 import { Scheduler } from './scheduler.ts';
 
 /**
- * The paper's baseline RU: the replicas of the dearest location in use are rolled over. New copies are placed while the
+ * The paper's baseline RU: the replicas of the most expensive location in use are rolled over. New copies are placed while the
  * old ones are there; what fits nowhere waits for the next slot, when the old copies of this one are gone. No slot
  * knows of another.
  */
@@ -39,15 +39,15 @@ export function rollingUpdateSchedule(problem: Problem): Schedule {
   return toSchedule(rows);
 }
 
-/** The group of every movable replica in the location of the dearest node in use, replica by replica. */
+/** The group of every movable replica in the location of the most expensive node in use, replica by replica. */
 export function replicasToRoll(problem: Problem): number[] {
   const { groups, groupNode, groupCount, groupMovable, location, price } = problem;
-  let dearest = -1;
+  let costliest = -1;
   for (let g = 0; g < groups; g++)
-    if (dearest < 0 || price[groupNode[g]] > price[dearest]) dearest = groupNode[g];
+    if (costliest < 0 || price[groupNode[g]] > price[costliest]) costliest = groupNode[g];
   const list: number[] = [];
   for (let g = 0; g < groups; g++) {
-    if (!groupMovable[g] || location[groupNode[g]] !== location[dearest]) continue;
+    if (!groupMovable[g] || location[groupNode[g]] !== location[costliest]) continue;
     for (let replica = 0; replica < groupCount[g]; replica++) list.push(g);
   }
   return list;

@@ -21,7 +21,7 @@ import type { Branch, Tree } from './tree-types.ts';
  * Branch and price: a final placement is one pattern per node (who stays, who arrives); the relaxation over all
  * patterns bounds every branch, in exact integers. Plans of one slot are a search of their own, whose patterns fit
  * beside all old copies; for the others the relaxation knows no slots, which makes its bound valid for every number of
- * them. An atom is one branch, with the column generation and the dive that belong to it.
+ * them. An iteration is one branch, with the column generation and the dive that belong to it.
  */
 export const exact: Strategy = {
   name: 'exact',

@@ -24,7 +24,7 @@ export interface Layout {
   fixedCost(scaled: Float64Array, scale: number): Float64Array;
 }
 
-/** More latency rows than this are left out, dearest memory first: the bound stays valid. */
+/** More latency rows than this are left out, most expensive memory first: the bound stays valid. */
 const MAX_LATENCY_ROWS = 600;
 
 export function layoutRows(instance: Instance, bins: Bins, domain: Domain): Layout {

@@ -38,7 +38,7 @@ export function seedPool(pool: Pool, bins: Bins): void {
     if (own.length > 0) addPattern(pool, b, { items: own, early: [], leaving: [] });
 }
 
-/** Looks at the most promising branch. One atom. */
+/** Looks at the most promising branch. One iteration. */
 export function visit(tree: Tree, counter: Counter): void {
   const branch = takeBranch(tree);
   if (!branch || isApart(tree, branch)) return;

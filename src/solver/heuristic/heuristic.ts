@@ -10,7 +10,7 @@ import { type Sources, sourcesOf } from './sources.ts';
 
 /**
  * The paper's Algorithm 1, for several resources, a price per node and groups of interchangeable replicas
- * (`docs/design/solver.md`). An atom is one slot. Slots go on while they lower the price, and some further where
+ * (`docs/design/solver.md`). An iteration is one slot. Slots go on while they lower the price, and some further where
  * budgets let only a part of a node leave in each; of all prefixes, none included, the one with the least objective is
  * the answer.
  */
@@ -67,7 +67,7 @@ function nextSlot(problem: Problem, sources: Sources, progress: Progress, state:
     return 1;
   }
   const sides = sideCountsOf(problem, rowsOf(state.rows));
-  const { rows, looks } = fillSlot(problem, sources, progress, sides, slots + 1);
+  const { rows, evaluations } = fillSlot(problem, sources, progress, sides, slots + 1);
   const price = priceOf(problem, progress.hosted);
   carryOut(problem, progress, rows);
   state.idle = priceOf(problem, progress.hosted) < price ? 0 : state.idle + 1;
@@ -78,21 +78,23 @@ function nextSlot(problem: Problem, sources: Sources, progress: Progress, state:
   } else {
     state.done = true;
   }
-  return Math.ceil(looks / LOOKS_PER_WORK);
+  return Math.ceil(evaluations / EVALUATIONS_PER_UNIT);
 }
 
 /** Slots in vain for the smallest problems, and looks at nodes that all of them may take: a slot looks at all pairs. */
 const MOST_IDLE = 64;
-const IDLE_LOOKS = 4_000_000;
+const IDLE_EVALUATIONS = 4_000_000;
 
 /** Slots that need not lower the price: only where budgets may take several to empty one node. */
 function patienceOf(problem: Problem): number {
   const { nodes } = problem;
-  return hasSlotBudgets(problem) ? Math.min(MOST_IDLE, 2 + Math.floor(IDLE_LOOKS / (nodes * nodes))) : 0;
+  return hasSlotBudgets(problem)
+    ? Math.min(MOST_IDLE, 2 + Math.floor(IDLE_EVALUATIONS / (nodes * nodes)))
+    : 0;
 }
 
 /** A look at a node or a group takes about a tenth of a microsecond, the moves that follow included. */
-const LOOKS_PER_WORK = 10;
+const EVALUATIONS_PER_UNIT = 10;
 
 function slotsOf(rows: Schedule): number {
   return rows.length === 0 ? 0 : rows[rows.length - SCHEDULE_ROW + 2];

@@ -11,7 +11,7 @@ export interface FilledSlot {
   /** Every row is of this slot. */
   rows: ScheduleRow[];
   /** Nodes and groups looked at: what the slot costs. */
-  looks: number;
+  evaluations: number;
 }
 
 /** A slot while it is filled. */
@@ -29,7 +29,7 @@ interface Filling extends FilledSlot {
 
 /**
  * One slot of Algorithm 1: the cheapest, fullest node n_min is taken off the front of the list and filled from its
- * back, the dearest, emptiest node n_max first; then the next n_min, until the list is used up.
+ * back, the most expensive, emptiest node n_max first; then the next n_min, until the list is used up.
  */
 export function fillSlot(
   problem: Problem,
@@ -41,7 +41,7 @@ export function fillSlot(
   const filling: Filling = {
     slot,
     rows: [],
-    looks: problem.nodes + problem.groups,
+    evaluations: problem.nodes + problem.groups,
     free: problem.capacity.map((amount, i) => amount - progress.use[i]),
     supply: supplyOf(problem, sources, progress.left),
     anchors: new Anchors(problem),
@@ -55,7 +55,7 @@ export function fillSlot(
     const within = problem.location[target];
     for (let i = 0; i < list.length - 1 - first; i++) {
       const source = givers[i];
-      filling.looks += 1;
+      filling.evaluations += 1;
       const least = problem.location[source] === within ? near : apart;
       if (start[source] === end[source] || !hasRoomFor(problem, filling.free, target, least, source))
         continue;
@@ -72,7 +72,7 @@ function pour(problem: Problem, sources: Sources, filling: Filling, source: numb
   const { start, end, groups, left } = filling.supply;
   const before = filling.allowed;
   const apart = location[source] !== location[target];
-  filling.looks += end[source] - start[source];
+  filling.evaluations += end[source] - start[source];
   for (let i = start[source]; i < end[source]; i++) {
     const group = groups[i];
     if (apart && sources.partnered[groupWorkload[group]]) continue;

@@ -1,5 +1,5 @@
 import { hasLatencyLimits, type Problem } from '../../model/problem.ts';
-import { type Phase, phaseValue } from './phases.ts';
+import { type LevelObjective, phaseValue } from './phases.ts';
 import type { State } from './state.ts';
 import { unlimitedBound } from './stop-rule.ts';
 
@@ -7,7 +7,7 @@ import { unlimitedBound } from './stop-rule.ts';
  * Options that may keep the answer from being better, as far as the level that has just been proved tells. An
  * option is left out only when a bound that does without it reaches the value as well.
  */
-export function bindingOf(problem: Problem, state: State, phase: Phase, value: number): string[] {
+export function bindingOf(problem: Problem, state: State, phase: LevelObjective, value: number): string[] {
   const names = new Set(state.binding);
   if (needsMaxSlots(problem, state, phase, value)) names.add('maxSlots');
   if (
@@ -23,7 +23,7 @@ export function bindingOf(problem: Problem, state: State, phase: Phase, value: n
 function needsMaxSlots(
   { maxSlots, maxMoves, movableReplicas }: Problem,
   state: State,
-  phase: Phase,
+  phase: LevelObjective,
   value: number,
 ): boolean {
   if (maxSlots >= Math.min(maxMoves, movableReplicas)) return false;
@@ -34,7 +34,7 @@ function needsMaxSlots(
 function needsMaxMoves(
   { maxMoves, movableReplicas }: Problem,
   { least }: State,
-  phase: Phase,
+  phase: LevelObjective,
   value: number,
 ): boolean {
   if (maxMoves >= movableReplicas) return false;
@@ -45,7 +45,7 @@ function needsMaxMoves(
  * Whether plans that keep latency only in the end might be better. The relaxation asks no more than that, and with a
  * single slot `slots` does not either.
  */
-function needsLatencyIn(problem: Problem, state: State, phase: Phase, value: number): boolean {
+function needsLatencyIn(problem: Problem, state: State, phase: LevelObjective, value: number): boolean {
   if (problem.latencyIn === 'end' || !hasLatencyLimits(problem)) return false;
   const slots = problem.latencyIn === 'slots' ? Math.min(state.covered, 1) : 0;
   return state.covered > slots && unlimitedBound(phase, state, 1) < value;

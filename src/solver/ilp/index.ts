@@ -2,14 +2,14 @@ import type { Problem, Schedule } from '../../model/problem.ts';
 import type { Engine } from '../highs.ts';
 import { evaluate, isProved, levelsOf } from '../levels.ts';
 import type { StepResult, Strategy } from '../strategy.ts';
-import { askHeuristic, doubtMaxMoves, followHint, solveRelaxed, solveSlots } from './atoms.ts';
+import { askHeuristic, doubtMaxMoves, followHint, solveRelaxed, solveSlots } from './iterations.ts';
 import { phasesOf } from './phases.ts';
 import { boundsOf, settle } from './settle.ts';
 import { bestOf, decodeState, encodeState, initialState, type State } from './state.ts';
 
 /**
  * The paper's integer program (2)–(10) on HiGHS, over counts instead of single replicas, with the number of slots
- * raised step by step until more can't help (`stop-rule.ts`). An atom is one HiGHS call.
+ * raised step by step until more can't help (`stop-rule.ts`). An iteration is one HiGHS call.
  */
 export const ilp: Strategy = {
   name: 'ilp',
@@ -30,7 +30,7 @@ async function step(problem: Problem, bytes: Uint8Array, work: number, engine: E
   const state = decodeState(bytes);
   let spent = 0;
   while (!state.done && spent < work) {
-    spent += await nextAtom(problem, state, engine);
+    spent += await nextIteration(problem, state, engine);
     settle(problem, state);
   }
   const best = bestOf(state);
@@ -47,7 +47,7 @@ async function step(problem: Problem, bytes: Uint8Array, work: number, engine: E
   };
 }
 
-function nextAtom(problem: Problem, state: State, engine: Engine): Promise<number> {
+function nextIteration(problem: Problem, state: State, engine: Engine): Promise<number> {
   if (!state.started) return askHeuristic(problem, state, engine);
   if (state.phase === phasesOf(problem).length) return doubtMaxMoves(problem, state, engine);
   if (state.hint.length > 0) return followHint(problem, state, engine);

@@ -12,7 +12,7 @@ import { pointOf, scheduleOf } from './moves.ts';
 import { nodeCapacity } from './node-capacity.ts';
 import { oneMove } from './one-move.ts';
 import { pathLatency } from './path-latency.ts';
-import type { Phase } from './phases.ts';
+import type { LevelObjective } from './phases.ts';
 import { preferences } from './preferences.ts';
 import { repair } from './repair.ts';
 import { sideRules } from './side-rules.ts';
@@ -35,9 +35,9 @@ export interface Model {
 
 /** What a model is to minimise, and within what. */
 export interface Question {
-  readonly phase: Phase;
+  readonly phase: LevelObjective;
   /** Earlier phases and the values that they have reached. */
-  readonly kept: readonly { phase: Phase; value: number }[];
+  readonly kept: readonly { phase: LevelObjective; value: number }[];
   readonly nonZeros: number;
 }
 
@@ -68,7 +68,7 @@ export function slotModel(
     (phase) => phase.slots > 0,
   );
   const used = counted ? contiguous(draft, slotUsed(draft)) : new Sum();
-  const cost = (phase: Phase) => weigh(phase, price, unkept, talk, moves, used);
+  const cost = (phase: LevelObjective) => weigh(phase, price, unkept, talk, moves, used);
   for (const { phase, value } of question.kept) draft.program.atMost(cost(phase), value);
   return finish(draft, cost(question.phase));
 }
@@ -96,7 +96,7 @@ export function relaxedModel(problem: Problem, question: Question, relaxation: R
   oneMove(draft);
   const moves = moved(draft);
   if (relaxation.limited) maxMoves(draft, moves);
-  const cost = (phase: Phase) => weigh(phase, price, unkept, talk, moves, new Sum());
+  const cost = (phase: LevelObjective) => weigh(phase, price, unkept, talk, moves, new Sum());
   // Whatever has moves has a slot.
   for (const { phase, value } of question.kept) draft.program.atMost(cost(phase), value - phase.slots);
   const total = cost(question.phase);
@@ -114,7 +114,7 @@ function addShortfall({ program }: Draft, moves: Sum, cost: Sum, { leastMoves, e
   cost.add(short, enough - cost.constant);
 }
 
-function weigh(phase: Phase, price: Sum, unkept: Sum, talk: Sum, moves: Sum, slots: Sum): Sum {
+function weigh(phase: LevelObjective, price: Sum, unkept: Sum, talk: Sum, moves: Sum, slots: Sum): Sum {
   return new Sum()
     .addSum(price, phase.price)
     .addSum(unkept, phase.preferences)

@@ -5,7 +5,7 @@ import type { Score } from '../levels.ts';
  * What is minimised in one phase: a weighted sum of price, preferences that are not kept, communication, moves and slots. A later phase starts when the earlier
  * ones are proved, and keeps their values by a row.
  */
-export interface Phase {
+export interface LevelObjective {
   readonly price: number;
   readonly preferences: number;
   readonly communication: number;
@@ -15,20 +15,31 @@ export interface Phase {
   readonly raise: boolean;
 }
 
-const NOTHING: Omit<Phase, 'raise'> = { price: 0, preferences: 0, communication: 0, moves: 0, slots: 0 };
-const PRICE: Phase = { ...NOTHING, price: 1, raise: true };
-const PREFERENCES: Phase = { ...NOTHING, preferences: 1, raise: true };
-const COMMUNICATION: Phase = { ...NOTHING, communication: 1, raise: true };
-const MOVES: Phase = { ...NOTHING, moves: 1, raise: true };
+const NOTHING: Omit<LevelObjective, 'raise'> = {
+  price: 0,
+  preferences: 0,
+  communication: 0,
+  moves: 0,
+  slots: 0,
+};
+const PRICE: LevelObjective = { ...NOTHING, price: 1, raise: true };
+const PREFERENCES: LevelObjective = { ...NOTHING, preferences: 1, raise: true };
+const COMMUNICATION: LevelObjective = { ...NOTHING, communication: 1, raise: true };
+const MOVES: LevelObjective = { ...NOTHING, moves: 1, raise: true };
 /** No plan with more slots than the best has fewer. */
-const SLOTS: Phase = { ...NOTHING, slots: 1, raise: false };
+const SLOTS: LevelObjective = { ...NOTHING, slots: 1, raise: false };
 
 /**
  * The levels of the objective, then what breaks ties. Weighted with α = 0 is lexicographic, but for how much of it is
  * reported as a level. With α > 0, plans that cost the same with fewer moves and more slots than any model had are
  * not looked for.
  */
-export function phasesOf({ objective, alpha, preferences, communication }: Problem): readonly Phase[] {
+export function phasesOf({
+  objective,
+  alpha,
+  preferences,
+  communication,
+}: Problem): readonly LevelObjective[] {
   if (objective === 'lexicographic')
     return [
       PRICE,
@@ -37,7 +48,14 @@ export function phasesOf({ objective, alpha, preferences, communication }: Probl
       MOVES,
       SLOTS,
     ];
-  const paid: Phase = { price: 1, preferences: 1, communication: 1, moves: alpha, slots: alpha, raise: true };
+  const paid: LevelObjective = {
+    price: 1,
+    preferences: 1,
+    communication: 1,
+    moves: alpha,
+    slots: alpha,
+    raise: true,
+  };
   return [paid, alpha === 0 ? MOVES : { ...MOVES, raise: false }, SLOTS];
 }
 
@@ -46,7 +64,7 @@ export function levelCount(problem: Problem): number {
   return problem.objective === 'weighted' ? 1 : phasesOf(problem).length;
 }
 
-export function phaseValue(phase: Phase, score: Score): number {
+export function phaseValue(phase: LevelObjective, score: Score): number {
   return (
     phase.price * score.price +
     phase.preferences * score.preferences +

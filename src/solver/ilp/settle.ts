@@ -1,14 +1,14 @@
 import type { Problem } from '../../model/problem.ts';
 import { evaluate } from '../levels.ts';
 import { bindingOf } from './binding.ts';
-import { levelCount, type Phase, phasesOf, phaseValue } from './phases.ts';
+import { type LevelObjective, levelCount, phasesOf, phaseValue } from './phases.ts';
 import { bestOf, type State, unsolved } from './state.ts';
 import { leftBound } from './stop-rule.ts';
 
 /** Attempts at a model that can only break a tie. */
 const ATTEMPTS_AT_TIES = 1;
 
-/** Draws every conclusion from what the atoms have found: models that are done with, phases that are over. */
+/** Draws every conclusion from what the iterations have found: models that are done with, phases that are over. */
 export function settle(problem: Problem, state: State): void {
   const phases = phasesOf(problem);
   while (!state.done) {
@@ -33,7 +33,7 @@ export function settle(problem: Problem, state: State): void {
  * Opens the relaxation again when every plan that is left has more moves than its solution, and more moves cost.
  * Where only slots count, it has nothing to say.
  */
-function askForMoves(phase: Phase, state: State): void {
+function askForMoves(phase: LevelObjective, state: State): void {
   const { relaxed } = state;
   const leastMoves = state.covered + 1;
   if (phase.price + phase.preferences + phase.communication + phase.moves === 0) relaxed.closed = true;
@@ -54,7 +54,7 @@ function newModel(state: State, slots: number): void {
   state.stuck = false;
 }
 
-function endPhase(problem: Problem, state: State, phases: readonly Phase[], value: number): void {
+function endPhase(problem: Problem, state: State, phases: readonly LevelObjective[], value: number): void {
   if (state.phase < levelCount(problem)) {
     state.bounds.push(value);
     state.binding = bindingOf(problem, state, phases[state.phase], value);

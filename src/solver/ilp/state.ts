@@ -1,7 +1,7 @@
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { leastScore, type Score } from '../levels.ts';
 
-/** Where the search stands between two atoms. It is kept as UTF-8 JSON: whole numbers and short texts only. */
+/** Where the search stands between two iterations. It is kept as UTF-8 JSON: whole numbers and short texts only. */
 export interface State {
   /** Whether the heuristic has run. */
   started: boolean;

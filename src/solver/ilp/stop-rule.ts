@@ -1,5 +1,5 @@
 import type { Problem } from '../../model/problem.ts';
-import { type Phase, phaseValue } from './phases.ts';
+import { type LevelObjective, phaseValue } from './phases.ts';
 import type { State } from './state.ts';
 
 /**
@@ -26,7 +26,7 @@ import type { State } from './state.ts';
  *
  * @returns no plan that is not `covered` yet has a lower value in this phase; Infinity when there is none
  */
-export function leftBound(problem: Problem, phase: Phase, state: State): number {
+export function leftBound(problem: Problem, phase: LevelObjective, state: State): number {
   const last = mostSlots(problem);
   const beyond = (slots: number) =>
     slots > last ? Number.POSITIVE_INFINITY : unlimitedBound(phase, state, slots);
@@ -34,7 +34,7 @@ export function leftBound(problem: Problem, phase: Phase, state: State): number 
 }
 
 /** No plan of at least so many slots has a lower value, whatever maxSlots is. */
-export function unlimitedBound(phase: Phase, state: State, slots: number): number {
+export function unlimitedBound(phase: LevelObjective, state: State, slots: number): number {
   const { relaxed, least } = state;
   const trivial = phaseValue(phase, { ...least, moves: slots, slots });
   return relaxed.leastMoves > slots ? trivial : Math.max(trivial, relaxed.bound + phase.slots * slots);

@@ -93,7 +93,7 @@ export class Annealing {
     for (const node of open.members)
       for (let k = 0; k < weight.length; k++)
         this.#exchange.penalty[node * weight.length + k] = level * weight[k];
-    this.#packing.looks += open.members.length >> 2;
+    this.#packing.evaluations += open.members.length >> 2;
   }
 
   #raise(nodes: readonly number[], all: number, overloaded: number): void {
@@ -101,6 +101,6 @@ export class Annealing {
     for (const node of nodes)
       for (let at = node * problem.resources; at < (node + 1) * problem.resources; at++)
         this.#exchange.penalty[at] *= free[at] < 0 ? all * overloaded : all;
-    this.#packing.looks += nodes.length >> 1;
+    this.#packing.evaluations += nodes.length >> 1;
   }
 }

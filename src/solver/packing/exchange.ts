@@ -50,7 +50,7 @@ export class Exchange {
     const bits = random.below(2 ** 20);
     const mayEvict = packing.options.evictions !== 'none';
     const list = ((bits & 7) === 0 && mayEvict ? packing.stayers : packing.visitors)[source];
-    packing.looks += 3;
+    packing.evaluations += 3;
     if (list.length === 0) return;
     const replica = pick(random, list);
     const home = replicas.home[replica];
@@ -114,7 +114,7 @@ export class Exchange {
       this.#ejected[this.#ejections++] = replica;
       total += change;
     }
-    packing.looks += scanned;
+    packing.evaluations += scanned;
     return total;
   }
 

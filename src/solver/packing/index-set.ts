@@ -1,4 +1,4 @@
-import type { Draws } from '../search/draws.ts';
+import type { Rng } from '../rng.ts';
 
 /** A set of small whole numbers from which one can be drawn in constant time. */
 export class IndexSet {
@@ -31,7 +31,7 @@ export function removeAt(list: number[], position: Int32Array, member: number): 
   position[last] = position[member];
 }
 
-export function pick(random: Draws, list: readonly number[]): number {
+export function pick(random: Rng, list: readonly number[]): number {
   return list[random.below(list.length)];
 }
 
@@ -40,7 +40,7 @@ const SHORT_LIST = 512;
 const WINDOW = 32;
 
 /** Draws near a position, so that successive draws from a long list stay in the processor's cache. */
-export function pickNear(random: Draws, list: readonly number[], position: number): number {
+export function pickNear(random: Rng, list: readonly number[], position: number): number {
   return list.length <= SHORT_LIST
     ? pick(random, list)
     : list[(position + random.below(WINDOW)) % list.length];

@@ -41,7 +41,7 @@ function* unload(packing: Packing, node: number): Task<void> {
   );
   const replica = pick(packing.random, culprits);
   const home = replicas.home[replica];
-  const hasRoom = (other: number): boolean =>
+  const fits = (other: number): boolean =>
     weight.every(
       (_, k) =>
         amounts[moved[replica] + k] <=
@@ -50,10 +50,10 @@ function* unload(packing: Packing, node: number): Task<void> {
   let best = home;
   for (let other = 0; other < problem.nodes; other++) {
     if (packing.open.has(other) || !mayArrive(problem, replicas.group[replica], other)) continue;
-    if ((packing.open.has(best) || netPrice(packing, other) < netPrice(packing, best)) && hasRoom(other))
+    if ((packing.open.has(best) || netPrice(packing, other) < netPrice(packing, best)) && fits(other))
       best = other;
   }
-  packing.looks += problem.nodes;
+  packing.evaluations += problem.nodes;
   if (best !== home && packing.tryMove(replica, best)) yield* changeNodes(packing, [best], []);
   else yield* keepHome(packing, [replica]);
 }
@@ -136,7 +136,7 @@ function drawChange(
   };
   const price = (nodes: number[]): number => nodes.reduce((sum, node) => sum + netPrice(packing, node), 0);
   for (let draw = 0; draw < Math.min(DRAWS, 10 * columns.length); draw++) {
-    packing.looks += 30;
+    packing.evaluations += 30;
     const closed = drawSome(random.below(4) === 0 ? 2 : 1, () => {
       const [one, other] = [pick(random, open.members), pick(random, open.members)];
       const node = packing.hosted[one] <= packing.hosted[other] || draw % 2 ? one : other;

@@ -77,7 +77,7 @@ function insert(packing: Packing, replica: number, candidates: number): boolean 
   for (let tried = 0; tried < nodes.length; tried++) {
     let best = 0;
     for (let n = 1; n < nodes.length; n++) if (misfits[n] < misfits[best]) best = n;
-    packing.looks += tried === 0 ? 2 * nodes.length : nodes.length >> 3;
+    packing.evaluations += tried === 0 ? 2 * nodes.length : nodes.length >> 3;
     if (packing.tryMove(replica, nodes[best])) return true;
     misfits[best] = Number.POSITIVE_INFINITY;
   }
@@ -100,6 +100,6 @@ function misfit(packing: Packing, replica: number, node: number): number {
   // A replica that changes location takes choices from its latency partners.
   const crosses =
     location[node] !== location[packing.node[replica]] &&
-    packing.witness.board.crossings.isTied(groupWorkload[packing.replicas.group[replica]]);
+    packing.witness.draft.latency.isTied(groupWorkload[packing.replicas.group[replica]]);
   return (overload > 0 ? 2 + overload : share) + Number(crosses);
 }

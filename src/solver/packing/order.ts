@@ -1,7 +1,7 @@
 import { LIMITS } from '../../model/limits.ts';
 import type { Schedule } from '../../model/problem.ts';
 import type { Task } from '../pipeline/task.ts';
-import { Board } from '../search/board.ts';
+import { ScheduleState } from '../state/schedule-state.ts';
 import type { Packing } from './packing.ts';
 import { rulesOnly } from './witness.ts';
 
@@ -18,7 +18,10 @@ export function* orderMoves(packing: Packing): Task<Ordered> {
   const domainRules = problem.domainRules.filter(
     (rule) => rule.form !== 'at-most' || !packing.separation.holdsInAnyOrder(rule),
   );
-  const board = new Board({ ...rulesOnly(problem), domainRules }, Math.min(problem.maxSlots, LIMITS.slots));
+  const draft = new ScheduleState(
+    { ...rulesOnly(problem), domainRules },
+    Math.min(problem.maxSlots, LIMITS.slots),
+  );
   let waiting = byUrgency(packing);
   yield 20 + waiting.length + packing.takeWork();
   // Of each workload, the witness slots of its waiting moves, the earliest last: another order could be a dead end.
@@ -36,25 +39,25 @@ export function* orderMoves(packing: Packing): Task<Ordered> {
     const group = replicas.group[replica];
     const turn = turns.get(workloadOf(replica));
     if (turn && turn.at(-1) !== witness.slot[replica]) return false;
-    if (!board.isWithinBudgets(group, slot) || !board.may(group, packing.node[replica], slot)) return false;
-    board.move(group, packing.node[replica], slot, 1);
+    if (!draft.isWithinBudgets(group, slot) || !draft.may(group, packing.node[replica], slot)) return false;
+    draft.move(group, packing.node[replica], slot, 1);
     turn?.pop();
     return true;
   };
-  for (let slot = 1; waiting.length > 0 && slot <= Math.min(board.slots, board.last + 1); ) {
+  for (let slot = 1; waiting.length > 0 && slot <= Math.min(draft.slots, draft.last + 1); ) {
     const later: number[] = [];
     for (let at = 0; at < waiting.length; at += 256) {
       const some = waiting.slice(at, at + 256);
       later.push(...some.filter((replica) => !tryMove(replica, slot)));
-      yield some.length / 4 + board.asked / 2 + board.changes;
-      board.asked = board.changes = 0;
+      yield some.length / 4 + draft.asked / 2 + draft.changes;
+      draft.asked = draft.changes = 0;
     }
-    board.settle();
+    draft.settle();
     // A move may have let an earlier one in, so a slot is full only after a pass that adds nothing.
     if (later.length === waiting.length) slot += 1;
     waiting = later;
   }
-  return { schedule: board.schedule(), stuck: waiting };
+  return { schedule: draft.schedule(), stuck: waiting };
 }
 
 /** Evictions, then the workloads that need most slots; node by node where few nodes may be disrupted at once. */

@@ -3,8 +3,8 @@ import { NodeBill } from '../bill/node-bill.ts';
 import { CommunicationCosts } from '../communication.ts';
 import { PodPreferenceCounts } from '../pod-preferences.ts';
 import { initialProgress } from '../progress.ts';
+import type { Rng } from '../rng.ts';
 import { rowsOf } from '../schedule.ts';
-import type { Draws } from '../search/draws.ts';
 import { IndexSet, removeAt } from './index-set.ts';
 import { MoveBudgets } from './move-budgets.ts';
 import type { Replicas } from './replicas.ts';
@@ -28,13 +28,13 @@ export interface PackingOptions {
 }
 
 /** Looks at a replica or node in one work unit. */
-const LOOKS_PER_UNIT = 30;
+const EVALUATIONS_PER_UNIT = 30;
 
 /** A final placement under construction. Nodes may be overloaded; every other rule is kept move by move. */
 export class Packing {
   readonly problem: Problem;
   readonly replicas: Replicas;
-  readonly random: Draws;
+  readonly random: Rng;
   readonly options: PackingOptions;
   /** Where each replica ends. */
   readonly node: Int32Array;
@@ -55,7 +55,7 @@ export class Packing {
   readonly budgets: MoveBudgets;
   /** Room that is kept free for the reserve and counts as used, by node. */
   readonly heldBack = new Map<number, Float64Array>();
-  looks = 0;
+  evaluations = 0;
   readonly #bill: NodeBill;
   /** Money units for where replicas end, as far as replica and node alone decide. */
   #placeCosts = 0;
@@ -67,7 +67,7 @@ export class Packing {
   /** Replica, node, witness target and slot before each move; or −1, node, whether it was open, 0. */
   readonly #journal: number[] = [];
 
-  constructor(problem: Problem, replicas: Replicas, random: Draws, options: PackingOptions, start: Schedule) {
+  constructor(problem: Problem, replicas: Replicas, random: Rng, options: PackingOptions, start: Schedule) {
     this.problem = problem;
     this.replicas = replicas;
     this.random = random;
@@ -87,7 +87,7 @@ export class Packing {
       problem,
       replicas,
       this.node,
-      new Set(this.witness.board.problem.domainRules),
+      new Set(this.witness.draft.problem.domainRules),
     );
     this.budgets = new MoveBudgets(problem);
     this.#bill = new NodeBill(problem, this.hosted);
@@ -126,10 +126,11 @@ export class Packing {
 
   /** Work units spent since the last call. */
   takeWork(): number {
-    const { board } = this.witness;
-    const looks = this.looks * Math.max(1, this.problem.resources / 4) + this.separation.looks / 2;
-    const work = looks / LOOKS_PER_UNIT + board.asked + board.changes;
-    this.looks = this.separation.looks = board.asked = board.changes = 0;
+    const { draft } = this.witness;
+    const evaluations =
+      this.evaluations * Math.max(1, this.problem.resources / 4) + this.separation.evaluations / 2;
+    const work = evaluations / EVALUATIONS_PER_UNIT + draft.asked + draft.changes;
+    this.evaluations = this.separation.evaluations = draft.asked = draft.changes = 0;
     return work;
   }
 
@@ -151,7 +152,7 @@ export class Packing {
     const { witness } = this;
     const home = this.replicas.home[replica];
     const slots = this.open.has(home) ? this.options.slots : this.problem.maxSlots;
-    this.looks += 3;
+    this.evaluations += 3;
     if (target !== home && !this.#mayArrive(replica, target, slots)) return false;
     const known = witness.target[replica];
     const slot = witness.slot[replica];
@@ -201,7 +202,7 @@ export class Packing {
   #listTargets(group: number): number[] {
     const targets = this.open.members.filter((node) => mayArrive(this.problem, group, node));
     this.#targets[this.problem.arrivalClass[group]] = targets;
-    this.looks += this.open.members.length;
+    this.evaluations += this.open.members.length;
     return targets;
   }
 
@@ -218,10 +219,10 @@ export class Packing {
       const amount = replicas.amounts[replicas.moved[replica] + k];
       if (amount === 0) continue;
       const at = target * problem.resources + k;
-      const room = problem.capacity[at] - problem.use[at];
+      const available = problem.capacity[at] - problem.use[at];
       // `free` forgives a node the excess that it starts with, which holds only while nothing arrives.
-      if (room < 0 || amount > problem.capacity[at]) return false;
-      if (evictions === 'direct' && amount + this.#evictedTo(target, k) > room) return false;
+      if (available < 0 || amount > problem.capacity[at]) return false;
+      if (evictions === 'direct' && amount + this.#evictedTo(target, k) > available) return false;
     }
     return this.separation.allows(replica, target);
   }
@@ -231,7 +232,7 @@ export class Packing {
     let total = 0;
     for (const visitor of this.visitors[target])
       if (this.open.has(home[visitor])) total += amounts[moved[visitor] + resource];
-    this.looks += this.visitors[target].length >> 2;
+    this.evaluations += this.visitors[target].length >> 2;
     return total;
   }
 
@@ -243,7 +244,7 @@ export class Packing {
     this.node[replica] = target;
     this.#count(replica, source, -1);
     this.#count(replica, target, 1);
-    this.looks += this.#pods || this.#communication ? 40 : 5;
+    this.evaluations += this.#pods || this.#communication ? 40 : 5;
   }
 
   #count(replica: number, node: number, count: 1 | -1): void {

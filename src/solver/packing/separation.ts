@@ -8,7 +8,7 @@ import type { Replicas } from './replicas.ts';
  */
 export class Separation {
   /** Replicas looked at. */
-  looks = 0;
+  evaluations = 0;
   readonly #problem: Problem;
   readonly #replicas: Replicas;
   readonly #node: Int32Array;
@@ -70,7 +70,7 @@ export class Separation {
     const { first } = this.#replicas;
     const home = this.#problem.groupNode[group];
     let copies = domainOf[home] === domain ? this.#problem.groupCount[group] : 0;
-    this.looks += 1 + first[group + 1] - first[group];
+    this.evaluations += 1 + first[group + 1] - first[group];
     if (copies > 0 && !overlaps) return copies;
     for (let i = first[group]; i < first[group + 1]; i++)
       if (this.#node[i] !== home && domainOf[this.#node[i]] === domain) copies += 1;

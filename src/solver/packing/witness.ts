@@ -1,6 +1,6 @@
 import type { DomainRule } from '../../model/problem/side-rules.ts';
 import type { Problem } from '../../model/problem.ts';
-import { Board } from '../search/board.ts';
+import { ScheduleState } from '../state/schedule-state.ts';
 import type { Replicas } from './replicas.ts';
 
 /**
@@ -10,9 +10,9 @@ import type { Replicas } from './replicas.ts';
 export class Witness {
   /** The slot of each replica's move; 0 where it stays or no such rule binds it. */
   readonly slot: Int32Array;
-  /** The node that the board knows, which the rules cannot tell from the replica's true target. */
+  /** The node that the draft schedule knows, which the rules cannot tell from the replica's true target. */
   readonly target: Int32Array;
-  readonly board: Board;
+  readonly draft: ScheduleState;
   readonly #replicas: Replicas;
   /** The maps of nodes to domains that a workload's rules look at. */
   readonly #mapsOf: (Int32Array[] | undefined)[];
@@ -22,7 +22,7 @@ export class Witness {
   constructor(problem: Problem, replicas: Replicas) {
     const domainRules = orderedRules(problem);
     const none = new Float64Array(0);
-    this.board = new Board(
+    this.draft = new ScheduleState(
       {
         ...rulesOnly(problem),
         ...{ resources: 0, capacity: none, use: none },
@@ -64,15 +64,15 @@ export class Witness {
   /** Ends the replica on the node if the rules allow it in some slot up to `latest`. */
   tryMove(replica: number, node: number, latest: number): boolean {
     if (this.isIndifferent(replica, node)) return true;
-    const { board } = this;
+    const { draft } = this;
     const group = this.#replicas.group[replica];
     const [target, slot] = [this.target[replica], this.slot[replica]];
-    board.settle();
-    if (slot > 0 && !board.takeBack(group, target, slot)) return false;
+    draft.settle();
+    if (slot > 0 && !draft.takeBack(group, target, slot)) return false;
     this.slot[replica] = 0;
     if (node === this.#replicas.home[replica]) return true;
     const found = this.#slotsFor(replica, slot).find(
-      (at) => at <= latest && board.mayReach(group, node, at) && board.keepsSides(group, node, at),
+      (at) => at <= latest && draft.mayReach(group, node, at) && draft.keepsSides(group, node, at),
     );
     if (found) this.set(replica, node, found);
     else this.set(replica, target, slot);
@@ -83,8 +83,8 @@ export class Witness {
   set(replica: number, target: number, slot: number): void {
     if (!this.binds(replica) || (slot === this.slot[replica] && target === this.target[replica])) return;
     const group = this.#replicas.group[replica];
-    if (this.slot[replica] > 0) this.board.move(group, this.target[replica], this.slot[replica], -1);
-    if (slot > 0) this.board.move(group, target, slot, 1);
+    if (this.slot[replica] > 0) this.draft.move(group, this.target[replica], this.slot[replica], -1);
+    if (slot > 0) this.draft.move(group, target, slot, 1);
     this.target[replica] = target;
     this.slot[replica] = slot;
   }
@@ -100,21 +100,21 @@ export class Witness {
 
   #slotsFor(replica: number, before: number): number[] {
     const [from, to] = this.#siblings(replica);
-    let last = this.#coupled[this.#workloadOf(replica)] ? this.board.last : 0;
+    let last = this.#coupled[this.#workloadOf(replica)] ? this.draft.last : 0;
     for (let i = from; i < to; i++) last = Math.max(last, this.slot[i]);
     // A look at the rules walks through the slots in use.
-    this.board.asked += 2 + (last >> 1);
+    this.draft.asked += 2 + (last >> 1);
     return [...new Set([1, before, last - 1, last, last + 1])].filter((slot) => slot > 0);
   }
 
   #siblings(replica: number): [from: number, to: number] {
-    const { groupStart } = this.board.problem;
+    const { groupStart } = this.draft.problem;
     const workload = this.#workloadOf(replica);
     return [this.#replicas.first[groupStart[workload]], this.#replicas.first[groupStart[workload + 1]]];
   }
 
   #workloadOf(replica: number): number {
-    return this.board.problem.groupWorkload[this.#replicas.group[replica]];
+    return this.draft.problem.groupWorkload[this.#replicas.group[replica]];
   }
 
   #bind(workloads: readonly number[], domainOf: Int32Array): void {
@@ -139,7 +139,7 @@ function orderedRules({ domainRules, nodes }: Problem): DomainRule[] {
   });
 }
 
-/** Without the objective terms that a board would otherwise keep up to date. */
+/** Without the objective terms that a draft schedule would otherwise keep up to date. */
 export function rulesOnly(problem: Problem): Problem {
   return { ...problem, preferences: undefined, communication: undefined, repair: undefined };
 }

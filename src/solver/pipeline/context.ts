@@ -48,7 +48,7 @@ export interface StageEnd {
 /** One piece of a phase. It changes the state that it is given, and yields work units as it goes. */
 export type Stage = Generator<number, StageEnd, void> | AsyncGenerator<number, StageEnd, void>;
 
-export interface Phase {
+export interface PipelinePhase {
   /** Asked before each of its stages. */
   isWanted(context: Context, state: State): boolean;
   stage(context: Context, state: State): Stage;

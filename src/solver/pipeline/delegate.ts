@@ -11,22 +11,22 @@ const LARGEST_SLICE = 500_000;
 export interface Delegation {
   readonly strategy: Strategy;
   start(): Uint8Array;
-  /** Work units that its first atom is expected to take. */
-  readonly firstAtom: number;
+  /** Work units that its first iteration is expected to take. */
+  readonly firstIteration: number;
   /** Whether it can tell which options keep the plan from being better. */
   readonly isProver?: boolean;
 }
 
 /**
- * One slice of a named strategy, whose plan and bounds are shared. Its atoms cannot be paused, so the work that the slice
+ * One slice of a named strategy, whose plan and bounds are shared. Its iterations cannot be paused, so the work that the slice
  * may take is charged before it starts, and what is left of that pays for the next one.
  */
 export async function* delegate(
   { problem, engine }: Context,
   state: State,
-  { strategy, start, firstAtom, isProver }: Delegation,
+  { strategy, start, firstIteration, isProver }: Delegation,
 ): AsyncGenerator<number, StageEnd, void> {
-  const before = state.delegate ?? { state: start(), largest: firstAtom, credit: 0 };
+  const before = state.delegate ?? { state: start(), largest: firstIteration, credit: 0 };
   const slice = Math.min(
     LARGEST_SLICE,
     Math.max(SMALLEST_SLICE, 10 * problem.groups, Math.floor(SLICE_SHARE * state.spent)),

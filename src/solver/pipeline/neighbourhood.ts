@@ -5,8 +5,8 @@ import { phasesOf } from '../ilp/phases.ts';
 import { limitsOf, workOf } from '../ilp/work.ts';
 import { evaluate } from '../levels.ts';
 import { carryOut, initialProgress } from '../progress.ts';
+import { Rng } from '../rng.ts';
 import { rowsOf, type ScheduleRow, toSchedule } from '../schedule.ts';
-import { Draws } from '../search/draws.ts';
 import type { Context, StageEnd } from './context.ts';
 import { offer, type State } from './state.ts';
 
@@ -24,7 +24,7 @@ export async function* neighbourhoodStage(
   state: State,
 ): AsyncGenerator<number, StageEnd, void> {
   yield EXPECTED_WORK;
-  const random = new Draws(state.random);
+  const random = new Rng(state.random);
   const routes = routesAmongNodes(problem, state.best, random);
   state.random = random.state;
   const slots = Math.min(problem.maxSlots, Math.max(2, evaluate(problem, state.best).slots));
@@ -44,7 +44,7 @@ export async function* neighbourhoodStage(
 }
 
 /** A row from every group that starts or ends on some random nodes to each of them. */
-function routesAmongNodes(problem: Problem, best: Schedule, random: Draws): Schedule {
+function routesAmongNodes(problem: Problem, best: Schedule, random: Rng): Schedule {
   const end = initialProgress(problem);
   carryOut(problem, end, rowsOf(best));
   const draw = (count: number, isInUse: boolean): number[] => {

@@ -9,8 +9,8 @@ import { carryOut, initialProgress, priceOf } from '../progress.ts';
 import { scoreOf, spareNodes } from '../reserve/acceptance.ts';
 import { Holdback } from '../reserve/holdback.ts';
 import { hasReserve } from '../reserve/scenarios.ts';
+import { Rng } from '../rng.ts';
 import { EMPTY_SCHEDULE, rowsOf } from '../schedule.ts';
-import { Draws } from '../search/draws.ts';
 import { selectAmongCases } from '../selection/branch-and-bound.ts';
 import { locationGuesses, zoneGuesses } from '../selection/guesses.ts';
 import { activity, type Inequality } from '../selection/inequality.ts';
@@ -35,7 +35,7 @@ const PROGRESS = 0.0003;
 export function* packStage(context: Context, state: State): Task<StageEnd> {
   const { problem } = context;
   const { attempts } = state;
-  const random = new Draws(state.random);
+  const random = new Rng(state.random);
   const alpha = guidingAlpha(problem);
   const before = weigh(scoreOf(problem, state.best), alpha);
   const target = attempts.isWarm ? undefined : yield* chooseTarget(context, state, alpha);
@@ -114,7 +114,7 @@ function weigh({ price, preferences, communication, moves, slots }: Score, alpha
 function freedomFor(
   problem: Problem,
   { attempts }: State,
-  random: Draws,
+  random: Rng,
   slots: number,
 ): Omit<PackingOptions, 'alpha'> {
   const within = (more: number): number => Math.min(problem.maxSlots, Math.max(2, slots + more));

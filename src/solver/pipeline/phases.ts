@@ -7,7 +7,7 @@ import { rowsOf, type ScheduleRow, toSchedule } from '../schedule.ts';
 import { search, searchFrom } from '../search/index.ts';
 import { selectAmongCases } from '../selection/branch-and-bound.ts';
 import { sideCountsOf } from '../side-rules/side-counts.ts';
-import type { Context, Phase, StageEnd } from './context.ts';
+import type { Context, PipelinePhase, StageEnd } from './context.ts';
 import { delegate } from './delegate.ts';
 import { neighbourhoodStage } from './neighbourhood.ts';
 import { packStage, selectionWork } from './pack.ts';
@@ -47,7 +47,7 @@ function needsFallback(problem: Problem, state: State): boolean {
   return slotWork(problem) < LONGEST_SLOT && gapOf(problem, state) > gap;
 }
 
-const construct = (isEarly: boolean): Phase => ({
+const construct = (isEarly: boolean): PipelinePhase => ({
   isWanted({ problem }, state) {
     if (problem.groups <= FEW_GROUPS) return isEarly;
     return !isEarly && (problem.groups <= 10 * FEW_GROUPS || needsFallback(problem, state));
@@ -57,12 +57,12 @@ const construct = (isEarly: boolean): Phase => ({
     return delegate(context, state, {
       strategy: heuristic,
       start: () => heuristic.start(problem),
-      firstAtom: slotWork(problem),
+      firstIteration: slotWork(problem),
     });
   },
 });
 
-const bound = (effort: number): Phase => ({
+const bound = (effort: number): PipelinePhase => ({
   isWanted: () => true,
   *stage(context, state) {
     const { problem } = context;
@@ -95,7 +95,7 @@ function isImproving(problem: Problem, state: State): boolean {
   return idle < (gap > SMALL_GAP ? 24 : 2) && state.spent < work;
 }
 
-const pack: Phase = {
+const pack: PipelinePhase = {
   isWanted: ({ problem }, state) =>
     isProofAhead(problem) && !problem.reserve
       ? state.attempts.idle < (isProvable(problem) ? 3 : 8)
@@ -104,14 +104,14 @@ const pack: Phase = {
 };
 
 /** After a proof that did not finish, or from the plan of another phase. */
-const packAgain: Phase = {
+const packAgain: PipelinePhase = {
   isWanted: ({ problem }, state) =>
     (isProofAhead(problem) || gapOf(problem, state) > (problem.reserve ? FAILED_GAP : HUGE_GAP)) &&
     isImproving(problem, state),
   stage: packStage,
 };
 
-const localSearch = (isWarm: boolean): Phase => ({
+const localSearch = (isWarm: boolean): PipelinePhase => ({
   isWanted({ problem }, state) {
     if (isWarm) return weighsPlaces(problem) || problem.repair !== undefined;
     const isSmall = problem.groups <= FEW_GROUPS && problem.nodes <= FEW_NODES;
@@ -123,12 +123,12 @@ const localSearch = (isWarm: boolean): Phase => ({
     return delegate(context, state, {
       strategy: search,
       start,
-      firstAtom: 20 * (problem.groups + problem.nodes) + 3 * slotWork(problem),
+      firstIteration: 20 * (problem.groups + problem.nodes) + 3 * slotWork(problem),
     });
   },
 });
 
-const neighbourhoods: Phase = {
+const neighbourhoods: PipelinePhase = {
   isWanted: ({ problem }, state) =>
     problem.groups <= FEW_GROUPS &&
     !problem.reserve &&
@@ -139,7 +139,7 @@ const neighbourhoods: Phase = {
 };
 
 /** Runs the very pipeline that the request without new nodes would get, until its bound shows that it cannot win. */
-const withoutNewNodes: Phase = {
+const withoutNewNodes: PipelinePhase = {
   isWanted: ({ problem }) => problem.withoutOpenable !== undefined,
   async *stage(context, state) {
     const { problem } = context;
@@ -176,13 +176,13 @@ function translate(from: Problem, to: Problem, schedule: Schedule): Schedule | u
     : undefined;
 }
 
-const prove = (isWanted: Phase['isWanted']): Phase => ({
+const prove = (isWanted: PipelinePhase['isWanted']): PipelinePhase => ({
   isWanted: (context, state) => !state.isProverDone && !context.problem.unlisted && isWanted(context, state),
   stage: (context, state) => delegate(context, state, proofOf(context.problem, state)),
 });
 
 /** The work limit decides only how far this list is followed, never what a stage does. */
-const PHASES: readonly Phase[] = [
+const PHASES: readonly PipelinePhase[] = [
   construct(true),
   // A tiny problem is proved in less time than the other phases take to start.
   prove(

@@ -44,12 +44,12 @@ export function proofOf(problem: Problem, { best, bounds }: State): Delegation {
         strategy,
         isProver: true,
         start: () => exactFrom(problem, best, problem.reserve ? 0 : bounds[0]),
-        firstAtom: Math.min(1_500_000, 3 * cells * problem.movableReplicas),
+        firstIteration: Math.min(1_500_000, 3 * cells * problem.movableReplicas),
       }
     : {
         strategy,
         isProver: true,
         start: () => ilpFrom(problem, best),
-        firstAtom: Math.min(2_000_000, 2000 * cells),
+        firstIteration: Math.min(2_000_000, 2000 * cells),
       };
 }

@@ -1,8 +1,8 @@
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { better, evaluate, levelsOf, trivialBounds } from '../levels.ts';
 import { scoreOf, withinReserve } from '../reserve/acceptance.ts';
+import { seedOf } from '../rng.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
-import { seedOf } from '../search/draws.ts';
 import type { Inequality } from '../selection/inequality.ts';
 
 /** Everything that one stage of the pipeline hands to the next. */

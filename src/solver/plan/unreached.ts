@@ -2,7 +2,7 @@ import { missingFrom } from '../../model/check/missing.ts';
 import type { ResolvedOptions } from '../../model/options.ts';
 import type { Plan, Unreached } from '../../model/plan.ts';
 import type { Problem } from '../../model/problem.ts';
-import type { Missing } from '../policies/errands.ts';
+import type { Missing } from '../policies/pending-moves.ts';
 
 /** The part of a placement that is not reached; the exit check says why. Undefined where there is nothing to go to. */
 export function unreached(
@@ -19,5 +19,5 @@ export function unreached(
         to: nodeNames[to],
         replicas: count,
       }));
-  return left?.map((errand) => ({ ...errand, message: '' }));
+  return left?.map((move) => ({ ...move, message: '' }));
 }

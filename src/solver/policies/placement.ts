@@ -1,7 +1,7 @@
 import { mayArrive, type Problem, type Schedule } from '../../model/problem.ts';
 import { rowsOf } from '../schedule.ts';
-import { type Board, boardOf } from '../search/board.ts';
-import type { Wanted } from './errands.ts';
+import { type ScheduleState, scheduleStateOf } from '../state/schedule-state.ts';
+import type { Wanted } from './pending-moves.ts';
 
 /** One replica of a workload goes from one node to another. */
 export interface Step {
@@ -27,7 +27,7 @@ const NOW = 2;
  */
 export class Placement {
   readonly problem: Problem;
-  readonly #board: Board;
+  readonly #draft: ScheduleState;
   /** Nodes that host replicas of a workload, sorted, and how many each, [workload]. */
   readonly #nodes: number[][];
   readonly #counts: number[][];
@@ -43,7 +43,7 @@ export class Placement {
   constructor(problem: Problem, moved: Schedule = new Int32Array(0), closed: Iterable<number> = []) {
     const { groups, groupWorkload, groupNode, groupCount } = problem;
     this.problem = problem;
-    this.#board = boardOf(inTheEnd(problem), [], NOW);
+    this.#draft = scheduleStateOf(inTheEnd(problem), [], NOW);
     this.#closed = new Set(closed);
     this.#nodes = Array.from({ length: problem.workloads }, () => []);
     this.#counts = Array.from({ length: problem.workloads }, () => []);
@@ -51,7 +51,7 @@ export class Placement {
     for (let group = 0; group < groups; group++)
       this.#count(groupWorkload[group], groupNode[group], groupCount[group]);
     for (const [group, target, , count] of rowsOf(moved)) {
-      this.#board.move(group, target, BEFORE, count);
+      this.#draft.move(group, target, BEFORE, count);
       this.#count(groupWorkload[group], groupNode[group], -count);
       this.#count(groupWorkload[group], target, count);
     }
@@ -80,7 +80,7 @@ export class Placement {
 
   /** What is free of a resource on a node, in units of the problem; below 0 where a node is overcommitted from the start. */
   roomLeft(node: number, resource: number): number {
-    return this.#board.free[node * this.problem.resources + resource];
+    return this.#draft.free[node * this.problem.resources + resource];
   }
 
   /** Whether one more replica of a workload has room on a node. */
@@ -95,7 +95,7 @@ export class Placement {
 
   /** How many more replicas may leave where they were at the start. */
   get movesLeft(): number {
-    return this.problem.maxMoves - this.#board.moves;
+    return this.problem.maxMoves - this.#draft.moves;
   }
 
   /** Moves one replica where that keeps every rule. @returns whether it did */
@@ -120,7 +120,7 @@ export class Placement {
 
   rollBack(mark: number): void {
     for (const { workload, from, to, mark: before } of this.#taken.splice(mark).reverse()) {
-      this.#board.rollBack(before);
+      this.#draft.rollBack(before);
       this.#count(workload, to, -1);
       this.#count(workload, from, 1);
     }
@@ -128,13 +128,13 @@ export class Placement {
 
   /** Who is not where it was at the start, as rows of a schedule that says nothing about the way. */
   moved(): Schedule {
-    return this.#board.schedule();
+    return this.#draft.schedule();
   }
 
   /** The same for the scheduler. */
   wanted(): Wanted {
     const { groupWorkload } = this.problem;
-    const moved = new Set(Array.from(this.#board.rows.all(), ([group]) => groupWorkload[group]));
+    const moved = new Set(Array.from(this.#draft.rows.all(), ([group]) => groupWorkload[group]));
     const countsOf = (workload: number) =>
       new Map(this.#nodes[workload].map((node, i) => [node, this.#counts[workload][i]]));
     return new Map([...moved].sort((a, b) => a - b).map((workload) => [workload, countsOf(workload)]));
@@ -147,17 +147,17 @@ export class Placement {
     if (!found) return false;
     const { group, slot } = found;
     const { groupNode, location } = this.problem;
-    const mark = this.#board.mark();
+    const mark = this.#draft.mark();
     this.#taken.push({ workload, from, to, group, mark });
     this.#count(workload, from, -1);
     this.#count(workload, to, 1);
-    if (slot > 0) this.#board.move(group, from, slot, -1);
+    if (slot > 0) this.#draft.move(group, from, slot, -1);
     if (groupNode[group] === to) {
-      const { crossings } = this.#board;
-      return !crossings.isTied(workload) || crossings.holdsBack(workload, location[to], location[from], NOW);
+      const { latency } = this.#draft;
+      return !latency.isTied(workload) || latency.holdsBack(workload, location[to], location[from], NOW);
     }
-    if (!this.#board.mayReach(group, to, NOW)) return false;
-    this.#board.move(group, to, NOW, 1);
+    if (!this.#draft.mayReach(group, to, NOW)) return false;
+    this.#draft.move(group, to, NOW, 1);
     return true;
   }
 
@@ -166,7 +166,7 @@ export class Placement {
     const { groupStart, groupNode, groupMovable, groupWorkload } = this.problem;
     const [first, end] = [groupStart[workload], groupStart[workload + 1]];
     let found: { group: number; slot: number } | undefined;
-    for (const [group, , slot] of this.#board.rows.arriving(from)) {
+    for (const [group, , slot] of this.#draft.rows.arriving(from)) {
       if (groupWorkload[group] !== workload) continue;
       if (groupNode[group] === to) return { group, slot };
       if (!found && mayArrive(this.problem, group, to)) found = { group, slot };
@@ -178,7 +178,7 @@ export class Placement {
       group++
     ) {
       if (found) break;
-      if (groupMovable[group] && this.#board.left[group] > 0 && mayArrive(this.problem, group, to))
+      if (groupMovable[group] && this.#draft.left[group] > 0 && mayArrive(this.problem, group, to))
         found = { group, slot: 0 };
     }
     return found;
@@ -187,11 +187,11 @@ export class Placement {
   /** Whether all steps since a mark, taken together, keep the rules about room, domains and the plan as a whole. */
   #holds(mark: number): boolean {
     const { resources, demand, maxMoves } = this.problem;
-    if (this.#board.moves > maxMoves) return false;
+    if (this.#draft.moves > maxMoves) return false;
     return this.#taken.slice(mark).every(({ workload, from, to, group }) => {
       for (let k = 0; k < resources; k++)
         if (demand[workload * resources + k] > 0 && this.roomLeft(to, k) < 0) return false;
-      return this.#board.keepsDomains(group, from, NOW) && this.#board.keepsDomains(group, to, NOW);
+      return this.#draft.keepsDomains(group, from, NOW) && this.#draft.keepsDomains(group, to, NOW);
     });
   }
 

@@ -2,14 +2,14 @@ import type { Problem, Schedule } from '../../model/problem.ts';
 import { leftToMove } from '../../model/replicas/left-to-move.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import type { StepResult, Strategy } from '../strategy.ts';
-import type { Missing } from './errands.ts';
+import type { Missing } from './pending-moves.ts';
 import { Placement } from './placement.ts';
 import { type Aim, leastProgress, type Policy } from './policy.ts';
 import { reach } from './reach.ts';
 import { arrived } from './target.ts';
 
 /**
- * A policy as a strategy. Its rounds are the atoms; when it wants nothing more, the one scheduler (`reach.ts`) says how far the
+ * A policy as a strategy. Its rounds are the iterations; when it wants nothing more, the one scheduler (`reach.ts`) says how far the
  * placement can be reached. What can't be is closed to the policy, which goes on from there, until all that it wants is reached or
  * the scheduler has been asked often enough. A plan that does not lower the policy's cost is not made.
  */
@@ -99,9 +99,9 @@ function wishes(problem: Problem, aim: Aim, schedule: Schedule): Missing[] {
   return Array.from({ length: problem.workloads }, (_, workload) => {
     const [here, there] = [countsOf(now, workload), countsOf(wanted, workload)];
     const nodes = [...new Set([...here.keys(), ...there.keys()])].sort((a, b) => a - b);
-    return leftToMove(nodes, here, there).map((errand) => ({
+    return leftToMove(nodes, here, there).map((move) => ({
       workload,
-      ...errand,
+      ...move,
     }));
   }).flat();
 }

@@ -1,7 +1,7 @@
 import type { Problem, Schedule } from '../../model/problem.ts';
-import { type Board, boardOf } from '../search/board.ts';
 import { firstSlot } from '../search/fit.ts';
-import { Errands, type Lacking, type Missing, type Wanted } from './errands.ts';
+import { type ScheduleState, scheduleStateOf } from '../state/schedule-state.ts';
+import { type Lacking, type Missing, PendingMoves, type Wanted } from './pending-moves.ts';
 
 export interface Reached {
   readonly schedule: Schedule;
@@ -34,8 +34,8 @@ export function reach(problem: Problem, wanted: Wanted): Reached {
   return { ...best, work };
 }
 
-/** Who goes first: the errand with the lowest rank, of equal ones the first by workload and node. */
-type Order = (problem: Problem, errands: Errands) => (errand: Lacking) => number;
+/** Who goes first: the pending move with the lowest rank, of equal ones the first by workload and node. */
+type Order = (problem: Problem, pending: PendingMoves) => (move: Lacking) => number;
 
 const largestFirst: Order = (problem) => {
   const sizes = sizesOf(problem);
@@ -46,43 +46,43 @@ const smallestFirst: Order = (problem) => {
   return ({ workload }) => sizes[workload];
 };
 /** Who leaves a node where others are to come makes room for them. */
-const awaitedFirst: Order = ({ groupNode }, errands) => {
+const awaitedFirst: Order = ({ groupNode }, pending) => {
   const coming = new Map<number, number>();
-  for (const { node, count } of errands.lacking()) coming.set(node, (coming.get(node) ?? 0) + count);
+  for (const { node, count } of pending.lacking()) coming.set(node, (coming.get(node) ?? 0) + count);
   return ({ workload }) =>
-    -errands.leaving(workload).reduce((sum, group) => sum + (coming.get(groupNode[group]) ?? 0), 0);
+    -pending.leaving(workload).reduce((sum, group) => sum + (coming.get(groupNode[group]) ?? 0), 0);
 };
 const ORDERS: readonly [Order, ...Order[]] = [awaitedFirst, largestFirst, smallestFirst];
 
 function reachInOrder(problem: Problem, wanted: Wanted, order: Order): Reached {
-  const board = boardOf(problem, [], slotsOf(problem));
-  const errands = new Errands(problem, wanted);
-  for (let isMoving = board.slots > 0; isMoving; ) {
+  const draft = scheduleStateOf(problem, [], slotsOf(problem));
+  const pending = new PendingMoves(problem, wanted);
+  for (let isMoving = draft.slots > 0; isMoving; ) {
     isMoving = false;
-    const rankOf = order(problem, errands);
-    const ranked = errands.lacking().map((errand) => ({ errand, rank: rankOf(errand) }));
-    for (const { errand } of ranked.sort((a, b) => a.rank - b.rank))
-      while (errand.count > 0 && sendOne(board, errands, errand)) isMoving = true;
+    const rankOf = order(problem, pending);
+    const ranked = pending.lacking().map((move) => ({ move, rank: rankOf(move) }));
+    for (const { move } of ranked.sort((a, b) => a.rank - b.rank))
+      while (move.count > 0 && sendOne(draft, pending, move)) isMoving = true;
   }
-  const work = Math.ceil(board.looks + board.changes * 1.5 + board.asked);
-  return { schedule: board.schedule(), missing: errands.missing(), work };
+  const work = Math.ceil(draft.evaluations + draft.changes * 1.5 + draft.asked);
+  return { schedule: draft.schedule(), missing: pending.missing(), work };
 }
 
 /** Moves the replica that can go first, of equal ones one in the same location. @returns whether there is any */
-function sendOne(board: Board, errands: Errands, errand: Lacking): boolean {
-  const { location, groupNode } = board.problem;
+function sendOne(draft: ScheduleState, pending: PendingMoves, move: Lacking): boolean {
+  const { location, groupNode } = draft.problem;
   let best: { group: number; slot: number; isNear: boolean } | undefined;
-  for (const group of errands.leaving(errand.workload)) {
-    if (board.left[group] === 0) continue;
-    const slot = firstSlot(board, group, errand.node, best?.slot);
+  for (const group of pending.leaving(move.workload)) {
+    if (draft.left[group] === 0) continue;
+    const slot = firstSlot(draft, group, move.node, best?.slot);
     if (slot === 0) continue;
-    const isNear = location[groupNode[group]] === location[errand.node];
+    const isNear = location[groupNode[group]] === location[move.node];
     if (best && slot === best.slot && (best.isNear || !isNear)) continue;
     best = { group, slot, isNear };
   }
   if (!best) return false;
-  board.move(best.group, errand.node, best.slot, 1);
-  errands.done(errand, best.group);
+  draft.move(best.group, move.node, best.slot, 1);
+  pending.done(move, best.group);
   return true;
 }
 

@@ -1,4 +1,4 @@
-import { Draws } from '../search/draws.ts';
+import { Rng } from '../rng.ts';
 import type { Links } from './links.ts';
 import type { Placement } from './placement.ts';
 import { swap } from './swap.ts';
@@ -22,7 +22,7 @@ export function shake(placement: Placement, links: Links, workloads: readonly nu
   let isBetter = false;
   let cost = links.total(placement);
   const tries = Math.min(MOST_TRIES, Math.floor(REPLICAS_TRIED / placement.problem.movableReplicas));
-  const draws = new Draws(1);
+  const draws = new Rng(1);
   for (let i = 0; i < tries; i++) {
     const mark = placement.mark();
     const moved = new Set<number>();
@@ -45,7 +45,7 @@ export function shake(placement: Placement, links: Links, workloads: readonly nu
   return isBetter;
 }
 
-function putElsewhere(placement: Placement, workload: number, draws: Draws): boolean {
+function putElsewhere(placement: Placement, workload: number, draws: Rng): boolean {
   const nodes = placement.nodesOf(workload);
   const from = nodes[draws.below(nodes.length)];
   for (let i = 0; i < MOST_DRAWN; i++)

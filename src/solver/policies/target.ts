@@ -3,7 +3,7 @@ import { evaluate, isProved, levelsOf, trivialBounds } from '../levels.ts';
 import type { StepResult, Strategy } from '../strategy.ts';
 import { type Reached, reach } from './reach.ts';
 
-/** Goes to the placement of the option `target`, wherever it comes from. One atom. */
+/** Goes to the placement of the option `target`, wherever it comes from. One iteration. */
 export const target: Strategy = {
   name: 'target',
   summary: 'Orders, checks and prices the moves to a given placement, and lists those that rules block.',

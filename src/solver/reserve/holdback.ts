@@ -132,7 +132,7 @@ export class Holdback {
       for (const node of candidates) {
         const cost = this.#packing.open.has(node) && allows(node) ? costOn(node) : least;
         if (cost < least) [best, least] = [node, cost];
-        this.#packing.looks += 4;
+        this.#packing.evaluations += 4;
       }
       return best;
     };
@@ -151,8 +151,10 @@ export class Holdback {
     const node = Math.floor(at / resources);
     const isNew =
       this.#packing.replicas.residents[node].length === 0 && use[at] === 0 && !this.#idle.has(node);
-    const room = Math.max(0, reserve.capacity[at] - use[at]);
-    return isNew && !this.#problem.kept[node] && at % resources < requested ? Math.floor(0.9 * room) : room;
+    const available = Math.max(0, reserve.capacity[at] - use[at]);
+    return isNew && !this.#problem.kept[node] && at % resources < requested
+      ? Math.floor(0.9 * available)
+      : available;
   }
 
   #record(bound: readonly (readonly [Pod, number])[]): void {
@@ -194,7 +196,7 @@ export class Holdback {
     const [node] = [...price.keys()]
       .filter((n) => !packing.open.has(n) && pod.allowed[n] && (!closed[n] || this.#idle.has(n)) && fits(n))
       .sort((a, b) => distance(a) - distance(b) || noise[a] - noise[b]);
-    packing.looks += 10 * price.length;
+    packing.evaluations += 10 * price.length;
     if (node === undefined) return false;
     yield* changeNodes(packing, [node], []);
     if (packing.hosted[node] > 0 || this.#idle.has(node) || this.#problem.kept[node]) return true;

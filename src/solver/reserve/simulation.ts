@@ -28,7 +28,7 @@ export type MakeRoom = (pod: Pod, allows: (node: number) => boolean) => number;
 /** Once a pod has a node, only so many of the emptiest nodes are compared with it. */
 const COMPARED = 16;
 /** Looks at a node or pod in one work unit. */
-const LOOKS_PER_UNIT = 50;
+const EVALUATIONS_PER_UNIT = 50;
 
 /** Schedules the pods of the reserve's scenarios into a final placement. */
 export class Simulation {
@@ -40,7 +40,7 @@ export class Simulation {
   readonly taken: Float64Array;
   /** The nodes that exist, the emptiest first. */
   readonly nodes: number[];
-  #looks: number;
+  #evaluations: number;
   /** Pods per domain, without zeros, [tally]. */
   readonly #counts: Map<number, number>[];
   readonly #domains = new Map<Int32Array, number>();
@@ -60,7 +60,7 @@ export class Simulation {
     this.nodes = [...end.hosted.keys()].filter((n) => end.hosted[n] > 0 || problem.kept[n] || staying.has(n));
     ({ talliesOf: this.#talliesOf, weight: this.#weight } = podsOf(problem));
     this.#counts = reserve.tallies.map(() => new Map());
-    this.#looks = 20 * problem.groups + 10 * problem.nodes;
+    this.#evaluations = 20 * problem.groups + 10 * problem.nodes;
     for (const node of this.nodes) for (const pod of this.residents[node]) this.#count(pod, node, 1);
     this.sortNodes();
   }
@@ -79,18 +79,19 @@ export class Simulation {
 
   /** Call after changing `free`. */
   sortNodes(): void {
-    const room = new Map(this.nodes.map((node) => [node, this.roomOn(node)]));
-    this.nodes.sort((a, b) => (room.get(b) as number) - (room.get(a) as number) || a - b);
-    this.#looks += 10 * this.nodes.length;
+    const available = new Map(this.nodes.map((node) => [node, this.replicasFitting(node)]));
+    this.nodes.sort((a, b) => (available.get(b) as number) - (available.get(a) as number) || a - b);
+    this.#evaluations += 10 * this.nodes.length;
   }
 
   /** Mean replicas that fit on the node, counting the resources that it has. */
-  roomOn(node: number): number {
+  replicasFitting(node: number): number {
     const { resources, requested, reserve } = this.problem;
-    let room = Number.MAX_SAFE_INTEGER;
+    let available = Number.MAX_SAFE_INTEGER;
     for (let k = 0, at = node * resources; k < requested; k++, at++)
-      if (reserve.capacity[at] > 0) room = Math.min(room, (this.free[at] - this.taken[at]) * this.#weight[k]);
-    return room;
+      if (reserve.capacity[at] > 0)
+        available = Math.min(available, (this.free[at] - this.taken[at]) * this.#weight[k]);
+    return available;
   }
 
   run({ lost, pods }: Scenario, order: Order, makeRoom?: MakeRoom): Run {
@@ -119,8 +120,8 @@ export class Simulation {
 
   /** The work units since the last call. */
   takeWork(): number {
-    const work = this.#looks / LOOKS_PER_UNIT;
-    this.#looks = 0;
+    const work = this.#evaluations / EVALUATIONS_PER_UNIT;
+    this.#evaluations = 0;
     return work;
   }
 
@@ -129,27 +130,27 @@ export class Simulation {
     const { nodes, free, taken } = this;
     const row = workload * resources;
     let best = -1;
-    let bestRoom = 0;
+    let mostAvailable = 0;
     let i = 0;
     for (; i < nodes.length && (best < 0 || i < COMPARED || order === 'tight'); i++) {
       const at = nodes[i] * resources;
       let k = 0;
       while (k < resources && demand[row + k] <= free[at + k] - taken[at + k]) k++;
       if (k < resources || !allows(nodes[i])) continue;
-      const room = (order === 'tight' ? -1 : 1) * this.roomOn(nodes[i]);
-      this.#looks += 2;
-      if (best >= 0 && room <= bestRoom) continue;
+      const available = (order === 'tight' ? -1 : 1) * this.replicasFitting(nodes[i]);
+      this.#evaluations += 2;
+      if (best >= 0 && available <= mostAvailable) continue;
       best = nodes[i];
-      bestRoom = room;
+      mostAvailable = available;
     }
-    this.#looks += 10 + i;
+    this.#evaluations += 10 + i;
     return best;
   }
 
   #filterOf({ workload, allowed }: Pod, lost: number): (node: number) => boolean {
     const filters = this.problem.reserve.filters[workload].map((filter) => this.#testOf(filter));
     if (filters.length === 0) return (node) => node !== lost && allowed[node] === 1;
-    this.#looks += 20;
+    this.#evaluations += 20;
     return (node) => node !== lost && allowed[node] === 1 && filters.every((test) => test(node));
   }
 
@@ -193,7 +194,7 @@ export class Simulation {
       const sum = (this.#counts[tally].get(domain) ?? 0) + count;
       if (sum > 0 && domain >= 0) this.#counts[tally].set(domain, sum);
       else this.#counts[tally].delete(domain);
-      this.#looks += 3;
+      this.#evaluations += 3;
     }
   }
 }

@@ -1,9 +1,9 @@
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { evaluate, type Score } from '../levels.ts';
 import { rowsOf, type ScheduleRow, toSchedule } from '../schedule.ts';
-import { type Board, boardOf } from './board.ts';
+import { type ScheduleState, scheduleStateOf } from '../state/schedule-state.ts';
 
-/** Plans of ever more moves, each cheaper than all before it; the first is to stay. */
+/** Plans with a rising number of moves and a falling cost. The first has no moves. */
 export interface SavingCurve {
   /** Moves in the order in which the plans take them up. */
   readonly rows: readonly ScheduleRow[];
@@ -17,25 +17,23 @@ export interface CurvePoint {
 }
 
 /**
- * The saving curve of a plan: what can be saved with fewer moves, in at most so many slots.
+ * The saving curve of a plan: the cost that its parts reach with fewer moves.
  *
- * It is made from the plan's own moves, in bundles: everything that leaves a node, and whatever makes room for it in an
- * earlier slot. The bundle that empties most money for each of its moves comes first; one that does not hold yet waits
- * for the others. So the curve is a choice among parts of one plan, not the optimum of every number of moves; every
- * point keeps every rule, as each is built move by move on a board that checks them. Where the plan only holds as a
- * whole, the plan is the last point.
+ * Moves are taken in bundles: all that leave a node, and the earlier ones that free capacity for them. Bundles are added
+ * by saving per move, and one that breaks a rule waits for the others. Every point is a valid plan, but not the optimum
+ * for its number of moves. The whole plan is always the last point.
  *
- * @param slots the plans have at most so many
+ * @param slots the most slots of any point
  */
 export function savingCurve(problem: Problem, plan: Schedule, slots: number): SavingCurve {
-  const board = boardOf(problem, [], Math.max(1, Math.min(slots, evaluate(problem, plan).slots)));
-  const curve = { rows: [] as ScheduleRow[], points: [{ score: board.score(), length: 0 }] };
+  const draft = scheduleStateOf(problem, [], Math.max(1, Math.min(slots, evaluate(problem, plan).slots)));
+  const curve = { rows: [] as ScheduleRow[], points: [{ score: draft.score(), length: 0 }] };
   const within = [...rowsOf(plan)].filter(([, , slot]) => slot <= slots);
   const done = new Set<ScheduleRow>();
   let waiting = bundlesOf(problem, within);
   for (let before = -1; waiting.length !== before; ) {
     before = waiting.length;
-    waiting = waiting.filter((bundle) => !takeUp(board, curve, bundle, done));
+    waiting = waiting.filter((bundle) => !takeUp(draft, curve, bundle, done));
   }
   const whole = evaluate(problem, plan);
   if (waiting.length > 0 && whole.slots <= slots && whole.price < lastOf(curve).score.price) {
@@ -52,7 +50,7 @@ export function planWithin({ rows, points }: SavingCurve, moves: number): Schedu
   return toSchedule(rows.slice(0, point?.length ?? 0));
 }
 
-/** Rows that leave a node together, and what has to come before them. */
+/** The rows that leave one node, with their prerequisites. */
 interface Bundle {
   readonly rows: readonly ScheduleRow[];
   /** Rows that make room on their targets in earlier slots. */
@@ -60,17 +58,17 @@ interface Bundle {
 }
 
 function takeUp(
-  board: Board,
+  draft: ScheduleState,
   curve: { rows: ScheduleRow[]; points: CurvePoint[] },
   { rows, before }: Bundle,
   done: Set<ScheduleRow>,
 ): boolean {
   for (const needed of [rows, [...before, ...rows]]) {
     const left = needed.filter((row) => !done.has(row));
-    if (!moveAll(board, left)) continue;
+    if (!moveAll(draft, left)) continue;
     for (const row of left) done.add(row);
     curve.rows.push(...left);
-    const score = board.score();
+    const score = draft.score();
     if (score.price < lastOf(curve).score.price) curve.points.push({ score, length: curve.rows.length });
     return true;
   }
@@ -81,21 +79,21 @@ function lastOf({ points }: { points: readonly CurvePoint[] }): CurvePoint {
   return points[points.length - 1];
 }
 
-function moveAll(board: Board, rows: readonly ScheduleRow[]): boolean {
-  const mark = board.mark();
+function moveAll(draft: ScheduleState, rows: readonly ScheduleRow[]): boolean {
+  const mark = draft.mark();
   for (const [group, target, slot, count] of rows) {
     for (let i = 0; i < count; i++) {
-      if (!board.may(group, target, slot)) {
-        board.rollBack(mark);
+      if (!draft.may(group, target, slot)) {
+        draft.rollBack(mark);
         return false;
       }
-      board.move(group, target, slot, 1);
+      draft.move(group, target, slot, 1);
     }
   }
   return true;
 }
 
-/** By the node that is left, those that empty most money per move first. */
+/** One bundle per source node, the highest saving per move first. */
 function bundlesOf(problem: Problem, plan: readonly ScheduleRow[]): Bundle[] {
   const leaving = new Map<number, ScheduleRow[]>();
   for (const row of plan) {
@@ -104,7 +102,7 @@ function bundlesOf(problem: Problem, plan: readonly ScheduleRow[]): Bundle[] {
     if (rows) rows.push(row);
     else leaving.set(source, [row]);
   }
-  const { hosted } = boardOf(problem, plan, Math.max(1, ...plan.map(([, , slot]) => slot)));
+  const { hosted } = scheduleStateOf(problem, plan, Math.max(1, ...plan.map(([, , slot]) => slot)));
   const rate = (source: number, rows: readonly ScheduleRow[]) =>
     (hosted[source] === 0 ? problem.price[source] : 0) / rows.reduce((sum, [, , , count]) => sum + count, 0);
   return [...leaving]

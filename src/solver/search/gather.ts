@@ -1,6 +1,6 @@
 import { better } from '../levels.ts';
-import type { Board } from './board.ts';
-import type { Draws } from './draws.ts';
+import type { Rng } from '../rng.ts';
+import type { ScheduleState } from '../state/schedule-state.ts';
 import { firstSlot } from './fit.ts';
 import type { Search } from './repack.ts';
 
@@ -17,102 +17,102 @@ interface Replica {
 }
 
 /**
- * One try to bring workloads that call each other to one node, one after the other: alone, each may be better off where it
- * is. Others make room. The part of it that is best is kept.
- * @returns whether the plan got better
+ * Moves a chain of communicating workloads to one node, evicting others if needed, and keeps the best prefix of the chain.
+ * This finds improvements that no single move gives.
+ * @returns whether the plan improved
  */
 export function gather(search: Search): boolean {
-  const { board, draws } = search;
-  const { communication, traffic } = board.problem;
+  const { draft, rng } = search;
+  const { communication, traffic } = draft.problem;
   if (!communication) return false;
-  const { from, to } = traffic[draws.below(traffic.length)];
-  const [anchor, first] = draws.below(2) === 0 ? [from, to] : [to, from];
-  const { node } = drawReplica(board, draws, anchor);
+  const { from, to } = traffic[rng.below(traffic.length)];
+  const [anchor, first] = rng.below(2) === 0 ? [from, to] : [to, from];
+  const { node } = drawReplica(draft, rng, anchor);
   const gathered = [anchor];
   let workload = first;
-  let best = board.score();
-  const start = board.mark();
+  let best = draft.score();
+  const start = draft.mark();
   let kept = start;
   for (let i = 0; i < MOST_GATHERED; i++) {
-    const back = board.mark();
+    const back = draft.mark();
     if (pull(search, workload, node, gathered)) {
       gathered.push(workload);
-      const score = board.score();
-      if (better(board.problem, score, best)) [best, kept] = [score, board.mark()];
-    } else board.rollBack(back);
-    const calls = communication.callsOf[gathered[draws.below(gathered.length)]];
-    const next = traffic[calls[draws.below(calls.length)]];
+      const score = draft.score();
+      if (better(draft.problem, score, best)) [best, kept] = [score, draft.mark()];
+    } else draft.rollBack(back);
+    const calls = communication.callsOf[gathered[rng.below(gathered.length)]];
+    const next = traffic[calls[rng.below(calls.length)]];
     workload = gathered.includes(next.from) ? next.to : next.from;
   }
-  board.rollBack(kept);
+  draft.rollBack(kept);
   if (kept === start) return false;
-  board.settle();
+  draft.settle();
   return true;
 }
 
-/** Replicas that are sent anywhere before the search starts again: so many, and up to as many more. */
+/** A perturbation moves between this many replicas and twice as many. */
 const SHAKEN = 3;
 
-/** Leaves a plan that no single try makes better: some replicas end on drawn nodes, whatever it costs. */
+/** Perturbs the plan by sending some replicas to random nodes, whatever it costs. */
 export function shake(search: Search): void {
-  const { board, draws } = search;
-  const { traffic, nodes } = board.problem;
-  for (let i = SHAKEN + draws.below(SHAKEN + 1); i > 0; i--) {
-    const { from, to } = traffic[draws.below(traffic.length)];
-    const back = board.mark();
-    if (!pull(search, draws.below(2) === 0 ? from : to, draws.below(nodes), [])) board.rollBack(back);
+  const { draft, rng } = search;
+  const { traffic, nodes } = draft.problem;
+  for (let i = SHAKEN + rng.below(SHAKEN + 1); i > 0; i--) {
+    const { from, to } = traffic[rng.below(traffic.length)];
+    const back = draft.mark();
+    if (!pull(search, rng.below(2) === 0 ? from : to, rng.below(nodes), [])) draft.rollBack(back);
   }
-  board.settle();
+  draft.settle();
 }
 
-/** Ends a replica of the workload on the node; a replica of a workload that is not among the gathered ones makes room if need be. */
+/** Sends one replica of the workload to the node. If needed, evicts a replica that is not of a gathered workload. */
 function pull(search: Search, workload: number, node: number, gathered: readonly number[]): boolean {
-  const { board, draws } = search;
-  const { groupWorkload, nodes } = board.problem;
-  const replica = drawReplica(board, draws, workload);
+  const { draft, rng } = search;
+  const { groupWorkload, nodes } = draft.problem;
+  const replica = drawReplica(draft, rng, workload);
   if (replica.node === node) return true;
-  const back = board.mark();
-  if (send(board, replica, node)) return true;
-  board.rollBack(back);
+  const back = draft.mark();
+  if (send(draft, replica, node)) return true;
+  draft.rollBack(back);
   const others = replicasOn(search, node).filter(({ group }) => !gathered.includes(groupWorkload[group]));
   if (others.length === 0) return false;
-  const other = others[draws.below(others.length)];
+  const other = others[rng.below(others.length)];
   for (let i = 0; i < CANDIDATES; i++) {
-    const elsewhere = i === 0 ? replica.node : draws.below(nodes);
-    if (elsewhere !== node && send(board, other, elsewhere) && send(board, replica, node)) return true;
-    board.rollBack(back);
+    const elsewhere = i === 0 ? replica.node : rng.below(nodes);
+    if (elsewhere !== node && send(draft, other, elsewhere) && send(draft, replica, node)) return true;
+    draft.rollBack(back);
   }
   return false;
 }
 
-/** Any replica of a workload, those in one row of the plan being as likely as one that stays. */
-export function drawReplica(board: Board, draws: Draws, workload: number): Replica {
-  const { groupStart, groupNode } = board.problem;
+/** Picks a random replica of a workload. Each row of moves is as likely as one replica that stays. */
+export function drawReplica(draft: ScheduleState, rng: Rng, workload: number): Replica {
+  const { groupStart, groupNode } = draft.problem;
   const first = groupStart[workload];
-  const group = first + draws.below(groupStart[workload + 1] - first);
-  const rows = board.rows.leaving(group);
-  const at = draws.below(board.left[group] + rows.length);
+  const group = first + rng.below(groupStart[workload + 1] - first);
+  const rows = draft.rows.leaving(group);
+  const at = rng.below(draft.left[group] + rows.length);
   if (at >= rows.length) return { group, node: groupNode[group], slot: 0 };
   const [, node, slot] = rows[at];
   return { group, node, slot };
 }
 
-function replicasOn({ board, groups }: Search, node: number): Replica[] {
+function replicasOn({ draft, groups }: Search, node: number): Replica[] {
   const staying = Array.from(groups.on(node)).filter(
-    (group) => board.left[group] > 0 && board.problem.groupMovable[group],
+    (group) => draft.left[group] > 0 && draft.problem.groupMovable[group],
   );
   return [
     ...staying.map((group): Replica => ({ group, node, slot: 0 })),
-    ...board.rows.arriving(node).map(([group, , slot]): Replica => ({ group, node, slot })),
+    ...draft.rows.arriving(node).map(([group, , slot]): Replica => ({ group, node, slot })),
   ];
 }
 
-/** Ends a replica on another node. Where it may not, it can be on its way: roll back. */
-function send(board: Board, { group, node, slot }: Replica, target: number): boolean {
-  if (slot > 0 && !board.takeBack(group, node, slot)) return false;
-  if (target === board.problem.groupNode[group]) return true;
-  const first = firstSlot(board, group, target);
+/** Sends a replica to another node. On failure its earlier move may be cancelled, so the caller must roll back. */
+function send(draft: ScheduleState, { group, node, slot }: Replica, target: number): boolean {
+  if (slot > 0 && !draft.takeBack(group, node, slot)) return false;
+  if (target === draft.problem.groupNode[group]) return true;
+  const first = firstSlot(draft, group, target);
   if (first === 0) return false;
-  board.move(group, target, first, 1);
+  draft.move(group, target, first, 1);
   return true;
 }

@@ -1,15 +1,15 @@
 import type { Problem } from '../../model/problem.ts';
-import type { Board } from './board.ts';
+import type { ScheduleState } from '../state/schedule-state.ts';
 import { firstSlot, misfit } from './fit.ts';
 import type { Weights } from './weights.ts';
 
 const NONE = -1;
 const BUCKETS = 256;
-/** More locations than this share their lists: then each node is asked whether it may be reached. */
+/** With more locations than this, all share one index and latency is checked per node. */
 const MOST_LOCATIONS = 16;
-/** Candidates that are compared per list, and nodes looked at for them. */
+/** Limits per list: feasible nodes compared, and nodes scanned to find them. */
 const CANDIDATES = 12;
-const LOOKS = 300;
+const EVALUATIONS = 300;
 
 interface Found {
   target: number;
@@ -19,14 +19,11 @@ interface Found {
   readonly latest: number;
 }
 
-/**
- * The nodes that replicas may go to, by location and by how much room they have: the nodes with little more room than a
- * replica needs are found without looking at the others.
- */
+/** An index of target nodes by location and free capacity, so that best fit need not scan all nodes. */
 export class Holes {
-  readonly #board: Board;
+  readonly #draft: ScheduleState;
   readonly #weights: Weights;
-  /** Locations told apart. */
+  /** The number of locations that have lists of their own. */
   readonly #places: number;
   readonly #first: Int32Array;
   readonly #next: Int32Array;
@@ -37,17 +34,17 @@ export class Holes {
   readonly #unit: number;
   /** Nodes in the order in which they were added. */
   readonly #added: number[] = [];
-  /** How many had been added when replicas of a workload from a location found no room: only later ones may have some. */
+  /** By workload and location: the number of nodes when its search last failed. Only nodes added since can fit. */
   readonly #fullFor = new Map<number, number>();
   /** Nodes looked at. */
-  looks = 0;
+  evaluations = 0;
 
-  constructor(board: Board, weights: Weights, nodes: Iterable<number>) {
-    const { problem } = board;
-    this.#board = board;
+  constructor(draft: ScheduleState, weights: Weights, nodes: Iterable<number>) {
+    const { problem } = draft;
+    this.#draft = draft;
     this.#weights = weights;
     this.#places = problem.locations <= MOST_LOCATIONS ? problem.locations : 1;
-    this.#first = new Int32Array(weights.menus * this.#places * BUCKETS).fill(NONE);
+    this.#first = new Int32Array(weights.vectors * this.#places * BUCKETS).fill(NONE);
     this.#next = new Int32Array(problem.nodes).fill(NONE);
     this.#back = new Int32Array(problem.nodes).fill(NONE);
     this.#bucket = new Int32Array(problem.nodes).fill(NONE);
@@ -64,7 +61,7 @@ export class Holes {
   }
 
   #insert(node: number): void {
-    const bucket = this.#listOf(node) * BUCKETS + this.#bucketOf(this.#copies(this.#board.free, node));
+    const bucket = this.#listOf(node) * BUCKETS + this.#bucketOf(this.#copies(this.#draft.free, node));
     const head = this.#first[bucket];
     this.#next[node] = head;
     this.#back[node] = NONE;
@@ -81,7 +78,7 @@ export class Holes {
     this.#bucket[node] = NONE;
   }
 
-  /** To be called when the room of a node has changed. */
+  /** Re-indexes a node after its free capacity has changed. */
   refresh(node: number): void {
     if (this.#bucket[node] === NONE) return;
     this.remove(node);
@@ -89,51 +86,51 @@ export class Holes {
   }
 
   /** The node that a replica of a group fits best, and the first slot in which it may move there; −1 when there is none. */
-  best(group: number, latest = this.#board.slots): [target: number, slot: number] {
-    const { groupWorkload, groupNode, location, locations, demand } = this.#board.problem;
+  best(group: number, latest = this.#draft.slots): [target: number, slot: number] {
+    const { groupWorkload, groupNode, location, locations, demand } = this.#draft.problem;
     const workload = groupWorkload[group];
     const key = workload * locations + location[groupNode[group]];
     const full = this.#fullFor.get(key);
-    const { refusals } = this.#board;
+    const { refusals } = this.#draft;
     const found: Found = { target: NONE, slot: 0, misfit: Number.POSITIVE_INFINITY, latest };
     if (full === undefined) {
       const from = this.#bucketOf(this.#copies(demand, workload));
-      for (const menu of this.#weights.menusFor(workload)) {
+      for (const vector of this.#weights.vectorsFor(workload)) {
         for (let place = 0; place < this.#places; place++)
-          this.#scan(group, menu * this.#places + place, from, found);
+          this.#scan(group, vector * this.#places + place, from, found);
         if (found.target !== NONE) break;
       }
     } else {
-      this.looks += this.#added.length - full;
+      this.evaluations += this.#added.length - full;
       for (const node of this.#added.slice(full)) this.#compare(group, node, found);
     }
-    // A node that only side rules keep closed may be open for the next replica.
-    if (found.target === NONE && latest === this.#board.slots && this.#board.refusals === refusals)
+    // A node refused by a side rule alone may accept the next replica.
+    if (found.target === NONE && latest === this.#draft.slots && this.#draft.refusals === refusals)
       this.#fullFor.set(key, this.#added.length);
     return [found.target, found.slot];
   }
 
   #scan(group: number, list: number, from: number, found: Found): void {
     let candidates = 0;
-    let looks = 0;
+    let evaluations = 0;
     for (let bucket = from; bucket < BUCKETS; bucket++) {
       for (let node = this.#first[list * BUCKETS + bucket]; node !== NONE; node = this.#next[node]) {
-        looks += 1;
-        if (looks > LOOKS || candidates === CANDIDATES) {
-          this.looks += looks;
+        evaluations += 1;
+        if (evaluations > EVALUATIONS || candidates === CANDIDATES) {
+          this.evaluations += evaluations;
           return;
         }
         if (this.#compare(group, node, found)) candidates += 1;
       }
     }
-    this.looks += looks;
+    this.evaluations += evaluations;
   }
 
   /** @returns whether the node is a candidate at all */
   #compare(group: number, node: number, found: Found): boolean {
-    const slot = firstSlot(this.#board, group, node, found.latest);
+    const slot = firstSlot(this.#draft, group, node, found.latest);
     if (slot === 0) return false;
-    const value = misfit(this.#board, this.#weights, this.#board.problem.groupWorkload[group], node);
+    const value = misfit(this.#draft, this.#weights, this.#draft.problem.groupWorkload[group], node);
     if (value < found.misfit || (value === found.misfit && node < found.target)) {
       found.misfit = value;
       found.target = node;
@@ -143,11 +140,11 @@ export class Holes {
   }
 
   #listOf(node: number): number {
-    const place = this.#places === 1 ? 0 : this.#board.problem.location[node];
-    return this.#weights.menuOf[node] * this.#places + place;
+    const place = this.#places === 1 ? 0 : this.#draft.problem.location[node];
+    return this.#weights.vectorOf[node] * this.#places + place;
   }
 
-  /** How many replicas of mean requests a row of amounts is enough for: less than a replica's own, and it can't fit. */
+  /** The number of mean replicas that fit into a row of amounts. A node with a lower number than a replica cannot hold it. */
   #copies(amounts: Float64Array, row: number): number {
     const mean = this.#mean;
     let least = Number.POSITIVE_INFINITY;
@@ -156,13 +153,13 @@ export class Holes {
     return Number.isFinite(least) ? Math.max(0, least) : 0;
   }
 
-  /** Finer where there is little room. Rounded down, so no node with room enough is in a lower one. */
-  #bucketOf(room: number): number {
-    return Math.min(BUCKETS - 1, Math.floor(Math.sqrt(room / this.#unit)));
+  /** The bucket of a size; small sizes get finer buckets. Rounds down, so every node that fits is in this one or a higher one. */
+  #bucketOf(available: number): number {
+    return Math.min(BUCKETS - 1, Math.floor(Math.sqrt(available / this.#unit)));
   }
 }
 
-/** Share of the replicas that must request a resource for it to say something about most of them. */
+/** A resource is indexed if at least this share of the replicas requests it. */
 const NEARLY_ALL = 0.9;
 
 function meanRequests({ workloads, resources, demand, replicas }: Problem): Float64Array {

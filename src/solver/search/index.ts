@@ -10,30 +10,30 @@ import {
   relaxationBounds,
   weighsPlaces,
 } from '../levels.ts';
+import { Rng, seedOf } from '../rng.ts';
 import { EMPTY_SCHEDULE, rowsOf } from '../schedule.ts';
+import { scheduleStateOf } from '../state/schedule-state.ts';
 import type { StepResult, Strategy } from '../strategy.ts';
-import { boardOf } from './board.ts';
 import { brokenGroups, mend } from './broken.ts';
 import { construct } from './construct.ts';
-import { Draws, seedOf } from './draws.ts';
 import { gather, shake } from './gather.ts';
-import { menuBound } from './menu-bound.ts';
-import { firstMenus, improveMenus, shapesOf } from './menu-search.ts';
-import { evaluateMenus, Relaxation } from './menus.ts';
+import { evaluateDual, Relaxation } from './lagrangian.ts';
+import { lagrangianBound } from './lagrangian-bound.ts';
 import { NodeGroups } from './node-groups.ts';
 import { tryPreferred } from './prefer.ts';
 import { dualPrices } from './prices.ts';
 import type { Search } from './repack.ts';
 import { decodeState, encodeState, type State } from './state.ts';
+import { improveMultipliers, initialMultipliers, shapesOf } from './subgradient.ts';
 import { shorten, takeBackUseless } from './tidy.ts';
 import { tryOnce } from './tries.ts';
 import { Weights } from './weights.ts';
 
 /**
- * Local search for large deployments, guided by a relaxation that also bounds what any plan can reach (`menus.ts`).
- * Atoms: the paper's heuristic; the relaxation; a plan built from it; then some tries each to empty one more node by
- * repacking a few others (`repack.ts`), until they have long been in vain. Everything between two atoms is in the state:
- * the rows, the draws, the menus.
+ * Local search for large deployments, guided and bounded by a Lagrangian relaxation (`lagrangian.ts`).
+ *
+ * The first three iterations run the paper's heuristic, solve the relaxation and build a plan from it. Each later one makes
+ * several attempts to empty a node by repacking a few others (`repack.ts`), until improvements stop.
  */
 export const search: Strategy = {
   name: 'search',
@@ -43,38 +43,32 @@ export const search: Strategy = {
   step: (problem, state, work) => Promise.resolve(step(problem, state, work)),
 };
 
-/**
- * Searches that can go on where they are, by the very bytes that they returned: making a search of them again takes some
- * tenths of a second for the largest problems, and comes to the same.
- */
+/** Live runs by the checkpoint that they returned. Rebuilding one gives the same result but takes tenths of a second. */
 const running = new WeakMap<Uint8Array, { problem: Problem; run: Run }>();
 
 /** Slots that the search uses at most: chains of more are rare, and every slot costs time and memory. */
 const MOST_SLOTS = 4;
 /** The same with side rules, which may let few replicas move at once. */
 const MOST_NARROW_SLOTS = 200;
-/** Tries of one atom. */
+/** Tries of one iteration. */
 const TRIES = 20;
-/** Tries in vain after which the search ends: so many per node, and some. */
-const PATIENCE_PER_NODE = 20;
-const PATIENCE = 200;
-/**
- * Where communication weighs something, the search starts again beside the best plan, until it was in vain so many times in a row, or as
- * often as there are replicas to move.
- */
+/** The search ends after this many unsuccessful tries in a row, plus so many per node. */
+const IDLE_TRIES_PER_NODE = 20;
+const IDLE_TRIES = 200;
+/** With a communication cost, the search restarts from a perturbed best plan, until this many restarts in a row have failed. */
 const MOST_SHAKES = 40;
 
 function initialState(problem: Problem): State {
-  const menus = { count: 0, rate: new Float64Array(0), perMove: 0 };
-  const draws = seedOf(problem);
+  const multipliers = { count: 0, rate: new Float64Array(0), perMove: 0 };
+  const rng = seedOf(problem);
   return {
     phase: 0,
     done: false,
-    draws,
+    rng,
     idle: 0,
     shakes: 0,
     bound: 0,
-    menus,
+    multipliers,
     rows: EMPTY_SCHEDULE,
     rival: EMPTY_SCHEDULE,
   };
@@ -88,7 +82,7 @@ export function searchFrom(problem: Problem, best: Schedule): Uint8Array {
 
 function step(problem: Problem, bytes: Uint8Array, work: number): StepResult {
   const known = running.get(bytes);
-  // Whoever comes with the same bytes once more starts from them.
+  // The run is about to change, so a second caller with these bytes must rebuild it.
   running.delete(bytes);
   const run = known?.problem === problem ? known.run : new Run(problem, decodeState(bytes));
   const { state } = run;
@@ -113,7 +107,7 @@ function step(problem: Problem, bytes: Uint8Array, work: number): StepResult {
   };
 }
 
-/** A state being worked on, with everything that can be made again from it. */
+/** A checkpoint and the working structures derived from it. */
 class Run {
   readonly #problem: Problem;
   readonly state: State;
@@ -126,7 +120,7 @@ class Run {
     this.#alpha = problem.objective === 'weighted' ? problem.alpha : 0;
   }
 
-  /** Runs one atom. @returns the work spent */
+  /** Runs one iteration. @returns the work spent */
   next(): number {
     const phase = this.state.phase;
     if (phase < 3) this.state.phase += 1;
@@ -138,8 +132,8 @@ class Run {
 
   save(): void {
     if (!this.#search) return;
-    this.state.rows = this.#search.board.schedule();
-    this.state.draws = this.#search.draws.state;
+    this.state.rows = this.#search.draft.schedule();
+    this.state.rng = this.#search.rng.state;
   }
 
   #askHeuristic(): number {
@@ -154,36 +148,36 @@ class Run {
     const relaxation = new Relaxation(problem, this.#alpha);
     const duals = dualPrices(problem, this.#alpha);
     const shapes = shapesOf(relaxation, duals);
-    const { menus, steps } = improveMenus(
+    const { multipliers, steps } = improveMultipliers(
       relaxation,
-      firstMenus(relaxation, shapes, duals, this.#alpha),
+      initialMultipliers(relaxation, shapes, duals, this.#alpha),
       shapes,
     );
-    this.state.menus = menus;
-    this.state.bound = menuBound(relaxation, menus);
+    this.state.multipliers = multipliers;
+    this.state.bound = lagrangianBound(relaxation, multipliers);
     return Math.ceil(steps * (problem.groups + problem.nodes) * 0.05);
   }
 
   #construct(): number {
     const search = this.#searchOf();
-    const { board } = search;
-    let looks = 0;
-    if (board.moves > 0) mend(search);
-    else looks = construct(search);
-    takeBackUseless(board);
-    shorten(board);
+    const { draft } = search;
+    let evaluations = 0;
+    if (draft.moves > 0) mend(search);
+    else evaluations = construct(search);
+    takeBackUseless(draft);
+    shorten(draft);
     const { rival } = this.state;
     const problem = this.#problem;
-    if (better(problem, board.score(), evaluate(problem, rival))) this.state.rival = EMPTY_SCHEDULE;
-    return Math.ceil((looks + board.changes) * 1.5 + board.asked);
+    if (better(problem, draft.score(), evaluate(problem, rival))) this.state.rival = EMPTY_SCHEDULE;
+    return Math.ceil((evaluations + draft.changes) * 1.5 + draft.asked);
   }
 
   #try(): number {
     const search = this.#searchOf();
-    const { board } = search;
-    const { changes, looks, asked } = board;
+    const { draft } = search;
+    const { changes, evaluations, asked } = draft;
     const state = this.state;
-    const patience = PATIENCE_PER_NODE * this.#problem.nodes + PATIENCE;
+    const mostIdle = IDLE_TRIES_PER_NODE * this.#problem.nodes + IDLE_TRIES;
     for (let i = 0; i < TRIES; i++) {
       const isBetter = tryOnce(search);
       const isPreferred = weighsPlaces(this.#problem) && tryPreferred(search);
@@ -191,48 +185,48 @@ class Run {
       state.idle = isBetter || isPreferred || isGathered ? 0 : state.idle + 1;
     }
     let again = 0;
-    if (state.idle >= patience) {
-      takeBackUseless(board);
-      shorten(board);
+    if (state.idle >= mostIdle) {
+      takeBackUseless(draft);
+      shorten(draft);
       if (this.#problem.communication) again = this.#startAgain(search);
       else state.done = true;
     }
-    const steps = (board.changes - changes) * 2.5 + (board.looks - looks) + (board.asked - asked);
+    const steps = (draft.changes - changes) * 2.5 + (draft.evaluations - evaluations) + (draft.asked - asked);
     return Math.ceil(steps + again + TRIES * 80);
   }
 
-  /** The best plan so far is the rival; the board goes on from it, a little changed. @returns the work spent */
+  /** Saves the best plan as `rival` and continues from a perturbed copy. @returns the work spent */
   #startAgain(search: Search): number {
     const { state } = this;
     const problem = this.#problem;
-    if (better(problem, search.board.score(), evaluate(problem, state.rival))) {
-      state.rival = search.board.schedule();
+    if (better(problem, search.draft.score(), evaluate(problem, state.rival))) {
+      state.rival = search.draft.schedule();
       state.shakes = 0;
     }
     state.shakes += 1;
     state.idle = 0;
     state.done = state.shakes > Math.min(MOST_SHAKES, problem.movableReplicas);
     const slots = slotsOf(problem);
-    // The heuristic's plan may have more slots than the board.
-    const from = evaluate(problem, state.rival).slots > slots ? search.board.schedule() : state.rival;
-    const board = boardOf(problem, rowsOf(from), slots);
-    this.#search = { ...search, board };
+    // The heuristic's plan may have more slots than the draft schedule.
+    const from = evaluate(problem, state.rival).slots > slots ? search.draft.schedule() : state.rival;
+    const draft = scheduleStateOf(problem, rowsOf(from), slots);
+    this.#search = { ...search, draft };
     if (!state.done) shake(this.#search);
-    return problem.groups + board.changes * 2.5;
+    return problem.groups + draft.changes * 2.5;
   }
 
   #searchOf(): Search {
     if (this.#search) return this.#search;
-    const { menus, rows, draws } = this.state;
+    const { multipliers, rows, rng } = this.state;
     const problem = this.#problem;
-    const { choice } = evaluateMenus(new Relaxation(problem, this.#alpha), menus);
+    const { choice } = evaluateDual(new Relaxation(problem, this.#alpha), multipliers);
     this.#search = {
-      board: boardOf(problem, rowsOf(rows), slotsOf(problem)),
-      weights: new Weights(problem, menus, this.#alpha, choice),
+      draft: scheduleStateOf(problem, rowsOf(rows), slotsOf(problem)),
+      weights: new Weights(problem, multipliers, this.#alpha, choice),
       groups: new NodeGroups(problem),
       pinned: pinnedNodes(problem),
       broken: brokenGroups(problem),
-      draws: new Draws(draws),
+      rng: new Rng(rng),
     };
     return this.#search;
   }

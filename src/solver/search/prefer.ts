@@ -6,40 +6,40 @@ import type { Search } from './repack.ts';
 const CANDIDATES = 12;
 
 /**
- * One try to end a drawn replica somewhere else, where preferences cost less: from where it starts, or from where the plan moves it.
- * @returns whether the plan got better
+ * Tries a random replica on some other nodes and keeps the best, to lower the cost of preferences.
+ * @returns whether the plan improved
  */
-export function tryPreferred({ board, draws }: Search): boolean {
-  const { problem } = board;
-  const group = draws.below(problem.groups);
+export function tryPreferred({ draft, rng }: Search): boolean {
+  const { problem } = draft;
+  const group = rng.below(problem.groups);
   if (!problem.groupMovable[group]) return false;
-  const before = board.score();
-  const mark = board.mark();
-  const rows = board.rows.leaving(group);
-  const at = draws.below(board.left[group] + rows.length);
+  const before = draft.score();
+  const mark = draft.mark();
+  const rows = draft.rows.leaving(group);
+  const at = rng.below(draft.left[group] + rows.length);
   if (at < rows.length) {
     const [, target, slot] = rows[at];
-    if (!board.takeBack(group, target, slot)) return false;
+    if (!draft.takeBack(group, target, slot)) return false;
   }
-  let best = better(problem, board.score(), before) ? board.score() : before;
+  let best = better(problem, draft.score(), before) ? draft.score() : before;
   let place: readonly [target: number, slot: number] | undefined;
   for (let i = 0; i < CANDIDATES; i++) {
-    const target = draws.below(problem.nodes);
-    const slot = firstSlot(board, group, target);
+    const target = rng.below(problem.nodes);
+    const slot = firstSlot(draft, group, target);
     if (slot === 0) continue;
-    const back = board.mark();
-    board.move(group, target, slot, 1);
-    const score = board.score();
-    board.rollBack(back);
+    const back = draft.mark();
+    draft.move(group, target, slot, 1);
+    const score = draft.score();
+    draft.rollBack(back);
     if (!better(problem, score, best)) continue;
     best = score;
     place = [target, slot];
   }
-  if (place) board.move(group, ...place, 1);
-  if (better(problem, board.score(), before)) {
-    board.settle();
+  if (place) draft.move(group, ...place, 1);
+  if (better(problem, draft.score(), before)) {
+    draft.settle();
     return true;
   }
-  board.rollBack(mark);
+  draft.rollBack(mark);
   return false;
 }

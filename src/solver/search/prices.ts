@@ -2,21 +2,21 @@ import type { Problem } from '../../model/problem.ts';
 import { pinnedNodes } from '../levels.ts';
 
 /**
- * Where the search for menus (`menus.ts`) starts: the duals of a covering program with one price for each resource.
+ * The starting point for the multipliers of `lagrangian.ts`: the duals of a covering program with one price for each resource.
  *
- *   min Σ_n P_n y_n + α Σ_n c_n (1 − y_n)   with   Σ_n room_{n,k} y_n ≥ U_k for every resource k,
+ *   min Σ_n P_n y_n + α Σ_n c_n (1 − y_n)   with   Σ_n C_{n,k} y_n ≥ U_k for every resource k,
  *                                                Σ_n c_n (1 − y_n) ≤ maxMoves
  *
  * y_n = 1 when n hosts something in the end, c_n its replicas at the start: a node that hosts nothing in the end has
- * moved them all, and no replica moves twice. U_k is all use; room is capacity, or the use at the start where that is
+ * moved them all, and no replica moves twice. U_k is all use; C is capacity, or the use at the start where that is
  * more: an end state never uses more. Pinned nodes have y = 1, closed ones y = 0. Every plan gives such a y, whatever
  * its slots.
  *
  * For any λ ≥ 0 (a price per unit of each resource) and μ ≥ 0 (a price per move on top of α) the Lagrangian
  *
- *   Σ_k λ_k U_k − μ maxMoves + Σ_n min(P_n − Σ_k λ_k room_{n,k}, (α + μ) c_n)
+ *   Σ_k λ_k U_k − μ maxMoves + Σ_n min(P_n − Σ_k λ_k C_{n,k}, (α + μ) c_n)
  *
- * is a bound, with one menu the same as that of `menus.ts`. Nothing is proved from these numbers here.
+ * is a bound. These prices only guide the search; `lagrangian-bound.ts` gives the proof.
  */
 export interface DualPrices {
   /** Money units per unit of each resource, [resource]. */
@@ -27,11 +27,11 @@ export interface DualPrices {
 
 interface Cover {
   readonly problem: Problem;
-  /** What α is in this level of the objective. */
+  /** The cost of a move in this level of the objective. */
   readonly alpha: number;
   readonly pinned: Uint8Array;
   /** [node * resources + resource] */
-  readonly room: Float64Array;
+  readonly available: Float64Array;
   /** Replicas at the start, [node]. */
   readonly hosted: Int32Array;
   /** [resource] */
@@ -43,12 +43,12 @@ function coverOf(problem: Problem, alpha: number): Cover {
   const hosted = new Int32Array(nodes);
   for (let group = 0; group < problem.groups; group++) hosted[groupNode[group]] += groupCount[group];
   const total = new Float64Array(resources);
-  const room = new Float64Array(nodes * resources);
-  for (let i = 0; i < room.length; i++) {
+  const available = new Float64Array(nodes * resources);
+  for (let i = 0; i < available.length; i++) {
     total[i % resources] += use[i];
-    room[i] = open[Math.floor(i / resources)] ? Math.max(capacity[i], use[i]) : use[i];
+    available[i] = open[Math.floor(i / resources)] ? Math.max(capacity[i], use[i]) : use[i];
   }
-  return { problem, alpha, pinned: pinnedNodes(problem), room, hosted, use: total };
+  return { problem, alpha, pinned: pinnedNodes(problem), available, hosted, use: total };
 }
 
 /** Steps of the subgradient method. */
@@ -78,13 +78,13 @@ export function dualPrices(problem: Problem, alpha: number): DualPrices {
   return { resource: bestAt.subarray(0, resources), move: alpha + bestAt[resources] };
 }
 
-/** Value of the Lagrangian and, per multiplier, by how much its row is missed there. */
+/** The value of the Lagrangian and its subgradient. */
 interface Point {
   value: number;
   slack: Float64Array;
 }
 
-/** The best multiplier of any single resource alone, in the order of what it proves, is where the search starts. */
+/** The starting point: the single-resource multiplier with the highest bound. */
 function startOf(cover: Cover): Float64Array {
   const { resources, nodes, price } = cover.problem;
   const none = new Float64Array(resources + 1);
@@ -93,7 +93,7 @@ function startOf(cover: Cover): Float64Array {
   for (let k = 0; k < resources; k++) {
     const rates: number[] = [];
     for (let n = 0; n < nodes; n++)
-      if (cover.room[n * resources + k] > 0) rates.push(price[n] / cover.room[n * resources + k]);
+      if (cover.available[n * resources + k] > 0) rates.push(price[n] / cover.available[n * resources + k]);
     rates.sort((a, b) => a - b);
     for (let part = 1; part < 32; part++) {
       const at = none.slice();
@@ -105,7 +105,7 @@ function startOf(cover: Cover): Float64Array {
   return best.slice();
 }
 
-function lagrangian({ problem, alpha, pinned, room, hosted, use }: Cover, at: Float64Array): Point {
+function lagrangian({ problem, alpha, pinned, available, hosted, use }: Cover, at: Float64Array): Point {
   const { nodes, resources, price, closed, maxMoves } = problem;
   const slack = new Float64Array(resources + 1);
   slack.set(use);
@@ -115,11 +115,11 @@ function lagrangian({ problem, alpha, pinned, room, hosted, use }: Cover, at: Fl
   for (let n = 0; n < nodes; n++) {
     if (closed[n]) continue;
     let kept = price[n];
-    for (let k = 0; k < resources; k++) kept -= at[k] * room[n * resources + k];
+    for (let k = 0; k < resources; k++) kept -= at[k] * available[n * resources + k];
     const emptied = (alpha + at[resources]) * hosted[n];
     if (pinned[n] || kept < emptied) {
       value += kept;
-      for (let k = 0; k < resources; k++) slack[k] -= room[n * resources + k];
+      for (let k = 0; k < resources; k++) slack[k] -= available[n * resources + k];
     } else {
       value += emptied;
       slack[resources] += hosted[n];
@@ -128,7 +128,7 @@ function lagrangian({ problem, alpha, pinned, room, hosted, use }: Cover, at: Fl
   return { value, slack };
 }
 
-/** One step along the subgradient, every multiplier in its own unit: what it costs is spread over what it is about. */
+/** One subgradient step, with each multiplier scaled by the size of its constraint. */
 function moveAlong({ problem, use }: Cover, at: Float64Array, { slack }: Point, length: number): void {
   const { resources, price, maxMoves } = problem;
   const money = price.reduce((sum, value) => sum + value, 0);

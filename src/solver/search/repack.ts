@@ -1,36 +1,36 @@
 import { better } from '../levels.ts';
-import type { Board } from './board.ts';
-import type { Draws } from './draws.ts';
+import type { Rng } from '../rng.ts';
+import type { ScheduleState } from '../state/schedule-state.ts';
 import { firstSlot, misfit } from './fit.ts';
 import type { NodeGroups } from './node-groups.ts';
 import type { Weights } from './weights.ts';
 
-/** What a repacking works on. */
+/** The working state of the local search. */
 export interface Search {
-  readonly board: Board;
+  readonly draft: ScheduleState;
   readonly weights: Weights;
   readonly groups: NodeGroups;
   /** 1 where a pinned replica is, [node]. */
   readonly pinned: Uint8Array;
   /** Groups with something to be repaired. */
   readonly broken: Int32Array;
-  readonly draws: Draws;
+  readonly rng: Rng;
 }
 
 /**
- * Ruin and recreate (Schrimpf et al., Record breaking optimization results, 2000) on a few nodes: takes back whatever
- * moves to them, sends off some of their own replicas that leave the wrong resource over, and packs all of that and
- * everything on the node to be emptied into them again. Kept when the plan gets better.
+ * Ruin and recreate (Schrimpf et al., Record breaking optimization results, 2000) on a few nodes. Cancels the moves to
+ * them, evicts replicas that strand a resource, and repacks all of these with the replicas of the node to be emptied.
+ * The result is kept if it improves the plan.
  */
 export function repack(search: Search, node: number, into: readonly number[]): boolean {
-  const { board } = search;
-  const before = board.score();
-  const mark = board.mark();
+  const { draft } = search;
+  const before = draft.score();
+  const mark = draft.mark();
   const loose: Loose = { groups: [], homeless: new Set([node]) };
-  for (const target of [...into, node]) collect(board, target, loose, false);
-  for (const target of [...into, node]) collect(board, target, loose, true);
+  for (const target of [...into, node]) collect(draft, target, loose, false);
+  for (const target of [...into, node]) collect(draft, target, loose, true);
   const isPacked =
-    board.arrived[node] === 0 &&
+    draft.arrived[node] === 0 &&
     sendOff(
       search,
       into.filter((target) => !loose.homeless.has(target)),
@@ -38,11 +38,11 @@ export function repack(search: Search, node: number, into: readonly number[]): b
     ) &&
     leaveNode(search, node, loose) &&
     pack(search, loose.groups, into);
-  if (isPacked && better(board.problem, board.score(), before)) {
-    board.settle();
+  if (isPacked && better(draft.problem, draft.score(), before)) {
+    draft.settle();
     return true;
   }
-  board.rollBack(mark);
+  draft.rollBack(mark);
   return false;
 }
 
@@ -50,27 +50,27 @@ export function repack(search: Search, node: number, into: readonly number[]): b
 interface Loose {
   /** The group of each. */
   readonly groups: number[];
-  /** Nodes that nothing may stay on: those that hosted nothing any more. What started elsewhere stays there for now. */
+  /** Nodes that must be emptied again, because the plan had emptied them before the ruin. */
   readonly homeless: Set<number>;
 }
 
-/** Takes back what arrives at a node, from nodes that others arrive at (`chained`) or not. */
-function collect(board: Board, target: number, { groups, homeless }: Loose, chained: boolean): void {
-  for (const [group, , slot, count] of board.rows.arriving(target)) {
-    const source = board.problem.groupNode[group];
-    if (board.arrived[source] > 0 !== chained) continue;
-    if (board.hosted[source] === 0) homeless.add(source);
-    for (let i = 0; i < count && board.takeBack(group, target, slot); i++)
+/** Cancels moves to a node. `chained` selects those whose source also receives replicas, or the others. */
+function collect(draft: ScheduleState, target: number, { groups, homeless }: Loose, chained: boolean): void {
+  for (const [group, , slot, count] of draft.rows.arriving(target)) {
+    const source = draft.problem.groupNode[group];
+    if (draft.arrived[source] > 0 !== chained) continue;
+    if (draft.hosted[source] === 0) homeless.add(source);
+    for (let i = 0; i < count && draft.takeBack(group, target, slot); i++)
       if (homeless.has(source)) groups.push(group);
   }
 }
 
-/** Everything that is left on the node, what was taken back to it included. */
-function leaveNode({ board, groups }: Search, node: number, loose: Loose): boolean {
-  const { groupNode } = board.problem;
+/** Unassigns all replicas on the node, including those whose moves were cancelled. */
+function leaveNode({ draft, groups }: Search, node: number, loose: Loose): boolean {
+  const { groupNode } = draft.problem;
   const others = loose.groups.filter((group) => groupNode[group] !== node);
   const own = Array.from(groups.on(node)).flatMap((group) =>
-    new Array<number>(board.left[group]).fill(group),
+    new Array<number>(draft.left[group]).fill(group),
   );
   loose.groups.splice(0, loose.groups.length, ...others, ...own);
   return true;
@@ -79,41 +79,38 @@ function leaveNode({ board, groups }: Search, node: number, loose: Loose): boole
 /** Most replicas that are sent off one node. */
 const MOST_SENT = 4;
 
-/**
- * In slot 1, away from nodes on which one resource runs out before another: replicas that request much of the first and
- * little of the second, to where they fit best among the others.
- */
+/** Evicts in slot 1 the replicas that request much of a node's scarcest resource and little of its most plentiful one. */
 function sendOff(search: Search, from: readonly number[], into: readonly number[]): boolean {
-  const { board, groups, draws } = search;
-  const { problem } = board;
+  const { draft, groups, rng } = search;
+  const { problem } = draft;
   for (const node of from) {
-    const most = draws.below(MOST_SENT + 1);
+    const most = rng.below(MOST_SENT + 1);
     if (most === 0) continue;
-    const relief = draws.below(2)
+    const relief = rng.below(2)
       ? reliefOf(search, node)
       : (group: number) => search.weights.relief(problem.groupWorkload[group], node);
     const sorted = Array.from(groups.on(node))
-      .filter((group) => board.left[group] > 0 && problem.groupMovable[group] && relief(group) > 0)
+      .filter((group) => draft.left[group] > 0 && problem.groupMovable[group] && relief(group) > 0)
       .sort((a, b) => relief(b) - relief(a) || a - b);
     for (const group of sorted.slice(0, most)) {
       const [target, slot] = bestOf(search, group, into);
-      if (slot === 1) board.move(group, target, 1, 1);
+      if (slot === 1) draft.move(group, target, 1, 1);
     }
   }
   return true;
 }
 
-/** How much more of the resource that runs out first than of the one that lasts longest a replica takes. */
-function reliefOf({ board, weights: { mean } }: Search, node: number): (group: number) => number {
-  const { resources, demand, groupWorkload } = board.problem;
-  const { free } = board;
+/** A replica's share of the node's scarcest resource less its share of the most plentiful one. */
+function reliefOf({ draft, weights: { mean } }: Search, node: number): (group: number) => number {
+  const { resources, demand, groupWorkload } = draft.problem;
+  const { free } = draft;
   let scarce = -1;
   let plenty = -1;
-  const room = (k: number) => free[node * resources + k] / mean[k];
+  const available = (k: number) => free[node * resources + k] / mean[k];
   for (let k = 0; k < resources; k++) {
     if (mean[k] === 0) continue;
-    if (scarce < 0 || room(k) < room(scarce)) scarce = k;
-    if (plenty < 0 || room(k) > room(plenty)) plenty = k;
+    if (scarce < 0 || available(k) < available(scarce)) scarce = k;
+    if (plenty < 0 || available(k) > available(plenty)) plenty = k;
   }
   if (scarce === plenty) return () => 0;
   return (group) => {
@@ -122,40 +119,40 @@ function reliefOf({ board, weights: { mean } }: Search, node: number): (group: n
   };
 }
 
-/** By how much, in sixteenths, a replica may be taken for larger than it is, so that not all tries pack in one order. */
+/** Random noise on replica sizes, in sixteenths, which varies the packing order between tries. */
 const SPREADS = [0, 0, 4, 16] as const;
 
-/** Moves every loose replica, the largest first. */
+/** Places every unassigned replica, the largest first. */
 function pack(search: Search, loose: readonly number[], into: readonly number[]): boolean {
-  const { board, weights, draws } = search;
-  const { groupWorkload } = board.problem;
-  const spread = SPREADS[draws.below(SPREADS.length)];
+  const { draft, weights, rng } = search;
+  const { groupWorkload } = draft.problem;
+  const spread = SPREADS[rng.below(SPREADS.length)];
   const sized = loose.map((group) => ({
     group,
-    size: weights.size[groupWorkload[group]] * (16 + draws.below(spread + 1)),
+    size: weights.size[groupWorkload[group]] * (16 + rng.below(spread + 1)),
   }));
   sized.sort((a, b) => b.size - a.size || a.group - b.group);
   for (const { group } of sized) {
     const [target, slot] = bestOf(search, group, into);
     if (target < 0) return false;
-    board.move(group, target, slot, 1);
+    draft.move(group, target, slot, 1);
   }
   return true;
 }
 
 /** The node that a replica fits best, and the first slot in which it may move there; −1 when there is none. */
 function bestOf(
-  { board, weights }: Search,
+  { draft, weights }: Search,
   group: number,
   nodes: readonly number[],
 ): [target: number, slot: number] {
-  const workload = board.problem.groupWorkload[group];
+  const workload = draft.problem.groupWorkload[group];
   let best: [number, number] = [-1, 0];
   let least = Number.POSITIVE_INFINITY;
   for (const node of nodes) {
-    const slot = firstSlot(board, group, node);
+    const slot = firstSlot(draft, group, node);
     if (slot === 0) continue;
-    const value = misfit(board, weights, workload, node);
+    const value = misfit(draft, weights, workload, node);
     if (value < least) [least, best] = [value, [node, slot]];
   }
   return best;

@@ -1,45 +1,45 @@
 import type { Schedule } from '../../model/problem.ts';
-import type { Menus } from './menus.ts';
+import type { Multipliers } from './lagrangian.ts';
 
-/** Where the search stands between two atoms. */
+/** The checkpoint between two iterations. */
 export interface State {
-  /** Atoms that are done: 0 nothing, 1 the paper's heuristic, 2 the relaxation, 3 a plan built from it; then tries. */
+  /** Completed steps: 0 none, 1 the paper's heuristic, 2 the relaxation, 3 the first plan. */
   phase: number;
   done: boolean;
-  /** State of the draws. */
-  draws: number;
+  /** The state of the random generator. */
+  rng: number;
   /** Tries since the last that made the plan better. */
   idle: number;
-  /** Times in a row that starting again beside the best plan was in vain. */
+  /** Restarts in a row that found nothing better. */
   shakes: number;
   /** No plan has price + α · moves (lexicographic: a price) below this, in money units. */
   bound: number;
-  menus: Menus;
-  /** The plan that is searched on. */
+  multipliers: Multipliers;
+  /** The current plan. */
   rows: Schedule;
-  /** Another plan while it is better, the heuristic's or one that was searched on before; empty otherwise. */
+  /** The best plan, from the heuristic or an earlier restart, while it beats the current one; otherwise empty. */
   rival: Schedule;
 }
 
 const HEADER = 10;
 
-/** Doubles first: header, rates of the menus; then the rows of both plans. */
+/** Doubles first: header, rates of the multipliers; then the rows of both plans. */
 export function encodeState({
   phase,
   done,
-  draws,
+  rng,
   idle,
   shakes,
   bound,
-  menus,
+  multipliers,
   rows,
   rival,
 }: State): Uint8Array {
-  const { count, rate, perMove } = menus;
+  const { count, rate, perMove } = multipliers;
   const head = Float64Array.from([
     phase,
     done ? 1 : 0,
-    draws,
+    rng,
     idle,
     shakes,
     bound,
@@ -61,7 +61,7 @@ export function encodeState({
 export function decodeState(state: Uint8Array): State {
   // A copy: stored bytes need not lie on a multiple of eight.
   const { buffer } = state.slice();
-  const [phase, done, draws, idle, shakes, bound, count, rates, perMove, rowWords] = new Float64Array(
+  const [phase, done, rng, idle, shakes, bound, count, rates, perMove, rowWords] = new Float64Array(
     buffer,
     0,
     HEADER,
@@ -71,11 +71,11 @@ export function decodeState(state: Uint8Array): State {
   return {
     phase,
     done: done === 1,
-    draws,
+    rng,
     idle,
     shakes,
     bound,
-    menus: { count, rate, perMove },
+    multipliers: { count, rate, perMove },
     rows: words.slice(0, rowWords),
     rival: words.slice(rowWords),
   };

@@ -1,47 +1,44 @@
 import { better, weighsPlaces } from '../levels.ts';
-import type { Board } from './board.ts';
+import type { ScheduleState } from '../state/schedule-state.ts';
 import { firstSlot } from './fit.ts';
 
-/**
- * Takes back moves that nothing needs: off nodes that are not emptied by them, when their room is still there and the plan is no worse
- * without them.
- */
-export function takeBackUseless(board: Board): void {
-  const { groupNode, repair } = board.problem;
-  const isWeighed = repair !== undefined || weighsPlaces(board.problem);
-  for (const [group, target, slot, count] of [...board.rows.all()]) {
-    for (let i = 0; i < count && board.hosted[groupNode[group]] > 0; i++) {
-      const before = isWeighed && board.score();
-      if (!board.takeBack(group, target, slot)) break;
-      if (!before || !better(board.problem, before, board.score())) continue;
-      board.move(group, target, slot, 1);
+/** Cancels moves off nodes that stay in use, unless a rule or the objective needs them. */
+export function takeBackUseless(draft: ScheduleState): void {
+  const { groupNode, repair } = draft.problem;
+  const isWeighed = repair !== undefined || weighsPlaces(draft.problem);
+  for (const [group, target, slot, count] of [...draft.rows.all()]) {
+    for (let i = 0; i < count && draft.hosted[groupNode[group]] > 0; i++) {
+      const before = isWeighed && draft.score();
+      if (!draft.takeBack(group, target, slot)) break;
+      if (!before || !better(draft.problem, before, draft.score())) continue;
+      draft.move(group, target, slot, 1);
       break;
     }
   }
-  board.settle();
+  draft.settle();
 }
 
-/** Moves everything in the last slot to earlier ones, when that spares the slot. */
-export function shorten(board: Board): void {
-  while (board.last > 1) {
-    const before = board.score();
-    const mark = board.mark();
-    if (!emptySlot(board, board.last) || !better(board.problem, board.score(), before)) {
-      board.rollBack(mark);
+/** Shortens the plan while all moves of its last slot fit into earlier slots. */
+export function shorten(draft: ScheduleState): void {
+  while (draft.last > 1) {
+    const before = draft.score();
+    const mark = draft.mark();
+    if (!emptySlot(draft, draft.last) || !better(draft.problem, draft.score(), before)) {
+      draft.rollBack(mark);
       break;
     }
   }
-  board.settle();
+  draft.settle();
 }
 
-function emptySlot(board: Board, last: number): boolean {
-  for (const [group, target, slot, count] of [...board.rows.all()]) {
+function emptySlot(draft: ScheduleState, last: number): boolean {
+  for (const [group, target, slot, count] of [...draft.rows.all()]) {
     if (slot !== last) continue;
     for (let i = 0; i < count; i++) {
-      if (!board.takeBack(group, target, slot)) return false;
-      const earlier = firstSlot(board, group, target);
+      if (!draft.takeBack(group, target, slot)) return false;
+      const earlier = firstSlot(draft, group, target);
       if (earlier === 0 || earlier >= last) return false;
-      board.move(group, target, earlier, 1);
+      draft.move(group, target, earlier, 1);
     }
   }
   return true;

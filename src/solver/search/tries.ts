@@ -9,55 +9,55 @@ const SOURCES = 5;
 const LEAST_NODES = 3;
 const MOST_NODES = 12;
 const CANDIDATES = 48;
-/** They have so much more room in all than is needed. */
+/** The chosen nodes have up to this share more free capacity than needed, in `SLACKS` steps. */
 const MOST_SLACK = 0.6;
 const SLACKS = 8;
 /** An empty node is opened in one of so many draws. */
 const OPENINGS = 8;
 
 /**
- * One try to empty a drawn node into others with room, by repacking all of them; or to repair something, by turns.
- * @returns whether the plan got better
+ * Tries to empty a random node by repacking it with some others. Under `repair`, half of the tries fix a violation instead.
+ * @returns whether the plan improved
  */
 export function tryOnce(search: Search): boolean {
-  if (search.broken.length > 0 && search.draws.below(2) === 0) return makeRoom(search);
+  if (search.broken.length > 0 && search.rng.below(2) === 0) return makeRoom(search);
   const source = drawSource(search);
   if (source < 0) return false;
   const into = drawNodes(search, source);
   return into.length > 0 && repack(search, source, into);
 }
 
-/** Of some nodes, the one that saves most for what must find room elsewhere. */
+/** Samples some nodes and returns the one with the highest saving per unit of load. */
 function drawSource(search: Search): number {
-  const { board, draws, pinned } = search;
+  const { draft, rng, pinned } = search;
   let best = -1;
   let most = Number.NEGATIVE_INFINITY;
   for (let i = 0; i < SOURCES; i++) {
-    const node = draws.below(board.problem.nodes);
-    if (!isWorthEmptying(board, pinned, node)) continue;
+    const node = rng.below(draft.problem.nodes);
+    if (!isWorthEmptying(draft, pinned, node)) continue;
     const gain = gainOf(search, node);
     if (gain > most || (gain === most && node < best)) [most, best] = [gain, node];
   }
   return best;
 }
 
-function gainOf({ board, weights, groups }: Search, node: number): number {
+function gainOf({ draft, weights, groups }: Search, node: number): number {
   let moves = 0;
-  for (const group of groups.on(node)) moves += board.left[group];
-  const { problem, free } = board;
+  for (const group of groups.on(node)) moves += draft.left[group];
+  const { problem, free } = draft;
   const used = worth(weights.resource, problem.capacity, node) - worth(weights.resource, free, node);
   return (problem.price[node] - problem.alpha * moves) / Math.max(used, 1);
 }
 
 /**
- * Nodes where a drawn replica of the source may go, chosen so that together they have room for all that is on it, in
- * every resource: each is the one that adds most to what is still lacking. Empty when no more than `MOST_NODES` will do.
+ * Greedily picks target nodes until their free capacity covers the load of the source in every resource.
+ * Empty if that takes more than `MOST_NODES`.
  */
 function drawNodes(search: Search, source: number): number[] {
-  const { board, draws } = search;
-  const { resources, capacity } = board.problem;
-  const { free } = board;
-  const slack = 1 + (draws.below(SLACKS) * MOST_SLACK) / SLACKS;
+  const { draft, rng } = search;
+  const { resources, capacity } = draft.problem;
+  const { free } = draft;
+  const slack = 1 + (rng.below(SLACKS) * MOST_SLACK) / SLACKS;
   const needed = Float64Array.from({ length: resources }, (_, k) => {
     const at = source * resources + k;
     return slack * (capacity[at] - free[at]);
@@ -76,7 +76,7 @@ function drawNodes(search: Search, source: number): number[] {
   return isShort() ? [] : chosen;
 }
 
-/** The node whose room is the largest part of what is lacking. */
+/** The node whose free capacity covers the largest share of what is lacking. */
 function mostHelpful(
   candidates: Iterable<number>,
   free: Float64Array,
@@ -96,17 +96,17 @@ function mostHelpful(
   return best;
 }
 
-function drawCandidates({ board, weights, groups, draws }: Search, source: number): Set<number> {
-  const { problem } = board;
+function drawCandidates({ draft, weights, groups, rng }: Search, source: number): Set<number> {
+  const { problem } = draft;
   const own = groups.on(source);
-  const group = own.length > 0 ? own[draws.below(own.length)] : -1;
-  const opening = draws.below(OPENINGS) === 0;
+  const group = own.length > 0 ? own[rng.below(own.length)] : -1;
+  const opening = rng.below(OPENINGS) === 0;
   const drawn = new Set<number>();
   for (let i = 0; i < CANDIDATES; i++) {
-    const node = draws.below(problem.nodes);
+    const node = rng.below(problem.nodes);
     if (node === source || !problem.open[node]) continue;
-    if (board.hosted[node] === 0 && !opening && weights.loss[node] >= 0) continue;
-    if (group >= 0 && !board.mayReach(group, node, 1)) continue;
+    if (draft.hosted[node] === 0 && !opening && weights.loss[node] >= 0) continue;
+    if (group >= 0 && !draft.mayReach(group, node, 1)) continue;
     drawn.add(node);
   }
   return drawn;

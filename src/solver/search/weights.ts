@@ -1,53 +1,60 @@
 import type { Problem } from '../../model/problem.ts';
-import type { MenuChoice, Menus } from './menus.ts';
+import type { DualChoice, Multipliers } from './lagrangian.ts';
 
-/** What the relaxation teaches the search. Only guides it: nothing is proved from these numbers. */
+/** Prices from the relaxation that guide the search. No bound depends on them. */
 export class Weights {
   /** Money units per unit of each resource: the mean over the nodes, and a little where that is 0, [resource]. */
   readonly resource: Float64Array;
   /** Mean request of a replica in resources that count, 0 in others, [resource]. */
   readonly mean: Float64Array;
-  /** What one replica of a workload takes, in money units, [workload]. */
+  /** The requests of one replica, in money units, [workload]. */
   readonly size: Float64Array;
-  readonly menus: number;
-  /** The menu of each node, [node]. */
-  readonly menuOf: Uint8Array;
-  /** What a node loses when it stays, in money units: above 0 it had better be emptied, [node]. */
+  readonly vectors: number;
+  /** The vector of each node, [node]. */
+  readonly vectorOf: Uint8Array;
+  /** The reduced cost of keeping a node, in money units. Positive means that it should be emptied, [node]. */
   readonly loss: Float64Array;
   readonly #cost: Float64Array;
   readonly #perMove: number;
-  readonly #menusFor = new Map<number, number[]>();
+  readonly #vectorsFor = new Map<number, number[]>();
 
-  constructor(problem: Problem, menus: Menus, alpha: number, { menuOf, cost, loss }: MenuChoice) {
-    this.menus = menus.count;
-    this.menuOf = menuOf;
+  constructor(
+    problem: Problem,
+    multipliers: Multipliers,
+    alpha: number,
+    { vectorOf, cost, loss }: DualChoice,
+  ) {
+    this.vectors = multipliers.count;
+    this.vectorOf = vectorOf;
     this.loss = loss;
     this.#cost = cost;
-    this.#perMove = alpha + menus.perMove;
-    this.resource = meanRates(problem, menus, menuOf);
+    this.#perMove = alpha + multipliers.perMove;
+    this.resource = meanRates(problem, multipliers, vectorOf);
     this.mean = meanRequests(problem, this.resource);
     this.size = Float64Array.from({ length: problem.workloads }, (_, w) =>
       worth(this.resource, problem.demand, w),
     );
   }
 
-  /** All menus, the cheapest for the workload first. */
-  menusFor(workload: number): readonly number[] {
-    let order = this.#menusFor.get(workload);
+  /** The price vectors, the cheapest for the workload first. */
+  vectorsFor(workload: number): readonly number[] {
+    let order = this.#vectorsFor.get(workload);
     if (!order) {
-      const cost = (menu: number) => this.#cost[workload * this.menus + menu];
-      order = Array.from({ length: this.menus }, (_, menu) => menu).sort(
+      const cost = (vector: number) => this.#cost[workload * this.vectors + vector];
+      order = Array.from({ length: this.vectors }, (_, vector) => vector).sort(
         (a, b) => cost(a) - cost(b) || a - b,
       );
-      this.#menusFor.set(workload, order);
+      this.#vectorsFor.set(workload, order);
     }
     return order;
   }
 
-  /** What it saves to send a replica off a node, the move paid, in money units. */
+  /** The gain from evicting a replica from a node, net of the move, in money units. */
   relief(workload: number, node: number): number {
-    const at = workload * this.menus;
-    return this.#cost[at + this.menuOf[node]] - this.#cost[at + this.menusFor(workload)[0]] - this.#perMove;
+    const at = workload * this.vectors;
+    return (
+      this.#cost[at + this.vectorOf[node]] - this.#cost[at + this.vectorsFor(workload)[0]] - this.#perMove
+    );
   }
 }
 
@@ -58,13 +65,13 @@ export function worth(resource: Float64Array, amounts: Float64Array, row: number
   return sum;
 }
 
-/** Room in a resource that isn't scarce still counts this share of all money, spread over the resource. */
+/** A resource without a price still gets this share of the total, so that best fit does not ignore it. */
 const LEAST_SHARE = 0.02;
 
 function meanRates(
   { nodes, resources, capacity, price }: Problem,
-  { rate }: Menus,
-  menuOf: Uint8Array,
+  { rate }: Multipliers,
+  vectorOf: Uint8Array,
 ): Float64Array {
   const total = new Float64Array(resources);
   const paid = new Float64Array(resources);
@@ -73,7 +80,7 @@ function meanRates(
     money += price[n];
     for (let k = 0; k < resources; k++) {
       total[k] += capacity[n * resources + k];
-      paid[k] += rate[menuOf[n] * resources + k] * capacity[n * resources + k];
+      paid[k] += rate[vectorOf[n] * resources + k] * capacity[n * resources + k];
     }
   }
   return paid.map((sum, k) => (total[k] > 0 ? Math.max(sum, LEAST_SHARE * money) / total[k] : 0));

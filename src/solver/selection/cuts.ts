@@ -19,7 +19,7 @@ const ROUNDING = 1e-9;
  * and rooms: how well classes and bundles approximate them affects only the strength of the cut.
  */
 export function bendersCut(fleet: Fleet, nodeClasses: NodeClasses, flow: Flow, moves: 0 | 1): Inequality {
-  const { problem, columns, shapes, room } = fleet;
+  const { problem, columns, shapes, available } = fleet;
   const { classes, admitted, wider, resources } = nodeClasses;
   const priceOf = (q: number, amounts: Float64Array, at: number): number => {
     let price = 0;
@@ -53,7 +53,7 @@ export function bendersCut(fleet: Fleet, nodeClasses: NodeClasses, flow: Flow, m
     for (const c of members) {
       const at = columns[c].nodes[0] * problem.resources;
       for (const q of wider[own])
-        nodes[c] = Math.min(nodes[c], priceOf(q, room, at) + profitOf(q, columns[c].residents));
+        nodes[c] = Math.min(nodes[c], priceOf(q, available, at) + profitOf(q, columns[c].residents));
     }
   }
   for (const [c, rebate] of rebates) nodes[c] += rebate;
@@ -78,13 +78,13 @@ function totalWorth(
 }
 
 /** The nodes in use hold all requests of each resource, and every replica of a removed node moves. */
-export function pooledCuts({ problem, columns, shapes, room }: Fleet): Inequality[] {
+export function pooledCuts({ problem, columns, shapes, available }: Fleet): Inequality[] {
   const resources = problem.resourceNames.map((_, k): Inequality => {
     let least = 0;
     for (const { residents } of columns)
       for (const { shape, group, count } of residents)
         least += count * Math.min(shapes[shape].demand[k], released(problem, group, k));
-    const nodes = Float64Array.from(columns, (column) => room[column.nodes[0] * problem.resources + k]);
+    const nodes = Float64Array.from(columns, (column) => available[column.nodes[0] * problem.resources + k]);
     return { nodes, moves: 0, slots: 0, least, isCapacity: true };
   });
   const nodes = Float64Array.from(columns, ({ residents }) =>

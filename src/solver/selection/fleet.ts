@@ -1,6 +1,6 @@
 import { hasLatencyLimits, mayArrive, type Problem, released } from '../../model/problem.ts';
 import { initialProgress, priceOf } from '../progress.ts';
-import { Relaxation } from '../search/menus.ts';
+import { Relaxation } from '../search/lagrangian.ts';
 
 /** A node in use, or all empty nodes that are alike: one integer variable of the node selection. */
 export interface Column {
@@ -43,7 +43,7 @@ export interface Fleet {
   readonly columnOf: Int32Array;
   readonly shapes: readonly Shape[];
   /** Room for movable replicas, [node * resources + resource]. */
-  readonly room: Float64Array;
+  readonly available: Float64Array;
   /** The maps of domain rules that have few domains, such as zones. Nodes of a column agree in these. */
   readonly zonings: ReadonlySet<Int32Array>;
   /** Where shapes are tied to zones: the zone of each column. */
@@ -61,7 +61,7 @@ export function hasLocations(problem: Problem): boolean {
 }
 
 export function fleetOf(problem: Problem): Fleet {
-  const { room, pinned } = new Relaxation(problem, 0);
+  const { available, pinned } = new Relaxation(problem, 0);
   const { hosted } = initialProgress(problem);
   const maps = problem.domainRules
     .filter(({ domains }) => domains <= MOST_ZONES)
@@ -96,7 +96,7 @@ export function fleetOf(problem: Problem): Fleet {
   ];
   const columnOf = new Int32Array(problem.nodes).fill(-1);
   for (const [c, { nodes }] of columns.entries()) for (const node of nodes) columnOf[node] = c;
-  return { problem, columns, columnOf, shapes: addResidents(problem, columns, columnOf), room, zonings };
+  return { problem, columns, columnOf, shapes: addResidents(problem, columns, columnOf), available, zonings };
 }
 
 function capacityOf({ capacity, resources }: Problem, node: number): Float64Array {
@@ -183,12 +183,12 @@ function isAsLarge(problem: Problem, one: number, other: number): boolean {
 
 /** Whether a replica of the shape could arrive on the node once every movable replica has left it. */
 export function admits(
-  { problem, room, columnOf }: Fleet,
+  { problem, available, columnOf }: Fleet,
   node: number,
   { group, demand, columns }: Shape,
 ): boolean {
   if (columns) return columns[columnOf[node]] === 1;
   if (!mayArrive(problem, group, node)) return false;
-  for (let k = 0; k < demand.length; k++) if (demand[k] > room[node * demand.length + k]) return false;
+  for (let k = 0; k < demand.length; k++) if (demand[k] > available[node * demand.length + k]) return false;
   return true;
 }

@@ -104,7 +104,7 @@ export class FlowProgram {
   }
 
   #setBounds(counts: readonly number[]): void {
-    const { problem, columns, room } = this.#fleet;
+    const { problem, columns, available } = this.#fleet;
     const { classes, bundles, resources, unit } = this.#classes;
     const { lower, upper } = this.#simplex;
     const stride = this.#stride;
@@ -122,7 +122,7 @@ export class FlowProgram {
           lower[firstRow + b] -= kept * count * this.#share[shape];
         }
         for (let r = 0; kept > 0 && r < resources.length; r++) {
-          let free = room[nodes[0] * problem.resources + resources[r]];
+          let free = available[nodes[0] * problem.resources + resources[r]];
           for (const { group, count } of residents) free -= count * released(problem, group, resources[r]);
           lower[firstRow + bundles.length + q * resources.length + r] -= (kept * free) / unit[r];
         }

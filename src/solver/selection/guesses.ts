@@ -8,7 +8,7 @@ import { sum } from './node-classes.ts';
  * The master ignores latency, and may empty a location that replicas cannot leave. These guesses keep room in each
  * location for the replicas with a latency limit that a known plan puts there. They are no valid cuts.
  */
-export function locationGuesses({ problem, columns, room }: Fleet, known: Schedule): Inequality[] {
+export function locationGuesses({ problem, columns, available }: Fleet, known: Schedule): Inequality[] {
   if (!hasLocations(problem)) return [];
   const { resources, location, groupWorkload, groupNode, demand } = problem;
   const tied = new Set([
@@ -32,7 +32,7 @@ export function locationGuesses({ problem, columns, room }: Fleet, known: Schedu
   return [...needed].flatMap((least, at) => {
     if (least === 0) return [];
     const nodes = Float64Array.from(columns, ({ nodes: [node] }) =>
-      location[node] === Math.floor(at / resources) ? room[node * resources + (at % resources)] : 0,
+      location[node] === Math.floor(at / resources) ? available[node * resources + (at % resources)] : 0,
     );
     return [{ nodes, moves: 0, slots: 0, least, isCapacity: true }];
   });
@@ -46,7 +46,7 @@ const KEPT_APART = 2;
  * about the others. These guesses keep room in each zone for an equal share of the replicas that rules spread.
  * @param isLarge whether the cluster is so large that keeping every zone in use costs nothing
  */
-export function zoneGuesses({ problem, columns, room, zonings }: Fleet, isLarge: boolean): Inequality[] {
+export function zoneGuesses({ problem, columns, available, zonings }: Fleet, isLarge: boolean): Inequality[] {
   const { resources, demand, replicas } = problem;
   return [...zonings].flatMap((domainOf) => {
     const rules = problem.domainRules.filter((rule) => rule.domainOf === domainOf && rule.domains > 1);
@@ -63,7 +63,7 @@ export function zoneGuesses({ problem, columns, room, zonings }: Fleet, isLarge:
       // Where nearly everything is spread, the guess must not ask for more than there is.
       const least = Math.min(total(spread), 0.95 * total(replicas)) / zones;
       const nodes = Float64Array.from(columns, ({ nodes: [node] }) =>
-        domainOf[node] === zone ? room[node * resources + k] : 0,
+        domainOf[node] === zone ? available[node * resources + k] : 0,
       );
       return { nodes, moves: 0, slots: 0, least, isCapacity: true };
     }).filter(({ least }) => least > 0);

@@ -30,13 +30,13 @@ export function sum(values: Iterable<number>): number {
 }
 
 export function nodeClassesOf(fleet: Fleet): NodeClasses {
-  const { problem, columns, shapes, room } = fleet;
-  const roomOf = (node: number, k: number): number => room[node * problem.resources + k];
+  const { problem, columns, shapes, available } = fleet;
+  const availableOf = (node: number, k: number): number => available[node * problem.resources + k];
   const scarce = problem.resourceNames
     .map((_, k) => ({
       k,
       demand: sum(shapes.map(({ demand, count }) => demand[k] * count)),
-      supply: 1 + sum(columns.map(({ nodes }) => roomOf(nodes[0], k))),
+      supply: 1 + sum(columns.map(({ nodes }) => availableOf(nodes[0], k))),
     }))
     .filter(({ demand }) => demand > 0)
     .sort((a, b) => b.demand / b.supply - a.demand / a.supply)
@@ -45,7 +45,7 @@ export function nodeClassesOf(fleet: Fleet): NodeClasses {
   const unit = scarce.map(({ demand }) => demand / problem.movableReplicas);
   const sizes = shapes.map(({ demand }) => resources.map((k, r) => demand[k] / unit[r]));
   const points = columns.map(({ nodes: [node], residents }, c) => {
-    const all = resources.map((k, r) => roomOf(node, k) / unit[r]);
+    const all = resources.map((k, r) => availableOf(node, k) / unit[r]);
     const free = all.map(
       (amount, r) => amount - sum(residents.map((one) => sizes[one.shape][r] * one.count)),
     );

@@ -21,7 +21,7 @@ const MOST_CASES = 6;
 export function reserveCuts({ problem, columns, columnOf, shapes }: Fleet): Inequality[] {
   if (!hasReserve(problem)) return [];
   const { resources, reserve, demand } = problem;
-  const room = schedulerRoom(problem);
+  const available = schedulerCapacity(problem);
   return problem.resourceNames.slice(0, problem.requested).flatMap((_, k): Inequality[] => {
     let least = 0;
     for (const { residents } of columns)
@@ -30,9 +30,9 @@ export function reserveCuts({ problem, columns, columnOf, shapes }: Fleet): Ineq
     // Nodes that no move may use can still take new pods.
     for (const [node, column] of columnOf.entries())
       if (column < 0 && (problem.kept[node] || reserve.idle.includes(node)))
-        least -= room[node * resources + k];
+        least -= available[node * resources + k];
     const nodes = Float64Array.from(columns, (column) =>
-      column.nodes.reduce((most, node) => Math.max(most, room[node * resources + k]), 0),
+      column.nodes.reduce((most, node) => Math.max(most, available[node * resources + k]), 0),
     );
     const requests = (workloads: readonly number[]) => workloads.map((w) => demand[w * resources + k]);
     const growth = requests(reserve.growth).reduce((a, b) => a + b, 0);
@@ -47,13 +47,13 @@ export function reserveCuts({ problem, columns, columnOf, shapes }: Fleet): Ineq
 }
 
 /** Like `Fleet.room`, without the limits of the plan's options. */
-function schedulerRoom(problem: ReservedProblem): Float64Array {
+function schedulerCapacity(problem: ReservedProblem): Float64Array {
   const { resources, use, groupNode, groupCount } = problem;
-  const room = problem.reserve.capacity.map((amount, at) => Math.max(amount, use[at]));
+  const available = problem.reserve.capacity.map((amount, at) => Math.max(amount, use[at]));
   for (let group = 0; group < problem.groups; group++)
     for (let k = 0; k < resources && !problem.groupMovable[group]; k++)
-      room[groupNode[group] * resources + k] -= released(problem, group, k) * groupCount[group];
-  return room;
+      available[groupNode[group] * resources + k] -= released(problem, group, k) * groupCount[group];
+  return available;
 }
 
 /** Whether a pod of a lost node can go only where a move could, so that Benders cuts on room survive the loss too. */

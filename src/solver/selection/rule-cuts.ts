@@ -102,7 +102,7 @@ export function fewestPerZone({ problem, columns }: Fleet, domainOf: Int32Array)
 
 /** Every zone keeps room for its share of the workloads that are spread evenly. */
 function zoneDemands(fleet: Fleet, domainOf: Int32Array): Inequality[] {
-  const { problem, room } = fleet;
+  const { problem, available } = fleet;
   const { resources } = problem;
   const needed = new Float64Array(resources);
   const fewest = fewestPerZone(fleet, domainOf);
@@ -121,7 +121,7 @@ function zoneDemands(fleet: Fleet, domainOf: Int32Array): Inequality[] {
     { ...COUNTING, nodes: byColumn(fleet, (node) => Number(domainOf[node] === zone)), least: 1 },
     ...Array.from(needed, (least, k) => ({
       ...COUNTING,
-      nodes: byColumn(fleet, (node) => (domainOf[node] === zone ? room[node * resources + k] : 0)),
+      nodes: byColumn(fleet, (node) => (domainOf[node] === zone ? available[node * resources + k] : 0)),
       least,
       isCapacity: true,
     })),

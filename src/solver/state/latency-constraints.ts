@@ -1,5 +1,5 @@
 import type { Problem } from '../../model/problem.ts';
-import { Reaches } from './reaches.ts';
+import { LatencyLimits } from './latency-limits.ts';
 
 /** Replicas of a workload that started in one location and are moved to another one. */
 interface Crossing {
@@ -9,9 +9,9 @@ interface Crossing {
   count: number;
 }
 
-/** What is known of a workload's replicas that started in a location, [workload * locations + start]. */
+/** Cached answers for the replicas of a workload that start in a location, [workload * locations + start]. */
 interface Cached {
-  /** The stamp and the slot for which `known` says to which locations the answer is known, and `allowed` what it is. */
+  /** The version and slot that the answers are for. `known` and `allowed` have one bit per target location. */
   readonly stamp: Int32Array;
   readonly slot: Int32Array;
   readonly known: Int32Array;
@@ -30,26 +30,25 @@ const MOST_CACHED_LOCATIONS = 31;
 const MOST_CACHED = 4_000_000;
 
 /**
- * Rule latency for a schedule that changes. A replica that stays in its location breaks nothing; only those that
- * cross to another location are kept, per workload, and looked at when a workload that calls it or that it calls
- * crosses.
+ * The rule latency for a schedule under construction. Only moves between locations can break it, so only those are
+ * recorded, per workload.
  *
- * Stricter than the rule in one place: under `copies` a callee of a `nearest` call never leaves its location and
- * one replica per location and slot does not move, as a caller there needs a callee that doesn't.
+ * Stricter than the rule in one case: under `copies`, the callee of a `nearest` call never changes location, and one of its
+ * replicas per location stays put in each slot, because callers need a callee that is not moving.
  */
-export class Crossings {
+export class LatencyConstraints {
   readonly #problem: Problem;
-  readonly #reaches: Reaches;
+  readonly #limits: LatencyLimits;
   readonly #crossings = new Map<number, Crossing[]>();
   /** Moves of held workloads, keyed by workload, location and slot. */
   readonly #moving = new Map<number, number>();
-  /** Changes whenever what a workload may do can have changed, [workload]. */
+  /** A version that changes when the workload or one of its partners changes location, [workload]. */
   readonly #stamp: Int32Array;
   readonly #cached: Cached | undefined;
 
   constructor(problem: Problem) {
     this.#problem = problem;
-    this.#reaches = new Reaches(problem);
+    this.#limits = new LatencyLimits(problem);
     this.#stamp = new Int32Array(problem.workloads).fill(1);
     const size = problem.workloads * problem.locations;
     if (problem.locations > MOST_CACHED_LOCATIONS || size > MOST_CACHED) return;
@@ -62,22 +61,22 @@ export class Crossings {
 
   /** Whether a limited call ties the workload to another one. */
   isTied(workload: number): boolean {
-    return this.#reaches.callsOf(workload).length > 0;
+    return this.#limits.callsOf(workload).length > 0;
   }
 
   /** How many more replicas may move within the location in the slot. */
   allowance(workload: number, location: number, slot: number): number {
-    if (!this.#reaches.held[workload]) return Number.POSITIVE_INFINITY;
-    const replicas = this.#reaches.replicasAt(workload, location);
+    if (!this.#limits.held[workload]) return Number.POSITIVE_INFINITY;
+    const replicas = this.#limits.replicasAt(workload, location);
     return replicas - 1 - (this.#moving.get(this.#movingKey(workload, location, slot)) ?? 0);
   }
 
   /** Whether so many replicas that started in a location may be in another one (or back) from a slot on. */
   may(workload: number, start: number, now: number, slot: number, count: number): boolean {
-    if (this.#reaches.held[workload]) return start === now;
+    if (this.#limits.held[workload]) return start === now;
     const cached = this.#cached;
     const at = workload * this.#problem.locations + start;
-    const leavesNobody = this.#reaches.serves[workload] && !(cached && cached.stays[at] > count);
+    const leavesNobody = this.#limits.serves[workload] && !(cached && cached.stays[at] > count);
     if (!cached || leavesNobody) return this.#mayIn(workload, start, now, slot, count);
     if (cached.stamp[at] !== this.#stamp[workload] || cached.slot[at] !== slot) {
       cached.stamp[at] = this.#stamp[workload];
@@ -93,10 +92,10 @@ export class Crossings {
     return (cached.allowed[at] & bit) !== 0;
   }
 
-  /** Counts replicas in, or out when negative. Not asked whether they may. */
+  /** Records a move without checking it. A negative count removes it. */
   change(workload: number, start: number, now: number, slot: number, count: number): void {
     if (!this.isTied(workload)) return;
-    if (this.#reaches.held[workload]) {
+    if (this.#limits.held[workload]) {
       const key = this.#movingKey(workload, start, slot);
       this.#moving.set(key, (this.#moving.get(key) ?? 0) + count);
     }
@@ -111,26 +110,26 @@ export class Crossings {
       list.filter((entry) => entry.count > 0),
     );
     this.#stamp[workload] += 1;
-    for (const call of this.#reaches.callsOf(workload)) this.#stamp[this.#partner(call, workload)] += 1;
+    for (const call of this.#limits.callsOf(workload)) this.#stamp[this.#partner(call, workload)] += 1;
   }
 
   /**
-   * Whether every call still holds now that replicas of a workload have been taken back from one location to another.
-   * It does where the workload is at both all the time anyway.
+   * Whether all calls of a workload hold after one of its moves between locations was cancelled. The full check is skipped
+   * when the set of its locations has not changed.
    */
   holdsBack(workload: number, start: number, now: number, slot = 1): boolean {
     if (this.#cached) {
       const { stays } = this.#cached;
       const at = workload * this.#problem.locations;
       const wasHere = stays[at + start] > 1;
-      if (wasHere && (!this.#reaches.serves[workload] || stays[at + now] > 0)) return true;
+      if (wasHere && (!this.#limits.serves[workload] || stays[at + now] > 0)) return true;
     }
     return this.holds(workload, slot);
   }
 
   /** Whether every call of the workload holds in every slot that counts, from one on. */
   holds(workload: number, slot = 1): boolean {
-    return this.#reaches.callsOf(workload).every((call) => this.#callHolds(call, slot));
+    return this.#limits.callsOf(workload).every((call) => this.#callHolds(call, slot));
   }
 
   #partner(call: number, workload: number): number {
@@ -143,28 +142,28 @@ export class Crossings {
   }
 
   #mayIn(workload: number, start: number, now: number, slot: number, count: number): boolean {
-    if (start !== now && !this.#reaches.serves[workload]) return this.#mayBe(workload, start, now, slot);
-    // Callees that leave may leave callers behind: tried out as a whole.
+    if (start !== now && !this.#limits.serves[workload]) return this.#mayBe(workload, start, now, slot);
+    // A callee that leaves may strand its callers, so the move is applied and all calls are checked.
     if (start !== now) this.change(workload, start, now, slot, count);
-    const holds = this.#reaches.callsOf(workload).every((call) => this.#callHolds(call, slot));
+    const holds = this.#limits.callsOf(workload).every((call) => this.#callHolds(call, slot));
     if (start !== now) this.change(workload, start, now, slot, -count);
     return holds && this.#mayBe(workload, start, now, slot);
   }
 
-  /** Whether a replica of the class would fit into every call, beside everything else as it is. */
+  /** Whether one more replica from `start` in `now` keeps every call, with all other replicas unchanged. */
   #mayBe(workload: number, start: number, now: number, slot: number): boolean {
     const { callFrom, callNearest } = this.#problem;
-    return this.#reaches.callsOf(workload).every((call) => {
+    return this.#limits.callsOf(workload).every((call) => {
       const partner = this.#partner(call, workload);
       const isCaller = callFrom[call] === workload;
       if (callNearest[call] && !isCaller) return true;
       return this.#times(slot, workload, partner).every((time) => {
         const others = this.#classesAt(partner, time);
-        if (callNearest[call]) return this.#reaches.serve(call, start, now, others);
+        if (callNearest[call]) return this.#limits.serve(call, start, now, others);
         return others.every(([otherStart, other]) =>
           isCaller
-            ? this.#reaches.allows(call, start, otherStart, now, other)
-            : this.#reaches.allows(call, otherStart, start, other, now),
+            ? this.#limits.allows(call, start, otherStart, now, other)
+            : this.#limits.allows(call, otherStart, start, other, now),
         );
       });
     });
@@ -177,14 +176,14 @@ export class Crossings {
       const callers = this.#classesAt(from, time);
       const callees = this.#classesAt(to, time);
       if (callNearest[call])
-        return callers.every(([start, now]) => this.#reaches.serve(call, start, now, callees));
+        return callers.every(([start, now]) => this.#limits.serve(call, start, now, callees));
       return callers.every(([start, now]) =>
-        callees.every(([otherStart, other]) => this.#reaches.allows(call, start, otherStart, now, other)),
+        callees.every(([otherStart, other]) => this.#limits.allows(call, start, otherStart, now, other)),
       );
     });
   }
 
-  /** The slots that have to be looked at from one on: nothing changes after the last crossing. */
+  /** The slots to check, from the given one to the last in which either workload changes location. */
   #times(slot: number, a: number, b: number): number[] {
     if (this.#problem.latencyIn === 'end') return [END];
     let last = slot;
@@ -195,13 +194,13 @@ export class Crossings {
 
   #classesAt(workload: number, time: number): Classes {
     const entries = this.#crossings.get(workload);
-    const starts = this.#reaches.startsOf(workload);
+    const starts = this.#limits.startsOf(workload);
     if (!entries || entries.length === 0) return starts;
     // Under `copies` an old copy is alive during its slot.
     const gone = this.#problem.latencyIn === 'copies' ? time - 1 : time;
     const classes: [number, number][] = [];
     for (const [start] of starts) {
-      let staying = this.#reaches.replicasAt(workload, start);
+      let staying = this.#limits.replicasAt(workload, start);
       for (const entry of entries) if (entry.start === start && entry.slot <= gone) staying -= entry.count;
       if (staying > 0) classes.push([start, start]);
     }

@@ -1,7 +1,7 @@
 import type { Problem } from '../../model/problem.ts';
 
-/** What rule latency says of single pairs of locations: docs/reference/network-rules.md, latency. Nothing here changes with a schedule. */
-export class Reaches {
+/** The static part of the rule latency: which pairs of locations each call allows (docs/reference/network-rules.md). */
+export class LatencyLimits {
   readonly #problem: Problem;
   readonly #callsOf: number[][];
   /** Replicas per location at the start, of workloads with a call. */
@@ -9,7 +9,7 @@ export class Reaches {
   readonly #startClasses = new Map<number, (readonly [number, number])[]>();
   /** 1: callee of a `nearest` call, [workload]. */
   readonly serves: Uint8Array;
-  /** 1: such a callee under `copies`, [workload]. */
+  /** 1 for such a callee under `copies`, which must stay in its location, [workload]. */
   readonly held: Uint8Array;
 
   constructor(problem: Problem) {
@@ -36,7 +36,7 @@ export class Reaches {
     return this.#countsOf(workload).get(location) ?? 0;
   }
 
-  /** The classes of a workload's replicas at the start: all are where they started. */
+  /** Pairs [start, now] for a workload before any move. */
   startsOf(workload: number): readonly (readonly [number, number])[] {
     let classes = this.#startClasses.get(workload);
     if (!classes) {

@@ -7,25 +7,25 @@ import { costOfPlaces } from '../preferences.ts';
 import { initialProgress } from '../progress.ts';
 import { EMPTY_SCHEDULE, type ScheduleRow, toSchedule } from '../schedule.ts';
 import { type SideCounts, sideCountsOf } from '../side-rules/side-counts.ts';
-import { Crossings } from './crossings.ts';
-import { overfullOn, Room } from './room.ts';
+import { FreeCapacity, overfullOn } from './free-capacity.ts';
+import { LatencyConstraints } from './latency-constraints.ts';
 import { Rows } from './rows.ts';
 
-/** What counting a change of the side rules, and looking at what it changes, takes beside asking them. */
+/** The work of one update of the side rules, in queries. */
 const ASKED_PER_CHANGE = 4;
 
 /**
- * A schedule that changes row by row, with what every rule needs to say at once whether one more row breaks it. Nothing
- * here depends on how the schedule came about, so a search can go on from its rows alone.
+ * A schedule under construction, with the counters that tell at once whether one more move breaks a rule. The state
+ * depends on the rows alone, so a search can resume from them.
  */
-export class Board {
+export class ScheduleState {
   readonly problem: Problem;
   readonly rows: Rows;
-  readonly crossings: Crossings;
+  readonly latency: LatencyConstraints;
   readonly #sides: SideCounts | undefined;
   /** Slots that rows may use. */
   readonly slots: number;
-  readonly #room: Room;
+  readonly #capacity: FreeCapacity;
   /** Replicas that do not move, [group]. */
   readonly left: Int32Array;
   /** Replicas in the end, [node]. */
@@ -39,18 +39,18 @@ export class Board {
   #places: number;
   readonly #pods: PodPreferenceCounts | undefined;
   readonly #communication: CommunicationCosts | undefined;
-  /** What was to be repaired and is not. */
+  /** Violations that the option `repair` asks to fix and that remain. */
   #broken: number;
   moves = 0;
   /** Last slot with a row. */
   last = 0;
-  /** Rows changed: what the search has cost so far. */
+  /** Row updates so far. This and the next two counters measure work. */
   changes = 0;
-  /** Nodes asked whether a replica fits. */
-  looks = 0;
-  /** Times that side rules were asked; a change takes as much work as some. */
+  /** Target nodes evaluated. */
+  evaluations = 0;
+  /** Queries of the side rules. */
   asked = 0;
-  /** Times that only a side rule was in the way: unlike room, that may well change. */
+  /** Moves refused by a side rule alone. Unlike a lack of capacity, such a refusal may not recur. */
   refusals = 0;
   readonly #journal: number[] = [];
 
@@ -59,9 +59,9 @@ export class Board {
     this.slots = slots;
     const { use, left, hosted } = initialProgress(problem);
     this.rows = new Rows(problem.groups, problem.nodes);
-    this.crossings = new Crossings(problem);
+    this.latency = new LatencyConstraints(problem);
     this.#sides = sideCountsOf(problem);
-    this.#room = new Room(problem, use);
+    this.#capacity = new FreeCapacity(problem, use);
     this.left = left;
     this.hosted = hosted;
     this.arrived = new Int32Array(problem.nodes);
@@ -81,10 +81,10 @@ export class Board {
 
   /** Capacity less use in the end, [node * resources + resource]. */
   get free(): Float64Array {
-    return this.#room.end;
+    return this.#capacity.end;
   }
 
-  /** Of the schedule as it would be written down: empty slots do not count. */
+  /** The score of the schedule without its empty slots. */
   score(): Score {
     let slots = 0;
     for (let slot = 0; slot < this.last; slot++) if (this.#movesIn[slot] > 0) slots += 1;
@@ -98,7 +98,7 @@ export class Board {
     return toSchedule(this.rows.all());
   }
 
-  /** Whether one more replica of a group may move to a node in a slot: every rule. */
+  /** Whether every rule lets one more replica of a group move to a node in a slot. */
   may(group: number, target: number, slot: number): boolean {
     return (
       this.fits(this.problem.groupWorkload[group], target, slot) &&
@@ -120,20 +120,20 @@ export class Board {
   mayReach(group: number, target: number, slot: number): boolean {
     const { groupWorkload, groupNode, location } = this.problem;
     const workload = groupWorkload[group];
-    if (!this.crossings.isTied(workload)) return true;
+    if (!this.latency.isTied(workload)) return true;
     const [start, now] = [location[groupNode[group]], location[target]];
-    if (start === now) return this.crossings.allowance(workload, start, slot) > 0;
-    return this.crossings.may(workload, start, now, slot, 1);
+    if (start === now) return this.latency.allowance(workload, start, slot) > 0;
+    return this.latency.may(workload, start, now, slot, 1);
   }
 
-  /** The budgets of a slot, which are quick to look at. */
+  /** Checks the budgets alone, which is cheaper than `keepsSides`. */
   isWithinBudgets(group: number, slot: number): boolean {
     if (!this.#sides || this.#sides.isWithinBudgets(group, slot)) return true;
     this.refusals += 1;
     return false;
   }
 
-  /** The side rules: budgets, floors and what is counted by domain. */
+  /** Checks the side rules: budgets, pool minimums, topology rules, paths and bandwidth. */
   keepsSides(group: number, target: number, slot: number): boolean {
     if (!this.#sides) return true;
     this.asked += 1;
@@ -147,12 +147,12 @@ export class Board {
     return this.firstFit(workload, target) <= slot;
   }
 
-  /** The first slot from which on a replica of the workload has room; it may be one after all that may be used. */
+  /** The earliest slot from which a replica of the workload fits on the target. It may exceed `slots`. */
   firstFit(workload: number, target: number): number {
-    return this.#room.firstFit(workload, target, this.last);
+    return this.#capacity.firstFit(workload, target, this.last);
   }
 
-  /** How much more a replica of the group costs on a node than where it starts, in money units, as far as the two alone decide. */
+  /** The preference cost of a replica on the target less that on its source, without terms that involve other replicas. */
   strain(group: number, target: number): number {
     const { preferences, arrivalClass, nodes, groupNode } = this.problem;
     if (!preferences) return 0;
@@ -160,19 +160,16 @@ export class Board {
     return preferences.places[at + target] - preferences.places[at + groupNode[group]];
   }
 
-  /** Moves replicas. Not asked whether they may. */
+  /** Adds a move without checking any rule. A negative count removes it. */
   move(group: number, target: number, slot: number, count: number): void {
     this.#change(group, target, slot, count);
     this.#journal.push(group, target, slot, count);
   }
 
-  /**
-   * Takes a replica of a row back if everything else holds without the move: the room that it left is still there, and
-   * so are latency and side rules. On a node where nothing arrives there is nothing to hold.
-   */
+  /** Cancels the move of one replica, unless other moves depend on it for capacity, latency or a side rule. */
   takeBack(group: number, target: number, slot: number): boolean {
     const source = this.problem.groupNode[group];
-    if (this.arrived[source] > 0 && !this.#room.isStillFree(group, slot, this.last)) return false;
+    if (this.arrived[source] > 0 && !this.#capacity.isStillFree(group, slot, this.last)) return false;
     this.move(group, target, slot, -1);
     if (this.#reachesBack(group, target) && (!this.#sides || this.#sides.holds(group, target, slot)))
       return true;
@@ -180,7 +177,7 @@ export class Board {
     return false;
   }
 
-  /** Whether the side rules hold from a slot on, once replicas of a group have come to a node in it or gone from there. */
+  /** Whether the side rules hold from a slot on, after a row of the group, node and slot has changed. */
   keepsDomains(group: number, node: number, slot: number): boolean {
     return !this.#sides || this.#sides.holds(group, node, slot);
   }
@@ -189,8 +186,8 @@ export class Board {
     const { groupWorkload, groupNode, location } = this.problem;
     const workload = groupWorkload[group];
     const [start, now] = [location[groupNode[group]], location[target]];
-    if (!this.crossings.isTied(workload) || start === now) return true;
-    return this.crossings.holdsBack(workload, start, now);
+    if (!this.latency.isTied(workload) || start === now) return true;
+    return this.latency.holdsBack(workload, start, now);
   }
 
   /** A point to roll back to. */
@@ -207,7 +204,7 @@ export class Board {
     }
   }
 
-  /** Forgets how the schedule came about: no rolling back from here. */
+  /** Clears the undo journal. */
   settle(): void {
     this.#journal.length = 0;
   }
@@ -219,7 +216,7 @@ export class Board {
     this.changes += 1;
     this.rows.change(group, target, slot, count);
     if (repair) this.#broken -= this.#overfullOn(source, target);
-    this.#room.shift(group, target, slot, count);
+    this.#capacity.shift(group, target, slot, count);
     if (repair) this.#broken += this.#overfullOn(source, target) - (repair.misplaced[group] ? count : 0);
     if (this.#sides) {
       this.asked += ASKED_PER_CHANGE;
@@ -240,7 +237,7 @@ export class Board {
     this.hosted[source] -= count;
     if (this.hosted[target] === 0) this.#bill.close(target);
     if (this.hosted[source] === 0) this.#bill.close(source);
-    this.crossings.change(workload, location[source], location[target], slot, count);
+    this.latency.change(workload, location[source], location[target], slot, count);
   }
 
   #overfullOn(...nodes: number[]): number {
@@ -248,10 +245,10 @@ export class Board {
   }
 }
 
-/** A board with the rows of a schedule on it. */
-export function boardOf(problem: Problem, rows: Iterable<ScheduleRow>, slots: number): Board {
-  const board = new Board(problem, slots);
-  for (const [group, target, slot, count] of rows) board.move(group, target, slot, count);
-  board.settle();
-  return board;
+/** The state of a schedule with these rows, which are not checked. */
+export function scheduleStateOf(problem: Problem, rows: Iterable<ScheduleRow>, slots: number): ScheduleState {
+  const draft = new ScheduleState(problem, slots);
+  for (const [group, target, slot, count] of rows) draft.move(group, target, slot, count);
+  draft.settle();
+  return draft;
 }

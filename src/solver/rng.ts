@@ -1,7 +1,7 @@
-import type { Problem } from '../../model/problem.ts';
+import type { Problem } from '../model/problem.ts';
 
-/** Draws of the search: xorshift32 (Marsaglia, Xorshift RNGs, 2003), so that its whole state is one word. */
-export class Draws {
+/** A xorshift32 generator (Marsaglia, Xorshift RNGs, 2003). Its state is one word, which makes checkpoints simple. */
+export class Rng {
   /** Never 0. */
   state: number;
 
@@ -20,7 +20,7 @@ export class Draws {
   }
 }
 
-/** The same problem always draws the same: FNV-1a over what it is made of. */
+/** A seed that depends on the problem alone: FNV-1a over its main arrays. */
 export function seedOf({ price, capacity, groupNode, groupCount, groupWorkload }: Problem): number {
   let hash = 0x811c9dc5;
   for (const list of [price, capacity, groupWorkload, groupNode, groupCount]) {

@@ -1,20 +1,19 @@
-import { costOfStaying, type Menus, product, type Relaxation } from './menus.ts';
+import { costOfStaying, type Multipliers, product, type Relaxation } from './lagrangian.ts';
 
 /** All sums stay below this many steps, so doubles hold them exactly. */
 const MOST_STEPS = 2 ** 51;
 const MOST_SCALE = 2 ** 40;
-/** Room for the rounding of a product of a rate and an amount, summed over at most 64 resources. */
+/** Allowance for the rounding error of a dot product over at most 64 resources. */
 const ROUNDING = 1e-12;
 
 /**
- * What menus prove (the formulas are in `menus.ts`): no plan has price + α · moves below this many money units.
+ * The lower bound on price + α · moves that the multipliers prove, in money units (formulas in `lagrangian.ts`).
  *
- * Everything is taken in whole steps of a power of two of the money unit, in the safe direction: a price or a request
- * rounded down, what a node's room is worth rounded up. Then Σ_w h_w ⌊λ·r_w⌋ ≤ ⌈λ·room⌉ for everything that fits, so
- * the argument holds for the rounded numbers, whatever λ and μ are, and all arithmetic on them is exact.
+ * All terms are rounded to whole steps in the safe direction: prices and requests down, the value of capacity up. Then
+ * Σ_w h_w ⌊λ·r_w⌋ ≤ ⌈λ·capacity⌉ for every set that fits, so the bound holds for any λ and μ, in exact arithmetic.
  */
-export function menuBound(relaxation: Relaxation, menus: Menus): number {
-  const { problem, alpha, pinned, room, movers } = relaxation;
+export function lagrangianBound(relaxation: Relaxation, multipliers: Multipliers): number {
+  const { problem, alpha, pinned, available, movers } = relaxation;
   const {
     nodes,
     workloads,
@@ -27,11 +26,11 @@ export function menuBound(relaxation: Relaxation, menus: Menus): number {
     groupCount,
     groupMovable,
   } = problem;
-  const { count, rate } = menus;
-  const scale = scaleOf(relaxation, menus);
+  const { count, rate } = multipliers;
+  const scale = scaleOf(relaxation, multipliers);
   const down = (value: number) => Math.floor(value * scale * (1 - ROUNDING));
   const up = (value: number) => Math.ceil(value * scale * (1 + ROUNDING));
-  const perMove = Math.max(0, Math.round(menus.perMove * scale));
+  const perMove = Math.max(0, Math.round(multipliers.perMove * scale));
   const disruption = Math.floor(alpha * scale) + perMove;
 
   const cost = new Float64Array(workloads * count);
@@ -47,9 +46,9 @@ export function menuBound(relaxation: Relaxation, menus: Menus): number {
     bound += worth[w] * movers[w];
   }
   const earned = Float64Array.from({ length: nodes * count }, (_, cell) =>
-    up(product(rate, cell % count, room, Math.floor(cell / count), resources)),
+    up(product(rate, cell % count, available, Math.floor(cell / count), resources)),
   );
-  const staying = costOfStaying(problem, menus, cost, down);
+  const staying = costOfStaying(problem, multipliers, cost, down);
   for (let group = 0; group < problem.groups; group++) {
     const w = groupWorkload[group];
     if (!groupMovable[group]) continue;
@@ -69,14 +68,14 @@ export function menuBound(relaxation: Relaxation, menus: Menus): number {
 }
 
 /** Steps in a money unit: a power of two, so that scaling itself rounds nothing. */
-function scaleOf({ problem, alpha, room }: Relaxation, { count, rate, perMove }: Menus): number {
+function scaleOf({ problem, alpha, available }: Relaxation, { count, rate, perMove }: Multipliers): number {
   let size = 1 + perMove * problem.maxMoves;
   for (let n = 0; n < problem.nodes; n++) size += problem.price[n];
   for (let q = 0; q < count; q++) {
     for (let w = 0; w < problem.workloads; w++)
       size +=
         2 * (alpha + perMove + product(rate, q, problem.demand, w, problem.resources)) * problem.replicas[w];
-    for (let n = 0; n < problem.nodes; n++) size += product(rate, q, room, n, problem.resources);
+    for (let n = 0; n < problem.nodes; n++) size += product(rate, q, available, n, problem.resources);
   }
   return Math.min(MOST_SCALE, 2 ** Math.floor(Math.log2(MOST_STEPS / size)));
 }

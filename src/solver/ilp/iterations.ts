@@ -11,7 +11,7 @@ import { bestOf, type State } from './state.ts';
 import { mostSlots } from './stop-rule.ts';
 import { MOST_NON_ZEROS } from './work.ts';
 
-/** The atoms of the search: each changes the state and returns the work units spent. */
+/** The iterations of the search: each changes the state and returns the work units spent. */
 
 /** Work units of the search that goes first where preferences or communication weigh something: the heuristic knows nothing of them. */
 const FIRST_SEARCH_UNITS = 500_000;
@@ -83,7 +83,7 @@ export async function solveSlots(problem: Problem, state: State, engine: Engine)
 
 /**
  * Clears 'maxMoves' of keeping the answer from being better, when every end state with more moves than it allows is
- * at least as dear. One attempt: what it leaves open stays named.
+ * at least as expensive. One attempt: what it leaves open stays named.
  */
 export async function doubtMaxMoves(problem: Problem, state: State, engine: Engine): Promise<number> {
   const value = state.doubtful ?? 0;

@@ -1,19 +1,19 @@
-import { type DualPoint, evaluateMenus, type Menus, type Relaxation } from './menus.ts';
+import { type DualPoint, evaluateDual, type Multipliers, type Relaxation } from './lagrangian.ts';
 import type { DualPrices } from './prices.ts';
 
-/** Menus at most: one for nodes of about the same shape. */
-const MOST_MENUS = 6;
+/** The most price vectors. Nodes with a similar ratio of resources share one. */
+const MOST_VECTORS = 6;
 
-/** How much of the price moves from the resource that a shape has plenty of to the other one, at both ends of the shapes. */
+/** The share of a price that the most extreme node shapes shift from their plentiful resource to their scarce one. */
 const TILT = 0.1;
 
-/** The duals of single prices for every shape, tilted: all menus alike are a ridge that no slope leads away from. */
-export function firstMenus(
+/** The duals of `prices.ts`, tilted per node shape. Equal vectors would be a ridge that the subgradient cannot leave. */
+export function initialMultipliers(
   { problem }: Relaxation,
   { count, pair }: Shapes,
   duals: DualPrices,
   alpha: number,
-): Menus {
+): Multipliers {
   const { resources: K, use } = problem;
   const total = sumOf(use, K);
   const rate = Float64Array.from({ length: count * K }, (_, i) => duals.resource[i % K]);
@@ -32,17 +32,17 @@ export function firstMenus(
 
 export interface Shapes {
   readonly count: number;
-  /** From little of the second resource of the pair beside the first to much, [node]. */
+  /** The class of each node, by rising ratio of the second resource of `pair` to the first, [node]. */
   readonly shapeOf: Uint8Array;
   /** The two resources that cost most. */
   readonly pair: readonly [number, number];
 }
 
-/** Nodes by the ratio of their room in the two resources that cost most: about as many of each shape. */
-export function shapesOf({ problem, room }: Relaxation, duals: DualPrices): Shapes {
+/** Divides the nodes into classes of equal size by their ratio of the two most expensive resources. */
+export function shapesOf({ problem, available }: Relaxation, duals: DualPrices): Shapes {
   const { nodes, resources: K, use } = problem;
   const total = sumOf(use, K);
-  const all = sumOf(room, K);
+  const all = sumOf(available, K);
   const [first, second] = Array.from({ length: K }, (_, k) => k)
     .filter((k) => total[k] > 0)
     .sort(
@@ -52,10 +52,10 @@ export function shapesOf({ problem, room }: Relaxation, duals: DualPrices): Shap
         a - b,
     );
   if (second === undefined) return { count: 1, shapeOf: new Uint8Array(nodes), pair: [first, first] };
-  const ratio = (n: number) => room[n * K + second] / (room[n * K + first] || 1);
+  const ratio = (n: number) => available[n * K + second] / (available[n * K + first] || 1);
   const sorted = Array.from({ length: nodes }, (_, n) => ratio(n)).sort((a, b) => a - b);
   const cuts = new Set(
-    Array.from({ length: MOST_MENUS - 1 }, (_, i) => sorted[Math.floor(((i + 1) * nodes) / MOST_MENUS)]),
+    Array.from({ length: MOST_VECTORS - 1 }, (_, i) => sorted[Math.floor(((i + 1) * nodes) / MOST_VECTORS)]),
   );
   cuts.delete(sorted[0]);
   const list = [...cuts];
@@ -66,51 +66,55 @@ export function shapesOf({ problem, room }: Relaxation, duals: DualPrices): Shap
   };
 }
 
-/** Times that every node is given the menu that proves most, and steps for each. */
+/** Rounds of reassigning nodes to vectors, and subgradient steps per round. */
 const ROUNDS = 4;
 const STEPS = 80;
-/** The length of the first steps, as a share of what Polyak's rule says of a bound that is a tenth too low. */
+/** Initial step lengths, as a share of Polyak's step towards a target a tenth above the bound. */
 const FIRST_LENGTH = 0.005;
 const LENGTH = 0.002;
-/** Halvings of the length after which a round ends, and steps in vain before each. */
+/** A round ends after so many halvings of the step length; so many steps without progress cause one. */
 const HALVINGS = 6;
 const IDLE = 10;
-/** How much of a direction is the newest subgradient. */
+/** The weight of the newest subgradient in the search direction. */
 const NEWEST = 0.3;
-/** What counts as a rise. */
+/** The smallest relative gain that counts as progress. */
 const RISE = 0.00005;
 
 /**
- * Better menus. Which menu is best for a node is not concave, but with the menus of the nodes given the dual function is:
- * so in turn, as in k-means, the menus for the nodes that have them, and the menu for each node.
+ * Improves the multipliers. The dual function is concave only once each node has a fixed vector, so this alternates as
+ * k-means does: it optimizes the vectors, then reassigns the nodes.
  */
-export function improveMenus(relaxation: Relaxation, first: Menus, { shapeOf }: Shapes): Improved {
-  let menus = first;
+export function improveMultipliers(
+  relaxation: Relaxation,
+  first: Multipliers,
+  { shapeOf }: Shapes,
+): Improved {
+  let multipliers = first;
   let given: Uint8Array = shapeOf;
   let steps = 0;
   for (let round = 0; round < ROUNDS; round++) {
-    const found = climb(relaxation, menus, given, round === 0 ? FIRST_LENGTH : LENGTH);
+    const found = climb(relaxation, multipliers, given, round === 0 ? FIRST_LENGTH : LENGTH);
     steps += found.steps;
-    menus = found.menus;
-    given = evaluateMenus(relaxation, menus).choice.menuOf;
+    multipliers = found.multipliers;
+    given = evaluateDual(relaxation, multipliers).choice.vectorOf;
   }
-  return { menus, steps };
+  return { multipliers, steps };
 }
 
 export interface Improved {
-  readonly menus: Menus;
+  readonly multipliers: Multipliers;
   readonly steps: number;
 }
 
 /** A deflected subgradient method (Camerini, Fratta, Maffioli, On improving relaxation methods by modified gradient techniques, 1975). */
-function climb(relaxation: Relaxation, first: Menus, given: Uint8Array, firstLength: number): Improved {
+function climb(relaxation: Relaxation, first: Multipliers, given: Uint8Array, firstLength: number): Improved {
   const units = unitsOf(relaxation, first);
   let [best, at] = [first, first];
   let most = Number.NEGATIVE_INFINITY;
   let direction: Float64Array | undefined;
   let [idle, halvings, step] = [0, 0, 0];
   for (; step < STEPS && halvings < HALVINGS; step++) {
-    const point: DualPoint = evaluateMenus(relaxation, at, given);
+    const point: DualPoint = evaluateDual(relaxation, at, given);
     idle = point.value > most + Math.abs(most) * RISE ? 0 : idle + 1;
     if (point.value > most) [most, best] = [point.value, at];
     if (idle > IDLE) {
@@ -126,17 +130,17 @@ function climb(relaxation: Relaxation, first: Menus, given: Uint8Array, firstLen
     if (!next) break;
     at = next;
   }
-  return { menus: best, steps: step };
+  return { multipliers: best, steps: step };
 }
 
-/** What each multiplier is about, so that steps are as long for every one: the use of a resource, all moves; 0: fixed. */
+/** The scale of each multiplier's constraint, which normalizes the steps; 0 keeps the multiplier fixed. */
 function unitsOf(
   { problem: { resources, use, maxMoves } }: Relaxation,
-  { count, perMove }: Menus,
+  { count, perMove }: Multipliers,
 ): Float64Array {
   const total = sumOf(use, resources);
   const units = Float64Array.from({ length: count * resources + 1 }, (_, i) => total[i % resources]);
-  // μ stays 0 where moves are plenty.
+  // μ stays 0 when `maxMoves` cannot bind.
   units[count * resources] = perMove > 0 ? maxMoves : 0;
   return units;
 }
@@ -147,13 +151,13 @@ function sumOf(amounts: Float64Array, resources: number): Float64Array {
   return total;
 }
 
-/** Menus a step further; undefined where nothing leads upwards. */
+/** The multipliers after one step; undefined if the direction is zero. */
 function moveAlong(
-  { count, rate, perMove }: Menus,
+  { count, rate, perMove }: Multipliers,
   direction: Float64Array,
   units: Float64Array,
   rise: number,
-): Menus | undefined {
+): Multipliers | undefined {
   const last = rate.length;
   const value = (i: number) => (i < last ? rate[i] : perMove);
   let norm = 0;

@@ -4,8 +4,8 @@ const NONE = -1;
 const FIRST_SIZE = 1024;
 
 /**
- * The rows of a schedule that changes: found by group and by target in time that does not grow with the schedule. Rows
- * are held in lists of no meaningful order; whoever decides by their order sorts them first (`inOrder`).
+ * The rows of a schedule in linked lists by group and by target, for updates in constant time. The lists are unordered,
+ * so readers get sorted copies.
  */
 export class Rows {
   #group = new Int32Array(FIRST_SIZE);
@@ -19,7 +19,7 @@ export class Rows {
   #backOfTarget = new Int32Array(FIRST_SIZE);
   readonly #firstOfGroup: Int32Array;
   readonly #firstOfTarget: Int32Array;
-  /** Rows given back, to be used again. */
+  /** Indices of deleted rows, for reuse. */
   readonly #unused: number[] = [];
   #rows = 0;
 
@@ -28,7 +28,7 @@ export class Rows {
     this.#firstOfTarget = new Int32Array(nodes).fill(NONE);
   }
 
-  /** Adds replicas to a row, which is made when there is none, or takes some off it. */
+  /** Changes the count of a row, creating or deleting the row as needed. */
   change(group: number, target: number, slot: number, count: number): void {
     let row = this.#firstOfGroup[group];
     while (row !== NONE && (this.#target[row] !== target || this.#slot[row] !== slot))

@@ -1,5 +1,5 @@
 import type { Problem } from '../../model/problem.ts';
-import { type Errand, leftToMove } from '../../model/replicas/left-to-move.ts';
+import { leftToMove, type Errand as PendingMove } from '../../model/replicas/left-to-move.ts';
 
 /**
  * Where replicas are to be in the end, [workload] → [node] → replicas. Each workload has as many as it runs; those that are not
@@ -15,12 +15,12 @@ export interface Lacking {
 }
 
 /** Replicas of a workload that were to go from one node to another and do not. */
-export interface Missing extends Errand<number> {
+export interface Missing extends PendingMove<number> {
   readonly workload: number;
 }
 
-/** What is left between where replicas are and where they are wanted: nodes that one has to leave, and nodes that lack one. */
-export class Errands {
+/** The difference between the current and the wanted placement: replicas that must leave a node, and nodes that lack one. */
+export class PendingMoves {
   readonly #problem: Problem;
   readonly #lacking: Lacking[] = [];
   /** Replicas that are to leave a node, by workload and node. */
@@ -47,7 +47,7 @@ export class Errands {
     return this.#lacking.filter(({ count }) => count > 0);
   }
 
-  /** Who is left, sorted by workload and nodes. */
+  /** The moves that are still missing, sorted by workload and nodes. */
   missing(): Missing[] {
     const lacks = new Map<number, Map<number, number>>();
     for (const { workload, node, count } of this.lacking())
@@ -55,9 +55,9 @@ export class Errands {
     return [...lacks].flatMap(([workload, wanted]) => {
       const surplus = this.#surplus.get(workload) ?? new Map<number, number>();
       const nodes = [...new Set([...surplus.keys(), ...wanted.keys()])].sort((a, b) => a - b);
-      return leftToMove(nodes, surplus, wanted).map((errand) => ({
+      return leftToMove(nodes, surplus, wanted).map((move) => ({
         workload,
-        ...errand,
+        ...move,
       }));
     });
   }
@@ -72,10 +72,10 @@ export class Errands {
     return groups;
   }
 
-  done(errand: Lacking, group: number): void {
+  done(move: Lacking, group: number): void {
     const { groupNode } = this.#problem;
-    const surplus = this.#surplus.get(errand.workload);
+    const surplus = this.#surplus.get(move.workload);
     surplus?.set(groupNode[group], (surplus.get(groupNode[group]) ?? 0) - 1);
-    errand.count -= 1;
+    move.count -= 1;
   }
 }

@@ -1,7 +1,7 @@
 import { type Problem, released } from '../../model/problem.ts';
 
-/** Free room beside a schedule that changes: rules node-capacity and transient-capacity. */
-export class Room {
+/** Free capacity per slot, for the rules node-capacity and transient-capacity. */
+export class FreeCapacity {
   readonly #problem: Problem;
   /** Capacity less use in the end, [node * resources + resource]. */
   readonly end: Float64Array;
@@ -14,8 +14,8 @@ export class Room {
   }
 
   /**
-   * The first slot from which on a replica of the workload has room on the target. Where nothing arrives later the use
-   * only shrinks, so the slots up to the last one are enough; after it, it may still have none.
+   * The earliest slot from which a replica of the workload fits on the target; infinite if it does not fit in the end.
+   * @param last the last slot in use; later ones equal the final placement
    */
   firstFit(workload: number, target: number, last: number): number {
     const { resources, demand } = this.#problem;
@@ -34,7 +34,7 @@ export class Room {
     return first;
   }
 
-  /** Whether what a replica left in a slot is still free in all slots up to the last. */
+  /** Whether the capacity that a replica frees in a slot stays unused in all later slots. */
   isStillFree(group: number, slot: number, last: number): boolean {
     const { resources, groupNode } = this.#problem;
     for (let k = 0; k < resources; k++) {
@@ -65,13 +65,13 @@ export class Room {
     }
   }
 
-  /** The first slot, less 1, in which the old copies of a slot's moves take nothing of a resource any more. */
+  /** The index of the first slot in which the old copies of a move no longer hold the resource. */
   #firstWithout(resource: number, slot: number): number {
     return this.#problem.transient[resource] ? slot : slot - 1;
   }
 }
 
-/** Cells of a node in which more is in use in the end than allocatable. @param free capacity less use in the end */
+/** Counts the resources of a node that `repair` still finds overcommitted. @param free capacity less use in the end */
 export function overfullOn(
   { repair, resources, capacity }: Problem,
   free: Float64Array,
