@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { createEngine, loadHighsNode } from '../src/solver/highs.ts';
+import { compareBill, FIRST_BILL } from '../test/solver/brute-force-bill.ts';
 import {
   add,
   type Comparison,
@@ -19,8 +20,9 @@ import { onThreads, range } from './on-threads.ts';
  * Holds the strategies `ilp` and `exact` against brute force: `npm run test:brute [-- FIRST COUNT]`. Without arguments, `ilp`
  * on 2,000 tiny instances for both objectives and another 520 within limits, each in every mode of `latencyIn`, and both on
  * 5,000 with all rules mixed, and 700 each with topology spread, with preferences that weigh something, and broken at the start and to
- * be repaired, and 1,000 with limits of the network, most of them with communication that weighs something, one question each, on two threads.
- * These are the counts with RESTOW_LONG; otherwise a tenth of each runs. `-- 70000 2250` takes more of the last kind.
+ * be repaired, and 1,000 with limits of the network, most of them with communication that weighs something, and 1,500 with traffic prices and
+ * commitments, one question each, on two threads.
+ * These are the counts with RESTOW_LONG; otherwise a tenth of each runs. `-- 70000 2250` takes more with limits of the network.
  * The last line is `N passed, N failed`, counted in instances.
  */
 
@@ -37,6 +39,7 @@ const instances =
         ...sample(FIRST_PREFERRING, 700),
         ...sample(FIRST_BROKEN, 700),
         ...sample(FIRST_NETWORK, 1000),
+        ...sample(FIRST_BILL, 1500),
       ]
     : range(first, first + (count ?? 1));
 
@@ -47,6 +50,7 @@ await onThreads(
   fileURLToPath(import.meta.url),
   instances,
   (i): Promise<Comparison> => {
+    if (i >= FIRST_BILL) return compareBill(i, engine);
     if (i >= FIRST_NETWORK) return compareNetwork(i, engine);
     if (i >= FIRST_BROKEN) return compareBroken(i, engine);
     if (i >= FIRST_PREFERRING) return comparePreferring(i, engine);

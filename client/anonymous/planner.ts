@@ -3,6 +3,7 @@ import type { Move, PlanClaim } from '../../src/model/plan.ts';
 import { byName } from '../../src/model/replicas/placement.ts';
 import type { Asked, Planner } from '../planner/types.ts';
 import { Failure } from '../terminal/failure.ts';
+import { sparingCommitments } from './commitments.ts';
 import { fields, type Rename, same } from './fields.ts';
 import { keepPseudonyms, revealed } from './pseudonyms.ts';
 import { labels } from './scheduling.ts';
@@ -22,7 +23,7 @@ export function anonymous(planner: Planner): Planner {
     const asked = keepPseudonyms((pseudonyms) => ({
       ...question,
       snapshot: anonymized(question.snapshot, pseudonyms),
-      ...rest((kind, name) => pseudonyms.of(kind, name)),
+      ...rest(sparingCommitments(question.snapshot, (kind, name) => pseudonyms.of(kind, name))),
     }));
     try {
       return revealed(await answer(asked));

@@ -12,6 +12,7 @@ import {
   type Snapshot,
   type Workload,
 } from '../../src/model/snapshot.ts';
+import { sparingCommitments } from './commitments.ts';
 import type { Rename } from './fields.ts';
 import { type Copy, fields, list, same } from './fields.ts';
 import type { NameKind, Pseudonyms } from './pseudonyms.ts';
@@ -43,7 +44,8 @@ export function renamedWorkload(rename: Rename, ref: string, namespace?: string)
   return `${rename('namespace', first)}/${rename('workload', name)}`;
 }
 
-function renamed(snapshot: Snapshot, numbers: ReadonlySet<string>, rename: Rename): Snapshot {
+function renamed(snapshot: Snapshot, numbers: ReadonlySet<string>, given: Rename): Snapshot {
+  const rename = sparingCommitments(snapshot, given);
   // Values that `Gt` and `Lt` compare are numbers, and say nothing else.
   const renameLabel: Rename = (kind, name) =>
     kind === 'label' && numbers.has(name) ? name : rename(kind, name);
@@ -81,6 +83,12 @@ function renamed(snapshot: Snapshot, numbers: ReadonlySet<string>, rename: Renam
     calls: list(
       fields<Call>({ from: ref, to: ref, maxLatencyMicroseconds: same, reach: same, stress: same }),
     ),
+    trafficPrices: list((price) => ({
+      ...price,
+      from: place(snapshot, rename, price.from),
+      to: place(snapshot, rename, price.to),
+    })),
+    commitments: same,
     bandwidth: fields<Bandwidth>({
       pairs: list(
         fields<NonNullable<Bandwidth['pairs']>[number]>({ from: node, to: node, megabitsPerSecond: same }),
@@ -104,6 +112,7 @@ export function nodeCopy(rename: Rename): Copy<Node> {
     name: (name) => rename('node', name),
     location: (name) => rename('place', name),
     pricePerHour: same,
+    listPricePerHour: same,
     currency: same,
     allocatable: same,
     billedWhenEmpty: same,

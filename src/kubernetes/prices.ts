@@ -1,8 +1,9 @@
 import type { Node } from 'kubernetes-types/core/v1';
+import { regionOfZone } from '../model/bill/instances.ts';
 import { decimalOfNumber, formatMoney, parseMoney } from '../model/decimal.ts';
 import { DEFAULT_CURRENCY } from '../model/snapshot.ts';
 import type { PriceRow as PriceRowSchema } from './input/settings.ts';
-import { regionCode, regionOfZone } from './machines/regions.ts';
+import { regionCode } from './machines/regions.ts';
 import { normalizeCapacityType } from './nodes/capacity-type.ts';
 import { estimatePrice } from './nodes/estimate.ts';
 import { type ClusterNode, locationOf } from './nodes/node.ts';

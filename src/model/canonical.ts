@@ -1,3 +1,4 @@
+import { canonicalBillTerms } from './bill/canonical.ts';
 import { canonicalBandwidth } from './canonical/bandwidth.ts';
 import { canonicalNamespaceRules } from './canonical/namespaces.ts';
 import { canonicalPaths } from './canonical/paths.ts';
@@ -61,6 +62,7 @@ export function canonicalSnapshot(snapshot: Snapshot, options: Choice = {}): Sna
     ...(calls.length > 0 && { calls: calls.sort((a, b) => byName(a.from, b.from) || byName(a.to, b.to)) }),
     ...(paths.length > 0 && { paths }),
     ...(bandwidth && { bandwidth }),
+    ...canonicalBillTerms(snapshot),
   };
 }
 
@@ -103,6 +105,9 @@ function canonicalNode(node: Snapshot['nodes'][number], amounts: AmountTexts): S
     name: node.name,
     location: locationOf(node),
     ...(node.pricePerHour !== undefined && { pricePerHour: formatMoney(money(node.pricePerHour)) }),
+    ...(node.listPricePerHour !== undefined && {
+      listPricePerHour: formatMoney(money(node.listPricePerHour)),
+    }),
     // No pods is a limit; a node that does not name pods has none.
     allocatable: amounts.record(node.allocatable, (resource, text) => text === '0' && resource !== 'pods'),
     ...(node.billedWhenEmpty === false && { billedWhenEmpty: false }),

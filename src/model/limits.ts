@@ -8,6 +8,10 @@ export const LIMITS = {
   paths: 2_000,
   pathWorkloads: 20,
   latencyPairs: 500_000,
+  trafficPrices: 250_000,
+  /** Commitments, and instance types with their own discount in each. */
+  commitments: 200,
+  typeDiscounts: 2_000,
   bandwidthPairs: 500_000,
   /** Pairs of nodes that two workloads are on, over all hops of paths, and over all calls where there are bandwidths. */
   hops: 2_000_000,

@@ -1,10 +1,11 @@
 import { z } from 'zod';
+import { Bill } from './bill/format.ts';
 import { LIMITS } from './limits.ts';
 import { Communication } from './network/communication.ts';
 import { ResolvedOptionsEcho } from './options/resolved.ts';
-import { MOVE_MODES } from './snapshot.ts';
+import { LEVEL_NAMES, Level, Score } from './plan/objective.ts';
+import { CurvePoint, Move, PeakUse, Slot } from './plan/slots.ts';
 import { Amount } from './values/amounts.ts';
-import { NodeName } from './values/names.ts';
 import { RULES, Violation } from './violation.ts';
 import { Assumptions } from './warnings/assumptions.ts';
 
@@ -13,53 +14,7 @@ import { Assumptions } from './warnings/assumptions.ts';
  * (`apply-plan.ts`) and inverted. Money is a decimal string, quantities are strings.
  */
 
-export const Move = z
-  .strictObject({
-    workload: z.string().max(600).describe('namespace/name'),
-    replica: z
-      .string()
-      .max(600)
-      .describe(
-        'The replica name. If the snapshot has no names, it is `<workload>-<i>`, numbered in order of node name.',
-      ),
-    from: NodeName,
-    to: NodeName,
-    mode: z.enum(MOVE_MODES),
-  })
-  .meta({ id: 'Move' });
-export type Move = z.infer<typeof Move>;
-
-export const PeakUse = z
-  .strictObject({ resource: z.string(), node: z.string(), used: z.string(), allocatable: z.string() })
-  .meta({
-    id: 'PeakUse',
-    description:
-      'The node with the highest utilization of a resource during a slot, counting old replicas and their replacements. Ties go to the first name.',
-  });
-export type PeakUse = z.infer<typeof PeakUse>;
-
-export const Slot = z
-  .strictObject({
-    moves: z
-      .array(Move)
-      .meta({ maxItems: LIMITS.moves })
-      .describe('Moves that run together. The next slot starts when all are done.'),
-    emptied: z.array(z.string()).describe('Nodes that are empty from this slot on, sorted by name.'),
-    cost: Amount.describe(
-      'Price per hour of the nodes in use after the slot: what you pay if you stop here.',
-    ),
-    peakCost: Amount.describe(
-      'Price per hour of all nodes that host an old or replacement replica during the slot.',
-    ),
-    downtime: z.int().describe('Number of `recreate` moves in the slot.'),
-    peakUse: z
-      .array(PeakUse)
-      .describe(
-        'One entry per resource that replicas request and at least one node limits, sorted by resource.',
-      ),
-  })
-  .meta({ id: 'Slot' });
-export type Slot = z.infer<typeof Slot>;
+export { CurvePoint, LEVEL_NAMES, Level, Move, PeakUse, Slot };
 
 export const WARNING_CODES = [
   'all-pinned',
@@ -80,54 +35,19 @@ export const WARNING_CODES = [
   'minimum-saving',
   'rejected-by-check',
   'engine-failed',
+  'unknown-traffic-cost',
+  'unused-traffic-price',
+  'unmatched-commitment',
+  'unoptimized-cost',
 ] as const;
 export const Warning = z
   .strictObject({ code: z.enum(WARNING_CODES), subject: z.string(), message: z.string() })
   .meta({ id: 'Warning' });
 export type Warning = z.infer<typeof Warning>;
 
-export const LEVEL_NAMES = [
-  'unmet',
-  'weighted',
-  'price',
-  'preferences',
-  'communication',
-  'moves',
-  'slots',
-] as const;
-export const Level = z
-  .strictObject({
-    name: z.enum(LEVEL_NAMES),
-    value: Amount,
-    bound: Amount.describe('Lower bound for all plans within the echoed options.'),
-    gap: Amount.describe('(value − bound) / value, rounded up to 6 decimals; 0 when equal.'),
-  })
-  .meta({ id: 'Level' });
-export type Level = z.infer<typeof Level>;
-
-/** What we have. */
 export const STATUSES = ['optimal', 'feasible', 'infeasible', 'unknown'] as const;
 /** Why the search stopped. `strategy-end`: the strategy had nothing more to try, and proves nothing. */
 export const STOPPED_BY = ['proof', 'strategy-end', 'work-limit', 'stopped'] as const;
-
-export const CurvePoint = z
-  .strictObject({
-    adds: z
-      .array(z.int().min(0))
-      .meta({ maxItems: LIMITS.moves })
-      .describe(
-        'Moves that this point adds to the previous points, as zero-based indexes into the moves of all slots in order.',
-      ),
-    moves: z.int(),
-    slots: z.int().describe('Number of slots, excluding empty ones.'),
-    cost: Amount.describe('Price per hour of the nodes in use after these moves.'),
-  })
-  .meta({
-    id: 'CurvePoint',
-    description:
-      'A partial plan that is valid on its own: the moves of this point and all previous points, each in its original slot.',
-  });
-export type CurvePoint = z.infer<typeof CurvePoint>;
 
 export const NodePrice = z
   .strictObject({ node: z.string(), pricePerHour: Amount.optional() })
@@ -202,35 +122,8 @@ export const Plan = z
         peak: Amount.describe('Highest price per hour during the plan.'),
       })
       .meta({ id: 'Cost' }),
-    objective: z
-      .strictObject({
-        moves: z.int(),
-        slots: z.int(),
-        price: Amount,
-        disruption: Amount.optional().describe('α · (moves + slots), for the weighted objective.'),
-        preferences: z
-          .strictObject({ before: Amount, after: Amount })
-          .meta({
-            id: 'PreferenceCosts',
-            description:
-              'With `preferencePrice`: the hourly cost of missed preferences, before and after. Not part of the bill.',
-          })
-          .optional(),
-        communication: z
-          .strictObject({ before: Amount, after: Amount })
-          .meta({
-            id: 'CommunicationCosts',
-            description:
-              'With `communicationPrice`: the hourly cost of traffic, before and after. Not part of the bill.',
-          })
-          .optional(),
-        levels: z
-          .array(Level)
-          .describe(
-            'One level for `weighted`. For `lexicographic`: price, preferences and communication if priced, moves, slots. `drain` and `repair` add `unmet` first; later bounds then hold for plans that leave no more unmet.',
-          ),
-      })
-      .meta({ id: 'Score' }),
+    bill: Bill.optional(),
+    objective: Score,
     downtime: z.int().describe('Number of `recreate` moves.'),
     calls: z.strictObject({ limited: z.int(), keptBefore: z.int(), keptAfter: z.int() }).meta({
       id: 'LatencyKept',

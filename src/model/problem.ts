@@ -1,6 +1,7 @@
 import type { OpenablePool } from './options/openable.ts';
 import type { LatencyMode, ResolvedOptions } from './options.ts';
 import type { Links } from './problem/bandwidth.ts';
+import type { Commitments } from './problem/commitments.ts';
 import type { SideRules } from './problem/forms.ts';
 import type { Communication, Preferences, Repair } from './problem/objective-terms.ts';
 import type { Reserve } from './problem/reserve-form.ts';
@@ -43,6 +44,8 @@ export interface Problem extends SideRules, Links {
   readonly price: Float64Array;
   /** Money units per hour, [node]; 0 where the price is unknown. */
   readonly bill: Float64Array;
+  /** Undefined without commitments. `NodeBill` applies them. */
+  readonly commitments?: Commitments | undefined;
   /** 1 where the bill is paid whatever happens, [node]. */
   readonly kept: Uint8Array;
   /** 1 where the node hosts something at the start and is to be emptied whatever it saves, [node]. */
@@ -126,7 +129,9 @@ export interface Problem extends SideRules, Links {
   roundTrip(g: number, h: number): number;
   /** Microseconds: what an unknown one counts as in communication cost. 0 where none is known, and there is no such cost. */
   readonly longestRoundTrip: number;
-  /** What traffic costs by where replicas end; undefined where it weighs nothing. */
+  /** Price of one GB each way between two locations, in 10⁻¹² of the currency; undefined without traffic prices. */
+  readonly tariff?: ((g: number, h: number) => bigint) | undefined;
+  /** What calls cost by where replicas end; undefined where they cost nothing. */
   readonly communication: Communication | undefined;
 
   /** Mbit/s that fit through from one node to another; what is not given counts as the most that is. */

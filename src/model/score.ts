@@ -4,7 +4,7 @@ import type { Level } from './plan.ts';
 
 /** The objective of `docs/reference/options.md`, (2) of the paper, on public values. */
 
-/** What the objective looks at: price of the last placement (10⁻¹² of the currency), moves, slots. */
+/** What the objective looks at: the bill of the last placement (10⁻¹² of the currency), moves, slots. */
 export interface Terms {
   price: bigint;
   moves: number;

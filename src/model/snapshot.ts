@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { Commitments, ListPrice, TrafficPrices } from './bill/format.ts';
 import { Alternatives, Defaults } from './cluster-facts.ts';
 import { LIMITS } from './limits.ts';
 import { Bandwidth } from './network/bandwidth.ts';
@@ -32,6 +33,7 @@ export const Node = z
     pricePerHour: Money.optional().describe(
       'Hourly price of the whole node, regardless of utilization. If omitted, the price is unknown, not zero: emptying the node saves nothing, and no replica moves to it while it is empty.',
     ),
+    listPricePerHour: ListPrice.optional(),
     currency: z
       .string()
       .optional()
@@ -236,9 +238,9 @@ export const Call = z
       .enum(REACHES)
       .optional()
       .describe(
-        '`all` (default): the limit holds between all pairs of replicas. `nearest`: each calling replica needs one callee within it.',
+        '`all` (default): the limit holds between all pairs of replicas. `nearest`: each caller needs one callee within it, and its traffic goes to the nearest.',
       ),
-    stress: Quantity.optional().describe('Traffic between the two workloads, in bytes per second.'),
+    stress: Quantity.optional().describe('Bytes per second, as the average of both directions.'),
   })
   .meta({ id: 'Call' });
 export type Call = z.infer<typeof Call>;
@@ -272,6 +274,8 @@ export const Snapshot = z
     resources: z.record(ResourceName, ResourceRule).meta({ maxProperties: LIMITS.resources }).optional(),
     latency: Latency.optional(),
     calls: z.array(Call).meta({ maxItems: LIMITS.calls }).optional(),
+    trafficPrices: TrafficPrices.optional(),
+    commitments: Commitments.optional(),
     bandwidth: Bandwidth.optional(),
     paths: z.array(LatencyPath).meta({ maxItems: LIMITS.paths }).optional(),
     quotas: z.array(Quota).meta({ maxItems: LIMITS.namespaceRules }).optional(),

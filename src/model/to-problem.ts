@@ -1,3 +1,4 @@
+import { trafficScale } from './bill/tariff.ts';
 import { communicationScale } from './network/communication-scale.ts';
 import { longestRoundTrip } from './network/longest-round-trip.ts';
 import { inForce } from './options/in-force.ts';
@@ -5,6 +6,7 @@ import type { ResolvedOptions } from './options.ts';
 import { arrivalsOf } from './problem/arrivals.ts';
 import { linksOf } from './problem/bandwidth.ts';
 import { snapshotBudgets } from './problem/budgets.ts';
+import { commitmentScale, commitmentsOf } from './problem/commitments.ts';
 import { communicationOf } from './problem/communication.ts';
 import { groupsOf, runningWorkloads } from './problem/groups.ts';
 import { delaysOf, limitedCalls, limitedPaths, locationsOf, roundTripOf } from './problem/latency.ts';
@@ -17,6 +19,7 @@ import { sideRulesOf } from './problem/side-rules.ts';
 import { speedsOf } from './problem/speeds.ts';
 import { targetOf } from './problem/target.ts';
 import { trafficOf } from './problem/traffic.ts';
+import { indexedTariff, trafficChargesOf } from './problem/traffic-charges.ts';
 import { volumeHolds } from './problem/volumes.ts';
 import type { Problem } from './problem.ts';
 import { byName } from './replicas/placement.ts';
@@ -49,7 +52,15 @@ export function toProblem(given: Snapshot, options: ResolvedOptions): Problem {
   const { names: locationNames, location } = locationsOf(nodes);
   const scale = preferenceScale(snapshot, options);
   const talk = communicationScale(snapshot, options);
-  const prices = pricesOf(nodes, groups, options, [scale, talk], broken);
+  const charges = trafficScale(snapshot);
+  const commitments = commitmentsOf(snapshot, nodes);
+  const prices = pricesOf(
+    nodes,
+    groups,
+    options,
+    [scale, talk, charges, commitmentScale(commitments)],
+    broken,
+  );
   const arrivals = arrivalsOf(nodes, running, groups, variants, options);
   const workloadIndex = indexOf(workloadNames);
   const delay = delaysOf(snapshot, locationNames);
@@ -58,7 +69,10 @@ export function toProblem(given: Snapshot, options: ResolvedOptions): Problem {
     traffic: trafficOf(snapshot, workloadIndex),
     roundTrip: roundTripOf(snapshot, delay),
     longestRoundTrip: longestRoundTrip(snapshot),
+    tariff: indexedTariff(snapshot, locationNames),
   };
+  const network = { ...ways, replicas: groups.replicas };
+  const billed = trafficChargesOf(network, prices.moneyUnit, charges);
   return {
     nodes: nodes.length,
     workloads: running.length,
@@ -68,6 +82,7 @@ export function toProblem(given: Snapshot, options: ResolvedOptions): Problem {
     ...groups,
     replicaName,
     ...prices,
+    commitments,
     repair,
     ...(options.reserve && {
       reserve: reserveOf(snapshot, nodes, running, { groups, variants }, resources, options),
@@ -79,7 +94,7 @@ export function toProblem(given: Snapshot, options: ResolvedOptions): Problem {
     paths: limitedPaths(snapshot, workloadIndex),
     delay,
     ...ways,
-    communication: communicationOf({ ...ways, replicas: groups.replicas }, prices.moneyUnit, talk),
+    communication: communicationOf(network, prices.moneyUnit, talk, billed),
     ...linksOf(snapshot, nodeNames, ways.traffic, groups.replicas, options.bandwidthHeadroom),
     ...sideRulesOf(nodes, running, groups, budgets, options),
     speed: speedsOf(snapshot, nodeNames),

@@ -9,7 +9,7 @@ import { evaluate, levelsOf, type Score } from '../solver/levels.ts';
 import { pipeline } from '../solver/pipeline/pipeline.ts';
 import { proverFor } from '../solver/pipeline/prover.ts';
 import { levelClaims } from '../solver/plan/level-claims.ts';
-import { scoreOf, spareNodes } from '../solver/reserve/acceptance.ts';
+import { scoreOf, spareNodes, withSpareKept } from '../solver/reserve/acceptance.ts';
 import { EMPTY_SCHEDULE } from '../solver/schedule.ts';
 import { search } from '../solver/search/index.ts';
 import type { StepResult, Strategy } from '../solver/strategy.ts';
@@ -129,11 +129,9 @@ export class Asker {
     let bound = isBestWithout && given ? first(given) : Number.NEGATIVE_INFINITY;
     if (!isBestWithout && demand.kind === 'empty' && demand.nodes.length === 1) {
       // Plans that keep the node pay for it whatever they do.
-      const prices = problem.price.slice();
       const node = problem.nodeNames.indexOf(demand.nodes[0]);
-      const paid = prices[node];
-      prices[node] = 0;
-      const keeping = await this.#run({ ...problem, price: prices }, () => false, search, GLANCE);
+      const paid = problem.price[node];
+      const keeping = await this.#run(withSpareKept(problem, [node]), () => false, search, GLANCE);
       if (keeping && isFeasible(problem, keeping.best)) found.push(keeping.best);
       if (keeping) bound = keeping.bounds[0] + paid;
     }

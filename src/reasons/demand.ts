@@ -19,6 +19,7 @@ export function onlyDemand(problem: Problem, demand: Demand): Problem {
     alpha: 0,
     preferences: undefined,
     communication: undefined,
+    commitments: undefined,
     repair: undefined,
     moneyUnit: 1n,
     objective: 'weighted',
@@ -36,6 +37,7 @@ export function withDemand(problem: Problem, demand: Demand): { problem: Problem
     alpha * (maxMoves + maxSlots) +
     (preferences?.most ?? 0) +
     (communication?.most ?? 0) +
+    Number((problem.commitments?.mostCovered ?? 0n) / problem.moneyUnit) +
     (repair?.most ?? 0) * surcharge;
   const price = problem.price.reduce((sum, each) => sum + each, 1 + others);
   return { problem: priced(problem, demand, price), price };

@@ -19,7 +19,8 @@ export function leastCommunication(problem: Problem): number {
   if (!communication) return 0;
   const reachOf = reaches(problem);
   const apart = pairsApart(problem);
-  const nearest = nearestNodes(problem);
+  // Traffic charges do not follow the round trip.
+  const nearest = problem.tariff ? undefined : nearestNodes(problem);
   let sum = 0;
   for (const [call, { from, to }] of traffic.entries()) {
     let least = 0;

@@ -1,6 +1,7 @@
 import { type Problem, released, type Schedule } from '../model/problem.ts';
+import { leastBill, linearBill } from './bill/linear-bill.ts';
 import { NodeBill } from './bill/node-bill.ts';
-import { communicationAfter } from './communication.ts';
+import { TrafficCosts } from './bill/traffic-costs.ts';
 import { leastCommunication } from './least-communication.ts';
 import { leastPreferences, preferencesAfter } from './preferences.ts';
 import { leastUnrepairedPrice, unrepairedPrice } from './repair.ts';
@@ -10,12 +11,14 @@ import { EMPTY_SCHEDULE, rowsOf } from './schedule.ts';
 
 /** What a schedule comes to. All are integers, exact below 2^53. */
 export interface Score {
-  /** Money units per hour: Σ price of the nodes that host a replica in the end, and what is left to be repaired. */
+  /** Money units per hour: the `NodeBill` of the nodes that host a replica in the end, and what is left to be repaired. */
   price: number;
   /** Money units per hour that preferences cost which are not kept in the end; 0 where they weigh nothing. */
   preferences: number;
-  /** Money units per hour that traffic costs by where replicas end; 0 where it weighs nothing. */
+  /** Money units per hour that calls cost by where replicas end, for delay and traffic; 0 where they cost nothing. */
   communication: number;
+  /** The part of `communication` that is billed; absent where none is. */
+  traffic?: number;
   moves: number;
   slots: number;
 }
@@ -25,7 +28,7 @@ export function evaluate(problem: Problem, schedule: Schedule, spare: readonly n
   const hosted = new Int32Array(problem.nodes);
   for (let group = 0; group < problem.groups; group++)
     hosted[problem.groupNode[group]] += problem.groupCount[group];
-  const { stayPrice } = problem;
+  const { stayPrice, communication } = problem;
   let stays = stayPrice !== undefined;
   let moves = 0;
   let slots = 0;
@@ -41,24 +44,24 @@ export function evaluate(problem: Problem, schedule: Schedule, spare: readonly n
   return {
     price: new NodeBill(problem, hosted).total + surcharges,
     preferences: preferencesAfter(problem, schedule),
-    communication: communicationAfter(problem, schedule),
+    ...(communication ? new TrafficCosts(problem, communication, schedule).terms : { communication: 0 }),
     moves,
     slots,
   };
 }
 
 /**
- * The values that are minimised, the first one first: [price + preferences + communication + α (moves + slots)], or [price, moves,
- * slots] with preferences and communication after the price where they weigh something.
+ * The values that are minimised, the first one first: [price + preferences + communication + α (moves + slots)], or [price + traffic,
+ * moves, slots] with preferences and delay after the first level where they weigh something.
  */
 export function levelsOf(problem: Problem, score: Score): number[] {
-  const { price, preferences, communication, moves, slots } = score;
+  const { price, preferences, communication, traffic = 0, moves, slots } = score;
   if (problem.objective === 'weighted')
     return [price + preferences + communication + problem.alpha * (moves + slots)];
   return [
-    price,
+    price + traffic,
     ...(problem.preferences ? [preferences] : []),
-    ...(problem.communication ? [communication] : []),
+    ...(problem.communication?.delay ? [communication - traffic] : []),
     moves,
     slots,
   ];
@@ -96,7 +99,7 @@ export function relaxationBounds(problem: Problem, relaxed: number, best: Score)
   const withSpare = problem.reserve ? Math.max(staying, relaxed - 2 * problem.alpha) : staying;
   const first = Math.min(withSpare, Math.max(trivial, moving));
   if (problem.objective === 'weighted') return [first];
-  if (problem.reserve && staying <= best.price) return [first, ...later];
+  if (problem.reserve && staying <= levelsOf(problem, best)[0]) return [first, ...later];
   // Once something beats staying, the optimum has a move and a slot.
   return [first, ...later.slice(0, -2), Math.min(best.moves, 1), Math.min(best.slots, 1)];
 }
@@ -106,10 +109,17 @@ export function leastScore(problem: Problem): Score {
   return {
     price: priceBound(problem),
     preferences: leastPreferences(problem),
-    communication: leastCommunication(problem),
+    ...leastOfCalls(problem),
     moves: 0,
     slots: 0,
   };
+}
+
+function leastOfCalls(problem: Problem): Pick<Score, 'communication' | 'traffic'> {
+  const { billed, delay } = problem.communication ?? {};
+  if (!billed || problem.objective === 'weighted') return { communication: leastCommunication(problem) };
+  const traffic = leastCommunication({ ...problem, communication: billed });
+  return { communication: traffic + leastCommunication({ ...problem, communication: delay }), traffic };
 }
 
 /** Whether it costs something where replicas end, beside the nodes that they keep in use. */
@@ -138,7 +148,14 @@ export function priceBound(problem: Problem): number {
   for (let resource = 0; resource < problem.resources; resource++) {
     most = Math.max(most, coverBound(problem, resource, pinned));
   }
-  return fixed + most + leastUnrepairedPrice(problem);
+  // Commitments are paid even where fewer nodes would do.
+  const committed = problem.commitments
+    ? leastBill(
+        linearBill(problem),
+        [...pinned].map((count, node) => [node, count]),
+      )
+    : 0;
+  return Math.max(fixed + most, committed) + leastUnrepairedPrice(problem);
 }
 
 /** How much less all replicas may use in the end than at the start: those that move take their new demand. */

@@ -1,11 +1,12 @@
-import { money } from '../model/decimal.ts';
+import { formatMoney, money } from '../model/decimal.ts';
 import type { ResolvedOptions } from '../model/options.ts';
 import type { Warning } from '../model/plan.ts';
 import type { Problem } from '../model/problem.ts';
 import { counted } from '../model/values/counted.ts';
 import { evaluate, isProved, levelsOf, weighsPlaces } from './levels.ts';
-import { moneyText, moneyUnits } from './plan/money.ts';
-import { scoreOf } from './reserve/acceptance.ts';
+import { billAfter } from './plan/bill.ts';
+import { billOf, moneyUnits } from './plan/money.ts';
+import { scoreOf, spareNodes, withSpareKept } from './reserve/acceptance.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import type { Outcome } from './strategy.ts';
 
@@ -29,23 +30,20 @@ export function worthwhile<Found extends Outcome>(
   options: ResolvedOptions,
   found: Found,
 ): { outcome: Found; warnings: Warning[] } {
-  const before = evaluate(problem, EMPTY_SCHEDULE);
+  if (options.minimumSaving === undefined) return { outcome: found, warnings: [] };
+  const billed = withSpareKept(problem, spareNodes(problem, found.schedule) ?? []);
+  const before = billAfter(billed, EMPTY_SCHEDULE);
+  const saved = before - billAfter(billed, found.schedule);
   const after = evaluate(problem, found.schedule);
-  const saved = before.price - after.price;
-  if (
-    options.minimumSaving === undefined ||
-    isWorthwhile(options.minimumSaving, moneyUnits(problem, saved), after.moves)
-  )
-    return { outcome: found, warnings: [] };
+  if (isWorthwhile(options.minimumSaving, saved, after.moves)) return { outcome: found, warnings: [] };
   const isPriceBound =
     (problem.objective === 'lexicographic' || (problem.alpha === 0 && !weighsPlaces(problem))) &&
     !problem.reserve?.idle.length;
-  const most = isPriceBound ? before.price - Math.ceil(found.bounds[0]) : Number.POSITIVE_INFINITY;
-  const nonePays =
-    most < Number.POSITIVE_INFINITY && !isWorthwhile(options.minimumSaving, moneyUnits(problem, most), 1);
+  const most = (): bigint => before - moneyUnits(problem, billOf(problem, Math.ceil(found.bounds[0])));
+  const nonePays = isPriceBound && !isWorthwhile(options.minimumSaving, most(), 1);
   const values = levelsOf(problem, scoreOf(problem, EMPTY_SCHEDULE));
   const proved = nonePays || isProved(values, found.bounds);
-  const message = `The best plan found saves ${moneyText(problem, saved)} per hour with ${counted(after.moves, 'moves')}, which is below the minimum saving, so no replica moves`;
+  const message = `The best plan found saves ${formatMoney(saved)} per hour with ${counted(after.moves, 'moves')}, which is below the minimum saving, so no replica moves`;
   return {
     outcome: {
       ...found,

@@ -2,20 +2,22 @@ import { canonicalSnapshot, questionDigest, snapshotDigest } from '../model/cano
 import { type CheckResult, prepareCheck } from '../model/check/index.ts';
 import type { Recomputed } from '../model/check/recompute.ts';
 import { withReasons } from '../model/check/unreached.ts';
+import { formatMoney } from '../model/decimal.ts';
 import { type Options, type ResolvedOptions, resolveOptions } from '../model/options.ts';
 import type { Plan, Warning } from '../model/plan.ts';
 import type { Problem } from '../model/problem.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import type { Violation } from '../model/violation.ts';
+import { billWarnings } from '../model/warnings/bill.ts';
 import { stressWarnings } from '../model/warnings/stress.ts';
 import { warningsOf } from '../model/warnings/warnings.ts';
 import type { Engine } from './highs.ts';
 import { isProved, levelsOf, trivialBounds } from './levels.ts';
 import { worthwhile } from './minimum-saving.ts';
 import { oneAtATime } from './one-at-a-time.ts';
+import { billAfter, chargesAfter } from './plan/bill.ts';
 import { levelClaims } from './plan/level-claims.ts';
-import { billOf, moneyText } from './plan/money.ts';
-import { scoreOf } from './reserve/acceptance.ts';
+import { scoreOf, spareNodes, withSpareKept } from './reserve/acceptance.ts';
 import { type Ended, type Run, runStrategy } from './run-strategy.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import { catalogProblem } from './selection/catalog.ts';
@@ -32,8 +34,9 @@ export interface Solution {
 /** The best plan so far. */
 export interface SolveProgress {
   work: number;
-  /** Per hour. */
+  /** Node prices per hour, and the whole bill. */
   cost: string;
+  bill: string;
   /** The objective and its relative gap, as in the levels of a plan. */
   value: string;
   gap: string;
@@ -117,7 +120,9 @@ function progressOf(problem: Problem, { best, bounds, work }: Run): SolveProgres
   const score = scoreOf(problem, best);
   const [first, second] = levelClaims(problem, score, bounds);
   const { value, gap } = first.name === 'unmet' && first.value === first.bound ? second : first;
-  return { work, cost: moneyText(problem, billOf(problem, score.price)), value, gap };
+  const billed = withSpareKept(problem, spareNodes(problem, best) ?? []);
+  const { nodes } = chargesAfter({ ...billed, commitments: undefined, tariff: undefined }, best);
+  return { work, cost: formatMoney(nodes), bill: formatMoney(billAfter(billed, best)), value, gap };
 }
 
 /** A question as strategies see it, and what its plan says of it. */
@@ -154,7 +159,8 @@ export function draft({ canonical, resolved, identity, problem }: Prepared, run:
     ...engineWarning(run),
     ...stays,
   ];
-  return toPlan(problem, canonical, resolved, outcome, warnings, identity);
+  const plan = toPlan(problem, canonical, resolved, outcome, warnings, identity);
+  return { ...plan, warnings: [...warnings, ...billWarnings(canonical, plan)] };
 }
 
 /** The plan if it breaks no rule, and otherwise to stay; that of a baseline with what it breaks. */

@@ -1,3 +1,4 @@
+import type { BeforeAndAfter } from '../model/bill/format.ts';
 import { inForce } from '../model/options/in-force.ts';
 import type { ResolvedOptions } from '../model/options.ts';
 import type { Plan, Warning } from '../model/plan.ts';
@@ -5,9 +6,9 @@ import type { Problem, Schedule } from '../model/problem.ts';
 import { movableCountsOf } from '../model/replicas/placement.ts';
 import { savedPercent } from '../model/score.ts';
 import { DEFAULT_CURRENCY, type Snapshot } from '../model/snapshot.ts';
-import { communicationAfter } from './communication.ts';
-import { evaluate, isProved, levelsOf, trivialBounds } from './levels.ts';
+import { evaluate, isProved, levelsOf, type Score, trivialBounds } from './levels.ts';
 import { allocatableOf } from './plan/allocatable.ts';
+import { planBill } from './plan/bill.ts';
 import { callsKept } from './plan/calls.ts';
 import { communicationOf } from './plan/communication.ts';
 import { inheritedBreaches } from './plan/inherited.ts';
@@ -22,7 +23,6 @@ import { replay } from './plan/slots.ts';
 import { undrained } from './plan/undrained.ts';
 import { unreached } from './plan/unreached.ts';
 import { unrepaired } from './plan/unrepaired.ts';
-import { preferencesAfter } from './preferences.ts';
 import { spareNodes, withSpareKept } from './reserve/acceptance.ts';
 import { hasReserve } from './reserve/scenarios.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
@@ -52,7 +52,12 @@ export function toPlan(
   const billed = withSpareKept(problem, spare);
   const score = evaluate(problem, schedule, spare);
   const allocatable = allocatableOf(problem, snapshot);
-  const { slots, before, after, peak } = replay(billed, allocatable, schedule, outcome.mode);
+  const { slots, before, after, peak } = replay(
+    { ...billed, commitments: undefined },
+    allocatable,
+    schedule,
+    outcome.mode,
+  );
   const communication = communicationOf(problem, schedule);
   const levels = levelClaims(problem, score, outcome.bounds);
   const placement = finalPlacement(problem, snapshot, schedule);
@@ -61,6 +66,12 @@ export function toPlan(
     ...undrained(problem, schedule, slots.length),
     ...unrepaired(problem, allocatable, schedule, slots.length),
   ];
+  const returnable = returnableNodes(billed, snapshot, slots);
+  const start = evaluate(problem, EMPTY_SCHEDULE);
+  const change = (of: (one: Score) => number): BeforeAndAfter => ({
+    before: moneyText(problem, of(start)),
+    after: moneyText(problem, of(score)),
+  });
   return {
     status: outcome.proved ? 'optimal' : 'feasible',
     stoppedBy: outcome.stoppedBy,
@@ -81,6 +92,11 @@ export function toPlan(
       savedPercent: savedPercent(moneyUnits(problem, before), moneyUnits(problem, after)),
       peak: moneyText(problem, peak),
     },
+    bill: planBill(
+      billed,
+      schedule,
+      returnable.map(({ node }) => node),
+    ),
     objective: {
       moves: score.moves,
       slots: score.slots,
@@ -88,25 +104,18 @@ export function toPlan(
       ...(problem.objective === 'weighted' && {
         disruption: moneyText(problem, problem.alpha * (score.moves + score.slots)),
       }),
-      ...(problem.preferences && {
-        preferences: {
-          before: moneyText(problem, preferencesAfter(problem, EMPTY_SCHEDULE)),
-          after: moneyText(problem, score.preferences),
-        },
+      ...(problem.preferences && { preferences: change(({ preferences }) => preferences) }),
+      ...(problem.communication?.delay && {
+        communication: change((one) => one.communication - (one.traffic ?? 0)),
       }),
-      ...(problem.communication && {
-        communication: {
-          before: moneyText(problem, communicationAfter(problem, EMPTY_SCHEDULE)),
-          after: moneyText(problem, score.communication),
-        },
-      }),
+      ...(problem.communication?.billed && { traffic: change(({ traffic = 0 }) => traffic) }),
       levels,
     },
     downtime: slots.reduce((sum, { downtime }) => sum + downtime, 0),
     calls: callsKept(problem, schedule),
     ...(communication && { communication }),
     placement,
-    returnable: returnableNodes(billed, snapshot, slots),
+    returnable,
     ...(hasReserve(problem) && { reserve: planReserve(problem, schedule, spare) }),
     ...(options.openable && { opened: openedNodes(problem, options.openable, schedule) }),
     inherited: inheritedBreaches(problem, allocatable),

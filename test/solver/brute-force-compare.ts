@@ -35,6 +35,8 @@ export interface Comparison {
   searched: number;
   /** Questions whose answer would be better without limits of the network. */
   networked: number;
+  /** Questions whose best plan would be another without traffic prices and commitments. */
+  billed: number;
   /** What differs, in words. */
   faults: string[];
 }
@@ -51,6 +53,7 @@ export const NOTHING_COMPARED: Comparison = {
   repaired: 0,
   searched: 0,
   networked: 0,
+  billed: 0,
   faults: [],
 };
 
@@ -132,6 +135,7 @@ export function add(a: Comparison, b: Comparison): Comparison {
     repaired: a.repaired + b.repaired,
     searched: a.searched + b.searched,
     networked: a.networked + b.networked,
+    billed: a.billed + b.billed,
     faults: [...a.faults, ...b.faults],
   };
 }

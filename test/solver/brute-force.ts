@@ -123,8 +123,9 @@ export function reachable(given: Snapshot, latencyIn: LatencyMode, options: Opti
     const price = used.reduce((sum, { pricePerHour }) => sum + money(pricePerHour ?? 0), 0n);
     const moving = replicas.filter(({ node }, i) => node !== nodes[i]);
     const { objective } = check({ slots: path }).recomputed;
+    const isItemized = snapshot.commitments ?? snapshot.trafficPrices;
     return {
-      price,
+      price: isItemized ? money(objective.levels[0].value) : price,
       preferences: money(objective.preferences?.after ?? 0),
       ...(objective.communication && { communication: money(objective.communication.after) }),
       ...(options.repair && { unmet: BigInt(objective.levels[0].value) }),

@@ -30,6 +30,7 @@ const RecomputedScore = z
 const Recomputed = z
   .strictObject({
     cost: Plan.shape.cost,
+    bill: Plan.shape.bill,
     slots: z.array(RecomputedSlot),
     objective: RecomputedScore,
     downtime: Plan.shape.downtime,

@@ -53,8 +53,3 @@ export function regionCode(text: string): string {
   const name = text.trim().toLowerCase();
   return name.includes(' ') ? (CODES.get(letters(name)) ?? letters(name)) : name;
 }
-
-/** For nodes without a region label: `us-east-1a`, `us-central1-a` and `westeurope-1` name their region. */
-export function regionOfZone(zone = ''): string {
-  return /^([a-z-]+-\d)[a-z]$|^([a-z-]+\d)-[a-z]$|^([a-z]+\d?)-\d$/.exec(zone)?.slice(1).find(Boolean) ?? '';
-}

@@ -1,3 +1,4 @@
+import { INSTANCE_LABELS } from '../../model/bill/instances.ts';
 import type { Kind } from '../input/kinds.ts';
 import { parseDuration } from '../pods/duration.ts';
 
@@ -67,9 +68,4 @@ export const LEAVING_TAINTS: ReadonlySet<string> = new Set([
 ]);
 
 /** The first label that a node has, of names that came one after another. */
-export const LABELS = {
-  instanceType: ['node.kubernetes.io/instance-type', 'beta.kubernetes.io/instance-type'],
-  os: ['kubernetes.io/os', 'beta.kubernetes.io/os'],
-  region: ['topology.kubernetes.io/region', 'failure-domain.beta.kubernetes.io/region'],
-  zone: ['topology.kubernetes.io/zone', 'failure-domain.beta.kubernetes.io/zone'],
-} as const;
+export const LABELS = INSTANCE_LABELS;

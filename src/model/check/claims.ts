@@ -8,6 +8,7 @@ import { missingFrom } from './missing.ts';
 /** Claims that are compared as they stand. */
 const PLAIN = [
   'cost',
+  'bill',
   'downtime',
   'calls',
   'communication',

@@ -62,12 +62,12 @@ function beforeAndAfter(
 }
 
 /** Replicas per location. */
-function byLocation({ of }: Network, placed: Placed): Map<number, number> {
+export function byLocation({ of }: Network, placed: Placed): Map<number, number> {
   const counts = new Map<number, number>();
   for (const { node, count } of placed) counts.set(of[node], (counts.get(of[node]) ?? 0) + count);
   return counts;
 }
 
-function sizeOf(counts: ReadonlyMap<number, number>): bigint {
+export function sizeOf(counts: ReadonlyMap<number, number>): bigint {
   return BigInt(counts.values().reduce((sum, count) => sum + count, 0));
 }

@@ -21,6 +21,7 @@ export interface CheckContext {
 /** Every claim of a plan that follows from the snapshot, the options and the moves. Amounts are canonical text. */
 export interface Recomputed {
   cost: Plan['cost'];
+  bill: NonNullable<Plan['bill']>;
   slots: Omit<Slot, 'moves'>[];
   objective: Omit<Plan['objective'], 'levels'> & { levels: Pick<Level, 'name' | 'value'>[] };
   downtime: Plan['downtime'];

@@ -6,6 +6,7 @@ import { preferredTerms, requiredTerms } from '../scheduling/node-selection.ts';
 import type { Volume } from '../scheduling/volumes.ts';
 import type { Snapshot, Workload } from '../snapshot.ts';
 import { workloadKey } from '../snapshot.ts';
+import { type BillFacts, billFacts } from './bill-facts.ts';
 import { claimUsers } from './claim-users.ts';
 import type { NodeFacts, Placed, WorkloadFacts } from './facts.ts';
 import { type LimitedCall, limitedCalls } from './limited-calls.ts';
@@ -17,7 +18,7 @@ import { type PeakFacts, peakFacts } from './peak-facts.ts';
 import { type PodFacts, podFacts } from './pod-facts.ts';
 import { podPreferenceWeights } from './pod-preferences.ts';
 import { allocatableOf, type Requests, requestedResources, requestsOf, transience } from './requests.ts';
-import { type TrafficFacts, trafficFacts } from './traffic-facts.ts';
+import { readTraffic, type TrafficFacts, trafficFacts } from './traffic-facts.ts';
 
 export type { NodeFacts, WorkloadFacts };
 
@@ -45,6 +46,7 @@ export interface Deployment {
   readonly callsOf: readonly (readonly number[])[];
   /** Undefined where there is no communication cost. */
   readonly traffic: TrafficFacts | undefined;
+  readonly bill: BillFacts;
   readonly paths: readonly LimitedPath[];
   /** Undefined where no bandwidth is given. */
   readonly links: LinkFacts | undefined;
@@ -140,6 +142,7 @@ export function readDeployment(snapshot: Snapshot): Deployment {
     calls,
     callsOf,
     traffic: trafficFacts(snapshot, facts, workloadIndex, places),
+    bill: billFacts(snapshot, nodes, places, () => readTraffic(snapshot, facts, workloadIndex, places)),
     paths: limitedPaths(snapshot, facts, workloadIndex, places),
     links: linkFacts(snapshot, factsOfNodes, facts, workloadIndex),
     currency: snapshot.currency ?? 'USD',

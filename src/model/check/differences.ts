@@ -19,6 +19,8 @@ const AMOUNTS = new Set([
   'saved',
   'savedPercent',
   'peak',
+  'returnable',
+  'listPricePerHour',
   'price',
   'disruption',
   'plan',

@@ -1,17 +1,21 @@
+import { totalOf } from '../bill/statement.ts';
 import { formatMoney, money } from '../decimal.ts';
 import { counted } from '../values/counted.ts';
 import type { Violation } from '../violation.ts';
+import { chargesAfter } from './bill.ts';
 import type { CheckContext } from './context.ts';
-import { walkPrice } from './price.ts';
 import { spareNodes } from './reserve-scenarios.ts';
 
-/** Rule minimum-saving: a plan with moves saves so much, and so much for each move. Excess in money, for the plan as a whole. */
+/** Rule minimum-saving: a plan with moves lowers the bill by so much, and by so much per move. The excess is money. */
 export function minimumSaving({ deployment, options, plan: claim, replay }: CheckContext): Violation[] {
   const { plan = '0', perMove = '0' } = options.minimumSaving ?? {};
   const moves = replay.reduce((sum, { stated }) => sum + stated.length, 0);
   if (options.minimumSaving === undefined || moves === 0) return [];
-  const { before, slots } = walkPrice(deployment, options, replay, spareNodes(deployment, options, claim));
-  const saved = before - (slots.at(-1)?.after ?? before);
+  const spare = spareNodes(deployment, options, claim);
+  const [before, after] = [[], replay].map((slots) =>
+    totalOf(chargesAfter(deployment, options, slots, spare)),
+  );
+  const saved = before - after;
   const least = { plan: money(plan), perMove: money(perMove) * BigInt(moves) };
   return (['plan', 'perMove'] as const).flatMap((subject): Violation[] => {
     const missing = least[subject] - saved;

@@ -1,8 +1,10 @@
+import { formatBill, totalOf } from '../bill/statement.ts';
 import { formatMoney } from '../decimal.ts';
 import type { ResolvedOptions } from '../options.ts';
 import type { Plan, Slot } from '../plan.ts';
 import { disruption, levelValues, savedPercent } from '../score.ts';
 import type { Violation } from '../violation.ts';
+import { chargesAfter } from './bill.ts';
 import { communication, communicationCosts } from './communication.ts';
 import type { Recomputed } from './context.ts';
 import type { Deployment, NodeFacts } from './deployment.ts';
@@ -36,8 +38,14 @@ export function recompute(
   const filled = new Set(replay.flatMap(({ carried }) => carried.map(({ to }) => to)));
   const preferences = preferenceCosts(deployment, options, replay);
   const bytes = communicationCosts(deployment, options, replay);
+  const returnable = deployment.nodes.filter(
+    (node, n) => node.hosted === 0 && node.billedWhenEmpty && !kept.has(node.name) && !filled.has(n),
+  );
+  const [was, is] = [[], replay].map((slots) => chargesAfter(deployment, options, slots, spare));
+  const withEmpty = (): bigint =>
+    chargesAfter(deployment, options, [], spare.union(new Set(returnable.map(({ name }) => name)))).nodes;
   const terms = {
-    price: after,
+    price: totalOf({ ...is, traffic: is.trafficInSteps }),
     moves,
     slots: replay.length,
     ...(unmet && { unmet: unmet.count }),
@@ -55,6 +63,7 @@ export function recompute(
       savedPercent: savedPercent(before, after),
       peak: formatMoney(peak),
     },
+    bill: formatBill(was, is, was.commitments === undefined ? 0n : withEmpty() - was.nodes),
     slots: price.slots.map((slot, index) => ({
       emptied: slot.emptied,
       cost: formatMoney(slot.after),
@@ -73,17 +82,16 @@ export function recompute(
       ...(bytes && {
         communication: { before: formatMoney(bytes.before), after: formatMoney(bytes.after) },
       }),
+      ...(is.trafficInSteps !== undefined && {
+        traffic: { before: formatMoney(was.trafficInSteps ?? 0n), after: formatMoney(is.trafficInSteps) },
+      }),
       levels: levelValues(objective, terms),
     },
     downtime: replay.reduce((sum, slot) => sum + downtimeIn(slot), 0),
     calls: callsKept(deployment, replay, inherited),
     ...(talk && { communication: talk }),
     placement: finalPlacement(deployment, replay),
-    returnable: deployment.nodes
-      .filter(
-        (node, n) => node.hosted === 0 && node.billedWhenEmpty && !kept.has(node.name) && !filled.has(n),
-      )
-      .map(withPrice),
+    returnable: returnable.map(withPrice),
     ...(options.reserve && {
       reserve: { nodes: deployment.nodes.filter(({ name }) => spare.has(name)).map(withPrice) },
     }),

@@ -1,8 +1,10 @@
+import { totalOf } from '../bill/statement.ts';
 import { formatMoney } from '../decimal.ts';
 import type { CurvePoint, Move, PlanClaim } from '../plan.ts';
 import { parseAmount } from '../score.ts';
 import { counted } from '../values/counted.ts';
 import type { Violation } from '../violation.ts';
+import { chargesAfter } from './bill.ts';
 import type { CheckContext } from './context.ts';
 import { walkPrice } from './price.ts';
 import { replay } from './replay.ts';
@@ -10,26 +12,27 @@ import { spareNodes } from './reserve-scenarios.ts';
 
 /**
  * Rule saving-curve: each point of the curve is a plan. The moves that it and the points before add, each in its slot of
- * the plan, keep every other rule by themselves, come to the numbers stated, and are cheaper than those of the point
+ * the plan, keep every other rule by themselves, come to the numbers stated, and have a lower bill than the point
  * before. The subject is a JSON pointer to the point; excess 1.
  */
 export function savingCurve({ plan, deployment, options, violationsOf }: CheckContext): Violation[] {
   const all = plan.slots.flatMap(({ moves }, slot) => moves.map((move) => ({ move, slot })));
   const taken = new Set<number>();
-  let cost: bigint | undefined;
+  let bill: bigint | undefined;
   return (plan.savingCurve ?? []).flatMap((point, index): Violation[] => {
     const wrong = point.adds.filter((at) => at >= all.length || taken.size === taken.add(at).size);
     const part = { ...partOf(all, taken), ...(plan.reserve && { reserve: { nodes: plan.reserve.nodes } }) };
     const spare = spareNodes(deployment, options, part);
-    const { slots, before } = walkPrice(deployment, options, replay(deployment, part), spare);
-    const previous = cost;
-    cost = slots.at(-1)?.after ?? before;
+    const replayed = replay(deployment, part);
+    const { slots, before } = walkPrice(deployment, options, replayed, spare);
+    const previous = bill;
+    bill = totalOf(chargesAfter(deployment, options, replayed, spare));
     const message =
       wrong.length > 0
         ? `refers to move ${wrong[0]}, which is not in the plan or is already in the curve`
-        : (misstated(point, part, cost) ??
+        : (misstated(point, part, { cost: slots.at(-1)?.after ?? before, bill }) ??
           violationsOf(part)[0]?.message ??
-          (previous !== undefined && cost >= previous
+          (previous !== undefined && bill >= previous
             ? 'is not cheaper than the previous point'
             : undefined));
     if (message === undefined) return [];
@@ -46,13 +49,15 @@ function partOf(all: readonly { move: Move; slot: number }[], taken: ReadonlySet
 }
 
 function misstated(
-  { moves, slots, cost }: CurvePoint,
+  { moves, slots, cost, bill }: CurvePoint,
   part: PlanClaim,
-  recomputed: bigint,
+  recomputed: { cost: bigint; bill: bigint },
 ): string | undefined {
   const count = part.slots.reduce((sum, slot) => sum + slot.moves.length, 0);
   if (moves !== count) return `reports ${counted(moves, 'moves')}, expected ${count}`;
   if (slots !== part.slots.length) return `reports ${counted(slots, 'slots')}, expected ${part.slots.length}`;
-  if (parseAmount(cost) === recomputed) return undefined;
-  return `reports a cost of ${cost}, expected ${formatMoney(recomputed)}`;
+  if (parseAmount(cost) !== recomputed.cost)
+    return `reports a cost of ${cost}, expected ${formatMoney(recomputed.cost)}`;
+  if (bill === undefined || parseAmount(bill) === recomputed.bill) return undefined;
+  return `reports a bill of ${bill}, expected ${formatMoney(recomputed.bill)}`;
 }

@@ -6,39 +6,56 @@ import { refKey, type Snapshot } from '../snapshot.ts';
 import type { WorkloadFacts } from './facts.ts';
 import type { Network } from './network.ts';
 
-/** What communication cost is about: calls with stress whose workloads both have replicas. */
+/** Calls with stress whose workloads both have replicas. */
 export interface TrafficFacts {
-  readonly calls: readonly { readonly from: number; readonly to: number; readonly stress: bigint }[];
+  readonly calls: readonly {
+    readonly from: number;
+    readonly to: number;
+    readonly stress: bigint;
+    /** Whether each caller talks only to its nearest callee. */
+    readonly isRouted: boolean;
+  }[];
   /** Microseconds there and back between two locations; an unknown round trip is the longest that is known. */
   roundTrip(from: number, to: number): number;
-  /** How the objective counts it. */
+  /** How the objective counts communication cost. */
   scale(options: Pick<ResolvedOptions, 'communicationPrice'>): CommunicationScale;
 }
 
-/** Undefined where nothing is known to flow, or no latency is known. */
+/** The facts of communication cost. Undefined where nothing is known to flow, or no latency is known. */
 export function trafficFacts(
   snapshot: Snapshot,
   workloads: readonly WorkloadFacts[],
   workloadIndex: ReadonlyMap<string, number>,
-  { delay }: Network,
+  network: Network,
 ): TrafficFacts | undefined {
-  const calls = (snapshot.calls ?? []).flatMap(({ from, to, stress = 0 }) => {
+  const facts = readTraffic(snapshot, workloads, workloadIndex, network);
+  return facts.calls.length > 0 && longestRoundTrip(snapshot) > 0 ? facts : undefined;
+}
+
+export function readTraffic(
+  snapshot: Snapshot,
+  workloads: readonly WorkloadFacts[],
+  workloadIndex: ReadonlyMap<string, number>,
+  { delay }: Network,
+): TrafficFacts {
+  const calls = (snapshot.calls ?? []).flatMap(({ from, to, stress = 0, reach }) => {
     const ends = {
       from: workloadIndex.get(refKey(from)) as number,
       to: workloadIndex.get(refKey(to)) as number,
     };
     const isIdle = [ends.from, ends.to].some((workload) => workloads[workload].counts.length === 0);
     const bytes = resourceUnits('stress', stress);
-    return isIdle || bytes === 0n ? [] : [{ ...ends, stress: bytes }];
+    return isIdle || bytes === 0n ? [] : [{ ...ends, stress: bytes, isRouted: reach === 'nearest' }];
   });
-  const longest = calls.length > 0 ? longestRoundTrip(snapshot) : 0;
-  if (longest === 0) return undefined;
   const isOneWay = snapshot.latency?.measure === 'one-way';
+  let longest: number | undefined;
   return {
     calls,
     roundTrip: (from, to) => {
       const time = isOneWay ? delay(from, to) + delay(to, from) : delay(from, to);
-      return time === Number.POSITIVE_INFINITY ? longest : time;
+      if (time < Number.POSITIVE_INFINITY) return time;
+      longest ??= longestRoundTrip(snapshot);
+      return longest;
     },
     scale: (options) => communicationScale(snapshot, options),
   };

@@ -1,16 +1,18 @@
+import { trafficScale } from '../bill/tariff.ts';
 import { formatMoney, money } from '../decimal.ts';
 import { communicationScale } from '../network/communication-scale.ts';
 import { inForce } from '../options/in-force.ts';
 import { isCatalog, withOpenable } from '../options/openable.ts';
-import { type Options, resolveOptions } from '../options.ts';
+import { type Options, type ResolvedOptions, resolveOptions } from '../options.ts';
+import { commitmentScale, commitmentsOf } from '../problem/commitments.ts';
 import { requestUnits } from '../problem/request-units.ts';
 import { formatUnits } from '../quantity.ts';
 import { peakedResources, peakOf } from '../replicas/peaks.ts';
 import { countReplicas } from '../replicas/placement.ts';
 import { preferenceScale } from '../scheduling/preference-scale.ts';
 import type { PlacedReplica, Snapshot } from '../snapshot.ts';
-import { type CostScale, MAX_EXACT, moneyScale, resourceScale } from '../values/scale.ts';
-import type { ErrorList } from './error-list.ts';
+import { type CostScale, MAX_EXACT, moneyScale, resourceScale, type Scale } from '../values/scale.ts';
+import type { ErrorList, Path } from './error-list.ts';
 
 /** Amounts so large and at once so fine that sums of them would not be exact, reported at the largest. */
 
@@ -122,14 +124,7 @@ export function moneyRange(snapshot: Snapshot, options: Options, indexOf: Index,
     moneyScale(prices, alpha, maxMoves + maxSlots, demands, [preferences, ...others]);
   const { unit, total } = scaleWith();
   if (total <= MAX_EXACT) {
-    const all = scaleWith(communicationScale(inForce(snapshot, resolved), resolved));
-    if (all.total > MAX_EXACT)
-      errors.add(
-        ['options', 'communicationPrice'],
-        'money-range',
-        () =>
-          `the communication cost is too large or too small relative to the other costs for exact arithmetic in units of ${formatMoney(all.unit)}`,
-      );
+    furtherTermsRange(snapshot, resolved, scaleWith, errors);
     return;
   }
   const disruption = alpha * BigInt(maxMoves + maxSlots);
@@ -150,6 +145,32 @@ export function moneyRange(snapshot: Snapshot, options: Options, indexOf: Index,
     const sums = unkept > 0n ? 'prices, preferences and' : 'prices and';
     return `the sum of ${sums} α × (moves + slots)${times} exceeds 2^53 units of ${step}, the limit for exact arithmetic; use amounts with fewer decimals`;
   });
+}
+
+/** Reports the first cost beside nodes, moves and preferences that exceeds the range. */
+function furtherTermsRange(
+  snapshot: Snapshot,
+  resolved: ResolvedOptions,
+  scaleWith: (...others: CostScale[]) => Scale,
+  errors: ErrorList,
+): void {
+  const inUse = inForce(snapshot, resolved);
+  const terms: [Path, string, CostScale][] = [
+    [['snapshot', 'commitments'], 'the commitments are', commitmentScale(commitmentsOf(inUse, inUse.nodes))],
+    [['snapshot', 'trafficPrices'], 'the traffic charges are', trafficScale(inUse)],
+    [['options', 'communicationPrice'], 'the communication cost is', communicationScale(inUse, resolved)],
+  ];
+  for (const [i, [at, subject]] of terms.entries()) {
+    const all = scaleWith(...terms.slice(0, i + 1).map(([, , scale]) => scale));
+    if (all.total <= MAX_EXACT) continue;
+    errors.add(
+      at,
+      'money-range',
+      () =>
+        `${subject} too large or too small relative to the other costs for exact arithmetic in units of ${formatMoney(all.unit)}`,
+    );
+    break;
+  }
 }
 
 /** Replicas, and amounts of which a node could have too much. */

@@ -25,7 +25,7 @@ function record(value: unknown, key: string, most: number): [string, unknown][] 
   return entries.length <= most ? entries : [];
 }
 
-function elements(value: unknown, key: string, most: number): readonly unknown[] {
+export function elements(value: unknown, key: string, most: number): readonly unknown[] {
   const found = field(value, key);
   return Array.isArray(found) && found.length <= most ? found : [];
 }

@@ -2,6 +2,7 @@ import { Node, Snapshot, Workload } from '../snapshot.ts';
 import { AMOUNT_RULES } from './amount-rules.ts';
 import { fractionalAllocatable, fractionalRequests, mixedCurrencies } from './amounts.ts';
 import { duplicateLinks, linksToSelf, unknownLinkEnds } from './bandwidth.ts';
+import { commitmentRules, duplicateTrafficPrices } from './bill.ts';
 import { ErrorList, type Path } from './error-list.ts';
 import { tooManyHops } from './hops.ts';
 import {
@@ -45,6 +46,8 @@ const CHECKS: readonly ((snapshot: unknown, errors: ErrorList) => void)[] = [
   duplicateCalls,
   tooMuchStress,
   duplicatePairs,
+  duplicateTrafficPrices,
+  commitmentRules,
   unknownSteps,
   repeatedSteps,
   duplicatePaths,

@@ -2,40 +2,53 @@ import type { CommunicationScale } from '../network/communication-scale.ts';
 import type { Problem } from '../problem.ts';
 import type { Communication } from './objective-terms.ts';
 
-/** Prices of all pairs of locations are kept up to so many. */
-const MOST_KEPT = 4_000_000;
+type Calls = Pick<Problem, 'traffic' | 'replicas' | 'locations'>;
 
-/** Undefined where it weighs nothing. @param moneyUnit 10⁻¹² of the currency in one money unit */
+/** Prices of all pairs of locations are cached up to this many. */
+const MOST_CACHED = 4_000_000;
+
+/**
+ * The cost of calls by where their replicas end: the weight of delay plus the traffic charges. Undefined without either.
+ * @param moneyUnit 10⁻¹² of the currency in one money unit
+ */
 export function communicationOf(
-  {
-    traffic,
-    replicas,
-    locations,
-    roundTrip,
-    longestRoundTrip,
-  }: Pick<Problem, 'traffic' | 'replicas' | 'locations' | 'roundTrip' | 'longestRoundTrip'>,
+  network: Calls & Pick<Problem, 'roundTrip' | 'longestRoundTrip'>,
   moneyUnit: bigint,
   scale: CommunicationScale,
+  billed?: Communication,
 ): Communication | undefined {
-  if (scale.price === 0n) return undefined;
+  if (scale.price === 0n) return billed && { ...billed, billed };
+  const { traffic, replicas, roundTrip, longestRoundTrip } = network;
   const step = Number(scale.price / moneyUnit);
   const steps = traffic.map(({ from, to, stress }) =>
     scale.stepsOf(BigInt(stress), BigInt(replicas[from]) * BigInt(replicas[to])),
   );
-  const priceOf = (call: number, g: number, h: number) => {
+  const delayPrice = (call: number, g: number, h: number): number => {
     const time = roundTrip(g, h);
     return step * steps[call](time < 0 ? longestRoundTrip : time);
   };
+  const delay = pairCosts(network, delayPrice, step * Number(scale.weight));
+  if (!billed) return { ...delay, delay };
+  const both = (call: number, g: number, h: number): number =>
+    delayPrice(call, g, h) + billed.price(call, g, h);
+  return { ...billed, ...pairCosts(network, both, delay.most + billed.most), billed, delay };
+}
+
+/** A cost per pair of replicas, with its prices cached where they are few enough. */
+export function pairCosts(
+  { traffic, replicas, locations }: Calls,
+  priceOf: Communication['price'],
+  most: number,
+): Communication {
   const callsOf = Array.from(replicas, (): number[] => []);
   for (const [call, { from, to }] of traffic.entries()) {
     callsOf[from].push(call);
     callsOf[to].push(call);
   }
-  const most = step * Number(scale.weight);
   const cells = locations * locations;
-  if (cells * traffic.length > MOST_KEPT) return { price: priceOf, callsOf, most };
+  if (cells * traffic.length > MOST_CACHED) return { price: priceOf, callsOf, most };
   const known = traffic.map(() => new Float64Array(0));
-  const price = (call: number, g: number, h: number) => {
+  const price = (call: number, g: number, h: number): number => {
     if (known[call].length === 0)
       known[call] = Float64Array.from({ length: cells }, (_, at) =>
         priceOf(call, Math.floor(at / locations), at % locations),

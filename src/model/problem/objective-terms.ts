@@ -1,7 +1,7 @@
 import type { Misplacing } from '../scheduling/misplaced.ts';
 import type { Topology } from './topologies.ts';
 
-/** What communication costs in the objective, in money units per hour. */
+/** What calls cost in the objective, in money units per hour: the weight of their delay plus their traffic charges. */
 export interface Communication {
   /** Of one pair of replicas of `traffic[call]`, the caller in location g and the callee in h. */
   price(call: number, g: number, h: number): number;
@@ -9,6 +9,21 @@ export interface Communication {
   readonly callsOf: readonly (readonly number[])[];
   /** All of it together never comes to more. */
   readonly most: number;
+  /** Charges that are not in `price`. They are never negative, so bounds may ignore them. */
+  readonly routed?: RoutedCalls;
+  /** The two parts alone, each where it costs something. The lexicographic objective has them in different levels. */
+  readonly billed?: Communication;
+  readonly delay?: Communication;
+}
+
+/** Traffic charges of calls with zone-local routing, where each caller talks only to its nearest callee. */
+export interface RoutedCalls {
+  /** 1 for such a call, [call]. */
+  readonly calls: Uint8Array;
+  /** Of one caller in location g whose nearest callee is in h. */
+  price(call: number, g: number, h: number): number;
+  /** Whether a caller in g prefers h to another location. This is a strict total order. */
+  isNearer(g: number, h: number, other: number): boolean;
 }
 
 /**

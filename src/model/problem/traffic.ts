@@ -11,6 +11,8 @@ export interface Traffic {
    * together. One pair of a caller and a callee carries stress / (replicas of from · replicas of to).
    */
   readonly stress: number;
+  /** Set where each caller's traffic is charged to its nearest callee alone. */
+  readonly isRouted?: true;
 }
 
 /** Sorted by caller, then callee. */
@@ -20,7 +22,8 @@ export function trafficOf(snapshot: Snapshot, workloadIndex: ReadonlyMap<string,
       const from = workloadIndex.get(refKey(call.from));
       const to = workloadIndex.get(refKey(call.to));
       const stress = Number(resourceUnits('stress', call.stress ?? 0));
-      return from === undefined || to === undefined || stress === 0 ? [] : [{ from, to, stress }];
+      if (from === undefined || to === undefined || stress === 0) return [];
+      return [{ from, to, stress, ...(call.reach === 'nearest' && { isRouted: true as const }) }];
     })
     .sort((a, b) => a.from - b.from || a.to - b.to);
 }

@@ -1,5 +1,6 @@
 /** Groups of nodes, as both options and snapshots describe them. */
 import { z } from 'zod';
+import { ListPrice } from '../bill/format.ts';
 import { LIMITS } from '../limits.ts';
 import { Labels } from '../scheduling/labels.ts';
 import { Taint } from '../scheduling/node-scheduling.ts';
@@ -29,6 +30,7 @@ export const OpenablePool = z
     name: PlainName.max(240).describe('New nodes are named `<name>-new-1`, `<name>-new-2`, …'),
     count: z.int().min(1).max(LIMITS.nodes).describe('Maximum number of nodes to add.'),
     pricePerHour: Money,
+    listPricePerHour: ListPrice.optional(),
     allocatable: z
       .record(ResourceName, Quantity)
       .meta({ maxProperties: LIMITS.resources })

@@ -1,31 +1,83 @@
+import type { Commitments } from '../../model/problem/commitments.ts';
 import type { Problem } from '../../model/problem.ts';
+import { type Cover, coverOf } from './cover.ts';
+
+/** Searches revisit few sets of nodes, and exact fractions are slow. Shortfalls by the usage of each class. */
+const shortfalls = new WeakMap<Commitments, Map<string, number>>();
+const MOST_CACHED = 5000;
 
 /**
  * What a set of nodes costs in the objective, in money units per hour. Every engine sums node prices here.
  *
- * The total is never below the sum of `Problem.price` over the nodes, so a bound on that sum is a bound on the total.
+ * The total is the sum of `Problem.price` plus the shortfall of `Commitments`. That is never negative, so a bound on the
+ * sum is a bound on the total.
  */
 export class NodeBill {
-  readonly #price: Float64Array;
+  readonly #problem: Problem;
   #sum = 0;
+  /** Prices of the nodes in use or kept, [class]. */
+  readonly #usage: Float64Array;
+  /** Undefined when it must be computed again. */
+  #shortfall: number | undefined;
 
   /** @param hosted replicas by node; a node that hosts any is in use */
   constructor(problem: Problem, hosted: ArrayLike<number>) {
-    this.#price = problem.price;
-    for (let node = 0; node < problem.nodes; node++) if (hosted[node] > 0) this.open(node);
+    const { commitments, kept, bill } = problem;
+    this.#problem = problem;
+    this.#usage = new Float64Array(commitments?.classes ?? 0);
+    for (let node = 0; node < problem.nodes; node++) {
+      if (hosted[node] > 0) this.open(node);
+      if (commitments && kept[node] && commitments.classOf[node] >= 0)
+        this.#usage[commitments.classOf[node]] += bill[node];
+    }
   }
 
   get total(): number {
-    return this.#sum;
+    const { commitments } = this.#problem;
+    if (!commitments) return this.#sum;
+    this.#shortfall ??= this.#lookUp(commitments);
+    return this.#sum + this.#shortfall;
+  }
+
+  /** Undefined without commitments. */
+  get cover(): Cover | undefined {
+    const { commitments, moneyUnit } = this.#problem;
+    return (
+      commitments &&
+      coverOf(
+        commitments,
+        [...this.#usage].map((units) => BigInt(units) * moneyUnit),
+      )
+    );
   }
 
   /** Adds a node that was not in use. */
   open(node: number): void {
-    this.#sum += this.#price[node];
+    this.#count(node, 1);
   }
 
   /** Removes a node that was in use. */
   close(node: number): void {
-    this.#sum -= this.#price[node];
+    this.#count(node, -1);
+  }
+
+  #count(node: number, sign: 1 | -1): void {
+    const { price, bill, kept, commitments } = this.#problem;
+    this.#sum += sign * price[node];
+    if (!commitments || kept[node] || commitments.classOf[node] < 0) return;
+    this.#usage[commitments.classOf[node]] += sign * bill[node];
+    this.#shortfall = undefined;
+  }
+
+  #lookUp(commitments: Commitments): number {
+    const known = shortfalls.get(commitments) ?? new Map<string, number>();
+    shortfalls.set(commitments, known);
+    const key = this.#usage.join();
+    const shortfall =
+      known.get(key) ??
+      Number((commitments.mostCovered - (this.cover?.covered ?? 0n)) / this.#problem.moneyUnit);
+    if (known.size >= MOST_CACHED) known.clear();
+    known.set(key, shortfall);
+    return shortfall;
   }
 }

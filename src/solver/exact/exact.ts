@@ -38,8 +38,8 @@ const MAX_BIN_CELLS = 6000;
 /** Whether the strategy searches the problem at all; otherwise it only has the heuristic's answer and trivial bounds. */
 export function supports(problem: Problem): boolean {
   const { movableReplicas, nodes, repair } = problem;
-  // What a replica costs beside its node is not in the patterns, nor are rules about several workloads at once.
-  if (weighsPlaces(problem) || repair || isNetworked(problem)) return false;
+  // Patterns know only node prices: no costs of places, no commitments, and no rules about several workloads at once.
+  if (weighsPlaces(problem) || problem.commitments || repair || isNetworked(problem)) return false;
   if (movableReplicas > MAX_MOVERS || movableReplicas * nodes > MAX_CELLS || !isExact(problem)) return false;
   return movableReplicas * mostBins(problem) <= MAX_BIN_CELLS;
 }
@@ -160,7 +160,10 @@ async function firstPlan(problem: Problem, weights: Weights, engine: Engine) {
   const cells = problem.movableReplicas * problem.nodes;
   const spent = 1000 + problem.groups * problem.nodes;
   const isNeeded =
-    weighsPlaces(problem) || isNetworked(problem) || problem.domainRules.some(({ form }) => form === 'skew');
+    weighsPlaces(problem) ||
+    problem.commitments ||
+    isNetworked(problem) ||
+    problem.domainRules.some(({ form }) => form === 'skew');
   const first = isNeeded ? 0 : FIRST_SEARCH_CELLS;
   if (cells < first || cells > MAX_CELLS || problem.maxSlots === 0 || problem.maxMoves === 0)
     return { schedule: heuristicSchedule(problem), floor: 0, spent };

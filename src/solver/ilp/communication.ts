@@ -1,4 +1,4 @@
-import type { Communication } from '../../model/problem/objective-terms.ts';
+import type { Communication, RoutedCalls } from '../../model/problem/objective-terms.ts';
 import type { Problem } from '../../model/problem.ts';
 import { DomainCounts } from './domain-counts.ts';
 import type { Draft } from './draft.ts';
@@ -18,8 +18,56 @@ interface Talk {
   price(g: number, h: number): number;
 }
 
+type Places = (workload: number) => readonly Place[];
+
+/** What calls cost in the end, in money units. The weighted objective has one level, and all cost per pair in `delay`. */
+export interface CallCosts {
+  readonly delay: Sum;
+  readonly traffic: Sum;
+}
+
+export function communication(draft: Draft): CallCosts {
+  const { objective, communication: all } = draft.problem;
+  const places = placesOf(draft);
+  const [delay, billed] = objective === 'weighted' ? [all] : [all?.delay, all?.billed];
+  const costs = { delay: pairCosts(draft, places, delay), traffic: pairCosts(draft, places, billed) };
+  if (all?.routed) costs.traffic.addSum(routedCosts(draft, places, all.routed), 1);
+  return costs;
+}
+
+/** The callers in g pay for h where h has a callee and no nearer location has one. */
+function routedCosts(
+  { problem, program }: Draft,
+  places: Places,
+  { calls, price, isNearer }: RoutedCalls,
+): Sum {
+  const total = new Sum();
+  for (const [call, { from, to }] of problem.traffic.entries()) {
+    if (!calls[call]) continue;
+    const callees = places(to).map(({ place, count, most }) => {
+      const isPresent = hasAtLeast(1, count, most, program);
+      program.atMost(new Sum().addSum(isPresent, 1).addSum(count, -1), 0);
+      return { place, isPresent };
+    });
+    for (const { place: g, count, most } of places(from)) {
+      const unserved = new Sum().addSum(count, 1).addConstant(-most);
+      for (const { place, isPresent } of callees.toSorted((a, b) =>
+        isNearer(g, a.place, b.place) ? -1 : 1,
+      )) {
+        if (price(call, g, place) > 0) {
+          const served = program.column(most);
+          program.atLeast(served, new Sum().addSum(unserved, 1).addSum(isPresent, most));
+          total.add(served, price(call, g, place));
+        }
+        unserved.addSum(isPresent, -most);
+      }
+    }
+  }
+  return total;
+}
+
 /**
- * What communication costs in the end, in money units. The cost of a pair of replicas depends on where both are, so it is
+ * A cost per pair of replicas, in money units. The cost of a pair of replicas depends on where both are, so it is
  * quadratic in the counts n(g) of one workload and m(h) of the other. With columns z(g, i) = [n(g) ≥ i], it is linear in
  *
  *   w(g, i, h) = z(g, i) · m(h):  Σ_h w = M z(g, i),  w ≤ m(h),  Σ_{g,i} w = N m(h)
@@ -27,13 +75,12 @@ interface Talk {
  * where N and M are all replicas of the two. In whole points these rows leave w no choice; in fractions they are the first level
  * of the reformulation-linearization technique (Adams and Sherali). Who can't leave makes it linear without them.
  */
-export function communication(draft: Draft): Sum {
+function pairCosts(draft: Draft, places: Places, costsOfPairs: Communication | undefined): Sum {
   const { problem } = draft;
   const total = new Sum();
-  if (!problem.communication) return total;
-  const places = placesOf(draft);
+  if (!costsOfPairs) return total;
   const alone = new Map<number, Map<number, number>>();
-  for (const talk of talksOf(problem, problem.communication)) {
+  for (const talk of talksOf(problem, costsOfPairs)) {
     const [ones, others] = [places(talk.one), places(talk.other)];
     if (ones.every(isSettled)) charge(alone, talk.other, others, ones, (h, g) => talk.price(g, h));
     else if (others.every(isSettled)) charge(alone, talk.one, ones, others, talk.price);
@@ -47,7 +94,7 @@ export function communication(draft: Draft): Sum {
 const isSettled = ({ count }: Place) => count.terms.size === 0;
 
 /** Where the replicas of a workload can end. */
-function placesOf(draft: Draft): (workload: number) => readonly Place[] {
+function placesOf(draft: Draft): Places {
   const { problem, program, moves } = draft;
   const known = new Map<number, Place[]>();
   const find = (workload: number) => {

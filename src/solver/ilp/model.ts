@@ -2,7 +2,7 @@ import type { Problem, Schedule } from '../../model/problem.ts';
 import type { Mip } from '../mip.ts';
 import { rowsOf, type ScheduleRow, toSchedule } from '../schedule.ts';
 import { bandwidth } from './bandwidth.ts';
-import { communication } from './communication.ts';
+import { type CallCosts, communication } from './communication.ts';
 import { contiguous } from './contiguous.ts';
 import { type Draft, startDraft } from './draft.ts';
 import { latency } from './latency.ts';
@@ -114,11 +114,12 @@ function addShortfall({ program }: Draft, moves: Sum, cost: Sum, { leastMoves, e
   cost.add(short, enough - cost.constant);
 }
 
-function weigh(phase: LevelObjective, price: Sum, unkept: Sum, talk: Sum, moves: Sum, slots: Sum): Sum {
+function weigh(phase: LevelObjective, price: Sum, unkept: Sum, talk: CallCosts, moves: Sum, slots: Sum): Sum {
   return new Sum()
     .addSum(price, phase.price)
     .addSum(unkept, phase.preferences)
-    .addSum(talk, phase.communication)
+    .addSum(talk.delay, phase.communication)
+    .addSum(talk.traffic, phase.traffic)
     .addSum(moves, phase.moves)
     .addSum(slots, phase.slots);
 }

@@ -1,4 +1,5 @@
 import { released } from '../../model/problem.ts';
+import { linearBill } from '../bill/linear-bill.ts';
 import { pinnedNodes } from '../levels.ts';
 import type { Draft } from './draft.ts';
 import { addTaken } from './moves.ts';
@@ -19,20 +20,40 @@ import { copiesThatFit, requestOf } from './targets.ts';
  */
 export function nodeCapacity(draft: Draft): Sum {
   const { problem, program, moves, hosted } = draft;
-  const price = new Sum();
+  const inUse = new Map<number, Sum>();
   const pinned = pinnedNodes(problem);
   for (let node = 0; node < problem.nodes; node++) {
     if (hosted[node].length === 0 && moves.arriving[node].length === 0) continue;
-    if (pinned[node]) price.addConstant(problem.price[node]);
+    if (pinned[node]) inUse.set(node, new Sum().addConstant(1));
     if (problem.price[node] > 0 && !pinned[node]) {
       const used = program.column(1);
-      price.add(used, problem.price[node]);
+      inUse.set(node, new Sum().add(used, 1));
       indicateUse(draft, node, used);
     } else if (draft.relaxed) {
       for (const { use, most } of endUse(draft, node)) program.atMost(use, most);
     }
   }
-  return price;
+  return billOf(draft, inUse);
+}
+
+/** @param inUse 1 where the node is in use, by node */
+function billOf({ problem, program }: Draft, inUse: ReadonlyMap<number, Sum>): Sum {
+  const { constant, priceOf, overflows } = linearBill(problem);
+  const weighed = (start: number, weightOf: (node: number) => number): Sum =>
+    inUse
+      .entries()
+      .reduce((sum, [node, used]) => sum.addSum(used, weightOf(node)), new Sum().addConstant(start));
+  const total = weighed(constant, priceOf);
+  const columns: number[] = [];
+  for (const { rows, isPaid } of overflows) {
+    const sides = rows.map((row) =>
+      row.inputs.reduce((sum, input) => sum.add(columns[input], 1), weighed(row.constant, row.weightOf)),
+    );
+    const column = program.amount(sides);
+    if (isPaid) total.add(column, 1);
+    columns.push(column);
+  }
+  return total;
 }
 
 function indicateUse(draft: Draft, node: number, used: number): void {

@@ -8,7 +8,9 @@ import type { Score } from '../levels.ts';
 export interface LevelObjective {
   readonly price: number;
   readonly preferences: number;
+  /** The weight of delay. */
   readonly communication: number;
+  readonly traffic: number;
   readonly moves: number;
   readonly slots: number;
   /** Whether more slots are tried as long as they might help (`stop-rule.ts`). */
@@ -19,10 +21,11 @@ const NOTHING: Omit<LevelObjective, 'raise'> = {
   price: 0,
   preferences: 0,
   communication: 0,
+  traffic: 0,
   moves: 0,
   slots: 0,
 };
-const PRICE: LevelObjective = { ...NOTHING, price: 1, raise: true };
+const PRICE: LevelObjective = { ...NOTHING, price: 1, traffic: 1, raise: true };
 const PREFERENCES: LevelObjective = { ...NOTHING, preferences: 1, raise: true };
 const COMMUNICATION: LevelObjective = { ...NOTHING, communication: 1, raise: true };
 const MOVES: LevelObjective = { ...NOTHING, moves: 1, raise: true };
@@ -44,7 +47,7 @@ export function phasesOf({
     return [
       PRICE,
       ...(preferences ? [PREFERENCES] : []),
-      ...(communication ? [COMMUNICATION] : []),
+      ...(communication?.delay ? [COMMUNICATION] : []),
       MOVES,
       SLOTS,
     ];
@@ -52,6 +55,7 @@ export function phasesOf({
     price: 1,
     preferences: 1,
     communication: 1,
+    traffic: 1,
     moves: alpha,
     slots: alpha,
     raise: true,
@@ -65,10 +69,12 @@ export function levelCount(problem: Problem): number {
 }
 
 export function phaseValue(phase: LevelObjective, score: Score): number {
+  const { traffic = 0 } = score;
   return (
     phase.price * score.price +
     phase.preferences * score.preferences +
-    phase.communication * score.communication +
+    phase.communication * (score.communication - traffic) +
+    phase.traffic * traffic +
     phase.moves * score.moves +
     phase.slots * score.slots
   );

@@ -31,6 +31,7 @@ export class Program {
   readonly #index: number[] = [];
   readonly #value: number[] = [];
   #steps = 0;
+  readonly #amounts: number[] = [];
   readonly #products: { readonly column: number; readonly one: Sum; readonly other: Sum }[] = [];
 
   /** @param nonZeros going beyond this many throws {@link TooLarge} */
@@ -66,6 +67,14 @@ export class Program {
   product(upper: number, one: Sum, other: Sum): number {
     const column = this.column(upper);
     this.#products.push({ column, one, other });
+    return column;
+  }
+
+  /** A new column that is the largest of 0 and some sums. Its range is money, so it is left continuous. */
+  amount(sums: readonly Sum[]): number {
+    const column = this.column(Math.max(0, ...sums.map((sum) => this.most(sum))));
+    for (const sum of sums) this.atLeast(column, sum);
+    this.#amounts.push(column);
     return column;
   }
 
@@ -131,6 +140,7 @@ export class Program {
     };
     for (const [column, coefficient] of cost.terms) mip.cost[column] = coefficient / unit;
     for (const { column } of this.#products) mip.integer[column] = 0;
+    for (const column of this.#amounts) mip.integer[column] = 0;
     return mip;
   }
 

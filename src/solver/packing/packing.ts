@@ -1,6 +1,6 @@
 import { mayArrive, type Problem, type Schedule } from '../../model/problem.ts';
 import { NodeBill } from '../bill/node-bill.ts';
-import { CommunicationCosts } from '../communication.ts';
+import { TrafficCosts } from '../bill/traffic-costs.ts';
 import { PodPreferenceCounts } from '../pod-preferences.ts';
 import { initialProgress } from '../progress.ts';
 import type { Rng } from '../rng.ts';
@@ -60,7 +60,7 @@ export class Packing {
   /** Money units for where replicas end, as far as replica and node alone decide. */
   #placeCosts = 0;
   readonly #pods: PodPreferenceCounts | undefined;
-  readonly #communication: CommunicationCosts | undefined;
+  readonly #communication: TrafficCosts | undefined;
   readonly #position: Int32Array;
   /** Open nodes by arrival class, made on demand. */
   #targets: (number[] | undefined)[] = [];
@@ -92,7 +92,7 @@ export class Packing {
     this.budgets = new MoveBudgets(problem);
     this.#bill = new NodeBill(problem, this.hosted);
     this.#pods = problem.preferences && new PodPreferenceCounts(problem, problem.preferences.pods);
-    this.#communication = problem.communication && new CommunicationCosts(problem, problem.communication);
+    this.#communication = problem.communication && new TrafficCosts(problem, problem.communication);
     const next = replicas.first.slice();
     for (const [group, target, slot, count] of rowsOf(start)) {
       for (let i = 0; i < count; i++) {

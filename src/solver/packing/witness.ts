@@ -141,5 +141,11 @@ function orderedRules({ domainRules, nodes }: Problem): DomainRule[] {
 
 /** Without the objective terms that a draft schedule would otherwise keep up to date. */
 export function rulesOnly(problem: Problem): Problem {
-  return { ...problem, preferences: undefined, communication: undefined, repair: undefined };
+  return {
+    ...problem,
+    preferences: undefined,
+    communication: undefined,
+    commitments: undefined,
+    repair: undefined,
+  };
 }

@@ -22,7 +22,7 @@ export function levelClaims(problem: Problem, score: Score, bounds: readonly num
       : [
           'price',
           ...(preferences ? (['preferences'] as const) : []),
-          ...(communication ? (['communication'] as const) : []),
+          ...(communication?.delay ? (['communication'] as const) : []),
           'moves',
           'slots',
         ];
@@ -32,7 +32,7 @@ export function levelClaims(problem: Problem, score: Score, bounds: readonly num
   const standing = shift + unmet * surcharge;
   const levels = levelsOf(problem, score).map((value, level): Claim => {
     if (level > 0) return { name: names[level], value, bound: least[level] };
-    return { name: names[0], value: value + shift, bound: Math.max(standing, least[0] + shift) };
+    return { name: names[0], value: value + shift, bound: Math.max(0, standing, least[0] + shift) };
   });
   if (surcharge > 0) {
     const bound = Math.max(0, Math.ceil((least[0] - surcharge + 1) / surcharge));

@@ -18,9 +18,10 @@ export function unmetIn({ surcharge }: Problem, price: number): number {
   return surcharge > 0 ? Math.floor(price / surcharge) : 0;
 }
 
-/** What is paid, from the objective's price of the nodes in use: without surcharges, with the bills of kept nodes. */
+/** What nodes and commitments cost, from the price of a `Score`: without surcharges, with the bills of kept nodes. */
 export function billOf(problem: Problem, price: number): number {
-  const { bill, kept, surcharge } = problem;
+  const { bill, kept, surcharge, commitments, moneyUnit } = problem;
   const standing = bill.reduce((sum, amount, n) => (kept[n] ? sum + amount : sum), 0);
-  return price - unmetIn(problem, price) * surcharge + standing;
+  const offset = commitments ? Number((commitments.fees - commitments.mostCovered) / moneyUnit) : 0;
+  return price - unmetIn(problem, price) * surcharge + standing + offset;
 }

@@ -1,13 +1,16 @@
+import { formatMoney } from '../../model/decimal.ts';
 import { LIMITS } from '../../model/limits.ts';
 import type { ResolvedOptions } from '../../model/options.ts';
 import type { CurvePoint, Plan } from '../../model/plan.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
+import type { Score } from '../levels.ts';
 import { isWorthwhile } from '../minimum-saving.ts';
 import { keepsReserve } from '../reserve/acceptance.ts';
 import { hasReserve } from '../reserve/scenarios.ts';
-import { rowsOf, type ScheduleRow } from '../schedule.ts';
+import { rowsOf, type ScheduleRow, toSchedule } from '../schedule.ts';
 import { savingCurve } from '../search/curve.ts';
-import { billOf, moneyText, moneyUnits } from './money.ts';
+import { billAfter, chargesAfter } from './bill.ts';
+import { billOf, moneyUnits } from './money.ts';
 
 /**
  * The saving curve of a plan, each point by the places of the moves that it adds. What drains a node may cost more than the
@@ -24,30 +27,43 @@ export function savingCurvePoints(
   const { rows, points } = savingCurve(problem, schedule, Math.max(1, slots.length));
   const placesOf = movePlaces(problem, schedule, slots);
   let length = 0;
-  const bills = points.map(({ score }) => billOf(problem, score.price));
-  let lowest = Number.POSITIVE_INFINITY;
-  const cheaper = points.filter((_, i) => {
-    const { moves } = points[i].score;
-    if (
-      bills[i] >= lowest ||
-      !isWorthwhile(options.minimumSaving, moneyUnits(problem, bills[0] - bills[i]), moves)
-    )
-      return false;
-    lowest = bills[i];
-    return true;
+  const estimated = points.map((point) => ({
+    ...point,
+    bill: moneyUnits(problem, billOf(problem, point.score.price) + (point.score.traffic ?? 0)),
+  }));
+  // Scores round traffic, so the few points that are kept are priced and compared again.
+  const exact = someOf(everCheaper(estimated, options)).map((point) => {
+    const part = toSchedule(rows.slice(0, point.length));
+    const cost = chargesAfter({ ...problem, commitments: undefined, tariff: undefined }, part).nodes;
+    return { ...point, cost, bill: billAfter(problem, part) };
   });
-  const safe = someOf(cheaper).filter(
+  const safe = everCheaper(exact, options).filter(
     (point) => !hasReserve(problem) || keepsReserve(problem, rows.slice(0, point.length), spare),
   );
-  return safe.map(({ score, length: next }) => {
+  return safe.map(({ score, length: next, cost, bill }) => {
     const adds = rows.slice(length, next).flatMap(placesOf);
     length = next;
     return {
       adds: adds.sort((a, b) => a - b),
       moves: score.moves,
       slots: score.slots,
-      cost: moneyText(problem, billOf(problem, score.price)),
+      cost: formatMoney(cost),
+      ...((problem.commitments || problem.tariff) && { bill: formatMoney(bill) }),
     };
+  });
+}
+
+/** The points that have a lower bill than all before them, and save enough. */
+function everCheaper<Point extends { score: Score; bill: bigint }>(
+  points: readonly Point[],
+  { minimumSaving }: ResolvedOptions,
+): Point[] {
+  let lowest: bigint | undefined;
+  return points.filter(({ score, bill }) => {
+    if (lowest !== undefined && bill >= lowest) return false;
+    if (!isWorthwhile(minimumSaving, points[0].bill - bill, score.moves)) return false;
+    lowest = bill;
+    return true;
   });
 }
 

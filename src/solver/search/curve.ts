@@ -36,7 +36,7 @@ export function savingCurve(problem: Problem, plan: Schedule, slots: number): Sa
     waiting = waiting.filter((bundle) => !takeUp(draft, curve, bundle, done));
   }
   const whole = evaluate(problem, plan);
-  if (waiting.length > 0 && whole.slots <= slots && whole.price < lastOf(curve).score.price) {
+  if (waiting.length > 0 && whole.slots <= slots && billed(whole) < billed(lastOf(curve).score)) {
     const rest = within.filter((row) => !done.has(row));
     curve.rows.push(...rest);
     curve.points.push({ score: whole, length: curve.rows.length });
@@ -69,10 +69,14 @@ function takeUp(
     for (const row of left) done.add(row);
     curve.rows.push(...left);
     const score = draft.score();
-    if (score.price < lastOf(curve).score.price) curve.points.push({ score, length: curve.rows.length });
+    if (billed(score) < billed(lastOf(curve).score)) curve.points.push({ score, length: curve.rows.length });
     return true;
   }
   return false;
+}
+
+function billed({ price, traffic = 0 }: Score): number {
+  return price + traffic;
 }
 
 function lastOf({ points }: { points: readonly CurvePoint[] }): CurvePoint {

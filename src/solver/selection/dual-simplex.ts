@@ -96,7 +96,7 @@ export class DualSimplex {
   bound(): number {
     const columns = this.#cost.length;
     const reduced = this.#cost.slice();
-    const magnitude = this.#cost.slice();
+    const magnitude = this.#cost.map(Math.abs);
     let bound = 0;
     let error = 0;
     for (const [i, dual] of this.duals().entries()) {

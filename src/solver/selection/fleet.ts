@@ -133,6 +133,7 @@ function nodeKinds(problem: Problem, zonings: ReadonlySet<Int32Array>): (node: n
     [
       hasLocations(problem) && problem.location[node],
       admissionKey(problem, node),
+      problem.commitments?.classOf[node],
       [...zonings].map((domainOf) => domainOf[node]),
       floors.map((floor) => Number(floor.has(node))),
     ].join('|');

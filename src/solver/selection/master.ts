@@ -1,5 +1,6 @@
 import type { Problem } from '../../model/problem.ts';
 import type { Task } from '../pipeline/task.ts';
+import { BillColumns } from './bill-columns.ts';
 import { bendersCut, pooledCuts } from './cuts.ts';
 import { DualSimplex } from './dual-simplex.ts';
 import { type Fleet, fleetOf } from './fleet.ts';
@@ -80,7 +81,7 @@ export class Master {
   readonly #model: SelectionModel;
   readonly #goal: Goal;
   readonly #learned: Inequality[];
-  readonly #prices: readonly number[];
+  readonly #bill: BillColumns;
   readonly #upper: readonly number[];
   #waiting: Waiting[];
   readonly #flows: FlowProgram[] = [];
@@ -98,13 +99,23 @@ export class Master {
     this.scale = sum(prices) / prices.length || 1;
     const most = columns.map((column) => (restrictions ? column.listed : column.most));
     for (const c of loss?.unused ?? []) most[c] = restrictions?.least[c] ?? 0;
-    this.#prices = [...prices, alpha, alpha];
-    this.#upper = [...most, problem.maxMoves, problem.maxSlots];
+    this.#bill = new BillColumns(model.fleet, this.scale);
+    const { variables } = this.#bill;
+    this.#upper = [...most, problem.maxMoves, problem.maxSlots, ...variables.map(({ upper }) => upper)];
     this.simplex = new DualSimplex(
-      Float64Array.from(this.#prices, (price) => price / this.scale),
-      [...(restrictions?.least ?? columns.map(({ least }) => least)), 1, 1],
+      Float64Array.from([
+        ...[...this.#bill.prices, alpha, alpha].map((price) => price / this.scale),
+        ...variables.map(({ cost }) => cost),
+      ]),
+      [
+        ...(restrictions?.least ?? columns.map(({ least }) => least)),
+        1,
+        1,
+        ...variables.map(({ lower }) => lower),
+      ],
       this.#upper,
     );
+    this.#bill.addRows(this.simplex);
     this.#waiting = [
       ...model.fixedCuts,
       ...oneOf(loss?.largest ?? [], columns.length),
@@ -186,13 +197,16 @@ export class Master {
 
   /** The solution rounded up, which breaks no inequality; undefined unless it costs less than the cutoff. */
   roundedUp(cutoff: number): number[] | undefined {
-    const point = this.#prices.map((_, j) => Math.max(0, Math.ceil(this.simplex.value[j] - 1e-6)));
+    const point = this.simplex.value
+      .slice(0, this.fleet.columns.length + 2)
+      .map((value) => Math.max(0, Math.ceil(value - 1e-6)));
     return this.priceOf(point) < cutoff - 0.5 ? point : undefined;
   }
 
   /** The objective at a point, in money units. */
   priceOf(point: readonly number[]): number {
-    return sum(point.map((count, j) => count * this.#prices[j]));
+    const [moves, slots] = point.slice(this.fleet.columns.length);
+    return this.#bill.priceOf(point) + moves * this.#goal.alpha + slots * this.#goal.alpha;
   }
 
   /** A variable for the number of nodes in some columns. */

@@ -1,6 +1,6 @@
 import { mayArrive, type Problem } from '../../model/problem.ts';
 import { NodeBill } from '../bill/node-bill.ts';
-import { CommunicationCosts } from '../communication.ts';
+import { TrafficCosts } from '../bill/traffic-costs.ts';
 import type { Score } from '../levels.ts';
 import { PodPreferenceCounts } from '../pod-preferences.ts';
 import { costOfPlaces } from '../preferences.ts';
@@ -38,7 +38,7 @@ export class ScheduleState {
   /** Money units of the preferences that are not kept in the end, as far as replica and node alone decide. */
   #places: number;
   readonly #pods: PodPreferenceCounts | undefined;
-  readonly #communication: CommunicationCosts | undefined;
+  readonly #communication: TrafficCosts | undefined;
   /** Violations that the option `repair` asks to fix and that remain. */
   #broken: number;
   moves = 0;
@@ -70,7 +70,7 @@ export class ScheduleState {
     const { places = undefined, pods = [] } = problem.preferences ?? {};
     this.#places = places ? costOfPlaces(problem, places, EMPTY_SCHEDULE) : 0;
     this.#pods = pods.length > 0 ? new PodPreferenceCounts(problem, pods) : undefined;
-    this.#communication = problem.communication && new CommunicationCosts(problem, problem.communication);
+    this.#communication = problem.communication && new TrafficCosts(problem, problem.communication);
     this.#broken = problem.repair?.most ?? 0;
   }
 
@@ -90,8 +90,8 @@ export class ScheduleState {
     for (let slot = 0; slot < this.last; slot++) if (this.#movesIn[slot] > 0) slots += 1;
     const price = this.price + this.problem.surcharge * this.#broken;
     const preferences = this.#places + (this.#pods?.total ?? 0);
-    const communication = this.#communication?.total ?? 0;
-    return { price, preferences, communication, moves: this.moves, slots };
+    const calls = this.#communication?.terms ?? { communication: 0 };
+    return { price, preferences, ...calls, moves: this.moves, slots };
   }
 
   schedule(): Int32Array {

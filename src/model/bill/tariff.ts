@@ -1,0 +1,73 @@
+/** What `trafficPrices` mean. The solver and the checker each add up the charges of a placement on their own. */
+import { money } from '../decimal.ts';
+import { locationOf } from '../network/latency-table.ts';
+import { resourceUnits } from '../quantity.ts';
+import { countReplicas, occupiedNodes } from '../replicas/placement.ts';
+import { refKey, type Snapshot, workloadKey } from '../snapshot.ts';
+import type { CostScale } from '../values/scale.ts';
+import { MILLIONTH } from './coverage.ts';
+
+/** Amounts are in 10⁻¹² of the currency. */
+export interface Tariff {
+  /** Price of one GB in each direction between two locations, since `stress` is the average of both directions. */
+  between(one: string, other: string): bigint;
+  /** Whether both directions are listed. A location with itself always is. */
+  isKnown(one: string, other: string): boolean;
+}
+
+export function tariffOf({ trafficPrices = [] }: Pick<Snapshot, 'trafficPrices'>): Tariff {
+  const prices = new Map(
+    trafficPrices.map(({ from, to, pricePerGB }) => [`${from} ${to}`, money(pricePerGB)]),
+  );
+  return {
+    between: (one, other) => (prices.get(`${one} ${other}`) ?? 0n) + (prices.get(`${other} ${one}`) ?? 0n),
+    isKnown: (one, other) =>
+      one === other || (prices.has(`${one} ${other}`) && prices.has(`${other} ${one}`)),
+  };
+}
+
+/** The hourly charge for one of `shares` equal parts of a call's traffic, rounded down. */
+export function hourlyCharge(bytesPerSecond: bigint, pricePerGB: bigint, shares: bigint): bigint {
+  return (bytesPerSecond * 3600n * pricePerGB) / (10n ** 9n * shares);
+}
+
+/** Rounding may lose this share of the most that traffic can cost, or of the price of the nodes in use. */
+const TRAFFIC_PRECISION = 10_000n;
+const NODE_PRECISION = 100_000n;
+
+/**
+ * How the objective counts traffic charges. Each share of a call pays in whole steps, so that the sum is linear in the
+ * placement and proofs work on small integers. Rounding is downward, so a bound also holds for the exact bill.
+ * @returns the price of a step and the most steps; both 0 if no placement pays anything
+ */
+export function trafficScale(snapshot: Snapshot): CostScale {
+  const none = { price: 0n, weight: 0n };
+  if (!snapshot.trafficPrices?.length) return none;
+  const tariff = tariffOf(snapshot);
+  const locations = new Set(snapshot.nodes.map(locationOf));
+  const highest = snapshot.trafficPrices
+    .filter(({ from, to }) => locations.has(from) && locations.has(to))
+    .reduce((most, { from, to }) => larger(most, tariff.between(from, to)), 0n);
+  const replicas = new Map(snapshot.workloads.map((each) => [workloadKey(each), countReplicas(each)]));
+  let [shares, most] = [0n, 0n];
+  for (const { from, to, stress = 0, reach } of snapshot.calls ?? []) {
+    const [callers = 0, callees = 0] = [replicas.get(refKey(from)), replicas.get(refKey(to))];
+    const charge = callers * callees > 0 ? hourlyCharge(resourceUnits('stress', stress), highest, 1n) : 0n;
+    if (charge > 0n) shares += BigInt(reach === 'nearest' ? callers : callers * callees);
+    most += charge;
+  }
+  if (most === 0n) return none;
+  const occupied = occupiedNodes(snapshot);
+  const nodes = snapshot.nodes.reduce(
+    (sum, { name, pricePerHour = 0 }) => (occupied.has(name) ? sum + money(pricePerHour) : sum),
+    0n,
+  );
+  const tolerance = larger(most / TRAFFIC_PRECISION, nodes / NODE_PRECISION);
+  let step = MILLIONTH;
+  while (step > 1n && step * shares > tolerance) step /= 10n;
+  return { price: step, weight: most / step + 1n };
+}
+
+function larger(a: bigint, b: bigint): bigint {
+  return a > b ? a : b;
+}

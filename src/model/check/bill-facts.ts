@@ -1,0 +1,44 @@
+import { type Coverage, coveragesOf, type Instance, instanceOf } from '../bill/coverage.ts';
+import { tariffOf, trafficScale } from '../bill/tariff.ts';
+import { locationOf } from '../network/latency-table.ts';
+import type { Node, Snapshot } from '../snapshot.ts';
+import type { Network } from './network.ts';
+import type { TrafficFacts } from './traffic-facts.ts';
+
+/** What the bill depends on beside node prices. */
+export interface BillFacts {
+  /** Commitments, in the order in which they apply. */
+  readonly coverages: readonly Coverage[];
+  /** By node; alike nodes share one object. Empty without commitments. */
+  readonly instances: readonly (Instance | undefined)[];
+  /** Undefined without traffic prices. */
+  readonly traffic?: Pick<TrafficFacts, 'calls' | 'roundTrip'> & {
+    /** Price of one GB each way between two locations. */
+    price(from: number, to: number): bigint;
+    /** The objective counts traffic in multiples of this; 0 where no placement pays any. */
+    readonly step: bigint;
+  };
+}
+
+/** @param nodes in the checker's order */
+export function billFacts(
+  snapshot: Snapshot,
+  nodes: readonly Node[],
+  network: Network,
+  traffic: () => Pick<TrafficFacts, 'calls' | 'roundTrip'>,
+): BillFacts {
+  const coverages = coveragesOf(snapshot.commitments);
+  const known = new Map<string, Instance>();
+  const instances = (coverages.length > 0 ? nodes : []).map(instanceOf).map((instance) => {
+    if (!instance) return undefined;
+    const { price, listPrice, typeName, region, zone, location, isWindows } = instance;
+    const key = [price, listPrice, typeName, region, zone, location, isWindows].join(' ');
+    if (!known.has(key)) known.set(key, instance);
+    return known.get(key);
+  });
+  if (!snapshot.trafficPrices?.length) return { coverages, instances };
+  const names = new Map(nodes.map((node, index) => [network.of[index], locationOf(node)]));
+  const { between } = tariffOf(snapshot);
+  const price = (from: number, to: number): bigint => between(names.get(from) ?? '', names.get(to) ?? '');
+  return { coverages, instances, traffic: { ...traffic(), price, step: trafficScale(snapshot).price } };
+}

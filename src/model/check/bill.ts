@@ -1,0 +1,110 @@
+/** The checker's own sum of the bill: commitments node by node, and traffic call by call. */
+import { type Coverage, coverStep, type Instance, MILLIONTH } from '../bill/coverage.ts';
+import { Fraction } from '../bill/fraction.ts';
+import type { Charges } from '../bill/statement.ts';
+import { hourlyCharge } from '../bill/tariff.ts';
+import type { ResolvedOptions } from '../options.ts';
+import type { BillFacts } from './bill-facts.ts';
+import { byLocation, sizeOf } from './communication.ts';
+import type { Deployment } from './deployment.ts';
+import type { Placed } from './facts.ts';
+import { placedInTheEnd } from './outcome.ts';
+import type { Replay } from './replay.ts';
+
+export interface PlacementCharges extends Charges {
+  /** Traffic as the objective counts it, in whole steps; undefined where no placement pays any. */
+  readonly trafficInSteps: bigint | undefined;
+}
+
+/**
+ * The bill at the end of a replay. An empty replay gives the bill before the plan.
+ * @param spare empty nodes that are paid for, beside those that the options keep
+ */
+export function chargesAfter(
+  deployment: Deployment,
+  { keep }: Pick<ResolvedOptions, 'keep'>,
+  replay: Replay,
+  spare: ReadonlySet<string>,
+): PlacementCharges {
+  const { nodes, bill } = deployment;
+  const placed = placedInTheEnd(deployment, replay);
+  const paid = new Set<number>();
+  for (const counts of placed) for (const { node } of counts) paid.add(node);
+  const kept = spare.union(new Set(keep?.nodes));
+  for (const [node, { name }] of nodes.entries()) if (kept.has(name)) paid.add(node);
+  const prices = paid.values().reduce((sum, node) => sum + (nodes[node].price ?? 0n), 0n);
+  const traffic = trafficCharges(deployment, placed);
+  if (bill.coverages.length === 0) return { nodes: prices, ...traffic };
+  const instances = [...paid].flatMap((node) => bill.instances[node] ?? []);
+  const { covered, unused } = applyCommitments(bill.coverages, instances);
+  return {
+    nodes: prices - covered.floor(coverStep(bill.instances)),
+    commitments: bill.coverages.reduce((sum, { fee }) => sum + fee, 0n),
+    unusedCommitment: unused.floor(MILLIONTH),
+    ...traffic,
+  };
+}
+
+/** @returns the node prices that commitments cover, and the fees that cover nothing */
+function applyCommitments(
+  coverages: readonly Coverage[],
+  instances: readonly Instance[],
+): { covered: Fraction; unused: Fraction } {
+  const usage = [...Map.groupBy(instances, (instance) => instance)].map(([instance, { length }]) => ({
+    instance,
+    uncovered: new Fraction(BigInt(length)),
+  }));
+  let [covered, unused] = [Fraction.ZERO, Fraction.ZERO];
+  for (const { fee, capacity, rate } of coverages) {
+    const eligible = usage.flatMap((entry) => {
+      const terms = rate(entry.instance);
+      return terms && !entry.uncovered.isZero ? [{ entry, ...terms }] : [];
+    });
+    let left = capacity;
+    for (const [, tier] of [...Map.groupBy(eligible, ({ rank }) => rank)].sort(([a], [b]) => a - b)) {
+      const needed = Fraction.sum(tier.map(({ entry, weight }) => entry.uncovered.times(weight)));
+      const share = needed.compare(left) <= 0 ? Fraction.ONE : left.over(needed);
+      left = left.minus(needed.times(share));
+      for (const { entry } of tier) {
+        const count = entry.uncovered.times(share);
+        covered = covered.plus(count.times(new Fraction(entry.instance.price)));
+        entry.uncovered = entry.uncovered.minus(count);
+      }
+    }
+    if (!left.isZero) unused = unused.plus(left.over(capacity).times(new Fraction(fee)));
+  }
+  return { covered, unused };
+}
+
+function trafficCharges(
+  { bill: { traffic }, network }: Deployment,
+  counts: readonly Placed[],
+): Pick<PlacementCharges, 'traffic' | 'trafficInSteps'> {
+  if (!traffic) return { trafficInSteps: undefined };
+  const placed = counts.map((one) => byLocation(network, one));
+  const { step } = traffic;
+  let [exact, steps] = [0n, 0n];
+  for (const { from, to, stress, isRouted } of traffic.calls) {
+    const [callers, callees] = [placed[from], placed[to]];
+    const shares = sizeOf(callers) * (isRouted ? 1n : sizeOf(callees));
+    let prices = 0n;
+    for (const [g, senders] of callers) {
+      for (const [h, receivers] of isRouted ? [[nearest(traffic, g, [...callees.keys()]), 1]] : callees) {
+        const [count, price] = [BigInt(senders * receivers), traffic.price(g, h)];
+        prices += count * price;
+        if (step > 0n) steps += count * (hourlyCharge(stress, price, shares) / step);
+      }
+    }
+    exact += hourlyCharge(stress, prices, shares);
+  }
+  return { traffic: exact, trafficInSteps: step > 0n ? steps * step : undefined };
+}
+
+/** The caller's own location, else the one with the shortest round trip, and among equals the cheapest. */
+function nearest(traffic: NonNullable<BillFacts['traffic']>, g: number, places: readonly number[]): number {
+  if (places.includes(g)) return g;
+  const shortest = Math.min(...places.map((h) => traffic.roundTrip(g, h)));
+  return places
+    .filter((h) => traffic.roundTrip(g, h) === shortest)
+    .reduce((a, b) => (traffic.price(g, b) < traffic.price(g, a) ? b : a));
+}

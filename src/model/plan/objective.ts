@@ -1,0 +1,56 @@
+/** The value of a plan's objective, and its proved bounds. */
+import { z } from 'zod';
+import { BeforeAndAfter } from '../bill/format.ts';
+import { Amount } from '../values/amounts.ts';
+
+export const LEVEL_NAMES = [
+  'unmet',
+  'weighted',
+  'price',
+  'preferences',
+  'communication',
+  'moves',
+  'slots',
+] as const;
+export const Level = z
+  .strictObject({
+    name: z.enum(LEVEL_NAMES),
+    value: Amount,
+    bound: Amount.describe('Lower bound for all plans within the echoed options.'),
+    gap: Amount.describe('(value − bound) / value, rounded up to 6 decimals; 0 when equal.'),
+  })
+  .meta({ id: 'Level' });
+export type Level = z.infer<typeof Level>;
+
+export const Score = z
+  .strictObject({
+    moves: z.int(),
+    slots: z.int(),
+    price: Amount.describe('Price of the nodes in use, as in `cost.after`.'),
+    disruption: Amount.optional().describe('α · (moves + slots), for the weighted objective.'),
+    preferences: z
+      .strictObject({ before: Amount, after: Amount })
+      .meta({
+        id: 'PreferenceCosts',
+        description:
+          'With `preferencePrice`: the hourly cost of missed preferences, before and after. Not part of the bill.',
+      })
+      .optional(),
+    communication: z
+      .strictObject({ before: Amount, after: Amount })
+      .meta({
+        id: 'CommunicationCosts',
+        description:
+          'With `communicationPrice`: the hourly weight of delay, before and after. Not part of the bill.',
+      })
+      .optional(),
+    traffic: BeforeAndAfter.optional().describe(
+      'The traffic charges of `bill` as the levels count them: rounded down for each pair of replicas.',
+    ),
+    levels: z
+      .array(Level)
+      .describe(
+        'One level for `weighted`. For `lexicographic`: price (the bill), preferences and communication if priced, moves, slots. `drain` and `repair` add `unmet` first; later bounds then hold for plans that leave no more unmet.',
+      ),
+  })
+  .meta({ id: 'Score' });

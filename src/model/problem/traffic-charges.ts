@@ -1,0 +1,61 @@
+import { hourlyCharge, tariffOf } from '../bill/tariff.ts';
+import type { Problem } from '../problem.ts';
+import type { Snapshot } from '../snapshot.ts';
+import type { CostScale } from '../values/scale.ts';
+import { pairCosts } from './communication.ts';
+import type { Communication, RoutedCalls } from './objective-terms.ts';
+
+type Network = Pick<
+  Problem,
+  'traffic' | 'replicas' | 'locations' | 'roundTrip' | 'longestRoundTrip' | 'tariff'
+>;
+
+/** Pairs of locations up to which prices are cached. */
+const MOST_CACHED = 1_000_000;
+
+/** The price of one GB each way, by location index. Undefined without traffic prices. */
+export function indexedTariff(snapshot: Snapshot, names: readonly string[]): Problem['tariff'] {
+  if (!snapshot.trafficPrices?.length) return undefined;
+  const { between } = tariffOf(snapshot);
+  if (names.length ** 2 > MOST_CACHED) return (g, h) => between(names[g], names[h]);
+  const known = new Array<bigint | undefined>(names.length ** 2).fill(undefined);
+  return (g, h) => {
+    known[g * names.length + h] ??= between(names[g], names[h]);
+    return known[g * names.length + h] as bigint;
+  };
+}
+
+/** Traffic charges as a term of the objective. Undefined where no placement pays any. */
+export function trafficChargesOf(
+  network: Network,
+  moneyUnit: bigint,
+  { price: step, weight }: CostScale,
+): Communication | undefined {
+  const { traffic, replicas, tariff } = network;
+  if (!tariff || step === 0n) return undefined;
+  const charge = (call: number, g: number, h: number): number => {
+    const { from, to, stress, isRouted } = traffic[call];
+    const shares = BigInt(replicas[from] * (isRouted ? 1 : replicas[to]));
+    return Number((hourlyCharge(BigInt(stress), tariff(g, h), shares) / step) * (step / moneyUnit));
+  };
+  const most = Number((step / moneyUnit) * weight);
+  const pairs = pairCosts(network, (call, g, h) => (traffic[call].isRouted ? 0 : charge(call, g, h)), most);
+  if (!traffic.some(({ isRouted }) => isRouted)) return pairs;
+  const routed: RoutedCalls = {
+    calls: Uint8Array.from(traffic, ({ isRouted }) => (isRouted ? 1 : 0)),
+    price: pairCosts(network, charge, most).price,
+    isNearer: (g, h, other) => isNearer(network, g, h, other),
+  };
+  return { ...pairs, routed };
+}
+
+/** Whether a caller in g prefers h to another location: its own, then by round trip, then by price. */
+export function isNearer(network: Network, g: number, h: number, other: number): boolean {
+  if (h === g || other === g) return other !== g;
+  const { roundTrip, longestRoundTrip, tariff = () => 0n } = network;
+  const [time, otherTime] = [h, other].map((to) =>
+    roundTrip(g, to) < 0 ? longestRoundTrip : roundTrip(g, to),
+  );
+  if (time !== otherTime) return time < otherTime;
+  return tariff(g, h) === tariff(g, other) ? h < other : tariff(g, h) < tariff(g, other);
+}

@@ -1,0 +1,144 @@
+/** Warnings about parts of the bill that are unknown, estimated, of no effect, or not optimized. */
+import { canonicalCommitment } from '../bill/canonical.ts';
+import { coverageOf, instanceOf } from '../bill/coverage.ts';
+import { labelOf, regionOf } from '../bill/instances.ts';
+import { tariffOf } from '../bill/tariff.ts';
+import { locationOf } from '../network/latency-table.ts';
+import { inForce, targetNodes } from '../options/in-force.ts';
+import type { Plan, Warning } from '../plan.ts';
+import { resourceUnits } from '../quantity.ts';
+import { byName, countsOf } from '../replicas/placement.ts';
+import { type Call, type Node, refKey, type Snapshot, workloadKey } from '../snapshot.ts';
+import { counted } from '../values/counted.ts';
+
+type Planned = Pick<Plan, 'options' | 'slots' | 'placement' | 'objective'>;
+
+/** Strategies that minimize the whole bill. */
+const BY_BILL: ReadonlySet<string> = new Set(['auto', 'search', 'ilp']);
+const NAMED = 3;
+
+export function billWarnings(given: Snapshot, plan: Planned): Warning[] {
+  const snapshot = inForce(given, plan.options, targetNodes(plan));
+  return [
+    ...estimatedTraffic(snapshot),
+    ...unknownTraffic(snapshot, plan),
+    ...unlistedPairs(snapshot, plan),
+    ...unusedPrices(snapshot),
+    ...unmatchedCommitments(snapshot),
+    ...unoptimized(snapshot, plan),
+  ];
+}
+
+function some(names: Iterable<string>): string {
+  const all = [...new Set(names)].sort(byName);
+  return all.slice(0, NAMED).join(', ') + (all.length > NAMED ? ` and ${all.length - NAMED} more` : '');
+}
+
+function estimatedTraffic({ trafficPrices = [] }: Snapshot): Warning[] {
+  if (!trafficPrices.some(({ estimated }) => estimated)) return [];
+  const message =
+    "Traffic prices are estimated from the clouds' usual rates. State your own as trafficPrices in a price file.";
+  return [{ code: 'estimated-prices', subject: 'trafficPrices', message }];
+}
+
+/** A location that is only the node's name says nothing about its region. */
+function statedRegion({ name, location, labels }: Node): string | undefined {
+  return regionOf({ labels, location: location === name ? undefined : location });
+}
+
+function unknownTraffic({ nodes, calls = [], trafficPrices = [] }: Snapshot, { slots }: Planned): Warning[] {
+  const regions = new Map(nodes.map((node) => [node.name, statedRegion(node)]));
+  const unmeasured = new Set(
+    calls.filter(({ stress }) => stress === undefined).flatMap(({ from, to }) => [refKey(from), refKey(to)]),
+  );
+  const hasTraffic = calls.some(({ stress }) => stress !== undefined);
+  const crossing = slots
+    .flatMap(({ moves }) => moves)
+    .filter(({ workload, from, to }) => {
+      const [source, target] = [regions.get(from), regions.get(to)];
+      const isPriced = hasTraffic && trafficPrices.length > 0 && !unmeasured.has(workload);
+      return !isPriced && source !== undefined && target !== undefined && source !== target;
+    });
+  if (crossing.length === 0) return [];
+  const lacking = hasTraffic && trafficPrices.length === 0 ? 'traffic prices' : 'data on their traffic';
+  const message = `The plan moves ${counted(crossing.length, 'replicas')} between regions (${some(crossing.map(({ workload }) => workload))}) without ${lacking}. The cost of traffic between regions is unknown and not in the bill; it may exceed the saving.`;
+  return [{ code: 'unknown-traffic-cost', subject: 'moves', message }];
+}
+
+/** Calls that span two locations without a price, before or after the plan. */
+function unlistedPairs(snapshot: Snapshot, { placement }: Planned): Warning[] {
+  if (!snapshot.trafficPrices?.length) return [];
+  const { isKnown } = tariffOf(snapshot);
+  const location = new Map(snapshot.nodes.map((node) => [node.name, locationOf(node)]));
+  const placesOf = (nodes: Iterable<string>): Set<string> =>
+    new Set([...nodes].map((node) => location.get(node) ?? node));
+  const before = new Map(
+    snapshot.workloads.map((each) => [workloadKey(each), placesOf(countsOf(each).keys())]),
+  );
+  const after = new Map(placement.map(({ workload, nodes }) => [workload, placesOf(Object.keys(nodes))]));
+  const pairs = new Set<string>();
+  const flowing = (snapshot.calls ?? []).filter(({ stress = 0 }) => resourceUnits('stress', stress) > 0n);
+  for (const places of [before, after])
+    for (const call of flowing)
+      for (const [one, other] of spannedBy(call, places))
+        if (!isKnown(one, other)) pairs.add([one, other].sort(byName).join(' <-> '));
+  if (pairs.size === 0) return [];
+  const message = `trafficPrices lacks one or both directions of ${some(pairs)}. The cost of that traffic is unknown and not in the bill.`;
+  return [{ code: 'unknown-traffic-cost', subject: 'trafficPrices', message }];
+}
+
+/** @param places the locations of each workload's replicas */
+function* spannedBy(
+  { from, to, reach }: Call,
+  places: ReadonlyMap<string, ReadonlySet<string>>,
+): Generator<[string, string]> {
+  const callees = places.get(refKey(to)) ?? new Set<string>();
+  for (const one of places.get(refKey(from)) ?? [])
+    if (reach !== 'nearest' || !callees.has(one)) for (const other of callees) yield [one, other];
+}
+
+function unusedPrices({ nodes, trafficPrices = [], calls = [] }: Snapshot): Warning[] {
+  const stated = trafficPrices.filter(({ estimated }) => !estimated);
+  if (stated.length === 0) return [];
+  const warning = (message: string): Warning[] => [
+    { code: 'unused-traffic-price', subject: 'trafficPrices', message },
+  ];
+  if (calls.every(({ stress }) => stress === undefined))
+    return warning('No call has any stress, so trafficPrices has no effect.');
+  const locations = new Set(nodes.map(locationOf));
+  const unused = stated.flatMap(({ from, to }) => [from, to]).filter((name) => !locations.has(name));
+  return unused.length > 0
+    ? warning(`Traffic prices are listed for locations that have no nodes: ${some(unused)}.`)
+    : [];
+}
+
+function unmatchedCommitments({ nodes, commitments = [] }: Snapshot): Warning[] {
+  if (commitments.length === 0) return [];
+  const instances = nodes.flatMap((node) => instanceOf(node) ?? []);
+  const hint = nodes.some((node) => labelOf(node, 'instanceType'))
+    ? ''
+    : ' No node has the label node.kubernetes.io/instance-type.';
+  return commitments.map(canonicalCommitment).flatMap((commitment): Warning[] => {
+    const { rate, capacity } = coverageOf(commitment);
+    if (capacity.isZero || instances.some(rate)) return [];
+    const { instanceType, spendPerHour, cloud, family, region, zone } = commitment;
+    const subject = [instanceType ?? `${spendPerHour} per hour`, cloud, family, region, zone]
+      .filter(Boolean)
+      .join(', ');
+    const message = `The commitment (${subject}) matches no priced on-demand node, so its fee covers nothing.${hint}`;
+    return [{ code: 'unmatched-commitment', subject, message }];
+  });
+}
+
+function unoptimized(
+  { commitments = [] }: Snapshot,
+  { options: { strategy }, objective }: Planned,
+): Warning[] {
+  const terms = [
+    ...(objective.traffic ? ['traffic charges'] : []),
+    ...(commitments.length > 0 ? ['commitments'] : []),
+  ];
+  if (terms.length === 0 || BY_BILL.has(strategy)) return [];
+  const message = `The strategy ${strategy} does not optimize ${terms.join(' or ')}. Its plan is still priced in full.`;
+  return [{ code: 'unoptimized-cost', subject: 'strategy', message }];
+}

@@ -1,0 +1,31 @@
+import { MILLIONTH } from '../../model/bill/coverage.ts';
+import { Fraction } from '../../model/bill/fraction.ts';
+import type { Commitments } from '../../model/problem/commitments.ts';
+
+/** In 10⁻¹² of the currency per hour. */
+export interface Cover {
+  /** Node prices that commitments pay for. */
+  readonly covered: bigint;
+  /** Fees that pay for nothing. */
+  readonly unused: bigint;
+}
+
+/** Applies the commitments in order. @param usage prices of the nodes in use, in 10⁻¹² of the currency, by class */
+export function coverOf({ terms, step }: Commitments, usage: readonly bigint[]): Cover {
+  const uncovered = usage.map((amount) => new Fraction(amount));
+  let unused = Fraction.ZERO;
+  for (const { fee, capacity, rates, tiers } of terms) {
+    let left = capacity;
+    for (const tier of tiers) {
+      const used = tier.filter((k) => !uncovered[k].isZero);
+      const needed = Fraction.sum(used.map((k) => uncovered[k].times(rates.get(k) as Fraction)));
+      const stays = needed.compare(left) > 0 ? needed.minus(left).over(needed) : Fraction.ZERO;
+      for (const k of used) uncovered[k] = uncovered[k].times(stays);
+      left = stays.isZero ? left.minus(needed) : Fraction.ZERO;
+      if (left.isZero) break;
+    }
+    if (!left.isZero) unused = unused.plus(new Fraction(fee).times(left).over(capacity));
+  }
+  const total = new Fraction(usage.reduce((sum, amount) => sum + amount, 0n));
+  return { covered: total.minus(Fraction.sum(uncovered)).floor(step), unused: unused.floor(MILLIONTH) };
+}
