@@ -40,9 +40,12 @@ export class CommunicationCosts {
   /** Moves replicas of a group from where they start to a node, or back when negative. */
   change(group: number, target: number, count: number): void {
     const { groupWorkload, groupNode, location } = this.#problem;
-    const [start, now] = [location[groupNode[group]], location[target]];
+    this.shift(groupWorkload[group], location[groupNode[group]], location[target], count);
+  }
+
+  /** Moves replicas of a workload between locations. */
+  shift(workload: number, start: number, now: number, count: number): void {
     if (start === now) return;
-    const workload = groupWorkload[group];
     this.total += count * this.difference(workload, start, now);
     shift(this.#placed[workload], start, -count);
     shift(this.#placed[workload], now, count);

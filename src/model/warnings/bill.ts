@@ -41,9 +41,10 @@ function estimatedTraffic({ trafficPrices = [] }: Snapshot): Warning[] {
   return [{ code: 'estimated-prices', subject: 'trafficPrices', message }];
 }
 
-/** A location that is only the node's name says nothing about its region. */
+/** A location that is the node's name, a name such as `zone-a`, or a pseudonym says nothing about its region. */
 function statedRegion({ name, location, labels }: Node): string | undefined {
-  return regionOf({ labels, location: location === name ? undefined : location });
+  const isOpaque = location === name || /^(zone|az|rack|anon-place)[-_]?[a-z\d]{1,6}$/i.test(location ?? '');
+  return regionOf({ labels, location: isOpaque ? undefined : location });
 }
 
 function unknownTraffic({ nodes, calls = [], trafficPrices = [] }: Snapshot, { slots }: Planned): Warning[] {

@@ -32,9 +32,14 @@ export class TrafficCosts {
   /** Moves replicas of a group from where they start to a node, or back when negative. */
   change(group: number, target: number, count: number): void {
     const { groupWorkload, groupNode, location } = this.#problem;
-    this.#pairs.change(group, target, count);
-    if (this.#billed !== this.#pairs) this.#billed?.change(group, target, count);
-    this.#routed?.move(groupWorkload[group], location[groupNode[group]], location[target], count);
+    this.shift(groupWorkload[group], location[groupNode[group]], location[target], count);
+  }
+
+  /** Moves replicas of a workload between locations. */
+  shift(workload: number, from: number, to: number, count: number): void {
+    this.#pairs.shift(workload, from, to, count);
+    if (this.#billed !== this.#pairs) this.#billed?.shift(workload, from, to, count);
+    this.#routed?.move(workload, from, to, count);
   }
 
   /** How much more one replica of a workload costs in one location than in another, all others where they are. */
