@@ -1,7 +1,7 @@
 /** Warnings about parts of the bill that are unknown, estimated, of no effect, or not optimized. */
 import { canonicalCommitment } from '../bill/canonical.ts';
 import { coverageOf, instanceOf } from '../bill/coverage.ts';
-import { labelOf, regionOf } from '../bill/instances.ts';
+import { labelOf, regionOfLocation } from '../bill/instances.ts';
 import { tariffOf } from '../bill/tariff.ts';
 import { locationOf } from '../network/latency-table.ts';
 import { inForce, targetNodes } from '../options/in-force.ts';
@@ -42,9 +42,10 @@ function estimatedTraffic({ trafficPrices = [] }: Snapshot): Warning[] {
 }
 
 /** A location that is the node's name, a name such as `zone-a`, or a pseudonym says nothing about its region. */
-function statedRegion({ name, location, labels }: Node): string | undefined {
-  const isOpaque = location === name || /^(zone|az|rack|anon-place)[-_]?[a-z\d]{1,6}$/i.test(location ?? '');
-  return regionOf({ labels, location: isOpaque ? undefined : location });
+function statedRegion(node: Node): string | undefined {
+  const place = (node.location === node.name ? undefined : node.location) ?? labelOf(node, 'zone');
+  const isOpaque = place === undefined || /^(anon-|(zone|az|rack)[-_]?[a-z\d]{1,2}$)/i.test(place);
+  return labelOf(node, 'region') ?? (isOpaque ? undefined : regionOfLocation(place));
 }
 
 function unknownTraffic({ nodes, calls = [], trafficPrices = [] }: Snapshot, { slots }: Planned): Warning[] {
