@@ -36,7 +36,9 @@ const checkSettings = structureOf(Settings, AMOUNT_RULES);
 
 /** `catalog` lets the plan add nodes: of the default types if true, otherwise of the given ones. */
 export type ReportSettings = Omit<Settings, 'catalog'> &
-  Pick<Permissions, 'spot' | 'arm' | 'allowRecreate'> & { catalog?: boolean | Settings['catalog'] };
+  Pick<Permissions, 'spot' | 'arm' | 'allowRecreate' | 'rightSize'> & {
+    catalog?: boolean | Settings['catalog'];
+  };
 
 /** A snapshot, or an object that holds one, such as the result of `toSnapshot`. */
 export type Input = Snapshot | { readonly snapshot: Snapshot; readonly options?: Options };
@@ -66,7 +68,7 @@ export async function plan(input: Input, options?: Options): Promise<Plan> {
 export async function report(
   input: Input | string | AsyncIterable<Uint8Array> | object,
   options?: Options,
-  { catalog, spot, arm, allowRecreate, ...settings }: ReportSettings = {},
+  { catalog, spot, arm, allowRecreate, rightSize, ...settings }: ReportSettings = {},
 ): Promise<Report> {
   const offered = typeof catalog === 'object' ? catalog : undefined;
   const conversion = {
@@ -80,7 +82,14 @@ export async function report(
     : converted(await objectsOf(input), conversion, options?.pools);
   const request = requestOf(source, options);
   const { snapshot } = valid(readQuestion(request));
-  const permissions = { catalog: Boolean(catalog), spot, arm, allowRecreate, unpin: settings.unpin };
+  const permissions = {
+    catalog: Boolean(catalog),
+    spot,
+    arm,
+    allowRecreate,
+    rightSize,
+    unpin: settings.unpin,
+  };
   return createReport(withPermissions({ snapshot, options: request.options }, permissions), (each) =>
     plan(each),
   );

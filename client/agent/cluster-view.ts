@@ -18,10 +18,10 @@ export interface ClusterView {
 /** Reads the cluster as `restow plan` does, and applies the agent's policy. */
 export async function viewCluster(
   kube: Kube,
-  { mode, prices, prometheus, policy, terms }: AgentConfig,
+  { mode, prices, prometheus, usage, policy, terms }: AgentConfig,
   warn: (text: string) => void,
 ): Promise<ClusterView> {
-  const seen = await prepareLive(kube, { ...(await pricesOf({ prometheus }, warn)), ...prices });
+  const seen = await prepareLive(kube, { ...(await pricesOf({ prometheus }, warn)), ...prices }, usage);
   // In report mode the agent has no permission to look at the gate.
   const impossible =
     mode === 'report' ? await unsupportedIn(kube, seen) : await unsupportedHere(kube, seen, policy.adopt);

@@ -13,6 +13,7 @@ import type { Terms } from '../between/run-policy.ts';
 import { parseWindow } from '../between/window.ts';
 import { type GivenPrices, Prices } from '../cluster/prices-file.ts';
 import { pricesFrom, readFile } from '../cluster/source.ts';
+import { parseUsageWindow, USAGE_SOURCES, type UsageSettings } from '../cluster/usage.ts';
 import { MonitorConfig } from '../network/measure/monitor.ts';
 import { Failure } from '../terminal/failure.ts';
 import { errorText } from '../terminal/input-errors.ts';
@@ -40,6 +41,19 @@ const Config = z.strictObject({
   pricesFile: z.string().min(1).optional(),
   catalog: z.boolean().optional(),
   prometheus: HttpUrl.optional(),
+  usage: z
+    .strictObject({
+      source: z.enum(USAGE_SOURCES).optional(),
+      window: z
+        .string()
+        .refine(
+          (text) => parseUsageWindow(text) !== undefined,
+          'expected a duration from 5m to 366d, such as 14d',
+        )
+        .optional(),
+      selector: z.string().optional(),
+    })
+    .optional(),
   network: MonitorConfig.optional(),
   emptied: z.enum(['cluster-autoscaler', 'karpenter']).optional(),
   open: z.enum(['karpenter']).optional(),
@@ -85,6 +99,7 @@ export interface AgentConfig {
   readonly snapshotSeconds: number;
   readonly prices: GivenPrices;
   readonly prometheus?: string | undefined;
+  readonly usage?: UsageSettings;
   /** If set, snapshots include the probes' measurements. */
   readonly network?: MonitorConfig;
   readonly policy: Policy;
@@ -139,6 +154,7 @@ export function agentConfig(file: string): AgentConfig {
     ...DEFAULT_POLICY,
     ...config.policy,
   };
+  const { window, ...usage } = config.usage ?? {};
   const milliseconds = (text = '0s') => parseDuration(text) ?? 0;
   const listed = pricesFile === undefined ? {} : pricesFrom(resolve(dirname(file), pricesFile));
   return {
@@ -147,6 +163,7 @@ export function agentConfig(file: string): AgentConfig {
     snapshotSeconds,
     prices: { estimatePrices: true, ...listed, ...(config.prices as GivenPrices) },
     prometheus,
+    usage: { ...usage, prometheus, windowMs: window === undefined ? undefined : parseUsageWindow(window) },
     ...(network && { network }),
     // Most clusters need adoption: all before Kubernetes 1.36, and any with an autoscaled or GitOps workload.
     policy: { ...limits, adopt: limits.adopt ?? mode !== 'approve' },
@@ -172,10 +189,11 @@ export function agentConfig(file: string): AgentConfig {
   };
 }
 
-function conflictsOf({ mode, service, catalog, open, emptied }: Config): string[] {
+function conflictsOf({ mode, service, catalog, open, emptied, usage, prometheus }: Config): string[] {
   const acts = mode !== 'report';
   return [
     mode === 'approve' && !service && 'mode: approve needs a service, where plans are approved',
+    usage?.source === 'prometheus' && !prometheus && 'usage.source: prometheus needs the URL in prometheus',
     acts && catalog && !open && 'catalog needs open: karpenter, to launch the new nodes',
     acts && catalog && !emptied && 'catalog needs emptied, or replaced nodes would stay on the bill',
   ].filter((line) => typeof line === 'string');

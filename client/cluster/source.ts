@@ -35,6 +35,14 @@ import { Kube } from './kube.ts';
 import { measuredNetwork, readNetwork, withZoneLatency } from './network.ts';
 import { costsOfOpenCost, costsOfPrometheus } from './node-costs.ts';
 import type { GivenPrices } from './prices-file.ts';
+import {
+  clusterUsage,
+  recentUsageHistory,
+  USAGE_FLAGS,
+  type UsageSettings,
+  usageHistory,
+  usageSettingsOf,
+} from './usage.ts';
 
 export const CONNECTION_FLAGS = {
   kubeconfig: valueFlag('FILE', 'kubeconfig file'),
@@ -48,8 +56,9 @@ export const CLUSTER_FLAGS = {
   opencost: valueFlag('URL', 'read missing prices from OpenCost'),
   prometheus: valueFlag(
     'URL',
-    'read missing prices, zone latency and traffic from Prometheus. Credentials: user:password@ in the URL, or RESTOW_PROMETHEUS_HEADERS[_FILE]',
+    'read usage, missing prices, zone latency and traffic from Prometheus. Credentials: user:password@ in the URL, or RESTOW_PROMETHEUS_HEADERS[_FILE]',
   ),
+  ...USAGE_FLAGS,
   network: valueFlag('FILE', 'latency, calls, paths and bandwidth; overrides measurements'),
   'zone-latency': valueFlag('N', 'microseconds between zones that have no measurement'),
   'empty-dirs': valueFlag('POLICY', 'whether pods with an emptyDir move: by-owner (default), move or stay'),
@@ -99,6 +108,7 @@ export async function seenForPlanning(
   terminal: Terminal,
   pools?: Settings['pools'],
 ): Promise<Seen> {
+  const usage = usageSettingsOf(values);
   terminal.status?.('Reading the cluster...');
   const notices: string[] = [];
   const note: Warn = (text) => notices.push(text);
@@ -107,7 +117,9 @@ export async function seenForPlanning(
     const offer = values.offer?.split(',').map((kind) => oneOf('offer', kind.trim(), SPECIAL_KINDS));
     const settings = { estimatePrices: true, ...prices, ...(catalog && { catalog }), offer, pools, notices };
     try {
-      if (source instanceof Kube) return await prepareLive(source, settings);
+      if (source instanceof Kube) return await prepareLive(source, settings, usage);
+      if (usage.source === 'metrics-api') throw new UsageError('--usage metrics-api needs a live cluster');
+      for (const object of await usageHistory(usage, note)) source.add(object, 'Prometheus');
       const prepared = prepareDump(source, settings);
       if ('errors' in prepared) throw new Failure(objectErrorText(title, prepared), 2);
       return { ...prepared, collected: collectedFrom(source.list.items) };
@@ -120,12 +132,19 @@ export async function seenForPlanning(
   return cluster;
 }
 
-/** Lists a cluster's objects and node groups, and prepares them for planning. @throws Failure */
-export async function prepareLive(kube: Kube, settings: Settings): Promise<Seen> {
+/** Lists a cluster's objects, node groups and usage, and prepares them for planning. @throws Failure */
+export async function prepareLive(kube: Kube, settings: Settings, usage: UsageSettings = {}): Promise<Seen> {
   const notices = [...(settings.notices ?? [])];
+  const note: Warn = (text) => notices.push(text);
+  // The history can take minutes, so the objects are listed after it.
+  const history = await recentUsageHistory(usage, note);
   const collected = await collect(kube);
-  const groups = await collectNodeGroups(kube, (text) => notices.push(text));
-  const objects = { ...collected.objects, items: [...collected.objects.items, ...groups] };
+  const more = [
+    ...(await collectNodeGroups(kube, note)),
+    ...(await clusterUsage(kube, usage, note)),
+    ...history,
+  ];
+  const objects = { ...collected.objects, items: [...collected.objects.items, ...more] };
   const errors = new ErrorList();
   const cluster = prepareCluster(objects, { ...settings, notices, isLive: true }, errors);
   if (errors.total > 0)

@@ -38,7 +38,7 @@ Examples:
   restow plan dump.json -o report          the report as JSON, as POST /v1/reports returns it
 
 ${flagHelp(RUN_FLAGS)}
-${ASK_HELP.replace('json or yaml', 'json or yaml for the plan; report, html or markdown')}`;
+${ASK_HELP.replace('json or yaml', 'json or yaml for the plan; report, html, markdown or patches')}`;
 
 /** About three seconds. Every node already has a reason when this search starts. */
 const TERMINAL_EXPLAIN_LIMIT = 3_000_000;

@@ -65,6 +65,7 @@ export async function deniedRights(kube: Kube, namespaces: readonly string[] = [
 const WITHOUT: Readonly<Record<string, readonly [Finding['severity'], string]>> = {
   'restow-planner': ['error', 'you cannot create plans'],
   'restow-adopter': ['warning', 'workloads stay in place if another controller sets their replica count'],
+  'restow-usage': ['warning', 'plans ignore what pods use beyond their requests'],
   'restow-node-groups': ['warning', 'plans ignore the minimum sizes of node groups'],
   'restow-doctor': ['info', 'webhooks are not checked'],
   'restow-follower': ['info', '`watch` cannot follow runs'],

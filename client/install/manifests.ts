@@ -47,6 +47,12 @@ const NODE_GROUPS: Rule[] = [
   { apiGroups: ['karpenter.sh'], resources: ['nodepools'], verbs: ['list'] },
 ];
 
+/** What pods use, and what the VPA recommends. */
+const USAGE: Rule[] = [
+  { apiGroups: ['metrics.k8s.io'], resources: ['pods'], verbs: ['list'] },
+  { apiGroups: ['autoscaling.k8s.io'], resources: ['verticalpodautoscalers'], verbs: ['list'] },
+];
+
 /** What a run needs across the cluster, wherever the pods are that it moves. */
 const COORDINATOR: Rule[] = [
   { apiGroups: [''], resources: ['pods'], verbs: ['watch'] },
@@ -169,6 +175,7 @@ const POLICY_MANIFEST: Manifest = {
 const ROLES = {
   planner: role('restow-planner', [...PLANNER, ...SERVICES]),
   'node-groups': role('restow-node-groups', NODE_GROUPS),
+  usage: role('restow-usage', USAGE),
   executor: role('restow-executor', [...COORDINATOR, ...MOVER]),
   coordinator: role('restow-coordinator', COORDINATOR),
   mover: role('restow-mover', MOVER),
@@ -202,6 +209,7 @@ export function isPerNamespace(resource: string, verb: string): boolean {
 const EXECUTING: readonly RoleName[] = [
   'planner',
   'node-groups',
+  'usage',
   'executor',
   'adopter',
   'doctor',

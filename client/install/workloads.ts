@@ -51,7 +51,13 @@ export function workloads({ image, agent, mayOpenNodes }: Running): Manifest[] {
     ...(config.policy.adopt ? ['adopter' as const] : []),
     ...(config.terms.emptied === 'karpenter' ? ['remover' as const] : []),
   ];
-  const roles: RoleName[] = ['planner', 'node-groups', 'keeper', ...(config.mode === 'report' ? [] : acting)];
+  const roles: RoleName[] = [
+    'planner',
+    'node-groups',
+    'usage',
+    'keeper',
+    ...(config.mode === 'report' ? [] : acting),
+  ];
   return [
     ...sweeper,
     {

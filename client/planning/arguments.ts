@@ -10,6 +10,7 @@ export const RUN_FLAGS = {
     'FILE',
     'allow new nodes of these instance types; without FILE, those of --prices or the built-in ones',
   ),
+  'right-size': switchFlag('plan as if requests had been lowered to what usage allows'),
   spot: switchFlag('also allow spot nodes, for stateless workloads with several replicas'),
   arm: switchFlag('also allow new Arm nodes'),
   emptied: valueFlag('WHO', 'keep the nodes that karpenter or cluster-autoscaler cannot remove'),

@@ -36,7 +36,7 @@ export async function readRequest(values: PlanValues & ClusterValues, terminal: 
   const { catalog, spot, arm, unpin } = values;
   return withPermissions(
     { snapshot, options: options as Options },
-    { catalog: catalog !== undefined, spot, arm, unpin },
+    { catalog: catalog !== undefined, spot, arm, unpin, rightSize: values['right-size'] },
   );
 }
 

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { resourcePath } from '../../server/resources.ts';
+import { oneLine } from '../../src/network/drawing.ts';
 import type { Report } from '../../src/planning/report/format.ts';
 import { htmlReport } from '../../src/planning/report/html.ts';
 import { markdownReport } from '../../src/planning/report/markdown.ts';
@@ -9,10 +10,19 @@ import { markdownReport } from '../../src/planning/report/markdown.ts';
 export function reportRenderer(output: string | undefined): ((report: Report) => string) | undefined {
   if (output === 'report') return (report) => `${JSON.stringify(report, null, 2)}\n`;
   if (output === 'markdown') return markdownReport;
+  if (output === 'patches') return patchesOf;
   if (output !== 'html') return undefined;
   // A package ships the template. A checkout rebuilds it when its source has changed.
   const builder = resourcePath('scripts/assets.ts');
   if (existsSync(builder)) execFileSync(process.execPath, [builder]);
   const template = readFileSync(resourcePath('public/web/report.txt'), 'utf8');
   return (report) => htmlReport(template, report);
+}
+
+function patchesOf({ steps }: Report): string {
+  const { changes = [], requires, notes = [] } = steps.find(({ id }) => id === 'right-size') ?? {};
+  if (changes.length > 0) return changes.map(({ patch }) => patch).join('');
+  return [requires ?? 'No lower request saves a node.', ...notes]
+    .map((line) => `# ${oneLine(line, 2_000)}\n`)
+    .join('');
 }

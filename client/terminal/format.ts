@@ -24,7 +24,7 @@ export function formatOf({ output = 'table' }: { readonly output?: string | unde
   const format = FORMATS.get(output);
   if (format === undefined)
     throw new UsageError(
-      `--output must be json, yaml or table, not ${output} (wide is the full table; plan also has report, html and markdown)`,
+      `--output must be json, yaml or table, not ${output} (wide is the full table; plan also has report, html, markdown and patches)`,
     );
   return format;
 }

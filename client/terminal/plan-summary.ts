@@ -11,6 +11,7 @@ import {
   groupTitle,
   percent,
   remedyText,
+  requestChangeText,
   roughly,
   someOf,
   status,
@@ -22,6 +23,7 @@ import { textTable } from './text-table.ts';
 
 const MOVES_SHOWN = 8;
 const GROUP_CHANGES_SHOWN = 3;
+const CHANGES_SHOWN = 3;
 const BLOCKERS_SHOWN = 3;
 
 type Line = readonly [label: string, text: string | false];
@@ -116,10 +118,10 @@ export function adviceSummary(report: Report, width: number, isWide: boolean): s
 
 function stepsTable({ steps, currency }: Report, width: number, isWide: boolean): string {
   const further = steps.slice(1);
-  // Spot and Arm are for those who ask, so missing data for them is no news on the first screen.
+  // Most dumps have no data for right-sizing, spot and Arm, so that is no news on the first screen.
   const shown = further.filter(
-    ({ id, status }) =>
-      status === 'saves' || (status === 'needs-data' && (isWide || id === 'instance-types')),
+    ({ id, status, notes }) =>
+      status === 'saves' || (status === 'needs-data' && (isWide || id === 'instance-types' || notes)),
   );
   const idle = further.filter(({ status }) => status === 'no-saving').map(({ title }) => title);
   const figures = ({ monthlySaving, monthlyCost, gap }: Step): string[] =>
@@ -132,12 +134,18 @@ function stepsTable({ steps, currency }: Report, width: number, isWide: boolean)
   ]);
   const indented = (text: string | false | undefined): string[] =>
     text ? [labelled('', text, width, 4)] : [];
-  const lines = shown.flatMap(({ id, status, risk, requires, flags, groupChanges }, i) => [
-    rows[i],
-    ...indented(status === 'saves' && flags.join(' ')),
-    ...indented((isWide || id === 'instance-types') && groupChangesText(groupChanges, isWide)),
-    ...indented([status === 'saves' && risk, requires].filter(Boolean).join(' ')),
-  ]);
+  const lines = shown.flatMap(
+    ({ id, status, risk, requires, flags, groupChanges, changes = [], notes = [] }, i) => [
+      rows[i],
+      ...indented(status === 'saves' && flags.join(' ')),
+      ...indented((isWide || id === 'instance-types') && groupChangesText(groupChanges, isWide)),
+      ...(isWide ? changes : changes.slice(0, CHANGES_SHOWN)).flatMap((each) =>
+        indented(requestChangeText(each)),
+      ),
+      ...(isWide || status === 'needs-data' ? notes.flatMap(indented) : []),
+      ...indented([status === 'saves' && risk, requires].filter(Boolean).join(' ')),
+    ],
+  );
   if (lines.length === 0) return '';
   return asText([
     head,

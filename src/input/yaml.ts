@@ -1,4 +1,4 @@
-import { CORE_SCHEMA, loadAll, Type, YAMLException } from 'js-yaml';
+import { CORE_SCHEMA, dump, loadAll, Type, YAMLException } from 'js-yaml';
 import { ReadError, TooLargeError } from './read-error.ts';
 
 /** With merge keys. Timestamps stay strings, as in JSON. */
@@ -74,4 +74,9 @@ function refuseAliasExpansion(root: object, maxValues: number): void {
       if (++values > maxValues) throw new TooLargeError('YAML aliases expand to too many values');
       if (typeof value === 'object' && value !== null) stack.push(value);
     }
+}
+
+/** One document of a YAML stream, with its leading separator. */
+export function yamlDocument(value: unknown): string {
+  return `---\n${dump(value, { noRefs: true, lineWidth: -1 })}`;
 }

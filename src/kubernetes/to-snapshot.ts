@@ -16,7 +16,7 @@ import { startingNodes } from './nodes/starting.ts';
 import type { EmptyDirPolicy } from './pins/empty-dirs.ts';
 import { type Immovable, immovableOf } from './pins/immovable.ts';
 import { judge } from './pins/judge.ts';
-import { timeOfDump } from './pods/do-not-disrupt.ts';
+import { latestTime } from './pods/do-not-disrupt.ts';
 import { pendingWorkloads } from './pods/pending.ts';
 import { type ClusterPod, readPod } from './pods/pod.ts';
 import { PodsByLabels } from './pods/pods-by-labels.ts';
@@ -70,7 +70,10 @@ export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): C
       return [object.name, { ...node, allocatable, isKept: node.isKept || isInFrozenPool }];
     }),
   );
-  const now = timeOfDump(dump);
+  const now = latestTime(
+    dump.all('Node').map(({ claimed }) => claimed.raw),
+    dump.all('Pod').map(({ claimed }) => claimed.raw),
+  );
   const pods = dump.all('Pod').flatMap((object) => readPod(object, warnings, now) ?? []);
   for (const sign of [...(given.partial ?? []), ...signsOfPartialDump(dump, pods)])
     warnings.add('partial-dump', sign);

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { LIMITS } from './limits.ts';
 import { ReserveParts } from './options/reserve.ts';
 import { Share } from './options/share.ts';
+import { RightSizing } from './resizes.ts';
 import { Quantity } from './values/amounts.ts';
 import { NodeName, ResourceName, WorkloadRef } from './values/names.ts';
 import { OpenablePool, Pool } from './values/node-groups.ts';
@@ -83,6 +84,7 @@ export const Alternatives = z
       .meta({ maxItems: LIMITS.workloads })
       .optional()
       .describe('Stateless workloads with several replicas that do not refuse spot nodes.'),
+    rightSizing: RightSizing.optional(),
   })
   .meta({
     id: 'Alternatives',

@@ -1,8 +1,8 @@
 import type { ObjectMeta, OwnerReference } from 'kubernetes-types/meta/v1';
 import { type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
 import { type Kind, type Kinds, kindNamed } from '../kubernetes/input/kinds.ts';
-import { isPodMetrics } from '../kubernetes/input/pod-metrics.ts';
 import { describesNodeGroups } from '../kubernetes/input/prune.ts';
+import { isUsageObject, type UsageKind } from '../kubernetes/input/usage-objects.ts';
 import { replicasOf } from '../model/replicas/replicas.ts';
 import type { Workload } from '../model/snapshot.ts';
 
@@ -14,15 +14,15 @@ interface Owned {
 export class ObjectIndex {
   /** NodePools and the autoscaler's status. */
   readonly groups: readonly JsonRecord[];
-  /** Usage samples. */
-  readonly metrics: readonly JsonRecord[];
+  /** Usage samples, histories and recommendations. */
+  readonly usageObjects: readonly JsonRecord[];
   readonly #byKind: ReadonlyMap<string | undefined, readonly unknown[]>;
   readonly #byName = new Map<string, Owned>();
 
   constructor(list: unknown) {
     const items = recordsIn(recordAt(list)['items']);
     this.groups = items.filter(describesNodeGroups);
-    this.metrics = items.filter(isPodMetrics);
+    this.usageObjects = items.filter(isUsageObject);
     this.#byKind = Map.groupBy(items, ({ apiVersion, kind }) => kindNamed(String(apiVersion), String(kind)));
     for (const kind of ['Pod', 'ReplicaSet', 'Deployment'] as const)
       for (const object of this.all(kind)) {
@@ -35,13 +35,27 @@ export class ObjectIndex {
     return (this.#byKind.get(kind) ?? []) as readonly Kinds[K][];
   }
 
+  usage(kind: UsageKind): JsonRecord[] {
+    return this.usageObjects.filter((object) => object['kind'] === kind);
+  }
+
   /** A movable pod of the workload, then its ReplicaSet and Deployment, as far as they exist. */
   ancestry(workload: Workload): Owned[] {
-    const named = ({ kind, name }: Partial<OwnerReference> = {}): Owned | undefined =>
-      this.#byName.get(`${kind} ${workload.namespace ?? 'default'}/${name}`);
-    const pod = named({ kind: 'Pod', name: replicasOf(workload).find(({ movable }) => movable)?.name ?? '' });
-    const set = named(controllerOf(pod));
-    return [pod, set, named(controllerOf(set))].filter((object) => object !== undefined);
+    const { namespace } = workload;
+    const name = replicasOf(workload).find(({ movable }) => movable)?.name ?? '';
+    const pod = this.#named(namespace, { kind: 'Pod', name });
+    const set = this.#named(namespace, controllerOf(pod));
+    return [pod, set, this.#named(namespace, controllerOf(set))].filter((object) => object !== undefined);
+  }
+
+  /** The pod's controller, or that of its ReplicaSet. */
+  ownerOf(pod: Owned): OwnerReference | undefined {
+    const controller = controllerOf(pod);
+    return controllerOf(this.#named(pod.metadata?.namespace, controller)) ?? controller;
+  }
+
+  #named(namespace = 'default', { kind, name }: Partial<OwnerReference> = {}): Owned | undefined {
+    return this.#byName.get(`${kind} ${namespace}/${name}`);
   }
 }
 

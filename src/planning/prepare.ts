@@ -10,12 +10,16 @@ import type { Defaults } from '../model/cluster-facts.ts';
 import type { ErrorList } from '../model/input/error-list.ts';
 import type { Pool } from '../model/options/pools.ts';
 import { occupiedNodes } from '../model/replicas/placement.ts';
+import type { RightSizing } from '../model/resizes.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import { alternativesOf, type CatalogSettings } from './alternatives.ts';
 import { ObjectIndex } from './object-index.ts';
 import { defaultReserve, withAutoscalers } from './reserve.ts';
+import { rightSizingOf } from './right-sizing/resizes.ts';
 import { unsupportedOwners } from './unsupported.ts';
-import { withUsage } from './usage.ts';
+import { UsageByOwner } from './usage/by-owner.ts';
+import { withUsage } from './usage/peaks.ts';
+import { readingsIn } from './usage/readings.ts';
 
 export interface Settings extends Given, CatalogSettings {
   /** Pools of the request. Nodes keep the labels by which they select. */
@@ -44,7 +48,7 @@ export function prepareCluster(objects: unknown, settings: Settings, errors: Err
   const index = new ObjectIndex(objects);
   const { groups } = index;
   const usedKinds = new Set(
-    [...groups, ...index.metrics].map(({ kind, apiVersion }) => `${kind} (${apiVersion})`),
+    [...groups, ...index.usageObjects].map(({ kind, apiVersion }) => `${kind} (${apiVersion})`),
   );
   const warnings = cluster.warnings
     .filter(({ code, subject }) => code !== 'unknown-kind' || !usedKinds.has(subject))
@@ -61,7 +65,7 @@ export function prepareCluster(objects: unknown, settings: Settings, errors: Err
     ...defaultReserve(groups, nodes),
     ...(settings.isLive && { nodesPerSlot: LIVE_NODES_PER_SLOT }),
   };
-  const { snapshot: measured, evidence } = withUsage(cluster.snapshot, index.metrics);
+  const { workloads, evidence, rightSizing } = measured(cluster.snapshot, index);
   const carried = bounded([
     ...(evidence ? [{ code: 'usage', subject: 'usage', message: evidence }] : []),
     // File readers drop unknown kinds early, so this warning would differ by route.
@@ -70,12 +74,26 @@ export function prepareCluster(objects: unknown, settings: Settings, errors: Err
   ]);
   const snapshot: Snapshot = {
     ...withGroupLabels(cluster.snapshot, nodes, [...pools, ...(settings.pools ?? [])]),
-    workloads: withAutoscalers(measured.workloads, index),
+    workloads: withAutoscalers(workloads, index),
     ...(carried.length > 0 && { warnings: carried }),
     defaults,
-    alternatives: alternativesOf(cluster, index, settings),
+    alternatives: { ...alternativesOf(cluster, index, settings), ...(rightSizing && { rightSizing }) },
   };
   return { ...cluster, warnings, snapshot };
+}
+
+/** The workloads with their peaks, a sentence about the evidence, and the requests that could be lower. */
+function measured(
+  snapshot: Snapshot,
+  index: ObjectIndex,
+): Pick<Snapshot, 'workloads'> & { evidence?: string; rightSizing?: RightSizing | undefined } {
+  if (index.usageObjects.length === 0) return snapshot;
+  const readings = readingsIn(index);
+  const usage = new UsageByOwner(index, readings);
+  return {
+    ...(readings.length > 0 ? withUsage(snapshot, usage) : snapshot),
+    rightSizing: rightSizingOf(snapshot, index, usage),
+  };
 }
 
 /** The API server was asked for every kind, and a ready count above the pod count is only a stale status. */

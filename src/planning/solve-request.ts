@@ -1,4 +1,4 @@
-/** Plans with the alternatives of a snapshot: new instance types, restarts, spot and Arm. */
+/** Plans with the alternatives of a snapshot: new instance types, restarts, lower requests, spot and Arm. */
 import type { Offer } from '../model/cluster-facts.ts';
 import { LIMITS } from '../model/limits.ts';
 import type { OpenablePool } from '../model/options/openable.ts';
@@ -7,6 +7,7 @@ import { parseQuantity } from '../model/quantity.ts';
 import type { Question } from '../model/read-question.ts';
 import { refKey, type Snapshot, type Workload, workloadKey } from '../model/snapshot.ts';
 import { assumptionsField } from '../model/warnings/assumptions.ts';
+import { withResizes } from './right-sizing/resized.ts';
 
 /** Returns a checked plan. It adds the snapshot's defaults to the options, as `readQuestion` does. */
 export type Solve = (request: Question) => Promise<Plan>;
@@ -17,6 +18,8 @@ export interface Permissions {
   /** Also treats the snapshot's `spotCandidates` as opted in. */
   spot?: boolean | undefined;
   arm?: boolean | undefined;
+  /** Plans as if every request of `rightSizing` had been lowered. */
+  rightSize?: boolean | undefined;
   allowRecreate?: boolean | undefined;
   /** Of the pins, only `empty-dir` can still be lifted after the conversion. */
   unpin?: readonly string[] | undefined;
@@ -32,7 +35,7 @@ export function permittedOffers({ alternatives }: Snapshot, { catalog, spot, arm
 
 /** The request with the permitted alternatives in force. Workloads that do not change keep their identity. */
 export function withPermissions({ snapshot, options }: Question, permissions: Permissions): Question {
-  const { catalog, spot, arm, allowRecreate, unpin } = permissions;
+  const { catalog, spot, arm, allowRecreate, unpin, rightSize } = permissions;
   const own = options.openable ?? [];
   const named = new Set(own.map(({ name }) => name));
   // Where spot nodes are already allowed, allowing Arm includes its spot offers.
@@ -43,7 +46,8 @@ export function withPermissions({ snapshot, options }: Question, permissions: Pe
     .map(({ pool }) => pool)
     .filter(({ name }) => !named.has(name));
   const openable = [...own, ...added].slice(0, Math.max(own.length, LIMITS.pools));
-  const optedIn = withWorkloads(snapshot, spot ? snapshot.alternatives?.spotCandidates : [], (workload) =>
+  const resized = withResizes(snapshot, (rightSize && snapshot.alternatives?.rightSizing?.resizes) || []);
+  const optedIn = withWorkloads(resized, spot ? snapshot.alternatives?.spotCandidates : [], (workload) =>
     workload.spot && workload.spot.maxShare === undefined ? workload : { ...workload, spot: {} },
   );
   return {

@@ -1,6 +1,6 @@
 /**
  * `npm run test:prometheus`: a real Prometheus holds the counters of the social network, made so that the truth is known, and
- * call graphs are made of what it answers. The metrics and alerts of the agent are checked, too. It needs the Debian package prometheus, or the paths of its programs in PROMETHEUS
+ * call graphs are made of what it answers. Usage histories and the metrics and alerts of the agent are checked, too. It needs the Debian package prometheus, or the paths of its programs in PROMETHEUS
  * and PROMTOOL, and jq.
  */
 
@@ -18,22 +18,25 @@ import type { CallGraph } from '../../src/network/call-graph.ts';
 import { checkAgent } from './agent.ts';
 import { checkAggregates, pingHistory } from './aggregates.ts';
 import { END, openMetrics, TOLD } from './history.ts';
+import { checkUsage, usageHistory } from './usage.ts';
 
 const { PROMETHEUS: prometheus = 'prometheus', PROMTOOL: promtool = 'promtool' } = process.env;
 const folder = mkdtempSync(join(tmpdir(), 'restow-prometheus-'));
 process.once('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 5 }));
 const at = (name: string) => join(folder, name);
 
-writeFileSync(at('history.txt'), pingHistory() + openMetrics());
 writeFileSync(at('prometheus.yml'), 'scrape_configs: []\n');
-const made = spawnSync(
-  promtool,
-  ['tsdb', 'create-blocks-from', 'openmetrics', at('history.txt'), at('data')],
-  { encoding: 'utf8' },
-);
-if (made.status !== 0) {
-  console.error(made.error?.message ?? made.stderr, '\nDebian has it: apt-get install prometheus');
-  process.exit(1);
+for (const history of [pingHistory() + openMetrics(), usageHistory(Math.floor(Date.now() / 1000))]) {
+  writeFileSync(at('history.txt'), history);
+  const made = spawnSync(
+    promtool,
+    ['tsdb', 'create-blocks-from', 'openmetrics', '--max-block-duration=500h', at('history.txt'), at('data')],
+    { encoding: 'utf8' },
+  );
+  if (made.status !== 0) {
+    console.error(made.error?.message ?? made.stderr, '\nDebian has it: apt-get install prometheus');
+    process.exit(1);
+  }
 }
 
 const port = await freePort();
@@ -77,6 +80,7 @@ try {
   console.log(textTable([['', 'from', 'to', 'counters', 'truth', 'stress', 'hidden'], ...rows]).join('\n'));
   results.push(['there is no other edge', graph.edges.length === TOLD.length]);
   results.push(...(await checkAggregates(url, graph)));
+  results.push(...(await checkUsage(url, at('dump.json'))));
   const known = TOLD.filter(({ from }) => from !== 'unknown');
   results.push(['what is known goes into a snapshot', graph.calls.length === known.length]);
   results.push(['there is a picture', (await print('svg')).includes('>compose-post-service</text>')]);

@@ -162,3 +162,30 @@ test('in local mode, a request through a proxy is refused', async () => {
   const response = await post(JSON.stringify(hand), '', { 'X-Forwarded-For': '203.0.113.9' });
   expect(await response.json()).toMatchObject({ status: 403, detail: expect.stringContaining('--keys on') });
 });
+
+test("a form with KRR's JSON gives the step that lowers requests", async () => {
+  const spec = { containers: [{ name: 'main', resources: { requests: { cpu: '3' } } }] };
+  const objects = list(
+    sized('a', 'dear'),
+    sized('b', 'cheap'),
+    deployment('api', ['a'], { spec }),
+    deployment('web', ['b'], { spec }),
+  );
+  const object = { namespace: 'shop', name: 'api', kind: 'Deployment', container: 'main' };
+  const form = new FormData();
+  form.set('dump', JSON.stringify(objects));
+  form.set(
+    'usage',
+    JSON.stringify({ scans: [{ object, recommended: { requests: { cpu: { value: 0.25 } } } }] }),
+  );
+  form.set('prices', prices);
+  const { steps } = await reportOf(post(form, '?reserve=none'));
+  expect(steps.find(({ id }) => id === 'right-size')).toMatchObject({
+    monthlySaving: '2190',
+    changes: [{ name: 'api', patch: expect.stringContaining('cpu: 250m') }],
+  });
+  expect(await reportOf(post(form, '?reserve=none&rightSize=true'))).toMatchObject({
+    nodesToRemove: ['a'],
+    next: { action: 'patch' },
+  });
+});

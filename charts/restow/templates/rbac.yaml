@@ -8,7 +8,7 @@
 {{- $all := list "*" }}
 {{- $own := list .Release.Namespace }}
 {{- $karpenter := .Values.karpenter.enabled }}
-{{- $running := concat (list "planner" "node-groups" "coordinator") (ternary (list "provisioner" "remover") (list) $karpenter) }}
+{{- $running := concat (list "planner" "node-groups" "usage" "coordinator") (ternary (list "provisioner" "remover") (list) $karpenter) }}
 {{ .Files.Get "generated/roles.yaml" }}
 
 {{- $sweeper := list (dict "kind" "ServiceAccount" "name" "restow-sweeper" "namespace" .Release.Namespace) }}
@@ -19,7 +19,7 @@
 {{- if include "restow.hasAgent" . }}
 {{- $agent := list (dict "kind" "ServiceAccount" "name" "restow-agent" "namespace" .Release.Namespace) }}
 {{- if eq (include "restow.mode" .) "report" }}
-{{ include "restow.bindings" (list "restow-agent" $agent (list "planner" "node-groups") $all) }}
+{{ include "restow.bindings" (list "restow-agent" $agent (list "planner" "node-groups" "usage") $all) }}
 {{- else }}
 {{ include "restow.bindings" (list "restow-agent" $agent $running $all) }}
 {{ include "restow.bindings" (list "restow-agent" $agent (ternary (list "mover") (list "mover" "adopter") (empty (include "restow.adopts" .))) $scoped) }}

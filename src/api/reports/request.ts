@@ -26,6 +26,7 @@ const { objects, prices: _, ...conversion } = SnapshotRequest.shape;
 
 const PERMISSIONS = {
   allowRecreate: z.boolean().optional().describe('The same as the option `allowRecreate`.'),
+  rightSize: z.boolean().optional().describe('Plan as if requests had been lowered to what usage allows.'),
   spot: z
     .boolean()
     .optional()
@@ -58,6 +59,7 @@ const flag = (name: string, description: string) => parameter(name, z.enum(['tru
 export const ReportQuery = z.strictObject({
   catalog: flag('catalog', 'Let the plan add nodes of cheaper instance types.'),
   allowRecreate: flag('allowRecreate', 'Also move pods that must stop before their replacement starts.'),
+  rightSize: flag('rightSize', 'Plan as if requests had been lowered to what usage allows.'),
   spot: flag('spot', 'Also allow spot nodes.'),
   arm: flag('arm', 'Also allow new Arm nodes.'),
   unpin: parameter(
@@ -94,11 +96,13 @@ export async function readReportRequest(
   try {
     const set = new ObjectSet(pruneWithin(maxMemory));
     const body = await readBody(request, set);
-    const { catalog, allowRecreate, spot, arm, unpin, ...rest } = {
+    const { catalog, allowRecreate, rightSize, spot, arm, unpin, ...rest } = {
       ...body,
       ...fromQuery(query, body),
     } as JsonRecord;
-    const given = validate({ allowRecreate, spot, arm, unpin }, (fields) => readSettings(defined(fields)));
+    const given = validate({ allowRecreate, rightSize, spot, arm, unpin }, (fields) =>
+      readSettings(defined(fields)),
+    );
     const permissions: Permissions = { ...given, catalog: catalog !== undefined && catalog !== false };
     const question =
       set.size > 0 || 'objects' in rest
@@ -146,10 +150,13 @@ async function readForm(request: Request, set: ObjectSet): Promise<JsonRecord> {
   const body: JsonRecord = {};
   for (const [name, value] of form) {
     const content = new Uint8Array(await new Blob([value]).arrayBuffer());
-    if (name === 'dump') Object.assign(body, await readFile(once(content), set, name));
+    if (name === 'dump' || name === 'usage') Object.assign(body, await readFile(once(content), set, name));
     else if (name === 'prices' || name === 'catalog') body[name] = decode(content);
     else if (name === 'options') body[name] = parseDocument(decode(content));
-    else throw new ReadError(`the form takes dump, prices, catalog and options, not ${name.slice(0, 100)}`);
+    else
+      throw new ReadError(
+        `the form takes dump, usage, prices, catalog and options, not ${name.slice(0, 100)}`,
+      );
   }
   return body['catalog'] === 'true' ? { ...body, catalog: true } : body;
 }

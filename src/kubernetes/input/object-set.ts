@@ -4,8 +4,8 @@ import { isRecord, type JsonRecord, recordAt } from '../../input/record.ts';
 import { withoutContainerLogs } from './container-logs.ts';
 import { KINDS, type Kind, kindNamed } from './kinds.ts';
 import { withoutTables } from './kubectl-text.ts';
-import { isPodMetrics } from './pod-metrics.ts';
 import { describesNodeGroups, prune } from './prune.ts';
+import { isKrrResult, isUsageObject, scansOfKrr } from './usage-objects.ts';
 
 interface TypeMeta {
   readonly kind?: unknown;
@@ -70,12 +70,13 @@ export class ObjectSet {
       return !added.includes(false);
     }
     if (!isRecord(value)) return false;
+    if (isKrrResult(value)) return this.add(scansOfKrr(value), source);
     if ('items' in value) return this.#addList(value, source, implied);
     const kind = value['kind'] || ('metadata' in value && implied.kind);
     if (typeof kind !== 'string') return false;
     const apiVersion = String(value['apiVersion'] || implied.apiVersion || defaultVersion(kind));
     const object = Object.assign(value, { kind, apiVersion });
-    if (kindNamed(apiVersion, kind) || describesNodeGroups(object) || isPodMetrics(object))
+    if (kindNamed(apiVersion, kind) || describesNodeGroups(object) || isUsageObject(object))
       // An item of a typed list has only now got its kind, which decides what is dropped.
       this.#put(prune(this.#reduce(object)) as JsonRecord, source);
     return true;
@@ -92,8 +93,8 @@ export class ObjectSet {
   #put(object: JsonRecord, source: string): void {
     const { namespace, name, uid } = recordAt(object, 'metadata');
     if (typeof name !== 'string') throw new ReadError(`a ${object['kind']} has no metadata.name`);
-    // A pod may have many usage samples.
-    const sample = isPodMetrics(object) ? ` ${sortedText(object)}` : '';
+    // A pod may have many usage samples, and a workload many scans.
+    const sample = isUsageObject(object) ? ` ${sortedText(object)}` : '';
     const key = `${object['kind']} ${namespace ? `${namespace}/` : ''}${name}${sample}`;
     const known = this.#objects.get(key);
     if (known) {

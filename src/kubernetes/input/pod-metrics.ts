@@ -1,11 +1,7 @@
-/** Usage samples: the metrics API's PodMetrics, and the same from the text of `kubectl top pods`. */
+/** Turns the text of `kubectl top pods` into the metrics API's PodMetrics. */
 import { ReadError } from '../../input/read-error.ts';
 import type { JsonRecord } from '../../input/record.ts';
 import { parseQuantity } from '../../model/quantity.ts';
-
-export function isPodMetrics({ kind }: JsonRecord): boolean {
-  return kind === 'PodMetrics';
-}
 
 /** With or without `--all-namespaces` and `--containers`. */
 export const TOP_HEADER = /^(NAMESPACE\s+)?(POD\s+)?NAME\s+CPU\(cores\)\s+MEMORY\(bytes\)/;
@@ -30,7 +26,7 @@ export function metricsOfTop(text: string): JsonRecord {
       const key = `${sample} ${namespace}/${name}`;
       const pod = pods.get(key) ?? { metadata: { namespace, name }, timestamp: `${sample}`, containers: [] };
       pods.set(key, pod);
-      pod.containers.push({ usage });
+      pod.containers.push({ ...(cell('POD') && { name: cell('NAME') }), usage });
     }
   }
   return { apiVersion: 'metrics.k8s.io/v1beta1', kind: 'PodMetricsList', items: [...pods.values()] };

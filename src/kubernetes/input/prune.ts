@@ -1,6 +1,6 @@
 import { isRecord, type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
 import { KINDS } from './kinds.ts';
-import { isPodMetrics } from './pod-metrics.ts';
+import { isUsageObject } from './usage-objects.ts';
 
 const UNUSED_IN_CONTAINERS = [
   'args',
@@ -34,7 +34,10 @@ export function describesNodeGroups(object: JsonRecord): boolean {
 export function prune(item: unknown): unknown {
   if (!isRecord(item) || 'items' in item) return item;
   const { apiVersion, kind } = item;
-  if (isPodMetrics(item)) return item;
+  if (isUsageObject(item)) {
+    pruneMetadata(recordAt(item, 'metadata'));
+    return item;
+  }
   if (typeof kind === 'string' && !Object.hasOwn(KINDS, kind) && !describesNodeGroups(item))
     return { apiVersion, kind };
   const status = recordAt(item, 'status');
@@ -46,11 +49,24 @@ export function prune(item: unknown): unknown {
     prunePodSpec(recordAt(item, 'spec'));
     pruneMetadata(recordAt(item, 'metadata'));
     for (const key of ['containerStatuses', 'initContainerStatuses'])
-      for (const container of recordsIn(status[key])) clear(container, UNUSED_IN_STATUSES);
+      for (const container of recordsIn(status[key])) pruneContainerStatus(container);
     for (const condition of recordsIn(status['conditions']))
       clear(condition, ['lastTransitionTime', 'message']);
   }
   return item;
+}
+
+export function isOomKilled(containerStatus: JsonRecord): boolean {
+  return ['state', 'lastState'].some(
+    (key) => recordAt(containerStatus, key, 'terminated')['reason'] === 'OOMKilled',
+  );
+}
+
+/** Right-sizing needs to know of an OOM kill. */
+function pruneContainerStatus(status: JsonRecord): void {
+  const wasKilled = isOomKilled(status);
+  clear(status, UNUSED_IN_STATUSES);
+  if (wasKilled) status['lastState'] = { terminated: { reason: 'OOMKilled' } };
 }
 
 function pruneMetadata(metadata: JsonRecord): void {

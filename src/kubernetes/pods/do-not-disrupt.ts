@@ -1,7 +1,6 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import { recordAt, recordsIn } from '../../input/record.ts';
 import { parseTimestamp } from '../../model/values/timestamp.ts';
-import type { Dump } from '../input/dump.ts';
 import { DO_NOT_DISRUPT } from '../pins/annotations.ts';
 import { parseDuration } from './duration.ts';
 
@@ -17,14 +16,12 @@ export function isDoNotDisrupt({ metadata, status }: Pod, nowMs: number): boolea
 }
 
 /** The latest node heartbeat or pod start: the dump is at least this recent, whatever the clock says. */
-export function timeOfDump(dump: Dump): number {
+export function latestTime(nodes: readonly unknown[], pods: readonly unknown[]): number {
   const times = [
-    ...dump
-      .all('Node')
-      .flatMap(({ claimed }) =>
-        recordsIn(recordAt(claimed.raw, 'status')['conditions']).map((each) => each['lastHeartbeatTime']),
-      ),
-    ...dump.all('Pod').map(({ claimed }) => recordAt(claimed.raw, 'status')['startTime']),
+    ...nodes.flatMap((node) =>
+      recordsIn(recordAt(node, 'status')['conditions']).map((each) => each['lastHeartbeatTime']),
+    ),
+    ...pods.map((pod) => recordAt(pod, 'status')['startTime']),
   ];
   return times.reduce<number>((latest, time) => Math.max(latest, parseTimestamp(time) || 0), 0);
 }

@@ -2,8 +2,9 @@
 import { nodesToRemove } from '../../model/scheduling/removable.ts';
 import { counted } from '../../model/values/counted.ts';
 import type { SimpleReason } from '../../reasons/simple.ts';
+import { RIGHT_SIZED } from '../right-sizing/resized.ts';
 import type { Next, Report } from './format.ts';
-import { isKarpenter } from './steps.ts';
+import { isKarpenter } from './step-rules.ts';
 import { downtimeText, percent, roughly } from './wording.ts';
 
 type Figures = Pick<
@@ -13,6 +14,12 @@ type Figures = Pick<
 
 /** Above this gap, an empty plan says more about the search than about the cluster. */
 const LARGE_GAP = 0.05;
+
+const PATCH: Next = {
+  action: 'patch',
+  message: 'merge the patches that lower requests, and plan again once they have rolled out. To print them',
+  command: 'restow plan -o patches',
+};
 
 /** @param reasons why each node stays */
 export function headlineOf(figures: Figures, reasons: readonly SimpleReason[]): string {
@@ -88,11 +95,13 @@ export function nextOf({ plan, steps, warnings }: Pick<Report, 'plan' | 'steps' 
       message: 'fix the prices named in the warnings, then plan again',
       command: 'restow plan',
     };
+  if (codes.has(RIGHT_SIZED)) return PATCH;
   const isEmpty = plan.slots.length === 0 && nodesToRemove(plan).length === 0;
   if (isEmpty || plan.violations?.length) {
     const step = steps.slice(1).find(({ status }) => status === 'saves');
     if (!step)
       return { action: 'explain', message: 'see why each node stays', command: 'restow plan --explain' };
+    if (step.id === 'right-size') return PATCH;
     return {
       action: 'plan-step',
       message: `plan the step "${step.title}"`,

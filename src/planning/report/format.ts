@@ -1,6 +1,7 @@
 /** The public format of a report. The terminal summary, Markdown, HTML and the page are views of it. */
 import { z } from 'zod';
 import { Plan } from '../../model/plan.ts';
+import { RESIZE_SOURCES } from '../../model/resizes.ts';
 import { Amount } from '../../model/values/amounts.ts';
 import { Explanation } from '../../reasons/explanation.ts';
 
@@ -85,7 +86,7 @@ const groupChanges = z
     'For a plan that adds nodes without Karpenter: the node groups to create or resize, growing ones first.',
   );
 
-export const STEP_IDS = ['consolidate', 'instance-types', 'restarts', 'spot', 'arm'] as const;
+export const STEP_IDS = ['consolidate', 'instance-types', 'restarts', 'right-size', 'spot', 'arm'] as const;
 export type StepId = (typeof STEP_IDS)[number];
 
 const StepRequest = z
@@ -93,6 +94,7 @@ const StepRequest = z
     catalog: z.boolean().optional(),
     allowRecreate: z.boolean().optional(),
     unpin: z.array(z.string()).optional(),
+    rightSize: z.boolean().optional(),
     spot: z.boolean().optional(),
     arm: z.boolean().optional(),
   })
@@ -101,6 +103,41 @@ const StepRequest = z
     description: 'Query parameters of `POST /v1/reports` that make this step the plan of the report.',
   });
 export type StepOptions = z.infer<typeof StepRequest>;
+
+const resource = z.enum(['cpu', 'memory']);
+
+const RequestChange = z
+  .strictObject({
+    kind: z.string(),
+    namespace: z.string(),
+    name: z.string(),
+    monthlySaving: Amount.optional().describe(
+      'Its share, by the capacity that it frees, of what the step adds. The saving needs all listed changes.',
+    ),
+    requests: z.array(
+      z
+        .strictObject({
+          container: z.string(),
+          resource,
+          from: z.string(),
+          to: z.string(),
+          source: z.enum(RESIZE_SOURCES),
+        })
+        .meta({ id: 'ReportRequestChange' }),
+    ),
+    targets: z
+      .array(
+        z
+          .strictObject({ autoscaler: z.string(), resource, from: z.int(), to: z.int() })
+          .meta({ id: 'ReportTargetChange' }),
+      )
+      .describe('Utilization targets, in percent, at which HPAs scale at the same load as before.'),
+    patch: z
+      .string()
+      .describe('Strategic merge patches as YAML documents, for Kustomize or `kubectl patch`.'),
+  })
+  .meta({ id: 'WorkloadChange', description: 'Lower requests for one Deployment or StatefulSet.' });
+export type RequestChange = z.infer<typeof RequestChange>;
 
 const Step = z
   .strictObject({
@@ -122,6 +159,11 @@ const Step = z
     flags: z.array(z.string()).describe('Arguments to add to `restow plan`.'),
     options: StepRequest,
     groupChanges,
+    changes: z
+      .array(RequestChange)
+      .optional()
+      .describe('For `right-size`: the requests to lower, largest saving first.'),
+    notes: z.array(z.string()).optional().describe('For `right-size`: why other requests stay.'),
     plan: Plan.optional().describe('The checked plan of a further step that saves.'),
   })
   .meta({
@@ -146,7 +188,7 @@ export type Blocker = z.infer<typeof Blocker>;
 
 const Next = z
   .strictObject({
-    action: z.enum(['apply', 'plan-step', 'plan-cluster', 'fix-prices', 'explain']),
+    action: z.enum(['apply', 'plan-step', 'plan-cluster', 'fix-prices', 'explain', 'patch']),
     message: z.string(),
     command: z.string().describe('For `restow plan`, add your input and flags.'),
   })

@@ -9,6 +9,7 @@ import { refKey, workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
 import { simpleReasons } from '../../reasons/simple.ts';
 import { offerKindOfNote } from '../alternatives.ts';
+import { RIGHT_SIZED } from '../right-sizing/resized.ts';
 import { type Solve, type Solved, solveWithinLimits } from '../solve-request.ts';
 import { headlineOf, nextOf } from './advice.ts';
 import { blockersOf } from './blockers.ts';
@@ -138,6 +139,7 @@ function caveatsOf(
     missed > 0 && `This plan leaves ${counted(missed, 'demands')} unmet.`,
     warnings.some(({ code }) => code === 'partial-dump') &&
       'The dump looks partial, so do not remove nodes yet. Plan from a full dump or the cluster.',
+    warnings.find(({ code }) => code === RIGHT_SIZED)?.message,
     assumptions?.estimatedPrices && 'Prices are estimated. Add a price file for real figures.',
     unpriced > 0 &&
       `No price for ${counted(unpriced, 'nodes')}. Such nodes count as free, so the plan may fill them.`,

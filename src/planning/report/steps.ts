@@ -1,23 +1,14 @@
 /** "What else could I save?": each step relaxes the request of the step before it, and is solved and checked. */
 
-import { NODE_POOL } from '../../kubernetes/groups/templates.ts';
 import { formatDecimal } from '../../model/decimal.ts';
-import { inForce, targetNodes } from '../../model/options/in-force.ts';
-import { openedIn } from '../../model/options/openable.ts';
 import { DEFAULT_WORK_LIMIT } from '../../model/options.ts';
 import type { Level, Plan } from '../../model/plan.ts';
 import { type Question, readQuestion } from '../../model/read-question.ts';
 import { countReplicas } from '../../model/replicas/placement.ts';
-import { type Node, refKey, type Snapshot } from '../../model/snapshot.ts';
-import { counted } from '../../model/values/counted.ts';
-import {
-  permittedOffers,
-  type Solve,
-  type Solved,
-  solveWithinLimits,
-  withPermissions,
-} from '../solve-request.ts';
+import { isRightSized } from '../right-sizing/resized.ts';
+import { type Solve, type Solved, solveWithinLimits, withPermissions } from '../solve-request.ts';
 import type { Step, StepId, StepOptions } from './format.ts';
+import { STEPS, type StepRule } from './step-rules.ts';
 import { monthlyAmount, signedMoney, sumOfPrices } from './wording.ts';
 
 /** A step gets a share of the plan's work, but at least what choosing and packing new nodes takes at this size. */
@@ -26,80 +17,6 @@ const STEP_WORK = { share: 0.3, base: 1_000_000, perReplica: 600 };
 const OPTIMIZING: readonly string[] = ['auto', 'heuristic', 'search', 'exact', 'ilp'];
 
 type Figures = Pick<Step, 'monthlyCost' | 'monthlySaving' | 'gap'>;
-
-interface StepRule {
-  readonly id: StepId;
-  readonly title: string;
-  /** What the step adds to the request. */
-  options(request: Question): StepOptions;
-  /** What to supply, if the step cannot be planned. */
-  lacks?(request: Question): string | undefined;
-  risk(request: Question, plan?: Plan): string;
-  /** Whether the plan makes use of the step. Otherwise a saving is only a luckier search. Default: yes. */
-  isUsed?(request: Question, plan: Plan): boolean;
-  /** What to change before `apply` can run the plan. */
-  requires(plan: Plan): string | undefined;
-}
-
-const STEPS: readonly StepRule[] = [
-  {
-    id: 'instance-types',
-    title: 'Cheaper instance types',
-    options: () => ({ catalog: true }),
-    lacks: (request) => lacksOffers(request, 'standard', 'instance types'),
-    risk: (_, plan) =>
-      `Pods move to ${plan?.opened?.length ? counted(plan.opened.length, 'new nodes') : 'new nodes'}, whose CPU, network and disks may be slower.`,
-    requires: (plan) =>
-      plan.opened?.length && !isKarpenter(plan)
-        ? 'Create the node groups, or give apply a command that adds a node (--open).'
-        : undefined,
-  },
-  {
-    id: 'restarts',
-    title: 'Allow restarts',
-    options: ({ snapshot }) => ({
-      allowRecreate: true,
-      ...(snapshot.alternatives?.restartable &&
-        !snapshot.assumptions?.unpin?.includes('empty-dir') && { unpin: ['empty-dir'] }),
-    }),
-    risk: restartRisk,
-    requires: ({ downtime }) =>
-      downtime > 0 ? 'apply needs MutatingAdmissionPolicy (on by default from Kubernetes 1.36).' : undefined,
-  },
-  {
-    id: 'spot',
-    title: 'Spot nodes',
-    options: () => ({ spot: true }),
-    isUsed: ({ snapshot }, plan) =>
-      receivingNodes(snapshot, plan).some(({ capacityType }) => capacityType === 'spot'),
-    lacks: (request) =>
-      request.snapshot.nodes.some(({ capacityType }) => capacityType === 'spot')
-        ? undefined
-        : lacksOffers(request, 'spot', 'spot prices'),
-    risk: () => 'The cloud can reclaim spot nodes within minutes, and their prices vary.',
-    requires: () => 'Annotate the workloads that move to spot nodes with restow.dev/spot: "true".',
-  },
-  {
-    id: 'arm',
-    title: 'Arm nodes',
-    options: () => ({ arm: true }),
-    isUsed: ({ snapshot }, { opened = [] }) => {
-      const pools = snapshot.alternatives?.offers
-        .filter(({ kind }) => kind === 'arm')
-        .map(({ pool }) => pool);
-      const find = openedIn(pools ?? []);
-      return opened.some(({ node }) => find(node));
-    },
-    lacks: (request) => lacksOffers(request, 'arm', 'Arm types'),
-    risk: () => 'An image without an arm64 build does not start.',
-    requires: () => 'Build the images for arm64, and allow both architectures in their node affinity.',
-  },
-];
-
-function receivingNodes(snapshot: Snapshot, plan: Plan): Node[] {
-  const targets = new Set(targetNodes(plan));
-  return inForce(snapshot, plan.options, targets).nodes.filter(({ name }) => targets.has(name));
-}
 
 /** The plan of the report, as a step. */
 export function firstStep({ request, plan }: Solved): Step {
@@ -160,6 +77,7 @@ async function tryStep(
     ...(requires && { requires }),
     flags: flagsOf(options, first.plan),
     options,
+    ...rule.details?.(first.request),
   });
   const options = { ...reached.options, ...rule.options(reached.request) };
   const lacking = rule.lacks?.(reached.request);
@@ -174,15 +92,28 @@ async function tryStep(
   const { plan } = await solveWithinLimits(request, solve);
   // The earlier plan also holds for this step, so the cost never rises.
   const isCheaper = signedMoney(plan.cost.after) < signedMoney(reached.best.cost.after);
-  const best = isCheaper && (rule.isUsed?.(request, plan) ?? true) ? plan : reached.best;
-  const figures = figuresOf(best, plan, first.plan);
-  const step =
-    best === reached.best
-      ? stepOf('no-saving', options)
-      : { ...stepOf('saves', options, rule.requires(plan)), risk: rule.risk(request, plan), plan };
+  if (!isCheaper || !(rule.isUsed?.(request, plan) ?? true)) {
+    const figures = figuresOf(reached.best, plan, first.plan);
+    // A step that can be narrowed has a price for the user, so later steps do without it.
+    const next = rule.narrow ? reached : { ...reached, request, options, figures };
+    return [{ ...stepOf('no-saving', options), ...figures }, next];
+  }
+  const before = { request: reached.request, plan: reached.best };
+  const {
+    request: asked,
+    plan: best,
+    ...details
+  } = (await rule.narrow?.(before, { request, plan }, solve)) ?? { request, plan };
+  const figures = figuresOf(best, best, first.plan);
   return [
-    { ...step, ...figures },
-    { request, options, best, figures },
+    {
+      ...stepOf('saves', options, rule.requires(best)),
+      risk: rule.risk(asked, best),
+      ...details,
+      plan: best,
+      ...figures,
+    },
+    { request: asked, options, best, figures },
   ];
 }
 
@@ -196,12 +127,9 @@ export function briefly({ request: { snapshot, options }, plan }: Solved): Quest
   return { snapshot, options: { ...options, workLimit, savingCurve: false } };
 }
 
-export function isKarpenter({ options }: Plan): boolean {
-  return options.openable?.every(({ labels = {} }) => NODE_POOL in labels) ?? false;
-}
-
 function isIncluded(id: StepId, { snapshot, options }: Question): boolean {
   if (id === 'restarts') return options.allowRecreate === true;
+  if (id === 'right-size') return isRightSized(snapshot);
   const used = new Set(options.openable?.map(({ name }) => name));
   if (id === 'instance-types') return used.size > 0;
   return snapshot.alternatives?.offers.some(({ kind, pool }) => kind === id && used.has(pool.name)) ?? false;
@@ -227,29 +155,15 @@ function faultOf(request: Question): string | undefined {
   return 'errors' in read ? `Correct the offers: ${read.errors[0].message}` : undefined;
 }
 
-function lacksOffers({ snapshot, options }: Question, kind: string, what: string): string | undefined {
-  const { alternatives } = snapshot;
-  if (kind === 'standard' && options.openable?.length) return undefined;
-  if (!alternatives) return `Plan from a dump, or list ${what} in the option openable.`;
-  if (permittedOffers(snapshot, { spot: true, arm: true }).some((offer) => offer.kind === kind))
-    return undefined;
-  const note = kind === 'standard' ? alternatives.notes?.[0] : undefined;
-  return `Supply a catalog with ${what} that the node groups can launch (--catalog FILE).${note ? ` ${note}` : ''}`;
-}
-
-function restartRisk({ snapshot }: Question, plan?: Plan): string {
-  if (!plan) return 'Pods that cannot run twice are down while they move.';
-  const restartable = new Set(snapshot.alternatives?.restartable?.map((ref) => refKey(ref)));
-  const wiped = plan.slots.flatMap(({ moves }) => moves).filter(({ workload }) => restartable.has(workload));
-  const loss = wiped.length > 0 ? `, and emptyDir data is lost in ${counted(wiped.length, 'pods')}` : '';
-  return `${counted(plan.downtime, 'pods')} ${plan.downtime === 1 ? 'is' : 'are'} briefly down${loss}.`;
-}
-
-function flagsOf({ catalog, allowRecreate, unpin, spot, arm }: StepOptions, { options }: Plan): string[] {
+function flagsOf(
+  { catalog, allowRecreate, unpin, rightSize, spot, arm }: StepOptions,
+  { options }: Plan,
+): string[] {
   return [
     ...(catalog ? ['--catalog'] : []),
     ...(allowRecreate && !options.allowRecreate ? ['--allow-recreate'] : []),
     ...(unpin ? ['--unpin', unpin.join(',')] : []),
+    ...(rightSize ? ['--right-size'] : []),
     ...(spot ? ['--spot'] : []),
     ...(arm ? ['--arm'] : []),
   ];

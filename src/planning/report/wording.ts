@@ -2,7 +2,7 @@
 import { formatMoney, MONEY_SCALE, money } from '../../model/decimal.ts';
 import type { Plan } from '../../model/plan.ts';
 import { counted } from '../../model/values/counted.ts';
-import type { Blocker, GroupChange, Report, ReportGroup, Utilization } from './format.ts';
+import type { Blocker, GroupChange, Report, ReportGroup, RequestChange, Utilization } from './format.ts';
 
 export const HOURS_PER_MONTH = 730;
 
@@ -187,4 +187,12 @@ export function groupChangeText({
   return action === 'create'
     ? `create ${after} ${nodes}${group ? `, like ${group}` : ''}`
     : `resize ${group ? `${group}: ` : ''}${nodes} from ${before} to ${after}`;
+}
+
+export function requestChangeText({ namespace, name, requests, targets }: RequestChange): string {
+  const parts = [
+    ...requests.map(({ container, resource, from, to }) => `${container} ${resource} ${from} → ${to}`),
+    ...targets.map(({ resource, from, to }) => `HPA ${resource} target ${from} → ${to} %`),
+  ];
+  return `${namespace}/${name}: ${parts.join(', ')}`;
 }

@@ -272,8 +272,8 @@ test('each step builds on the steps in force, and the next command says what to 
   });
   const costs = async (...flags: string[]) =>
     (await report(snapshot, ...flags)).steps.map(({ monthlyCost }) => Number(monthlyCost) / 730);
-  expect(await costs()).toEqual([10, 8, 8, 4, 2]);
-  expect(await costs('--spot')).toEqual([4, 4, 4, 4, 2]);
+  expect(await costs()).toEqual([10, 8, 8, Number.NaN, 4, 2]);
+  expect(await costs('--spot')).toEqual([4, 4, 4, Number.NaN, 4, 2]);
   expect((await report(snapshot, '--spot')).next.message).toMatch(/^Annotate/);
   expect((await report(snapshot, '--arm')).next.message).toMatch(/^Build the images/);
 });

@@ -51,5 +51,5 @@ test('says what is wrong with the prices', async () => {
 });
 
 test('help lists the report formats', async () => {
-  expect((await restow('plan', '--help')).text).toContain('html or markdown');
+  expect((await restow('plan', '--help')).text).toContain('html, markdown or patches');
 });

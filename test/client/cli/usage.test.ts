@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
+import { RESOURCES } from '../../../client/cluster/resources.ts';
 import { deployment, list } from '../../kubernetes/objects.ts';
+import { served } from '../served.ts';
 import { big, harness, small, web } from './harness.ts';
 
 const { file, restow, report } = harness();
@@ -58,4 +60,43 @@ test.each([
     code: 2,
     err: expect.stringContaining(message),
   });
+});
+
+let metricsStatus = 200;
+const kubeconfig = served(({ url = '' }, response) => {
+  const path = url.split('?')[0];
+  const [kind, resource] =
+    Object.entries(RESOURCES).find(([, { api, plural }]) => path === `${api}/${plural}`) ?? [];
+  const items = [big, ...small, ...web].filter((item) => item['kind'] === kind);
+  if (resource)
+    response.end(JSON.stringify({ apiVersion: resource.api.replace(/^\/apis?\//, ''), metadata: {}, items }));
+  else if (path === '/apis/metrics.k8s.io/v1beta1/pods')
+    response.writeHead(metricsStatus).end(JSON.stringify(metrics(sample(busy, '3500m'))));
+  else response.writeHead(404).end('{}');
+});
+
+test.each([
+  [200, [], [], /1 of 2 pods, from one sample/],
+  [200, ['--usage', 'none'], ['big'], undefined],
+  [404, [], ['big'], undefined],
+  [403, [], ['big'], /usage is unknown: no permission/],
+  [503, [], ['big'], /usage is unknown: status 503/],
+])('a live cluster whose metrics API answers %i, with %j', async (status, flags, removed, warning) => {
+  metricsStatus = status;
+  const { nodesToRemove, warnings } = await report('--kubeconfig', kubeconfig, ...flags);
+  expect(nodesToRemove).toEqual(removed);
+  expect(warnings.map(({ message }) => message).filter((text) => /usage/i.test(text))).toEqual(
+    warning ? [expect.stringMatching(warning)] : [],
+  );
+});
+
+test.each([
+  [['--kubeconfig', kubeconfig, '--usage', 'metrics-api'], 'the metrics API cannot be read'],
+  [[dump, '--usage', 'metrics-api'], 'needs a live cluster'],
+  [[dump, '--usage', 'prometheus'], 'needs --prometheus URL'],
+  [[dump, '--usage-window', '2w'], '--usage-window must be a duration'],
+])('a usage source that was asked for must work: %j', async (flags, message) => {
+  metricsStatus = 404;
+  const { code, err } = await restow('plan', ...flags);
+  expect([code > 0, err]).toEqual([true, expect.stringContaining(message)]);
 });

@@ -1,6 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
-import type { Report, Step } from '../../../src/planning/report/format.ts';
-import { percent, roughly } from '../../../src/planning/report/wording.ts';
+import type { Report, RequestChange, Step } from '../../../src/planning/report/format.ts';
+import { percent, requestChangeText, roughly } from '../../../src/planning/report/wording.ts';
 import { Card } from '../ui/parts.tsx';
 
 /** What only the live page adds. */
@@ -41,6 +41,7 @@ export function Steps({
               {risk} {requires} <code>{flags.join(' ')}</code>
             </span>
           )}
+          {step.changes && <RequestChanges changes={step.changes} />}
         </div>
         {step !== first && onPlan && (
           <button type="button" aria-label={`Plan this step: ${title}`} onClick={() => onPlan(step)}>
@@ -62,11 +63,23 @@ export function Steps({
       {idle.length > 0 && <p class="muted">No further saving found: {idle.join('; ')}.</p>}
       {further
         .filter((step) => step.status === 'needs-data')
-        .map(({ id, title, requires }) => (
+        .map(({ id, title, requires, notes = [] }) => (
           <p key={id} class="muted">
-            {title}: {requires}
+            {title}: {[requires, ...notes].join(' ')}
           </p>
         ))}
     </Card>
+  );
+}
+
+function RequestChanges({ changes }: { changes: readonly RequestChange[] }): JSX.Element {
+  return (
+    <details>
+      <summary>Requests to lower ({changes.length})</summary>
+      {changes.map((change) => (
+        <p key={change.patch}>{requestChangeText(change)}</p>
+      ))}
+      <pre>{changes.map(({ patch }) => patch).join('')}</pre>
+    </details>
   );
 }

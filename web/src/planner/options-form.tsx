@@ -13,6 +13,7 @@ const EFFORTS = new Map([
 
 const OFFERS = [
   ['catalog', 'Cheaper instance types'],
+  ['rightSize', 'Lower requests'],
   ['spot', 'Spot nodes'],
   ['arm', 'Arm nodes'],
 ] as const;

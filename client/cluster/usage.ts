@@ -1,0 +1,173 @@
+/** Reads what pods use: one sample and the VPA's recommendations from the cluster, or a history from Prometheus. */
+import { type JsonRecord, recordsIn } from '../../src/input/record.ts';
+import { parseDuration } from '../../src/kubernetes/pods/duration.ts';
+import { ErrorList } from '../../src/model/input/error-list.ts';
+import { readAnswer, type Series } from '../../src/network/prometheus.ts';
+import {
+  containersQuery,
+  type Field,
+  historyQueries,
+  podUsageOf,
+} from '../../src/planning/usage/prometheus.ts';
+import { Failure } from '../terminal/failure.ts';
+import { type FlagValues, oneOf, UsageError, valueFlag } from '../terminal/flags.ts';
+import { ApiError } from './api-error.ts';
+import type { Kube } from './kube.ts';
+import { query, withoutCredentials } from './prometheus.ts';
+
+/** `auto` reads the cluster, and Prometheus if there is one. */
+export const USAGE_SOURCES = ['auto', 'metrics-api', 'prometheus', 'none'] as const;
+
+export interface UsageSettings {
+  readonly source?: (typeof USAGE_SOURCES)[number] | undefined;
+  readonly prometheus?: string | undefined;
+  readonly windowMs?: number | undefined;
+  /** Label matchers for a store that holds several clusters, such as `cluster="prod"`. */
+  readonly selector?: string | undefined;
+}
+
+type Warn = (text: string) => void;
+
+const DAY_MS = 86_400_000;
+/** KRR's default. */
+const DEFAULT_WINDOW_MS = 14 * DAY_MS;
+
+/** PodMetrics and VerticalPodAutoscalers. Many clusters have neither. */
+export async function clusterUsage(
+  kube: Kube,
+  { source = 'auto' }: UsageSettings,
+  warn: Warn,
+): Promise<JsonRecord[]> {
+  if (source === 'none') return [];
+  const list = async (
+    apiVersion: string,
+    plural: string,
+    kind: string,
+    without: string,
+  ): Promise<JsonRecord[]> => {
+    try {
+      const { items } = await kube.get<JsonRecord>(`/apis/${apiVersion}/${plural}`);
+      return recordsIn(items).map((item) => ({ ...item, apiVersion, kind }));
+    } catch (error) {
+      if (!(error instanceof ApiError)) throw error;
+      if (source === 'metrics-api' && kind === 'PodMetrics')
+        throw new Failure(`the metrics API cannot be read: ${error.message}`);
+      const cause = error.status === 403 ? 'no permission to list' : `status ${error.status} from`;
+      if (error.status !== 404) warn(`${without}: ${cause} ${plural}.${apiVersion.split('/')[0]}.`);
+      return [];
+    }
+  };
+  const lists = await Promise.all([
+    source === 'prometheus'
+      ? []
+      : list('metrics.k8s.io/v1beta1', 'pods', 'PodMetrics', 'Current usage is unknown'),
+    list(
+      'autoscaling.k8s.io/v1',
+      'verticalpodautoscalers',
+      'VerticalPodAutoscaler',
+      'VPA recommendations are unknown',
+    ),
+  ]);
+  return lists.flat();
+}
+
+/** `14d`, or a duration such as `36h`. @returns milliseconds; undefined unless it is from 5 minutes to a year */
+export function parseUsageWindow(text: string): number | undefined {
+  const length = /^\d+d$/.test(text) ? Number.parseInt(text, 10) * DAY_MS : (parseDuration(text) ?? 0);
+  return length >= 300_000 && length <= 366 * DAY_MS ? length : undefined;
+}
+
+const histories = new WeakMap<UsageSettings, { at: number; objects: JsonRecord[] }>();
+
+/** As `usageHistory`. The queries are heavy and their results change slowly, so the same settings reuse them for an hour. */
+export async function recentUsageHistory(settings: UsageSettings, warn: Warn): Promise<JsonRecord[]> {
+  const known = histories.get(settings);
+  if (known && performance.now() - known.at < DAY_MS / 24) return known.objects;
+  let isWhole = true;
+  const objects = await usageHistory(settings, (text) => {
+    isWhole = false;
+    warn(text);
+  });
+  if (isWhole) histories.set(settings, { at: performance.now(), objects });
+  return objects;
+}
+
+/** PodUsage objects. Unless Prometheus is the chosen source, a failed query is only a warning. @throws Failure */
+export async function usageHistory(settings: UsageSettings, warn: Warn): Promise<JsonRecord[]> {
+  const { source = 'auto', prometheus, windowMs = DEFAULT_WINDOW_MS, selector } = settings;
+  if (prometheus === undefined || (source !== 'auto' && source !== 'prometheus')) return [];
+  const matchers = selector ? [selector] : [];
+  const orWarn =
+    (what: string) =>
+    (error: unknown): [] => {
+      if (!(error instanceof Failure) || source === 'prometheus') throw error;
+      warn(`${what} is unknown: ${error.message}`);
+      return [];
+    };
+  const containers = await seriesOf(prometheus, containersQuery(matchers)).catch(orWarn('The usage history'));
+  if (containers.length === 0 && source === 'prometheus')
+    throw new Failure(
+      `${withoutCredentials(prometheus)} has no container_memory_working_set_bytes with pod and container labels`,
+    );
+  const objects: JsonRecord[][] = [];
+  for (const [namespace, own] of Map.groupBy(containers, ({ labels }) => labels['namespace'])) {
+    if (!namespace) continue;
+    const range = { namespace, seconds: Math.ceil(windowMs / 1_000) };
+    const names = own.map(({ labels }) => labels['container']);
+    const answers = await answersFor(
+      prometheus,
+      (only) => historyQueries(range, [...matchers, ...only]),
+      names,
+    ).catch(orWarn(`The usage history of ${namespace}`));
+    objects.push(podUsageOf(namespace, answers));
+  }
+  return objects.flat();
+}
+
+/** Prometheus limits the samples of one query. A namespace beyond that is read one container name at a time. */
+async function answersFor(
+  prometheus: string,
+  queriesOf: (only: readonly string[]) => Record<Field, string>,
+  containers: readonly string[],
+): Promise<[Field, Series[]][]> {
+  const answers: [Field, Series[]][] = [];
+  for (const [field, whole] of Object.entries(queriesOf([])) as [Field, string][])
+    try {
+      answers.push([field, await seriesOf(prometheus, whole)]);
+    } catch (error) {
+      if (!(error instanceof Failure) || !/ returned (422|503)/.test(error.message)) throw error;
+      for (const name of containers)
+        answers.push([
+          field,
+          await seriesOf(prometheus, queriesOf([`container=${JSON.stringify(name)}`])[field]),
+        ]);
+    }
+  return answers;
+}
+
+async function seriesOf(prometheus: string, expression: string): Promise<Series[]> {
+  const errors = new ErrorList();
+  const series = readAnswer(await query(prometheus, expression), [], errors);
+  if (errors.total > 0) throw new Failure(`${withoutCredentials(prometheus)}: ${errors.found[0].message}`);
+  return series;
+}
+
+export const USAGE_FLAGS = {
+  usage: valueFlag('SOURCE', 'where to read what pods use: auto (default), metrics-api, prometheus or none'),
+  'usage-window': valueFlag('DURATION', 'how much history to read from Prometheus (default 14d)'),
+  'usage-selector': valueFlag('MATCHERS', 'label matchers for that history, such as cluster="prod"'),
+} as const;
+
+/** @throws UsageError */
+export function usageSettingsOf(
+  values: FlagValues<typeof USAGE_FLAGS> & Pick<UsageSettings, 'prometheus'>,
+): UsageSettings {
+  const { prometheus, usage = 'auto', 'usage-window': window, 'usage-selector': selector } = values;
+  const source = oneOf('usage', usage, USAGE_SOURCES);
+  const windowMs = window === undefined ? undefined : parseUsageWindow(window);
+  if (window !== undefined && windowMs === undefined)
+    throw new UsageError(`--usage-window must be a duration from 5m to 366d, such as 14d, not ${window}`);
+  if (prometheus === undefined && (source === 'prometheus' || windowMs || selector))
+    throw new UsageError('a usage history needs --prometheus URL');
+  return { source, prometheus, windowMs, selector };
+}

@@ -1,0 +1,29 @@
+/** Objects that say what pods use, or should request. The conversion to a snapshot ignores them; planning reads them. */
+import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
+
+export const USAGE_KINDS = ['PodMetrics', 'PodUsage', 'VerticalPodAutoscaler', 'KrrScan'] as const;
+export type UsageKind = (typeof USAGE_KINDS)[number];
+
+export function isUsageObject({ kind }: JsonRecord): boolean {
+  return USAGE_KINDS.includes(kind as UsageKind);
+}
+
+export function isKrrResult(document: JsonRecord): boolean {
+  return Array.isArray(document['scans']) && !('kind' in document);
+}
+
+/** Turns the output of `krr simple -f json` into one object for each container. */
+export function scansOfKrr(result: JsonRecord): JsonRecord[] {
+  const isYoung = recordsIn(result['errors']).some(({ name }) => name === 'NotEnoughHistoryAvailable');
+  const historyHours = isYoung ? 0 : recordAt(result, 'strategy', 'settings')['history_duration'];
+  return recordsIn(result['scans']).map((scan) => {
+    const { namespace, name, kind = 'Deployment', container } = recordAt(scan, 'object');
+    const { requests, info } = recordAt(scan, 'recommended');
+    return {
+      apiVersion: 'restow.dev/v1',
+      kind: 'KrrScan',
+      metadata: { namespace, name },
+      scan: { kind, container, requests, info, historyHours },
+    };
+  });
+}

@@ -1,0 +1,60 @@
+/** The step that lowers requests. It lists only the changes that its saving needs. */
+import type { Plan } from '../../model/plan.ts';
+import type { Question } from '../../model/read-question.ts';
+import type { Resize } from '../../model/resizes.ts';
+import { fewestResizes } from '../right-sizing/fewest.ts';
+import { requestChanges } from '../right-sizing/patches.ts';
+import { MIN_HISTORY_DAYS } from '../right-sizing/recommendations.ts';
+import { isRightSized, withResizes } from '../right-sizing/resized.ts';
+import { type Solve, type Solved, solveWithinLimits } from '../solve-request.ts';
+import type { Step } from './format.ts';
+import { monthlyAmount, signedMoney } from './wording.ts';
+
+function resizesOf({ snapshot }: Question): readonly Resize[] {
+  return snapshot.alternatives?.rightSizing?.resizes ?? [];
+}
+
+function costOf({ plan }: Pick<Solved, 'plan'>): bigint {
+  return signedMoney(plan.cost.after);
+}
+
+export function lacksUsage({ snapshot }: Question): string | undefined {
+  const { rightSizing } = snapshot.alternatives ?? {};
+  if (!rightSizing)
+    return `Supply ${MIN_HISTORY_DAYS} days of usage (--prometheus URL), or VPA objects or KRR's JSON beside the dump.`;
+  const isBlocked = rightSizing.resizes.length === 0 && rightSizing.notes.length > 0;
+  return isBlocked ? 'No request can be lowered safely.' : undefined;
+}
+
+export function rightSizeDetails(request: Question): Pick<Step, 'changes' | 'notes'> {
+  const { snapshot } = request;
+  const { notes = [] } = snapshot.alternatives?.rightSizing ?? {};
+  return {
+    ...(isRightSized(snapshot) && { changes: requestChanges(snapshot, resizesOf(request)) }),
+    ...(notes.length > 0 && { notes }),
+  };
+}
+
+/** @param before the step before @param all the plan with every change */
+export async function withFewestChanges(
+  before: Solved,
+  all: Solved,
+  solve: Solve,
+): Promise<Solved & Pick<Step, 'changes'>> {
+  const { snapshot, options } = before.request;
+  const requestWith = (some: readonly Resize[]): Question => ({
+    snapshot: withResizes(snapshot, some),
+    options,
+  });
+  const attempt = async (some: readonly Resize[]): Promise<Plan | undefined> => {
+    const solved = await solveWithinLimits(requestWith(some), solve);
+    return costOf(solved) <= costOf(all) ? solved.plan : undefined;
+  };
+  const { resizes, plan } = await fewestResizes(
+    snapshot,
+    { resizes: resizesOf(before.request), plan: all.plan },
+    attempt,
+  );
+  const saving = signedMoney(monthlyAmount(costOf(before) - costOf({ plan })));
+  return { request: requestWith(resizes), plan, changes: requestChanges(snapshot, resizes, saving) };
+}

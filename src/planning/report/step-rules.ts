@@ -1,0 +1,121 @@
+/** The further steps of a report: what each allows, needs and risks. */
+import { NODE_POOL } from '../../kubernetes/groups/templates.ts';
+import { inForce, targetNodes } from '../../model/options/in-force.ts';
+import { openedIn } from '../../model/options/openable.ts';
+import type { Plan } from '../../model/plan.ts';
+import type { Question } from '../../model/read-question.ts';
+import { type Node, refKey, type Snapshot } from '../../model/snapshot.ts';
+import { counted } from '../../model/values/counted.ts';
+import { permittedOffers, type Solve, type Solved } from '../solve-request.ts';
+import type { Step, StepId, StepOptions } from './format.ts';
+import { lacksUsage, rightSizeDetails, withFewestChanges } from './right-size.ts';
+
+export interface StepRule {
+  readonly id: StepId;
+  readonly title: string;
+  /** What the step adds to the request. */
+  options(request: Question): StepOptions;
+  /** What to supply, if the step cannot be planned. */
+  lacks?(request: Question): string | undefined;
+  risk(request: Question, plan?: Plan): string;
+  /** Whether the plan makes use of the step. Otherwise a saving is only a luckier search. Default: yes. */
+  isUsed?(request: Question, plan: Plan): boolean;
+  /** What to change before `apply` can run the plan. */
+  requires(plan: Plan): string | undefined;
+  /** What else the step lists, whatever its result. */
+  details?(request: Question): Pick<Step, 'changes' | 'notes'>;
+  /** Makes a step that saves ask for less. @param before the request and the best plan of the step before */
+  narrow?(before: Solved, solved: Solved, solve: Solve): Promise<Solved & Pick<Step, 'changes'>>;
+}
+
+export const STEPS: readonly StepRule[] = [
+  {
+    id: 'instance-types',
+    title: 'Cheaper instance types',
+    options: () => ({ catalog: true }),
+    lacks: (request) => lacksOffers(request, 'standard', 'instance types'),
+    risk: (_, plan) =>
+      `Pods move to ${plan?.opened?.length ? counted(plan.opened.length, 'new nodes') : 'new nodes'}, whose CPU, network and disks may be slower.`,
+    requires: (plan) =>
+      plan.opened?.length && !isKarpenter(plan)
+        ? 'Create the node groups, or give apply a command that adds a node (--open).'
+        : undefined,
+  },
+  {
+    id: 'restarts',
+    title: 'Allow restarts',
+    options: ({ snapshot }) => ({
+      allowRecreate: true,
+      ...(snapshot.alternatives?.restartable &&
+        !snapshot.assumptions?.unpin?.includes('empty-dir') && { unpin: ['empty-dir'] }),
+    }),
+    risk: restartRisk,
+    requires: ({ downtime }) =>
+      downtime > 0 ? 'apply needs MutatingAdmissionPolicy (on by default from Kubernetes 1.36).' : undefined,
+  },
+  {
+    id: 'right-size',
+    title: 'Right-size requests',
+    options: () => ({ rightSize: true }),
+    lacks: lacksUsage,
+    risk: () => 'Pods restart with lower requests, and have less in hand when load exceeds their history.',
+    requires: () => 'Merge the patches first; -o patches prints them.',
+    details: rightSizeDetails,
+    narrow: withFewestChanges,
+  },
+  {
+    id: 'spot',
+    title: 'Spot nodes',
+    options: () => ({ spot: true }),
+    isUsed: ({ snapshot }, plan) =>
+      receivingNodes(snapshot, plan).some(({ capacityType }) => capacityType === 'spot'),
+    lacks: (request) =>
+      request.snapshot.nodes.some(({ capacityType }) => capacityType === 'spot')
+        ? undefined
+        : lacksOffers(request, 'spot', 'spot prices'),
+    risk: () => 'The cloud can reclaim spot nodes within minutes, and their prices vary.',
+    requires: () => 'Annotate the workloads that move to spot nodes with restow.dev/spot: "true".',
+  },
+  {
+    id: 'arm',
+    title: 'Arm nodes',
+    options: () => ({ arm: true }),
+    isUsed: ({ snapshot }, { opened = [] }) => {
+      const pools = snapshot.alternatives?.offers
+        .filter(({ kind }) => kind === 'arm')
+        .map(({ pool }) => pool);
+      const find = openedIn(pools ?? []);
+      return opened.some(({ node }) => find(node));
+    },
+    lacks: (request) => lacksOffers(request, 'arm', 'Arm types'),
+    risk: () => 'An image without an arm64 build does not start.',
+    requires: () => 'Build the images for arm64, and allow both architectures in their node affinity.',
+  },
+];
+
+function receivingNodes(snapshot: Snapshot, plan: Plan): Node[] {
+  const targets = new Set(targetNodes(plan));
+  return inForce(snapshot, plan.options, targets).nodes.filter(({ name }) => targets.has(name));
+}
+
+export function isKarpenter({ options }: Plan): boolean {
+  return options.openable?.every(({ labels = {} }) => NODE_POOL in labels) ?? false;
+}
+
+function lacksOffers({ snapshot, options }: Question, kind: string, what: string): string | undefined {
+  const { alternatives } = snapshot;
+  if (kind === 'standard' && options.openable?.length) return undefined;
+  if (!alternatives) return `Plan from a dump, or list ${what} in the option openable.`;
+  if (permittedOffers(snapshot, { spot: true, arm: true }).some((offer) => offer.kind === kind))
+    return undefined;
+  const note = kind === 'standard' ? alternatives.notes?.[0] : undefined;
+  return `Supply a catalog with ${what} that the node groups can launch (--catalog FILE).${note ? ` ${note}` : ''}`;
+}
+
+function restartRisk({ snapshot }: Question, plan?: Plan): string {
+  if (!plan) return 'Pods that cannot run twice are down while they move.';
+  const restartable = new Set(snapshot.alternatives?.restartable?.map((ref) => refKey(ref)));
+  const wiped = plan.slots.flatMap(({ moves }) => moves).filter(({ workload }) => restartable.has(workload));
+  const loss = wiped.length > 0 ? `, and emptyDir data is lost in ${counted(wiped.length, 'pods')}` : '';
+  return `${counted(plan.downtime, 'pods')} ${plan.downtime === 1 ? 'is' : 'are'} briefly down${loss}.`;
+}

@@ -1,0 +1,104 @@
+/** Request changes as the report lists them: one entry for each owner, with strategic merge patches for Git. */
+
+import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
+import { yamlDocument } from '../../input/yaml.ts';
+import { formatMoney, MONEY_SCALE } from '../../model/decimal.ts';
+import { resourceUnits } from '../../model/quantity.ts';
+import type { Resize } from '../../model/resizes.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
+import type { RequestChange } from '../report/format.ts';
+import { RESOURCES } from '../usage/readings.ts';
+import { freedBy } from './fewest.ts';
+import { withResizes } from './resized.ts';
+
+const CENT = 10n ** BigInt(MONEY_SCALE - 2);
+
+/**
+ * @param monthlySaving of all changes together. A node goes only through several changes, so each gets a
+ * share by the capacity that it frees.
+ * @returns the largest share first
+ */
+export function requestChanges(
+  snapshot: Snapshot,
+  resizes: readonly Resize[],
+  monthlySaving?: bigint,
+): RequestChange[] {
+  const resized = withResizes(snapshot, resizes);
+  const weights = new Map(
+    RESOURCES.flatMap((resource) => {
+      const freed = freedBy(snapshot, resized, resource);
+      const capacity = snapshot.nodes.reduce(
+        (sum, { allocatable }) => sum + Number(resourceUnits(resource, allocatable[resource] ?? 0)),
+        1,
+      );
+      return resizes
+        .filter((resize) => resize.resource === resource)
+        .map((resize) => [resize, BigInt(Math.ceil((1e9 * freed(resize)) / capacity))] as const);
+    }),
+  );
+  const weightOf = (some: readonly Resize[]): bigint =>
+    some.reduce((sum, each) => sum + (weights.get(each) ?? 0n), 0n);
+  const whole = weightOf(resizes) || 1n;
+  return [...Map.groupBy(resizes, ({ kind, namespace, name }) => `${kind} ${namespace}/${name}`).values()]
+    .sort((a, b) => Number(weightOf(b) - weightOf(a)))
+    .map((own) => ({
+      kind: own[0].kind,
+      namespace: own[0].namespace,
+      name: own[0].name,
+      ...(monthlySaving !== undefined && {
+        monthlySaving: formatMoney(((monthlySaving * weightOf(own)) / whole / CENT) * CENT),
+      }),
+      requests: own.flatMap(({ resource, containers }) =>
+        containers.map(({ name, from, to, source }) => ({
+          container: name,
+          resource,
+          from: `${from}`,
+          to: `${to}`,
+          source,
+        })),
+      ),
+      targets: own.flatMap(({ resource, autoscaler }) =>
+        autoscaler
+          ? [{ autoscaler: autoscaler.name, resource, from: autoscaler.from, to: autoscaler.to }]
+          : [],
+      ),
+      patch: [ownerPatch(own), ...autoscalerPatches(own)].map(yamlDocument).join(''),
+    }));
+}
+
+function ownerPatch(own: readonly Resize[]): JsonRecord {
+  const [{ kind, namespace, name }] = own;
+  const changes = own.flatMap(({ resource, containers }) =>
+    containers.map((each) => ({ ...each, resource })),
+  );
+  const lists = Array.from(
+    Map.groupBy(changes, ({ isSidecar }) => (isSidecar ? 'initContainers' : 'containers')),
+    ([list, some]) => [
+      list,
+      Array.from(
+        Map.groupBy(some, (each) => each.name),
+        ([container, same]) => ({
+          name: container,
+          resources: { requests: Object.fromEntries(same.map(({ resource, to }) => [resource, `${to}`])) },
+        }),
+      ),
+    ],
+  );
+  const spec = { template: { spec: Object.fromEntries(lists) } };
+  return { apiVersion: 'apps/v1', kind, metadata: { name, namespace }, spec };
+}
+
+function autoscalerPatches(own: readonly Resize[]): JsonRecord[] {
+  const changes = own.flatMap(({ autoscaler }) => autoscaler ?? []);
+  return Array.from(
+    Map.groupBy(changes, ({ name }) => name),
+    ([name, same]) => {
+      const metrics = recordsIn(JSON.parse(same[0].metrics));
+      for (const { index, to } of same)
+        for (const type of ['resource', 'containerResource'])
+          recordAt(metrics[index], type, 'target')['averageUtilization'] = to;
+      const metadata = { name, namespace: own[0].namespace };
+      return { apiVersion: 'autoscaling/v2', kind: 'HorizontalPodAutoscaler', metadata, spec: { metrics } };
+    },
+  );
+}

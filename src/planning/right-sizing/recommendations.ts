@@ -1,0 +1,175 @@
+/** What each container should request: by its history, or else by KRR's or the VPA's recommendation. */
+import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
+import { isOomKilled } from '../../kubernetes/input/prune.ts';
+import { latestTime } from '../../kubernetes/pods/do-not-disrupt.ts';
+import type { ResizeSource } from '../../model/resizes.ts';
+import { parseTimestamp } from '../../model/values/timestamp.ts';
+import type { ObjectIndex } from '../object-index.ts';
+import type { Owner, UsageByOwner } from '../usage/by-owner.ts';
+import { SECONDS_PER_DAY } from '../usage/peaks.ts';
+import {
+  type ContainerHistory,
+  highest,
+  RESOURCES,
+  titleOf,
+  type Usage,
+  usageOf,
+} from '../usage/readings.ts';
+
+export interface Recommendation {
+  readonly source: ResizeSource;
+  readonly requests: Usage;
+  /** What the recommender expects the container to use at most. */
+  readonly peak: Usage;
+  /** Why the recommendation may lower no request. */
+  readonly obstacle?: 'short-history' | 'oom-kill' | undefined;
+}
+
+/** A week includes the busy weekdays and the weekend's batch jobs. */
+export const MIN_HISTORY_DAYS = 7;
+/** Scrapes miss a few minutes of any week. */
+const MIN_HISTORY_SECONDS = 0.98 * MIN_HISTORY_DAYS * SECONDS_PER_DAY;
+/** After d days, the VPA's upper bound is at least (1 + 1/d) times its target. */
+const MAX_VPA_SPREAD = 4n;
+const MIB = 1n << 20n;
+/** KRR's defaults. */
+const KRR = { memoryPercent: 115n, floor: { cpu: 10n, memory: 100n * MIB } };
+
+export class Recommendations {
+  readonly #usage: UsageByOwner;
+  /** When the dump was taken, or 0 if it does not say. */
+  readonly #time: number;
+  readonly #given = new Map<Owner, Map<string, Recommendation[]>>();
+
+  /** @throws ReadError */
+  constructor(index: ObjectIndex, usage: UsageByOwner) {
+    this.#usage = usage;
+    this.#time = latestTime(index.all('Node'), index.all('Pod'));
+    for (const scan of index.usage('KrrScan')) this.#addScan(scan);
+    for (const autoscaler of index.usage('VerticalPodAutoscaler')) this.#addAutoscaler(autoscaler);
+  }
+
+  /** The first source with enough history wins. An OOM kill that any source knows of blocks all. */
+  of(owner: Owner, container: string): Recommendation | undefined {
+    const histories = this.#usage
+      .ofOwner(owner)
+      .flatMap(({ containers }) =>
+        containers.flatMap(({ name, history }) => (name === container && history) || []),
+      );
+    const all = [
+      ...(histories.length > 0 ? [fromHistory(histories)] : []),
+      ...(this.#given.get(owner)?.get(container) ?? []),
+    ];
+    const best =
+      all.find(({ obstacle }) => obstacle === 'oom-kill') ?? all.find(({ obstacle }) => !obstacle) ?? all[0];
+    if (!best) return undefined;
+    // Two scans of one container may be of different clusters, so the higher one counts.
+    const requests = highest(all.filter(({ source }) => source === best.source).map((each) => each.requests));
+    return { ...best, requests, ...(wasOomKilled(owner, container) && { obstacle: 'oom-kill' }) };
+  }
+
+  #add(owner: Owner | undefined, container: unknown, recommendation: Recommendation): void {
+    if (!owner) return;
+    const known = this.#given.get(owner) ?? new Map<string, Recommendation[]>();
+    const isNew = this.#isYoung(owner.object.metadata?.creationTimestamp);
+    const obstacle = recommendation.obstacle ?? (isNew ? 'short-history' : undefined);
+    const name = String(container);
+    this.#given.set(owner, known.set(name, [...(known.get(name) ?? []), { ...recommendation, obstacle }]));
+  }
+
+  #addScan(object: JsonRecord): void {
+    const { namespace, name } = recordAt(object, 'metadata');
+    const { kind, container, requests, info, historyHours } = recordAt(object, 'scan');
+    const recommended = usageOf(
+      (resource) => {
+        const { value } = recordAt(requests, resource);
+        // KRR writes "?" where it has too few points, and null where it recommends no request.
+        return value === '?' ? undefined : (value ?? undefined);
+      },
+      `KRR's scan of ${`${namespace}/${name}`.slice(0, 300)}: recommended.requests`,
+    );
+    const isShort = Number(historyHours ?? Number.NaN) < MIN_HISTORY_DAYS * 24;
+    const isKilled = /OOM/i.test(String(recordAt(info)['memory']));
+    this.#add(this.#usage.find(kind, namespace, name), container, {
+      source: 'krr',
+      requests: recommended,
+      peak: {},
+      obstacle: isKilled ? 'oom-kill' : isShort ? 'short-history' : undefined,
+    });
+  }
+
+  #addAutoscaler(object: JsonRecord): void {
+    const { namespace = 'default', creationTimestamp } = recordAt(object, 'metadata');
+    const { kind, name } = recordAt(object, 'spec', 'targetRef');
+    const status = recordAt(object, 'status');
+    const isUnsure = recordsIn(status['conditions']).some(
+      ({ type, status }) => status === 'True' && (type === 'LowConfidence' || type === 'FetchingHistory'),
+    );
+    for (const each of recordsIn(recordAt(status, 'recommendation')['containerRecommendations'])) {
+      const [requests, upper] = ['target', 'upperBound'].map((field) =>
+        usageOf((resource) => recordAt(each, field)[resource], `${titleOf(object)}: ${field}`),
+      );
+      const isWide = RESOURCES.every(
+        (resource) => (upper[resource] ?? 0n) > MAX_VPA_SPREAD * (requests[resource] ?? 0n),
+      );
+      this.#add(this.#usage.find(kind, namespace, name), each['containerName'], {
+        source: 'vpa',
+        requests,
+        // The memory target is a percentile of daily peaks, so some days exceed it.
+        peak: upper.memory === undefined ? {} : { memory: upper.memory },
+        obstacle: isUnsure || isWide || this.#isYoung(creationTimestamp) ? 'short-history' : undefined,
+      });
+    }
+  }
+
+  #isYoung(creationTimestamp: unknown): boolean {
+    const created = parseTimestamp(creationTimestamp);
+    return this.#time > 0 && this.#time - created < MIN_HISTORY_SECONDS * 1_000;
+  }
+}
+
+/** KRR's `simple` strategy: the highest p95 of any pod for CPU, and the maximum plus 15 % for memory. */
+function fromHistory(histories: readonly ContainerHistory[]): Recommendation {
+  const { cpu, memory } = highest(
+    histories.map(({ cpuP95, memoryMax }) =>
+      usageOf((resource) => (resource === 'cpu' ? cpuP95 : memoryMax), ''),
+    ),
+  );
+  const isShort = observedSeconds(histories) < MIN_HISTORY_SECONDS;
+  return {
+    source: 'history',
+    requests: {
+      ...(cpu !== undefined && highest([{ cpu }, { cpu: KRR.floor.cpu }])),
+      ...(memory !== undefined &&
+        highest([{ memory: (memory * KRR.memoryPercent + 99n) / 100n }, { memory: KRR.floor.memory }])),
+    },
+    peak: {},
+    obstacle: histories.some(({ oomKilled }) => oomKilled)
+      ? 'oom-kill'
+      : isShort
+        ? 'short-history'
+        : undefined,
+  };
+}
+
+/** The time for which some pod has samples. Replicas that ran side by side count once. */
+function observedSeconds(histories: readonly ContainerHistory[]): number {
+  let [seconds, end] = [0, Number.NEGATIVE_INFINITY];
+  for (const { from = 0, to = from, observedSeconds = to - from } of histories.toSorted(
+    (a, b) => (a.from ?? 0) - (b.from ?? 0),
+  )) {
+    const missing = Math.max(0, to - from - observedSeconds);
+    seconds += Math.max(0, to - Math.max(from, end) - missing);
+    end = Math.max(end, to);
+  }
+  return seconds;
+}
+
+function wasOomKilled({ pods }: Owner, container: string): boolean {
+  return pods
+    .flatMap(({ status }) => [
+      ...recordsIn(status?.containerStatuses),
+      ...recordsIn(status?.initContainerStatuses),
+    ])
+    .some((status) => status['name'] === container && isOomKilled(status));
+}

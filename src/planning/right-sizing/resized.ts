@@ -1,0 +1,47 @@
+import { resourceUnits } from '../../model/quantity.ts';
+import type { Resize } from '../../model/resizes.ts';
+import { refKey, type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
+import { counted } from '../../model/values/counted.ts';
+
+/** The code of the warning that marks a snapshot whose requests are not those of the cluster. */
+export const RIGHT_SIZED = 'right-sized';
+
+export function isRightSized({ warnings = [] }: Pick<Snapshot, 'warnings'>): boolean {
+  return warnings.some(({ code }) => code === RIGHT_SIZED);
+}
+
+/** The snapshot as it would be once the changes have rolled out, with every pod on the node it has now. */
+export function withResizes(snapshot: Snapshot, resizes: readonly Resize[]): Snapshot {
+  if (resizes.length === 0 || isRightSized(snapshot)) return snapshot;
+  const peaks = new Map(
+    snapshot.alternatives?.rightSizing?.peaks.map(({ workload, peak }) => [refKey(workload), peak]),
+  );
+  const byWorkload = Map.groupBy(
+    resizes.flatMap((resize) => resize.workloads.map((ref) => ({ key: refKey(ref), resize }))),
+    ({ key }) => key,
+  );
+  const workloads = snapshot.workloads.map((workload): Workload => {
+    const key = workloadKey(workload);
+    const lowered = Object.fromEntries(
+      byWorkload.get(key)?.map(({ resize }) => [resize.resource, resize.request]) ?? [],
+    );
+    const requests = { ...workload.requests, ...lowered };
+    const above = Object.entries(peaks.get(key) ?? {}).filter(
+      ([resource, peak]) => resourceUnits(resource, peak) > resourceUnits(resource, requests[resource] ?? 0),
+    );
+    if (!byWorkload.has(key) && above.length === 0) return workload;
+    const replicas = Array.isArray(workload.replicas)
+      ? workload.replicas.map((each) =>
+          each.requests ? { ...each, requests: { ...each.requests, ...lowered } } : each,
+        )
+      : workload.replicas;
+    const peak = above.length > 0 && { peak: { ...Object.fromEntries(above), ...workload.peak } };
+    return { ...workload, requests, replicas, ...peak };
+  });
+  const message = `The plan assumes lower requests for ${counted(byWorkload.size, 'workloads')}. Merge the patches, then plan again.`;
+  const warnings = [
+    { code: RIGHT_SIZED, subject: RIGHT_SIZED, message },
+    ...(snapshot.warnings ?? []).slice(0, 199),
+  ];
+  return { ...snapshot, workloads, warnings };
+}

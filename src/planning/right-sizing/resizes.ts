@@ -1,0 +1,258 @@
+/** The requests that can be lowered safely. The report then finds out which of them save a node. */
+import type { HorizontalPodAutoscaler } from 'kubernetes-types/autoscaling/v2';
+import type { Container, PodSpec } from 'kubernetes-types/core/v1';
+import { recordAt, recordsIn } from '../../input/record.ts';
+import { effectiveRequests } from '../../kubernetes/pods/effective-requests.ts';
+import { formatUnits, parseQuantity, resourceUnits, unitsOf } from '../../model/quantity.ts';
+import type { Resize, RightSizing } from '../../model/resizes.ts';
+import { type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
+import { controllerOf, type ObjectIndex } from '../object-index.ts';
+import { someOf } from '../report/wording.ts';
+import { isSidecar, type Owner, runningContainers, type UsageByOwner } from '../usage/by-owner.ts';
+import {
+  highest,
+  larger,
+  peakOf,
+  RESOURCES,
+  type Resource,
+  smaller,
+  total,
+  type Usage,
+} from '../usage/readings.ts';
+import { MIN_HISTORY_DAYS, type Recommendation, Recommendations } from './recommendations.ts';
+import { keepScalePoint, type Requests } from './scale-point.ts';
+
+const OBSTACLES = {
+  'short-history': `less than ${MIN_HISTORY_DAYS} days of history`,
+  'oom-kill': 'an OOM kill',
+  guaranteed: 'the QoS class Guaranteed, which needs requests equal to limits',
+  operated: 'an operator that would undo a patch',
+  'pod-level': 'pod-level resources',
+  unsettled: 'pods whose requests differ from the template',
+  autoscaler: 'an HPA whose scale point no patch can keep',
+} as const;
+type Obstacle = keyof typeof OBSTACLES;
+
+const MIB = 1n << 20n;
+
+/** An owner with at least one recommendation. */
+interface Candidate {
+  readonly owner: Owner;
+  readonly workloads: readonly Workload[];
+  /** Of one of its pods, so with what admission added. */
+  readonly spec: PodSpec;
+  readonly recommended: ReadonlyMap<string, Recommendation>;
+  /** The highest usage of each container. */
+  readonly observed: ReadonlyMap<string | undefined, Usage>;
+  readonly autoscalers: readonly HorizontalPodAutoscaler[];
+}
+
+/** @returns undefined without any recommendation or history @throws ReadError */
+export function rightSizingOf(
+  snapshot: Snapshot,
+  index: ObjectIndex,
+  usage: UsageByOwner,
+): RightSizing | undefined {
+  const candidates = candidatesOf(snapshot, index, usage);
+  if (candidates.length === 0) return undefined;
+  const blocked = new Map<Obstacle, Set<string>>();
+  const resizes = candidates.flatMap((candidate) => {
+    const { namespace, name } = candidate.owner;
+    const block = (obstacle: Obstacle): void =>
+      void blocked.set(obstacle, (blocked.get(obstacle) ?? new Set<string>()).add(`${namespace}/${name}`));
+    return RESOURCES.flatMap((resource) => resizeOf(candidate, resource, index, block) ?? []);
+  });
+  return {
+    resizes,
+    peaks: candidates.flatMap((candidate) => {
+      const peak = highest([peakOf(usage.ofOwner(candidate.owner)), expectedPeak(candidate)]);
+      const amounts = Object.entries(peak).map(([resource, units]) => [
+        resource,
+        formatUnits(resource, units),
+      ]);
+      return candidate.workloads.map((each) => ({
+        workload: workloadKey(each),
+        peak: Object.fromEntries(amounts),
+      }));
+    }),
+    notes: Array.from(
+      blocked,
+      ([obstacle, names]) =>
+        `Left as they are because of ${OBSTACLES[obstacle]}: ${someOf([...names].sort(), 100)}.`,
+    ).sort(),
+  };
+}
+
+function candidatesOf(snapshot: Snapshot, index: ObjectIndex, usage: UsageByOwner): Candidate[] {
+  const recommendations = new Recommendations(index, usage);
+  const autoscalers = Map.groupBy(index.all('HorizontalPodAutoscaler'), ({ metadata, spec }) =>
+    usage.find(spec?.scaleTargetRef?.kind, metadata?.namespace ?? 'default', spec?.scaleTargetRef?.name),
+  );
+  const podNames = ({ replicas }: Workload): (string | undefined)[] =>
+    Array.isArray(replicas) ? replicas.map(({ name }) => name) : [];
+  const byOwner = Map.groupBy(snapshot.workloads, (workload) =>
+    usage.ownerOf(workload.namespace ?? 'default', podNames(workload)[0]),
+  );
+  return [...byOwner].flatMap(([owner, workloads]) => {
+    const spec = owner?.pods.find(({ metadata }) => metadata?.name === podNames(workloads[0])[0])?.spec;
+    if (!owner || !spec) return [];
+    const recommended = new Map(
+      runningContainers(spec).flatMap(({ name }) => {
+        const recommendation = recommendations.of(owner, name);
+        return recommendation ? [[name, recommendation] as const] : [];
+      }),
+    );
+    if (recommended.size === 0) return [];
+    const readings = Map.groupBy(
+      usage.ofOwner(owner).flatMap(({ containers }) => containers),
+      ({ name }) => name,
+    );
+    const observed = new Map(
+      Array.from(readings, ([name, some]) => [name, highest(some.map(({ peak }) => peak))]),
+    );
+    return [{ owner, workloads, spec, recommended, observed, autoscalers: autoscalers.get(owner) ?? [] }];
+  });
+}
+
+/** A container that should request more must not be squeezed when its neighbours request less. */
+function expectedPeak({ spec, recommended }: Candidate): Usage {
+  return total(
+    runningContainers(spec).map((container) => {
+      const { source, requests = {}, peak = {} } = recommended.get(container.name) ?? {};
+      const expected: Usage = {};
+      for (const resource of source === 'history' ? [] : RESOURCES) {
+        const current = requestOf(container, resource);
+        const [wanted = current, most = 0n] = [requests[resource], peak[resource]];
+        expected[resource] = larger(wanted, smaller(most, current));
+      }
+      return expected;
+    }),
+  );
+}
+
+function resizeOf(
+  candidate: Candidate,
+  resource: Resource,
+  index: ObjectIndex,
+  block: (obstacle: Obstacle) => void,
+): Resize | undefined {
+  const { owner, workloads, spec, recommended, autoscalers } = candidate;
+  const containers = runningContainers(spec);
+  const current = new Map(containers.map((container) => [container.name, requestOf(container, resource)]));
+  const wanted = new Map(current);
+  // A patch cannot reach a container that admission injects.
+  const inTemplate = new Set(runningContainers(owner.object.spec?.template?.spec).map(({ name }) => name));
+  for (const container of containers.filter(({ name }) => inTemplate.has(name))) {
+    const lower = lowerRequest(candidate, container, resource, index);
+    if (lower === undefined) continue;
+    const obstacle = recommended.get(container.name)?.obstacle ?? obstacleOf(candidate, resource, current);
+    if (obstacle) block(obstacle);
+    else wanted.set(container.name, lower);
+  }
+  if (podRequest(spec, resource, wanted) === podRequest(spec, resource, current)) return undefined;
+  const scaled = keepScalePoint(autoscalers, resource, current, wanted);
+  if (!scaled) block('autoscaler');
+  const { requests = current, autoscaler } = scaled ?? {};
+  if (podRequest(spec, resource, requests) === podRequest(spec, resource, current)) return undefined;
+  return {
+    kind: owner.kind,
+    namespace: owner.namespace,
+    name: owner.name,
+    workloads: workloads.map(workloadKey),
+    resource,
+    request: formatUnits(resource, podRequest(spec, resource, requests)),
+    containers: containers.flatMap((container) => {
+      const { name } = container;
+      const [from, to] = [current, requests].map((each) => quantityText(resource, each.get(name) ?? 0n));
+      const source = from === to ? undefined : recommended.get(name)?.source;
+      return source
+        ? [{ name, ...(!spec.containers.includes(container) && { isSidecar: true }), from, to, source }]
+        : [];
+    }),
+    ...(autoscaler && { autoscaler }),
+  };
+}
+
+/** The recommended request, if it is below the current one after every floor. */
+function lowerRequest(
+  { owner, recommended, observed }: Candidate,
+  container: Container,
+  resource: Resource,
+  index: ObjectIndex,
+): bigint | undefined {
+  const wanted = recommended.get(container.name)?.requests[resource];
+  if (wanted === undefined) return undefined;
+  const used = resource === 'memory' ? (observed.get(container.name)?.memory ?? 0n) : 0n;
+  // A request of zero could make the pod BestEffort.
+  const least = [wanted, used, 1n, ...admittedMinimums(owner, container, resource, index)].reduce(larger);
+  const rounded = resource === 'memory' ? ((least + MIB - 1n) / MIB) * MIB : least;
+  return rounded < requestOf(container, resource) ? rounded : undefined;
+}
+
+/** What the namespace's LimitRanges demand. A minimum for the pod is asked of each container, which is the safe side. */
+function admittedMinimums(
+  owner: Owner,
+  container: Container,
+  resource: Resource,
+  index: ObjectIndex,
+): bigint[] {
+  return index
+    .all('LimitRange')
+    .filter(({ metadata }) => (metadata?.namespace ?? 'default') === owner.namespace)
+    .flatMap(({ spec }) => recordsIn(spec?.limits))
+    .flatMap((range) => {
+      const ratio = parseQuantity(String(recordAt(range, 'maxLimitRequestRatio')[resource]));
+      const limit = unitsIn(container.resources?.limits, resource) ?? 0n;
+      return [unitsIn(range['min'], resource) ?? 0n, ratio ? (limit * 10n ** 9n + ratio - 1n) / ratio : 0n];
+    });
+}
+
+function obstacleOf(
+  { owner, workloads, spec }: Candidate,
+  resource: Resource,
+  current: Requests,
+): Obstacle | undefined {
+  if (controllerOf(owner.object)) return 'operated';
+  if (Object.keys(recordAt(spec, 'resources')).length > 0) return 'pod-level';
+  const isGuaranteed = [...spec.containers, ...(spec.initContainers ?? [])].every((container) =>
+    RESOURCES.every((each) => unitsIn(container.resources?.limits, each) === requestOf(container, each)),
+  );
+  if (isGuaranteed) return 'guaranteed';
+  const request = podRequest(spec, resource, current);
+  const isSettled = workloads
+    .flatMap(({ requests, replicas }) => [
+      requests,
+      ...(Array.isArray(replicas) ? replicas.map((replica) => replica.requests ?? requests) : []),
+    ])
+    .every((requests) => resourceUnits(resource, requests[resource] ?? 0) === request);
+  return isSettled ? undefined : 'unsettled';
+}
+
+/** What the scheduler counts for the pod, if its running containers have these requests. */
+function podRequest(spec: PodSpec, resource: Resource, requests: Requests): bigint {
+  const only = (units = 0n): Map<string, bigint> => new Map([[resource, units]]);
+  const amounts = (container: Container): Map<string, bigint> =>
+    only(requests.get(container.name) ?? requestOf(container, resource));
+  const sum = effectiveRequests({
+    containers: spec.containers.map(amounts),
+    initContainers: (spec.initContainers ?? []).map((each) => ({
+      requests: amounts(each),
+      isSidecar: isSidecar(each),
+    })),
+    overhead: only(unitsIn(spec.overhead, resource)),
+  });
+  return sum.get(resource) ?? 0n;
+}
+
+function requestOf({ resources }: Container, resource: Resource): bigint {
+  return unitsIn(resources?.requests, resource) ?? unitsIn(resources?.limits, resource) ?? 0n;
+}
+
+function unitsIn(amounts: unknown, resource: Resource): bigint | undefined {
+  const nanos = parseQuantity(String(recordAt(amounts)[resource]));
+  return nanos === null ? undefined : unitsOf(resource, nanos);
+}
+
+function quantityText(resource: Resource, units: bigint): string {
+  return resource === 'memory' && units % MIB === 0n ? `${units / MIB}Mi` : formatUnits(resource, units);
+}

@@ -1,0 +1,95 @@
+import { loadAll } from 'js-yaml';
+import { expect, test } from 'vitest';
+import { check, report, toSnapshot } from '../../client/library.ts';
+import { withResizes } from '../../src/planning/right-sizing/resized.ts';
+import { harness, priced } from '../client/cli/harness.ts';
+import { list } from '../kubernetes/objects.ts';
+import { base, history, hpa, krr, nodes, sized, utilization, vpa, web } from './right-sizing-objects.ts';
+
+const { file, restow } = harness();
+const stepOf = async (objects: object[]) =>
+  (await report(objects, { reserve: 'none' })).steps.find(({ id }) => id === 'right-size');
+
+test('only the request that frees a node is listed, with a patch that leaves limits alone', async () => {
+  const metrics = [{ type: 'External', external: { metric: { name: 'queue' } } }, utilization('cpu', 30)];
+  const small = sized('small', ['a'], '600m');
+  const step = await stepOf([nodes, base, small, web, hpa(metrics), vpa('web'), vpa('small')]);
+  expect(step).toMatchObject({ status: 'saves', monthlySaving: '1460', flags: ['--right-size'] });
+  expect(step?.changes).toMatchObject([
+    {
+      name: 'web',
+      monthlySaving: '1460',
+      requests: [{ resource: 'cpu', from: '3', to: '1', source: 'vpa' }],
+    },
+  ]);
+  const [workload, autoscaler] = loadAll(step?.changes?.[0].patch ?? '');
+  expect(workload).toEqual({
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { name: 'web', namespace: 'shop' },
+    spec: { template: { spec: { containers: [{ name: 'main', resources: { requests: { cpu: '1' } } }] } } },
+  });
+  expect(autoscaler).toMatchObject({ spec: { metrics: [metrics[0], utilization('cpu', 90)] } });
+});
+
+test('the plan holds with the listed changes alone, and the largest is first', async () => {
+  const names = ['a', 'b', 'c', 'd', 'e', 'f'];
+  const cpus = ['3900m', '3500m', '3300m', '3100m', '2600m', '2500m'];
+  const objects = names.flatMap((name, i) => [
+    priced(name, 1),
+    sized(name, [name], cpus[i]),
+    history(`${name}-0`, { cpuP95: '1' }),
+  ]);
+  const step = await stepOf(objects);
+  expect(step).toMatchObject({ monthlyCost: '1460', gap: '0' });
+  expect(step?.changes?.map(({ name }) => name)).toEqual(['a', 'b', 'c', 'd', 'e']);
+  const { snapshot } = toSnapshot(objects);
+  const listed = snapshot.alternatives?.rightSizing?.resizes.filter(
+    ({ name, resource }) => name < 'f' && resource === 'cpu',
+  );
+  expect(step?.plan && check({ snapshot: withResizes(snapshot, listed ?? []) }, step.plan).valid).toBe(true);
+});
+
+test('nothing is listed if no node goes', async () => {
+  const step = await stepOf([nodes, base, web, vpa('web', { target: { cpu: '2500m' } })]);
+  expect(step).toMatchObject({ status: 'no-saving' });
+  expect(step?.changes).toBeUndefined();
+});
+
+test.each([
+  ['a history', history('base-0', { cpuP95: '2', memoryMax: '16200Mi' })],
+  ['a VPA', vpa('base', { target: { cpu: '2', memory: '16200Mi' } })],
+])('memory peaks from %s stay within the node', async (_, hungry) => {
+  expect(await stepOf([nodes, base, web, vpa('web'), hungry])).toMatchObject({ status: 'no-saving' });
+});
+
+test('without recommendations, the step says what to supply', async () => {
+  expect(await stepOf([nodes, base, web])).toMatchObject({
+    status: 'needs-data',
+    requires: expect.stringContaining('KRR'),
+  });
+});
+
+test('the command prints the patches, also from a saved snapshot, and never offers to apply them', async () => {
+  const inputs = [file(list(nodes, base, web)), file(krr('web'))];
+  const { out } = await restow('plan', ...inputs, '-o', 'patches');
+  expect(out).toContain('cpu: 500m');
+  const saved = file((await restow('snapshot', ...inputs, '-o', 'json')).out);
+  expect((await restow('plan', saved, '-o', 'patches')).out).toBe(out);
+  expect((await restow('plan', ...inputs)).text).toContain('shop/web: main cpu 3 → 500m');
+  const { text } = await restow('plan', ...inputs, '--right-size');
+  expect(text).toContain('2 → 1 node');
+  expect(text).not.toContain('restow apply');
+});
+
+test.each([
+  [history('web-0', { cpuP95: 'many' }), 'PodUsage shop/web-0: containers.0.cpuP95: not a quantity'],
+  [vpa('web', { target: { cpu: '-1' } }), 'VerticalPodAutoscaler shop/web: target.cpu is not a quantity'],
+  [krr('web', { cpu: 'x' }), "KRR's scan of shop/web: recommended.requests.cpu is not a quantity"],
+])('a bad amount is refused with its place', async (object, message) => {
+  const dump = file(list(nodes, web));
+  expect(await restow('plan', dump, file(object))).toMatchObject({
+    code: 2,
+    err: expect.stringContaining(message),
+  });
+});
