@@ -1,6 +1,7 @@
 import { applyPlan } from '../../../src/model/apply-plan.ts';
 import { formatMoney, money } from '../../../src/model/decimal.ts';
 import { withOpenable } from '../../../src/model/options/openable.ts';
+import type { ReserveParts } from '../../../src/model/options/reserve.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { Move, Plan } from '../../../src/model/plan.ts';
 import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
@@ -30,6 +31,8 @@ export interface Approval {
   /** Planned moves plus the allowance for repairs. */
   readonly maxMoves: number;
   readonly limits?: Pick<Options, 'budgets' | 'exclude' | 'pools' | 'keep'>;
+  /** The plan's reserve, and the empty nodes that it needs. */
+  readonly reserve?: { readonly parts: ReserveParts; readonly spare: readonly string[] };
   /** Whose pods may move; all when absent. */
   readonly namespaces?: readonly string[] | undefined;
   /** False when the run may not create pods. */
@@ -106,6 +109,9 @@ export function approve(plan: Plan, snapshot: Snapshot, extraMoves?: number): Ap
     open,
     fallbacks: fallbackTypes(plan, open, snapshot),
     limits: { budgets, exclude, pools, keep },
+    ...(plan.options.reserve && {
+      reserve: { parts: plan.options.reserve, spare: plan.reserve?.nodes.map(({ node }) => node) ?? [] },
+    }),
     // A plan for part of the cluster says nothing about workloads that have appeared elsewhere.
     namespaces: exclude.workloads.length > 0 ? implied.namespaces : undefined,
     saving: savingOf(plan, drain, [...snapshot.nodes, ...open]),

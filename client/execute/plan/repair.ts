@@ -9,6 +9,7 @@ import { podKey } from '../observe/lookup.ts';
 import { movesOf, project, type RunSlot, withoutPods } from './approval.ts';
 import { pinReplicas } from './capabilities.ts';
 import { placementOf } from './commission.ts';
+import { withinReserve } from './reserve.ts';
 import { sinceStart } from './run-start.ts';
 import type { Blocker, Situation } from './situation.ts';
 import { brokenBy } from './slot-check.ts';
@@ -80,7 +81,12 @@ async function search(situation: Situation): Promise<readonly RunSlot[]> {
   const candidates = [await withDrain(situation, base)];
   if (base.length > 0 && leftOver(situation, candidates[0]).length > 0)
     candidates.push(await withDrain(situation, []));
-  const scored = [[], ...candidates.map((slots) => pruned(situation, slots))].map((slots) => {
+  const safe = candidates.map((candidate) => {
+    const slots = pruned(situation, candidate);
+    const part = withinReserve(situation, slots);
+    return part === slots || isValid(situation, part) ? part : [];
+  });
+  const scored = [[], ...safe].map((slots) => {
     const inUse = inUseAfter(situation, slots);
     // Without prices, the approved nodes are all there is to go by.
     const unmet = (saving?.prices ? required : drain).filter((node) => inUse.has(node)).length;

@@ -1,0 +1,37 @@
+/** A repaired plan must keep the reserve of the approved one. */
+import { checkPlan } from '../../../src/model/check/index.ts';
+import { resolveOptions } from '../../../src/model/options.ts';
+import { movesOf, type RunSlot, withoutPods } from './approval.ts';
+import type { Situation } from './situation.ts';
+import { renamed } from './slot-check.ts';
+
+type Context = Pick<Situation, 'snapshot' | 'options' | 'approval'>;
+
+/** The reserve is judged against the cluster with all nodes that the run has cordoned, which it could give back. */
+export function keepsReserve({ snapshot, options, approval }: Context, slots: readonly RunSlot[]): boolean {
+  if (!approval.reserve || slots.length === 0) return true;
+  const { parts, spare } = approval.reserve;
+  const usable = new Set([...approval.drain, ...spare]);
+  const nodes = snapshot.nodes.map((node) =>
+    usable.has(node.name) ? { ...node, unschedulable: false } : node,
+  );
+  const whole = { ...snapshot, nodes };
+  const keep = { nodes: [...(approval.limits?.keep?.nodes ?? []), ...spare] };
+  const plan = {
+    slots: slots.map(({ moves }) => ({ moves: renamed(moves, whole) })),
+    reserve: { nodes: [] },
+  };
+  const { violations } = checkPlan(whole, resolveOptions(whole, { ...options, keep, reserve: parts }), plan);
+  return violations.every(({ rule }) => rule !== 'reserve');
+}
+
+/** The slots, less the moves off the last nodes to be emptied, until the reserve holds. The result may break other rules. */
+export function withinReserve(context: Context, slots: readonly RunSlot[]): readonly RunSlot[] {
+  const sources = [...new Set(movesOf(slots).map(({ from }) => from))];
+  let rest = slots;
+  for (let count = 1; !keepsReserve(context, rest); count *= 2) {
+    const staying = new Set(sources.slice(-count));
+    rest = count < sources.length ? withoutPods(slots, ({ from }) => staying.has(from)) : [];
+  }
+  return rest;
+}
