@@ -69,7 +69,9 @@ export async function cleanUpAbandoned(
     if (stage !== undefined && !(await withdraw(kube, journal.underWay?.groups ?? []))) return;
     // Only a client can send a recreated pod back that does not start on its target.
     const groups =
-      journal.underWay?.groups.filter(({ way }) => way === 'recreate' && stage && stage !== 'arrive') ?? [];
+      journal.underWay?.groups.filter(
+        ({ way: method }) => method === 'recreate' && stage && stage !== 'arrive',
+      ) ?? [];
     await journal.write({ stage: groups.length > 0 ? 'undo' : undefined, paused }, { groups, isGated: true });
     await removeUnused({ kube, journal, lease, say }, command).catch((error: unknown) => {
       throwUnless(403)(error);
@@ -144,15 +146,19 @@ async function withdrawPods(
  * Surge pods that were released from the gate without a move, and run wherever the scheduler put them. Left unmarked, they
  * might stay while the scale-down deletes a pod that the plan never touched.
  */
-function unsteered({ errands, controller }: Group, deployment: Deployment, live: readonly Pod[]): Pod[] {
+function unsteered(
+  { errands: podMoves, controller }: Group,
+  deployment: Deployment,
+  live: readonly Pod[],
+): Pod[] {
   const own = live.filter((pod) => controllerOf(pod)?.uid === controller.uid);
   const extra = surgeOf(deployment)?.extra ?? 0;
   const surplus = Math.min(extra, own.length - ((deployment.spec?.replicas ?? 1) - extra));
   const doubled = new Set(
-    errands.filter(({ uid }) => own.some((pod) => uidOf(pod) === uid)).map(({ id }) => id),
+    podMoves.filter(({ uid }) => own.some((pod) => uidOf(pod) === uid)).map(({ id }) => id),
   );
   const goingFirst = own.filter((pod) => isGated(pod) || doubled.has(moveOf(pod) ?? ''));
-  return youngestUnsteered(errands, own, surplus - goingFirst.length);
+  return youngestUnsteered(podMoves, own, surplus - goingFirst.length);
 }
 
 async function setCost(kube: Kube, group: Group, pod: Pod, isCheap: boolean): Promise<void> {

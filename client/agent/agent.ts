@@ -12,7 +12,7 @@ import { type DuePlan, PlanningCycle } from './cycle.ts';
 import { Orders } from './orders.ts';
 import { Service } from './service.ts';
 
-/** After an error, and while somebody else has to act. */
+/** The delay after an error, and while waiting for another client or a user. */
 const PAUSE_MS = 10_000;
 /** Limits the request rate if a service does not hold long polls. */
 const POLL_MS = 1_000;
@@ -42,7 +42,7 @@ export class Agent {
     this.#orders = new Orders(kube, connection, config, this.#service, terminal);
   }
 
-  /** Until the signal ends it. */
+  /** Runs the loops of the agent's mode until the signal. */
   async work(signal: AbortSignal): Promise<void> {
     const { mode = 'approve', planning, snapshotSeconds } = this.#config;
     const loops: Promise<void>[] = [];
@@ -100,7 +100,7 @@ export class Agent {
     this.#requested = key;
   }
 
-  /** @param isForced also when nothing has changed */
+  /** Uploads a snapshot. @param isForced even if it has not changed */
   async #send(snapshot: Snapshot, isForced = false): Promise<void> {
     const digest = await snapshotDigest(snapshot);
     const { digest: last, at = 0 } = this.#sent ?? {};

@@ -18,19 +18,19 @@ export interface ClusterView {
 /** Reads the cluster as `restow plan` does, and applies the agent's policy. */
 export async function viewCluster(
   kube: Kube,
-  { mode, prices, prometheus, usage, policy, terms }: AgentConfig,
+  { mode, prices, prometheus, usage, policy, terms: runPolicy }: AgentConfig,
   warn: (text: string) => void,
 ): Promise<ClusterView> {
-  const seen = await prepareLive(kube, { ...(await pricesOf({ prometheus }, warn)), ...prices }, usage);
+  const state = await prepareLive(kube, { ...(await pricesOf({ prometheus }, warn)), ...prices }, usage);
   // In report mode the agent has no permission to look at the gate.
   const impossible =
-    mode === 'report' ? await unsupportedIn(kube, seen) : await unsupportedHere(kube, seen, policy.adopt);
-  const removable = withRemover(seen.snapshot, seen.collected.all('Node'), terms.emptied);
-  return { seen, snapshot: withPolicy(removable, policy, impossible), unsupported: impossible };
+    mode === 'report' ? await unsupportedIn(kube, state) : await unsupportedHere(kube, state, policy.adopt);
+  const removable = withRemover(state.snapshot, state.collected.all('Node'), runPolicy.emptied);
+  return { seen: state, snapshot: withPolicy(removable, policy, impossible), unsupported: impossible };
 }
 
-async function unsupportedHere(kube: Kube, seen: Seen, adopt = false): Promise<Unsupported[]> {
+async function unsupportedHere(kube: Kube, state: Seen, adopt = false): Promise<Unsupported[]> {
   // The agent sweeps too, so only the admission policy can be missing.
   const ungated = await (await Gatekeeper.of(kube, { unguarded: true })).objection();
-  return unsupported(seen, { ungated, adopt, services: await listServices(kube) });
+  return unsupported(state, { ungated, adopt, services: await listServices(kube) });
 }

@@ -9,7 +9,7 @@ import { MinimumSaving } from '../../src/model/options/minimum-saving.ts';
 import { Options } from '../../src/model/options.ts';
 import { PlainName } from '../../src/model/values/names.ts';
 import { parseDuration } from '../between/duration.ts';
-import type { Terms } from '../between/run-policy.ts';
+import type { RunPolicy } from '../between/run-policy.ts';
 import { parseWindow } from '../between/window.ts';
 import { type GivenPrices, Prices } from '../cluster/prices-file.ts';
 import { pricesFrom, readFile } from '../cluster/source.ts';
@@ -105,8 +105,8 @@ export interface AgentConfig {
   readonly policy: Policy;
   /** Without it, the agent only uploads snapshots and applies approved plans. */
   readonly planning?: Planning;
-  /** What every run keeps to between its slots. */
-  readonly terms: Terms;
+  /** The run policy of all the agent's runs. */
+  readonly terms: RunPolicy;
 }
 
 const SNAPSHOT_SECONDS = 300;

@@ -51,7 +51,7 @@ export class PlanningCycle {
 
   /** @param at when the cluster was read */
   async run(view: ClusterView, at: number, signal: AbortSignal): Promise<DuePlan | undefined> {
-    const { mode = 'approve', policy, terms } = this.#config;
+    const { mode = 'approve', policy, terms: runPolicy } = this.#config;
     const { options, catalog, surplusFor, cooldown } = this.#planning;
     const { snapshot } = view;
     const request = withPermissions({ snapshot, options }, { catalog });
@@ -63,7 +63,7 @@ export class PlanningCycle {
       cooldown,
       movesLeft: (movesPerDay ?? Infinity) - movesToday,
       // A service's plan never removes nodes that were empty already.
-      removesIdle: mode === 'automatic' && terms.emptied !== undefined,
+      removesIdle: mode === 'automatic' && runPolicy.emptied !== undefined,
     };
     const isPaused = await isStopped(this.#kube);
     const { surplus, due }: Decision =
@@ -75,7 +75,7 @@ export class PlanningCycle {
     const bill = billOf(snapshot);
     const bills = mode === 'report' ? undefined : await this.#ledger.observe(bill, surplus, at);
     // An approved plan waits for its window by itself.
-    const isWaiting = mode === 'automatic' && !isInWindow(terms.windows);
+    const isWaiting = mode === 'automatic' && !isInWindow(runPolicy.windows);
     this.#sayOnce([
       ...unsupportedLines(view),
       ...(isPaused ? [`Stopped: ${STOPPED}`] : []),

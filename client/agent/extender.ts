@@ -7,19 +7,19 @@ import { controllerOf, isLive, uidOf } from '../execute/observe/pods.ts';
 import { Ledger, type Order } from './ledger.ts';
 
 const FRESH_MS = 5_000;
-/** Labels that the pods of one template share, and no others. */
+/** Labels that identify a pod template. */
 const TEMPLATE = ['pod-template-hash', 'rollouts-pod-template-hash', 'controller-revision-hash'];
 
 /**
- * Leads pods that start anyway to where the plan that is carried out wants their workload: after a rollout, a crash or a larger scale. It is
- * told by counts, and by what was said to pods whose node the API server does not know yet.
+ * A scheduler extender that sends new pods, as after a rollout or a scale-up, to the nodes where the current plan
+ * wants their workload. It counts bound pods and those that it has assigned but are not bound yet.
  */
 export class Extender {
   readonly #kube: Kube;
   readonly #ledger: Ledger;
   #places: Order['places'] = {};
   #read = Number.NEGATIVE_INFINITY;
-  /** Nodes that were said, by the uid of the pod. */
+  /** Assigned nodes by pod uid. */
   #given = new Map<string, string>();
 
   constructor(kube: Kube) {
@@ -27,11 +27,11 @@ export class Extender {
     this.#ledger = new Ledger(kube);
   }
 
-  /** @returns undefined where the plan says nothing, or what it says will not do */
+  /** @returns undefined when the plan has no free place for the pod on the offered nodes */
   async nodeFor(args: ExtenderArgs): Promise<string | undefined> {
     const { pod } = args;
     const known = identify(pod);
-    // A run says itself where its copies go.
+    // A run steers its own replacements.
     if (pod === undefined || known === undefined || isSteered(pod)) return undefined;
     const places = await this.#currentPlaces();
     const wanted = known.workloads.map((name) => places[name]).find((nodes) => nodes !== undefined);
@@ -68,10 +68,10 @@ function isSteered({ metadata, status }: Pod): boolean {
 }
 
 /**
- * The node for a pod: the one that it was given before, or else the first by name with fewer pods of the workload than there are to be.
+ * The node for a pod: its earlier assignment, or else the first node by name that has fewer replicas than planned.
  * @param wanted replicas by node
  * @param given nodes of pods that may not be bound yet, by uid
- * @param isOffered whether the scheduler would take a node
+ * @param isOffered whether the scheduler would accept a node
  */
 export function freePlace(
   uid: string,

@@ -13,14 +13,14 @@ const DAY_MS = 24 * 3_600_000;
 
 /** A plan that is being applied. */
 export interface Order {
-  /** Its id in the service, and the number of our claim; 0 for the agent's own plan. */
+  /** The plan's id in the service. `claim` is the number of our claim, or 0 for the agent's own plan. */
   readonly plan: string;
   readonly claim: number;
-  /** Id of the run that carries it out. */
+  /** Id of the run that applies it. */
   readonly run: string;
-  /** Where the replicas of the workloads that move are in the end: by workload and node. */
+  /** The final replica counts of the moving workloads, by workload and node. */
   readonly places: Readonly<Record<string, Readonly<Record<string, number>>>>;
-  /** Once it is known, and the service is still to be told. */
+  /** Set when the run has ended and the service has yet to be told. */
   readonly result?: Result;
   readonly reason?: string | undefined;
 }
@@ -29,11 +29,11 @@ interface Entries extends History {
   /** From the first run on. */
   readonly bills?: BillHistory | undefined;
   readonly order?: Order | undefined;
-  /** Replicas that were to be moved, by when that began. */
+  /** The number of moves of each recent run, with its start time. */
   readonly moved?: readonly { readonly at: string; readonly moves: number }[] | undefined;
 }
 
-/** What agents must not forget when one dies, in a ConfigMap of the cluster. */
+/** The agent's state that must survive a restart or a change of leader. It is stored in a ConfigMap. */
 export class Ledger {
   readonly #kube: Kube;
 
@@ -45,7 +45,7 @@ export class Ledger {
     return read(await this.#text()).order;
   }
 
-  /** Replicas that were moved, or were to be, in the last 24 hours. */
+  /** Moves of the runs that began in the last 24 hours, including planned ones that were not made. */
   async movedToday(): Promise<number> {
     return recent(read(await this.#text())).reduce((sum, { moves }) => sum + moves, 0);
   }
@@ -55,7 +55,8 @@ export class Ledger {
   }
 
   /**
-   * @param moves that it will make: counted before any is made
+   * Records the start of a run.
+   * @param moves counted against the day's limit before any is made
    * @param bill of the cluster before the run
    */
   begin(order: Order, moves: number, bill?: Bill): Promise<void> {
@@ -110,7 +111,7 @@ export class Ledger {
     return (await this.#kube.get<{ data: { ledger: string } }>(path).catch(throwUnless(404)))?.data.ledger;
   }
 
-  /** A change is based on the text that it replaces, and is made again if another loop of the agent wrote in between. */
+  /** Applies a change by compare-and-swap, and retries if another loop of the agent wrote in between. */
   async #write(change: (entries: Entries) => Entries, tries = 3): Promise<void> {
     const text = await this.#text();
     const ledger = JSON.stringify(change(read(text)));

@@ -10,10 +10,10 @@ import { ABANDONED, needsClient } from './abandoned-run.ts';
 import { type Figures, publishedFigures } from './published.ts';
 import { reportMetrics } from './report-metrics.ts';
 
-/** What is true of the cluster, and not of one agent. */
+/** The cluster state behind the metrics, which is the same for all agent replicas. */
 interface Observed {
   readonly journal: Pick<Journal, 'progress' | 'commission'> | undefined;
-  /** All that have no node. */
+  /** The pods without a node. */
   readonly pods: readonly Pod[];
   readonly isSwept: boolean;
   /** Whether a client holds the run's lease. */
@@ -21,7 +21,7 @@ interface Observed {
   readonly figures?: Figures | undefined;
 }
 
-/** The metrics of an agent. What can be is read from the cluster, so that all agents say the same, and runs of people count, too. */
+/** The agent's metrics. Gauges are read from the cluster, so all replicas agree and users' runs count too. */
 export async function observe(kube: Kube): Promise<string> {
   const [journal, pods, isSwept, isWorkedOn, figures] = await Promise.all([
     Journal.read(kube),

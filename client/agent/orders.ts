@@ -20,11 +20,11 @@ import { PLANS } from '../metrics/counters.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { AgentConfig } from './config.ts';
 import type { DuePlan } from './cycle.ts';
-import { type Judged, judge } from './judge.ts';
 import { Ledger, type Order } from './ledger.ts';
-import { preflightFailure } from './no-way.ts';
+import { preflightFailure } from './preflight.ts';
 import { ClaimLost, type Service } from './service.ts';
 import { isStopped, STOPPED } from './stop-switch.ts';
+import { type ValidatedPlan, validatePlan } from './validate-plan.ts';
 
 const CLAIM_S = 300;
 const RENEW_MS = 30_000;
@@ -56,8 +56,9 @@ export class Orders {
   }
 
   /**
-   * What is to be done next, decided from what the cluster and the ledger have, so that another agent can go on where one has died.
-   * @returns `ended`: a plan has come to its end; `waiting`: somebody else is to do something first
+   * Takes the next step, based only on the journal and the ledger, so that another replica can continue after a
+   * crash.
+   * @returns `ended` when a plan has ended, `waiting` when a user or another client has to act first
    */
   async next(signal: AbortSignal): Promise<'begun' | 'ended' | 'waiting'> {
     const order = await this.#ledger.order();
@@ -68,26 +69,26 @@ export class Orders {
     if (paused === undefined)
       return this.#work(order, takenOver, async (run, context) => {
         await run.carryOut();
-        const moves = await this.#coolDown(context.journal.commission);
+        const moves = await this.#coolDown(context.journal.runSpec);
         // The service books the whole promised saving for an applied plan, so a shortfall is a failure.
         await endRun(context, (shortfall) =>
           this.#ledger.settle(order.run, shortfall === undefined ? 'applied' : 'failed', shortfall, moves),
         );
       });
-    if (order.result === undefined && (await journal.isPauseWished())) {
+    if (order.result === undefined && (await journal.isPauseRequested())) {
       await this.#renew(order, 'paused by a user in the cluster');
       return 'waiting';
     }
-    // Nobody is there to decide. The next plan is made of what the cluster is like then.
+    // No user is present to resolve a pause, so the run ends. The next cycle plans from the resulting cluster.
     return this.#work(order, takenOver, async (run, context) => {
       await run.finishSlot(true);
       const { slot } = context.journal.progress;
-      const done = `ended after ${slot} of ${journal.commission.slots.length} slots: ${paused}`;
+      const done = `ended after ${slot} of ${journal.runSpec.slots.length} slots: ${paused}`;
       await this.#ledger.settle(
         order.run,
         'failed',
         order.reason ?? done,
-        await this.#coolDown(journal.commission),
+        await this.#coolDown(journal.runSpec),
       );
       await removeUnused(context, undefined);
       await finish(context);
@@ -99,18 +100,18 @@ export class Orders {
   }
 
   /** Starts the agent's own plan. @returns false when it is refused */
-  async start({ plan, movesPerDay }: DuePlan, seen: Seen): Promise<boolean> {
+  async start({ plan, movesPerDay }: DuePlan, state: Seen): Promise<boolean> {
     const config = { ...this.#config, policy: { ...this.#config.policy, movesPerDay } };
-    const judged = await this.#accept(plan, seen, config);
-    if (typeof judged === 'string') {
-      this.#terminal.say(`Plan refused: ${judged}`);
+    const validated = await this.#accept(plan, state, config);
+    if (typeof validated === 'string') {
+      this.#terminal.say(`Plan refused: ${validated}`);
       PLANS.add({ result: 'refused' });
       return false;
     }
     // Unlike a service, the agent trusts its own list of empty nodes.
-    const { idle = [] } = approve(plan, seen.snapshot);
-    const commission = { ...judged.commission, approval: { ...approvalOf(judged.commission), idle } };
-    await this.#begin({ plan: 'automatic', claim: 0 }, { ...judged, commission }, seen);
+    const { idle = [] } = approve(plan, state.snapshot);
+    const runSpec = { ...validated.commission, approval: { ...approvalOf(validated.commission), idle } };
+    await this.#begin({ plan: 'automatic', claim: 0 }, { ...validated, commission: runSpec }, state);
     return true;
   }
 
@@ -122,24 +123,24 @@ export class Orders {
     const claim = listed && (await service.claim(listed.id, CLAIM_S));
     if (listed === undefined || claim === undefined) return 'begun';
     const plan = await service.plan(listed.id);
-    const seen = read(await collect(this.#kube), this.#config.prices, 'the cluster');
-    const judged = await this.#accept(plan, seen, this.#config);
-    if (typeof judged !== 'string') return this.#begin({ plan: listed.id, claim }, judged, seen);
-    this.#terminal.say(`Plan ${listed.id} refused: ${judged}`);
-    await service.end(listed.id, claim, 'failed', judged);
+    const state = read(await collect(this.#kube), this.#config.prices, 'the cluster');
+    const validated = await this.#accept(plan, state, this.#config);
+    if (typeof validated !== 'string') return this.#begin({ plan: listed.id, claim }, validated, state);
+    this.#terminal.say(`Plan ${listed.id} refused: ${validated}`);
+    await service.end(listed.id, claim, 'failed', validated);
     PLANS.add({ result: 'refused' });
     return 'ended';
   }
 
   /** Checks a plan against the policy and the cluster. @returns why it is refused, if it is */
-  async #accept(plan: unknown, seen: Seen, config: AgentConfig): Promise<Judged | string> {
-    const judged = judge(plan, seen, config, await this.#ledger.movedToday());
-    if (typeof judged === 'string') return judged;
-    const failure = await preflightFailure(this.#kube, judged.commission, seen.collected, config.policy);
+  async #accept(plan: unknown, state: Seen, config: AgentConfig): Promise<ValidatedPlan | string> {
+    const validated = validatePlan(plan, state, config, await this.#ledger.movedToday());
+    if (typeof validated === 'string') return validated;
+    const failure = await preflightFailure(this.#kube, validated.commission, state.collected, config.policy);
     // Otherwise one such workload would block every later plan.
     if (failure instanceof SuccessorsRefused)
       await this.#ledger.coolDown(failure.workloads, config.planning?.cooldown ?? 0);
-    return failure?.message ?? judged;
+    return failure?.message ?? validated;
   }
 
   /** @returns the number of moves */
@@ -149,23 +150,27 @@ export class Orders {
     return workloads.length;
   }
 
-  async #begin(source: Pick<Order, 'plan' | 'claim'>, judged: Judged, { snapshot }: Seen): Promise<'begun'> {
+  async #begin(
+    source: Pick<Order, 'plan' | 'claim'>,
+    validated: ValidatedPlan,
+    { snapshot }: Seen,
+  ): Promise<'begun'> {
     const run = randomBytes(4).toString('hex');
-    const order = { ...source, run, places: judged.places };
-    await this.#ledger.begin(order, judged.moves, billOf(snapshot));
+    const order = { ...source, run, places: validated.places };
+    await this.#ledger.begin(order, validated.moves, billOf(snapshot));
     // Also here, because a person may abort the run.
-    await this.#coolDown(judged.commission);
+    await this.#coolDown(validated.commission);
     this.#terminal.say(`Plan ${order.plan} started as run ${run}`);
     const begin = (kube: Kube, { epoch }: Lease) =>
       Journal.begin(
         kube,
-        { ...judged.commission, approval: { ...approvalOf(judged.commission), at: kube.now } },
+        { ...validated.commission, approval: { ...approvalOf(validated.commission), at: kube.now } },
         { run, epoch, slot: 0 },
       );
     return this.#work(order, begin, () => Promise.resolve());
   }
 
-  /** With the claim renewed, and how far it is said. */
+  /** Runs `work` while renewing the service's claim and watching the stop switch. */
   async #work(
     order: Order,
     begin: (kube: Kube, lease: Lease) => Promise<Journal>,
@@ -190,11 +195,14 @@ export class Orders {
     }
   }
 
-  /** A claim that has run out can still be renewed, as long as nobody else has made one: while the service is away, the run goes on. */
-  async #renew(order: Order, far: string): Promise<void> {
+  /**
+   * Renews the claim and reports progress. The run continues while the service is down, because an expired claim can
+   * be renewed until another agent takes it.
+   */
+  async #renew(order: Order, progress: string): Promise<void> {
     const { plan, claim } = order;
     try {
-      if (claim > 0) await this.#service?.renew(plan, claim, CLAIM_S, far);
+      if (claim > 0) await this.#service?.renew(plan, claim, CLAIM_S, progress);
     } catch (error) {
       this.#terminal.say(`Warning: ${(error as Error).message}`);
       if (error instanceof ClaimLost) await this.#cancel(order, 'the service revoked the claim on the plan');
@@ -204,13 +212,13 @@ export class Orders {
   /** Ends the run before its next slot. If a write fails, the caller's next check repeats it. */
   async #cancel({ run }: Order, reason: string): Promise<void> {
     await this.#ledger.settle(run, 'failed', reason).catch(() => undefined);
-    await Journal.wish(this.#kube, 'pause').catch(() => undefined);
+    await Journal.requestAction(this.#kube, 'pause').catch(() => undefined);
   }
 
-  /** The run has ended, by us or by a person. */
+  /** Reports the result of a run that has ended, whether the agent or a user ended it. */
   async #report(order: Order): Promise<'ended'> {
     const { plan, claim } = order;
-    const isThere = order.result === undefined && (await this.#isThere(order));
+    const isThere = order.result === undefined && (await this.#isApplied(order));
     const { result = isThere ? 'applied' : 'failed', reason } = order;
     const said = reason ?? (result === 'failed' ? 'the run was ended in the cluster' : undefined);
     try {
@@ -225,8 +233,8 @@ export class Orders {
     return 'ended';
   }
 
-  /** Whether replicas are where the plan has them: a person may have gone on with the run. */
-  async #isThere({ places }: Order): Promise<boolean> {
+  /** Whether the replicas are where the plan wants them, as when a user has finished the run. */
+  async #isApplied({ places }: Order): Promise<boolean> {
     const { snapshot } = read(await collect(this.#kube), this.#config.prices, 'the cluster');
     const now = new Map(snapshot.workloads.map((workload) => [workloadKey(workload), countsOf(workload)]));
     return Object.entries(places).every(([workload, nodes]) =>

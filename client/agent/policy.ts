@@ -4,13 +4,13 @@ import { workloadKey } from '../../src/model/snapshot.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import type { Unsupported } from '../execute/plan/capabilities.ts';
 
-/** What an agent carries out in its cluster, whoever has approved it. */
+/** The limits on what an agent applies, even if a plan is approved. */
 export interface Policy {
-  /** Whose replicas may move; `*`: of all namespaces. */
+  /** The namespaces whose pods may move; `*` for all. */
   readonly namespaces: readonly string[];
   /** Whether replicas may be down while they move. */
   readonly allowRecreate?: boolean | undefined;
-  /** Whether the agent may make pods itself, which workloads need whose replicas others set. */
+  /** Whether the agent may create pods, as moves by adoption require. */
   readonly adopt?: boolean | undefined;
   /** Most replicas that move at once. Larger slots are split. */
   readonly movesPerSlot?: number | undefined;
@@ -19,8 +19,8 @@ export interface Policy {
 }
 
 /**
- * Why a plan is not to be carried out here: every rule that it breaks.
- * @param movedToday replicas that were moved in the last 24 hours
+ * Every limit of the policy that a plan exceeds.
+ * @param movedToday replicas moved in the last 24 hours
  */
 export function objections(
   { namespaces, allowRecreate, movesPerSlot, movesPerDay }: Policy,
@@ -47,7 +47,7 @@ export function objections(
   ];
 }
 
-/** The snapshot with what the policy says of it, so that no plan is made that it would refuse. */
+/** Pins the workloads that the policy protects, so that no plan is made that it would refuse. */
 export function withPolicy(
   snapshot: Snapshot,
   { namespaces, allowRecreate }: Policy,

@@ -17,8 +17,7 @@ interface Answer {
 }
 
 /**
- * What an agent answers: `/healthz` and `/readyz` to the kubelet, `/metrics` to Prometheus, `/report` to people, `/extender/filter` and `/extender/prioritize` to
- * kube-scheduler.
+ * The agent's HTTP server: probes, `/metrics`, `/report` and the scheduler extender.
  * @param token required as `/extender/TOKEN/VERB`, because kube-scheduler cannot send headers
  */
 export function serve(kube: Kube, port: number, say: (line: string) => void, token?: string): Server {
@@ -55,7 +54,7 @@ async function answer(
     case 'GET /healthz':
       return { status: 200, body: 'ok' };
     case 'GET /readyz':
-      // Whether the API server answers, and lets us ask.
+      // Any authorized read shows that the API server is reachable.
       await isSweeperAlive(kube);
       return { status: 200, body: 'ok' };
     case 'GET /metrics':

@@ -8,21 +8,21 @@ export interface Listed {
   readonly claim?: { readonly number: number };
 }
 
-/** What became of a plan. */
+/** The result of a plan, as reported to the service. */
 export type Result = 'applied' | 'failed';
 
 const WAIT_S = 50;
-/** Beyond the time for which an answer may be waited. */
+/** Request timeout, in addition to any long poll. */
 const TIMEOUT_MS = 30_000;
-/** Of the reasons that a service takes. */
+/** The longest reason that the service accepts. */
 const REASON_LENGTH = 1_000;
 
-/** The service has another holder for the claim, or none. */
+/** The plan's claim belongs to another agent, or was revoked. */
 export class ClaimLost extends Error {
   override name = 'ClaimLost';
 }
 
-/** The named deployment of a service, with a key of the scopes `plan` and `execute`. */
+/** A client for one deployment of a Restow service. The key needs the scopes `plan` and `execute`. */
 export class Service {
   readonly #root: string;
   readonly #key: string | undefined;
@@ -54,18 +54,18 @@ export class Service {
     return ((await this.#ask('POST', '/plans', { body: { options } })) as Listed).id;
   }
 
-  /** The newest plan that somebody has approved; waits for one. */
+  /** Long-polls for the newest approved plan. */
   async approved(signal: AbortSignal): Promise<Listed | undefined> {
     const answer = await this.#ask('GET', '/plans?state=approved&limit=1', { wait: WAIT_S, signal });
     return (answer as { items: Listed[] }).items[0];
   }
 
-  /** What the service says that the plan is. */
+  /** The plan's document, not yet validated. */
   async plan(id: string): Promise<unknown> {
     return ((await this.#ask('GET', `/plans/${id}`)) as { plan?: unknown }).plan;
   }
 
-  /** @returns the number of the claim; undefined when somebody was faster */
+  /** @returns the number of the claim; undefined when another agent claimed the plan first */
   async claim(id: string, seconds: number): Promise<number | undefined> {
     try {
       const { claim } = (await this.#ask('POST', `/plans/${id}/claims`, { body: { seconds } })) as Listed;
@@ -76,7 +76,7 @@ export class Service {
     }
   }
 
-  /** @param reason how far it is @throws ClaimLost */
+  /** @param reason the run's progress @throws ClaimLost */
   async renew(id: string, claim: number, seconds: number, reason: string): Promise<void> {
     const body = { seconds, reason: reason.slice(0, REASON_LENGTH) };
     await this.#ask('POST', `/plans/${id}/claims/${claim}/renew`, { body });

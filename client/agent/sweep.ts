@@ -8,9 +8,9 @@ import { covers, sweeperElection } from '../execute/journal/sweeper-lease.ts';
 import { isGated, isLive, podPath, podsWithoutNode } from '../execute/observe/pods.ts';
 
 /**
- * Opens gates that no living client keeps. First the bindings, so that no more pods come behind them, then the pods. Both are listed before it
- * is asked whether a client lives: one that has come back since then has gates of other names, and keeps them.
- * @returns the pods that were let go
+ * Releases the gated pods of a crashed client. It deletes the bindings first, so that no more pods are gated. Both
+ * are listed before the lease is checked: a client that has returned since uses new binding names, which stay.
+ * @returns the names of the released pods
  */
 export async function sweep(kube: Kube, namespaces: readonly string[] = ['*']): Promise<string[]> {
   const api = await gateApi(kube);
@@ -19,7 +19,7 @@ export async function sweep(kube: Kube, namespaces: readonly string[] = ['*']): 
     if (await Lease.isTaken(kube)) return [];
     await openGates(kube, api, armed);
   }
-  // Also where there was no binding: whoever deleted it may have died before it let them go.
+  // Pods are checked even without a binding, because a client may have crashed after deleting it.
   const gated = (await podsWithoutNode(kube)).filter(
     (pod) => isLive(pod) && isGated(pod) && covers(namespaces, pod.metadata?.namespace),
   );
@@ -33,8 +33,9 @@ export async function sweep(kube: Kube, namespaces: readonly string[] = ['*']): 
 }
 
 /**
- * Sweeps until the signal ends it, one of several that do. The lease is renewed after a sweep that worked, so that it says just that.
- * @param every in milliseconds; others take a sweeper for dead after 30 seconds
+ * Sweeps on the elected replica until the signal. The lease is renewed only after a successful sweep, so it proves
+ * that sweeping works.
+ * @param every in milliseconds; clients consider a sweeper dead after 30 seconds
  */
 export async function keepSweeping(
   kube: Kube,
@@ -48,7 +49,7 @@ export async function keepSweeping(
   while (!signal.aborted) {
     try {
       if (await election.isOpen()) {
-        // When the API server has just come back, clients that live have not renewed their lease yet, either.
+        // Just after an API outage, live clients have not renewed their lease either.
         const pods = wasAway ? [] : await sweep(kube, namespaces);
         if (pods.length > 0) say(`Released: ${pods.join(', ')}`);
         await election.win();

@@ -1,8 +1,8 @@
-/** Of a unit in milliseconds. */
+/** Milliseconds per unit. */
 const UNITS = { h: 3_600_000, m: 60_000, s: 1000 } as const;
 const FORMAT = /^(?:(\d{1,6})h)?(?:(\d{1,6})m)?(?:(\d{1,6})s)?$/;
 
-/** `1h30m`, `10m`, `45s`, as kubectl takes them. @returns milliseconds; undefined when the text is none */
+/** Parses a duration such as `1h30m` or `45s`. @returns milliseconds; undefined for any other text */
 export function parseDuration(text: string): number | undefined {
   const found = text === '' ? null : FORMAT.exec(text);
   if (found === null) return undefined;
@@ -10,7 +10,7 @@ export function parseDuration(text: string): number | undefined {
   return Number(hours) * UNITS.h + Number(minutes) * UNITS.m + Number(seconds) * UNITS.s;
 }
 
-/** As it is said, in at most two units: `2h 5m`, `40s`. @param milliseconds rounded to seconds */
+/** Formats a duration in at most two units, such as `2h 5m` or `40s`. */
 export function durationText(milliseconds: number): string {
   let rest = Math.max(0, Math.round(milliseconds / 1000)) * 1000;
   const parts = Object.entries(UNITS).flatMap(([unit, length]) => {

@@ -2,17 +2,17 @@ import { exec } from 'node:child_process';
 import { promisify } from 'node:util';
 import { query } from '../cluster/prometheus.ts';
 import { Failure } from '../terminal/failure.ts';
-import type { Terms } from './run-policy.ts';
+import type { RunPolicy } from './run-policy.ts';
 
 const COMMAND_MS = 600_000;
 
 /**
- * Asks whether all is well, as the user has said how to ask.
- * @param variables for the command, in addition to our own environment
- * @returns why not, or undefined
+ * Runs the health command, then the health query.
+ * @param variables added to the command's environment
+ * @returns why a check failed; undefined when both pass
  */
-export async function illness(
-  { health, healthQuery }: Terms,
+export async function healthFailure(
+  { health, healthQuery }: RunPolicy,
   variables: Readonly<Record<string, string>>,
 ): Promise<string | undefined> {
   const refused = health === undefined ? undefined : await askCommand(health, variables);
@@ -48,17 +48,17 @@ interface Answer {
   data?: { resultType: string; result: { metric: Record<string, string>; value: [number, string] }[] };
 }
 
-async function askPrometheus(asked: NonNullable<Terms['healthQuery']>): Promise<string | undefined> {
+async function askPrometheus(asked: NonNullable<RunPolicy['healthQuery']>): Promise<string | undefined> {
   try {
-    return verdict((await query(asked.prometheus, asked.query)) as Answer);
+    return queryFailure((await query(asked.prometheus, asked.query)) as Answer);
   } catch (error) {
     if (!(error instanceof Failure)) throw error;
     return `the health query failed: ${error.message}`;
   }
 }
 
-/** Every value must be other than 0, and there must be one: no data is not good news. @returns why not, or undefined */
-export function verdict({ data, warnings, isPartial }: Answer): string | undefined {
+/** A result is healthy if it is complete, not empty, and has no zero or NaN. @returns why it is not */
+export function queryFailure({ data, warnings, isPartial }: Answer): string | undefined {
   if (warnings?.length || isPartial)
     return `the health query's result may be partial: ${warnings?.join('; ') ?? 'isPartial'}`;
   if (data?.resultType !== 'vector')
@@ -69,3 +69,6 @@ export function verdict({ data, warnings, isPartial }: Answer): string | undefin
   const labels = Object.entries(bad.metric).map(([name, value]) => `${name}=${JSON.stringify(value)}`);
   return `the health query's result is ${bad.value[1]}${labels.length > 0 ? ` for {${labels.join(', ')}}` : ''}`;
 }
+
+/** Released names. */
+export { healthFailure as illness, queryFailure as verdict };

@@ -5,20 +5,22 @@ import { wholeNumber } from '../terminal/question-arguments.ts';
 import { parseDuration } from './duration.ts';
 import { parseWindow } from './window.ts';
 
-const TAKERS = ['none', 'cluster-autoscaler', 'karpenter'] as const;
+const REMOVERS = ['none', 'cluster-autoscaler', 'karpenter'] as const;
 const TIMEOUTS = ['ready', 'eviction', 'drain'] as const;
 
-/** What a run keeps to between its slots and at its end. Its journal has them, for whoever goes on with it. */
-export interface Terms {
-  /** Milliseconds for which what a slot has moved must stay Ready before the next one begins. */
+/**
+ * The policy of a run between its slots and at its end. The journal stores it as `terms`, so that `resume` keeps it.
+ */
+export interface RunPolicy {
+  /** Milliseconds for which moved workloads must stay Ready before the next slot. */
   readonly soak?: number;
-  /** When slots may begin; at any time without. As `parseWindow` takes them. */
+  /** Maintenance windows in the format of `parseWindow`. Without any, slots begin at any time. */
   readonly windows?: readonly string[];
-  /** A command that exits with 0 while all is well. */
+  /** A command that exits with 0 when the cluster is healthy. */
   readonly health?: string;
   readonly healthQuery?: { readonly prometheus: string; readonly query: string };
-  /** Who takes emptied nodes away once the run ends; `none`, as without: they are named. */
-  readonly emptied?: (typeof TAKERS)[number] | { readonly command: string };
+  /** Who removes emptied nodes at the end. With `none`, the default, they are only listed. */
+  readonly emptied?: (typeof REMOVERS)[number] | { readonly command: string };
   /** Who provides the plan's new nodes. */
   readonly open?: 'karpenter' | { readonly command: string };
   /** Whether the run waits for `kubectl restow commit` before it ends. */
@@ -74,10 +76,10 @@ export interface TermsValues extends TimeoutValues {
 }
 
 /**
- * @param before what holds where nothing else is said
- * @throws UsageError that names all that is wrong
+ * @param before the stored policy, which the flags override
+ * @throws UsageError that lists all errors
  */
-export function termsOf(values: TermsValues, before: Terms = {}): Terms {
+export function termsOf(values: TermsValues, before: RunPolicy = {}): RunPolicy {
   const { health, prometheus, 'health-query': query, emptied, open } = values;
   const errors: string[] = [];
   const soak = values.soak === undefined ? undefined : parseDuration(values.soak);
@@ -90,13 +92,13 @@ export function termsOf(values: TermsValues, before: Terms = {}): Terms {
   errors.push(...faultsOfCommands(values));
   if (errors.length > 0) throw new UsageError(errors.join('\n'));
   const timeouts = { ...before.timeouts, ...timeoutsOf(values) };
-  const given: Partial<Terms> = {
+  const given: Partial<RunPolicy> = {
     ...(soak !== undefined && { soak }),
     ...(windows.length > 0 && { windows: windows.map((window) => (window as { text: string }).text) }),
     ...(health !== undefined && { health }),
     ...(query !== undefined && prometheus !== undefined && { healthQuery: { prometheus, query } }),
     ...(emptied !== undefined && {
-      emptied: TAKERS.find((taker) => taker === emptied) ?? { command: emptied },
+      emptied: REMOVERS.find((remover) => remover === emptied) ?? { command: emptied },
     }),
     ...(open !== undefined && { open: open === 'karpenter' ? open : { command: open } }),
     ...(values.commit && { commit: true }),
@@ -108,8 +110,8 @@ export function termsOf(values: TermsValues, before: Terms = {}): Terms {
 
 function faultsOfCommands({ emptied = 'none', open = 'karpenter' }: TermsValues): string[] {
   const errors: string[] = [];
-  if (!isTaker(emptied))
-    errors.push(`--emptied must be ${TAKERS.join(', ')} or a command; command not found: ${emptied}`);
+  if (!isRemover(emptied))
+    errors.push(`--emptied must be ${REMOVERS.join(', ')} or a command; command not found: ${emptied}`);
   if (open !== 'karpenter' && !isCommand(open))
     errors.push(`--open must be karpenter or a command; command not found: ${open}`);
   return errors;
@@ -130,12 +132,12 @@ function faultsOfQuery(query: string | undefined, prometheus: string | undefined
   return errors;
 }
 
-/** Whether a single word is a name or a command: it would be run after all moves, which is late to hear of a slip. */
-function isTaker(text: string): boolean {
-  return TAKERS.some((taker) => taker === text) || isCommand(text);
+/** The command runs only after all moves, so a mistyped name must be caught now. */
+function isRemover(text: string): boolean {
+  return REMOVERS.some((remover) => remover === text) || isCommand(text);
 }
 
-export function removalCommand({ emptied }: Terms = {}): string | undefined {
+export function removalCommand({ emptied }: RunPolicy = {}): string | undefined {
   return typeof emptied === 'object' ? emptied.command : undefined;
 }
 
@@ -144,8 +146,8 @@ function isCommand(text: string): boolean {
   return spawnSync('sh', ['-c', `command -v ${text}`]).status === 0;
 }
 
-/** Commands that whoever goes on with a run would run, too. */
-export function commandsOf({ health, emptied, open }: Terms): string[] {
+/** The shell commands that a client would run when it resumes the run. */
+export function commandsOf({ health, emptied, open }: RunPolicy): string[] {
   return [
     ...(health === undefined ? [] : [health]),
     ...(typeof open === 'object' ? [open.command] : []),
@@ -153,7 +155,7 @@ export function commandsOf({ health, emptied, open }: Terms): string[] {
   ];
 }
 
-/** Whether the query compares outside of all brackets and only keeps what holds. */
+/** Whether the query has a top-level comparison without `bool`, which filters series. */
 function filters(query: string): boolean {
   let outside = query.replaceAll(/"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`/g, '');
   for (let before = ''; before !== outside; ) {
@@ -163,5 +165,5 @@ function filters(query: string): boolean {
   return /(?:[=!]=|[<>]=?)(?!\s*bool\b)(?![=~])/.test(outside);
 }
 
-/** Released name. */
-export type { GivenTimeouts as Timeouts };
+/** Released names. */
+export type { GivenTimeouts as Timeouts, RunPolicy as Terms };

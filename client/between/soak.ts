@@ -4,12 +4,12 @@ import { Mirror } from '../cluster/mirror.ts';
 import { listPath, objectPath } from '../cluster/resources.ts';
 import { controllerOf } from '../execute/observe/pods.ts';
 import type { Group } from '../execute/plan/group.ts';
-import { Steadiness } from './pod-stability.ts';
+import { PodStability } from './pod-stability.ts';
 
 /**
- * Watches what a slot has moved, and all other pods of the same owners, which may suffer from it.
- * @param rest returns when it is over, or when the signal comes @throws what ends the work
- * @returns why it has not gone well, or undefined
+ * Watches all pods of the controllers that a slot has moved, since the move may also harm those that stayed.
+ * @param rest returns when the soak is over or its signal comes
+ * @returns the first fault; undefined when there was none
  */
 export async function soak(
   kube: Kube,
@@ -20,13 +20,13 @@ export async function soak(
     listPath('Pod'),
   );
   const owners = new Set(groups.map(({ controller }) => controller.uid));
-  const steadiness = new Steadiness();
+  const stability = new PodStability();
   const stop = new AbortController();
   let fault: string | undefined;
   let node = '';
   const look = (pod: Pod) => {
     if (fault !== undefined || !owners.has(controllerOf(pod)?.uid ?? '')) return;
-    fault = steadiness.look(pod);
+    fault = stability.look(pod);
     node = pod.spec?.nodeName ?? '';
     if (fault !== undefined) stop.abort();
   };
@@ -36,7 +36,7 @@ export async function soak(
   const following = pods.follow(kube, stop.signal);
   try {
     await rest(stop.signal);
-    if (fault === undefined) return steadiness.unready;
+    if (fault === undefined) return stability.unready;
     return (await isDown(kube, node)) ? `${fault}: its node is not Ready` : fault;
   } finally {
     stop.abort();
@@ -44,7 +44,7 @@ export async function soak(
   }
 }
 
-/** As a pod itself does not say why nobody hears of it. */
+/** A pod's status does not show that its node is down, so the node is read. */
 async function isDown(kube: Kube, name: string): Promise<boolean> {
   const node = await kube.get<Node>(objectPath('Node', '', name)).catch(() => undefined);
   const ready = node?.status?.conditions?.find(({ type }) => type === 'Ready')?.status;

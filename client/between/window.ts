@@ -1,26 +1,27 @@
-/** From Sunday on, as `Intl` names them in English. */
+/** Weekdays as `Intl` names them in English. */
 const DAYS = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'] as const;
 const MINUTE_MS = 60_000;
 const DAY_MINUTES = 1440;
 const FORMAT = /^(?:(\S+) +)?(\d{2}):(\d{2})-(\d{2}):(\d{2})(?: +(\S+))?$/;
 
-/** When slots may begin, every week. */
+/** A weekly maintenance window. */
 export interface Window {
-  /** As it was given. */
+  /** The text as given, completed with its time zone. */
   readonly text: string;
   /** Days on which it opens, Sunday being 0. */
   readonly days: ReadonlySet<number>;
   /** Minutes since midnight; where `to` is not after `from`, it closes on the next day. */
   readonly from: number;
   readonly to: number;
-  /** Tells the weekday and the time of its zone. */
+  /** Formats a time as the weekday and time in the window's zone. */
   readonly clock: Intl.DateTimeFormat;
 }
 
 /**
- * `Mon-Fri 22:00-05:00 Europe/Berlin`: days (all where none are named; `Sat,Sun`, too), hours, and a zone by its IANA name.
- * @param zone where none is named
- * @returns what is wrong when it is no window
+ * Parses a window such as `Mon-Fri 22:00-05:00 Europe/Berlin`. The days may be a list such as `Sat,Sun`, and default
+ * to all.
+ * @param zone the IANA time zone to use if the text names none
+ * @returns the window, or an error message
  */
 export function parseWindow(text: string, zone: string): Window | string {
   const [, daysText, ...rest] = FORMAT.exec(text.trim()) ?? [];
@@ -51,7 +52,7 @@ function parseDays(text: string): Set<number> | undefined {
   for (const part of text.split(',')) {
     const [first, last = first, ...more] = part.split('-').map((day) => DAYS.indexOf(day as 'Sun'));
     if (more.length > 0 || first < 0 || last < 0) return undefined;
-    // Fri-Mon goes over the end of the week.
+    // A range such as Fri-Mon wraps around the week.
     for (let day = first; ; day = (day + 1) % DAYS.length) {
       days.add(day);
       if (day === last) break;
@@ -75,15 +76,15 @@ export function isOpen({ days, from, to, clock }: Window, time: number): boolean
   return (days.has(day) && minute >= from) || (days.has(before) && minute < to);
 }
 
-/** When the first of them opens, or `time` itself while one is open. @param time in milliseconds since 1970 */
+/** The next time at which a window is open, which may be `time` itself. @param time in milliseconds since 1970 */
 export function nextOpening(windows: readonly Window[], time: number): number {
   return Math.min(...windows.map((window) => (isOpen(window, time) ? time : openingOf(window, time))));
 }
 
-/** More than any clock is put forward or back. */
+/** The largest daylight saving shift. */
 const CHANGE_MINUTES = 120;
 
-/** Looks at the clock of the zone, minute by minute when it is near: so no change to or from summer time is calculated here. */
+/** Steps towards the opening, minute by minute near the end, so that `Intl` handles daylight saving time. */
 function openingOf(window: Window, time: number): number {
   let next = Math.ceil(time / MINUTE_MS) * MINUTE_MS;
   while (!isOpen(window, next)) {

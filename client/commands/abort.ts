@@ -30,10 +30,10 @@ ${EXECUTION_HELP}`,
     if ((await Journal.read(kube)) === undefined) return tidyUp(kube, values['take-over'] ?? false, terminal);
     return execute(values, terminal, takenOver, async (run, context) => {
       await run.finishSlot(true);
-      const { progress, commission } = context.journal;
+      const { progress, runSpec } = context.journal;
       await removeUnused(context, await cleanupCommand(context.journal, values, terminal));
       const emptied = await finish(context);
-      terminal.say(`Ended after ${progress.slot} of ${commission.slots.length} slots`);
+      terminal.say(`Ended after ${progress.slot} of ${runSpec.slots.length} slots`);
       if (emptied.length > 0)
         terminal.say(`Empty and cordoned, ready for you to remove: ${emptied.join(', ')}`);
     });

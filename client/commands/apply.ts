@@ -15,10 +15,10 @@ import { EXECUTION_FLAGS, EXECUTION_HELP, execute } from '../execute/executing.t
 import { Journal, type RunSpec, UNFINISHED_RUN } from '../execute/journal/journal.ts';
 import { namespaceOf } from '../execute/observe/lookup.ts';
 import { approvalOf, approve, movesOf } from '../execute/plan/approval.ts';
-import { commissionOf } from '../execute/plan/commission.ts';
 import { groupsOf } from '../execute/plan/group.ts';
 import { driftLines, preflight } from '../execute/plan/preflight.ts';
 import type { Repaired } from '../execute/plan/repair.ts';
+import { runSpecOf } from '../execute/plan/run-spec.ts';
 import { savingText } from '../execute/plan/saving.ts';
 import { difference } from '../terminal/difference.ts';
 import { Failure } from '../terminal/failure.ts';
@@ -82,16 +82,16 @@ ${EXECUTION_HELP}`,
     warnOfMissingReserve(plan, snapshot, warner(terminal));
     const ungated = await gatekeeper.objection(movesOf(plan.slots).map(namespaceOf));
     const approval = { ...approve(plan, snapshot, extraMoves), isStrict: values.strict, at: kube.now };
-    const commission = { ...commissionOf(plan, snapshot, prices), network, terms, approval };
-    const repaired = await preflight(kube, cluster, commission, ungated);
+    const runSpec = { ...runSpecOf(plan, snapshot, prices), network, terms, approval };
+    const repaired = await preflight(kube, cluster, runSpec, ungated);
     const remaining = [...repaired.slots, ...repaired.deferred];
-    terminal.out(difference(plan, remaining) + outlook(commission, repaired));
+    terminal.out(difference(plan, remaining) + outlook(runSpec, repaired));
     if (dryRun === 'client') return repaired.skipped.size > 0 ? 1 : 0;
     if (plan.slots.length === 0 && idleNodes(approval, terms).length === 0) return 0;
     if (dryRun === 'server') {
       const objections = await rehearse(
         new Kube(values, { isDryRun: true }),
-        commission,
+        runSpec,
         groupsOf(repaired.slots[0]?.moves ?? [], '', collected, ungated),
         collected,
         ungated === undefined ? gatekeeper.api : undefined,
@@ -106,7 +106,7 @@ ${EXECUTION_HELP}`,
     return execute(
       values,
       terminal,
-      (kube, { epoch }) => Journal.begin(kube, commission, { run, epoch, slot: 0 }),
+      (kube, { epoch }) => Journal.begin(kube, runSpec, { run, epoch, slot: 0 }),
       async (run, context) => {
         const lists = known;
         // Once: after an API server was away, they are of another time.
@@ -127,14 +127,14 @@ function dryRunOf(positionals: readonly string[], value = 'none'): string {
 }
 
 /** What the user approves beyond the plan's moves. */
-function outlook(commission: RunSpec, repaired: Repaired): string {
-  const approval = approvalOf(commission);
+function outlook(runSpec: RunSpec, repaired: Repaired): string {
+  const approval = approvalOf(runSpec);
   const { open = [], maxMoves, isStrict } = approval;
-  const idle = idleNodes(approval, commission.terms ?? {});
-  const planned = movesOf(commission.slots).length;
+  const idle = idleNodes(approval, runSpec.terms ?? {});
+  const planned = movesOf(runSpec.slots).length;
   const lines: string[] = [];
   if (open.length > 0) lines.push(`Adds nodes: ${open.map(({ name }) => name).join(', ')}`);
-  if (commission.terms?.open === 'karpenter' && Object.values(approval.fallbacks ?? {}).flat().length > 0)
+  if (runSpec.terms?.open === 'karpenter' && Object.values(approval.fallbacks ?? {}).flat().length > 0)
     lines.push('If a launch fails, other types are tried that keep at least half of the saving');
   if (idle.length > 0) lines.push(`Also removes, if still empty: ${idle.join(', ')}`);
   else if (approval.idle?.length)

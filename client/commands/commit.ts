@@ -20,10 +20,10 @@ ${EXECUTION_HELP}`,
   async run(argv, terminal) {
     const { values } = readFlags(argv, FLAGS);
     return execute(values, terminal, consented(values, terminal), async (_, context) => {
-      const { progress, commission } = context.journal;
-      if (progress.isBack || progress.stage !== undefined || progress.slot < commission.slots.length)
+      const { progress, runSpec } = context.journal;
+      if (progress.isBack || progress.stage !== undefined || progress.slot < runSpec.slots.length)
         throw new Failure(
-          `${progress.slot} of ${commission.slots.length} slots are done; run \`kubectl restow resume\` first`,
+          `${progress.slot} of ${runSpec.slots.length} slots are done; run \`kubectl restow resume\` first`,
         );
       if (!progress.isCommitted) await context.journal.write({ isCommitted: true });
       await endRun(context);

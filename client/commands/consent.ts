@@ -27,7 +27,7 @@ export function consented(
   terminal: Terminal,
 ): (kube: Kube, lease: Lease) => Promise<Journal> {
   return async (kube, lease) => {
-    const before = (await runOf(kube)).commission.terms ?? {};
+    const before = (await runOf(kube)).runSpec.terms ?? {};
     const terms = termsOf(values, before);
     const commands = commandsOf(terms).filter(
       (each) => ![values.health, values.emptied, values.open].includes(each),
@@ -49,7 +49,7 @@ export const CLEANUP_HELP = `  --emptied COMMAND    remove unused nodes that the
 
 /** The command with which `rollback` and `abort` remove the nodes that a run opened. One from the journal needs consent. */
 export async function cleanupCommand(
-  { commission: { terms }, progress }: Journal,
+  { runSpec: { terms }, progress }: Journal,
   values: TermsValues & { readonly yes?: boolean | undefined },
   terminal: Terminal,
 ): Promise<string | undefined> {

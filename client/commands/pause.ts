@@ -12,7 +12,7 @@ export const pause: Command = {
   async run(argv, terminal) {
     const kube = new Kube(readFlags(argv, CONNECTION_FLAGS).values);
     await runOf(kube);
-    await Journal.wish(kube, 'pause');
+    await Journal.requestAction(kube, 'pause');
     terminal.say('The run will pause after its current slot');
     return 0;
   },

@@ -22,7 +22,7 @@ ${EXECUTION_HELP}`,
   async run(argv, terminal) {
     const { values } = readFlags(argv, FLAGS);
     return execute(values, terminal, consented(values, terminal), async (run, context) => {
-      await Journal.wish(context.kube, '');
+      await Journal.requestAction(context.kube, '');
       await run.carryOut();
       await endRun(context);
     });

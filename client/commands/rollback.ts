@@ -6,7 +6,7 @@ import { finish } from '../execute/finish.ts';
 import { cordonedBy, reopen, uncordon } from '../execute/nodes/cordon.ts';
 import { removeUnused } from '../execute/nodes/remove-nodes.ts';
 import { movesOf } from '../execute/plan/approval.ts';
-import { wayBack } from '../execute/plan/rollback.ts';
+import { planRollback } from '../execute/plan/rollback.ts';
 import { disruptionOf } from '../terminal/difference.ts';
 import { readFlags } from '../terminal/flags.ts';
 import { colour } from '../terminal/terminal.ts';
@@ -29,11 +29,11 @@ ${EXECUTION_HELP}`,
     return execute(values, terminal, takenOver, async (run, context) => {
       const { kube, lease, journal, gatekeeper } = context;
       await run.finishSlot(true);
-      const { commission, progress } = journal;
+      const { runSpec, progress } = journal;
       await uncordon(kube, progress.run, await cordonedBy(kube, progress.run));
       await reopen(kube, progress.unmarked ?? []);
-      const { snapshot } = read(await collect(kube), commission.prices, 'the cluster');
-      const back = await wayBack(commission, snapshot, (await gatekeeper.objection()) === undefined);
+      const { snapshot } = read(await collect(kube), runSpec.prices, 'the cluster');
+      const back = await planRollback(runSpec, snapshot, (await gatekeeper.objection()) === undefined);
       for (const line of back.lost) terminal.say(`${colour('yellow', 'Not undone')}: ${line}`);
       terminal.say(`Rolling back: ${disruptionOf(back.commission.slots)}`);
       await lease.hold();
@@ -44,9 +44,9 @@ ${EXECUTION_HELP}`,
       if (staying.length > 0)
         terminal.say(`${colour('yellow', 'Not undone')}: the new nodes ${staying.join(', ')} remain`);
       await finish(context);
-      for (const { workload, from } of movesOf(journal.commission.deferred ?? []))
+      for (const { workload, from } of movesOf(journal.runSpec.deferred ?? []))
         terminal.say(`${colour('yellow', 'Not undone')}: a pod of ${workload} stays on ${from}`);
-      const moves = journal.commission.slots.flatMap((slot) => slot.moves).length;
+      const moves = journal.runSpec.slots.flatMap((slot) => slot.moves).length;
       terminal.say(`${colour('green', 'Undone')} with ${counted(moves, 'moves')}`);
     });
   },

@@ -1,6 +1,6 @@
 import { SLOTS_TAKEN_BACK } from '../metrics/counters.ts';
 import type { BatchContext, RunContext } from './context.ts';
-import { settleAll } from './control-loop.ts';
+import { reconcileGroups } from './control-loop.ts';
 import { returned } from './decide/recreate/steps.ts';
 import type { Stage } from './decide/step.ts';
 import { Stuck, Unsafe } from './errors.ts';
@@ -10,9 +10,9 @@ import { pause } from './journal/paused.ts';
 import { cordon, uncordon } from './nodes/cordon.ts';
 import { isLive } from './observe/pods.ts';
 import { movesOf } from './plan/approval.ts';
-import { ofNodes, ofSlot, tell } from './status/events.ts';
-import { settled } from './wait/termination.ts';
-import { detached } from './wait/volumes.ts';
+import { nodeEvents, recordEvents, workloadEvents } from './status/events.ts';
+import { awaitTermination } from './wait/termination.ts';
+import { awaitDetachment } from './wait/volumes.ts';
 
 /**
  * Takes a journaled batch through its stages: replacements arrive, then originals leave.
@@ -25,50 +25,50 @@ export async function moveBatch(
   from: Stage,
   openGate: () => Promise<void>,
 ): Promise<void> {
-  const { kube, journal, patience } = context;
+  const { kube, journal, patience: timeouts } = context;
   const { groups } = underWay;
   const { run, slot, moved = 0 } = journal.progress;
   if (from === 'undo') return undo(context, batch, underWay);
   try {
     if (from === 'arrive') {
       await cordon(kube, run, sourcesOf(journal));
-      await settleAll(batch, groups, 'arrive', patience);
+      await reconcileGroups(batch, groups, 'arrive', timeouts);
       // A fast workload's target may have failed while a slow one was starting.
       const [live, nodes] = [[...batch.pods.all].filter(isLive), [...batch.nodes.all]];
       for (const group of groups) assertReplacements(group, live, nodes);
       await journal.write({ stage: 'leave' });
     }
-    await settleAll(batch, groups, 'leave', patience);
+    await reconcileGroups(batch, groups, 'leave', timeouts);
   } catch (error) {
     if (error instanceof Unsafe || (error instanceof Stuck && journal.progress.stage === 'arrive')) {
       await undo(context, batch, underWay);
-      await tell(context, ofSlot(groups, 'TakenBack', error.message));
+      await recordEvents(context, workloadEvents(groups, 'TakenBack', error.message));
     }
     throw error;
   }
-  const done = moved + groups.flatMap(({ errands }) => errands).length;
-  const isLast = done >= journal.commission.slots[slot].moves.length;
-  const emptied = isLast ? journal.commission.slots[slot].emptied : [];
+  const done = moved + groups.flatMap(({ errands: podMoves }) => podMoves).length;
+  const isLast = done >= journal.runSpec.slots[slot].moves.length;
+  const emptied = isLast ? journal.runSpec.slots[slot].emptied : [];
   await openGate();
-  await settled(batch, groups, emptied);
-  await detached(batch, emptied);
+  await awaitTermination(batch, groups, emptied);
+  await awaitDetachment(batch, emptied);
   await journal.write({ stage: undefined, ...(isLast ? { slot: slot + 1, moved: 0 } : { moved: done }) });
-  await tell(context, [
-    ...ofSlot(groups, 'Moved'),
-    ...ofNodes(emptied, 'Emptied', 'moved the replicas off this node; it stays cordoned'),
+  await recordEvents(context, [
+    ...workloadEvents(groups, 'Moved'),
+    ...nodeEvents(emptied, 'Emptied', 'moved the replicas off this node; it stays cordoned'),
   ]);
 }
 
 /** Nodes that the current slot drains and no later move needs. */
-function sourcesOf({ commission, progress }: Journal): string[] {
-  const rest = commission.slots.slice(progress.slot);
+function sourcesOf({ runSpec, progress }: Journal): string[] {
+  const rest = runSpec.slots.slice(progress.slot);
   const sources = new Set(rest[0].moves.map(({ from }) => from));
   for (const { to } of movesOf(rest)) sources.delete(to);
   return rest.flatMap(({ emptied }) => emptied).filter((node) => sources.has(node));
 }
 
 async function undo(
-  { kube, journal, patience, say }: RunContext,
+  { kube, journal, patience: timeouts, say }: RunContext,
   batch: BatchContext,
   underWay: UnderWay,
 ): Promise<void> {
@@ -77,7 +77,7 @@ async function undo(
   // A recreated pod that goes back needs its old node.
   await uncordon(kube, journal.progress.run, sourcesOf(journal));
   try {
-    await settleAll(batch, groups, 'undo', patience);
+    await reconcileGroups(batch, groups, 'undo', timeouts);
   } catch (error) {
     if (!(error instanceof Stuck)) throw error;
     return pause(journal, `the slot cannot be undone yet: ${error.message}`);

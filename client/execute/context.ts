@@ -17,19 +17,20 @@ export interface Timeouts {
   readonly drain?: number;
 }
 
-/** What lasts for a whole run. */
+/** The clients and settings of a run. */
 export interface RunContext {
   readonly kube: Kube;
   readonly lease: Lease;
   readonly journal: Journal;
   readonly gatekeeper: Gatekeeper;
+  /** The key is part of the released argument of `Run`. */
   readonly patience: Timeouts;
   readonly say: (line: string) => void;
   /** Asks for confirmation before each slot, with `--step`. */
   readonly ask?: ((question: string) => Promise<boolean>) | undefined;
 }
 
-/** What lasts for one batch of moves: watch caches, and writes that the caches may not show yet. */
+/** The state of one batch of moves: watch caches, and writes that the caches may not show yet. */
 export interface BatchContext {
   readonly kube: Kube;
   readonly lease: Lease;

@@ -13,16 +13,16 @@ import { assertReplacements, guardRemovals } from './guard/removal.ts';
 import { copiesOf } from './observe/copies.ts';
 import { nodeNamed, troubleOf, unfitReason } from './observe/nodes.ts';
 import { podsOfDeployment } from './observe/owners.ts';
-import { hopeless, isInGracePeriod, isLive, isReady, nameOf, unschedulable } from './observe/pods.ts';
+import { fatalReason, isInGracePeriod, isLive, isReady, nameOf, unschedulable } from './observe/pods.ts';
 import { Stall } from './observe/stall.ts';
 import { Watcher } from './observe/watcher.ts';
 import type { Group } from './plan/group.ts';
 
-/** Once may be a person who scales. */
+/** Replica resets after which a controller is assumed. A single reset may be a user who scales. */
 const CONTESTED = 2;
 const UNSCHEDULABLE_MS = 20_000;
 const QUIET_MS = 10_000;
-/** Nothing is missed for longer, whatever a watch did not say. */
+/** Upper limit on the time between observations, in case a watch misses a change. */
 const LOOK_AGAIN_MS = 1_000;
 
 /** The groups of a batch that have yet to complete a stage. A finished group rejoins them when its workload changes. */
@@ -36,17 +36,17 @@ interface Barrier {
  * does not. It throws only when no group is acting any more, so that nothing redoes what is being undone.
  * @throws Stuck, Away, LeaseLost, Interrupted
  */
-export async function settleAll(
+export async function reconcileGroups(
   batch: BatchContext,
   groups: readonly Group[],
   stage: Stage,
-  patience: Timeouts,
+  timeouts: Timeouts,
 ): Promise<void> {
   const barrier = { open: new Set(groups), stop: new AbortController() };
   setMaxListeners(0, barrier.stop.signal);
   await allEnded(
     groups.map((group) =>
-      settle(batch, group, stage, patience, barrier).catch((error: unknown) => {
+      settle(batch, group, stage, timeouts, barrier).catch((error: unknown) => {
         if (stage === 'arrive' || !(error instanceof Stuck)) barrier.stop.abort();
         pass(barrier, group);
         throw error;
@@ -60,10 +60,10 @@ function pass({ open, stop }: Barrier, group: Group): void {
   if (open.size === 0) stop.abort();
 }
 
-/** As `Promise.all`, but an error waits for the others to end. */
+/** Like `Promise.all`, but it throws only after all promises have settled. */
 async function allEnded<T>(promises: readonly Promise<T>[]): Promise<T[]> {
   const results = await Promise.allSettled(promises);
-  // An undo goes before a pause.
+  // An error that requires an undo takes precedence over one that only pauses.
   for (const result of results)
     if (result.status === 'rejected' && result.reason instanceof Unsafe) throw result.reason;
   return Promise.all(promises);
@@ -74,7 +74,7 @@ async function settle(
   batch: BatchContext,
   group: Group,
   stage: Stage,
-  patience: Timeouts,
+  timeouts: Timeouts,
   barrier: Barrier,
 ): Promise<void> {
   const { signal } = barrier.stop;
@@ -82,7 +82,7 @@ async function settle(
   signal.addEventListener('abort', () => watcher.end());
   try {
     for (let isFirst = true; !signal.aborted; isFirst = false) {
-      const observed = await converge(batch, group, stage, patience, barrier, watcher);
+      const observed = await converge(batch, group, stage, timeouts, barrier, watcher);
       if (observed === undefined) return;
       if (stage === 'leave' && isFirst) countMoves(copiesOf(group, observed.pods).values());
       const changed = watcher.next(QUIET_MS);
@@ -105,7 +105,7 @@ async function converge(
   batch: BatchContext,
   group: Group,
   stage: Stage,
-  patience: Timeouts,
+  timeouts: Timeouts,
   { open, stop: { signal } }: Barrier,
   watcher: Watcher,
 ): Promise<Observed | undefined> {
@@ -113,7 +113,7 @@ async function converge(
   const stall = new Stall(batch, group, stage);
   // Time that the workload itself asks for does not count against the timeouts.
   const minReady = (group.minReadySeconds ?? 0) * 1000;
-  const total = (group.errands.length + 1) * (Math.max(patience.ready, patience.eviction) + minReady);
+  const total = (group.errands.length + 1) * (Math.max(timeouts.ready, timeouts.eviction) + minReady);
   let graceSeen = acted;
   while (!signal.aborted) {
     const changed = watcher.next(LOOK_AGAIN_MS);
@@ -134,7 +134,7 @@ async function converge(
       graceSeen = now;
     const refusal = made.find((outcome) => outcome instanceof ApiError);
     await stall.ask(acted, observed, watcher.deployment, refusal);
-    const limit = refusal ? patience.eviction : patience.ready + minReady;
+    const limit = refusal ? timeouts.eviction : timeouts.ready + minReady;
     if (now - Math.max(acted, graceSeen) > limit || now - graceSeen > total)
       throw new Stuck(`${group.title}: ${LATE[stage]}${stall.reason}`);
     if (!made.includes('made')) await changed;
@@ -148,10 +148,10 @@ const LATE: Readonly<Record<Stage, string>> = {
   undo: 'the replacement pods were not removed in time',
 };
 
-/** An ApiError is that of a disruption budget which refuses an eviction. */
+/** The result of a step. An ApiError means that a disruption budget refused an eviction. */
 type Outcome = 'made' | 'outdated' | ApiError;
 
-/** Guards, then acts. */
+/** Performs the steps that the removal guard allows. */
 async function perform(
   batch: BatchContext,
   group: Group,
@@ -193,14 +193,15 @@ function misplacement({ nodes }: BatchContext, target: string, message: string):
     : new Unsafe(message);
 }
 
-/** @throws Stuck where the API server will say the same again */
+/** Classifies a failed write. @throws Stuck when a retry would fail in the same way */
 function outcomeOf(error: unknown, { title }: Group, stage: Stage): Outcome {
   if (!(error instanceof ApiError)) throw error;
   // The namespace controller deletes the owner next, which ends the group's moves.
   if (error.isNamespaceTerminating) return 'outdated';
   if (error.isWebhookFailure && stage === 'arrive') throw new Stuck(`${title}: ${error.message}`);
   if (error.status === 429 && error.causes.length > 0) return error;
-  // Of a pod with several budgets: https://kubernetes.io/docs/concepts/scheduling-eviction/api-eviction/
+  // A pod with several budgets is never evicted:
+  // https://kubernetes.io/docs/concepts/scheduling-eviction/api-eviction/
   const isLasting = error.status === 500 && error.message.includes('DisruptionBudget');
   // An undo can scale down instead.
   if (isLasting && stage === 'undo') return error;
@@ -230,7 +231,7 @@ function assertProgress(
   const copies = copiesOf(group, live);
   for (const { id, to } of group.errands) {
     const pod = copies.get(id) ?? {};
-    const why = hopeless(pod);
+    const why = fatalReason(pod);
     if (why !== undefined && !isReady(pod))
       throw new Stuck(`${nameOf(pod)} failed to start on ${to}: ${why}`);
     const node = pod.spec?.nodeName ?? to;
@@ -250,3 +251,6 @@ function longPending(pods: readonly Pod[], now: number): Pod | undefined {
       now - Date.parse(pod.metadata?.creationTimestamp ?? '') > UNSCHEDULABLE_MS,
   );
 }
+
+/** Released name. */
+export { reconcileGroups as settleAll };

@@ -1,5 +1,5 @@
 import { counted } from '../../src/model/values/counted.ts';
-import { removalCommand, type Terms } from '../between/run-policy.ts';
+import { type RunPolicy, removalCommand } from '../between/run-policy.ts';
 import { listAll } from '../cluster/resources.ts';
 import { colour } from '../terminal/terminal.ts';
 import type { RunContext } from './context.ts';
@@ -9,7 +9,7 @@ import { removeNodes, removeUnused } from './nodes/remove-nodes.ts';
 import { occupant } from './nodes/retention.ts';
 import { type Approval, approvalOf, movesOf } from './plan/approval.ts';
 import { plannedNames, savingText } from './plan/saving.ts';
-import { ofNodes, tell } from './status/events.ts';
+import { nodeEvents, recordEvents } from './status/events.ts';
 
 /**
  * After the last slot: waits for `commit` if asked to, removes emptied nodes, and reports the saving. It can be repeated after a crash.
@@ -21,10 +21,10 @@ export async function endRun(
   record?: (shortfall: string | undefined) => Promise<void>,
 ): Promise<void> {
   const { kube, journal, say } = context;
-  const { slots, deferred = [], terms = {} } = journal.commission;
-  const approval = approvalOf(journal.commission);
+  const { slots, deferred = [], terms: runPolicy = {} } = journal.runSpec;
+  const approval = approvalOf(journal.runSpec);
   const { skipped = {}, isCommitted, run } = journal.progress;
-  if (terms.commit && !isCommitted) {
+  if (runPolicy.commit && !isCommitted) {
     await uncordon(kube, run, Object.keys(skipped));
     await journal.write({ waits: { for: 'commit' } });
     for (const [node, why] of Object.entries(skipped)) say(`${node} stays: ${why}`);
@@ -33,10 +33,10 @@ export async function endRun(
     );
     return;
   }
-  const unused = await removeUnused(context, removalCommand(terms));
+  const unused = await removeUnused(context, removalCommand(runPolicy));
   const { given, left, kept } = await removeNodes(context, [
     ...approval.drain,
-    ...idleNodes(approval, terms),
+    ...idleNodes(approval, runPolicy),
   ]);
   const podsByNode = Map.groupBy(await listAll(kube, 'Pod'), ({ spec }) => spec?.nodeName ?? '');
   const occupied = [...podsByNode].flatMap(([node, pods]) =>
@@ -56,18 +56,18 @@ export async function endRun(
     await journal.write({ shortfall, skipped: {} });
   await record?.(shortfall);
   await finish(context, [...given, ...left, ...unused]);
-  await tell(context, ofNodes(given, 'GivenBack', 'removing this empty node'));
+  await recordEvents(context, nodeEvents(given, 'GivenBack', 'removing this empty node'));
   for (const line of reasons) say(line);
   say(
     `${isShort ? colour('yellow', 'Incomplete') : colour('green', 'Done')}: ${counted(movesOf(slots).length, 'moves')}`,
   );
   say(saving);
   if (given.length > 0) say(`Removed: ${given.join(', ')}`);
-  const who = terms.emptied === 'cluster-autoscaler' ? 'the Cluster Autoscaler removes' : 'you remove';
+  const who = runPolicy.emptied === 'cluster-autoscaler' ? 'the Cluster Autoscaler removes' : 'you remove';
   if (left.length > 0) say(`Empty and cordoned, and billed until ${who} them: ${left.join(', ')}`);
 }
 
 /** Nodes that were empty all along are touched only when somebody is to remove nodes. */
-export function idleNodes({ idle = [] }: Approval, { emptied = 'none' }: Terms): readonly string[] {
+export function idleNodes({ idle = [] }: Approval, { emptied = 'none' }: RunPolicy): readonly string[] {
   return emptied === 'none' ? [] : idle;
 }

@@ -2,7 +2,7 @@ import type { Deployment } from 'kubernetes-types/apps/v1';
 import { replicasOwner } from '../../src/kubernetes/workloads/replicas-owner.ts';
 import type { Group } from './plan/group.ts';
 
-/** A group does not get where it should. What is said is all that is known. */
+/** A group cannot complete its stage. The message gives the known cause. */
 export class Stuck extends Error {
   override name = 'Stuck';
 }
@@ -28,7 +28,7 @@ export class Irreplaceable extends Conflict {
   }
 }
 
-/** Somebody sets the replicas of a Deployment again whenever we have made it larger. */
+/** Another controller keeps resetting the replica count of a Deployment that the run has scaled up. */
 export class Overruled extends Conflict {
   override name = 'Overruled';
   /** Uid of the Deployment. */

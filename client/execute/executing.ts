@@ -4,7 +4,7 @@ import { CONNECTION_FLAGS } from '../cluster/source.ts';
 import { Failure } from '../terminal/failure.ts';
 import { wholeNumber } from '../terminal/question-arguments.ts';
 import { colour, type Terminal } from '../terminal/terminal.ts';
-import { Gatekeeper, type GateWishes } from './act/gatekeeper.ts';
+import { Gatekeeper, type GateOptions } from './act/gatekeeper.ts';
 import type { RunContext, Timeouts } from './context.ts';
 import { Journal } from './journal/journal.ts';
 import { Interrupted, Lease, LeaseLost } from './journal/lease.ts';
@@ -13,7 +13,7 @@ import { DRAIN_TIMEOUT_S } from './reconcile.ts';
 import { Run } from './run.ts';
 import { throughOutages } from './wait/api-outage.ts';
 
-/** What commands that change the cluster have in common. */
+/** Flags, lease handling and error reporting shared by the commands that change a cluster. */
 
 export const EXECUTION_HELP = `  --slots N            pause after N slots
   --step               ask for confirmation before each slot
@@ -37,7 +37,7 @@ export const EXECUTION_FLAGS = {
   'take-over': { type: 'boolean' },
 } as const;
 
-export interface ExecutionValues extends GateWishes, TimeoutValues {
+export interface ExecutionValues extends GateOptions, TimeoutValues {
   readonly kubeconfig?: string | undefined;
   readonly context?: string | undefined;
   readonly slots?: string | undefined;
@@ -48,12 +48,13 @@ export interface ExecutionValues extends GateWishes, TimeoutValues {
 const DEFAULT_TIMEOUTS: Timeouts = { ready: 600_000, eviction: 300_000, drain: 1000 * DRAIN_TIMEOUT_S };
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
-/** A renewal that takes longer is tried again. */
+/** Request timeout of a lease renewal. */
 const RENEWAL_MS = 10_000;
 
 /**
- * Holds the lease while it works, and says how it ended. Work that an API server interrupts which does not answer is done anew once it is back.
- * @param begin the journal of the run, once the lease is ours
+ * Runs `work` under the run's lease, and restarts it after an API server outage.
+ * @param begin creates or reads the journal once the lease is held
+ * @returns the exit code
  */
 export async function execute(
   values: ExecutionValues,
@@ -62,7 +63,7 @@ export async function execute(
   work: (run: Run, context: RunContext) => Promise<void>,
 ): Promise<0 | 1> {
   const slots = wholeNumber('--slots', values.slots);
-  const timeouts = timeoutsOf(values);
+  const given = timeoutsOf(values);
   if (!values['take-over']) await Lease.awaitExpiry(new Kube(values), terminal.say);
   const lease = await Lease.take(new Kube(values, { timeout: RENEWAL_MS }), values['take-over'] ?? false);
   const kube = new Kube(values, { fence: () => lease.assertHeld() });
@@ -70,24 +71,24 @@ export async function execute(
     terminal.say('Interrupted: releasing gated pods');
     lease.interrupt();
   };
-  // A second time ends it at once.
+  // A second signal ends the process at once.
   for (const signal of SIGNALS) process.once(signal, interrupt);
   let journal: Journal | undefined;
   try {
     const begun = await begin(kube, lease);
     journal = begun;
-    const { terms } = begun.commission;
-    const patience = { ...DEFAULT_TIMEOUTS, ...terms?.timeouts, ...timeouts };
-    const gatekeeper = await Gatekeeper.of(kube, { ...values, adopt: values.adopt ?? terms?.adopt });
+    const { terms: runPolicy } = begun.runSpec;
+    const timeouts = { ...DEFAULT_TIMEOUTS, ...runPolicy?.timeouts, ...given };
+    const gatekeeper = await Gatekeeper.of(kube, { ...values, adopt: values.adopt ?? runPolicy?.adopt });
     const { say } = terminal;
     const ask = values.step ? terminal.confirm : undefined;
     let shortfall: string | undefined;
     await throughOutages(lease, say, async (isAgain) => {
       shortfall = journal?.progress.shortfall;
-      // What was written last may not have been answered.
+      // The last write may have succeeded without a response, so the journal is read again.
       journal = isAgain ? await Journal.read(kube) : begun;
       if (journal === undefined) return say('The run has ended');
-      const context = { kube, lease, journal, gatekeeper, patience, say, ask };
+      const context = { kube, lease, journal, gatekeeper, patience: timeouts, say, ask };
       await work(new Run(context, slots), context);
       shortfall = journal.progress.shortfall;
     });
@@ -101,20 +102,20 @@ export async function execute(
     return 1;
   } finally {
     for (const signal of SIGNALS) process.off(signal, interrupt);
-    // What another client has begun goes on.
+    // The lease must stay if another client's run exists.
     journal ??= await Journal.read(kube).catch(() => undefined);
     await lease.release(journal === undefined || journal.isEnded);
   }
 }
 
-/** The run that the cluster has. @throws Failure when there is none */
+/** The journal of the cluster's run. @throws Failure when there is none */
 export async function runOf(kube: Kube): Promise<Journal> {
   const journal = await Journal.read(kube);
   if (journal === undefined) throw new Failure('no run in progress');
   return journal;
 }
 
-/** The run as the new holder of the lease goes on with it. */
+/** Reads the journal and records the new lease holder's epoch in it. */
 export async function takenOver(kube: Kube, lease: Lease): Promise<Journal> {
   const journal = await runOf(kube);
   await journal.write({ epoch: lease.epoch });

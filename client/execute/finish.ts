@@ -18,7 +18,7 @@ export async function finish({ kube, journal }: RunContext, emptied?: readonly s
   const staying = ours.filter(
     (name) => emptied?.includes(name) ?? occupant(journal, pods.get(name) ?? []) === undefined,
   );
-  // Once their marks are gone, only this tells a rollback which nodes were ours.
+  // Once the nodes lose their annotation, only the journal tells a rollback which cordons were ours.
   if (staying.some((name) => !unmarked.includes(name)))
     await journal.write({ unmarked: [...new Set([...unmarked, ...staying])] });
   await uncordon(kube, run, staying, 'stay');

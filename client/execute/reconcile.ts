@@ -14,12 +14,12 @@ import { nodeNamed } from './observe/nodes.ts';
 import { listServices, type Services } from './observe/services.ts';
 import { approvalOf, movesOf } from './plan/approval.ts';
 import { batchesOf } from './plan/batches.ts';
-import { placementOf } from './plan/commission.ts';
 import { type Repaired, repair } from './plan/repair.ts';
+import { placementOf } from './plan/run-spec.ts';
 import { sourceNodesOf } from './plan/run-start.ts';
 import { plannedNames, savingText } from './plan/saving.ts';
 import { situationOf } from './plan/situation.ts';
-import { withoutEnding } from './wait/withdrawn-copies.ts';
+import { awaitWithdrawnCopies } from './wait/withdrawn-copies.ts';
 
 export const DRAIN_TIMEOUT_S = 300;
 const POLL_MS = 2_000;
@@ -49,15 +49,15 @@ export class Reconciler {
   async next(known?: Collected): Promise<Batch | 'again' | 'finished'> {
     const { kube, journal, gatekeeper, lease } = this.#context;
     const begun = performance.now();
-    const { commission, progress } = journal;
-    const approval = approvalOf(commission);
-    const namespaces = [...new Set(movesOf(commission.slots).map(namespaceOf))];
+    const { runSpec, progress } = journal;
+    const approval = approvalOf(runSpec);
+    const namespaces = [...new Set(movesOf(runSpec.slots).map(namespaceOf))];
     const ungated = await gatekeeper.objection(namespaces);
-    const collected = await withoutEnding(this.#context, known?.isFresh ? known : await collect(kube));
-    const seen = read(collected, commission.prices, 'the cluster');
+    const collected = await awaitWithdrawnCopies(this.#context, known?.isFresh ? known : await collect(kube));
+    const state = read(collected, runSpec.prices, 'the cluster');
     this.#services ??= await listServices(kube);
     const repaired = await repair(
-      situationOf(seen, commission, progress, {
+      situationOf(state, runSpec, progress, {
         ungated,
         services: this.#services,
         contested: this.contested,
@@ -71,7 +71,7 @@ export class Reconciler {
         `the plan no longer fits the cluster, and --strict forbids repairs: ${repaired.drift[0]}`,
       );
     const batches = batchesOf(repaired.slots[0]?.moves ?? [], collected, approval.batchSize);
-    await this.#record(repaired, batches.flat(), seen.snapshot);
+    await this.#record(repaired, batches.flat(), state.snapshot);
     const isCordoned = (name: string) => nodeNamed(collected.all('Node'), name)?.spec?.unschedulable;
     // The run's cordons must not keep other pods Pending.
     const needed = neededNodes(collected, approval);
@@ -88,9 +88,9 @@ export class Reconciler {
   }
 
   async #wait(repaired: Repaired, needed: readonly string[], begun: number): Promise<'again' | 'finished'> {
-    const { kube, journal, patience, say } = this.#context;
+    const { kube, journal, patience: timeouts, say } = this.#context;
     const waitsFor = needed.length > 0 ? `Pending pods to start on ${needed.join(', ')}` : repaired.waitsFor;
-    const left = (patience.drain ?? DRAIN_TIMEOUT_S * 1000) - this.#waited;
+    const left = (timeouts.drain ?? DRAIN_TIMEOUT_S * 1000) - this.#waited;
     if (waitsFor === undefined || left <= 0) return 'finished';
     if (waitsFor !== this.#said) say(`Waiting for ${waitsFor}`);
     this.#said = waitsFor;
@@ -110,38 +110,34 @@ export class Reconciler {
   /** @param next the moves of the first repaired slot, in batch order */
   async #record(repaired: Repaired, next: readonly Move[], snapshot: Snapshot): Promise<void> {
     const { journal, say } = this.#context;
-    const { commission, progress } = journal;
+    const { runSpec, progress } = journal;
     const { slot, moved = 0 } = progress;
     const [first, ...later] = repaired.slots;
     const current = {
-      moves: [...(commission.slots[slot]?.moves.slice(0, moved) ?? []), ...next],
+      moves: [...(runSpec.slots[slot]?.moves.slice(0, moved) ?? []), ...next],
       emptied: first?.emptied ?? [],
     };
-    const slots = [
-      ...commission.slots.slice(0, slot),
-      ...(current.moves.length > 0 ? [current] : []),
-      ...later,
-    ];
+    const slots = [...runSpec.slots.slice(0, slot), ...(current.moves.length > 0 ? [current] : []), ...later];
     const skipped = Object.fromEntries([...repaired.skipped].map(([node, { why }]) => [node, why]));
     const { deferred, drift } = repaired;
     if (
       isDeepStrictEqual(
         [slots, deferred, skipped],
-        [commission.slots, commission.deferred ?? [], progress.skipped ?? {}],
+        [runSpec.slots, runSpec.deferred ?? [], progress.skipped ?? {}],
       )
     )
       return;
-    const approval = approvalOf(commission);
-    if (drift.length > 0 && !isDeepStrictEqual(slots, commission.slots)) {
+    const approval = approvalOf(runSpec);
+    if (drift.length > 0 && !isDeepStrictEqual(slots, runSpec.slots)) {
       say(`Repaired the plan, ${counted(movesOf(repaired.slots).length, 'moves')} left. ${drift[0]}`);
       say(savingText(approval, plannedNames(repaired.inUse, progress), 'expected'));
     }
-    const known = new Set(commission.start.map(({ workload }) => workload));
+    const known = new Set(runSpec.start.map(({ workload }) => workload));
     const start = [
-      ...commission.start,
+      ...runSpec.start,
       ...placementOf(movesOf(repaired.slots), snapshot).filter(({ workload }) => !known.has(workload)),
     ];
-    const recorded = commission.sourceNodes ?? [];
+    const recorded = runSpec.sourceNodes ?? [];
     const sourceNodes = [
       ...recorded,
       ...sourceNodesOf(movesOf(repaired.slots), snapshot).filter(

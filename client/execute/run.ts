@@ -1,5 +1,5 @@
 import { counted } from '../../src/model/values/counted.ts';
-import { Between } from '../between/between.ts';
+import { RunGates } from '../between/run-gates.ts';
 import type { Collected } from '../cluster/collect.ts';
 import { moveBatch } from './batch.ts';
 import type { RunContext } from './context.ts';
@@ -13,7 +13,7 @@ import { movesOf } from './plan/approval.ts';
 import { groupsOf } from './plan/group.ts';
 import { type Batch, Reconciler } from './reconcile.ts';
 import { withSession } from './session.ts';
-import { ofSlot, tell } from './status/events.ts';
+import { recordEvents, workloadEvents } from './status/events.ts';
 
 /** Batches that may be undone in a row before the run pauses. */
 const MAX_CONFLICTS = 5;
@@ -21,7 +21,7 @@ const MAX_CONFLICTS = 5;
 /** Applies a plan from where its journal stands: reconcile, open nodes, move one batch, repeat. */
 export class Run {
   readonly #context: RunContext;
-  readonly #most: number;
+  readonly #maxSlots: number;
   readonly #reconciler: Reconciler;
   #conflicts = 0;
   #announced: number | undefined;
@@ -29,12 +29,13 @@ export class Run {
   /** @param most slots to apply before pausing */
   constructor(context: RunContext, most = Number.POSITIVE_INFINITY) {
     this.#context = context;
-    this.#most = most;
+    this.#maxSlots = most;
     this.#reconciler = new Reconciler(context);
   }
 
   /**
-   * @param known the lists that the plan was just judged on
+   * Applies the remaining slots.
+   * @param known the lists that the plan was just validated against
    * @throws Paused
    */
   carryOut(known?: Collected): Promise<void> {
@@ -43,24 +44,24 @@ export class Run {
 
   async #applySlots(known?: Collected): Promise<void> {
     const { journal } = this.#context;
-    const between = new Between(this.#context);
+    const gates = new RunGates(this.#context);
     await this.finishSlot();
     await openNodes(this.#context, []);
     const first = journal.progress.slot;
     let admitted: number | undefined;
     for (let lists = known; ; lists = undefined) {
-      await between.afterSlot();
+      await gates.afterSlot();
       const { slot } = journal.progress;
-      const { slots } = journal.commission;
+      const { slots } = journal.runSpec;
       if (slot < slots.length && admitted !== slot) {
-        if (slot - first >= this.#most)
-          return this.#pause(`reached the --slots limit of ${counted(this.#most, 'slots')}`);
+        if (slot - first >= this.#maxSlots)
+          return this.#pause(`reached the --slots limit of ${counted(this.#maxSlots, 'slots')}`);
         if (slot > first) await this.#heedPause();
-        await between.beforeSlot();
+        await gates.beforeSlot();
         admitted = slot;
       }
       const next = await this.#reconciler.next(lists);
-      if (next === 'finished') return between.afterSlot();
+      if (next === 'finished') return gates.afterSlot();
       if (next === 'again') {
         await this.#heedPause();
         admitted = undefined;
@@ -87,7 +88,7 @@ export class Run {
     } catch (error) {
       if (!(error instanceof Stuck)) throw error;
       if (error instanceof Conflict && this.#retries(error)) return;
-      await tell(this.#context, ofSlot(underWay.groups, 'Paused', error.message));
+      await recordEvents(this.#context, workloadEvents(underWay.groups, 'Paused', error.message));
       return this.#pause(error.message);
     }
   }
@@ -96,7 +97,7 @@ export class Run {
   async #begin({ moves, collected, ungated }: Batch): Promise<void> {
     const { kube, journal, lease, say } = this.#context;
     const { run, slot, moved = 0, batches = 0 } = journal.progress;
-    const { slots } = journal.commission;
+    const { slots } = journal.runSpec;
     if (this.#announced !== slot)
       say(`Slot ${slot + 1} of ${slots.length}: ${counted(slots[slot].moves.length, 'moves')}`);
     this.#announced = slot;
@@ -121,7 +122,7 @@ export class Run {
     const earlier = moved > 0 ? slotGroups(journal.underWay) : [];
     await journal.write(
       { stage: 'arrive', batches: batches + 1 },
-      { groups, earlier, isGated: groups.some(({ way }) => way !== 'adopt') },
+      { groups, earlier, isGated: groups.some(({ way: method }) => method !== 'adopt') },
     );
     await this.finishSlot(false, collected);
   }
@@ -129,7 +130,7 @@ export class Run {
   #retries(conflict: Conflict): boolean {
     const { journal, say } = this.#context;
     if (conflict instanceof Overruled) this.#reconciler.contested.add(conflict.deployment);
-    else if (journal.commission.approval?.isStrict) return false;
+    else if (journal.runSpec.approval?.isStrict) return false;
     else if (conflict instanceof Irreplaceable)
       this.#reconciler.refused.set(conflict.controller, conflict.message);
     else if (++this.#conflicts >= MAX_CONFLICTS) return false;
@@ -140,7 +141,7 @@ export class Run {
   }
 
   async #heedPause(): Promise<void> {
-    if (await this.#context.journal.isPauseWished()) await this.#pause('a pause was requested');
+    if (await this.#context.journal.isPauseRequested()) await this.#pause('a pause was requested');
   }
 
   #pause(why: string): Promise<never> {

@@ -11,8 +11,9 @@ import type { UnderWay } from './journal/journal.ts';
 import type { Group } from './plan/group.ts';
 
 /**
- * Works on a slot with watches, and behind the gate where it was begun there. Whatever happens, no gate stays behind a client that lives.
- * @param known lists that are new enough for watches to go on from them
+ * Runs `work` with watch caches, and with the gate armed if the batch needs it. The gate is disarmed afterwards, even
+ * on errors.
+ * @param known lists recent enough for the watches to start from
  */
 export async function withSession(
   { kube, lease, journal, gatekeeper, say }: RunContext,
@@ -33,7 +34,7 @@ export async function withSession(
     run,
     say,
     attachments,
-    unpin: journal.commission.prices.unpin,
+    unpin: journal.runSpec.prices.unpin,
     ...seen,
   };
   const end = new AbortController();
@@ -47,7 +48,7 @@ export async function withSession(
     await work(batch, async () => gate?.disarm());
   } finally {
     try {
-      // Without the lease it is another's to open.
+      // Without the lease, the next holder or the sweeper disarms the gate.
       if (lease.isHeld) {
         await gate?.disarm();
         await releaseStranded(batch, groups);
@@ -59,7 +60,10 @@ export async function withSession(
   }
 }
 
-/** A former holder may wake up: once each Deployment that it made larger has our epoch, no write of it is accepted any more. */
+/**
+ * Writes our epoch into each scaled-up Deployment, so that the API server refuses late writes of a former lease
+ * holder.
+ */
 async function takeOver(
   { kube, lease, run, deployments }: BatchContext,
   groups: readonly Group[],

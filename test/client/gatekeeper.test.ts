@@ -1,21 +1,21 @@
 import { expect, test } from 'vitest';
 import { ApiError } from '../../client/cluster/api-error.ts';
 import type { Kube } from '../../client/cluster/kube.ts';
-import { Gatekeeper, type GateWishes } from '../../client/execute/act/gatekeeper.ts';
+import { Gatekeeper, type GateOptions } from '../../client/execute/act/gatekeeper.ts';
 
-/** An API server with our admission policy, or without, and somebody who was last heard to sweep so many seconds ago. */
+/** A fake API server, with or without our admission policy, whose sweeper lease has the given age. */
 function keeper({
   hasPolicy = true,
   swept = 5,
-  ...wishes
-}: GateWishes & { hasPolicy?: boolean; swept?: number }): Promise<Gatekeeper> {
+  ...options
+}: GateOptions & { hasPolicy?: boolean; swept?: number }): Promise<Gatekeeper> {
   const renewTime = new Date(Date.now() - swept * 1000).toISOString();
   const get = async (path: string) => {
     if (path.includes('/leases/')) return { metadata: {}, spec: { holderIdentity: 'someone', renewTime } };
     if (hasPolicy) return {};
     throw new ApiError(404, 'NotFound', 'not found');
   };
-  return Gatekeeper.of({ get } as unknown as Kube, wishes);
+  return Gatekeeper.of({ get } as unknown as Kube, options);
 }
 
 test.each([
@@ -24,11 +24,11 @@ test.each([
   { given: { swept: 40 }, slot: 'kubectl restow sweep', begun: 'kubectl restow sweep' },
   { given: { swept: 40, unguarded: true }, slot: undefined, begun: undefined },
   { given: { hasPolicy: false, unguarded: true }, slot: 'policies', begun: 'policies' },
-  // What was begun behind the gate needs it to be finished.
+  // A batch that already gates pods needs the gate to finish.
   { given: { adopt: true }, slot: 'with --adopt', begun: undefined },
   { given: { adopt: true, swept: 40 }, slot: 'with --adopt', begun: '--unguarded' },
 ])(
-  'pods wait behind the gate with $given only where somebody would let them go',
+  'with $given, pods are gated only if a sweeper would release them',
   async ({ given, slot, begun }) => {
     const gatekeeper = await keeper(given);
     const [objection, risk] = [await gatekeeper.objection(), await gatekeeper.riskOf()];

@@ -6,7 +6,7 @@ import type { Group } from '../../client/execute/plan/group.ts';
 import { random as drawn, type Random } from '../generate/random.ts';
 import { groupOf, World } from './world.ts';
 
-/** Others, who know nothing of us: each is called now and then while replicas move. */
+/** Other actors in the cluster. Each is called at random while replicas move. */
 type Other = (world: World, random: Random) => void;
 
 const OTHERS: Readonly<Record<string, Other>> = {
@@ -25,7 +25,7 @@ const OTHERS: Readonly<Record<string, Other>> = {
 
 const NOBODY: Other = () => undefined;
 
-/** @returns whether the stage came to its end within so many turns */
+/** @returns whether the stage completed within that many turns */
 function through(
   { world, group, random }: Scene,
   stage: Stage,
@@ -43,7 +43,7 @@ function through(
       if (isDone) return true;
       for (const step of steps.slice(0, random.int(0, steps.length))) world.make(step);
     }
-    // Not by `expect`, which takes longer than all the rest.
+    // `expect` would dominate the running time here.
     if (world.ready.length < least)
       throw new Error(`${world.ready.length} of ${least} are Ready in ${stage}`);
     if (turn < 200 && random.chance(0.02)) other(world, random);
@@ -59,15 +59,15 @@ interface Scene {
 
 const SEEDS = Array.from({ length: 100 }, (_, i) => i + 1);
 
-function sceneOf(way: Group['way'], seed: number): Scene {
+function sceneOf(method: Group['way'], seed: number): Scene {
   const random = drawn(seed);
   const nodes = Array.from({ length: random.int(1, 5) }, (_, i) => `from-${i}`);
   const world = new World(random, nodes);
-  world.isArmed = way === 'scale';
-  return { world, random, group: groupOf(world, random.int(1, nodes.length), way) };
+  world.isArmed = method === 'scale';
+  return { world, random, group: groupOf(world, random.int(1, nodes.length), method) };
 }
 
-/** Of ours nothing is left, and all that are wanted run. */
+/** The run has left nothing behind, and all desired replicas run. */
 function expectTidy({ world }: Scene): void {
   world.disarm();
   for (let turn = 0; turn < 40; turn++) {
@@ -80,12 +80,12 @@ function expectTidy({ world }: Scene): void {
   expect(world.pods).toHaveLength(world.wanted);
 }
 
-describe.each(['scale', 'adopt'] as const)('by %s', (way) => {
+describe.each(['scale', 'adopt'] as const)('by %s', (method) => {
   test.each(Object.entries(OTHERS))(
-    '%s: all leave who are to, and as many stay as are wanted',
+    '%s: all originals leave, and the desired replicas remain',
     (_, other) => {
       for (const seed of SEEDS) {
-        const scene = sceneOf(way, seed);
+        const scene = sceneOf(method, seed);
         expect(through(scene, 'arrive', other), `seed ${seed} arrives`).toBe(true);
         expect(through(scene, 'leave', other), `seed ${seed} leaves`).toBe(true);
         expectTidy(scene);
@@ -95,9 +95,9 @@ describe.each(['scale', 'adopt'] as const)('by %s', (way) => {
     },
   );
 
-  test.each(Object.entries(OTHERS))('%s: what has begun is taken back wherever it is', (_, other) => {
+  test.each(Object.entries(OTHERS))('%s: a batch can be undone at any point', (_, other) => {
     for (const seed of SEEDS) {
-      const scene = sceneOf(way, seed);
+      const scene = sceneOf(method, seed);
       if (through(scene, 'arrive', other, scene.random.int(0, 100)))
         through(scene, 'leave', other, scene.random.int(0, 60));
       expect(through(scene, 'undo', other), `seed ${seed} is undone`).toBe(true);
@@ -105,9 +105,9 @@ describe.each(['scale', 'adopt'] as const)('by %s', (way) => {
     }
   });
 
-  test('new copies go on the way back although a budget allows no eviction', () => {
+  test('an undo removes the replacements even if a budget allows no eviction', () => {
     for (const seed of SEEDS) {
-      const scene = sceneOf(way, seed);
+      const scene = sceneOf(method, seed);
       expect(through(scene, 'arrive')).toBe(true);
       scene.world.isBlocked = true;
       expect(through(scene, 'undo'), `seed ${seed} is undone`).toBe(true);
@@ -118,7 +118,7 @@ describe.each(['scale', 'adopt'] as const)('by %s', (way) => {
   });
 });
 
-test('a Deployment keeps its size while a new version is rolled out, and then loses what was ours', () => {
+test('the extra replicas are removed only after a rollout has finished', () => {
   const scene = sceneOf('scale', 1);
   expect(through(scene, 'arrive')).toBe(true);
   const { group, world } = scene;

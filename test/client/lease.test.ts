@@ -9,11 +9,11 @@ interface Stored {
   metadata: { uid: string; resourceVersion: string };
 }
 
-/** Keeps one lease as the API server does, and counts what else is written. */
+/** A fake API server that stores one lease and counts all other writes. */
 let stored: Stored | undefined;
 let versions = 0;
 let writes = 0;
-/** The next renewal is made, and its answer never arrives. */
+/** The next renewal succeeds, but its response is lost. */
 let isMute = false;
 
 async function serve(question: IncomingMessage, answer: ServerResponse): Promise<void> {
@@ -59,7 +59,7 @@ function standStill(seconds: number): void {
   vi.spyOn(Date, 'now').mockImplementation(() => before + seconds * 1000);
 }
 
-test('a client that stood still writes nothing before it has renewed its lease', async () => {
+test('a suspended client writes nothing until it has renewed its lease', async () => {
   const { lease, write } = await take();
   await write();
   standStill(60);
@@ -71,7 +71,7 @@ test('a client that stood still writes nothing before it has renewed its lease',
   expect(lease.term, 'a gate of another name').toBe('1-1');
 });
 
-test('and nothing ever when another has taken over', async () => {
+test('a suspended client never writes again after a takeover', async () => {
   const { lease, write } = await take();
   standStill(60);
   const other = await take();
@@ -83,7 +83,7 @@ test('and nothing ever when another has taken over', async () => {
   expect(other.lease.epoch).toBe(2);
 });
 
-test('a renewal whose answer is lost is no other holder', async () => {
+test('a renewal with a lost response does not lose the lease', async () => {
   const { lease, write } = await take();
   isMute = true;
   standStill(60);

@@ -5,9 +5,9 @@ import type { Group } from '../../client/execute/plan/group.ts';
 import { random as drawn, type Random } from '../generate/random.ts';
 import { groupOf, World } from './world.ts';
 
-const WAYS = ['scale', 'adopt', 'recreate'] as const;
+const METHODS = ['scale', 'adopt', 'recreate'] as const;
 
-/** Lets all parts work in a drawn order until the stage is through. */
+/** Runs the client and the controllers in random order until the stage is complete. */
 function through(world: World, group: Group, stage: Stage, random: Random): void {
   const wanted = world.wanted - (group.way === 'recreate' ? 1 : 0);
   for (let turn = 0; turn < 2_000; turn++) {
@@ -18,10 +18,10 @@ function through(world: World, group: Group, stage: Stage, random: Random): void
     else {
       const { isDone, steps } = nextSteps(group, stage, { ...world.observed, isQuiet: false });
       if (isDone) return;
-      // Killed on the way, it makes only some of them.
+      // A client that crashes performs only some of the steps.
       for (const step of steps.slice(0, random.int(0, steps.length))) world.make(step);
     }
-    // Not by `expect`, which takes longer than all the rest.
+    // `expect` would dominate the running time here.
     if (world.ready.length < wanted)
       throw new Error(`${world.ready.length} of ${wanted} are Ready in ${stage}`);
   }
@@ -29,14 +29,14 @@ function through(world: World, group: Group, stage: Stage, random: Random): void
 }
 
 describe('a Deployment whose replicas move', () => {
-  test.each(WAYS)(
-    'by %s never has one too few, and ends as planned, in whatever order things happen',
-    (way) => {
+  test.each(METHODS)(
+    'by %s never lacks a replica and ends as planned, in any order of events',
+    (method) => {
       for (let seed = 1; seed <= 400; seed++) {
         const random = drawn(seed);
         const nodes = Array.from({ length: random.int(1, 5) }, (_, i) => `from-${i}`);
         const world = new World(random, nodes);
-        const group = groupOf(world, random.int(1, nodes.length), way);
+        const group = groupOf(world, random.int(1, nodes.length), method);
         const isUndone = random.chance(1 / 3);
         if (!isUndone || random.chance(0.5)) through(world, group, 'arrive', random);
         through(world, group, isUndone ? 'undo' : 'leave', random);

@@ -25,12 +25,12 @@ function pod(
   } as unknown as Pod;
 }
 
-describe('a pod that is about to be let go', () => {
-  test('starts where there is just room for it', () => {
+describe('a pod that is about to be steered', () => {
+  test('fits exactly into the free capacity', () => {
     expect(obstacleFor(pod('new', '500m'), node(), [pod('other', '1500m')])).toBeUndefined();
   });
 
-  test('does not where there is a little too little, even if others have a lower priority', () => {
+  test('does not fit into less, even if other pods have a lower priority', () => {
     const other = pod('other', '1501m', { spec: { priority: -10 } });
     const own = pod('new', '500m', { spec: { priority: 1000 } });
     expect(obstacleFor(own, node(), [other])).toEqual({
@@ -39,7 +39,7 @@ describe('a pod that is about to be let go', () => {
     });
   });
 
-  test('takes what admission has added to it', () => {
+  test('is measured with the containers that admission added', () => {
     const sidecar = { name: 'proxy', resources: { requests: { memory: '5Gi' } } };
     const own = pod('new', '500m');
     own.spec?.containers.push(sidecar);
@@ -48,20 +48,20 @@ describe('a pod that is about to be let go', () => {
     );
   });
 
-  test('waits for those that are about to end', () => {
+  test('waits for terminating pods', () => {
     const leaving = pod('other', '2', { metadata: { deletionTimestamp: '2026-01-01T00:00:00Z' } });
     expect(obstacleFor(pod('new', '1'), node(), [leaving])?.isPassing).toBe(true);
     expect(obstacleFor(pod('new', '3'), node(), [leaving])?.isPassing).toBe(false);
   });
 
-  test('leaves those out of account that have ended, and itself', () => {
+  test('ignores finished pods and itself', () => {
     const own = pod('new', '2');
     expect(
       obstacleFor(own, node(), [pod('job', '2', { status: { phase: 'Succeeded' } }), own]),
     ).toBeUndefined();
   });
 
-  test('needs a pod more to be allowed', () => {
+  test('needs a free pod slot', () => {
     const others = ['a', 'b', 'c'].map((uid) => pod(uid, '0'));
     expect(obstacleFor(pod('new', '0'), node(), others)?.why).toContain('0 of pods free');
   });
@@ -71,11 +71,11 @@ describe('a pod that is about to be let go', () => {
     [{}, { spec: { unschedulable: true } }, 'is cordoned or being removed'],
     [{}, { spec: { taints: [{ key: 'gpu', effect: 'NoSchedule' }] } }, 'has the taint gpu:NoSchedule'],
     [{ nodeSelector: { disk: 'hdd' } }, {}, 'lacks the label disk=hdd'],
-  ])('with %j is not for a node with %j', (spec, given, why) => {
+  ])('with %j does not fit a node with %j', (spec, given, why) => {
     expect(obstacleFor(pod('new', '1', { spec }), node(given), [])?.why).toContain(why);
   });
 
-  test('tolerates what admission lets it', () => {
+  test('uses the tolerations that admission added', () => {
     const tainted = node({ spec: { taints: [{ key: 'gpu', effect: 'NoSchedule' }] } });
     const spec = { tolerations: [{ key: 'gpu', operator: 'Exists' }] };
     expect(obstacleFor(pod('new', '1', { spec }), tainted, [])).toBeUndefined();
@@ -90,7 +90,7 @@ describe('a pod that is about to be let go', () => {
   });
 });
 
-test('labels that a new copy has not are those of the old one, but for its ReplicaSet', () => {
+test('lost labels are those that only the original has, apart from the hash label', () => {
   const labels = { app: 'web', 'pod-template-hash': '1', mesh: 'on' };
   const old = pod('old', '0', { metadata: { labels } });
   expect(lostLabels(pod('new', '0', { metadata: { labels: { app: 'web' } } }), old)).toEqual(['mesh=on']);

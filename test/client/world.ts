@@ -16,14 +16,14 @@ import { MOVE } from '../../src/kubernetes/pins/annotations.ts';
 import type { Random } from '../generate/random.ts';
 
 /**
- * A Deployment in a cluster whose parts all lag behind: its ReplicaSet acts on what it saw some time ago, pods take their time, and whoever
- * makes the steps may begin anew at any moment. What the real ones do is tested in `test/cluster`; here are the orders that are rare there.
+ * A simulated Deployment whose controllers lag: the ReplicaSet acts on an old view, pods start slowly, and the client
+ * may restart at any step. It covers the orders of events that are rare on the real control planes of `test/cluster`.
  */
 export class World {
-  /** As many as there were at the start. */
+  /** The initial replica count. */
   readonly given: number;
   replicas: number;
-  /** What our annotation says. */
+  /** The value of the surge annotation. */
   mark: { wanted: number; extra: number } | undefined;
   pods: Pod[] = [];
   isArmed = true;
@@ -31,7 +31,7 @@ export class World {
   /** A budget allows no eviction. */
   isBlocked = false;
   readonly #random: Random;
-  /** What the ReplicaSet has seen. */
+  /** The ReplicaSet's cached view. */
   #seen = { replicas: 0, wanted: 0, live: new Set<string>() };
   #made = 0;
 
@@ -47,7 +47,7 @@ export class World {
     return this.pods.filter(isLive);
   }
 
-  /** What the ReplicaSet counts. */
+  /** The pods that the ReplicaSet counts. */
   get owned(): Pod[] {
     return this.live.filter((each) => controllerOf(each) !== undefined);
   }
@@ -56,25 +56,25 @@ export class World {
     return this.owned.filter(isReady);
   }
 
-  /** Somebody else does, of whom the ReplicaSet hears soon. */
+  /** Another actor sets the replica count. */
   set(replicas: number): void {
     this.replicas = replicas;
     this.#isDisturbed = true;
     this.look();
   }
 
-  /** By how many it is larger for us; none once somebody else has set the replicas. */
+  /** The run's extra replicas; none once another actor has set the count. */
   get extra(): number {
     const { wanted, extra } = this.mark ?? { wanted: 0, extra: 0 };
     return this.replicas === wanted + extra ? extra : 0;
   }
 
-  /** As many as the owner wants. */
+  /** The owner's replica count. */
   get wanted(): number {
     return this.replicas - this.extra;
   }
 
-  /** As many as must be Ready: a ReplicaSet that has not heard of more yet knows no better. */
+  /** The pods that must be Ready. A scale-up counts only once the ReplicaSet has seen it. */
   get least(): number {
     return Math.min(this.wanted, this.#seen.wanted);
   }
@@ -102,7 +102,7 @@ export class World {
     this.#seen = { replicas: this.replicas, wanted: this.wanted, live: new Set(this.owned.map(uidOf)) };
   }
 
-  /** As `manageReplicas` does: makes what is missing, or deletes what has no node, then what is not Ready, then any. */
+  /** Like `manageReplicas`: creates missing pods, or deletes unscheduled ones first, then unready ones, then any. */
   control(): void {
     const { replicas, live } = this.#seen;
     const known = this.owned.filter((each) => live.has(uidOf(each)));
@@ -115,7 +115,7 @@ export class World {
     };
     const first = this.#random.shuffled(known).sort((a, b) => rank(a) - rank(b));
     if (more < 0) for (const each of first.slice(0, -more)) this.remove(each);
-    // It waits for what it has done itself before it acts again.
+    // The ReplicaSet waits to see its own writes before it acts again.
     if (more !== 0) this.look();
     this.#isDisturbed = false;
   }
@@ -124,7 +124,7 @@ export class World {
     this.pods = this.pods.filter((each) => each !== gone);
   }
 
-  /** Of scheduler and kubelet: one pod gets further. */
+  /** The scheduler or the kubelet advances one pod. */
   run(): void {
     const [next] = this.#random.shuffled(this.live.filter((each) => !isReady(each) && !isGated(each)));
     if (next === undefined) return;
@@ -137,7 +137,7 @@ export class World {
     );
   }
 
-  /** As the client does in the end. */
+  /** The client's cleanup after a batch. */
   disarm(): void {
     this.isArmed = false;
     for (const pod of this.live.filter(isGated)) this.make({ do: 'release', pod });
@@ -163,7 +163,7 @@ export class World {
       case 'make': {
         const made = pod(`own-${this.#made++}`, { isGated: true });
         const annotations = { [MOVE]: step.errand.id };
-        // The same errand has the same name: a second one is refused.
+        // A move's copy has a fixed name, so a second one is refused.
         if (this.live.filter((each) => moveOf(each) === step.errand.id).length > step.before) return;
         this.pods.push({ ...made, metadata: { uid: uidOf(made), annotations } });
         return;
@@ -193,9 +193,9 @@ function pod(uid: string, given: { node?: string; isReady?: boolean; isGated?: b
   } as Pod;
 }
 
-export function groupOf(world: World, count: number, way: Group['way']): Group {
+export function groupOf(world: World, count: number, method: Group['way']): Group {
   return {
-    way,
+    way: method,
     title: 'shop/web',
     namespace: 'shop',
     deployment: 'd',

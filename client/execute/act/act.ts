@@ -10,11 +10,11 @@ import { DELETION_COST, LOWEST_COST, podPath, uidOf } from '../observe/pods.ts';
 import type { Group, PodMove } from '../plan/group.ts';
 import { hashLabelOf } from '../plan/group.ts';
 import { annotate, annotationPath } from './annotate.ts';
-import { make } from './create-copy.ts';
+import { createCopy } from './create-copy.ts';
 
 /**
- * One step, as one write or two. Each tests what it was decided on, so that it may be sent twice, late, or by two holders of the lease: then
- * it is refused (`ApiError.isOutdated`), and the next look at the cluster decides anew.
+ * Performs one step with one or two writes. Each write tests the state that the step was decided on, so a duplicate
+ * or late write is refused (`ApiError.isOutdated`) and the control loop decides again.
  */
 export async function act(batch: BatchContext, group: Group, step: Step): Promise<void> {
   const { kube, pods } = batch;
@@ -30,16 +30,16 @@ export async function act(batch: BatchContext, group: Group, step: Step): Promis
       batch.sentAway.add(uidOf(step.pod));
       return;
     case 'make':
-      return make(batch, group, step.errand, step.before);
+      return createCopy(batch, group, step.errand, step.before);
     case 'adopt': {
-      // The ReplicaSet takes what its selector selects. A second time changes nothing.
+      // The ReplicaSet adopts any pod that its selector matches. The patch is idempotent.
       const path = `/metadata/labels/${hashLabelOf(group)}`;
       return pods.put(
         await kube.patch(podPath(step.pod), [...sameUid(step.pod), { op: 'add', path, value: group.hash }]),
       );
     }
     case 'delete':
-      // Only the copy as it was seen: it may have been adopted since.
+      // The resource version protects a copy that has been adopted since it was read.
       await kube.delete(podPath(step.pod), {
         preconditions: { uid: uidOf(step.pod), resourceVersion: step.pod.metadata?.resourceVersion },
       });
@@ -67,8 +67,9 @@ async function scale(
 }
 
 /**
- * The scheduler tries the nominated node first and takes it if the pod fits there. Unlike a node selector this leaves no trace that would
- * keep the pod, or the node, for ever. Killed between the two writes, the pod is still gated, and is nominated anew.
+ * Nominates the target node and removes the gate. The scheduler tries a nominated node first, and unlike a node
+ * selector a nomination does not pin the pod. After a crash between the two writes the pod is still gated, and is
+ * steered again.
  */
 async function steer({ kube, pods }: BatchContext, pod: Pod, { id, to }: PodMove): Promise<void> {
   await kube.patch(`${podPath(pod)}/status`, [
@@ -78,7 +79,7 @@ async function steer({ kube, pods }: BatchContext, pod: Pod, { id, to }: PodMove
   pods.put(await kube.patch(podPath(pod), [...withoutGate(pod), ...annotate(pod.metadata, MOVE, id)]));
 }
 
-/** The gate is tested where it stands: whoever opens it first, the second is refused. */
+/** The patch that removes our scheduling gate. It tests the gate's position, so a second removal is refused. */
 export function withoutGate(pod: Pod): PatchOperation[] {
   const { schedulingGates = [] } = (pod.spec ?? {}) as { schedulingGates?: { name: string }[] };
   const path = `/spec/schedulingGates/${schedulingGates.findIndex(({ name }) => name === GATE)}`;
@@ -89,7 +90,7 @@ function sameUid(pod: Pod): PatchOperation[] {
   return [{ op: 'test', path: '/metadata/uid', value: uidOf(pod) }];
 }
 
-/** Disruption budgets are the API server's to keep. Of a name that has come back, as a StatefulSet's does, only the old pod is meant. */
+/** Evicts a pod, subject to its disruption budgets. The uid protects a StatefulSet's new pod of the same name. */
 export async function evict(kube: Kube, pod: Pod, isDryRun = false): Promise<void> {
   await kube.create(`${podPath(pod)}/eviction${isDryRun ? '?dryRun=All' : ''}`, {
     apiVersion: 'policy/v1',
@@ -99,8 +100,12 @@ export async function evict(kube: Kube, pod: Pod, isDryRun = false): Promise<voi
   });
 }
 
-export function deletionCostPatch({ errands }: Group, pod: Pod, isCheap: boolean): readonly PatchOperation[] {
-  const own = errands.find(({ uid, cost }) => uid === uidOf(pod) && cost !== LOWEST_COST)?.cost;
+export function deletionCostPatch(
+  { errands: podMoves }: Group,
+  pod: Pod,
+  isCheap: boolean,
+): readonly PatchOperation[] {
+  const own = podMoves.find(({ uid, cost }) => uid === uidOf(pod) && cost !== LOWEST_COST)?.cost;
   const cost = isCheap ? LOWEST_COST : own;
   return cost === undefined
     ? [{ op: 'remove', path: annotationPath(DELETION_COST) }]

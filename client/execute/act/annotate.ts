@@ -7,9 +7,9 @@ export function annotationPath(name: string): string {
 }
 
 /**
- * Gives an object an annotation and leaves all others, also those that somebody has made since it was read: `add` replaces what is there,
- * so a first map is only made where there still is none (to the API server, what is missing equals null).
- * @param metadata as it was last seen
+ * The patch that sets one annotation and keeps all others, including those added since the object was read. `add`
+ * would replace an existing map, so the map is created only after a test that it is still missing.
+ * @param metadata as last read
  */
 export function annotate(
   metadata: Pick<ObjectMeta, 'annotations'> | undefined,

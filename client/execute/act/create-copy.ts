@@ -13,18 +13,18 @@ import { type Group, hashLabelOf, type PodMove } from '../plan/group.ts';
  * must come out the same. Its name follows from the move, so a second attempt gets a 409.
  * @throws Irreplaceable when no equal copy can be made
  */
-export async function make(
+export async function createCopy(
   { kube, pods }: Pick<BatchContext, 'kube' | 'pods'>,
   group: Group,
-  errand: PodMove,
+  podMove: PodMove,
   before = 0,
 ): Promise<void> {
   const { namespace, controller } = group;
   const path = `/api/v1/namespaces/${namespace}/pods`;
   const admit = (pod: Pod) => kube.create<Pod>(`${path}?dryRun=All`, pod);
   const set = await kube.get<ReplicaSet>(objectPath('ReplicaSet', namespace, controller.name));
-  const suffix = createHash('sha256').update(`${errand.id} ${before}`).digest('hex').slice(0, 8);
-  const requested = replicaOf(set, `${controller.name}-${suffix}`, errand.id);
+  const suffix = createHash('sha256').update(`${podMove.id} ${before}`).digest('hex').slice(0, 8);
+  const requested = replicaOf(set, `${controller.name}-${suffix}`, podMove.id);
   const reference = await admit(requested);
   // The ReplicaSet will create the real pod: this is `apply --dry-run=server`.
   if (group.way !== 'adopt') return;
@@ -62,3 +62,6 @@ function rejection(error: unknown): string {
     return error.message;
   throw error;
 }
+
+/** Released name. */
+export { createCopy as make };

@@ -11,28 +11,28 @@ import { cordon } from '../nodes/cordon.ts';
 import { uidOf } from '../observe/pods.ts';
 import type { Group } from '../plan/group.ts';
 import { evict } from './act.ts';
-import { make } from './create-copy.ts';
+import { createCopy } from './create-copy.ts';
 import { Gate } from './gate.ts';
 
-/** What a write would have met. */
+/** A write that the API server refused in a dry run. */
 export interface Objection {
   readonly what: string;
   readonly why: string;
-  /** Whether it would be otherwise by the time of the write: a budget that has no room yet has some once the new copies are Ready. */
+  /** Whether the refusal is temporary: a disruption budget allows the eviction once the replacements are Ready. */
   readonly isPassing: boolean;
 }
 
 const RUN = 'dry-run';
 
 /**
- * Sends what the first slot would write, for the API server to check and not to keep: rights, webhooks, quotas and budgets speak.
- * @param kube that only makes dry runs
- * @param api where admission policies are, if pods are to be gated
- * @param mayMakePods whether we may make pods in a namespace, as only some moves need to
+ * Sends the first slot's writes as dry runs, which tests permissions, webhooks, quotas and disruption budgets.
+ * @param kube a client that makes only dry runs
+ * @param api the API path of admission policies, if pods are to be gated
+ * @param mayMakePods whether the caller may create pods in a namespace, which only adoption requires
  */
 export async function rehearse(
   kube: Kube,
-  commission: RunSpec,
+  runSpec: RunSpec,
   groups: readonly Group[],
   collected: Collected,
   api: string | undefined,
@@ -51,27 +51,27 @@ export async function rehearse(
       objections.push({ what, why, isPassing: isLater && error.status === 429 });
     }
   };
-  await attempt('write the journal', () => Journal.begin(kube, commission, { run: RUN, epoch: 0, slot: 0 }));
-  for (const node of commission.slots[0]?.emptied ?? [])
+  await attempt('write the journal', () => Journal.begin(kube, runSpec, { run: RUN, epoch: 0, slot: 0 }));
+  for (const node of runSpec.slots[0]?.emptied ?? [])
     await attempt(`cordon ${node}`, () => cordon(kube, RUN, [node]));
   if (api !== undefined) await attempt('gate new pods', () => new Gate(kube, api, RUN, groups).bind());
   for (const group of groups) {
-    const { way, title, namespace, errands } = group;
+    const { way: method, title, namespace, errands: podMoves } = group;
     const deployment = deployments.get(group.deployment);
-    if (way === 'scale' && deployment !== undefined) {
+    if (method === 'scale' && deployment !== undefined) {
       const path = objectPath('Deployment', namespace, deployment.metadata?.name ?? '');
-      const patch = surgePatch(deployment, { run: RUN, epoch: 0, extra: errands.length });
+      const patch = surgePatch(deployment, { run: RUN, epoch: 0, extra: podMoves.length });
       await attempt(`scale ${title}`, () => kube.patch(path, patch));
     }
-    // Gated copies are made by the ReplicaSet. One of ours meets the same webhooks and quotas.
-    if (way === 'adopt' || (way === 'scale' && (await mayMakePods(namespace))))
+    // The ReplicaSet creates the gated pods, but a pod that we submit meets the same webhooks and quotas.
+    if (method === 'adopt' || (method === 'scale' && (await mayMakePods(namespace))))
       await attempt(`create a replacement pod for ${title}`, () =>
-        make({ kube, pods: new Mirror<Pod>('', [], '0') }, group, errands[0]),
+        createCopy({ kube, pods: new Mirror<Pod>('', [], '0') }, group, podMoves[0]),
       );
-    for (const { uid, name } of way === 'adopt' ? [] : errands) {
+    for (const { uid, name } of method === 'adopt' ? [] : podMoves) {
       const pod = byUid.get(uid);
       if (pod !== undefined)
-        await attempt(`evict ${namespace}/${name}`, () => evict(kube, pod), way === 'scale');
+        await attempt(`evict ${namespace}/${name}`, () => evict(kube, pod), method === 'scale');
     }
   }
   return objections;

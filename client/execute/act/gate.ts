@@ -6,12 +6,12 @@ import { GATE, NAMESPACE, POLICY } from '../names.ts';
 import type { Group } from '../plan/group.ts';
 import { hashLabelOf } from '../plan/group.ts';
 
-/** v1 since Kubernetes 1.36; 1.34 and 1.35 have v1beta1 where it is switched on. */
+/** MutatingAdmissionPolicy is v1 since Kubernetes 1.36. In 1.34 and 1.35 it is v1beta1, if enabled. */
 const VERSIONS = ['v1', 'v1beta1'];
 const TIMEOUT_MS = 10_000;
 const PROBE_MS = 250;
 
-/** @returns where the API server has admission policies; undefined when it has none, or ours is not installed */
+/** @returns the API path of admission policies; undefined when the server has none, or ours is not installed */
 export async function gateApi(kube: Kube): Promise<string | undefined> {
   for (const version of VERSIONS) {
     const api = `/apis/admissionregistration.k8s.io/${version}`;
@@ -25,18 +25,18 @@ function bindingsPath(api: string): string {
   return `${api}/mutatingadmissionpolicybindings`;
 }
 
-/** The names of all our bindings, also of clients that died. @param api as `gateApi` has it */
+/** The names of all our bindings, including those of crashed clients. @param api from `gateApi` */
 export async function armedGates(kube: Kube, api: string): Promise<string[]> {
   const { items } = await kube.get<{ items: { metadata: { name: string } }[] }>(bindingsPath(api));
   return items.map(({ metadata }) => metadata.name).filter((name) => name.startsWith(`${POLICY}-`));
 }
 
-/** Deletes bindings. What is gone already is as good. @param api as `gateApi` has it */
+/** Deletes bindings, ignoring those that are already gone. @param api from `gateApi` */
 export async function openGates(kube: Kube, api: string, names: readonly string[]): Promise<void> {
   for (const name of names) await kube.delete(`${bindingsPath(api)}/${name}`).catch(throwUnless(404));
 }
 
-/** Those that nobody keeps any more, whoever has armed them. */
+/** Deletes all our bindings, whichever client created them. */
 export async function openAllGates(kube: Kube): Promise<void> {
   const api = await gateApi(kube);
   if (api !== undefined) await openGates(kube, api, await armedGates(kube, api));
@@ -45,7 +45,7 @@ export async function openAllGates(kube: Kube): Promise<void> {
 /** Label that a StatefulSet gives each of its pods. */
 const ORDINAL = 'statefulset.kubernetes.io/pod-name';
 
-/** Pods of these namespaces with one of the values of a label. */
+/** Selects the pods in these namespaces whose label has one of the values. */
 interface Binding {
   readonly name: string;
   readonly label: string;
@@ -54,8 +54,8 @@ interface Binding {
 }
 
 /**
- * The gate of a slot: while it is armed, the API server gives every new pod of what moves a scheduling gate. Bindings are made and
- * deleted, never changed: to arm or disarm twice does no harm.
+ * The admission policy bindings of one batch. While they are armed, the API server adds a scheduling gate to every
+ * new pod of the moving workloads. Bindings are only created and deleted, so arming and disarming are idempotent.
  */
 export class Gate {
   readonly #kube: Kube;
@@ -63,25 +63,25 @@ export class Gate {
   readonly #bindings: readonly Binding[];
   #isArmed = false;
 
-  /** @param name of the slot and of who carries it out: nobody takes the bindings of another for their own */
+  /** @param name identifies the slot and the lease holder, so that no two clients share a binding */
   constructor(kube: Kube, api: string, name: string, groups: readonly Group[]) {
     this.#kube = kube;
     this.#api = api;
-    const gated = groups.filter(({ way }) => way !== 'adopt');
+    const gated = groups.filter(({ way: method }) => method !== 'adopt');
     const byLabel = Map.groupBy(gated, (group) =>
       group.controller.kind === 'StatefulSet' ? ORDINAL : hashLabelOf(group),
     );
     this.#bindings = [...byLabel].map(([label, own], i) => ({
       name: `${POLICY}-${name}-${i}`,
       label,
-      values: own.flatMap(({ hash, errands }) =>
-        label === ORDINAL ? errands.map((each) => each.name) : (hash ?? []),
+      values: own.flatMap(({ hash, errands: podMoves }) =>
+        label === ORDINAL ? podMoves.map((each) => each.name) : (hash ?? []),
       ),
       namespaces: namespacesOf(own),
     }));
   }
 
-  /** Until an API server is seen to gate; with several of them, others may be later, which `nextSteps` knows. */
+  /** Returns once a probe pod is gated. Other API server replicas may lag, which `nextSteps` handles. */
   async arm(): Promise<void> {
     this.#isArmed = true;
     await this.bind();
@@ -90,12 +90,12 @@ export class Gate {
       throw new Failure('the API server does not gate new pods, although the admission policy is bound');
   }
 
-  /** Only asks for it. */
+  /** Creates the bindings without waiting for them to take effect. */
   async bind(): Promise<void> {
     await Promise.all(this.#bindings.map((binding) => this.#bind(binding)));
   }
 
-  /** Until an API server is seen to gate no more: a pod that is made before may still come behind it. */
+  /** Returns once a probe pod is no longer gated. Pods created before then may still have the gate. */
   async disarm(): Promise<void> {
     if (!this.#isArmed) return;
     await openGates(this.#kube, this.#api, await armedGates(this.#kube, this.#api));
@@ -120,12 +120,15 @@ export class Gate {
 
   async #until(isHeeded: boolean, { label, values }: Pick<Binding, 'label' | 'values'>): Promise<boolean> {
     for (const end = performance.now() + TIMEOUT_MS; performance.now() < end; await sleep(PROBE_MS))
-      if ((await this.#isHeeded({ [label]: values[0] })) === isHeeded) return true;
+      if ((await this.#isGating({ [label]: values[0] })) === isHeeded) return true;
     return false;
   }
 
-  /** A pod that is never made, in our own namespace, where the right to make one is worth nothing. */
-  async #isHeeded(labels: Record<string, string>): Promise<boolean> {
+  /**
+   * Whether a dry-run pod with these labels gets the gate. It uses our own namespace, so that no permission to create
+   * pods is needed in the workloads' namespaces.
+   */
+  async #isGating(labels: Record<string, string>): Promise<boolean> {
     const container = {
       name: 'probe',
       image: 'probe',

@@ -3,47 +3,47 @@ import type { Kube } from '../../cluster/kube.ts';
 import { isSweeperAlive } from '../journal/sweeper-lease.ts';
 import { gateApi } from './gate.ts';
 
-/** What the user says about gates. */
-export interface GateWishes {
-  /** New copies are to be made by us, also where the API server could gate them. */
+/** The flags that control scheduling gates. */
+export interface GateOptions {
+  /** Move by adoption, even where the API server could gate pods. */
   readonly adopt?: boolean | undefined;
-  /** Gates are to be armed although nobody would open them if this client died. */
+  /** Gate pods even if no sweeper would release them after a crash. */
   readonly unguarded?: boolean | undefined;
 }
 
 const NOBODY =
   'without a sweeper for its namespace: run `kubectl restow sweep --every 10` in the cluster or `kubectl restow install --image IMAGE`, or accept the risk with --unguarded';
 
-/** After an outage sweepers need as long as we do to be heard of again. */
+/** After an API outage, a sweeper needs this long to renew its lease. */
 const BACK_MS = 15_000;
 
-/** Says whether new pods may wait behind the gate, which is asked anew before each slot. */
+/** Decides before each batch whether pods may be gated. */
 export class Gatekeeper {
-  /** Where the API server has admission policies; undefined: it has none, or ours is not installed. */
+  /** The API path of admission policies; undefined when the server has none, or ours is not installed. */
   readonly api: string | undefined;
   readonly #kube: Kube;
-  readonly #wishes: GateWishes;
+  readonly #options: GateOptions;
   #wasGuarded = false;
 
-  private constructor(kube: Kube, api: string | undefined, wishes: GateWishes) {
+  private constructor(kube: Kube, api: string | undefined, options: GateOptions) {
     this.#kube = kube;
     this.api = api;
-    this.#wishes = wishes;
+    this.#options = options;
   }
 
-  static async of(kube: Kube, wishes: GateWishes): Promise<Gatekeeper> {
-    return new Gatekeeper(kube, await gateApi(kube), wishes);
+  static async of(kube: Kube, options: GateOptions): Promise<Gatekeeper> {
+    return new Gatekeeper(kube, await gateApi(kube), options);
   }
 
-  /** @returns why a slot that begins now can't gate pods, as `without …`; undefined when it can */
+  /** @returns why a new batch cannot gate pods, as a phrase such as `without …`; undefined when it can */
   async objection(namespaces: readonly string[] = []): Promise<string | undefined> {
-    return this.#wishes.adopt ? 'with --adopt' : this.riskOf(namespaces);
+    return this.#options.adopt ? 'with --adopt' : this.riskOf(namespaces);
   }
 
-  /** The same for a slot that was begun behind the gate: whatever the user says now, it needs it. */
+  /** Like `objection`, for a batch that already gates pods. `--adopt` cannot change its method any more. */
   async riskOf(namespaces: readonly string[] = []): Promise<string | undefined> {
     if (this.api === undefined) return 'without admission policies';
-    return this.#wishes.unguarded || (await this.#isGuarded(namespaces)) ? undefined : NOBODY;
+    return this.#options.unguarded || (await this.#isGuarded(namespaces)) ? undefined : NOBODY;
   }
 
   async #isGuarded(namespaces: readonly string[]): Promise<boolean> {
@@ -55,3 +55,6 @@ export class Gatekeeper {
     }
   }
 }
+
+/** Released name. */
+export type { GateOptions as GateWishes };

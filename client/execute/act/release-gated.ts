@@ -8,8 +8,8 @@ import type { Group } from '../plan/group.ts';
 import { act } from './act.ts';
 
 /**
- * Lets pods go that their owner wants to run and that are behind the gate when nobody decides about them any more: made in place of one that
- * died or is recreated, or for somebody who scales up.
+ * After a batch, releases the gated pods that their owner wants to run, such as those of a scale-up or those that
+ * replace a failed pod.
  */
 export async function releaseStranded(batch: BatchContext, groups: readonly Group[]): Promise<void> {
   const gated = [...batch.pods.all].filter((pod) => isGated(pod) && isLive(pod));
@@ -39,7 +39,10 @@ export function overdueReleases(batch: BatchContext, group: Group, pods: readonl
     .map((pod) => ({ do: 'release', pod }));
 }
 
-/** Where a Deployment is larger for our sake, as many may wait as it has too many: they are deleted once it is as before. */
+/**
+ * The gated pods that the owner wants. Those that exist only for our extra replicas stay gated until the scale-down
+ * deletes them.
+ */
 function stranded({ pods, deployments }: BatchContext, group: Group, gated: readonly Pod[]): readonly Pod[] {
   const owner = deployments.get(group.deployment ?? '');
   if (owner === undefined || gated.length === 0) return gated;

@@ -13,8 +13,8 @@ const METHODS: Readonly<Record<MoveMethod, (group: Group, stage: Stage, observed
 };
 
 /**
- * What to do next for a group, from nothing but what the cluster has now. A run that was killed anywhere goes on by looking again, so
- * there is no memory of steps to be kept, and none to be wrong.
+ * The next steps for a group, computed from the observed cluster alone. There is no record of earlier steps, so a run
+ * can resume after a crash at any point.
  */
 export function nextSteps(group: Group, stage: Stage, observed: Observed): Next {
   return observed.rollout === undefined
@@ -23,16 +23,16 @@ export function nextSteps(group: Group, stage: Stage, observed: Observed): Next 
 }
 
 /**
- * Somebody has deployed a new version: its pods are made by another ReplicaSet and go where the scheduler likes, and those that were to move
- * are leaving anyway. What is ours is taken out of the way. During a rollout the Deployment keeps its size: made smaller, it would take
- * replicas of both versions away, also Ready ones.
+ * The steps for a Deployment whose template has changed during the batch. The rollout replaces the originals anyway,
+ * so only our copies, gates and extra replicas are removed. The scale-down waits for the end of the rollout, because
+ * it could delete Ready pods of both versions.
  */
 export function superseded(
-  { errands }: Group,
+  { errands: podMoves }: Group,
   stage: Stage,
   { pods, extra, isMarked, rollout }: Observed,
 ): Next {
-  const ids = new Set(errands.map(({ id }) => id));
+  const ids = new Set(podMoves.map(({ id }) => id));
   const steps = pods.filter(isLive).flatMap((pod): Step[] => {
     if (isSpareCopy(pod) && ids.has(moveOf(pod) ?? '')) return [{ do: 'delete', pod }];
     return isGated(pod) ? [{ do: 'release', pod }] : [];

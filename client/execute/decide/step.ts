@@ -1,42 +1,45 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import type { PodMove } from '../plan/group.ts';
 
-/** What a slot is at. All new copies of the slot are Ready before any old one goes; `undo` takes new copies back. */
+/**
+ * The stage of a batch. In `arrive` all replacements become Ready, in `leave` the originals are removed, and `undo`
+ * removes the replacements.
+ */
 export type Stage = 'arrive' | 'leave' | 'undo';
 
 export type Step =
-  /** Change by how many the Deployment is larger than its owner wants it. */
+  /** Set the number of replicas that the Deployment has beyond its owner's count. */
   | { readonly do: 'scale'; readonly extra: number }
-  /** Send a gated pod to the node of an errand. */
+  /** Send a gated pod to the target node of a move. */
   | { readonly do: 'steer'; readonly pod: Pod; readonly errand: PodMove }
-  /** Open the gate of a pod that is none of ours. */
+  /** Remove the gate of a pod that belongs to no move. */
   | { readonly do: 'release'; readonly pod: Pod }
   | { readonly do: 'evict'; readonly pod: Pod }
-  // The rest is for pods that are adopted.
-  /** @param before how many copies of the errand there are already, which the ReplicaSet has taken for others */
+  // The remaining steps serve adoption.
+  /** Create a copy. `before` counts the move's earlier copies, which the ReplicaSet has kept as ordinary replicas. */
   | { readonly do: 'make'; readonly errand: PodMove; readonly before: number }
   | { readonly do: 'adopt'; readonly pod: Pod }
   | { readonly do: 'delete'; readonly pod: Pod }
-  /** Let the ReplicaSet delete it before any other that is Ready, or no longer. */
+  /** Set or restore the deletion cost that makes the ReplicaSet delete this pod first. */
   | { readonly do: 'cheapen'; readonly pod: Pod; readonly isCheap: boolean };
 
-/** The cluster as far as it concerns a group. */
+/** The part of the cluster that concerns one group. */
 export interface Observed {
-  /** Of the Deployment; undefined where there is none. */
+  /** The owner's replica count, including our extra replicas; undefined when unknown. */
   readonly replicas: number | undefined;
-  /** By how many replicas we have made the Deployment larger. */
+  /** Replicas that the run has added to the Deployment. */
   readonly extra: number;
-  /** Whether the Deployment carries our annotation, also where somebody has set its replicas since. */
+  /** Whether the Deployment has our surge annotation, even if its replica count has been reset since. */
   readonly isMarked: boolean;
-  /** Somebody has set the replicas a moment ago: the ReplicaSet may be about to delete what it likes. */
+  /** The replica count was just reset, so the ReplicaSet may be about to delete any pod. */
   readonly isDisturbed: boolean;
-  /** The Deployment has got another version since: whether all its replicas have it and are Ready. Undefined where it has not. */
+  /** Set when the template has changed since the batch began: `through` once all replicas are updated and Ready. */
   readonly rollout?: 'under-way' | 'through' | undefined;
   /** A disruption budget allows no eviction, however many are Ready. */
   readonly isBlocked: boolean;
-  /** All pods of the controller, and copies that we made for it. */
+  /** All pods of the controller, and the copies that the run has created for it. */
   readonly pods: readonly Pod[];
-  /** Nothing has changed for so long that nothing more is to be waited for. */
+  /** Nothing has changed for so long that no controller is expected to act any more. */
   readonly isQuiet: boolean;
 }
 

@@ -7,8 +7,8 @@ import type { Group } from '../plan/group.ts';
 import { lostLabels, type Obstacle, obstacleFor } from './room.ts';
 
 /**
- * Looks at the last moment whether the node of a move takes the pod: before a new copy is let go, and before an old one goes that can't be there
- * together with it. Of two pods that are sent at once the second sees the first.
+ * Checks that the target still has room, just before a replacement is steered or a recreated pod is evicted. Pods
+ * that were steered a moment ago count too.
  */
 export function placementObstacle(
   batch: BatchContext,
@@ -16,29 +16,29 @@ export function placementObstacle(
   stage: Stage,
   step: Step,
 ): (Obstacle & { readonly node: string }) | undefined {
-  // On the way back a pod is where its owner would have it anyway.
+  // An undo only returns pods to where they were.
   if (stage === 'undo' || (step.do !== 'steer' && step.do !== 'evict')) return undefined;
-  const { way, errands } = group;
+  const { way: method, errands: podMoves } = group;
   const { pod } = step;
-  const errand =
+  const podMove =
     step.do === 'steer'
       ? step.errand
-      : errands.find(({ name }) => way === 'recreate' && name === pod.metadata?.name);
-  if (errand === undefined) return undefined;
-  const node = nodeNamed(batch.nodes.all, errand.to);
-  if (node === undefined) return { node: errand.to, why: 'no longer exists', isPassing: false };
-  const obstacle = obstacleFor(pod, node, [...batch.pods.all].filter(isOn(errand.to, batch.steered)));
-  if (obstacle !== undefined) return { ...obstacle, node: errand.to };
+      : podMoves.find(({ name }) => method === 'recreate' && name === pod.metadata?.name);
+  if (podMove === undefined) return undefined;
+  const node = nodeNamed(batch.nodes.all, podMove.to);
+  if (node === undefined) return { node: podMove.to, why: 'no longer exists', isPassing: false };
+  const obstacle = obstacleFor(pod, node, [...batch.pods.all].filter(isOn(podMove.to, batch.steered)));
+  if (obstacle !== undefined) return { ...obstacle, node: podMove.to };
   if (step.do === 'evict') return undefined;
-  batch.steered.set(uidOf(pod), errand.to);
-  warnOfLabels(batch, group, pod, batch.pods.get(errand.uid));
+  batch.steered.set(uidOf(pod), podMove.to);
+  warnOfLabels(batch, group, pod, batch.pods.get(podMove.uid));
   return undefined;
 }
 
-/** Once said, of a group and its other pods. */
+/** Groups for which the warning has been logged. */
 const warned = new WeakSet<Group>();
 
-/** The scheduler heeds the rules between pods, whatever their labels are; but who selects pods may count on them. */
+/** Missing labels do not stop a move, but Services and policies may select by them. */
 function warnOfLabels({ say }: BatchContext, group: Group, pod: Pod, old: Pod | undefined): void {
   const lost = old === undefined || warned.has(group) ? [] : lostLabels(pod, old);
   if (lost.length === 0) return;

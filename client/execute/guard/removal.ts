@@ -76,19 +76,19 @@ function isRemoval(step: Step): boolean {
 }
 
 /** After an adoption, the ReplicaSet deletes any one of the originals. */
-function victimsOf({ errands }: Group, live: readonly Pod[], step: Step): Pod[] {
+function victimsOf({ errands: podMoves }: Group, live: readonly Pod[], step: Step): Pod[] {
   if (step.do === 'evict') return [step.pod];
-  return step.do === 'adopt' ? live.filter((pod) => errands.some(({ uid }) => uid === uidOf(pod))) : [];
+  return step.do === 'adopt' ? live.filter((pod) => podMoves.some(({ uid }) => uid === uidOf(pod))) : [];
 }
 
 /** Drops evictions that would leave fewer Available pods than the owner wants. A recreated workload may lack one. */
 export function withinAvailability(
-  { way }: Group,
+  { way: method }: Group,
   { pods, replicas, extra }: Observed,
   steps: readonly Step[],
 ): Step[] {
   const live = pods.filter(isLive);
-  const required = (replicas ?? live.length) - extra - (way === 'recreate' ? 1 : 0);
+  const required = (replicas ?? live.length) - extra - (method === 'recreate' ? 1 : 0);
   let spare = live.filter(isReady).length - required;
   return steps.filter((step) => step.do !== 'evict' || !isReady(step.pod) || spare-- > 0);
 }

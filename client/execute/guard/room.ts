@@ -10,30 +10,32 @@ import { formatUnits, unitsOf } from '../../../src/model/quantity.ts';
 import { portsConflict, takenPort } from '../../../src/model/scheduling/host-ports.ts';
 import { matchesAnyTerm, untolerated } from '../../../src/model/scheduling/node-selection.ts';
 
-/** Why a pod can't start on a node now. */
+/** Why a pod cannot start on a node now. */
 export interface Obstacle {
   readonly why: string;
-  /** It will be gone once pods have ended that are about to. */
+  /** Whether the obstacle ends when the node's terminating pods are gone. */
   readonly isPassing: boolean;
 }
 
 /**
- * Whether a pod that is about to be let go can start on its node as it is, after all that admission has added to it (sidecars, defaults,
- * tolerations), and without taking the place of another. The scheduler would preempt pods of lower priority; so all count, also those that end and
- * those that have been promised the node.
- * @param others pods on the node, and nominated for it
- * @returns undefined when it can
+ * Why an admitted pod, with its injected sidecars and defaults, cannot start on a node. All other pods count,
+ * including terminating and nominated ones, so that the scheduler never has to preempt.
+ * @param others the pods on the node, and those nominated for it
+ * @returns undefined when the pod fits
  */
 export function obstacleFor(pod: Pod, node: Node, others: readonly Pod[]): Obstacle | undefined {
   const [own] = podsOf(pod);
   const there = nodeOf(node);
-  const why = unwilling(there) ?? unwanted(own, there);
+  const why = nodeObstacle(there) ?? selectionObstacle(own, there);
   if (why !== undefined) return { why, isPassing: false };
   const present = others.filter((other) => other.metadata?.uid !== pod.metadata?.uid).flatMap(podsOf);
-  const taken = noRoom(own, there, present) ?? noPort(own, present);
+  const taken = capacityObstacle(own, there, present) ?? portObstacle(own, present);
   if (taken === undefined) return undefined;
   const staying = present.filter(({ isTerminating }) => !isTerminating);
-  return { why: taken, isPassing: (noRoom(own, there, staying) ?? noPort(own, staying)) === undefined };
+  return {
+    why: taken,
+    isPassing: (capacityObstacle(own, there, staying) ?? portObstacle(own, staying)) === undefined,
+  };
 }
 
 /** Labels that a pod gets only at adoption or at binding. */
@@ -47,12 +49,12 @@ export function lostLabels(pod: Pod, old: Pod): string[] {
     .map((label) => label.join('='));
 }
 
-function unwilling({ ready, unschedulable }: ClusterNode): string | undefined {
+function nodeObstacle({ ready, unschedulable }: ClusterNode): string | undefined {
   if (!ready) return 'is not Ready';
   return unschedulable ? 'is cordoned or being removed' : undefined;
 }
 
-function unwanted({ demands }: ClusterPod, node: ClusterNode): string | undefined {
+function selectionObstacle({ demands }: ClusterPod, node: ClusterNode): string | undefined {
   const taint = untolerated(node.taints, demands.tolerations);
   if (taint !== undefined)
     return `has the taint ${taint.key}:${taint.effect}, which the pod does not tolerate`;
@@ -62,7 +64,11 @@ function unwanted({ demands }: ClusterPod, node: ClusterNode): string | undefine
   return isChosen ? undefined : "does not match the pod's node affinity";
 }
 
-function noRoom(own: ClusterPod, node: ClusterNode, others: readonly ClusterPod[]): string | undefined {
+function capacityObstacle(
+  own: ClusterPod,
+  node: ClusterNode,
+  others: readonly ClusterPod[],
+): string | undefined {
   const wanted = new Map([...own.requests, ['pods', ONE]]);
   const used = others.reduce((sum, { requests }) => plus(sum, requests), NO_AMOUNTS);
   const taken = new Map([...used, ['pods', ONE * BigInt(others.length)]]);
@@ -82,13 +88,13 @@ function shown(resource: string, units: bigint): string {
   return `${amount} of ${resource}`;
 }
 
-function noPort({ hostPorts }: ClusterPod, others: readonly ClusterPod[]): string | undefined {
+function portObstacle({ hostPorts }: ClusterPod, others: readonly ClusterPod[]): string | undefined {
   const taken = others.flatMap((other) => other.hostPorts.map(takenPort));
   const port = hostPorts.map(takenPort).find((own) => taken.some((other) => portsConflict(own, other)));
   return port && `has another pod on host port ${port.hostPort}`;
 }
 
-/** Objects do not change; those of a watch are new ones. */
+/** Parsed pods. A watch delivers a new object for every change, so entries never go stale. */
 const pods = new WeakMap<Pod, ClusterPod[]>();
 
 /** @returns none for a pod that has ended */
@@ -102,7 +108,7 @@ function nodeOf(node: Node): ClusterNode {
   return readNode(knownAs('Node', node), new Warnings());
 }
 
-/** As the API server sends it, there is nothing to be found fault with. */
+/** Wraps an object for the snapshot readers. The API server has validated it, so their errors are ignored. */
 function knownAs<T extends Node | Pod>(kind: 'Node' | 'Pod', object: T): Known<T> {
   const { name = '', namespace = '', uid } = object.metadata ?? {};
   const origin = { title: `${kind} ${name}`, errors: new ErrorList(), faulty: new Set<string>() };

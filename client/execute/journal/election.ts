@@ -3,15 +3,15 @@ import { ApiError } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { createLease, findLease, isHeld, LEASES, type LeaseObject, microTime, SELF } from './lease-object.ts';
 
-/** How often whoever has won is to be heard of. */
+/** The leader renews its lease at this interval. */
 const RENEW_MS = 10_000;
-/** Then another takes over, well before anybody else finds that the duty is nobody's. */
+/** Another replica takes over after this long, well before clients consider the lease expired. */
 const VACANT_S = 18;
 const DURATION_S = 30;
 
 /**
- * Which of several replicas has a duty, by a Lease of that name. For what does no harm when two do it for a moment, as clocks differ: who may
- * carry out a run is another lease, whose holder's number is tested by each write.
+ * Leader election by a Lease. Clock skew can briefly give two leaders, so it suits only work that tolerates that.
+ * Runs use the fenced `Lease` instead.
  */
 export class Election {
   readonly #kube: Kube;
@@ -19,33 +19,33 @@ export class Election {
 
   readonly #annotations: Record<string, string>;
 
-  /** @param annotations that the winner puts on the Lease */
+  /** @param annotations that the leader puts on the Lease */
   constructor(kube: Kube, name: string, annotations: Record<string, string> = {}) {
     this.#annotations = annotations;
     this.#kube = kube;
     this.#name = name;
   }
 
-  /** Whether somebody has the duty and was heard of within the last 30 seconds. */
+  /** Whether a leader has renewed the lease within its duration. */
   async isDecided(accepts: (annotations: Record<string, string>) => boolean = () => true): Promise<boolean> {
     const lease = await findLease(this.#kube, this.#name);
     return isHeld(lease, DURATION_S) && accepts(lease?.metadata.annotations ?? {});
   }
 
-  /** Whether nobody else has the duty. */
+  /** Whether this process is the leader or may become it. */
   async isOpen(): Promise<boolean> {
     return this.#isOpen(await findLease(this.#kube, this.#name));
   }
 
-  /** Takes the duty, or says that one still has it. @returns false when another has it */
+  /** Acquires or renews the lease. @returns false when another process holds it */
   async win(): Promise<boolean> {
     const known = await findLease(this.#kube, this.#name);
     return this.#isOpen(known) && this.#write(known, SELF);
   }
 
   /**
-   * Works whenever it has the duty, until the signal ends it. An API server that does not answer takes nobody's duty away.
-   * @param work ends soon after the signal that it gets
+   * Runs `work` whenever this process leads, until the signal. An API outage does not end the leadership.
+   * @param work must end soon after its signal
    */
   async serve(
     signal: AbortSignal,
@@ -74,7 +74,7 @@ export class Election {
     await this.resign();
   }
 
-  /** Lets another have it at once. If nobody answers, it runs out by itself. */
+  /** Releases the lease. If the write fails, the lease expires by itself. */
   async resign(): Promise<void> {
     const known = await findLease(this.#kube, this.#name).catch(() => undefined);
     if (known?.spec.holderIdentity === SELF) await this.#write(known, '').catch(() => undefined);
@@ -84,7 +84,7 @@ export class Election {
     return known?.spec.holderIdentity === SELF || !isHeld(known, VACANT_S);
   }
 
-  /** Carries the resource version that was read: of two that are at it at once, one gets a conflict. */
+  /** The write carries the resource version, so one of two simultaneous candidates gets a conflict. */
   async #write(known: LeaseObject | undefined, holderIdentity: string): Promise<boolean> {
     const spec = { holderIdentity, leaseDurationSeconds: DURATION_S, renewTime: microTime() };
     try {

@@ -1,5 +1,5 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
-import type { Terms } from '../../between/run-policy.ts';
+import type { RunPolicy } from '../../between/run-policy.ts';
 import { ApiError, throwUnless } from '../../cluster/api-error.ts';
 import type { Kube, PatchOperation } from '../../cluster/kube.ts';
 import { withoutCredentials } from '../../cluster/prometheus.ts';
@@ -20,32 +20,33 @@ export function slotGroups(underWay: UnderWay | undefined): Group[] {
   return [...(underWay?.earlier ?? []), ...(underWay?.groups ?? [])];
 }
 
+/** `commission` holds the `RunSpec`, and `wish` the requested action. Stored keys keep their released names. */
 interface ConfigMap {
   metadata: { name: string; resourceVersion: string };
   data: { progress: string; commission: string; slot?: string; wish?: string; reopened?: string };
 }
 
 /**
- * The log of the run, in the cluster that it changes: written before what it speaks of is done, so that whoever comes next knows what may have
- * been done. One run at a time: its name is always the same.
+ * The write-ahead log of a run, in a ConfigMap. Each batch is recorded before it starts, so the next client knows
+ * what may have been done. The fixed name allows one run at a time.
  */
 export class Journal {
   readonly #kube: Kube;
-  #commission: RunSpec;
+  #runSpec: RunSpec;
   #progress: Progress;
   #underWay: UnderWay | undefined;
   #reopened: Readonly<Record<string, string>> = {};
   #isEnded = false;
 
-  private constructor(kube: Kube, commission: RunSpec, progress: Progress, underWay?: UnderWay) {
+  private constructor(kube: Kube, runSpec: RunSpec, progress: Progress, underWay?: UnderWay) {
     this.#kube = kube;
-    this.#commission = commission;
+    this.#runSpec = runSpec;
     this.#progress = progress;
     this.#underWay = underWay;
   }
 
-  get commission(): RunSpec {
-    return this.#commission;
+  get runSpec(): RunSpec {
+    return this.#runSpec;
   }
 
   get progress(): Progress {
@@ -56,20 +57,20 @@ export class Journal {
     return this.#underWay;
   }
 
-  static async begin(kube: Kube, commission: RunSpec, begun: Progress): Promise<Journal> {
+  static async begin(kube: Kube, runSpec: RunSpec, begun: Progress): Promise<Journal> {
     const progress = { ...begun, since: new Date().toISOString() };
     const object = {
       apiVersion: 'v1',
       kind: 'ConfigMap',
       metadata: { name: NAME },
-      data: { progress: JSON.stringify(progress), commission: packed(withoutSecrets(commission)) },
+      data: { progress: JSON.stringify(progress), commission: packed(withoutSecrets(runSpec)) },
     };
     try {
       await kube.create(PATH, object);
-      return new Journal(kube, commission, progress);
+      return new Journal(kube, runSpec, progress);
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
-      // Without an answer it may have been made all the same.
+      // The ConfigMap may have been created although the response was lost.
       const known = await Journal.read(kube).catch(() => undefined);
       if (known?.progress.run === progress.run) return known;
       if (error.status !== 409) throw error;
@@ -83,7 +84,7 @@ export class Journal {
     return object && Journal.#of(kube, object);
   }
 
-  /** The journal as it is, and then whenever it changes, until the run has ended: what is yielded last `isEnded`. */
+  /** Yields the journal now and after each change. The last one yielded has `isEnded`. */
   static async *follow(kube: Kube, signal: AbortSignal): AsyncGenerator<Journal> {
     let last: Journal | undefined;
     for (let object = await find(kube); object !== undefined; object = await find(kube)) {
@@ -110,14 +111,14 @@ export class Journal {
   }
 
   /**
-   * Tests what was there: a holder that has lost its lease can't write over its successor. If there is no answer, nobody knows whether it was
-   * written: then the journal is to be read again.
-   * @param underWay left as it is when absent, dropped when null
+   * Updates the progress. The patch tests the old value, so a client that has lost its lease cannot overwrite its
+   * successor. If the response is lost, the journal must be read again.
+   * @param underWay unchanged when absent, removed when null
    */
   async write(changed: Partial<Progress>, underWay?: UnderWay | null): Promise<void> {
     const before = this.#progress;
     const { paused: _, waits: __, ...kept } = before;
-    // Another holder alone changes nothing about the run.
+    // A new lease holder does not restart the time in the current state.
     const since = changed.epoch === undefined ? new Date().toISOString() : before.since;
     const progress: Progress = { ...kept, ...changed, since };
     if (underWay !== undefined) this.#underWay = underWay ?? undefined;
@@ -131,33 +132,33 @@ export class Journal {
     this.#progress = progress;
   }
 
-  /** Another plan for the same run: the way back. */
-  async redirect(commission: RunSpec): Promise<void> {
+  /** Replaces the plan with its rollback. */
+  async redirect(runSpec: RunSpec): Promise<void> {
     const { proved, moved, skipped, shortfall, ...kept } = this.#progress;
-    await this.#replace(commission, { ...kept, slot: 0, isBack: true });
+    await this.#replace(runSpec, { ...kept, slot: 0, isBack: true });
   }
 
-  /** What the run is to keep to from now on. */
-  async amend(terms: Terms): Promise<void> {
-    await this.#replace({ ...this.#commission, terms }, this.#progress);
+  /** Replaces the run policy. */
+  async amend(runPolicy: RunPolicy): Promise<void> {
+    await this.#replace({ ...this.#runSpec, terms: runPolicy }, this.#progress);
   }
 
   async revise(changed: Partial<RunSpec>, progress: Partial<Progress> = {}): Promise<void> {
-    await this.#replace({ ...this.#commission, ...changed }, { ...this.#progress, ...progress });
+    await this.#replace({ ...this.#runSpec, ...changed }, { ...this.#progress, ...progress });
   }
 
-  async #replace(commission: RunSpec, progress: Progress): Promise<void> {
+  async #replace(runSpec: RunSpec, progress: Progress): Promise<void> {
     const path = '/data/commission';
     await this.#patch([
       { op: 'test', path: '/data/progress', value: JSON.stringify(this.#progress) },
-      { op: 'replace', path, value: packed(withoutSecrets(commission)) },
+      { op: 'replace', path, value: packed(withoutSecrets(runSpec)) },
       { op: 'replace', path: '/data/progress', value: JSON.stringify(progress) },
     ]);
-    this.#commission = commission;
+    this.#runSpec = runSpec;
     this.#progress = progress;
   }
 
-  /** @throws LeaseLost when it is not as we left it, or gone */
+  /** @throws LeaseLost when another client has changed or deleted the journal */
   async #patch(operations: readonly PatchOperation[]): Promise<void> {
     await this.#kube.patch(`${PATH}/${NAME}`, operations).catch((error: unknown) => {
       const isOther = error instanceof ApiError && (error.status === 422 || error.status === 404);
@@ -179,12 +180,12 @@ export class Journal {
       .catch(throwUnless(404));
   }
 
-  /** Asks whoever is at work to stop after its slot. */
-  static async wish(kube: Kube, wish: 'pause' | ''): Promise<void> {
-    await kube.patch(`${PATH}/${NAME}`, [{ op: 'add', path: '/data/wish', value: wish }]);
+  /** Asks the active client to pause after its slot. An empty action withdraws the request. */
+  static async requestAction(kube: Kube, action: 'pause' | ''): Promise<void> {
+    await kube.patch(`${PATH}/${NAME}`, [{ op: 'add', path: '/data/wish', value: action }]);
   }
 
-  async isPauseWished(): Promise<boolean> {
+  async isPauseRequested(): Promise<boolean> {
     return (await this.#kube.get<ConfigMap>(`${PATH}/${NAME}`)).data.wish === 'pause';
   }
 
@@ -196,13 +197,21 @@ export class Journal {
   get isEnded(): boolean {
     return this.#isEnded;
   }
+
+  // Released names.
+  static readonly wish = Journal.requestAction;
+  readonly isPauseWished = this.isPauseRequested;
+
+  get commission(): RunSpec {
+    return this.#runSpec;
+  }
 }
 
 function find(kube: Kube): Promise<ConfigMap | undefined> {
   return kube.get<ConfigMap>(`${PATH}/${NAME}`).catch(throwUnless(404));
 }
 
-/** Until the server ends the stream, or does not answer. */
+/** The journal's watch events, until the stream ends or fails temporarily. */
 async function* changesOf(
   kube: Kube,
   { metadata }: ConfigMap,
@@ -219,11 +228,14 @@ async function* changesOf(
   }
 }
 
-function withoutSecrets(commission: RunSpec): RunSpec {
-  const { terms } = commission;
-  if (terms?.healthQuery === undefined) return commission;
-  const healthQuery = { ...terms.healthQuery, prometheus: withoutCredentials(terms.healthQuery.prometheus) };
-  return { ...commission, terms: { ...terms, healthQuery } };
+function withoutSecrets(runSpec: RunSpec): RunSpec {
+  const { terms: runPolicy } = runSpec;
+  if (runPolicy?.healthQuery === undefined) return runSpec;
+  const healthQuery = {
+    ...runPolicy.healthQuery,
+    prometheus: withoutCredentials(runPolicy.healthQuery.prometheus),
+  };
+  return { ...runSpec, terms: { ...runPolicy, healthQuery } };
 }
 
 /** A ConfigMap holds 1 MiB, and names repeat: 10,000 moves are some 200 KiB. */

@@ -3,10 +3,10 @@ import { throwUnless } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { NAMESPACE } from '../names.ts';
 
-/** Leases as the API server keeps them, in our own namespace. */
+/** Lease objects in Restow's namespace. */
 
 export const LEASES = `/apis/coordination.k8s.io/v1/namespaces/${NAMESPACE}/leases`;
-/** This process, among all that may hold one. */
+/** The holder identity of this process. */
 export const SELF = `${hostname()}/${process.pid}`;
 
 export interface LeaseObject {
@@ -39,13 +39,15 @@ export function createLease(
   return kube.create(LEASES, { ...type, metadata: { name, annotations }, spec });
 }
 
-/** Whether somebody has it, by the clocks of two machines. @param seconds within which it must have been renewed */
+/**
+ * Whether the lease has a holder. It compares two machines' clocks. @param seconds the age at which a renewal expires
+ */
 export function isHeld(lease: LeaseObject | undefined, seconds: number): boolean {
   const { holderIdentity = '', renewTime = '' } = lease?.spec ?? {};
   return holderIdentity !== '' && Date.now() - Date.parse(renewTime) < seconds * 1000;
 }
 
-/** The time of now as Kubernetes has it in a MicroTime, which has six decimals. */
+/** The current time as a Kubernetes MicroTime, which has six decimals. */
 export function microTime(): string {
   return new Date().toISOString().replace('Z', '000Z');
 }

@@ -6,32 +6,33 @@ import { createLease, findLease, isHeld, LEASES, type LeaseObject, microTime, SE
 
 const NAME = 'restow-run';
 const DURATION_S = 30;
-/** From one question to the next, however long the answer takes. */
+/** Time between the starts of two renewals. */
 const RENEW_MS = 5_000;
-/** Before the lease ends for others, whatever their clocks say. */
+/** The holder stops writing this long after a renewal. The margin to `DURATION_S` absorbs clock skew. */
 const DEADLINE_MS = 20_000;
-/** For how long an API server that does not answer is waited for. */
+/** How long to wait for an unresponsive API server. */
 const TIMEOUT_MS = 300_000;
 const AGAIN_MS = 1_000;
 
-/** Somebody else works now: nothing may be written any more. */
+/** Another client holds the lease, so this one must not write any more. */
 export class LeaseLost extends Error {
   override name = 'LeaseLost';
 }
 
-/** The lease was not renewed in time, and nobody knows yet whether it is still ours: nothing may be written until `regain`. */
+/** The lease was not renewed in time and may have been lost. Nothing may be written until `regain` returns. */
 export class Away extends Error {
   override name = 'Away';
 }
 
-/** The user wants it to stop. What is under way stays as it is, and is written down. */
+/** The user has interrupted the run. The batch in progress stays in the journal. */
 export class Interrupted extends Error {
   override name = 'Interrupted';
 }
 
 /**
- * Who may change the cluster. One at a time: others wait until it has not been renewed for 30 seconds. It stops nobody by itself, so each
- * write asks `assertHeld` as it leaves, and each holder has a number, `epoch`, that the objects it changes carry and that is tested.
+ * The exclusive right to change the cluster. It expires 30 seconds after the last renewal. A Lease alone stops no
+ * writer, so every write calls `assertHeld`, and the objects that a holder changes carry its `epoch` as a fencing
+ * token.
  */
 export class Lease {
   readonly epoch: number;
@@ -53,21 +54,21 @@ export class Lease {
   }
 
   /**
-   * @param kube for the lease alone: renewals must not wait behind other requests
-   * @param isForced take it from whoever has it: the user says that it is dead
-   * @throws Failure when another has it
+   * @param kube a client of its own, so that renewals do not queue behind other requests
+   * @param isForced take the lease even if it has not expired
+   * @throws Failure when another client holds it
    */
   static async take(kube: Kube, isForced: boolean): Promise<Lease> {
     const asked = now();
     const known = await findLease(kube, NAME);
-    // Two that begin at once: the second is told that it exists.
+    // Of two clients that start at once, the second gets a conflict.
     if (known === undefined) return new Lease(kube, await createLease(kube, NAME, specOf(1)), asked);
     const { holderIdentity, leaseTransitions = 0 } = known.spec;
     if (isHeld(known, DURATION_S) && !isForced)
       throw new Failure(
         `${holderIdentity} holds the run's lease. If that client has crashed, use --take-over`,
       );
-    // Carries the resource version that was read: of two that take over, one gets a conflict.
+    // The write carries the resource version, so only one of two simultaneous takeovers succeeds.
     const taken = await kube.replace<LeaseObject>(`${LEASES}/${NAME}`, {
       ...known,
       spec: specOf(leaseTransitions + 1),
@@ -91,50 +92,54 @@ export class Lease {
     return Date.now() - (Date.parse((await findLease(kube, NAME))?.spec.renewTime ?? '') || 0);
   }
 
-  /** Whether a client is at work, as far as one can see from outside. */
+  /** Whether any client holds an unexpired lease. */
   static async isTaken(kube: Kube): Promise<boolean> {
     return isHeld(await findLease(kube, NAME), DURATION_S);
   }
 
-  /** `EPOCH` or, after so many outages, `EPOCH-OUTAGES`: whoever opened the gates meanwhile has not seen this name. */
+  /**
+   * `EPOCH`, or `EPOCH-OUTAGES` after an outage. Gate bindings are named after it, so a sweeper that listed them
+   * during the outage cannot delete the new ones.
+   */
   get term(): string {
     return this.#outages === 0 ? `${this.epoch}` : `${this.epoch}-${this.#outages}`;
   }
 
-  /** Whether it is surely ours: a process that was stopped for a while and wakes up knows that it may not be. */
+  /** Whether the lease is certainly still held. This is false in a process that was suspended past the deadline. */
   get isHeld(): boolean {
     return !this.#isLost && since(this.#renewed) < DEADLINE_MS;
   }
 
-  /** As each write leaves. @throws LeaseLost or Away */
+  /** Called before every write. @throws LeaseLost or Away */
   assertHeld(): void {
     if (this.#isLost) throw new LeaseLost('another client has taken over the run');
     if (!this.isHeld) throw new Away('the lease was not renewed in time');
   }
 
-  /** Before each look at what is to be done next. @throws LeaseLost, Away or Interrupted */
+  /** Called before every decision. @throws LeaseLost, Away or Interrupted */
   assert(): void {
     this.assertHeld();
-    this.#assertWanted();
+    this.#assertNotInterrupted();
   }
 
-  #assertWanted(): void {
+  #assertNotInterrupted(): void {
     if (this.#isInterrupted) throw new Interrupted('interrupted');
   }
 
-  /** From now on `assert` throws; to tidy up, what is done does not ask it. */
+  /** Makes `assert` throw. Cleanup can still write, because writes call only `assertHeld`. */
   interrupt(): void {
     this.#isInterrupted = true;
   }
 
   /**
-   * Waits until it is renewed. That it can be, at the version that we left, proves that nobody else has had it in between.
-   * @throws LeaseLost when somebody had, or nobody has answered for five minutes; Interrupted
+   * Waits for a renewal. One that succeeds at our last resource version proves that no other client held the lease in
+   * between.
+   * @throws LeaseLost when another client did, or the API server is down for five minutes; Interrupted
    */
   async regain(): Promise<void> {
     if (!this.isHeld) this.#outages++;
     for (const begin = now(); ; await sleep(AGAIN_MS)) {
-      this.#assertWanted();
+      this.#assertNotInterrupted();
       await this.#renew();
       if (this.#isLost) return this.assertHeld();
       if (this.isHeld) return;
@@ -143,15 +148,16 @@ export class Lease {
     }
   }
 
-  /** After work that has left no time for anything else, such as planning. @throws LeaseLost or Interrupted */
+  /** Regains the lease after work that blocked its renewal, such as planning. @throws LeaseLost or Interrupted */
   async hold(): Promise<void> {
     if (!this.isHeld) await this.regain();
     this.assert();
   }
 
   /**
-   * Lets others have it.
-   * @param isOver nothing is left to be done: it is deleted. Until then it stays, for the number of its next holder to be another
+   * Releases the lease.
+   * @param isOver whether the run has ended, which deletes the Lease. Otherwise it stays, so that the next holder
+   * gets a higher epoch
    */
   async release(isOver: boolean): Promise<void> {
     clearTimeout(this.#timer);
@@ -160,7 +166,7 @@ export class Lease {
     const { resourceVersion } = this.#object.metadata;
     const path = `${LEASES}/${NAME}`;
     const free = { ...this.#object, spec: { ...specOf(this.epoch), holderIdentity: '' } };
-    // Only while it is still ours. If nobody answers, it runs out by itself.
+    // Both writes carry our resource version. If they fail, the lease expires by itself.
     const released = isOver
       ? this.#kube.delete(path, { preconditions: { resourceVersion } })
       : this.#kube.replace(path, free);
@@ -174,7 +180,7 @@ export class Lease {
     this.#timer = setTimeout(() => this.#keep(), Math.max(0, RENEW_MS - since(asked)));
   }
 
-  /** One at a time: two would be taken for two holders. */
+  /** Concurrent callers share one renewal, because two would conflict with each other. */
   #renew(): Promise<void> {
     this.#renewing ??= this.#renewOnce().finally(() => {
       this.#renewing = undefined;
@@ -189,15 +195,15 @@ export class Lease {
       this.#object = await this.#kube.replace<LeaseObject>(`${LEASES}/${NAME}`, renewed);
       this.#renewed = asked;
     } catch (error) {
-      // Anything but a conflict may pass.
+      // Any error but a conflict may be temporary.
       if (!(error instanceof ApiError) || !error.isOutdated) return;
-      await this.#lookWhose();
+      await this.#resolveConflict();
       if (!this.#isLost && !isAgain) await this.#renewOnce(true);
     }
   }
 
-  /** A conflict is another holder, or an earlier renewal of ours whose answer was lost. */
-  async #lookWhose(): Promise<void> {
+  /** Resolves a conflict: either another client holds the lease, or an earlier renewal of ours lost its response. */
+  async #resolveConflict(): Promise<void> {
     try {
       const known = await findLease(this.#kube, NAME);
       const isOurs =
@@ -205,12 +211,12 @@ export class Lease {
       if (known !== undefined && isOurs) this.#object = known;
       else this.#isLost = true;
     } catch {
-      // It is asked again with the next renewal.
+      // The next renewal tries again.
     }
   }
 }
 
-/** By two clocks: one stands still while the machine sleeps, the other can be set. */
+/** A time by both clocks: the monotonic one stops while the machine sleeps, and the wall clock can be set back. */
 interface Moment {
   readonly steady: number;
   readonly wall: number;
@@ -220,7 +226,7 @@ function now(): Moment {
   return { steady: performance.now(), wall: Date.now() };
 }
 
-/** Milliseconds, rather too many. */
+/** Elapsed milliseconds by the clock that shows more. */
 function since({ steady, wall }: Moment): number {
   return Math.max(performance.now() - steady, Date.now() - wall);
 }

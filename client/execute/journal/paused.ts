@@ -1,11 +1,11 @@
 import type { Journal } from './journal.ts';
 
-/** The run stands still, in order: nothing is half done, or it is written down what. The message says why. */
+/** The run has paused, and the journal records any batch in progress. The message gives the reason. */
 export class Paused extends Error {
   override name = 'Paused';
 }
 
-/** Writes down why the run stands still. @throws Paused */
+/** Records the reason in the journal. @throws Paused */
 export async function pause(journal: Journal, why: string): Promise<never> {
   await journal.write({ paused: why });
   throw new Paused(why);

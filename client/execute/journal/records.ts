@@ -1,7 +1,7 @@
 import type { Target } from '../../../src/model/options/target.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { Node } from '../../../src/model/snapshot.ts';
-import type { Terms } from '../../between/run-policy.ts';
+import type { RunPolicy } from '../../between/run-policy.ts';
 import type { Network } from '../../cluster/network.ts';
 import type { GivenPrices } from '../../cluster/prices-file.ts';
 import type { Stage } from '../decide/step.ts';
@@ -17,19 +17,19 @@ export interface RunSpec {
   readonly deferred?: readonly RunSlot[];
   /** Absent in journals of version 0.1. */
   readonly approval?: Approval;
-  /** What the checker holds each slot to. */
+  /** The options under which the checker validates each slot. */
   readonly options: Options;
   readonly prices: GivenPrices;
-  /** Latency limits and the like, which the cluster does not say of itself. */
+  /** Latency limits and other network facts that the cluster's objects do not contain. */
   readonly network?: Network;
-  /** Where the replicas of all workloads that move were at the start, for the way back. */
+  /** The initial placement of the moving workloads, which a rollback restores. */
   readonly start: Target;
   /** The nodes that moves leave, as they were before. Absent in older journals. */
   readonly sourceNodes?: readonly Node[];
-  readonly terms?: Terms;
+  readonly terms?: RunPolicy;
 }
 
-/** How far a run is. Short, as `kubectl get configmap` shows it. */
+/** The progress of a run. It is stored uncompressed, so that `kubectl get configmap` shows it. */
 export interface Progress {
   readonly run: string;
   readonly epoch: number;
@@ -47,24 +47,24 @@ export interface Progress {
   readonly sweptIn?: number;
   /** Set just before a run ends with less than it promised. */
   readonly shortfall?: string | undefined;
-  /** What the slot is at; absent between slots. */
+  /** The stage of the batch in progress; absent between batches. */
   readonly stage?: Stage | undefined;
-  /** When all this began to be so, as ISO 8601 has it. */
+  /** When the run entered this state, in ISO 8601. */
   readonly since?: string | undefined;
-  /** What is waited for between slots. */
+  /** The reason for a wait between slots. */
   readonly waits?:
     | { readonly for: 'soak' | 'window' | 'commit' | 'drain' | 'nodes'; readonly until?: string }
     | undefined;
-  /** Why it does not go on by itself. */
+  /** Why the run is paused. */
   readonly paused?: string | undefined;
-  /** Slots that have been seen to do well, where that is asked for. */
+  /** Number of slots that have passed the soak and health checks. */
   readonly proved?: number;
-  /** Whether it goes back to where it began. */
+  /** Whether the run is being rolled back. */
   readonly isBack?: boolean;
   readonly isCommitted?: boolean;
-  /** The run is about to end: nodes of its own that stay cordoned, and may have lost the mark that says so. */
+  /** Set as the run ends: the nodes that stay cordoned, and may already have lost the run's annotation. */
   readonly unmarked?: readonly string[];
-  /** Where it is known for which nodes a command has run: the name of `Claims`. */
+  /** The name of the `Claims` that record which removal commands have run. */
   readonly claims?: string | undefined;
   /** The same for `--open`, while nodes are being requested. */
   readonly openClaims?: string | undefined;
@@ -72,10 +72,10 @@ export interface Progress {
   readonly requestedAt?: number;
 }
 
-/** A slot that is under way, or was the last: all that is needed to finish it, or to undo it. */
+/** The current or last batch, with all that is needed to finish or undo it. */
 export interface UnderWay {
   readonly groups: readonly Group[];
-  /** Of the slot's earlier batches. */
+  /** The groups of the slot's earlier batches. */
   readonly earlier?: readonly Group[];
   /** Whether the API server gates pods for it. */
   readonly isGated: boolean;

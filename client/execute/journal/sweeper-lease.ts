@@ -2,7 +2,7 @@ import type { Kube } from '../../cluster/kube.ts';
 import { Election } from './election.ts';
 import { findLease } from './lease-object.ts';
 
-/** The Lease of whoever sweeps, renewed after each sweep that worked. */
+/** The sweepers' Lease, renewed after each successful sweep. */
 const NAME = 'restow-sweeper';
 /** Annotation of the Lease: where the sweeper may release pods. */
 const SCOPE = 'restow.dev/namespaces';
@@ -16,7 +16,7 @@ export function covers(scope: readonly string[], namespace: string | undefined):
 }
 
 /**
- * Whether somebody would open the gates of a client that dies: without one, none is to be armed. Needs the right to `get` leases in
+ * Whether a sweeper would release the gated pods of a crashed client. Needs permission to `get` leases in
  * `restow-system`.
  */
 export function isSweeperAlive(kube: Kube, namespaces: readonly string[] = []): Promise<boolean> {

@@ -8,14 +8,14 @@ import { annotate, annotationPath, setAnnotation } from '../act/annotate.ts';
 import { getNode } from '../observe/nodes.ts';
 
 /**
- * Autoscalers take an empty node away within minutes, and the way back with it. These hold it for as long as the run lasts. Nobody else has given it
- * one: replicas on nodes that have do not move.
+ * Annotations that keep autoscalers from removing an emptied node during the run, which would prevent a rollback.
+ * Removing them afterwards is safe, because pods on a node that already has one never move.
  */
 export const HOLDS = [SCALE_DOWN_DISABLED, DO_NOT_DISRUPT[0]] as const;
 
 /**
- * Keeps the scheduler from filling what a slot empties. A node that somebody else has cordoned stays theirs: ours have the run's id.
- * A second time finds the node cordoned, and leaves it.
+ * Cordons nodes and annotates them with the run's id. A node that is already cordoned is left alone, so the run never
+ * removes another's cordon.
  */
 export async function cordon(kube: Kube, run: string, names: readonly string[]): Promise<void> {
   await Promise.all(names.map((name) => cordonOne(kube, run, name, TRIES)));
@@ -26,7 +26,7 @@ const TRIES = 5;
 async function cordonOne(kube: Kube, run: string, name: string, tries: number): Promise<void> {
   const path = objectPath('Node', '', name);
   const { metadata, spec } = (await getNode(kube, name)) ?? {};
-  // Marked and yet schedulable: somebody has uncordoned it, and that stands.
+  // A schedulable node with our annotation was uncordoned on purpose, and stays so.
   if (metadata === undefined || spec?.unschedulable || metadata.annotations?.[CORDONED] === run) return;
   try {
     await kube.patch(path, [
@@ -36,7 +36,7 @@ async function cordonOne(kube: Kube, run: string, name: string, tries: number): 
       { op: 'add', path: '/spec/unschedulable', value: true },
     ]);
   } catch (error) {
-    // Somebody has changed it in between: look again.
+    // The node has changed since it was read.
     if (!(error instanceof ApiError) || !error.isOutdated || tries <= 1) throw error;
     await cordonOne(kube, run, name, tries - 1);
   }
@@ -49,7 +49,7 @@ export async function cordonedBy(kube: Kube, run: string, names?: readonly strin
     .filter((name) => names?.includes(name) ?? true);
 }
 
-/** Opens nodes whose mark is gone, as a run had begun to end. Open already, or gone, they are left alone. */
+/** Uncordons nodes that lost the run's annotation when it began to end. Skips schedulable and deleted nodes. */
 export async function reopen(kube: Kube, names: readonly string[]): Promise<void> {
   const path = '/spec/unschedulable';
   const patch: PatchOperation[] = [
@@ -70,7 +70,7 @@ const TAINT = 'node.kubernetes.io/unschedulable';
 const TAINTED_MS = 10_000;
 const INTERVAL_MS = 200;
 
-/** The node controller takes its taint away a moment after a node was opened. Until then nothing arrives there, nor can be planned to. */
+/** Waits for the node controller to remove its taint from an uncordoned node. Until then, no pod can move there. */
 async function untainted(kube: Kube, name: string): Promise<void> {
   for (const end = performance.now() + TAINTED_MS; performance.now() < end; await sleep(INTERVAL_MS)) {
     const { spec } = await kube.get<Node>(objectPath('Node', '', name));
@@ -79,8 +79,8 @@ async function untainted(kube: Kube, name: string): Promise<void> {
 }
 
 /**
- * Takes back only what the run has cordoned: the patch tests whose it is. Nodes may be gone.
- * @param end `stay`: nodes stay cordoned, and it is no longer said by whom, as there is nobody to take it back
+ * Uncordons nodes. The patch tests that the cordon is this run's, and deleted nodes are skipped.
+ * @param end `stay` removes only the run's annotations, and leaves the nodes cordoned
  */
 export async function uncordon(
   kube: Kube,

@@ -47,24 +47,24 @@ export async function launchFailure(kube: Kube, name: string): Promise<string | 
  * @returns the node to request; undefined when no fallback is left
  */
 export async function fallBack(context: RunContext, failed: PlannedNode): Promise<PlannedNode | undefined> {
-  const { kube, journal, lease, patience } = context;
-  const { commission, progress } = journal;
+  const { kube, journal, lease, patience: timeouts } = context;
+  const { runSpec, progress } = journal;
   const name = claimName(progress.run, failed.name);
   await kube.delete(`${NODE_CLAIMS}/${name}`).catch(throwUnless(404));
   // The next claim has the same name, so that a crash never opens two nodes.
-  for (const end = performance.now() + patience.ready; await getClaim(kube, name); await sleep(POLL_MS)) {
+  for (const end = performance.now() + timeouts.ready; await getClaim(kube, name); await sleep(POLL_MS)) {
     lease.assert();
     if (performance.now() > end) return undefined;
   }
-  const before = approvalOf(commission);
+  const before = approvalOf(runSpec);
   const offers = before.fallbacks?.[failed.name] ?? [];
   if (offers.length === 0) return undefined;
-  const seen = read(await collect(kube), commission.prices, 'the cluster');
+  const state = read(await collect(kube), runSpec.prices, 'the cluster');
   const pools = await nodePools(kube);
   for (const [i, offer] of offers.entries()) {
     const node = { ...offer, name: failed.name, labels: requiredLabels(offer) };
     const approval = replaced(before, node, offers.slice(i + 1));
-    const situation = situationOf(seen, { ...commission, approval }, progress, { ungated: undefined });
+    const situation = situationOf(state, { ...runSpec, approval }, progress, { ungated: undefined });
     if (!isValid(situation, situation.intent)) continue;
     try {
       nodeClaimsFor(progress.run, [node], pools);

@@ -35,9 +35,9 @@ const STARTUP_TAINT = /not-ready$|uninitialized$|unregistered$|network-unavailab
  * @throws Paused
  */
 export async function openNodes(context: RunContext, targets: readonly string[]): Promise<boolean> {
-  const { kube, journal, lease, patience, say } = context;
+  const { kube, journal, lease, patience: timeouts, say } = context;
   const { opened = {}, isBack } = journal.progress;
-  const planned = approvalOf(journal.commission).open ?? [];
+  const planned = approvalOf(journal.runSpec).open ?? [];
   const added = planned.filter(({ name }) => opened[name] === undefined && targets.includes(name));
   const waiting = new Set([...added, ...planned.filter(({ name }) => opened[name] === '')]);
   if (waiting.size === 0 || isBack) return false;
@@ -50,7 +50,7 @@ export async function openNodes(context: RunContext, targets: readonly string[])
       openClaims: undefined,
     });
   await request(context, [...waiting]);
-  for (const end = performance.now() + patience.ready; waiting.size > 0; await sleep(POLL_MS)) {
+  for (const end = performance.now() + timeouts.ready; waiting.size > 0; await sleep(POLL_MS)) {
     lease.assert();
     if (performance.now() > end) return pause(journal, `new nodes did not become Ready in time: ${names()}`);
     if (journal.progress.waits === undefined) await journal.write({ waits: { for: 'nodes' } });
@@ -82,7 +82,7 @@ async function isRelaunched(
   waiting: Set<PlannedNode>,
 ): Promise<boolean> {
   const { kube, journal, say } = context;
-  if (journal.commission.terms?.open !== 'karpenter') return false;
+  if (journal.runSpec.terms?.open !== 'karpenter') return false;
   const why = await launchFailure(kube, claimName(journal.progress.run, node.name));
   if (why === undefined) return false;
   const typeOf = (each: PlannedNode) => {
@@ -110,7 +110,7 @@ function hasStarted(node: Node): boolean {
 
 async function request(context: RunContext, nodes: readonly PlannedNode[]): Promise<void> {
   const { kube, journal } = context;
-  const { open } = journal.commission.terms ?? {};
+  const { open } = journal.runSpec.terms ?? {};
   if (typeof open !== 'object') {
     const claims = await Promise.all(nodes.map(({ name }) => findClaim(context, name)));
     const missing = nodes.filter((_, i) => claims[i] === undefined);
@@ -155,7 +155,7 @@ export async function findOpened(
   const { kube, journal } = context;
   const { opened = {}, requestedAt = 0, openClaims = '' } = journal.progress;
   if (opened[planned.name]) return getNode(kube, opened[planned.name]);
-  if (journal.commission.terms?.open === 'karpenter') {
+  if (journal.runSpec.terms?.open === 'karpenter') {
     const name = (await findClaim(context, planned.name))?.status?.nodeName;
     return name === undefined ? undefined : getNode(kube, name);
   }

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Node, Pod } from 'kubernetes-types/core/v1';
-import type { Terms } from '../../between/run-policy.ts';
+import type { RunPolicy } from '../../between/run-policy.ts';
 import { throwUnless } from '../../cluster/api-error.ts';
 import { collect } from '../../cluster/collect.ts';
 import type { Kube } from '../../cluster/kube.ts';
@@ -36,11 +36,11 @@ export interface Removal {
  */
 export async function removeNodes(context: Context, names: readonly string[]): Promise<Removal> {
   const { kube, journal, lease } = context;
-  const { emptied = 'none' } = journal.commission.terms ?? {};
+  const { emptied = 'none' } = journal.runSpec.terms ?? {};
   const removal: Removal = { given: [], left: [], kept: new Map() };
   if (names.length === 0) return removal;
-  const { limits, at = 0, required = [] } = approvalOf(journal.commission);
-  const { snapshot, collected } = read(await collect(kube), journal.commission.prices, 'the cluster');
+  const { limits, at = 0, required = [] } = approvalOf(journal.runSpec);
+  const { snapshot, collected } = read(await collect(kube), journal.runSpec.prices, 'the cluster');
   const remaining = new Set(collected.all('Node').filter(({ metadata }) => !metadata?.deletionTimestamp));
   const starved = new Set(collected.all('Pod').filter((pod) => isStarved(pod, at)));
   const podsByNode = Map.groupBy(collected.all('Pod'), ({ spec }) => spec?.nodeName);
@@ -82,13 +82,13 @@ export async function removeNodes(context: Context, names: readonly string[]): P
 export async function removeUnused(context: Context, command: string | undefined): Promise<string[]> {
   const { kube, journal, say } = context;
   const left: string[] = [];
-  for (const planned of approvalOf(journal.commission).open ?? []) {
+  for (const planned of approvalOf(journal.runSpec).open ?? []) {
     const requested = journal.progress.opened?.[planned.name];
     if (requested === undefined) continue;
     const node = await findOpened(context, planned);
     const name = node?.metadata?.name ?? (requested || planned.name);
     if (node && (occupant(journal, await podsOn(kube, name)) ?? (await seal(context, name)))) continue;
-    if (journal.commission.terms?.open === 'karpenter')
+    if (journal.runSpec.terms?.open === 'karpenter')
       await kube
         .delete(`${NODE_CLAIMS}/${claimName(journal.progress.run, planned.name)}`)
         .catch(throwUnless(404));
@@ -114,7 +114,7 @@ function forget(journal: Journal, planned: string, real: string): Promise<void> 
       moves: slot.moves.map((move) => (move.to === real ? { ...move, to: planned } : move)),
     }));
   return journal.revise(
-    { slots: rename(journal.commission.slots), deferred: rename(journal.commission.deferred) },
+    { slots: rename(journal.runSpec.slots), deferred: rename(journal.runSpec.deferred) },
     { opened },
   );
 }
@@ -132,7 +132,7 @@ async function seal({ kube, journal }: Context, name: string): Promise<string | 
 }
 
 /** @returns why it stays */
-async function remove(context: Context, node: Node, how: Terms['emptied']): Promise<string | undefined> {
+async function remove(context: Context, node: Node, how: RunPolicy['emptied']): Promise<string | undefined> {
   const { kube, journal, lease } = context;
   const { name = '', uid = '' } = node.metadata ?? {};
   if (typeof how !== 'object') {

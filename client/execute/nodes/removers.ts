@@ -1,7 +1,7 @@
 import type { Node } from 'kubernetes-types/core/v1';
 import { GROUP_LABELS } from '../../../src/kubernetes/groups/templates.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
-import type { Terms } from '../../between/run-policy.ts';
+import type { RunPolicy } from '../../between/run-policy.ts';
 
 /** Karpenter terminates the machine before it lets the Node object go. Without this finalizer, only the object would be deleted. */
 const KARPENTER_FINALIZER = 'karpenter.sh/termination';
@@ -14,7 +14,7 @@ export function isKarpenterNode({ metadata }: Node): boolean {
  * The nodes that the chosen remover does not own, with the reason for each. The Cluster Autoscaler does not publish its nodes, so only
  * nodes that cannot be in one of its groups are listed.
  */
-export function foreignNodes(nodes: readonly Node[], remover: Terms['emptied']): Map<string, string> {
+export function foreignNodes(nodes: readonly Node[], remover: RunPolicy['emptied']): Map<string, string> {
   const isGrouped = ({ metadata }: Node) => GROUP_LABELS.some((key) => metadata?.labels?.[key] !== undefined);
   const hasGroups = nodes.some((node) => isGrouped(node) && !isKarpenterNode(node));
   const reasonFor = (node: Node): string | undefined => {
@@ -35,7 +35,11 @@ export function foreignNodes(nodes: readonly Node[], remover: Terms['emptied']):
 }
 
 /** Marks the nodes that the remover does not own as not removable, so that plans keep and fill them. */
-export function withRemover(snapshot: Snapshot, nodes: readonly Node[], remover: Terms['emptied']): Snapshot {
+export function withRemover(
+  snapshot: Snapshot,
+  nodes: readonly Node[],
+  remover: RunPolicy['emptied'],
+): Snapshot {
   const foreign = foreignNodes(nodes, remover);
   return {
     ...snapshot,

@@ -19,7 +19,7 @@ export async function reopenNeededNodes(
   const { run, claims } = journal.progress;
   // Once a removal command has run, its nodes may be shutting down.
   if (claims !== undefined) return;
-  const { at = 0 } = approvalOf(journal.commission);
+  const { at = 0 } = approvalOf(journal.runSpec);
   // A replacement without a node makes its batch fail, which has its own undo.
   const starved = new Set(
     (await podsWithoutNode(kube)).filter((pod) => isStarved(pod, at) && moveOf(pod) === undefined),

@@ -14,11 +14,8 @@ import type { Approval } from '../plan/approval.ts';
 
 /** Reasons why an emptied node must stay after all. */
 
-export function occupant(
-  { commission }: Pick<Journal, 'commission'>,
-  pods: readonly Pod[],
-): string | undefined {
-  const { ignorePriorityBelow = Number.NEGATIVE_INFINITY } = commission.options;
+export function occupant({ runSpec }: Pick<Journal, 'runSpec'>, pods: readonly Pod[]): string | undefined {
+  const { ignorePriorityBelow = Number.NEGATIVE_INFINITY } = runSpec.options;
   const pod = pods.find(
     (each) => isLive(each) && !isDaemonPod(each) && (each.spec?.priority ?? 0) >= ignorePriorityBelow,
   );

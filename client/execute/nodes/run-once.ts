@@ -5,8 +5,8 @@ import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /**
- * Claims the command by a folder, which only one process can make, and then runs it: whoever is killed around it leaves either no claim, and it
- * has not begun, or one, and its exit code comes.
+ * Claims the command by creating a folder, which only one process can do, and then runs it. A crash of the client
+ * leaves either no claim and no command, or a claim that receives the exit code.
  */
 const CLAIM_AND_RUN = `mkdir "$RESTOW_CLAIM" 2> /dev/null || exit 0
 cd "$RESTOW_CLAIM" && echo $$ > pid && cd - > /dev/null
@@ -17,13 +17,13 @@ const LOOK_MS = 100;
 const PREFIX = 'restow-commands-';
 
 export interface Outcome {
-  /** `unknown`: it had begun, and nothing is left that could say more. */
+  /** `unknown` when the command started and its process died without an exit code. */
   readonly code: number | 'unknown';
   /** The last line that it printed. */
   readonly last: string;
 }
 
-/** Where commands that must not run twice are claimed: on this machine, until it is restarted. */
+/** Records the commands that must not run twice, in a temporary folder of this machine. */
 export class Claims {
   readonly #folder: string;
 
@@ -35,7 +35,7 @@ export class Claims {
     return new Claims(mkdtempSync(join(tmpdir(), PREFIX)));
   }
 
-  /** @returns undefined when they were made on another machine, or are gone */
+  /** @returns undefined when the folder is on another machine, or was deleted */
   static find(name: string): Claims | undefined {
     const folder = join(tmpdir(), basename(name));
     return name.startsWith(PREFIX) && existsSync(folder) ? new Claims(folder) : undefined;
@@ -46,9 +46,10 @@ export class Claims {
   }
 
   /**
-   * Runs a command in a process that outlives us, or waits for the one that a client before us has begun. One that failed runs anew the next time.
-   * @param key what it is for
-   * @param assert throws when it is no longer to be waited for; the command goes on
+   * Runs a command in a detached process, or waits for the one that an earlier client started. A failed command runs
+   * again at the next call.
+   * @param key identifies the node
+   * @param assert throws to end the wait; the command keeps running
    */
   async run(
     key: string,

@@ -9,19 +9,19 @@ import type { Observed, Stage } from '../decide/step.ts';
 import type { Group } from '../plan/group.ts';
 import { troubleOf } from './nodes.ts';
 import { podsOfDeployment } from './owners.ts';
-import { hopeless, isGated, isLive, isReady, moveOf, uidOf } from './pods.ts';
+import { fatalReason, isGated, isLive, isReady, moveOf, uidOf } from './pods.ts';
 
-/** Why a group gets no further, as far as the cluster says it. */
+/** Why a group makes no progress. */
 export interface WaitReason {
   readonly why: string;
-  /** Only what somebody does will end it: there is no use in waiting. */
+  /** Whether it lasts until a user intervenes, so that waiting is futile. */
   readonly isLasting: boolean;
 }
 
-/** What pods wait for that are to be Ready: new copies at first, then all that are to stay. */
+/** Why pods are not Ready: the replacements in the stage `arrive`, and later all pods that stay. */
 export function waitReasonOf(
   { nodes, pods: known }: Pick<BatchContext, 'nodes' | 'pods'>,
-  { errands, way }: Group,
+  { errands: podMoves, way: method }: Group,
   stage: Stage,
   { pods, rollout }: Pick<Observed, 'pods' | 'rollout'>,
   deployment: Deployment | undefined,
@@ -29,11 +29,11 @@ export function waitReasonOf(
   if (deployment !== undefined && rollout !== undefined) return rolloutWaitReason(deployment, known.all);
   const failure = conditionOf(deployment, 'ReplicaFailure');
   const isLacking = pods.filter(isLive).length < (deployment?.spec?.replicas ?? 1);
-  // Where old copies go, none has to be made for them.
-  const isNeeded = isLacking && (stage === 'arrive' || way === 'recreate');
+  // Removing an original needs no new pod, unless it is recreated.
+  const isNeeded = isLacking && (stage === 'arrive' || method === 'recreate');
   if (isNeeded && failure?.status === 'True')
     return { why: `its ReplicaSet cannot create pods: ${failure.message}`, isLasting: true };
-  const ids = new Set(errands.map((errand) => (stage === 'arrive' ? errand.id : errand.uid)));
+  const ids = new Set(podMoves.map((podMove) => (stage === 'arrive' ? podMove.id : podMove.uid)));
   const counts = (pod: Pod) =>
     stage === 'arrive' ? ids.has(moveOf(pod) ?? '') : !ids.has(uidOf(pod)) && !isGated(pod);
   const waiting = pods.filter((pod) => isLive(pod) && !isReady(pod) && counts(pod));
@@ -51,17 +51,17 @@ function conditionOf(deployment: Deployment | undefined, type: string) {
   return deployment?.status?.conditions?.find((condition) => condition.type === type);
 }
 
-/** A version that does not start is found long before the Deployment controller gives up on it (`progressDeadlineSeconds`). */
+/** Detects a failing rollout from its pods, long before `progressDeadlineSeconds` is over. */
 function rolloutWaitReason(deployment: Deployment, pods: Iterable<Pod>): WaitReason {
-  const ill = podsOfDeployment(deployment, pods).find((pod) => hopeless(pod) !== undefined);
-  const why = ill ? `, and fails to start: ${hopeless(ill)}` : '';
-  const isLasting = ill !== undefined || conditionOf(deployment, 'Progressing')?.status === 'False';
+  const failing = podsOfDeployment(deployment, pods).find((pod) => fatalReason(pod) !== undefined);
+  const why = failing ? `, and fails to start: ${fatalReason(failing)}` : '';
+  const isLasting = failing !== undefined || conditionOf(deployment, 'Progressing')?.status === 'False';
   return { why: `a new version is being rolled out${why}`, isLasting };
 }
 
 /**
- * The budget that has refused an eviction: some allow none, however many pods are Ready.
- * @param refusal with status 429, or 500 where a pod has several budgets, which is never evicted
+ * Explains a refused eviction. A budget that requires all expected pods never allows one.
+ * @param refusal with status 429, or 500 for a pod with several budgets, which can never be evicted
  */
 export async function budgetWaitReason(
   kube: Kube,

@@ -6,7 +6,7 @@ import { Stuck } from '../errors.ts';
 import type { Group } from '../plan/group.ts';
 import { controllerOf } from './pods.ts';
 
-/** Whether an owner has as many replicas as it is to have, all of its current version and Ready. */
+/** Whether an owner has exactly its desired replicas, all updated and Ready. */
 export function isSettled({ metadata, spec, status }: Deployment | StatefulSet): boolean {
   return (
     (status?.observedGeneration ?? 0) >= (metadata?.generation ?? 0) &&
@@ -17,9 +17,9 @@ export function isSettled({ metadata, spec, status }: Deployment | StatefulSet):
 }
 
 /**
- * One that is evicted while its StatefulSet has another version comes back with that.
+ * Whether a StatefulSet has a single revision. Otherwise an evicted pod could return as another version.
  * @returns false while its controller has not seen the last change
- * @throws Stuck
+ * @throws Stuck during a rollout
  */
 export async function isOfOneVersion(kube: Kube, { title, namespace, controller }: Group): Promise<boolean> {
   const path = objectPath('StatefulSet', namespace, controller.name);
@@ -31,7 +31,7 @@ export async function isOfOneVersion(kube: Kube, { title, namespace, controller 
   throw new Stuck(`${title}: a new version is being rolled out`);
 }
 
-/** Of all its revisions. */
+/** The pods of all revisions of a Deployment. */
 export function podsOfDeployment(deployment: Deployment | undefined, pods: Iterable<Pod>): Pod[] {
   const { name, namespace } = deployment?.metadata ?? {};
   return [...pods].filter(

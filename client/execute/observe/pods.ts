@@ -9,7 +9,7 @@ export function podPath({ metadata }: Pod): string {
   return objectPath('Pod', metadata?.namespace ?? '', metadata?.name ?? '');
 }
 
-/** All of the cluster that wait for the scheduler, or for a gate to open. */
+/** All pods in the cluster that are gated or waiting for the scheduler. */
 export async function podsWithoutNode(kube: Kube): Promise<readonly Pod[]> {
   return (await kube.get<{ items: Pod[] }>(`${listPath('Pod')}?fieldSelector=spec.nodeName%3D`)).items;
 }
@@ -18,7 +18,7 @@ export function uidOf({ metadata }: Pod): string {
   return metadata?.uid ?? '';
 }
 
-/** Neither about to go nor done with its work: what controllers count. */
+/** Neither terminating nor finished. Controllers count only these pods. */
 export function isLive({ metadata, status }: Pod): boolean {
   const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';
   return metadata?.deletionTimestamp === undefined && !hasEnded;
@@ -28,13 +28,13 @@ export function isReady({ status }: Pod): boolean {
   return status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') ?? false;
 }
 
-/** `schedulingGates` is younger than the types. */
+/** The package kubernetes-types predates `schedulingGates`. */
 export function isGated({ spec }: Pod): boolean {
   const { schedulingGates = [] } = (spec ?? {}) as { schedulingGates?: { name: string }[] };
   return schedulingGates.some(({ name }) => name === GATE);
 }
 
-/** The move whose new copy it is. */
+/** The id of the move that this pod is the replacement for. */
 export function moveOf({ metadata }: Pod): string | undefined {
   return metadata?.annotations?.[MOVE];
 }
@@ -43,8 +43,8 @@ export function controllerOf({ metadata }: Pod) {
   return metadata?.ownerReferences?.find(({ controller }) => controller);
 }
 
-/** What a container says when it will not start by itself; three restarts are more than bad luck. */
-const HOPELESS = new Set([
+/** Waiting reasons of a container that will not start without intervention. A crash loop counts after `RESTARTS`. */
+const FATAL_REASONS = new Set([
   'ImagePullBackOff',
   'ErrImagePull',
   'InvalidImageName',
@@ -53,11 +53,11 @@ const HOPELESS = new Set([
 ]);
 const RESTARTS = 3;
 
-/** Why the pod will not get Ready, where that is known already. */
-export function hopeless({ status }: Pod): string | undefined {
+/** Why the pod will never become Ready, if its status shows that. */
+export function fatalReason({ status }: Pod): string | undefined {
   for (const { name, state, restartCount } of status?.containerStatuses ?? []) {
     const { reason = '', message } = state?.waiting ?? {};
-    if (HOPELESS.has(reason) || (reason === 'CrashLoopBackOff' && restartCount >= RESTARTS))
+    if (FATAL_REASONS.has(reason) || (reason === 'CrashLoopBackOff' && restartCount >= RESTARTS))
       return `container ${name}: ${reason}${message ? `, ${message}` : ''}`;
   }
   return undefined;
@@ -97,3 +97,6 @@ export function isSpareCopy(pod: Pod): boolean {
   const isOffered = HASH_LABELS.some((label) => pod.metadata?.labels?.[label] !== undefined);
   return moveOf(pod) !== undefined && controllerOf(pod) === undefined && !isOffered;
 }
+
+/** Released name. */
+export { fatalReason as hopeless };

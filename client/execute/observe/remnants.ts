@@ -10,9 +10,9 @@ import { uncordon } from '../nodes/cordon.ts';
 import { unshield } from '../nodes/shield.ts';
 import { isLive, isSpareCopy, podPath, uidOf } from './pods.ts';
 
-/** What a run has left behind whose ConfigMap somebody has deleted. The objects say themselves that it is a run's. */
+/** The leftovers of a run whose journal was deleted, found by their annotations. */
 export interface Remnants {
-  /** Larger than their owners want them. */
+  /** Deployments that still have extra replicas. */
   readonly deployments: readonly Deployment[];
   readonly nodes: readonly Node[];
   /** Copies that no ReplicaSet has adopted. */
@@ -31,7 +31,7 @@ export function remnantsOf(collected: Collected): Remnants {
   };
 }
 
-/** As `Deployment shop/web`. */
+/** Names such as `Deployment shop/web`. */
 export function titlesOf({ deployments, nodes, pods }: Remnants): string[] {
   const full = ({ metadata }: Deployment | Pod) => `${metadata?.namespace}/${metadata?.name}`;
   return [
@@ -41,7 +41,7 @@ export function titlesOf({ deployments, nodes, pods }: Remnants): string[] {
   ];
 }
 
-/** Deployments get as small as their owners want them, and nodes take pods again. A second time changes nothing. */
+/** Removes extra replicas, cordons, shields and unadopted copies. It is idempotent. */
 export async function takeBack(kube: Kube, { deployments, nodes, pods }: Remnants): Promise<void> {
   for (const deployment of deployments) {
     const { namespace = '', name = '' } = deployment.metadata ?? {};

@@ -6,10 +6,10 @@ import { Stuck } from '../errors.ts';
 import type { Group } from '../plan/group.ts';
 import { budgetWaitReason, type WaitReason, waitReasonOf } from './blockers.ts';
 
-/** So long without a step, and it is asked why. */
+/** Look for the reason after this long without a step. */
 const STALL_MS = 5_000;
 
-/** What a group waits for: asked while nothing can be done, and said once. */
+/** Diagnoses a group that makes no progress, and logs each reason once. */
 export class Stall {
   readonly #batch: BatchContext;
   readonly #group: Group;
@@ -25,15 +25,15 @@ export class Stall {
     this.#stage = stage;
   }
 
-  /** What is known, to be added to what is said. */
+  /** The last known reason, as a suffix for an error message. */
   get reason(): string {
     return this.#known ? `: ${this.#known.why}` : '';
   }
 
   /**
    * @param acted when the last step was made
-   * @param refusal of an eviction, by a disruption budget
-   * @throws Stuck where there is no use in waiting
+   * @param refusal an eviction that a disruption budget refused
+   * @throws Stuck when waiting is futile
    */
   async ask(
     acted: number,
@@ -50,14 +50,14 @@ export class Stall {
       ? await budgetWaitReason(kube, this.#group.namespace, refusal)
       : waitReasonOf(this.#batch, this.#group, this.#stage, observed, deployment);
     this.#known = known;
-    // While it is, nothing is asked that could be refused.
+    // A blocked group sends no more evictions, so only a new refusal may change the flag.
     if (refusal !== undefined) this.isBlocked = known?.isLasting === true;
     if (known === undefined) return;
     const { title } = this.#group;
-    // What is to be taken back goes all the same, but for a Deployment that must keep its size.
-    const isHopeless = this.#stage !== 'undo' || observed.rollout !== undefined;
-    // Asked twice: a controller that is busy takes its time to take back what it has said.
-    if (known.isLasting && before?.isLasting && isHopeless) throw new Stuck(`${title}: ${known.why}`);
+    // An undo proceeds despite lasting problems, unless a rollout forbids the scale-down.
+    const isFatal = this.#stage !== 'undo' || observed.rollout !== undefined;
+    // The reason must be seen twice, because a busy controller is slow to clear an outdated condition.
+    if (known.isLasting && before?.isLasting && isFatal) throw new Stuck(`${title}: ${known.why}`);
     if (known.why !== before?.why) say(`Waiting for ${title}: ${known.why}`);
   }
 }

@@ -10,10 +10,10 @@ import { outageOf } from './nodes.ts';
 import { isSettled } from './owners.ts';
 import { controllerOf, isAvailable, moveOf, uidOf } from './pods.ts';
 
-/** Within so long a ReplicaSet has done what it was told. */
+/** A ReplicaSet reacts to a new replica count within this time. */
 const DISTURBED_MS = 3_000;
 
-/** What concerns a group, and when it last changed. */
+/** Tracks the pods and the Deployment of one group, and when they last changed. */
 export class Watcher {
   readonly #batch: BatchContext;
   readonly #group: Group;
@@ -21,7 +21,7 @@ export class Watcher {
   readonly #ends: (() => void)[];
   #wake: () => void = () => undefined;
   changed = performance.now();
-  /** How often somebody has set the replicas while we had made the Deployment larger. */
+  /** How often the replica count was reset while the run had extra replicas. */
   overruled = 0;
   #disturbed = Number.NEGATIVE_INFINITY;
   #extra = 0;
@@ -86,17 +86,18 @@ export class Watcher {
   /** Decisions count a pod as Ready only once it is Available on a live node: its own status outlasts a lost node. */
   #effective(pod: Pod, healthy: ReadonlySet<string | undefined>, stage: Stage | undefined): Pod {
     const { sentAway, kube } = this.#batch;
-    const { errands, minReadySeconds, way } = this.#group;
+    const { errands: podMoves, minReadySeconds, way: method } = this.#group;
     if (sentAway.has(uidOf(pod))) return terminating(pod);
     // These would be evicted at once if they counted as unready, although they serve traffic.
-    const isExempt = stage === 'undo' ? way === 'recreate' : errands.some(({ uid }) => uid === uidOf(pod));
+    const isExempt =
+      stage === 'undo' ? method === 'recreate' : podMoves.some(({ uid }) => uid === uidOf(pod));
     if (healthy.has(pod.spec?.nodeName) && (isExempt || isAvailable(pod, minReadySeconds, kube.now)))
       return pod;
     const conditions = pod.status?.conditions?.filter(({ type }) => type !== 'Ready') ?? [];
     return { ...pod, status: { ...pod.status, conditions } };
   }
 
-  /** The next change from now on, or the end of the time. */
+  /** Resolves at the next change, or after the timeout. */
   next(milliseconds: number): Promise<void> {
     return new Promise((resolve) => {
       const timer = setTimeout(resolve, milliseconds);
@@ -135,7 +136,7 @@ export class Watcher {
   }
 }
 
-/** The Deployment controller counts versions, also when an old one comes back. */
+/** Whether a rollout has begun since the batch did. The revision also increases when an old template returns. */
 export function rolloutOf({ revision }: Group, deployment: Deployment): Observed['rollout'] {
   if (revision === undefined || revisionOf(deployment) === revision) return undefined;
   return isSettled(deployment) ? 'through' : 'under-way';

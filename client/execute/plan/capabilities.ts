@@ -7,7 +7,7 @@ import { podKey, podsByName } from '../observe/lookup.ts';
 import { listServices, type Services, unservedReason } from '../observe/services.ts';
 import { groupFor, hashLabelOf, unsupportedReason } from './group.ts';
 
-/** What limits the ways of moving in a cluster. */
+/** The facts that limit the move methods in a cluster. */
 export interface Capabilities {
   /** Why pods cannot be gated, as `without …`. */
   readonly ungated: string | undefined;
@@ -53,10 +53,10 @@ export function unsupported(
 /** For planning, where only the API server counts: Restow and its sweeper can still be installed afterwards. */
 export async function unsupportedIn(
   kube: Kube,
-  seen: Pick<Seen, 'snapshot' | 'collected'>,
+  state: Pick<Seen, 'snapshot' | 'collected'>,
 ): Promise<Unsupported[]> {
   const ungated = (await hasPolicies(kube)) ? undefined : 'without admission policies';
-  return unsupported(seen, { ungated, services: await listServices(kube) });
+  return unsupported(state, { ungated, services: await listServices(kube) });
 }
 
 /** Pins the replicas for which there is a reason. */

@@ -9,19 +9,19 @@ import { ownersOf, podKey, podsByName } from '../observe/lookup.ts';
 import { controllerOf, DELETION_COST, uidOf } from '../observe/pods.ts';
 
 /**
- * How replicas of an owner move.
- * - `scale`: the Deployment gets more replicas for a while; the API server gates them, and we say where they go.
- * - `adopt`: we make the new copy, and the ReplicaSet adopts it in place of the old one. Neither replicas nor template change: for where
- *   pods can't be gated, and where an autoscaler, GitOps or an operator decides about the number of replicas.
- * - `recreate`: the old copy goes first. Its successor is gated and steered.
+ * How the pods of a controller move.
+ * - `scale`: the Deployment gets extra replicas, which the API server gates and the run steers to their targets.
+ * - `adopt`: the run creates a copy, which the ReplicaSet adopts in place of the original. The Deployment is not
+ * changed. Used where pods cannot be gated, or where an autoscaler, GitOps or an operator owns the replica count.
+ * - `recreate`: the original is evicted first, and its successor is gated and steered.
  */
 export type MoveMethod = 'scale' | 'adopt' | 'recreate';
 
-/** One replica on its way. */
+/** The move of one pod. */
 export interface PodMove {
-  /** `RUN/EPOCH.SLOT.NUMBER`: the new copy has it as an annotation. */
+  /** `RUN/EPOCH.BATCH.NUMBER`. The replacement carries it as an annotation. */
   readonly id: string;
-  /** The pod that leaves. */
+  /** Name of the original pod. */
   readonly name: string;
   readonly uid: string;
   readonly from: string;
@@ -30,15 +30,15 @@ export interface PodMove {
   readonly cost?: string | undefined;
 }
 
-/** All moves of a slot that concern the pods of one controller. */
+/** The moves of one controller's pods in a batch. Journals store it, so `way` and `errands` keep their names. */
 export interface Group {
   readonly way: MoveMethod;
-  /** `shop/web`: the Deployment, or what controls the pods where there is none. */
+  /** The Deployment, or else the pods' controller, as in `shop/web`. */
   readonly title: string;
   readonly namespace: string;
   /** Uid of the Deployment. */
   readonly deployment: string | undefined;
-  /** Of the Deployment, as it was when the slot began. */
+  /** The Deployment's revision when the batch began. */
   readonly revision: string | undefined;
   /** ReplicaSet or StatefulSet. */
   readonly controller: { readonly kind: string; readonly name: string; readonly uid: string };
@@ -51,11 +51,11 @@ export interface Group {
 }
 
 /**
- * The moves of a slot by controller.
- * @param slot `RUN/EPOCH.SLOT`: no other slot of the run, nor the same one begun again, has the same
- * @param ungated why the API server can't gate pods, as `without …`; undefined when it can
- * @param contested uids of Deployments whose replicas are not to be changed, whoever sets them
- * @throws Failure when a pod is gone, or there is no way to move it: all of them are named
+ * Groups the moves of a batch by controller.
+ * @param slot `RUN/EPOCH.BATCH`, unique even when a batch is retried
+ * @param ungated why the API server cannot gate pods, as `without …`; undefined when it can
+ * @param contested uids of Deployments whose replica count must not be changed
+ * @throws Failure when a pod is gone, or naming every group that no method can move
  */
 export function groupsOf(
   moves: readonly Move[],
@@ -75,7 +75,7 @@ export function groupsOf(
     const isRecreated = own.some(({ move }) => move.mode === 'recreate');
     return {
       ...groupFor(own[0].pod, isRecreated, collected, ungated, contested),
-      errands: own.map(({ id, pod, move }) => errandOf(id, pod, move)),
+      errands: own.map(({ id, pod, move }) => podMoveOf(id, pod, move)),
     };
   });
   const obstacles = groups.flatMap((group) => unsupportedReason(group, ungated) ?? []);
@@ -121,23 +121,23 @@ export function groupFor(
   };
 }
 
-/** Grows with every version that is deployed. */
+/** The revision increases with every rollout, including a rollback. */
 export function revisionOf({ metadata }: Deployment): string | undefined {
   return metadata?.annotations?.['deployment.kubernetes.io/revision'];
 }
 
 export function unsupportedReason(
-  { way, title, controller, hash, deployment }: Group,
+  { way: method, title, controller, hash, deployment }: Group,
   ungated: string | undefined,
 ): string | undefined {
   const obstacle = ownerObstacle(controller.kind, hash !== undefined || deployment !== undefined);
   if (obstacle !== undefined) return `${title}: ${obstacle}`;
-  if (way === 'recreate' && ungated !== undefined)
+  if (method === 'recreate' && ungated !== undefined)
     return `${title}: apply cannot choose the node of a recreated pod ${ungated}`;
   return undefined;
 }
 
-function errandOf(id: string, pod: Pod, { replica, from, to }: Move): PodMove {
+function podMoveOf(id: string, pod: Pod, { replica, from, to }: Move): PodMove {
   return { id, name: replica, uid: uidOf(pod), from, to, cost: pod.metadata?.annotations?.[DELETION_COST] };
 }
 

@@ -22,28 +22,27 @@ const MOST_LINES = 20;
  */
 export async function preflight(
   kube: Kube,
-  seen: Seen,
-  commission: RunSpec,
+  state: Seen,
+  runSpec: RunSpec,
   ungated: string | undefined,
 ): Promise<Repaired> {
-  const { adopt, isStrict, open = [], targets } = approvalOf(commission);
+  const { adopt, isStrict, open = [], targets } = approvalOf(runSpec);
   const services = await listServices(kube);
-  const situation = situationOf(seen, commission, { slot: 0 }, { ungated, services });
+  const situation = situationOf(state, runSpec, { slot: 0 }, { ungated, services });
   const moving = new Set(movesOf(situation.intent).map(({ workload }) => workload));
-  const impossible = unsupported(seen, { ungated, adopt, services }).filter(({ workload }) =>
+  const impossible = unsupported(state, { ungated, adopt, services }).filter(({ workload }) =>
     moving.has(workload),
   );
   if (impossible.length > 0) throw new Failure(impossible.map(({ reason }) => reason).join('\n'));
-  const named = new Set([...targets, ...movesOf(commission.slots).map(({ from }) => from)]);
-  if (named.size > 0 && !seen.snapshot.nodes.some(({ name }) => named.has(name)))
+  const named = new Set([...targets, ...movesOf(runSpec.slots).map(({ from }) => from)]);
+  if (named.size > 0 && !state.snapshot.nodes.some(({ name }) => named.has(name)))
     throw new Failure('the plan does not fit the cluster: none of its nodes exists here');
-  assertRemovable(seen, commission);
-  if (open.length > 0 && commission.terms?.open === undefined)
+  assertRemovable(state, runSpec);
+  if (open.length > 0 && runSpec.terms?.open === undefined)
     throw new Failure(
       `the plan needs new nodes (${open.map(({ name }) => name).join(', ')}): use --open karpenter or --open COMMAND`,
     );
-  if (open.length > 0 && commission.terms?.open === 'karpenter')
-    nodeClaimsFor('', open, await nodePools(kube));
+  if (open.length > 0 && runSpec.terms?.open === 'karpenter') nodeClaimsFor('', open, await nodePools(kube));
   const repaired = await repair(situation);
   const { drift, slots, waitsFor } = repaired;
   if (drift.length > 0 && (isStrict || (slots.length === 0 && waitsFor === undefined)))
@@ -53,14 +52,14 @@ export async function preflight(
         ...driftLines(repaired),
       ].join('\n'),
     );
-  await assertSuccessors(kube, seen, movesOf(slots));
+  await assertSuccessors(kube, state, movesOf(slots));
   return repaired;
 }
 
 /** Emptying a node that nobody removes saves nothing, and a new node beside it raises the bill. */
-function assertRemovable({ collected }: Seen, commission: RunSpec): void {
-  const { drain, required = [] } = approvalOf(commission);
-  const remover = commission.terms?.emptied;
+function assertRemovable({ collected }: Seen, runSpec: RunSpec): void {
+  const { drain, required = [] } = approvalOf(runSpec);
+  const remover = runSpec.terms?.emptied;
   const foreign = [...foreignNodes(collected.all('Node'), remover)].filter(
     ([name]) => drain.includes(name) && !required.includes(name),
   );

@@ -8,8 +8,8 @@ import { embedded } from '../../planner/embedded.ts';
 import { podKey } from '../observe/lookup.ts';
 import { movesOf, project, type RunSlot, withoutPods } from './approval.ts';
 import { pinReplicas } from './capabilities.ts';
-import { placementOf } from './commission.ts';
 import { withinReserve } from './reserve.ts';
+import { placementOf } from './run-spec.ts';
 import { sinceStart } from './run-start.ts';
 import type { Blocker, Situation } from './situation.ts';
 import { brokenBy } from './slot-check.ts';
@@ -25,7 +25,7 @@ export interface Repaired {
   readonly inUse: ReadonlySet<string>;
   /** How the cluster has drifted from the plan. Empty when no repair was needed. */
   readonly drift: readonly string[];
-  /** What may clear up by itself. */
+  /** A temporary blocker that the run should wait for. */
   readonly waitsFor: string | undefined;
 }
 

@@ -5,12 +5,13 @@ import type { RunSpec } from '../journal/journal.ts';
 import { approvalOf, impliedApproval } from './approval.ts';
 
 /**
- * The way back to where a run began: planned anew on what there is now, because what the run has done need not be possible in reverse.
- * @param allowRecreate whether what is recreated can be steered
- * @returns what is to be carried out, and what can't be undone, with why
+ * Plans the return to a run's initial placement. It plans from the current cluster, because the run's moves need not
+ * be valid in reverse.
+ * @param allowRecreate whether recreated pods can be steered
+ * @returns the rollback, and a reason for everything that cannot be undone
  */
-export async function wayBack(
-  commission: RunSpec,
+export async function planRollback(
+  runSpec: RunSpec,
   snapshot: Snapshot,
   allowRecreate: boolean,
 ): Promise<{ commission: RunSpec; lost: string[] }> {
@@ -19,7 +20,7 @@ export async function wayBack(
   );
   const nodes = new Set(snapshot.nodes.map(({ name }) => name));
   const lost: string[] = [];
-  const target = commission.start.filter(({ workload, nodes: wanted }) => {
+  const target = runSpec.start.filter(({ workload, nodes: wanted }) => {
     const now = workloads.get(String(workload));
     const counts = Object.entries(wanted);
     const gone = counts.find(([node]) => !nodes.has(node));
@@ -31,26 +32,26 @@ export async function wayBack(
     return false;
   });
   const options = { strategy: 'target', target, allowRecreate, keepSpread: false };
-  const { open: opened = [], limits, batchSize } = approvalOf(commission);
+  const { open: opened = [], limits, batchSize } = approvalOf(runSpec);
   const budgets = limits?.budgets;
   const paced = await embedded.plan({ snapshot, options: { ...options, ...(budgets && { budgets }) } });
   // Pods that can only move together may not fit into one paced slot.
   const unpaced = budgets && paced.unreached?.length ? await embedded.plan({ snapshot, options }) : paced;
   const { slots, unreached = [] } = unpaced.objective.moves > paced.objective.moves ? unpaced : paced;
   lost.push(...unreached.map(({ message }) => message));
-  const { latencyIn, headroom, ...kept } = commission.options;
-  const { network, ...same } = commission;
+  const { latencyIn, headroom, ...kept } = runSpec.options;
+  const { network, ...same } = runSpec;
   const back = slots.map(({ moves }) => ({ moves, emptied: [] }));
-  const { open, emptied, adopt, timeouts } = commission.terms ?? {};
+  const { open, emptied, adopt, timeouts } = runSpec.terms ?? {};
   return {
     commission: {
       ...same,
-      // Nothing is to be emptied on the way back.
+      // A rollback empties no node.
       slots: back,
       deferred: [],
       approval: { ...impliedApproval(back), open: opened, limits: { budgets }, batchSize },
       options: { ...kept, allowRecreate, keepSpread: false },
-      // Whoever goes back does not wait.
+      // A rollback skips windows, soaks and health checks.
       terms: {
         ...(open && { open }),
         ...(open && emptied && { emptied }),
@@ -65,3 +66,6 @@ export async function wayBack(
 function total(counts: readonly number[]): number {
   return counts.reduce((sum, count) => sum + count, 0);
 }
+
+/** Released name. */
+export { planRollback as wayBack };

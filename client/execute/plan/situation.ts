@@ -45,18 +45,18 @@ export interface Situation {
 const TEMPORARY: ReadonlySet<string> = new Set(['job', 'rollout-under-way', 'not-ready']);
 
 export function situationOf(
-  seen: Seen,
-  commission: RunSpec,
+  state: Seen,
+  runSpec: RunSpec,
   { slot, moved = 0, opened = {} }: Pick<Progress, 'slot' | 'moved' | 'opened'>,
   capabilities: Capabilities,
 ): Situation {
-  const { slots, deferred = [], options, network = {}, sourceNodes = [] } = commission;
-  const approval = approvalOf(commission);
+  const { slots, deferred = [], options, network = {}, sourceNodes = [] } = runSpec;
+  const approval = approvalOf(runSpec);
   const real = (node: string) => (Object.hasOwn(opened, node) && opened[node]) || node;
   const withRealNames = (move: Move) => ({ ...move, from: real(move.from), to: real(move.to) });
   const completed = (snapshot: Snapshot) =>
     withoutPlaceholders(withNetwork(snapshot, network), options.ignorePriorityBelow);
-  const current = completed(seen.snapshot);
+  const current = completed(state.snapshot);
   const finished = [...movesOf(slots.slice(0, slot)), ...(slots[slot]?.moves.slice(0, moved) ?? [])];
   const rest = [...slots.slice(slot), ...deferred].map(({ moves }, i) => ({
     moves: moves.slice(i === 0 ? moved : 0).map(withRealNames),
@@ -65,29 +65,29 @@ export function situationOf(
   const used = occupiedNodes(current).union(new Set(movesOf(intent).map(({ to }) => to)));
   const drain = approval.drain.filter((node) => used.has(node));
   const terminating = new Set(
-    seen.collected
+    state.collected
       .all('Namespace')
       .flatMap(({ metadata }) => (metadata?.deletionTimestamp ? [metadata.name] : [])),
   );
-  const restriction = restrictions(seen, approval, intent, capabilities);
+  const restriction = restrictions(state, approval, intent, capabilities);
   const restricted = pinReplicas(current, (workload, replica) =>
     terminating.has(workload.namespace) ? 'its namespace is being deleted' : restriction(workload, replica),
   );
   const isSettling =
-    seen.immovable.some(({ reason }) => TEMPORARY.has(reason)) ||
-    seen.collected.all('Pod').some(({ metadata }) => metadata?.deletionTimestamp !== undefined);
+    state.immovable.some(({ reason }) => TEMPORARY.has(reason)) ||
+    state.collected.all('Pod').some(({ metadata }) => metadata?.deletionTimestamp !== undefined);
   // A budget that unready pods have used up recovers with them.
   const passes = (reason: string) => TEMPORARY.has(reason) || (reason === 'disruption-budget' && isSettling);
   const pinned = new Map<string, Blocker>();
-  const blockers = nodeBlockers(seen, approval, drain);
-  const reasons = Map.groupBy(seen.immovable, ({ workload }) => workload);
+  const blockers = nodeBlockers(state, approval, drain);
+  const reasons = Map.groupBy(state.immovable, ({ workload }) => workload);
   for (const each of restricted.workloads) {
     const workload = workloadKey(each);
     for (const { name, node, movableReason } of replicasOf(each).filter(({ movable }) => !movable)) {
       const own = (reasons.get(workload) ?? []).filter(({ replicas }) => replicas?.includes(name) ?? true);
       const temporary = own.find(({ reason }) => passes(reason));
       const key = podKey({ workload, replica: name });
-      const isJob = controllerOf(podsByName(seen.collected).get(key) ?? {})?.kind === 'Job';
+      const isJob = controllerOf(podsByName(state.collected).get(key) ?? {})?.kind === 'Job';
       const blocker = {
         why: `${key} cannot move: ${(temporary ?? own[0])?.message ?? movableReason}`,
         isTemporary: isJob || terminating.has(each.namespace) || temporary !== undefined,
@@ -101,7 +101,7 @@ export function situationOf(
   const rewound = () => {
     const existing = new Set(nodes.map(({ name }) => name));
     const removed = sourceNodes.filter(({ name }) => !existing.has(name));
-    const whole = completed({ ...seen.snapshot, nodes: [...nodes, ...removed] });
+    const whole = completed({ ...state.snapshot, nodes: [...nodes, ...removed] });
     return rewind(whole, finished.map(withRealNames), movesOf(intent));
   };
   return {
@@ -119,13 +119,13 @@ export function situationOf(
 }
 
 function restrictions(
-  seen: Seen,
+  state: Seen,
   { namespaces, limits, adopt }: Approval,
   intent: readonly RunSlot[],
   capabilities: Capabilities,
 ): (workload: Workload, replica: Replica) => string | undefined {
   const impossible = new Map(
-    unsupported(seen, { ...capabilities, adopt }).map((each) => [each.workload, each.reason]),
+    unsupported(state, { ...capabilities, adopt }).map((each) => [each.workload, each.reason]),
   );
   const planned = new Map(movesOf(intent).map((move) => [podKey(move), move.mode]));
   const excluded = new Set(limits?.exclude?.workloads?.map(ownerKey));

@@ -5,7 +5,7 @@ import { replicasOf } from '../../../src/model/replicas/replicas.ts';
 import { type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
 import type { Violation } from '../../../src/model/violation.ts';
 
-/** Of a plan's options those that any part of it has to keep: what is true of the cluster, and not of how much is to be done. */
+/** The options that hold for every part of a plan. Limits on the whole plan, such as `maxMoves`, are left out. */
 export function lastingOptions({ options }: Pick<Plan, 'options'>): Options {
   const { latencyIn, allowRecreate, keepSpread, headroom, ignorePriorityBelow } = options;
   return {
@@ -18,8 +18,8 @@ export function lastingOptions({ options }: Pick<Plan, 'options'>): Options {
 }
 
 /**
- * Moves as the snapshot of now names them: pods keep their names, but which of a Deployment's pods are one workload may have changed
- * since the plan was made.
+ * Updates the moves' workload names. Pods keep their names, but a Deployment's pods may be split into workloads
+ * differently than when the plan was made.
  */
 export function renamed(moves: readonly Move[], snapshot: Snapshot): Move[] {
   const workloads = new Map<string, string>();
@@ -32,7 +32,7 @@ export function renamed(moves: readonly Move[], snapshot: Snapshot): Move[] {
   });
 }
 
-/** What slots would break in the cluster as it is now, by the checker that no solver has a part in. */
+/** The rules that the slots would break in the current cluster, according to the independent checker. */
 export function brokenBy(
   slots: readonly { readonly moves: readonly Move[] }[],
   snapshot: Snapshot,

@@ -5,8 +5,8 @@ import type { RunContext } from '../context.ts';
 import { microTime } from '../journal/lease-object.ts';
 import type { Group } from '../plan/group.ts';
 
-/** What `kubectl describe` and `kubectl get events` say about a run: a line for each workload of a slot, and for each node. */
-interface Said {
+/** A Kubernetes Event about one workload or node of a run. */
+interface RunEvent {
   readonly regarding: {
     readonly apiVersion: string;
     readonly kind: string;
@@ -22,9 +22,13 @@ const CONTROLLER = 'restow.dev/kubectl-restow';
 const NOTE_LENGTH = 1024;
 const PAIRS = 5;
 
-/** @param why the slot did not get to its end */
-export function ofSlot(groups: readonly Group[], reason: 'Moved' | 'TakenBack' | 'Paused', why = ''): Said[] {
-  return groups.map(({ title, namespace, deployment, controller, errands }) => ({
+/** One Event for each workload of a batch. @param why the reason for an undo or a pause */
+export function workloadEvents(
+  groups: readonly Group[],
+  reason: 'Moved' | 'TakenBack' | 'Paused',
+  why = '',
+): RunEvent[] {
+  return groups.map(({ title, namespace, deployment, controller, errands: podMoves }) => ({
     regarding: {
       apiVersion: 'apps/v1',
       kind: deployment === undefined ? controller.kind : 'Deployment',
@@ -33,21 +37,25 @@ export function ofSlot(groups: readonly Group[], reason: 'Moved' | 'TakenBack' |
       uid: deployment ?? controller.uid,
     },
     reason,
-    note: reason === 'Moved' ? `${counted(errands.length, 'replicas')} moved: ${waysOf(errands)}` : why,
+    note: reason === 'Moved' ? `${counted(podMoves.length, 'replicas')} moved: ${routesOf(podMoves)}` : why,
   }));
 }
 
 /** `node-1 -> node-4 (2), node-2 -> node-4` */
-function waysOf(errands: Group['errands']): string {
-  const pairs = [...Map.groupBy(errands, ({ from, to }) => `${from} -> ${to}`)];
+function routesOf(podMoves: Group['errands']): string {
+  const pairs = [...Map.groupBy(podMoves, ({ from, to }) => `${from} -> ${to}`)];
   const named = pairs
     .slice(0, PAIRS)
     .map(([pair, { length }]) => (length > 1 ? `${pair} (${length})` : pair));
   return [...named, ...(pairs.length > PAIRS ? [`${pairs.length - PAIRS} more`] : [])].join(', ');
 }
 
-export function ofNodes(names: readonly string[], reason: 'Emptied' | 'GivenBack', note: string): Said[] {
-  // As kubelets do, whose events have the name in place of the uid: `kubectl describe node` looks for both.
+export function nodeEvents(
+  names: readonly string[],
+  reason: 'Emptied' | 'GivenBack',
+  note: string,
+): RunEvent[] {
+  // Kubelets also use the name as the uid, and `kubectl describe node` looks for both.
   return names.map((name) => ({
     regarding: { apiVersion: 'v1', kind: 'Node', name, uid: name },
     reason,
@@ -56,17 +64,17 @@ export function ofNodes(names: readonly string[], reason: 'Emptied' | 'GivenBack
 }
 
 /**
- * Makes Events. Their names follow from what they say, so that none comes twice. That they can't be made is said, and changes nothing.
+ * Creates Events. Their names are deterministic, so a retry adds no duplicate. A failure is only logged.
  * @see https://kubernetes.io/docs/reference/kubernetes-api/cluster-resources/event-v1/
  */
-export async function tell(
+export async function recordEvents(
   { kube, journal, lease, say }: RunContext,
-  events: readonly Said[],
+  events: readonly RunEvent[],
 ): Promise<void> {
   const { run, slot, batches = 0 } = journal.progress;
   const made = await Promise.allSettled(
     events.map(({ regarding, reason, note }) => {
-      // Those of what has no namespace are in this one.
+      // Events about cluster-scoped objects belong in `default`.
       const { namespace = 'default', name } = regarding;
       const isWarning = reason === 'TakenBack' || reason === 'Paused';
       return kube.create(`/apis/events.k8s.io/v1/namespaces/${namespace}/events`, {
@@ -95,3 +103,6 @@ export async function tell(
   );
   if (unknown !== undefined) say(`Warning: cannot create an Event: ${unknown.message}`);
 }
+
+/** Released names. */
+export { nodeEvents as ofNodes, recordEvents as tell, workloadEvents as ofSlot };

@@ -3,9 +3,9 @@ import { counted } from '../../../src/model/values/counted.ts';
 import { durationText } from '../../between/duration.ts';
 import type { Stage } from '../decide/step.ts';
 import type { Journal, Progress } from '../journal/journal.ts';
-import { type Whereabouts, whereabouts } from './workloads.ts';
+import { type WorkloadStatus, workloadStatuses } from './workloads.ts';
 
-/** How far a run is, as `kubectl restow status -o json` prints it. */
+/** The status of a run, as `kubectl restow status -o json` prints it. */
 export interface Report extends Progress {
   readonly slots: number;
   readonly moves: { readonly done: number; readonly total: number };
@@ -13,8 +13,8 @@ export interface Report extends Progress {
   readonly isWorkedOn: boolean;
   /** Why nodes were uncordoned for Pending pods, by name. */
   readonly uncordoned?: Readonly<Record<string, string>>;
-  /** Of the slot that is under way. */
-  readonly workloads?: readonly Whereabouts[];
+  /** The workloads of the batch in progress. */
+  readonly workloads?: readonly WorkloadStatus[];
 }
 
 const STAGES: Readonly<Record<Stage, string>> = {
@@ -23,10 +23,10 @@ const STAGES: Readonly<Record<Stage, string>> = {
   undo: 'undoing the moves in progress',
 };
 
-/** @param pods of the whole cluster; undefined when they are not to be looked at */
+/** @param pods all pods of the cluster; undefined omits the workloads */
 export function reportOf(
   {
-    commission,
+    commission: runSpec,
     progress,
     underWay,
     reopened = {},
@@ -34,7 +34,7 @@ export function reportOf(
   isWorkedOn: boolean,
   pods: readonly Pod[] | undefined,
 ): Report {
-  const { slots } = commission;
+  const { slots } = runSpec;
   const count = (some: typeof slots) => some.reduce((sum, { moves }) => sum + moves.length, 0);
   const { stage } = progress;
   return {
@@ -43,11 +43,11 @@ export function reportOf(
     moves: { done: count(slots.slice(0, progress.slot)) + (progress.moved ?? 0), total: count(slots) },
     isWorkedOn,
     ...(Object.keys(reopened).length > 0 && { uncordoned: reopened }),
-    ...(stage && underWay && pods && { workloads: whereabouts(underWay.groups, stage, pods) }),
+    ...(stage && underWay && pods && { workloads: workloadStatuses(underWay.groups, stage, pods) }),
   };
 }
 
-/** What a person reads, without times, so that equal lines mean that nothing has changed. */
+/** The status in one line. It has no times, so equal lines mean that nothing has changed. */
 export function headline(report: Report): string {
   const { slot, slots, stage, waits, paused } = report;
   if (paused !== undefined) return `Paused: ${paused}`;
@@ -61,11 +61,11 @@ export function headline(report: Report): string {
   return slot < slots ? `Slot ${slot + 1} of ${slots}: starting` : 'All slots are done';
 }
 
-export function workloadLine({ workload, moves, ready, gone }: Whereabouts): string {
+export function workloadLine({ workload, moves, ready, gone }: WorkloadStatus): string {
   return `  ${workload}: ${ready} of ${moves} Ready, ${gone} removed`;
 }
 
-/** How a run has ended for now, with the exit code that its client had; undefined while it goes on. */
+/** The final line and exit code of a run that has ended, paused or awaits `commit`; undefined while it continues. */
 export function endOf(report: Report, isEnded: boolean): { code: 0 | 1; text: string } | undefined {
   const { slot, slots, paused, waits, isBack } = report;
   if (isEnded && isBack) return { code: 1, text: 'Rolled back' };

@@ -1,47 +1,51 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import type { Stage } from '../decide/step.ts';
-import { hopeless, isGated, isLive, isReady, moveOf, uidOf, unschedulable } from '../observe/pods.ts';
+import { fatalReason, isGated, isLive, isReady, moveOf, uidOf, unschedulable } from '../observe/pods.ts';
 import type { Group, PodMove } from '../plan/group.ts';
 
 /** What a replica waits for. */
 export interface Wait {
   readonly text: string;
-  /** When that began, as the cluster has it. */
+  /** When the wait began, by the pod's timestamps. */
   readonly since?: string | undefined;
 }
 
-/** How far the replicas of a workload are that move in the slot that is under way. */
-export interface Whereabouts {
+/** The progress of one workload in the current batch. */
+export interface WorkloadStatus {
   /** `shop/web` */
   readonly workload: string;
   readonly moves: number;
-  /** New copies that are Ready. */
+  /** Replacements that are Ready. */
   readonly ready: number;
-  /** Old ones that are gone. */
+  /** Originals that are gone. */
   readonly gone: number;
-  /** The longest-standing first. */
+  /** The longest wait comes first. */
   readonly waits: readonly Wait[];
 }
 
 /** @param pods of the whole cluster */
-export function whereabouts(groups: readonly Group[], stage: Stage, pods: readonly Pod[]): Whereabouts[] {
+export function workloadStatuses(
+  groups: readonly Group[],
+  stage: Stage,
+  pods: readonly Pod[],
+): WorkloadStatus[] {
   const byUid = new Map(pods.map((pod) => [uidOf(pod), pod]));
   const copies = new Map(pods.filter(isLive).map((pod) => [moveOf(pod), pod]));
-  return groups.map(({ title, way, errands }) => {
-    const waits = errands.flatMap((errand) => {
-      const [old, copy] = [byUid.get(errand.uid), copies.get(errand.id)];
+  return groups.map(({ title, way: method, errands: podMoves }) => {
+    const waits = podMoves.flatMap((podMove) => {
+      const [old, copy] = [byUid.get(podMove.uid), copies.get(podMove.id)];
       if (stage === 'undo') return leaving(copy);
-      // What is recreated goes first, and comes only then.
-      if (way === 'recreate' ? stage === 'arrive' : stage === 'leave') return leaving(old);
-      return leaving(way === 'recreate' ? old : undefined)
-        .concat(arriving(errand, copy))
+      // A recreated pod's original goes before its replacement exists.
+      if (method === 'recreate' ? stage === 'arrive' : stage === 'leave') return leaving(old);
+      return leaving(method === 'recreate' ? old : undefined)
+        .concat(arriving(podMove, copy))
         .slice(0, 1);
     });
     return {
       workload: title,
-      moves: errands.length,
-      ready: errands.filter(({ id }) => isReady(copies.get(id) ?? {})).length,
-      gone: errands.filter(({ uid }) => !byUid.has(uid)).length,
+      moves: podMoves.length,
+      ready: podMoves.filter(({ id }) => isReady(copies.get(id) ?? {})).length,
+      gone: podMoves.filter(({ uid }) => !byUid.has(uid)).length,
       waits: waits.sort((a, b) => rank(a) - rank(b)),
     };
   });
@@ -51,7 +55,7 @@ function rank({ since }: Wait): number {
   return since === undefined ? Number.POSITIVE_INFINITY : Date.parse(since);
 }
 
-/** @returns nothing once it is gone */
+/** The wait for a pod to terminate; none once it is gone. */
 function leaving(pod: Pod | undefined): Wait[] {
   if (pod === undefined) return [];
   const { name, deletionTimestamp } = pod.metadata ?? {};
@@ -61,13 +65,16 @@ function leaving(pod: Pod | undefined): Wait[] {
     : [{ text: `${name} is terminating on ${node}`, since: deletionTimestamp }];
 }
 
-/** @returns nothing once it is Ready */
+/** The wait for a replacement; none once it is Ready. */
 function arriving({ name, to }: PodMove, copy: Pod | undefined): Wait[] {
   if (copy === undefined) return [{ text: `the replacement pod for ${name} is not assigned to ${to} yet` }];
   if (isReady(copy)) return [];
   const { metadata, spec } = copy;
   const where =
     spec?.nodeName === undefined ? `is waiting to be scheduled on ${to}` : `is starting on ${spec.nodeName}`;
-  const why = isGated(copy) ? undefined : (hopeless(copy) ?? unschedulable(copy));
+  const why = isGated(copy) ? undefined : (fatalReason(copy) ?? unschedulable(copy));
   return [{ text: `${metadata?.name} ${where}${why ? `: ${why}` : ''}`, since: metadata?.creationTimestamp }];
 }
+
+/** Released names. */
+export { type WorkloadStatus as Whereabouts, workloadStatuses as whereabouts };

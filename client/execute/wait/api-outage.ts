@@ -2,17 +2,17 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ApiError } from '../../cluster/api-error.ts';
 import { Away, type Lease } from '../journal/lease.ts';
 
-/** Pauses between tries grow from one second to this. */
+/** The retry delay grows from one second to this. */
 const LONGEST_S = 5;
-/** So long without trouble, and the next one is a new one. */
+/** Work that lasted this long resets the retry count. */
 const CALM_MS = 60_000;
 const MOST_TRIES = 60;
 
 /**
- * Does work to its end although the API server is away for some minutes, is restarted, or refuses what it would take later. Work is begun
- * anew, as `resume` would after a crash, once the lease is surely ours.
- * @param work told whether it was begun before
- * @throws LeaseLost, and what is no trouble of the API server's
+ * Runs `work` to completion through API server outages and temporary errors. After each, it renews the lease and
+ * restarts the work, as `resume` would after a crash.
+ * @param work told whether this is a retry
+ * @throws LeaseLost, and all errors that are not temporary
  */
 export async function throughOutages(
   lease: Lease,
@@ -24,7 +24,7 @@ export async function throughOutages(
     try {
       return await work(tries > 0);
     } catch (error) {
-      // A conflict of two writes passes, too.
+      // A write conflict is temporary too.
       const isPassing =
         error instanceof Away || (error instanceof ApiError && (error.isPassing || error.status === 409));
       if (!isPassing || tries >= MOST_TRIES) throw error;

@@ -15,29 +15,29 @@ import type { Group } from '../plan/group.ts';
 
 /** Counted from the end of the last grace period. */
 const TIMEOUT_MS = 120_000;
-/** So long, and it is said what is waited for. */
+/** Log the reason for waiting after this delay. */
 const STALL_MS = 5_000;
 /** An owner that is still unsettled by then is busy with something else, which plan repair handles. */
 const OWNER_MS = 30_000;
 const INTERVAL_MS = 200;
 
 /**
- * Waits until a slot has left nothing that the next one would stumble over: old pods are gone and not only about to go, owners have seen
- * what they have.
+ * Waits until a batch's originals have terminated and their owners have settled, so that the next batch finds the
+ * capacity it expects.
  * @throws Stuck
  */
-export async function settled(
+export async function awaitTermination(
   batch: BatchContext,
   groups: readonly Group[],
   emptied: readonly string[],
 ): Promise<void> {
   const open = new Set(groups);
-  const originals = new Set(groups.flatMap(({ errands }) => errands.map(({ uid }) => uid)));
+  const originals = new Set(groups.flatMap(({ errands: podMoves }) => podMoves.map(({ uid }) => uid)));
   const begun = performance.now();
   let graceSeen = begun;
   for (let said = ''; ; await sleep(INTERVAL_MS)) {
     batch.lease.assert();
-    // Somebody may have scaled up just before the gate was opened.
+    // An owner may have scaled up just before the gate was disarmed.
     await releaseStranded(batch, groups);
     const age = performance.now() - begun;
     const ending = [...batch.pods.all].filter(
@@ -70,12 +70,12 @@ async function unsettledOwners(batch: BatchContext, open: Set<Group>): Promise<W
   return found;
 }
 
-/** What came there before the node was cordoned, and stays, is found before the node is given back. */
+/** Only terminating pods are waited for. `removeNodes` finds any pod that still runs on an emptied node. */
 function isEndingOn(emptied: readonly string[], { metadata, spec }: Pod): boolean {
   return metadata?.deletionTimestamp !== undefined && emptied.includes(spec?.nodeName ?? '');
 }
 
-/** Only its kubelet says that a pod has ended. */
+/** Only the kubelet can finish a termination, so waiting is futile on a node that is down. */
 function lingering({ nodes }: BatchContext, { metadata, spec }: Pod): WaitReason {
   const name = `${metadata?.namespace}/${metadata?.name}`;
   const trouble = troubleOf(nodes.all, spec?.nodeName ?? '');
@@ -102,3 +102,6 @@ async function unsettled(batch: BatchContext, group: Group): Promise<WaitReason 
   const why = `${group.title}: ${known?.why ?? 'not all replicas are Ready'}`;
   return { why, isLasting: known?.isLasting ?? false };
 }
+
+/** Released name. */
+export { awaitTermination as settled };

@@ -4,16 +4,15 @@ import { listPath } from '../../cluster/resources.ts';
 import type { BatchContext } from '../context.ts';
 import { Stuck } from '../errors.ts';
 
-/** A volume is detached seconds after its last pod has ended; clouds take up to some minutes. */
+/** Clouds take up to a few minutes to detach a volume. */
 const TIMEOUT_MS = 300_000;
 const INTERVAL_MS = 3_000;
 
 /**
- * Waits until no volume is attached to emptied nodes: one that is deleted before keeps its volumes from other nodes for minutes. Asks only of nodes
- * that had some when the slot began.
+ * Waits until the emptied nodes have no volume attached. Deleting a node earlier blocks its volumes for minutes.
  * @throws Stuck
  */
-export async function detached(
+export async function awaitDetachment(
   { kube, lease, attachments }: BatchContext,
   emptied: readonly string[],
 ): Promise<void> {
@@ -31,3 +30,6 @@ export async function detached(
     await sleep(INTERVAL_MS);
   }
 }
+
+/** Released name. */
+export { awaitDetachment as detached };

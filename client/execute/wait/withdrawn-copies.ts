@@ -10,10 +10,10 @@ const TIMEOUT_MS = 60_000;
 const INTERVAL_MS = 1_000;
 
 /**
- * New copies that were taken back hold their room until they have ended, which would be in the way of the same slot begun anew.
- * @returns the cluster without them, where they end in time
+ * Waits for the replacements of an undone batch to terminate, because they hold capacity that the retry needs.
+ * @returns the cluster after the wait
  */
-export async function withoutEnding(
+export async function awaitWithdrawnCopies(
   { kube, lease, say }: Pick<RunContext, 'kube' | 'lease' | 'say'>,
   known: Collected,
 ): Promise<Collected> {
@@ -30,7 +30,7 @@ export async function withoutEnding(
   return collect(kube);
 }
 
-/** Nothing ends on a node that is not Ready. */
+/** A terminating replacement. Those on nodes that are down are skipped, because they would never finish. */
 function endingOf(pods: readonly Pod[], nodes: readonly Node[]): Pod | undefined {
   return pods.find(
     (pod) =>
@@ -39,3 +39,6 @@ function endingOf(pods: readonly Pod[], nodes: readonly Node[]): Pod | undefined
       troubleOf(nodes, pod.spec?.nodeName ?? '') === undefined,
   );
 }
+
+/** Released name. */
+export { awaitWithdrawnCopies as withoutEnding };

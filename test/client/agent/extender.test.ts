@@ -8,7 +8,7 @@ const pod = (uid: string, node?: string): Pod => ({
 });
 const anywhere = () => true;
 
-test('pods that come at once fill the places of their workload, and no more', () => {
+test('simultaneous pods fill only the planned places of their workload', () => {
   const given = new Map<string, string>();
   const pods = ['a', 'b', 'c', 'd'].map((uid) => pod(uid));
   const nodes = pods.map(({ metadata }) => {
@@ -18,11 +18,11 @@ test('pods that come at once fill the places of their workload, and no more', ()
     return node;
   });
   expect(nodes).toEqual(['n1', 'n1', 'n2', undefined]);
-  // Asked again, each gets what it got.
+  // A repeated request gets the same node.
   expect(freePlace('b', { n1: 2, n2: 1 }, pods, given, anywhere)).toBe('n1');
 });
 
-test('pods that run count where they are, those that go do not', () => {
+test('running pods take a place, and terminating pods do not', () => {
   const leaving = { ...pod('a', 'n1'), metadata: { uid: 'a', deletionTimestamp: 'now' } };
   expect(freePlace('x', { n1: 1, n2: 1 }, [pod('a', 'n1'), pod('x')], new Map(), anywhere)).toBe('n2');
   expect(freePlace('x', { n1: 1, n2: 1 }, [leaving, pod('x')], new Map(), anywhere)).toBe('n1');

@@ -7,14 +7,14 @@ const move = (workload: string, mode: Move['mode'] = 'surge'): Move => ({
 });
 const slots = [{ moves: [move('shop/web'), move('shop/web')] }, { moves: [move('shop/db', 'recreate')] }];
 
-describe('objections to a plan', () => {
-  test('there are none where every limit is just kept', () => {
+describe('policy violations', () => {
+  test('a plan at every limit has none', () => {
     const policy = { namespaces: ['shop'], allowRecreate: true, movesPerSlot: 2, movesPerDay: 5 };
     expect(objections(policy, slots, 2)).toEqual([]);
     expect(objections({ namespaces: ['*'], allowRecreate: true }, slots, 1e6)).toEqual([]);
   });
 
-  test('each limit that is just broken is named, all at once', () => {
+  test('every exceeded limit is named', () => {
     const policy = { namespaces: ['other'], movesPerSlot: 1, movesPerDay: 4 };
     expect(objections(policy, slots, 2)).toEqual([
       'policy.namespaces does not include shop',
@@ -25,7 +25,7 @@ describe('objections to a plan', () => {
   });
 });
 
-test('a snapshot says which workloads the policy keeps', () => {
+test('workloads outside the policy are pinned in the snapshot', () => {
   const workload = (namespace: string, mode?: 'recreate') => ({
     ...{ namespace, name: 'a', requests: {}, replicas: { n: 1 } },
     ...(mode && { mode }),

@@ -12,14 +12,14 @@ beforeEach(() => {
 });
 afterEach(() => claims.end());
 
-/** @param code with which the command ends */
+/** @param code the command's exit code */
 function run(key: string, code = 0) {
   const command = `sleep 0.2; echo "$RESTOW_NODE" >> ${log}; echo bye; exit ${code}`;
   return claims.run(key, command, { RESTOW_NODE: key }, () => undefined);
 }
 const called = () => readFileSync(log, 'utf8').trim().split('\n');
 
-test('a command runs once, whoever asks for it, at once or later', async () => {
+test('a command runs once, for concurrent and later callers alike', async () => {
   const again = Claims.find(claims.name);
   expect(again).toBeDefined();
   expect(await Promise.all([run('a'), run('a'), run('b')])).toEqual(Array(3).fill({ code: 0, last: 'bye' }));
@@ -27,13 +27,13 @@ test('a command runs once, whoever asks for it, at once or later', async () => {
   expect(called().sort()).toEqual(['a', 'b']);
 });
 
-test('one that failed runs anew', async () => {
+test('a failed command runs again', async () => {
   expect(await run('a', 3)).toEqual({ code: 3, last: 'bye' });
   expect(await run('a')).toEqual({ code: 0, last: 'bye' });
   expect(called()).toEqual(['a', 'a']);
 });
 
-test('it goes on when nobody waits for it any more', async () => {
+test('a command keeps running after its caller stops waiting', async () => {
   const leave = () => {
     throw new Error('killed');
   };
@@ -42,6 +42,6 @@ test('it goes on when nobody waits for it any more', async () => {
   expect(called()).toEqual(['a']);
 });
 
-test('what was begun elsewhere is not known here', () => {
+test('claims of another machine are not found', () => {
   expect(Claims.find('restow-none-such')).toBeUndefined();
 });

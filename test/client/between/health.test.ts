@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { illness, verdict } from '../../../client/between/health.ts';
+import { healthFailure, queryFailure } from '../../../client/between/health.ts';
 
 describe('a health command', () => {
-  test('is well with 0, and has the variables', async () => {
-    expect(await illness({ health: 'test "$RESTOW_SLOT" = 2' }, { RESTOW_SLOT: '2' })).toBeUndefined();
+  test('passes with exit code 0, and receives the variables', async () => {
+    expect(await healthFailure({ health: 'test "$RESTOW_SLOT" = 2' }, { RESTOW_SLOT: '2' })).toBeUndefined();
   });
 
-  test('says what it said last when it is not', async () => {
-    expect(await illness({ health: 'echo errors: 7 %; exit 3' }, {})).toBe(
+  test('fails with its last line of output', async () => {
+    expect(await healthFailure({ health: 'echo errors: 7 %; exit 3' }, {})).toBe(
       'the health command exited with code 3: errors: 7 %',
     );
   });
@@ -24,28 +24,28 @@ describe('a health query', () => {
     },
   });
 
-  test('is well when every value is', () => {
-    expect(verdict(answer('1', '1'))).toBeUndefined();
+  test('passes when no value is zero', () => {
+    expect(queryFailure(answer('1', '1'))).toBeUndefined();
   });
 
   test.each([
     ['one value is 0', answer('1', '0'), 'is 0 for {service="s1"}'],
-    ['a value is none', answer('NaN'), 'is NaN'],
+    ['a value is NaN', answer('NaN'), 'is NaN'],
     ['there is no data', answer(), 'returned no data'],
-    ['it is a number alone', { data: { resultType: 'scalar', result: [] } }, 'returned a scalar'],
-  ])('is not when %s', (_, given, why) => {
-    expect(verdict(given)).toContain(why);
+    ['the result is a scalar', { data: { resultType: 'scalar', result: [] } }, 'returned a scalar'],
+  ])('fails when %s', (_, given, why) => {
+    expect(queryFailure(given)).toContain(why);
   });
 
-  test('that nobody answers is no good news', async () => {
+  test('fails when Prometheus is unreachable', async () => {
     const healthQuery = { prometheus: 'http://127.0.0.1:1', query: 'up' };
-    expect(await illness({ healthQuery }, {})).toMatch(/the health query failed.*127.0.0.1:1/);
+    expect(await healthFailure({ healthQuery }, {})).toMatch(/the health query failed.*127.0.0.1:1/);
   });
 });
 
 test('a partial result is unhealthy', () => {
   const data = { resultType: 'vector', result: [{ metric: {}, value: [0, '1'] as [number, string] }] };
-  expect(verdict({ data, warnings: [] })).toBeUndefined();
-  expect(verdict({ data, warnings: ['store unavailable'] })).toContain('store unavailable');
-  expect(verdict({ data, isPartial: true })).toContain('partial');
+  expect(queryFailure({ data, warnings: [] })).toBeUndefined();
+  expect(queryFailure({ data, warnings: ['store unavailable'] })).toContain('store unavailable');
+  expect(queryFailure({ data, isPartial: true })).toContain('partial');
 });

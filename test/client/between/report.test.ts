@@ -13,7 +13,7 @@ const move = (replica: string) => ({
   to: 'n2',
   mode: 'surge' as const,
 });
-const commission = {
+const runSpec = {
   slots: [{ moves: [move('a'), move('b')], emptied: ['n1'] }],
   options: {},
   prices: {},
@@ -45,12 +45,12 @@ function pod(uid: string, nodeName: string | undefined, isReady: boolean, id?: s
 
 function text(progress: Partial<Progress>, pods: readonly Pod[] = [], isWorkedOn = true): string {
   const whole = { run: 'run', epoch: 1, slot: 0, since: '2026-07-01T11:58:00Z', ...progress };
-  const journal = { commission, progress: whole, underWay: { groups: [group], isGated: true } };
+  const journal = { commission: runSpec, progress: whole, underWay: { groups: [group], isGated: true } };
   return reportText(reportOf(journal, isWorkedOn, pods), NOW);
 }
 
 describe('the status', () => {
-  test('says who waits for what, and since when', () => {
+  test('shows what each workload waits for, and for how long', () => {
     const pods = [
       pod('a', 'n1', true),
       pod('b', 'n1', true),
@@ -65,7 +65,7 @@ Slot 1 of 1: starting replacement pods, for 2m
     expect(text({ stage: 'leave' }, pods.slice(1))).toContain('2 Ready, 1 removed; b is still on n1');
   });
 
-  test('says until when, why not, and that nobody is at work', () => {
+  test('shows the time left, the reason for a pause, and a missing client', () => {
     const waits = { for: 'window', until: '2026-07-01T20:00:00Z' } as const;
     expect(text({ waits })).toContain('waiting for the maintenance window, for 2m, 8h left');
     expect(text({ paused: 'no room' }, [], false)).toMatch(
@@ -76,13 +76,17 @@ Slot 1 of 1: starting replacement pods, for 2m
 });
 
 test.each([
-  ['goes on', { slot: 0 }, false, undefined],
+  ['continues', { slot: 0 }, false, undefined],
   ['is done', { slot: 1 }, true, 0],
   ['waits for commit', { slot: 1, waits: { for: 'commit' as const } }, false, 0],
   ['pauses', { slot: 0, paused: 'why' }, false, 1],
   ['ended early', { slot: 0 }, true, 1],
-  ['was taken back', { slot: 1, isBack: true }, true, 1],
+  ['was rolled back', { slot: 1, isBack: true }, true, 1],
 ])('a run that %s', (_, progress, isEnded, code) => {
-  const journal = { commission, progress: { run: 'run', epoch: 1, ...progress }, underWay: undefined };
+  const journal = {
+    commission: runSpec,
+    progress: { run: 'run', epoch: 1, ...progress },
+    underWay: undefined,
+  };
   expect(endOf(reportOf(journal, true, []), isEnded)?.code).toBe(code);
 });

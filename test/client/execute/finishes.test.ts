@@ -4,8 +4,8 @@ import { withNetwork } from '../../../client/cluster/network.ts';
 import { read } from '../../../client/cluster/source.ts';
 import { approve, movesOf } from '../../../client/execute/plan/approval.ts';
 import { batchesOf } from '../../../client/execute/plan/batches.ts';
-import { commissionOf } from '../../../client/execute/plan/commission.ts';
 import { repair } from '../../../client/execute/plan/repair.ts';
+import { runSpecOf } from '../../../client/execute/plan/run-spec.ts';
 import { situationOf } from '../../../client/execute/plan/situation.ts';
 import { embedded } from '../../../client/planner/embedded.ts';
 import { random } from '../../generate/random.ts';
@@ -86,18 +86,18 @@ async function applyUndisturbed(seed: number): Promise<number> {
   const { network, batchSize, removesNodes } = world;
   const snapshot = withNetwork(observe(world).snapshot, network);
   const plan = await embedded.plan({ snapshot, options: { workLimit: 20_000, strategy: 'search' } });
-  let commission = { ...commissionOf(plan, snapshot, {}), network, approval: approve(plan, snapshot) };
+  let runSpec = { ...runSpecOf(plan, snapshot, {}), network, approval: approve(plan, snapshot) };
   let batches = 0;
-  for (let [slot, moved] = [0, 0]; slot < commission.slots.length; batches++) {
+  for (let [slot, moved] = [0, 0]; slot < runSpec.slots.length; batches++) {
     const seen = observe(world);
     const { drift, slots } = await repair(
-      situationOf(seen, commission, { slot, moved }, { ungated: undefined }),
+      situationOf(seen, runSpec, { slot, moved }, { ungated: undefined }),
     );
     expect(drift, `seed ${seed}, slot ${slot + 1} after ${moved} moves`).toEqual([]);
     const split = batchesOf(slots[0].moves, seen.collected, batchSize);
-    const current = commission.slots[slot];
+    const current = runSpec.slots[slot];
     const moves = [...current.moves.slice(0, moved), ...split.flat()];
-    commission = { ...commission, slots: commission.slots.with(slot, { ...current, moves }) };
+    runSpec = { ...runSpec, slots: runSpec.slots.with(slot, { ...current, moves }) };
     for (const { replica, to } of split[0])
       for (const each of world.apps.flatMap(({ pods }) => pods))
         if (each.name === replica) Object.assign(each, { name: `${replica}-new`, node: to });

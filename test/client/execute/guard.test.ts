@@ -7,7 +7,7 @@ import { assertReplacements, withinAvailability } from '../../../client/execute/
 import { Journal } from '../../../client/execute/journal/journal.ts';
 import { neededBy } from '../../../client/execute/nodes/retention.ts';
 import type { Group } from '../../../client/execute/plan/group.ts';
-import { settled } from '../../../client/execute/wait/termination.ts';
+import { awaitTermination } from '../../../client/execute/wait/termination.ts';
 import { node, pod } from '../../kubernetes/objects.ts';
 
 afterEach(() => vi.restoreAllMocks());
@@ -65,7 +65,9 @@ test('a terminating pod gets its grace period and two minutes', async () => {
     },
   };
   const batch = { kube, lease, say: () => undefined, pods: { all: [slow] }, nodes: { all: [node('a')] } };
-  await expect(settled(batch as unknown as BatchContext, [], ['a'])).rejects.toThrow('still terminating');
+  await expect(awaitTermination(batch as unknown as BatchContext, [], ['a'])).rejects.toThrow(
+    'still terminating',
+  );
   expect(kube.now).toBe(420_000);
 });
 
@@ -84,10 +86,10 @@ test('the journal holds no Prometheus password', async () => {
     },
     get: async () => stored,
   } as unknown as Kube;
-  const terms = { healthQuery: { prometheus: 'https://ann:secret@prometheus.example', query: 'up' } };
+  const runPolicy = { healthQuery: { prometheus: 'https://ann:secret@prometheus.example', query: 'up' } };
   await Journal.begin(
     kube,
-    { slots: [], options: {}, prices: {}, start: [], terms },
+    { slots: [], options: {}, prices: {}, start: [], terms: runPolicy },
     { run: 'r', epoch: 1, slot: 0 },
   );
   expect((await Journal.read(kube))?.commission.terms?.healthQuery?.prometheus).toBe(

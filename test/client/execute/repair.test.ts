@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { judge } from '../../../client/agent/judge.ts';
+import { validatePlan } from '../../../client/agent/validate-plan.ts';
 import { collectedFrom } from '../../../client/cluster/collect.ts';
 import { read } from '../../../client/cluster/source.ts';
 import { type Approval, approve, movesOf } from '../../../client/execute/plan/approval.ts';
 import { batchesOf } from '../../../client/execute/plan/batches.ts';
-import { commissionOf } from '../../../client/execute/plan/commission.ts';
 import { repair } from '../../../client/execute/plan/repair.ts';
+import { runSpecOf } from '../../../client/execute/plan/run-spec.ts';
 import { savingText } from '../../../client/execute/plan/saving.ts';
 import { situationOf } from '../../../client/execute/plan/situation.ts';
 import { embedded } from '../../../client/planner/embedded.ts';
@@ -25,11 +25,11 @@ const plan = await embedded.plan({
 
 async function repaired(objects: Json[], changed: Partial<Approval> = {}) {
   const seen = cluster(objects);
-  const commission = {
-    ...commissionOf(plan, seen.snapshot, {}),
+  const runSpec = {
+    ...runSpecOf(plan, seen.snapshot, {}),
     approval: { ...approve(plan, seen.snapshot), ...changed },
   };
-  const result = await repair(situationOf(seen, commission, { slot: 0 }, { ungated: undefined }));
+  const result = await repair(situationOf(seen, runSpec, { slot: 0 }, { ungated: undefined }));
   return {
     ...result,
     moves: movesOf(result.slots)
@@ -116,7 +116,7 @@ test.each([
 
 test('the agent splits large slots, and keeps repairs within its daily limit', () => {
   const policy = { namespaces: ['shop'], movesPerSlot: 1, movesPerDay: 10 };
-  expect(judge(plan, cluster(WEB), { policy, prices: {}, terms: {} }, 7)).toMatchObject({
+  expect(validatePlan(plan, cluster(WEB), { policy, prices: {}, terms: {} }, 7)).toMatchObject({
     commission: { approval: { batchSize: 1, maxMoves: 3, adopt: false, namespaces: ['shop'], idle: [] } },
   });
 });

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { collectedFrom } from '../../../client/cluster/collect.ts';
 import { read } from '../../../client/cluster/source.ts';
 import { approve, movesOf } from '../../../client/execute/plan/approval.ts';
-import { commissionOf } from '../../../client/execute/plan/commission.ts';
 import { repair } from '../../../client/execute/plan/repair.ts';
+import { runSpecOf } from '../../../client/execute/plan/run-spec.ts';
 import { situationOf } from '../../../client/execute/plan/situation.ts';
 import { embedded } from '../../../client/planner/embedded.ts';
 import { deployment, node } from '../../kubernetes/objects.ts';
@@ -25,10 +25,10 @@ const cluster = (objects: Json[]) => read(collectedFrom(objects), {}, 'the test'
 async function halfway(before: Json[], after: (first: string) => Json[]) {
   const { snapshot } = cluster(before);
   const plan = await embedded.plan({ snapshot, options: { workLimit: 200_000 } });
-  const commission = { ...commissionOf(plan, snapshot, {}), approval: approve(plan, snapshot) };
+  const runSpec = { ...runSpecOf(plan, snapshot, {}), approval: approve(plan, snapshot) };
   const seen = cluster(after(plan.slots[0].moves[0].replica));
   const { slots, drift } = await repair(
-    situationOf(seen, commission, { slot: 0, moved: 1 }, { ungated: undefined }),
+    situationOf(seen, runSpec, { slot: 0, moved: 1 }, { ungated: undefined }),
   );
   return { drift, moves: movesOf(slots).map(({ from, to }) => `${from} ${to}`) };
 }

@@ -64,13 +64,13 @@ interface SelectingTerm {
 /** Writes `matchLabelKeys` out as selectors, because the API server skips the hash label that a copy lacks. */
 function resolvedSpec(pod: Pod): PodSpec {
   const spec: PodSpec = structuredClone(pod.spec ?? { containers: [] });
-  const terms: SelectingTerm[] = [spec.affinity?.podAffinity, spec.affinity?.podAntiAffinity].flatMap(
+  const runPolicy: SelectingTerm[] = [spec.affinity?.podAffinity, spec.affinity?.podAntiAffinity].flatMap(
     (rules) => [
       ...(rules?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
       ...(rules?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map((each) => each.podAffinityTerm),
     ],
   );
-  for (const term of terms.concat(spec.topologySpreadConstraints ?? []))
+  for (const term of runPolicy.concat(spec.topologySpreadConstraints ?? []))
     resolveTerm(term, pod.metadata?.labels ?? {});
   return spec;
 }

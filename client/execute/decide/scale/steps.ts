@@ -4,9 +4,12 @@ import { isGated, isLive, isReady, uidOf } from '../../observe/pods.ts';
 import type { Group, PodMove } from '../../plan/group.ts';
 import { hasLowestCost } from '../adopt/steps.ts';
 import { DONE, type Next, type Observed, type Stage, type Step, WAIT } from '../step.ts';
-import { escaped } from '../ungated.ts';
+import { evictUngated } from '../ungated.ts';
 
-/** The Deployment is larger for a while: new copies first, then old ones go, or on the way back the new ones. */
+/**
+ * Moves by a temporary scale-up: the replacements start first, then the originals go. An undo removes the
+ * replacements instead.
+ */
 export function scale(group: Group, stage: Stage, observed: Observed): Next {
   const live = observed.pods.filter(isLive);
   const copies = copiesOf(group, live);
@@ -15,55 +18,56 @@ export function scale(group: Group, stage: Stage, observed: Observed): Next {
     const old = new Set(group.errands.map(({ uid }) => uid));
     const open = group.errands.filter(({ id }) => !copies.has(id));
     const left = live.filter((pod) => old.has(uidOf(pod)));
-    // Somebody has set the replicas, and the ReplicaSet has deleted what it liked.
+    // The replica count was reset, and the ReplicaSet has deleted pods of its own choice.
     if (observed.extra < left.length) return { isDone: false, steps: [{ do: 'scale', extra: left.length }] };
     return leave(group, observed, live, left, open);
   }
-  const left = superfluous(group, observed, live, copies);
+  const left = undoneCopies(group, observed, live, copies);
   return observed.isBlocked && left.length > 0
     ? shrink(observed, live, left)
     : leave(group, observed, live, left);
 }
 
 /**
- * One replica more for each old copy, and where one is gone already its successor is the new copy. What comes gated is steered, and what is
- * gated beyond that goes where it likes.
+ * Adds one replica for each original, and steers the gated pods that result. The successor of an original that is
+ * already gone serves as its replacement.
  */
 function arrive(
-  { errands }: Group,
+  { errands: podMoves }: Group,
   { replicas = 0, extra, isDisturbed }: Observed,
   live: readonly Pod[],
   copies: ReadonlyMap<string, Pod>,
 ): Next {
   const there = new Set(live.map(uidOf));
-  const due = errands.filter(({ uid }) => there.has(uid));
+  const due = podMoves.filter(({ uid }) => there.has(uid));
   if (extra < due.length) return { isDone: false, steps: [{ do: 'scale', extra: due.length }] };
   const isOpen = ({ id }: PodMove) => !copies.has(id);
   const missing = due.filter(isOpen);
-  const steps = sent(live.filter(isGated), [...new Set([...missing, ...errands.filter(isOpen)])]);
+  const steps = steerOrRelease(live.filter(isGated), [...new Set([...missing, ...podMoves.filter(isOpen)])]);
   if (steps.length > 0) return { isDone: false, steps };
   if (missing.length > 0 && (isDisturbed || live.length !== replicas)) return WAIT;
-  // Where somebody has scaled down meanwhile, there may be none.
-  const astray = escaped(errands, live, missing.length);
-  if (astray.length > 0) return { isDone: false, steps: astray };
+  // After a scale-down by the owner, there may be no pod to evict.
+  const ungated = evictUngated(podMoves, live, missing.length);
+  if (ungated.length > 0) return { isDone: false, steps: ungated };
   return [...copies.values()].every(isReady) ? DONE : WAIT;
 }
 
-/** Gated pods to the nodes of errands that have no copy, as far as there are any; the others where they like. */
-function sent(gated: readonly Pod[], open: readonly PodMove[]): Step[] {
+/** Steers gated pods to the targets of the moves that lack a replacement, and releases the rest. */
+function steerOrRelease(gated: readonly Pod[], open: readonly PodMove[]): Step[] {
   return gated.map((pod, i) =>
     i < open.length ? { do: 'steer', pod, errand: open[i] } : { do: 'release', pod },
   );
 }
 
 /**
- * Evicts pods and takes back one replica for each. What the ReplicaSet makes in place of an evicted pod is gated and never starts, and a
- * ReplicaSet that has one too many deletes pods without a node first: so the scale goes down only once that pod is there. Sooner, a
- * ReplicaSet that has not seen the eviction yet would delete a pod that runs.
- * @param open errands whose copy somebody has deleted: what comes for it goes there, too
+ * Evicts pods and removes one extra replica for each. The ReplicaSet replaces an evicted pod with a gated one, and on
+ * a scale-down deletes pods without a node first. So the scale-down waits for that gated pod; any earlier, it could
+ * delete a running pod.
+ * @param left the pods that have yet to go
+ * @param open moves whose replacement was deleted; the next gated pod takes its place
  */
 function leave(
-  { errands }: Group,
+  { errands: podMoves }: Group,
   { replicas = 0, extra, isMarked, isDisturbed, isBlocked, isQuiet }: Observed,
   live: readonly Pod[],
   left: readonly Pod[],
@@ -71,18 +75,18 @@ function leave(
 ): Next {
   const gated = live.filter(isGated);
   const spare = extra - left.length;
-  // Made for somebody who scales up, or for a pod that died meanwhile; not those that are about to be deleted.
+  // Gated pods beyond those that the scale-down will delete belong to the owner, and are released.
   const surplus = Math.max(0, spare) + Math.max(0, live.length - replicas);
-  const released = sent(gated.slice(surplus), open);
+  const released = steerOrRelease(gated.slice(surplus), open);
   if (spare > 0) {
     const isMade = live.length >= replicas;
-    // A gate that somebody has opened meanwhile: what came runs already, and the ReplicaSet would not know it from those that are to stay.
+    // A successor that bypassed the gate is already running, and the scale-down could delete any pod in its place.
     const lacking = spare - gated.length;
     if (isMade && lacking > 0 && !isBlocked && live.every((pod) => isReady(pod) || isGated(pod))) {
-      const astray = escaped(errands, live, lacking);
-      if (astray.length > 0) return { isDone: false, steps: astray };
+      const ungated = evictUngated(podMoves, live, lacking);
+      if (ungated.length > 0) return { isDone: false, steps: ungated };
     }
-    // Where a quota lets no pod be made, none will come.
+    // A full quota may prevent the successor, so a quiet period also ends the wait.
     const isSeen = (lacking <= 0 && isMade) || isQuiet;
     return isSeen ? { isDone: false, steps: [{ do: 'scale', extra: left.length }, ...released] } : WAIT;
   }
@@ -90,9 +94,9 @@ function leave(
     const steps: Step[] = isMarked ? [{ do: 'scale', extra: 0 }, ...released] : released;
     return steps.length === 0 ? DONE : { isDone: false, steps };
   }
-  // Scaled down by others, the ReplicaSet chooses first.
+  // After a scale-down by the owner, the ReplicaSet deletes its pods before we evict any.
   if (isDisturbed || live.length - gated.length > replicas) return { isDone: false, steps: released };
-  // As many as the owner wants stay Ready whatever else has happened.
+  // The owner's replica count always stays Ready.
   const room = live.filter(isReady).length - (replicas - extra);
   const unready = left.filter((pod) => !isReady(pod));
   const ready = left.filter(isReady).slice(0, Math.max(0, room));
@@ -101,11 +105,11 @@ function leave(
 }
 
 /**
- * New copies that go on the way back: all that are not needed to make up the owner's number. Some are, where old copies have left already or
- * somebody has set the replicas meanwhile.
+ * The replacements that an undo removes. It keeps those needed for the owner's replica count, because originals have
+ * already gone or the owner has scaled up.
  */
-function superfluous(
-  { errands }: Group,
+function undoneCopies(
+  { errands: podMoves }: Group,
   { replicas = 0, extra }: Observed,
   live: readonly Pod[],
   copies: ReadonlyMap<string, Pod>,
@@ -114,7 +118,7 @@ function superfluous(
   const own = new Set(copies.values());
   const others = live.filter((pod) => !own.has(pod) && !isGated(pod)).length;
   const needed = Math.max(0, replicas - extra - others);
-  const useful = errands
+  const useful = podMoves
     .filter(({ id }) => copies.has(id) && isReady(copies.get(id) as Pod))
     .sort((a, b) => Number(there.has(a.uid)) - Number(there.has(b.uid)))
     .slice(0, needed);
@@ -123,13 +127,14 @@ function superfluous(
 }
 
 /**
- * A budget that allows no eviction at all keeps the owner's replicas, and not those that we have added: made the cheapest, they are what the
- * ReplicaSet deletes when the scale goes down. It has to know of the cost by then, and looks at it only among pods that are Ready.
+ * Removes our extra replicas when a disruption budget allows no eviction: they get the lowest deletion cost, and the
+ * Deployment scales down. This waits until the ReplicaSet has seen the cost and the other pods are Ready, because
+ * readiness outranks cost.
  */
 function shrink({ extra, isQuiet }: Observed, live: readonly Pod[], left: readonly Pod[]): Next {
-  const dear = left.filter((pod) => !hasLowestCost(pod));
-  if (dear.length > 0)
-    return { isDone: false, steps: dear.map((pod) => ({ do: 'cheapen', pod, isCheap: true })) };
+  const unmarked = left.filter((pod) => !hasLowestCost(pod));
+  if (unmarked.length > 0)
+    return { isDone: false, steps: unmarked.map((pod) => ({ do: 'cheapen', pod, isCheap: true })) };
   const isSure = live.every((pod) => isReady(pod) || left.includes(pod));
   if (extra < left.length || !isQuiet || !isSure) return WAIT;
   return { isDone: false, steps: [{ do: 'scale', extra: extra - left.length }] };

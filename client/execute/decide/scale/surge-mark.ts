@@ -4,9 +4,9 @@ import type { PatchOperation } from '../../../cluster/kube.ts';
 import { annotate, annotationPath } from '../../act/annotate.ts';
 
 /**
- * The annotation `restow.dev/surge` of a Deployment: `RUN/EPOCH WANTED+EXTRA`. It changes in the same write as the number of replicas, so that
- * at any moment it says by how many replicas the Deployment is larger than its owner wants, and whose they are. Where replicas are not the
- * sum, somebody has set them since, and knew nothing of us: then that is what the owner wants, and nothing is extra.
+ * The Deployment annotation `restow.dev/surge`, as `RUN/EPOCH WANTED+EXTRA`. It changes in the same write as
+ * `replicas`, so it always says how many replicas a run has added. If `replicas` differs from the sum, the owner has
+ * set it since, and no replica counts as extra.
  */
 export interface SurgeMark {
   readonly run: string;
@@ -23,8 +23,8 @@ export function surgeOf({ metadata, spec }: Deployment): SurgeMark | undefined {
 }
 
 /**
- * Makes the Deployment larger by `mark.extra` than it is without us. Tests both the replicas and the annotation that it was decided on:
- * if an autoscaler, a user or another holder of the lease was there in between, nothing is written, and the next look decides.
+ * The patch that sets the extra replicas to `mark.extra`. It tests `replicas` and the annotation, so it fails if an
+ * autoscaler, a user or another lease holder has changed either.
  */
 export function surgePatch(deployment: Deployment, mark: SurgeMark): PatchOperation[] {
   const { metadata, spec } = deployment;

@@ -4,30 +4,31 @@ import { rebind } from '../../src/planning/rebind.ts';
 import type { Seen } from '../cluster/source.ts';
 import type { RunSpec } from '../execute/journal/journal.ts';
 import { approve, movesOf, project } from '../execute/plan/approval.ts';
-import { commissionOf, placementOf } from '../execute/plan/commission.ts';
+import { placementOf, runSpecOf } from '../execute/plan/run-spec.ts';
 import { lastingOptions } from '../execute/plan/slot-check.ts';
 import type { AgentConfig } from './config.ts';
 import type { Order } from './ledger.ts';
 import { objections } from './policy.ts';
 
-/** What a plan comes to in this cluster. */
-export interface Judged {
+/** A plan that the agent's policy allows, bound to the current cluster. */
+export interface ValidatedPlan {
   readonly commission: RunSpec;
   readonly places: Order['places'];
   readonly moves: number;
 }
 
 /**
- * Turns a service's plan into a run within the cluster's own policy. `preflight` and the run then check every move against the cluster.
- * @param movedToday replicas that were moved in the last 24 hours
- * @returns why it is not carried out, where it is not
+ * Turns a plan into a run within the agent's policy. `preflight` and the run then check every move against the
+ * cluster.
+ * @param movedToday replicas moved in the last 24 hours
+ * @returns the run, or the reason for refusing the plan
  */
-export function judge(
+export function validatePlan(
   given: unknown,
   { snapshot }: Pick<Seen, 'snapshot'>,
-  { policy, prices, terms }: Pick<AgentConfig, 'policy' | 'prices' | 'terms'>,
+  { policy, prices, terms: runPolicy }: Pick<AgentConfig, 'policy' | 'prices' | 'terms'>,
   movedToday: number,
-): Judged | string {
+): ValidatedPlan | string {
   const read = Plan.safeParse(given);
   if (!read.success) return 'cannot parse the plan: the agent may be older than the service';
   const plan = read.data;
@@ -47,7 +48,7 @@ export function judge(
     emptied: [...lastSlot].flatMap(([node, last]) => (last === i && !used.has(node) ? [node] : [])).sort(),
   }));
   const approved = approve({ ...plan, slots, returnable: [] }, snapshot);
-  if (approved.open?.length && terms.open === undefined)
+  if (approved.open?.length && runPolicy.open === undefined)
     return "the plan needs new nodes; set open: karpenter in the agent's configuration";
   const approval = {
     ...approved,
@@ -58,7 +59,7 @@ export function judge(
   };
   const bound = rebind(slots, snapshot);
   return {
-    commission: { ...commissionOf({ ...plan, slots }, snapshot, prices), options, terms, approval },
+    commission: { ...runSpecOf({ ...plan, slots }, snapshot, prices), options, terms: runPolicy, approval },
     places: Object.fromEntries(
       placementOf(movesOf(bound), project(snapshot, bound)).map(({ workload, nodes }) => [workload, nodes]),
     ),

@@ -8,8 +8,8 @@ import { movesOf } from './approval.ts';
 import { sourceNodesOf } from './run-start.ts';
 import { lastingOptions, renamed } from './slot-check.ts';
 
-/** What is to be carried out of a plan. @param snapshot of the cluster before the first move */
-export function commissionOf(
+/** The part of a plan that the journal stores. @param snapshot the cluster before the first move */
+export function runSpecOf(
   plan: Pick<Plan, 'options'> & {
     readonly slots: readonly Pick<Plan['slots'][number], 'moves' | 'emptied'>[];
   },

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { judge } from '../../../client/agent/judge.ts';
+import { validatePlan } from '../../../client/agent/validate-plan.ts';
 import hand from '../../../examples/hand/plan.json' with { type: 'json' };
 import snapshot from '../../../examples/hand/snapshot.json' with { type: 'json' };
 
 const config = { policy: { namespaces: ['default'] }, prices: {}, terms: {} };
-const ask = (plan: unknown, given = config) => judge(plan, { snapshot }, given, 0);
+const ask = (plan: unknown, given = config) => validatePlan(plan, { snapshot }, given, 0);
 
-test('of a plan the moves count, and which nodes get empty is found out here', () => {
+test('emptied nodes are derived from the moves, not taken from the plan', () => {
   const honest = ask(hand);
   expect(honest).toMatchObject({ moves: hand.objective.moves });
   // A service that would have every node cordoned.
@@ -14,17 +14,17 @@ test('of a plan the moves count, and which nodes get empty is found out here', (
   expect(ask(everything)).toEqual(honest);
 });
 
-test('options of the service widen nothing', () => {
-  const judged = ask({
+test('a service cannot loosen the policy through options', () => {
+  const validated = ask({
     ...hand,
     options: { ...hand.options, allowRecreate: true, ignorePriorityBelow: 100 },
   });
-  if (typeof judged === 'string') throw new Error(judged);
-  expect(judged.commission.options).toMatchObject({ allowRecreate: false });
-  expect(judged.commission.options).not.toHaveProperty('ignorePriorityBelow');
+  if (typeof validated === 'string') throw new Error(validated);
+  expect(validated.commission.options).toMatchObject({ allowRecreate: false });
+  expect(validated.commission.options).not.toHaveProperty('ignorePriorityBelow');
 });
 
-test('what can not be read, is not allowed, or does not fit is refused with the reason', () => {
+test('an unreadable, forbidden or outdated plan is refused with the reason', () => {
   expect(ask({ slots: [] })).toContain('cannot parse the plan');
   expect(ask(hand, { ...config, policy: { namespaces: ['shop'] } })).toContain(
     'policy.namespaces does not include default',

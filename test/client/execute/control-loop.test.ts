@@ -5,13 +5,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Deployment } from 'kubernetes-types/apps/v1';
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { afterAll, expect, test } from 'vitest';
-import { Kube } from '../../client/cluster/kube.ts';
-import { Mirror } from '../../client/cluster/mirror.ts';
-import type { BatchContext } from '../../client/execute/context.ts';
-import { settleAll } from '../../client/execute/control-loop.ts';
-import { Interrupted, type Lease } from '../../client/execute/journal/lease.ts';
-import type { Group } from '../../client/execute/plan/group.ts';
-import { MOVE } from '../../src/kubernetes/pins/annotations.ts';
+import { Kube } from '../../../client/cluster/kube.ts';
+import { Mirror } from '../../../client/cluster/mirror.ts';
+import type { BatchContext } from '../../../client/execute/context.ts';
+import { reconcileGroups } from '../../../client/execute/control-loop.ts';
+import { Interrupted, type Lease } from '../../../client/execute/journal/lease.ts';
+import type { Group } from '../../../client/execute/plan/group.ts';
+import { MOVE } from '../../../src/kubernetes/pins/annotations.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'restow-settle-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -31,7 +31,7 @@ function groupOf(name: string): Group {
   };
 }
 
-/** The new copy of a group, which has been sent to its node and is not Ready. */
+/** A group's replacement pod, steered to its node and not Ready. */
 function copyOf(name: string, version: number, more: object, waiting?: string): Pod {
   const state = waiting === undefined ? {} : { waiting: { reason: waiting } };
   return {
@@ -49,7 +49,7 @@ function copyOf(name: string, version: number, more: object, waiting?: string): 
 
 function handsWith(pods: readonly Pod[], assert: () => void): BatchContext {
   const kubeconfig = join(folder, 'kubeconfig');
-  // Nobody answers there: what counts is whether it is asked.
+  // The address is unreachable. The test only checks whether a request is made.
   const config = {
     clusters: [{ name: 'a', cluster: { server: 'http://127.0.0.1:9' } }],
     users: [{ name: 'a', user: {} }],
@@ -71,22 +71,22 @@ function handsWith(pods: readonly Pod[], assert: () => void): BatchContext {
   };
 }
 
-test('once a copy can not start nobody works on, and makes again what is taken back', async () => {
+test('a replacement that cannot start stops all groups, so that none recreates an undone pod', async () => {
   const copies = [copyOf('ill', 1, {}, 'ImagePullBackOff'), copyOf('well', 1, {})];
   const batch = handsWith(copies, () => undefined);
-  const settled = settleAll(batch, [groupOf('well'), groupOf('ill')], 'arrive', PATIENCE);
+  const settled = reconcileGroups(batch, [groupOf('well'), groupOf('ill')], 'arrive', PATIENCE);
   await expect(settled).rejects.toThrow('ImagePullBackOff');
   batch.pods.put(copyOf('well', 2, { deletionTimestamp: 'now' }));
   await sleep(50);
   expect(batch.kube.calls).toBe(0);
 });
 
-test('an interrupt ends it also while there is only to be waited', async () => {
+test('an interrupt also ends a loop that is only waiting', async () => {
   let isInterrupted = false;
   const batch = handsWith([copyOf('well', 1, {})], () => {
     if (isInterrupted) throw new Interrupted('interrupted');
   });
-  const settled = settleAll(batch, [groupOf('well')], 'arrive', PATIENCE);
+  const settled = reconcileGroups(batch, [groupOf('well')], 'arrive', PATIENCE);
   isInterrupted = true;
   await expect(settled).rejects.toThrow(Interrupted);
 });

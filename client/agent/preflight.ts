@@ -12,7 +12,7 @@ import type { Policy } from './policy.ts';
 /** Why this agent cannot apply a plan. */
 export async function preflightFailure(
   kube: Kube,
-  commission: Pick<RunSpec, 'slots'> & Partial<RunSpec>,
+  runSpec: Pick<RunSpec, 'slots'> & Partial<RunSpec>,
   collected: Collected,
   { adopt = false }: Policy,
 ): Promise<Failure | undefined> {
@@ -20,8 +20,8 @@ export async function preflightFailure(
     options: {},
     prices: {},
     start: [],
-    ...commission,
-    approval: { ...approvalOf(commission), adopt },
+    ...runSpec,
+    approval: { ...approvalOf(runSpec), adopt },
   };
   const ungated = await (await Gatekeeper.of(kube, {})).objection(movesOf(whole.slots).map(namespaceOf));
   try {

@@ -1,8 +1,8 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import { expect, test } from 'vitest';
-import { Steadiness } from '../../../client/between/pod-stability.ts';
+import { PodStability } from '../../../client/between/pod-stability.ts';
 
-/** @param changed of the pod's status or metadata */
+/** @param changed overrides of the pod's status or metadata */
 function pod(uid: string, isReady: boolean, changed: { metadata?: object; status?: object } = {}): Pod {
   return {
     metadata: { uid, name: uid, namespace: 'shop', ...changed.metadata },
@@ -29,30 +29,30 @@ const sentAway = (reason: string) => ({
 test.each([
   ['stops being Ready', pod('a', false), 'shop/a on n1 is no longer Ready'],
   [
-    'restarts, Ready again before anybody looks',
+    'restarts between two observations',
     pod('a', true, restarted),
     'container main (OOMKilled, exit code 137)',
   ],
   ['is evicted by its node', pod('a', false, { status: { phase: 'Failed', reason: 'Evicted' } }), 'Evicted'],
   ['is preempted', pod('a', true, sentAway('PreemptionByScheduler')), 'PreemptionByScheduler'],
-])('a pod that %s is trouble', (_, later, why) => {
-  const steadiness = new Steadiness();
-  expect(steadiness.look(pod('a', true))).toBeUndefined();
-  expect(steadiness.look(later)).toContain(why);
+])('a pod that %s fails the soak', (_, later, why) => {
+  const stability = new PodStability();
+  expect(stability.look(pod('a', true))).toBeUndefined();
+  expect(stability.look(later)).toContain(why);
 });
 
-test('what others do on purpose is none, and what comes meanwhile has time', () => {
-  const steadiness = new Steadiness();
-  expect(steadiness.look(pod('a', true))).toBeUndefined();
-  expect(steadiness.look(pod('a', true, sentAway('EvictionByEvictionAPI')))).toBeUndefined();
-  expect(steadiness.look(pod('b', false))).toBeUndefined();
-  expect(steadiness.unready).toBe('shop/b is not Ready');
-  expect(steadiness.look(pod('b', true))).toBeUndefined();
-  expect(steadiness.unready).toBeUndefined();
+test('a requested eviction is no fault, and a new pod has time to become Ready', () => {
+  const stability = new PodStability();
+  expect(stability.look(pod('a', true))).toBeUndefined();
+  expect(stability.look(pod('a', true, sentAway('EvictionByEvictionAPI')))).toBeUndefined();
+  expect(stability.look(pod('b', false))).toBeUndefined();
+  expect(stability.unready).toBe('shop/b is not Ready');
+  expect(stability.look(pod('b', true))).toBeUndefined();
+  expect(stability.unready).toBeUndefined();
 });
 
-test('restarts of before do not count', () => {
-  const steadiness = new Steadiness();
-  expect(steadiness.look(pod('a', true, restarted))).toBeUndefined();
-  expect(steadiness.look(pod('a', true, restarted))).toBeUndefined();
+test('restarts before the soak do not count', () => {
+  const stability = new PodStability();
+  expect(stability.look(pod('a', true, restarted))).toBeUndefined();
+  expect(stability.look(pod('a', true, restarted))).toBeUndefined();
 });

@@ -3,7 +3,7 @@ import { termsOf } from '../../../client/between/run-policy.ts';
 
 const prometheus = 'http://localhost:9090';
 
-test('terms are kept as the journal has them', () => {
+test('flags become the run policy that the journal stores', () => {
   const values = {
     soak: '10m',
     window: ['Sat 10:00-11:00 UTC'],
@@ -20,7 +20,7 @@ test('terms are kept as the journal has them', () => {
   expect(termsOf({})).toEqual({});
 });
 
-test('what is said later counts, and the rest stays', () => {
+test('later flags override the stored policy, and the rest stays', () => {
   const before = termsOf({ soak: '10m', health: './check', emptied: './terminate' });
   expect(termsOf({ soak: '0s', emptied: 'none' }, before)).toEqual({
     soak: 0,
@@ -29,7 +29,7 @@ test('what is said later counts, and the rest stays', () => {
   });
 });
 
-test('all that is wrong is said at once', () => {
+test('all invalid flags are reported together', () => {
   const wrong = {
     soak: '10',
     window: ['sometimes', 'Sat 10:00-10:00'],
@@ -48,8 +48,8 @@ test.each([
   ['errors < bool 0.01', true],
   ['count(up == 0) < bool 1', true],
   ['min(up{job=~"a|b", x!="<"})', true],
-])('%s is taken: %s', (query, isTaken) => {
-  const terms = () => termsOf({ 'health-query': query, prometheus });
-  if (isTaken) expect(terms).not.toThrow();
-  else expect(terms).toThrow('without `bool`');
+])('the health query %s is accepted: %s', (query, isTaken) => {
+  const runPolicy = () => termsOf({ 'health-query': query, prometheus });
+  if (isTaken) expect(runPolicy).not.toThrow();
+  else expect(runPolicy).toThrow('without `bool`');
 });
