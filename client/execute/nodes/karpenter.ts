@@ -9,6 +9,7 @@ import type { Node as PlannedNode } from '../../../src/model/snapshot.ts';
 import { throwUnless } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { Failure } from '../../terminal/failure.ts';
+import { shieldAnnotations } from './shield.ts';
 
 export const NODE_CLAIMS = '/apis/karpenter.sh/v1/nodeclaims';
 export const INSTANCE_TYPE = 'node.kubernetes.io/instance-type';
@@ -91,7 +92,7 @@ export function nodeClaimsFor(
           : `${node.name} would exceed the limits of NodePool ${matching[0][0].metadata.name}`,
       );
     others?.push(node);
-    return nodeClaim(claimName(run, node.name), node, pool);
+    return nodeClaim(run, node, pool);
   });
 }
 
@@ -120,7 +121,7 @@ function capacityOf(node: PlannedNode): PlannedNode['allocatable'] {
   return { ...node.allocatable, ...(type && { cpu: type.cpu }), nodes: 1 };
 }
 
-function nodeClaim(name: string, node: PlannedNode, pool: NodePool): object {
+function nodeClaim(run: string, node: PlannedNode, pool: NodePool): object {
   const {
     metadata,
     spec: { template },
@@ -143,14 +144,19 @@ function nodeClaim(name: string, node: PlannedNode, pool: NodePool): object {
     apiVersion: 'karpenter.sh/v1',
     kind: 'NodeClaim',
     metadata: {
-      name,
+      name: claimName(run, node.name),
       labels: {
         ...template.metadata?.labels,
         ...pinned,
         [NODE_POOL]: metadata.name,
         [`${nodeClassRef.group}/${nodeClassRef.kind.toLowerCase()}`]: nodeClassRef.name,
       },
-      annotations: { ...template.metadata?.annotations, ...Object.fromEntries(hashes) },
+      annotations: {
+        ...template.metadata?.annotations,
+        ...Object.fromEntries(hashes),
+        // Karpenter would remove the new node as empty before it could be shielded. It copies these to the node, and then reads only those.
+        ...shieldAnnotations(run, template.metadata?.annotations),
+      },
       ownerReferences: [
         { apiVersion: 'karpenter.sh/v1', kind: 'NodePool', name: metadata.name, uid: metadata.uid },
       ],

@@ -17,17 +17,26 @@ export function poolsOf(names: ReadonlySet<string>, nodes: readonly Node[]): Nod
   return nodes.filter((node) => pools.has(poolOf(node)) && !node.metadata?.deletionTimestamp);
 }
 
-/** Keeps autoscalers from consolidating the run's nodes. The marker records the annotations' earlier values. */
+/** The annotations of a shielded node. The marker records their earlier values. */
+export function shieldAnnotations(
+  run: string,
+  current: Readonly<Record<string, string>> = {},
+): Record<string, string> {
+  const before = Object.fromEntries(HOLDS.map((hold) => [hold, current[hold]]));
+  return {
+    ...Object.fromEntries(HOLDS.map((hold) => [hold, 'true'])),
+    [SHIELDED]: current[SHIELDED] ?? JSON.stringify({ run, before }),
+  };
+}
+
+/** Keeps autoscalers from consolidating the run's nodes. */
 export async function shield(kube: Kube, run: string, nodes: readonly Node[]): Promise<void> {
   await Promise.all(
     nodes.map(async ({ metadata }) => {
       const annotations = metadata?.annotations ?? {};
       if (HOLDS.every((hold) => annotations[hold] === 'true')) return;
-      const marker =
-        annotations[SHIELDED] ??
-        JSON.stringify({ run, before: Object.fromEntries(HOLDS.map((hold) => [hold, annotations[hold]])) });
       const patch = [
-        ...annotate(metadata, SHIELDED, marker),
+        ...annotate(metadata, SHIELDED, shieldAnnotations(run, annotations)[SHIELDED]),
         ...HOLDS.flatMap((hold) => setAnnotation(hold, 'true')),
       ];
       // If the node has changed, the next batch tries again.

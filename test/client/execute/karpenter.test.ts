@@ -32,6 +32,14 @@ test('a NodeClaim pins type, capacity type and zone, in the heaviest pool with r
   );
 });
 
+test('a new node is shielded from the start, and the end of the run can remove the shield', () => {
+  const annotations = {
+    'karpenter.sh/do-not-disrupt': 'true',
+    'restow.dev/shielded-by': '{"run":"run","before":{}}',
+  };
+  expect(nodeClaimsFor('run', [NODE], [pool('any')])).toMatchObject([{ metadata: { annotations } }]);
+});
+
 test.each([
   [pool('full', { limits: { cpu: '9' } }), 'exceed the limits'],
   [pool('static', { replicas: 3 }), 'no NodePool'],
