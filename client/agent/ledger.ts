@@ -45,7 +45,7 @@ export class Ledger {
     return read(await this.#text()).order;
   }
 
-  /** Moves of the runs that began in the last 24 hours, including planned ones that were not made. */
+  /** Moves of the runs that began in the last 24 hours. A run counts with its whole plan until it ends. */
   async movedToday(): Promise<number> {
     return recent(read(await this.#text())).reduce((sum, { moves }) => sum + moves, 0);
   }
@@ -69,12 +69,12 @@ export class Ledger {
     }));
   }
 
-  /** Records the result of a run's order. @param moves with those that repairs added */
-  settle(run: string, result: Result, reason?: string, moves = 0): Promise<void> {
+  /** Records the result of a run's order. @param moves that it began, which replace the planned number */
+  settle(run: string, result: Result, reason?: string, moves?: number): Promise<void> {
     return this.#write(({ order, ...entries }) => ({
       ...entries,
       moved: entries.moved?.map((each, i, all) =>
-        i === all.length - 1 ? { ...each, moves: Math.max(each.moves, moves) } : each,
+        i === all.length - 1 ? { ...each, moves: moves ?? each.moves } : each,
       ),
       order: order?.run === run ? { ...order, result, reason } : order,
     }));

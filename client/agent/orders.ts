@@ -84,12 +84,10 @@ export class Orders {
       await run.finishSlot(true);
       const { slot } = context.journal.progress;
       const done = `ended after ${slot} of ${journal.runSpec.slots.length} slots: ${paused}`;
-      await this.#ledger.settle(
-        order.run,
-        'failed',
-        order.reason ?? done,
-        await this.#coolDown(journal.runSpec),
-      );
+      await this.#coolDown(journal.runSpec);
+      // The slots that never began must not use up the day's moves.
+      const begun = movesOf(journal.runSpec.slots.slice(0, slot + 1)).length;
+      await this.#ledger.settle(order.run, 'failed', order.reason ?? done, begun);
       await removeUnused(context, undefined);
       await finish(context);
     });
