@@ -4,6 +4,7 @@ import { type JsonRecord, recordAt } from '../../src/input/record.ts';
 import { resilienceOf } from '../../src/model/check/resilience.ts';
 import { Plan } from '../../src/model/plan.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
+import { rebind } from '../../src/planning/rebind.ts';
 import { revealed } from '../anonymous/pseudonyms.ts';
 import { readText } from '../input/files.ts';
 import { Failure } from '../terminal/failure.ts';
@@ -43,7 +44,9 @@ export function planDocument(file: string): JsonRecord & { slots: unknown[] } {
 /** Warns if a plan without a reserve, such as one of an earlier version, takes away room that the cluster has now. */
 export function warnOfMissingReserve(plan: Plan, snapshot: Snapshot, warn: (text: string) => void): void {
   if (plan.options.reserve) return;
-  const { before, after } = resilienceOf(snapshot, plan);
+  // Pods may have been replaced since the plan was made.
+  const slots = rebind(plan.slots, snapshot).map(({ moves }, i) => ({ ...plan.slots[i], moves }));
+  const { before, after } = resilienceOf(snapshot, { ...plan, slots });
   const parts = ['rollouts', 'nodeLoss'] as const;
   if (parts.some((part) => after[part].failing.length > before[part].failing.length))
     warn(
