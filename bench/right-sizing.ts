@@ -1,5 +1,5 @@
 /** `npm run bench -- right-sizing`: learns on 14 days of the Bitbrains trace and replays 7, beside KRR's formula. */
-import { OUTSIDE_DATA } from './outside-data.ts';
+
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
@@ -7,6 +7,7 @@ import { report } from '../client/library.ts';
 import { textTable } from '../client/terminal/text-table.ts';
 import type { Plan } from '../src/model/plan.ts';
 import { deployment, node } from '../test/kubernetes/objects.ts';
+import { OUTSIDE_DATA } from './outside-data.ts';
 
 type Size = readonly [millicores: number, mebibytes: number];
 interface Machine {

@@ -5,11 +5,13 @@
 import { spawn } from 'node:child_process';
 import { stripVTControlCharacters } from 'node:util';
 
-/** npm scripts, each with its arguments for a long run. All of them also see RESTOW_LONG. */
+/** npm scripts, or `suite NAME`, each with its arguments for a long run. All of them also see RESTOW_LONG. */
 const SUITES: Record<string, readonly string[]> = {
   check: [],
   test: [],
   'test:properties': [],
+  'suite languages': [],
+  'suite manual': [],
   demo: [],
   'test:install': [],
   'test:web': [],
@@ -46,8 +48,9 @@ async function run(suite: string, args: readonly string[]): Promise<Result> {
   console.log(`== npm run ${suite}`);
   const npm = process.env['npm_execpath'];
   if (!npm) throw new Error('Start this script with npm run test:all.');
+  const [script, ...name] = suite.split(' ');
   const started = performance.now();
-  const child = spawn(process.execPath, [npm, 'run', '-s', suite, '--', ...args], {
+  const child = spawn(process.execPath, [npm, 'run', '-s', script, '--', ...name, ...args], {
     env: { ...process.env, ...(isLong && { RESTOW_LONG: '1' }) },
     stdio: ['ignore', 'pipe', 'inherit'],
   });

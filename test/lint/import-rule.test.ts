@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { globSync, readFileSync } from 'node:fs';
 import { cp, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -22,6 +23,8 @@ const rule: Record<string, { allowed: string[]; forbidden: string[] }> = {
     allowed: ['zod', './latency.ts', '../plan.ts', '../snapshot.ts'],
     forbidden: [
       '../problem.ts',
+      '../to-problem.ts',
+      '../problem/forms.ts',
       '../../solver/solve.ts',
       '../../solver/highs.ts',
       'highs',
@@ -283,4 +286,13 @@ describe('import rule', () => {
 test.each(pureFolders)('%s knows no clock, no randomness and no locale', (pure) => {
   const everyLine = impure.map((_, index) => index);
   expect(flagged(`${pure}/impure.ts`, /noRestrictedGlobals|plugin/)).toEqual(everyLine);
+});
+
+test('the checker reaches no part of Problem through other modules either', () => {
+  const reached = new Set(globSync('src/model/check/**/*.ts'));
+  for (const file of reached)
+    for (const [, path] of readFileSync(file, 'utf8').matchAll(/from '(\.[^']+)'/g))
+      reached.add(join(dirname(file), path));
+  expect(reached).toContain('src/model/snapshot.ts');
+  expect([...reached].filter((file) => /^src\/(solver|model\/(to-)?problem\b)/.test(file))).toEqual([]);
 });

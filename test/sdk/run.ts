@@ -44,20 +44,7 @@ const typescript: Install = async (sdk, folder) => {
 
 const python: Install = async (sdk, folder) => {
   const bin = await pythonTools(PYTHON_TOOLS);
-  const peers = join(root, 'bench/fleets');
-  const linted = [
-    '--no-cache',
-    '--config',
-    'pyproject.toml',
-    '.',
-    programs,
-    join(root, 'test/generators'),
-    peers,
-  ];
-  await run(join(bin, 'ruff'), ['check', ...linted], sdk);
-  await run(join(bin, 'ruff'), ['format', '--check', ...linted], sdk);
   await run(join(bin, 'mypy'), ['--cache-dir', join(CACHE, 'mypy'), '.'], sdk);
-  await run(join(bin, 'mypy'), ['--cache-dir', join(CACHE, 'mypy'), '--ignore-missing-imports', peers], sdk);
   await run(join(bin, 'pip'), ['wheel', '--no-deps', sdk], folder);
   await run('python3', ['-m', 'venv', '--without-pip', 'venv'], folder);
   const interpreter = join(folder, 'venv/bin/python');
@@ -73,7 +60,6 @@ const python: Install = async (sdk, folder) => {
 };
 
 const go: Install = async (sdk, folder) => {
-  assert.equal(await run('gofmt', ['-l', sdk, programs, join(root, 'test/generators')]), '');
   cpSync(sdk, join(folder, 'third_party/restow'), { recursive: true });
   cpSync(join(sdk, 'example'), join(folder, 'example'), { recursive: true });
   cpSync(join(programs, 'scenario.go'), join(folder, 'scenario/main.go'));

@@ -1,0 +1,28 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { check, InvalidInputError, nodesToRemove, plan, readDump, toSnapshot } from '../../client/library.ts';
+import hand from '../../examples/hand/snapshot.json' with { type: 'json' };
+import { deployment, list, node } from '../kubernetes/objects.ts';
+
+test('a program that uses every export of the released library works', async () => {
+  const dump = list(node('a'), node('b'), deployment('web', ['a']));
+  const settings = { nodePrices: { a: 2, b: 1 }, currency: 'EUR' };
+  const converted = toSnapshot(dump, settings);
+  expect(converted).toMatchObject({ snapshot: { currency: 'EUR' }, immovable: [], pending: [] });
+  expect(await readDump(JSON.stringify(dump), settings)).toEqual(converted);
+  const result = await plan(hand, { maxMoves: 2 });
+  expect(result.cost).toMatchObject({ before: '12', after: '2' });
+  expect(nodesToRemove(result)).toEqual(['n1']);
+  expect(check({ snapshot: hand }, result).valid).toBe(true);
+  expect(check(hand, result, { maxMoves: 1 }).valid).toBe(false);
+  const refused = await plan(hand, { maxMoves: -1 }).catch((error) => error);
+  expect(refused).toBeInstanceOf(InvalidInputError);
+  expect(refused.errors).toMatchObject([{ pointer: '/options/maxMoves' }]);
+});
+
+test('the released types are still exported', () => {
+  const source = readFileSync('client/library.ts', 'utf8');
+  const exported = (source.match(/^export type (\{[^}]*\}|\w+)/gm) ?? []).join(' ').split(/\W+/);
+  const released = 'CheckAnswer ClusterSnapshot Input InputError Options Plan PlanClaim Settings Snapshot';
+  expect(exported).toEqual(expect.arrayContaining(released.split(' ')));
+});
