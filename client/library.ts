@@ -17,7 +17,7 @@ import { Pools } from '../src/model/options/pools.ts';
 import type { Options } from '../src/model/options.ts';
 import type { Plan, PlanClaim } from '../src/model/plan.ts';
 import { readCheck, readQuestion } from '../src/model/read-question.ts';
-import type { Snapshot } from '../src/model/snapshot.ts';
+import { type Snapshot, Snapshot as SnapshotSchema } from '../src/model/snapshot.ts';
 import { holdsSnapshot, prepareDump } from '../src/planning/input.ts';
 import type { Report } from '../src/planning/report/format.ts';
 import { createReport } from '../src/planning/report/report.ts';
@@ -30,7 +30,12 @@ import { errorText } from './terminal/input-errors.ts';
 export { nodesToRemove } from '../src/model/scheduling/removable.ts';
 export type { CheckAnswer, ClusterSnapshot, InputError, Options, Plan, PlanClaim, Report, Snapshot };
 
-const Settings = z.strictObject({ ...Prices.shape, ...SETTINGS, catalog: Prices.optional() });
+const Settings = z.strictObject({
+  ...Prices.shape,
+  ...SETTINGS,
+  calls: SnapshotSchema.shape.calls,
+  catalog: Prices.optional(),
+});
 export type Settings = z.infer<typeof Settings>;
 const checkSettings = structureOf(Settings, AMOUNT_RULES);
 

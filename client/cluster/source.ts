@@ -20,6 +20,7 @@ import {
   type Settings,
   withGroupLabels,
 } from '../../src/planning/prepare.ts';
+import { withTrafficPrices } from '../../src/planning/traffic-prices.ts';
 import { readClusterFiles } from '../input/cluster-files.ts';
 import { readDocument } from '../input/files.ts';
 import { readPriceFile } from '../prices/file.ts';
@@ -172,7 +173,8 @@ async function load(values: ClusterValues, warn: Warn, convert: Convert): Promis
     values.prometheus === undefined
       ? {}
       : await measuredNetwork(values.prometheus, snapshot, collected, warn);
-  const known = { ...snapshot, ...measured, ...network };
+  const joined = { ...snapshot, ...measured, ...network };
+  const known = joined.calls === snapshot.calls ? joined : withTrafficPrices(joined);
   return { ...cluster, snapshot: between === undefined ? known : withZoneLatency(known, between) };
 }
 

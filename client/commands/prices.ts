@@ -2,6 +2,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { extname } from 'node:path';
 import { stringify } from 'csv-stringify/sync';
 import { readNodes } from '../../src/kubernetes/groups/templates.ts';
+import { sustainedUsePercent } from '../../src/kubernetes/machines/sustained-use.ts';
 import type { ClusterNode } from '../../src/kubernetes/nodes/node.ts';
 import type { PriceRow } from '../../src/kubernetes/prices.ts';
 import { regionOfZone } from '../../src/model/bill/instances.ts';
@@ -85,7 +86,7 @@ ${flagHelp(FLAGS)}`,
     };
     if (values.catalog) {
       const types = await catalogFor(nodes.filter(hasType), values, terminal);
-      write({ currency: 'USD', prices: types }, types, CATALOG_COLUMNS);
+      write({ currency: 'USD', ...sustainedUseOf(types), prices: types }, types, CATALOG_COLUMNS);
       terminal.say(
         `Wrote ${counted(types.length, 'list prices')}, without discounts. Pass the file to plan --catalog.`,
       );
@@ -95,6 +96,7 @@ ${flagHelp(FLAGS)}`,
     const untyped = nodes.filter((node) => !hasType(node)).map(({ name }) => name);
     const file = {
       currency: 'USD',
+      ...sustainedUseOf(rows),
       prices: rows,
       ...(untyped.length > 0 && { nodePrices: Object.fromEntries(untyped.map((name) => [name, null])) }),
     };
@@ -108,6 +110,14 @@ ${flagHelp(FLAGS)}`,
     return 0;
   },
 };
+
+/** Marks looked-up list prices of types that earn Google's sustained-use discount. */
+function sustainedUseOf(rows: readonly (Row | PriceRow)[]): { sustainedUse?: true } {
+  const isEligible = rows.some(
+    ({ instanceType, pricePerHour }) => pricePerHour && sustainedUsePercent(instanceType) > 0n,
+  );
+  return isEligible ? { sustainedUse: true } : {};
+}
 
 /** k3s and RKE2 put their own name in the label, whatever the machine. */
 function hasType({ instanceType }: ClusterNode): boolean {

@@ -9,7 +9,11 @@ export interface Asked {
   readonly options: Record<string, unknown>;
 }
 
-export type OnProgress = (progress: { cost: string; gap: string }) => Promise<'stop' | undefined>;
+export type OnProgress = (progress: {
+  cost: string;
+  bill?: string;
+  gap: string;
+}) => Promise<'stop' | undefined>;
 
 /** Who plans: the solver in this process, or a service. The same question gets the same answer. */
 export interface Planner {

@@ -36,10 +36,10 @@ export class Search {
     if (this.#planner.isLocal) process.once('SIGINT', interrupt);
     this.#terminal.status?.('Planning...');
     try {
-      return await this.#planner.plan(asked, async ({ cost, gap }) => {
+      return await this.#planner.plan(asked, async ({ cost, bill = cost, gap }) => {
         const elapsed = performance.now() - this.#started;
         this.#terminal.status?.(
-          `Planning ${Math.round(elapsed / 1000)}s: best ${cost} per hour, gap ${percent(gap)} (Ctrl-C accepts it)`,
+          `Planning ${Math.round(elapsed / 1000)}s: best ${bill} per hour, gap ${percent(gap)} (Ctrl-C accepts it)`,
         );
         // Signals are delivered only between turns of the event loop.
         await setImmediate();

@@ -1,3 +1,4 @@
+import { billOf } from '../../src/model/bill/statement.ts';
 import type { Move, Plan } from '../../src/model/plan.ts';
 import { disruption, perMonth } from '../../src/planning/report/wording.ts';
 import { textTable } from './text-table.ts';
@@ -9,7 +10,7 @@ type Slot = { readonly moves: readonly Move[] };
  * @param remaining the plan's slots as repaired for the current cluster
  */
 export function difference(
-  { slots, cost, warnings, options }: Plan,
+  { slots, cost, bill, warnings, options }: Plan,
   remaining: readonly Slot[] = slots,
 ): string {
   const moves = whole(remaining.flatMap((slot) => slot.moves));
@@ -24,7 +25,8 @@ export function difference(
   const emptied = [...new Set(slots.flatMap((slot) => slot.emptied))].filter(
     (node) => !options?.keep?.nodes.includes(node),
   );
-  const { saved, savedPercent, currency } = cost;
+  const { saved, savedPercent } = billOf({ cost, bill });
+  const { currency } = cost;
   return `${[
     ...textTable([['Workload', 'Replicas', 'From', 'To', 'With downtime'], ...rows]),
     '',

@@ -1,4 +1,5 @@
 /** A report as the terminal shows it. */
+import { isItemized } from '../../src/model/bill/statement.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import type { Blocker, GroupChange, Report, Step } from '../../src/planning/report/format.ts';
@@ -9,6 +10,7 @@ import {
   disruption,
   groupChangeText,
   groupTitle,
+  hasEstimatedTraffic,
   percent,
   remedyText,
   requestChangeText,
@@ -54,7 +56,7 @@ export function planSummary(report: Report, width: number, isWide: boolean): str
         'Cluster',
         `${counted(before.nodes, 'nodes')}${controlPlane > 0 ? ` (${controlPlane} control plane)` : ''}, ${counted(before.pods, 'pods')}; requested: CPU ${change(cluster, (side) => side.cpuPercent)} %, memory ${change(cluster, (side) => side.memoryPercent)} %`,
       ],
-      ['Cost', costLine(plan, unpriced.length, before.nodes) + idle],
+      [isItemized(plan.bill) ? 'Bill' : 'Cost', costLine(plan, unpriced.length, before.nodes) + idle],
       ['Remove', list(nodesToRemove) || 'no nodes'],
       ['Add', list((plan.opened ?? []).map(({ node }) => node))],
       ['Groups', groupChangesText(report.groupChanges, isWide)],
@@ -191,6 +193,15 @@ export function planNotes({ plan }: Report, width: number): string {
         'Prices',
         plan.assumptions?.estimatedPrices === true &&
           'are estimates. `restow prices` writes a file for --prices.',
+      ],
+      [
+        'Prices',
+        plan.assumptions?.sustainedUse === true &&
+          "include Google's sustained-use discount for a full month.",
+      ],
+      [
+        'Traffic',
+        hasEstimatedTraffic(plan) && 'prices are estimates. State yours as trafficPrices in --prices.',
       ],
       ...condensed(warnings).map((text): Line => ['Warning', text]),
     ],

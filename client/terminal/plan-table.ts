@@ -1,6 +1,7 @@
+import { billOf, isItemized } from '../../src/model/bill/statement.ts';
 import type { Move, Plan, Unreached } from '../../src/model/plan.ts';
 import { counted } from '../../src/model/values/counted.ts';
-import { details, percent } from '../../src/planning/report/wording.ts';
+import { details, hourly, percent } from '../../src/planning/report/wording.ts';
 import { textTable } from './text-table.ts';
 
 /** A plan as a person reads it: what is saved, how sure that is, what moves when, what else there is to know. */
@@ -54,7 +55,7 @@ function paragraphs(sections: readonly string[][]): string {
 function summary(plan: Plan): string[] {
   const { objective, slots } = plan;
   const lines = [
-    `Cost      ${costLine(plan)}`,
+    `${isItemized(plan.bill) ? 'Bill' : 'Cost'}      ${costLine(plan)}`,
     `Moves     ${moveCount(objective.moves, slots.length)}`,
     `Status    ${statusOf(plan)}`,
     `Options   ${optionsOf(plan)}`,
@@ -64,12 +65,17 @@ function summary(plan: Plan): string[] {
 }
 
 /** A percentage is claimed only when every node has a price. */
-export function costLine({ cost, assumptions }: Plan, unpriced = 0, nodes = 0): string {
+export function costLine(plan: Plan, unpriced = 0, nodes = 0): string {
+  const { cost, assumptions } = plan;
+  const { savedPercent, ...bill } = billOf(plan);
+  const [before, after, saved] = [bill.before, bill.after, bill.saved].map(
+    isItemized(plan.bill) ? hourly : String,
+  );
   const share =
     unpriced === 0
-      ? ` (${cost.savedPercent} %)`
+      ? ` (${savedPercent} %)`
       : `; ${unpriced} of ${nodes} nodes ${unpriced === 1 ? 'has' : 'have'} no price`;
-  return `${cost.before} -> ${cost.after} ${cost.currency} per hour, saves ${cost.saved}${share}${assumptions?.estimatedPrices ? ', estimated' : ''}`;
+  return `${before} -> ${after} ${cost.currency} per hour, saves ${saved}${share}${assumptions?.estimatedPrices ? ', estimated' : ''}`;
 }
 
 function moveCount(moves: number, slots: number): string {
@@ -96,7 +102,8 @@ function statusOf({ status, stoppedBy, strategy, work, objective, binding, viola
   return `${status}, ${gaps.join(', ')}${STOPPED[stoppedBy]} ${by}`;
 }
 
-function optionsOf({ options }: Plan): string {
+function optionsOf({ options, bill }: Plan): string {
+  const price = isItemized(bill) ? 'bill' : 'price';
   const { objective, maxSlots, maxMoves, latencyIn } = options;
   const others = [
     ...(options.preferencePrice === undefined ? [] : ['preferences']),
@@ -104,8 +111,8 @@ function optionsOf({ options }: Plan): string {
   ];
   const minimised =
     objective.kind === 'weighted'
-      ? `${['price', ...others].join(' + ')} + ${objective.alpha} x (moves + slots)`
-      : ['price', ...others, 'moves', 'slots'].join(', then ');
+      ? `${[price, ...others].join(' + ')} + ${objective.alpha} x (moves + slots)`
+      : [price, ...others, 'moves', 'slots'].join(', then ');
   return `minimize ${minimised}; at most ${counted(maxMoves, 'moves')} in ${counted(maxSlots, 'slots')}; latency in ${latencyIn}`;
 }
 
@@ -149,7 +156,11 @@ function names(moves: readonly Move[]): string {
 
 export function savingCurve({ savingCurve = [], cost }: Plan): string[] {
   if (savingCurve.length === 0) return [];
-  const rows = savingCurve.map((point) => [String(point.moves), String(point.slots), point.cost]);
+  const rows = savingCurve.map((point) => [
+    String(point.moves),
+    String(point.slots),
+    point.bill ?? point.cost,
+  ]);
   return ['Partial plans:', ...textTable([['Moves', 'Slots', `${cost.currency}/h after`], ...rows])];
 }
 

@@ -14,6 +14,7 @@ export function verificationTable({
   outcome,
   emptied,
   cost,
+  bill,
   added,
   replicas,
   workloads,
@@ -27,6 +28,11 @@ export function verificationTable({
   const lines = [
     `Outcome   ${OUTCOMES[outcome]}${billed > 0 ? `: remove ${counted(billed, 'empty nodes')} to lower the bill` : ''}`,
     `Cost      ${before} ${currency} per hour before, ${promised} promised, ${atLeast}${now} now`,
+    ...(bill
+      ? [
+          `Bill      ${bill.before} ${currency} per hour before, ${bill.promised} promised, ${bill.now ? `${atLeast}${bill.now} now` : 'unknown now: the prices lack the commitments'}`,
+        ]
+      : []),
     `Replicas  ${replicas.planned} when planned, ${replicas.now} now`,
     `Moved     ${workloads.length - elsewhere.length} of ${counted(workloads.length, 'workloads')} run where the plan put them`,
   ];

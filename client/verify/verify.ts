@@ -1,3 +1,4 @@
+import { isItemized } from '../../src/model/bill/statement.ts';
 import { formatMoney, money } from '../../src/model/decimal.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import {
@@ -8,7 +9,8 @@ import {
   sortedRecord,
 } from '../../src/model/replicas/placement.ts';
 import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
-import { type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
+import { type Node, type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
+import { billFor } from '../../src/planning/realized-saving.ts';
 import { replicasByNode } from '../cluster/replicas-by-node.ts';
 
 /** What has come of a plan. */
@@ -26,6 +28,11 @@ export interface Verification {
     /** Nodes that cost something now, nobody knows what. Those without a price at the time of the plan are in none of the costs. */
     readonly withoutPrice: readonly string[];
   };
+  /**
+   * For a plan with commitments or traffic prices: the whole bill, which then decides the outcome. Traffic counts as
+   * planned, since its volume changes by itself. `now` is absent if the plan had commitments and the prices lack them.
+   */
+  readonly bill?: { readonly before: string; readonly promised: string; readonly now?: string };
   /** Nodes that came since: an emptied one may have been replaced. */
   readonly added: readonly string[];
   /** Of all workloads. */
@@ -57,11 +64,13 @@ export function verify(plan: Plan, snapshot: Snapshot): Verification {
     return { node, state: replicas > 0 ? 'in-use' : existing.has(node) ? 'empty' : 'gone', replicas };
   });
   const cost = costNow(plan, snapshot);
+  const bill = billNow(plan, snapshot);
   const known = nodesOf(plan);
   return {
-    outcome: outcomeOf(states, cost),
+    outcome: outcomeOf(states, { ...cost, ...(bill && { now: undefined, ...bill }) }),
     emptied: states,
     cost,
+    ...(bill && { bill }),
     added: [...existing].filter((node) => !known.has(node)).sort(byName),
     replicas: {
       planned: plan.placement
@@ -73,21 +82,36 @@ export function verify(plan: Plan, snapshot: Snapshot): Verification {
   };
 }
 
-function outcomeOf(emptied: readonly EmptiedNode[], cost: Verification['cost']): Verification['outcome'] {
+function outcomeOf(
+  emptied: readonly EmptiedNode[],
+  { now, promised, withoutPrice }: Omit<Verification['cost'], 'now'> & { now: string | undefined },
+): Verification['outcome'] {
   // What is known may be too much already.
-  if (emptied.some(({ state }) => state !== 'gone') || money(cost.now) > money(cost.promised))
-    return 'missed';
-  return cost.withoutPrice.length > 0 ? 'unknown' : 'achieved';
+  if (emptied.some(({ state }) => state !== 'gone') || money(now ?? 0) > money(promised)) return 'missed';
+  return withoutPrice.length > 0 || now === undefined ? 'unknown' : 'achieved';
 }
 
-/** As the plan counts: nodes that were empty then are in no cost of it, so they are in none here while they still are. */
-function costNow({ cost, returnable, warnings }: Plan, snapshot: Snapshot): Verification['cost'] {
+/** Nodes that were empty at the time of the plan are in none of its costs, so they count here only once they are used. */
+function paidNodes({ returnable }: Plan, snapshot: Snapshot): Node[] {
   const occupied = occupiedNodes(snapshot);
   const idle = new Set(returnable.map(({ node }) => node));
+  return snapshot.nodes.filter(({ name }) => occupied.has(name) || !idle.has(name));
+}
+
+function billNow(plan: Plan, { trafficPrices: _, ...snapshot }: Snapshot): Verification['bill'] {
+  if (!isItemized(plan.bill)) return undefined;
+  const { before, after: promised, commitments, traffic } = plan.bill;
+  if (commitments && !snapshot.commitments?.length) return { before, promised };
+  const now = billFor(snapshot, paidNodes(plan, snapshot)) + money(traffic?.after ?? 0);
+  return { before, promised, now: formatMoney(now) };
+}
+
+function costNow(plan: Plan, snapshot: Snapshot): Verification['cost'] {
+  const { cost, warnings } = plan;
   const unknownThen = new Set(
     warnings.flatMap(({ code, subject }) => (code === 'no-price' ? [subject] : [])),
   );
-  const paid = snapshot.nodes.filter(({ name }) => occupied.has(name) || !idle.has(name));
+  const paid = paidNodes(plan, snapshot);
   const prices = paid.map(({ pricePerHour }) => (pricePerHour === undefined ? 0n : money(pricePerHour)));
   return {
     currency: cost.currency,

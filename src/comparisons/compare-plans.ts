@@ -36,7 +36,11 @@ export function comparePlans(
     same: moves.length === 0,
     first: a.side,
     second: b.side,
-    difference: { pricePerHour: formatMoney(price), counts },
+    difference: {
+      pricePerHour: formatMoney(price),
+      bill: formatMoney(money(b.side.bill.after) - money(a.side.bill.after)),
+      counts,
+    },
     nodes: nodeDifferences(inForce(snapshot, resolved, [...a.used.keys(), ...b.used.keys()]), a.used, b.used),
     moves,
     rules: ruleDifferences(a.violations, b.violations),
@@ -45,11 +49,12 @@ export function comparePlans(
 
 function sideOf({
   violations,
-  recomputed: { cost, objective, downtime, communication, placement },
+  recomputed: { cost, bill, objective, downtime, communication, placement },
 }: CheckResult) {
   const used = new Set(placement.flatMap(({ nodes }) => Object.keys(nodes)));
   const side = {
     cost,
+    bill,
     moves: objective.moves,
     slots: objective.slots,
     downtime,

@@ -25,7 +25,10 @@ export async function compareSnapshots(first: Snapshot, second: Snapshot): Promi
     first: one.side,
     second: other.side,
     difference: {
-      ...(one.side.currency === other.side.currency && { pricePerHour: formatMoney(price) }),
+      ...(one.side.currency === other.side.currency && {
+        pricePerHour: formatMoney(price),
+        bill: formatMoney(money(other.side.bill) - money(one.side.bill)),
+      }),
       counts,
     },
     nodes: things(
@@ -46,6 +49,7 @@ async function sideOf(snapshot: Snapshot) {
     digest: await snapshotDigest(snapshot),
     currency: snapshot.currency ?? DEFAULT_CURRENCY,
     pricePerHour: recomputed.cost.before,
+    bill: recomputed.bill.before,
     nodes: snapshot.nodes.length,
     nodesInUse: occupiedNodes(snapshot).size,
     workloads: snapshot.workloads.length,

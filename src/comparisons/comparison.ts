@@ -32,17 +32,21 @@ export const ComparisonRequest = z
 const Difference = z
   .strictObject({
     pricePerHour: Plan.shape.cost.shape.after.optional(),
+    bill: Plan.shape.cost.shape.after
+      .optional()
+      .describe('The whole bill per hour, with commitments and traffic.'),
     counts: z.record(z.string(), z.int()),
   })
   .meta({
     id: 'ComparedNumbers',
     description:
-      'Second minus first. `pricePerHour` is absent if the currencies differ. `counts` has moves, slots, downtime and nodes in use, or nodes, workloads and replicas.',
+      'Second minus first. `pricePerHour` and `bill` are absent if the currencies differ. `counts` has moves, slots, downtime and nodes in use, or nodes, workloads and replicas.',
   });
 
 const PlanSide = z
   .strictObject({
     cost: Plan.shape.cost,
+    bill: Plan.shape.bill,
     moves: z.int(),
     slots: z.int(),
     downtime: z.int(),
@@ -110,6 +114,9 @@ const SnapshotSide = z
     digest: z.string(),
     currency: z.string(),
     pricePerHour: Plan.shape.cost.shape.before,
+    bill: Plan.shape.cost.shape.after
+      .optional()
+      .describe('The whole bill per hour, with commitments and traffic.'),
     nodes: z.int(),
     nodesInUse: z.int(),
     workloads: z.int(),

@@ -13,10 +13,10 @@ export interface Progress {
   best?: Best;
 }
 
-export type Best = Pick<Plan, 'status' | 'strategy' | 'cost' | 'objective' | 'solverVersion'>;
+export type Best = Pick<Plan, 'status' | 'strategy' | 'cost' | 'bill' | 'objective' | 'solverVersion'>;
 
-export function bestOf({ status, strategy, cost, objective, solverVersion }: Plan): Best {
-  return { status, strategy, cost, objective, solverVersion };
+export function bestOf({ status, strategy, cost, bill, objective, solverVersion }: Plan): Best {
+  return { status, strategy, cost, ...(bill && { bill }), objective, solverVersion };
 }
 
 /** Whether `a` is strictly better than `b`, another plan for the same question: lower in the first level that differs. */

@@ -1,4 +1,5 @@
 import type { Node } from 'kubernetes-types/core/v1';
+import type { Commitment, TrafficPrice } from '../model/bill/format.ts';
 import { regionOfZone } from '../model/bill/instances.ts';
 import { decimalOfNumber, formatMoney, parseMoney } from '../model/decimal.ts';
 import { DEFAULT_CURRENCY } from '../model/snapshot.ts';
@@ -27,6 +28,10 @@ export interface PriceSources {
   currency?: string | undefined;
   /** Estimate the prices that no source gives. */
   estimatePrices?: boolean | undefined;
+  commitments?: Commitment[] | undefined;
+  trafficPrices?: TrafficPrice[] | undefined;
+  /** Whether the prices are list prices, from which Google's sustained-use discount is deducted. */
+  sustainedUse?: boolean | undefined;
 }
 
 /** Prices of nodes, from the most particular source that has one: by name, by annotation, by type, by OpenCost. */
@@ -39,6 +44,8 @@ export class Prices {
   readonly #hasSources: boolean;
   readonly #mayEstimate: boolean;
   #isEstimated = false;
+  /** Whether Google's sustained-use discount applies. All prices share one basis, so that they can be compared. */
+  readonly areListPrices: boolean;
 
   /** Whether a price returned so far is an estimate. */
   get isEstimated(): boolean {
@@ -53,6 +60,9 @@ export class Prices {
       nodeTotalHourlyCost = [],
       estimatePrices = false,
       currency,
+      commitments = [],
+      trafficPrices = [],
+      sustainedUse,
     }: PriceSources,
     warnings: Warnings,
     nodes?: readonly ClusterNode[],
@@ -64,8 +74,10 @@ export class Prices {
       this.#byName.size + priced.length + nodeTotalHourlyCost.length > 0 ||
       Boolean(nodes?.some(({ statedPrice }) => statedPrice !== undefined));
     // Estimates are in USD, and cannot join prices in another currency.
+    const hasAmounts = this.#hasSources || commitments.length + trafficPrices.length > 0;
+    this.areListPrices = sustainedUse ?? (estimatePrices && !this.#hasSources);
     this.#mayEstimate =
-      estimatePrices && (!this.#hasSources || (currency ?? DEFAULT_CURRENCY) === DEFAULT_CURRENCY);
+      estimatePrices && (!hasAmounts || (currency ?? DEFAULT_CURRENCY) === DEFAULT_CURRENCY);
     const names = nodes && new Set(nodes.map(({ name }) => name));
     for (const name of this.#byName.keys())
       if (names?.has(name) === false) warnings.add('price-unused', name);

@@ -1,4 +1,5 @@
 import { type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
+import { commitmentRules, duplicateTrafficPrices } from '../model/input/bill.ts';
 import type { ErrorList } from '../model/input/error-list.ts';
 import { hasErrors, snapshotErrors } from '../model/input/snapshot-errors.ts';
 import type { Snapshot } from '../model/snapshot.ts';
@@ -7,6 +8,7 @@ import { isFrozen, NODE_POOL } from './groups/node-pool.ts';
 import { plus } from './input/amounts.ts';
 import { signsOfPartialDump } from './input/completeness.ts';
 import { readDump } from './input/dump.ts';
+import { cloudOfType } from './machines/names.ts';
 import { disruptionBudgetsOf, readBudgets } from './namespaces/budgets.ts';
 import { type ClusterNode, readNode } from './nodes/node.ts';
 import { Overhead } from './nodes/overhead.ts';
@@ -56,6 +58,9 @@ export interface Given extends PriceSources {
  * @param errors gets all faults, with paths from `objects` on; with any there, the answer means nothing
  */
 export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): ClusterSnapshot {
+  const { commitments = [], trafficPrices = [] } = given;
+  commitmentRules(given, errors);
+  duplicateTrafficPrices(given, errors);
   const warnings = new Warnings();
   const dump = readDump(objects, errors, warnings);
   const drivers = new CsiDrivers(dump);
@@ -114,14 +119,23 @@ export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): C
   const prices = new Prices(given, warnings, all);
   const starting = startingNodes(all, pods, pools, now);
   const retained = retainedNodes(all, pods, { localData, starting }, unpin, warnings);
-  const priced = nodesOf(all, [...workloads, ...waiting], { overhead, prices, retained }, warnings);
+  const priced = nodesOf(
+    all,
+    [...workloads, ...waiting],
+    { overhead, prices, retained, isCommitted: commitments.length > 0 },
+    warnings,
+  );
+  const sustainedUse =
+    prices.areListPrices && all.some(({ instanceType }) => cloudOfType(instanceType) === 'google');
   const snapshot: Snapshot = {
     ...(given.currency !== undefined && !prices.isEstimated && { currency: given.currency }),
-    ...assumptionsField({ estimatedPrices: prices.isEstimated, unpin }),
+    ...assumptionsField({ estimatedPrices: prices.isEstimated, sustainedUse, unpin }),
     nodes: priced,
     workloads: workloads.map(({ workload }) => workload),
     ...(quotas.length > 0 && { quotas: [...quotas] }),
     ...(disruptionBudgets.length > 0 && { disruptionBudgets }),
+    ...(trafficPrices.length > 0 && { trafficPrices }),
+    ...(commitments.length > 0 && { commitments }),
   };
   if (byLabels.isTooMuch)
     errors.add(['objects'], 'too-many', () => 'too many label selectors and labels to match');

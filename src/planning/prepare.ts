@@ -8,14 +8,17 @@ import { LABELS } from '../kubernetes/pins/annotations.ts';
 import { type ClusterSnapshot, type Given, toSnapshot } from '../kubernetes/to-snapshot.ts';
 import type { Defaults } from '../model/cluster-facts.ts';
 import type { ErrorList } from '../model/input/error-list.ts';
+import { duplicateCalls, selfCalls, tooMuchStress } from '../model/input/pairs.ts';
 import type { Pool } from '../model/options/pools.ts';
 import { occupiedNodes } from '../model/replicas/placement.ts';
 import type { RightSizing } from '../model/resizes.ts';
-import type { Snapshot } from '../model/snapshot.ts';
+import { type Call, refKey, type Snapshot, workloadKey } from '../model/snapshot.ts';
+import { counted } from '../model/values/counted.ts';
 import { alternativesOf, type CatalogSettings } from './alternatives.ts';
 import { ObjectIndex } from './object-index.ts';
 import { defaultReserve, withAutoscalers } from './reserve.ts';
 import { rightSizingOf } from './right-sizing/resizes.ts';
+import { withTrafficPrices } from './traffic-prices.ts';
 import { unsupportedOwners } from './unsupported.ts';
 import { UsageByOwner } from './usage/by-owner.ts';
 import { withUsage } from './usage/peaks.ts';
@@ -24,6 +27,8 @@ import { readingsIn } from './usage/readings.ts';
 export interface Settings extends Given, CatalogSettings {
   /** Pools of the request. Nodes keep the labels by which they select. */
   pools?: readonly Pick<Pool, 'selector'>[] | undefined;
+  /** The call graph. Calls of workloads that the cluster lacks are dropped. */
+  calls?: Snapshot['calls'];
   /** Whether the objects were listed from the API server, so that none is missing. */
   isLive?: boolean | undefined;
   /** Warnings from reading the input, such as a price file. */
@@ -43,6 +48,7 @@ const MAX_WARNINGS = 200;
  * @throws ReadError if a requested catalog or a usage sample cannot be used
  */
 export function prepareCluster(objects: unknown, settings: Settings, errors: ErrorList): ClusterSnapshot {
+  for (const check of [selfCalls, duplicateCalls, tooMuchStress]) check(settings, errors);
   const cluster = toSnapshot(objects, settings, errors);
   if (errors.total > 0) return cluster;
   const index = new ObjectIndex(objects);
@@ -66,6 +72,7 @@ export function prepareCluster(objects: unknown, settings: Settings, errors: Err
     ...(settings.isLive && { nodesPerSlot: LIVE_NODES_PER_SLOT }),
   };
   const { workloads, evidence, rightSizing } = measured(cluster.snapshot, index);
+  const calls = knownCalls(settings.calls ?? [], cluster.snapshot, (text) => notices.push(text));
   const carried = bounded([
     ...(evidence ? [{ code: 'usage', subject: 'usage', message: evidence }] : []),
     // File readers drop unknown kinds early, so this warning would differ by route.
@@ -76,10 +83,19 @@ export function prepareCluster(objects: unknown, settings: Settings, errors: Err
     ...withGroupLabels(cluster.snapshot, nodes, [...pools, ...(settings.pools ?? [])]),
     workloads: withAutoscalers(workloads, index),
     ...(carried.length > 0 && { warnings: carried }),
+    ...(calls.length > 0 && { calls }),
     defaults,
     alternatives: { ...alternativesOf(cluster, index, settings), ...(rightSizing && { rightSizing }) },
   };
-  return { ...cluster, warnings, snapshot };
+  return { ...cluster, warnings, snapshot: withTrafficPrices(snapshot) };
+}
+
+function knownCalls(calls: readonly Call[], { workloads }: Snapshot, note: (text: string) => void): Call[] {
+  const known = new Set(workloads.map(workloadKey));
+  const kept = calls.filter(({ from, to }) => known.has(refKey(from)) && known.has(refKey(to)));
+  if (kept.length < calls.length)
+    note(`Ignored ${counted(calls.length - kept.length, 'calls')} of workloads that are not in the cluster.`);
+  return kept;
 }
 
 /** The workloads with their peaks, a sentence about the evidence, and the requests that could be lower. */

@@ -1,16 +1,22 @@
-/** The saving that happened: the change in the node bill since the first run, whatever caused it. */
+/** The saving that happened: the change in the bill since the first run, whatever caused it. */
+import { totalOf } from '../model/bill/statement.ts';
+import { chargesAfter } from '../model/check/bill.ts';
+import { readDeployment } from '../model/check/deployment.ts';
 import { formatMoney, money } from '../model/decimal.ts';
 import { occupiedNodes } from '../model/replicas/placement.ts';
-import { DEFAULT_CURRENCY, type Snapshot } from '../model/snapshot.ts';
+import { DEFAULT_CURRENCY, type Node, type Snapshot } from '../model/snapshot.ts';
+import { hasTraffic } from '../model/warnings/stress.ts';
 
 const HOUR_MS = 3_600_000n;
 
-/** What all existing nodes cost, cordoned and empty ones included. */
+/** What all existing nodes cost, cordoned and empty ones included, with commitments and traffic. */
 export interface Bill {
   readonly currency: string;
   readonly perHour: string;
   /** Billed nodes without a price. */
   readonly unpriced: number;
+  /** Set if it includes traffic charges. */
+  readonly hasTraffic?: true;
 }
 
 /** Stored by the server and the agent. It is a running sum, because old snapshots are deleted. */
@@ -32,9 +38,17 @@ export function billOf(snapshot: Snapshot): Bill {
   );
   return {
     currency: snapshot.currency ?? DEFAULT_CURRENCY,
-    perHour: formatMoney(billed.reduce((sum, { pricePerHour = 0 }) => sum + money(pricePerHour), 0n)),
+    perHour: formatMoney(billFor(snapshot, billed)),
     unpriced: billed.filter(({ pricePerHour }) => pricePerHour === undefined).length,
+    ...(snapshot.trafficPrices?.length && hasTraffic(snapshot) ? { hasTraffic: true } : {}),
   };
+}
+
+/** The hourly bill of a snapshot, in 10⁻¹² of the currency. @param billed the nodes in use, and the empty ones that are paid for */
+export function billFor(snapshot: Snapshot, billed: readonly Node[]): bigint {
+  if (!snapshot.commitments?.length && !snapshot.trafficPrices?.length)
+    return billed.reduce((sum, { pricePerHour = 0 }) => sum + money(pricePerHour), 0n);
+  return totalOf(chargesAfter(readDeployment(snapshot), {}, [], new Set(billed.map(({ name }) => name))));
 }
 
 export function startHistory(baseline: Bill, now: number): BillHistory {
@@ -47,7 +61,10 @@ export function withBill(history: BillHistory, latest: Bill, now: number): BillH
   return { ...history, latest, at: Math.max(now, history.at), accrued: `${accruedUntil(history, now)}` };
 }
 
-/** `perHour` is undefined while there are more unpriced nodes than before, because they would look free. Such time adds nothing. */
+/**
+ * `perHour` is undefined while there are more unpriced nodes than before, or only one bill knows the traffic: what is
+ * unknown would look free. Such time adds nothing.
+ */
 export function realizedSaving(history: BillHistory, now: number): { perHour?: string; total: string } {
   const rate = rateOf(history);
   return {
@@ -57,7 +74,8 @@ export function realizedSaving(history: BillHistory, now: number): { perHour?: s
 }
 
 function rateOf({ baseline, latest }: BillHistory): bigint | undefined {
-  return latest.unpriced > baseline.unpriced ? undefined : money(baseline.perHour) - money(latest.perHour);
+  const isComparable = latest.unpriced <= baseline.unpriced && latest.hasTraffic === baseline.hasTraffic;
+  return isComparable ? money(baseline.perHour) - money(latest.perHour) : undefined;
 }
 
 function accruedUntil(history: BillHistory, now: number): bigint {

@@ -1,8 +1,9 @@
 import { z } from 'zod';
 import { isRecord, recordAt } from '../input/record.ts';
-import { PriceRow } from '../kubernetes/input/settings.ts';
+import { BILL_TERMS, PriceRow } from '../kubernetes/input/settings.ts';
 import type { Given } from '../kubernetes/to-snapshot.ts';
 import { AMOUNT_RULES } from '../model/input/amount-rules.ts';
+import { commitmentRules, duplicateTrafficPrices } from '../model/input/bill.ts';
 import { inDocumentOrder } from '../model/input/document-order.ts';
 import { ErrorList } from '../model/input/error-list.ts';
 import { structureOf } from '../model/input/structure.ts';
@@ -10,23 +11,33 @@ import type { InputErrors } from '../model/input-error.ts';
 import { Snapshot } from '../model/snapshot.ts';
 import { Money } from '../model/values/amounts.ts';
 
-/** The price file: rows by instance type alone, or an object that may also say the currency and prices by the names of nodes. */
+/** The price file: rows by instance type, or an object that also has the currency, prices by node name and bill terms. */
 export const Prices = z.strictObject({
   currency: Snapshot.shape.currency,
   nodePrices: z.record(z.string(), Money).optional(),
   prices: z.array(PriceRow).optional(),
+  ...BILL_TERMS,
 });
 const check = structureOf(Prices, AMOUNT_RULES);
 
 export type GivenPrices = Pick<
   Given,
-  'currency' | 'nodePrices' | 'prices' | 'nodeTotalHourlyCost' | 'estimatePrices' | 'unpin' | 'emptyDirs'
+  | 'currency'
+  | 'nodePrices'
+  | 'prices'
+  | 'nodeTotalHourlyCost'
+  | 'estimatePrices'
+  | 'unpin'
+  | 'emptyDirs'
+  | keyof typeof BILL_TERMS
 >;
 
 export function readPrices(value: unknown): GivenPrices | InputErrors {
   const given = Array.isArray(value) ? { prices: value } : value;
   const errors = new ErrorList();
   check(given, [], errors);
+  commitmentRules(given, errors);
+  duplicateTrafficPrices(given, errors);
   const { prices } = recordAt(given);
   for (const [i, row] of (Array.isArray(prices) ? prices : []).entries())
     if (isRecord(row) && !['pricePerHour', 'cpu', 'offer'].some((key) => key in row))

@@ -45,7 +45,12 @@ function readDocument(text: string, isJson: boolean): object {
   if (twice) throw new ReadError(`${twice.pointer}: ${twice.message}`);
   const file = Array.isArray(value) ? { prices: value } : recordAt(value);
   const rows = recordsIn(file['prices']);
-  refuseDecimalCommas(text, [recordAt(file, 'nodePrices'), ...rows]);
+  refuseDecimalCommas(text, [
+    recordAt(file, 'nodePrices'),
+    ...rows,
+    ...recordsIn(file['commitments']),
+    ...recordsIn(file['trafficPrices']),
+  ]);
   return file;
 }
 
@@ -92,9 +97,42 @@ function tidied(file: Record<string, unknown>, warn: Warn): unknown {
     file['nodePrices'] = Object.fromEntries(
       Object.entries(nodePrices).flatMap(([name, price]) => tidy(price).map((each) => [name, each])),
     );
+  tidyBillTerms(file, tidy, warn);
   if (blank > 0) warn(`skipped ${counted(blank, 'blank prices')}`);
   if (rounded > 0) warn(`rounded ${counted(rounded, 'prices')} to ${DECIMALS} decimals`);
   return file;
+}
+
+const AMOUNT_FIELDS = ['spendPerHour', 'discountPercent', 'pricePerHour', 'pricePerGB'];
+
+/** Accepts `28%` and a list left empty. A blank amount stays an error, since skipping it would change the bill. */
+function tidyBillTerms(file: Record<string, unknown>, tidy: (price: unknown) => unknown[], warn: Warn): void {
+  const tidyEntry = (entry: unknown): unknown => {
+    if (!isRecord(entry)) return entry;
+    const fields = Object.entries(entry).map(([key, value]) => {
+      if (key === 'discounts' && Array.isArray(value))
+        return [
+          key,
+          value.map((each) => (isRecord(each) && !('discounts' in each) ? tidyEntry(each) : each)),
+        ];
+      if (!AMOUNT_FIELDS.includes(key) || value === null || value === '') return [key, value];
+      const isPercent = key === 'discountPercent';
+      if (isPercent && Number(value) > 0 && Number(value) < 1)
+        warn(
+          `discountPercent ${value} is less than 1 %. For ${Math.round(Number(value) * 100)} %, write ${Math.round(Number(value) * 100)}`,
+        );
+      return [
+        key,
+        tidy(isPercent && typeof value === 'string' ? value.replace(/%\s?$/, '') : value)[0] ?? value,
+      ];
+    });
+    return Object.fromEntries(fields);
+  };
+  for (const list of ['commitments', 'trafficPrices']) {
+    const entries = file[list];
+    if (entries === null) delete file[list];
+    else if (Array.isArray(entries)) file[list] = entries.map(tidyEntry);
+  }
 }
 
 function withMemoryAsQuantity(row: unknown): unknown {

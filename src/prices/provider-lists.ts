@@ -2,6 +2,7 @@
 import { isRecord, type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
 import { AWS_NAME } from '../kubernetes/machines/aws.ts';
 import { regionCode } from '../kubernetes/machines/regions.ts';
+import { sustainedUsePercent } from '../kubernetes/machines/sustained-use.ts';
 import { toQuantity } from './cells.ts';
 
 /** A row of a provider's whole list, with the type named as node labels name it. */
@@ -212,7 +213,16 @@ function rowsOf(value: unknown): JsonRecord[] | undefined {
 /** @returns undefined for a document of none of the known layouts */
 export function readProviderList(value: unknown): JsonRecord | undefined {
   const rows = rowsOf(value)?.map(providerRow);
-  return rows && { ...(rows.some((row) => 'pricePerHour' in row) && { currency: 'USD' }), prices: rows };
+  const isGoogleList = rows?.some(
+    (row) => 'pricePerHour' in row && sustainedUsePercent(`${row['instanceType']}`) > 0n,
+  );
+  return (
+    rows && {
+      ...(rows.some((row) => 'pricePerHour' in row) && { currency: 'USD' }),
+      ...(isGoogleList && { sustainedUse: true }),
+      prices: rows,
+    }
+  );
 }
 
 /** Without `--query`, the table and text output of `aws` nest a dozen sections. Only the names are read from them. */

@@ -1,3 +1,4 @@
+import { billOf } from '../model/bill/statement.ts';
 import { canonicalSnapshot } from '../model/canonical.ts';
 import { money } from '../model/decimal.ts';
 import { inForce, targetNodes } from '../model/options/in-force.ts';
@@ -8,6 +9,7 @@ import { byName } from '../model/replicas/placement.ts';
 import type { Engine } from '../solver/highs.ts';
 import { inTurn, type Solution, solve } from '../solver/solve.ts';
 import { Asker } from './asker.ts';
+import { drawbacksOf } from './bill.ts';
 import type { Demand } from './demand.ts';
 import {
   DEFAULT_REASONS_WORK_LIMIT,
@@ -126,13 +128,13 @@ async function reasonsFor(
     }
   }
   const demand = wish && demandReasons(wanted, wish);
-  const price = money(plan.objective.price);
+  const price = money(billOf(plan).after);
   const steps = await findRelaxations(
     asker,
     question,
     {
       price,
-      before: money(plan.cost.before),
+      before: money(billOf(plan).before),
       isBest: optimum.proved,
       minimumSaving: plan.options.minimumSaving,
     },
@@ -142,11 +144,8 @@ async function reasonsFor(
 }
 
 /** The levels of the plan, as `Best` has them. */
-function optimumOf({ status, objective: { levels } }: Plan): Optimum {
-  return {
-    levels,
-    proved: status === 'optimal',
-  };
+function optimumOf(plan: Plan): Optimum {
+  return { levels: plan.objective.levels, proved: plan.status === 'optimal', drawbacks: drawbacksOf(plan) };
 }
 
 function nodeStates(plan: Plan, { hosts }: Context): NodeReasons[] {

@@ -5,6 +5,7 @@ import { DEFAULT_CURRENCY } from '../model/snapshot.ts';
 import { better } from '../solver/levels.ts';
 import { type Found as FoundAmount, findAmounts } from './amounts.ts';
 import { type Asker, type Best, bestOf } from './asker.ts';
+import { chargesOf, type Drawbacks, drawbackText } from './bill.ts';
 import { type Demand, does } from './demand.ts';
 import type { Amount, Obstacle } from './lift-rule.ts';
 import { lift, obstaclesOf } from './lift-rules.ts';
@@ -15,6 +16,8 @@ import { type Hosts, hostsOf, isSame, necessaryObstacles } from './necessary.ts'
 export interface Saving extends Amount {
   /** Whether it is exactly that; else it is at most that. */
   readonly least: boolean;
+  /** The part of the bill that grows, in words. */
+  readonly cause?: string | undefined;
 }
 
 /** Why a plan does not do what is demanded. */
@@ -50,7 +53,7 @@ export function contextOf(question: Question, asker: Asker): Context {
 }
 
 /** The value of the best plan, and whether it is proved to be. */
-export type Optimum = Pick<Best, 'levels' | 'proved'>;
+export type Optimum = Best | (Pick<Best, 'levels' | 'proved'> & { readonly drawbacks?: Drawbacks });
 
 const NONE = { isHopeless: false, amounts: [] };
 
@@ -211,7 +214,9 @@ async function savingOf(
   const { name, value } = best.levels[Math.max(at, 0)];
   const more = at < 0 ? 0n : amountOf(value) - amountOf(optimum.levels[at].value);
   const least = optimum.proved && (best.proved || more === 0n);
-  return { value: formatMoney(more), unit: unitOf(name, question), least };
+  const own = 'problem' in optimum ? chargesOf(optimum) : optimum.drawbacks;
+  const cause = own && drawbackText(chargesOf(best), own, unitOf('price', question));
+  return { value: formatMoney(more), unit: unitOf(name, question), least, ...(cause && { cause }) };
 }
 
 function unitOf(name: string, { snapshot }: Question): string {

@@ -1,9 +1,10 @@
+import { totalOf } from '../model/bill/statement.ts';
 import { formatMoney } from '../model/decimal.ts';
 import type { Question } from '../model/read-question.ts';
 import { byName } from '../model/replicas/placement.ts';
 import { isWorthwhile } from '../solver/minimum-saving.ts';
-import { billOf, moneyUnits } from '../solver/plan/money.ts';
 import type { Asker, Best } from './asker.ts';
+import { chargesOf } from './bill.ts';
 import type { Relaxation } from './explanation.ts';
 import { liftRule } from './lift-rules.ts';
 
@@ -82,7 +83,7 @@ function stepWords(rule: string, subject: string): string {
 
 /**
  * What a step of each limit saves, by solving again.
- * @param plan the price of the plan and of what runs now, in 10⁻¹² of the currency per hour; a step counts only where what it leads to
+ * @param plan the bill of the plan and of what runs now, in 10⁻¹² of the currency per hour; a step counts only where what it leads to
  * is worth making
  * @param limit work units for all of them, in equal shares
  */
@@ -124,6 +125,6 @@ function isMade(
   return isWorthwhile(minimumSaving, before - priceOf(best), best.score.moves);
 }
 
-function priceOf({ problem, score }: Best): bigint {
-  return moneyUnits(problem, billOf(problem, score.price));
+function priceOf(best: Best): bigint {
+  return totalOf(chargesOf(best));
 }

@@ -1,5 +1,6 @@
 /** Why each node stays, in one line and without a search. Every line states a fact about the final placement. */
 import { applyPlan } from '../model/apply-plan.ts';
+import { isItemized } from '../model/bill/statement.ts';
 import { inForce, targetNodes } from '../model/options/in-force.ts';
 import { isInPool } from '../model/options/pools.ts';
 import type { Plan } from '../model/plan.ts';
@@ -18,9 +19,19 @@ import {
 import { nodesToRemove } from '../model/scheduling/removable.ts';
 import { type Node, type Snapshot, type Workload, workloadKey } from '../model/snapshot.ts';
 import { counted } from '../model/values/counted.ts';
+import { BillMargins } from './bill.ts';
 
 export interface SimpleReason {
-  readonly kind: 'protected' | 'pin' | 'minimum' | 'no-price' | 'no-node' | 'no-room' | 'other';
+  readonly kind:
+    | 'protected'
+    | 'pin'
+    | 'minimum'
+    | 'no-price'
+    | 'commitment'
+    | 'traffic'
+    | 'no-node'
+    | 'no-room'
+    | 'other';
   readonly message: string;
 }
 
@@ -48,6 +59,7 @@ export function simpleReasons(given: Snapshot, plan: Plan): Map<string, SimpleRe
         layout.protection(node) ??
           layout.pin(node) ??
           layout.policy(node) ??
+          layout.bill(node) ??
           layout.obstacle(node) ??
           layout.rest(node),
       ]),
@@ -65,6 +77,7 @@ class FinalPlacement {
   readonly #arrivals: ReadonlyMap<string, readonly string[]>;
   /** Nodes that accept pods, also those that the plan removes. */
   readonly #open: readonly Node[];
+  readonly #margins: BillMargins | undefined;
   readonly #allowed = new Map<string, readonly Node[]>();
   readonly #free = new Map<string, ReadonlyMap<Node, bigint>>();
 
@@ -78,6 +91,7 @@ class FinalPlacement {
     );
     const removed = new Set(nodesToRemove(plan));
     this.#plan = plan;
+    this.#margins = isItemized(plan.bill) ? new BillMargins(after, plan) : undefined;
     this.#protected = new Set(given.defaults?.protectedNodes);
     this.#kept = new Set(options.keep?.nodes);
     this.#excluded = new Set([...options.exclude.nodes, ...options.exclude.workloads]);
@@ -124,6 +138,29 @@ class FinalPlacement {
     return undefined;
   }
 
+  /** A commitment or traffic that leaves nothing to save. */
+  bill(node: Node): SimpleReason | undefined {
+    const margins = this.#margins;
+    if (!margins) return undefined;
+    if (margins.isCovered(node.name))
+      return { kind: 'commitment', message: 'a commitment pays for it, so removing it saves nothing' };
+    for (const workload of new Set(this.#hosted.get(node.name)?.map((each) => each.workload))) {
+      const message = margins.trafficReason(workloadKey(workload), node.name, () => {
+        const needs = this.#needsOf(workload);
+        // A node that the plan removes, or does not open, is empty.
+        const hasRoom = (other: Node): boolean =>
+          needs.every(
+            ({ resource, amount, free }) => (free.get(other) ?? capacityOf(other, resource)) >= amount,
+          );
+        return this.#allowedFor(workload).flatMap((other) =>
+          other !== node && hasRoom(other) ? other.name : [],
+        );
+      });
+      if (message) return { kind: 'traffic', message };
+    }
+    return undefined;
+  }
+
   /** A pod that has nowhere to go. */
   obstacle(node: Node): SimpleReason | undefined {
     const workloads = [...new Set(this.#hosted.get(node.name)?.map(({ workload }) => workload))];
@@ -146,13 +183,7 @@ class FinalPlacement {
         };
     }
     for (const workload of workloads) {
-      const needs = [...new Set(['pods', ...Object.keys(workload.requests).sort(byName)])]
-        .map((resource) => ({
-          resource,
-          amount: requestUnits(workload, resource),
-          free: this.#freeOf(resource),
-        }))
-        .filter(({ amount }) => amount > 0n);
+      const needs = this.#needsOf(workload);
       const fits = (other: Node): boolean =>
         needs.every(({ amount, free }) => (free.get(other) ?? 0n) >= amount);
       if (this.#allowedFor(workload).some((other) => other !== node && fits(other))) continue;
@@ -192,6 +223,16 @@ class FinalPlacement {
     return 0;
   }
 
+  #needsOf(workload: Workload): { resource: string; amount: bigint; free: ReadonlyMap<Node, bigint> }[] {
+    return [...new Set(['pods', ...Object.keys(workload.requests).sort(byName)])]
+      .map((resource) => ({
+        resource,
+        amount: requestUnits(workload, resource),
+        free: this.#freeOf(resource),
+      }))
+      .filter(({ amount }) => amount > 0n);
+  }
+
   #allowedFor(workload: Workload): readonly Node[] {
     const { nodeSelector = {}, tolerations = [], spot } = workload;
     const terms = requiredTerms(workload);
@@ -222,14 +263,18 @@ class FinalPlacement {
     };
     const free = new Map(
       this.nodes.map((node) => {
-        // A node that names no pod limit has none.
-        const total = resourceUnits(resource, node.allocatable[resource] ?? (resource === 'pods' ? 1e9 : 0));
+        const total = capacityOf(node, resource);
         return [node, (this.#hosted.get(node.name) ?? []).reduce((left, each) => left - usedBy(each), total)];
       }),
     );
     this.#free.set(resource, free);
     return free;
   }
+}
+
+/** A node that names no pod limit has none. */
+function capacityOf({ allocatable }: Node, resource: string): bigint {
+  return resourceUnits(resource, allocatable[resource] ?? (resource === 'pods' ? 1e9 : 0));
 }
 
 /** The rule that keeps the replicas of a workload on different nodes, if there is one. */

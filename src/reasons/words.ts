@@ -30,8 +30,9 @@ export function inWords(question: Question, demand: Demand, found: Reasons): Rea
     };
   });
   if (!found.saving) return reasons;
-  const amount = found.saving;
-  const message = savingWords(question, demand, found);
+  const { cause, ...amount } = found.saving;
+  const message =
+    savingWords(question, demand, found) + (cause && !amount.value.startsWith('-') ? `: ${cause}` : '');
   return [...reasons, { rule: SAVING, subject, amount, message }];
 }
 

@@ -154,7 +154,7 @@ export async function prepare(
 export function draft({ canonical, resolved, identity, problem }: Prepared, run: Ended): Plan {
   const { outcome, warnings: stays } = worthwhile(problem, resolved, run);
   const warnings = [
-    ...warningsOf(canonical, resolved.ignorePriorityBelow),
+    ...warningsOf(canonical, resolved.ignorePriorityBelow, resolved.communicationPrice !== undefined),
     ...stressWarnings(canonical, resolved),
     ...engineWarning(run),
     ...stays,

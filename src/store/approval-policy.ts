@@ -25,13 +25,15 @@ function isAtLeast(amount: SQL, least: SQL): SQL {
 function isCovered(now: number): SQL {
   const policy = (field: string) => sql`json_extract(${deployments.approvalPolicy}, ${`$.${field}`})`;
   const best = (field: string) => sql`json_extract(${jobs.progress}, ${`$.best.${field}`})`;
+  // Jobs of earlier releases have no bill.
+  const saved = sql`coalesce(${best('bill.saved')}, ${best('cost.saved')})`;
   const other = sql`SELECT 1 FROM deployment_plans AS other
     WHERE other.tenant = ${deployments.tenant} AND other.deployment = ${deployments.id}`;
   const confirmedAt = sql`SELECT confirmed_at FROM deployment_snapshots AS latest
     WHERE latest.tenant = ${deployments.tenant} AND latest.id = ${deployments.snapshot}`;
   return sql`${policy('automatic')}
     AND ${best('objective.moves')} BETWEEN 1 AND coalesce(${policy('maxMoves')}, ${best('objective.moves')})
-    AND (${policy('minimumSaving')} IS NULL OR ${isAtLeast(best('cost.saved'), policy('minimumSaving'))})
+    AND (${policy('minimumSaving')} IS NULL OR ${isAtLeast(saved, policy('minimumSaving'))})
     AND (${policy('allowRecreate')} OR NOT ${deploymentPlans.allowsRecreate})
     AND ${deploymentPlans.snapshot} = ${deployments.snapshot}
     AND NOT EXISTS (${other} AND other.state = 'claimed' AND other.claimed_until > ${now})

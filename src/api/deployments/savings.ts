@@ -44,14 +44,16 @@ const RealizedSaving = z
   .strictObject({
     currency: z.string(),
     since: Moment.describe('When the first snapshot after a claim arrived.'),
-    billBefore: Amount.describe('Hourly price of all nodes in the snapshot before that one.'),
-    billNow: Amount.describe('Hourly price of all nodes in the latest snapshot, including empty ones.'),
+    billBefore: Amount.describe('Hourly bill of the snapshot before that one.'),
+    billNow: Amount.describe(
+      'Hourly bill of the latest snapshot: all nodes, including empty ones, with commitments and traffic.',
+    ),
     perHour: Amount.optional().describe(
-      'The difference. Negative if the bill has risen, and absent while more nodes lack a price than before.',
+      'The difference. Negative if the bill has risen, and absent while more nodes lack a price than before, or only one of the bills has traffic data.',
     ),
     total: Amount.describe('The difference, summed over time.'),
   })
-  .meta({ id: 'RealizedSaving', description: 'The change in the node bill, whatever caused it.' });
+  .meta({ id: 'RealizedSaving', description: 'The change in the bill, whatever caused it.' });
 const Savings = z
   .strictObject({
     items: z.array(Saving).describe('What the applied plans promised. One for each currency.'),
@@ -98,8 +100,8 @@ export function savings(app: OpenAPIHono<AppEnv>, { now }: Pick<Service, 'now'>)
       const { deployment } = await findDeployment(context);
       const applied = (await appliedPlans(storeOf(context), deployment.id)).map(
         ({ id, changedAt, summary }) => {
-          const { cost }: Pick<Plan, 'cost'> = JSON.parse(summary ?? '{}');
-          return { id, changedAt, currency: cost.currency, saved: money(cost.saved) };
+          const { cost, bill }: Pick<Plan, 'cost' | 'bill'> = JSON.parse(summary ?? '{}');
+          return { id, changedAt, currency: cost.currency, saved: money((bill ?? cost).saved) };
         },
       );
       const until = now();

@@ -13,8 +13,8 @@ export const JobState = z.enum(JOB_STATES).meta({
     'Three states are final. `succeeded`: the search finished. `stopped`: it ended early with the best plan so far. `failed`: there is no plan.',
 });
 
-const { status, strategy, cost, objective, solverVersion } = Plan.shape;
-export const BestPlan = z.strictObject({ status, strategy, cost, objective, solverVersion }).meta({
+const { status, strategy, cost, bill, objective, solverVersion } = Plan.shape;
+export const BestPlan = z.strictObject({ status, strategy, cost, bill, objective, solverVersion }).meta({
   id: 'BestPlan',
   description: 'Summary of the best plan so far. `objective` has the bound and gap.',
 });
@@ -86,6 +86,7 @@ export const progressExample = {
     status: plan.status,
     strategy: plan.strategy,
     cost: plan.cost,
+    bill: plan.bill,
     objective: plan.objective,
     solverVersion: plan.solverVersion,
   },

@@ -1,6 +1,6 @@
 import { z } from '@hono/zod-openapi';
 import { ReadError } from '../../input/read-error.ts';
-import { PriceRow, SETTINGS } from '../../kubernetes/input/settings.ts';
+import { BILL_TERMS, PriceRow, SETTINGS } from '../../kubernetes/input/settings.ts';
 import type { ClusterSnapshot, Given } from '../../kubernetes/to-snapshot.ts';
 import { AMOUNT_RULES } from '../../model/input/amount-rules.ts';
 import { inDocumentOrder } from '../../model/input/document-order.ts';
@@ -38,6 +38,8 @@ const others = {
     .describe(
       '`data.result` of the Prometheus query `node_total_hourly_cost` (OpenCost). Used for nodes with no other price.',
     ),
+  ...BILL_TERMS,
+  calls: Snapshot.shape.calls.describe('The call graph, such as `calls` of `POST /v1/call-graphs`.'),
   ...SETTINGS,
 };
 

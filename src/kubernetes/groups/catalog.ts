@@ -8,6 +8,7 @@ import { byName } from '../../model/replicas/placement.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { NO_AMOUNTS, plus } from '../input/amounts.ts';
 import { diskKindsOf } from '../machines/names.ts';
+import { withSustainedUse } from '../machines/sustained-use.ts';
 import type { ClusterNode } from '../nodes/node.ts';
 import { labelsAskedFor } from '../nodes/snapshot-nodes.ts';
 import { LABELS } from '../pins/annotations.ts';
@@ -61,7 +62,13 @@ export function buildCatalog(
   request: CatalogRequest = {},
 ): Catalog {
   const notes = new Set<string>();
-  const offers = allOffers(rows ?? [], source, (text) => notes.add(text), request);
+  const { nodes, assumptions } = source.snapshot;
+  // Offers are compared with the running nodes at list prices, and discounted afterwards.
+  const atList = nodes.map((node) => ({ ...node, pricePerHour: node.listPricePerHour ?? node.pricePerHour }));
+  const snapshot = { ...source.snapshot, nodes: atList };
+  const offers = allOffers(rows ?? [], { ...source, snapshot }, (text) => notes.add(text), request).map(
+    (offer) => (assumptions?.sustainedUse ? { ...offer, pool: withSustainedUse(offer.pool) } : offer),
+  );
   const perCpu = ({ pool, type }: TypeOffer): number => Number(pool.pricePerHour) / type.cpu;
   offers.sort((a, b) => perCpu(a) - perCpu(b) || byName(a.pool.name, b.pool.name));
   if (offers.length > LIMITS.pools)
@@ -123,6 +130,7 @@ function allOffers(
       ...GROUP_LABELS,
       CAPACITY_TYPE,
       LABELS.instanceType[0],
+      ...(snapshot.commitments || snapshot.assumptions?.sustainedUse ? [LABELS.os[0], LABELS.region[0]] : []),
       ...labelsAskedFor(snapshot.workloads),
     ],
   };

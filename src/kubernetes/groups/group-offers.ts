@@ -104,7 +104,10 @@ export class GroupOffers {
     const isSpot = site.capacityType === 'spot';
     const wanted = types.filter((type) => this.#isWanted(type, site));
     const isPreferred = (type: InstanceType): boolean =>
-      typesPerSite === undefined || isCurrent(type) || this.#families.has(familyOf(type.name));
+      typesPerSite === undefined ||
+      isCurrent(type) ||
+      this.#isReserved(type) ||
+      this.#families.has(familyOf(type.name));
     const peers = this.#peers.filter(({ os }) => os === site.os);
     const loadsOn = (nodes: readonly ClusterNode[]): Load[] =>
       nodes.flatMap(({ name }) => loads.byNode.get(name) ?? []);
@@ -116,12 +119,14 @@ export class GroupOffers {
     const pick = (some: readonly InstanceType[]): Option[] => {
       const options = some.flatMap((type) => this.#option(type, site, selectors) ?? []);
       if (typesPerSite === undefined) return options;
-      return shortlist(
+      const best = shortlist(
         options,
         local.length > 0 ? local : all,
         typesPerSite + (isSpot ? SPOT_TYPES : 0),
         isSpot ? SPOT_TYPES : 1,
       );
+      // List prices say nothing about a type that is already paid for.
+      return [...new Set([...best, ...options.filter(({ type }) => !isSpot && this.#isReserved(type))])];
     };
     const preferred = pick(wanted.filter(isPreferred));
     const options = preferred.length > 0 ? preferred : pick(wanted.filter((type) => !isPreferred(type)));
@@ -142,6 +147,11 @@ export class GroupOffers {
       const count = fittingCount(Math.min(enough, useful, share), capacity, this.#template.headroom);
       return count > 0 ? this.#offer(option, site, count) : [];
     });
+  }
+
+  #isReserved({ name }: InstanceType): boolean {
+    const { commitments = [] } = this.#context.snapshot;
+    return commitments.some(({ instanceType }) => instanceType?.toLowerCase() === name.toLowerCase());
   }
 
   #isWanted({ arch, kind, rows, name }: InstanceType, site: Site): boolean {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { Commitments, TrafficPrices } from '../../model/bill/format.ts';
 import { Money, Quantity } from '../../model/values/amounts.ts';
 import { Unpin } from '../../model/warnings/assumptions.ts';
 import { SPECIAL_KINDS } from '../machines/machine-type.ts';
@@ -42,6 +43,20 @@ export const PriceRow = z
     id: 'PriceRow',
     description: 'The most specific matching row wins: by `os`, then `zone`, then `region`.',
   });
+
+/** What a price file may say about the bill beside node prices. */
+export const BILL_TERMS = {
+  trafficPrices: TrafficPrices.optional().describe(
+    "Prices between zones or regions. They override the estimates from the clouds' usual rates.",
+  ),
+  commitments: Commitments.optional(),
+  sustainedUse: z
+    .boolean()
+    .optional()
+    .describe(
+      "Whether the prices are list prices, from which Google's sustained-use discount is deducted. Default: true if all prices are estimated.",
+    ),
+};
 
 /** Settings of the conversion from a dump to a snapshot. */
 export const SETTINGS = {

@@ -1,10 +1,12 @@
 import type { Node as NodeObject, Pod } from 'kubernetes-types/core/v1';
+import { INSTANCE_LABELS } from '../../model/bill/instances.ts';
 import { formatUnits } from '../../model/quantity.ts';
 import { byName } from '../../model/replicas/placement.ts';
 import { preferredTerms, requiredTerms } from '../../model/scheduling/node-selection.ts';
 import { podDemands, podPreferences, ZONE } from '../../model/scheduling/pod-selection.ts';
 import type { Node, Workload } from '../../model/snapshot.ts';
 import type { PolicyPin } from '../../model/warnings/assumptions.ts';
+import { withSustainedUse } from '../machines/sustained-use.ts';
 import type { ClusterPod } from '../pods/pod.ts';
 import type { Prices } from '../prices.ts';
 import type { Warnings } from '../warnings.ts';
@@ -62,10 +64,18 @@ function lastSystemNodes(nodes: readonly ClusterNode[]): Set<string> {
 export function nodesOf(
   nodes: readonly ClusterNode[],
   workloads: readonly PlacedWorkload[],
-  { overhead, prices, retained }: { overhead: Overhead; prices: Prices; retained: Retained },
+  {
+    overhead,
+    prices,
+    retained,
+    isCommitted,
+  }: { overhead: Overhead; prices: Prices; retained: Retained; isCommitted?: boolean },
   warnings: Warnings,
 ): Node[] {
-  const labels = labelsAskedFor(workloads.map(({ workload }) => workload));
+  const labels = new Set([
+    ...labelsAskedFor(workloads.map(({ workload }) => workload)),
+    ...(isCommitted ? Object.values(INSTANCE_LABELS).flat() : []),
+  ]);
   const requested = new Set(workloads.flatMap(({ workload }) => Object.keys(workload.requests)));
   const resources = [...requested.union(new Set(['cpu', 'memory', 'pods']))].sort(byName);
   return nodes.map((node): Node => {
@@ -74,7 +84,7 @@ export function nodesOf(
     const removableReason = retained.get(node.name);
     const left = overhead.leftOn(node, resources, warnings);
     const own = [...labels].filter((key) => node.labels.has(key)).map((key) => [key, node.labels.get(key)]);
-    return {
+    const converted: Node = {
       name: node.name,
       ...(location !== undefined && { location }),
       ...(pricePerHour !== undefined && { pricePerHour }),
@@ -86,6 +96,7 @@ export function nodesOf(
       ...(node.unschedulable && { unschedulable: true }),
       ...(!node.ready && { ready: false }),
     };
+    return prices.areListPrices ? withSustainedUse(converted, node) : converted;
   });
 }
 

@@ -25,6 +25,10 @@ export const Assumptions = z
       .boolean()
       .optional()
       .describe('Whether all prices, and therefore all costs and savings, are estimated from node sizes.'),
+    sustainedUse: z
+      .boolean()
+      .optional()
+      .describe("Whether Google's sustained-use discount for a full month is deducted from list prices."),
     unpin: Unpin.optional().describe('Pin reasons that were overridden.'),
   })
   .meta({
@@ -35,11 +39,12 @@ export const Assumptions = z
 export type Assumptions = z.infer<typeof Assumptions>;
 
 /** The field in normal form, absent when it says nothing. */
-export function assumptionsField({ estimatedPrices, unpin = [] }: Assumptions = {}): {
+export function assumptionsField({ estimatedPrices, sustainedUse, unpin = [] }: Assumptions = {}): {
   assumptions?: Assumptions;
 } {
   const assumptions = {
     ...(estimatedPrices && { estimatedPrices }),
+    ...(sustainedUse && { sustainedUse }),
     ...(unpin.length > 0 && { unpin: POLICY_PINS.filter((code) => unpin.includes(code)) }),
   };
   return Object.keys(assumptions).length > 0 ? { assumptions } : {};

@@ -16,11 +16,12 @@ import { hasTraffic } from './stress.ts';
  * What a snapshot leaves open, and what is made of it. Nothing is guessed: an unknown price saves nothing, nothing moves
  * into an unknown latency, a replica that requests nothing takes only its pod. Sorted by code, then subject.
  */
-export function warningsOf(given: Snapshot, ignorePriorityBelow?: number): Warning[] {
+export function warningsOf(given: Snapshot, ignorePriorityBelow?: number, weighsDelay = false): Warning[] {
   const snapshot = withoutPlaceholders(given, ignorePriorityBelow);
   const byCode = [
     allPinned(snapshot),
-    assumedLatencies(snapshot),
+    // Traffic prices give stress a purpose that needs no latencies.
+    snapshot.trafficPrices?.length && !snapshot.latency && !weighsDelay ? [] : assumedLatencies(snapshot),
     bestEffort(snapshot),
     (snapshot.warnings ?? []).map((warning): Warning => ({ ...warning, code: 'conversion' })),
     bandwidthWarnings(snapshot),

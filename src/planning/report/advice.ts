@@ -71,6 +71,8 @@ function whyNothing({ plan, warnings, cluster }: Figures, reasons: readonly Simp
   if (kind === 'pin') return `pods that cannot move keep ${some}`;
   if (kind === 'minimum') return `node group minimums keep ${some}`;
   if (kind === 'no-price') return `there is no price for ${some}`;
+  if (kind === 'commitment') return `commitments already pay for ${some}`;
+  if (kind === 'traffic') return `the cost of traffic keeps ${some}`;
   if (kind === 'no-node') return `pods that may run nowhere else keep ${some}`;
   if (kind === 'no-room')
     return `no node's pods fit on the others (${cluster.before.cpuPercent} % of CPU and ${cluster.before.memoryPercent} % of memory are requested)`;

@@ -148,8 +148,8 @@ const Step = z
       .describe(
         "`saves`: cheaper than the step before. `included`: the report's own plan already allows it. `needs-data`: see `requires`.",
       ),
-    monthlyCost: Amount.optional().describe('The cost with this step and all steps before it.'),
-    monthlySaving: Amount.optional().describe("Today's cost less `monthlyCost`."),
+    monthlyCost: Amount.optional().describe('The bill with this step and all steps before it.'),
+    monthlySaving: Amount.optional().describe("Today's bill less `monthlyCost`."),
     gap: Amount.optional().describe('How far the step can be from its optimum, as a fraction.'),
     risk: z.string().describe('What the step risks, in one sentence.'),
     requires: z
@@ -237,6 +237,11 @@ export const Report = z
     headline: z.string().describe('The saving, or why there is none.'),
     currency: z.string(),
     monthlySaving: Amount.describe('Over 730 hours. It includes nodes that are already empty.'),
+    monthlyBill: z.strictObject({ before: Amount, after: Amount }).meta({
+      id: 'MonthlyBill',
+      description:
+        'The bill that `monthlySaving` is about: all nodes, with commitments and traffic. `plan.bill` has its parts.',
+    }),
     savedPercent: Amount.optional().describe('Rounded down. Absent unless every node has a price.'),
     isEstimated: z.boolean().describe('Whether some prices are estimates.'),
     cluster: z

@@ -1,5 +1,6 @@
 import { nodeGroupChanges } from '../../kubernetes/groups/changes.ts';
 import { ESTIMATED_OFFERS } from '../../kubernetes/groups/offer-prices.ts';
+import { billOf } from '../../model/bill/statement.ts';
 import { formatDecimal, formatMoney } from '../../model/decimal.ts';
 import type { Plan } from '../../model/plan.ts';
 import { resourceUnits } from '../../model/quantity.ts';
@@ -17,7 +18,16 @@ import type { Report, ReportWarning, Step } from './format.ts';
 import { clusterOf, reportNodes } from './nodes.ts';
 import { planWithoutReserve, reserveCostText, resilienceReport, resilienceText } from './resilience.ts';
 import { firstStep, furtherSteps } from './steps.ts';
-import { details, sentence, signedMoney, someOf, status } from './wording.ts';
+import {
+  billToday,
+  details,
+  hasEstimatedTraffic,
+  monthlyAmount,
+  sentence,
+  signedMoney,
+  someOf,
+  status,
+} from './wording.ts';
 
 /** Plans a request and every further step. The same request gives the same report by every route. */
 export async function createReport(request: Question, solve: Solve): Promise<Report> {
@@ -35,7 +45,9 @@ export function reportOn(
   const reasons = simpleReasons(snapshot, plan);
   const nodes = reportNodes(snapshot, plan, reasons);
   const cluster = clusterOf(nodes);
-  const [before, after] = [cluster.before, cluster.after].map(({ monthlyCost }) => signedMoney(monthlyCost));
+  const [before, after] = [billToday(plan), billOf(plan).after].map((bill) =>
+    signedMoney(monthlyAmount(bill)),
+  );
   const unpriced = snapshot.nodes.filter(({ pricePerHour }) => pricePerHour === undefined).length;
   const warnings = warningsOf(request, plan);
   const steps = [
@@ -46,10 +58,12 @@ export function reportOn(
   const saving = {
     currency: plan.cost.currency,
     monthlySaving: formatMoney(before - after),
+    monthlyBill: { before: formatMoney(before), after: formatMoney(after) },
     ...(unpriced === 0 &&
       before > 0n && { savedPercent: formatDecimal(((before - after) * 10_000n) / before, 2) }),
     isEstimated:
       plan.assumptions?.estimatedPrices === true ||
+      hasEstimatedTraffic(plan) ||
       Boolean(plan.opened?.length && warnings.some(({ message }) => message.startsWith(ESTIMATED_OFFERS))),
   };
   return {
@@ -128,11 +142,8 @@ function factsOf(plan: Plan, resilience: Report['resilience']): string[] {
     .map(sentence);
 }
 
-function caveatsOf(
-  { violations = [], unmet = [], unreached = [], assumptions }: Plan,
-  unpriced: number,
-  warnings: readonly ReportWarning[],
-): string[] {
+function caveatsOf(plan: Plan, unpriced: number, warnings: readonly ReportWarning[]): string[] {
+  const { violations = [], unmet = [], unreached = [], assumptions } = plan;
   const missed = unmet.length + unreached.length;
   return [
     violations.length > 0 && `This plan breaks ${counted(violations.length, 'rules')}. Do not apply it.`,
@@ -141,6 +152,11 @@ function caveatsOf(
       'The dump looks partial, so do not remove nodes yet. Plan from a full dump or the cluster.',
     warnings.find(({ code }) => code === RIGHT_SIZED)?.message,
     assumptions?.estimatedPrices && 'Prices are estimated. Add a price file for real figures.',
+    hasEstimatedTraffic(plan) &&
+      'Traffic prices are estimated. State yours as trafficPrices in the price file.',
+    warnings.some(({ code }) => code === 'unknown-traffic-cost') &&
+      'The cost of some traffic is unknown, and may exceed the saving.',
+    assumptions?.sustainedUse && "Prices include Google's sustained-use discount for a full month.",
     unpriced > 0 &&
       `No price for ${counted(unpriced, 'nodes')}. Such nodes count as free, so the plan may fill them.`,
     assumptions?.unpin?.length && `Pods may move despite these pins: ${assumptions.unpin.join(', ')}.`,

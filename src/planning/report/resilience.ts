@@ -1,4 +1,5 @@
 /** What the cluster can absorb before and after a plan, and what its reserve costs. */
+import { billOf } from '../../model/bill/statement.ts';
 import { type Resilience, resilienceOf } from '../../model/check/resilience.ts';
 import type { Plan } from '../../model/plan.ts';
 import { type Solve, type Solved, solveWithinLimits } from '../solve-request.ts';
@@ -26,7 +27,7 @@ export function resilienceReport({ request, plan }: Solved, unreserved?: Plan): 
     after: after[part].failing.length,
     total: after[part].total,
   });
-  const extra = unreserved && signedMoney(plan.cost.after) - signedMoney(unreserved.cost.after);
+  const extra = unreserved && signedMoney(billOf(plan).after) - signedMoney(billOf(unreserved).after);
   return {
     rollouts: counts('rollouts'),
     nodeLoss: counts('nodeLoss'),

@@ -1,4 +1,5 @@
 /** The step that lowers requests. It lists only the changes that its saving needs. */
+import { billOf } from '../../model/bill/statement.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { Question } from '../../model/read-question.ts';
 import type { Resize } from '../../model/resizes.ts';
@@ -15,7 +16,7 @@ function resizesOf({ snapshot }: Question): readonly Resize[] {
 }
 
 function costOf({ plan }: Pick<Solved, 'plan'>): bigint {
-  return signedMoney(plan.cost.after);
+  return signedMoney(billOf(plan).after);
 }
 
 export function lacksUsage({ snapshot }: Question): string | undefined {

@@ -1,5 +1,6 @@
 /** "What else could I save?": each step relaxes the request of the step before it, and is solved and checked. */
 
+import { billOf } from '../../model/bill/statement.ts';
 import { formatDecimal } from '../../model/decimal.ts';
 import { DEFAULT_WORK_LIMIT } from '../../model/options.ts';
 import type { Level, Plan } from '../../model/plan.ts';
@@ -9,7 +10,7 @@ import { isRightSized } from '../right-sizing/resized.ts';
 import { type Solve, type Solved, solveWithinLimits, withPermissions } from '../solve-request.ts';
 import type { Step, StepId, StepOptions } from './format.ts';
 import { STEPS, type StepRule } from './step-rules.ts';
-import { monthlyAmount, signedMoney, sumOfPrices } from './wording.ts';
+import { billToday, monthlyAmount, signedMoney } from './wording.ts';
 
 /** A step gets a share of the plan's work, but at least what choosing and packing new nodes takes at this size. */
 const STEP_WORK = { share: 0.3, base: 1_000_000, perReplica: 600 };
@@ -91,7 +92,7 @@ async function tryStep(
   if (fault) return [stepOf('needs-data', options, fault), reached];
   const { plan } = await solveWithinLimits(request, solve);
   // The earlier plan also holds for this step, so the cost never rises.
-  const isCheaper = signedMoney(plan.cost.after) < signedMoney(reached.best.cost.after);
+  const isCheaper = signedMoney(billOf(plan).after) < signedMoney(billOf(reached.best).after);
   if (!isCheaper || !(rule.isUsed?.(request, plan) ?? true)) {
     const figures = figuresOf(reached.best, plan, first.plan);
     // A step that can be narrowed has a price for the user, so later steps do without it.
@@ -179,8 +180,8 @@ function levelOf({ objective: { levels } }: Plan): Level {
  * @param first the report's plan, which knows today's bill
  */
 function figuresOf(plan: Plan, bounding: Plan, first: Plan): Figures {
-  const after = signedMoney(plan.cost.after);
-  const today = signedMoney(first.cost.before) + sumOfPrices(first.returnable);
+  const after = signedMoney(billOf(plan).after);
+  const today = billToday(first);
   const [value, bound] = [levelOf(plan).value, levelOf(bounding).bound].map(signedMoney);
   return {
     monthlyCost: monthlyAmount(after),

@@ -1,4 +1,6 @@
 /** Amounts and claims, worded alike in the terminal, the reports and the page. */
+import type { BeforeAndAfter } from '../../model/bill/format.ts';
+import { billOf, isItemized } from '../../model/bill/statement.ts';
 import { formatMoney, MONEY_SCALE, money } from '../../model/decimal.ts';
 import type { Plan } from '../../model/plan.ts';
 import { counted } from '../../model/values/counted.ts';
@@ -41,6 +43,22 @@ export function perMonth(perHour: string | number): string {
 
 export function sumOfPrices(nodes: readonly { pricePerHour?: string | number | undefined }[]): bigint {
   return nodes.reduce((sum, { pricePerHour = 0 }) => sum + money(pricePerHour), 0n);
+}
+
+/** The hourly bill before a plan, including the nodes that are already empty. */
+export function billToday(plan: Plan): bigint {
+  const { before, returnable } = billOf(plan);
+  return signedMoney(before) + (returnable === undefined ? sumOfPrices(plan.returnable) : money(returnable));
+}
+
+export function hasEstimatedTraffic({ warnings }: Plan): boolean {
+  return warnings.some(({ code, subject }) => code === 'estimated-prices' && subject === 'trafficPrices');
+}
+
+/** An hourly amount without the decimals beyond a millionth, which traffic charges have. */
+export function hourly(amount: string): string {
+  const cut = amount.replace(/(\.\d{6})\d+$/, '$1');
+  return cut === amount || Number(cut) === 0 ? amount : formatMoney(signedMoney(cut));
 }
 
 /** Per mille, rounded up: a gap is never shown smaller than it is. */
@@ -110,10 +128,33 @@ export function status({ status, objective, binding, options, violations = [] }:
 }
 
 /** Figures of a plan beside its cost, each with a label. */
-export function details({ cost, objective, calls, communication }: Plan): [label: string, text: string][] {
+export function details({
+  cost,
+  bill,
+  objective,
+  calls,
+  communication,
+}: Plan): [label: string, text: string][] {
   const { preferences } = objective;
+  const changed = ({ before, after }: BeforeAndAfter): string =>
+    before === after ? hourly(before) : `${hourly(before)} → ${hourly(after)}`;
+  const parts = (['nodes', 'commitments', 'traffic'] as const).flatMap((name) => {
+    const part = bill?.[name];
+    return part ? `${name === 'nodes' && bill.commitments ? 'uncovered nodes' : name} ${changed(part)}` : [];
+  });
+  const unused = bill?.unusedCommitment;
   const lines: [string, string | false | undefined][] = [
-    ['Peak', cost.peak !== cost.before && `${cost.peak} ${cost.currency} per hour during the run`],
+    ['Parts', isItemized(bill) && `${parts.join(', ')} ${cost.currency} per hour`],
+    [
+      'Unused',
+      unused &&
+        `${hourly(unused.before)} ${cost.currency} per hour of commitments before, ${hourly(unused.after)} after`,
+    ],
+    [
+      'Peak',
+      cost.peak !== cost.before &&
+        `${cost.peak} ${cost.currency} per hour${isItemized(bill) ? ' in node prices' : ''} during the run`,
+    ],
     [
       'Unmet',
       preferences &&

@@ -15,11 +15,13 @@ import { MOST_NON_ZEROS } from './work.ts';
 
 /** Work units of the search that goes first where preferences or communication weigh something: the heuristic knows nothing of them. */
 const FIRST_SEARCH_UNITS = 500_000;
+/** A tiny program is solved sooner than the search ends. */
+const UNITS_PER_PLACEMENT = 2000;
 
 /** Starts from the heuristic's answer where that beats staying and keeps every row. */
 export async function askHeuristic(problem: Problem, state: State, engine: Engine): Promise<number> {
   const [first, units] = weighsPlaces(problem)
-    ? [search, FIRST_SEARCH_UNITS]
+    ? [search, Math.min(FIRST_SEARCH_UNITS, UNITS_PER_PLACEMENT * problem.movableReplicas * problem.nodes)]
     : [heuristic, Number.POSITIVE_INFINITY];
   const { best, work } = await first.step(problem, first.start(problem), units, engine);
   const { slots } = evaluate(problem, best);

@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { billOf, isItemized } from '../../../src/model/bill/statement.ts';
 import { money } from '../../../src/model/decimal.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import { counted } from '../../../src/model/values/counted.ts';
@@ -7,8 +8,10 @@ import { type Point, StepChart } from '../ui/chart.tsx';
 import { Card, Table } from '../ui/parts.tsx';
 
 /** A plan without a curve can still be stopped after any slot. */
-function partsOf({ savingCurve, slots }: Plan): { moves: number; cost: string }[] {
-  if (savingCurve?.length) return savingCurve;
+function partsOf({ savingCurve, slots, bill, objective }: Plan): { moves: number; cost: string }[] {
+  if (savingCurve?.length) return savingCurve.map(({ moves, cost, bill = cost }) => ({ moves, cost: bill }));
+  // Slots state node prices only.
+  if (isItemized(bill)) return [{ moves: objective.moves, cost: bill.after }];
   let moves = 0;
   return slots.map((slot) => {
     moves += slot.moves.length;
@@ -17,7 +20,8 @@ function partsOf({ savingCurve, slots }: Plan): { moves: number; cost: string }[
 }
 
 export function SavingCurve({ plan }: { plan: Plan }): JSX.Element {
-  const { before, currency } = plan.cost;
+  const { currency } = plan.cost;
+  const { before } = billOf(plan);
   const parts = partsOf(plan);
   const points = parts.map(
     ({ moves, cost }): Point => [moves, (Number(before) - Number(cost)) * HOURS_PER_MONTH],

@@ -17,10 +17,10 @@ export function Steps({
   isLoading,
   status,
 }: StepsProps & { report: Report }): JSX.Element | null {
-  const { steps, currency, cluster } = report;
+  const { steps, currency, monthlyBill } = report;
   const [first, ...further] = steps;
   if (further.length === 0 && !status) return null;
-  const today = Number(cluster.before.monthlyCost);
+  const today = Number(monthlyBill.before);
   const idle = further.filter((step) => step.status === 'no-saving').map(({ title }) => title);
   const row = (step: Step): JSX.Element => {
     const { id, title, monthlyCost = '0', monthlySaving = '0', gap = '0', risk, requires, flags } = step;

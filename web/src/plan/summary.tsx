@@ -6,7 +6,18 @@ import { gapOf, number } from '../ui/format.ts';
 import { Stat } from '../ui/parts.tsx';
 
 export function Summary({ report }: { report: Report }): JSX.Element {
-  const { headline, plan, cluster, monthlySaving, savedPercent, currency, facts, caveats, next } = report;
+  const {
+    headline,
+    plan,
+    cluster,
+    monthlySaving,
+    monthlyBill,
+    savedPercent,
+    currency,
+    facts,
+    caveats,
+    next,
+  } = report;
   const { objective, downtime } = plan;
   const removed = report.nodesToRemove.length;
   const added = cluster.after.nodes - cluster.before.nodes + removed;
@@ -21,7 +32,9 @@ export function Summary({ report }: { report: Report }): JSX.Element {
           value={formatAmount(monthlySaving.replace('-', ''))}
           unit={currency}
         >
-          {change(cluster, ({ monthlyCost }) => formatAmount(monthlyCost))}
+          {[...new Set([monthlyBill.before, monthlyBill.after].map((bill) => formatAmount(bill)))].join(
+            ' → ',
+          )}
           {Number(savedPercent) > 0 && ` (${savedPercent}\u00a0%\u00a0less)`}
         </Stat>
         <Stat label="Gap to the best plan" value={gapOf(plan)}>

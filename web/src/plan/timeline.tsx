@@ -1,11 +1,13 @@
 import type { JSX } from 'preact';
+import { isItemized } from '../../../src/model/bill/statement.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import { counted } from '../../../src/model/values/counted.ts';
 import { perMonth } from '../../../src/planning/report/wording.ts';
 import { number } from '../ui/format.ts';
 
-function describe({ slots, cost }: Plan, step: number): [title: string, detail: string] {
-  const price = (amount: string): string => `${perMonth(amount)} ${cost.currency} per month`;
+function describe({ slots, cost, bill }: Plan, step: number): [title: string, detail: string] {
+  const price = (amount: string): string =>
+    `${perMonth(amount)} ${cost.currency} per month${isItemized(bill) ? ' in node prices' : ''}`;
   if (step === 0) return ['Before the plan', price(cost.before)];
   if (step > slots.length) return ['After the plan', price(cost.after)];
   const { moves, emptied, cost: after } = slots[step - 1];

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
+import { billOf } from '../../../src/model/bill/statement.ts';
 import { HOURS_PER_MONTH, perMonth } from '../../../src/planning/report/wording.ts';
 import { type Point, StepChart } from '../ui/chart.tsx';
 import { gapOf, number } from '../ui/format.ts';
@@ -27,7 +28,7 @@ export function Search({
         .map((level): Point => [seconds, Number(level[field]) * HOURS_PER_MONTH]),
     ),
   );
-  if (best) series[0].unshift([0, Number(best.cost.before) * HOURS_PER_MONTH]);
+  if (best) series[0].unshift([0, Number(billOf(best).before) * HOURS_PER_MONTH]);
   return (
     <section class="card stack" aria-label="Search">
       <div class="row spread">
@@ -43,11 +44,11 @@ export function Search({
           <dl class="stats saving">
             <Stat
               label={`${isEstimated ? 'Estimated saving' : 'Saving'} per month so far`}
-              value={perMonth(best.cost.saved)}
+              value={perMonth(billOf(best).saved)}
               unit={best.cost.currency}
             />
             <Stat label="Gap to the best plan" value={gapOf(best)} />
-            <Stat label="Cost per month" value={perMonth(best.cost.after)} />
+            <Stat label="Cost per month" value={perMonth(billOf(best).after)} />
             <Stat label="Moves" value={number(best.objective.moves)} />
           </dl>
           <StepChart

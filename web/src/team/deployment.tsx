@@ -4,8 +4,10 @@ import {
   type DeploymentPlan,
   type PlanState,
   paginate,
+  type RealizedSaving,
   type Saving,
 } from '../../../sdk/typescript/src/index.ts';
+import { billOf } from '../../../src/model/bill/statement.ts';
 import { HOURS_PER_MONTH, perMonth } from '../../../src/planning/report/wording.ts';
 import { Status } from '../api/problem.tsx';
 import { api } from '../api/session.ts';
@@ -55,6 +57,29 @@ function Savings({
   );
 }
 
+function Realized({ realized }: { realized: RealizedSaving }): JSX.Element {
+  const { currency, since, billBefore, billNow, perHour, total } = realized;
+  return (
+    <Card
+      title="Change in the bill"
+      hint="From the snapshots since the first run, whatever caused the change."
+    >
+      <dl class={Number(perHour) > 0 ? 'stats saving' : 'stats'}>
+        <Stat
+          label="Realized per month"
+          value={perHour === undefined ? 'unknown' : perMonth(perHour)}
+          unit={currency}
+        >
+          {perMonth(billBefore)} → {perMonth(billNow)}
+        </Stat>
+        <Stat label="Realized so far" value={number(Number(total))} unit={currency}>
+          since {dateTime(since)}
+        </Stat>
+      </dl>
+    </Card>
+  );
+}
+
 export function DeploymentPage({ name }: { name: string }): JSX.Element {
   const [count, setCount] = useState(PAGE);
   // Waiting plans are listed separately, so that newer history cannot hide them.
@@ -87,7 +112,7 @@ export function DeploymentPage({ name }: { name: string }): JSX.Element {
           </>
         ),
         Alert: ({ id }) => triggers.data?.get(id)?.[0] ?? '–',
-        'Saving per month': ({ best }) => best && `${perMonth(best.cost.saved)} ${best.cost.currency}`,
+        'Saving per month': ({ best }) => best && `${perMonth(billOf(best).saved)} ${best.cost.currency}`,
         Gap: ({ best }) => best && gapOf(best),
         Moves: ({ best }) => best?.objective.moves,
       }}
@@ -108,6 +133,7 @@ export function DeploymentPage({ name }: { name: string }): JSX.Element {
       {savings.data?.data.items.map((saving) => (
         <Savings key={saving.currency} saving={saving} />
       ))}
+      {savings.data?.data.realized && <Realized realized={savings.data.data.realized} />}
       {history && <Card title="History">{table('Other plans', history)}</Card>}
       {lists.data?.[0].length === count && (
         <div>
