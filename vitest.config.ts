@@ -13,6 +13,8 @@ const MOCKING = ['test/solver/exit-check.test.ts'];
 
 /** The slowest property tests run as `test:properties`, which keeps `npm test` short. */
 const PROPERTIES = [
+  'test/bill/random.test.ts',
+  'test/model/check/reserve-brute-force.test.ts',
   'test/oracle-replay/mutated-plans.test.ts',
   'test/reasons/{brute-force,minimality}.test.ts',
   'test/solver/{choices-brute-force,exact-merged,fixpoint,fuzz,fuzz-rules,kinds}.test.ts',

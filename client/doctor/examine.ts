@@ -1,6 +1,6 @@
 import type { EndpointSlice } from 'kubernetes-types/discovery/v1';
+import { Unvalidated } from '../../src/kubernetes/input/unvalidated.ts';
 import { matches, readSelector } from '../../src/kubernetes/scheduling/label-selector.ts';
-import { Claimed } from '../../src/kubernetes/volumes/claimed.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
 import { collect } from '../cluster/collect.ts';
 import type { Kube } from '../cluster/kube.ts';
@@ -96,7 +96,7 @@ function isConcerned({ name, namespaceSelector = {} }: Webhook, { snapshot, coll
   const movable = snapshot.workloads.filter(({ movable }) => movable !== false);
   const moving = new Set(movable.map(({ namespace = 'default' }) => namespace));
   const origin = { title: name, errors: new ErrorList(), faulty: new Set<string>() };
-  const selector = readSelector(new Claimed(namespaceSelector, origin, [], 'namespaceSelector'));
+  const selector = readSelector(new Unvalidated(namespaceSelector, origin, [], 'namespaceSelector'));
   return collected
     .all('Namespace')
     .some(

@@ -8,6 +8,7 @@ import { isFrozen, NODE_POOL } from './groups/node-pool.ts';
 import { plus } from './input/amounts.ts';
 import { signsOfPartialDump } from './input/completeness.ts';
 import { readDump } from './input/dump.ts';
+import type { Unvalidated } from './input/unvalidated.ts';
 import { cloudOfType } from './machines/names.ts';
 import { disruptionBudgetsOf, readBudgets } from './namespaces/budgets.ts';
 import { type ClusterNode, readNode } from './nodes/node.ts';
@@ -24,7 +25,6 @@ import { type ClusterPod, readPod } from './pods/pod.ts';
 import { PodsByLabels } from './pods/pods-by-labels.ts';
 import { type PriceSources, Prices } from './prices.ts';
 import { RulesBetweenPods } from './scheduling/pod-rules.ts';
-import type { Claimed } from './volumes/claimed.ts';
 import { CsiDrivers } from './volumes/csi-drivers.ts';
 import { DiskSupport } from './volumes/disk-kinds.ts';
 import { PersistentVolumes } from './volumes/persistent-volumes.ts';
@@ -207,16 +207,16 @@ function refuse(
   nodes: ReadonlyMap<string, ClusterNode>,
   errors: ErrorList,
 ): void {
-  const objects = [...nodes.values()].map(({ object }) => object.claimed as Claimed<unknown>);
+  const objects = [...nodes.values()].map(({ object }) => object.claimed as Unvalidated<unknown>);
   for (const { found } of snapshotErrors(snapshot, []).lists)
     for (const { path, code } of found) {
       const [list, index, ...field] = path;
       const at = Number(index);
-      const from: Claimed<unknown> | undefined =
+      const from: Unvalidated<unknown> | undefined =
         list === 'nodes'
           ? objects[at]
           : list === 'workloads'
-            ? (workloads[at]?.pods[0].pod.object.claimed as Claimed<unknown>)
+            ? (workloads[at]?.pods[0].pod.object.claimed as Unvalidated<unknown>)
             : undefined;
       const what = `${field.join('.').slice(0, 200)} is not valid in a snapshot`;
       if (from === undefined)

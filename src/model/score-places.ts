@@ -1,6 +1,6 @@
 import type { CheckContext } from './check/context.ts';
-import { type Deployment, readDeployment } from './check/deployment.ts';
 import { CHECKS } from './check/index.ts';
+import { type IndexedSnapshot, indexSnapshot } from './check/indexed-snapshot.ts';
 import { type Replay, replay } from './check/replay.ts';
 import { hostedInTheEnd } from './check/unmet.ts';
 import { formatMoney } from './decimal.ts';
@@ -78,7 +78,7 @@ export function scorePlaces(
 ): PlaceScores {
   const resolved = resolveOptions(snapshot, options);
   const given = inForce(snapshot, resolved, targetNodes(plan));
-  const deployment = readDeployment(given);
+  const deployment = indexSnapshot(given);
   const slots = plan.slots.map(({ moves }) => ({ moves }));
   const replayed = replay(deployment, { slots });
   const nodes = given.nodes.map(({ name }) => name).sort(byName);
@@ -118,7 +118,7 @@ export function scorePlaces(
 }
 
 function subjectsOf(
-  deployment: Deployment,
+  deployment: IndexedSnapshot,
   replayed: Replay,
   workloads: ReadonlySet<string> | undefined,
 ): Subject[] {
@@ -149,7 +149,7 @@ function subjectsOf(
  * @returns by subject and node; a node where nothing is broken is absent
  */
 function brokenBy(
-  deployment: Deployment,
+  deployment: IndexedSnapshot,
   resolved: ResolvedOptions,
   slots: PlanClaim['slots'],
   subjects: readonly Subject[],

@@ -1,7 +1,7 @@
 /** The saving that happened: the change in the bill since the first run, whatever caused it. */
 import { totalOf } from '../model/bill/statement.ts';
 import { chargesAfter } from '../model/check/bill.ts';
-import { readDeployment } from '../model/check/deployment.ts';
+import { indexSnapshot } from '../model/check/indexed-snapshot.ts';
 import { formatMoney, money } from '../model/decimal.ts';
 import { occupiedNodes } from '../model/replicas/placement.ts';
 import { DEFAULT_CURRENCY, type Node, type Snapshot } from '../model/snapshot.ts';
@@ -48,7 +48,7 @@ export function billOf(snapshot: Snapshot): Bill {
 export function billFor(snapshot: Snapshot, billed: readonly Node[]): bigint {
   if (!snapshot.commitments?.length && !snapshot.trafficPrices?.length)
     return billed.reduce((sum, { pricePerHour = 0 }) => sum + money(pricePerHour), 0n);
-  return totalOf(chargesAfter(readDeployment(snapshot), {}, [], new Set(billed.map(({ name }) => name))));
+  return totalOf(chargesAfter(indexSnapshot(snapshot), {}, [], new Set(billed.map(({ name }) => name))));
 }
 
 export function startHistory(baseline: Bill, now: number): BillHistory {

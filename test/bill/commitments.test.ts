@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { Commitment } from '../../src/model/bill/format.ts';
 import { canonicalText } from '../../src/model/canonical.ts';
 import { checkPlan } from '../../src/model/check/index.ts';
+import { resolveOptions } from '../../src/model/options.ts';
 import { readSnapshot } from '../../src/model/read-snapshot.ts';
 import { billOf } from '../../src/planning/realized-saving.ts';
 import { simpleReasons } from '../../src/reasons/simple.ts';
@@ -125,9 +126,11 @@ describe('plans', () => {
       savingCurve: [{ bill: '2.8' }, { cost: '3', bill: '1.8' }],
     });
     const { bill, ...earlier } = plan;
-    expect(checkPlan(half, plan.options, earlier).violations).toEqual([]);
+    expect(checkPlan(half, resolveOptions(half, { savingCurve: true }), earlier).violations).toEqual([]);
     const forged = { ...plan, bill: bill && { ...bill, after: '1' } };
-    expect(checkPlan(half, plan.options, forged).violations).toMatchObject([{ subject: '/bill/after' }]);
+    expect(checkPlan(half, resolveOptions(half, { savingCurve: true }), forged).violations).toMatchObject([
+      { subject: '/bill/after' },
+    ]);
   });
 
   test('prefer a reserved type to a cheaper one', async () => {
@@ -150,9 +153,10 @@ describe('plans', () => {
     expect([plan.cost.saved, plan.bill?.saved]).toEqual(['1', '0.5']);
     const held = await planOf(snapshot, { minimumSaving: { plan: 0.6 } }, engine);
     expect(held.slots).toEqual([]);
-    expect(checkPlan(snapshot, held.options, { slots: plan.slots }).violations).toMatchObject([
-      { rule: 'minimum-saving', excess: '0.1' },
-    ]);
+    expect(
+      checkPlan(snapshot, resolveOptions(snapshot, { minimumSaving: { plan: 0.6 } }), { slots: plan.slots })
+        .violations,
+    ).toMatchObject([{ rule: 'minimum-saving', excess: '0.1' }]);
   });
 
   test('count kept nodes as usage, and empty ones only as far as they are uncovered', async () => {

@@ -1,6 +1,6 @@
 import type { Pod } from 'kubernetes-types/core/v1';
+import { Unvalidated } from '../../src/kubernetes/input/unvalidated.ts';
 import { runningRequests } from '../../src/kubernetes/pods/container-requests.ts';
-import { Claimed } from '../../src/kubernetes/volumes/claimed.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
 import { unitsOf } from '../../src/model/quantity.ts';
 import { type Random, random } from '../generate/random.ts';
@@ -37,7 +37,7 @@ export function* requestsQuestions(seed: number, pods: number, report: Report): 
 
 function requestsOf(pod: Json): Record<string, number> {
   const origin = { title: 'a pod', errors: new ErrorList(), faulty: new Set<string>() };
-  const amounts = runningRequests(new Claimed<Pod>(pod, origin, [], 'pod'));
+  const amounts = runningRequests(new Unvalidated<Pod>(pod, origin, [], 'pod'));
   if (origin.errors.total > 0) return { faults: origin.errors.total };
   return Object.fromEntries([...amounts].map(([name, nano]) => [name, Number(unitsOf(name, nano))]));
 }

@@ -1,6 +1,6 @@
 import type { LabelSelector } from 'kubernetes-types/meta/v1';
+import { Unvalidated } from '../../src/kubernetes/input/unvalidated.ts';
 import { matches, readSelector } from '../../src/kubernetes/scheduling/label-selector.ts';
-import { Claimed } from '../../src/kubernetes/volumes/claimed.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
 import { type Random, random } from '../generate/random.ts';
 import type { Asked } from './program.ts';
@@ -62,7 +62,7 @@ export function* selectorQuestions(
 /** @returns undefined for a selector that has a fault */
 function read(selector: unknown, labels: readonly Record<string, string>[]): boolean[] | undefined {
   const origin = { title: 'a selector', errors: new ErrorList(), faulty: new Set<string>() };
-  const requirements = readSelector(new Claimed<LabelSelector>(selector, origin, [], 'selector'));
+  const requirements = readSelector(new Unvalidated<LabelSelector>(selector, origin, [], 'selector'));
   if (origin.errors.total > 0) return undefined;
   return labels.map((set) => matches(requirements, new Map(Object.entries(set))));
 }

@@ -1,9 +1,9 @@
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1';
+import { Unvalidated } from '../../../src/kubernetes/input/unvalidated.ts';
 import { MOVABLE, SAFE_TO_EVICT } from '../../../src/kubernetes/pins/annotations.ts';
 import { isDoNotDisrupt } from '../../../src/kubernetes/pods/do-not-disrupt.ts';
 import { matches, readSelector } from '../../../src/kubernetes/scheduling/label-selector.ts';
-import { Claimed } from '../../../src/kubernetes/volumes/claimed.ts';
 import { ErrorList } from '../../../src/model/input/error-list.ts';
 import { parseQuantity } from '../../../src/model/quantity.ts';
 import type { Kube } from '../../cluster/kube.ts';
@@ -147,7 +147,7 @@ async function assertBudgetsAllow(
   );
   for (const { metadata, spec } of items) {
     const origin = { title, errors: new ErrorList(), faulty: new Set<string>() };
-    const selector = spec?.selector && readSelector(new Claimed(spec.selector, origin, [], 'selector'));
+    const selector = spec?.selector && readSelector(new Unvalidated(spec.selector, origin, [], 'selector'));
     const victim = victims.find((pod) =>
       matches(selector, new Map(Object.entries(pod.metadata?.labels ?? {}))),
     );

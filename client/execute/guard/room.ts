@@ -1,9 +1,9 @@
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { NO_AMOUNTS, ONE, plus } from '../../../src/kubernetes/input/amounts.ts';
 import type { Known } from '../../../src/kubernetes/input/kinds.ts';
+import { Unvalidated } from '../../../src/kubernetes/input/unvalidated.ts';
 import { type ClusterNode, readNode } from '../../../src/kubernetes/nodes/node.ts';
 import { type ClusterPod, readPod } from '../../../src/kubernetes/pods/pod.ts';
-import { Claimed } from '../../../src/kubernetes/volumes/claimed.ts';
 import { Warnings } from '../../../src/kubernetes/warnings.ts';
 import { ErrorList } from '../../../src/model/input/error-list.ts';
 import { formatUnits, unitsOf } from '../../../src/model/quantity.ts';
@@ -113,5 +113,5 @@ function knownAs<T extends Node | Pod>(kind: 'Node' | 'Pod', object: T): Known<T
   const { name = '', namespace = '', uid } = object.metadata ?? {};
   const origin = { title: `${kind} ${name}`, errors: new ErrorList(), faulty: new Set<string>() };
   const key = kind === 'Pod' ? `${namespace}/${name}` : name;
-  return { kind, namespace, name, key, uid, claimed: new Claimed<T>(object, origin, [], kind) };
+  return { kind, namespace, name, key, uid, claimed: new Unvalidated<T>(object, origin, [], kind) };
 }

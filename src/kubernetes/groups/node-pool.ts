@@ -10,8 +10,8 @@ import {
 } from '../../model/scheduling/node-scheduling.ts';
 import { meets } from '../../model/scheduling/node-selection.ts';
 import { type Amounts, readAmounts } from '../input/amounts.ts';
+import { Unvalidated } from '../input/unvalidated.ts';
 import { readRequirement } from '../scheduling/node-demands.ts';
-import { Claimed } from '../volumes/claimed.ts';
 
 export const NODE_POOL = 'karpenter.sh/nodepool';
 export const CAPACITY_TYPE = 'karpenter.sh/capacity-type';
@@ -41,8 +41,8 @@ interface NodePoolSpec {
   };
 }
 
-export function claimed<T>(value: unknown, title: string, errors = new ErrorList()): Claimed<T> {
-  return new Claimed<T>(value, { title, errors, faulty: new Set() }, [], 'spec');
+export function claimed<T>(value: unknown, title: string, errors = new ErrorList()): Unvalidated<T> {
+  return new Unvalidated<T>(value, { title, errors, faulty: new Set() }, [], 'spec');
 }
 
 /** @throws ReadError */

@@ -1,5 +1,5 @@
 import { parseQuantity } from '../../model/quantity.ts';
-import type { Claimed } from '../volumes/claimed.ts';
+import type { Unvalidated } from './unvalidated.ts';
 
 /** Amounts by resource in billionths: exact until they are summed. */
 export type Amounts = ReadonlyMap<string, bigint>;
@@ -15,7 +15,7 @@ const MILLI = ONE / 1000n;
  * thousandths, as the API server does before it stores it (pkg/apis/core/v1/defaults.go, SetDefaults_ResourceList).
  * @param step to whose multiples amounts are rounded up; 1 for what must not be more than it says
  */
-export function readAmounts(list: Claimed<Record<string, string | number>>, step = MILLI): Amounts {
+export function readAmounts(list: Unvalidated<Record<string, string | number>>, step = MILLI): Amounts {
   const amounts = new Map<string, bigint>();
   for (const [resource, quantity] of list.entries()) {
     const { raw } = quantity;

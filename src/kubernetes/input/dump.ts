@@ -2,10 +2,10 @@ import type { ObjectMeta } from 'kubernetes-types/meta/v1';
 import type { ErrorList } from '../../model/input/error-list.ts';
 import { kindOf } from '../../model/input/error-list.ts';
 import { byName } from '../../model/replicas/placement.ts';
-import { Claimed, type Origin } from '../volumes/claimed.ts';
 import type { Warnings } from '../warnings.ts';
 import { KINDS, type Kind, type Kinds, type Known, kindNamed } from './kinds.ts';
 import { warnOfMeta } from './known-objects.ts';
+import { type Origin, Unvalidated } from './unvalidated.ts';
 
 interface List {
   kind?: string;
@@ -60,7 +60,7 @@ export class Dump {
 export function readDump(input: unknown, errors: ErrorList, warnings: Warnings): Dump {
   const dump = new Dump();
   const origin = (title: string): Origin => ({ title, errors, faulty: new Set() });
-  const list = new Claimed<List>(input, origin('the List'), [], 'objects');
+  const list = new Unvalidated<List>(input, origin('the List'), [], 'objects');
   if (kindOf(input) !== 'object' || !Array.isArray((input as Partial<List>).items)) {
     list.fault('type', 'expected the output of `kubectl get … -o json`: an object with an "items" array');
     return dump;
@@ -69,12 +69,12 @@ export function readDump(input: unknown, errors: ErrorList, warnings: Warnings):
     list.at('metadata').fault('too-many', 'the list is only one page of a paginated result; fetch all pages');
   for (const [i, raw] of (input as List).items.entries()) {
     const place = ['objects', 'items'];
-    const item = new Claimed<Item>(raw, origin(`item ${i}`), place, i);
+    const item = new Unvalidated<Item>(raw, origin(`item ${i}`), place, i);
     const named = readItem(item, warnings);
     if (named === undefined) continue;
     const title = `${named.kind} ${cut(named.key)}`;
-    const claimed = new Claimed<Item>(raw, origin(title), place, i);
-    warnOfMeta(claimed.at('metadata') as Claimed<ObjectMeta>, named.kind, warnings);
+    const claimed = new Unvalidated<Item>(raw, origin(title), place, i);
+    warnOfMeta(claimed.at('metadata') as Unvalidated<ObjectMeta>, named.kind, warnings);
     dump.add({ ...named, claimed });
   }
   if (!dump.has('Node')) list.fault('required', 'no Node objects found');
@@ -84,7 +84,7 @@ export function readDump(input: unknown, errors: ErrorList, warnings: Warnings):
 }
 
 /** @returns undefined for what is no object, and for kinds that are not known */
-function readItem(item: Claimed<Item>, warnings: Warnings): Omit<Known<unknown>, 'claimed'> | undefined {
+function readItem(item: Unvalidated<Item>, warnings: Warnings): Omit<Known<unknown>, 'claimed'> | undefined {
   if (kindOf(item.raw) !== 'object')
     return item.fault('type', `expected an object, found ${kindOf(item.raw ?? null)}`);
   const apiVersion = item.needed('apiVersion').text();

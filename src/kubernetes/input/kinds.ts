@@ -14,7 +14,7 @@ import type { ObjectMeta } from 'kubernetes-types/meta/v1';
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1';
 import type { PriorityClass } from 'kubernetes-types/scheduling/v1';
 import type { CSINode, StorageClass, VolumeAttachment } from 'kubernetes-types/storage/v1';
-import type { Claimed } from '../volumes/claimed.ts';
+import type { Unvalidated } from './unvalidated.ts';
 
 /** The kinds that a dump may have, and their types. */
 export interface Kinds {
@@ -72,10 +72,10 @@ export interface Known<T> {
   /** `shop/web-1`, or `n1` alone: the subject of warnings. */
   readonly key: string;
   readonly uid: string | undefined;
-  readonly claimed: Claimed<T>;
+  readonly claimed: Unvalidated<T>;
 }
 
-export function metaOf(object: Known<{ metadata?: ObjectMeta }>): Claimed<ObjectMeta> {
+export function metaOf(object: Known<{ metadata?: ObjectMeta }>): Unvalidated<ObjectMeta> {
   return object.claimed.at('metadata');
 }
 

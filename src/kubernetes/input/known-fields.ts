@@ -11,8 +11,8 @@ import type {
   TopologySpreadConstraint,
 } from 'kubernetes-types/core/v1';
 import type { PodDisruptionBudgetSpec } from 'kubernetes-types/policy/v1';
-import type { Claimed } from '../volumes/claimed.ts';
 import type { Warnings } from '../warnings.ts';
+import type { Unvalidated } from './unvalidated.ts';
 
 /**
  * The fields that are known of what decides where a pod may run: those of the types (the compiler keeps the lists complete), and those
@@ -141,7 +141,12 @@ const BUDGET_SPEC: Fields<PodDisruptionBudgetSpec> = {
 };
 
 /** Whether there are fields beyond those known; each is warned of. */
-export function hasOthers(value: Claimed<unknown>, known: object, what: string, warnings: Warnings): boolean {
+export function hasOthers(
+  value: Unvalidated<unknown>,
+  known: object,
+  what: string,
+  warnings: Warnings,
+): boolean {
   let any = false;
   for (const key of value.keys()) {
     if (Object.hasOwn(known, key)) continue;
@@ -153,7 +158,7 @@ export function hasOthers(value: Claimed<unknown>, known: object, what: string, 
 
 /** Whether it is a text that is none of those known. It is warned of, but not repeated: it may be anything. */
 export function hasOtherValue(
-  value: Claimed<string>,
+  value: Unvalidated<string>,
   known: readonly string[],
   what: string,
   warnings: Warnings,
@@ -164,23 +169,23 @@ export function hasOtherValue(
   return true;
 }
 
-export function isKnownToleration(toleration: Claimed<Toleration>, warnings: Warnings): boolean {
+export function isKnownToleration(toleration: Unvalidated<Toleration>, warnings: Warnings): boolean {
   return !hasOthers(toleration, TOLERATION, 'Toleration', warnings);
 }
 
 /** Whether a pod's spec says something that may be a rule and is not known; each such field is warned of. */
-export function hasUnknownFields(spec: Claimed<PodSpec>, warnings: Warnings): boolean {
+export function hasUnknownFields(spec: Unvalidated<PodSpec>, warnings: Warnings): boolean {
   const found: boolean[] = [];
-  const look = (value: Claimed<unknown>, known: object, what: string) =>
+  const look = (value: Unvalidated<unknown>, known: object, what: string) =>
     found.push(hasOthers(value, known, what, warnings));
-  const choose = (value: Claimed<string>, known: readonly string[], what: string) =>
+  const choose = (value: Unvalidated<string>, known: readonly string[], what: string) =>
     found.push(hasOtherValue(value, known, what, warnings));
   look(spec, POD_SPEC, 'Pod spec');
-  look((spec as Claimed<PodSpec & SincePodSpec>).at('resources'), RESOURCES, 'Pod spec.resources');
+  look((spec as Unvalidated<PodSpec & SincePodSpec>).at('resources'), RESOURCES, 'Pod spec.resources');
   for (const container of [...spec.at('containers').list(), ...spec.at('initContainers').list()]) {
     hasOthers(container, CONTAINER, 'Container', warnings);
     look(container.at('resources'), RESOURCES, 'Container resources');
-    const policy = (container as Claimed<{ restartPolicy?: string }>).at('restartPolicy');
+    const policy = (container as Unvalidated<{ restartPolicy?: string }>).at('restartPolicy');
     choose(policy, ['Always', 'Never', 'OnFailure'], 'Container restartPolicy');
   }
   const affinity = spec.at('affinity');
@@ -204,11 +209,14 @@ export function hasUnknownFields(spec: Claimed<PodSpec>, warnings: Warnings): bo
   return found.includes(true);
 }
 
-export function warnOfNodeFields(spec: Claimed<NodeSpec>, warnings: Warnings): void {
+export function warnOfNodeFields(spec: Unvalidated<NodeSpec>, warnings: Warnings): void {
   hasOthers(spec, NODE_SPEC, 'Node spec', warnings);
 }
 
-export function hasUnknownBudgetFields(spec: Claimed<PodDisruptionBudgetSpec>, warnings: Warnings): boolean {
+export function hasUnknownBudgetFields(
+  spec: Unvalidated<PodDisruptionBudgetSpec>,
+  warnings: Warnings,
+): boolean {
   const policy = spec.at('unhealthyPodEvictionPolicy');
   const what = 'PodDisruptionBudget spec.unhealthyPodEvictionPolicy';
   const isOther = hasOtherValue(policy, ['AlwaysAllow', 'IfHealthyBudget'], what, warnings);

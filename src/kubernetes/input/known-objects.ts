@@ -2,10 +2,10 @@ import type { DeploymentSpec, ReplicaSetSpec, StatefulSetSpec } from 'kubernetes
 import type { LimitRangeItem, ResourceQuotaSpec } from 'kubernetes-types/core/v1';
 import type { ObjectMeta } from 'kubernetes-types/meta/v1';
 import { isSenseless } from '../pins/annotations.ts';
-import type { Claimed } from '../volumes/claimed.ts';
 import type { Warnings } from '../warnings.ts';
 import type { Kind } from './kinds.ts';
 import { type Fields, hasOthers, hasOtherValue } from './known-fields.ts';
+import type { Unvalidated } from './unvalidated.ts';
 
 /** The fields and values that are known of what is no pod. */
 
@@ -61,7 +61,7 @@ const LIMIT: Fields<LimitRangeItem> = {
 };
 
 /** What stands in the metadata of any object and means nothing here: a field, or a value of an annotation that has two. */
-export function warnOfMeta(meta: Claimed<ObjectMeta>, kind: Kind, warnings: Warnings): void {
+export function warnOfMeta(meta: Unvalidated<ObjectMeta>, kind: Kind, warnings: Warnings): void {
   hasOthers(meta, META, 'metadata', warnings);
   for (const [key, value] of meta.at('annotations').texts())
     if (isSenseless(key, value, kind))
@@ -69,7 +69,7 @@ export function warnOfMeta(meta: Claimed<ObjectMeta>, kind: Kind, warnings: Warn
 }
 
 /** Whether the spec of a workload says something that may be a rule about its pods, and is not known. */
-export function hasUnknownDeploymentFields(spec: Claimed<DeploymentSpec>, warnings: Warnings): boolean {
+export function hasUnknownDeploymentFields(spec: Unvalidated<DeploymentSpec>, warnings: Warnings): boolean {
   const type = spec.at('strategy').at('type');
   const isOther = hasOtherValue(
     type,
@@ -80,11 +80,11 @@ export function hasUnknownDeploymentFields(spec: Claimed<DeploymentSpec>, warnin
   return hasOthers(spec, DEPLOYMENT, 'Deployment spec', warnings) || isOther;
 }
 
-export function hasUnknownReplicaSetFields(spec: Claimed<ReplicaSetSpec>, warnings: Warnings): boolean {
+export function hasUnknownReplicaSetFields(spec: Unvalidated<ReplicaSetSpec>, warnings: Warnings): boolean {
   return hasOthers(spec, REPLICA_SET, 'ReplicaSet spec', warnings);
 }
 
-export function hasUnknownStatefulSetFields(spec: Claimed<StatefulSetSpec>, warnings: Warnings): boolean {
+export function hasUnknownStatefulSetFields(spec: Unvalidated<StatefulSetSpec>, warnings: Warnings): boolean {
   const values = [
     [spec.at('updateStrategy').at('type'), ['OnDelete', 'RollingUpdate'], 'updateStrategy.type'],
     [spec.at('podManagementPolicy'), ['OrderedReady', 'Parallel'], 'podManagementPolicy'],
@@ -95,11 +95,11 @@ export function hasUnknownStatefulSetFields(spec: Claimed<StatefulSetSpec>, warn
   return hasOthers(spec, STATEFUL_SET, 'StatefulSet spec', warnings) || found.includes(true);
 }
 
-export function hasUnknownQuotaFields(spec: Claimed<ResourceQuotaSpec>, warnings: Warnings): boolean {
+export function hasUnknownQuotaFields(spec: Unvalidated<ResourceQuotaSpec>, warnings: Warnings): boolean {
   return hasOthers(spec, QUOTA, 'ResourceQuota spec', warnings);
 }
 
-export function warnOfLimit(limit: Claimed<LimitRangeItem>, warnings: Warnings): void {
+export function warnOfLimit(limit: Unvalidated<LimitRangeItem>, warnings: Warnings): void {
   hasOthers(limit, LIMIT, 'LimitRange spec.limits', warnings);
   const types = ['Container', 'PersistentVolumeClaim', 'Pod'];
   hasOtherValue(limit.at('type'), types, 'LimitRange spec.limits.type', warnings);

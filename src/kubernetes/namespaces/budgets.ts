@@ -4,11 +4,11 @@ import type { DisruptionBudget } from '../../model/scheduling/namespace-rules.ts
 import type { Dump } from '../input/dump.ts';
 import type { Known } from '../input/kinds.ts';
 import { hasUnknownBudgetFields } from '../input/known-fields.ts';
+import type { Unvalidated } from '../input/unvalidated.ts';
 import type { Reason } from '../pins/reasons.ts';
 import type { ClusterPod } from '../pods/pod.ts';
 import type { PodsByLabels } from '../pods/pods-by-labels.ts';
 import { readSelector } from '../scheduling/label-selector.ts';
-import type { Claimed } from '../volumes/claimed.ts';
 import type { Warnings } from '../warnings.ts';
 import type { Owner } from '../workloads/owners.ts';
 import { keyOf, type PlacedWorkload } from '../workloads/workloads.ts';
@@ -113,7 +113,7 @@ function countOf(pods: readonly ClusterPod[], owners: ReadonlyMap<ClusterPod, Ow
   return { healthy, pods: pods.length, scale };
 }
 
-function readShare(value: Claimed<number | string>): Share | undefined {
+function readShare(value: Unvalidated<number | string>): Share | undefined {
   if (typeof value.raw !== 'string') {
     const pods = value.count();
     return pods === undefined ? undefined : { pods };

@@ -2,9 +2,9 @@ import type { Container, LimitRangeItem, PodSpec } from 'kubernetes-types/core/v
 import { type Amounts, NO_AMOUNTS, ONE, readAmounts } from '../input/amounts.ts';
 import type { Dump } from '../input/dump.ts';
 import { warnOfLimit } from '../input/known-objects.ts';
+import type { Unvalidated } from '../input/unvalidated.ts';
 import type { Reason } from '../pins/reasons.ts';
 import { limitsOf, requestsOf, templateRequests } from '../pods/container-requests.ts';
-import type { Claimed } from '../volumes/claimed.ts';
 import type { Warnings } from '../warnings.ts';
 
 /** What a container requests and is limited to that says nothing itself. */
@@ -47,11 +47,11 @@ export class LimitRanges {
   }
 
   /** Of a pod that is made anew as it is: admission refuses it (plugin LimitRanger, PodValidateLimitFunc). */
-  refusalOf(spec: Claimed<PodSpec>, namespace: string): Reason | undefined {
+  refusalOf(spec: Unvalidated<PodSpec>, namespace: string): Reason | undefined {
     const { requests, limits } = this.defaultsOf(namespace);
     const containers = () =>
       [...spec.at('containers').list(), ...spec.at('initContainers').list()].map(
-        (container: Claimed<Container>) => ({
+        (container: Unvalidated<Container>) => ({
           requests: requestsOf(container.at('resources'), requests),
           limits: new Map([...limits, ...readAmounts(container.at('resources').at('limits'))]),
         }),
@@ -65,7 +65,7 @@ export class LimitRanges {
     return broken && { code: 'limit-range', object: broken.object };
   }
 
-  #addDefaults(namespace: string, limit: Claimed<LimitRangeItem>): void {
+  #addDefaults(namespace: string, limit: Unvalidated<LimitRangeItem>): void {
     const known = this.defaultsOf(namespace);
     const limits = readAmounts(limit.at('default'));
     this.#defaults.set(namespace, {
@@ -75,7 +75,7 @@ export class LimitRanges {
   }
 }
 
-function readBounds(limit: Claimed<LimitRangeItem>, object: string): Bounds {
+function readBounds(limit: Unvalidated<LimitRangeItem>, object: string): Bounds {
   return {
     object,
     type: limit.at('type').text(),

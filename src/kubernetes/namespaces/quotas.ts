@@ -6,11 +6,11 @@ import { NO_AMOUNTS, ONE, readAmounts } from '../input/amounts.ts';
 import type { Dump } from '../input/dump.ts';
 import type { Known } from '../input/kinds.ts';
 import type { SincePodSpec } from '../input/known-fields.ts';
+import type { Unvalidated } from '../input/unvalidated.ts';
 import type { Reason } from '../pins/reasons.ts';
 import { limitsOf } from '../pods/container-requests.ts';
 import type { PlacedPod } from '../pods/placed-pod.ts';
 import type { ClusterPod } from '../pods/pod.ts';
-import type { Claimed } from '../volumes/claimed.ts';
 import type { Warnings } from '../warnings.ts';
 import { inScopesOf } from './quota-scopes.ts';
 
@@ -138,7 +138,7 @@ function growthOf(pods: readonly ClusterPod[], takes: (pod: ClusterPod) => bigin
 /** Whether a copy made now would pass: resources of the pod as a whole are enough, too. */
 function isNamed({ object }: ClusterPod, key: string): boolean {
   const resource = quotaResource(key);
-  const spec = object.claimed.at('spec') as Claimed<PodSpec & SincePodSpec>;
+  const spec = object.claimed.at('spec') as Unvalidated<PodSpec & SincePodSpec>;
   const whole = spec.at('resources');
   if (whole.at('limits').keys().length > 0) return true;
   if (!isOnLimits(key) && whole.at('requests').keys().length > 0) return true;

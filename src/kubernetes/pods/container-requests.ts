@@ -7,7 +7,7 @@ import type {
 } from 'kubernetes-types/core/v1';
 import { type Amounts, NO_AMOUNTS, plus, readAmounts } from '../input/amounts.ts';
 import type { SincePodSpec } from '../input/known-fields.ts';
-import type { Claimed } from '../volumes/claimed.ts';
+import type { Unvalidated } from '../input/unvalidated.ts';
 import {
   effectiveRequests,
   podLevelRequests,
@@ -17,7 +17,7 @@ import {
 
 /** What the API server makes of a container's resources: what has a limit and no request requests its limit. */
 export function requestsOf(
-  resources: Claimed<ResourceRequirements>,
+  resources: Unvalidated<ResourceRequirements>,
   defaults: Amounts = NO_AMOUNTS,
 ): Amounts {
   const requests = readAmounts(resources.at('requests'));
@@ -28,8 +28,8 @@ export function requestsOf(
 }
 
 /** Requests of the pod as it runs, a resize that may be under way included. */
-export function runningRequests(pod: Claimed<Pod>): Amounts {
-  const status = pod.at('status') as Claimed<NonNullable<Pod['status']> & StatusResources>;
+export function runningRequests(pod: Unvalidated<Pod>): Amounts {
+  const status = pod.at('status') as Unvalidated<NonNullable<Pod['status']> & StatusResources>;
   const states = new Map<string, ResizeState>();
   for (const each of [...status.at('containerStatuses').list(), ...status.at('initContainerStatuses').list()])
     readState(each, states);
@@ -49,14 +49,14 @@ export function runningRequests(pod: Claimed<Pod>): Amounts {
   });
 }
 
-function readState(status: Claimed<ContainerStatus>, states: Map<string, ResizeState>): void {
+function readState(status: Unvalidated<ContainerStatus>, states: Map<string, ResizeState>): void {
   const name = status.at('name').text();
   const state = stateOf(status);
   if (name !== undefined && state !== undefined) states.set(name, state);
 }
 
 /** Of a container, or of a pod with requests of its own. */
-function stateOf(status: Claimed<StatusResources>): ResizeState | undefined {
+function stateOf(status: Unvalidated<StatusResources>): ResizeState | undefined {
   const resources = status.at('resources');
   if (!resources.isGiven) return undefined;
   const allocated = readAmounts(status.at('allocatedResources'));
@@ -67,7 +67,7 @@ function stateOf(status: Claimed<StatusResources>): ResizeState | undefined {
  * Requests of a pod that is made from a template now.
  * @param defaults of the namespace's LimitRanges, for each container
  */
-export function templateRequests(spec: Claimed<PodSpec>, defaults: Amounts): Amounts {
+export function templateRequests(spec: Unvalidated<PodSpec>, defaults: Amounts): Amounts {
   return total(spec, defaults, { container: (_, requests) => requests, pod: (requests) => requests });
 }
 
@@ -75,8 +75,8 @@ export function templateRequests(spec: Claimed<PodSpec>, defaults: Amounts): Amo
  * Limits of a pod, as quotas sum them up (component-helpers, PodLimits).
  * @param defaults of the namespace's LimitRanges, for each container
  */
-export function limitsOf(spec: Claimed<PodSpec & SincePodSpec>, defaults: Amounts): Amounts {
-  const own = (container: Claimed<Container>) =>
+export function limitsOf(spec: Unvalidated<PodSpec & SincePodSpec>, defaults: Amounts): Amounts {
+  const own = (container: Unvalidated<Container>) =>
     new Map([...defaults, ...readAmounts(container.at('resources').at('limits'))]);
   const limits = effectiveRequests({
     containers: spec.at('containers').list().map(own),
@@ -104,7 +104,7 @@ interface Resized {
   pod(wanted: Amounts): Amounts;
 }
 
-function total(spec: Claimed<PodSpec & SincePodSpec>, defaults: Amounts, resized: Resized): Amounts {
+function total(spec: Unvalidated<PodSpec & SincePodSpec>, defaults: Amounts, resized: Resized): Amounts {
   const containers = spec
     .needed('containers')
     .list()
@@ -132,7 +132,7 @@ function total(spec: Claimed<PodSpec & SincePodSpec>, defaults: Amounts, resized
   });
 }
 
-function ownRequests(container: Claimed<Container>, defaults: Amounts) {
+function ownRequests(container: Unvalidated<Container>, defaults: Amounts) {
   const name = container.at('name').text() ?? '';
   return { name, requests: requestsOf(container.at('resources'), defaults) };
 }

@@ -4,13 +4,13 @@ import type { HostPort } from '../../model/scheduling/node-scheduling.ts';
 import type { Amounts } from '../input/amounts.ts';
 import { type Known, metaOf } from '../input/kinds.ts';
 import { hasUnknownFields } from '../input/known-fields.ts';
+import type { Unvalidated } from '../input/unvalidated.ts';
 import { MIRROR, MOVABLE, SAFE_TO_EVICT, SAFE_TO_EVICT_VOLUMES, spotSaid } from '../pins/annotations.ts';
 import type { Reason, ReasonCode } from '../pins/reasons.ts';
 import { type NodeDemands, readDemands } from '../scheduling/node-demands.ts';
 import { type PodSpread, readSpread } from '../scheduling/pod-spread.ts';
 import { type PodTerm, readPodTerms } from '../scheduling/pod-terms.ts';
 import { type Preferences, readPreferences } from '../scheduling/preferences.ts';
-import type { Claimed } from '../volumes/claimed.ts';
 import { readVolumes, type VolumeUse } from '../volumes/volumes.ts';
 import type { Warnings } from '../warnings.ts';
 import { runningRequests } from './container-requests.ts';
@@ -133,7 +133,7 @@ const KUBE_SCHEDULERS = [
 ];
 
 /** What a spec says against moving, whoever runs it. */
-export function reasonsOfSpec(spec: Claimed<PodSpec>, warnings: Warnings): ReasonCode[] {
+export function reasonsOfSpec(spec: Unvalidated<PodSpec>, warnings: Warnings): ReasonCode[] {
   const codes: (ReasonCode | false)[] = [
     !KUBE_SCHEDULERS.includes(spec.at('schedulerName').text() || 'default-scheduler') && 'other-scheduler',
     spec.at('resourceClaims').list().length > 0 && 'resource-claims',
@@ -142,7 +142,7 @@ export function reasonsOfSpec(spec: Claimed<PodSpec>, warnings: Warnings): Reaso
   return codes.filter((code) => code !== false);
 }
 
-export function readHostPorts(spec: Claimed<PodSpec>): HostPort[] {
+export function readHostPorts(spec: Unvalidated<PodSpec>): HostPort[] {
   const onHost = spec.at('hostNetwork').flag() ?? false;
   const sidecars = spec
     .at('initContainers')
@@ -171,7 +171,7 @@ export function readHostPorts(spec: Claimed<PodSpec>): HostPort[] {
   );
 }
 
-export function controllersOf(references: Claimed<OwnerReference[]>): Controller[] {
+export function controllersOf(references: Unvalidated<OwnerReference[]>): Controller[] {
   return references.list().flatMap((reference) => {
     if (reference.at('controller').flag() !== true) return [];
     const apiVersion = reference.needed('apiVersion').text();

@@ -1,11 +1,11 @@
 import type { PodTemplateSpec } from 'kubernetes-types/core/v1';
 import { type Amounts, larger, NO_AMOUNTS } from '../input/amounts.ts';
+import type { Unvalidated } from '../input/unvalidated.ts';
 import type { LimitRanges } from '../namespaces/limit-ranges.ts';
 import { isPolicy, type Reason } from '../pins/reasons.ts';
 import { both, type NodeDemands, readDemands } from '../scheduling/node-demands.ts';
 import { readSpread } from '../scheduling/pod-spread.ts';
 import { readPodTerms } from '../scheduling/pod-terms.ts';
-import type { Claimed } from '../volumes/claimed.ts';
 import { readVolumes } from '../volumes/volumes.ts';
 import type { Warnings } from '../warnings.ts';
 import type { Owner } from '../workloads/owners.ts';
@@ -85,7 +85,7 @@ export class Templates {
     return amounts;
   }
 
-  #demandsOf(owner: Owner, template: Claimed<PodTemplateSpec>): Demanded {
+  #demandsOf(owner: Owner, template: Unvalidated<PodTemplateSpec>): Demanded {
     const known = this.#demands.get(owner);
     if (known) return known;
     const spec = template.at('spec');
@@ -125,7 +125,7 @@ interface Others {
 }
 
 function othersOf(
-  template: Claimed<PodTemplateSpec>,
+  template: Unvalidated<PodTemplateSpec>,
   { nodeSelector }: NodeDemands,
   pod: ClusterPod,
 ): Others {

@@ -2,7 +2,7 @@ import type { LabelSelector, LabelSelectorRequirement } from 'kubernetes-types/m
 import type { NodeSelectorRequirement } from '../../model/scheduling/node-scheduling.ts';
 import { meets } from '../../model/scheduling/node-selection.ts';
 import { isLabelKey, isLabelValue } from '../input/label-syntax.ts';
-import type { Claimed } from '../volumes/claimed.ts';
+import type { Unvalidated } from '../input/unvalidated.ts';
 
 /** All of them hold. No requirement at all matches everything. */
 export type Selector = readonly NodeSelectorRequirement[];
@@ -10,7 +10,7 @@ export type Selector = readonly NodeSelectorRequirement[];
 const OPERATORS = ['In', 'NotIn', 'Exists', 'DoesNotExist'] as const;
 
 /** @returns undefined for a selector that is absent: it matches nothing. Faults are those of `metav1.LabelSelectorAsSelector`. */
-export function readSelector(selector: Claimed<LabelSelector>): Selector | undefined {
+export function readSelector(selector: Unvalidated<LabelSelector>): Selector | undefined {
   if (!selector.isGiven) return undefined;
   const requirements: NodeSelectorRequirement[] = [];
   for (const key of selector.keys())
@@ -26,7 +26,7 @@ export function readSelector(selector: Claimed<LabelSelector>): Selector | undef
   return requirements;
 }
 
-function readExpression(expression: Claimed<LabelSelectorRequirement>): NodeSelectorRequirement[] {
+function readExpression(expression: Unvalidated<LabelSelectorRequirement>): NodeSelectorRequirement[] {
   const key = expression.needed('key').text();
   const operator = OPERATORS.find((known) => known === expression.needed('operator').text());
   const values = expression.at('values').textList();

@@ -10,7 +10,7 @@ import {
 import { integer } from '../../model/scheduling/node-selection.ts';
 import { isKnownToleration } from '../input/known-fields.ts';
 import { isLabelValue } from '../input/label-syntax.ts';
-import type { Claimed } from '../volumes/claimed.ts';
+import type { Unvalidated } from '../input/unvalidated.ts';
 import type { Warnings } from '../warnings.ts';
 
 /** What a pod demands of a node by itself. */
@@ -21,7 +21,7 @@ export interface NodeDemands {
   readonly tolerations: readonly Toleration[];
 }
 
-export function readDemands(spec: Claimed<PodSpec>, warnings: Warnings): NodeDemands {
+export function readDemands(spec: Unvalidated<PodSpec>, warnings: Warnings): NodeDemands {
   const required = spec
     .at('affinity')
     .at('nodeAffinity')
@@ -37,7 +37,7 @@ export function readDemands(spec: Claimed<PodSpec>, warnings: Warnings): NodeDem
  * Terms that can match. One without requirements, that compares with what is no number, or that has a value which no label has, even
  * with NotIn, matches nothing and is left out (component-helpers, nodeSelectorRequirementsAsSelector).
  */
-export function readTerms(selector: Claimed<NodeSelector>): NodeSelectorTerm[] {
+export function readTerms(selector: Unvalidated<NodeSelector>): NodeSelectorTerm[] {
   return selector
     .needed('nodeSelectorTerms')
     .list()
@@ -45,7 +45,7 @@ export function readTerms(selector: Claimed<NodeSelector>): NodeSelectorTerm[] {
 }
 
 /** @returns undefined for a term that matches nothing */
-export function readTerm(term: Claimed<Term>): NodeSelectorTerm | undefined {
+export function readTerm(term: Unvalidated<Term>): NodeSelectorTerm | undefined {
   const matchExpressions = term.at('matchExpressions').list().flatMap(readRequirement);
   const matchFields = term.at('matchFields').list().flatMap(readRequirement);
   if (matchExpressions.length + matchFields.length === 0) return undefined;
@@ -62,7 +62,7 @@ function isHopeless({ operator, values = [] }: NodeSelectorRequirement): boolean
 }
 
 export function readRequirement(
-  requirement: Claimed<{ key: string; operator: string; values?: string[] }>,
+  requirement: Unvalidated<{ key: string; operator: string; values?: string[] }>,
 ): NodeSelectorRequirement[] {
   const key = requirement.needed('key').text();
   const operator = NODE_SELECTOR_OPERATORS.find((known) => known === requirement.needed('operator').text());
@@ -74,7 +74,7 @@ export function readRequirement(
 }
 
 /** Leaving one out makes a pod less tolerant, never more. */
-function readTolerations(spec: Claimed<PodSpec>, warnings: Warnings): Toleration[] {
+function readTolerations(spec: Unvalidated<PodSpec>, warnings: Warnings): Toleration[] {
   return spec
     .at('tolerations')
     .list()

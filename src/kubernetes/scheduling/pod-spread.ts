@@ -1,6 +1,6 @@
 import type { TopologySpreadConstraint as Constraint, PodSpec } from 'kubernetes-types/core/v1';
 import { INCLUSION_POLICIES, type TopologySpreadConstraint } from '../../model/scheduling/pod-scheduling.ts';
-import type { Claimed } from '../volumes/claimed.ts';
+import type { Unvalidated } from '../input/unvalidated.ts';
 import { readSelector, type Selector } from './label-selector.ts';
 import { added, type Holder, readTopologyKey, requirementsOf } from './pod-terms.ts';
 
@@ -25,7 +25,7 @@ type Since = Constraint & {
 
 /** @param kind the rules, or what is only preferred */
 export function readSpread(
-  spec: Claimed<PodSpec>,
+  spec: Unvalidated<PodSpec>,
   holder: Holder,
   kind: TopologySpreadConstraint['whenUnsatisfiable'] = 'DoNotSchedule',
 ): PodSpread[] {
@@ -33,7 +33,7 @@ export function readSpread(
     .at('topologySpreadConstraints')
     .list()
     .flatMap((given) => {
-      const constraint = given as Claimed<Since>;
+      const constraint = given as Unvalidated<Since>;
       const isPreferred = constraint.at('whenUnsatisfiable').text() === 'ScheduleAnyway';
       if (isPreferred !== (kind === 'ScheduleAnyway')) return [];
       const own = requirementsOf(constraint.at('matchLabelKeys').textList(), 'In', holder);
@@ -53,7 +53,7 @@ export function readSpread(
 }
 
 function policyOf(
-  constraint: Claimed<Since>,
+  constraint: Unvalidated<Since>,
   field: 'nodeAffinityPolicy' | 'nodeTaintsPolicy',
 ): Policy | undefined {
   const text = constraint.at(field).text();

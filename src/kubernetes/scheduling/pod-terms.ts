@@ -1,6 +1,6 @@
 import type { PodAffinity, PodAffinityTerm } from 'kubernetes-types/core/v1';
 import { isLabelKey } from '../input/label-syntax.ts';
-import type { Claimed } from '../volumes/claimed.ts';
+import type { Unvalidated } from '../input/unvalidated.ts';
 import { readSelector, type Selector } from './label-selector.ts';
 
 /** A required term of a pod's affinity or anti-affinity. */
@@ -21,15 +21,15 @@ export interface Holder {
 }
 
 /** Of pod affinity and anti-affinity alike. */
-export function readPodTerms(affinity: Claimed<PodAffinity>, holder: Holder): PodTerm[] {
+export function readPodTerms(affinity: Unvalidated<PodAffinity>, holder: Holder): PodTerm[] {
   return affinity
     .at('requiredDuringSchedulingIgnoredDuringExecution')
     .list()
     .map((term) => readPodTerm(term, holder));
 }
 
-export function readPodTerm(term: Claimed<PodAffinityTerm>, holder: Holder): PodTerm {
-  const { matchLabelKeys, mismatchLabelKeys } = keysOf(term as Claimed<Narrowed>);
+export function readPodTerm(term: Unvalidated<PodAffinityTerm>, holder: Holder): PodTerm {
+  const { matchLabelKeys, mismatchLabelKeys } = keysOf(term as Unvalidated<Narrowed>);
   const selector = [
     ...requirementsOf(matchLabelKeys, 'In', holder),
     ...requirementsOf(mismatchLabelKeys, 'NotIn', holder),
@@ -48,7 +48,7 @@ export function readPodTerm(term: Claimed<PodAffinityTerm>, holder: Holder): Pod
 }
 
 /** @returns an empty text where there is a fault */
-export function readTopologyKey(term: Claimed<Pick<PodAffinityTerm, 'topologyKey'>>): string {
+export function readTopologyKey(term: Unvalidated<Pick<PodAffinityTerm, 'topologyKey'>>): string {
   const key = term.needed('topologyKey').text() ?? '';
   if (key !== '' && !isLabelKey(key)) term.fault('selector', 'topologyKey is not a valid label key');
   return key;
@@ -56,7 +56,7 @@ export function readTopologyKey(term: Claimed<Pick<PodAffinityTerm, 'topologyKey
 
 type Narrowed = PodAffinityTerm & { matchLabelKeys?: string[]; mismatchLabelKeys?: string[] };
 
-function keysOf(term: Claimed<Narrowed>) {
+function keysOf(term: Unvalidated<Narrowed>) {
   return {
     matchLabelKeys: term.at('matchLabelKeys').textList(),
     mismatchLabelKeys: term.at('mismatchLabelKeys').textList(),

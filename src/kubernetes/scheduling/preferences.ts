@@ -1,7 +1,7 @@
 import type { PodAffinity, PodSpec } from 'kubernetes-types/core/v1';
 import { LIMITS } from '../../model/limits.ts';
 import type { PreferredSchedulingTerm } from '../../model/scheduling/node-scheduling.ts';
-import type { Claimed } from '../volumes/claimed.ts';
+import type { Unvalidated } from '../input/unvalidated.ts';
 import { readTerm } from './node-demands.ts';
 import { type PodSpread, readSpread } from './pod-spread.ts';
 import { type Holder, type PodTerm, readPodTerm } from './pod-terms.ts';
@@ -28,7 +28,7 @@ const OF_ONE_POD = new Set([
   'apps.kubernetes.io/pod-index',
 ]);
 
-export function readPreferences(spec: Claimed<PodSpec>, holder: Holder): Preferences {
+export function readPreferences(spec: Unvalidated<PodSpec>, holder: Holder): Preferences {
   const affinity = spec.at('affinity');
   return {
     nodes: sayable(
@@ -47,7 +47,7 @@ export function readPreferences(spec: Claimed<PodSpec>, holder: Holder): Prefere
   };
 }
 
-function readPreferred(affinity: Claimed<PodAffinity>, holder: Holder): readonly PreferredTerm[] {
+function readPreferred(affinity: Unvalidated<PodAffinity>, holder: Holder): readonly PreferredTerm[] {
   const terms = affinity.at('preferredDuringSchedulingIgnoredDuringExecution').list();
   return sayable(
     terms.flatMap((preferred) =>
@@ -60,7 +60,7 @@ function readPreferred(affinity: Claimed<PodAffinity>, holder: Holder): readonly
 }
 
 /** The API server takes 1 to 100. */
-function weightOf(preferred: Claimed<{ weight: number }>): number {
+function weightOf(preferred: Unvalidated<{ weight: number }>): number {
   return Math.min(100, Math.max(1, preferred.needed('weight').count() ?? 1));
 }
 

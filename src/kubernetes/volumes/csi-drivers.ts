@@ -1,6 +1,6 @@
 import { type Amounts, NO_AMOUNTS, ONE } from '../input/amounts.ts';
 import type { Dump } from '../input/dump.ts';
-import type { Claimed } from './claimed.ts';
+import type { Unvalidated } from '../input/unvalidated.ts';
 
 /** Of a driver that states no limit: more than a node can have. */
 const UNLIMITED = 1_000_000n * ONE;
@@ -67,7 +67,7 @@ function nameOf(driver: string): string {
   return `attachable-volumes-csi-${driver}`;
 }
 
-export function readDriverName(name: Claimed<string>): string | undefined {
+export function readDriverName(name: Unvalidated<string>): string | undefined {
   const text = name.text();
   if (text === undefined || text.length <= LONGEST_NAME) return text;
   return name.fault('range', `the driver name is longer than ${LONGEST_NAME} characters`);

@@ -1,5 +1,5 @@
 import type { PodSpec, Volume } from 'kubernetes-types/core/v1';
-import type { Claimed } from './claimed.ts';
+import type { Unvalidated } from '../input/unvalidated.ts';
 import { readDriverName } from './csi-drivers.ts';
 
 /** A volume of a pod that matters for where the pod may be. */
@@ -25,11 +25,11 @@ const HARMLESS: ReadonlySet<string> = new Set<keyof Volume | 'image'>([
   'azureFile',
 ]);
 
-export function readVolumes(spec: Claimed<PodSpec>): VolumeUse[] {
+export function readVolumes(spec: Unvalidated<PodSpec>): VolumeUse[] {
   return spec.at('volumes').list().flatMap(readVolume);
 }
 
-function readVolume(volume: Claimed<Volume>): VolumeUse[] {
+function readVolume(volume: Unvalidated<Volume>): VolumeUse[] {
   const name = volume.at('name').text() ?? '';
   const kinds = volume.keys().filter((key) => key !== 'name' && volume.at(key as keyof Volume).isGiven);
   return kinds.flatMap((kind): VolumeUse[] => {

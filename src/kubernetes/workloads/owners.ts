@@ -8,11 +8,11 @@ import {
   hasUnknownReplicaSetFields,
   hasUnknownStatefulSetFields,
 } from '../input/known-objects.ts';
+import type { Unvalidated } from '../input/unvalidated.ts';
 import { MOVABLE, spotSaid } from '../pins/annotations.ts';
 import type { Reason, ReasonCode } from '../pins/reasons.ts';
 import { isDaemonPod } from '../pods/daemons.ts';
 import { type ClusterPod, type Controller, controllersOf } from '../pods/pod.ts';
-import type { Claimed } from '../volumes/claimed.ts';
 import type { Warnings } from '../warnings.ts';
 
 /** What a pod belongs to: the workload is called after it. */
@@ -28,7 +28,7 @@ export interface Owner {
   readonly mayUseSpot?: boolean | undefined;
   /** Wanted replicas of its scale, by which the disruption controller counts; undefined when it has none that is known. */
   readonly scale?: { readonly key: string; readonly replicas: number };
-  readonly template?: Claimed<PodTemplateSpec>;
+  readonly template?: Unvalidated<PodTemplateSpec>;
 }
 
 /** Follows pods to their owners: ReplicaSet to Deployment, and what needs no following. */
@@ -219,7 +219,7 @@ function ifSo(holds: boolean, code: ReasonCode): Reason[] {
 }
 
 /** What keeps data may have to be handed over first, as operators of databases do. A Deployment's replicas are as good as one another. */
-function operatorOf(meta: Claimed<ObjectMeta>): Reason[] {
+function operatorOf(meta: Unvalidated<ObjectMeta>): Reason[] {
   const [operator] = controllersOf(meta.at('ownerReferences'));
   return operator ? [{ code: 'owner-operated', object: `${operator.kind} ${operator.name}` }] : [];
 }
@@ -245,6 +245,6 @@ function isSame(a: string | undefined, b: string | undefined): boolean {
   return a === undefined || b === undefined || a === b;
 }
 
-function optOut(meta: Claimed<ObjectMeta>): Reason[] {
+function optOut(meta: Unvalidated<ObjectMeta>): Reason[] {
   return meta.at('annotations').texts().get(MOVABLE) === 'false' ? [{ code: 'opted-out' }] : [];
 }

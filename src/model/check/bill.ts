@@ -6,8 +6,8 @@ import { hourlyCharge } from '../bill/tariff.ts';
 import type { ResolvedOptions } from '../options.ts';
 import type { BillFacts } from './bill-facts.ts';
 import { byLocation, sizeOf } from './communication.ts';
-import type { Deployment } from './deployment.ts';
 import type { Placed } from './facts.ts';
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import { placedInTheEnd } from './outcome.ts';
 import type { Replay } from './replay.ts';
 
@@ -21,7 +21,7 @@ export interface PlacementCharges extends Charges {
  * @param spare empty nodes that are paid for, beside those that the options keep
  */
 export function chargesAfter(
-  deployment: Deployment,
+  deployment: IndexedSnapshot,
   { keep }: Pick<ResolvedOptions, 'keep'>,
   replay: Replay,
   spare: ReadonlySet<string>,
@@ -77,7 +77,7 @@ function applyCommitments(
 }
 
 function trafficCharges(
-  { bill: { traffic }, network }: Deployment,
+  { bill: { traffic }, network }: IndexedSnapshot,
   counts: readonly Placed[],
 ): Pick<PlacementCharges, 'traffic' | 'trafficInSteps'> {
   if (!traffic) return { trafficInSteps: undefined };

@@ -1,7 +1,7 @@
 import { type Communication, costOfCall, formatCommunication } from '../network/communication.ts';
 import type { ResolvedOptions } from '../options.ts';
-import type { Deployment } from './deployment.ts';
 import type { Placed } from './facts.ts';
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import type { Network } from './network.ts';
 import { placedInTheEnd } from './outcome.ts';
 import type { Replay } from './replay.ts';
@@ -11,7 +11,7 @@ import type { TrafficFacts } from './traffic-facts.ts';
 export { type TrafficFacts, trafficFacts } from './traffic-facts.ts';
 
 /** Communication cost at the start and in the end. */
-export function communication(deployment: Deployment, replay: Replay): Communication | undefined {
+export function communication(deployment: IndexedSnapshot, replay: Replay): Communication | undefined {
   const { traffic } = deployment;
   if (!traffic) return undefined;
   const [before, after] = beforeAndAfter(deployment, replay, ({ from, to, stress }, placed) => {
@@ -29,7 +29,7 @@ export function communication(deployment: Deployment, replay: Replay): Communica
 
 /** The same in the objective, in 10⁻¹² of the currency per hour; undefined where it weighs nothing. */
 export function communicationCosts(
-  deployment: Deployment,
+  deployment: IndexedSnapshot,
   options: Pick<ResolvedOptions, 'communicationPrice'>,
   replay: Replay,
 ): { before: bigint; after: bigint } | undefined {
@@ -49,7 +49,7 @@ export function communicationCosts(
 
 /** Of all calls together. @param costOf one call, with the replicas of each workload per location */
 function beforeAndAfter(
-  deployment: Deployment,
+  deployment: IndexedSnapshot,
   replay: Replay,
   costOf: (call: TrafficFacts['calls'][number], placed: readonly Map<number, number>[]) => bigint,
 ): [before: bigint, after: bigint] {

@@ -1,12 +1,12 @@
 import type { ResolvedOptions } from '../options.ts';
 import type { Level, Plan, PlanClaim, Slot } from '../plan.ts';
 import type { Violation } from '../violation.ts';
-import type { Deployment } from './deployment.ts';
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import type { Replay } from './replay.ts';
 
 /** What every rule is given. */
 export interface CheckContext {
-  readonly deployment: Deployment;
+  readonly deployment: IndexedSnapshot;
   readonly options: ResolvedOptions;
   readonly plan: PlanClaim;
   readonly replay: Replay;

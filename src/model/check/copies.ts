@@ -1,5 +1,5 @@
-import type { Deployment } from './deployment.ts';
 import type { CarriedMove } from './facts.ts';
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
 
 /**
  * Copies of a workload as the rule latency sees them: replicas that started in the same location and are in the
@@ -14,7 +14,7 @@ export interface CopyClass {
 /** The moves of one slot, per workload that a call with a limit is about. */
 export type Movers = ReadonlyMap<number, readonly CarriedMove[]>;
 
-export function moversOf({ callsOf }: Deployment, carried: readonly CarriedMove[]): Movers {
+export function moversOf({ callsOf }: IndexedSnapshot, carried: readonly CarriedMove[]): Movers {
   const movers = new Map<number, CarriedMove[]>();
   for (const move of carried) {
     if (callsOf[move.workload].length === 0) continue;
@@ -48,7 +48,7 @@ export interface CopiesWalk {
 /** Replicas per class, keyed by start * locations + now; no zeros. */
 type Tally = Map<number, number>;
 
-export function walkCopies({ workloads, network: { of, locations } }: Deployment): CopiesWalk {
+export function walkCopies({ workloads, network: { of, locations } }: IndexedSnapshot): CopiesWalk {
   const placements = new Map<number, Tally>();
   const lists = new Map<number, CopyClass[]>();
   const add = (tally: Tally, start: number, now: number, count: number) => {

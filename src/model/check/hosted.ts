@@ -1,4 +1,4 @@
-import type { Deployment } from './deployment.ts';
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import type { ReplayedSlot } from './replay.ts';
 
 /**
@@ -14,7 +14,7 @@ export interface HostedWalk {
 
 /** @param counts the workloads that are to be counted */
 export function walkHosted(
-  { nodes, workloads }: Deployment,
+  { nodes, workloads }: IndexedSnapshot,
   counts: (workload: number) => boolean,
 ): HostedWalk {
   const hosted = nodes.map(() => new Map<number, number>());

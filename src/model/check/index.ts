@@ -9,11 +9,11 @@ import { bandwidth } from './bandwidth.ts';
 import { claims } from './claims.ts';
 import type { CheckContext, Recomputed } from './context.ts';
 import { contiguous } from './contiguous.ts';
-import { readDeployment } from './deployment.ts';
 import { disruptionBudget } from './disruption-budget.ts';
 import { drain } from './drain.ts';
 import { excluded } from './excluded.ts';
 import { headroom } from './headroom.ts';
+import { indexSnapshot } from './indexed-snapshot.ts';
 import { inheritedViolations } from './inherited.ts';
 import { keepSpread } from './keep-spread.ts';
 import { latency } from './latency.ts';
@@ -146,7 +146,7 @@ function checkOn(
   snapshotDigest?: string,
 ): (plan: PlanClaim) => CheckResult {
   const isPending = given.workloads.some(({ pending }) => pending);
-  const deployment = readDeployment(given);
+  const deployment = indexSnapshot(given);
   const inherited = inheritedViolations(deployment);
   const check = (plan: PlanClaim): CheckResult => {
     const replayed = replay(deployment, plan);

@@ -1,6 +1,6 @@
 import { byName } from '../replicas/placement.ts';
 import type { Violation } from '../violation.ts';
-import type { Deployment } from './deployment.ts';
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import { latencyViolation, plainExcess } from './latency-excess.ts';
 import { overCapacity } from './over-capacity.ts';
 import { overloadedAtStart } from './overloaded.ts';
@@ -11,7 +11,7 @@ import { AT_PEAK } from './peak-usage.ts';
  * Rules that are broken at the start, slot 0: nodes with more in use, or in use at peak, than allocatable, limited calls and paths
  * beyond their plain limit. No error; a plan may not make them worse.
  */
-export function inheritedViolations(deployment: Deployment): Violation[] {
+export function inheritedViolations(deployment: IndexedSnapshot): Violation[] {
   const { network, calls, workloads, use } = deployment;
   const over = overCapacity(deployment, use, use.keys(), {
     rule: 'node-capacity',

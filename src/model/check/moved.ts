@@ -1,6 +1,6 @@
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
-import type { Deployment } from './deployment.ts';
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import type { ReplayedMove } from './replay.ts';
 
 /**
@@ -18,7 +18,7 @@ export function moved({ deployment, replay }: CheckContext): Violation[] {
   );
 }
 
-function mistake({ nodes }: Deployment, { move, replica, to }: ReplayedMove): string | undefined {
+function mistake({ nodes }: IndexedSnapshot, { move, replica, to }: ReplayedMove): string | undefined {
   if (replica === undefined) return `${move.workload} has no replica ${move.replica}`;
   const here = nodes[replica.at].name;
   if (move.from !== here) return `${move.replica} is on ${here}, not on ${move.from}`;

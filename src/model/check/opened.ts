@@ -1,13 +1,13 @@
 import { formatMoney } from '../decimal.ts';
 import { type OpenablePool, openedIn } from '../options/openable.ts';
 import type { Plan } from '../plan.ts';
-import type { Deployment } from './deployment.ts';
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import type { Replay } from './replay.ts';
 import { hostedInTheEnd } from './unmet.ts';
 
 /** New nodes that host something in the end, sorted by name. */
 export function openedNodes(
-  deployment: Deployment,
+  deployment: IndexedSnapshot,
   openable: readonly OpenablePool[],
   replay: Replay,
 ): NonNullable<Plan['opened']> {

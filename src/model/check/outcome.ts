@@ -1,8 +1,8 @@
 import type { Plan } from '../plan.ts';
 import type { Violation } from '../violation.ts';
 import { moversOf, walkCopies } from './copies.ts';
-import type { Deployment } from './deployment.ts';
 import type { Placed } from './facts.ts';
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import { plainExcess } from './latency-excess.ts';
 import type { Replay } from './replay.ts';
 
@@ -11,7 +11,7 @@ export type { Placed };
 /** What the last placement comes to. */
 
 /** Replicas per node and workload in the end: all workloads, sorted by name; nodes without replicas left out. */
-export function finalPlacement(deployment: Deployment, replay: Replay): Plan['placement'] {
+export function finalPlacement(deployment: IndexedSnapshot, replay: Replay): Plan['placement'] {
   const { nodes, workloads } = deployment;
   return placedInTheEnd(deployment, replay).map((placed, workload) => ({
     workload: workloads[workload].key,
@@ -20,7 +20,7 @@ export function finalPlacement(deployment: Deployment, replay: Replay): Plan['pl
 }
 
 /** Where replicas are after the last slot, [workload]. */
-export function placedInTheEnd({ workloads }: Deployment, replay: Replay): Placed[] {
+export function placedInTheEnd({ workloads }: IndexedSnapshot, replay: Replay): Placed[] {
   const changes = new Map<number, Map<number, number>>();
   for (const { carried } of replay) {
     for (const { workload, from, to, last } of carried) {
@@ -42,7 +42,7 @@ export function placedInTheEnd({ workloads }: Deployment, replay: Replay): Place
 
 /** Calls that the rule latency is about, and how many keep their plain limit everywhere, at the start and in the end. */
 export function callsKept(
-  deployment: Deployment,
+  deployment: IndexedSnapshot,
   replay: Replay,
   inherited: readonly Violation[],
 ): Plan['calls'] {

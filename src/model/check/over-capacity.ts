@@ -1,13 +1,13 @@
 import { formatUnits } from '../quantity.ts';
 import type { Violation } from '../violation.ts';
-import type { Deployment } from './deployment.ts';
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
 
 /**
  * The cells [node * resources + resource] in which more is in use than is allocatable, as violations of `rule`.
  * @param when how the message says what was measured: `ends with`, `reaches`
  */
 export function overCapacity(
-  { nodes, resources, allocatable }: Pick<Deployment, 'nodes' | 'resources' | 'allocatable'>,
+  { nodes, resources, allocatable }: Pick<IndexedSnapshot, 'nodes' | 'resources' | 'allocatable'>,
   use: readonly bigint[],
   cells: Iterable<number>,
   {

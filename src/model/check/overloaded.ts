@@ -2,12 +2,12 @@ import { formatDecimal } from '../decimal.ts';
 import { BIT_DECIMALS, roomOn } from '../network/bandwidth.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
-import type { Deployment } from './deployment.ts';
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import { type LimitedLink, LinkLoads } from './link-loads.ts';
 
 type Rule = 'bandwidth' | 'uplink-bandwidth';
 
-const linksOf = ({ links }: Deployment, rule: Rule): readonly LimitedLink[] =>
+const linksOf = ({ links }: IndexedSnapshot, rule: Rule): readonly LimitedLink[] =>
   links?.links.filter(({ to }) => (to === undefined) === (rule === 'uplink-bandwidth')) ?? [];
 
 /** Links that carry more than they may, or did at the start where that is more, in the slot that brings the traffic. */
@@ -31,7 +31,7 @@ export function overloaded({ deployment, options, replay }: CheckContext, rule: 
 }
 
 /** Links that carry more than their bandwidth at the start, by name. */
-export function overloadedAtStart(deployment: Deployment, rule: Rule): Violation[] {
+export function overloadedAtStart(deployment: IndexedSnapshot, rule: Rule): Violation[] {
   const links = linksOf(deployment, rule);
   if (!deployment.links || links.length === 0) return [];
   const { loads } = new LinkLoads(deployment.links, links);

@@ -1,7 +1,7 @@
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
-import type { Deployment } from './deployment.ts';
 import type { CarriedMove } from './facts.ts';
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import type { LimitedPath } from './limited-paths.ts';
 import { worstChains } from './worst-chain.ts';
 
@@ -36,7 +36,7 @@ export function pathLatency({ deployment, options: { latencyIn }, replay }: Chec
   return violations;
 }
 
-function excessOf({ network }: Deployment, path: LimitedPath, places: Places): number {
+function excessOf({ network }: IndexedSnapshot, path: LimitedPath, places: Places): number {
   const chains = worstChains(
     network,
     path.workloads.map((workload) => places.of(workload)),
@@ -48,11 +48,11 @@ function excessOf({ network }: Deployment, path: LimitedPath, places: Places): n
 
 /** Locations with a copy of each workload, slot by slot. */
 class Places {
-  readonly #deployment: Deployment;
+  readonly #deployment: IndexedSnapshot;
   /** Copies by location, [workload]; made when first asked for. */
   readonly #copies = new Map<number, Map<number, number>>();
 
-  constructor(deployment: Deployment) {
+  constructor(deployment: IndexedSnapshot) {
     this.#deployment = deployment;
   }
 
@@ -91,7 +91,7 @@ class Places {
 }
 
 /** Paths beyond their plain limit at the start. */
-export function latePaths({ paths }: Deployment): Violation[] {
+export function latePaths({ paths }: IndexedSnapshot): Violation[] {
   return paths.flatMap(({ subject, limit, atStart }) => {
     const excess = atStart.isUnknown ? Number.POSITIVE_INFINITY : atStart.longest - limit;
     return excess > 0 ? [pathViolation(0, subject, excess)] : [];

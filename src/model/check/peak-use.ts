@@ -1,6 +1,6 @@
 import type { PeakUse } from '../plan.ts';
 import { formatUnits } from '../quantity.ts';
-import type { Deployment } from './deployment.ts';
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
 
 /**
  * The fullest node per resource: highest use / allocatable, where 0 / 0 is 0 and use / 0 is above all; of equal ones
@@ -14,7 +14,10 @@ export interface PeakWatch {
 }
 
 /** @param use in the resource's own unit, [node * resources + resource]; read whenever something changed */
-export function watchPeaks({ nodes, resources, allocatable }: Deployment, use: readonly bigint[]): PeakWatch {
+export function watchPeaks(
+  { nodes, resources, allocatable }: IndexedSnapshot,
+  use: readonly bigint[],
+): PeakWatch {
   const kinds = resources.length;
   let leaves = 1;
   while (leaves < nodes.length) leaves *= 2;

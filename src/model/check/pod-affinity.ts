@@ -1,7 +1,7 @@
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
-import type { Deployment } from './deployment.ts';
 import type { CarriedMove } from './facts.ts';
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import type { Near } from './pod-facts.ts';
 import { Tallies } from './tally.ts';
 
@@ -39,7 +39,7 @@ export function podAffinity({ deployment, replay }: CheckContext): Violation[] {
 
 /** Kubernetes lets the first of those that require themselves in anywhere: where none that counts is in any domain. */
 function isOnlyOne(
-  { workloads }: Deployment,
+  { workloads }: IndexedSnapshot,
   { counted, maps }: Near,
   { workload, start, move }: CarriedMove,
 ): boolean {

@@ -1,8 +1,8 @@
 import { money } from '../decimal.ts';
 import type { ResolvedOptions } from '../options.ts';
 import { FULL_WEIGHT, matchesAnyTerm, unwelcoming } from '../scheduling/node-selection.ts';
-import type { Deployment } from './deployment.ts';
 import type { Placed } from './facts.ts';
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import { placedInTheEnd } from './outcome.ts';
 import type { Replay } from './replay.ts';
 
@@ -11,7 +11,7 @@ import type { Replay } from './replay.ts';
  * Undefined where they weigh nothing.
  */
 export function preferenceCosts(
-  deployment: Deployment,
+  deployment: IndexedSnapshot,
   { preferencePrice }: Pick<ResolvedOptions, 'preferencePrice'>,
   replay: Replay,
 ): { before: bigint; after: bigint } | undefined {
@@ -26,7 +26,7 @@ export function preferenceCosts(
 }
 
 /** Σ weights, a replica counting once for each preference that is not kept where it is. @param placed [workload] */
-function unkeptWeight(deployment: Deployment, placed: readonly Placed[]): number {
+function unkeptWeight(deployment: IndexedSnapshot, placed: readonly Placed[]): number {
   return placed.reduce(
     (sum, counts, w) =>
       sum + counts.reduce((own, { node, count }) => own + count * nodeWeight(deployment, w, node), 0),
@@ -35,7 +35,7 @@ function unkeptWeight(deployment: Deployment, placed: readonly Placed[]): number
 }
 
 /** Preferred node affinity (plugin NodeAffinity), and taints `PreferNoSchedule` (TaintToleration). */
-function nodeWeight({ nodes, workloads }: Deployment, workload: number, node: number): number {
+function nodeWeight({ nodes, workloads }: IndexedSnapshot, workload: number, node: number): number {
   const { preferredNodes, tolerations } = workloads[workload];
   const missed = preferredNodes.filter(({ preference }) => !matchesAnyTerm([preference], nodes[node]));
   return missed.reduce(

@@ -1,5 +1,5 @@
 import type { ResolvedOptions } from '../options.ts';
-import type { Deployment } from './deployment.ts';
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import type { Replay } from './replay.ts';
 
 /**
@@ -23,7 +23,7 @@ export interface PriceWalk {
 
 /** @param spare nodes of the reserve, which are billed throughout and never listed as emptied */
 export function walkPrice(
-  { nodes }: Deployment,
+  { nodes }: IndexedSnapshot,
   { keep }: Pick<ResolvedOptions, 'keep'>,
   replay: Replay,
   spare: ReadonlySet<string> = new Set(),

@@ -7,7 +7,7 @@ import type { Violation } from '../violation.ts';
 import { chargesAfter } from './bill.ts';
 import { communication, communicationCosts } from './communication.ts';
 import type { Recomputed } from './context.ts';
-import type { Deployment, NodeFacts } from './deployment.ts';
+import type { IndexedSnapshot, NodeFacts } from './indexed-snapshot.ts';
 import { downtimeIn } from './max-downtime.ts';
 import { openedNodes } from './opened.ts';
 import { callsKept, finalPlacement } from './outcome.ts';
@@ -21,7 +21,7 @@ import { walkUse } from './use.ts';
 export type { Recomputed };
 
 export function recompute(
-  deployment: Deployment,
+  deployment: IndexedSnapshot,
   options: ResolvedOptions,
   replay: Replay,
   inherited: Violation[],
@@ -106,7 +106,7 @@ function withPrice({ name, price }: NodeFacts): Plan['returnable'][number] {
 }
 
 /** The fullest node per resource during every slot. */
-function peakUses(deployment: Deployment, replay: Replay): Slot['peakUse'][] {
+function peakUses(deployment: IndexedSnapshot, replay: Replay): Slot['peakUse'][] {
   const walk = walkUse(deployment);
   const watch = watchPeaks(deployment, walk.use);
   return replay.map((slot) => {

@@ -1,7 +1,7 @@
 import type { Move, PlanClaim } from '../plan.ts';
 import type { Volume } from '../scheduling/volumes.ts';
-import type { Deployment } from './deployment.ts';
 import type { CarriedMove } from './facts.ts';
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import type { Requests } from './requests.ts';
 
 export type { CarriedMove };
@@ -43,7 +43,7 @@ interface ReplicaAt {
   readonly volumes: readonly Volume[];
 }
 
-export function replay(deployment: Deployment, plan: PlanClaim): Replay {
+export function replay(deployment: IndexedSnapshot, plan: PlanClaim): Replay {
   const moved = new Map<string, number>();
   return plan.slots.map(({ moves }) => {
     const stated = moves.map((move) => ({
@@ -62,7 +62,11 @@ export function replicaId(workload: number, { replica }: Pick<Move, 'replica'>):
   return `${workload} ${replica}`;
 }
 
-function findReplica(deployment: Deployment, moved: Map<string, number>, move: Move): ReplicaAt | undefined {
+function findReplica(
+  deployment: IndexedSnapshot,
+  moved: Map<string, number>,
+  move: Move,
+): ReplicaAt | undefined {
   const workload = deployment.findWorkload(move.workload);
   const replica = workload === undefined ? undefined : deployment.replicas(workload).get(move.replica);
   if (workload === undefined || replica === undefined) return undefined;

@@ -1,4 +1,4 @@
-import type { Deployment } from './deployment.ts';
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import { idleNodes, type ReserveOptions, Scenarios } from './reserve-scenarios.ts';
 import type { NewPod } from './simulated-scheduler.ts';
 
@@ -17,7 +17,7 @@ export interface ReserveDemand {
 }
 
 /** This test defines the rule, so the solver takes its result as input. */
-export function reserveDemand(deployment: Deployment, options: ReserveOptions): ReserveDemand {
+export function reserveDemand(deployment: IndexedSnapshot, options: ReserveOptions): ReserveDemand {
   const { nodes, workloads } = deployment;
   const { rollouts, nodeLoss = false, scaleUp = 0, nodes: scope } = options.reserve ?? {};
   const named = scope && new Set(scope);

@@ -1,13 +1,13 @@
 import type { Plan, PlanClaim } from '../plan.ts';
 import { isShared } from '../scheduling/volumes.ts';
-import type { Deployment } from './deployment.ts';
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import { type Replay, replicaId } from './replay.ts';
 import { type Binding, type NewPod, type Scenario, SimulatedScheduler } from './simulated-scheduler.ts';
 
 export type ReserveOptions = Pick<Plan['options'], 'reserve' | 'keep' | 'drain'>;
 
 /** Billed nodes that are empty at the start and could take pods. A plan removes them unless its reserve lists them. */
-export function idleNodes({ nodes }: Deployment, { keep, drain }: ReserveOptions): Set<string> {
+export function idleNodes({ nodes }: IndexedSnapshot, { keep, drain }: ReserveOptions): Set<string> {
   const others = new Set([...(keep?.nodes ?? []), ...(drain?.nodes ?? [])]);
   const idle = nodes.filter(
     (node) => node.hosted === 0 && node.billedWhenEmpty && node.ready && !node.unschedulable,
@@ -17,7 +17,7 @@ export function idleNodes({ nodes }: Deployment, { keep, drain }: ReserveOptions
 
 /** The nodes that a plan keeps for its reserve. A plan that does not list them keeps every idle node that it does not use. */
 export function spareNodes(
-  deployment: Deployment,
+  deployment: IndexedSnapshot,
   options: ReserveOptions,
   plan: Pick<PlanClaim, 'slots' | 'reserve'>,
 ): Set<string> {
@@ -33,13 +33,13 @@ export function spareNodes(
 
 /** The cluster after a replay, without the nodes that are then removed, and what may happen to it. */
 export class Scenarios {
-  readonly #deployment: Deployment;
+  readonly #deployment: IndexedSnapshot;
   readonly #scheduler: SimulatedScheduler;
   readonly #moved: ReadonlyMap<string, number>;
   readonly #witnesses = new Map<string, Binding[]>();
 
   constructor(
-    deployment: Deployment,
+    deployment: IndexedSnapshot,
     { keep, drain }: ReserveOptions,
     replay: Replay,
     spare: ReadonlySet<string>,

@@ -1,13 +1,13 @@
 import { counted } from '../values/counted.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
-import type { Deployment } from './deployment.ts';
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import { type ReserveDemand, reserveDemand } from './reserve-demand.ts';
 import { idleNodes, Scenarios, spareNodes } from './reserve-scenarios.ts';
 import type { NewPod } from './simulated-scheduler.ts';
 
 /** A deployment is read for one set of options, and may be checked against many plans. */
-const demands = new WeakMap<Deployment, ReserveDemand>();
+const demands = new WeakMap<IndexedSnapshot, ReserveDemand>();
 
 /**
  * Rule reserve: once the plan is applied and its nodes are removed, kube-scheduler can place a surge pod of each workload,

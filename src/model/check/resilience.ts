@@ -1,7 +1,7 @@
 import { inForce, targetNodes } from '../options/in-force.ts';
 import type { Plan } from '../plan.ts';
 import type { Snapshot } from '../snapshot.ts';
-import { type Deployment, readDeployment } from './deployment.ts';
+import { type IndexedSnapshot, indexSnapshot } from './indexed-snapshot.ts';
 import { replay } from './replay.ts';
 import { idleNodes, Scenarios, spareNodes } from './reserve-scenarios.ts';
 
@@ -28,7 +28,7 @@ export function resilienceOf(
   plan: Pick<Plan, 'slots' | 'options' | 'reserve'>,
 ): { before: Resilience; after: Resilience } {
   const { options } = plan;
-  const deployment = readDeployment(inForce(snapshot, options, targetNodes(plan)));
+  const deployment = indexSnapshot(inForce(snapshot, options, targetNodes(plan)));
   const percent = options.reserve?.scaleUp ?? 1;
   const spare = spareNodes(deployment, options, plan);
   const before = new Scenarios(deployment, options, [], idleNodes(deployment, options));
@@ -36,7 +36,7 @@ export function resilienceOf(
   return { before: measure(deployment, before, percent), after: measure(deployment, after, percent) };
 }
 
-function measure({ nodes, workloads }: Deployment, scenarios: Scenarios, percent: number): Resilience {
+function measure({ nodes, workloads }: IndexedSnapshot, scenarios: Scenarios, percent: number): Resilience {
   const { rolling, nodesInUse } = scenarios;
   const growth = scenarios.growth(percent);
   const growing = [...new Set(growth.map(({ workload }) => workload))];

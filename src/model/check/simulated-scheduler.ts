@@ -1,9 +1,9 @@
 import { portsConflict } from '../scheduling/host-ports.ts';
 import { untolerated } from '../scheduling/node-selection.ts';
 import type { Volume } from '../scheduling/volumes.ts';
-import type { Deployment } from './deployment.ts';
 import type { DomainMap } from './domains.ts';
 import type { Placed } from './facts.ts';
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import { choosesNode } from './node-affinity.ts';
 import { placedInTheEnd } from './outcome.ts';
 import { keptAway } from './pod-anti-affinity.ts';
@@ -42,7 +42,7 @@ export class SimulatedScheduler {
   readonly placed: readonly Placed[];
   /** Replicas per workload, [node]. */
   readonly residents: readonly Map<number, number>[];
-  readonly #deployment: Deployment;
+  readonly #deployment: IndexedSnapshot;
   readonly #exists: readonly boolean[];
   /** Undefined where there is no limit, [node * resources + resource]. */
   readonly #free: readonly (bigint | undefined)[];
@@ -59,7 +59,7 @@ export class SimulatedScheduler {
    * @param drained nodes that take no pods
    */
   constructor(
-    deployment: Deployment,
+    deployment: IndexedSnapshot,
     replay: Replay,
     staysEmpty: (node: number) => boolean,
     drained: ReadonlySet<string>,

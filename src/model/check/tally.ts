@@ -1,6 +1,6 @@
-import type { Deployment } from './deployment.ts';
 import type { DomainMap } from './domains.ts';
 import type { CarriedMove } from './facts.ts';
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import type { Replay } from './replay.ts';
 
 /**
@@ -16,7 +16,11 @@ export class Tally {
   readonly #change = new Map<number, number>();
   #least: number[] | undefined;
 
-  constructor({ workloads }: Pick<Deployment, 'workloads'>, counted: ReadonlySet<number>, map: DomainMap) {
+  constructor(
+    { workloads }: Pick<IndexedSnapshot, 'workloads'>,
+    counted: ReadonlySet<number>,
+    map: DomainMap,
+  ) {
     this.map = map;
     this.counted = counted;
     for (const workload of counted)
@@ -98,11 +102,11 @@ export function movedWorkloads(replay: Replay): Set<number> {
 
 /** Tallies of one plan: made for what arrives in it alone, each once. */
 export class Tallies {
-  readonly #deployment: Deployment;
+  readonly #deployment: IndexedSnapshot;
   readonly #known = new Map<ReadonlySet<number>, Map<DomainMap, Tally>>();
   readonly #of = new Map<number, Tally[]>();
 
-  constructor(deployment: Deployment) {
+  constructor(deployment: IndexedSnapshot) {
     this.#deployment = deployment;
   }
 

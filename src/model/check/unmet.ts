@@ -1,7 +1,7 @@
 import type { ResolvedOptions } from '../options.ts';
 import { counted } from '../values/counted.ts';
 import type { Violation } from '../violation.ts';
-import type { Deployment } from './deployment.ts';
+import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import type { Replay } from './replay.ts';
 import { countUnrepaired, unrepaired } from './unrepaired.ts';
 
@@ -15,7 +15,7 @@ export interface Unmet {
 
 /** Undefined where nothing is demanded. */
 export function unmetDemands(
-  deployment: Deployment,
+  deployment: IndexedSnapshot,
   { drain, repair }: Pick<ResolvedOptions, 'drain' | 'repair'>,
   replay: Replay,
 ): Unmet | undefined {
@@ -26,7 +26,7 @@ export function unmetDemands(
 }
 
 /** Nodes to be drained that host something in the end, sorted by name; the excess is how many replicas are left. */
-function undrained(deployment: Deployment, nodes: readonly string[], replay: Replay): Violation[] {
+function undrained(deployment: IndexedSnapshot, nodes: readonly string[], replay: Replay): Violation[] {
   const hosted = hostedInTheEnd(deployment, replay);
   return nodes.flatMap((name): Violation[] => {
     const left = hosted[deployment.findNode(name) as number];
@@ -37,7 +37,7 @@ function undrained(deployment: Deployment, nodes: readonly string[], replay: Rep
 }
 
 /** Replicas on every node after the last slot, [node]. */
-export function hostedInTheEnd({ nodes }: Deployment, replay: Replay): number[] {
+export function hostedInTheEnd({ nodes }: IndexedSnapshot, replay: Replay): number[] {
   const hosted = nodes.map((node) => node.hosted);
   for (const { carried } of replay) {
     for (const { from, to, last } of carried) {

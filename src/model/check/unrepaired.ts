@@ -2,8 +2,8 @@ import { byName } from '../replicas/placement.ts';
 import { type Misplacing, misplacedReplicas } from '../scheduling/misplaced.ts';
 import { taintsByChoice, untolerated } from '../scheduling/node-selection.ts';
 import type { Violation } from '../violation.ts';
-import type { Deployment, ReplicaFacts } from './deployment.ts';
 import type { Counted, NodeFacts, WorkloadFacts } from './facts.ts';
+import type { IndexedSnapshot, ReplicaFacts } from './indexed-snapshot.ts';
 import { choosesNode } from './node-affinity.ts';
 import { overCapacity } from './over-capacity.ts';
 import { AT_PEAK, atPeak } from './peak-usage.ts';
@@ -15,7 +15,7 @@ import { reachesVolumes } from './volume-node-affinity.ts';
  * What the option `repair` asks for and the plan leaves: replicas that never left a node where they could not arrive, by workload
  * and node, then nodes over their capacity and over their observed peak, in the end.
  */
-export function unrepaired(deployment: Deployment, replay: Replay): Violation[] {
+export function unrepaired(deployment: IndexedSnapshot, replay: Replay): Violation[] {
   const slot = replay.length;
   const { peaks } = deployment;
   const over = overCapacity(deployment, useInTheEnd(deployment, replay), deployment.use.keys(), {
@@ -50,7 +50,7 @@ function useInTheEnd(counted: Counted, replay: Replay): readonly bigint[] {
   return walk.use;
 }
 
-function misplaced({ nodes, workloads, replicas }: Deployment, replay: Replay): Violation[] {
+function misplaced({ nodes, workloads, replicas }: IndexedSnapshot, replay: Replay): Violation[] {
   const lastOf = new Map<string, number>();
   for (const { carried } of replay)
     for (const { workload, move, to, last } of carried) if (last) lastOf.set(replicaId(workload, move), to);

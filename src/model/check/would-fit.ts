@@ -4,8 +4,8 @@ import { replicasOf } from '../replicas/replicas.ts';
 import { type Snapshot, type Workload, workloadKey } from '../snapshot.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
-import { readDeployment } from './deployment.ts';
 import { drain } from './drain.ts';
+import { indexSnapshot } from './indexed-snapshot.ts';
 import { nodeAffinity } from './node-affinity.ts';
 import { nodeNotReady } from './node-not-ready.ts';
 import { nodePorts } from './node-ports.ts';
@@ -57,7 +57,7 @@ export function wouldFit(snapshot: Snapshot, context: CheckContext): Plan['would
     .sort((a, b) => b.priority - a.priority || byName(a.workload, b.workload));
   if (pending.length === 0) return undefined;
   const { options, plan } = context;
-  const deployment = readDeployment(withPending(snapshot));
+  const deployment = indexSnapshot(withPending(snapshot));
   const hosted = hostedInTheEnd(deployment, replay(deployment, plan));
   const kept = new Set(options.keep?.nodes);
   const inUse = deployment.nodes.filter(

@@ -1,5 +1,5 @@
 import { demandsOnNodes } from '../canonical/selection.ts';
-import { readDeployment } from '../check/deployment.ts';
+import { indexSnapshot } from '../check/indexed-snapshot.ts';
 import { reserveDemand } from '../check/reserve-demand.ts';
 import type { ResolvedOptions } from '../options.ts';
 import type { Problem } from '../problem.ts';
@@ -57,7 +57,7 @@ function demandOf(
   running: readonly RunningWorkload[],
   options: ResolvedOptions,
 ): Pick<Reserve, 'rollouts' | 'growth' | 'losable' | 'rescheduled' | 'exempt'> {
-  const deployment = readDeployment(snapshot);
+  const deployment = indexSnapshot(snapshot);
   const demand = reserveDemand(deployment, options);
   const checked = running.map(({ key }) => deployment.findWorkload(key) as number);
   const own = new Map(checked.map((workload, w) => [workload, w]));

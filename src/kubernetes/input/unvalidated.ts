@@ -13,17 +13,17 @@ export interface Origin {
 }
 
 /**
- * A value that claims to be a T of Kubernetes' API. The type lends the names of the fields and nothing else: every value is looked
- * at when it is read, what is not as it claims is a fault of the input and reads as absent, and so does null (as in Go).
- * Faults name the object and kinds of values, never a value: dumps carry secrets.
+ * A value that should be a T of Kubernetes' API. The type supplies only the field names: each value is validated when it is
+ * read. An invalid value is reported and reads as absent, and so does null, as in Go. Errors name the object and the kind
+ * of value, never the value, because dumps carry secrets.
  */
-export class Claimed<T> {
+export class Unvalidated<T> {
   readonly raw: unknown;
   readonly origin: Origin;
-  readonly #above: Claimed<unknown> | readonly Step[];
+  readonly #above: Unvalidated<unknown> | readonly Step[];
   readonly #key: Step;
 
-  constructor(raw: unknown, origin: Origin, above: Claimed<unknown> | readonly Step[], key: Step) {
+  constructor(raw: unknown, origin: Origin, above: Unvalidated<unknown> | readonly Step[], key: Step) {
     this.raw = raw === null ? undefined : raw;
     this.origin = origin;
     this.#above = above;
@@ -36,7 +36,7 @@ export class Claimed<T> {
 
   /** Where the value is in the input. */
   get path(): Step[] {
-    const above = this.#above instanceof Claimed ? this.#above.path : this.#above;
+    const above = this.#above instanceof Unvalidated ? this.#above.path : this.#above;
     return [...above, this.#key];
   }
 
@@ -53,12 +53,12 @@ export class Claimed<T> {
   }
 
   /** A field, present or not. */
-  at<K extends keyof T & string>(key: K): Claimed<NonNullable<T[K]>> {
-    return new Claimed(this.#record()?.[key], this.origin, this as Claimed<unknown>, key);
+  at<K extends keyof T & string>(key: K): Unvalidated<NonNullable<T[K]>> {
+    return new Unvalidated(this.#record()?.[key], this.origin, this as Unvalidated<unknown>, key);
   }
 
   /** Like `at`, and a fault when the field is absent. */
-  needed<K extends keyof T & string>(key: K): Claimed<NonNullable<T[K]>> {
+  needed<K extends keyof T & string>(key: K): Unvalidated<NonNullable<T[K]>> {
     const field = this.at(key);
     if (!field.isGiven && this.#record() !== undefined) this.fault('required', `"${key}" is missing`);
     return field;
@@ -76,8 +76,8 @@ export class Claimed<T> {
   }
 
   /** The entries of a map such as labels. */
-  entries(): [string, Claimed<T[keyof T]>][] {
-    return this.keys().map((key) => [key, this.at(key as keyof T & string) as Claimed<T[keyof T]>]);
+  entries(): [string, Unvalidated<T[keyof T]>][] {
+    return this.keys().map((key) => [key, this.at(key as keyof T & string) as Unvalidated<T[keyof T]>]);
   }
 
   /** The entries of a map of texts. */
@@ -90,17 +90,17 @@ export class Claimed<T> {
     return texts;
   }
 
-  list(): Claimed<T extends readonly (infer Element)[] ? Element : never>[] {
+  list(): Unvalidated<T extends readonly (infer Element)[] ? Element : never>[] {
     if (this.raw === undefined) return [];
     if (!Array.isArray(this.raw)) {
       this.#expected('an array');
       return [];
     }
     return this.raw.map((element: unknown, i) => {
-      const claimed = new Claimed<T extends readonly (infer Element)[] ? Element : never>(
+      const claimed = new Unvalidated<T extends readonly (infer Element)[] ? Element : never>(
         element,
         this.origin,
-        this as Claimed<unknown>,
+        this as Unvalidated<unknown>,
         i,
       );
       if (!claimed.isGiven) claimed.fault('type', 'an element is null');

@@ -27,7 +27,7 @@ export type { NodeFacts, WorkloadFacts };
  * nothing with `problem.ts`, so a mistake there does not come back here. Nodes, workloads and resources are
  * sorted by name and referred to by their position.
  */
-export interface Deployment {
+export interface IndexedSnapshot {
   readonly nodes: readonly NodeFacts[];
   readonly workloads: readonly WorkloadFacts[];
   /** Names of what replicas request; `pods` only when some node limits it. */
@@ -74,7 +74,7 @@ export interface ReplicaFacts {
   readonly volumes: readonly Volume[];
 }
 
-export function readDeployment(snapshot: Snapshot): Deployment {
+export function indexSnapshot(snapshot: Snapshot): IndexedSnapshot {
   const nodes = [...snapshot.nodes].sort((a, b) => byName(a.name, b.name));
   const workloads = snapshot.workloads.map((workload) => ({ workload, key: workloadKey(workload) }));
   workloads.sort((a, b) => byName(a.key, b.key));
