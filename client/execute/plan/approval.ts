@@ -1,4 +1,5 @@
 import { applyPlan } from '../../../src/model/apply-plan.ts';
+import { billOf } from '../../../src/model/bill/statement.ts';
 import { formatMoney, money } from '../../../src/model/decimal.ts';
 import { withOpenable } from '../../../src/model/options/openable.ts';
 import type { ReserveParts } from '../../../src/model/options/reserve.ts';
@@ -118,11 +119,9 @@ export function approve(plan: Plan, snapshot: Snapshot, extraMoves?: number): Ap
   };
 }
 
-function savingOf(
-  { cost, placement, slots, options, assumptions }: Plan,
-  drain: readonly string[],
-  nodes: readonly Node[],
-): Saving {
+function savingOf(plan: Plan, drain: readonly string[], nodes: readonly Node[]): Saving {
+  const { cost, placement, slots, options, assumptions } = plan;
+  const promised = billOf(plan).saved;
   const before = new Map<string, number>();
   const count = (node: string, more: number) => before.set(node, (before.get(node) ?? 0) + more);
   for (const [node, replicas] of placement.flatMap((each) => Object.entries(each.nodes)))
@@ -143,8 +142,8 @@ function savingOf(
   }
   return {
     currency: cost.currency,
-    promised: cost.saved,
+    promised,
     isEstimated: Boolean(assumptions?.estimatedPrices),
-    ...(formatMoney(total) === cost.saved && { prices }),
+    ...(formatMoney(total) === promised && { prices }),
   };
 }

@@ -1,3 +1,4 @@
+import { billOf } from '../../../src/model/bill/statement.ts';
 import { formatMoney, money } from '../../../src/model/decimal.ts';
 import { openedName } from '../../../src/model/options/openable.ts';
 import type { Plan } from '../../../src/model/plan.ts';
@@ -12,13 +13,13 @@ const MAX_FALLBACKS = 8;
  * For each new node, the cheapest other offers that hold its pods, in case its launch fails. Even if every node falls back, at least
  * half of the promised saving remains.
  */
-export function fallbackTypes(
-  { options, slots, cost }: Plan,
-  open: readonly Node[],
-  snapshot: Snapshot,
-): Record<string, Node[]> {
+export function fallbackTypes(plan: Plan, open: readonly Node[], snapshot: Snapshot): Record<string, Node[]> {
   if (open.length === 0) return {};
-  const saved = cost.saved.startsWith('-') ? 0n : money(cost.saved);
+  const { options, slots, cost } = plan;
+  // Under a commitment, the bill falls by less than the node prices do.
+  const [saved] = [billOf(plan), cost]
+    .map((each) => (each.saved.startsWith('-') ? 0n : money(each.saved)))
+    .sort((a, b) => Number(a - b));
   const allowance = saved / BigInt(2 * open.length);
   const requests = new Map(snapshot.workloads.map((each) => [workloadKey(each), each.requests]));
   const moves = slots.flatMap((slot) => slot.moves);

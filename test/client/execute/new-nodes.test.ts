@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { foreignNodes } from '../../../client/execute/nodes/removers.ts';
 import { approve } from '../../../client/execute/plan/approval.ts';
 import { embedded } from '../../../client/planner/embedded.ts';
+import { billOf } from '../../../src/model/bill/statement.ts';
 
 test('a failed launch falls back to the types that hold the pods and keep half of the saving', async () => {
   const snapshot = {
@@ -24,6 +25,12 @@ test('a failed launch falls back to the types that hold the pods and keep half o
   const plan = await embedded.plan({ snapshot, options: { openable, workLimit: 50_000 } });
   expect(approve(plan, snapshot).fallbacks).toMatchObject({
     'best-new-1': [{ name: 'next-new-1' }, { name: 'limit-new-1' }],
+  });
+  // A commitment leaves 2 of the 8 that the node prices fall by.
+  const committed = approve({ ...plan, bill: { ...billOf(plan), after: '8', saved: '2' } }, snapshot);
+  expect(committed).toMatchObject({
+    saving: { promised: '2' },
+    fallbacks: { 'best-new-1': [{ name: 'next-new-1' }] },
   });
 });
 
