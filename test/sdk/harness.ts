@@ -15,10 +15,13 @@ function withNewField(_key: string, value: unknown) {
 /**
  * A proxy for a real server that adds unknown fields to its responses.
  * If `isFlaky`, it executes each POST but loses the first response, and replaces the second with a gateway error.
+ * @param outage number of requests that find the server down: the first loses its connection, and the others get a 503
  */
-export async function startProxy(target: string, isFlaky = false) {
+export async function startProxy(target: string, isFlaky = false, outage = 0) {
   const attempts = new Map<unknown, number>();
+  let requests = 0;
   const server = createServer(async (request, response) => {
+    if (++requests <= outage) return requests === 1 ? response.destroy() : response.writeHead(503).end();
     const { method = 'GET', url } = request;
     const body = await buffer(request);
     const names = ['authorization', 'content-type', 'idempotency-key', 'prefer'];

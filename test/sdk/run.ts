@@ -95,8 +95,15 @@ async function check(language: string, install: Install) {
   const [example, scenario] = await install(join(root, 'sdk', language), folder);
   const server = await startTestServer();
   const proxy = await startProxy(server.url, true);
+  const restarting = await startProxy(server.url, false, 2);
+  const down = await startProxy(server.url, false, Infinity);
   try {
-    const env = { RESTOW_KEY: await server.createKey(), EVENT: await signedEvent(server) };
+    const env = {
+      RESTOW_KEY: await server.createKey(),
+      EVENT: await signedEvent(server),
+      RESTARTING_URL: restarting.url,
+      DOWN_URL: down.url,
+    };
     const start = ([command, ...args]: string[], RESTOW_URL: string) =>
       run(command, [...args, snapshot], folder, { ...env, RESTOW_URL });
     assert.equal(await start(example, server.url), '12 -> 2 USD per hour\n');
@@ -107,6 +114,9 @@ async function check(language: string, install: Install) {
       report: '7300',
       jobReport: '7300',
       progress: 'succeeded',
+      // These two waits have no retries of single requests.
+      afterRestart: 'succeeded',
+      outageNamesJob: true,
       invalid: [422, 'invalid-input', '/options/maxMoves'],
       unauthorized: 'unauthorized',
       // Creating a key is not safe to repeat, so the lost response is an error and there is one new key.
@@ -114,7 +124,7 @@ async function check(language: string, install: Install) {
       event: 'subscription.test',
     });
   } finally {
-    proxy.stop();
+    for (const each of [proxy, restarting, down]) each.stop();
     await server.stop();
   }
 }

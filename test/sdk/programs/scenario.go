@@ -8,6 +8,8 @@ import (
 	"log"
 	"net/http"
 	"os"
+	"strings"
+	"time"
 
 	restow "restow.dev/sdk"
 )
@@ -33,6 +35,14 @@ func main() {
 
 	result["report"] = must(client.Report(ctx, must(os.ReadFile(os.Args[1])), nil)).MonthlySaving
 	result["jobReport"] = must(client.WaitForReport(ctx, cmp.Or(created.JSON200, created.JSON202).Id)).MonthlySaving
+
+	id := cmp.Or(created.JSON200, created.JSON202).Id
+	restarting := must(restow.New(restow.Config{URL: os.Getenv("RESTARTING_URL"), MaxRetries: -1}))
+	result["afterRestart"] = must(restarting.WaitForJob(ctx, id, nil)).State
+	down := must(restow.New(restow.Config{URL: os.Getenv("DOWN_URL"), MaxRetries: -1, MaxOutage: time.Millisecond}))
+	if _, err := down.WaitForJob(ctx, id, nil); err != nil {
+		result["outageNamesJob"] = strings.Contains(err.Error(), id)
+	}
 
 	negative := -1
 	request.Options = &restow.Options{MaxMoves: &negative}

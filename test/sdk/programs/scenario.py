@@ -27,6 +27,9 @@ assert Plan.from_dict({**plan.to_dict(), "stoppedBy": "added-later"}).stopped_by
 progress = []
 job_id = restow.create_job(snapshot).id
 restow.wait_for_job(job_id, on_progress=progress.append)
+restarting = Restow(os.environ["RESTARTING_URL"], max_retries=0)
+down = Restow(os.environ["DOWN_URL"], max_retries=0, max_outage=0.001)
+outage = raised((RestowError, httpx.TransportError), lambda: down.wait_for_job(job_id))
 invalid = raised(RestowError, lambda: restow.plan(snapshot, {"maxMoves": -1}))
 raised(httpx.TransportError, lambda: restow.call(create_key.sync_detailed, body=KeyRequest("once", ["read"])))
 event = json.loads(os.environ["EVENT"])
@@ -38,6 +41,8 @@ result = {
     "report": restow.report(Path(sys.argv[1]).read_bytes(), allowRecreate=True).monthly_saving,
     "jobReport": restow.wait_for_report(job_id).monthly_saving,
     "progress": progress[-1].state,
+    "afterRestart": restarting.wait_for_job(job_id).state,
+    "outageNamesJob": job_id in str(outage),
     "invalid": [invalid.status, invalid.code, invalid.errors[0].pointer],
     "unauthorized": raised(RestowError, lambda: Restow(key="wrong").call(get_me.sync_detailed)).code,
     "keys": len(restow.call(list_keys.sync_detailed).items),

@@ -11,6 +11,9 @@ await restow.waitForJob(job.id, { onProgress: ({ state }) => states.push(state) 
 await assert.rejects(restow.waitForJob(job.id, { signal: AbortSignal.abort() }), { name: 'AbortError' });
 const streamed = await Array.fromAsync((await restow.watchJob({ path: { id: job.id } })).stream);
 assert.match(JSON.stringify(streamed.at(-1)), /succeeded/);
+const restarting = new Restow({ url: process.env['RESTARTING_URL'], maxRetries: 0 });
+const down = new Restow({ url: process.env['DOWN_URL'], maxRetries: 0 });
+const outage = await down.waitForJob(job.id, { maxOutageMs: 1 }).catch((error) => error);
 
 const invalid = await restow.plan({ snapshot, options: { maxMoves: -1 } }).catch((error) => error);
 assert.ok(invalid instanceof RestowError);
@@ -28,6 +31,8 @@ console.log(
     report: (await restow.report(readFileSync(process.argv[2]))).monthlySaving,
     jobReport: (await restow.waitForReport(job.id)).monthlySaving,
     progress: states.at(-1),
+    afterRestart: (await restarting.waitForJob(job.id)).state,
+    outageNamesJob: outage.jobId === job.id && outage.message.includes(job.id),
     invalid: [invalid.status, invalid.code, invalid.errors[0].pointer],
     unauthorized: await new Restow({ key: 'wrong' }).getMe().catch((error) => error.code),
     keys: (await restow.listKeys()).data.items.length,
