@@ -1,20 +1,85 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, symlinkSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import type { KubernetesObject } from '../api.ts';
+import type { Plan } from '../../../src/model/plan.ts';
+import type { KubernetesObject, List } from '../api.ts';
+import type { Pod } from '../pods.ts';
 import { runWith } from '../runs/carry-out.ts';
 import { judged } from '../runs/run.ts';
 import { ALL_KINDS } from '../runs/scenes.ts';
 import { WEB } from '../runs/web.ts';
-import { assertExit, JOURNAL, type Scenario } from './scenario.ts';
+// A plan of cbf18b4 for `ALL_KINDS`, and its journal as the first slot began. Never regenerate this file.
+import stored from './released-run.json' with { type: 'json' };
+import { APPS, assertExit, DEFAULT_PODS, type Driver, JOURNAL, type Scenario } from './scenario.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
 const RELEASES = ['191d912', 'cbf18b4'];
 
-/** Runs of version 0.1 can be finished. */
+/** Names and uids of the objects in a scene, by a role that is the same in every cluster. */
+async function identitiesOf({ api }: Driver): Promise<Record<string, string>> {
+  const identities: Record<string, string> = {};
+  for (const path of [
+    DEFAULT_PODS,
+    ...['deployments', 'replicasets', 'statefulsets'].map((kind) => `${APPS}/${kind}`),
+  ]) {
+    const { items } = await api.get<List<Pod>>(path);
+    for (const [role, objects] of Map.groupBy(items, ({ metadata, spec }) =>
+      [basename(path), metadata.labels?.['app'], spec.nodeName].join('/'),
+    ))
+      for (const [i, { metadata }] of objects.entries()) {
+        identities[`${role}/${i}/name`] = metadata.name;
+        identities[`${role}/${i}/uid`] = metadata.uid ?? '';
+      }
+  }
+  return identities;
+}
+
+/** Writes the stored journal, with the names and uids of this cluster in place of those that it was written for. */
+async function restoreJournal(user: Driver): Promise<Pick<Plan, 'slots'>> {
+  const current = await identitiesOf(user);
+  const renamed = new Map(Object.entries(stored.identities).map(([role, old]) => [old, current[role]]));
+  const text = (value: object) => JSON.stringify(value, (_, each) => renamed.get(each) ?? each);
+  const packed = (value: object) => gzipSync(text(value)).toString('base64');
+  const { progress, commission, slot } = stored.journal;
+  const data = { progress: text(progress), commission: packed(commission), slot: packed(slot) };
+  await user.api.post(dirname(JOURNAL), { metadata: { name: 'restow-run' }, data });
+  return JSON.parse(text(commission));
+}
+
+/** Plans and runs of the releases can be finished. */
 export const UPGRADE: readonly Scenario[] = [
+  {
+    name: 'a journal that cbf18b4 wrote resumes, with moves by every method',
+    snapshot: ALL_KINDS,
+    async play(user) {
+      await user.autoscale('adopted');
+      const { slots } = await restoreJournal(user);
+      const faults = await judged(user.cluster, { slots, downtime: { 'default/stateful': 1 } }, async () =>
+        assertExit(await user.run(['resume']), 0, /Done: 6 moves/),
+      );
+      assert.deepEqual(faults, ['configmaps restow-system/restow-run is gone']);
+    },
+  },
+  {
+    name: 'a plan that cbf18b4 saved is checked and applied under its own options, with a warning',
+    // The added workload changes the digest, and leaves no room for the loss of a node after the plan.
+    snapshot: {
+      ...ALL_KINDS,
+      workloads: [
+        ...ALL_KINDS.workloads,
+        { name: 'large', requests: { cpu: '5500m' }, replicas: { cheap: 1 } },
+      ],
+    },
+    async play(user) {
+      user.file = join(user.cluster.folder, 'plan.json');
+      writeFileSync(user.file, JSON.stringify(stored.plan));
+      assertExit(await user.run(['check', user.file]), 0, /The plan holds[\s\S]*keeps no reserve/);
+      assertExit(await user.apply(), 0, /keeps no reserve[\s\S]*Done: 6 moves/);
+      assert.deepEqual(await user.cordoned(), stored.plan.slots.flatMap(({ emptied }) => emptied).sort());
+    },
+  },
   {
     name: 'a journal in the format of version 0.1 resumes',
     async play(user) {
