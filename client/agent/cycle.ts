@@ -142,12 +142,9 @@ function digestOf(request: Question): string {
   return createHash('sha256').update(JSON.stringify(request)).digest('hex');
 }
 
-/** On average, each replica moves at most once a day. */
+/** Allows one repacking after the daily peak begins, and one after it ends. */
 function defaultMovesPerDay({ workloads }: Snapshot): number {
-  return Math.max(
-    LEAST_MOVES_PER_DAY,
-    workloads.reduce((sum, each) => sum + countReplicas(each), 0),
-  );
+  return Math.max(LEAST_MOVES_PER_DAY, 2 * workloads.reduce((sum, each) => sum + countReplicas(each), 0));
 }
 
 function isInWindow(windows: readonly string[] = []): boolean {
