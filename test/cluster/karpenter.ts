@@ -36,10 +36,14 @@ const NODE_POOL = {
   },
 };
 
-/** Runs the real Karpenter with its kwok provider. */
-export async function startKarpenter(cluster: Cluster, types: readonly MachineType[]): Promise<void> {
+/** Runs the real Karpenter with its kwok provider. @returns the URL of its metrics */
+export async function startKarpenter(
+  cluster: Cluster,
+  types: readonly MachineType[],
+  program = binary('karpenter'),
+  moreFlags: readonly string[] = [],
+): Promise<string> {
   const { api } = cluster;
-  const program = binary('karpenter');
   const cwd = join(import.meta.dirname, 'build/karpenter');
   const { Dir } = JSON.parse(
     execFileSync('go', ['mod', 'download', '-json', 'sigs.k8s.io/karpenter'], { cwd, encoding: 'utf8' }),
@@ -70,11 +74,13 @@ export async function startKarpenter(cluster: Cluster, types: readonly MachineTy
     ],
   }));
   writeFileSync(file, JSON.stringify(catalogue));
+  const metricsPort = await freePort();
   const flags = [
     `--instance-types-file-path=${file}`,
+    ...moreFlags,
     '--disable-leader-election',
     '--disable-cluster-state-observability',
-    `--metrics-port=${await freePort()}`,
+    `--metrics-port=${metricsPort}`,
     `--health-probe-port=${await freePort()}`,
   ];
   const karpenter = cluster.runAlongside('karpenter', program, flags, {
@@ -82,6 +88,7 @@ export async function startKarpenter(cluster: Cluster, types: readonly MachineTy
     GOGC: '200',
   });
   await karpenter.until('Karpenter', async () => isReady(await api.get<Pod>(`${POOLS}/default`)));
+  return `http://127.0.0.1:${metricsPort}/metrics`;
 }
 
 /** Has Karpenter start the snapshot's nodes, by their instance-type label, and puts the workloads on them. */

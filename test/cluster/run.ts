@@ -4,8 +4,10 @@ import { readFlags, UsageError } from '../../client/terminal/flags.ts';
 import { testAutomatic } from './agent/automatic.ts';
 import { testChart } from './agent/chart.ts';
 import { testExtender } from './agent/extender.ts';
+import { testGuide } from './agent/guide.ts';
 import { testAgent } from './agent/plans.ts';
 import { ADMISSION } from './busy/admission.ts';
+import { dayAfter } from './busy/day-after.ts';
 import { DRIFT } from './busy/drift.ts';
 import { GUARD } from './busy/guard.ts';
 import { NEW_NODES, testKarpenter } from './busy/new-nodes.ts';
@@ -48,6 +50,7 @@ const PARTS = new Map<string, () => Promise<void>>([
   ['churn', () => testChurn(cases, seed + 2, Number(values.churn ?? (isFull ? 50 : 3)), widthOf('churn'))],
   ['guard', () => playScenarios(cases, [...GUARD, ...ADMISSION], isFull)],
   ['drift', () => playScenarios(cases, [...DRIFT, ...NEW_NODES, ...UPGRADE], isFull)],
+  ['reserve', () => playScenarios(cases, dayAfter(seed), isFull)],
   ['waits', () => playScenarios(cases, WAITS, isFull)],
   ['resume', () => playScenarios(cases, RESUME, isFull)],
   ['trouble', () => testTrouble(cases, isFull)],
@@ -68,7 +71,7 @@ const PARTS = new Map<string, () => Promise<void>>([
   ['ways', () => testWays(cases)],
   ['kubectl', () => testKubectl(cases)],
   ['facts', facts],
-  ['karpenter', () => testKarpenter(cases)],
+  ['karpenter', () => testKarpenter(cases).then(() => testGuide(cases))],
 ]);
 
 async function facts(): Promise<void> {

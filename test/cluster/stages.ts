@@ -11,6 +11,9 @@ export const FAULT = {
   unready: 'restow.test/unready',
 } as const;
 
+/** Annotations of pods that start and end without the usual second. */
+export const QUICK_PODS = { [FAULT.readyAfter]: '200ms', [FAULT.goneAfter]: '200ms' };
+
 const annotation = (name: string) => `.metadata.annotations["${name}"]`;
 const exists = (key: string) => ({ key, operator: 'Exists' });
 const isMissing = (key: string) => ({ key, operator: 'DoesNotExist' });

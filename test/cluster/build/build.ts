@@ -53,7 +53,7 @@ function built(module: Module): string {
   });
 }
 
-function cached(name: string, key: string, fill: (folder: string) => void): string {
+export function cached(name: string, key: string, fill: (folder: string) => void): string {
   const folder = join(CACHE, `${name}-${createHash('sha256').update(key).digest('hex').slice(0, 12)}`);
   if (existsSync(folder)) return folder;
   console.log(`preparing ${folder}`);
@@ -68,7 +68,7 @@ function cached(name: string, key: string, fill: (folder: string) => void): stri
   return folder;
 }
 
-function run(program: string, args: readonly string[], cwd: string): void {
+export function run(program: string, args: readonly string[], cwd: string): void {
   const env = { ...process.env, CGO_ENABLED: '0' };
   const { status, error } = spawnSync(program, args, { cwd, env, stdio: ['ignore', 'inherit', 'inherit'] });
   if (error) throw new Error(`${program} is not installed. The cluster tests need Go 1.26 and micromamba.`);

@@ -1,0 +1,69 @@
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import type { Snapshot } from '../../../src/model/snapshot.ts';
+import { binary } from '../build/build.ts';
+import { Driver } from '../busy/scenario.ts';
+import type { Cases } from '../cases.ts';
+import { allowDisruption, machine, populate, startKarpenter } from '../karpenter.ts';
+import { until } from '../scene.ts';
+import { startCluster } from '../start.ts';
+import { runContainer } from './chart.ts';
+
+const ROOT = join(import.meta.dirname, '../../..');
+const TYPES = [2, 4].map((cpu) => ({
+  name: `general-${cpu}`,
+  cpu,
+  memoryGi: 4 * cpu,
+  price: `${0.048 * cpu}`,
+}));
+const NAMES = ['a', 'b', 'c', 'd', 'e', 'f'];
+const HALF_EMPTY: Snapshot = {
+  nodes: NAMES.map((name) => machine(name, TYPES[1])),
+  workloads: NAMES.map((name, i) => ({
+    name: `app-${name}`,
+    requests: { cpu: '750m', memory: '2Gi' },
+    replicas: { [name]: 1, [NAMES[(i + 1) % NAMES.length]]: 1 },
+  })),
+};
+/** The only departure from the guide: the default policy would wait ten minutes. */
+const HURRY = ' --set agent.config.policy.interval=2s,agent.config.policy.surplusFor=4s';
+
+/** Runs the first commands of the agent guide beside the real Karpenter. kwok pulls no image, so `docker push` is left out. */
+export function testGuide(cases: Cases): Promise<void> {
+  return cases.run("the guide's three commands give a cluster that optimizes itself", async () => {
+    const cluster = await startCluster();
+    try {
+      const user = new Driver(cluster);
+      await startKarpenter(cluster, TYPES);
+      await populate(cluster, HALF_EMPTY, (spec) => Object.assign(spec, { strategy: {} }));
+      const guide = readFileSync(join(ROOT, 'docs/guides/agent.md'), 'utf8');
+      const [push, install, patch, ...more] = (/```sh\n(.*?)\n```/s.exec(guide)?.[1] ?? '').split(
+        /(?<!\\)\n/,
+      );
+      assert.deepEqual([push.split(' ', 2).join(' '), more], ['docker push', []]);
+      const PATH = [dirname(binary('helm')), dirname(binary('kubectl')), '/usr/bin', '/bin'].join(':');
+      const env = { PATH, HOME: cluster.folder, KUBECONFIG: cluster.kubeconfig };
+      const { stdout } = await promisify(execFile)('sh', ['-ec', `${install}${HURRY}\n${patch}`], {
+        cwd: ROOT,
+        env,
+      });
+      await allowDisruption(user.api, 'WhenEmpty');
+      await user.settle();
+      await runContainer(cluster, 'restow-sweeper');
+      const { account } = await runContainer(cluster, 'restow-agent');
+      await until(
+        'a plan has ended',
+        async () => /Plan automatic (applied|failed)/.test(account.said),
+        240,
+      ).finally(() => console.log(`${stdout}\n${account.said}`));
+      assert.match(account.said, /Plan automatic applied/);
+      await until('nodes are gone', async () => (await user.nodes()).length < NAMES.length);
+      return [];
+    } finally {
+      await cluster.stop();
+    }
+  });
+}
