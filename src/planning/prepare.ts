@@ -63,7 +63,12 @@ export function prepareCluster(objects: unknown, settings: Settings, errors: Err
   const nodes = readNodes(index.all('Node'));
   const pools = groupMinimums(groups, nodes, (text) => notices.push(text));
   const protectedNodes = seeminglyEmpty({ ...cluster, warnings });
-  const unsupported = unsupportedOwners(cluster.snapshot, index, settings.unpin);
+  // A plan for a live cluster is meant for `apply`, so it never has moves that `apply` refuses.
+  const { unsupported, manual } = unsupportedOwners(
+    cluster.snapshot,
+    index,
+    settings.isLive ? [] : settings.unpin,
+  );
   const defaults: Defaults = {
     ...(pools.length > 0 && { pools }),
     ...(protectedNodes.length > 0 && { protectedNodes }),
@@ -75,6 +80,7 @@ export function prepareCluster(objects: unknown, settings: Settings, errors: Err
   const calls = knownCalls(settings.calls ?? [], cluster.snapshot, (text) => notices.push(text));
   const carried = bounded([
     ...(evidence ? [{ code: 'usage', subject: 'usage', message: evidence }] : []),
+    ...manual,
     // File readers drop unknown kinds early, so this warning would differ by route.
     ...warnings.filter(({ code }) => code !== 'unknown-kind'),
     ...notices.map((message, i) => ({ code: 'input', subject: `input ${i + 1}`, message })),

@@ -19,25 +19,38 @@ export function ownerObstacle(kind: string, isTemplated: boolean): string | unde
 }
 
 /**
- * Movable workloads that `apply` refuses in every cluster.
- * @param unpin whoever unpins Jobs or custom owners asks for their moves, and carries them out by other means
+ * Finds the movable workloads that `apply` refuses in every cluster.
+ * @param unpin whoever unpins Jobs or custom owners asks for their moves, and makes them by other means
+ * @returns the workloads that plans leave alone, and a warning for each that they may move all the same
  */
 export function unsupportedOwners(
   { workloads }: Snapshot,
   objects: ObjectIndex,
   unpin: readonly PolicyPin[] = [],
-): UnsupportedWorkload[] {
-  return workloads.flatMap((workload) => {
-    const [pod, set] = objects.ancestry(workload);
+): { unsupported: UnsupportedWorkload[]; manual: NonNullable<Snapshot['warnings']> } {
+  const found = workloads.flatMap((each) => {
+    const [pod, set] = objects.ancestry(each);
     if (!pod) return [];
     const { apiVersion = 'v1', kind = 'Pod' } = controllerOf(pod) ?? {};
-    if (apiVersion !== 'apps/v1' && unpin.includes(kind === 'Job' ? 'job' : 'owner-unknown')) return [];
     const isTemplated =
       HASH_LABELS.some((label) => pod.metadata?.labels?.[label] !== undefined) ||
       ['Deployment', 'Rollout'].includes(controllerOf(set)?.kind ?? '');
     const reason = ownerObstacle(apiVersion === 'apps/v1' ? kind : `${apiVersion} ${kind}`, isTemplated);
-    return reason === undefined ? [] : { workload: workloadKey(workload), reason: reason.slice(0, 2_000) };
+    const isManual = apiVersion !== 'apps/v1' && unpin.includes(kind === 'Job' ? 'job' : 'owner-unknown');
+    return reason === undefined
+      ? []
+      : { workload: workloadKey(each), reason: reason.slice(0, 2_000), isManual };
   });
+  return {
+    unsupported: found.flatMap(({ isManual, ...rest }) => (isManual ? [] : rest)),
+    manual: found
+      .filter(({ isManual }) => isManual)
+      .map(({ workload }) => ({
+        code: 'manual-move',
+        subject: workload,
+        message: `${workload}: apply refuses a plan that moves a Job or a pod of a custom owner. Move these by other means, or plan without unpinning them.`,
+      })),
+  };
 }
 
 /** Adds workloads that `apply` cannot move in one particular cluster. */

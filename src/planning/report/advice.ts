@@ -110,7 +110,7 @@ export function nextOf({ plan, steps, warnings }: Pick<Report, 'plan' | 'steps' 
       command: ['restow plan', ...step.flags].join(' '),
     };
   }
-  if (plan.downtime > 0 && plan.assumptions?.unpin?.some((pin) => pin === 'job' || pin === 'owner-unknown'))
+  if (plan.downtime > 0 && codes.has('manual-move'))
     return fromCluster(
       'apply cannot move Jobs or pods of custom owners. Plan from the cluster, which leaves them out',
     );

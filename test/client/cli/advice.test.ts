@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
+import { ErrorList } from '../../../src/model/input/error-list.ts';
 import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
+import { prepareCluster } from '../../../src/planning/prepare.ts';
 import { budget, controller, deployment, list, pod, statefulSet } from '../../kubernetes/objects.ts';
 import { big, harness, priced, small, web } from './harness.ts';
 
@@ -235,10 +237,26 @@ test('a large plan fits one screen, and -o wide lists every move', async () => {
 
 test('a plan that apply would refuse is not recommended', async () => {
   const dump = file(list(big, small, owned('batch/v1', 'Job')));
-  const { text } = await restow('plan', dump, '--unpin', 'job', '--allow-recreate');
+  const { text, err } = await restow('plan', dump, '--unpin', 'job', '--allow-recreate');
   expect(text).toContain('apply cannot move Jobs or pods of custom owners');
+  expect(err).toContain('shop/one: apply refuses a plan that moves a Job');
   expect(text).not.toContain('restow apply');
 });
+
+test.each([
+  ['job', owned('batch/v1', 'Job')],
+  ['owner-unknown', owned('x.example/v1', 'Thing')],
+] as const)(
+  'with the pin %s lifted, a dump warns of the moves and a live cluster excludes them',
+  (pin, objects) => {
+    const prepared = (isLive: boolean) =>
+      prepareCluster(list(big, small, objects), { unpin: [pin], isLive }, new ErrorList()).snapshot;
+    const warning = expect.objectContaining({ code: 'manual-move', subject: 'shop/one' });
+    expect(prepared(false).warnings).toContainEqual(warning);
+    expect(prepared(true).warnings ?? []).not.toContainEqual(warning);
+    expect(prepared(true).defaults?.unsupported).toMatchObject([{ workload: 'shop/one' }]);
+  },
+);
 
 test('with nothing to save, the first line says why, and the next command plans the step that saves', async () => {
   const dump = file(list(big, small, statefulSet('db', ['big'], scratch), statefulSet('cache', ['small'])));
