@@ -1,6 +1,6 @@
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import type { Kube } from '../cluster/kube.ts';
-import { prepareLive, pricesOf, type Seen } from '../cluster/source.ts';
+import { type ClusterState, prepareLive, pricesOf } from '../cluster/source.ts';
 import { Gatekeeper } from '../execute/act/gatekeeper.ts';
 import { withRemover } from '../execute/nodes/removers.ts';
 import { listServices } from '../execute/observe/services.ts';
@@ -9,7 +9,7 @@ import type { AgentConfig } from './config.ts';
 import { withPolicy } from './policy.ts';
 
 export interface ClusterView {
-  readonly seen: Seen;
+  readonly seen: ClusterState;
   /** With everything pinned or kept that this agent may not or cannot change. */
   readonly snapshot: Snapshot;
   readonly unsupported: readonly Unsupported[];
@@ -29,7 +29,7 @@ export async function viewCluster(
   return { seen: state, snapshot: withPolicy(removable, policy, impossible), unsupported: impossible };
 }
 
-async function unsupportedHere(kube: Kube, state: Seen, adopt = false): Promise<Unsupported[]> {
+async function unsupportedHere(kube: Kube, state: ClusterState, adopt = false): Promise<Unsupported[]> {
   // The agent sweeps too, so only the admission policy can be missing.
   const ungated = await (await Gatekeeper.of(kube, { unguarded: true })).objection();
   return unsupported(state, { ungated, adopt, services: await listServices(kube) });

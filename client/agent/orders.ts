@@ -4,7 +4,7 @@ import { workloadKey } from '../../src/model/snapshot.ts';
 import { billOf } from '../../src/planning/realized-saving.ts';
 import { collect } from '../cluster/collect.ts';
 import type { Connection, Kube } from '../cluster/kube.ts';
-import { read, type Seen } from '../cluster/source.ts';
+import { type ClusterState, read } from '../cluster/source.ts';
 import type { RunContext } from '../execute/context.ts';
 import { endRun } from '../execute/end-run.ts';
 import { execute, takenOver } from '../execute/executing.ts';
@@ -98,7 +98,7 @@ export class Orders {
   }
 
   /** Starts the agent's own plan. @returns false when it is refused */
-  async start({ plan, movesPerDay }: DuePlan, state: Seen): Promise<boolean> {
+  async start({ plan, movesPerDay }: DuePlan, state: ClusterState): Promise<boolean> {
     const config = { ...this.#config, policy: { ...this.#config.policy, movesPerDay } };
     const validated = await this.#accept(plan, state, config);
     if (typeof validated === 'string') {
@@ -131,7 +131,7 @@ export class Orders {
   }
 
   /** Checks a plan against the policy and the cluster. @returns why it is refused, if it is */
-  async #accept(plan: unknown, state: Seen, config: AgentConfig): Promise<ValidatedPlan | string> {
+  async #accept(plan: unknown, state: ClusterState, config: AgentConfig): Promise<ValidatedPlan | string> {
     const validated = validatePlan(plan, state, config, await this.#ledger.movedToday());
     if (typeof validated === 'string') return validated;
     const failure = await preflightFailure(this.#kube, validated.commission, state.collected, config.policy);
@@ -151,7 +151,7 @@ export class Orders {
   async #begin(
     source: Pick<Order, 'plan' | 'claim'>,
     validated: ValidatedPlan,
-    { snapshot }: Seen,
+    { snapshot }: ClusterState,
   ): Promise<'begun'> {
     const run = randomBytes(4).toString('hex');
     const order = { ...source, run, places: validated.places };

@@ -1,7 +1,7 @@
 import { withOpenable } from '../../src/model/options/openable.ts';
 import { Plan } from '../../src/model/plan.ts';
 import { rebind } from '../../src/planning/rebind.ts';
-import type { Seen } from '../cluster/source.ts';
+import type { ClusterState } from '../cluster/source.ts';
 import type { RunSpec } from '../execute/journal/journal.ts';
 import { approve, movesOf, project } from '../execute/plan/approval.ts';
 import { placementOf, runSpecOf } from '../execute/plan/run-spec.ts';
@@ -25,7 +25,7 @@ export interface ValidatedPlan {
  */
 export function validatePlan(
   given: unknown,
-  { snapshot }: Pick<Seen, 'snapshot'>,
+  { snapshot }: Pick<ClusterState, 'snapshot'>,
   { policy, prices, terms: runPolicy }: Pick<AgentConfig, 'policy' | 'prices' | 'terms'>,
   movedToday: number,
 ): ValidatedPlan | string {

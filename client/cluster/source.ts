@@ -74,7 +74,7 @@ export type ClusterValues = FlagValues<typeof CLUSTER_FLAGS> & {
 };
 
 /** A cluster's objects and their snapshot. */
-export interface Seen extends ClusterSnapshot {
+export interface ClusterState extends ClusterSnapshot {
   readonly collected: Collected;
   readonly origin?: 'cluster' | 'dump' | 'snapshot';
   /** Of a snapshot file: the options that it holds. */
@@ -89,7 +89,7 @@ export async function seen(
   values: ClusterValues,
   assumed: GivenPrices = {},
   warn: Warn = warnOnStderr,
-): Promise<Seen> {
+): Promise<ClusterState> {
   return load(values, warn, async (source, prices, title) => {
     const given = { ...assumed, ...prices };
     if (source instanceof Kube) {
@@ -108,7 +108,7 @@ export async function seenForPlanning(
   values: ClusterValues & { readonly catalog?: string | undefined },
   terminal: Terminal,
   pools?: Settings['pools'],
-): Promise<Seen> {
+): Promise<ClusterState> {
   const usage = usageSettingsOf(values);
   terminal.status?.('Reading the cluster...');
   const notices: string[] = [];
@@ -134,7 +134,11 @@ export async function seenForPlanning(
 }
 
 /** Lists a cluster's objects, node groups and usage, and prepares them for planning. @throws Failure */
-export async function prepareLive(kube: Kube, settings: Settings, usage: UsageSettings = {}): Promise<Seen> {
+export async function prepareLive(
+  kube: Kube,
+  settings: Settings,
+  usage: UsageSettings = {},
+): Promise<ClusterState> {
   const notices = [...(settings.notices ?? [])];
   const note: Warn = (text) => notices.push(text);
   // The history can take minutes, so the objects are listed after it.
@@ -153,9 +157,9 @@ export async function prepareLive(kube: Kube, settings: Settings, usage: UsageSe
   return { ...cluster, collected };
 }
 
-type Convert = (source: Kube | ObjectSet, prices: GivenPrices, title: string) => Promise<Seen>;
+type Convert = (source: Kube | ObjectSet, prices: GivenPrices, title: string) => Promise<ClusterState>;
 
-async function load(values: ClusterValues, warn: Warn, convert: Convert): Promise<Seen> {
+async function load(values: ClusterValues, warn: Warn, convert: Convert): Promise<ClusterState> {
   const paths = [...(values.files ?? []), ...(values.objects === undefined ? [] : [values.objects])];
   if ([...paths, values.prices, values.network].filter((path) => path === '-').length > 1)
     throw new UsageError('only one input can come from standard input');
@@ -164,7 +168,7 @@ async function load(values: ClusterValues, warn: Warn, convert: Convert): Promis
   const prices = await pricesOf(values, warn);
   const title = paths.join(', ');
   const input = paths.length > 0 ? await readClusterFiles(paths, values.readText) : undefined;
-  let cluster: Seen;
+  let cluster: ClusterState;
   if (!input) cluster = { ...(await convert(connect(values), prices, 'the cluster')), origin: 'cluster' };
   else if ('objects' in input) cluster = { ...(await convert(input.objects, prices, title)), origin: 'dump' };
   else cluster = fromSnapshot(input.document, values, title);
@@ -189,7 +193,7 @@ function connect(values: ClusterValues): Kube {
   return new Kube(values);
 }
 
-function fromSnapshot(document: JsonRecord, values: ClusterValues, title: string): Seen {
+function fromSnapshot(document: JsonRecord, values: ClusterValues, title: string): ClusterState {
   // A converted snapshot knows which workloads only an emptyDir pins.
   const flag = (['prices', 'opencost', 'unpin', 'empty-dirs'] as const).find(
     (name) => values[name] !== undefined && `${name} ${values[name]}` !== 'unpin empty-dir',
@@ -209,7 +213,7 @@ function fromSnapshot(document: JsonRecord, values: ClusterValues, title: string
 }
 
 /** Restores the node labels that pools select by, which snapshots otherwise omit. */
-export function withPoolLabels(cluster: Seen, pools: Options['pools'] = []): Seen {
+export function withPoolLabels(cluster: ClusterState, pools: Options['pools'] = []): ClusterState {
   const nodes = readNodes(cluster.collected.all('Node'));
   return { ...cluster, snapshot: withGroupLabels(cluster.snapshot, nodes, pools) };
 }
@@ -240,7 +244,7 @@ export function pricesFrom(file: string | undefined, warn: Warn = warnOnStderr):
 }
 
 /** @param title what the objects are of, for errors @throws Failure when something in them can't be read for sure */
-export function read(collected: Collected, prices: Given, title: string): Seen {
+export function read(collected: Collected, prices: Given, title: string): ClusterState {
   const errors = new ErrorList();
   const { objects } = collected;
   const snapshot = toSnapshot(objects, prices, errors);
@@ -259,3 +263,6 @@ export function assumedBy({ assumptions = {} }: Pick<Plan, 'assumptions'>): Give
   const { estimatedPrices, unpin } = assumptions;
   return { ...(estimatedPrices && { estimatePrices: true }), ...(unpin && { unpin }) };
 }
+
+/** Released name. */
+export type { ClusterState as Seen };

@@ -2,7 +2,7 @@ import { counted } from '../../src/model/values/counted.ts';
 import { keepPseudonyms } from '../anonymous/pseudonyms.ts';
 import { anonymized } from '../anonymous/snapshot.ts';
 import { replicasByNode } from '../cluster/replicas-by-node.ts';
-import { CLUSTER_FLAGS, type Seen, seenForPlanning } from '../cluster/source.ts';
+import { CLUSTER_FLAGS, type ClusterState, seenForPlanning } from '../cluster/source.ts';
 import { PLANNER_FLAGS } from '../planner/planner.ts';
 import { sayWarnings } from '../planning/question.ts';
 import { flagHelp, readFlags, UsageError } from '../terminal/flags.ts';
@@ -35,7 +35,7 @@ ${flagHelp(FLAGS)}`,
   },
 };
 
-function table({ snapshot, immovable, pending }: Seen): string {
+function table({ snapshot, immovable, pending }: ClusterState): string {
   const { nodes, workloads, currency = 'USD' } = snapshot;
   const replicas = replicasByNode(snapshot);
   const rows = nodes.map(

@@ -1,4 +1,4 @@
-import type { Seen } from '../cluster/source.ts';
+import type { ClusterState } from '../cluster/source.ts';
 import type { Finding } from './finding.ts';
 
 const ABOUT = {
@@ -13,7 +13,7 @@ const ABOUT = {
 } as const;
 
 /** Disruption budgets that hold workloads where they are. */
-export function blockingBudgets({ immovable }: Pick<Seen, 'immovable'>): Finding[] {
+export function blockingBudgets({ immovable }: Pick<ClusterState, 'immovable'>): Finding[] {
   return Object.entries(ABOUT).flatMap(([code, { reason, remedy }]) => {
     const held = immovable.filter((each) => each.reason === code);
     return [...Map.groupBy(held, ({ object = '' }) => object)].map(

@@ -1,4 +1,4 @@
-import type { Seen } from '../cluster/source.ts';
+import type { ClusterState } from '../cluster/source.ts';
 import { blockingBudgets } from './budgets.ts';
 import { type Finding, SEVERITIES } from './finding.ts';
 import { clusterAutoscalers, deschedulers, karpenterNodes } from './node-movers.ts';
@@ -9,7 +9,7 @@ import { remnants } from './remnants.ts';
 import { ownedReplicas } from './replicas-owners.ts';
 import { findingsOfServer, type Server } from './server.ts';
 
-const OF_CLUSTER: readonly ((cluster: Seen) => Finding[])[] = [
+const OF_CLUSTER: readonly ((cluster: ClusterState) => Finding[])[] = [
   nodesWithoutPrice,
   blockingBudgets,
   fullQuotas,
@@ -24,7 +24,7 @@ const OF_CLUSTER: readonly ((cluster: Seen) => Finding[])[] = [
  * @param server undefined: there is a dump alone
  * @param cluster undefined: its objects may not be listed
  */
-export function diagnose(server: Server | undefined, cluster: Seen | undefined): Finding[] {
+export function diagnose(server: Server | undefined, cluster: ClusterState | undefined): Finding[] {
   const found = [
     ...(server ? findingsOfServer(server) : []),
     ...(server && cluster ? remnants(server, cluster.collected) : []),

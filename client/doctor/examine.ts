@@ -5,7 +5,7 @@ import { ErrorList } from '../../src/model/input/error-list.ts';
 import { collect } from '../cluster/collect.ts';
 import type { Kube } from '../cluster/kube.ts';
 import type { GivenPrices } from '../cluster/prices-file.ts';
-import { read, type Seen } from '../cluster/source.ts';
+import { type ClusterState, read } from '../cluster/source.ts';
 import { gateApi } from '../execute/act/gate.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { isSweeperAlive, sweptNamespaces } from '../execute/journal/sweeper-lease.ts';
@@ -19,7 +19,7 @@ import type { ConfiguredWebhook, Webhook } from './webhooks.ts';
 export async function examine(
   kube: Kube,
   prices: GivenPrices,
-): Promise<{ server: Server; cluster: Seen | undefined }> {
+): Promise<{ server: Server; cluster: ClusterState | undefined }> {
   const seesLeases = await isAllowed(kube, {
     group: 'coordination.k8s.io',
     resource: 'leases',
@@ -62,7 +62,7 @@ interface Configuration {
 
 const REGISTRATION = '/apis/admissionregistration.k8s.io/v1';
 
-async function webhooksOf(kube: Kube, cluster: Seen): Promise<ConfiguredWebhook[]> {
+async function webhooksOf(kube: Kube, cluster: ClusterState): Promise<ConfiguredWebhook[]> {
   const [validating, mutating, slices] = await Promise.all([
     kube.get<{ items: Configuration[] }>(`${REGISTRATION}/validatingwebhookconfigurations`),
     kube.get<{ items: Configuration[] }>(`${REGISTRATION}/mutatingwebhookconfigurations`),
@@ -92,7 +92,10 @@ async function webhooksOf(kube: Kube, cluster: Seen): Promise<ConfiguredWebhook[
 }
 
 /** Whether its selector takes a namespace with pods that may move. */
-function isConcerned({ name, namespaceSelector = {} }: Webhook, { snapshot, collected }: Seen): boolean {
+function isConcerned(
+  { name, namespaceSelector = {} }: Webhook,
+  { snapshot, collected }: ClusterState,
+): boolean {
   const movable = snapshot.workloads.filter(({ movable }) => movable !== false);
   const moving = new Set(movable.map(({ namespace = 'default' }) => namespace));
   const origin = { title: name, errors: new ErrorList(), faulty: new Set<string>() };

@@ -1,8 +1,8 @@
 import type { PodSpec } from 'kubernetes-types/core/v1';
-import type { Seen } from '../cluster/source.ts';
+import type { ClusterState } from '../cluster/source.ts';
 import type { Finding } from './finding.ts';
 
-type Cluster = Pick<Seen, 'collected'>;
+type Cluster = Pick<ClusterState, 'collected'>;
 
 /** Names of objects whose pods run an image of that name, whatever registry it is from. */
 function running({ collected }: Cluster, image: RegExp): string[] {

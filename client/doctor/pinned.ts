@@ -2,12 +2,12 @@ import { money } from '../../src/model/decimal.ts';
 import { replicasOf } from '../../src/model/replicas/replicas.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
 import { counted } from '../../src/model/values/counted.ts';
-import type { Seen } from '../cluster/source.ts';
+import type { ClusterState } from '../cluster/source.ts';
 import { unsupported } from '../execute/plan/capabilities.ts';
 import type { Finding } from './finding.ts';
 
 /** How much of the bill no plan can touch, because pods that cannot move keep their nodes. */
-export function pinnedShare(cluster: Seen, ungated?: string): Finding[] {
+export function pinnedShare(cluster: ClusterState, ungated?: string): Finding[] {
   const { nodes, workloads } = cluster.snapshot;
   const impossible = new Set(unsupported(cluster, { ungated }).map(({ workload }) => workload));
   const pinned = workloads.flatMap((each) =>

@@ -1,8 +1,8 @@
-import type { Seen } from '../cluster/source.ts';
+import type { ClusterState } from '../cluster/source.ts';
 import type { Finding } from './finding.ts';
 
 /** Of no use to empty, and never moved onto: nobody knows what they cost. */
-export function nodesWithoutPrice({ snapshot: { nodes } }: Pick<Seen, 'snapshot'>): Finding[] {
+export function nodesWithoutPrice({ snapshot: { nodes } }: Pick<ClusterState, 'snapshot'>): Finding[] {
   const unknown = nodes.filter(({ pricePerHour }) => pricePerHour === undefined);
   if (unknown.length === 0) return [];
   const isNoneKnown = unknown.length === nodes.length;

@@ -1,11 +1,11 @@
 import { namespaceFacts } from '../../src/model/check/namespace-facts.ts';
 import { formatUnits } from '../../src/model/quantity.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
-import type { Seen } from '../cluster/source.ts';
+import type { ClusterState } from '../cluster/source.ts';
 import type { Finding } from './finding.ts';
 
 /** Quotas that have no room for a new copy beside the old one, by what the checker holds plans to. */
-export function fullQuotas({ snapshot }: Pick<Seen, 'snapshot'>): Finding[] {
+export function fullQuotas({ snapshot }: Pick<ClusterState, 'snapshot'>): Finding[] {
   const { workloads } = snapshot;
   return namespaceFacts(snapshot, workloads).quotas.flatMap(
     ({ subject, resource, room, taken }): Finding[] => {

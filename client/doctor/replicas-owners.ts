@@ -1,5 +1,5 @@
 import { type ReplicasOwner, replicasOwner } from '../../src/kubernetes/workloads/replicas-owner.ts';
-import type { Seen } from '../cluster/source.ts';
+import type { ClusterState } from '../cluster/source.ts';
 import type { Finding } from './finding.ts';
 
 const ADOPTED = 'its pods move by adoption, which does not change the replica count';
@@ -22,7 +22,7 @@ const ABOUT: Readonly<Record<ReplicasOwner['code'], Pick<Finding, 'severity' | '
 };
 
 /** Workloads whose `spec.replicas` another controller sets, by that controller's kind or name. */
-export function ownedReplicas({ collected }: Pick<Seen, 'collected'>): Finding[] {
+export function ownedReplicas({ collected }: Pick<ClusterState, 'collected'>): Finding[] {
   const autoscalers = collected.all('HorizontalPodAutoscaler');
   const owned = collected.all('Deployment').flatMap((object) => {
     const owner = replicasOwner({ ...object, kind: 'Deployment' }, autoscalers);

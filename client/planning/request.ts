@@ -4,7 +4,7 @@ import type { Snapshot } from '../../src/model/snapshot.ts';
 import { withPermissions } from '../../src/planning/solve-request.ts';
 import { withUnsupported } from '../../src/planning/unsupported.ts';
 import { Kube } from '../cluster/kube.ts';
-import { type ClusterValues, type Seen, seenForPlanning } from '../cluster/source.ts';
+import { type ClusterState, type ClusterValues, seenForPlanning } from '../cluster/source.ts';
 import { withRemover } from '../execute/nodes/removers.ts';
 import { unsupportedIn } from '../execute/plan/capabilities.ts';
 import { Failure } from '../terminal/failure.ts';
@@ -46,7 +46,7 @@ export function pricesFileOf({ prices, opencost, prometheus, catalog }: PlanValu
 }
 
 /** A file may lack the finalizers and provider IDs that show who owns a node. */
-function withinRemover({ snapshot, collected, origin }: Seen, emptied: string | undefined): Snapshot {
+function withinRemover({ snapshot, collected, origin }: ClusterState, emptied: string | undefined): Snapshot {
   if (emptied === undefined) return snapshot;
   const remover = oneOf('emptied', emptied, ['karpenter', 'cluster-autoscaler'] as const);
   if (origin !== 'cluster') throw new UsageError('--emptied needs a live cluster. For a file, use --keep');

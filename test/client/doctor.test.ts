@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { collectedFrom } from '../../client/cluster/collect.ts';
-import { read, type Seen } from '../../client/cluster/source.ts';
+import { type ClusterState, read } from '../../client/cluster/source.ts';
 import { blockingBudgets } from '../../client/doctor/budgets.ts';
 import { diagnose } from '../../client/doctor/diagnose.ts';
 import type { Finding } from '../../client/doctor/finding.ts';
@@ -27,7 +27,7 @@ type Json = Record<string, unknown>;
 const PRICE = { annotations: { 'restow.dev/price-per-hour': '0.1' } };
 const NODES = [node('n1', {}, PRICE), node('n2', {}, PRICE)];
 
-function cluster(...objects: Json[]): Seen {
+function cluster(...objects: Json[]): ClusterState {
   return read(collectedFrom([...NODES, ...objects]), {}, 'the test');
 }
 
@@ -54,7 +54,7 @@ const of = (image: string) => pod('mover', 'n1', { spec: { containers: [{ name: 
 const WEB = deployment('web', ['n1', 'n2']);
 
 /** A finder, a cluster where it finds something, what of, and one that is as near as can be where it does not. */
-const OF_CLUSTER: [(seen: Seen) => Finding[], Seen, string[], Seen][] = [
+const OF_CLUSTER: [(seen: ClusterState) => Finding[], ClusterState, string[], ClusterState][] = [
   [nodesWithoutPrice, cluster(node('n3')), ['warning Node n3'], cluster(node('n3', {}, PRICE))],
   [
     blockingBudgets,

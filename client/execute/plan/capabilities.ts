@@ -1,7 +1,7 @@
 import { type Replica, replicasOf } from '../../../src/model/replicas/replicas.ts';
 import { type Snapshot, type Workload, workloadKey } from '../../../src/model/snapshot.ts';
 import type { Kube } from '../../cluster/kube.ts';
-import type { Seen } from '../../cluster/source.ts';
+import type { ClusterState } from '../../cluster/source.ts';
 import { hasPolicies } from '../../install/apply.ts';
 import { podKey, podsByName } from '../observe/lookup.ts';
 import { listServices, type Services, unservedReason } from '../observe/services.ts';
@@ -27,7 +27,7 @@ export interface Unsupported {
 
 /** Workloads that the snapshot lets move and `apply` cannot. */
 export function unsupported(
-  { snapshot, collected }: Pick<Seen, 'snapshot' | 'collected'>,
+  { snapshot, collected }: Pick<ClusterState, 'snapshot' | 'collected'>,
   { ungated, adopt, services = [], contested, refused }: Capabilities,
 ): Unsupported[] {
   return snapshot.workloads.flatMap((each) => {
@@ -53,7 +53,7 @@ export function unsupported(
 /** For planning, where only the API server counts: Restow and its sweeper can still be installed afterwards. */
 export async function unsupportedIn(
   kube: Kube,
-  state: Pick<Seen, 'snapshot' | 'collected'>,
+  state: Pick<ClusterState, 'snapshot' | 'collected'>,
 ): Promise<Unsupported[]> {
   const ungated = (await hasPolicies(kube)) ? undefined : 'without admission policies';
   return unsupported(state, { ungated, services: await listServices(kube) });

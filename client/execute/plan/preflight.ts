@@ -1,6 +1,6 @@
 import type { Move } from '../../../src/model/plan.ts';
 import type { Kube } from '../../cluster/kube.ts';
-import type { Seen } from '../../cluster/source.ts';
+import type { ClusterState } from '../../cluster/source.ts';
 import { Failure } from '../../terminal/failure.ts';
 import { successorRefusal } from '../guard/successor.ts';
 import type { RunSpec } from '../journal/journal.ts';
@@ -22,7 +22,7 @@ const MOST_LINES = 20;
  */
 export async function preflight(
   kube: Kube,
-  state: Seen,
+  state: ClusterState,
   runSpec: RunSpec,
   ungated: string | undefined,
 ): Promise<Repaired> {
@@ -57,7 +57,7 @@ export async function preflight(
 }
 
 /** Emptying a node that nobody removes saves nothing, and a new node beside it raises the bill. */
-function assertRemovable({ collected }: Seen, runSpec: RunSpec): void {
+function assertRemovable({ collected }: ClusterState, runSpec: RunSpec): void {
   const { drain, required = [] } = approvalOf(runSpec);
   const remover = runSpec.terms?.emptied;
   const foreign = [...foreignNodes(collected.all('Node'), remover)].filter(
@@ -83,7 +83,11 @@ export class SuccessorsRefused extends Failure {
   }
 }
 
-async function assertSuccessors(kube: Kube, { collected }: Seen, moves: readonly Move[]): Promise<void> {
+async function assertSuccessors(
+  kube: Kube,
+  { collected }: ClusterState,
+  moves: readonly Move[],
+): Promise<void> {
   const refusals = await Promise.all(
     [...Map.groupBy(moves, ({ workload }) => workload)].map(async ([workload, [move]]) => {
       const pod = podsByName(collected).get(podKey(move));

@@ -8,7 +8,7 @@ import type { Node, Snapshot, Workload } from '../../../src/model/snapshot.ts';
 import { workloadKey } from '../../../src/model/snapshot.ts';
 import { ownerKey, rebind } from '../../../src/planning/rebind.ts';
 import { withNetwork } from '../../cluster/network.ts';
-import type { Seen } from '../../cluster/source.ts';
+import type { ClusterState } from '../../cluster/source.ts';
 import type { Progress, RunSpec } from '../journal/journal.ts';
 import { namespaceOf, podKey, podsByName } from '../observe/lookup.ts';
 import { nodeNamed } from '../observe/nodes.ts';
@@ -45,7 +45,7 @@ export interface Situation {
 const TEMPORARY: ReadonlySet<string> = new Set(['job', 'rollout-under-way', 'not-ready']);
 
 export function situationOf(
-  state: Seen,
+  state: ClusterState,
   runSpec: RunSpec,
   { slot, moved = 0, opened = {} }: Pick<Progress, 'slot' | 'moved' | 'opened'>,
   capabilities: Capabilities,
@@ -119,7 +119,7 @@ export function situationOf(
 }
 
 function restrictions(
-  state: Seen,
+  state: ClusterState,
   { namespaces, limits, adopt }: Approval,
   intent: readonly RunSlot[],
   capabilities: Capabilities,
@@ -144,7 +144,7 @@ function restrictions(
 }
 
 function nodeBlockers(
-  { snapshot, collected }: Seen,
+  { snapshot, collected }: ClusterState,
   { required = [] }: Approval,
   drain: readonly string[],
 ): Map<string, Blocker> {

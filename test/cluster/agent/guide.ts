@@ -45,7 +45,7 @@ export function testGuide(cases: Cases): Promise<void> {
       );
       assert.deepEqual([push.split(' ', 2).join(' '), more], ['docker push', []]);
       const PATH = [dirname(binary('helm')), dirname(binary('kubectl')), '/usr/bin', '/bin'].join(':');
-      const env = { PATH, HOME: cluster.folder, KUBECONFIG: cluster.kubeconfig };
+      const env = { ...process.env, PATH, HOME: cluster.folder, KUBECONFIG: cluster.kubeconfig };
       const { stdout } = await promisify(execFile)('sh', ['-ec', `${install}${HURRY}\n${patch}`], {
         cwd: ROOT,
         env,
