@@ -1,34 +1,35 @@
 import type { Question } from '../model/read-question.ts';
-import type { Asker } from './asker.ts';
 import type { Demand } from './demand.ts';
 import type { Amount, Obstacle } from './lift-rule.ts';
 import { lift, liftRule } from './lift-rules.ts';
+import type { WhatIfSolver } from './what-if-solver.ts';
 
-/** How much of an obstacle has to be lifted. */
+/** By how much an obstacle must be relaxed. */
 export interface Found extends Amount {
-  /** Whether less is certainly not enough. */
+  /** Whether the amount is proved to be the minimum. */
   readonly least: boolean;
-  /** Nodes that would need it, where it is about nodes. */
+  /** For a capacity: the nodes that need the amount. */
   readonly nodes?: string[];
 }
 
 /**
- * The least amount of each obstacle, one after the other: with the amounts of those before it, and those after it lifted
- * whole. So all amounts together are enough. Undefined where there are no degrees, or none is known to be enough.
+ * Finds the minimum amount of each obstacle in turn. Earlier obstacles are relaxed by their amounts and later ones
+ * fully, so all amounts together suffice.
+ * @returns undefined for an obstacle that has no amount, or for which none was found
  */
 export async function findAmounts(
-  asker: Asker,
+  solver: WhatIfSolver,
   question: Question,
   demand: Demand,
   obstacles: readonly Obstacle[],
 ): Promise<(Found | undefined)[]> {
   const amounts: (Found | undefined)[] = [];
-  /** With what is known so far: those without an amount are lifted whole. */
+  /** The request with the amounts found so far. Obstacles without one are collected in `whole`. */
   let partly = question;
   const whole: Obstacle[] = [];
   for (const [at, obstacle] of obstacles.entries()) {
     const rest = [...whole, ...obstacles.slice(at + 1)];
-    const found = await leastAmount(asker, question, demand, obstacle, (amount) => {
+    const found = await leastAmount(solver, question, demand, obstacle, (amount) => {
       const by = liftRule(obstacle.rule).degrees?.liftBy(partly, obstacle.subject, amount) ?? partly;
       return lift(by, rest);
     });
@@ -39,9 +40,9 @@ export async function findAmounts(
   return amounts;
 }
 
-/** Halves the interval of degrees; what a plan really needs closes it faster. */
+/** Bisects the candidate amounts. What a found plan really needs narrows the interval faster. */
 async function leastAmount(
-  asker: Asker,
+  solver: WhatIfSolver,
   question: Question,
   demand: Demand,
   { rule, subject }: Obstacle,
@@ -55,9 +56,9 @@ async function leastAmount(
   let nodes: string[] | undefined;
   let enough: bigint | undefined;
   let least = true;
-  /** Whether a degree is enough; takes the amount that the plan needs. */
+  /** Tests one candidate, and records the amount that its plan needs. */
   const isEnough = async (degree: number): Promise<boolean | undefined> => {
-    const answer = await asker.can(liftedBy(at(degree)), demand);
+    const answer = await solver.can(liftedBy(at(degree)), demand);
     if (answer.verdict !== 'yes') return answer.verdict === 'no' ? false : undefined;
     const need = degrees.needed?.(question, subject, answer);
     nodes = need?.nodes;

@@ -1,16 +1,16 @@
 import type { Problem, Schedule } from '../model/problem.ts';
 import { evaluate } from '../solver/levels.ts';
 
-/** What a plan is asked to do besides saving. */
+/** The outcome whose obstacles are sought. */
 export type Demand =
-  /** All of these nodes host nothing in the end. */
+  /** All of these nodes end up empty. */
   | { readonly kind: 'empty'; readonly nodes: readonly string[] }
   /** At least one replica of the workload, namespace/name, moves. */
   | { readonly kind: 'move'; readonly workload: string };
 
 /**
- * The problem in which nothing costs anything but to miss the demand: 1 for each node that is kept, or for the workload
- * that stays. So a plan that does what is demanded is one that costs nothing.
+ * The problem whose only cost is 1 for each demanded node that stays in use, or for the workload if it does not
+ * move.
  */
 export function onlyDemand(problem: Problem, demand: Demand): Problem {
   const free: Problem = {
@@ -28,8 +28,8 @@ export function onlyDemand(problem: Problem, demand: Demand): Problem {
 }
 
 /**
- * The problem in which missing the demand costs more than everything else together.
- * @returns it, and the price of missing the demand: a plan that costs less in the first level does what is demanded
+ * The problem in which missing the demand costs more than all other terms together.
+ * @returns also that penalty: a plan whose first level is below it meets the demand
  */
 export function withDemand(problem: Problem, demand: Demand): { problem: Problem; price: number } {
   const { alpha, maxMoves, maxSlots, preferences, communication, repair, surcharge } = problem;
@@ -53,12 +53,12 @@ function priced(problem: Problem, demand: Demand, amount: number): Problem {
   return { ...problem, price };
 }
 
-/** Whether a schedule does what is demanded. */
+/** Whether a schedule meets the demand. */
 export function does(problem: Problem, demand: Demand, schedule: Schedule): boolean {
   return evaluate(onlyDemand(problem, demand), schedule).price === 0;
 }
 
-/** The problem in which nothing moves but the replicas that a demand is about. Its plans are plans of the problem. */
+/** The problem in which only the demanded replicas may move. Its plans are valid for the original. */
 export function withMovers(problem: Problem, demand: Demand): Problem {
   const { groupMovable, groupNode, groupWorkload, groupCount, nodeNames, workloadNames } = problem;
   const nodes = new Set(demand.kind === 'empty' ? demand.nodes : []);

@@ -8,7 +8,6 @@ import type { Question } from '../model/read-question.ts';
 import { byName } from '../model/replicas/placement.ts';
 import type { Engine } from '../solver/highs.ts';
 import { inTurn, type Solution, solve } from '../solver/solve.ts';
-import { Asker } from './asker.ts';
 import { drawbacksOf } from './bill.ts';
 import type { Demand } from './demand.ts';
 import {
@@ -23,33 +22,33 @@ import {
 } from './explanation.ts';
 import { type Context, contextOf, findReasons, type Optimum, type Reasons } from './find-reasons.ts';
 import { findRelaxations } from './relaxations.ts';
+import { WhatIfSolver } from './what-if-solver.ts';
 import { inWords } from './words.ts';
 
 export interface Explained {
   explanation: Explanation;
-  /** As of `solve`: why the exit check turned down the plan. Empty unless there is a bug. */
+  /** Why the checker rejected the plan, as in `solve`. Empty unless there is a bug. */
   rejected: readonly unknown[];
 }
 
-/** What is asked, and what is known of it so far. */
-interface Asked {
+/** One demand, the entry of the explanation that it fills, and the reasons found so far. */
+interface Inquiry {
   readonly entry: Partial<Pick<NodeReasons, 'reasons' | 'proved' | 'rulesProved'>>;
   readonly demand: Demand;
   found?: Reasons;
 }
 
-/** Up to which part of the work all that is not proved is asked, in equal shares. */
+/** The share of the work that is spent by the end of each round. Unproved inquiries share a round equally. */
 const ROUNDS = [0.4, 1];
 
-/** Of the work, what is kept for the steps of relaxing: one of so many parts. */
-const PARTS_FOR_STEPS = 5;
+/** One part in this many of the work is kept for relaxations. */
+const RELAXATION_DIVISOR = 5;
 
 /**
- * A plan, and why it does not do more: for every node that it keeps and every workload that stays, the smallest set of
- * reasons. The same question gets the same bytes.
- *
- * @param question with its cross-references checked (`read-question.ts`)
- * @param solved the question's solution, if the caller already has it
+ * Plans, and finds a minimal set of reasons for each node that is kept and each workload that stays. The result is
+ * deterministic.
+ * @param question validated by `readQuestion`
+ * @param solved its solution, if the caller already has it
  */
 export async function explain(
   question: Question,
@@ -60,22 +59,21 @@ export async function explain(
 ): Promise<Explained> {
   const { plan, rejected } =
     solved ?? (await solve(question.snapshot, question.options, engine, solverVersion));
-  const explanation = await inTurn(() => reasonsFor(plan, normal(question, plan), request, engine));
+  const explanation = await inTurn(() => reasonsFor(plan, normalized(question, plan), request, engine));
   return { explanation, rejected };
 }
 
 /**
- * The question in normal form, with the objective that is in force: what is lifted must not change α. Whether the best plan
- * saves enough is no part of it, and nodes that may be opened are nodes like others; placeholders
- * are no replicas.
+ * The canonical request for what-if questions. It fixes the plan's objective, so that lifting a rule cannot change
+ * α. New nodes become ordinary nodes, and placeholders and the minimum saving are left out.
  */
-function normal({ snapshot: given, options }: Question, plan: Plan): Question {
+function normalized({ snapshot: given, options }: Question, plan: Plan): Question {
   const { minimumSaving: _, openable: __, ignorePriorityBelow: ___, include, ...rest } = options;
   const { objective } = plan.options;
   const snapshot = inForce(canonicalSnapshot(given, plan.options), plan.options, targetNodes(plan));
   return { snapshot, options: { ...rest, objective, ...(include && { include: withOpened(include) }) } };
 
-  /** Nodes that may be opened take part whoever else does. */
+  /** New nodes always take part, also under `include`. */
   function withOpened({ nodes, workloads }: NonNullable<Options['include']>) {
     if (!nodes) return { workloads };
     const known = new Set(given.nodes.map(({ name }) => name));
@@ -91,20 +89,20 @@ async function reasonsFor(
   engine: Engine,
 ): Promise<Explanation> {
   const limit = request.workLimit ?? DEFAULT_REASONS_WORK_LIMIT;
-  const asker = new Asker(engine);
-  asker.limit = limit;
-  asker.moves = plan.slots.flatMap(({ moves }, at) =>
+  const solver = new WhatIfSolver(engine);
+  solver.limit = limit;
+  solver.moves = plan.slots.flatMap(({ moves }, at) =>
     moves.map(({ workload, from, to }) => ({ workload, from, to, slot: at + 1 })),
   );
   const isHeldBack = plan.warnings.some(({ code }) => code === MINIMUM_SAVING);
-  const heldBack = isHeldBack ? await asker.best(question) : undefined;
-  const context = { ...contextOf(question, asker), ...(heldBack && { heldBack }) };
+  const heldBack = isHeldBack ? await solver.best(question) : undefined;
+  const context = { ...contextOf(question, solver), ...(heldBack && { heldBack }) };
   const optimum = heldBack ?? optimumOf(plan);
   const nodes = nodeStates(plan, context);
   const workloads = workloadStates(plan);
   const wanted = [...new Set(request.empty ?? [])].sort(byName);
-  const forReasons = limit - Math.floor(limit / PARTS_FOR_STEPS);
-  const open: Asked[] = [
+  const forReasons = limit - Math.floor(limit / RELAXATION_DIVISOR);
+  const open: Inquiry[] = [
     ...nodes
       .filter(({ state }) => state === 'kept')
       .map((entry) => ({ entry, demand: { kind: 'empty', nodes: [entry.node] } as const })),
@@ -112,25 +110,25 @@ async function reasonsFor(
       .filter(({ state }) => state === 'stays')
       .map((entry) => ({ entry, demand: { kind: 'move', workload: entry.workload } as const })),
   ];
-  const wish: Asked | undefined =
+  const requested: Inquiry | undefined =
     wanted.length > 0 ? { entry: {}, demand: { kind: 'empty', nodes: wanted } } : undefined;
-  const all = wish ? [wish, ...open] : open;
-  // In turns: what is simple is answered before much work is spent on anything.
+  const all = requested ? [requested, ...open] : open;
+  // Rounds make sure that simple inquiries are answered before a hard one uses up the work.
   for (const part of ROUNDS) {
     const asked = all.filter(({ entry }) => entry.proved !== true);
     const end = Math.floor(forReasons * part);
     for (const [at, one] of asked.entries()) {
-      asker.limit = Math.floor((end - asker.spent) / (asked.length - at));
-      if (asker.limit <= 0 && one.found) continue;
+      solver.limit = Math.floor((end - solver.spent) / (asked.length - at));
+      if (solver.limit <= 0 && one.found) continue;
       one.found = await findReasons(context, one.demand, optimum);
       const { proved, rulesProved } = one.found;
       Object.assign(one.entry, { reasons: inWords(question, one.demand, one.found), proved, rulesProved });
     }
   }
-  const demand = wish && demandReasons(wanted, wish);
+  const demand = requested && demandReasons(wanted, requested);
   const price = money(billOf(plan).after);
   const steps = await findRelaxations(
-    asker,
+    solver,
     question,
     {
       price,
@@ -138,12 +136,12 @@ async function reasonsFor(
       isBest: optimum.proved,
       minimumSaving: plan.options.minimumSaving,
     },
-    Math.min(limit - asker.spent, limit - forReasons),
+    Math.min(limit - solver.spent, limit - forReasons),
   );
-  return { plan, nodes, workloads, ...(demand && { demand }), ...steps, work: asker.spent };
+  return { plan, nodes, workloads, ...(demand && { demand }), ...steps, work: solver.spent };
 }
 
-/** The levels of the plan, as `Best` has them. */
+/** The plan's objective, as the baseline for comparisons. */
 function optimumOf(plan: Plan): Optimum {
   return { levels: plan.objective.levels, proved: plan.status === 'optimal', drawbacks: drawbacksOf(plan) };
 }
@@ -171,7 +169,7 @@ function workloadStates({ slots, placement }: Plan): WorkloadReasons[] {
     });
 }
 
-function demandReasons(nodes: string[], { entry, found }: Asked): DemandReasons {
+function demandReasons(nodes: string[], { entry, found }: Inquiry): DemandReasons {
   const { reasons = [], proved = false, rulesProved = false } = entry;
   const stopped = found !== undefined && (found.obstacles.length > 0 || found.isHopeless);
   const saving = found?.saving;

@@ -5,7 +5,7 @@ import { Plan } from '../model/plan.ts';
 import { NodeName } from '../model/values/names.ts';
 import { LIFT_RULES } from './lift-rules.ts';
 
-/** The public format of reasons. */
+/** The public format of explanations. */
 
 /** Work units for all reasons of an explanation together. */
 export const DEFAULT_REASONS_WORK_LIMIT = 20_000_000;
@@ -29,10 +29,10 @@ export const ReasonsRequest = z
   .meta({ id: 'ReasonsRequest' });
 export type ReasonsRequest = z.infer<typeof ReasonsRequest>;
 
-/** Reasons that are no rule: it does not pay, and there is nowhere to go. */
+/** Reasons that are not rules: the change does not pay, or no other node helps. */
 export const SAVING = 'saving';
 export const NOWHERE = 'nowhere';
-/** A rule that chooses no other plan: it is lifted while other reasons are sought. */
+/** This option only withholds a plan, so it is ignored while other reasons are sought. */
 export const MINIMUM_SAVING = 'minimum-saving';
 const REASON_RULES: [string, ...string[]] = [
   SAVING,

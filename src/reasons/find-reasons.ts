@@ -4,77 +4,77 @@ import { parseAmount } from '../model/score.ts';
 import { DEFAULT_CURRENCY } from '../model/snapshot.ts';
 import { better } from '../solver/levels.ts';
 import { type Found as FoundAmount, findAmounts } from './amounts.ts';
-import { type Asker, type Best, bestOf } from './asker.ts';
 import { chargesOf, type Drawbacks, drawbackText } from './bill.ts';
 import { type Demand, does } from './demand.ts';
 import type { Amount, Obstacle } from './lift-rule.ts';
 import { lift, obstaclesOf } from './lift-rules.ts';
 import { minimal } from './minimal.ts';
 import { type Hosts, hostsOf, isSame, necessaryObstacles } from './necessary.ts';
+import { type Best, bestOf, type WhatIfSolver } from './what-if-solver.ts';
 
-/** What doing what is demanded costs. */
+/** The extra cost of meeting a demand. */
 export interface Saving extends Amount {
-  /** Whether it is exactly that; else it is at most that. */
+  /** Whether the amount is exact. Otherwise it is an upper bound. */
   readonly least: boolean;
   /** The part of the bill that grows, in words. */
   readonly cause?: string | undefined;
 }
 
-/** Why a plan does not do what is demanded. */
+/** Why a plan does not meet a demand. */
 export interface Reasons {
-  /** Lifting all of them, and none but them, makes it possible. In the order of the table. */
+  /** A minimal set whose lifting makes the demand possible, in the order of `LIFT_RULES`. */
   readonly obstacles: readonly Obstacle[];
-  /** By how much the best plan that does it is worse than the best plan, once the obstacles are lifted; absent when it is not. */
+  /** With the obstacles lifted: how much more the best plan that meets the demand costs, if any. */
   readonly saving?: Saving;
-  /** The best plan does it, and was not given because it saves too little. */
+  /** The best plan meets the demand, but `minimumSaving` withheld it. */
   readonly isHeldBack?: boolean;
-  /** Nothing that can be lifted helps. */
+  /** Even lifting every rule does not make the demand possible. */
   readonly isHopeless: boolean;
-  /** How much of an obstacle has to be lifted, in the order of the obstacles. */
+  /** For each obstacle, by how much it must be relaxed. */
   readonly amounts: readonly (FoundAmount | undefined)[];
-  /** Whether it is certain that all of this is needed and nothing else. False where the work ran out, and nothing is claimed then. */
+  /** Whether the reasons are proved minimal and complete. False if the work ran out. */
   readonly proved: boolean;
-  /** Whether it is certain that the obstacles, and none but them, make it impossible: all that may be missing is whether it then pays. */
+  /** Whether the obstacles are proved minimal and complete. Only `saving` may still be open. */
   readonly rulesProved: boolean;
 }
 
-/** What many demands on one question share. */
+/** What all demands on one request share. */
 export interface Context {
   readonly question: Question;
   readonly obstacles: readonly Obstacle[];
   readonly hosts: Hosts;
-  readonly asker: Asker;
-  /** The best plan, where one was made and not given because it saves too little. */
+  readonly solver: WhatIfSolver;
+  /** The best plan, if `minimumSaving` withheld it. */
   readonly heldBack?: Best;
 }
 
-export function contextOf(question: Question, asker: Asker): Context {
-  return { question, obstacles: obstaclesOf(question), hosts: hostsOf(question), asker };
+export function contextOf(question: Question, solver: WhatIfSolver): Context {
+  return { question, obstacles: obstaclesOf(question), hosts: hostsOf(question), solver };
 }
 
-/** The value of the best plan, and whether it is proved to be. */
+/** The objective of the best plan, and whether it is proved optimal. */
 export type Optimum = Best | (Pick<Best, 'levels' | 'proved'> & { readonly drawbacks?: Drawbacks });
 
 const NONE = { isHopeless: false, amounts: [] };
 
 /**
- * The smallest reasons why the best plan does not do what is demanded, within the work units that the asker has left.
- * Obstacles are minimal: with any of them in force, no plan does it, whatever it costs. `saving` is there exactly when the
- * best plan without them still does not do it.
+ * Finds why the best plan does not meet a demand, within the solver's remaining work. With any one of the
+ * obstacles in force, no plan meets it at any cost. `saving` is present if the best plan without them still does
+ * not.
  */
 export async function findReasons(context: Context, demand: Demand, optimum: Optimum): Promise<Reasons> {
-  const { question, asker, hosts } = context;
+  const { question, solver, hosts } = context;
   const { heldBack } = context;
   if (heldBack && does(heldBack.problem, demand, heldBack.schedule))
     return { ...NONE, obstacles: [], isHeldBack: true, proved: heldBack.proved, rulesProved: true };
   const necessary = necessaryObstacles(question, hosts, demand);
   if (necessary.length === 0) {
-    const answer = await asker.can(question, demand);
+    const answer = await solver.can(question, demand);
     if (answer.verdict === 'unknown') return { ...NONE, obstacles: [], proved: false, rulesProved: false };
     if (answer.verdict === 'yes') {
       const known = bestOf(answer.problem, answer.schedule, false);
-      const saving = await savingOf(asker, question, demand, optimum, known);
-      // The best plan is known, and does not do it: it does not pay, whatever the amount.
+      const saving = await savingOf(solver, question, demand, optimum, known);
+      // An optimal plan that does not meet the demand proves that it does not pay.
       const proved = optimum.proved && saving !== undefined && !saving.value.startsWith('-');
       return { ...NONE, obstacles: [], ...(saving && { saving }), proved, rulesProved: true };
     }
@@ -90,38 +90,38 @@ export async function findReasons(context: Context, demand: Demand, optimum: Opt
     obstacles,
     ...(saving && { saving }),
     isHopeless: false,
-    amounts: await findAmounts(asker, question, demand, obstacles),
+    amounts: await findAmounts(solver, question, demand, obstacles),
     proved,
     rulesProved: true,
   };
 }
 
-/** Whether the best plan without the obstacles still does not do what is demanded, and what doing it would cost. */
+/** The extra cost of meeting the demand once the obstacles are lifted, if there is any. */
 async function savingWithout(
-  { question, asker }: Context,
+  { question, solver }: Context,
   demand: Demand,
   obstacles: readonly Obstacle[],
   optimum: Optimum,
 ): Promise<{ saving?: Saving; proved: boolean }> {
   const lifted = lift(question, obstacles);
-  const glance = await asker.glance(lifted, demand, optimum.proved && isAboutMovers(demand, obstacles));
-  // Every plan that does not do it is dearer than one that does.
-  if (glance && glance.doing.found < glance.not.bound) return { proved: true };
-  const best = await asker.best(lifted, undefined, { orNone: true });
+  const estimate = await solver.estimate(lifted, demand, optimum.proved && isAboutMovers(demand, obstacles));
+  // The bounds prove that the best plan meets the demand.
+  if (estimate && estimate.doing.found < estimate.not.bound) return { proved: true };
+  const best = await solver.best(lifted, undefined, { orNone: true });
   const isDone = best !== undefined && does(best.problem, demand, best.schedule);
   if (best?.proved) {
-    const saving = isDone ? undefined : await savingOf(asker, lifted, demand, best, glance?.best);
+    const saving = isDone ? undefined : await savingOf(solver, lifted, demand, best, estimate?.best);
     return {
       ...(saving && { saving }),
       proved: saving === undefined ? isDone : !saving.value.startsWith('-'),
     };
   }
-  // Every plan that does it is dearer than one that does not.
-  if (glance?.best && glance.doing.bound > glance.not.found) {
-    const more = glance.doing.found - Math.min(glance.doing.bound, glance.not.bound);
+  // The bounds prove that the best plan does not meet it.
+  if (estimate?.best && estimate.doing.bound > estimate.not.found) {
+    const more = estimate.doing.found - Math.min(estimate.doing.bound, estimate.not.bound);
     if (!Number.isFinite(more)) return { proved: false };
-    const [{ name }] = glance.best.levels;
-    const units = name === 'unmet' ? undefined : BigInt(Math.ceil(more)) * glance.moneyUnit;
+    const [{ name }] = estimate.best.levels;
+    const units = name === 'unmet' ? undefined : BigInt(Math.ceil(more)) * estimate.moneyUnit;
     if (units === undefined) return { proved: false };
     const saving = { value: formatMoney(units), unit: unitOf(name, question), least: false };
     return { saving, proved: true };
@@ -129,7 +129,10 @@ async function savingWithout(
   return { proved: false };
 }
 
-/** Whether plans that keep the workload where it is are plans of the question in which nothing was lifted. */
+/**
+ * Whether only the workload's own pins are lifted. Plans that leave it in place are then plans of the original
+ * request.
+ */
 function isAboutMovers(demand: Demand, obstacles: readonly Obstacle[]): boolean {
   return (
     demand.kind === 'move' &&
@@ -137,36 +140,36 @@ function isAboutMovers(demand: Demand, obstacles: readonly Obstacle[]): boolean 
   );
 }
 
-/** A minimal set of obstacles, or those that are in one for sure; `none` when lifting all of them is not enough. */
+/** A minimal set of obstacles, or a certain part of one. `none` means that lifting all of them does not suffice. */
 async function findObstacles(
-  { question, asker, obstacles }: Context,
+  { question, solver, obstacles }: Context,
   demand: Demand,
   necessary: readonly Obstacle[],
   others: readonly Obstacle[],
 ): Promise<{ obstacles: Obstacle[]; proved: boolean } | 'none' | 'unknown'> {
-  const { verdict } = await asker.can(lift(question, obstacles), demand);
+  const { verdict } = await solver.can(lift(question, obstacles), demand);
   if (verdict !== 'yes') return verdict === 'no' ? 'none' : 'unknown';
   const { needed, unsure } = await minimal(others, async (kept) => {
     if (necessary.length + kept.length === 0) return 'no';
-    return (await asker.can(lift(question, [...necessary, ...kept]), demand)).verdict;
+    return (await solver.can(lift(question, [...necessary, ...kept]), demand)).verdict;
   });
   const { chosen, sure } =
     unsure.length === 0
-      ? await smaller({ question, asker }, demand, necessary, needed)
+      ? await minimalSubset({ question, solver }, demand, necessary, needed)
       : { chosen: needed, sure: false };
   const all = [...necessary, ...chosen];
   return { obstacles: obstacles.filter((one) => all.some((other) => isSame(one, other))), proved: sure };
 }
 
-/** Sets of more are not looked through: their single elements are. */
-const FEW = 4;
+/** Up to this size, every subset of the obstacles is tested. Above it, only those with one element less. */
+const MAX_EXHAUSTIVE = 4;
 
 /**
- * Where replicas must be spread, lifting another rule may forbid something: a node that a workload may use is a domain to be
- * filled. So a deletion filter may leave a set of which a part does as well. That part, if there is one.
+ * Finds a smaller sufficient subset, if there is one. Under spread constraints, lifting a selector adds topology
+ * domains and can forbid a plan, so the deletion filter's result may not be minimal.
  */
-async function smaller(
-  { question, asker }: Pick<Context, 'question' | 'asker'>,
+async function minimalSubset(
+  { question, solver }: Pick<Context, 'question' | 'solver'>,
   demand: Demand,
   necessary: readonly Obstacle[],
   chosen: readonly Obstacle[],
@@ -177,17 +180,17 @@ async function smaller(
   if (!isSpread) return { chosen, sure: true };
   let sure = true;
   const parts =
-    chosen.length > FEW
+    chosen.length > MAX_EXHAUSTIVE
       ? chosen.map((_, at) => chosen.filter((__, i) => i !== at))
       : Array.from({ length: 2 ** chosen.length - 1 }, (_, mask) =>
           chosen.filter((__, i) => mask & (1 << i)),
         );
   for (const part of parts.sort((a, b) => a.length - b.length)) {
     if (part.length + necessary.length === 0) continue;
-    const { verdict } = await asker.can(lift(question, [...necessary, ...part]), demand);
+    const { verdict } = await solver.can(lift(question, [...necessary, ...part]), demand);
     if (verdict === 'yes')
-      return part.length > FEW
-        ? smaller({ question, asker }, demand, necessary, part)
+      return part.length > MAX_EXHAUSTIVE
+        ? minimalSubset({ question, solver }, demand, necessary, part)
         : { chosen: part, sure };
     if (verdict === 'unknown') sure = false;
   }
@@ -195,18 +198,18 @@ async function smaller(
 }
 
 /**
- * How much worse the best plan that does what is demanded is, in the first level in which they differ.
- * @param known a plan that does it, which is as good as it gets where the work runs out
+ * How much worse the best plan that meets the demand is, at the first level that differs.
+ * @param known a plan that meets it, used if the work runs out
  */
 async function savingOf(
-  asker: Asker,
+  solver: WhatIfSolver,
   question: Question,
   demand: Demand,
   optimum: Optimum,
   known: Best | undefined,
 ): Promise<Saving | undefined> {
-  const plans = [known, await asker.best(question, demand, { orNone: true })];
-  if (!plans[1]?.proved) plans.push((await asker.glance(question, demand, true))?.best);
+  const plans = [known, await solver.best(question, demand, { orNone: true })];
+  if (!plans[1]?.proved) plans.push((await solver.estimate(question, demand, true))?.best);
   const [first, ...rest] = plans.filter((plan) => plan !== undefined);
   if (first === undefined) return undefined;
   const best = rest.reduce((a, b) => (b.proved || better(b.problem, b.score, a.score) ? b : a), first);
@@ -224,7 +227,7 @@ function unitOf(name: string, { snapshot }: Question): string {
   return name === 'unmet' ? 'unmet demands' : isCount ? name : (snapshot.currency ?? DEFAULT_CURRENCY);
 }
 
-/** In steps of 10⁻¹², counts too: the difference is what matters. */
+/** Parses money and counts alike, in units of 10⁻¹². */
 function amountOf(text: string): bigint {
   return parseAmount(text) ?? 0n;
 }

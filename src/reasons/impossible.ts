@@ -2,9 +2,8 @@ import { mayArrive, type Problem, released } from '../model/problem.ts';
 import type { Demand } from './demand.ts';
 
 /**
- * Whether no plan can do what is demanded, seen without a search: a replica that has to go may not or finds room on no
- * node even if all that may move were gone from it, or all replicas together request more of a resource than there is room for
- * once the nodes are empty. False proves nothing.
+ * A quick certificate that no plan meets the demand: a demanded replica is pinned, or fits no node even with all
+ * movable replicas gone, or the remaining nodes lack capacity in total. False proves nothing.
  */
 export function isImpossible(problem: Problem, demand: Demand): boolean {
   const { groups, groupNode, groupWorkload, groupMovable, groupCount, nodeNames, workloadNames } = problem;
@@ -15,8 +14,9 @@ export function isImpossible(problem: Problem, demand: Demand): boolean {
   let replicas = 0;
   let canMove = false;
   for (let group = 0; group < groups; group++) {
-    const isAsked = demand.kind === 'empty' ? leaving[groupNode[group]] : groupWorkload[group] === workload;
-    if (!isAsked) continue;
+    const isDemanded =
+      demand.kind === 'empty' ? leaving[groupNode[group]] : groupWorkload[group] === workload;
+    if (!isDemanded) continue;
     const may = groupMovable[group] === 1 && hasTarget(problem, group, leaving, least);
     if (demand.kind === 'empty' && !may) return true;
     canMove ||= may;
@@ -27,7 +27,7 @@ export function isImpossible(problem: Problem, demand: Demand): boolean {
   return isTooFull(problem, leaving);
 }
 
-/** What replicas that may not move use, [node * resources + resource]. */
+/** The requests of pinned replicas, [node * resources + resource]. */
 function stayingUse(problem: Problem): Float64Array {
   const { groups, groupNode, groupMovable, groupCount, resources } = problem;
   const use = problem.use.slice();
@@ -58,15 +58,15 @@ function hasTarget(problem: Problem, group: number, leaving: Uint8Array, least: 
   return false;
 }
 
-/** Aggregate capacity: a node has room for what it may host or, where it is overcommitted, for what it hosts. */
+/** Compares total requests with total capacity. An overcommitted node counts with what it already hosts. */
 function isTooFull(problem: Problem, leaving: Uint8Array): boolean {
   const { nodes, groups, resources, requested, use, capacity, open, demand, groupWorkload, groupCount } =
     problem;
   for (let k = 0; k < requested; k++) {
-    let room = 0;
+    let available = 0;
     for (let n = 0; n < nodes; n++) {
       const at = n * resources + k;
-      if (!leaving[n]) room += open[n] ? Math.max(use[at], capacity[at]) : use[at];
+      if (!leaving[n]) available += open[n] ? Math.max(use[at], capacity[at]) : use[at];
     }
     let wanted = 0;
     for (let group = 0; group < groups; group++) {
@@ -75,14 +75,14 @@ function isTooFull(problem: Problem, leaving: Uint8Array): boolean {
       const isLeaving = leaving[problem.groupNode[group]];
       wanted += groupCount[group] * (isLeaving ? arriving : Math.min(arriving, staying));
     }
-    if (wanted > room) return true;
+    if (wanted > available) return true;
   }
   return false;
 }
 
 /**
- * Whether the nodes that remain cannot keep the reserve, by pooled room alone. Some node hosts a replica and may
- * be lost, so at least the smallest node's room does not count.
+ * Whether the remaining nodes lack the total capacity for the reserve. Any of them may be lost, so at least the
+ * smallest does not count.
  */
 export function lacksRoomForReserve(problem: Problem, emptied: readonly number[]): boolean {
   const { reserve, resources, demand, use, groupWorkload, groupCount } = problem;
@@ -91,7 +91,7 @@ export function lacksRoomForReserve(problem: Problem, emptied: readonly number[]
   const isTotal =
     reserve.exempt.size === 0 && !reserve.rescheduled.includes(0) && !reserve.losable.includes(0);
   return problem.resourceNames.slice(0, problem.requested).some((_, k) => {
-    const rooms = left.map((n) => Math.max(reserve.capacity[n * resources + k], use[n * resources + k]));
+    const capacities = left.map((n) => Math.max(reserve.capacity[n * resources + k], use[n * resources + k]));
     const needed = groupWorkload.reduce(
       (sum, w, group) =>
         sum + groupCount[group] * Math.min(demand[w * resources + k], released(problem, group, k)),
@@ -100,7 +100,7 @@ export function lacksRoomForReserve(problem: Problem, emptied: readonly number[]
     const requests = (workloads: readonly number[]) => workloads.map((w) => demand[w * resources + k]);
     const growth = requests(reserve.growth).reduce((a, b) => a + b, 0);
     const surge = requests(reserve.rollouts).reduce((a, b) => Math.max(a, b), 0);
-    const lost = isTotal && needed > 0 ? Math.min(...rooms) : 0;
-    return rooms.reduce((a, b) => a + b, 0) < needed + Math.max(growth, surge, lost);
+    const lost = isTotal && needed > 0 ? Math.min(...capacities) : 0;
+    return capacities.reduce((a, b) => a + b, 0) < needed + Math.max(growth, surge, lost);
   });
 }

@@ -24,9 +24,8 @@ import {
 import { volumeNodeAffinity, volumeRestrictions } from './rules/volumes.ts';
 
 /**
- * Every rule that can be lifted. Reasons are sought by putting rules back in force in this order, so of several reasons
- * that would do, one of the rules further down is named: the later, the easier for a person to change. Room comes from money, a
- * latency from geography; an option is a word.
+ * Every rule that can be lifted, from the hardest to change to the easiest. Rules are restored in this order, so
+ * among several sufficient reasons the explanation names the easiest.
  */
 export const LIFT_RULES: readonly LiftRule[] = [
   nodeCapacity,
@@ -75,14 +74,14 @@ export function liftRule(name: string): LiftRule {
   return rule;
 }
 
-/** Everything that may stand in the way of anything, in the order of the table. */
+/** Every possible obstacle of a request, in the order of `LIFT_RULES`. */
 export function obstaclesOf(question: Question): Obstacle[] {
   return LIFT_RULES.flatMap((rule) =>
     rule.subjects(question).map((subject) => ({ rule: rule.rule, subject })),
   );
 }
 
-/** The question without these. */
+/** The request with these obstacles lifted. */
 export function lift(question: Question, obstacles: readonly Obstacle[]): Question {
   const byRule = Map.groupBy(obstacles, ({ rule }) => rule);
   return LIFT_RULES.reduce((lifted, rule) => {

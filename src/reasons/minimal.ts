@@ -1,25 +1,23 @@
-import type { Verdict } from './asker.ts';
+import type { Verdict } from './what-if-solver.ts';
 
 export interface Minimal<Element> {
-  /** What can not be taken away: without any of these, the rest does not do. */
+  /** Elements without which the rest does not suffice. */
   readonly needed: Element[];
-  /** What was kept because nobody could say. When there is none, `needed` is minimal, and enough. */
+  /** Elements that stay because a test had no verdict. If there are none, `needed` is minimal and sufficient. */
   readonly unsure: Element[];
 }
 
 /**
- * The elements that are left when one after the other is taken away wherever the rest still does: a deletion filter. Where
- * more never does less, what is left is minimal. Blocks are tried whole first, which changes nothing but the number of
- * questions: elements that can go together can go one by one.
- *
- * @param does whether these are enough; all of them are
+ * A deletion filter: removes each element that the rest can do without. The result is minimal if the test is
+ * monotone. Blocks are tried first, which only saves tests.
+ * @param does whether these elements suffice. All elements together must.
  */
 export async function minimal<Element>(
   elements: readonly Element[],
   does: (kept: readonly Element[]) => Promise<Verdict>,
 ): Promise<Minimal<Element>> {
   const result: Minimal<Element> = { needed: [], unsure: [] };
-  /** What is left of `block` when `before` is decided and `after` is all still there. */
+  /** The elements of `block` that must stay, given that `before` is decided and all of `after` is still present. */
   const filter = async (before: readonly Element[], block: readonly Element[], after: readonly Element[]) => {
     if (block.length === 0) return [];
     const verdict = await does([...before, ...after]);

@@ -11,17 +11,17 @@ interface Hosted {
   readonly workload: string;
   readonly node: string;
   readonly count: number;
-  /** How many of them may move, by what they and their workload say. */
+  /** How many of them are movable. */
   readonly free: number;
 }
 
-/** Who is where, to be asked many times. */
+/** An index of the placement, shared by all demands. */
 export interface Hosts {
   readonly onNode: ReadonlyMap<string, readonly Hosted[]>;
   readonly ofWorkload: ReadonlyMap<string, readonly Hosted[]>;
-  /** Nodes that do not answer. */
+  /** Nodes that are not Ready. */
   readonly silent: ReadonlySet<string>;
-  /** Nodes and workloads that take no part. */
+  /** Nodes and workloads that the options exclude. */
   readonly excluded: ReadonlySet<string>;
   /** Workloads that could only move with downtime, which is not allowed. */
   readonly keptUp: ReadonlySet<string>;
@@ -50,30 +50,30 @@ export function hostsOf(question: Question): Hosts {
 }
 
 /**
- * What stands in the way whatever else is lifted, seen without a search: everything that keeps a replica on a node that
- * is to be emptied, or every replica of a workload that is to move.
+ * The obstacles that are in every minimal set, found without a search: those that pin any replica on a demanded
+ * node, or every replica of a demanded workload.
  */
 export function necessaryObstacles({ options }: Question, hosts: Hosts, demand: Demand): Obstacle[] {
   if (demand.kind === 'empty') {
     const all = demand.nodes.flatMap((node) => hosts.onNode.get(node) ?? []);
     const replicas = all.reduce((sum, { count }) => sum + count, 0);
-    const kept = all.flatMap((one) => keeping(hosts, one, one.free < one.count));
-    return distinct([...kept, ...tooFew(options, replicas)]);
+    const kept = all.flatMap((one) => pinsOf(hosts, one, one.free < one.count));
+    return distinct([...kept, ...tooSmallLimits(options, replicas)]);
   }
   const all = hosts.ofWorkload.get(demand.workload) ?? [];
-  const [first = [], ...others] = all.map((one) => keeping(hosts, one, one.free === 0));
+  const [first = [], ...others] = all.map((one) => pinsOf(hosts, one, one.free === 0));
   const everywhere = first.filter((one) => others.every((list) => list.some((other) => isSame(one, other))));
-  return distinct([...everywhere, ...tooFew(options, 1)]);
+  return distinct([...everywhere, ...tooSmallLimits(options, 1)]);
 }
 
-/** What keeps replicas on their node, each by itself. */
-function keeping(
+/** The obstacles that each alone keep these replicas on their node. */
+function pinsOf(
   { silent, excluded, keptUp: up }: Hosts,
   { workload, node }: Hosted,
-  isStuck: boolean,
+  isPinned: boolean,
 ): Obstacle[] {
   const found: Obstacle[] = [];
-  if (isStuck) found.push({ rule: 'movable', subject: `${workload} on ${node}` });
+  if (isPinned) found.push({ rule: 'movable', subject: `${workload} on ${node}` });
   if (up.has(workload)) found.push({ rule: 'surge', subject: workload });
   if (silent.has(node)) found.push({ rule: 'node-not-ready', subject: node });
   for (const subject of [node, workload].filter((name) => excluded.has(name)))
@@ -81,7 +81,7 @@ function keeping(
   return found;
 }
 
-function tooFew({ maxMoves, maxSlots }: Question['options'], moves: number): Obstacle[] {
+function tooSmallLimits({ maxMoves, maxSlots }: Question['options'], moves: number): Obstacle[] {
   const found: Obstacle[] = [];
   if (maxMoves !== undefined && maxMoves < moves) found.push({ rule: 'max-moves', subject: 'maxMoves' });
   if (maxSlots === 0 && moves > 0) found.push({ rule: 'slot-used', subject: 'maxSlots' });

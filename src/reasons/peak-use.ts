@@ -3,8 +3,8 @@ import { rowsOf } from '../solver/schedule.ts';
 import type { Moves } from './lift-rule.ts';
 
 /**
- * The highest use of a resource on each node, by name, over the slots of a plan in which something that requests it arrives there: in its own
- * unit, both copies counted where the resource is transient.
+ * The highest use of a resource on each node, over the slots in which a replica that requests it arrives there.
+ * Both copies of a moving replica count if the resource is transient.
  */
 export function peakUse({ problem, schedule }: Moves, resource: string): Map<string, bigint> {
   const k = problem.resourceNames.indexOf(resource);
@@ -16,14 +16,14 @@ export function peakUse({ problem, schedule }: Moves, resource: string): Map<str
   const slots = rows.reduce((most, [, , slot]) => Math.max(most, slot), 0);
   for (let slot = 1; slot <= slots; slot++) {
     const moving = rows.filter(([, , at]) => at === slot);
-    /** Of old copies that go first, or of the others. */
-    const giveBack = (first: boolean) => {
+    /** Frees what the originals hold: those that stop before their replacement starts, or the others. */
+    const release = (isBeforeArrivals: boolean) => {
       for (const [group, , , count] of moving) {
         const goesFirst = !transient[k] || recreate[groupWorkload[group]] === 1;
-        if (goesFirst === first) use[groupNode[group]] -= released(problem, group, k) * count;
+        if (goesFirst === isBeforeArrivals) use[groupNode[group]] -= released(problem, group, k) * count;
       }
     };
-    giveBack(true);
+    release(true);
     const reached = new Set<number>();
     for (const [group, target, , count] of moving) {
       const amount = demand[groupWorkload[group] * resources + k] * count;
@@ -35,7 +35,7 @@ export function peakUse({ problem, schedule }: Moves, resource: string): Map<str
       const before = peaks.get(nodeNames[target]) ?? 0n;
       peaks.set(nodeNames[target], units > before ? units : before);
     }
-    giveBack(false);
+    release(false);
   }
   return peaks;
 }

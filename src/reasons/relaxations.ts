@@ -3,12 +3,12 @@ import { formatMoney } from '../model/decimal.ts';
 import type { Question } from '../model/read-question.ts';
 import { byName } from '../model/replicas/placement.ts';
 import { isWorthwhile } from '../solver/minimum-saving.ts';
-import type { Asker, Best } from './asker.ts';
 import { chargesOf } from './bill.ts';
 import type { Relaxation } from './explanation.ts';
 import { liftRule } from './lift-rules.ts';
+import type { Best, WhatIfSolver } from './what-if-solver.ts';
 
-/** Limits that people set, and that a step of may be worth something: the rules of the options, and what may not move. */
+/** The limits that users choose, and so could relax: options and pins. */
 const RELAXED = [
   'max-moves',
   'slot-used',
@@ -33,7 +33,7 @@ interface Step {
   readonly message: string;
 }
 
-/** One step of each limit: one more of what is counted, all of what is not. */
+/** One relaxation for each limit: a count rises by one, and any other limit is lifted. */
 function stepsOf(question: Question): Step[] {
   return RELAXED.flatMap((name) => {
     const rule = liftRule(name);
@@ -43,7 +43,7 @@ function stepsOf(question: Question): Step[] {
         const { degrees } = rule;
         if (!degrees) {
           const lifted = rule.lift(question, new Set([subject]));
-          return [{ rule: name, subject, question: lifted, message: stepWords(name, subject) }];
+          return [{ rule: name, subject, question: lifted, message: stepText(name, subject) }];
         }
         if (degrees.most(question, subject) < 1) return [];
         const by = degrees.at(question, subject, 1);
@@ -59,7 +59,7 @@ function stepsOf(question: Question): Step[] {
   });
 }
 
-/** Whoever says who takes part has thought of the others, and those are many. */
+/** An `include` list excludes everything else on purpose, which would be too many relaxations to try. */
 function withoutInclude({ snapshot, options: { include: _, ...options } }: Question): Question {
   return { snapshot, options };
 }
@@ -73,7 +73,7 @@ const ONE_MORE: Record<string, string> = {
   'max-downtime': 'allow downtime for one more replica',
 };
 
-function stepWords(rule: string, subject: string): string {
+function stepText(rule: string, subject: string): string {
   if (rule === 'excluded') return `include ${subject}`;
   if (rule === 'headroom') return `remove the ${subject} headroom`;
   if (rule === 'pool-minimum') return `lower the minimum size of pool ${subject}`;
@@ -82,31 +82,30 @@ function stepWords(rule: string, subject: string): string {
 }
 
 /**
- * What a step of each limit saves, by solving again.
- * @param plan the bill of the plan and of what runs now, in 10⁻¹² of the currency per hour; a step counts only where what it leads to
- * is worth making
- * @param limit work units for all of them, in equal shares
+ * Solves again with each limit relaxed, and returns those that save money.
+ * @param plan the hourly bill after and before the plan, in 10⁻¹² of the currency
+ * @param limit work units, shared equally
  */
 export async function findRelaxations(
-  asker: Asker,
+  solver: WhatIfSolver,
   question: Question,
   plan: { price: bigint; before: bigint; isBest: boolean; minimumSaving: MinimumSaving },
   limit: number,
 ): Promise<{ relaxations: Relaxation[]; untried: number }> {
   const steps = stepsOf(question);
   const currency = question.snapshot.currency ?? 'USD';
-  const end = asker.spent + limit;
+  const end = solver.spent + limit;
   const found: (Relaxation & { units: bigint })[] = [];
   let untried = 0;
   for (const [at, { rule, subject, question: relaxed, message }] of steps.entries()) {
-    asker.limit = Math.floor((end - asker.spent) / (steps.length - at));
-    const best = await asker.best(relaxed);
+    solver.limit = Math.floor((end - solver.spent) / (steps.length - at));
+    const best = await solver.best(relaxed);
     if (best === undefined) {
       untried++;
       continue;
     }
     const units = plan.price - priceOf(best);
-    if (units <= 0n || !isMade(plan, best)) continue;
+    if (units <= 0n || !reachesMinimumSaving(plan, best)) continue;
     const saves = formatMoney(units);
     const proved = best.proved && plan.isBest;
     const words = `${message}: saves an additional ${saves} ${currency} per hour`;
@@ -118,7 +117,7 @@ export async function findRelaxations(
   return { relaxations: found.map(({ units: _, ...relaxation }) => relaxation), untried };
 }
 
-function isMade(
+function reachesMinimumSaving(
   { before, minimumSaving }: { before: bigint; minimumSaving: MinimumSaving },
   best: Best,
 ): boolean {

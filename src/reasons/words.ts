@@ -5,7 +5,7 @@ import { MINIMUM_SAVING, NOWHERE, type Reason, SAVING } from './explanation.ts';
 import type { Reasons } from './find-reasons.ts';
 import { liftRule } from './lift-rules.ts';
 
-/** Reasons in the public format, with words that a person can act on. */
+/** Reasons in the public format, each with its message. */
 export function inWords(question: Question, demand: Demand, found: Reasons): Reason[] {
   const subject = demand.kind === 'empty' ? demand.nodes.join(', ') : demand.workload;
   if (found.isHopeless) {
@@ -26,22 +26,22 @@ export function inWords(question: Question, demand: Demand, found: Reasons): Rea
       subject: obstacle.subject,
       ...(replicas && { replicas }),
       ...(amount && { amount }),
-      message: rule.words(question, obstacle.subject) + (amount ? enough(amount) : ''),
+      message: rule.words(question, obstacle.subject) + (amount ? shortfallText(amount) : ''),
     };
   });
   if (!found.saving) return reasons;
   const { cause, ...amount } = found.saving;
   const message =
-    savingWords(question, demand, found) + (cause && !amount.value.startsWith('-') ? `: ${cause}` : '');
+    savingText(question, demand, found) + (cause && !amount.value.startsWith('-') ? `: ${cause}` : '');
   return [...reasons, { rule: SAVING, subject, amount, message }];
 }
 
-function enough({ value, unit, least, nodes = [] }: NonNullable<Reason['amount']>): string {
+function shortfallText({ value, unit, least, nodes = [] }: NonNullable<Reason['amount']>): string {
   const where = nodes.length > 0 ? ` on ${nodes.join(', ')}` : '';
   return `; short by ${least ? '' : 'at most '}${counted(value, unit)}${where}`;
 }
 
-function savingWords({ snapshot }: Question, demand: Demand, { saving, obstacles }: Reasons): string {
+function savingText({ snapshot }: Question, demand: Demand, { saving, obstacles }: Reasons): string {
   const { value, unit } = saving ?? { value: '0', unit: '' };
   const isMoney = /^[A-Z]{3}$/.test(unit);
   const [doing, it] = demand.kind === 'empty' ? ['emptying', 'it'] : ['moving', 'it'];

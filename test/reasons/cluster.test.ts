@@ -14,7 +14,7 @@ import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 const file = (name: string): unknown =>
   JSON.parse(readFileSync(join(EXAMPLES_FOLDER, 'cluster', name), 'utf8'));
 
-test('what stops each node and workload of the example cluster but the edge is proved, and for some also whether it pays', async () => {
+test('the example cluster gets proved obstacles, except for its edge, and some proved costs', async () => {
   const answer = readSnapshotRequest({ objects: file('objects.json'), prices: file('prices.json') });
   if ('errors' in answer) throw new Error(answer.errors[0].message);
   const question = { snapshot: answer.snapshot, options: {} };

@@ -32,7 +32,7 @@ function demandsOf({ snapshot }: Question): Demand[] {
   ];
 }
 
-test('what is built does what is demanded, and what is called impossible no plan does', async () => {
+test('greedy plans meet their demand, and infeasibility certificates are right', async () => {
   const counts = { built: 0, impossible: 0, possible: 0, asked: 0 };
   for (let i = 0; i < (LONG ? 400 : 40); i++) {
     const drawn = drawnQuestion(i + 20_000);

@@ -55,7 +55,7 @@ describe('a node is kept because', () => {
     ]);
   });
 
-  test('what would do is enough for observed peaks, too', async () => {
+  test('the missing amount also covers observed peaks', async () => {
     const { nodes, workloads } = deployment({ requests: { cpu: '3300m' }, peak: { cpu: '3900m' } });
     const elsewhere = { name: 'c', requests: { cpu: 4 }, replicas: { n3: 1 }, movable: false };
     const n3 = { name: 'n3', location: 'y', allocatable: { cpu: 4 } };
@@ -344,7 +344,7 @@ describe('a node is kept because', () => {
     expect(workloads).toMatchObject([{ proved: true, reasons: [nowhere] }]);
   });
 
-  test('the plan is not the best, when it is not', async () => {
+  test('the plan is not optimal', async () => {
     const snapshot: Snapshot = {
       nodes: [
         { name: 'n1', pricePerHour: 10, allocatable: { cpu: 4 } },
@@ -379,7 +379,7 @@ test('a node that is opened is kept because it pays, and one that may be opened 
   ]);
 });
 
-test('several nodes are to be emptied at once: what stops that is minimal, too', async () => {
+test('the obstacles to emptying several nodes at once are minimal', async () => {
   const snapshot = deployment();
   const none = await ask(snapshot, {}, { empty: ['n1', 'n2'] });
   expect(none.demand).toMatchObject({ possible: 'no', proved: true, reasons: [{ rule: 'nowhere' }] });
@@ -403,7 +403,7 @@ test('several nodes are to be emptied at once: what stops that is minimal, too',
   });
 });
 
-test('a step of a limit says what it saves', async () => {
+test('a relaxation states its saving', async () => {
   const snapshot = deployment({ replicas: { n1: 2 }, requests: { cpu: 1 } });
   const { relaxations } = await ask(snapshot, { maxMoves: 1 });
   expect(relaxations).toEqual([
@@ -421,7 +421,7 @@ test('a step of a limit says what it saves', async () => {
   ]);
 });
 
-test('without any work, what is plain to see is said, and nothing is called proved', async () => {
+test('without work, only the necessary obstacles are listed, and nothing is proved', async () => {
   const { nodes, workloads, work, untried } = await ask(deployment({ movable: false }), {}, { workLimit: 0 });
   expect(nodes.map(({ proved, reasons = [] }) => [proved, reasons.map(({ rule }) => rule)])).toEqual([
     [false, ['movable']],
@@ -455,7 +455,7 @@ test('a request is refused with all its errors', () => {
   expect(pointers({ snapshot: deployment(), reasons: { empty: ['n1'] } })).toEqual([]);
 });
 
-test('a step of a limit is worth what it leads to, which minimumSaving may hold back as well', async () => {
+test('a relaxation counts only if its plan reaches minimumSaving', async () => {
   const snapshot = {
     nodes: [
       { name: 'n1', pricePerHour: 10, allocatable: { cpu: 4 } },

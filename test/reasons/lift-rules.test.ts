@@ -12,7 +12,7 @@ test('every rule that can stand in the way can be lifted', () => {
   expect([...lifted, ...NOT_LIFTED].sort()).toEqual([...RULES].sort());
 });
 
-test('what is lifted is a good snapshot, and no obstacle any more, whatever else is lifted', () => {
+test('lifting an obstacle gives a valid snapshot without it, whatever else is lifted', () => {
   for (let i = 0; i < 80; i++) {
     const question = drawnQuestion(i);
     const obstacles = obstaclesOf(question);

@@ -2,13 +2,13 @@ import { canonicalBandwidth } from '../../model/canonical/bandwidth.ts';
 import type { Question } from '../../model/read-question.ts';
 import type { LiftRule } from '../lift-rule.ts';
 
-/** Bandwidths, link by link: lifted, none is given for it. */
+/** Each subject is a link. Lifting removes its bandwidth limit. */
 
 const nameOf = ({ from, to }: { from: string; to: string }) => `${from} -> ${to}`;
 
 const bandwidthOf = ({ snapshot }: Question) => canonicalBandwidth(snapshot.bandwidth);
 
-/** Without traffic no link has any to carry. */
+/** A snapshot without traffic has no bandwidth obstacles. */
 const hasTraffic = ({ snapshot }: Question) => snapshot.calls?.some(({ stress }) => stress !== undefined);
 
 const free = ({ options }: Question) =>

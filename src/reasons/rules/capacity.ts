@@ -9,16 +9,13 @@ import { type LiftRule, withNodes } from '../lift-rule.ts';
 import { peakUse } from '../peak-use.ts';
 
 /**
- * Room. `node-capacity` is lifted for a resource in a location: every node there then has as much of it as all replicas
- * request together. `transient-capacity` is lifted for a resource: old copies give it back at once, everywhere.
+ * Lifting `node-capacity` for a resource in a location gives each node there enough for all replicas. Lifting
+ * `transient-capacity` for a resource lets originals free it at once.
  */
 
 const PODS = 'pods';
 
-/**
- * At least what all replicas request together of each resource, where they run and where they arrive, in its own unit;
- * resources that nobody requests are left out.
- */
+/** An upper bound on the total requests of each requested resource, before and after any moves. */
 function requested({ snapshot }: Question): Map<string, bigint> {
   const totals = new Map<string, bigint>();
   for (const workload of snapshot.workloads) {
@@ -35,7 +32,7 @@ function requested({ snapshot }: Question): Map<string, bigint> {
   return totals;
 }
 
-/** What replicas request where they run, in place of what their workload says. */
+/** The requests of replicas that differ from their workload's. */
 function ownRequests({ replicas }: Workload): Workload['requests'][] {
   if (!Array.isArray(replicas)) return [];
   return replicas.flatMap(({ requests }) => (requests === undefined ? [] : [requests]));
@@ -49,7 +46,7 @@ function requestsOf({ requests }: Pick<Workload, 'requests'>): Map<string, bigin
   return new Map([[PODS, 1n], ...given]);
 }
 
-/** Undefined where there is no limit: of pods, on a node that does not name them. */
+/** A node's allocatable amount. Undefined for `pods` on a node without a pod limit. */
 function roomOf({ allocatable }: Node, resource: string): bigint | undefined {
   const amount = allocatable[resource];
   if (amount === undefined) return resource === PODS ? undefined : 0n;
@@ -60,7 +57,7 @@ const subjectOf = (node: Node, resource: string) => `${locationOf(node)} ${resou
 const resourceIn = (subject: string) => subject.slice(subject.lastIndexOf(' ') + 1);
 const locationIn = (subject: string) => subject.slice(0, subject.lastIndexOf(' '));
 
-/** Adds to the room of every node in the location, up to what all replicas request. */
+/** Raises the capacity of every node in the location, up to the total requests. */
 function addRoom(question: Question, subjects: ReadonlySet<string>, by?: bigint): Question {
   const totals = [...requested(question)];
   return withNodes(question, (node) => {
@@ -74,7 +71,7 @@ function addRoom(question: Question, subjects: ReadonlySet<string>, by?: bigint)
   });
 }
 
-/** Requests and rooms are whole multiples of it. */
+/** The greatest common divisor of requests and capacities. Only its multiples are candidate amounts. */
 function grainOf(question: Question, resource: string): bigint {
   let grain = 0n;
   for (const workload of question.snapshot.workloads) {
@@ -111,7 +108,7 @@ export const nodeCapacity: LiftRule = {
     }),
     needed(question, subject, plan) {
       const resource = resourceIn(subject);
-      // Room is for what is requested and for what is used at observed peaks (rule peak-usage).
+      // The capacity must cover both requests and observed peaks.
       const peaks = [resource, peakName(resource)].map((name) => peakUse(plan, name));
       const over = question.snapshot.nodes.flatMap((node) => {
         const room = roomOf(node, resource);
@@ -120,7 +117,7 @@ export const nodeCapacity: LiftRule = {
         return use > room ? [{ name: node.name, amount: use - room }] : [];
       });
       return {
-        // What is to be kept free may be a share of what there is.
+        // Headroom may be a percentage, and then grows with the capacity.
         amount: question.options.headroom?.[resource] ? undefined : largest(over.map(({ amount }) => amount)),
         nodes: over.map(({ name }) => name).sort(byName),
       };

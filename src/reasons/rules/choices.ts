@@ -5,9 +5,9 @@ import { workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
 import type { LiftRule } from '../lift-rule.ts';
 
-/** What the options forbid. */
+/** Lifting the options that limit which and how many replicas move. */
 
-/** Lifted, the node or workload takes part. */
+/** Lifting includes the node or workload. */
 export const excluded: LiftRule = {
   rule: 'excluded',
   subjects({ snapshot, options }) {
@@ -35,8 +35,8 @@ export function keptUp({ snapshot, options }: Question): string[] {
 }
 
 /**
- * Lifted for a workload of mode recreate, it may move so. The option is one for all workloads, so the others are
- * excluded instead; `excluded` has to be lifted before.
+ * Lifting lets one workload move by recreate. `allowRecreate` covers all workloads, so the others are excluded
+ * instead, and `excluded` must be lifted first.
  */
 export const surge: LiftRule = {
   rule: 'surge',
@@ -53,7 +53,7 @@ export const surge: LiftRule = {
   words: (_, subject) => `${subject} moves only by recreate, and the options allow no downtime`,
 };
 
-/** Lifted, there may be as many as the snapshot can have. */
+/** Lifting removes the limit. */
 function limit(
   rule: string,
   option: 'maxMoves' | 'maxSlots' | 'maxDowntime',

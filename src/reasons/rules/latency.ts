@@ -4,7 +4,7 @@ import { type Call, refKey, workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
 import type { LiftRule } from '../lift-rule.ts';
 
-/** Latency, call by call: lifted, the call has no limit. */
+/** Each subject is a call. Lifting removes its latency limit. */
 
 const subjectOf = ({ from, to }: Call) => `${refKey(from)} -> ${refKey(to)}`;
 
@@ -12,7 +12,7 @@ function callOf({ snapshot }: Question, subject: string): Call | undefined {
   return snapshot.calls?.find((call) => subjectOf(call) === subject);
 }
 
-/** Limits that a call may be given: the known latencies above the one it has, ascending. */
+/** The candidate limits of a call: the known latencies above its own, ascending. */
 function higherLimits(question: Question, subject: string): number[] {
   const limit = callOf(question, subject)?.maxLatencyMicroseconds ?? 0;
   const known = (question.snapshot.latency?.pairs ?? []).map(({ microseconds }) => microseconds);

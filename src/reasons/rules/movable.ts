@@ -4,7 +4,7 @@ import { type Replica, replicasOf } from '../../model/replicas/replicas.ts';
 import { type PlacedReplica, type Workload, workloadKey } from '../../model/snapshot.ts';
 import { type LiftRule, withWorkloads } from '../lift-rule.ts';
 
-/** Replicas of a workload on a node that may not move; lifted, they may. */
+/** Each subject is a workload's pinned replicas on one node. Lifting unpins them. */
 
 const subjectOf = (workload: Workload, node: string) => `${workloadKey(workload)} on ${node}`;
 

@@ -1,12 +1,12 @@
 import { byName } from '../../model/replicas/placement.ts';
 import type { LiftRule } from '../lift-rule.ts';
 
-/** What Kubernetes keeps per namespace. Subjects are namespace/name. */
+/** Lifting quotas and disruption budgets. Subjects are namespace/name. */
 
 const keyOf = ({ namespace = 'default', name }: { namespace?: string | undefined; name: string }) =>
   `${namespace}/${name}`;
 
-/** Lifted, there is no such quota. */
+/** Lifting removes the quota. */
 export const resourceQuota: LiftRule = {
   rule: 'resource-quota',
   subjects: ({ snapshot }) => (snapshot.quotas ?? []).map(keyOf).sort(byName),
@@ -18,7 +18,7 @@ export const resourceQuota: LiftRule = {
     `ResourceQuota ${subject} has no room for replacement replicas while the old ones run`,
 };
 
-/** Lifted, there is no such budget. */
+/** Lifting removes the budget. */
 export const disruptionBudget: LiftRule = {
   rule: 'disruption-budget',
   subjects: ({ snapshot }) => (snapshot.disruptionBudgets ?? []).map(keyOf).sort(byName),

@@ -3,7 +3,7 @@ import { byName, occupiedNodes } from '../../model/replicas/placement.ts';
 import type { Node } from '../../model/snapshot.ts';
 import { type LiftRule, withNodes } from '../lift-rule.ts';
 
-/** What a node says of itself. */
+/** Lifting the rules about a node's own state. */
 
 const namesOf = (nodes: readonly Node[]) => nodes.map(({ name }) => name).sort(byName);
 
@@ -12,7 +12,7 @@ function closedNodes({ snapshot }: Question): Node[] {
   return snapshot.nodes.filter(({ name, pricePerHour }) => pricePerHour === undefined && !occupied.has(name));
 }
 
-/** Lifted, replicas may arrive. */
+/** Lifting uncordons the node. */
 export const nodeUnschedulable: LiftRule = {
   rule: 'node-unschedulable',
   subjects: ({ snapshot }) => namesOf(snapshot.nodes.filter(({ unschedulable }) => unschedulable)),
@@ -23,7 +23,7 @@ export const nodeUnschedulable: LiftRule = {
   words: (_, node) => `${node} is cordoned, so no replica can move to it`,
 };
 
-/** Lifted, the node answers. */
+/** Lifting makes the node Ready. */
 export const nodeNotReady: LiftRule = {
   rule: 'node-not-ready',
   subjects: ({ snapshot }) => namesOf(snapshot.nodes.filter(({ ready }) => ready === false)),
@@ -34,7 +34,7 @@ export const nodeNotReady: LiftRule = {
   words: (_, node) => `${node} is not ready, so no replica can move to or from it`,
 };
 
-/** Lifted, an empty node of unknown price may be opened, and costs nothing, as those of unknown price in use do. */
+/** Lifting lets replicas move to an empty node without a price. It counts as free, like such a node in use. */
 export const pricedTarget: LiftRule = {
   rule: 'priced-target',
   subjects: (question) => namesOf(closedNodes(question)),

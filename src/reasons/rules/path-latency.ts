@@ -4,7 +4,7 @@ import { workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
 import type { LiftRule } from '../lift-rule.ts';
 
-/** Latency from end to end, path by path: lifted, there is no such path. */
+/** Each subject is a path with an end-to-end latency limit. Lifting removes it. */
 export const pathLatency: LiftRule = {
   rule: 'path-latency',
   subjects({ snapshot }) {

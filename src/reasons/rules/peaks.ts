@@ -17,14 +17,14 @@ function without<Peaked extends Owner>(owner: Peaked, resources: ReadonlySet<str
   return { ...owner, peak: Object.fromEntries(left) };
 }
 
-/** Undefined where there is no limit: of pods, on a node that does not name them. */
+/** A node's allocatable amount. Undefined for `pods` on a node without a pod limit. */
 function roomOf({ allocatable }: Node, resource: string): bigint | undefined {
   const amount = allocatable[resource];
   if (amount === undefined) return resource === 'pods' ? undefined : 0n;
   return resourceUnits(resource, amount);
 }
 
-/** All that one of its replicas may count for. */
+/** Every amount that one of the workload's replicas may count with. */
 function amountsOf(workload: Workload, resource: string): bigint[] {
   const replicas = Array.isArray(workload.replicas) ? workload.replicas : [{}];
   return [
@@ -41,7 +41,7 @@ function grainOf({ snapshot }: Question, resource: string): bigint {
   return [...rooms, ...snapshot.workloads.flatMap((workload) => amountsOf(workload, resource))].reduce(gcd);
 }
 
-/** Lifted, replicas count for what they request; by degrees, every node has as much more. */
+/** Lifting ignores observed peaks. Relaxing by an amount adds that much to every node. */
 export const peakUsage: LiftRule = {
   rule: 'peak-usage',
   subjects: ({ snapshot }) =>
@@ -84,7 +84,7 @@ export const peakUsage: LiftRule = {
         return room !== undefined && use > room ? [{ name: node.name, amount: use - room }] : [];
       });
       return {
-        // What is to be kept free may be a share of what there is.
+        // Headroom may be a percentage, and then grows with the capacity.
         amount: question.options.headroom?.[resource] ? undefined : largest(over.map(({ amount }) => amount)),
         nodes: over.map(({ name }) => name).sort(byName),
       };

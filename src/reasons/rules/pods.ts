@@ -3,7 +3,7 @@ import { byName, countReplicas } from '../../model/replicas/placement.ts';
 import { type Workload, workloadKey } from '../../model/snapshot.ts';
 import { type LiftRule, withWorkloads } from '../lift-rule.ts';
 
-/** What a workload demands of the other replicas around it. */
+/** Lifting the rules between replicas, and those about spot nodes. */
 
 const TERMS = 'requiredDuringSchedulingIgnoredDuringExecution';
 
@@ -14,7 +14,7 @@ function keysWhere({ snapshot }: Question, demands: (workload: Workload) => bool
     .sort(byName);
 }
 
-/** Lifted, the workload requires no other replicas near it, or away from it. */
+/** Lifting removes the workload's required pod affinity or anti-affinity. */
 function podTerms(rule: string, kind: 'podAffinity' | 'podAntiAffinity', words: string): LiftRule {
   return {
     rule,
@@ -23,8 +23,8 @@ function podTerms(rule: string, kind: 'podAffinity' | 'podAntiAffinity', words: 
     lift: (question, subjects) =>
       withWorkloads(question, (workload) => {
         if (!subjects.has(workloadKey(workload))) return workload;
-        const { [TERMS]: _, ...wishes } = workload.affinity?.[kind] ?? {};
-        return { ...workload, affinity: { ...workload.affinity, [kind]: wishes } };
+        const { [TERMS]: _, ...preferences } = workload.affinity?.[kind] ?? {};
+        return { ...workload, affinity: { ...workload.affinity, [kind]: preferences } };
       }),
     words: (_, subject) => `${subject} ${words}`,
   };
@@ -41,7 +41,7 @@ export const podAntiAffinity = podTerms(
 type Constraint = NonNullable<Workload['topologySpreadConstraints']>[number];
 const isHard = ({ whenUnsatisfiable = 'DoNotSchedule' }: Constraint) => whenUnsatisfiable === 'DoNotSchedule';
 
-/** Lifted, the workload has no spread constraints that forbid anything. */
+/** Lifting removes the workload's hard spread constraints. */
 export const topologySpread: LiftRule = {
   rule: 'topology-spread',
   subjects: (question) =>
@@ -49,8 +49,8 @@ export const topologySpread: LiftRule = {
   lift: (question, subjects) =>
     withWorkloads(question, (workload) => {
       if (!subjects.has(workloadKey(workload))) return workload;
-      const wishes = (workload.topologySpreadConstraints ?? []).filter((one) => !isHard(one));
-      return { ...workload, topologySpreadConstraints: wishes };
+      const preferences = (workload.topologySpreadConstraints ?? []).filter((one) => !isHard(one));
+      return { ...workload, topologySpreadConstraints: preferences };
     }),
   words(question, subject) {
     const workload = question.snapshot.workloads.find((one) => workloadKey(one) === subject);
@@ -60,7 +60,7 @@ export const topologySpread: LiftRule = {
   },
 };
 
-/** Lifted, the workload allows spot nodes. */
+/** Lifting allows spot nodes for the workload. */
 export const spotAllowed: LiftRule = {
   rule: 'spot-allowed',
   subjects: (question) =>
@@ -76,7 +76,7 @@ export const spotAllowed: LiftRule = {
   words: (_, subject) => `${subject} does not allow spot nodes`,
 };
 
-/** Lifted, all replicas of the workload may be on spot nodes. */
+/** Lifting removes the workload's limit on its spot share. */
 export const spotShare: LiftRule = {
   rule: 'spot-share',
   subjects: (question) => keysWhere(question, ({ spot }) => spot?.maxShare !== undefined),

@@ -4,7 +4,7 @@ import { matchesAnyTerm, requiredTerms, untolerated } from '../../model/scheduli
 import { type Node, type Workload, workloadKey } from '../../model/snapshot.ts';
 import { type LiftRule, withWorkloads } from '../lift-rule.ts';
 
-/** What a workload demands of the node on which a replica arrives. */
+/** Lifting the rules about which nodes a workload may use. */
 
 const running = ({ snapshot }: Question) => snapshot.workloads.filter((one) => countReplicas(one) > 0);
 const keysOf = (workloads: readonly Workload[]) => workloads.map(workloadKey).sort(byName);
@@ -15,7 +15,7 @@ function isSelected({ nodeSelector = {}, affinity }: Workload, { name, labels = 
   return !terms || matchesAnyTerm(terms, { name, labels: new Map(Object.entries(labels)) });
 }
 
-/** Lifted, the workload has no node selector and no required node affinity. */
+/** Lifting removes the workload's node selector and required node affinity. */
 export const nodeAffinity: LiftRule = {
   rule: 'node-affinity',
   subjects: (question) =>
@@ -38,7 +38,7 @@ export const nodeAffinity: LiftRule = {
   },
 };
 
-/** Lifted, the workload tolerates every taint. */
+/** Lifting makes the workload tolerate every taint. */
 export const taintToleration: LiftRule = {
   rule: 'taint-toleration',
   subjects: (question) =>
@@ -61,7 +61,7 @@ export const taintToleration: LiftRule = {
   },
 };
 
-/** Lifted, the workload takes no host ports. */
+/** Lifting removes the workload's host ports. */
 export const nodePorts: LiftRule = {
   rule: 'node-ports',
   subjects: (question) => keysOf(running(question).filter(({ hostPorts = [] }) => hostPorts.length > 0)),

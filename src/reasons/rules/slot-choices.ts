@@ -5,13 +5,13 @@ import { byName, countsOf } from '../../model/replicas/placement.ts';
 import { counted } from '../../model/values/counted.ts';
 import type { LiftRule } from '../lift-rule.ts';
 
-/** Choices of the user about slots and nodes. */
+/** Lifting the options about slots and nodes. */
 
 type Budget = 'nodesPerSlot' | 'replicasPerSlot' | 'workloadPerSlot';
 
-/** Lifted, a slot may disrupt as much as it likes. */
+/** Lifting removes the budget per slot. */
 function budget(rule: string, name: Budget, unit: string, words: string): LiftRule {
-  /** As a number; undefined for a percentage that is another one for every workload. */
+  /** The budget as a count. Undefined for a percentage, which differs by workload. */
   const given = ({ snapshot, options }: Question) => {
     const share = resolveOptions(snapshot, options).budgets?.[name];
     return typeof share === 'number' ? share : undefined;
@@ -69,7 +69,7 @@ export const workloadPerSlot = budget(
   'at most N of a workload may move per slot',
 );
 
-/** Lifted, replicas may arrive on the node, and it is not wanted empty. */
+/** Lifting takes the node out of `drain`. */
 export const drain: LiftRule = {
   rule: 'drain',
   subjects: ({ options }) => [...new Set(options.drain?.nodes ?? [])].sort(byName),
@@ -80,7 +80,7 @@ export const drain: LiftRule = {
   words: (_, node) => `${node} is being drained, so no replica can move to it`,
 };
 
-/** Lifted, nodes need keep nothing of the resource free. */
+/** Lifting removes the resource's headroom. */
 export const headroom: LiftRule = {
   rule: 'headroom',
   subjects: ({ options }) => Object.keys(options.headroom ?? {}).sort(byName),
@@ -91,7 +91,7 @@ export const headroom: LiftRule = {
   words: ({ options }, resource) => `nodes must keep ${options.headroom?.[resource]} of ${resource} free`,
 };
 
-/** Lifted, the plan keeps no reserve. */
+/** Lifting turns the reserve off. */
 export const reserve: LiftRule = {
   rule: 'reserve',
   subjects: ({ options }) => (resolveReserve(options.reserve) ? ['reserve'] : []),
@@ -102,7 +102,7 @@ export const reserve: LiftRule = {
   words: () => 'the cluster must keep room for rollouts, the loss of a node or a scale-up (reserve)',
 };
 
-/** Lifted, the pool may have any size. */
+/** Lifting removes the pool's minimum. */
 export const poolMinimum: LiftRule = {
   rule: 'pool-minimum',
   subjects: ({ options }) => (options.pools ?? []).map(({ name }) => name).sort(byName),
@@ -116,7 +116,7 @@ export const poolMinimum: LiftRule = {
   },
 };
 
-/** Lifted, a workload may end up on one node. */
+/** Lifting lets a workload end up on one node. */
 export const keepSpread: LiftRule = {
   rule: 'keep-spread',
   subjects: ({ snapshot, options }) => {

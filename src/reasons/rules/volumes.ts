@@ -4,7 +4,7 @@ import { isShared, type Volume } from '../../model/scheduling/volumes.ts';
 import { type Workload, workloadKey } from '../../model/snapshot.ts';
 import { type LiftRule, withWorkloads } from '../lift-rule.ts';
 
-/** What the volumes of a workload and of its replicas forbid. */
+/** Lifting the rules about volumes. */
 
 function volumesOf({ volumes = [], replicas }: Workload): Volume[] {
   const own = Array.isArray(replicas) ? replicas.flatMap((replica) => replica.volumes ?? []) : [];
@@ -18,7 +18,7 @@ function keysWhere({ snapshot }: Question, has: (volume: Volume) => boolean): st
     .sort(byName);
 }
 
-/** The question with every volume of these workloads changed. */
+/** The request with every volume of these workloads changed. */
 function withVolumes(question: Question, subjects: ReadonlySet<string>, change: (volume: Volume) => Volume) {
   return withWorkloads(question, (workload) => {
     if (!subjects.has(workloadKey(workload))) return workload;
@@ -35,7 +35,7 @@ function withVolumes(question: Question, subjects: ReadonlySet<string>, change: 
   });
 }
 
-/** Lifted, its volumes can be reached from every node. */
+/** Lifting makes the workload's volumes reachable from every node. */
 export const volumeNodeAffinity: LiftRule = {
   rule: 'volume-node-affinity',
   subjects: (question) => keysWhere(question, ({ nodeAffinity }) => nodeAffinity !== undefined),
@@ -43,7 +43,7 @@ export const volumeNodeAffinity: LiftRule = {
   words: (_, subject) => `${subject} has a volume that only some nodes can access`,
 };
 
-/** Lifted, several nodes can have its volumes at once. */
+/** Lifting lets several nodes mount the workload's volumes at once. */
 export const volumeRestrictions: LiftRule = {
   rule: 'volume-restrictions',
   subjects: (question) => keysWhere(question, (volume) => !isShared(volume)),

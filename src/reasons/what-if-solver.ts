@@ -19,12 +19,12 @@ import { isImpossible, lacksRoomForReserve } from './impossible.ts';
 
 export type Verdict = 'yes' | 'no' | 'unknown';
 
-/** Whether a plan can do what is demanded; `unknown` when the work ran out first. With a plan that does what is demanded, when the verdict is yes. */
+/** Whether some plan meets the demand, and such a plan. `unknown` means that the work ran out. */
 export type Answer =
   | { readonly verdict: 'yes'; readonly problem: Problem; readonly schedule: Schedule }
   | { readonly verdict: 'no' | 'unknown' };
 
-/** What is minimised in a level of the objective, as plans state it. */
+/** The value of one objective level, as plans state it. */
 export type LevelValue = Pick<Level, 'name' | 'value'>;
 
 /** The best plan that was found. */
@@ -34,42 +34,41 @@ export interface Best {
   readonly score: Score;
   /** The levels of the objective, most important first. */
   readonly levels: readonly LevelValue[];
-  /** Whether none is better. */
+  /** Whether the plan is proved optimal. */
   readonly proved: boolean;
 }
 
-/** Movers up to which all plans are looked at at once; with more, those that move nothing but what has to move come first. */
-const FEW = 20;
+/** Above this many movable replicas, plans that move only the demanded ones are tried first. */
+const FEW_REPLICAS = 20;
 
-/** Movers × nodes from which a proof is long, and the work units that its first steps take for each. */
-const LONG_CELLS = 1500;
+/** From this product of movable replicas and nodes on, a proof is tried only with enough work units per cell. */
+const LARGE_CELLS = 1500;
 const UNITS_PER_CELL = 400;
 
-/** Work units for looking at a question before it is asked for a proof. */
-const GLANCE = 30_000;
+/** Work units for a short search that may make a proof unnecessary. */
+const ESTIMATE_WORK = 30_000;
 
-/** Work units of one step. Only says how often it is looked at whether the question is answered. */
-const STEP = 20_000;
+/** Work units between two checks of whether the answer is known. */
+const STEP_WORK = 20_000;
 
-/** What is known of plans that do what is demanded, and of the others, from a look at a question. All in money units of `problem`. */
-export interface Glance {
+/** Upper and lower bounds for the plans that meet a demand, and for those that do not, in units of `moneyUnit`. */
+export interface Estimate {
   readonly moneyUnit: bigint;
-  /** The best plan that was found of those that do what is demanded. */
+  /** The best plan found that meets the demand. */
   readonly best: Best | undefined;
-  /** Its first level, and what no plan goes below; of those that do what is demanded. */
+  /** For plans that meet the demand: the best first-level value found, and a lower bound. */
   readonly doing: { readonly found: number; readonly bound: number };
-  /** The same of those that do not. */
+  /** The same for plans that do not meet it. */
   readonly not: { readonly found: number; readonly bound: number };
 }
 
 /**
- * Asks the strategies, and counts the work units of all questions together. First a plan is built and what is plain to see
- * is looked at; then come the provers: `exact` where it searches, else `ilp`, else `search`, which finds plans
- * and proves nothing.
+ * Answers what-if questions within one work budget. It tries a greedy plan, then a simple infeasibility
+ * certificate, and then a solver: `exact` or `ilp` where they apply, or else `search`, which proves nothing.
  */
-export class Asker {
+export class WhatIfSolver {
   readonly #engine: Engine;
-  /** Those of the plan that is explained: plans that do more are built on it. */
+  /** The moves of the explained plan. Greedy plans start from them. */
   moves: readonly NamedMove[] = [];
   /** Work units left for the question at hand. */
   limit = 0;
@@ -79,7 +78,7 @@ export class Asker {
     this.#engine = engine;
   }
 
-  /** Whether any plan does what is demanded, whatever it costs. */
+  /** Whether any plan meets the demand, whatever it costs. */
   async can(question: Question, demand: Demand): Promise<Answer> {
     const answer = await this.#canWithoutReserve(question, demand);
     if (answer.verdict !== 'yes' || !answer.problem.reserve) return answer;
@@ -96,26 +95,26 @@ export class Asker {
     const built = this.#build(problem, demand);
     if (built) return { verdict: 'yes', problem, schedule: built };
     if (isImpossible(problem, demand)) return { verdict: 'no' };
-    if (problem.movableReplicas > FEW) {
+    if (problem.movableReplicas > FEW_REPLICAS) {
       const few = onlyDemand(withMovers(problem, demand), demand);
-      const quick = await this.#run(few, ({ best, bounds }) => bounds[0] > 0 || isFree(few, best));
-      if (quick && isFree(few, quick.best)) return { verdict: 'yes', problem, schedule: quick.best };
+      const quick = await this.#run(few, ({ best, bounds }) => bounds[0] > 0 || meetsDemand(few, best));
+      if (quick && meetsDemand(few, quick.best)) return { verdict: 'yes', problem, schedule: quick.best };
     }
     const asked = onlyDemand(problem, demand);
-    const found = await this.#run(asked, ({ best, bounds }) => bounds[0] > 0 || isFree(asked, best));
+    const found = await this.#run(asked, ({ best, bounds }) => bounds[0] > 0 || meetsDemand(asked, best));
     const schedule = found?.best ?? EMPTY_SCHEDULE;
-    if (isFree(asked, schedule)) return { verdict: 'yes', problem, schedule };
+    if (meetsDemand(asked, schedule)) return { verdict: 'yes', problem, schedule };
     return { verdict: found !== undefined && (found.proved || found.bounds[0] > 0) ? 'no' : 'unknown' };
   }
 
   /**
-   * How good plans that do what is demanded, and those that do not, can be: by building plans and by the bounds of `search`,
-   * within few work units. Undefined where there is no work left, or where a proof takes as little.
-   * @param isBestWithout whether the plan that is explained is the best of those that do not do it
+   * Bounds the cost of meeting a demand, with greedy plans and a short search.
+   * @param isBestWithout whether the explained plan is the best of those that do not meet it
+   * @returns undefined if no work is left, or if the problem is small enough for a proof
    */
-  async glance(question: Question, demand: Demand, isBestWithout: boolean): Promise<Glance | undefined> {
+  async estimate(question: Question, demand: Demand, isBestWithout: boolean): Promise<Estimate | undefined> {
     const problem = this.#problemOf(question);
-    if (problem === undefined || !isLong(problem)) return undefined;
+    if (problem === undefined || !isLarge(problem)) return undefined;
     const first = (schedule: Schedule) => levelsOf(problem, scoreOf(problem, schedule))[0];
     const given = this.#replayed(problem);
     const found: Schedule[] = given ? [given] : [];
@@ -124,33 +123,36 @@ export class Asker {
       if (built) found.push(built);
     }
     const { problem: asked, price } = withDemand(problem, demand);
-    const doing = await this.#run(asked, () => false, search, GLANCE);
+    const doing = await this.#run(asked, () => false, search, ESTIMATE_WORK);
     if (doing && isFeasible(problem, doing.best)) found.push(doing.best);
     let bound = isBestWithout && given ? first(given) : Number.NEGATIVE_INFINITY;
     if (!isBestWithout && demand.kind === 'empty' && demand.nodes.length === 1) {
       // Plans that keep the node pay for it whatever they do.
       const node = problem.nodeNames.indexOf(demand.nodes[0]);
       const paid = problem.price[node];
-      const keeping = await this.#run(withSpareKept(problem, [node]), () => false, search, GLANCE);
+      const keeping = await this.#run(withSpareKept(problem, [node]), () => false, search, ESTIMATE_WORK);
       if (keeping && isFeasible(problem, keeping.best)) found.push(keeping.best);
       if (keeping) bound = keeping.bounds[0] + paid;
     }
     const least = (some: Schedule[]) => Math.min(...some.map(first));
-    const [those, others] = [true, false].map((may) =>
+    const [meeting, missing] = [true, false].map((may) =>
       found.filter((schedule) => does(problem, demand, schedule) === may && spareNodes(problem, schedule)),
     );
-    const schedule = those.find((one) => first(one) === least(those));
+    const schedule = meeting.find((one) => first(one) === least(meeting));
     return {
       moneyUnit: problem.moneyUnit,
       best: schedule && bestOf(problem, schedule, false),
-      doing: { found: least(those), bound: Math.min(doing?.bounds[0] ?? Number.NEGATIVE_INFINITY, price) },
-      not: { found: least(others), bound },
+      doing: { found: least(meeting), bound: Math.min(doing?.bounds[0] ?? Number.NEGATIVE_INFINITY, price) },
+      not: { found: least(missing), bound },
     };
   }
 
+  /** @deprecated The released name of `estimate`. */
+  readonly glance: WhatIfSolver['estimate'] = (...args) => this.estimate(...args);
+
   /**
-   * The best plan; with a demand, the best that does what is demanded, undefined when none was found.
-   * @param orNone not to look for a plan where there is no work for a proof
+   * The best plan, or with a demand the best that meets it. Undefined if none was found.
+   * @param orNone skip the search if too little work is left for a proof
    */
   async best(question: Question, demand?: Demand, { orNone = false } = {}): Promise<Best | undefined> {
     const problem = this.#problemOf(question);
@@ -160,7 +162,7 @@ export class Asker {
     const { problem: asked, price } = demand
       ? withDemand(problem, demand)
       : { problem, price: Number.POSITIVE_INFINITY };
-    // The best plan of all has to be the very one that is the answer to the question: that takes all the strategy does.
+    // Without a demand, the result must equal the plan that `solve` returns, so the strategy runs to its end.
     const isEnough = ({ proved, bounds }: StepResult) => (demand && proved) || bounds[0] >= price;
     const found = await this.#run(asked, isEnough, demand ? (mayProve ? undefined : search) : pipeline);
     const schedule = found?.best ?? EMPTY_SCHEDULE;
@@ -169,15 +171,15 @@ export class Asker {
     return bestOf(problem, schedule, (found?.proved ?? false) && (!demand || spare.length === 0));
   }
 
-  /** Undefined when there is no work left to make it with. */
+  /** Translates the request. Undefined if no work is left. */
   #problemOf({ snapshot, options }: Question): Problem | undefined {
     if (this.limit <= 0) return undefined;
     const problem = toProblem(snapshot, resolveOptions(snapshot, options));
-    this.#count(workOfMaking(problem));
+    this.#count(translationWork(problem));
     return problem;
   }
 
-  /** Until the question is answered, or nothing is left to do or to do it with; undefined when there was no work left. */
+  /** Runs a strategy until it has the answer, ends, or uses up the work. Undefined if no work was left. */
   async #run(
     problem: Problem,
     isAnswered: (result: StepResult) => boolean | undefined,
@@ -186,12 +188,13 @@ export class Asker {
   ): Promise<StepResult | undefined> {
     if (this.limit <= 0) return undefined;
     const end = this.limit - most;
-    if (Math.min(problem.movableReplicas, problem.maxMoves, problem.maxSlots) === 0) return staying(problem);
+    if (Math.min(problem.movableReplicas, problem.maxMoves, problem.maxSlots) === 0)
+      return emptyResult(problem);
     const strategy = by ?? proverFor(problem) ?? search;
     if (!by && !this.#mayProve(problem)) return undefined;
     let state = strategy.start(problem);
     for (;;) {
-      const result = await strategy.step(problem, state, Math.min(STEP, this.limit), this.#engine);
+      const result = await strategy.step(problem, state, Math.min(STEP_WORK, this.limit), this.#engine);
       this.#count(result.work);
       if (result.done || isAnswered(result) || this.limit <= Math.max(0, end)) return result;
       state = result.state;
@@ -201,17 +204,17 @@ export class Asker {
   /** Whether the work that is left is enough for the first step of a proof. */
   #mayProve(problem: Problem): boolean {
     const { movableReplicas, nodes } = problem;
-    return !isLong(problem) || this.limit >= movableReplicas * nodes * UNITS_PER_CELL;
+    return !isLarge(problem) || this.limit >= movableReplicas * nodes * UNITS_PER_CELL;
   }
 
-  /** A plan that does what is demanded, built without a search and held against every rule once more. */
+  /** A greedy plan that meets the demand, checked against every rule. */
   #build(problem: Problem, demand: Demand, first?: readonly NamedMove[]): Schedule | undefined {
     const { schedule, work } = construct(problem, demand, first);
     this.#count(work);
     return schedule && isFeasible(problem, schedule) ? schedule : undefined;
   }
 
-  /** The plan that is explained, in a question in which something was lifted. */
+  /** The explained plan, if it is valid for this relaxed problem. */
   #replayed(problem: Problem): Schedule | undefined {
     const schedule = replayed(problem, this.moves);
     return schedule && isFeasible(problem, schedule) ? schedule : undefined;
@@ -223,28 +226,29 @@ export class Asker {
   }
 }
 
-function isLong({ movableReplicas, nodes }: Problem): boolean {
-  return movableReplicas * nodes >= LONG_CELLS;
+function isLarge({ movableReplicas, nodes }: Problem): boolean {
+  return movableReplicas * nodes >= LARGE_CELLS;
 }
 
-/** A plan with what it comes to. */
+/** A schedule with its score and objective levels. */
 export function bestOf(problem: Problem, schedule: Schedule, proved: boolean): Best {
   const score = scoreOf(problem, schedule);
   const levels = levelClaims(problem, score, levelsOf(problem, score));
   return { problem, schedule, score, levels, proved };
 }
 
-function isFree(problem: Problem, schedule: Schedule): boolean {
+/** In a problem from `onlyDemand`, exactly the plans that meet the demand cost nothing. */
+function meetsDemand(problem: Problem, schedule: Schedule): boolean {
   return evaluate(problem, schedule).price === 0;
 }
 
-/** Building is counted, too, so that a large snapshot does not make the limit meaningless. */
-function workOfMaking({ nodes, groups, workloads, resources }: Problem): number {
+/** Translating a snapshot counts as work, or the limit would not bound the time on a large one. */
+function translationWork({ nodes, groups, workloads, resources }: Problem): number {
   return 100 + nodes * resources + groups * 2 + Math.ceil((nodes * workloads) / 50);
 }
 
-/** Where nothing may move there is one plan only. */
-function staying(problem: Problem): StepResult {
+/** The result for a problem in which nothing may move. */
+function emptyResult(problem: Problem): StepResult {
   const bounds = levelsOf(problem, evaluate(problem, EMPTY_SCHEDULE));
   const state = new Uint8Array(0);
   return { state, best: EMPTY_SCHEDULE, bounds, done: true, proved: true, binding: [], work: 0 };
