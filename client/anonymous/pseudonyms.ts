@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { byName } from '../../src/model/replicas/placement.ts';
 
-/** What names are of. The same name of two kinds has two pseudonyms. */
+/** Kinds of names. A name that occurs in two kinds gets two pseudonyms. */
 export const NAME_KINDS = ['namespace', 'workload', 'pod', 'node', 'place', 'label', 'object'] as const;
 export type NameKind = (typeof NAME_KINDS)[number];
 
@@ -64,7 +64,7 @@ export function namesFile(): string {
   return process.env['RESTOW_NAMES'] ?? join(homedir(), '.kube', 'restow-names.json');
 }
 
-/** What the file has; empty where there is none. */
+/** The text of the pseudonym file, or an empty text if there is none. */
 function keptNames(): string {
   try {
     return readFileSync(namesFile(), 'utf8');
@@ -102,7 +102,7 @@ function write(text: string): void {
   renameSync(next, file);
 }
 
-/** What was printed with pseudonyms, such as a plan for an anonymous snapshot, with the names again. Anything else stays as it is. */
+/** Restores the real names in a document with pseudonyms, such as a plan for an anonymized snapshot. */
 export function revealed<T>(answer: T): T {
   return pseudonymsIn(keptNames()).reveal(answer);
 }

@@ -15,7 +15,7 @@ import type {
 import type { Rename } from './fields.ts';
 import { fields, list, same } from './fields.ts';
 
-/** Of nodes that have no such label, the name counts as its value. */
+/** A node without this label has its name as the value. */
 const HOSTNAME = 'kubernetes.io/hostname';
 
 export function labelOf(rename: Rename, key: string | undefined, value: string): string {

@@ -17,7 +17,7 @@ export class ApiError extends Error {
   readonly status: number;
   /** As `metav1.Status` has it: `Conflict`, `Expired`, … */
   readonly reason: string;
-  /** Of `metav1.Status`, the messages of `details.causes`: of a refused eviction the budget, and what it needs. */
+  /** The messages in the Status's `details.causes`. For a refused eviction, they name the budget. */
   readonly causes: readonly string[];
 
   constructor(status: number, reason: string, message: string, causes: readonly string[] = []) {
@@ -28,8 +28,8 @@ export class ApiError extends Error {
   }
 
   /**
-   * What was written on is not, or no longer, as it was: look again, then decide again. A JSON Patch whose `test` fails is answered
-   * with 422, one on an object that is gone with 404.
+   * Whether the object changed or vanished, so that the caller must read it again. A JSON Patch gets 422 if its
+   * `test` fails, and 404 if the object is gone.
    */
   get isOutdated(): boolean {
     return this.status === 409 || this.status === 404 || this.status === 422;

@@ -25,7 +25,7 @@ export class Collected {
     this.#lists = lists;
   }
 
-  /** So new that it would not be another if it were taken again, as far as one can ever say. */
+  /** Whether the lists are so recent that reading them again would gain nothing. */
   get isFresh(): boolean {
     return performance.now() - this.#taken < FRESH_MS;
   }

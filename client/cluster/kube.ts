@@ -221,7 +221,7 @@ export class Kube {
           request.destroy();
         }
       };
-      // Not before there is a connection: for how long it waits in a queue or for a handshake nobody knows.
+      // The timeout starts with the connection, because the time in the queue is unbounded.
       request.once('socket', (socket) => {
         if (!socket.connecting) write();
         else socket.once(socket instanceof TLSSocket ? 'secureConnect' : 'connect', write);
@@ -252,7 +252,7 @@ async function refuse(response: IncomingMessage): Promise<void> {
   throw new ApiError(statusCode, status.reason ?? '', message, causes);
 }
 
-/** Of the kubeconfig that kubectl would take; none where it can't be read. */
+/** The contexts of the kubeconfig that kubectl would use. Empty if it cannot be read. */
 export function contextNames(): string[] {
   const config = new KubeConfig();
   try {

@@ -10,8 +10,8 @@ interface Stored {
 const PAUSE_MS = 500;
 
 /**
- * What the API server has of a kind, kept up to date by a watch that begins where a list ended. Answers to one's own writes go in by
- * `put`, so that nothing is decided on what one has changed oneself.
+ * A cache of one kind, kept current by a watch that starts at a list's resource version. The results of our own
+ * writes go in by `put`, so that no decision uses a state that we have already changed.
  */
 export class Mirror<T extends Stored> {
   readonly #path: string;

@@ -17,7 +17,7 @@ import type { Collected } from './collect.ts';
 import { COUNT_TRAFFIC_SERIES, PINGS, REPORTERS, trafficQueries } from './network-queries.ts';
 import { query, serverText } from './prometheus.ts';
 
-/** What a cluster does not say of itself: who calls whom, how long that may take, and how long it takes from place to place. */
+/** The parts of a snapshot that Kubernetes objects lack: calls, latency and bandwidth. */
 export type Network = Pick<Snapshot, 'latency' | 'calls' | 'paths' | 'bandwidth'>;
 
 const { latency, calls, paths, bandwidth } = Snapshot.shape;

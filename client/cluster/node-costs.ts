@@ -15,7 +15,7 @@ export async function costsOfOpenCost(url: string): Promise<CostSample[]> {
   return samples;
 }
 
-/** Of Prometheus, which may have none. */
+/** The node costs in Prometheus. Empty if it has none. */
 export async function costsOfPrometheus(url: string): Promise<CostSample[]> {
   const errors = new ErrorList();
   const series = readAnswer(await query(url, GAUGE), [], errors);

@@ -1,7 +1,7 @@
 import { countsOf } from '../../src/model/replicas/placement.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 
-/** Of all workloads together. Nodes with none are left out. */
+/** Replicas of all workloads, by node. Empty nodes are left out. */
 export function replicasByNode({ workloads }: Pick<Snapshot, 'workloads'>): Map<string, number> {
   const sums = new Map<string, number>();
   for (const workload of workloads)

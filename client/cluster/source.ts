@@ -77,7 +77,7 @@ export type ClusterValues = FlagValues<typeof CLUSTER_FLAGS> & {
 export interface ClusterState extends ClusterSnapshot {
   readonly collected: Collected;
   readonly origin?: 'cluster' | 'dump' | 'snapshot';
-  /** Of a snapshot file: the options that it holds. */
+  /** The options that a snapshot file holds. */
   readonly options?: Options;
 }
 
@@ -128,7 +128,7 @@ export async function seenForPlanning(
       notices.length = 0;
     }
   });
-  // What is left came from measuring the network.
+  // The remaining notices come from measuring the network.
   for (const text of notices) warner(terminal)(text);
   return cluster;
 }

@@ -19,8 +19,8 @@ export async function requireYes(
 }
 
 /**
- * Goes on with a run of the cluster, and with what it keeps to, unless something else is said now. The run may bring commands along, and whoever can
- * write into its journal should not be able to run them here: somebody has to agree.
+ * The stored settings of a run, with this command's overrides. A journal can hold shell commands, and write access
+ * to it must not mean running them here, so the user has to confirm them.
  */
 export function consented(
   values: TermsValues & { readonly yes?: boolean | undefined },

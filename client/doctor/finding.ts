@@ -10,9 +10,9 @@ export interface Finding {
   readonly severity: (typeof SEVERITIES)[number];
   /** Stable, for programs. */
   readonly code: string;
-  /** What it is about, with its kind: `Deployment shop/web`. */
+  /** The affected objects, such as `Deployment shop/web`. */
   readonly objects: readonly string[];
   readonly reason: string;
-  /** What to do about it. */
+  /** The remedy, as a sentence. */
   readonly remedy: string;
 }

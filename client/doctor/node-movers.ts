@@ -12,7 +12,7 @@ function running({ collected }: Cluster, image: RegExp): string[] {
     `${kind} ${namespace}/${name}`;
   return [
     ...collected.all('Pod').flatMap(({ metadata, spec }) => (has(spec) ? [named('Pod', metadata)] : [])),
-    // What a CronJob has started is gone most of the time, but its last Jobs are not.
+    // A CronJob's pods are usually gone, but its last Jobs remain.
     ...collected
       .all('Job')
       .flatMap(({ metadata, spec }) => (has(spec?.template.spec) ? [named('Job', metadata)] : [])),

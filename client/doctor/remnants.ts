@@ -3,7 +3,7 @@ import { remnantsOf, titlesOf } from '../execute/observe/remnants.ts';
 import type { Finding } from './finding.ts';
 import type { Server } from './server.ts';
 
-/** What a run has left behind whose ConfigMap is gone. Whoever may not look for runs can't tell. */
+/** Finds leftovers of a run whose ConfigMap is gone. Without permission to read runs, it finds none. */
 export function remnants({ run, denied }: Pick<Server, 'run' | 'denied'>, collected: Collected): Finding[] {
   const objects = titlesOf(remnantsOf(collected));
   const isKnown = !denied.some(({ resource, name }) => resource === 'configmaps' && name === undefined);

@@ -61,7 +61,7 @@ export async function deniedRights(kube: Kube, namespaces: readonly string[] = [
   return asked.flat();
 }
 
-/** What one can't do without each role, and how bad that is. */
+/** The severity and the effect of lacking each role. */
 const WITHOUT: Readonly<Record<string, readonly [Finding['severity'], string]>> = {
   'restow-planner': ['error', 'you cannot create plans'],
   'restow-adopter': ['warning', 'workloads stay in place if another controller sets their replica count'],

@@ -3,7 +3,7 @@ import type { Finding } from './finding.ts';
 import { missingRights, type Right } from './rights.ts';
 import { type ConfiguredWebhook, deadWebhooks } from './webhooks.ts';
 
-/** What is known of an API server, and of what is installed there. Undefined: it may not be seen. */
+/** Facts about the API server and the installation. A field is undefined if it may not be read. */
 export interface Server {
   /** As `v1.36.3`, or `v1.33.4-gke.120`. */
   readonly version: string;
@@ -18,7 +18,7 @@ export interface Server {
   readonly webhooks: readonly ConfiguredWebhook[] | undefined;
 }
 
-/** What gets in the way whatever runs in the cluster. */
+/** Problems that do not depend on the workloads. */
 export function findingsOfServer(server: Server): Finding[] {
   return [
     ...missingRights(server.denied),

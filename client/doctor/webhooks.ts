@@ -1,6 +1,6 @@
 import type { Finding } from './finding.ts';
 
-/** What a run writes that a webhook could refuse: operation, API group, resource. */
+/** The writes of a run that a webhook could refuse: operation, API group and resource. */
 const WRITES = [
   ['CREATE', '', 'pods'],
   ['UPDATE', '', 'pods'],
@@ -9,7 +9,7 @@ const WRITES = [
   ['UPDATE', '', 'nodes'],
 ] as const;
 
-/** What is read of a webhook, validating or mutating: admissionregistration.k8s.io/v1. */
+/** The fields of a validating or mutating webhook that matter here. */
 export interface Webhook {
   readonly name: string;
   readonly failurePolicy?: 'Fail' | 'Ignore';

@@ -2,7 +2,10 @@ import { KINDS } from '../../src/kubernetes/input/kinds.ts';
 import { RESOURCES } from '../cluster/resources.ts';
 import { GATE, NAMESPACE, POLICY } from '../execute/names.ts';
 
-/** What a cluster gets by `kubectl restow install`: a namespace for the state of a run, roles, and the policy by which pods are gated. */
+/**
+ * The objects of `restow install`: a namespace for the state of runs, roles, and the admission policy that gates
+ * pods.
+ */
 
 export interface Manifest {
   readonly apiVersion: string;
@@ -53,7 +56,7 @@ const USAGE: Rule[] = [
   { apiGroups: ['autoscaling.k8s.io'], resources: ['verticalpodautoscalers'], verbs: ['list'] },
 ];
 
-/** What a run needs across the cluster, wherever the pods are that it moves. */
+/** The cluster-wide permissions of a run. */
 const COORDINATOR: Rule[] = [
   { apiGroups: [''], resources: ['pods'], verbs: ['watch'] },
   { apiGroups: [''], resources: ['nodes'], verbs: ['get', 'watch', 'patch'] },
@@ -67,7 +70,7 @@ const COORDINATOR: Rule[] = [
   },
 ];
 
-/** What it needs in each namespace whose pods it moves. It can neither create a pod nor read a secret. */
+/** A run's permissions in each namespace whose pods it moves. It can neither create a pod nor read a secret. */
 const MOVER: Rule[] = [
   { apiGroups: [''], resources: ['pods', 'pods/status'], verbs: ['patch'] },
   { apiGroups: [''], resources: ['pods/eviction'], verbs: ['create'] },
@@ -75,7 +78,10 @@ const MOVER: Rule[] = [
   { apiGroups: ['apps'], resources: ['statefulsets'], verbs: ['get'] },
 ];
 
-/** Only where pods are adopted: whoever may make pods in a namespace may use all that pods of it may. */
+/**
+ * Needed only for adoption. The right to create pods gives access to everything that pods of the namespace can
+ * use.
+ */
 const ADOPTER: Rule[] = [
   { apiGroups: [''], resources: ['pods'], verbs: ['create', 'delete'] },
   { apiGroups: ['apps'], resources: ['replicasets'], verbs: ['get'] },
@@ -114,13 +120,13 @@ const DEPROVISIONER: Rule[] = [
   { apiGroups: ['karpenter.sh'], resources: ['nodeclaims'], verbs: ['get', 'delete'] },
 ];
 
-/** What the sweeper needs in each namespace: to release pods, delete copies and end surges. */
+/** The sweeper's permissions in each namespace: to release pods, delete copies and end surges. */
 const CLEANER: Rule[] = [
   { apiGroups: [''], resources: ['pods'], verbs: ['patch', 'delete'] },
   { apiGroups: ['apps'], resources: ['deployments'], verbs: ['patch'] },
 ];
 
-/** What it needs across the cluster. */
+/** The sweeper's cluster-wide permissions. */
 const MONITOR: Rule[] = [
   { apiGroups: [''], resources: ['pods'], verbs: ['list'] },
   { apiGroups: [''], resources: ['nodes'], verbs: ['get', 'list', 'patch'] },
@@ -205,7 +211,7 @@ export function isPerNamespace(resource: string, verb: string): boolean {
   );
 }
 
-/** Of a person. */
+/** The roles of a person who runs `apply`. */
 const EXECUTING: readonly RoleName[] = [
   'planner',
   'node-groups',

@@ -3,12 +3,12 @@ import type { AgentConfig } from '../agent/config.ts';
 import { NAMESPACE } from '../execute/names.ts';
 import { bindings, type Manifest, type RoleName } from './manifests.ts';
 
-/** What runs in a cluster: always somebody who sweeps, and an agent if it is configured. */
+/** The in-cluster workloads: the sweeper, and the agent if it is configured. */
 
 const PORT = 8080;
 const CONFIG = '/etc/restow';
 const CONFIG_FILE = 'agent.yaml';
-/** Of a Secret that the administrator makes: the service's key never passes through here. */
+/** The administrator creates this Secret, so the installer never sees the service's key. */
 const KEY_SECRET = { name: 'restow-service', key: 'api-key' };
 const TOKEN_SECRET = { name: 'restow-extender', key: 'token' };
 
@@ -18,7 +18,7 @@ const SWEEPING = { requests: { cpu: '20m', memory: '128Mi' }, limits: { memory: 
 const EXECUTING = { requests: { cpu: '50m', memory: '512Mi' }, limits: { memory: '2Gi' } };
 
 interface Running {
-  /** Of `client/Dockerfile`. */
+  /** An image built from `client/Dockerfile`. */
   readonly image: string;
   readonly mayOpenNodes?: boolean | undefined;
   /** The agent's config, and its text; without it there is no agent. */

@@ -1,7 +1,7 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import { Counter, Gauge, Histogram } from './prometheus.ts';
 
-/** What is counted while a run is carried out. Outside of an agent nobody reads it. */
+/** The counters of a run. Only the agent serves them. */
 
 export const API_REQUESTS = new Counter(
   'restow_api_requests_total',

@@ -3,7 +3,7 @@ import type { Plan, PlanClaim } from '../../src/model/plan.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import type { Explanation } from '../../src/reasons/explanation.ts';
 
-/** What is asked, as in a request body; whoever answers judges it. */
+/** An unvalidated request body. The planner validates it. */
 export interface Asked {
   readonly snapshot: Snapshot;
   readonly options: Record<string, unknown>;
@@ -15,7 +15,7 @@ export type OnProgress = (progress: {
   gap: string;
 }) => Promise<'stop' | undefined>;
 
-/** Who plans: the solver in this process, or a service. The same question gets the same answer. */
+/** The local solver or a service. Both give the same plan for the same request. */
 export interface Planner {
   /** Runs in this process, so it reports progress and can be stopped. */
   readonly isLocal?: boolean | undefined;

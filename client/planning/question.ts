@@ -15,7 +15,7 @@ const namespace = {
   short: 'n',
 };
 
-/** What `plan` and `explain` have in common: a question about the cluster as it is now. */
+/** The flags and the request that `plan` and `explain` share. */
 
 export const ASK_HELP = `${OUTPUT_HELP}
 ${PLANNER_HELP}
@@ -52,7 +52,7 @@ function within({ workloads }: Snapshot, namespace: string): string[] {
   return names.map(({ name }) => `${namespace}/${name}`);
 }
 
-/** What one should know of the snapshot before one trusts a plan of it. */
+/** Prints the snapshot's warnings. */
 export function sayWarnings(
   { warnings }: { readonly warnings: readonly ReportWarning[] },
   terminal: Terminal,

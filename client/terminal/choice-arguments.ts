@@ -57,7 +57,7 @@ export function choicesOf(values: Values): Record<string, unknown> {
   };
 }
 
-/** Counts are numbers; what is no count is judged with the input. */
+/** Turns a count into a number. Any other text is left for the validation of the request. */
 function share(text: string): string | number {
   return /^\d{1,15}$/.test(text) ? Number(text) : text;
 }

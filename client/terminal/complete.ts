@@ -2,7 +2,7 @@ import { LATENCY_MODES, STRATEGY_CHOICES } from '../../src/model/options.ts';
 import type { Command } from '../commands/command.ts';
 import { FORMAT_NAMES } from './format.ts';
 
-/** Of cobra, by which kubectl completes: names are the end of it, no files. */
+/** Cobra's completion directive that turns off file names. */
 const NO_FILES = ':4';
 const FILES = ':0';
 
@@ -15,9 +15,9 @@ const VALUES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * What kubectl asks `kubectl_complete-restow`: the words so far, the last being begun. One candidate a line, with a tab and what it is, and then a
- * directive.
- * @param contexts of the kubeconfig, read only when they are asked for
+ * Answers kubectl's call of `kubectl_complete-restow`. The last word is incomplete. Prints one candidate and its
+ * description per line, and then a directive.
+ * @param contexts reads the kubeconfig's contexts on demand
  */
 export function complete(
   words: readonly string[],

@@ -1,4 +1,4 @@
-/** What ends a command, said in one message: no stack, no surprise. */
+/** An expected error that ends a command. It is printed without a stack trace. */
 export class Failure extends Error {
   override name = 'Failure';
   /** 1: it could not be done; 2: what was given is wrong. */

@@ -60,7 +60,7 @@ export const REASONS_FLAGS = {
 } as const;
 export const REASONS_HELP = flagHelp(REASONS_FLAGS);
 
-/** What is to be explained, as in a request body. @throws UsageError */
+/** The `reasons` field of an explanation request. @throws UsageError */
 export function reasonsOf(values: {
   readonly empty?: string | undefined;
   readonly 'explain-limit'?: string | undefined;

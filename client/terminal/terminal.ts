@@ -6,7 +6,7 @@ export interface Terminal {
   out(text: string): void;
   /** A line on standard error. */
   say(text: string): void;
-  /** @returns whether a person said yes; false where nobody can be asked */
+  /** @returns whether the user said yes; false without an interactive terminal */
   confirm(question: string): Promise<boolean>;
   /** Width of standard output, if it is a terminal. */
   readonly columns?: number | undefined;

@@ -9,7 +9,7 @@ const OUTCOMES = {
 } satisfies Record<Verification['outcome'], string>;
 const STATES = { gone: 'removed', empty: 'empty, still billed', 'in-use': 'in use' };
 
-/** What has come of a plan, as a person reads it. */
+/** The result of `restow verify` as text. */
 export function verificationTable({
   outcome,
   emptied,

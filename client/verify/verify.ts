@@ -13,7 +13,7 @@ import { type Node, type Snapshot, workloadKey } from '../../src/model/snapshot.
 import { billFor } from '../../src/planning/realized-saving.ts';
 import { replicasByNode } from '../cluster/replicas-by-node.ts';
 
-/** What has come of a plan. */
+/** How the cluster compares with an applied plan. */
 export interface Verification {
   /** `achieved`: all nodes that it emptied are gone, and the cluster costs no more than it said. `unknown`: prices are missing. */
   readonly outcome: 'achieved' | 'missed' | 'unknown';
@@ -23,9 +23,12 @@ export interface Verification {
     readonly currency: string;
     readonly before: string;
     readonly promised: string;
-    /** Of nodes in use, and of all that are there and were not empty before the plan. With `withoutPrice`, it is at least this. */
+    /**
+     * The price of the nodes in use, and of the remaining nodes that were in use before the plan. With
+     * `withoutPrice`, it is a lower bound.
+     */
     readonly now: string;
-    /** Nodes that cost something now, nobody knows what. Those without a price at the time of the plan are in none of the costs. */
+    /** Billed nodes without a known price. Nodes that had none at planning are in no cost. */
     readonly withoutPrice: readonly string[];
   };
   /**
@@ -35,7 +38,7 @@ export interface Verification {
   readonly bill?: { readonly before: string; readonly promised: string; readonly now?: string };
   /** Nodes that came since: an emptied one may have been replaced. */
   readonly added: readonly string[];
-  /** Of all workloads. */
+  /** Replicas of all workloads. */
   readonly replicas: { readonly planned: number; readonly now: number };
   /** Those of which replicas were to move. Numbers of replicas by node. */
   readonly workloads: readonly {
@@ -86,7 +89,7 @@ function outcomeOf(
   emptied: readonly EmptiedNode[],
   { now, promised, withoutPrice }: Omit<Verification['cost'], 'now'> & { now: string | undefined },
 ): Verification['outcome'] {
-  // What is known may be too much already.
+  // The known prices alone may already exceed the promise.
   if (emptied.some(({ state }) => state !== 'gone') || money(now ?? 0) > money(promised)) return 'missed';
   return withoutPrice.length > 0 || now === undefined ? 'unknown' : 'achieved';
 }

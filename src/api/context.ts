@@ -19,7 +19,7 @@ export type Once = (
   answer: () => Promise<Response>,
 ) => Promise<Response>;
 
-/** What a request carries along, for its handler, its log line and its headers. */
+/** Per-request state for the handler, the log line and the response headers. */
 export interface Variables {
   requestId: string;
   /** Authorizes the caller or throws. Sets `actor`, `store` and `rateLimit`. */

@@ -33,7 +33,7 @@ const PAGE = `<!doctype html>
 </html>
 `;
 
-/** `validatorUrl: null`: the page asks nobody else whether the description is valid. */
+/** `validatorUrl: null` keeps Swagger UI from sending the document to an outside validator. */
 const START = `SwaggerUIBundle({
   url: '/openapi.json',
   dom_id: '#swagger-ui',

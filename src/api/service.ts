@@ -5,7 +5,7 @@ import type { Snapshot } from '../model/snapshot.ts';
 import type { Explained } from '../reasons/explain.ts';
 import type { ReasonsRequest } from '../reasons/explanation.ts';
 
-/** What the API is given from outside, so that it runs in workerd, in Node and in tests alike. */
+/** The API's dependencies, so that it runs in workerd, in Node and in tests alike. */
 export interface Service {
   /** Undefined where no database is bound: every plan is solved, none is stored. */
   db: D1Database | undefined;

@@ -18,7 +18,7 @@ type Request = Plans | z.infer<typeof SnapshotsToCompare>;
 const checkPlan = structureOf(PlanClaim, AMOUNT_RULES);
 const SIDES = ['first', 'second'] as const;
 
-/** What is to be compared, from a request body. All errors at once, with pointers into the body. */
+/** Validates a comparison request. Returns all errors at once, with pointers into the body. */
 export function readComparison(body: unknown): Request | InputErrors {
   const kind = field(body, 'kind');
   if (kind === 'plans') return readPlans(body);

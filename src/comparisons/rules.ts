@@ -1,6 +1,6 @@
 import type { Violation } from '../model/violation.ts';
 
-/** What one side breaks and the other does not, or by another amount. */
+/** The violations that only one side has, or that differ in amount. */
 export function ruleDifferences(first: readonly Violation[], second: readonly Violation[]) {
   const key = ({ rule, slot, subject, excess }: Violation) => JSON.stringify([rule, slot, subject, excess]);
   const without = (some: readonly Violation[], others: readonly Violation[]) => {

@@ -7,8 +7,8 @@ import { databaseFault } from '../store/fault.ts';
 const BROKEN = 10_000;
 
 /**
- * Sends one subscription its events. Each has a courier of its own, so that a receiver which hangs holds up nobody else. The
- * database knows all that is to be sent; the alarm outlives every restart.
+ * Sends the events of one subscription, so that a slow receiver delays no other. Pending deliveries are in the
+ * database, and the alarm survives restarts. Cloudflare stores the class name, so it cannot change.
  */
 export class Courier extends DurableObject<Env> {
   /** To be called when there is something to send. */

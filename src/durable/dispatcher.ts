@@ -9,8 +9,8 @@ const MOST = 100;
 const PAUSE = 1_000;
 
 /**
- * Sends the steps of jobs that are waiting and that nobody is at: new ones, and those whose message or worker was lost.
- * There is one of it. It solves nothing, and the database knows all that it needs; its alarm outlives every restart.
+ * Queues job steps that no worker holds: new ones, and those whose message or worker was lost. It is a singleton
+ * without state of its own, and its alarm survives restarts.
  */
 export class Dispatcher extends DurableObject<Env> {
   /** To be called when a job is made, and whenever one seems to have been forgotten. */

@@ -1,4 +1,4 @@
-/** Names that are only known within some network, or to nobody: `svc` is what a cluster calls its services. */
+/** Host names that resolve only in a private network. `svc` is the suffix of Kubernetes Services. */
 const PRIVATE =
   /(^|\.)(localhost|local|localdomain|internal|intranet|lan|home|corp|private|svc|arpa|alt|onion|test|example|invalid)$/;
 /** As public names are: what a resolver would take for something else is none. */
@@ -7,10 +7,9 @@ const NAME = /^([a-z0-9_]([a-z0-9_-]*[a-z0-9_])?\.)+[a-z0-9-]+$/;
 const OWN = 'the address of this service';
 
 /**
- * What keeps events from being sent to an address; null: nothing. What its name resolves to is not known here: see
- * `docs/guides/events.md`.
- * @param own where this service is reached
- * @param allowsLoopback on one's own machine alone
+ * Why events may not be sent to a URL, or null. The host name is not resolved; see `docs/guides/events.md`.
+ * @param own this service's address
+ * @param allowsLoopback true only in local mode
  */
 export function receiverFault(
   address: string,

@@ -13,7 +13,7 @@ import { planLinks } from './links.ts';
 import { receiverFault } from './receiver.ts';
 import { signedHeaders } from './sign.ts';
 
-/** What sending needs from outside. */
+/** The dependencies of sending events. */
 export interface Sender {
   db: D1Database;
   fetch(url: string, init: RequestInit): Promise<Response>;
@@ -52,7 +52,7 @@ const AT_ONCE = 5;
  */
 export async function sendDue(sender: Sender, receiver: Receiver): Promise<number | null> {
   const { db, now, patience = PATIENCE } = sender;
-  // Whoever is killed while sending has told nobody: then it is sent again, and the receiver knows the event by its id.
+  // A sender that is killed records nothing, so the event is sent again. Receivers deduplicate by its ID.
   const times = { now: now(), again: now() + 2 * patience, limit: AT_ONCE };
   const due = await takeDeliveries(db, receiver, times);
   if (due.length === 0) return nextDelivery(db, receiver);
@@ -107,7 +107,7 @@ async function send(
         ...signedHeaders(target, { id, body, now: now() }),
       },
       body,
-      // What a redirect leads to was looked at by nobody: it is a failure.
+      // A redirect's target has not been validated, so it counts as a failure.
       redirect: 'manual',
       signal: AbortSignal.timeout(patience),
     });

@@ -18,7 +18,7 @@ import type { Runner } from './runner.ts';
 const WHOLE = 2;
 const ALONE = 2;
 
-/** What is to be stored of a step, and statements that belong to it. */
+/** The result of a step, and the statements to store with it. */
 interface Done {
   done: DoneStep;
   others: Statement[];

@@ -7,8 +7,9 @@ import type { Statement, TenantStore } from '../store/tenant-store.ts';
 import { createJob } from './create-job.ts';
 
 /**
- * What is asked of a deployment as it is now, with its options. They may name what it no longer has.
- * @param changes options that take the place of those of the same name
+ * The request for a deployment's latest snapshot and stored options. The options may name objects that no longer
+ * exist.
+ * @param changes options that override the stored ones
  */
 export async function latestQuestion(
   store: TenantStore,

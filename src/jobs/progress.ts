@@ -2,7 +2,7 @@ import type { Plan } from '../model/plan.ts';
 import { parseAmount } from '../model/score.ts';
 import type { StoredJob } from '../store/jobs.ts';
 
-/** What is told of a job while it runs. It is stored as it is sent. */
+/** A running job's progress, stored in the form that the API returns. */
 export interface Progress {
   state: StoredJob['state'];
   /** The strategy that was at work last. */

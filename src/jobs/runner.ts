@@ -2,7 +2,7 @@ import type { Question } from '../model/read-question.ts';
 import type { SolvedStep } from '../solver/solve-step.ts';
 import type { StepMessage } from '../store/due-jobs.ts';
 
-/** What jobs are given from outside. */
+/** The dependencies of running jobs. */
 export interface Runner {
   db: D1Database;
   solveStep(question: Question, before?: Uint8Array, units?: number): Promise<SolvedStep>;

@@ -10,7 +10,7 @@ import { RATE_SCALE, type Window, windowOf } from './traffic.ts';
 import { type Ends, endsOf, familyOf } from './traffic-series.ts';
 import { type GraphWarning, type GraphWarningCode, graphWarnings } from './warnings.ts';
 
-/** What a graph is made of. */
+/** The input of a call graph. */
 export interface TrafficQuestion {
   /** Answers of Prometheus with counters as they were scraped, by their own names. */
   readonly counters: readonly unknown[];
@@ -18,7 +18,7 @@ export interface TrafficQuestion {
   readonly bytesPerSecond: readonly unknown[];
   /** Values of the label `reporter`; of a pair, the first one counts that has its traffic. */
   readonly reporters: readonly string[];
-  /** Of workloads whose series name none. */
+  /** The namespace of workloads whose series have none. */
   readonly namespace: string;
   /** Whether to split stress over pairs of replicas. */
   readonly replicas: boolean;
@@ -35,8 +35,8 @@ export interface CallGraph {
 }
 
 /**
- * Who calls whom, and how much they say to each other.
- * @param errors gets what is wrong with the answers, by its place in the question; then the graph is not whole
+ * Builds the graph of callers, callees and their traffic.
+ * @param errors collects faults in the Prometheus answers; with any, the graph is incomplete
  */
 export function callGraph(question: TrafficQuestion, errors: ErrorList): CallGraph {
   const found: Found = { pairs: new Pairs(), seen: new SeenPods(), left: new Map() };
@@ -129,7 +129,7 @@ function splitOverReplicas(edges: readonly CallEdge[], { pairs, seen }: Found, e
   }
 }
 
-/** What was measured, by caller and callee. */
+/** Measurements by caller and callee. */
 class Pairs {
   readonly #byCaller = new Map<string, Map<string, Pair>>();
 

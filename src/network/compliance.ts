@@ -9,7 +9,7 @@ import { refKey, type Snapshot, type Workload, workloadKey } from '../model/snap
 export interface ComplianceRule {
   readonly workloads?: readonly string[] | undefined;
   readonly matchLabels?: Readonly<Record<string, string>> | undefined;
-  /** Of nodes, as the snapshot names them. Undefined: its replicas stay. */
+  /** The allowed node locations. If undefined, the replicas stay where they are. */
   readonly locations?: readonly string[] | undefined;
 }
 

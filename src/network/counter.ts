@@ -1,7 +1,7 @@
 import { parseQuantity } from '../model/quantity.ts';
 import { milliseconds, type Sample } from './prometheus.ts';
 
-/** What a counter counted between its first and its last sample. Amounts are billionths, times milliseconds. */
+/** A counter's increase between its first and last sample. Amounts are in billionths, and times in milliseconds. */
 export interface Counted {
   readonly from: number;
   readonly to: number;
@@ -14,8 +14,8 @@ export interface Counted {
   readonly peak: number | undefined;
   readonly resets: number;
   /**
-   * What resets may hide: how much was counted after the last sample before a reset, nobody knows. No more than this, if it
-   * never grew faster than `peak`; undefined where there is no peak.
+   * An upper bound on the increase lost at resets, assuming that the counter never grew faster than `peak`.
+   * Undefined without a peak.
    */
   readonly hidden: bigint | undefined;
 }

@@ -3,7 +3,7 @@ import { LIMITS } from '../model/limits.ts';
 /** Highest latency that a snapshot takes: one hour. */
 export const MOST_MICROSECONDS = 3_600_000_000;
 
-/** What was measured from one place to another. */
+/** A measurement from one place to another. */
 export interface MeasuredPair {
   from: number;
   to: number;

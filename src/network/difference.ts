@@ -1,7 +1,7 @@
 import { byName } from '../model/replicas/placement.ts';
 import type { CallEdge } from './edge.ts';
 
-/** What became of a call. `unknown`: one of the two graphs does not know its stress. */
+/** How a call changed. `unknown` means that one of the graphs lacks its stress. */
 export const CHANGES = ['new', 'gone', 'more', 'less', 'unknown'] as const;
 
 /** A call whose stress is not what it was. */
@@ -9,7 +9,7 @@ export interface CallChange {
   from: string;
   to: string;
   change: (typeof CHANGES)[number];
-  /** Stress in bytes per second; absent where there was no such call, or nobody knows. */
+  /** Stress in bytes per second. Absent if the call did not exist or its stress is unknown. */
   before?: string;
   after?: string;
 }
@@ -18,7 +18,7 @@ interface Known extends Pick<CallEdge, 'from' | 'to'> {
   readonly stress?: string | undefined;
 }
 
-/** What is different in the second of two graphs, by caller, then callee. */
+/** The calls that differ between two graphs, sorted by caller and callee. */
 export function difference(before: readonly Known[], after: readonly Known[]): CallChange[] {
   const key = ({ from, to }: Known) => JSON.stringify([from, to]);
   const old = new Map(before.map((edge) => [key(edge), edge]));

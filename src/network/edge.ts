@@ -10,11 +10,11 @@ type Share = 'counted' | 'even' | 'unknown';
 export interface ReplicaStress {
   from: Share;
   to: Share;
-  /** They add up to the stress of the call. A replica that nobody knows is absent. */
+  /** Stress by pair of replicas, adding up to that of the call. An unknown replica is absent. */
   pairs: { from?: string; to?: string; stress: string }[];
 }
 
-/** What is known of the calls of one workload to another. What is not known is absent, never zero. */
+/** The calls from one workload to another. An unknown value is absent, never zero. */
 export interface CallEdge {
   /** `namespace/name` of the caller, or `unknown` where the mesh could not tell. */
   from: string;
@@ -24,9 +24,9 @@ export interface CallEdge {
    * the nearest, but at least 1 where there is traffic.
    */
   stress?: string;
-  /** Of three decimals, rounded in the same way. */
+  /** Rounded in the same way, to three decimals. */
   requestsPerSecond?: string;
-  /** Counters of a direction that nobody has: the stress is without it. */
+  /** Counters that have no series. The stress leaves out their direction. */
   missing?: string[];
   /** Counters that started again, with their pod or without. `hidden`: stress that they may hide at most. */
   restarts?: { count: number; hidden?: string };

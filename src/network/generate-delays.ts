@@ -1,7 +1,7 @@
 /** Any number from low to below high, the next of a seeded source. */
 export type Uniform = (low: number, high: number) => number;
 
-/** What Algorithm 2 takes beside the number of nodes, in whole milliseconds. */
+/** The parameters of iDynamics' Algorithm 2, in whole milliseconds. */
 export interface DelayRange {
   /** `bl` */
   baseMilliseconds: number;
@@ -28,7 +28,7 @@ export function generateDelays(
   });
 }
 
-/** Of the links between nodes, in whole Mbit/s. */
+/** The range of link bandwidths, in whole Mbit/s. */
 export interface BandwidthRange {
   baseMegabitsPerSecond: number;
   /** Most that distance takes away; at most the base. */

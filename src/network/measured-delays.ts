@@ -8,9 +8,9 @@ export interface LeftOut {
   withoutValue: number;
   /** From or to what is no node of the list. */
   unknownNode: number;
-  /** Of a node to itself. */
+  /** Samples from a node to itself. */
   sameNode: number;
-  /** Of metrics that are no latency. */
+  /** Samples of metrics that do not measure latency. */
   otherMetric: number;
 }
 
@@ -19,7 +19,7 @@ export interface Measurement {
   from: string;
   to: string;
   samples: number;
-  /** Of the latest sample. Absent where no sample has a time. */
+  /** The age of the latest sample. Absent if no sample has a time. */
   ageSeconds?: number;
 }
 

@@ -1,6 +1,6 @@
 import { LIMITS } from '../model/limits.ts';
 
-/** What latency is between: nodes, or the zones or regions that they are in. */
+/** The levels at which latency can be stated. */
 export const PLACES = ['node', 'zone', 'region'] as const;
 export type PlaceKind = (typeof PLACES)[number];
 
@@ -20,7 +20,7 @@ interface Found {
 
 /** Finds the place of a node by whatever a measurement calls it. */
 export class Places {
-  /** Of each place, in the order that nodes name them. */
+  /** The name of each place, in order of first appearance. */
   readonly names: string[] = [];
   readonly #nodes = new Map<string, Found>();
   readonly #places = new Map<string, number>();

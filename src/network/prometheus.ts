@@ -2,7 +2,7 @@ import { type ErrorList, kindOf, type Path, show } from '../model/input/error-li
 import { field } from '../model/input/readable.ts';
 import { byName } from '../model/replicas/placement.ts';
 
-/** What all answers of a question may have. A request body of 8 MiB has less; a file may have more. */
+/** Limits on all answers of one request together. Only a file can reach them, since a request body ends at 8 MiB. */
 export const MOST_SERIES = 200_000;
 export const MOST_SAMPLES = 2_000_000;
 

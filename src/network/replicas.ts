@@ -3,7 +3,7 @@ import type { Pair, ReplicaStress } from './edge.ts';
 import type { Series } from './prometheus.ts';
 import type { Ends } from './traffic-series.ts';
 
-/** Where the share of a replica comes from: its own counters, even shares of those that were seen elsewhere, or nobody knows any. */
+/** The source of a replica's share of the traffic: its own counters, an even split, or none. */
 export const SHARES = ['counted', 'even', 'unknown'] as const;
 type Share = (typeof SHARES)[number];
 

@@ -3,7 +3,7 @@
  * microseconds, moments are milliseconds since 1970.
  */
 
-/** What a service, or a path through several, is to keep: its average, or a quantile. */
+/** A latency target for a service or a path, on its average or a quantile. */
 export interface ServiceLevel {
   readonly name: string;
   readonly maxMicroseconds: number;
@@ -12,8 +12,8 @@ export interface ServiceLevel {
 }
 
 /**
- * Of one service or path, since the last observation of it. Several of one name, from several replicas say, count together: their sums and
- * counts add up, and of a quantile, which can't be added, the slowest counts.
+ * Latency of one service or path since its last observation. Observations with one name are merged: sums and
+ * counts add up, and the slowest quantile counts.
  */
 export interface Observation {
   readonly name: string;
@@ -29,7 +29,7 @@ export interface TriggerRules {
   readonly coolDownSeconds: number;
 }
 
-/** What is remembered from one observation to the next. */
+/** The state that is kept between observations. */
 export interface Watch {
   /** Missed targets, each by its name and quantile, that a plan has been asked for, and that have not been kept since. */
   readonly answered: readonly string[];
@@ -54,7 +54,7 @@ export interface JudgedLevel {
   readonly name: string;
   readonly quantile?: number;
   readonly kept: Kept;
-  /** What was observed, rounded down. */
+  /** The observed latency, rounded down. */
   readonly microseconds?: number;
 }
 

@@ -2,7 +2,7 @@ import { WorkloadRef } from '../model/values/names.ts';
 import type { CallEdge } from './edge.ts';
 import { UNKNOWN } from './traffic-series.ts';
 
-/** A call as a snapshot has it. Without stress nobody knows how much is said. */
+/** A call in the snapshot's format. Without `stress`, its traffic is unknown. */
 export interface SnapshotCall {
   from: string;
   to: string;

@@ -103,7 +103,7 @@ function arrowOf({ points }: Line, width: number): { path: string; head: string 
   return { path: path.join(''), head };
 }
 
-/** Of a call to itself: below its box, through the label. */
+/** The path of a call from a workload to itself: below its box, through the label. */
 function loopOf({ points: [start, end], label }: Line): { path: string; head: string } {
   const low = n(start.y + ((label.y - start.y) * 4) / 3);
   const path = `M${n(start.x)} ${n(start.y)}C${n(start.x + 20)} ${low} ${n(end.x - 20)} ${low} ${n(end.x)} ${n(end.y + 6)}`;

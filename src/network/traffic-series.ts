@@ -1,7 +1,7 @@
 import type { ErrorList } from '../model/input/error-list.ts';
 import type { Series } from './prometheus.ts';
 
-/** What a counter counts. Bytes of both directions are in a family of two counters. */
+/** Kinds of traffic counters. A byte family has one counter for each direction. */
 export type Family = 'tcp' | 'http' | 'requests';
 
 /**
@@ -38,7 +38,7 @@ export interface Ends {
   readonly to: string;
 }
 
-/** What the name of a metric says, or undefined when it is no counter of traffic between workloads. */
+/** Classifies a metric name. Undefined if it counts no traffic between workloads. */
 export function familyOf(name: string): { counter: string; family: Family } | undefined {
   // The Prometheus exporter of the collector puts its own namespace in front.
   const counter = name.endsWith('traces_service_graph_request_total')
@@ -61,8 +61,8 @@ const LABELS = {
 } as const;
 
 /**
- * Who calls whom. An empty label is none to Prometheus, so one that is missing is of a workload that nobody knows.
- * @param namespace of workloads whose labels name none
+ * The caller and callee of a series. Prometheus drops empty labels, so a missing one means an unknown workload.
+ * @param namespace for workloads whose labels have none
  */
 export function endsOf({ labels, path }: Series, namespace: string, errors: ErrorList): Ends | undefined {
   const all = [...LABELS.from, ...LABELS.to].map(([label]) => label);
@@ -84,7 +84,7 @@ function workloadOf(
 ): string {
   const [label = '', space = ''] = choices.find(([name]) => Object.hasOwn(labels, name)) ?? [];
   const name = labels[label] ?? UNKNOWN;
-  // What the connector calls whoever sent no trace.
+  // The service graph connector calls an untraced client `user`.
   const isNobody = name === 'user' && labels['connection_type'] === 'virtual_node';
   if (name === '' || name === UNKNOWN || isNobody) return UNKNOWN;
   const given = labels[space] ?? '';

@@ -43,9 +43,9 @@ export interface Traffic {
 }
 
 /**
- * What several series say of the same traffic. One that is there throughout is divided by the time between its own two ends,
- * as scrapes of different pods are not at the same moment. One that came or went counts with what it had, over the whole
- * window: two pods, one after the other, are not twice the traffic.
+ * Combines the series of one call. A series that covers the window is divided by its own time span, because pods
+ * are scraped at different moments. A shorter one is divided by the whole window, so that a replaced pod does not
+ * double the traffic.
  */
 export function trafficOf(series: readonly CountedSeries[], { from, to, interval }: Window): Traffic {
   // A scrape that failed at an end is no news; but of two in all, each is an end.

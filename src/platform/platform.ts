@@ -9,7 +9,10 @@ import { tellOfStale } from '../store/stale-snapshots.ts';
 import type { Settings } from './settings.ts';
 import type { Solver } from './solver.ts';
 
-/** What the service needs from its host. `src/worker.ts` implements it on Cloudflare, `server/platform.ts` on Node. */
+/**
+ * The service's dependencies on its host. `src/worker.ts` implements them on Cloudflare, and `server/platform.ts`
+ * on Node.
+ */
 export interface Platform
   extends Pick<Service, 'assets' | 'fetch' | 'log' | 'wakeJobs' | 'maxReplicas' | 'maxDumpMemory'> {
   db: D1Database;
@@ -23,7 +26,7 @@ export interface Platform
   wakeReceiver(receiver: Receiver): Promise<void>;
 }
 
-/** What a host calls. */
+/** The entry points that a host calls. */
 export interface Runtime {
   fetch: ReturnType<typeof createApp>['fetch'];
   /** For `runStep`. Call `wakeEvents` after each step. */

@@ -1,6 +1,6 @@
 import { parseRetention, type Retention } from '../store/retention.ts';
 
-/** What an operator can configure, on either platform (`docs/reference/service-settings.md`). */
+/** The operator's settings on either platform (`docs/reference/service-settings.md`). */
 export interface Settings {
   keys: 'on' | 'off';
   requestsPerMinute: number;

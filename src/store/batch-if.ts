@@ -1,7 +1,7 @@
 import { DrizzleQueryError, type SQL, sql } from 'drizzle-orm';
 import type { Statement, TenantStore } from './tenant-store.ts';
 
-/** What SQLite says of `json('unmet')`. */
+/** SQLite's error for `json('unmet')`. */
 const UNMET = /malformed JSON/;
 
 /**

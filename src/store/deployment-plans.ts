@@ -37,8 +37,8 @@ export function addPlan(
 }
 
 /**
- * What a plan is now. A claim that has run out gives the plan back, to whoever claims it next; but not when the deployment has
- * changed since the approval.
+ * A plan's state at this time. After an expired claim it can be claimed again, unless the deployment has changed
+ * since the approval.
  */
 export function stateNow(
   { state, claimedUntil, approvedFor }: StoredDeploymentPlan,

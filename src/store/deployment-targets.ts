@@ -19,7 +19,7 @@ export async function targetsOf(
   return found;
 }
 
-/** What was seen so far is kept: new targets are no way round a cool-down. */
+/** Replaces the targets and keeps the observed state, so that new targets cannot skip a cool-down. */
 export function setTargets(
   { db, tenant }: TenantStore,
   row: Pick<StoredTargets, 'deployment' | 'targets' | 'watch'>,

@@ -3,7 +3,7 @@ import { drizzle } from 'drizzle-orm/d1';
 import { eventDeliveries, events, subscriptions } from './schema/events.ts';
 import type { StoredSubscription } from './subscriptions.ts';
 
-/** The sender's view of deliveries: one subscription at a time, whoever it belongs to. */
+/** A subscription of any tenant, as the event sender addresses it. */
 export interface Receiver {
   tenant: string;
   subscription: string;
@@ -14,7 +14,7 @@ export interface DueDelivery {
   attempts: number;
 }
 
-/** Whoever has something to be told now. */
+/** The subscriptions that have a delivery due. */
 export function dueReceivers(db: D1Database, now: number, limit: number): Promise<Receiver[]> {
   const { tenant, subscription, dueAt } = eventDeliveries;
   return drizzle(db)
@@ -47,7 +47,7 @@ export function takeDeliveries(
     .returning({ event: eventDeliveries.event, attempts: eventDeliveries.attempts });
 }
 
-/** What is to be told, and how it is to be signed. */
+/** Reads the events to deliver, and the secrets to sign them with. */
 export async function readDelivery(db: D1Database, { tenant, subscription }: Receiver, ids: string[]) {
   const [[target], told] = await drizzle(db).batch([
     drizzle(db)
@@ -69,7 +69,7 @@ export interface Outcome {
   dueAt: number | null;
 }
 
-/** What came of an attempt. */
+/** Stores the result of a delivery attempt. */
 export async function saveOutcome(
   db: D1Database,
   receiver: Receiver,

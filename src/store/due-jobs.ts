@@ -3,7 +3,7 @@ import { drizzle } from 'drizzle-orm/d1';
 import { RESEND } from './job-steps.ts';
 import { jobs } from './schema/jobs.ts';
 
-/** Of all tenants: the dispatcher's view of the jobs. It learns which they are and nothing of what they say. */
+/** The dispatcher's queries over all tenants' jobs. They return IDs, never contents. */
 
 /** One message of the queue: a step that may be begun. */
 export interface StepMessage {
@@ -17,7 +17,7 @@ export interface StepMessage {
 /** Most waits are 32 times the first. */
 const MOST_DOUBLINGS = 5;
 
-/** Steps that nobody is at, longest waiting first. They are not due again before long, and each time later. */
+/** Takes the steps that no worker holds, oldest first, and postpones each with a growing delay. */
 export function takeDue(db: D1Database, now: number, limit: number): Promise<StepMessage[]> {
   const store = drizzle(db);
   const due = store

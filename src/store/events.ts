@@ -6,7 +6,7 @@ export type StoredEvent = InferSelectModel<typeof events>;
 export type EventType = StoredEvent['type'];
 export const EVENT_TYPES = events.type.enumValues;
 
-/** What an event is about: names and ids, for whoever wants to know more to read. */
+/** An event's payload: the names and IDs by which a subscriber can read more. */
 export type EventData = Record<string, string>;
 
 export interface NewEvent {
@@ -21,12 +21,12 @@ export function emit(store: TenantStore, event: NewEvent): [Statement, ...Statem
   return [insertEvent(store, event), deliver(store, eq(events.id, event.id), event.createdAt)];
 }
 
-/** The event alone: nobody is told. */
+/** Stores an event without scheduling deliveries. */
 export function insertEvent({ db, tenant }: TenantStore, event: NewEvent): Statement {
   return db.insert(events).values({ ...event, tenant, data: JSON.stringify(event.data) });
 }
 
-/** Has events delivered to all who subscribed to their type, but to nobody twice. */
+/** Schedules one delivery for each subscription to the events' type. */
 export function deliver(store: TenantStore, which: SQL, now: number): Statement {
   return store.db
     .insert(eventDeliveries)

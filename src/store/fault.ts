@@ -1,8 +1,8 @@
 import { DrizzleQueryError } from 'drizzle-orm';
 
 /**
- * What the database said of its fault, or null when the error is none of its. Drizzle's own message is left out: it
- * holds the statement's parameters, which are people's plans.
+ * The database's own error message, or null for any other error. Drizzle's message is left out, because it quotes
+ * the statement's parameters, which hold users' plans.
  */
 export function databaseFault(error: unknown): string | null {
   if (error instanceof DrizzleQueryError) return error.cause?.message ?? 'unknown';

@@ -3,7 +3,7 @@ import type { FormerSecret } from './schema/former-secrets.ts';
 
 const DAY = 24 * 3600 * 1000;
 
-/** Nobody rotates more often within a day and still has all of them in use. */
+/** The most rotated secrets that are kept during the day of overlap. */
 const MOST = 10;
 
 /**

@@ -30,7 +30,7 @@ export async function claim({ db, tenant }: TenantStore, wanted: Claim, now: num
   return found[0];
 }
 
-/** It is made: whoever sends the key again gets it. */
+/** Records the response, so that a repeated request with this key gets it. */
 export async function settle({ db, tenant }: TenantStore, held: Claim, status: number): Promise<void> {
   await db.update(idempotencyKeys).set({ status }).where(rowOf(tenant, held));
 }

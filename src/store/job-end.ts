@@ -7,8 +7,8 @@ import { jobs, jobTexts } from './schema/jobs.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
 
 /**
- * What follows from the end of a job: whoever wants to know is told, and the deployment that it was for has its plan. To be put last
- * into the batch that ends the job. While the job has not ended they change nothing, and a second time neither.
+ * Statements that notify subscribers of a job's end and give its deployment the plan. Put them last in the batch
+ * that ends the job. They do nothing before the end, or a second time.
  */
 export function afterEnd({ db, tenant }: TenantStore, job: string, now: number): Statement[] {
   const store = { db, tenant };

@@ -12,7 +12,7 @@ import { deleteText, insertText } from './texts.ts';
  * the job is no longer where it was, nothing.
  */
 
-/** A step takes seconds; after this time whoever began it is taken for dead. */
+/** A step takes seconds. After this time, its worker is assumed dead. */
 export const LEASE = 30_000;
 /** The dispatcher sends a step again after this time, then after twice as long, and so on. */
 export const RESEND = 10_000;

@@ -89,7 +89,7 @@ export async function jobText(
   return own !== null && shared !== null ? `{"snapshot":${shared},${own.slice(1)}` : own;
 }
 
-/** What has happened since an event. */
+/** A job's events after the given one. */
 export function eventsAfter(
   { db, tenant }: TenantStore,
   id: string,

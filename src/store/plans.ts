@@ -56,7 +56,7 @@ async function readPlan(store: TenantStore, condition: SQL): Promise<StoredPlan 
 }
 
 export interface NewPlan {
-  /** Id to use if nobody has stored the answer to this question before. */
+  /** The ID to use unless a plan for this request is already stored. */
   id: string;
   questionDigest: string;
   createdAt: number;

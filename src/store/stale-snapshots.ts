@@ -6,12 +6,12 @@ import { emit } from './events.ts';
 import { deploymentSnapshots, deployments } from './schema/deployments.ts';
 import { openStore } from './tenant-store.ts';
 
-/** A deployment that has sent no snapshot for a day is likely to have lost whoever sends them. */
+/** A deployment without a snapshot for a day has probably lost its agent. */
 const PATIENCE = 24 * 3600 * 1000;
 /** Deployments of one round; others are told of in the next. */
 const LIMIT = 100;
 
-/** Tells of all deployments, whoever they belong to, that have sent no snapshot for long: once each. */
+/** Emits one event for each deployment, of any tenant, whose snapshot is stale. */
 export async function tellOfStale(db: D1Database, now: number, newId: () => string): Promise<void> {
   const { tenant, id, confirmedAt, staleAt } = deploymentSnapshots;
   const stale = await drizzle(db)

@@ -1,8 +1,8 @@
 import { type DrizzleD1Database, drizzle } from 'drizzle-orm/d1';
 
 /**
- * The rows of one tenant. Whoever reads or writes rows takes it first, and nobody outside this folder can name a table, so
- * there is no way from one tenant's key to the rows of another.
+ * Access to one tenant's rows. Every query takes it, and tables cannot be imported outside this folder, so a key
+ * never reaches another tenant's rows.
  */
 export interface TenantStore {
   readonly db: DrizzleD1Database;

@@ -34,7 +34,7 @@ export async function deliveryById(
   return delivery;
 }
 
-/** What an endpoint knows of incidents since a time, and the last job that it has asked for. */
+/** The incidents that an endpoint has seen since a time, and the last job that it started. */
 export async function knownTo(
   { db, tenant }: TenantStore,
   endpoint: string,

@@ -7,7 +7,7 @@ import type { Statement, TenantStore } from './tenant-store.ts';
 
 export type StoredEndpoint = InferSelectModel<typeof webhookEndpoints>;
 export type NewEndpoint = Omit<StoredEndpoint, 'tenant'>;
-/** What may be changed later. */
+/** The fields of an endpoint that can be updated. */
 export type EndpointRules = Pick<
   StoredEndpoint,
   'deployment' | 'threshold' | 'coolDownSeconds' | 'maxSnapshotAgeSeconds'
@@ -43,7 +43,7 @@ export function addEndpoint({ db, tenant }: TenantStore, row: NewEndpoint): Stat
   return db.insert(webhookEndpoints).values({ ...row, tenant });
 }
 
-/** What is left out stays, also when somebody else changes it now. Its row is as it is then. */
+/** Updates only the given fields, so that a concurrent update of others is kept. */
 export function changeEndpoint(
   store: TenantStore,
   id: string,

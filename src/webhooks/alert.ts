@@ -1,12 +1,9 @@
 import { parseMoney } from '../model/decimal.ts';
 
-/** What a delivery tells, whatever its source. */
+/** An alert, in one form for all sources. */
 export interface Alert {
   state: 'firing' | 'resolved' | 'below-threshold';
-  /**
-   * What the source knows the incident by: a delivery that names no other tells nothing new. Several where one
-   * delivery tells of several incidents.
-   */
+  /** The source's IDs of the incidents in this delivery. A delivery with only known IDs is a duplicate. */
   identities: string[];
   /** For people: one line. */
   summary: string;

@@ -26,7 +26,7 @@ const Common = z.object({
   }),
 });
 
-/** What action groups send without it. */
+/** The payload of action groups without the common alert schema. */
 const Legacy = z.object({
   schemaId: z.literal('AIP Budget Notification'),
   data: z.object({

@@ -1,7 +1,7 @@
 import { errors, jwtVerify } from 'jose';
 import { type Expected, type Outside, Untrusted } from './source.ts';
 
-/** What jose throws when the token is to blame, and not the way to Google's keys. */
+/** The errors of jose that mean a bad token, rather than a failure to fetch Google's keys. */
 const TOKEN_FAULTS = [
   errors.JWTClaimValidationFailed,
   errors.JWTExpired,

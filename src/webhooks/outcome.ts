@@ -1,6 +1,6 @@
 import type { Alert } from './alert.ts';
 
-/** What can come of a delivery: always exactly one of these. */
+/** The outcomes of a delivery. Each has exactly one. */
 export const OUTCOMES = [
   'job',
   'duplicate',
@@ -14,9 +14,9 @@ export type OutcomeName = (typeof OUTCOMES)[number];
 
 export interface Outcome {
   outcome: OutcomeName;
-  /** Of `joined`. */
+  /** For `joined`: the job that was already running. */
   job?: string;
-  /** Of `duplicate`: the delivery that told it first. */
+  /** For `duplicate`: the first delivery of this incident. */
   duplicateOf?: string;
 }
 
@@ -26,7 +26,7 @@ export interface Told {
   outcome: OutcomeName;
 }
 
-/** What an endpoint knows when an alert comes. */
+/** An endpoint's state when an alert arrives. */
 export interface Known {
   /** For each identity of the alert that is not new, who told it. */
   incidents: ReadonlyMap<string, Told>;

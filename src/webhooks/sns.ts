@@ -2,7 +2,7 @@ import { importX509 } from 'jose';
 import { z } from 'zod';
 import { type Outside, Untrusted } from './source.ts';
 
-/** What Amazon SNS posts: a message of a topic, or the question whether this address wants any. */
+/** A notification or a subscription confirmation from Amazon SNS. */
 export const SnsMessage = z.object({
   Type: z.enum(['Notification', 'SubscriptionConfirmation', 'UnsubscribeConfirmation']),
   MessageId: z.string().min(1).max(200),
@@ -26,7 +26,7 @@ const MAX_AGE = 14 * 24 * 3600 * 1000;
 
 const HASHES: Record<string, string> = { '1': 'SHA-1', '2': 'SHA-256' };
 
-/** Anybody can have Amazon sign messages of a topic of his own: so the topic must be the one that is expected. */
+/** Amazon signs the messages of anyone's topic, so the topic must be checked too. */
 export async function checkSignature(message: SnsMessage, topic: string, outside: Outside): Promise<void> {
   if (message.TopicArn !== topic) throw new Untrusted('the message is from a different topic');
   const hash = HASHES[message.SignatureVersion];
@@ -58,7 +58,7 @@ async function publicKey(certificate: string, hash: string): Promise<CryptoKey> 
   return crypto.subtle.importKey('spki', spki, { name: 'RSASSA-PKCS1-v1_5', hash }, false, ['verify']);
 }
 
-/** What Amazon has signed: name and value of these fields in this order, a line each. */
+/** The text that Amazon signs: these fields in this order, with each name and value on a line. */
 function signedText(message: SnsMessage): string {
   const fields =
     message.Type === 'Notification'

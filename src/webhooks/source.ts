@@ -16,13 +16,13 @@ export interface Source {
   authenticate?(delivery: Delivery, expected: Expected, outside: Outside): Promise<void>;
   /** Answers what is no alert, such as the request to confirm a subscription, and says whether it was that. */
   greet?(payload: unknown, expected: Expected, outside: Outside): Promise<boolean>;
-  /** What it tells. Fields that are not known are ignored. */
+  /** Parses a payload. Unknown fields are ignored. */
   read(payload: unknown): Alert;
   /** A payload as the source sends it. */
   example: unknown;
 }
 
-/** What came: the body as JSON, and the header `Authorization`. */
+/** An incoming request: its JSON body and `Authorization` header. */
 export interface Delivery {
   payload: unknown;
   authorization: string | null;
@@ -37,7 +37,7 @@ export interface Expected {
   email?: string | undefined;
 }
 
-/** What needs the network or a clock. Whatever it throws is a fault that may pass: the source is to try again. */
+/** The network and the clock. Any error from them is temporary, and the source should retry. */
 export interface Outside {
   /** Milliseconds since 1970. */
   now(): number;

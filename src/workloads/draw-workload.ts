@@ -13,7 +13,7 @@ export interface DrawnWorkload {
   snapshot: Snapshot;
   /** The request with everything that it left open. */
   parameters: WorkloadRequest;
-  /** Of `planted`: a placement of this price per hour exists. */
+  /** For `planted`: a placement with this hourly price exists. */
   plantedCost?: string;
 }
 

@@ -15,9 +15,9 @@ export interface NodeSize {
 export type Start = 'feasible' | 'overcommitted' | 'latency-breaking';
 
 /**
- * What a generated deployment looks like. The defaults are the paper's evaluation (Disruption-aware Microservice
- * Re-orchestration for Cost-efficient Multi-cloud Deployments, section V); where its Table I is lost, nodes have
- * 8 cpu and 1.6 Gi of memory and delays and limits lie in 20–100 ms.
+ * The generator's parameters. The defaults follow section V of "Disruption-aware Microservice Re-orchestration for
+ * Cost-efficient Multi-cloud Deployments". Its Table I is unavailable, so nodes have 8 CPUs and 1.6 Gi of memory,
+ * and delays and limits lie in 20–100 ms.
  */
 export interface WorkloadParameters {
   /** Any whole number of at most 2^53. */

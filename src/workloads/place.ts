@@ -39,7 +39,7 @@ export function placeReplicas(
   return hosts;
 }
 
-/** What one replica of a microservice requests, and how many there are. */
+/** A microservice's requests per replica, and its number of replicas. */
 export interface Demand {
   cpuMilli: number;
   memoryMi: number;

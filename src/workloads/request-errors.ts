@@ -9,7 +9,7 @@ import { resolveRequest } from './resolve.ts';
 
 const checkStructure = structureOf(WorkloadRequest, AMOUNT_RULES);
 
-/** What is wrong with a request, each fault at a field that was given. */
+/** A request's errors, each at a field that the request has. */
 export function requestErrors(input: unknown): ErrorList[] {
   const structure = new ErrorList();
   checkStructure(input, [], structure);
@@ -46,7 +46,7 @@ class Sense {
     return (this.#request as Record<string, unknown>)[field] !== undefined;
   }
 
-  /** A fault of several fields is that of the first one that was given: a default is nobody's fault. */
+  /** An error that involves several fields is reported at the first one given, never at a default. */
   tooMany(fields: readonly string[], count: number, most: number, things: string): void {
     if (count <= most || fields.some((name) => this.#broken.has(name))) return;
     const field = fields.find((name) => this.has(name));

@@ -1,10 +1,7 @@
 import { z } from 'zod';
 import { INSTANCE_TYPE_NAMES } from './instance-types.ts';
 
-/**
- * What is asked of the generator, as it comes from outside. Its limits are such that the largest deployment is drawn
- * within seconds and fits into a request body of `POST /v1/plans`.
- */
+/** The generator's limits. The largest snapshot takes seconds to generate, and fits the body of `POST /v1/plans`. */
 export const MOST = {
   nodes: 1_000,
   /** Regions or the like; every two have a delay. */

@@ -2,7 +2,7 @@ import { PAPER_PARAMETERS, type WorkloadParameters } from './parameters.ts';
 import { PLANTED_PARAMETERS, type PlantedParameters } from './planted.ts';
 import type { ApplicationsRequest, PlantedRequest, WorkloadRequest } from './request.ts';
 
-/** What is left out of a request, filled in. */
+/** A request with its defaults filled in. */
 export type Resolved =
   | { kind: 'applications'; parameters: WorkloadParameters }
   | { kind: 'planted'; parameters: PlantedParameters };

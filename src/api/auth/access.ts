@@ -18,7 +18,7 @@ export const LOCAL: Actor = { id: 'local', tenant: 'local', scopes: ['admin'], e
 /** A proxy that rewrites `Host` would make every caller look local. */
 const PROXY_HEADERS = ['Forwarded', 'X-Forwarded-For', 'X-Forwarded-Host', 'X-Real-IP', 'Via'];
 
-/** Gives operations a way to let the sender in, or not. Who he is is asked only where an operation wants to know. */
+/** Lets operations authorize the caller. The key is looked up only when an operation asks. */
 export function access(service: Service): MiddlewareHandler<AppEnv> {
   return async (context, next) => {
     context.set('admit', (scope) => admit(context, service, scope));
@@ -33,7 +33,7 @@ async function admit(context: Context<AppEnv>, service: Service, scope: Scope): 
     throw new RequestProblem('forbidden', `This operation requires the scope ${scope}.`);
   context.set('actor', actor);
   if (service.db) context.set('store', openStore(service.db, tenant));
-  // Where the count can't be had, nobody is turned away for it.
+  // If the rate limiter is unavailable, the request is allowed.
   const limits = service.keys === 'on' ? await service.limit?.(id).catch(() => undefined) : undefined;
   if (!limits) return;
   context.set('rateLimit', limits);

@@ -4,7 +4,7 @@ import { sha256 } from '../../model/canonical.ts';
 export interface DrawnKey {
   id: string;
   key: string;
-  /** What is stored of the secret. */
+  /** The hash of the secret. The secret itself is never stored. */
   hash: string;
 }
 

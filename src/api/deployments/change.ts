@@ -26,7 +26,7 @@ export interface Found extends KnownDeployment {
 
 export interface Change {
   plan: Partial<StoredDeploymentPlan>;
-  /** Told to whoever subscribed. */
+  /** The event to send to subscribers. */
   event?: EventType;
   /** Statements that belong to it. */
   others?: Statement[];

@@ -40,7 +40,7 @@ const claimParams = planParams.extend({
 });
 const body = { required: true, content: jsonContent(ClaimRequest, { seconds: 60, reason: 'Slot 2 of 5.' }) };
 
-/** Who carries out a plan: POST …/plans/{id}/claims, and its renewal and end by whoever has it. */
+/** POST …/plans/{id}/claims: an agent claims a plan, renews the claim, and ends it. */
 export function planClaims(app: OpenAPIHono<AppEnv>, service: Service): void {
   const common = {
     method: 'post' as const,

@@ -124,8 +124,8 @@ function joined(pieces: Uint8Array[], length: number): Uint8Array<ArrayBuffer> {
 }
 
 /**
- * What a body says, by a reader of the model.
- * @throws RequestProblem `malformed-json` or `invalid-input` with all that is wrong
+ * Parses and validates a request body.
+ * @throws RequestProblem `malformed-json`, or `invalid-input` with every error
  */
 export function readInput<Input extends object>(
   body: Uint8Array,

@@ -33,17 +33,17 @@ export function answerTheRest(app: OpenAPIHono<AppEnv>, { log }: Pick<Service, '
   });
 }
 
-/** Of every 503 that does not say when itself. */
+/** The default retry delay of a 503. */
 const COME_AGAIN = { 'Retry-After': '5' };
 
-/** Whatever an operation could not do without its rows can be tried again. */
+/** A database fault is temporary, so the response asks for a retry. */
 function databaseUnavailable(error: Error, context: Context<AppEnv>, log: Service['log']): Response {
   log({ level: 'error', request: context.get('requestId'), ...faultOf(error) });
   const { example } = problemKind('database-unavailable');
   return problemResponse(problemBody('database-unavailable', example), COME_AGAIN);
 }
 
-/** What the service must not show, its log does. */
+/** Logs the details of an unexpected error, and keeps them out of the response. */
 function internalError(error: Error, context: Context<AppEnv>, log: Service['log']): Response {
   const request = context.get('requestId');
   log({ level: 'error', request, ...faultOf(error) });

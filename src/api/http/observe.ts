@@ -35,7 +35,8 @@ function setRateLimit(headers: Headers, { limit, windowSeconds, remaining, reset
 }
 
 /**
- * What may be logged of a fault: what the database said, and where the code was. Any other message may quote the input.
+ * The parts of an error that are safe to log: the database's message and the code location. Other messages may
+ * quote the input.
  */
 export function faultOf(error: unknown): { fault: string; at?: string } {
   const database = databaseFault(error);

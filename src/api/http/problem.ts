@@ -29,7 +29,7 @@ export const PROBLEM_CODES = [
 ] as const;
 export type ProblemCode = (typeof PROBLEM_CODES)[number];
 
-/** What every problem of a kind has in common; `about` is for people. */
+/** The fields that all problems of one type share. `about` is its documentation. */
 interface ProblemKind {
   status: 400 | 401 | 403 | 404 | 405 | 409 | 412 | 413 | 415 | 422 | 429 | 500 | 503;
   title: string;
@@ -208,7 +208,7 @@ export const Problem = z
   .meta({ id: 'Problem', description: 'An error (RFC 9457 problem details).' });
 export type Problem = z.infer<typeof Problem>;
 
-/** A request that ends in a problem. Thrown by whoever finds out, answered by `app.onError`. */
+/** An error that `app.onError` turns into a problem response. */
 export class RequestProblem extends Error {
   readonly code: ProblemCode;
   readonly detail: string;

@@ -58,7 +58,7 @@ export function jobEnds(app: OpenAPIHono<AppEnv>, service: Service): void {
     async (context) => {
       const store = storeOf(context);
       const { id, endedAt } = await findJob(context);
-      // Whoever waits for its plan hears that there will be none.
+      // Stopping the job first notifies everything that waits for its plan.
       if (endedAt === null) await stopJob(store, id, service.now());
       const entry = audit(store, auditEntry(context, service, 'eraseJob', id));
       await store.db.batch([eraseJob(store, id), entry]);

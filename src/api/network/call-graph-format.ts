@@ -6,7 +6,7 @@ import { GRAPH_WARNING_CODES } from '../../network/warnings.ts';
 /** Bytes per second, a whole number. Up to 30 digits: rates come from outside. */
 const Stress = z.string().regex(/^\d{1,30}$/, 'not a whole number');
 
-/** Of a mesh, which may call workloads as it likes. */
+/** A service mesh's name for a workload, which need not be a Kubernetes name. */
 const Workload = z.string().max(20_000);
 
 const ReplicaStress = z

@@ -14,7 +14,7 @@ import { drawnEdges } from '../../network/drawing.ts';
 import { toSvg } from '../../network/svg.ts';
 import { CallEdge } from './call-graph-format.ts';
 
-/** What is asked of `POST /v1/call-graphs`, and how a body is read that may be anything. */
+/** The request format of `POST /v1/call-graphs`, and its validation. */
 
 /** Answers of one question: a long time may be asked for in parts. */
 const MOST_ANSWERS = 100;

@@ -126,7 +126,7 @@ export function keepNames(document: OpenApiDocument): OpenApiDocument {
   return JSON.parse(text);
 }
 
-/** What a schema allows, whatever it says of it. */
+/** A schema's constraints without its descriptions, for comparing schemas. */
 function shapeOf(schema: object): string {
   return JSON.stringify({ ...schema, description: undefined });
 }

@@ -8,7 +8,7 @@ import snapshot from '../../../examples/hand/snapshot.json' with { type: 'json' 
 export const example = {
   snapshot,
   plan,
-  /** What a check needs of a plan: its moves. */
+  /** A check needs only the plan's moves. */
   moves: { slots: plan.slots.map(({ moves }) => ({ moves })) },
   check,
   scores,

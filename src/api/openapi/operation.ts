@@ -20,9 +20,9 @@ export interface Operation extends Omit<RouteConfig, 'responses' | 'request'> {
   operationId: string;
   summary: string;
   tags: string[];
-  /** What a key must be good for; null: anybody may. */
+  /** The scope that a key needs. Null for a public operation. */
   scope: Scope | null;
-  /** Lets a sender without a key in by `?ticket=…`, and sets his store. */
+  /** Admits a caller by `?ticket=…` instead of a key, and selects the ticket's tenant. */
   ticket?: (context: Context<AppEnv>, ticket: string) => Promise<boolean>;
   request?: Omit<NonNullable<RouteConfig['request']>, 'query' | 'headers'> & { headers?: z.ZodObject };
   /** Query parameters: a strict object of text. */

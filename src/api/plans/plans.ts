@@ -172,7 +172,7 @@ const PLAN_ID = /^pln_[0-9a-f]{32}$/;
 export interface Cache {
   /** Whether the database is bound and has answered all that it was asked in this request. */
   readonly isUp: boolean;
-  /** What the query gives, or null once the database has failed: it is then not asked again in this request. */
+  /** Runs a query. After a database fault it returns null, and skips all later queries of this request. */
   ask<T>(query: (store: TenantStore) => Promise<T>): Promise<T | null>;
 }
 

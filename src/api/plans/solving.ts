@@ -6,8 +6,8 @@ import type { AppEnv } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 
 /**
- * Solves while the sender waits, unless his key has as many questions under way already as it may. When nobody can be asked for
- * that, he is not made to suffer for it.
+ * Solves within the request, unless the key is at its limit of concurrent solves. An unavailable limiter allows
+ * it.
  */
 export async function whileSolving<T>(
   context: Context<AppEnv>,

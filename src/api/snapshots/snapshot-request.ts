@@ -14,7 +14,7 @@ import { Money } from '../../model/values/amounts.ts';
 import { NodeName } from '../../model/values/names.ts';
 import { prepareCluster } from '../../planning/prepare.ts';
 
-/** What is asked of `POST /v1/snapshots`, and how a body is read that may be anything. */
+/** The request format of `POST /v1/snapshots`, and its validation. */
 
 const CostSample = z
   .strictObject({

@@ -30,7 +30,7 @@ const PLAN = 'dpl_4e8c1b7d2a6f40539b1c2d3e4f506172';
 const plan = { deployment: EXAMPLE_DEPLOYMENT.name, plan: PLAN };
 const job = { job: EXAMPLE_JOB_ID };
 
-/** What each type of event tells. */
+/** The summary, payload schema and example of each event type. */
 export const EVENT_CATALOGUE: Record<EventType, { summary: string; data: z.ZodType; example: object }> = {
   'plan.ready': {
     summary: 'A plan is ready for review',

@@ -23,7 +23,7 @@ const readReplay = fieldsOf(ReplayRequest);
 
 const common = { tags: ['events'], scope: 'admin' as const };
 
-/** What was sent to a subscription, what is sent again, and an event to try it out. */
+/** Routes that list a subscription's deliveries, redeliver an event, and send a test event. */
 export function eventDeliveries(app: OpenAPIHono<AppEnv>, service: Service): void {
   operation(
     app,

@@ -36,7 +36,7 @@ const body = { required: true, content: jsonContent(SubscriptionRequest, { url, 
 const common = { tags: ['events'], scope: 'admin' as const };
 const one = { ...common, path: '/v1/subscriptions/{id}' };
 
-/** Who is told what happens: /v1/subscriptions. */
+/** The routes of event subscriptions: /v1/subscriptions. */
 export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void {
   operation(
     app,

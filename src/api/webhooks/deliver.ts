@@ -29,7 +29,7 @@ export async function hashed(alert: Alert): Promise<Alert> {
   return { ...alert, identities: await Promise.all([...new Set(alert.identities)].map(sha256)) };
 }
 
-/** What would come of an alert now, and what is needed to store that. */
+/** Decides the outcome of an alert without storing it, and returns what storing it needs. */
 export async function foresee(
   store: TenantStore,
   endpoint: StoredEndpoint,
@@ -52,7 +52,7 @@ export async function foresee(
   return { outcome, asked: { deployment, question }, news, turn };
 }
 
-/** What a job is to plan. */
+/** The request for the job that an alert starts. */
 interface Asked {
   deployment: KnownDeployment;
   question: Question;
@@ -87,7 +87,7 @@ export async function deliver(
       redeliveryOf: again,
       turn: asked && turn,
     };
-    // What is ignored for now is news when it comes again.
+    // An ignored incident is not remembered, so that it counts as new when it is sent again.
     const remembered = ['job', 'joined', 'resolved'].includes(outcome.outcome) ? news : [];
     const planning = asked
       ? planDeployment(store, asked.deployment, asked.question, made, { sharesSnapshot: true })

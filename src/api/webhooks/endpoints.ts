@@ -30,7 +30,7 @@ import {
   shownEndpoint,
 } from './format.ts';
 
-/** Of sources that have no account of their own to name. */
+/** For sources whose requests name no service account. */
 const NO_SENDER = { audience: null, email: null };
 
 const readRequest = fieldsOf(EndpointRequest);

@@ -18,7 +18,7 @@ import type { AppEnv } from '../openapi/operation.ts';
 
 const DAY_SECONDS = 24 * 3600;
 
-/** What may be changed later. */
+/** The fields of an endpoint that can be updated. */
 const rules = {
   deployment: PlainName.describe('The named deployment whose latest snapshot is planned.'),
   threshold: z

@@ -115,7 +115,7 @@ async function addressed(db: D1Database, address: string): Promise<StoredEndpoin
   return endpoint;
 }
 
-/** What a delivery says, if it is from whom it should be; null when it was only a greeting. */
+/** Authenticates and parses a delivery. Null for a handshake, which holds no alert. */
 async function readDelivery(
   context: Context<AppEnv>,
   endpoint: StoredEndpoint,

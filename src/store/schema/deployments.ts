@@ -46,11 +46,11 @@ export const deploymentSnapshots = sqliteTable(
     id: text().notNull(),
     deployment: text().notNull(),
     createdAt: integer('created_at').notNull(),
-    /** When it was last sent: since then nobody knows. */
+    /** When this snapshot was last uploaded. */
     confirmedAt: integer('confirmed_at').notNull(),
     /** When somebody was told that it has not been sent for long. */
     staleAt: integer('stale_at'),
-    /** Of its normal form, which is a text of the deployment. */
+    /** The digest of its canonical form, which is also its key among the deployment's texts. */
     digest: text().notNull(),
     nodes: integer().notNull(),
     workloads: integer().notNull(),
@@ -101,9 +101,9 @@ export const deploymentPlans = sqliteTable(
       enum: ['planning', 'proposed', 'approved', 'rejected', 'lapsed', 'claimed', 'applied', 'failed'],
     }).notNull(),
     changedAt: integer('changed_at').notNull(),
-    /** Changes so far. Who changes it says which one he has seen. */
+    /** A version number for optimistic locking. */
     version: integer().notNull().default(0),
-    /** Why it is in this state, in the words of whoever put it there. */
+    /** The reason that was given for the last change of state. */
     reason: text(),
     /** The snapshot that it answers. */
     snapshot: text().notNull(),
@@ -111,7 +111,7 @@ export const deploymentPlans = sqliteTable(
     approvedFor: text('approved_for'),
     /** The job that looks for it, which may be erased before the plan. */
     job: text().notNull(),
-    /** What the plan comes to, as `best` of the job's progress; null while there is none. */
+    /** The plan's summary, as `best` in the job's progress. Null until there is one. */
     summary: text(),
     /** Number of the last claim, who has it and until when. */
     claim: integer(),
@@ -153,9 +153,9 @@ export const deploymentTargets = sqliteTable(
     deployment: text().notNull(),
     /** As they were set, as JSON. */
     targets: text().notNull(),
-    /** What is remembered from one observation to the next, as JSON: `network/service-levels.ts`. */
+    /** The state between observations, as JSON (`network/service-levels.ts`). */
     watch: text().notNull(),
-    /** Changes so far. Who changes it says which one he has seen. */
+    /** A version number for optimistic locking. */
     version: integer().notNull().default(0),
   },
   (table) => [

@@ -2,7 +2,7 @@ import { sql } from 'drizzle-orm';
 import { foreignKey, index, integer, primaryKey, sqliteTable, text } from 'drizzle-orm/sqlite-core';
 import { formerSecrets } from './former-secrets.ts';
 
-/** What happened, and who is told (`docs/guides/events.md`). */
+/** Events, subscriptions and deliveries (`docs/guides/events.md`). */
 
 export const events = sqliteTable(
   'events',
@@ -25,7 +25,7 @@ export const events = sqliteTable(
         'subscription.test',
       ],
     }).notNull(),
-    /** What it is about, as JSON: names and ids. */
+    /** The payload, as JSON. */
     data: text().notNull(),
   },
   (table) => [
@@ -70,7 +70,7 @@ export const eventDeliveries = sqliteTable(
     /** When it is sent next; null when it is not. */
     dueAt: integer('due_at'),
     attemptedAt: integer('attempted_at'),
-    /** What came of the last attempt: the HTTP status, or why there was none. */
+    /** The result of the last attempt: the HTTP status, or why there was none. */
     result: text(),
   },
   (table) => [

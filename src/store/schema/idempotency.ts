@@ -1,6 +1,6 @@
 import { index, integer, primaryKey, sqliteTable, text } from 'drizzle-orm/sqlite-core';
 
-/** What requests with an `Idempotency-Key` came to. */
+/** The results of requests with an `Idempotency-Key`. */
 export const idempotencyKeys = sqliteTable(
   'idempotency_keys',
   {
@@ -11,7 +11,7 @@ export const idempotencyKeys = sqliteTable(
     bodyDigest: text('body_digest').notNull(),
     /** The id of what is made, drawn before it is made. */
     resource: text().notNull(),
-    /** The request that is at work on it, and until when nobody else may be. */
+    /** The request that holds the key, and when its lease ends. */
     holder: text().notNull(),
     leaseUntil: integer('lease_until').notNull(),
     /** Status of the answer once it is made; null: it is not. */

@@ -18,7 +18,7 @@ export const jobs = sqliteTable(
     id: text().notNull(),
     /** The last three are final. */
     state: text({ enum: ['queued', 'running', 'succeeded', 'failed', 'stopped'] }).notNull(),
-    /** Changes of the job so far, which is the number of its last event. Who changes it says which one he has seen. */
+    /** The number of the job's last event. It is also the version for optimistic locking. */
     step: integer().notNull(),
     /** How often the step after that was begun. */
     attempts: integer().notNull(),
@@ -30,9 +30,9 @@ export const jobs = sqliteTable(
     sent: integer().notNull(),
     /** Up to so many work units the search goes atom by atom, because a whole step has died. */
     carefulUntil: integer('careful_until').notNull(),
-    /** Of the stored state. */
+    /** The solver that wrote the stored state. */
     solverVersion: text('solver_version').notNull(),
-    /** What is told of the job, as JSON: `jobs/progress.ts`. */
+    /** The job's progress, as JSON (`jobs/progress.ts`). */
     progress: text().notNull(),
     /**
      * Why it ended before the search did. `asked`: by somebody. `search-died`: a part of the search took more memory or time
@@ -104,7 +104,7 @@ export const jobStates = sqliteTable(
   ],
 );
 
-/** Every change of a job, for whoever watches it. */
+/** Every change of a job, for its event stream. */
 export const jobEvents = sqliteTable(
   'job_events',
   {
@@ -123,7 +123,7 @@ export const jobEvents = sqliteTable(
   ],
 );
 
-/** What lets a browser watch one job for a short time. Only the hash of a ticket is stored. */
+/** Tickets that let a browser watch one job for a short time. Only their hashes are stored. */
 export const jobTickets = sqliteTable(
   'job_tickets',
   {

@@ -23,7 +23,7 @@ export const apiKeys = sqliteTable(
   ],
 );
 
-/** Who changed what. */
+/** The audit log. */
 export const auditEntries = sqliteTable(
   'audit_entries',
   {

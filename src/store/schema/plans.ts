@@ -19,7 +19,7 @@ export const plans = sqliteTable(
     id: text().primaryKey(),
     tenant: text().notNull(),
     questionDigest: text('question_digest').notNull(),
-    /** Milliseconds since 1970, for whoever clears old rows; never part of a plan. */
+    /** Unix milliseconds, for the cleanup. It is never part of a plan. */
     createdAt: integer('created_at').notNull(),
     held: held(),
   },

@@ -39,7 +39,7 @@ export const webhookEndpoints = sqliteTable(
   ],
 );
 
-/** What was accepted, and the one thing that came of it. */
+/** Accepted alerts, each with its outcome. */
 export const webhookDeliveries = sqliteTable(
   'webhook_deliveries',
   {
@@ -60,14 +60,14 @@ export const webhookDeliveries = sqliteTable(
         'options-unfit',
       ],
     }).notNull(),
-    /** Of `job` and `joined`. */
+    /** The job, for the outcomes `job` and `joined`. */
     job: text(),
-    /** Of `duplicate`: the delivery that told it first. */
+    /** For `duplicate`: the first delivery of this incident. */
     duplicateOf: text('duplicate_of'),
     redeliveryOf: text('redelivery_of'),
     /**
-     * Of `job`: counts the jobs of the endpoint. Two deliveries at once that both see no job to join want the same
-     * number, and the database gives it to one of them.
+     * For `job`: its sequence number at the endpoint. The number is unique, so only one of two concurrent
+     * deliveries can start a job.
      */
     turn: integer(),
   },
