@@ -7,8 +7,8 @@ import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { stringify } from 'yaml';
 import { readFlags } from '../client/terminal/flags.ts';
+import { yamlText } from '../src/input/yaml.ts';
 
 const dist = join(import.meta.dirname, '../dist');
 const { values } = readFlags(process.argv.slice(2), {
@@ -51,5 +51,5 @@ To enable shell completion, also link the completion script:
     ],
   },
 };
-writeFileSync(join(values.to, 'restow.yaml'), stringify(manifest));
+writeFileSync(join(values.to, 'restow.yaml'), yamlText(manifest));
 console.log(`${join(values.to, archive)}\n${join(values.to, 'restow.yaml')}`);

@@ -7,7 +7,7 @@ import { loadsOf, type Queue, queueOf, respond } from './response.ts';
 import { type Placement, schedule } from './scheduler.ts';
 
 /** Eight minutes of one call graph, at each rate in turn. */
-export interface Phase {
+export interface SimulatedPhase {
   mix: Mix;
   /** `mal` of delays drawn anew; undefined: they stay as they are. */
   additionalMilliseconds?: number;
@@ -16,7 +16,7 @@ export interface Phase {
 export interface Scenario {
   nodes: number;
   replicas: number;
-  phases: readonly Phase[];
+  phases: readonly SimulatedPhase[];
   /** Of the average response time, in ms. */
   target: number;
 }
@@ -137,7 +137,7 @@ function drawDelays(
   phase: number,
   nodes: number,
   { baseMilliseconds, additionalMilliseconds }: Parameters,
-  given: Phase,
+  given: SimulatedPhase,
 ): Float64Array {
   const range = {
     baseMilliseconds,

@@ -1,5 +1,6 @@
 import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
+import { parseDuration } from '../../src/kubernetes/pods/duration.ts';
 import { AMOUNT_RULES } from '../../src/model/input/amount-rules.ts';
 import { inDocumentOrder } from '../../src/model/input/document-order.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
@@ -8,7 +9,6 @@ import { Budgets } from '../../src/model/options/budgets.ts';
 import { MinimumSaving } from '../../src/model/options/minimum-saving.ts';
 import { Options } from '../../src/model/options.ts';
 import { PlainName } from '../../src/model/values/names.ts';
-import { parseDuration } from '../between/duration.ts';
 import type { RunPolicy } from '../between/run-policy.ts';
 import { parseWindow } from '../between/window.ts';
 import { type GivenPrices, Prices } from '../cluster/prices-file.ts';
@@ -67,7 +67,7 @@ const Config = z.strictObject({
     soak: DurationText.optional(),
     interval: z
       .string()
-      .refine((text) => (parseDuration(text) ?? 0) > 0, 'expected a duration of at least 1s, such as 5m')
+      .refine((text) => (parseDuration(text) ?? 0) >= 1_000, 'expected a duration of at least 1s, such as 5m')
       .optional(),
     surplusFor: DurationText.optional(),
     cooldown: DurationText.optional(),

@@ -1,11 +1,12 @@
 import type { Pod } from 'kubernetes-types/core/v1';
+import { metricsText } from '../../src/network/metrics-text.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { Lease } from '../execute/journal/lease.ts';
 import { isSweeperAlive } from '../execute/journal/sweeper-lease.ts';
 import { isGated, isLive, podsWithoutNode } from '../execute/observe/pods.ts';
 import { COUNTED } from '../metrics/counters.ts';
-import { Gauge, metricsText } from '../metrics/prometheus.ts';
+import { Gauge } from '../metrics/prometheus.ts';
 import { ABANDONED, needsClient } from './abandoned-run.ts';
 import { type Figures, publishedFigures } from './published.ts';
 import { reportMetrics } from './report-metrics.ts';

@@ -1,5 +1,5 @@
+import type { Metric } from '../../src/network/metrics-text.ts';
 import { realizedSaving } from '../../src/planning/realized-saving.ts';
-import type { Metric } from '../metrics/prometheus.ts';
 import type { Figures } from './published.ts';
 
 type Sample = readonly [labels: Record<string, string>, value: number | string | boolean | undefined];

@@ -1,7 +1,7 @@
 import type { ResolvedOptions } from '../../src/model/options.ts';
 import type { Move, PlanClaim } from '../../src/model/plan.ts';
 import { byName } from '../../src/model/replicas/placement.ts';
-import type { Asked, Planner } from '../planner/types.ts';
+import type { Planner, RequestBody } from '../planner/types.ts';
 import { Failure } from '../terminal/failure.ts';
 import { sparingCommitments } from './commitments.ts';
 import { fields, type Rename, same } from './fields.ts';
@@ -15,18 +15,18 @@ type Choice = { readonly nodes?: readonly string[]; readonly workloads?: readonl
 
 /** A planner that sees pseudonyms alone. What it answers has the names again, in messages, too. */
 export function anonymous(planner: Planner): Planner {
-  const ask = async <Question extends Pick<Asked, 'snapshot'>, Answer>(
+  const ask = async <Question extends Pick<RequestBody, 'snapshot'>, Answer>(
     question: Question,
     rest: (rename: Rename) => Partial<Question>,
-    answer: (asked: Question) => Promise<Answer>,
+    answer: (body: Question) => Promise<Answer>,
   ): Promise<Answer> => {
-    const asked = keepPseudonyms((pseudonyms) => ({
+    const body = keepPseudonyms((pseudonyms) => ({
       ...question,
       snapshot: anonymized(question.snapshot, pseudonyms),
       ...rest(sparingCommitments(question.snapshot, (kind, name) => pseudonyms.of(kind, name))),
     }));
     try {
-      return revealed(await answer(asked));
+      return revealed(await answer(body));
     } catch (error) {
       if (!(error instanceof Failure)) throw error;
       throw new Failure(revealed(error.message), error.exitCode);
@@ -34,26 +34,26 @@ export function anonymous(planner: Planner): Planner {
   };
   return {
     isLocal: planner.isLocal,
-    plan: (asked, onProgress) =>
+    plan: (body, onProgress) =>
       ask(
-        asked,
-        (rename) => ({ options: optionsOf(asked.options, rename) }),
+        body,
+        (rename) => ({ options: optionsOf(body.options, rename) }),
         (renamed) => planner.plan(renamed, onProgress),
       ),
-    explain: (asked) =>
+    explain: (body) =>
       ask(
-        asked,
+        body,
         (rename) => {
-          const { empty } = asked.reasons as { empty?: readonly string[] };
+          const { empty } = body.reasons as { empty?: readonly string[] };
           const nodes = empty?.map((name) => rename('node', name));
           return {
-            options: optionsOf(asked.options, rename),
-            reasons: { ...asked.reasons, ...(nodes && { empty: nodes }) },
+            options: optionsOf(body.options, rename),
+            reasons: { ...body.reasons, ...(nodes && { empty: nodes }) },
           };
         },
         planner.explain,
       ),
-    check: (asked) => ask(asked, (rename) => ({ plan: planOf(asked.plan, rename) }), planner.check),
+    check: (body) => ask(body, (rename) => ({ plan: planOf(body.plan, rename) }), planner.check),
   };
 }
 
@@ -94,7 +94,7 @@ function optionsOf<Options extends object>(options: Options, rename: Rename): Op
   };
 }
 
-/** The moves and the options: what else a plan claims is not asked about. */
+/** The moves and the options: what else a plan claims is not body about. */
 function planOf({ slots, options }: PlanClaim, rename: Rename): PlanClaim {
   const pools = new Set(options?.openable?.map(({ name }) => name));
   const target = (name: string): string => {

@@ -4,7 +4,7 @@ import type { RunContext } from '../execute/context.ts';
 import { slotGroups } from '../execute/journal/journal.ts';
 import { pause } from '../execute/journal/paused.ts';
 import { recordEvents, workloadEvents } from '../execute/status/events.ts';
-import { durationText } from './duration.ts';
+import { durationText } from './duration-text.ts';
 import { healthFailure } from './health.ts';
 import type { RunPolicy } from './run-policy.ts';
 import { soak } from './soak.ts';

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
+import { parseDuration } from '../../src/kubernetes/pods/duration.ts';
 import { withoutCredentials } from '../cluster/prometheus.ts';
 import { UsageError } from '../terminal/flags.ts';
 import { wholeNumber } from '../terminal/question-arguments.ts';
-import { parseDuration } from './duration.ts';
 import { parseWindow } from './window.ts';
 
 const REMOVERS = ['none', 'cluster-autoscaler', 'karpenter'] as const;

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { stringify } from 'yaml';
+import { yamlText } from '../../src/input/yaml.ts';
 import { agentConfig } from '../agent/config.ts';
 import { Kube } from '../cluster/kube.ts';
 import { CONNECTION_FLAGS, readFile } from '../cluster/source.ts';
@@ -66,9 +66,7 @@ ${HELP}`,
       ...(image === undefined ? [] : workloads({ image, agent, mayOpenNodes: values['open-nodes'] })),
     ];
     if (values['dry-run']) {
-      terminal.out(
-        objects.map((object) => stringify(object, { aliasDuplicateObjects: false })).join('---\n'),
-      );
+      terminal.out(objects.map(yamlText).join('---\n'));
       return 0;
     }
     await requireYes(`Install into ${kube.title}: ${titles(objects)}?`, values.yes, terminal);

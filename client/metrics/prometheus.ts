@@ -1,14 +1,5 @@
-/** Metrics of this process in Prometheus' text format, which has no more than this here needs. */
-
-type Labels = Readonly<Record<string, string>>;
-
-export interface Metric {
-  readonly name: string;
-  readonly help: string;
-  readonly type: 'counter' | 'gauge' | 'histogram';
-  /** Each as `suffix{labels} value`. */
-  samples(): Iterable<readonly [suffix: string, labels: Labels, value: number]>;
-}
+/** The metrics that a process keeps in memory. */
+import type { Labels, Metric } from '../../src/network/metrics-text.ts';
 
 export class Counter implements Metric {
   readonly type = 'counter';
@@ -82,22 +73,4 @@ export class Gauge implements Metric {
   *samples() {
     if (this.value !== undefined) yield ['', {}, this.value] as const;
   }
-}
-
-export const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
-
-export function metricsText(metrics: readonly Metric[]): string {
-  const lines = metrics.flatMap((metric) => [
-    `# HELP ${metric.name} ${metric.help}`,
-    `# TYPE ${metric.name} ${metric.type}`,
-    ...[...metric.samples()].map(
-      ([suffix, labels, value]) => `${metric.name}${suffix}${labelText(labels)} ${value}`,
-    ),
-  ]);
-  return `${lines.join('\n')}\n`;
-}
-
-function labelText(labels: Labels): string {
-  const pairs = Object.entries(labels).map(([name, value]) => `${name}=${JSON.stringify(value)}`);
-  return pairs.length === 0 ? '' : `{${pairs.join(',')}}`;
 }

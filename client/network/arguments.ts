@@ -1,4 +1,4 @@
-import { parseDuration } from '../between/duration.ts';
+import { parseDuration } from '../../src/kubernetes/pods/duration.ts';
 import { type Flags, type FlagValues, readFlags, UsageError } from '../terminal/flags.ts';
 
 const DAY_MS = 86_400_000;
@@ -28,7 +28,7 @@ export function countUpTo(max: number, flag: string, text: string | undefined): 
 /** @returns milliseconds */
 export function duration(flag: string, text: string): number {
   const milliseconds = parseDuration(text);
-  if (!milliseconds || milliseconds > DAY_MS)
+  if (milliseconds === undefined || milliseconds < 1_000 || milliseconds > DAY_MS)
     throw new UsageError(`--${flag} must be a duration from 1s to 24h, such as 10m, not ${text}`);
   return milliseconds;
 }

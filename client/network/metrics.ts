@@ -1,4 +1,4 @@
-import { metricsText } from '../metrics/prometheus.ts';
+import { metricsText } from '../../src/network/metrics-text.ts';
 
 /** One measurement: microseconds of a round trip, or bits per second. A failed one has no value. */
 export interface Sample {

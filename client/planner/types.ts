@@ -4,7 +4,7 @@ import type { Snapshot } from '../../src/model/snapshot.ts';
 import type { Explanation } from '../../src/reasons/explanation.ts';
 
 /** An unvalidated request body. The planner validates it. */
-export interface Asked {
+export interface RequestBody {
   readonly snapshot: Snapshot;
   readonly options: Record<string, unknown>;
 }
@@ -19,8 +19,11 @@ export type OnProgress = (progress: {
 export interface Planner {
   /** Runs in this process, so it reports progress and can be stopped. */
   readonly isLocal?: boolean | undefined;
-  plan(asked: Asked, onProgress?: OnProgress): Promise<Plan>;
-  explain(asked: Asked & { readonly reasons: Record<string, unknown> }, plan?: Plan): Promise<Explanation>;
+  plan(body: RequestBody, onProgress?: OnProgress): Promise<Plan>;
+  explain(
+    body: RequestBody & { readonly reasons: Record<string, unknown> },
+    plan?: Plan,
+  ): Promise<Explanation>;
   /** Without options, the plan is checked within those that it echoes. */
-  check(asked: Pick<Asked, 'snapshot'> & { readonly plan: PlanClaim }): Promise<CheckAnswer>;
+  check(body: Pick<RequestBody, 'snapshot'> & { readonly plan: PlanClaim }): Promise<CheckAnswer>;
 }

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { Plan } from '../../src/model/plan.ts';
 import { percent } from '../../src/planning/report/wording.ts';
-import type { Asked, Planner } from '../planner/types.ts';
+import type { Planner, RequestBody } from '../planner/types.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { StopRules } from './arguments.ts';
 
@@ -27,7 +27,7 @@ export class Search {
     return this.#stoppedBy === 'Ctrl-C' || this.#stoppedBy === '--time-limit';
   }
 
-  async plan(asked: Asked): Promise<Plan> {
+  async plan(body: RequestBody): Promise<Plan> {
     const { gap: wantedGap = -1, milliseconds = Number.POSITIVE_INFINITY } = this.#rules;
     const interrupt = (): void => {
       this.#stoppedBy = 'Ctrl-C';
@@ -36,7 +36,7 @@ export class Search {
     if (this.#planner.isLocal) process.once('SIGINT', interrupt);
     this.#terminal.status?.('Planning...');
     try {
-      return await this.#planner.plan(asked, async ({ cost, bill = cost, gap }) => {
+      return await this.#planner.plan(body, async ({ cost, bill = cost, gap }) => {
         const elapsed = performance.now() - this.#started;
         this.#terminal.status?.(
           `Planning ${Math.round(elapsed / 1000)}s: best ${bill} per hour, gap ${percent(gap)} (Ctrl-C accepts it)`,

@@ -2,7 +2,7 @@ import type { Snapshot } from '../../src/model/snapshot.ts';
 import type { ReportWarning } from '../../src/planning/report/format.ts';
 import { CLUSTER_FLAGS, CLUSTER_HELP, type ClusterState } from '../cluster/source.ts';
 import { PLANNER_FLAGS, PLANNER_HELP } from '../planner/planner.ts';
-import type { Asked } from '../planner/types.ts';
+import type { RequestBody } from '../planner/types.ts';
 import { Failure } from '../terminal/failure.ts';
 import { flagHelp, valueFlag } from '../terminal/flags.ts';
 import { OUTPUT_FLAGS, OUTPUT_HELP } from '../terminal/format.ts';
@@ -38,7 +38,7 @@ export const ASK_FLAGS = {
 type Values = Parameters<typeof optionsOf>[0] & { readonly namespace?: string | undefined };
 
 /** @throws UsageError or Failure */
-export function questionOf(values: Values, { snapshot, options: inFile }: ClusterState): Asked {
+export function questionOf(values: Values, { snapshot, options: inFile }: ClusterState): RequestBody {
   const options = { ...inFile, ...optionsOf(values) };
   const { namespace } = values;
   if (namespace === undefined) return { snapshot, options };

@@ -1,4 +1,4 @@
-import { stringify } from 'yaml';
+import { yamlText } from '../../src/input/yaml.ts';
 import { flagHelp, UsageError, valueFlag } from './flags.ts';
 
 export const OUTPUT_FLAGS = {
@@ -13,8 +13,7 @@ const FORMATS: ReadonlyMap<string, Format> = new Map<string, Format>([
   ['table', (_, table) => table()],
   ['wide', (_, table) => table()],
   ['json', (answer) => `${JSON.stringify(answer, null, 2)}\n`],
-  // Plans repeat nothing by reference, so no alias may appear.
-  ['yaml', (answer) => stringify(answer, { aliasDuplicateObjects: false })],
+  ['yaml', yamlText],
 ]);
 
 export const FORMAT_NAMES = [...FORMATS.keys()];

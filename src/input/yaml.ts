@@ -76,7 +76,7 @@ function refuseAliasExpansion(root: object, maxValues: number): void {
     }
 }
 
-/** One document of a YAML stream, with its leading separator. */
-export function yamlDocument(value: unknown): string {
-  return `---\n${dump(value, { noRefs: true, lineWidth: -1 })}`;
+/** Fields that are undefined are left out, as in JSON. Repeated objects are written in full, never as aliases. */
+export function yamlText(value: unknown): string {
+  return dump(value, { noRefs: true, skipInvalid: true, lineWidth: -1 });
 }

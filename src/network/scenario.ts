@@ -9,14 +9,14 @@ import {
 } from './generate-delays.ts';
 
 /** Delays from one moment on, until the next phase begins. */
-export interface Phase extends DelayRange {
+export interface DelayPhase extends DelayRange {
   startSeconds: number;
 }
 
 export interface Scenario {
   nodes: readonly string[];
   symmetric: boolean;
-  phases: readonly Phase[];
+  phases: readonly DelayPhase[];
   bandwidth?: BandwidthRange | undefined;
 }
 

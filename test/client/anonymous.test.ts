@@ -8,7 +8,7 @@ import { anonymized } from '../../client/anonymous/snapshot.ts';
 import { collectedFrom } from '../../client/cluster/collect.ts';
 import { pricesFrom, read } from '../../client/cluster/source.ts';
 import { embedded } from '../../client/planner/embedded.ts';
-import type { Asked } from '../../client/planner/planner.ts';
+import type { RequestBody } from '../../client/planner/planner.ts';
 import { run } from '../../client/run.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { mixedSnapshot } from '../generate/mixed-question.ts';
@@ -51,11 +51,11 @@ test('no name of a cluster is left in its snapshot', () => {
 });
 
 test('who sees pseudonyms plans the same, and the answer has the names again', async () => {
-  const asked: Asked = {
+  const asked: RequestBody = {
     snapshot,
     options: { strategy: 'heuristic', exclude: { nodes: ['wide-a-1'], workloads: ['shop/cart'] } },
   };
-  const seen: Asked[] = [];
+  const seen: RequestBody[] = [];
   const spied = anonymous({
     ...embedded,
     plan(question) {

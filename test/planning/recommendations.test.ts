@@ -55,6 +55,7 @@ const killed = { containerStatuses: [{ name: 'main', lastState: { terminated: { 
 const guaranteed = main('3', '1Gi', { limits: { cpu: '3000m', memory: '1024Mi' } });
 const young = { creationTimestamp: '2026-03-18T00:00:00Z' };
 test.each([
+  ['a VPA of another cluster', [vpa('web')], 'no Deployment'],
   ['six days', [web, history('web-0', { to: 6 * DAY })], 'history'],
   ['two weeks that are mostly a gap', [web, history('web-0', { observedSeconds: 2 * DAY })], 'history'],
   [

@@ -1,6 +1,6 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import { counted } from '../../../src/model/values/counted.ts';
-import { durationText } from '../../between/duration.ts';
+import { durationText } from '../../between/duration-text.ts';
 import type { Stage } from '../decide/step.ts';
 import type { Journal, Progress } from '../journal/journal.ts';
 import { type WorkloadStatus, workloadStatuses } from './workloads.ts';

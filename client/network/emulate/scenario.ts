@@ -24,7 +24,7 @@ export interface Link {
   readonly megabitsPerSecond: number | undefined;
 }
 
-export interface Phase {
+export interface EmulationPhase {
   readonly startSeconds: number;
   readonly uplink: number | undefined;
   /** In the order of the peers. */
@@ -34,7 +34,7 @@ export interface Phase {
 /** One node's outgoing links over time. */
 export interface Scenario {
   readonly peers: readonly Host[];
-  readonly phases: readonly Phase[];
+  readonly phases: readonly EmulationPhase[];
 }
 
 /** Checks the whole matrix, so that all nodes accept or refuse it alike, and returns one node's row. */
@@ -109,7 +109,11 @@ function lookup<Pair extends { from: string; to: string }>(
   return (from, to) => known.get(`${from} ${to}`) ?? (isSymmetric ? known.get(`${to} ${from}`) : undefined);
 }
 
-function rowOf({ startSeconds, latency, bandwidth }: Matrix, self: Host, peers: readonly Host[]): Phase {
+function rowOf(
+  { startSeconds, latency, bandwidth }: Matrix,
+  self: Host,
+  peers: readonly Host[],
+): EmulationPhase {
   const delay = lookup(latency?.pairs ?? [], latency?.symmetric ?? true);
   const rate = lookup(bandwidth?.pairs ?? [], false);
   // Each end adds half of a round trip.

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { BlockList, isIP, isIPv6 } from 'node:net';
 import { json } from 'node:stream/consumers';
-import { METRICS_TYPE } from '../../metrics/prometheus.ts';
+import { METRICS_TYPE } from '../../../src/network/metrics-text.ts';
 import { exposition, type Sample } from '../metrics.ts';
 import { roundTrip, serveEcho } from './echo.ts';
 import { Iperf } from './iperf.ts';

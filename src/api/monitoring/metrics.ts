@@ -1,4 +1,5 @@
 import type { OpenAPIHono } from '@hono/zod-openapi';
+import { type Labels, METRICS_TYPE, type Metric, metricsText } from '../../network/metrics-text.ts';
 import { databaseBytes } from '../../store/is-answering.ts';
 import { countJobs } from '../../store/job-counts.ts';
 import { JOB_STATES } from '../../store/jobs.ts';
@@ -6,17 +7,9 @@ import { storeOf } from '../auth/access.ts';
 import { type AppEnv, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 
-const TYPE = 'text/plain; version=0.0.4; charset=utf-8';
-
-interface Metric {
-  name: string;
-  help: string;
-  samples: { labels?: string; value: number }[];
-}
-
 /**
- * GET /metrics, for Prometheus. All of it is read from the database, so that it is the same whichever isolate answers: there are many,
- * and counters of one alone would go up and down. Requests are counted by Cloudflare, and logged.
+ * GET /metrics. Every value comes from the database, because a counter in memory would differ between isolates.
+ * Requests are counted by Cloudflare and in the log.
  */
 export function metrics(
   app: OpenAPIHono<AppEnv>,
@@ -37,7 +30,7 @@ export function metrics(
           content: {
             'text/plain': {
               schema: { type: 'string' },
-              example: text([jobsMetric(new Map([['succeeded', 12]])), waitingMetric(0)]),
+              example: metricsText([jobsMetric(new Map([['succeeded', 12]])), waitingMetric(0)]),
             },
           },
         },
@@ -48,40 +41,31 @@ export function metrics(
       const byState = new Map(states.map(({ state, jobs }) => [state, jobs]));
       const waiting = waitingSince === null ? 0 : (now() - waitingSince) / 1000;
       const size = db ? [sizeMetric(await databaseBytes(db))] : [];
-      return new Response(text([jobsMetric(byState), waitingMetric(waiting), ...size]), {
-        headers: { 'Content-Type': TYPE, 'Cache-Control': 'no-store' },
+      return new Response(metricsText([jobsMetric(byState), waitingMetric(waiting), ...size]), {
+        headers: { 'Content-Type': METRICS_TYPE, 'Cache-Control': 'no-store' },
       });
     },
   );
 }
 
+function gauge(name: string, help: string, ...samples: (readonly [Labels, number])[]): Metric {
+  return { name, help, type: 'gauge', samples: () => samples.map(([labels, value]) => ['', labels, value]) };
+}
+
 function jobsMetric(byState: ReadonlyMap<string, number>): Metric {
-  const samples = JOB_STATES.map((state) => ({
-    labels: `{state="${state}"}`,
-    value: byState.get(state) ?? 0,
-  }));
-  return { name: 'restow_jobs', help: 'Jobs that are stored, by state.', samples };
+  const samples = JOB_STATES.map((state) => [{ state }, byState.get(state) ?? 0] as const);
+  return gauge('restow_jobs', 'Jobs that are stored, by state.', ...samples);
 }
 
 /** Rounded, so that a tenant cannot watch the single writes of others. */
 function sizeMetric(bytes: number): Metric {
   const step = 10_000_000;
-  const help = 'Size of the database for all tenants, rounded up to 10 MB.';
-  return { name: 'restow_database_bytes', help, samples: [{ value: Math.ceil(bytes / step) * step }] };
+  return gauge('restow_database_bytes', 'Size of the database for all tenants, rounded up to 10 MB.', [
+    {},
+    Math.ceil(bytes / step) * step,
+  ]);
 }
 
-function waitingMetric(value: number): Metric {
-  const help = 'Age of the oldest job that has not ended.';
-  return { name: 'restow_oldest_open_job_seconds', help, samples: [{ value }] };
-}
-
-function text(all: readonly Metric[]): string {
-  return all
-    .flatMap(({ name, help, samples }) => [
-      `# HELP ${name} ${help}`,
-      `# TYPE ${name} gauge`,
-      ...samples.map(({ labels = '', value }) => `${name}${labels} ${value}`),
-    ])
-    .map((line) => `${line}\n`)
-    .join('');
+function waitingMetric(seconds: number): Metric {
+  return gauge('restow_oldest_open_job_seconds', 'Age of the oldest job that has not ended.', [{}, seconds]);
 }

@@ -36,7 +36,7 @@ export async function foresee(
   alert: Alert,
   now: number,
   since = now - MEMORY,
-): Promise<{ outcome: Outcome; asked: Asked | null; news: string[]; turn: number }> {
+): Promise<{ outcome: Outcome; asked: JobRequest | null; news: string[]; turn: number }> {
   const { incidents, last } = await knownTo(store, endpoint.id, alert.identities, since);
   const deployment = await deploymentByName(store, endpoint.deployment);
   const told = new Map(incidents.map(({ identity, ...each }) => [identity, each]));
@@ -53,7 +53,7 @@ export async function foresee(
 }
 
 /** The request for the job that an alert starts. */
-interface Asked {
+interface JobRequest {
   deployment: KnownDeployment;
   question: Question;
 }

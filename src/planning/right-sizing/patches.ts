@@ -1,7 +1,7 @@
 /** Request changes as the report lists them: one entry for each owner, with strategic merge patches for Git. */
 
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
-import { yamlDocument } from '../../input/yaml.ts';
+import { yamlText } from '../../input/yaml.ts';
 import { formatMoney, MONEY_SCALE } from '../../model/decimal.ts';
 import { resourceUnits } from '../../model/quantity.ts';
 import type { Resize } from '../../model/resizes.ts';
@@ -62,7 +62,7 @@ export function requestChanges(
           ? [{ autoscaler: autoscaler.name, resource, from: autoscaler.from, to: autoscaler.to }]
           : [],
       ),
-      patch: [ownerPatch(own), ...autoscalerPatches(own)].map(yamlDocument).join(''),
+      patch: [ownerPatch(own), ...autoscalerPatches(own)].map((patch) => `---\n${yamlText(patch)}`).join(''),
     }));
 }
 

@@ -36,6 +36,8 @@ const MIB = 1n << 20n;
 const KRR = { memoryPercent: 115n, floor: { cpu: 10n, memory: 100n * MIB } };
 
 export class Recommendations {
+  /** The targets of VPAs and scans that are no Deployment or StatefulSet of the dump. */
+  readonly unmatched = new Set<string>();
   readonly #usage: UsageByOwner;
   /** When the dump was taken, or 0 if it does not say. */
   readonly #time: number;
@@ -68,13 +70,17 @@ export class Recommendations {
     return { ...best, requests, ...(wasOomKilled(owner, container) && { obstacle: 'oom-kill' }) };
   }
 
-  #add(owner: Owner | undefined, container: unknown, recommendation: Recommendation): void {
-    if (!owner) return;
+  #add({ kind, namespace, name }: JsonRecord, container: unknown, recommendation: Recommendation): void {
+    const owner = this.#usage.find(kind, namespace, name);
+    if (!owner) {
+      this.unmatched.add(`${kind} ${namespace}/${name}`.slice(0, 100));
+      return;
+    }
     const known = this.#given.get(owner) ?? new Map<string, Recommendation[]>();
     const isNew = this.#isYoung(owner.object.metadata?.creationTimestamp);
     const obstacle = recommendation.obstacle ?? (isNew ? 'short-history' : undefined);
-    const name = String(container);
-    this.#given.set(owner, known.set(name, [...(known.get(name) ?? []), { ...recommendation, obstacle }]));
+    const key = String(container);
+    this.#given.set(owner, known.set(key, [...(known.get(key) ?? []), { ...recommendation, obstacle }]));
   }
 
   #addScan(object: JsonRecord): void {
@@ -90,7 +96,7 @@ export class Recommendations {
     );
     const isShort = Number(historyHours ?? Number.NaN) < MIN_HISTORY_DAYS * 24;
     const isKilled = /OOM/i.test(String(recordAt(info)['memory']));
-    this.#add(this.#usage.find(kind, namespace, name), container, {
+    this.#add({ kind, namespace, name }, container, {
       source: 'krr',
       requests: recommended,
       peak: {},
@@ -112,7 +118,7 @@ export class Recommendations {
       const isWide = RESOURCES.every(
         (resource) => (upper[resource] ?? 0n) > MAX_VPA_SPREAD * (requests[resource] ?? 0n),
       );
-      this.#add(this.#usage.find(kind, namespace, name), each['containerName'], {
+      this.#add({ kind, namespace, name }, each['containerName'], {
         source: 'vpa',
         requests,
         // The memory target is a percentile of daily peaks, so some days exceed it.

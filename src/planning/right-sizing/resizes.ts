@@ -29,6 +29,7 @@ const OBSTACLES = {
   operated: 'an operator that would undo a patch',
   'pod-level': 'pod-level resources',
   unsettled: 'pods whose requests differ from the template',
+  unmatched: 'a target that is no Deployment or StatefulSet of this cluster',
   autoscaler: 'an HPA whose scale point no patch can keep',
 } as const;
 type Obstacle = keyof typeof OBSTACLES;
@@ -53,9 +54,11 @@ export function rightSizingOf(
   index: ObjectIndex,
   usage: UsageByOwner,
 ): RightSizing | undefined {
-  const candidates = candidatesOf(snapshot, index, usage);
-  if (candidates.length === 0) return undefined;
-  const blocked = new Map<Obstacle, Set<string>>();
+  const recommendations = new Recommendations(index, usage);
+  const { unmatched } = recommendations;
+  const candidates = candidatesOf(snapshot, index, usage, recommendations);
+  if (candidates.length + unmatched.size === 0) return undefined;
+  const blocked = new Map<Obstacle, Set<string>>(unmatched.size > 0 ? [['unmatched', unmatched]] : []);
   const resizes = candidates.flatMap((candidate) => {
     const { namespace, name } = candidate.owner;
     const block = (obstacle: Obstacle): void =>
@@ -83,8 +86,12 @@ export function rightSizingOf(
   };
 }
 
-function candidatesOf(snapshot: Snapshot, index: ObjectIndex, usage: UsageByOwner): Candidate[] {
-  const recommendations = new Recommendations(index, usage);
+function candidatesOf(
+  snapshot: Snapshot,
+  index: ObjectIndex,
+  usage: UsageByOwner,
+  recommendations: Recommendations,
+): Candidate[] {
   const autoscalers = Map.groupBy(index.all('HorizontalPodAutoscaler'), ({ metadata, spec }) =>
     usage.find(spec?.scaleTargetRef?.kind, metadata?.namespace ?? 'default', spec?.scaleTargetRef?.name),
   );

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { Agent } from '../../../client/agent/agent.ts';
 import type { Kube } from '../../../client/cluster/kube.ts';
 import { SNAPSHOT_SENT } from '../../../client/metrics/counters.ts';
-import { metricsText } from '../../../client/metrics/prometheus.ts';
+import { metricsText } from '../../../src/network/metrics-text.ts';
 
 test('an agent that has never uploaded reports the time 0, so that its alert fires', async () => {
   const stop = new AbortController();

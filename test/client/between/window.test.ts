@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { durationText, parseDuration } from '../../../client/between/duration.ts';
+import { durationText } from '../../../client/between/duration-text.ts';
 import { nextOpening, parseWindow, type Window } from '../../../client/between/window.ts';
+import { parseDuration } from '../../../src/kubernetes/pods/duration.ts';
 
 function windowOf(text: string): Window {
   const window = parseWindow(text, 'UTC');
@@ -63,7 +64,9 @@ describe('a window', () => {
 });
 
 test('durations are parsed and formatted', () => {
-  expect(['1h30m', '10m', '45s', '0s'].map(parseDuration)).toEqual([5_400_000, 600_000, 45_000, 0]);
-  expect(['', '10', '1.5h', '5m1h', '-5s'].map(parseDuration)).toEqual(Array(5).fill(undefined));
+  expect(['1h30m', '1.5h', '10m', '45s', '0s'].map(parseDuration)).toEqual([
+    5_400_000, 5_400_000, 600_000, 45_000, 0,
+  ]);
+  expect(['', '10', '1d', '5 m', '-5s'].map(parseDuration)).toEqual(Array(5).fill(undefined));
   expect([0, 400, 61_000, 7_505_000].map(durationText)).toEqual(['0s', '0s', '1m 1s', '2h 5m']);
 });
