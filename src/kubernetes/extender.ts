@@ -27,7 +27,7 @@ export interface HostPriority {
 /** `MaxExtenderPriority` of the scheduler. */
 const TOP = 10;
 
-/** What a scheduler has sent; whatever is not as it should be is absent. */
+/** Reads a scheduler's request. Malformed fields are left out. */
 export function readExtenderArgs(body: unknown): ExtenderArgs {
   const fields = new Map(
     isRecord(body) ? Object.entries(body).map(([key, value]) => [key.toLowerCase(), value]) : [],

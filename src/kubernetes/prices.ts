@@ -11,7 +11,7 @@ import { type ClusterNode, locationOf } from './nodes/node.ts';
 import { retentionOf } from './nodes/retention.ts';
 import type { Warnings } from './warnings.ts';
 
-/** What an instance type costs per hour, somewhere and paid for somehow. */
+/** The hourly price of an instance type, by region and capacity type. */
 export type PriceRow = (typeof PriceRowSchema)['_output'];
 
 /** A sample of OpenCost's gauge `node_total_hourly_cost`, as Prometheus answers an instant query. */

@@ -191,7 +191,10 @@ function placement(
   return { hosted, pending };
 }
 
-/** A pod of a DaemonSet that says it must not be disturbed keeps its node; a static pod, which nobody can evict, does not. */
+/**
+ * A DaemonSet's pod with a do-not-disrupt annotation keeps its node. A static pod cannot be evicted anyway, and
+ * does not.
+ */
 function isDisturbed({ isMirror, reasons }: ClusterPod): boolean {
   return !isMirror && reasons.some(({ code }) => code === 'do-not-disrupt');
 }
@@ -200,7 +203,7 @@ function distinct<T>(values: readonly T[]): T[] {
   return [...new Map(values.map((value) => [JSON.stringify(value), value])).values()];
 }
 
-/** What the format does not take is said of the object that it came from, without the value. */
+/** Reports a value that the snapshot format rejects at the object it came from, without quoting it. */
 function refuse(
   snapshot: Snapshot,
   workloads: readonly PlacedWorkload[],

@@ -47,7 +47,7 @@ export const SNAPSHOT_WARNING_CODES = Object.keys(MEANING).sort(byName) as Snaps
 
 export interface SnapshotWarning {
   code: SnapshotWarningCode;
-  /** What it is about. */
+  /** The object that the warning is about. */
   subject: string;
   /** How many objects it concerns, the subject itself when it names no other. */
   count: number;

@@ -32,8 +32,8 @@ function carriedOut(workload: Workload, moves: readonly Move[]): Workload['repli
       throw new RangeError(`${workloadKey(workload)} ${replica} is not on ${from}`);
     nodes.set(replica, to);
   }
-  // What the workload says of all, no replica repeats; what has moved requests what the workload says. What it was seen to use
-  // is still the best that is known of it.
+  // Replicas omit what their workload states. A moved replica gets the workload's requests, but keeps its observed
+  // peak.
   return replicas.map(({ name, movable, movableReason, variant: { requests, peak, volumes } = {} }) => ({
     name,
     node: nodes.get(name) as string,

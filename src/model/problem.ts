@@ -38,8 +38,8 @@ export interface Problem extends SideRules, Links {
   readonly resourceNames: readonly string[];
 
   /**
-   * What the objective counts for a node in use, in money units per hour, [node]: its bill, 0 where the options keep it,
-   * and the surcharge on top where they drain it.
+   * The objective's price of a node in use, in money units per hour, [node]. It is 0 for a kept node, and includes
+   * the surcharge for a drained one.
    */
   readonly price: Float64Array;
   /** Money units per hour, [node]; 0 where the price is unknown. */
@@ -69,7 +69,7 @@ export interface Problem extends SideRules, Links {
   readonly open: Uint8Array;
   /** 1 where nothing is and nothing may arrive, [node]. */
   readonly closed: Uint8Array;
-  /** What replicas cost beside their nodes, by where they end; undefined where preferences weigh nothing. */
+  /** The cost of missed preferences. Undefined if they have no price. */
   readonly preferences: Preferences | undefined;
   /**
    * Further nodes like this one that may be opened but are not listed, [node]; undefined where all are listed. Plans use
@@ -93,7 +93,10 @@ export interface Problem extends SideRules, Links {
   readonly use: Float64Array;
   /** Request of one replica that arrives, [workload * resources + resource]. */
   readonly demand: Float64Array;
-  /** What one replica uses where it starts, [group * resources + resource]; undefined where that is `demand` everywhere. */
+  /**
+   * One replica's use of its original node, [group * resources + resource]. Undefined if that always equals
+   * `demand`.
+   */
   readonly release: Float64Array | undefined;
   /** 1 where both copies count during the slot, [resource]. */
   readonly transient: Uint8Array;
@@ -131,7 +134,7 @@ export interface Problem extends SideRules, Links {
   readonly longestRoundTrip: number;
   /** Price of one GB each way between two locations, in 10⁻¹² of the currency; undefined without traffic prices. */
   readonly tariff?: ((g: number, h: number) => bigint) | undefined;
-  /** What calls cost by where replicas end; undefined where they cost nothing. */
+  /** The cost of calls in the final placement. Undefined if they cost nothing. */
   readonly communication: Communication | undefined;
 
   /** Mbit/s that fit through from one node to another; what is not given counts as the most that is. */
@@ -184,7 +187,7 @@ export function mayArrive({ arrivalClass, arrivable, nodes }: Problem, group: nu
   return arrivable[arrivalClass[group] * nodes + node] === 1;
 }
 
-/** What one replica of the group gives back where it starts. */
+/** The amount that one replica of the group frees when it leaves. */
 export function released(problem: Problem, group: number, resource: number): number {
   const { release, demand, resources, groupWorkload } = problem;
   return release
@@ -193,8 +196,8 @@ export function released(problem: Problem, group: number, resource: number): num
 }
 
 /**
- * What a strategy decides: rows of [group, target node, slot from 1, replicas], flat. All are surge moves. Sorted by
- * slot, group, target; the slots used are 1..T without a hole.
+ * A strategy's result: flat rows of [group, target node, slot from 1, replicas], sorted by slot, group and target.
+ * No slot is empty.
  */
 export type Schedule = Int32Array;
 export const SCHEDULE_ROW = 4;

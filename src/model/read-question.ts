@@ -16,7 +16,7 @@ import type { Options } from './options.ts';
 import { PlanClaim } from './plan.ts';
 import type { Snapshot } from './snapshot.ts';
 
-/** What is asked: a snapshot and the user's choices. */
+/** A plan request: a snapshot and options. */
 export interface Question {
   snapshot: Snapshot;
   options: Options;
@@ -62,8 +62,8 @@ export function questionErrors(body: unknown, required: readonly string[], optio
 }
 
 /**
- * What is wrong with options of the right structure for a snapshot.
- * @param input the snapshot as it was given, of which the question has the part that can be read
+ * Checks well-formed options against a snapshot.
+ * @param input the snapshot as it was given; the request holds its readable part
  */
 export function choiceErrors({ snapshot, options }: Question, input: unknown, indexOf: Index): ErrorList[] {
   const lists = [
@@ -85,7 +85,7 @@ export function choiceErrors({ snapshot, options }: Question, input: unknown, in
   return [...lists, inMoney];
 }
 
-/** What a body lacks, and what it should not have. */
+/** Reports a body's missing and unknown fields. */
 export function fieldErrors(
   body: unknown,
   required: readonly string[],

@@ -144,9 +144,9 @@ function subjectsOf(
 }
 
 /**
- * The rules that each replica breaks on each node. After the slots of the plan it goes to each node and back: every rule judges all
- * arrivals in one replay.
- * @returns by subject and node; a node where nothing is broken is absent
+ * The rules that each replica would break on each node. One replay tests them all, with trial moves after the
+ * plan's slots.
+ * @returns violations by subject and node; a valid node is absent
  */
 function brokenBy(
   deployment: IndexedSnapshot,
@@ -214,7 +214,7 @@ function ranked(places: { node: string; cost: bigint | undefined }[], home: stri
     .map(({ cost: _, ...node }) => node);
 }
 
-/** What is unknown comes last. */
+/** Unknown costs come last. */
 function byCost(a: bigint | undefined, b: bigint | undefined): number {
   if (a === undefined || b === undefined) return Number(a === undefined) - Number(b === undefined);
   return a < b ? -1 : Number(a > b);

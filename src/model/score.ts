@@ -4,7 +4,7 @@ import type { Level } from './plan.ts';
 
 /** The objective of `docs/reference/options.md`, (2) of the paper, on public values. */
 
-/** What the objective looks at: the bill of the last placement (10⁻¹² of the currency), moves, slots. */
+/** The terms of the objective: the final bill in 10⁻¹² of the currency, moves and slots. */
 export interface Terms {
   price: bigint;
   moves: number;

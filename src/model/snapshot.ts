@@ -289,7 +289,7 @@ export function workloadKey(workload: { namespace?: string | undefined; name: st
   return `${workload.namespace ?? 'default'}/${workload.name}`;
 }
 
-/** The key that a reference means: `cart` is `default/cart`, or of the namespace that whoever names it is in. */
+/** Resolves a reference to `namespace/name`. A bare name is in the given namespace. */
 export function refKey(ref: string, namespace = 'default'): string {
   return ref.includes('/') ? ref : `${namespace}/${ref}`;
 }

@@ -60,7 +60,7 @@ const LIMIT: Fields<LimitRangeItem> = {
   type: 1,
 };
 
-/** What stands in the metadata of any object and means nothing here: a field, or a value of an annotation that has two. */
+/** Warns of unknown metadata fields, and of invalid values in Restow's annotations. */
 export function warnOfMeta(meta: Unvalidated<ObjectMeta>, kind: Kind, warnings: Warnings): void {
   hasOthers(meta, META, 'metadata', warnings);
   for (const [key, value] of meta.at('annotations').texts())

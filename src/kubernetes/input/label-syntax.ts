@@ -1,4 +1,4 @@
-/** What may be a label (apimachinery, `util/validation`): the scheduler and the API server read no selector with anything else. */
+/** The syntax of labels (apimachinery, `util/validation`). Kubernetes rejects a selector that breaks it. */
 
 const NAME = /^([A-Za-z0-9][A-Za-z0-9_.-]*)?[A-Za-z0-9]$/;
 const DOMAIN_PART = /^[a-z0-9]([a-z0-9-]*[a-z0-9])?$/;

@@ -49,7 +49,7 @@ export function readBudgets(
   });
 }
 
-/** What disruption budgets say against moving pods at all; pods that one covers and that may go have an empty list. */
+/** The pins that disruption budgets cause. A covered pod that may move has an empty list. */
 export function budgetReasons(budgets: readonly CoveringBudget[]): Map<ClusterPod, Reason[]> {
   const covering = new Map<ClusterPod, CoveringBudget[]>();
   for (const budget of budgets) {

@@ -6,7 +6,7 @@ export interface BudgetRule {
   readonly maxUnavailable?: Share | undefined;
 }
 
-/** What the disruption controller counts of the pods that a budget covers. */
+/** The disruption controller's counts for one budget. */
 export interface BudgetCount {
   /** Ready and not terminating. */
   readonly healthy: number;

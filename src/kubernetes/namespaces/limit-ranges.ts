@@ -7,13 +7,13 @@ import type { Reason } from '../pins/reasons.ts';
 import { limitsOf, requestsOf, templateRequests } from '../pods/container-requests.ts';
 import type { Warnings } from '../warnings.ts';
 
-/** What a container requests and is limited to that says nothing itself. */
+/** The default requests and limits of a container. */
 export interface ContainerDefaults {
   readonly requests: Amounts;
   readonly limits: Amounts;
 }
 
-/** What a pod, or each of its containers, must keep to when it is made. */
+/** The bounds that a new pod, or each of its containers, must keep. */
 interface Bounds {
   readonly object: string;
   readonly type: string | undefined;
@@ -46,7 +46,7 @@ export class LimitRanges {
     return this.#defaults.get(namespace) ?? NONE;
   }
 
-  /** Of a pod that is made anew as it is: admission refuses it (plugin LimitRanger, PodValidateLimitFunc). */
+  /** The LimitRange that would refuse a replacement of this pod (plugin LimitRanger, PodValidateLimitFunc). */
   refusalOf(spec: Unvalidated<PodSpec>, namespace: string): Reason | undefined {
     const { requests, limits } = this.defaultsOf(namespace);
     const containers = () =>
@@ -85,7 +85,7 @@ function readBounds(limit: Unvalidated<LimitRangeItem>, object: string): Bounds 
   };
 }
 
-/** What has a bound must be named: a minimum asks for a request, a maximum for a limit, their ratio for both. */
+/** A minimum requires a request, a maximum requires a limit, and a ratio requires both. */
 function isWithin({ requests, limits }: ContainerDefaults, { min, max, ratio }: Bounds): boolean {
   const request = (resource: string) => requests.get(resource) ?? 0n;
   return (

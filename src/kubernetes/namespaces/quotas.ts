@@ -23,7 +23,10 @@ const OTHER_OBJECTS = [
 ];
 /** Keys of quotas that a snapshot takes. */
 const STATED = /^((limits\.)?(cpu|memory|ephemeral-storage)|pods|count\/pods|requests\..+)$/;
-/** Of these every container must name its own amount where a quota has them (pkg/quota/v1/evaluator/core/pods.go, Constraints). */
+/**
+ * If a quota has one of these keys, every container must state that amount (pkg/quota/v1/evaluator/core/pods.go,
+ * Constraints).
+ */
 const NAMED: ReadonlySet<string> = new Set([
   'cpu',
   'memory',
@@ -33,10 +36,10 @@ const NAMED: ReadonlySet<string> = new Set([
   'limits.memory',
 ]);
 
-/** What the new copy of a pod takes. */
+/** The requests and limits of a replacement pod. */
 type NewAmounts = Pick<PlacedPod, 'requests' | 'limits'>;
 
-/** What quotas say of moves. */
+/** The effect of quotas on moves. */
 export interface QuotaRules {
   /** Those of namespaces with pods that may move. */
   readonly quotas: readonly Quota[];
@@ -77,7 +80,7 @@ function readQuota(
   warnings: Warnings,
 ): { stated?: Quota; kept: ReadonlySet<ClusterPod> } {
   const hard = readAmounts(quota.claimed.at('spec').at('hard'), 1n);
-  // What admission goes by, where the controller has not yet taken over what the spec says.
+  // Admission uses the status, which can lag behind the spec.
   const inForce = readAmounts(quota.claimed.at('status').at('hard'), 1n);
   const used = readAmounts(quota.claimed.at('status').at('used'));
   const inScopes = inScopesOf(quota, warnings);
@@ -120,14 +123,14 @@ function hasRoom(
   return now !== undefined && pods.reduce((sum, pod) => sum + takes(pod), now) <= most;
 }
 
-/** Of one new copy. */
+/** The amount of a quota key that one replacement takes. */
 function takenBy(copy: NewAmounts | undefined, key: string): bigint {
   const resource = quotaResource(key);
   if (resource === 'pods') return ONE;
   return (isOnLimits(key) ? copy?.limits : copy?.requests)?.get(resource) ?? 0n;
 }
 
-/** What new copies are limited to beyond the pods that run: the snapshot has one limit for both. */
+/** How far the replacements' limits exceed those of the running pods. The snapshot has only one limit for both. */
 function growthOf(pods: readonly ClusterPod[], takes: (pod: ClusterPod) => bigint, resource: string): bigint {
   return pods.reduce((sum, pod) => {
     const now = limitsOf(pod.object.claimed.at('spec'), NO_AMOUNTS).get(resource) ?? 0n;

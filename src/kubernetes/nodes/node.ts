@@ -8,7 +8,7 @@ import type { Warnings } from '../warnings.ts';
 import { capacityTypeOf } from './capacity-type.ts';
 import { isAnnotatedToStay } from './retention.ts';
 
-/** What is read of a node. */
+/** The fields of a Node that planning uses. */
 export interface ClusterNode {
   readonly object: Known<Node>;
   readonly name: string;

@@ -32,8 +32,8 @@ export class Overhead {
   }
 
   /**
-   * What is left for others, in each resource's own unit, of the resources asked for. What a node does not name it does not have; for
-   * `pods` a snapshot would take that as no limit, so it is stated.
+   * A node's capacity less its overhead, in each resource's unit. An unlisted resource is 0. `pods` is always
+   * stated, since a snapshot would read its absence as unlimited.
    */
   leftOn(node: ClusterNode, resources: Iterable<string>, warnings: Warnings): Map<string, bigint> {
     const { requests, pods } = this.#byNode.get(node.name) ?? { requests: NO_AMOUNTS, pods: 0n };

@@ -33,9 +33,9 @@ export const ADDON_MODE = 'addonmanager.kubernetes.io/mode';
 // Ours, too, written by `client/` while it carries a plan out. They say nothing to a snapshot.
 /** Of a Deployment: how many more replicas it has for now. */
 export const SURGE = 'restow.dev/surge';
-/** Of a pod: the move whose new copy it is, as `RUN/EPOCH.SLOT.NUMBER`. */
+/** On a replacement pod: its move, as `RUN/EPOCH.SLOT.NUMBER`. */
 export const MOVE = 'restow.dev/move';
-/** Of a node: the run that cordoned it. */
+/** On a node: the run that cordoned it. */
 export const CORDONED = 'restow.dev/cordoned-by';
 const OF_RUNS: ReadonlySet<string> = new Set([SURGE, MOVE, CORDONED]);
 

@@ -2,11 +2,11 @@ import type { ClusterPod } from '../pods/pod.ts';
 import { readVolumes } from '../volumes/volumes.ts';
 import type { Owner } from '../workloads/owners.ts';
 
-/** What becomes of pods with something in an emptyDir on disk, which a move loses. */
+/** Whether pods move although they would lose the data in an emptyDir on disk. */
 export const EMPTY_DIR_POLICIES = ['by-owner', 'move', 'stay'] as const;
 export type EmptyDirPolicy = (typeof EMPTY_DIR_POLICIES)[number];
 
-/** By default a StatefulSet is taken to need what it keeps, and nobody else. */
+/** By default, only a StatefulSet is assumed to need that data. */
 export function keepsEmptyDirs(
   { emptyDirs, emptyDirNames }: ClusterPod,
   { kind, template }: Owner,

@@ -7,7 +7,7 @@ export interface Immovable {
   /** `namespace/name`, as in the snapshot. */
   workload: string;
   reason: ReasonCode;
-  /** What stands in the way, when it is not the pod itself. */
+  /** The object that causes the pin, unless it is the pod itself. */
   object?: string;
   /** The replicas that it keeps; absent when it keeps all of the workload. */
   replicas?: string[];

@@ -42,7 +42,7 @@ export interface Judged {
   readonly localData: ReadonlySet<string>;
 }
 
-/** What each pod takes and demands as a replica, and everything that speaks against moving it. */
+/** Works out each pod's requests and rules as a replica, and every reason that pins it. */
 export function judge(
   hosted: readonly { pod: ClusterPod; node: ClusterNode }[],
   cluster: Cluster,

@@ -146,7 +146,7 @@ export function aboutReason(code: ReasonCode): string {
 
 export interface Reason {
   readonly code: ReasonCode;
-  /** What stands in the way, as `PodDisruptionBudget shop/web`, when it is not the pod itself. */
+  /** The object that causes the pin, such as `PodDisruptionBudget shop/web`, unless it is the pod itself. */
   readonly object?: string;
   /** A fact that `unpin` cannot override, although its code usually stands for a policy. */
   readonly isFixed?: boolean;

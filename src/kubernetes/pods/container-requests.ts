@@ -15,7 +15,7 @@ import {
   resizedRequests,
 } from './effective-requests.ts';
 
-/** What the API server makes of a container's resources: what has a limit and no request requests its limit. */
+/** A container's requests after the API server's defaulting: a limit without a request is also the request. */
 export function requestsOf(
   resources: Unvalidated<ResourceRequirements>,
   defaults: Amounts = NO_AMOUNTS,
@@ -55,7 +55,7 @@ function readState(status: Unvalidated<ContainerStatus>, states: Map<string, Res
   if (name !== undefined && state !== undefined) states.set(name, state);
 }
 
-/** Of a container, or of a pod with requests of its own. */
+/** The resize state of a container, or of a pod with pod-level requests. */
 function stateOf(status: Unvalidated<StatusResources>): ResizeState | undefined {
   const resources = status.at('resources');
   if (!resources.isGiven) return undefined;
@@ -98,7 +98,7 @@ interface StatusResources {
   resources?: ResourceRequirements;
 }
 
-/** What a resize makes of what is wanted. */
+/** Adjusts requests for a resize in progress. */
 interface Resized {
   container(name: string, wanted: Amounts): Amounts;
   pod(wanted: Amounts): Amounts;

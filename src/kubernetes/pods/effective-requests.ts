@@ -1,6 +1,6 @@
 import { type Amounts, larger, NO_AMOUNTS, plus } from '../input/amounts.ts';
 
-/** What a pod's request is made of. */
+/** The parts of a pod's request. */
 export interface RequestParts {
   readonly containers: readonly Amounts[];
   readonly initContainers: readonly InitRequest[];
@@ -16,9 +16,9 @@ export interface InitRequest {
 }
 
 /**
- * What the scheduler takes a pod to request (component-helpers `resource/helpers.go`, PodRequests): the larger of all that runs
- * together in the end and of each moment of the start, per resource; then pod-level requests instead, where they may be; then the
- * overhead of the runtime.
+ * A pod's request as the scheduler computes it (component-helpers `resource/helpers.go`, PodRequests). Per
+ * resource, it is the larger of the running containers' sum and the peak during initialization. Pod-level requests
+ * replace that, and the runtime's overhead is added.
  */
 export function effectiveRequests({ containers, initContainers, podLevel, overhead }: RequestParts): Amounts {
   let running = containers.reduce(plus, NO_AMOUNTS);
@@ -42,9 +42,10 @@ function isPodLevelResource(resource: string): boolean {
 }
 
 /**
- * What the API server takes a pod with limits of its own to request by itself (pkg/apis/core/v1/defaults.go, defaultPodRequests): what it
- * says, or else what its containers do, or else its limits. Huge pages can't be overcommitted: of them the containers say nothing here.
- * @param asked by the containers together
+ * The default pod-level requests of a pod with pod-level limits (pkg/apis/core/v1/defaults.go,
+ * defaultPodRequests): its own, or else its containers' sum, or else its limits. The containers do not count for
+ * huge pages, which cannot be overcommitted.
+ * @param asked the containers' sum
  */
 export function podLevelRequests(
   requests: Amounts,
@@ -56,13 +57,16 @@ export function podLevelRequests(
   return new Map([...own, ...overcommitted, ...requests]);
 }
 
-/** What the kubelet says of a container, or of a pod, that can be resized in place; only with `resources` it says anything. */
+/**
+ * The kubelet's view of a container or pod that can be resized in place. It exists only if the status has
+ * `resources`.
+ */
 export interface ResizeState {
   readonly allocated: Amounts;
   readonly actuated: Amounts;
 }
 
-/** What it requests while a resize may be under way (determineEffectiveRequests). */
+/** The requests that count during a resize (determineEffectiveRequests). */
 export function resizedRequests(
   wanted: Amounts,
   state: ResizeState | undefined,

@@ -9,7 +9,7 @@ import type { PlacedPod } from './placed-pod.ts';
 import type { ClusterPod } from './pod.ts';
 import { PodsByLabels } from './pods-by-labels.ts';
 
-/** What a pod says that decides about its place and that a snapshot can't say. */
+/** Scheduling rules that a snapshot cannot express. */
 const UNSAID: ReadonlySet<ReasonCode> = new Set(['other-scheduler', 'resource-claims', 'unknown-field']);
 
 /**
@@ -66,7 +66,7 @@ export function pendingWorkloads(
     .map((all) => ({ ...all, workload: { ...all.workload, replicas: {}, pending: all.pods.length } }));
 }
 
-/** Nobody has a place for it, and the scheduler looks for one. */
+/** Whether the pod is unscheduled and the scheduler is looking for a node. */
 function isWaiting(pod: ClusterPod, { nodes, overhead }: Cluster): boolean {
   return (
     pod.nodeName === undefined &&

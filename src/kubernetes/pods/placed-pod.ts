@@ -11,13 +11,13 @@ export interface PlacedPod {
   readonly pod: ClusterPod;
   readonly node: string;
   readonly owner: Owner;
-  /** What leaves: the running pod. */
+  /** The requests of the running pod. */
   readonly running: Amounts;
-  /** What arrives: of each resource the most that the template or a pod of the owner has. */
+  /** The requests of a replacement: per resource, the highest of the template and the owner's pods. */
   readonly requests: Amounts;
-  /** Of what arrives, as far as a quota sums it up. */
+  /** The limits of a replacement, for quotas. */
   readonly limits: Amounts;
-  /** What the new copy demands by itself. */
+  /** The replacement's own node selector, affinity and tolerations. */
   readonly own: NodeDemands;
   /** With what its volumes demand. */
   readonly demands: NodeDemands;

@@ -25,7 +25,7 @@ export interface Controller {
   readonly uid: string | undefined;
 }
 
-/** What is read of a pod that has not ended. */
+/** The fields of an unfinished Pod that planning uses. */
 export interface ClusterPod {
   readonly object: Known<Pod>;
   readonly namespace: string;
@@ -53,7 +53,7 @@ export interface ClusterPod {
   /** Volumes on disk whose contents a move loses, unless an annotation allows that. */
   readonly emptyDirNames: readonly string[];
   readonly priority: number;
-  /** What the pod itself says against moving it. */
+  /** Pins that come from the pod itself. */
   readonly reasons: readonly Reason[];
 }
 
@@ -132,7 +132,7 @@ const KUBE_SCHEDULERS = [
   'gke.io/optimize-utilization-scheduler',
 ];
 
-/** What a spec says against moving, whoever runs it. */
+/** The pins that a pod spec causes, whatever its owner. */
 export function reasonsOfSpec(spec: Unvalidated<PodSpec>, warnings: Warnings): ReasonCode[] {
   const codes: (ReasonCode | false)[] = [
     !KUBE_SCHEDULERS.includes(spec.at('schedulerName').text() || 'default-scheduler') && 'other-scheduler',

@@ -64,7 +64,7 @@ export class PodsByLabels {
   }
 }
 
-/** What it takes to compare a selector with the labels of one thing. */
+/** The work of matching a selector against one set of labels. */
 export function costOf(selector: Selector): number {
   return selector.reduce((sum, { values = [] }) => sum + 1 + values.length, 1);
 }

@@ -12,7 +12,7 @@ import type { Owner } from '../workloads/owners.ts';
 import { limitsOf, templateRequests } from './container-requests.ts';
 import { type ClusterPod, readHostPorts, reasonsOfSpec } from './pod.ts';
 
-/** What a pod made now would be: that is what arrives. */
+/** The replacement pod that the owner would create now. */
 export interface NewCopy {
   readonly requests: Amounts;
   readonly limits: Amounts;
@@ -48,7 +48,7 @@ export class Templates {
   copyOf(pod: ClusterPod, owner: Owner): NewCopy {
     const { template } = owner;
     const amounts = this.#amountsOf(pod, owner);
-    // What stays anyhow needs no comparison.
+    // A pinned pod needs no comparison with its template.
     if (!template?.isGiven || !owner.reasons.every(isPolicy))
       return { ...amounts, demands: pod.demands, reasons: [] };
     const { demands, reasons, others: known } = this.#demandsOf(owner, template);
@@ -64,7 +64,10 @@ export class Templates {
     };
   }
 
-  /** Of each resource the most that the template or a pod of it has: what admission gave to one it may give to another. */
+  /**
+   * Per resource, the highest amount in the template or any of its pods, since admission may raise a replacement's
+   * too.
+   */
   #amountsOf(pod: ClusterPod, owner: Owner): Pick<NewCopy, 'requests' | 'limits'> {
     const known = this.#amounts.get(owner);
     if (known) return known;
@@ -118,7 +121,7 @@ function strictest(pod: NodeDemands, template: NodeDemands, requests: Amounts): 
   };
 }
 
-/** What is asked of a pod beside its node, as texts of which equal ones are equal demands. */
+/** A pod's labels, pod rules, ports and volumes, as comparable texts. */
 interface Others {
   readonly nodeSelector: ReadonlyMap<string, string>;
   readonly texts: readonly ReadonlySet<string>[];

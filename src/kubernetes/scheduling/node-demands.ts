@@ -13,7 +13,7 @@ import { isLabelValue } from '../input/label-syntax.ts';
 import type { Unvalidated } from '../input/unvalidated.ts';
 import type { Warnings } from '../warnings.ts';
 
-/** What a pod demands of a node by itself. */
+/** A pod's own node selector, node affinity and tolerations. */
 export interface NodeDemands {
   readonly nodeSelector: ReadonlyMap<string, string>;
   /** Alternatives; undefined when any node will do, empty when none will. */

@@ -17,7 +17,7 @@ import type { PodSpread } from './pod-spread.ts';
 import type { PodTerm } from './pod-terms.ts';
 import type { PreferredTerm } from './preferences.ts';
 
-/** What a replica demands of others, and what others see of it, as a snapshot says it. */
+/** A replica's labels and required pod rules, in the snapshot's format. */
 export interface PodRules {
   /** Those that a selector of the dump asks for: no other label leaves this place. */
   readonly labels: Readonly<Record<string, string>>;
@@ -26,7 +26,7 @@ export interface PodRules {
   readonly spread: TopologySpreadConstraint[];
 }
 
-/** What a replica prefers of others, as a snapshot says it. */
+/** A replica's preferred pod rules, in the snapshot's format. */
 export interface PreferencesBetweenPods {
   readonly near: readonly WeightedPodAffinityTerm[];
   readonly apart: readonly WeightedPodAffinityTerm[];
@@ -50,8 +50,8 @@ export class RulesBetweenPods {
   readonly #terms = new Map<string, PodAffinityTerm | undefined>();
 
   /**
-   * @param pods those that are on a node, or that room is kept for on one
-   * @param strangers those of them that are no replicas
+   * @param pods those that are bound or nominated to a node
+   * @param strangers the unmanaged ones among them, which become no replicas
    */
   constructor(
     pods: readonly ClusterPod[],
@@ -153,7 +153,7 @@ export class RulesBetweenPods {
   }
 
   /**
-   * Pins `pods` if a stranger is among `others`.
+   * Pins `pods` if an unmanaged pod is among `others`.
    * @param topologyKey of an anti-affinity term. A terminating pod then closes only its own domain.
    */
   #respect(
@@ -180,7 +180,8 @@ export class RulesBetweenPods {
       return;
     }
     for (const { key } of spread.selector ?? []) this.#asked.add(key);
-    // One without any requirement counts nobody, and pods that end are not counted (podtopologyspread, countPodsMatchSelector).
+    // An empty selector counts no pods, and terminating pods never count (podtopologyspread,
+    // countPodsMatchSelector).
     if (!spread.selector?.length) return;
     const key = JSON.stringify([pod.namespace, spread.selector]);
     if (!seen.has(key)) {

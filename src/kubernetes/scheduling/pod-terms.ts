@@ -9,7 +9,7 @@ export interface PodTerm {
   readonly key: string;
   readonly selector: Selector | undefined;
   readonly namespaces: ReadonlySet<string>;
-  /** Of further namespaces; undefined: none. */
+  /** Selects further namespaces. Undefined selects none. */
   readonly namespaceSelector: Selector | undefined;
   readonly topologyKey: string;
 }
@@ -20,7 +20,7 @@ export interface Holder {
   readonly labels: ReadonlyMap<string, string>;
 }
 
-/** Of pod affinity and anti-affinity alike. */
+/** Reads the required terms of pod affinity or anti-affinity. */
 export function readPodTerms(affinity: Unvalidated<PodAffinity>, holder: Holder): PodTerm[] {
   return affinity
     .at('requiredDuringSchedulingIgnoredDuringExecution')
@@ -64,8 +64,8 @@ function keysOf(term: Unvalidated<Narrowed>) {
 }
 
 /**
- * What `matchLabelKeys` add to a selector: the pod's own values. Keys that the pod does not have add nothing. The API server writes the
- * same into the selector of what it stores since Kubernetes 1.31 (`pkg/registry/core/pod/strategy.go`).
+ * The requirements that `matchLabelKeys` adds, from the pod's own labels. Since Kubernetes 1.31, the API server
+ * also merges them into the stored selector (`pkg/registry/core/pod/strategy.go`).
  */
 export function requirementsOf(
   keys: readonly string[],

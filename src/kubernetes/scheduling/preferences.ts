@@ -11,7 +11,7 @@ export interface PreferredTerm {
   readonly term: PodTerm;
 }
 
-/** What a pod prefers and does not require. It keeps no pod: what a snapshot can't say is left out. */
+/** A pod's soft constraints. They never pin it, so those that a snapshot cannot express are dropped. */
 export interface Preferences {
   readonly nodes: readonly PreferredSchedulingTerm[];
   readonly near: readonly PreferredTerm[];

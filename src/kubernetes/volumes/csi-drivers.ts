@@ -2,9 +2,9 @@ import { type Amounts, NO_AMOUNTS, ONE } from '../input/amounts.ts';
 import type { Dump } from '../input/dump.ts';
 import type { Unvalidated } from '../input/unvalidated.ts';
 
-/** Of a driver that states no limit: more than a node can have. */
+/** Stands in for the limit of a driver that states none. */
 const UNLIMITED = 1_000_000n * ONE;
-/** What names of drivers may have (pkg/apis/storage/validation, ValidateCSIDriverName). */
+/** The longest driver name (pkg/apis/storage/validation, ValidateCSIDriverName). */
 const LONGEST_NAME = 63;
 
 /**

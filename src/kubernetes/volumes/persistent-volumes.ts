@@ -16,14 +16,14 @@ import { attachments, type CsiDrivers, readDriverName } from './csi-drivers.ts';
 import { type DiskSupport, diskKindOf } from './disk-kinds.ts';
 import type { VolumeUse } from './volumes.ts';
 
-/** What volumes say against moving a pod, and where it may go with them. */
+/** The pins that a pod's volumes cause, and the nodes that reach them. */
 export interface VolumeDemands {
   readonly reasons: readonly Reason[];
-  /** Of volumes that many nodes can have at once. */
+  /** The node affinity of volumes that several nodes can mount. */
   readonly terms: readonly NodeSelectorTerm[] | undefined;
   /** Those that one node can have at a time. */
   readonly single: readonly Volume[];
-  /** What it takes of the drivers' limits. */
+  /** Its volume attachments, by driver. */
   readonly attached: Amounts;
 }
 
@@ -71,7 +71,7 @@ export class PersistentVolumes {
     return { reasons, terms, single: single.slice(0, LIMITS.volumes), attached: attachments(resources) };
   }
 
-  /** Of the drivers' limits, what a pod takes that is no replica. */
+  /** The volume attachments of a pod that is no replica. */
   attachedBy(pod: ClusterPod): Amounts {
     return this.demandsOf(pod, pod.nodeName ?? pod.nominatedNode ?? '').attached;
   }
@@ -207,9 +207,8 @@ export function nodesOfLocalVolumes(dump: Dump, nodes: readonly ClusterNode[]): 
 }
 
 /**
- * What the labels of a PersistentVolume demand of nodes, where its provisioner says by them in which zones and region it is
- * (kube-scheduler, plugin VolumeZone).
- * @returns undefined when it has none of them
+ * Node selector terms from a PersistentVolume's zone and region labels (kube-scheduler, plugin VolumeZone).
+ * @returns undefined if it has none
  */
 export function termsOfLabels(volume: Known<PersistentVolume>): readonly NodeSelectorTerm[] | undefined {
   const labels = metaOf(volume).at('labels').texts();

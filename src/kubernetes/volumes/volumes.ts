@@ -11,7 +11,7 @@ export type VolumeUse =
   | { readonly kind: 'ephemeral'; readonly name: string }
   | { readonly kind: 'other' };
 
-/** What is the same on every node, or was never meant to last. */
+/** Volume types that are the same on every node, or hold only temporary data. */
 const HARMLESS: ReadonlySet<string> = new Set<keyof Volume | 'image'>([
   'configMap',
   'secret',
@@ -55,7 +55,7 @@ function readVolume(volume: Unvalidated<Volume>): VolumeUse[] {
   });
 }
 
-/** What was never meant to last: `Memory`, `HugePages`, `HugePages-2Mi`. */
+/** Whether an emptyDir's medium is `Memory` or huge pages, whose data is temporary. */
 function isInMemory(medium = ''): boolean {
   return medium === 'Memory' || medium.startsWith('HugePages');
 }

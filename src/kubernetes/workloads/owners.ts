@@ -15,7 +15,7 @@ import { isDaemonPod } from '../pods/daemons.ts';
 import { type ClusterPod, type Controller, controllersOf } from '../pods/pod.ts';
 import type { Warnings } from '../warnings.ts';
 
-/** What a pod belongs to: the workload is called after it. */
+/** A pod's top-level owner, after which its workload is named. */
 export interface Owner {
   readonly kind: string;
   readonly name: string;
@@ -218,7 +218,10 @@ function ifSo(holds: boolean, code: ReasonCode): Reason[] {
   return holds ? [{ code }] : [];
 }
 
-/** What keeps data may have to be handed over first, as operators of databases do. A Deployment's replicas are as good as one another. */
+/**
+ * An operator may have to hand over a StatefulSet's data before a pod stops. A Deployment's replicas are
+ * interchangeable.
+ */
 function operatorOf(meta: Unvalidated<ObjectMeta>): Reason[] {
   const [operator] = controllersOf(meta.at('ownerReferences'));
   return operator ? [{ code: 'owner-operated', object: `${operator.kind} ${operator.name}` }] : [];

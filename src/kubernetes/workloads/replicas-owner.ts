@@ -2,7 +2,7 @@ import type { HorizontalPodAutoscaler } from 'kubernetes-types/autoscaling/v2';
 import type { ManagedFieldsEntry, ObjectMeta } from 'kubernetes-types/meta/v1';
 import { ADDON_MODE } from '../pins/annotations.ts';
 
-/** Who sets `spec.replicas` of a workload again when somebody else has changed it. */
+/** A controller that resets a workload's `spec.replicas`. */
 export interface ReplicasOwner {
   /** `applier`: what applies a manifest again and again, from Git or on its own. */
   readonly code: 'operator' | 'autoscaler' | 'applier';
@@ -17,9 +17,9 @@ interface Scaled {
 }
 
 /**
- * Whoever changes the number of replicas of a workload that has such an owner is undone within seconds or minutes.
- * @param autoscalers of all namespaces; KEDA scales by such, too
- * @returns undefined when nobody is known to do so: a person with kubectl may always
+ * Finds the autoscaler or GitOps tool that would undo a change of the replica count.
+ * @param autoscalers the HPAs of all namespaces, including KEDA's
+ * @returns undefined if none is known
  */
 export function replicasOwner(
   { kind, metadata = {} }: Scaled,
@@ -61,7 +61,7 @@ const MANAGERS = [
 ] as const;
 /** Field managers that apply when a person wants it, and not again by themselves. */
 const BY_HAND = /^(kubectl|helm$|terraform|hashicorp|pulumi)/i;
-/** Of an object that Flux leaves alone for now. */
+/** This annotation pauses Flux for an object. */
 const FLUX_PAUSE = 'kustomize.toolkit.fluxcd.io/reconcile';
 const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
@@ -88,8 +88,8 @@ function setsReplicas({ fieldsV1 }: ManagedFieldsEntry): boolean {
 }
 
 /**
- * Whether the manifest of a tool may state the number of replicas. Who scales by hand takes the field over until the tool comes by again,
- * so the field being another's proves nothing; it being nobody's does.
+ * Whether a tool's manifest may state the replica count. Manual scaling takes over the field until the next sync,
+ * so only a field without any manager proves that it does not.
  */
 function mayState(
   lastApplied: string | undefined,

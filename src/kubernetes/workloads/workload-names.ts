@@ -3,7 +3,7 @@ import type { PlacedPod } from '../pods/placed-pod.ts';
 
 type Owned = Pick<PlacedPod, 'pod' | 'owner'> & { readonly classes: number };
 
-/** Of owners of one name, the first of these kinds has it; then kinds by name. */
+/** If owners share a name, these kinds get it first, and then the others alphabetically. */
 const FIRST = ['Deployment', 'StatefulSet', 'ReplicaSet'];
 /** Room for what is put behind a name of at most 253 characters. */
 const MAX_NAME = 230;

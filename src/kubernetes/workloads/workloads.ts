@@ -19,7 +19,7 @@ import { Names } from './workload-names.ts';
 export interface PlacedWorkload {
   readonly workload: Workload;
   readonly pods: readonly PlacedPod[];
-  /** What keeps each of them; empty for those that may move. */
+  /** The pins of each pod. Empty for a movable one. */
   readonly reasons: readonly (readonly Reason[])[];
 }
 
@@ -28,9 +28,9 @@ interface Class {
   readonly pods: readonly PlacedPod[];
 }
 
-/** What workloads need to know of all nodes. */
+/** The facts about all nodes that workloads need. */
 export interface NodesOfCluster {
-  /** Of all nodes: a toleration of anything else says nothing. */
+  /** The taints of all nodes. Tolerations of other taints are dropped. */
   readonly taints: readonly Taint[];
   readonly spotNodes: ReadonlySet<string>;
   readonly platforms: Platforms;
@@ -182,7 +182,7 @@ function toRequests(requests: Amounts): Workload['requests'] {
   );
 }
 
-/** What a pod that was made of an earlier template, or resized, requests where it runs. */
+/** The requests of a pod that came from an older template, or was resized. */
 function ownRequests(
   { running }: PlacedPod,
   arriving: Workload['requests'],

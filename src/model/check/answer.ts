@@ -8,7 +8,7 @@ import { checkPlan } from './index.ts';
 /** Violations that are shown; a plan can break a rule in every slot for every call. */
 export const MAX_VIOLATIONS = 1_000;
 
-/** What a check comes to, as the API answers it and the examples show it. */
+/** The result of a check, as the API returns it. */
 export interface CheckAnswer {
   valid: boolean;
   /** The first {@link MAX_VIOLATIONS}. */

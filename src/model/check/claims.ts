@@ -19,11 +19,10 @@ const PLAIN = [
 ] as const;
 
 /**
- * Rule claims: every number that a plan states equals the one recomputed from the snapshot, the options and the moves.
- * What it leaves out is not claimed. The subject is a JSON pointer into the plan; excess 1.
- *
- * Not judged, as they do not follow from the moves: strategy, binding, warnings, what a policy does not reach, work, the question's digest and the
- * solver version. Nor is a bound anything but possible: that no plan is below it is the solver's to prove.
+ * Rule claims: every number that a plan states equals the one recomputed from the snapshot, the options and the
+ * moves. The subject is a JSON pointer into the plan, and the excess is 1. Fields that do not follow from the
+ * moves are not checked: strategy, binding, warnings, a policy's unreached moves, work, the request's digest and
+ * the solver version. A bound is only checked to be possible.
  */
 export function claims({ plan, options, recomputed, snapshotDigest }: CheckContext): Violation[] {
   const blocks: Difference[] = [

@@ -47,7 +47,7 @@ export function communicationCosts(
   return { before, after };
 }
 
-/** Of all calls together. @param costOf one call, with the replicas of each workload per location */
+/** The total over all calls. @param costOf the cost of one call, given each workload's replicas per location */
 function beforeAndAfter(
   deployment: IndexedSnapshot,
   replay: Replay,

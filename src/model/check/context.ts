@@ -4,17 +4,17 @@ import type { Violation } from '../violation.ts';
 import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import type { Replay } from './replay.ts';
 
-/** What every rule is given. */
+/** The input of every rule. */
 export interface CheckContext {
   readonly deployment: IndexedSnapshot;
   readonly options: ResolvedOptions;
   readonly plan: PlanClaim;
   readonly replay: Replay;
-  /** Of the snapshot, where the caller has it. */
+  /** The snapshot's digest, if the caller has it. */
   readonly snapshotDigest: string | undefined;
   /** Computed when first asked for: a plan that claims nothing is checked without it. */
   recomputed(): Recomputed;
-  /** What another plan for the same question breaks. */
+  /** Checks another plan for the same request. */
   violationsOf(plan: PlanClaim): Violation[];
 }
 

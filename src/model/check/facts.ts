@@ -32,11 +32,11 @@ export interface WorkloadFacts {
   readonly mode: MoveMode;
   /** Undefined: never on spot nodes. */
   readonly spot: Spot | undefined;
-  /** What a replica demands of the node on which it arrives. */
+  /** The labels that a destination node must have. */
   readonly nodeSelector: readonly (readonly [key: string, value: string])[];
   /** Alternatives; undefined when nothing is required. */
   readonly nodeTerms: readonly NodeSelectorTerm[] | undefined;
-  /** What a replica prefers of its node. */
+  /** The preferred node affinity terms. */
   readonly preferredNodes: readonly PreferredSchedulingTerm[];
   readonly tolerations: readonly Toleration[];
   readonly hostPorts: readonly TakenPort[];
@@ -48,7 +48,7 @@ export interface WorkloadFacts {
   readonly rescheduled: boolean;
   /** Undefined without an autoscaler. */
   readonly maxReplicas: number | undefined;
-  /** What one replica requests, without zeros: the resource and the amount in its own unit. */
+  /** One replica's non-zero requests, each in its resource's unit. */
   readonly requests: Requests;
   /** Replicas at the start per node, sorted by node. */
   readonly counts: readonly { readonly node: number; readonly count: number }[];
@@ -66,16 +66,16 @@ export interface CarriedMove {
   readonly from: number;
   readonly to: number;
   readonly movable: boolean;
-  /** What the old copy requests: once moved, a replica requests what its workload says. */
+  /** The original's requests. After the move, those of the workload apply. */
   readonly released: Requests;
   readonly volumes: readonly Volume[];
   /** False when a later move of this slot moves the same replica: the copy comes, but does not stay. */
   last: boolean;
 }
 
-/** What the rules of capacity look at. */
+/** The amounts that the capacity rules add up. */
 export interface Counted {
-  /** What one replica counts where it arrives. */
+  /** The amounts of one arriving replica, by workload. */
   readonly workloads: readonly Pick<WorkloadFacts, 'requests'>[];
   readonly resources: readonly string[];
   readonly transient: readonly boolean[];

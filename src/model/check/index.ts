@@ -106,7 +106,7 @@ const RULE_ORDER = new Map(RULES.map((rule, index) => [rule, index]));
 export interface CheckResult {
   /** Sorted by slot, rule (as in `RULES`) and subject, which no two share; empty when the plan holds. */
   violations: Violation[];
-  /** What the plan's numbers are. Computed when first read. */
+  /** The plan's figures, computed when first read. */
   readonly recomputed: Recomputed;
   /** Rules that the snapshot itself breaks; no error. */
   inherited: Violation[];

@@ -38,7 +38,7 @@ export interface IndexedSnapshot {
   readonly allocatable: readonly (bigint | undefined)[];
   /** Use at the start, [node * resources + resource]. */
   readonly use: readonly bigint[];
-  /** What replicas use at peak. */
+  /** Observed peak usage. */
   readonly peaks: PeakFacts;
   readonly network: Network;
   readonly calls: readonly LimitedCall[];
@@ -51,7 +51,7 @@ export interface IndexedSnapshot {
   /** Undefined where no bandwidth is given. */
   readonly links: LinkFacts | undefined;
   readonly currency: string;
-  /** What replicas demand of each other. */
+  /** Affinity and spread rules between replicas. */
   readonly pods: PodFacts;
   /** Weights of what replicas prefer of each other and do not have, in a placement. */
   unkeptOfPods(placed: readonly Placed[]): number;
@@ -60,15 +60,15 @@ export interface IndexedSnapshot {
   claimUsers(namespace: string, claim: string): number;
   findNode(name: string): number | undefined;
   findWorkload(key: string): number | undefined;
-  /** Of a workload by name, as they are at the start. */
+  /** A workload's replicas at the start, by name. */
   replicas(workload: number): ReadonlyMap<string, ReplicaFacts>;
 }
 
 export interface ReplicaFacts {
   readonly node: number;
-  /** What the replica and its workload say. */
+  /** False if the replica or its workload is pinned. */
   readonly movable: boolean;
-  /** What it requests until it moves; `requests` of the workload where it says nothing else. */
+  /** Its requests until it moves. Default: those of the workload. */
   readonly requests: Requests;
   /** Those of the workload too. */
   readonly volumes: readonly Volume[];

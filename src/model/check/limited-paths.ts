@@ -16,7 +16,7 @@ export interface LimitedPath {
   readonly subject: string;
   /** Locations of the replicas at the start, along the path. */
   readonly starts: readonly ReadonlySet<number>[];
-  /** Of the chains at the start. */
+  /** The path's chains before the plan. */
   readonly atStart: Chains;
 }
 

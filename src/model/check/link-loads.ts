@@ -12,7 +12,7 @@ export interface LimitedLink {
   readonly subject: string;
 }
 
-/** What the rules about bandwidth are about. All traffic is in thousandths of a bit per second. */
+/** The links and traffic for the bandwidth rules. Traffic is in thousandths of a bit per second. */
 export interface LinkFacts {
   readonly links: readonly LimitedLink[];
   /** With whom a workload talks, and what one pair of replicas sends in each direction, [workload]. */
@@ -56,7 +56,7 @@ export function linkFacts(
   return { links: [...pairs, ...uplinks], partners, counts: workloads.map(({ counts }) => counts) };
 }
 
-/** What some links carry, copy by copy. */
+/** The load on links, updated as copies come and go. */
 export class LinkLoads {
   readonly #partners: LinkFacts['partners'];
   readonly #links = new Map<string, number[]>();
@@ -64,7 +64,7 @@ export class LinkLoads {
   readonly #copies: Map<number, number>[];
   /** [link] */
   readonly loads: bigint[];
-  /** What links carried before they were touched, since this was last cleared. */
+  /** The previous load of each link that changed since this map was cleared. */
   readonly touched = new Map<number, bigint>();
 
   constructor({ partners, counts }: LinkFacts, links: readonly LimitedLink[]) {

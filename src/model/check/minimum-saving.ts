@@ -19,7 +19,7 @@ export function minimumSaving({ deployment, options, plan: claim, replay }: Chec
   const least = { plan: money(plan), perMove: money(perMove) * BigInt(moves) };
   return (['plan', 'perMove'] as const).flatMap((subject): Violation[] => {
     const missing = least[subject] - saved;
-    // What is not asked for is no reason, also where a plan costs more than it saves.
+    // A minimum of zero is no limit, even for a plan that raises the bill.
     if (least[subject] === 0n || missing <= 0n) return [];
     const message = `the plan saves ${formatMoney(saved)} per hour with ${counted(moves, 'moves')}; the minimum is ${formatMoney(least[subject])}`;
     return [{ rule: 'minimum-saving', slot: 0, subject, excess: formatMoney(missing), message }];

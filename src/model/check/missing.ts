@@ -3,7 +3,7 @@ import type { Plan, Unreached } from '../plan.ts';
 import { leftToMove } from '../replicas/left-to-move.ts';
 import { byName } from '../replicas/placement.ts';
 
-/** What is left of a placement that a plan goes to, without the reasons. */
+/** The moves that a placement still lacks to reach a target. */
 export function missingFrom(target: Target, placement: Plan['placement']): Omit<Unreached, 'message'>[] {
   const placed = new Map(placement.map(({ workload, nodes }) => [workload, new Map(Object.entries(nodes))]));
   return target.flatMap(({ workload, nodes }) => {

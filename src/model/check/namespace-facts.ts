@@ -17,9 +17,12 @@ export interface QuotaFacts {
   /** `shop/team requests.cpu` */
   readonly subject: string;
   readonly resource: string;
-  /** What new copies of a slot may take together beside old ones; below 0 when the quota is, or will be, exceeded. */
+  /** The amount that a slot's surge copies may add. Negative if the quota is or will be exceeded. */
   readonly room: bigint;
-  /** What a new copy takes beside its old one, [workload]: 0 where the old one has gone by then. Undefined where it needs no room at all. */
+  /**
+   * The amount that one replacement adds, [workload]: 0 if the original stops first, and undefined if the quota
+   * does not count it.
+   */
   readonly taken: readonly (bigint | undefined)[];
 }
 
@@ -90,7 +93,7 @@ function quotaFacts(quota: Quota, key: string, workloads: readonly Workload[]): 
   return { subject: `${workloadKey(quota)} ${key}`, resource, room: left - growth, taken };
 }
 
-/** What a key sums up of a replica, and those that may have an amount of their own: none has a limit of its own. */
+/** A replica's amount for a quota key, and the replicas that have their own. Limits never differ by replica. */
 function summedUp({ requests, limits = {}, replicas }: Workload, key: string) {
   const resource = quotaResource(key);
   if (isOnLimits(key)) return { request: amountOf(limits, resource), list: [] };

@@ -8,7 +8,7 @@ import type { Replay } from './replay.ts';
 
 export type { Placed };
 
-/** What the last placement comes to. */
+/** The cost and counts of the final placement. */
 
 /** Replicas per node and workload in the end: all workloads, sorted by name; nodes without replicas left out. */
 export function finalPlacement(deployment: IndexedSnapshot, replay: Replay): Plan['placement'] {

@@ -4,11 +4,11 @@ import type { Node, Snapshot, Workload } from '../snapshot.ts';
 import type { Counted } from './facts.ts';
 import { allocatableOf, amounts, type Requests, transience } from './requests.ts';
 
-/** What replicas use at peak, or request where that is more, of the resources of which any has an observed peak. */
+/** The larger of peak and request, for each resource that has an observed peak. */
 export interface PeakFacts extends Counted {
   /** In the resource's own unit, undefined when there is no limit, [node * resources + resource]. */
   readonly allocatable: readonly (bigint | undefined)[];
-  /** Of a replica, until it moves. */
+  /** A replica's amounts until it moves. */
   findRunning(workload: number, replica: string): Requests | undefined;
 }
 
@@ -39,8 +39,8 @@ export function peakFacts(
 }
 
 /**
- * What each replica counts for where it runs, and one that arrives: it may come to do the work of any replica of its workload,
- * so it has the highest of their peaks.
+ * The amounts of each running replica, and of an arriving one. A replacement may take over the load of any
+ * replica, so it gets the highest peak.
  */
 function copiesOf(workload: Workload, resources: readonly string[]) {
   const highest = resources.map(() => 0n);

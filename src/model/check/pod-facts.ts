@@ -5,14 +5,14 @@ import type { Workload } from '../snapshot.ts';
 import { type DomainMap, Domains } from './domains.ts';
 import type { NodeFacts, WorkloadFacts } from './facts.ts';
 
-/** What replicas demand of each other, as the checker reads it: who counts, and where. Workloads are positions. */
+/** The rules between replicas, with the workloads and domains that each counts. Workloads are indices. */
 export interface PodFacts {
   readonly domains: Domains;
   /** Required affinity, [workload]; undefined where there is none. */
   readonly affinity: readonly (Near | undefined)[];
   /** Required anti-affinity that a workload has, or that is about it, [workload]. */
   readonly antiAffinity: readonly (readonly Apart[])[];
-  /** Spread constraints that are no wish, [workload]. */
+  /** Hard spread constraints, [workload]. */
   readonly spread: readonly (readonly Spread[])[];
 }
 

@@ -18,7 +18,7 @@ interface PodPreference {
   readonly maxSkew: number;
 }
 
-/** What a placement leaves unkept of preferences between replicas, as a sum of weights: see `docs/reference/options.md`, Preferences. */
+/** The total weight of the preferences between replicas that a placement misses (`docs/reference/options.md`). */
 export function podPreferenceWeights(
   workloads: readonly Workload[],
   facts: readonly WorkloadFacts[],

@@ -7,8 +7,8 @@ import { placedInTheEnd } from './outcome.ts';
 import type { Replay } from './replay.ts';
 
 /**
- * What all preferences that are not kept cost, in 10⁻¹² of the currency, now and in the end. No rule: they never stop a move.
- * Undefined where they weigh nothing.
+ * The cost of missed preferences before and after the plan, in 10⁻¹² of the currency. Undefined if they have no
+ * price.
  */
 export function preferenceCosts(
   deployment: IndexedSnapshot,

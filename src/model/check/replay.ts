@@ -7,12 +7,9 @@ import type { Requests } from './requests.ts';
 export type { CarriedMove };
 
 /**
- * What the moves of a plan do, slot by slot. All rules read this one replay.
- *
- * A broken plan is replayed as far as it has a meaning: a move of an unknown replica, to an unknown node or to the node
- * where the replica was just before the slot is skipped; a wrong `from` is taken for the node where the replica
- * was. Several moves of a replica in one slot all start there; each brings a copy, and the last one decides where
- * the replica is after the slot.
+ * The effect of a plan's moves, slot by slot, which all rules read. A broken plan is replayed as far as possible:
+ * a move of an unknown replica, to an unknown node or to its own node is skipped, and a wrong `from` is corrected.
+ * Several moves of one replica in a slot each add a copy, and the last decides where it ends.
  */
 export type Replay = readonly ReplayedSlot[];
 
@@ -38,7 +35,7 @@ interface ReplicaAt {
   /** Node just before the slot. */
   readonly at: number;
   readonly movable: boolean;
-  /** What it requests just before the slot. */
+  /** Its requests just before the slot. */
   readonly requests: Requests;
   readonly volumes: readonly Volume[];
 }

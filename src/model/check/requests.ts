@@ -2,7 +2,7 @@ import { resourceUnits } from '../quantity.ts';
 import { byName, countReplicas } from '../replicas/placement.ts';
 import type { Snapshot, Workload } from '../snapshot.ts';
 
-/** What one replica requests, without zeros: the resource and the amount in its own unit. */
+/** One replica's non-zero requests, each in its resource's unit. */
 export type Requests = readonly { readonly resource: number; readonly units: bigint }[];
 
 /** Sorted names of what replicas request. */

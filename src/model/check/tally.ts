@@ -75,7 +75,7 @@ export class Tally {
 
   /** The fewest copies of any domain but these two; undefined when there is no other. */
   leastBut(one: number, other: number): number | undefined {
-    // Of domains that are not in the map nothing needs to be known but that there is one.
+    // Domains that are not in the map are empty, so it only matters that one exists.
     if (this.map.domains - this.#before.size > 2) return 0;
     this.#least ??= Array.from({ length: this.map.domains }, (_, domain) => domain)
       .sort((a, b) => this.fewest(a) - this.fewest(b))
@@ -127,10 +127,10 @@ export class Tallies {
   }
 
   /**
-   * What the judge finds in each slot, while all tallies are in it.
-   * @param isJudged those of whose arrivals the judge asks
-   * @param prepare makes the tallies that the judge will ask for
-   * @param judge asked about the last move of each replica in the slot: one that goes on at once is rule one-move's
+   * Collects findings for each arrival, with all tallies set to its slot.
+   * @param isJudged selects the workloads whose arrivals are checked
+   * @param prepare creates the tallies that the callback will read
+   * @param judge called for each replica's last move in a slot; rule one-move reports the others
    */
   judge<Found>(
     replay: Replay,
@@ -144,7 +144,10 @@ export class Tallies {
     );
   }
 
-  /** What is found in each slot, while all tallies are in it. @param find asked with those that count somebody who moves */
+  /**
+   * Collects findings for each slot, with all tallies set to it.
+   * @param find gets the tallies that count a moving replica
+   */
   walk<Found>(
     replay: Replay,
     find: (entered: ReadonlySet<Tally>, carried: readonly CarriedMove[], slot: number) => Found[],

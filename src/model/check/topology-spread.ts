@@ -37,7 +37,7 @@ export function spreadOnArrival({ deployment, replay }: CheckContext): Violation
       return worst.excess > 0 ? [{ slot, subject, replica: stated.replica, ...worst }] : [];
     },
   );
-  // The same workload and node may be judged differently by where the replicas come from.
+  // The excess of one workload on one node can differ by the replicas' origin, so the largest is reported.
   found.sort((a, b) => b.excess - a.excess);
   return found.map(({ slot, subject, replica, excess, key }): Violation => {
     const message = `moving ${replica} may exceed the maxSkew of the topology spread constraint for ${key} by ${excess}`;
@@ -54,7 +54,7 @@ function excessOf(
   if (domain < 0) return 0;
   const tally = tallies.of(counted, map);
   const source = map.of[from];
-  // Of the other domains; that of the old copy still has it when the new one comes.
+  // The lowest count among the other domains. The original still counts in its own.
   let least = tally.leastBut(domain, source) ?? Number.POSITIVE_INFINITY;
   if (source >= 0 && source !== domain) {
     const isThere = counted.has(workload) && move.mode !== 'recreate';

@@ -5,7 +5,7 @@ import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import type { Replay } from './replay.ts';
 import { countUnrepaired, unrepaired } from './unrepaired.ts';
 
-/** What the options demand and the plan leaves. */
+/** The demands of `drain` and `repair` that a plan does not meet. */
 export interface Unmet {
   /** No breach: staying always is a plan. */
   readonly list: Violation[];

@@ -11,7 +11,7 @@ import { prepareCheck } from './index.ts';
 const MOST_TRIED = 2_000;
 const MOST_ALONE = 50;
 
-/** Of these a further move that goes back says nothing. */
+/** Rules that only a trial move and its return would break, so they are ignored. */
 const ABOUT_THE_TRY = new Set(['one-move', 'moved', 'contiguous']);
 
 /**
@@ -54,7 +54,7 @@ export function withReasons(
   });
 }
 
-/** One replica of each errand that has not moved, one that may move if there is any. */
+/** A trial move for each missing move, of a movable replica if there is one. */
 function triedMoves(
   snapshot: Snapshot,
   options: ResolvedOptions,

@@ -12,8 +12,8 @@ import { walkUse } from './use.ts';
 import { reachesVolumes } from './volume-node-affinity.ts';
 
 /**
- * What the option `repair` asks for and the plan leaves: replicas that never left a node where they could not arrive, by workload
- * and node, then nodes over their capacity and over their observed peak, in the end.
+ * The faults that remain despite `repair`: replicas still on a node that excludes them, then nodes above their
+ * capacity by requests or by peaks.
  */
 export function unrepaired(deployment: IndexedSnapshot, replay: Replay): Violation[] {
   const slot = replay.length;

@@ -1,6 +1,6 @@
 import type { Network } from './network.ts';
 
-/** What the chains of a path come to: each has, for every workload along it, one location with a replica. */
+/** The latency of a path's chains. A chain picks one location with a replica for each workload of the path. */
 export interface Chains {
   /** The longest of those whose latencies are all known, in microseconds; 0 when there is none. */
   readonly longest: number;

@@ -20,7 +20,7 @@ import { hostedInTheEnd } from './unmet.ts';
 import { volumeNodeAffinity } from './volume-node-affinity.ts';
 import { volumeRestrictions } from './volume-restrictions.ts';
 
-/** What kube-scheduler asks of the node where a pod arrives, the cheapest first; and nothing goes where all is to leave. */
+/** The scheduler's filters, cheapest first, and the rule that nothing arrives on a drained node. */
 const RULES: readonly ((context: CheckContext) => Violation[])[] = [
   nodeUnschedulable,
   nodeNotReady,
@@ -44,11 +44,10 @@ const PENDING = '';
 const MAX_TRIES = 20_000;
 
 /**
- * Workloads with pending replicas of which one would find a place among the nodes in use once a plan is done, each by itself, with the first
- * such node by name. The rules judge it as they judge a move that comes from nowhere and goes back. Of more than can be tried, those
- * of the highest priority are.
- * @param snapshot as it is in force
- * @returns undefined where nothing is pending
+ * Workloads with pending replicas of which one would fit after the plan, each tested alone, with the first such
+ * node by name. The test is a trial move. Above the limit on trials, the highest priorities go first.
+ * @param snapshot with the options applied
+ * @returns undefined if nothing is pending
  */
 export function wouldFit(snapshot: Snapshot, context: CheckContext): Plan['wouldFit'] {
   const pending = snapshot.workloads

@@ -10,8 +10,8 @@ export interface FoundError {
 }
 
 /**
- * What one check finds as it walks its part of the input in document order: the first {@link MAX_ERRORS} in full, the
- * rest only counted, so that a million errors cost a million additions.
+ * The errors of one check, in document order. Only the first {@link MAX_ERRORS} are kept and the rest counted, so
+ * a million errors stay cheap.
  */
 export class ErrorList {
   readonly found: FoundError[] = [];
@@ -48,7 +48,7 @@ export function show(value: unknown): string {
   return text.length > 60 ? `${text.slice(0, 57)}…` : text;
 }
 
-/** What a value is in JSON's words. */
+/** A value's JSON type. */
 export function kindOf(value: unknown): string {
   if (value === null) return 'null';
   if (Array.isArray(value)) return 'array';

@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import { counted } from '../values/counted.ts';
 import { kindOf, show } from './error-list.ts';
 
-/** What zod finds wrong with a value, in the words of all our errors. */
+/** A zod issue in the wording of our other errors. */
 export function issueWords(issue: z.core.$ZodIssue, value: unknown): string {
   const shown = show(value);
   switch (issue.code) {
@@ -24,7 +24,7 @@ export function issueWords(issue: z.core.$ZodIssue, value: unknown): string {
         return `${counted(value.length, 'elements')}; the minimum is ${issue.minimum}`;
       return issue.origin === 'string' ? 'must not be empty' : `${shown} is less than ${issue.minimum}`;
     default:
-      // Of an object our schemas say a whole sentence, of any other value what it is; zod says "Invalid …".
+      // An object's schema has a whole sentence as its message. Other schemas only name the expected value.
       return typeof value === 'object'
         ? issue.message
         : `${shown} is ${issue.message.replace(/^Invalid /, 'not a valid ')}`;

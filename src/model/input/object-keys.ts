@@ -10,11 +10,11 @@ export class ObjectKeys {
   count = 0;
   readonly #text: string;
   readonly #bytes: Uint8Array;
-  /** Of each kept key: its opening quote, the place behind its closing quote, a hash of the bytes in between. */
+  /** For each kept key: the offset of its opening quote, the offset after its closing quote, and a hash. */
   readonly #start: number[] = [];
   readonly #end: number[] = [];
   readonly #hash: number[] = [];
-  /** Of each open object: its first kept key, and all its keys as strings once they are many or one has escapes. */
+  /** For each open object: its first kept key, and its keys as strings once there are many or one has escapes. */
   readonly #first: number[] = [];
   readonly #all: (Set<string> | undefined)[] = [];
   readonly #decoder = new TextDecoder();

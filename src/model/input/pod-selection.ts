@@ -8,7 +8,7 @@ import type { ErrorList, Path } from './error-list.ts';
 import { field, text, workloadsOf } from './readable.ts';
 import { expressionFaults } from './selection.ts';
 
-/** What the shapes of `pod-scheduling.ts` do not say (core/v1 and apimachinery validation). */
+/** The validation of pod rules beyond their schema, after core/v1 and apimachinery. */
 
 const REQUIRED = 'requiredDuringSchedulingIgnoredDuringExecution';
 const PREFERRED = 'preferredDuringSchedulingIgnoredDuringExecution';
@@ -46,7 +46,7 @@ function selectorsOf(list: Place, within: readonly string[], errors: ErrorList):
   }
 }
 
-/** Kubernetes refuses both: the second constraint of a kind, and domains wanted of a wish. */
+/** Kubernetes refuses a duplicate constraint, and `minDomains` on a soft one. */
 function spreadFields(constraints: Place, errors: ErrorList): void {
   const seen = new Set<string>();
   for (const { value, path } of listAt(constraints)) {

@@ -52,7 +52,7 @@ export function quantityRange(snapshot: Snapshot, indexOf: Index, errors: ErrorL
   }
 }
 
-/** Of limits, which quotas sum up. */
+/** Checks that the limits, which quotas add up, stay within range. */
 export function limitRange({ workloads }: Snapshot, indexOf: Index, errors: ErrorList): void {
   const resources = new Set(workloads.flatMap(({ limits = {} }) => Object.keys(limits)));
   for (const resource of resources) {
@@ -73,7 +73,7 @@ export function limitRange({ workloads }: Snapshot, indexOf: Index, errors: Erro
   }
 }
 
-/** Of what replicas use at peak, or request where that is more. */
+/** Checks that the sums of peaks stay within range. */
 export function peakRange(snapshot: Snapshot, indexOf: Index, errors: ErrorList): void {
   for (const resource of peakedResources(snapshot.workloads)) {
     const peaks = snapshot.workloads.flatMap((workload) => {

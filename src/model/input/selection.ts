@@ -7,7 +7,7 @@ import type { Snapshot } from '../snapshot.ts';
 import { type ErrorList, type Path, show } from './error-list.ts';
 import { field, text, workloadsOf } from './readable.ts';
 
-/** What the shapes of `scheduling.ts` do not say: which operator takes which values (core/v1 validation). */
+/** The validation of selectors beyond their schema: which operator takes which values (core/v1). */
 
 const REQUIRED = ['affinity', 'nodeAffinity', 'requiredDuringSchedulingIgnoredDuringExecution'];
 const PREFERRED = ['affinity', 'nodeAffinity', 'preferredDuringSchedulingIgnoredDuringExecution'];
@@ -51,8 +51,8 @@ function fieldFaults(list: unknown, path: Path, errors: ErrorList): void {
 }
 
 /**
- * Of a selector of nodes or of workloads.
- * @param operators that it takes: another is found by the structure
+ * Validates the expressions of a node or workload selector.
+ * @param operators the valid ones; the schema reports any other
  */
 export function expressionFaults(
   list: unknown,

@@ -49,7 +49,7 @@ export function contradictions(
 /** Every replica is a pod, whether a node limits them or not. */
 const ALWAYS_KNOWN = 'pods';
 
-/** Of what nobody has or requests, nothing can be kept free: a misspelt name. */
+/** Headroom for a resource that no node has and no workload requests is probably misspelt. */
 export function unknownResources(
   { headroom = {}, openable = [] }: Options,
   errors: ErrorList,

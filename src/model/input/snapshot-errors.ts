@@ -70,7 +70,7 @@ const CHECKS: readonly ((snapshot: unknown, errors: ErrorList) => void)[] = [
   podSelectors,
 ];
 
-/** What is wrong with a snapshot, and as much of it as can be read: all of it when nothing is wrong. */
+/** A snapshot's errors, and the part of it that can be read. */
 export interface ReadSnapshot {
   lists: ErrorList[];
   part: Snapshot;

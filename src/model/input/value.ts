@@ -4,11 +4,11 @@ import { type ErrorList, kindOf } from './error-list.ts';
 import { issueWords } from './issue-words.ts';
 import { obvious } from './obvious.ts';
 
-/** What this code knows of a schema that zod keeps for itself. */
+/** Facts about a schema that zod does not expose. */
 export interface ValueRule {
   /** Accepts what the schema accepts, faster. */
   accepts(value: string | number): boolean;
-  /** What to write instead of a refused value, when that can be guessed. */
+  /** A suggested correction for a refused value. */
   hint(value: string | number): string | undefined;
 }
 export type ValueRules = ReadonlyMap<z.core.$ZodType, ValueRule>;

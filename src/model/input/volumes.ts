@@ -3,10 +3,7 @@ import { type ErrorList, type Path, show } from './error-list.ts';
 import { field, replicaListOf, text, volumesOf, workloadsOf } from './readable.ts';
 import { nodeSelectorTerms } from './selection.ts';
 
-/**
- * Which operator takes which values, in the node affinity of volumes; and that a claim is one thing, whoever names it: several nodes can have
- * it at once, or not.
- */
+/** Validates the node affinity of volumes, and that every use of a claim states the same access mode. */
 export function volumeRules(snapshot: unknown, errors: ErrorList): void {
   const claims = new Map<string, boolean>();
   for (const { volume, path, namespace } of allVolumes(snapshot)) {
@@ -27,7 +24,7 @@ export function volumeRules(snapshot: unknown, errors: ErrorList): void {
   }
 }
 
-/** Of workloads and of their replicas. */
+/** The volumes of workloads and of their replicas. */
 function* allVolumes(snapshot: unknown): Generator<{ volume: unknown; path: Path; namespace: string }> {
   for (const [w, workload] of workloadsOf(snapshot).entries()) {
     const namespace = text(workload, 'namespace') ?? 'default';

@@ -29,7 +29,7 @@ export const Bandwidth = z
   });
 export type Bandwidth = z.infer<typeof Bandwidth>;
 
-/** Of the option `bandwidthHeadroom`. */
+/** The schema of the option `bandwidthHeadroom`. */
 export const BandwidthHeadroom = z
   .int()
   .min(0)
@@ -39,14 +39,14 @@ export const BandwidthHeadroom = z
 /** Rules bandwidth and uplink-bandwidth count thousandths of a bit per second, in whole numbers. */
 export const BIT_DECIMALS = 3;
 
-/** What a link may carry. @param headroom in percent */
+/** A link's usable bandwidth. @param headroom in percent */
 export function roomOn(megabitsPerSecond: number, headroom = 0): bigint {
   return BigInt(megabitsPerSecond) * 10_000_000n * BigInt(100 - headroom);
 }
 
 /**
- * What one pair of a caller and a callee sends, in each direction, rounded up.
- * @param stress bytes per second, over all pairs of replicas together
+ * The traffic of one caller and one callee in each direction, rounded up.
+ * @param stress bytes per second, over all pairs
  */
 export function loadOfPair(stress: bigint, pairs: bigint): bigint {
   return (8000n * stress + pairs - 1n) / pairs;

@@ -8,9 +8,9 @@ import { BYTE_DECIMALS } from './communication.ts';
 import { longestRoundTrip } from './longest-round-trip.ts';
 
 /**
- * What communication costs in the objective. Each pair of replicas pays for its bytes in whole steps, rounded up, so that the sum is
- * linear in who is where and as coarse as it may be: proofs need small numbers. A step is the largest power of ten of which all pairs
- * together cost at least `FINENESS` each on average when everything is as far apart as can be.
+ * The unit of communication cost in the objective. Each pair of replicas pays in whole steps, rounded up, which
+ * keeps the sum linear and the numbers small enough for proofs. A step is the largest power of ten at which the
+ * mean pair's worst case is at least `FINENESS` steps.
  */
 export interface CommunicationScale extends CostScale {
   /**

@@ -23,10 +23,10 @@ export type Communication = z.infer<typeof Communication>;
 export const BYTE_DECIMALS = 6;
 
 /**
- * What one call costs, in 10⁻⁶ bytes, rounded up.
- * @param stress bytes per second, over all pairs of replicas together
- * @param pairs of a caller and a callee
- * @param roundTrips microseconds, added up over these pairs
+ * A call's bytes in flight, in 10⁻⁶ bytes, rounded up.
+ * @param stress bytes per second, over all pairs
+ * @param pairs the number of caller and callee pairs
+ * @param roundTrips the sum of their round trips, in microseconds
  */
 export function costOfCall(stress: bigint, pairs: bigint, roundTrips: bigint): bigint {
   return (stress * roundTrips + pairs - 1n) / pairs;

@@ -49,13 +49,13 @@ export interface Choices {
   target?: Target | undefined;
 }
 
-/** What is not in force is absent. */
+/** An option that is not in force is absent. */
 export interface ResolvedChoices {
   budgets?: ResolvedBudgets;
   keep?: ResolvedNodes;
   drain?: ResolvedNodes;
   repair?: boolean;
-  /** Of each resource a percentage or an amount. */
+  /** A percentage or an amount for each resource. */
   headroom?: Record<string, string>;
   reserve?: ReserveParts;
   pools?: Pool[];

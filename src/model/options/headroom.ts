@@ -42,7 +42,7 @@ function canonicalRoom(resource: string, room: string | number): string {
   return percent === undefined ? formatUnits(resource, resourceUnits(resource, room)) : `${percent}%`;
 }
 
-/** What is left of `allocatable`, in the resource's own unit; less than 0 where there is not as much. */
+/** `allocatable` less the headroom, in the resource's unit. It may be negative. */
 export function withoutHeadroom(resource: string, allocatable: bigint, room: string | number): bigint {
   const percent = percentOf(room);
   if (percent === undefined) return allocatable - resourceUnits(resource, room);

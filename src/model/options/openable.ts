@@ -30,7 +30,7 @@ export function isCatalog(pools: readonly OpenablePool[]): boolean {
   return pools.reduce((sum, { count }) => sum + count, 0) > LIMITS.nodes;
 }
 
-/** Of a catalogue, the nodes that are used and one more of each pool, which stands for the others as an empty domain. */
+/** For a large catalog: the nodes in use and one more per pool, which stands for the rest as an empty domain. */
 function listedNumbers(pools: readonly OpenablePool[], used: Iterable<string>): number[][] {
   if (!isCatalog(pools)) return pools.map(({ count }) => Array.from({ length: count }, (_, i) => i + 1));
   const find = openedIn(pools);

@@ -27,7 +27,7 @@ function isShare(value: string | number): boolean {
     : PERCENT.test(value);
 }
 
-/** Of a percentage such as "20%", 20; undefined for anything else. */
+/** 20 for "20%". Undefined for anything but a percentage. */
 export function percentOf(value: string | number): bigint | undefined {
   const match = PERCENT.exec(String(value));
   return match ? BigInt(match[1]) : undefined;

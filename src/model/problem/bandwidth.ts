@@ -7,7 +7,7 @@ export interface LinkLimit {
   readonly from: number;
   /** −1: all other nodes together. */
   readonly to: number;
-  /** What it may carry in each direction, less what the options keep free. */
+  /** Its bandwidth in each direction, less the headroom. */
   readonly room: number;
   /** The same with nothing kept free. */
   readonly bandwidth: number;
@@ -16,7 +16,7 @@ export interface LinkLimit {
 export interface Links {
   /** Pairs of nodes by name, then uplinks by name. */
   readonly links: readonly LinkLimit[];
-  /** What one pair of a caller and a callee sends in each direction, in thousandths of a bit per second, [traffic]. */
+  /** The traffic of one caller and one callee in each direction, in thousandths of a bit per second, [traffic]. */
   readonly loads: Float64Array;
 }
 

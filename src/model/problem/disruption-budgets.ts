@@ -58,7 +58,7 @@ function linear(
     const percent = Number.parseInt(least, 10);
     return [{ surge: percent, recreate: 100, most: 100 * healthy - percent * wanted }];
   }
-  // What must stay is at least nothing.
+  // No more pods can be recreated than are healthy.
   const atLeastNone = { surge: 0, recreate: 1, most: healthy };
   if (typeof maxUnavailable === 'number')
     return [{ surge: 1, recreate: 1, most: maxUnavailable - wanted + healthy }, atLeastNone];

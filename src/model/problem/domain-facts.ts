@@ -4,14 +4,14 @@ import type { Node } from '../snapshot.ts';
 import type { Groups, RunningWorkload } from './groups.ts';
 import { Topologies } from './topologies.ts';
 
-/** What the domain rules are made from. Workloads are those that run, by position. */
+/** The input of the domain rules. Workloads are indices of those with replicas. */
 export interface DomainFacts {
   readonly nodes: readonly Node[];
   readonly running: readonly RunningWorkload[];
   readonly groups: Groups;
   /** 1 where the old copy goes before the new one comes, [workload]. */
   readonly recreate: Uint8Array;
-  /** What each demands of others, [workload]. */
+  /** Required affinity and spread terms, [workload]. */
   readonly demands: readonly ReturnType<typeof podDemands>[];
   readonly namespaces: readonly string[];
   readonly topologies: Topologies;

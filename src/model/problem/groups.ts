@@ -45,12 +45,12 @@ interface Group {
 
 export interface Grouped {
   groups: Groups;
-  /** What the replicas have of their own, [group]. */
+  /** The replicas' own requests, peaks and volumes, [group]. */
   variants: readonly (Variant | undefined)[];
   replicaName: Problem['replicaName'];
 }
 
-/** What keeps replicas, besides what they and their workloads say. */
+/** Causes that pin replicas, beside their own `movable` fields. */
 export interface Kept extends MayMove {
   /** Rules that let no replica of a workload move, [workload]. */
   frozen: ReadonlySet<number>;
@@ -133,7 +133,7 @@ function counted(
     });
 }
 
-/** Of replicas with names or something of their own. */
+/** The groups of a workload whose replicas are listed one by one. */
 function listed(
   index: number,
   workload: Workload,
@@ -167,7 +167,7 @@ function naming(
   // Neither `running` nor `list`: what is returned lives as long as the problem, and they are large.
   const names = running.map(({ workload }) => workload.name);
   const given = list.flatMap((group) => group.names ?? []);
-  // Of a group with names, where they start in `given`; otherwise −1.
+  // For a group with names, their offset in `given`. Otherwise −1.
   const firstGiven = new Int32Array(groups.groups);
   const firstIndex = new Int32Array(groups.groups);
   for (let group = 0, at = 0; group < groups.groups; group++) {

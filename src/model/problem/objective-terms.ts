@@ -3,7 +3,7 @@ import type { Topology } from './topologies.ts';
 
 /** What calls cost in the objective, in money units per hour: the weight of their delay plus their traffic charges. */
 export interface Communication {
-  /** Of one pair of replicas of `traffic[call]`, the caller in location g and the callee in h. */
+  /** The price for one pair of replicas of `traffic[call]`, with the caller in location g and the callee in h. */
   price(call: number, g: number, h: number): number;
   /** Positions in `traffic` of the calls that a workload is part of, [workload]. */
   readonly callsOf: readonly (readonly number[])[];
@@ -20,7 +20,7 @@ export interface Communication {
 export interface RoutedCalls {
   /** 1 for such a call, [call]. */
   readonly calls: Uint8Array;
-  /** Of one caller in location g whose nearest callee is in h. */
+  /** The price for one caller in location g whose nearest callee is in h. */
   price(call: number, g: number, h: number): number;
   /** Whether a caller in g prefers h to another location. This is a strict total order. */
   isNearer(g: number, h: number, other: number): boolean;
@@ -44,7 +44,7 @@ export interface PodPreference extends Topology {
   readonly maxSkew: number;
 }
 
-/** What preferences that are not kept cost, in money units per hour. */
+/** The cost of missed preferences, in money units per hour. */
 export interface Preferences {
   /**
    * For each replica of an arrival class that ends on a node, as far as the two alone decide: preferred node affinity, taints
@@ -56,7 +56,7 @@ export interface Preferences {
   readonly most: number;
 }
 
-/** What is broken at the start and can be put right: each replica that leaves, and each cell, is worth one `surcharge`. */
+/** The faults that `repair` can fix. Each misplaced replica and each overfull cell is worth one `surcharge`. */
 export interface Repair {
   /** Why replicas of the group could not arrive where they are, [group]. */
   readonly misplaced: readonly (Misplacing | undefined)[];

@@ -18,11 +18,11 @@ export function peakName(resource: string): string {
 
 /** Rule peak-usage as a resource: a replica takes its observed peak, or what it requests where that is more. */
 export interface PeakResource {
-  /** Of the snapshot. */
+  /** The resource's name in the snapshot. */
   resource: string;
-  /** What one replica takes where it arrives, the most of any of its workload, [workload]. */
+  /** The amount of an arriving replica, which is the highest in its workload, [workload]. */
   arriving: bigint[];
-  /** What one replica takes where it starts, [group]. */
+  /** The amount of a replica on its original node, [group]. */
   running: bigint[];
 }
 

@@ -42,11 +42,11 @@ export function quotaBudgets({ quotas = [] }: Snapshot, running: readonly Runnin
 }
 
 interface Taken {
-  /** Of one new copy. */
+  /** The amount of one replacement. */
   request: bigint;
   /** Whether its old copy has gone when it comes. */
   isReplaced: boolean;
-  /** Of all replicas now, and more once they have started anew. */
+  /** The amount of all replicas now, and its growth once they have restarted. */
   now: bigint;
   growth: bigint;
 }

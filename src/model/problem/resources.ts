@@ -44,11 +44,11 @@ type Resources = Pick<
 /** A resource of the problem, in its own unit. */
 interface Dimension {
   name: string;
-  /** Of one replica that arrives, [workload]. */
+  /** The amount of one arriving replica, [workload]. */
   arriving: bigint[];
-  /** What one replica takes where it starts, of the groups in which that may be something else. */
+  /** The amounts of groups whose replicas have their own requests. */
   own: { group: number; units: bigint }[];
-  /** Of each node what may be in use where something arrives; undefined when that has no limit. */
+  /** Each node's capacity for arrivals. Undefined if it is unlimited. */
   offered: (bigint | undefined)[];
   isTransient: boolean;
 }
@@ -134,7 +134,7 @@ export function resourcesOf(
   };
 }
 
-/** What may be in use on a node where something arrives; undefined when that has no limit. */
+/** A node's capacity less the headroom. Undefined if it is unlimited. */
 function roomOn(node: Node, resource: string, headroom: string | undefined): bigint | undefined {
   const units = allocatableUnits(node, resource);
   if (units === undefined || headroom === undefined) return units;
@@ -142,7 +142,7 @@ function roomOn(node: Node, resource: string, headroom: string | undefined): big
   return left > 0n ? left : 0n;
 }
 
-/** What the replicas of some groups request in place of what their workload says, in the resource's own unit. */
+/** The requests of groups that differ from their workload's, in the resource's unit. */
 function ownRequests(variants: readonly (Variant | undefined)[], resource: string) {
   return variants.flatMap((variant, group) =>
     variant?.requests ? [{ group, units: requestUnits({ requests: variant.requests }, resource) }] : [],
@@ -157,7 +157,7 @@ function exactScale(resource: string, requests: Parameters<typeof resourceScale>
 
 const least = (a: bigint, b: bigint): bigint => (a < b ? a : b);
 
-/** What a node offers of a resource, in the resource's own unit; undefined when that is no limit. */
+/** A node's allocatable amount, in the resource's unit. Undefined if it is unlimited. */
 export function allocatableUnits(node: Node, resource: string): bigint | undefined {
   const allocatable = node.allocatable[resource];
   if (allocatable === undefined) return resource === PODS ? undefined : 0n;

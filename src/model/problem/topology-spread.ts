@@ -67,7 +67,7 @@ function leftBehind(asked: readonly Asked[], mayMove: ReadonlySet<number>, { gro
     const atStart = replicasIn(topology, counted, groups);
     const skew = Math.max(...atStart) - (isLow ? 0 : Math.min(...atStart));
     const most = Math.max(skew, Math.min(...same.map(({ maxSkew }) => maxSkew)));
-    // So few replicas are never further apart.
+    // This few replicas cannot exceed the skew.
     if (counted.reduce((sum, w) => sum + groups.replicas[w], 0) <= most) return [];
     return [{ rule: 'topology-spread', form: 'even', ...topology, counted, subjects: [], most, isLow }];
   });

@@ -8,7 +8,7 @@ export function volumesOf({ volumes = [] }: Workload, variant: Variant | undefin
   return variant?.volumes ? [...volumes, ...variant.volumes] : volumes;
 }
 
-/** Of each volume that not all nodes reach: the alternatives of which one must match. */
+/** The node selector terms of each volume that only some nodes reach. One term must match. */
 export function volumeTerms(volumes: readonly Volume[]): (readonly NodeSelectorTerm[])[] {
   return volumes.flatMap(({ nodeAffinity }) =>
     nodeAffinity ? [nodeAffinity.required.nodeSelectorTerms] : [],

@@ -6,9 +6,9 @@ export interface Errand<Node> {
 }
 
 /**
- * What is left between where the replicas of a workload are and where they are wanted, which are as many. Replicas are alike, so
- * those on the first node go to the first.
- * @param nodes all that either names, sorted
+ * The moves from a workload's placement to a target with as many replicas. Replicas are alike, so nodes are
+ * matched in order.
+ * @param nodes all nodes of both, sorted
  */
 export function leftToMove<Node>(
   nodes: Iterable<Node>,

@@ -12,7 +12,7 @@ export function peakUnits({ peak = {} }: Owner, resource: string): bigint | unde
   return peak[resource] === undefined ? undefined : resourceUnits(resource, peak[resource]);
 }
 
-/** Of a replica: its own, and what its workload says of resources of which it says nothing itself. */
+/** A replica's own peak, or else its workload's. */
 export function peakOf(workload: Owner, replica: Owner, resource: string): bigint {
   return peakUnits(replica, resource) ?? peakUnits(workload, resource) ?? 0n;
 }

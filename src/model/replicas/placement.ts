@@ -43,7 +43,7 @@ export function movableCountsOf(
   return movable;
 }
 
-/** What decides which replicas may move, besides the snapshot. */
+/** The options that decide which replicas may move. */
 export interface MayMove {
   exclude: { nodes: readonly string[]; workloads: readonly string[] };
   allowRecreate: boolean;

@@ -10,7 +10,7 @@ export interface Replica {
   movable: boolean;
   /** Why it may not move, where that is said. */
   movableReason?: string;
-  /** What it has of its own, in normal form. */
+  /** Its own requests, peaks and volumes, in canonical form. */
   variant?: Variant;
 }
 
@@ -65,7 +65,7 @@ function read(workload: Workload, replica: PlacedReplica): Omit<Replica, 'name'>
   };
 }
 
-/** What a replica says of itself comes first. */
+/** The replica's own reason takes precedence. */
 function reasonOf(workload: Workload, { movableReason }: PlacedReplica): string | undefined {
   return movableReason ?? (workload.movable === false ? workload.movableReason : undefined);
 }

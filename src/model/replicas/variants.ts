@@ -4,7 +4,7 @@ import type { PlacedReplica, Workload } from '../snapshot.ts';
 import { ownPeak } from './peaks.ts';
 import { sortedRecord } from './placement.ts';
 
-/** What a replica has of its own: requests while it runs where it is, observed peaks, and volumes. */
+/** The fields in which a replica may differ from its workload. */
 export type Variant = Pick<PlacedReplica, 'requests' | 'peak' | 'volumes'>;
 
 /** The normal form of what a replica has of its own; undefined where that is nothing. */

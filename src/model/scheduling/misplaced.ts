@@ -1,7 +1,7 @@
 import { counted } from '../values/counted.ts';
 import type { Violation } from '../violation.ts';
 
-/** What replicas that run where they could not arrive are called: by the first of these rules that is in the way. */
+/** The message for a replica on a node that excludes it, by the first rule that it breaks. */
 const WHY = {
   'node-affinity': 'which does not match its node selector or affinity',
   'taint-toleration': 'whose taints it does not tolerate',

@@ -3,7 +3,7 @@ import { LIMITS } from '../limits.ts';
 import { Quantity } from '../values/amounts.ts';
 import { PlainName, WorkloadRef } from '../values/names.ts';
 
-/** What Kubernetes keeps per namespace: quotas, and budgets of disruption. */
+/** The schemas of quotas and disruption budgets. */
 
 /** Keys of a quota that plans can change, and the resource that each sums up. Numbers of objects are not among them. */
 const QUOTA_KEY =

@@ -8,8 +8,8 @@ import type {
 } from './node-scheduling.ts';
 
 /**
- * What selectors and tolerations mean, for one node at a time: the meaning of a word of the format, like that of a
- * quantity, so checker and solvers share it. Source: component-helpers `scheduling/corev1/nodeaffinity` and
+ * The semantics of node selectors and tolerations. They define the format, as quantities do, so the checker and
+ * the solvers share them. Source: component-helpers `scheduling/corev1/nodeaffinity` and
  * `scheduling/corev1/helpers.go`, apimachinery `labels/selector.go`.
  */
 export interface SelectedNode {
@@ -24,7 +24,7 @@ export function requiredTerms({
   return affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
 }
 
-/** What a workload prefers of a node, without terms that say nothing: kube-scheduler gives them no weight. */
+/** A workload's preferred node terms, without empty ones, which kube-scheduler ignores. */
 export function preferredTerms({ affinity }: Pick<Workload, 'affinity'>): readonly PreferredSchedulingTerm[] {
   const terms = affinity?.nodeAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? [];
   return terms.filter(

@@ -3,8 +3,8 @@ import { LIMITS } from '../limits.ts';
 import { LabelKey, Labels, LabelValue } from './labels.ts';
 
 /**
- * What replicas demand of each other, in the words and shapes of Kubernetes' PodSpec (core/v1). What the shapes alone do
- * not say is checked in `input/pod-selection.ts`; what selectors mean stands in `pod-selection.ts`.
+ * The schemas of rules between replicas, as in a PodSpec. `input/pod-selection.ts` validates them further, and
+ * `pod-selection.ts` has their semantics.
  */
 
 export const LABEL_SELECTOR_OPERATORS = ['In', 'NotIn', 'Exists', 'DoesNotExist'] as const;

@@ -5,8 +5,9 @@ import { meets } from './node-selection.ts';
 import type { LabelSelector, PodAffinityTerm, TopologySpreadConstraint } from './pod-scheduling.ts';
 
 /**
- * What selectors of workloads and topology keys mean: the meaning of words of the format, so checker and solvers share it.
- * Source: apimachinery `meta/v1/helpers.go` (LabelSelectorAsSelector), kube-scheduler `framework/types.go` (AffinityTerm).
+ * The semantics of workload selectors and topology keys. They define the format, so the checker and the solvers
+ * share them. Source: apimachinery `meta/v1/helpers.go` (LabelSelectorAsSelector), kube-scheduler
+ * `framework/types.go` (AffinityTerm).
  */
 
 /** As a selector sees a workload. */
@@ -40,7 +41,7 @@ export function selectorOfTerm(
   return podSelector(labelSelector, namespaces.length > 0 ? namespaces : [namespace]);
 }
 
-/** One that has no requirement counts nobody: kube-scheduler does not count by it (podtopologyspread, countPodsMatchSelector). */
+/** An empty selector counts no pods, as in kube-scheduler (podtopologyspread, countPodsMatchSelector). */
 export function selectorOfSpread(
   { labelSelector = {} }: TopologySpreadConstraint,
   namespace: string,
@@ -95,7 +96,7 @@ export function topologyValue(
   return labels.get(key) ?? (key === HOSTNAME && name !== '' ? name : undefined);
 }
 
-/** The required terms of a workload, and the spread constraints that are no wish. */
+/** A workload's required affinity terms and hard spread constraints. */
 export function podDemands({
   affinity,
   topologySpreadConstraints = [],
@@ -109,7 +110,7 @@ export function podDemands({
   };
 }
 
-/** What a workload prefers of others, and does not require. */
+/** A workload's preferred affinity terms and soft spread constraints. */
 export function podPreferences({
   affinity,
   topologySpreadConstraints = [],

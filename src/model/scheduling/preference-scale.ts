@@ -6,7 +6,7 @@ import type { CostScale } from '../values/scale.ts';
 import { FULL_WEIGHT, preferredTerms } from './node-selection.ts';
 import { podPreferences } from './pod-selection.ts';
 
-/** What preferences can come to, none of them being kept. */
+/** The highest possible cost of preferences, when all are missed. */
 export function preferenceScale(
   { nodes, workloads }: Snapshot,
   { preferencePrice }: Pick<ResolvedOptions, 'preferencePrice'>,

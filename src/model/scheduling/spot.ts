@@ -17,7 +17,7 @@ export const Spot = z
   });
 export type Spot = z.infer<typeof Spot>;
 
-/** Of so many replicas. A share is not exceeded by a part of a replica, so a percentage is rounded down here. */
+/** The most replicas that may run on spot nodes. A percentage is rounded down. */
 export function mostOnSpot(spot: Spot | undefined, replicas: number): number {
   const share = spot?.maxShare;
   if (share === undefined) return replicas;

@@ -38,7 +38,7 @@ export const Money = z
     examples: ['0.192', 10],
   });
 
-/** What answers state: never a number, so that nothing is lost on the way. */
+/** An amount in a response. It is a string, so that no digit is lost. */
 export const Amount = z
   .string()
   .max(64)

@@ -14,7 +14,7 @@ export interface Scale {
 /** Sums up to this are exact in a double. */
 export const MAX_EXACT = BigInt(Number.MAX_SAFE_INTEGER);
 
-/** What something beside nodes and moves can come to: the price of weight 1, and the most weight there can be. */
+/** The range of an extra cost term: the price of one unit of weight, and the highest total weight. */
 export interface CostScale {
   price: bigint;
   weight: bigint;

@@ -7,8 +7,8 @@ import { refKey, type Snapshot, workloadKey } from '../snapshot.ts';
 const NAMED = 3;
 
 /**
- * What the rules about bandwidth do not know: bandwidths that are not given where others are, and traffic of calls without
- * stress. One warning for all of a kind.
+ * Warns of links without a bandwidth where others have one, and of calls without stress. There is one warning per
+ * kind.
  */
 export function bandwidthWarnings({ nodes, bandwidth, calls = [], workloads }: Snapshot): Warning[] {
   if (!bandwidth) return [];

@@ -13,8 +13,8 @@ import { bandwidthWarnings } from './bandwidth.ts';
 import { hasTraffic } from './stress.ts';
 
 /**
- * What a snapshot leaves open, and what is made of it. Nothing is guessed: an unknown price saves nothing, nothing moves
- * into an unknown latency, a replica that requests nothing takes only its pod. Sorted by code, then subject.
+ * Warns of what a snapshot leaves unknown, sorted by code and subject. Nothing is guessed: an unknown price saves
+ * nothing, no replica moves across an unknown latency, and one without requests takes only a pod slot.
  */
 export function warningsOf(given: Snapshot, ignorePriorityBelow?: number, weighsDelay = false): Warning[] {
   const snapshot = withoutPlaceholders(given, ignorePriorityBelow);
