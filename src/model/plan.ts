@@ -35,6 +35,7 @@ export const WARNING_CODES = [
   'minimum-saving',
   'rejected-by-check',
   'engine-failed',
+  'no-plan-found',
   'unknown-traffic-cost',
   'unused-traffic-price',
   'unmatched-commitment',

@@ -21,20 +21,23 @@ function shift(counts: Map<number, number>, location: number, count: number): vo
   else counts.set(location, left);
 }
 
-/** What communication costs in the objective, in money units, beside a schedule that changes. */
+/** The communication cost of a placement that changes, in money units. */
 export class CommunicationCosts {
   readonly #problem: Problem;
   readonly #communication: Communication;
-  /** Replicas per location, [workload]. */
-  readonly #placed: readonly Map<number, number>[];
+  /** Pairs of a location and the replicas there, flat and without zeros, [workload]. */
+  readonly #placed: readonly number[][];
   total = 0;
 
   constructor(problem: Problem, communication: Communication, schedule = EMPTY_SCHEDULE) {
     this.#problem = problem;
     this.#communication = communication;
-    this.#placed = placedBy(problem, schedule);
-    for (const [call, { from }] of problem.traffic.entries())
-      for (const [g, count] of this.#placed[from]) this.total += count * this.#priceOf(call, from, g);
+    const placed = placedBy(problem, schedule);
+    this.#placed = placed.map((counts) => [...counts].flat());
+    for (const [call, { from, to }] of problem.traffic.entries())
+      for (const [g, callers] of placed[from])
+        for (const [h, callees] of placed[to])
+          this.total += callers * callees * communication.price(call, g, h);
   }
 
   /** Moves replicas of a group from where they start to a node, or back when negative. */
@@ -43,30 +46,46 @@ export class CommunicationCosts {
     this.shift(groupWorkload[group], location[groupNode[group]], location[target], count);
   }
 
-  /** Moves replicas of a workload between locations. */
-  shift(workload: number, start: number, now: number, count: number): void {
-    if (start === now) return;
-    this.total += count * this.difference(workload, start, now);
-    shift(this.#placed[workload], start, -count);
-    shift(this.#placed[workload], now, count);
+  /** Moves replicas of a workload between two locations. */
+  shift(workload: number, from: number, to: number, count: number): void {
+    if (from === to) return;
+    this.total += count * this.difference(workload, from, to);
+    this.#add(workload, from, -count);
+    this.#add(workload, to, count);
   }
 
   /** How much more one replica of a workload costs in one location than in another, all others where they are. */
   difference(workload: number, from: number, to: number): number {
+    const { price, callsOf } = this.#communication;
+    const calls = callsOf[workload];
     let sum = 0;
-    for (const call of this.#communication.callsOf[workload])
-      sum += this.#priceOf(call, workload, to) - this.#priceOf(call, workload, from);
+    for (let i = 0; i < calls.length; i++) {
+      const call = calls[i];
+      const { from: caller, to: callee } = this.#problem.traffic[call];
+      const partners = this.#placed[caller === workload ? callee : caller];
+      for (let at = 0; at < partners.length; at += 2) {
+        const other = partners[at];
+        const each =
+          caller === workload
+            ? price(call, to, other) - price(call, from, other)
+            : price(call, other, to) - price(call, other, from);
+        sum += partners[at + 1] * each;
+      }
+    }
     return sum;
   }
 
-  /** What a call costs for one replica of one of its workloads in a location. */
-  #priceOf(call: number, workload: number, place: number): number {
-    const { from, to } = this.#problem.traffic[call];
-    const { price } = this.#communication;
-    let sum = 0;
-    if (workload === from) for (const [h, count] of this.#placed[to]) sum += count * price(call, place, h);
-    else for (const [g, count] of this.#placed[from]) sum += count * price(call, g, place);
-    return sum;
+  #add(workload: number, location: number, count: number): void {
+    const placed = this.#placed[workload];
+    let at = 0;
+    while (at < placed.length && placed[at] !== location) at += 2;
+    if (at === placed.length) placed.push(location, 0);
+    placed[at + 1] += count;
+    if (placed[at + 1] !== 0) return;
+    placed[at] = placed[placed.length - 2];
+    placed[at + 1] = placed[placed.length - 1];
+    placed.pop();
+    placed.pop();
   }
 }
 

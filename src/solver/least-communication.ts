@@ -1,4 +1,6 @@
+import type { Communication } from '../model/problem/objective-terms.ts';
 import type { Problem } from '../model/problem.ts';
+import { type EndLimit, endLimits } from './side-rules/end-limits.ts';
 
 /** Replicas of a workload, and the locations where each of them may end. */
 interface Reach {
@@ -6,83 +8,91 @@ interface Reach {
   readonly places: readonly number[];
 }
 
-/** Pairs of locations that are looked at for a pair of workloads; beyond, the least is taken to be nothing. */
-const MOST_LOOKS = 100_000;
+/** Pairs of locations evaluated for all calls together. A call that needs more than its share is bounded by 0. */
+const MOST_PAIRS = 20_000_000;
+/** Stands for the domain of a location whose nodes are in several. */
+const MIXED = -2;
+
+/** The pipeline asks after every stage. Problems that differ in their rules may share one `Communication`. */
+const known = new WeakMap<Communication, { readonly inputs: readonly object[]; readonly least: number }>();
 
 /**
- * No schedule makes communication cost less, in money units: every pair of replicas where it costs least, each being where it is or
- * where it may arrive. Replicas that can be in one place cost what it costs within it, so this says most of those that can't move, and
- * of those whose spread is kept: some pairs are on two nodes then.
+ * A lower bound on the communication cost of any schedule, in money units. Each call is bounded by itself: every pair of
+ * replicas is priced at its cheapest pair of locations, and the pairs that spread rules separate at the cheapest pair
+ * that lies in two domains.
  */
 export function leastCommunication(problem: Problem): number {
-  const { communication, traffic } = problem;
+  const { communication } = problem;
   if (!communication) return 0;
+  const inputs = [problem.domainRules, problem.arrivable, problem.arrivalClass, problem.groupMovable];
+  const cached = known.get(communication);
+  if (cached?.inputs.every((input, i) => input === inputs[i])) return cached.least;
+  const least = sumOverCalls(problem, communication);
+  known.set(communication, { inputs, least });
+  return least;
+}
+
+function sumOverCalls(problem: Problem, communication: Communication): number {
+  const { traffic, replicas } = problem;
   const reachOf = reaches(problem);
-  const apart = pairsApart(problem);
-  // Traffic charges do not follow the round trip.
-  const nearest = problem.tariff ? undefined : nearestNodes(problem);
+  const limits = endLimits(problem);
+  const domains = new Map<Int32Array, Int32Array>();
+  const mostPairs = MOST_PAIRS / traffic.length;
   let sum = 0;
   for (const [call, { from, to }] of traffic.entries()) {
-    let least = 0;
-    for (const callers of reachOf(from)) {
-      for (const callees of reachOf(to)) {
-        const price = (g: number, h: number) => communication.price(call, g, h);
-        least += leastOf(callers.places, callees.places, price) * callers.count * callees.count;
-      }
+    const price = (g: number, h: number): number => communication.price(call, g, h);
+    const cheapest = (priceOf: typeof price): number[] =>
+      reachOf(from).flatMap((one) =>
+        reachOf(to).map((other) => leastOf(one.places, other.places, priceOf, mostPairs)),
+      );
+    const prices = cheapest(price);
+    const pairs = reachOf(from).flatMap((one) => reachOf(to).map((other) => one.count * other.count));
+    let least = prices.reduce((total, each, i) => total + each * pairs[i], 0);
+    const lowest = prices.reduce((a, b) => Math.min(a, b));
+    for (const domainOf of new Set([...limits[from], ...limits[to]].map((limit) => limit.domainOf))) {
+      const domain = domains.get(domainOf) ?? domainsOfLocations(problem, domainOf);
+      domains.set(domainOf, domain);
+      const apart = cheapest((g, h) =>
+        domain[g] === domain[h] && domain[g] !== MIXED ? Number.POSITIVE_INFINITY : price(g, h),
+      ).reduce((a, b) => Math.min(a, b));
+      const together = pairsTogether(...[from, to].map((w) => fullest(replicas[w], limits[w], domainOf)));
+      const separated = replicas[from] * replicas[to] - together;
+      if (separated > 0) least = Math.max(least, together * lowest + separated * Math.max(lowest, apart));
     }
-    if (nearest) least = Math.max(least, apart(from, to) * communication.price(call, ...nearest));
     sum += least;
   }
   return sum;
 }
 
-/**
- * Pairs of replicas of two workloads, with R and S of them, that are on different nodes whatever happens. Where no node has all
- * of the first, its S others each miss one; where none has all of either, at most (R − 1)(S − 1) + 1 pairs are together.
- */
-function pairsApart({ domainRules, replicas }: Problem): (one: number, other: number) => number {
-  const spread = new Set(
-    domainRules.flatMap(({ rule, counted }) => (rule === 'keep-spread' ? [...counted] : [])),
+/** The replicas of a workload per domain when they gather as far as the limits allow, the fullest domain first. */
+function fullest(replicas: number, limits: readonly EndLimit[], domainOf: Int32Array): number[] {
+  const most = Math.min(
+    replicas,
+    ...limits.map((limit) => (limit.domainOf === domainOf ? limit.most : replicas)),
   );
-  return (one, other) => {
-    if (spread.has(one) && spread.has(other)) return replicas[one] + replicas[other] - 2;
-    if (spread.has(one)) return replicas[other];
-    return spread.has(other) ? replicas[one] : 0;
-  };
+  return Array.from({ length: Math.ceil(replicas / most) }, (_, i) => Math.min(most, replicas - i * most));
 }
 
-/** Pairs of locations that are looked at for the nearest two nodes; with more, nothing is said. */
-const MOST_PAIRS = 4_000_000;
+function pairsTogether(...[one, other]: number[][]): number {
+  return one.reduce((sum, count, i) => sum + count * (other[i] ?? 0), 0);
+}
 
-/** The locations of two nodes that no others are nearer to each other than. Whatever the call is, less time costs no more. */
-function nearestNodes(problem: Problem): [g: number, h: number] | undefined {
-  const { locations, location, roundTrip, longestRoundTrip } = problem;
-  if (locations ** 2 > MOST_PAIRS) return undefined;
-  const nodes = new Int32Array(locations);
-  for (const g of location) nodes[g] += 1;
-  let least = Number.POSITIVE_INFINITY;
-  let nearest: [number, number] | undefined;
-  for (let g = 0; g < locations; g++) {
-    for (let h = 0; h < locations; h++) {
-      if (g === h && nodes[g] < 2) continue;
-      const known = roundTrip(g, h);
-      const time = known < 0 ? longestRoundTrip : known;
-      if (time < least) [least, nearest] = [time, [g, h]];
-    }
-  }
-  return nearest;
+function domainsOfLocations({ location, locations }: Problem, domainOf: Int32Array): Int32Array {
+  const domain = new Int32Array(locations);
+  for (const [node, g] of location.entries()) domain[g] = domainOf[node];
+  for (const [node, g] of location.entries()) if (domain[g] !== domainOf[node]) domain[g] = MIXED;
+  return domain;
 }
 
 function leastOf(
   from: readonly number[],
   to: readonly number[],
   price: (g: number, h: number) => number,
+  mostPairs: number,
 ): number {
+  if (from.length > 1 && from.length * to.length > mostPairs) return 0;
   let least = Number.POSITIVE_INFINITY;
-  let looks = 0;
   for (const g of from) {
-    looks += to.length;
-    if (looks > MOST_LOOKS && looks > to.length) return 0;
     for (const h of to) least = Math.min(least, price(g, h));
     if (least === 0) return 0;
   }

@@ -1,5 +1,11 @@
 import type { Problem } from '../model/problem.ts';
 
+/** −ln of evenly spaced probabilities, rounded so that no platform's last digit matters. */
+export const EXPONENTIAL = Float64Array.from(
+  { length: 1024 },
+  (_, i) => Math.round(-1024 * Math.log((i + 0.5) / 1024)) / 1024,
+);
+
 /** A xorshift32 generator (Marsaglia, Xorshift RNGs, 2003). Its state is one word, which makes checkpoints simple. */
 export class Rng {
   /** Never 0. */
@@ -17,6 +23,11 @@ export class Rng {
     x ^= x << 5;
     this.state = x;
     return Math.floor(((x >>> 0) / 2 ** 32) * below);
+  }
+
+  /** An exponentially distributed number with mean 1. */
+  exponential(): number {
+    return EXPONENTIAL[this.below(EXPONENTIAL.length)];
   }
 }
 

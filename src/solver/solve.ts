@@ -158,6 +158,7 @@ export function draft({ canonical, resolved, identity, problem }: Prepared, run:
     ...stressWarnings(canonical, resolved),
     ...engineWarning(run),
     ...stays,
+    ...noPlanWarning(problem, run),
   ];
   const plan = toPlan(problem, canonical, resolved, outcome, warnings, identity);
   return { ...plan, warnings: [...warnings, ...billWarnings(canonical, plan)] };
@@ -227,6 +228,18 @@ function stayInstead(snapshot: Snapshot, resolved: ResolvedOptions, plan: Plan, 
   const warnings = [...plan.warnings, rejectionWarning(rejected)];
   const identity = { snapshotDigest, questionDigest, solverVersion };
   return toPlan(problem, canonical, resolved, outcome, warnings, identity);
+}
+
+/** From this gap on, a plan without moves must not be read as "nothing to save". */
+const LARGE_GAP = 0.05;
+
+function noPlanWarning(problem: Problem, { strategy, schedule, bounds }: Ended): Warning[] {
+  if (strategy !== 'auto' || schedule.length > 0 || problem.surcharge > 0) return [];
+  const [value] = levelsOf(problem, scoreOf(problem, schedule));
+  const gap = (value - bounds[0]) / value;
+  if (!(gap >= LARGE_GAP)) return [];
+  const message = `The search found no move that pays, but could not rule out a plan that is up to ${Math.round(100 * gap)}% cheaper. A higher work limit searches longer`;
+  return [{ code: 'no-plan-found', subject: 'workLimit', message }];
 }
 
 function engineWarning({ engineFailed }: Ended): Warning[] {

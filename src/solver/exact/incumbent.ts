@@ -1,12 +1,15 @@
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { better, evaluate, type Score } from '../levels.ts';
-import { rowsOf, type ScheduleRow, toSchedule } from '../schedule.ts';
+import { type ScheduleRow, toSchedule } from '../schedule.ts';
+import { isFeasible } from '../state/feasibility.ts';
 import { type Carried, isCarriedOut } from './carried-out.ts';
-import { toInstance } from './instance.ts';
 import type { Instance, Weights } from './instance-types.ts';
 import type { Counter } from './knapsack.ts';
 import { mayBeEnd } from './side-rules.ts';
 import { fewestSlots } from './slots.ts';
+
+// Released at this path.
+export { isFeasible };
 
 /** The best plan so far. */
 export interface Incumbent {
@@ -52,28 +55,6 @@ export function offer(
   const found = toIncumbent(problem, instance.weights, toRows(instance, target, carried));
   if (better(problem, found.score, tree.best.score)) tree.best = found;
   return exact;
-}
-
-/** Whether a schedule that another strategy made keeps every rule. */
-export function isFeasible(problem: Problem, schedule: Schedule): boolean {
-  const instance = toInstance(problem);
-  const target = instance.source.slice(0, instance.movers);
-  const slotOf = new Int32Array(instance.movers);
-  const next = new Map<number, number>();
-  for (const [i, group] of instance.group.subarray(0, instance.movers).entries())
-    if (!next.has(group)) next.set(group, i);
-  let slots = 0;
-  for (const [group, node, slot, count] of rowsOf(schedule)) {
-    slots = Math.max(slots, slot);
-    for (let copy = 0; copy < count; copy++) {
-      const i = next.get(group) ?? -1;
-      if (i < 0 || instance.group[i] !== group) return false;
-      next.set(group, i + 1);
-      target[i] = node;
-      slotOf[i] = slot;
-    }
-  }
-  return slots === 0 || isCarriedOut(instance, target, { slots, slotOf });
 }
 
 function toRows({ movers, source, group }: Instance, target: Int32Array, { slotOf }: Carried): Schedule {

@@ -61,7 +61,7 @@ export async function attempt(
 }
 
 /** Null where the model would be too large. */
-export function unlessTooLarge(build: () => Model): Model | null {
+export function unlessTooLarge<Built>(build: () => Built): Built | null {
   try {
     return build();
   } catch (error) {

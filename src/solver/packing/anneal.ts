@@ -76,13 +76,14 @@ export class Annealing {
   }
 
   #batch(exchanges: number, focus: number): void {
-    const { random, open, overloaded } = this.#packing;
+    const { random, open, overloaded, active } = this.#packing;
+    if (active.length === 0) return;
     const sources = random.below(open.members.length);
     const targets = random.below(open.members.length);
     for (let n = 0; n < exchanges; n++) {
       const isOverloaded = overloaded.members.length > 0;
       if (focus === 1 && !isOverloaded) return;
-      const { members } = isOverloaded && n % focus === 0 ? overloaded : open;
+      const members = isOverloaded && n % focus === 0 ? overloaded.members : active;
       this.#exchange.tryFrom(pickNear(random, members, sources), targets);
     }
   }

@@ -1,12 +1,8 @@
 import { mayArrive } from '../../model/problem.ts';
+import { EXPONENTIAL } from '../rng.ts';
 import { pick, pickNear } from './index-set.ts';
 import type { Packing } from './packing.ts';
 
-/** −ln of evenly spaced probabilities, rounded so that no platform's last digit matters. */
-const EXPONENTIAL = Float64Array.from(
-  { length: 1024 },
-  (_, i) => Math.round(-1024 * Math.log((i + 0.5) / 1024)) / 1024,
-);
 /** Changing the witness is slow, so only one exchange in so many may do it. */
 const WITNESS_EVERY = 16;
 /** Replicas of a node that are considered for ejection. */
@@ -15,7 +11,7 @@ const MOST_SCANNED = 12;
 /**
  * The one move of the annealing: a replica goes to another node and ejects from there, to where it came from, whichever
  * replicas lower the energy. That covers shifts, swaps and one-for-many swaps. The energy, counted in moves, is the
- * plan's moves and placement costs plus the penalised overload.
+ * plan's moves, traffic and placement costs plus the penalised overload.
  */
 export class Exchange {
   /** Energy per unit of overload, [node * resources + resource]. */
@@ -29,6 +25,8 @@ export class Exchange {
   readonly #targetFree: Float64Array;
   readonly #ejected = new Int32Array(2 * MOST_SCANNED);
   #ejections = 0;
+  /** The part of the change of energy that is traffic, estimated for each replica as if it alone moved. */
+  #traffic = 0;
   #source = 0;
   #target = 0;
   #mayChangeWitness = false;
@@ -54,7 +52,10 @@ export class Exchange {
     if (list.length === 0) return;
     const replica = pick(random, list);
     const home = replicas.home[replica];
-    const targets = packing.targetsOf(replica);
+    const group = replicas.group[replica];
+    if (packing.evictions.fixed[replica]) return;
+    const isLocal = replicas.isLocated[replicas.workload[replica]] === 1 && random.below(2) === 0;
+    const targets = isLocal ? packing.targets.near(group, source) : packing.targets.of(group);
     const goesHome = (bits & 8) === 0 && home !== source && packing.open.has(home);
     if (!goesHome && targets.length === 0) return;
     const target = goesHome ? home : pickNear(random, targets, position);
@@ -65,7 +66,7 @@ export class Exchange {
     if (change > 0) change += this.#eject(packing.visitors[target], replica);
     if (change > 1 && mayEvict && (goesHome || (bits & 0x300) === 0))
       change += this.#eject(packing.stayers[target], replica);
-    if (change <= threshold) this.#apply(replica, threshold - change);
+    if (change <= threshold) this.#apply(replica, threshold - change + this.#traffic);
   }
 
   #isCheap(replica: number, node: number): boolean {
@@ -90,7 +91,8 @@ export class Exchange {
     this.#source = source;
     this.#target = target;
     this.#ejections = 0;
-    const change = this.#changeOf(replica, 1);
+    this.#traffic = this.#trafficOf(replica, source, target);
+    const change = this.#changeOf(replica, 1) + this.#traffic;
     this.#shift(replica, 1);
     return change;
   }
@@ -107,10 +109,14 @@ export class Exchange {
       // Swapping equal replicas changes nothing, unless one of them returns home.
       if (size[replica] === size[arrived] && home[replica] !== source && home[arrived] !== this.#target)
         continue;
-      const change = this.#changeOf(replica, -1);
+      let change = this.#changeOf(replica, -1);
+      if (change > -1e-9 || packing.evictions.fixed[replica]) continue;
+      const traffic = this.#trafficOf(replica, this.#target, source);
+      change += traffic;
       if (change > -1e-9) continue;
       if (home[replica] !== source && !this.#mayEject(replica)) continue;
       this.#shift(replica, -1);
+      this.#traffic += traffic;
       this.#ejected[this.#ejections++] = replica;
       total += change;
     }
@@ -141,6 +147,14 @@ export class Exchange {
     const home = replicas.home[replica];
     const moves = (home === source ? 1 : 0) - (home === target ? 1 : 0);
     return twice / 2 + direction * (this.#hasPlaceCosts ? moves + this.#placeChange(replica) : moves);
+  }
+
+  #trafficOf(replica: number, from: number, to: number): number {
+    const { communication, problem, replicas, options } = this.#packing;
+    const { location } = problem;
+    if (!communication || location[from] === location[to]) return 0;
+    this.#packing.evaluations += 6;
+    return communication.difference(replicas.workload[replica], location[from], location[to]) / options.alpha;
   }
 
   #placeChange(replica: number): number {

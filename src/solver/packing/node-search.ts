@@ -1,8 +1,8 @@
 import { mayArrive } from '../../model/problem.ts';
 import { Meter, type Task } from '../pipeline/task.ts';
-import type { Fleet } from '../selection/fleet.ts';
-import { activity, type Inequality } from '../selection/inequality.ts';
-import type { LossCase } from '../selection/reserve-cuts.ts';
+import type { Inequality } from '../selection/inequality.ts';
+import type { SelectionModel } from '../selection/master.ts';
+import { type NodeChange, NodeChoice } from '../selection/node-choice.ts';
 import type { Annealing } from './anneal.ts';
 import { pick } from './index-set.ts';
 import { changeNodes, sendHome } from './open-close.ts';
@@ -60,8 +60,8 @@ function* unload(packing: Packing, node: number): Task<void> {
 
 /** Sends replicas home and opens the nodes that this takes. */
 export function* keepHome(packing: Packing, replicas: readonly number[]): Task<void> {
-  const returned = replicas.flatMap((replica) => sendHome(packing, replica));
-  const homes = new Set(replicas.map((replica) => packing.node[replica]));
+  const returned = replicas.flatMap((replica) => sendHome(packing, replica, true));
+  const homes = new Set([...replicas, ...returned].map((replica) => packing.node[replica]));
   yield* changeNodes(
     packing,
     [...homes].filter((node) => !packing.open.has(node)),
@@ -79,53 +79,32 @@ function netPrice({ problem, replicas, options }: Packing, node: number): number
 export function* improveNodes(
   packing: Packing,
   annealing: Annealing,
-  fleet: Fleet,
-  inequalities: readonly Inequality[],
+  model: SelectionModel,
+  cuts: readonly Inequality[],
   work: number,
-  lossCases: readonly LossCase[] = [],
 ): Task<void> {
-  const cuts = inequalities.filter(({ moves, slots }) => moves + slots === 0);
   for (const node of [...packing.open.members])
     packing.setOpen(
       node,
       packing.hosted[node] > 0 || packing.problem.price[node] === 0 || packing.heldBack.has(node),
     );
-  const point = [...countsOf(fleet, (node) => packing.open.has(node)), 0, 0];
-  const slacks = cuts.map((cut) => activity(cut, point) - cut.least);
-  const total = (nodes: readonly number[], { nodes: row }: Inequality): number =>
-    nodes.reduce((sum, node) => sum + row[fleet.columnOf[node]], 0);
-  // A larger node would need a larger reserve.
-  const tooLarge = new Set(lossCases.findLast(({ unused }) => unused.every((c) => point[c] === 0))?.unused);
-  const isPossible = ({ opened, closed }: Change): boolean =>
-    opened.every((node) => !tooLarge.has(fleet.columnOf[node])) &&
-    cuts.every((cut, i) => slacks[i] + total(opened, cut) >= total(closed, cut));
+  const choice = new NodeChoice(model, cuts, (node) => packing.open.has(node));
   const meter = new Meter();
   // Each success earns some of the work back, so the search lasts while it pays.
   for (let until = work; meter.spent < Math.min(until, 4 * work); ) {
-    const change = drawChange(packing, fleet, isPossible);
+    const change = drawChange(packing, choice);
     if (!change) return;
     if (!(yield* meter.run(tryChange(packing, annealing, change)))) continue;
-    for (const [i, cut] of cuts.entries()) slacks[i] += total(change.opened, cut) - total(change.closed, cut);
+    choice.apply(change);
     until = Math.max(until, meter.spent + work / 2);
   }
 }
 
-/** Nodes of each column that pass a test. */
-export function countsOf({ columns }: Fleet, isCounted: (node: number) => boolean): number[] {
-  return columns.map(({ nodes }) => nodes.filter(isCounted).length);
-}
-
-interface Change {
-  readonly opened: readonly number[];
-  readonly closed: readonly number[];
-}
-
-function drawChange(
-  packing: Packing,
-  { columns, columnOf }: Fleet,
-  isPossible: (change: Change) => boolean,
-): Change | undefined {
-  const { random, open } = packing;
+function drawChange(packing: Packing, choice: NodeChoice): NodeChange | undefined {
+  const { columns } = choice.fleet;
+  const { random, open, active } = packing;
+  const { focus } = packing.options;
+  if (active.length === 0) return undefined;
   const drawSome = (count: number, draw: () => number | undefined): number[] => {
     const nodes: number[] = [];
     for (let n = 0; n < 8 && nodes.length < count; n++) {
@@ -138,19 +117,21 @@ function drawChange(
   for (let draw = 0; draw < Math.min(DRAWS, 10 * columns.length); draw++) {
     packing.evaluations += 30;
     const closed = drawSome(random.below(4) === 0 ? 2 : 1, () => {
-      const [one, other] = [pick(random, open.members), pick(random, open.members)];
+      const [one, other] = [pick(random, active), pick(random, active)];
       const node = packing.hosted[one] <= packing.hosted[other] || draw % 2 ? one : other;
-      return packing.heldBack.has(node) || (columns[columnOf[node]]?.least ?? 1) > 0 ? undefined : node;
+      return packing.heldBack.has(node) || !choice.mayClose(node) ? undefined : node;
     });
     const opened = drawSome(random.below(3), () =>
-      columns[random.below(columns.length)].nodes.find((node) => !open.has(node)),
+      columns[focus ? choice.fleet.columnOf[pick(random, focus)] : random.below(columns.length)].nodes.find(
+        (node) => !open.has(node) && choice.mayOpen(node),
+      ),
     );
-    if (price(opened) < price(closed) && isPossible({ opened, closed })) return { opened, closed };
+    if (price(opened) < price(closed) && choice.allows({ opened, closed })) return { opened, closed };
   }
   return undefined;
 }
 
-function* tryChange(packing: Packing, annealing: Annealing, { opened, closed }: Change): Task<boolean> {
+function* tryChange(packing: Packing, annealing: Annealing, { opened, closed }: NodeChange): Task<boolean> {
   const before = packing.value;
   packing.commit();
   const held = yield* changeNodes(packing, opened, closed);

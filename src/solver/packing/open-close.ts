@@ -1,6 +1,6 @@
 import type { Task } from '../pipeline/task.ts';
 import { pick } from './index-set.ts';
-import type { Packing } from './packing.ts';
+import type { Move, Packing } from './packing.ts';
 
 /** Nodes compared for one replica, at first and when the rules refused all of them. */
 const CANDIDATES = 24;
@@ -39,12 +39,21 @@ export function* changeNodes(
   return held;
 }
 
-/** Undoes a replica's move, and those that depend on it. @returns the replicas concerned */
-export function sendHome(packing: Packing, replica: number): number[] {
+/**
+ * Undoes a replica's move, and those of its workload that depend on it.
+ * @param withPartners whether the replicas that changed location with it return too
+ * @returns the replicas concerned
+ */
+export function sendHome(packing: Packing, replica: number, withPartners = false): number[] {
   const { home } = packing.replicas;
   if (packing.node[replica] === home[replica]) return [];
   if (packing.tryMove(replica, home[replica])) return [replica];
-  return packing.witness.dependents(replica).filter((other) => packing.tryMove(other, home[other]));
+  const returned = packing.witness.dependents(replica).filter((other) => packing.tryMove(other, home[other]));
+  if (!withPartners || packing.node[replica] === home[replica]) return returned;
+  const tied = packing.replicas.tiedTo(replica);
+  const crossed = tied.filter((other) => packing.witness.slot[other] > 0);
+  const isHome = packing.tryTogether(tied, (move) => crossed.every((other) => move(other, home[other])));
+  return isHome ? [...returned, ...crossed] : returned;
 }
 
 /** Moves those of the replicas that are on closed nodes to open ones, the largest first. @returns those that cannot go */
@@ -54,7 +63,7 @@ function* rehouse(packing: Packing, replicas: readonly number[]): Task<number[]>
   for (let candidates = CANDIDATES; waiting.length > 0; candidates = MORE_CANDIDATES) {
     const refused: number[] = [];
     for (const replica of waiting) {
-      if (!packing.open.has(packing.node[replica]) && !insert(packing, replica, candidates))
+      if (!packing.open.has(packing.node[replica]) && !rehouseOne(packing, replica, candidates))
         refused.push(replica);
       yield 1 + packing.takeWork();
     }
@@ -64,10 +73,26 @@ function* rehouse(packing: Packing, replicas: readonly number[]): Task<number[]>
   return waiting;
 }
 
-function insert(packing: Packing, replica: number, candidates: number): boolean {
+function rehouseOne(packing: Packing, replica: number, candidates: number): boolean {
   const home = packing.replicas.home[replica];
-  if (packing.open.has(home) && packing.tryMove(replica, home)) return true;
-  const targets = packing.targetsOf(replica);
+  const group = packing.replicas.group[replica];
+  const move: Move = (one, target) => packing.tryMove(one, target);
+  if (packing.open.has(home) && move(replica, home)) return true;
+  // A change of location adds traffic, or takes choices from latency partners.
+  if (packing.replicas.isLocated[packing.replicas.workload[replica]])
+    if (insert(packing, replica, packing.targets.near(group, packing.node[replica]), move, candidates))
+      return true;
+  return insert(packing, replica, packing.targets.of(group), move, candidates);
+}
+
+/** Moves a replica to the best fit among some of the targets. */
+export function insert(
+  packing: Packing,
+  replica: number,
+  targets: readonly number[],
+  move: Move,
+  candidates = CANDIDATES,
+): boolean {
   const nodes: number[] = [];
   const misfits: number[] = [];
   for (let n = 0; n < Math.min(candidates, targets.length); n++) {
@@ -78,7 +103,7 @@ function insert(packing: Packing, replica: number, candidates: number): boolean 
     let best = 0;
     for (let n = 1; n < nodes.length; n++) if (misfits[n] < misfits[best]) best = n;
     packing.evaluations += tried === 0 ? 2 * nodes.length : nodes.length >> 3;
-    if (packing.tryMove(replica, nodes[best])) return true;
+    if (nodes[best] === packing.node[replica] || move(replica, nodes[best])) return true;
     misfits[best] = Number.POSITIVE_INFINITY;
   }
   return false;
@@ -96,10 +121,5 @@ function misfit(packing: Packing, replica: number, node: number): number {
     if (amount > free) overload += weight[k] * (amount - free);
     else share = Math.max(share, amount / free);
   }
-  const { location, groupWorkload } = packing.problem;
-  // A replica that changes location takes choices from its latency partners.
-  const crosses =
-    location[node] !== location[packing.node[replica]] &&
-    packing.witness.draft.latency.isTied(groupWorkload[packing.replicas.group[replica]]);
-  return (overload > 0 ? 2 + overload : share) + Number(crosses);
+  return overload > 0 ? 2 + overload : share;
 }

@@ -5,26 +5,27 @@ import { PodPreferenceCounts } from '../pod-preferences.ts';
 import { initialProgress } from '../progress.ts';
 import type { Rng } from '../rng.ts';
 import { rowsOf } from '../schedule.ts';
+import { type EvictionMode, Evictions } from './evictions.ts';
 import { IndexSet, removeAt } from './index-set.ts';
 import { MoveBudgets } from './move-budgets.ts';
 import type { Replicas } from './replicas.ts';
 import { Separation } from './separation.ts';
+import { Targets } from './targets.ts';
 import { Witness } from './witness.ts';
 
-/**
- * Whether replicas may leave a node that stays, to make room there. `direct` sends them only to room that is free at
- * the start, so that they never wait for each other; `chained` may need more slots, or find no order at all.
- */
-export type Evictions = 'none' | 'direct' | 'chained';
+/** Ends a replica on a node if the rules allow it. */
+export type Move = (replica: number, target: number) => boolean;
 
 export interface PackingOptions {
-  readonly evictions: Evictions;
+  readonly evictions: EvictionMode;
   /** No eviction may make the plan longer than this. */
   readonly slots: number;
   /** How many times its final temperature the annealing starts at. */
   readonly heat: number;
   /** Money units for a move; above 0. */
   readonly alpha: number;
+  /** The nodes to work on; all if not given. */
+  readonly focus?: readonly number[] | undefined;
 }
 
 /** Looks at a replica or node in one work unit. */
@@ -50,9 +51,13 @@ export class Packing {
   readonly overloaded: IndexSet;
   /** 1 where a replica's move could not be scheduled, so that it is not tried again. */
   readonly frozen: Uint8Array;
+  /** The slot of each replica's move in the schedule that the packing started from; 0 if it had none. */
+  readonly startSlot: Int32Array;
   readonly separation: Separation;
   readonly witness: Witness;
   readonly budgets: MoveBudgets;
+  readonly evictions: Evictions;
+  readonly targets: Targets;
   /** Room that is kept free for the reserve and counts as used, by node. */
   readonly heldBack = new Map<number, Float64Array>();
   evaluations = 0;
@@ -60,10 +65,8 @@ export class Packing {
   /** Money units for where replicas end, as far as replica and node alone decide. */
   #placeCosts = 0;
   readonly #pods: PodPreferenceCounts | undefined;
-  readonly #communication: TrafficCosts | undefined;
+  readonly communication: TrafficCosts | undefined;
   readonly #position: Int32Array;
-  /** Open nodes by arrival class, made on demand. */
-  #targets: (number[] | undefined)[] = [];
   /** Replica, node, witness target and slot before each move; or −1, node, whether it was open, 0. */
   readonly #journal: number[] = [];
 
@@ -82,6 +85,7 @@ export class Packing {
     this.open = new IndexSet(problem.nodes);
     this.overloaded = new IndexSet(problem.nodes);
     this.frozen = new Uint8Array(replicas.count);
+    this.startSlot = new Int32Array(replicas.count);
     this.witness = new Witness(problem, replicas);
     this.separation = new Separation(
       problem,
@@ -89,14 +93,17 @@ export class Packing {
       this.node,
       new Set(this.witness.draft.problem.domainRules),
     );
+    this.evictions = new Evictions(this, options.evictions);
+    this.targets = new Targets(problem, this.open);
     this.budgets = new MoveBudgets(problem);
     this.#bill = new NodeBill(problem, this.hosted);
     this.#pods = problem.preferences && new PodPreferenceCounts(problem, problem.preferences.pods);
-    this.#communication = problem.communication && new TrafficCosts(problem, problem.communication);
+    this.communication = problem.communication && new TrafficCosts(problem, problem.communication);
     const next = replicas.first.slice();
     for (const [group, target, slot, count] of rowsOf(start)) {
       for (let i = 0; i < count; i++) {
-        this.witness.set(next[group], target, slot);
+        this.startSlot[next[group]] = slot;
+        this.witness.force(next[group], target, slot);
         this.#place(next[group]++, target);
       }
     }
@@ -110,7 +117,7 @@ export class Packing {
 
   /** The part of the value that depends on several replicas at once. */
   get couplingCost(): number {
-    return (this.#pods?.total ?? 0) + (this.#communication?.total ?? 0);
+    return (this.#pods?.total ?? 0) + (this.communication?.total ?? 0);
   }
 
   /** Money units that the replica costs on the node by preferences and repair, more than at home. */
@@ -128,23 +135,28 @@ export class Packing {
   takeWork(): number {
     const { draft } = this.witness;
     const evaluations =
-      this.evaluations * Math.max(1, this.problem.resources / 4) + this.separation.evaluations / 2;
+      this.evaluations * Math.max(1, this.problem.resources / 4) +
+      this.separation.evaluations / 2 +
+      this.targets.evaluations;
     const work = evaluations / EVALUATIONS_PER_UNIT + draft.asked + draft.changes;
-    this.evaluations = this.separation.evaluations = draft.asked = draft.changes = 0;
+    this.evaluations =
+      this.targets.evaluations =
+      this.separation.evaluations =
+      draft.asked =
+      draft.changes =
+        0;
     return work;
   }
 
-  /** The open nodes that the replica's own demands allow. */
-  targetsOf(replica: number): readonly number[] {
-    const group = this.replicas.group[replica];
-    return this.#targets[this.problem.arrivalClass[group]] ?? this.#listTargets(group);
+  /** The open nodes to work on. */
+  get active(): readonly number[] {
+    return this.options.focus?.filter((node) => this.open.has(node)) ?? this.open.members;
   }
 
   setOpen(node: number, isOpen: boolean): void {
     if (isOpen === this.open.has(node)) return;
     this.#journal.push(-1, node, Number(!isOpen), 0);
-    this.open.set(node, isOpen);
-    this.#targets = [];
+    this.#setOpen(node, isOpen);
   }
 
   /** Ends the replica on another node if every rule but the node's capacity allows it. */
@@ -153,7 +165,7 @@ export class Packing {
     const home = this.replicas.home[replica];
     const slots = this.open.has(home) ? this.options.slots : this.problem.maxSlots;
     this.evaluations += 3;
-    if (target !== home && !this.#mayArrive(replica, target, slots)) return false;
+    if (!this.#mayArrive(replica, target, slots)) return false;
     const known = witness.target[replica];
     const slot = witness.slot[replica];
     if (!witness.tryMove(replica, target, slot > 0 ? Math.max(slot, this.options.slots) : slots))
@@ -161,6 +173,27 @@ export class Packing {
     this.#journal.push(replica, this.node[replica], known, slot);
     this.#place(replica, target);
     return true;
+  }
+
+  /**
+   * Makes moves that latency limits allow only together, in the first slot of the witness. Changes nothing on failure.
+   * @param tied all replicas that `change` may move
+   * @param change makes the moves through the function that it is given, and says whether all succeeded
+   */
+  tryTogether(tied: readonly number[], change: (move: Move) => boolean): boolean {
+    const { witness } = this;
+    const mark = this.mark();
+    const before = witness.movesOf(tied);
+    const isMoved = change((replica, target) => {
+      if (!this.#mayArrive(replica, target, this.problem.maxSlots)) return false;
+      this.#journal.push(replica, this.node[replica], witness.target[replica], witness.slot[replica]);
+      witness.force(replica, target, 1);
+      this.#place(replica, target);
+      return true;
+    });
+    if (isMoved && witness.draft.holdsAround([...before, ...witness.movesOf(tied)], 1)) return true;
+    this.rollBack(mark);
+    return false;
   }
 
   /** Sets the room that a node keeps free. It is at most the room at the start, and is not rolled back. */
@@ -184,8 +217,7 @@ export class Packing {
     const journal = this.#journal;
     for (let at = journal.length - 4; at >= mark; at -= 4) {
       if (journal[at] < 0) {
-        this.open.set(journal[at + 1], journal[at + 2] === 1);
-        this.#targets = [];
+        this.#setOpen(journal[at + 1], journal[at + 2] === 1);
       } else {
         this.witness.set(journal[at], journal[at + 2], journal[at + 3]);
         this.#place(journal[at], journal[at + 1]);
@@ -199,41 +231,26 @@ export class Packing {
     this.#journal.length = 0;
   }
 
-  #listTargets(group: number): number[] {
-    const targets = this.open.members.filter((node) => mayArrive(this.problem, group, node));
-    this.#targets[this.problem.arrivalClass[group]] = targets;
-    this.evaluations += this.open.members.length;
-    return targets;
+  #setOpen(node: number, isOpen: boolean): void {
+    this.open.set(node, isOpen);
+    this.targets.reset();
   }
 
   #mayArrive(replica: number, target: number, slots: number): boolean {
     const { problem, replicas } = this;
     const group = replicas.group[replica];
     const home = replicas.home[replica];
+    if (this.evictions.fixed[replica] || target === home) return !this.evictions.fixed[replica];
     if (this.frozen[replica] || !mayArrive(problem, group, target)) return false;
     if (this.node[replica] === home && !this.budgets.allows(problem.groupWorkload[group], slots))
       return false;
-    const evictions = this.open.has(home) ? this.options.evictions : 'chained';
-    if (evictions === 'none') return false;
-    for (let k = 0; k < problem.resources; k++) {
+    for (let k = 0, at = target * problem.resources; k < problem.resources; k++, at++) {
       const amount = replicas.amounts[replicas.moved[replica] + k];
-      if (amount === 0) continue;
-      const at = target * problem.resources + k;
-      const available = problem.capacity[at] - problem.use[at];
       // `free` forgives a node the excess that it starts with, which holds only while nothing arrives.
-      if (available < 0 || amount > problem.capacity[at]) return false;
-      if (evictions === 'direct' && amount + this.#evictedTo(target, k) > available) return false;
+      if (amount > 0 && Math.max(amount, problem.use[at]) > problem.capacity[at]) return false;
     }
+    if (this.open.has(home) && !this.evictions.allows(replica, target)) return false;
     return this.separation.allows(replica, target);
-  }
-
-  #evictedTo(target: number, resource: number): number {
-    const { amounts, moved, home } = this.replicas;
-    let total = 0;
-    for (const visitor of this.visitors[target])
-      if (this.open.has(home[visitor])) total += amounts[moved[visitor] + resource];
-    this.evaluations += this.visitors[target].length >> 2;
-    return total;
   }
 
   #place(replica: number, target: number): void {
@@ -244,7 +261,7 @@ export class Packing {
     this.node[replica] = target;
     this.#count(replica, source, -1);
     this.#count(replica, target, 1);
-    this.evaluations += this.#pods || this.#communication ? 40 : 5;
+    this.evaluations += this.#pods || this.communication ? 40 : 5;
   }
 
   #count(replica: number, node: number, count: 1 | -1): void {
@@ -264,7 +281,7 @@ export class Packing {
     else {
       this.#placeCosts += count * this.placeCost(replica, node);
       this.#pods?.change(group, node, count);
-      this.#communication?.change(group, node, count);
+      this.communication?.change(group, node, count);
     }
   }
 }

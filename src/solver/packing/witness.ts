@@ -18,6 +18,10 @@ export class Witness {
   readonly #mapsOf: (Int32Array[] | undefined)[];
   /** 1 where a rule ties the workload to another one. */
   readonly #coupled: Uint8Array;
+  /** 1 where only a change of location matters, so that other moves need no witness, [workload]. */
+  readonly #isLocated: Uint8Array;
+  /** The last slot of a fixed move, after which further ones must come, [workload]. */
+  readonly #fixedUntil: Int32Array;
 
   constructor(problem: Problem, replicas: Replicas) {
     const domainRules = orderedRules(problem);
@@ -37,6 +41,10 @@ export class Witness {
     this.#coupled = new Uint8Array(problem.workloads);
     for (const { counted, subjects, domainOf } of domainRules)
       this.#bind([...counted, ...subjects], domainOf);
+    this.#fixedUntil = new Int32Array(problem.workloads);
+    this.#isLocated = Uint8Array.from(this.#mapsOf, (maps) => Number(!maps && problem.links.length === 0));
+    for (const [call, callee] of problem.callTo.entries())
+      if (problem.callNearest[call] && problem.latencyIn === 'copies') this.#isLocated[callee] = 0;
     this.#bind(
       [...problem.callFrom, ...problem.callTo, ...problem.paths.flatMap((path) => path.workloads)],
       problem.location,
@@ -56,7 +64,8 @@ export class Witness {
   isIndifferent(replica: number, node: number): boolean {
     const maps = this.#mapsOf[this.#workloadOf(replica)];
     if (!maps) return true;
-    if (this.slot[replica] === 0 || node === this.#replicas.home[replica]) return false;
+    if (this.#needsNoSlot(replica, node)) return this.slot[replica] === 0;
+    if (this.slot[replica] === 0) return false;
     for (const domainOf of maps) if (domainOf[node] !== domainOf[this.target[replica]]) return false;
     return true;
   }
@@ -70,7 +79,7 @@ export class Witness {
     draft.settle();
     if (slot > 0 && !draft.takeBack(group, target, slot)) return false;
     this.slot[replica] = 0;
-    if (node === this.#replicas.home[replica]) return true;
+    if (this.#needsNoSlot(replica, node)) return true;
     const found = this.#slotsFor(replica, slot).find(
       (at) => at <= latest && draft.mayReach(group, node, at) && draft.keepsSides(group, node, at),
     );
@@ -89,6 +98,22 @@ export class Witness {
     this.slot[replica] = slot;
   }
 
+  /** Ends the replica on the node in a slot, without asking the rules. */
+  force(replica: number, node: number, slot: number): void {
+    this.set(replica, node, this.#needsNoSlot(replica, node) ? 0 : slot);
+  }
+
+  /** The groups and targets of the moves that these replicas have in the witness. */
+  movesOf(replicas: readonly number[]): [group: number, target: number][] {
+    return replicas.filter((i) => this.slot[i] > 0).map((i) => [this.#replicas.group[i], this.target[i]]);
+  }
+
+  /** Makes later moves of the replica's workload come after its own. */
+  fix(replica: number): void {
+    const workload = this.#workloadOf(replica);
+    this.#fixedUntil[workload] = Math.max(this.#fixedUntil[workload], this.slot[replica]);
+  }
+
   /** The moved replicas of the same workload that may depend on this one's move, itself included; the latest first. */
   dependents(replica: number): number[] {
     if (this.slot[replica] === 0) return [replica];
@@ -98,23 +123,31 @@ export class Witness {
       .sort((a, b) => this.slot[b] - this.slot[a]);
   }
 
+  #needsNoSlot(replica: number, node: number): boolean {
+    const { location } = this.draft.problem;
+    const home = this.#replicas.home[replica];
+    return (
+      node === home || (this.#isLocated[this.#workloadOf(replica)] === 1 && location[node] === location[home])
+    );
+  }
+
   #slotsFor(replica: number, before: number): number[] {
     const [from, to] = this.#siblings(replica);
     let last = this.#coupled[this.#workloadOf(replica)] ? this.draft.last : 0;
     for (let i = from; i < to; i++) last = Math.max(last, this.slot[i]);
     // A look at the rules walks through the slots in use.
     this.draft.asked += 2 + (last >> 1);
-    return [...new Set([1, before, last - 1, last, last + 1])].filter((slot) => slot > 0);
+    const fixed = this.#fixedUntil[this.#workloadOf(replica)];
+    return [...new Set([1, before, last - 1, last, last + 1])].filter((slot) => slot > fixed);
   }
 
   #siblings(replica: number): [from: number, to: number] {
-    const { groupStart } = this.draft.problem;
     const workload = this.#workloadOf(replica);
-    return [this.#replicas.first[groupStart[workload]], this.#replicas.first[groupStart[workload + 1]]];
+    return [this.#replicas.firstOf(workload), this.#replicas.firstOf(workload + 1)];
   }
 
   #workloadOf(replica: number): number {
-    return this.draft.problem.groupWorkload[this.#replicas.group[replica]];
+    return this.#replicas.workload[replica];
   }
 
   #bind(workloads: readonly number[], domainOf: Int32Array): void {

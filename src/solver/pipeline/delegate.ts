@@ -29,7 +29,7 @@ export async function* delegate(
   const before = state.delegate ?? { state: start(), largest: firstIteration, credit: 0 };
   const slice = Math.min(
     LARGEST_SLICE,
-    Math.max(SMALLEST_SLICE, 10 * problem.groups, Math.floor(SLICE_SHARE * state.spent)),
+    Math.max(SMALLEST_SLICE, 10 * problem.groups, Math.floor(SLICE_SHARE * state.effort.spent)),
   );
   const paid = Math.max(before.credit, slice + before.largest);
   yield paid - before.credit;

@@ -38,8 +38,7 @@ export async function* neighbourhoodStage(
   const result = await engine.solve(mip, { ...limitsOf(mip, 0), callbacks: CALLBACKS });
   if (result.status === 'failed') state.engineFailed ??= result.message ?? result.status;
   const found = result.values && model.schedule(result.values);
-  // An improvement starts the phase's allowance anew.
-  if (found && model.point(found) && offer(problem, state, found)) state.spent = 0;
+  if (found && model.point(found)) offer(problem, state, found);
   return { isLast: result.status === 'failed', work: Math.max(0, workOf(mip, result) - EXPECTED_WORK) };
 }
 

@@ -1,31 +1,30 @@
 import type { Problem } from '../../model/problem.ts';
-import { evaluate, type Score } from '../levels.ts';
+import { evaluate, type Score, weighsPlaces } from '../levels.ts';
+import { Assignment } from '../locations/assignment.ts';
+import type { Cells } from '../locations/cells.ts';
+import { LocationSearch } from '../locations/location-search.ts';
+import { relocate } from '../locations/relocate.ts';
 import { Annealing } from '../packing/anneal.ts';
-import { countsOf, improveNodes, keepHome, removeOverload } from '../packing/node-search.ts';
+import { improveNodes, keepHome, removeOverload } from '../packing/node-search.ts';
 import { changeNodes } from '../packing/open-close.ts';
 import { orderMoves } from '../packing/order.ts';
 import { Packing, type PackingOptions } from '../packing/packing.ts';
-import { carryOut, initialProgress, priceOf } from '../progress.ts';
+import { unlock } from '../packing/unlock.ts';
 import { scoreOf, spareNodes } from '../reserve/acceptance.ts';
 import { Holdback } from '../reserve/holdback.ts';
 import { hasReserve } from '../reserve/scenarios.ts';
 import { Rng } from '../rng.ts';
-import { EMPTY_SCHEDULE, rowsOf } from '../schedule.ts';
-import { selectAmongCases } from '../selection/branch-and-bound.ts';
-import { locationGuesses, zoneGuesses } from '../selection/guesses.ts';
-import { activity, type Inequality } from '../selection/inequality.ts';
+import { EMPTY_SCHEDULE } from '../schedule.ts';
+import { NodeChoice } from '../selection/node-choice.ts';
 import type { Context, StageEnd } from './context.ts';
-import { offer, type State } from './state.ts';
+import { type Attempts, offer, type State } from './state.ts';
+import { chooseScope, chooseTarget, learn, type Scope, SMALL } from './target.ts';
 import type { Task } from './task.ts';
 
-/** Groups up to which an attempt is so cheap that many different ones pay. */
-const SMALL = 400;
-const MOST_EFFORT = 1500;
+/** Work units of one location search at most. */
+const MOST_LOCATING = 2_000_000;
 /** Exchanges of one annealing run at most, plus a few per replica. This bounds what a resumed step has to repeat. */
 const MOST_EXCHANGES = 1_200_000;
-const SMALLEST_MARGIN = 0.0004;
-const LARGEST_MARGIN = 0.3;
-const MOST_FAILURES = 12;
 /** Times that moves without a slot are taken out and the rest packed again. */
 const ORDERING_ROUNDS = 6;
 /** An improvement below this share does not count as progress. */
@@ -34,34 +33,52 @@ const PROGRESS = 0.0003;
 /** One attempt: chooses nodes and packs into them, or improves the incumbent's nodes; then orders the moves. */
 export function* packStage(context: Context, state: State): Task<StageEnd> {
   const { problem } = context;
-  const { attempts } = state;
+  const scope = chooseScope(context, state);
+  const { attempts, pool } = scope;
   const random = new Rng(state.random);
   const alpha = guidingAlpha(problem);
   const before = weigh(scoreOf(problem, state.best), alpha);
-  const target = attempts.isWarm ? undefined : yield* chooseTarget(context, state, alpha);
+  const isWarm = attempts.isWarm && !attempts.suggested && (state.best.length > 0 || weighsPlaces(problem));
+  const target = isWarm ? undefined : yield* chooseTarget(context, state, scope, alpha);
   yield 200 + problem.groups + problem.nodes;
   const slots = target?.at(-1) ?? evaluate(problem, state.best).slots;
-  const options = { alpha, ...freedomFor(problem, state, random, slots) };
+  const focus = pool?.columns.flatMap((c) => context.model.fleet.columns[c].nodes);
+  const options = { alpha, focus, ...freedomFor(context, scope, random, slots) };
   // Starting over varies a small problem's plans; a large one needs the annealing of earlier stages.
-  const start =
-    target && (problem.groups <= SMALL ? random.below(2) === 0 : attempts.idle % 4 === 3)
-      ? EMPTY_SCHEDULE
-      : state.best;
+  const startsOver = problem.groups <= SMALL ? random.below(2) === 0 : attempts.idle % 4 === 3;
+  const start = target && !pool && startsOver ? EMPTY_SCHEDULE : state.best;
   const packing = new Packing(problem, context.replicas, random, options, start);
   const cutoff = packing.value + before - weigh(evaluate(problem, start), alpha);
-  if (target) yield* moveTo(context, state, packing, target);
-  else for (const node of spareNodes(problem, start) ?? []) packing.setOpen(node, true);
-  const isPacked = yield* fill(context, state, packing, { isWarm: !target, cutoff, slotCost: alpha * slots });
+  for (const node of target ? [] : (spareNodes(problem, start) ?? [])) packing.setOpen(node, true);
+  const cells = !pool && (target || random.below(2) === 0) && context.cells;
+  if (cells) yield* locate(context, cells, state, packing, target);
+  else if (target) yield* moveTo(context, attempts, packing, target);
+  const replicas = pool?.replicas ?? problem.movableReplicas;
+  const exchanges = Math.min(MOST_EXCHANGES + 12 * replicas, attempts.effort * replicas);
+  const isPacked = yield* fill(context, state, packing, {
+    isWarm: !target,
+    cutoff,
+    slotCost: alpha * slots,
+    exchanges,
+  });
   if (!isPacked && options.evictions === 'direct') attempts.isTight = true;
   const gain = before - weigh(scoreOf(problem, state.best), alpha);
   learn(
-    state,
+    scope,
     target,
     isPacked,
     gain > PROGRESS * (problem.surcharge > 0 ? before % problem.surcharge : before),
   );
   state.random = random.state;
   return { isLast: false };
+}
+
+interface Filling {
+  readonly isWarm: boolean;
+  /** The value of the packing at which it would match the incumbent without any slot. */
+  readonly cutoff: number;
+  readonly slotCost: number;
+  readonly exchanges: number;
 }
 
 /**
@@ -72,30 +89,57 @@ function* fill(
   { problem, model }: Context,
   state: State,
   packing: Packing,
-  { isWarm, cutoff, slotCost }: { isWarm: boolean; cutoff: number; slotCost: number },
+  { isWarm, cutoff, slotCost, exchanges }: Filling,
 ): Task<boolean> {
   const annealing = new Annealing(packing);
-  const exchanges = Math.min(
-    MOST_EXCHANGES + 12 * problem.movableReplicas,
-    state.attempts.effort * problem.movableReplicas,
-  );
   const holdback = hasReserve(problem) ? new Holdback(problem, packing) : undefined;
   function* secure(): Task<boolean> {
     return !holdback || (yield* holdback.secure(annealing, cutoff + slotCost));
   }
   if (holdback) yield* holdback.estimate(isWarm);
+  if (packing.options.evictions === 'chained')
+    yield* unlock(
+      packing,
+      annealing,
+      0.2 + 0.1 * packing.random.below(5),
+      Math.min(exchanges, 10_000 + 10 * problem.movableReplicas),
+    );
   if (!isWarm || packing.random.below(2) === 0) yield* annealing.anneal(exchanges);
   const isRelieved = yield* annealing.relieve(exchanges / 2);
   const chosen = packing.open.members.length;
   const isValid = (yield* removeOverload(packing, annealing, cutoff)) && (yield* secure());
   const isPacked = isRelieved && packing.open.members.length === chosen;
   if (!isValid) return isPacked;
-  const cuts = [...model.fixedCuts, ...state.cuts];
-  yield* improveNodes(packing, annealing, model.fleet, cuts, exchanges / (isWarm ? 4 : 20), model.lossCases);
+  yield* improveNodes(packing, annealing, model, state.cuts, exchanges / (isWarm ? 4 : 20));
   yield* annealing.polish(exchanges / 4);
   if (packing.value <= cutoff + slotCost && (yield* secure()))
     yield* schedule(state, packing, annealing, secure);
   return isPacked;
+}
+
+/** Chooses locations, and adjusts the nodes of the target or the packing to them. */
+function* locate(
+  { model }: Context,
+  cells: Cells,
+  { cuts, attempts: [attempts] }: State,
+  packing: Packing,
+  target?: number[],
+): Task<void> {
+  const { random, problem, options } = packing;
+  const assignment = new Assignment(packing, model, cells, attempts.margin);
+  const { isOpen } = assignment;
+  for (const [c, count] of (target?.slice(0, -2) ?? []).entries())
+    for (const [i, node] of model.fleet.columns[c].nodes.entries())
+      if (Number(i < count) !== isOpen[node]) assignment.toggle(node);
+  assignment.commit();
+  const nodes = new NodeChoice(model, cuts, (node) => isOpen[node] === 1);
+  yield* new LocationSearch(assignment, nodes, random).anneal({
+    alpha: options.alpha,
+    heat: [0.05, 0.1, 0.2, 0.4][random.below(4)],
+    lastPenalty: [3, 6, 15][random.below(3)],
+    work: Math.min(2000 * problem.movableReplicas, 60_000 + 60 * problem.movableReplicas, MOST_LOCATING),
+  });
+  yield* relocate(packing, assignment);
 }
 
 /** Where moves cost nothing they still break ties: all of them together weigh less than a small share of one node. */
@@ -112,16 +156,17 @@ function weigh({ price, preferences, communication, moves, slots }: Score, alpha
  * slot more or less shows in the objective, and a whole node may hang on one tight packing, so attempts vary.
  */
 function freedomFor(
-  problem: Problem,
-  { attempts }: State,
+  { problem, cells }: Context,
+  { attempts, pool }: Scope,
   random: Rng,
   slots: number,
 ): Omit<PackingOptions, 'alpha'> {
   const within = (more: number): number => Math.min(problem.maxSlots, Math.max(2, slots + more));
   if (problem.maxSlots === 1) return { evictions: 'none', slots: 1, heat: 1 };
-  if (problem.groups > SMALL)
+  if (cells) return { evictions: 'chained', slots: within(3), heat: 1 };
+  if ((pool?.groups.length ?? problem.groups) > SMALL)
     return {
-      evictions: (attempts.isTight ? attempts.idle % 3 < 2 : attempts.idle % 3 === 2) ? 'chained' : 'direct',
+      evictions: (attempts.isTight ? attempts.idle % 4 < 3 : attempts.idle % 3 === 2) ? 'chained' : 'direct',
       slots: within(1),
       heat: 1,
     };
@@ -131,52 +176,7 @@ function freedomFor(
   return { evictions: 'chained', slots: within(random.below(5)), heat: 1 + random.below(4) };
 }
 
-/** Work units for one choice of nodes. With few replicas on each node the choice says little, and gets little. */
-export function selectionWork({ movableReplicas, groupNode }: Problem): number {
-  return movableReplicas > 4 * new Set(groupNode).size ? 60_000 : Math.min(60_000, 100 * movableReplicas);
-}
-
-/** The cheapest choice of nodes that has the margin to spare and could beat the incumbent. */
-function* chooseTarget({ problem, model }: Context, state: State, alpha: number): Task<number[] | undefined> {
-  const { attempts } = state;
-  const { hosted: atStart } = initialProgress(problem);
-  const start = [...countsOf(model.fleet, (node) => atStart[node] > 0 || problem.price[node] === 0), 0, 0];
-  const end = initialProgress(problem);
-  carryOut(problem, end, rowsOf(state.best));
-  for (const node of spareNodes(problem, state.best) ?? []) end.hosted[node] = 1;
-  const cutoff = priceOf(problem, end.hosted) + alpha * (end.moves + evaluate(problem, state.best).slots);
-  const least = model.fleet.columns.map((column) => column.least);
-  for (const c of attempts.held) least[c] = 1;
-  // What is tight at the start, such as a full pool of GPUs, evidently needs no more slack than it has.
-  const margin = (cut: Inequality): number =>
-    cut.isCapacity ? Math.max(0, Math.min(attempts.margin * cut.least, activity(cut, start) - cut.least)) : 0;
-  const isLarge = problem.groups > SMALL;
-  // A small cluster learns more from the nodes that replicas could not leave.
-  const keepsLocations = isLarge && state.stages % 2 === 0;
-  let guesses = [
-    ...(keepsLocations ? locationGuesses(model.fleet, state.best) : []),
-    ...((isLarge ? attempts.idle % 4 < 3 : state.stages % 3 < 2) ? zoneGuesses(model.fleet, isLarge) : []),
-  ];
-  for (;;) {
-    const cuts = [...attempts.failures, ...guesses];
-    const { point, isComplete } = yield* selectAmongCases(
-      model,
-      { alpha, restrictions: { least, margin, cuts } },
-      state.cuts,
-      cutoff,
-      selectionWork(problem) * Math.min(4, 1 + attempts.idle),
-    );
-    if (point || !isComplete) return point;
-    if (guesses.length > 0) guesses = [];
-    else if (attempts.margin === 0) break;
-    else attempts.margin = narrower(attempts.margin);
-  }
-  attempts.failures = [];
-  attempts.held = [];
-  return undefined;
-}
-
-function* moveTo({ model }: Context, { attempts }: State, packing: Packing, target: number[]): Task<void> {
+function* moveTo({ model }: Context, attempts: Attempts, packing: Packing, target: number[]): Task<void> {
   const { columns, columnOf } = model.fleet;
   const opened = columns
     .flatMap(({ nodes }, c) => nodes.slice(0, target[c]))
@@ -206,29 +206,4 @@ function* schedule(
     yield* annealing.relieve(Math.min(MOST_EXCHANGES / 4, 2000 * undone.length));
     if (!(yield* removeOverload(packing, annealing, Number.POSITIVE_INFINITY)) || !(yield* secure())) return;
   }
-}
-
-function narrower(margin: number): number {
-  return margin < SMALLEST_MARGIN ? 0 : margin * 0.4;
-}
-
-/** Success asks for less slack; failure for more, and for other nodes. The effort grows either way. */
-function learn(
-  { attempts }: State,
-  target: number[] | undefined,
-  isPacked: boolean,
-  isProgress: boolean,
-): void {
-  attempts.idle = isProgress ? 0 : attempts.idle + 1;
-  attempts.effort = Math.min(MOST_EFFORT, Math.ceil(attempts.effort * (attempts.effort < 150 ? 2 : 1.2)));
-  attempts.isWarm = target ? attempts.idle % 3 === 1 : !attempts.isWarm && isProgress;
-  if (!target) return;
-  if (isPacked) attempts.margin = narrower(attempts.margin);
-  else attempts.margin = Math.min(LARGEST_MARGIN, 1.7 * attempts.margin + 2 * SMALLEST_MARGIN);
-  if (isProgress) return;
-  const nodes = Float64Array.from(target.slice(0, -2), (count) => Number(count === 0));
-  attempts.failures = [
-    ...attempts.failures,
-    { nodes, moves: 0, slots: 0, least: 1, isCapacity: false },
-  ].slice(-MOST_FAILURES);
 }

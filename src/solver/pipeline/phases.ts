@@ -1,4 +1,5 @@
-import { hasLatencyLimits, isNetworked, type Problem, type Schedule } from '../../model/problem.ts';
+import { hasSideRules } from '../../model/problem/side-rules.ts';
+import type { Problem, Schedule } from '../../model/problem.ts';
 import { exact } from '../exact/exact.ts';
 import { heuristic } from '../heuristic/heuristic.ts';
 import { isProved, levelsOf, relaxationBounds, weighsPlaces } from '../levels.ts';
@@ -9,25 +10,22 @@ import { selectAmongCases } from '../selection/branch-and-bound.ts';
 import { sideCountsOf } from '../side-rules/side-counts.ts';
 import type { Context, PipelinePhase, StageEnd } from './context.ts';
 import { delegate } from './delegate.ts';
+import { afterStage, isWorthMore } from './effort.ts';
 import { neighbourhoodStage } from './neighbourhood.ts';
-import { packStage, selectionWork } from './pack.ts';
+import { packStage } from './pack.ts';
+import { poolBoundStage } from './pool-bound.ts';
 import { proofOf, proverFor } from './prover.ts';
 import { gapOf, initialState, offer, raiseBounds, type State } from './state.ts';
+import { selectionWork } from './target.ts';
 
-/** Below the first gap more packing is not worth its time; above the second, slower methods are. */
-const SMALL_GAP = 0.002;
-const LARGE_GAP = 0.02;
-/** The same where only more packing can help: in the largest clusters, and after all other phases. */
-const LARGE_CLUSTER_GAP = 0.03;
-const HUGE_GAP = 0.04;
-const FAILED_GAP = 0.15;
-/** Sizes up to which the heuristic and the search take next to no time. */
+/** The share of a phase that is not subject to `effort.ts`. */
+const ALWAYS = Number.POSITIVE_INFINITY;
+/** Groups up to which the heuristic takes next to no time. */
 const FEW_GROUPS = 1000;
-const FEW_NODES = 300;
+/** The longest step that cannot pause. */
 const LONGEST_SLOT = 2_000_000;
-/** A proof that is unlikely to finish is still tried, briefly, for so few replicas. */
-const SHORT_PROOF = { replicas: 70, work: 1_500_000 };
-const TINY_PROOF = { replicas: 12, work: 100_000 };
+/** A proof is worth as much work as closing this gap. */
+const PROOF_WORTH = 0.02;
 
 /** Proofs finish where nodes hold few replicas: with many, too many packings are about equally good. */
 function isProvable(problem: Problem): boolean {
@@ -40,30 +38,27 @@ function slotWork({ groups, groupNode }: Problem): number {
   return Math.ceil(groups * (1 + new Set(groupNode).size / 60));
 }
 
-/** Whether the heuristic and the search are worth their time on a problem that is not small. */
-function needsFallback(problem: Problem, state: State): boolean {
-  // They ignore the reserve, so they help only where packing has failed.
-  const gap = problem.reserve ? FAILED_GAP : LARGE_GAP;
-  return slotWork(problem) < LONGEST_SLOT && gapOf(problem, state) > gap;
+/** The share of a strategy that ignores the reserve, and takes long steps on large problems. */
+function fallbackShare(problem: Problem, state: State, share: number): number {
+  const hasFailed = state.best.length === 0;
+  if (slotWork(problem) >= LONGEST_SLOT || (problem.reserve && !hasFailed)) return 0;
+  return problem.groups <= FEW_GROUPS || gapOf(problem, state) > 0.05 ? share : 0;
 }
 
-const construct = (isEarly: boolean): PipelinePhase => ({
-  isWanted({ problem }, state) {
-    if (problem.groups <= FEW_GROUPS) return isEarly;
-    return !isEarly && (problem.groups <= 10 * FEW_GROUPS || needsFallback(problem, state));
-  },
-  stage(context, state) {
-    const { problem } = context;
-    return delegate(context, state, {
+const construct = (share: PipelinePhase['share']): PipelinePhase => ({
+  name: 'construct',
+  share,
+  stage: (context, state) =>
+    delegate(context, state, {
       strategy: heuristic,
-      start: () => heuristic.start(problem),
-      firstIteration: slotWork(problem),
-    });
-  },
+      start: () => heuristic.start(context.problem),
+      firstIteration: slotWork(context.problem),
+    }),
 });
 
 const bound = (effort: number): PipelinePhase => ({
-  isWanted: () => true,
+  name: 'bound',
+  share: () => ALWAYS,
   *stage(context, state) {
     const { problem } = context;
     yield 100 + 2 * problem.groups + 10 * problem.nodes;
@@ -76,71 +71,25 @@ const bound = (effort: number): PipelinePhase => ({
   },
 });
 
-/** Whether a proof gets any work at the default limit. */
-function isProofAhead(problem: Problem): boolean {
-  const isFew = problem.movableReplicas <= SHORT_PROOF.replicas && !problem.unlisted;
-  return isProvable(problem) || (isFew && proverFor(problem) === exact);
-}
+const pack = (share: PipelinePhase['share']): PipelinePhase => ({ name: 'pack', share, stage: packStage });
 
-/** Whether further packing attempts are worth their time. */
-function isImproving(problem: Problem, state: State): boolean {
-  const { idle } = state.attempts;
-  const gap = gapOf(problem, state);
-  const work = Math.min(700_000 + 1000 * problem.movableReplicas, 2_600_000);
-  // Too large for any later phase, and each stage takes many seconds.
-  if (slotWork(problem) >= LONGEST_SLOT) return state.spent < (gap > LARGE_CLUSTER_GAP ? 4 * work : work);
-  // Room for a lost node comes in pieces, which the bound ignores, so here a large gap is no sign of a poor plan.
-  if (problem.reserve) return idle < (gap > SMALL_GAP ? 10 : 2) && state.spent < work;
-  if (gap > LARGE_GAP) return idle < 40 && state.spent < work + 1_000_000;
-  return idle < (gap > SMALL_GAP ? 24 : 2) && state.spent < work;
-}
-
-const pack: PipelinePhase = {
-  isWanted: ({ problem }, state) =>
-    isProofAhead(problem) && !problem.reserve
-      ? state.attempts.idle < (isProvable(problem) ? 3 : 8)
-      : isImproving(problem, state),
-  stage: packStage,
-};
-
-/** After a proof that did not finish, or from the plan of another phase. */
-const packAgain: PipelinePhase = {
-  isWanted: ({ problem }, state) =>
-    (isProofAhead(problem) || gapOf(problem, state) > (problem.reserve ? FAILED_GAP : HUGE_GAP)) &&
-    isImproving(problem, state),
-  stage: packStage,
-};
-
-const localSearch = (isWarm: boolean): PipelinePhase => ({
-  isWanted({ problem }, state) {
-    if (isWarm) return weighsPlaces(problem) || problem.repair !== undefined;
-    const isSmall = problem.groups <= FEW_GROUPS && problem.nodes <= FEW_NODES;
-    return (isSmall && !problem.reserve) || needsFallback(problem, state);
-  },
+const localSearch = (isWarm: boolean, share: PipelinePhase['share']): PipelinePhase => ({
+  name: 'search',
+  share,
   stage(context, state) {
     const { problem } = context;
-    const start = (): Uint8Array => (isWarm ? searchFrom(problem, state.best) : search.start(problem));
     return delegate(context, state, {
       strategy: search,
-      start,
+      start: () => (isWarm ? searchFrom(problem, state.best) : search.start(problem)),
       firstIteration: 20 * (problem.groups + problem.nodes) + 3 * slotWork(problem),
     });
   },
 });
 
-const neighbourhoods: PipelinePhase = {
-  isWanted: ({ problem }, state) =>
-    problem.groups <= FEW_GROUPS &&
-    !problem.reserve &&
-    !isProofAhead(problem) &&
-    state.spent < (hasLatencyLimits(problem) || isNetworked(problem) ? 1_500_000 : 500_000) &&
-    gapOf(problem, state) > LARGE_GAP,
-  stage: neighbourhoodStage,
-};
-
 /** Runs the very pipeline that the request without new nodes would get, until its bound shows that it cannot win. */
 const withoutNewNodes: PipelinePhase = {
-  isWanted: ({ problem }) => problem.withoutOpenable !== undefined,
+  name: 'without-new-nodes',
+  share: ({ problem }) => (problem.withoutOpenable ? ALWAYS : 0),
   async *stage(context, state) {
     const { problem } = context;
     if (!state.base) yield 10 * problem.groups;
@@ -176,45 +125,63 @@ function translate(from: Problem, to: Problem, schedule: Schedule): Schedule | u
     : undefined;
 }
 
-const prove = (isWanted: PipelinePhase['isWanted']): PipelinePhase => ({
-  isWanted: (context, state) => !state.isProverDone && !context.problem.unlisted && isWanted(context, state),
+const prove = (share: PipelinePhase['share']): PipelinePhase => ({
+  name: 'prove',
+  leastGap: PROOF_WORTH,
+  share: (context, state) =>
+    state.isProverDone || context.problem.unlisted || !proverFor(context.problem) ? 0 : share(context, state),
   stage: (context, state) => delegate(context, state, proofOf(context.problem, state)),
 });
 
+/** Branch and price usually finishes where its patterns hold every rule, but it gains nothing until it does. */
+function proofShare({ problem }: Context): number {
+  const isExact = proverFor(problem) === exact;
+  if (!isProvable(problem)) return isExact && problem.movableReplicas <= 70 ? 0.3 : 0;
+  return (isExact && !hasSideRules(problem)) || problem.movableReplicas <= 12 ? ALWAYS : 0.5;
+}
+
 /** The work limit decides only how far this list is followed, never what a stage does. */
-const PHASES: readonly PipelinePhase[] = [
-  construct(true),
+export const PHASES: readonly PipelinePhase[] = [
+  construct(({ problem }) => (problem.groups <= FEW_GROUPS ? ALWAYS : 0)),
   // A tiny problem is proved in less time than the other phases take to start.
-  prove(
-    ({ problem }, { spent }) =>
-      problem.movableReplicas <= TINY_PROOF.replicas &&
-      spent < TINY_PROOF.work &&
-      proverFor(problem) === exact,
-  ),
+  prove(({ problem }) => (problem.movableReplicas <= 12 && proverFor(problem) === exact ? 0.03 : 0)),
   bound(1),
-  pack,
-  bound(5),
-  construct(false),
-  localSearch(true),
-  localSearch(false),
-  neighbourhoods,
-  withoutNewNodes,
-  prove(
-    ({ problem }, { spent }) => isProvable(problem) || (isProofAhead(problem) && spent < SHORT_PROOF.work),
-  ),
-  packAgain,
-  prove(({ problem, isExhaustive }) => isExhaustive && proverFor(problem) !== undefined),
+  pack(({ problem }) => (isProvable(problem) ? 0.03 : 0.1)),
   {
-    isWanted: ({ problem, isExhaustive }, state) =>
-      isExhaustive && state.attempts.idle < 100 && gapOf(problem, state) > 0,
-    stage: packStage,
+    name: 'pools',
+    share: ({ problem, pools }) => (problem.surcharge === 0 && pools.length > 1 ? 0.4 : 0),
+    stage: poolBoundStage,
   },
+  bound(3),
+  pack(({ problem }) =>
+    isProvable(problem) ? 0.15 : problem.withoutOpenable || problem.reserve ? 0.4 : 0.6,
+  ),
+  construct(({ problem }, state) => (problem.groups > FEW_GROUPS ? fallbackShare(problem, state, 0.3) : 0)),
+  localSearch(true, ({ problem }) => (problem.repair ? ALWAYS : weighsPlaces(problem) ? 0.1 : 0)),
+  localSearch(false, ({ problem }, state) => fallbackShare(problem, state, 0.1)),
+  {
+    name: 'neighbourhoods',
+    share: ({ problem }, state) =>
+      problem.groups <= FEW_GROUPS && !problem.reserve && !isProvable(problem) && gapOf(problem, state) > 0.05
+        ? 0.15
+        : 0,
+    stage: neighbourhoodStage,
+  },
+  withoutNewNodes,
+  prove(proofShare),
+  pack(({ problem }) => (problem.reserve ? 0.1 : 0.3)),
+  prove(({ isExhaustive }) => (isExhaustive ? ALWAYS : 0)),
+  pack(({ problem, isExhaustive }, state) =>
+    isExhaustive && state.attempts[0].idle < 100 && gapOf(problem, state) > 0 ? ALWAYS : 0,
+  ),
 ];
 
 /** Runs the next stage on the state. `isLast` is said of the whole pipeline. */
 export async function* nextStage(context: Context, state: State): AsyncGenerator<number, StageEnd, void> {
+  const { problem, phases } = context;
   if (!skipUnwanted(context, state)) return { isLast: true };
-  const stage = PHASES[state.phase].stage(context, state);
+  const before = gapOf(problem, state);
+  const stage = phases[state.phase].stage(context, state);
   let spent = 0;
   let next = await stage.next();
   while (!next.done) {
@@ -224,9 +191,9 @@ export async function* nextStage(context: Context, state: State): AsyncGenerator
   }
   const { isLast, work = 0 } = next.value;
   state.stages += 1;
-  state.spent += Math.ceil(spent) + work;
+  state.effort = afterStage(state.effort, Math.ceil(spent) + work, before - gapOf(problem, state));
   if (isLast) endPhase(state);
-  return { isLast: isSettled(context.problem, state) || !skipUnwanted(context, state), work };
+  return { isLast: isSettled(problem, state) || !skipUnwanted(context, state), work };
 }
 
 /** Where moves weigh nothing, a proved price leaves the tie between plans to be broken. */
@@ -237,10 +204,16 @@ function isSettled(problem: Problem, { best, bounds, isProverDone }: State): boo
 
 /** @returns whether a phase is left */
 function skipUnwanted(context: Context, state: State): boolean {
-  while (state.phase < PHASES.length && !PHASES[state.phase].isWanted(context, state)) endPhase(state);
-  return state.phase < PHASES.length;
+  const { problem, phases } = context;
+  const gap = gapOf(problem, state);
+  for (; state.phase < phases.length; endPhase(state)) {
+    const { share, leastGap = 0 } = phases[state.phase];
+    if (isWorthMore(problem, state.effort, share(context, state), Math.max(gap, leastGap))) return true;
+  }
+  return false;
 }
 
 function endPhase(state: State): void {
-  Object.assign(state, { phase: state.phase + 1, stages: 0, spent: 0, delegate: undefined, base: undefined });
+  const effort = { total: state.effort.total, spent: 0, unpaid: 0 };
+  Object.assign(state, { phase: state.phase + 1, stages: 0, effort, delegate: undefined, base: undefined });
 }

@@ -8,8 +8,8 @@ import { isProved, levelsOf } from '../levels.ts';
 import { scoreOf } from '../reserve/acceptance.ts';
 import type { StepResult, Strategy } from '../strategy.ts';
 import { decode, encode } from './codec.ts';
-import { Context, type StageEnd } from './context.ts';
-import { nextStage } from './phases.ts';
+import { Context, type PipelinePhase, type StageEnd } from './context.ts';
+import { nextStage, PHASES } from './phases.ts';
 import { initialState, type State } from './state.ts';
 
 /**
@@ -18,15 +18,20 @@ import { initialState, type State } from './state.ts';
  * A stage is a pure function of the state before it, and yields work units as it goes. So a run can pause at any unit:
  * what is stored is that state and the units paid since, and resuming replays the stage up to there.
  */
-export const pipeline: Strategy = {
-  name: 'auto',
-  summary:
-    'The default: selects nodes with a small integer program, packs them by local search, then tries to prove optimality.',
-  pausesAnywhere: true,
-  keepsReserve: true,
-  start: (problem) => encode({ state: initialState(problem), paid: 0, done: false } satisfies Checkpoint),
-  step,
-};
+export const pipeline: Strategy = pipelineOf(PHASES);
+
+/** The pipeline with other phases, for measuring what each contributes. */
+export function pipelineOf(phases: readonly PipelinePhase[]): Strategy {
+  return {
+    name: 'auto',
+    summary:
+      'The default: selects nodes with a small integer program, packs them by local search, then tries to prove optimality.',
+    pausesAnywhere: true,
+    keepsReserve: true,
+    start: (problem) => encode({ state: initialState(problem), paid: 0, done: false } satisfies Checkpoint),
+    step: (...args) => step(phases, ...args),
+  };
+}
 
 interface Checkpoint {
   state: State;
@@ -39,6 +44,7 @@ interface Checkpoint {
 const paused = new WeakMap<Uint8Array, Run>();
 
 async function step(
+  phases: readonly PipelinePhase[],
   problem: Problem,
   bytes: Uint8Array,
   work: number,
@@ -50,7 +56,7 @@ async function step(
   const isSame = known?.context.problem === problem && known.context.engine === engine;
   const run = isSame
     ? known
-    : new Run(new Context(problem, engine, workLimit !== DEFAULT_WORK_LIMIT), decode(bytes));
+    : new Run(new Context(problem, engine, workLimit !== DEFAULT_WORK_LIMIT, phases), decode(bytes));
   const spent = await run.advance(work);
   const after = encode(run.checkpoint);
   const { state, done } = run.checkpoint;
@@ -113,7 +119,7 @@ function copy(state: State): State {
   return {
     ...state,
     cuts: [...state.cuts],
-    attempts: { ...state.attempts },
+    attempts: state.attempts.map((attempts) => ({ ...attempts })),
     base: state.base && copy(state.base),
   };
 }

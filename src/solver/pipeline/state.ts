@@ -4,13 +4,14 @@ import { scoreOf, withinReserve } from '../reserve/acceptance.ts';
 import { seedOf } from '../rng.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import type { Inequality } from '../selection/inequality.ts';
+import type { Effort } from './effort.ts';
 
 /** Everything that one stage of the pipeline hands to the next. */
 export interface State {
-  /** The position in the list of phases, and the stages and work units of that phase so far. */
+  /** The position in the list of phases, and the stages of that phase so far. */
   phase: number;
   stages: number;
-  spent: number;
+  effort: Effort;
   /** The shared incumbent, and the shared bounds by level of the objective. */
   best: Schedule;
   bounds: number[];
@@ -21,7 +22,10 @@ export interface State {
   random: number;
   /** Benders cuts; they hold for every plan. */
   cuts: Inequality[];
-  attempts: Attempts;
+  /** For the pools bounded so far: the least that their nodes and moves cost, in money units. */
+  pools: readonly { readonly least: number }[];
+  /** On the whole cluster, then on each of these pools. */
+  attempts: Attempts[];
   /** The strategy that a phase delegates to. */
   delegate?: Delegate | undefined;
   /** The pipeline on the problem without new nodes. */
@@ -44,6 +48,8 @@ export interface Attempts {
   failures: Inequality[];
   /** Columns that rules kept from being emptied. */
   held: number[];
+  /** Nodes of each column to try next, from the integer program of a pool. */
+  suggested?: number[] | undefined;
 }
 
 export interface Delegate {
@@ -58,25 +64,20 @@ export function initialState(problem: Problem): State {
   return {
     phase: 0,
     stages: 0,
-    spent: 0,
+    effort: { total: 0, spent: 0, unpaid: 0 },
     best: EMPTY_SCHEDULE,
     bounds: trivialBounds(problem),
     random: seedOf(problem),
     cuts: [],
-    // The smaller replicas are beside their nodes, the less slack a packing needs.
-    attempts: {
-      margin: Math.min(
-        0.012,
-        (0.15 * new Set(problem.groupNode).size) / Math.max(1, problem.movableReplicas),
-      ),
-      effort: 20,
-      idle: 0,
-      isWarm: false,
-      isTight: false,
-      failures: [],
-      held: [],
-    },
+    pools: [],
+    attempts: [initialAttempts(problem)],
   };
+}
+
+export function initialAttempts({ groupNode, movableReplicas }: Problem): Attempts {
+  // The smaller replicas are beside their nodes, the less slack a packing needs.
+  const margin = Math.min(0.012, (0.15 * new Set(groupNode).size) / Math.max(1, movableReplicas));
+  return { margin, effort: 20, idle: 0, isWarm: false, isTight: false, failures: [], held: [] };
 }
 
 /**

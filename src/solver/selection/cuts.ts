@@ -3,6 +3,7 @@ import type { Fleet, Resident } from './fleet.ts';
 import type { Flow } from './flow-program.ts';
 import type { Inequality } from './inequality.ts';
 import type { NodeClasses } from './node-classes.ts';
+import type { Pool } from './pools.ts';
 
 /** Relative error allowed for in a cut: its sums have at most a million terms, none negative. */
 const ROUNDING = 1e-9;
@@ -77,16 +78,24 @@ function totalWorth(
   return { least, rebates };
 }
 
-/** The nodes in use hold all requests of each resource, and every replica of a removed node moves. */
-export function pooledCuts({ problem, columns, shapes, available }: Fleet): Inequality[] {
-  const resources = problem.resourceNames.map((_, k): Inequality => {
-    let least = 0;
-    for (const { residents } of columns)
-      for (const { shape, group, count } of residents)
-        least += count * Math.min(shapes[shape].demand[k], released(problem, group, k));
-    const nodes = Float64Array.from(columns, (column) => available[column.nodes[0] * problem.resources + k]);
-    return { nodes, moves: 0, slots: 0, least, isCapacity: true };
-  });
+/** The nodes in use hold all requests of each resource, also in each pool, and every replica of a removed node moves. */
+export function pooledCuts(
+  { problem, columns, shapes, available }: Fleet,
+  pools: readonly Pool[] = [],
+): Inequality[] {
+  const scopes = [[...columns.keys()], ...(pools.length > 1 ? pools.map((pool) => pool.columns) : [])];
+  const resources = scopes.flatMap((scope) =>
+    problem.resourceNames.map((_, k): Inequality => {
+      const nodes = new Float64Array(columns.length);
+      let least = 0;
+      for (const c of scope) {
+        nodes[c] = available[columns[c].nodes[0] * problem.resources + k];
+        for (const { shape, group, count } of columns[c].residents)
+          least += count * Math.min(shapes[shape].demand[k], released(problem, group, k));
+      }
+      return { nodes, moves: 0, slots: 0, least, isCapacity: true };
+    }),
+  );
   const nodes = Float64Array.from(columns, ({ residents }) =>
     residents.reduce((all, { count }) => all + count, 0),
   );

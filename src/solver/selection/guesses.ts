@@ -1,42 +1,6 @@
-import type { Schedule } from '../../model/problem.ts';
-import { rowsOf } from '../schedule.ts';
-import { type Fleet, hasLocations } from './fleet.ts';
+import type { Fleet } from './fleet.ts';
 import type { Inequality } from './inequality.ts';
 import { sum } from './node-classes.ts';
-
-/**
- * The master ignores latency, and may empty a location that replicas cannot leave. These guesses keep room in each
- * location for the replicas with a latency limit that a known plan puts there. They are no valid cuts.
- */
-export function locationGuesses({ problem, columns, available }: Fleet, known: Schedule): Inequality[] {
-  if (!hasLocations(problem)) return [];
-  const { resources, location, groupWorkload, groupNode, demand } = problem;
-  const tied = new Set([
-    ...problem.callFrom,
-    ...problem.callTo,
-    ...problem.paths.flatMap((path) => path.workloads),
-  ]);
-  const needed = new Float64Array(problem.locations * resources);
-  const add = (group: number, node: number, count: number): void => {
-    const w = groupWorkload[group];
-    if (tied.has(w))
-      for (let k = 0; k < resources; k++)
-        needed[location[node] * resources + k] += count * demand[w * resources + k];
-  };
-  for (const [group, node] of groupNode.entries())
-    add(group, node, problem.groupMovable[group] * problem.groupCount[group]);
-  for (const [group, target, , count] of rowsOf(known)) {
-    add(group, groupNode[group], -count);
-    add(group, target, count);
-  }
-  return [...needed].flatMap((least, at) => {
-    if (least === 0) return [];
-    const nodes = Float64Array.from(columns, ({ nodes: [node] }) =>
-      location[node] === Math.floor(at / resources) ? available[node * resources + (at % resources)] : 0,
-    );
-    return [{ nodes, moves: 0, slots: 0, least, isCapacity: true }];
-  });
-}
 
 /** Replicas of a workload that may not gather which are taken to be spread over all zones. */
 const KEPT_APART = 2;

@@ -7,6 +7,8 @@ import { type Fleet, fleetOf } from './fleet.ts';
 import { FlowProgram } from './flow-program.ts';
 import { activity, type Inequality } from './inequality.ts';
 import { type NodeClasses, nodeClassesOf, sum } from './node-classes.ts';
+import { type Pool, poolsOf } from './pools.ts';
+import { withReachableLocations } from './reachable.ts';
 import { isLossLikeMoves, type LossCase, lossCases, reserveCuts } from './reserve-cuts.ts';
 import { ruleCuts } from './rule-cuts.ts';
 import { OPERATIONS_PER_UNIT, runSimplex } from './run-simplex.ts';
@@ -17,6 +19,7 @@ export interface SelectionModel {
   readonly fleet: Fleet;
   /** The fleet itself, then its zoned relaxations. */
   readonly subproblems: readonly { readonly fleet: Fleet; readonly classes: NodeClasses }[];
+  readonly pools: readonly Pool[];
   readonly fixedCuts: readonly Inequality[];
   readonly lossCases: readonly LossCase[];
   /** Whether Benders cuts on the room of the fleet survive the loss of a node. */
@@ -24,8 +27,9 @@ export interface SelectionModel {
 }
 
 export function selectionModel(problem: Problem): SelectionModel {
-  const fleet = fleetOf(problem);
-  const fixedCuts = [...pooledCuts(fleet), ...ruleCuts(fleet), ...reserveCuts(fleet)].filter(
+  const fleet = fleetOf(withReachableLocations(problem));
+  const pools = poolsOf(fleet);
+  const fixedCuts = [...pooledCuts(fleet, pools), ...ruleCuts(fleet), ...reserveCuts(fleet)].filter(
     ({ least }) => least > 0,
   );
   const subproblems = [fleet, ...zonedFleets(fleet)].map((one) => ({
@@ -35,9 +39,10 @@ export function selectionModel(problem: Problem): SelectionModel {
   return {
     fleet,
     subproblems,
+    pools,
     fixedCuts,
     lossCases: lossCases(fleet),
-    cutsSurviveLoss: isLossLikeMoves(problem),
+    cutsSurviveLoss: isLossLikeMoves(fleet.problem),
   };
 }
 
@@ -45,6 +50,8 @@ export function selectionModel(problem: Problem): SelectionModel {
 export interface Goal {
   /** Money units for a move, and for a slot. */
   readonly alpha: number;
+  /** Counts only the list prices and moves of this pool. All other nodes stay, and slots are free. */
+  readonly pool?: Pool | undefined;
   /** Limits the program to the plans of one case. */
   readonly loss?: LossCase | undefined;
   readonly restrictions?: {
@@ -90,7 +97,7 @@ export class Master {
   /** @param learned Benders cuts found so far; new ones are added to it */
   constructor(model: SelectionModel, goal: Goal, learned: Inequality[]) {
     const { problem, columns } = model.fleet;
-    const { alpha, restrictions, loss } = goal;
+    const { alpha, restrictions, loss, pool } = goal;
     this.fleet = model.fleet;
     this.#model = model;
     this.#goal = goal;
@@ -99,20 +106,17 @@ export class Master {
     this.scale = sum(prices) / prices.length || 1;
     const most = columns.map((column) => (restrictions ? column.listed : column.most));
     for (const c of loss?.unused ?? []) most[c] = restrictions?.least[c] ?? 0;
-    this.#bill = new BillColumns(model.fleet, this.scale);
+    this.#bill = new BillColumns(pool ? pricedOnly(model.fleet, pool) : model.fleet, this.scale);
+    const inPool = new Set(pool?.columns ?? columns.keys());
+    const least = most.map((all, c) => (inPool.has(c) ? (restrictions?.least[c] ?? columns[c].least) : all));
     const { variables } = this.#bill;
     this.#upper = [...most, problem.maxMoves, problem.maxSlots, ...variables.map(({ upper }) => upper)];
     this.simplex = new DualSimplex(
       Float64Array.from([
-        ...[...this.#bill.prices, alpha, alpha].map((price) => price / this.scale),
+        ...[...this.#bill.prices, alpha, pool ? 0 : alpha].map((price) => price / this.scale),
         ...variables.map(({ cost }) => cost),
       ]),
-      [
-        ...(restrictions?.least ?? columns.map(({ least }) => least)),
-        1,
-        1,
-        ...variables.map(({ lower }) => lower),
-      ],
+      [...least, pool ? 0 : 1, 1, ...variables.map(({ lower }) => lower)],
       this.#upper,
     );
     this.#bill.addRows(this.simplex);
@@ -206,7 +210,7 @@ export class Master {
   /** The objective at a point, in money units. */
   priceOf(point: readonly number[]): number {
     const [moves, slots] = point.slice(this.fleet.columns.length);
-    return this.#bill.priceOf(point) + moves * this.#goal.alpha + slots * this.#goal.alpha;
+    return this.#bill.priceOf(point) + (moves + (this.#goal.pool ? 0 : slots)) * this.#goal.alpha;
   }
 
   /** A variable for the number of nodes in some columns. */
@@ -242,6 +246,13 @@ export class Master {
     );
     this.simplex.operations += 40 * row.length;
   }
+}
+
+function pricedOnly(fleet: Fleet, pool: Pool): Fleet {
+  const price = new Float64Array(fleet.problem.nodes);
+  for (const c of pool.columns)
+    for (const node of fleet.columns[c].nodes) price[node] = fleet.problem.price[node];
+  return { ...fleet, problem: { ...fleet.problem, price, commitments: undefined } };
 }
 
 function cutWork(fleet: Fleet, { classes }: NodeClasses): number {

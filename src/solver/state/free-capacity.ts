@@ -34,6 +34,15 @@ export class FreeCapacity {
     return first;
   }
 
+  /** Whether no resource that the workload requests is overused on the target in a slot that has moves. */
+  holds(workload: number, target: number, slot: number): boolean {
+    const { resources, demand } = this.#problem;
+    for (let k = 0; k < resources; k++)
+      if (demand[workload * resources + k] > 0 && this.#during[slot - 1][target * resources + k] < 0)
+        return false;
+    return true;
+  }
+
   /** Whether the capacity that a replica frees in a slot stays unused in all later slots. */
   isStillFree(group: number, slot: number, last: number): boolean {
     const { resources, groupNode } = this.#problem;

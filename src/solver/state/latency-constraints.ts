@@ -33,7 +33,7 @@ const MOST_CACHED = 4_000_000;
  * The rule latency for a schedule under construction. Only moves between locations can break it, so only those are
  * recorded, per workload.
  *
- * Stricter than the rule in one case: under `copies`, the callee of a `nearest` call never changes location, and one of its
+ * `may` is stricter than the rule in one case: under `copies`, the callee of a `nearest` call never changes location, and one of its
  * replicas per location stays put in each slot, because callers need a callee that is not moving.
  */
 export class LatencyConstraints {
@@ -45,6 +45,8 @@ export class LatencyConstraints {
   /** A version that changes when the workload or one of its partners changes location, [workload]. */
   readonly #stamp: Int32Array;
   readonly #cached: Cached | undefined;
+  /** The last slot in which a held workload has ever moved. */
+  #lastHeld = 0;
 
   constructor(problem: Problem) {
     this.#problem = problem;
@@ -98,6 +100,7 @@ export class LatencyConstraints {
     if (this.#limits.held[workload]) {
       const key = this.#movingKey(workload, start, slot);
       this.#moving.set(key, (this.#moving.get(key) ?? 0) + count);
+      this.#lastHeld = Math.max(this.#lastHeld, slot);
     }
     if (start === now) return;
     if (this.#cached) this.#cached.stays[workload * this.#problem.locations + start] -= count;
@@ -174,9 +177,11 @@ export class LatencyConstraints {
     const [from, to] = [callFrom[call], callTo[call]];
     return this.#times(slot, from, to).every((time) => {
       const callers = this.#classesAt(from, time);
+      if (callNearest[call]) {
+        const serving = this.#limits.held[to] ? this.#restingAt(to, time) : this.#classesAt(to, time);
+        return callers.every(([start, now]) => this.#limits.serve(call, start, now, serving));
+      }
       const callees = this.#classesAt(to, time);
-      if (callNearest[call])
-        return callers.every(([start, now]) => this.#limits.serve(call, start, now, callees));
       return callers.every(([start, now]) =>
         callees.every(([otherStart, other]) => this.#limits.allows(call, start, otherStart, now, other)),
       );
@@ -186,10 +191,20 @@ export class LatencyConstraints {
   /** The slots to check, from the given one to the last in which either workload changes location. */
   #times(slot: number, a: number, b: number): number[] {
     if (this.#problem.latencyIn === 'end') return [END];
-    let last = slot;
+    let last = Math.max(slot, this.#limits.held[b] ? this.#lastHeld : 0);
     for (const workload of [a, b])
       for (const entry of this.#crossings.get(workload) ?? []) last = Math.max(last, entry.slot);
     return Array.from({ length: last - slot + 1 }, (_, i) => slot + i);
+  }
+
+  /** The replicas of a held workload that do not move in the slot. */
+  #restingAt(workload: number, slot: number): Classes {
+    const earlier = (this.#crossings.get(workload) ?? []).filter((entry) => entry.slot < slot);
+    const staying = this.#limits.startsOf(workload).filter(([start]) => {
+      const gone = earlier.reduce((sum, entry) => sum + (entry.start === start ? entry.count : 0), 0);
+      return this.allowance(workload, start, slot) >= gone;
+    });
+    return [...staying, ...earlier.map(({ start, now }) => [start, now] as const)];
   }
 
   #classesAt(workload: number, time: number): Classes {

@@ -147,6 +147,11 @@ export class ScheduleState {
     return this.firstFit(workload, target) <= slot;
   }
 
+  /** Whether the target is within capacity in a slot, in every resource that the workload requests. */
+  keepsCapacity(workload: number, target: number, slot: number): boolean {
+    return this.#capacity.holds(workload, target, slot);
+  }
+
   /** The earliest slot from which a replica of the workload fits on the target. It may exceed `slots`. */
   firstFit(workload: number, target: number): number {
     return this.#capacity.firstFit(workload, target, this.last);
@@ -164,6 +169,30 @@ export class ScheduleState {
   move(group: number, target: number, slot: number, count: number): void {
     this.#change(group, target, slot, count);
     this.#journal.push(group, target, slot, count);
+  }
+
+  /** Adds moves that latency limits allow only together, if every rule then holds. Otherwise changes nothing. */
+  moveTogether(moves: readonly (readonly [group: number, target: number])[], slot: number): boolean {
+    const mark = this.mark();
+    const isAdded = moves.every(([group, target]) => {
+      const fits = this.fits(this.problem.groupWorkload[group], target, slot);
+      if (!fits || this.left[group] === 0 || !this.isOpen(group, target)) return false;
+      this.move(group, target, slot, 1);
+      return true;
+    });
+    if (isAdded && this.holdsAround(moves, slot)) return true;
+    this.rollBack(mark);
+    return false;
+  }
+
+  /** Whether latency and the side rules hold from a slot on, after rows of these groups and targets have changed. */
+  holdsAround(moves: readonly (readonly [group: number, target: number])[], slot: number): boolean {
+    const workloads = new Set(moves.map(([group]) => this.problem.groupWorkload[group]));
+    this.asked += moves.length + ASKED_PER_CHANGE * workloads.size;
+    return (
+      moves.every(([group, target]) => this.keepsDomains(group, target, slot)) &&
+      [...workloads].every((workload) => this.latency.holds(workload, slot))
+    );
   }
 
   /** Cancels the move of one replica, unless other moves depend on it for capacity, latency or a side rule. */

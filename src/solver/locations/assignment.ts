@@ -1,0 +1,212 @@
+import type { Problem } from '../../model/problem.ts';
+import { TrafficCosts } from '../bill/traffic-costs.ts';
+import type { Packing } from '../packing/packing.ts';
+import type { Replicas } from '../packing/replicas.ts';
+import type { SelectionModel } from '../selection/master.ts';
+import type { CellRule, Cells } from './cells.ts';
+
+/** The weight of overload in one cell of a pool. It is low because replicas can usually switch to another zone. */
+const CELL_SHARE = 0.15;
+
+/**
+ * A cell for each replica and a set of open nodes, with the capacity of a cell pooled. Changes are journaled, and the
+ * cost and the overload are kept up to date.
+ */
+export class Assignment {
+  readonly problem: Problem;
+  readonly replicas: Replicas;
+  readonly cells: Cells;
+  /** [replica] */
+  readonly cell: Int32Array;
+  /** [node] */
+  readonly isOpen: Uint8Array;
+  /** Requests above the capacity of cells and of pools, in mean replicas. */
+  overload = 0;
+  /** Updates so far, which measure work. */
+  steps = 0;
+  /** Money units for open nodes and moves. */
+  #cost = 0;
+  readonly #alpha: number;
+  readonly #communication: TrafficCosts | undefined;
+  /** The scarce resources, and their amounts in mean replicas: requests by workload, capacity by node. */
+  readonly #resources: number;
+  readonly #requests: Float64Array;
+  readonly #capacity: Float64Array;
+  /** Of cells, then pools, [bin * resources + resource]. */
+  readonly #free: Float64Array;
+  /** Replicas that start on the node and are still in its cell, [node]. */
+  readonly #residents: Int32Array;
+  /** Replicas in the domains of the cell rules. */
+  readonly #counts: Int32Array;
+  /** Replica and cell before each change; −1 and the node for a node opened or closed. */
+  readonly #journal: number[] = [];
+
+  /** Starts as the packing is. @param margin the share of capacity to leave unused */
+  constructor(packing: Packing, { fleet, subproblems }: SelectionModel, cells: Cells, margin: number) {
+    const { replicas } = packing;
+    const { problem } = fleet;
+    const { resources, unit } = subproblems[0].classes;
+    const scaled = (amounts: Float64Array, rows: number, share: number): Float64Array =>
+      Float64Array.from({ length: rows * resources.length }, (_, at) => {
+        const r = at % resources.length;
+        return (share * amounts[((at - r) / resources.length) * problem.resources + resources[r]]) / unit[r];
+      });
+    this.problem = problem;
+    this.replicas = replicas;
+    this.cells = cells;
+    this.#alpha = packing.options.alpha;
+    this.#communication = problem.communication && new TrafficCosts(problem, problem.communication);
+    this.#resources = resources.length;
+    this.#requests = scaled(problem.demand, problem.workloads, 1);
+    this.#capacity = scaled(fleet.available, problem.nodes, 1 - margin);
+    this.#free = new Float64Array(2 * cells.count * resources.length);
+    this.#residents = Int32Array.from(replicas.residents, (list) => list.length);
+    this.#counts = new Int32Array(cells.domains);
+    this.cell = replicas.home.map((node) => cells.cellOf[node]);
+    this.isOpen = new Uint8Array(problem.nodes);
+    this.#cost = this.#alpha * replicas.count;
+    for (const [group, node] of problem.groupNode.entries())
+      this.#count(problem.groupWorkload[group], cells.cellOf[node], problem.groupCount[group]);
+    for (const [replica, cell] of this.cell.entries())
+      this.#load(cell, this.#requests, replicas.workload[replica], -1);
+    for (const node of packing.open.members) if (cells.cellOf[node] >= 0) this.toggle(node);
+    for (const [replica, node] of packing.node.entries()) this.shift(replica, cells.cellOf[node]);
+    this.commit();
+  }
+
+  /** The objective without slots and preferences, in money units. */
+  get cost(): number {
+    return this.#cost + (this.#communication?.total ?? 0);
+  }
+
+  locationOf(replica: number): number {
+    return this.cells.location[this.cell[replica]];
+  }
+
+  /** Whether the replica needs no move in the cell. */
+  staysIn(replica: number, cell: number): boolean {
+    const home = this.replicas.home[replica];
+    return this.isOpen[home] === 1 && this.cells.cellOf[home] === cell;
+  }
+
+  /** Whether the replica may go to the cell by its own demands and the rules of cells. Latency is not checked. */
+  allows(replica: number, cell: number): boolean {
+    const { cells, replicas, problem } = this;
+    const isHome = cells.cellOf[replicas.home[replica]] === cell;
+    if (!isHome && !cells.admits[problem.arrivalClass[replicas.group[replica]] * cells.count + cell])
+      return false;
+    for (const rule of cells.rulesOf[replicas.workload[replica]])
+      if (!this.#keeps(rule, rule.domainOf[this.cell[replica]], rule.domainOf[cell])) return false;
+    return true;
+  }
+
+  /** The free capacity that the replica would leave in the cell's scarcest resource, in mean replicas. */
+  slackFor(replica: number, cell: number): number {
+    const resources = this.#resources;
+    const row = this.replicas.workload[replica] * resources;
+    let slack = Number.POSITIVE_INFINITY;
+    for (let r = 0; r < resources; r++)
+      if (this.#requests[row + r] > 0)
+        slack = Math.min(slack, this.#free[cell * resources + r] - this.#requests[row + r]);
+    return slack;
+  }
+
+  /** Assigns a replica to a cell without checking any rule. */
+  shift(replica: number, cell: number): void {
+    if (cell === this.cell[replica]) return;
+    this.#journal.push(replica, this.cell[replica]);
+    this.#shift(replica, cell);
+  }
+
+  /** Opens a closed node, or closes an open one. */
+  toggle(node: number): void {
+    this.#journal.push(-1, node);
+    this.#toggle(node);
+  }
+
+  /** A point to roll back to. */
+  mark(): number {
+    return this.#journal.length;
+  }
+
+  rollBack(mark: number): void {
+    const journal = this.#journal;
+    while (journal.length > mark) {
+      const before = journal.pop() as number;
+      const replica = journal.pop() as number;
+      if (replica < 0) this.#toggle(before);
+      else this.#shift(replica, before);
+    }
+  }
+
+  commit(): void {
+    this.#journal.length = 0;
+  }
+
+  #keeps({ rule, offset }: CellRule, from: number, to: number): boolean {
+    if (from === to) return true;
+    if (rule.form === 'at-most') return to < 0 || this.#counts[offset + to] < rule.most;
+    let least = rule.isLow ? 0 : Number.POSITIVE_INFINITY;
+    let most = 0;
+    for (let d = 0; d < rule.domains; d++) {
+      const count = this.#counts[offset + d] + Number(d === to) - Number(d === from);
+      least = Math.min(least, count);
+      most = Math.max(most, count);
+    }
+    return most - least <= rule.most;
+  }
+
+  #shift(replica: number, to: number): void {
+    const { cellOf, location } = this.cells;
+    const from = this.cell[replica];
+    const workload = this.replicas.workload[replica];
+    const home = this.replicas.home[replica];
+    const returns = Number(cellOf[home] === to) - Number(cellOf[home] === from);
+    this.#residents[home] += returns;
+    this.#cost -= this.#alpha * returns * this.isOpen[home];
+    this.cell[replica] = to;
+    this.#load(from, this.#requests, workload, 1);
+    this.#load(to, this.#requests, workload, -1);
+    this.#count(workload, from, -1);
+    this.#count(workload, to, 1);
+    this.steps += 1;
+    if (!this.#communication || location[from] === location[to]) return;
+    this.#communication.shift(workload, location[from], location[to], 1);
+    this.steps += this.problem.communication?.callsOf[workload].length ?? 0;
+  }
+
+  #toggle(node: number): void {
+    const sign = this.isOpen[node] ? -1 : 1;
+    this.isOpen[node] += sign;
+    this.#cost += sign * (this.problem.price[node] - this.#alpha * this.#residents[node]);
+    this.#load(this.cells.cellOf[node], this.#capacity, node, sign);
+    this.steps += 1;
+  }
+
+  /** Adds a row of amounts to the free capacity of a cell and its pool. */
+  #load(cell: number, amounts: Float64Array, row: number, sign: number): void {
+    const resources = this.#resources;
+    const free = this.#free;
+    const pool = this.cells.poolOf[cell];
+    let twice = 0;
+    for (let r = 0; r < resources; r++) {
+      // |x| − x is twice the overload.
+      const amount = sign * amounts[row * resources + r];
+      const own = free[cell * resources + r];
+      free[cell * resources + r] = own + amount;
+      const inCell = Math.abs(own + amount) - Math.abs(own) - amount;
+      if (pool < 0) twice += inCell;
+      else {
+        const shared = free[pool * resources + r];
+        free[pool * resources + r] = shared + amount;
+        twice += CELL_SHARE * inCell + Math.abs(shared + amount) - Math.abs(shared) - amount;
+      }
+    }
+    this.overload += twice / 2;
+  }
+
+  #count(workload: number, cell: number, count: number): void {
+    for (const { domainOf, offset } of this.cells.rulesOf[workload])
+      if (domainOf[cell] >= 0) this.#counts[offset + domainOf[cell]] += count;
+  }
+}

@@ -1,0 +1,57 @@
+import type { Problem } from '../../model/problem.ts';
+
+/** One end of a latency limit between two workloads. */
+export interface Tie {
+  readonly partner: number;
+  readonly isCaller: boolean;
+  /** Microseconds. */
+  readonly limit: number;
+}
+
+/**
+ * Which replicas must change location together. Every limit is read as one between all pairs of replicas, and a path as
+ * limits of 0 between its neighbours. That is sufficient for the rules but not necessary, so no bound may rely on it.
+ */
+export class Ties {
+  readonly #problem: Problem;
+  readonly #ties: Tie[][];
+
+  constructor(problem: Problem) {
+    this.#problem = problem;
+    this.#ties = new Array<Tie[]>(problem.workloads).fill([]);
+    for (const [call, from] of problem.callFrom.entries())
+      this.#add(from, problem.callTo[call], problem.callLimit[call]);
+    for (const { workloads } of problem.paths)
+      for (let i = 1; i < workloads.length; i++) this.#add(workloads[i - 1], workloads[i], 0);
+  }
+
+  of(workload: number): readonly Tie[] {
+    return this.#ties[workload];
+  }
+
+  /** Whether a replica that went from `start` to `now` keeps the limit with one of the partner. All four are locations. */
+  allows({ isCaller, limit }: Tie, start: number, now: number, otherStart: number, other: number): boolean {
+    if (now === start && other === otherStart) return true;
+    const { delay } = this.#problem;
+    const latency = isCaller ? delay(now, other) : delay(other, now);
+    if (latency < 0) return false;
+    return latency <= limit || latency <= (isCaller ? delay(start, otherStart) : delay(otherStart, start));
+  }
+
+  /** The workloads that limits connect to this one, directly or not, itself included. */
+  componentOf(workload: number): Set<number> {
+    const component = new Set([workload]);
+    for (const w of component) for (const { partner } of this.#ties[w]) component.add(partner);
+    return component;
+  }
+
+  #add(from: number, to: number, limit: number): void {
+    this.#append(from, { partner: to, isCaller: true, limit });
+    this.#append(to, { partner: from, isCaller: false, limit });
+  }
+
+  #append(workload: number, tie: Tie): void {
+    if (this.#ties[workload].length === 0) this.#ties[workload] = [];
+    this.#ties[workload].push(tie);
+  }
+}
