@@ -2,6 +2,7 @@ import { trafficScale } from './bill/tariff.ts';
 import { communicationScale } from './network/communication-scale.ts';
 import { longestRoundTrip } from './network/longest-round-trip.ts';
 import { inForce } from './options/in-force.ts';
+import type { Target } from './options/target.ts';
 import type { ResolvedOptions } from './options.ts';
 import { arrivalsOf } from './problem/arrivals.ts';
 import { linksOf } from './problem/bandwidth.ts';
@@ -17,7 +18,6 @@ import { reserveOf } from './problem/reserve.ts';
 import { resourcesOf } from './problem/resources.ts';
 import { sideRulesOf } from './problem/side-rules.ts';
 import { speedsOf } from './problem/speeds.ts';
-import { targetOf } from './problem/target.ts';
 import { trafficOf } from './problem/traffic.ts';
 import { indexedTariff, trafficChargesOf } from './problem/traffic-charges.ts';
 import { volumeHolds } from './problem/volumes.ts';
@@ -104,4 +104,23 @@ export function toProblem(given: Snapshot, options: ResolvedOptions): Problem {
     latencyIn: options.latencyIn,
     ...(options.target && { target: targetOf(options.target, workloadIndex, indexOf(nodeNames)) }),
   };
+}
+
+type Index = ReadonlyMap<string, number>;
+
+/** Names to indices. Workloads without replicas are no part of a problem, and neither are placeholders. */
+export function targetOf(
+  target: Target,
+  workloadIndex: Index,
+  nodeIndex: Index,
+): NonNullable<Problem['target']> {
+  const at = (index: Index, name: string) => index.get(name) ?? -1;
+  return new Map(
+    target
+      .filter(({ workload }) => workloadIndex.has(workload))
+      .map(({ workload, nodes }) => [
+        at(workloadIndex, workload),
+        new Map(Object.entries(nodes).map(([node, count]) => [at(nodeIndex, node), count])),
+      ]),
+  );
 }

@@ -1,13 +1,13 @@
 import type { ErrorList } from '../model/input/error-list.ts';
 import { NANO_EXPONENT, parseQuantity } from '../model/quantity.ts';
 import { byName } from '../model/replicas/placement.ts';
+import { WorkloadRef } from '../model/values/names.ts';
 import { countUp } from './counter.ts';
 import { type CallEdge, edgeOf, Pair } from './edge.ts';
 import { readAnswer, readAnswers } from './prometheus.ts';
 import { MOST_PAIRS, podOf, replicaStress, SeenPods, SIDES } from './replicas.ts';
-import { type SnapshotCall, snapshotCalls } from './snapshot-calls.ts';
 import { RATE_SCALE, type Window, windowOf } from './traffic.ts';
-import { type Ends, endsOf, familyOf } from './traffic-series.ts';
+import { type Ends, endsOf, familyOf, UNKNOWN } from './traffic-series.ts';
 import { type GraphWarning, type GraphWarningCode, graphWarnings } from './warnings.ts';
 
 /** The input of a call graph. */
@@ -148,4 +148,24 @@ class Pairs {
       [...byCallee].sort(([a], [b]) => byName(a, b)).map(([to, pair]): [Ends, Pair] => [{ from, to }, pair]),
     );
   }
+}
+
+/** A call in the snapshot's format. Without `stress`, its traffic is unknown. */
+export interface SnapshotCall {
+  from: string;
+  to: string;
+  stress?: string;
+}
+
+/** The calls of a graph that a snapshot can have: between two workloads, by names that Kubernetes takes. */
+export function snapshotCalls(edges: readonly CallEdge[]): SnapshotCall[] {
+  const known = new Map<string, boolean>();
+  const isWorkload = (name: string) => {
+    const isKnown = known.get(name) ?? (name !== UNKNOWN && WorkloadRef.safeParse(name).success);
+    known.set(name, isKnown);
+    return isKnown;
+  };
+  return edges
+    .filter(({ from, to }) => from !== to && isWorkload(from) && isWorkload(to))
+    .map(({ from, to, stress }) => ({ from, to, ...(stress !== undefined && { stress }) }));
 }

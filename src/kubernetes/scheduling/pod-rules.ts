@@ -40,7 +40,7 @@ export interface PreferencesBetweenPods {
  */
 export class RulesBetweenPods {
   readonly #present: ReadonlySet<ClusterPod>;
-  readonly #strangers: ReadonlySet<ClusterPod>;
+  readonly #unmanaged: ReadonlySet<ClusterPod>;
   readonly #byLabels: PodsByLabels;
   readonly #namespaces: Namespaces;
   readonly #reasons = new Map<ClusterPod, Map<ReasonCode, Reason>>();
@@ -51,16 +51,16 @@ export class RulesBetweenPods {
 
   /**
    * @param pods those that are bound or nominated to a node
-   * @param strangers the unmanaged ones among them, which become no replicas
+   * @param unmanaged those of them that become no replicas
    */
   constructor(
     pods: readonly ClusterPod[],
-    strangers: ReadonlySet<ClusterPod>,
+    unmanaged: ReadonlySet<ClusterPod>,
     byLabels: PodsByLabels,
     dump: Dump,
   ) {
     this.#present = new Set(pods);
-    this.#strangers = strangers;
+    this.#unmanaged = unmanaged;
     this.#byLabels = byLabels;
     this.#closed = new ClosedDomains(dump);
     this.#namespaces = new Namespaces(dump, byLabels);
@@ -142,14 +142,14 @@ export class RulesBetweenPods {
     own: ReasonCode,
     other: ReasonCode,
   ): void {
-    const stranger = this.#firstStranger(matched);
-    for (const pod of holders) this.#keep(pod, own, stranger);
+    const unmanagedPod = this.#firstUnmanaged(matched);
+    for (const pod of holders) this.#keep(pod, own, unmanagedPod);
     for (const pod of matched) this.#keep(pod, other, `Pod ${holders[0].object.key}`);
   }
 
-  #firstStranger(pods: readonly ClusterPod[]): string | undefined {
-    const stranger = pods.find((pod) => this.#strangers.has(pod));
-    return stranger && `Pod ${stranger.object.key}`;
+  #firstUnmanaged(pods: readonly ClusterPod[]): string | undefined {
+    const unmanagedPod = pods.find((pod) => this.#unmanaged.has(pod));
+    return unmanagedPod && `Pod ${unmanagedPod.object.key}`;
   }
 
   /**
@@ -162,11 +162,11 @@ export class RulesBetweenPods {
     code: ReasonCode,
     topologyKey: string | undefined,
   ): void {
-    const strangers = others.filter((pod) => this.#strangers.has(pod));
-    if (strangers.length === 0) return;
+    const unmanaged = others.filter((pod) => this.#unmanaged.has(pod));
+    if (unmanaged.length === 0) return;
     for (const pod of pods)
-      if (!topologyKey || !this.#closed.close(pod, strangers, topologyKey))
-        this.#keep(pod, code, this.#firstStranger(strangers));
+      if (!topologyKey || !this.#closed.close(pod, unmanaged, topologyKey))
+        this.#keep(pod, code, this.#firstUnmanaged(unmanaged));
   }
 
   /** Node affinity that keeps a pod away from terminating pods; undefined if none is in its way. */
@@ -188,11 +188,11 @@ export class RulesBetweenPods {
       const counted = this.#byLabels.matching(spread.selector, pod.namespace);
       seen.set(
         key,
-        counted.find((other) => this.#strangers.has(other) && !other.isTerminating),
+        counted.find((other) => this.#unmanaged.has(other) && !other.isTerminating),
       );
     }
-    const stranger = seen.get(key);
-    if (stranger) this.#keep(pod, 'topology-spread', `Pod ${stranger.object.key}`);
+    const unmanagedPod = seen.get(key);
+    if (unmanagedPod) this.#keep(pod, 'topology-spread', `Pod ${unmanagedPod.object.key}`);
   }
 
   #keep(pod: ClusterPod, code: ReasonCode, object: string | undefined): void {

@@ -1,10 +1,11 @@
-import { Node, Snapshot, Workload } from '../snapshot.ts';
+import { LIMITS } from '../limits.ts';
+import { countsOf } from '../replicas/placement.ts';
+import { Node, refKey, Snapshot, Workload, workloadKey } from '../snapshot.ts';
 import { AMOUNT_RULES } from './amount-rules.ts';
 import { fractionalAllocatable, fractionalRequests, mixedCurrencies } from './amounts.ts';
 import { duplicateLinks, linksToSelf, unknownLinkEnds } from './bandwidth.ts';
 import { commitmentRules, duplicateTrafficPrices } from './bill.ts';
 import { ErrorList, type Path } from './error-list.ts';
-import { tooManyHops } from './hops.ts';
 import {
   duplicateNodes,
   duplicateReplicas,
@@ -119,4 +120,26 @@ function conforms(check: Check, value: unknown): boolean {
   const errors = new ErrorList();
   check(value, [], errors);
   return errors.total === 0;
+}
+
+/** Paths and bandwidth rules visit every pair of nodes of two communicating workloads, so that number is limited. */
+export function tooManyHops(
+  { workloads, calls = [], paths = [], bandwidth }: Snapshot,
+  errors: ErrorList,
+): void {
+  if (paths.length === 0 && !bandwidth) return;
+  const nodes = new Map(workloads.map((workload) => [workloadKey(workload), countsOf(workload).size]));
+  const hops = (from: string, to: string) => (nodes.get(refKey(from)) ?? 0) * (nodes.get(refKey(to)) ?? 0);
+  const along = paths
+    .flatMap(({ workloads: steps }) => steps.slice(1).map((to, i) => hops(steps[i], to)))
+    .reduce((sum, count) => sum + count, 0);
+  const between = calls
+    .filter(({ stress }) => bandwidth && stress !== undefined)
+    .reduce((sum, { from, to }) => sum + hops(from, to), 0);
+  for (const [place, count] of [['paths', along] as const, ['bandwidth', between] as const]) {
+    if (count <= LIMITS.hops) continue;
+    errors.add([place], 'too-many', () => {
+      return `${count} node pairs between communicating workloads; the limit is ${LIMITS.hops}`;
+    });
+  }
 }

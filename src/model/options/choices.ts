@@ -1,8 +1,8 @@
 import { BandwidthHeadroom } from '../network/bandwidth.ts';
 import { byName } from '../replicas/placement.ts';
 import type { Snapshot } from '../snapshot.ts';
+import { Money } from '../values/amounts.ts';
 import { Budgets, type ResolvedBudgets, resolveBudgets } from './budgets.ts';
-import { CommunicationPrice } from './communication-price.ts';
 import { Headroom, resolveHeadroom } from './headroom.ts';
 import { MinimumSaving, type ResolvedMinimumSaving, resolveMinimumSaving } from './minimum-saving.ts';
 import { Drain, Keep, keptNodes, type ResolvedNodes } from './node-choice.ts';
@@ -13,6 +13,10 @@ import { PreferencePrice, resolvePreferencePrice } from './preference-price.ts';
 import { Repair } from './repair.ts';
 import { Reserve, type ReserveParts, resolveReserve } from './reserve.ts';
 import { resolveTarget, Target } from './target.ts';
+
+export const CommunicationPrice = Money.describe(
+  'Hourly price of one byte in flight in the final placement. Affects the objective, not the bill. Default: none.',
+);
 
 /** Options that are in force only when they are given. */
 export const choices = {
