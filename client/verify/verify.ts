@@ -1,4 +1,5 @@
 import { isItemized } from '../../src/model/bill/statement.ts';
+import { billFor } from '../../src/model/check/bill.ts';
 import { formatMoney, money } from '../../src/model/decimal.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import {
@@ -10,7 +11,6 @@ import {
 } from '../../src/model/replicas/placement.ts';
 import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
 import { type Node, type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
-import { billFor } from '../../src/planning/realized-saving.ts';
 import { replicasByNode } from '../cluster/replicas-by-node.ts';
 
 /** How the cluster compares with an applied plan. */

@@ -1,8 +1,8 @@
 import type { CheckContext } from './check/context.ts';
 import { CHECKS } from './check/index.ts';
 import { type IndexedSnapshot, indexSnapshot } from './check/indexed-snapshot.ts';
+import { marginalBill } from './check/marginal-bill.ts';
 import { type Replay, replay } from './check/replay.ts';
-import { hostedInTheEnd } from './check/unmet.ts';
 import { formatMoney } from './decimal.ts';
 import { inForce, targetNodes } from './options/in-force.ts';
 import { type ResolvedOptions, resolveOptions } from './options.ts';
@@ -93,18 +93,14 @@ export function scorePlaces(
   const tryOn = (some: readonly Subject[]) => brokenBy(deployment, resolved, slots, some, nodes);
   // One that has not moved yet may request other than it does when it is back, so each has a replay of its own.
   const broken = [...tryOn(movers), ...stayers.flatMap((one) => tryOn([one]))];
-  const hosted = hostedInTheEnd(deployment, replayed);
-  const kept = new Set(resolved.keep?.nodes);
-  const costWithout = (name: string, { to }: Subject): bigint | undefined => {
-    const node = deployment.findNode(name) as number;
-    const isPaid = hosted[node] > (name === to ? 1 : 0) || kept.has(name);
-    return isPaid ? 0n : deployment.nodes[node].price;
-  };
+  const margin = marginalBill(deployment, resolved, replayed);
+  const indexOf = (name: string): number => deployment.findNode(name) as number;
   const replicas = subjects.map((subject, i): ReplicaScores => {
+    const costOn = margin(deployment.findWorkload(subject.workload) as number, indexOf(subject.to));
     const rulesAt = (node: string) => (node === subject.to ? undefined : broken[i]?.get(node));
     const places = nodes
       .filter((node) => !rulesAt(node))
-      .map((node) => ({ node, cost: costWithout(node, subject) }));
+      .map((node) => ({ node, cost: costOn(indexOf(node)) }));
     return {
       ...subject,
       nodes: ranked(places, subject.to),

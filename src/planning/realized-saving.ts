@@ -1,10 +1,8 @@
 /** The saving that happened: the change in the bill since the first run, whatever caused it. */
-import { totalOf } from '../model/bill/statement.ts';
-import { chargesAfter } from '../model/check/bill.ts';
-import { indexSnapshot } from '../model/check/indexed-snapshot.ts';
+import { billFor } from '../model/check/bill.ts';
 import { formatMoney, money } from '../model/decimal.ts';
 import { occupiedNodes } from '../model/replicas/placement.ts';
-import { DEFAULT_CURRENCY, type Node, type Snapshot } from '../model/snapshot.ts';
+import { DEFAULT_CURRENCY, type Snapshot } from '../model/snapshot.ts';
 import { hasTraffic } from '../model/warnings/stress.ts';
 
 const HOUR_MS = 3_600_000n;
@@ -42,13 +40,6 @@ export function billOf(snapshot: Snapshot): Bill {
     unpriced: billed.filter(({ pricePerHour }) => pricePerHour === undefined).length,
     ...(snapshot.trafficPrices?.length && hasTraffic(snapshot) ? { hasTraffic: true } : {}),
   };
-}
-
-/** The hourly bill of a snapshot, in 10⁻¹² of the currency. @param billed the nodes in use, and the empty ones that are paid for */
-export function billFor(snapshot: Snapshot, billed: readonly Node[]): bigint {
-  if (!snapshot.commitments?.length && !snapshot.trafficPrices?.length)
-    return billed.reduce((sum, { pricePerHour = 0 }) => sum + money(pricePerHour), 0n);
-  return totalOf(chargesAfter(indexSnapshot(snapshot), {}, [], new Set(billed.map(({ name }) => name))));
 }
 
 export function startHistory(baseline: Bill, now: number): BillHistory {

@@ -103,35 +103,40 @@ function tidied(file: Record<string, unknown>, warn: Warn): unknown {
   return file;
 }
 
-const AMOUNT_FIELDS = ['spendPerHour', 'discountPercent', 'pricePerHour', 'pricePerGB'];
-
-/** Accepts `28%` and a list left empty. A blank amount stays an error, since skipping it would change the bill. */
+/** Accepts `28%`, a quoted count and a list left empty. A blank amount stays an error: skipping it would change the bill. */
 function tidyBillTerms(file: Record<string, unknown>, tidy: (price: unknown) => unknown[], warn: Warn): void {
-  const tidyEntry = (entry: unknown): unknown => {
-    if (!isRecord(entry)) return entry;
-    const fields = Object.entries(entry).map(([key, value]) => {
-      if (key === 'discounts' && Array.isArray(value))
-        return [
-          key,
-          value.map((each) => (isRecord(each) && !('discounts' in each) ? tidyEntry(each) : each)),
-        ];
-      if (!AMOUNT_FIELDS.includes(key) || value === null || value === '') return [key, value];
-      const isPercent = key === 'discountPercent';
-      if (isPercent && Number(value) > 0 && Number(value) < 1)
-        warn(
-          `discountPercent ${value} is less than 1 %. For ${Math.round(Number(value) * 100)} %, write ${Math.round(Number(value) * 100)}`,
-        );
-      return [
-        key,
-        tidy(isPercent && typeof value === 'string' ? value.replace(/%\s?$/, '') : value)[0] ?? value,
-      ];
-    });
-    return Object.fromEntries(fields);
+  const amount = (value: unknown): unknown => (value ? (tidy(value)[0] ?? value) : value);
+  const percent = (value: unknown): unknown => {
+    const meant = Math.round(Number(value) * 100);
+    if (Number(value) > 0 && Number(value) < 1)
+      warn(`discountPercent ${value} is less than 1 %. For ${meant} %, write ${meant}`);
+    return amount(typeof value === 'string' ? value.replace(/%\s?$/, '') : value);
   };
-  for (const list of ['commitments', 'trafficPrices']) {
-    const entries = file[list];
-    if (entries === null) delete file[list];
-    else if (Array.isArray(entries)) file[list] = entries.map(tidyEntry);
+  const eachOf =
+    (fields: Record<string, (value: unknown) => unknown>) =>
+    (list: unknown): unknown => {
+      const tidyEntry = (entry: JsonRecord): JsonRecord =>
+        Object.fromEntries(
+          Object.entries(entry).map(([key, value]) => [
+            key,
+            Object.hasOwn(fields, key) ? fields[key](value) : value,
+          ]),
+        );
+      return Array.isArray(list) ? list.map((entry) => (isRecord(entry) ? tidyEntry(entry) : entry)) : list;
+    };
+  const lists = {
+    trafficPrices: eachOf({ pricePerGB: amount }),
+    commitments: eachOf({
+      spendPerHour: amount,
+      pricePerHour: amount,
+      discountPercent: percent,
+      discounts: eachOf({ discountPercent: percent }),
+      count: (value) => (typeof value === 'string' && /^\d{1,9}$/.test(value.trim()) ? Number(value) : value),
+    }),
+  };
+  for (const [name, tidyList] of Object.entries(lists)) {
+    if (file[name] === null) delete file[name];
+    else if (name in file) file[name] = tidyList(file[name]);
   }
 }
 

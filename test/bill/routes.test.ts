@@ -126,6 +126,14 @@ test('a discount that looks like a fraction gets a warning', () => {
   expect(warnings).toEqual(['discountPercent 0.28 is less than 1 %. For 28 %, write 28']);
 });
 
+test('a price file may quote its numbers and leave a list empty', () => {
+  const text =
+    'trafficPrices:\ncommitments:\n  - { instanceType: m5.large, count: "2", pricePerHour: " 0.06" }';
+  expect(parsePrices(text, () => {})).toEqual({
+    commitments: [{ instanceType: 'm5.large', count: 2, pricePerHour: '0.06' }],
+  });
+});
+
 test('commitments in euros do not join estimates in dollars', () => {
   const commitments = [{ spendPerHour: 1, discountPercent: 30 }];
   const { snapshot } = toSnapshot(objects, { estimatePrices: true, currency: 'EUR', commitments });

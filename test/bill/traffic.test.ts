@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import example from '../../examples/bill/egress.json' with { type: 'json' };
 import { comparePlans } from '../../src/comparisons/compare-plans.ts';
 import { readQuestion } from '../../src/model/read-question.ts';
+import { scorePlaces } from '../../src/model/score-places.ts';
 import type { Call, Snapshot } from '../../src/model/snapshot.ts';
 import { withTrafficPrices } from '../../src/planning/traffic-prices.ts';
 import { explain } from '../../src/reasons/explain.ts';
@@ -42,6 +43,13 @@ describe('a service and its database', () => {
     );
     const { difference } = comparePlans(egress, {}, { slots: [] }, { slots: plan.slots });
     expect(difference).toMatchObject({ pricePerHour: '-0.2', bill: '1.312' });
+  });
+
+  test('are scored by the bill', () => {
+    const [{ nodes }] = scorePlaces({ snapshot: egress, options: {} }, { slots: [] }, [
+      'default/orders',
+    ]).replicas;
+    expect(nodes).toMatchObject([{ node: 'aws-1' }, { node: 'gcp-1', extraPerHour: '1.312' }]);
   });
 
   test('are ranked by the bill under the lexicographic objective, with delay afterwards', async () => {

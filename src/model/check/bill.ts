@@ -1,13 +1,14 @@
 /** The checker's own sum of the bill: commitments node by node, and traffic call by call. */
 import { type Coverage, coverStep, type Instance, MILLIONTH } from '../bill/coverage.ts';
 import { Fraction } from '../bill/fraction.ts';
-import type { Charges } from '../bill/statement.ts';
+import { type Charges, totalOf } from '../bill/statement.ts';
 import { hourlyCharge } from '../bill/tariff.ts';
-import type { ResolvedOptions } from '../options.ts';
+import { money } from '../decimal.ts';
+import type { Node, Snapshot } from '../snapshot.ts';
 import type { BillFacts } from './bill-facts.ts';
 import { byLocation, sizeOf } from './communication.ts';
 import type { Placed } from './facts.ts';
-import type { IndexedSnapshot } from './indexed-snapshot.ts';
+import { type IndexedSnapshot, indexSnapshot } from './indexed-snapshot.ts';
 import { placedInTheEnd } from './outcome.ts';
 import type { Replay } from './replay.ts';
 
@@ -22,26 +23,34 @@ export interface PlacementCharges extends Charges {
  */
 export function chargesAfter(
   deployment: IndexedSnapshot,
-  { keep }: Pick<ResolvedOptions, 'keep'>,
+  { keep }: { keep?: { nodes: readonly string[] } | undefined },
   replay: Replay,
   spare: ReadonlySet<string>,
 ): PlacementCharges {
-  const { nodes, bill } = deployment;
   const placed = placedInTheEnd(deployment, replay);
   const paid = new Set<number>();
   for (const counts of placed) for (const { node } of counts) paid.add(node);
   const kept = spare.union(new Set(keep?.nodes));
-  for (const [node, { name }] of nodes.entries()) if (kept.has(name)) paid.add(node);
-  const prices = paid.values().reduce((sum, node) => sum + (nodes[node].price ?? 0n), 0n);
-  const traffic = trafficCharges(deployment, placed);
-  if (bill.coverages.length === 0) return { nodes: prices, ...traffic };
-  const instances = [...paid].flatMap((node) => bill.instances[node] ?? []);
+  for (const [node, { name }] of deployment.nodes.entries()) if (kept.has(name)) paid.add(node);
+  return { ...nodeCharges(deployment, [...paid]), ...trafficCharges(deployment, placed) };
+}
+
+/** The hourly bill of a snapshot as it is, in 10⁻¹² of the currency. @param billed the nodes in use, and the empty ones that are paid for */
+export function billFor(snapshot: Snapshot, billed: readonly Node[]): bigint {
+  if (!snapshot.commitments?.length && !snapshot.trafficPrices?.length)
+    return billed.reduce((sum, { pricePerHour = 0 }) => sum + money(pricePerHour), 0n);
+  return totalOf(chargesAfter(indexSnapshot(snapshot), {}, [], new Set(billed.map(({ name }) => name))));
+}
+
+export function nodeCharges({ nodes, bill }: IndexedSnapshot, paid: readonly number[]): Charges {
+  const prices = paid.reduce((sum, node) => sum + (nodes[node].price ?? 0n), 0n);
+  if (bill.coverages.length === 0) return { nodes: prices };
+  const instances = paid.flatMap((node) => bill.instances[node] ?? []);
   const { covered, unused } = applyCommitments(bill.coverages, instances);
   return {
     nodes: prices - covered.floor(coverStep(bill.instances)),
     commitments: bill.coverages.reduce((sum, { fee }) => sum + fee, 0n),
     unusedCommitment: unused.floor(MILLIONTH),
-    ...traffic,
   };
 }
 
@@ -76,16 +85,16 @@ function applyCommitments(
   return { covered, unused };
 }
 
-function trafficCharges(
+export function trafficCharges(
   { bill: { traffic }, network }: IndexedSnapshot,
   counts: readonly Placed[],
+  calls = traffic?.calls ?? [],
 ): Pick<PlacementCharges, 'traffic' | 'trafficInSteps'> {
   if (!traffic) return { trafficInSteps: undefined };
-  const placed = counts.map((one) => byLocation(network, one));
   const { step } = traffic;
   let [exact, steps] = [0n, 0n];
-  for (const { from, to, stress, isRouted } of traffic.calls) {
-    const [callers, callees] = [placed[from], placed[to]];
+  for (const { from, to, stress, isRouted } of calls) {
+    const [callers, callees] = [from, to].map((workload) => byLocation(network, counts[workload]));
     const shares = sizeOf(callers) * (isRouted ? 1n : sizeOf(callees));
     let prices = 0n;
     for (const [g, senders] of callers) {

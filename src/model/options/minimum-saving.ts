@@ -16,12 +16,12 @@ export const MinimumSaving = z
       )
       .meta({
         id: 'LeastSaving',
-        description: 'An hourly amount, or a percentage of the current cost.',
+        description: 'An hourly amount, or a percentage of the price of the nodes in use.',
         type: ['string', 'number'],
         examples: ['0.5', '5%'],
       })
       .optional()
-      .describe('Minimum hourly saving of the whole plan.'),
+      .describe('Minimum hourly saving of the whole plan, on the bill.'),
     perMove: Money.optional().describe('Minimum hourly saving per move.'),
   })
   .meta({

@@ -1,0 +1,2 @@
+calls:
+  - { from: shop/web, to: shop/search, stress: 3M }
