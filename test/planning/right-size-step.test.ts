@@ -1,6 +1,7 @@
 import { loadAll } from 'js-yaml';
 import { expect, test } from 'vitest';
-import { check, report, toSnapshot } from '../../client/library.ts';
+import { check, plan, report, toSnapshot } from '../../client/library.ts';
+import { fewestResizes } from '../../src/planning/right-sizing/fewest.ts';
 import { withResizes } from '../../src/planning/right-sizing/resized.ts';
 import { harness, priced } from '../client/cli/harness.ts';
 import { list } from '../kubernetes/objects.ts';
@@ -49,6 +50,21 @@ test('the plan holds with the listed changes alone, and the largest is first', a
   );
   expect(step?.plan && check({ snapshot: withResizes(snapshot, listed ?? []) }, step.plan).valid).toBe(true);
 });
+
+test.each([
+  ['3', ['web cpu']],
+  ['1', []],
+])(
+  'if no other search succeeds, a plan for %s CPUs keeps only the changes that it needs',
+  async (cpu, needed) => {
+    const { snapshot } = toSnapshot([nodes, base, sized('web', ['b'], cpu), vpa('web')]);
+    const resizes = snapshot.alternatives?.rightSizing?.resizes ?? [];
+    const all = { resizes, plan: await plan(withResizes(snapshot, resizes), { reserve: 'none' }) };
+    const fewest = await fewestResizes(snapshot, all, async () => undefined);
+    expect([resizes.length, all.plan.objective.moves]).toEqual([2, 1]);
+    expect(fewest.resizes.map(({ name, resource }) => `${name} ${resource}`)).toEqual(needed);
+  },
+);
 
 test('nothing is listed if no node goes', async () => {
   const step = await stepOf([nodes, base, web, vpa('web', { target: { cpu: '2500m' } })]);

@@ -36,12 +36,12 @@ export function rightSizeDetails(request: Question): Pick<Step, 'changes' | 'not
   };
 }
 
-/** @param before the step before @param all the plan with every change */
+/** @param before the step before @param all the plan with every change @returns undefined if the saving needs no change */
 export async function withFewestChanges(
   before: Solved,
   all: Solved,
   solve: Solve,
-): Promise<Solved & Pick<Step, 'changes'>> {
+): Promise<(Solved & Pick<Step, 'changes'>) | undefined> {
   const { snapshot, options } = before.request;
   const requestWith = (some: readonly Resize[]): Question => ({
     snapshot: withResizes(snapshot, some),
@@ -56,6 +56,7 @@ export async function withFewestChanges(
     { resizes: resizesOf(before.request), plan: all.plan },
     attempt,
   );
+  if (resizes.length === 0) return undefined;
   const saving = signedMoney(monthlyAmount(costOf(before) - costOf({ plan })));
   return { request: requestWith(resizes), plan, changes: requestChanges(snapshot, resizes, saving) };
 }

@@ -24,8 +24,12 @@ export interface StepRule {
   requires(plan: Plan): string | undefined;
   /** What else the step lists, whatever its result. */
   details?(request: Question): Pick<Step, 'changes' | 'notes'>;
-  /** Makes a step that saves ask for less. @param before the request and the best plan of the step before */
-  narrow?(before: Solved, solved: Solved, solve: Solve): Promise<Solved & Pick<Step, 'changes'>>;
+  /** Makes a step that saves ask for less, or returns undefined if it needs nothing. @param before the request and the best plan of the step before */
+  narrow?(
+    before: Solved,
+    solved: Solved,
+    solve: Solve,
+  ): Promise<(Solved & Pick<Step, 'changes'>) | undefined>;
 }
 
 export const STEPS: readonly StepRule[] = [

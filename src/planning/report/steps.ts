@@ -93,18 +93,17 @@ async function tryStep(
   const { plan } = await solveWithinLimits(request, solve);
   // The earlier plan also holds for this step, so the cost never rises.
   const isCheaper = signedMoney(billOf(plan).after) < signedMoney(billOf(reached.best).after);
-  if (!isCheaper || !(rule.isUsed?.(request, plan) ?? true)) {
+  const saves = isCheaper && (rule.isUsed?.(request, plan) ?? true);
+  const before = { request: reached.request, plan: reached.best };
+  const solved =
+    saves && (rule.narrow ? await rule.narrow(before, { request, plan }, solve) : { request, plan });
+  if (!solved) {
     const figures = figuresOf(reached.best, plan, first.plan);
     // A step that can be narrowed has a price for the user, so later steps do without it.
     const next = rule.narrow ? reached : { ...reached, request, options, figures };
     return [{ ...stepOf('no-saving', options), ...figures }, next];
   }
-  const before = { request: reached.request, plan: reached.best };
-  const {
-    request: asked,
-    plan: best,
-    ...details
-  } = (await rule.narrow?.(before, { request, plan }, solve)) ?? { request, plan };
+  const { request: asked, plan: best, ...details } = solved;
   const figures = figuresOf(best, best, first.plan);
   return [
     {

@@ -1,16 +1,23 @@
 /** Finds few request changes that save as much as all of them together. */
+import { checkPlan } from '../../model/check/index.ts';
 import { inForce, targetNodes } from '../../model/options/in-force.ts';
+import { resolveOptions } from '../../model/options.ts';
 import type { Plan } from '../../model/plan.ts';
 import { resourceUnits } from '../../model/quantity.ts';
+import { countReplicas } from '../../model/replicas/placement.ts';
 import { replicasOf } from '../../model/replicas/replicas.ts';
 import type { Resize } from '../../model/resizes.ts';
 import { nodesToRemove } from '../../model/scheduling/removable.ts';
 import { refKey, type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
+import { minimal } from '../../reasons/minimal.ts';
 import { RESOURCES, type Resource } from '../usage/readings.ts';
 import { withResizes } from './resized.ts';
 
 /** Each attempt is a short search, which takes longer on a large cluster. */
 const ATTEMPTS = { few: 12, many: 6, manyFrom: 200 };
+
+/** Checks of a plan, times its replicas. */
+const CHECK_BUDGET = 150_000;
 
 export interface Sized {
   readonly resizes: readonly Resize[];
@@ -18,7 +25,8 @@ export interface Sized {
 }
 
 /**
- * Drops changes while the saving holds: first as many as possible at once, by bisection, and then one at a time.
+ * Drops changes while the saving holds: first as many as possible at once, by bisection, then one at a time, and last
+ * those that the final plan does not need. No change is left if the saving came only from a luckier search.
  * @param all the plan with every change
  * @param attempt plans with only these changes, and returns undefined if that costs more than `all`
  */
@@ -47,7 +55,22 @@ export async function fewestResizes(
   }
   for (const resize of order.resizes.slice(low + 1))
     if (attempts > 0) await isEnough(without([resize], best));
-  return best;
+  const left = new Set(best.resizes);
+  const leastNeededFirst = [...new Set([...order.resizes, ...left])].filter((resize) => left.has(resize));
+  const needed = new Set(await neededBy(snapshot, { resizes: leastNeededFirst, plan: best.plan }));
+  return { resizes: best.resizes.filter((resize) => needed.has(resize)), plan: best.plan };
+}
+
+/** The changes without which the checker would refuse the plan's moves. */
+async function neededBy(snapshot: Snapshot, { resizes, plan }: Sized): Promise<readonly Resize[]> {
+  const options = resolveOptions(snapshot, plan.options);
+  const moves = { slots: plan.slots, ...(plan.reserve && { reserve: plan.reserve }) };
+  let checks = CHECK_BUDGET / snapshot.workloads.reduce((sum, workload) => sum + countReplicas(workload), 1);
+  const { needed, unsure } = await minimal(resizes, async (kept) => {
+    if (--checks < 0) return 'unknown';
+    return checkPlan(withResizes(snapshot, kept), options, moves).violations.length === 0 ? 'yes' : 'no';
+  });
+  return [...needed, ...unsure];
 }
 
 /**
