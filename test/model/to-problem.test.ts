@@ -128,7 +128,7 @@ test('the hand-checked example becomes these numbers', () => {
       [7, 0, -1],
       [-1, -1, 0],
     ],
-    traffic: [{ from: 1, to: 0, stress: 2 }],
+    traffic: [{ from: 1, to: 0, stress: 2, isRouted: true }],
     longestRoundTrip: 14,
     roundTrips: [
       [0, 14, -1],

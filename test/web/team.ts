@@ -70,8 +70,12 @@ export const approvals: Cases = {
     await call('POST', `${path}/claims/${claim.number}/renew`, { seconds: 600, reason: 'slot 1 of 2' });
     await see(region(page, 'Decision'), /Applying.*slot 1 of 2/);
     await call('POST', `${path}/claims/${claim.number}/end`, { result: 'applied' });
+    const cheaper = example('hand/snapshot');
+    cheaper.nodes[0].pricePerHour = Number(cheaper.nodes[0].pricePerHour) - 1;
+    await call('PUT', `${path.replace(/\/plans\/.*/, '')}/snapshot`, cheaper);
     await page.getByRole('link', { name: 'production' }).click();
     await see(region(page, 'Savings in USD'), '7,300.00');
+    await see(region(page, 'Change in the bill'), '730.00');
     await see(region(page, 'History'), 'Applied');
     await audit(page, 'savings');
   },

@@ -22,6 +22,7 @@ interface Shown {
   isCurrent: boolean;
   claim?: { number: number; until: string };
   plan?: unknown;
+  best?: Record<'cost' | 'bill', { before: string; saved: string }>;
 }
 
 /** The service with its real jobs, a person's key and those of two agents, and a clock that can be put forward. */
@@ -192,6 +193,22 @@ test('the realized saving follows the nodes of later snapshots, also when they c
   expect(await anHourWith()).toEqual(['10', '10', 10]);
   expect(await anHourWith({ ...expensive, pricePerHour: undefined })).toEqual(['10', undefined, 10]);
   expect(await anHourWith({ ...expensive, pricePerHour: '14' })).toEqual(['10', '-4', 6]);
+});
+
+test('approval policies and savings go by the bill', async () => {
+  const { agent, ask, plan } = await start();
+  const before = Number((await plan()).best?.cost.before);
+  await ask('PUT', '/snapshot', {
+    ...snapshot,
+    commitments: [{ spendPerHour: before - 4, discountPercent: 0 }],
+  });
+  await ask('PUT', '/approval-policy', { automatic: true, minimumSaving: '5' });
+  const { id, state, best } = await plan();
+  expect([state, best?.cost.saved, best?.bill.saved]).toEqual(['proposed', '10', '4']);
+  await ask('POST', `/plans/${id}/approve`);
+  await ask('POST', `/plans/${id}/claims`, { seconds: 60 }, agent);
+  await ask('POST', `/plans/${id}/claims/1/end`, { result: 'applied' }, agent);
+  expect(await (await ask('GET', '/savings')).json()).toMatchObject({ items: [{ perHour: '4' }] });
 });
 
 test('of many agents at once one carries out a plan', async () => {
