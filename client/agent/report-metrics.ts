@@ -29,7 +29,10 @@ export function reportMetrics(figures: Figures, now: number): Metric[] {
     gauge('agent_stopped', 'Whether the annotation restow.dev/paused stops the agent.', [{}, isStopped]),
     gauge('last_plan_timestamp_seconds', 'Unix time of the last planning cycle.', [{}, at / 1000]),
     gauge('nodes', 'Number of nodes.', [{}, nodes]),
-    gauge('bill_per_hour', 'Hourly price of all nodes that have one.', [money, billPerHour]),
+    gauge('bill_per_hour', 'Hourly bill of all nodes that have a price, with commitments.', [
+      money,
+      billPerHour,
+    ]),
     gauge('prices_estimated', 'Whether some prices are estimates.', [{}, report?.isEstimated]),
     gauge('possible_saving_per_month', "Saving of the report's plan.", [money, report?.monthlySaving]),
     gauge('removable_nodes', "Number of nodes that the report's plan removes.", [{}, report?.removableNodes]),
