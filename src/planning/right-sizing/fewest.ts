@@ -58,17 +58,21 @@ export async function fewestResizes(
   const left = new Set(best.resizes);
   const leastNeededFirst = [...new Set([...order.resizes, ...left])].filter((resize) => left.has(resize));
   const needed = new Set(await neededBy(snapshot, { resizes: leastNeededFirst, plan: best.plan }));
-  return { resizes: best.resizes.filter((resize) => needed.has(resize)), plan: best.plan };
+  const resizes = best.resizes.filter((resize) => needed.has(resize));
+  // A plan for exactly these changes is preferred, because its digest and its stated loads match them.
+  if (needed.size < left.size) await isEnough(resizes);
+  return { resizes, plan: best.plan };
 }
 
 /** The changes without which the checker would refuse the plan's moves. */
 async function neededBy(snapshot: Snapshot, { resizes, plan }: Sized): Promise<readonly Resize[]> {
   const options = resolveOptions(snapshot, plan.options);
-  const moves = { slots: plan.slots, ...(plan.reserve && { reserve: plan.reserve }) };
+  const slots = plan.slots.map(({ moves }) => ({ moves }));
+  const claim = { slots, ...(plan.reserve && { reserve: plan.reserve }) };
   let checks = CHECK_BUDGET / snapshot.workloads.reduce((sum, workload) => sum + countReplicas(workload), 1);
   const { needed, unsure } = await minimal(resizes, async (kept) => {
     if (--checks < 0) return 'unknown';
-    return checkPlan(withResizes(snapshot, kept), options, moves).violations.length === 0 ? 'yes' : 'no';
+    return checkPlan(withResizes(snapshot, kept), options, claim).violations.length === 0 ? 'yes' : 'no';
   });
   return [...needed, ...unsure];
 }
