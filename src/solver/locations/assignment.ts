@@ -5,9 +5,6 @@ import type { Replicas } from '../packing/replicas.ts';
 import type { SelectionModel } from '../selection/master.ts';
 import type { CellRule, Cells } from './cells.ts';
 
-/** The weight of overload in one cell of a pool. It is low because replicas can usually switch to another zone. */
-const CELL_SHARE = 0.15;
-
 /**
  * A cell for each replica and a set of open nodes, with the capacity of a cell pooled. Changes are journaled, and the
  * cost and the overload are kept up to date.
@@ -20,8 +17,10 @@ export class Assignment {
   readonly cell: Int32Array;
   /** [node] */
   readonly isOpen: Uint8Array;
-  /** Requests above the capacity of cells and of pools, in mean replicas. */
+  /** Requests above the capacity of pools and of the cells in no pool, in mean replicas. */
   overload = 0;
+  /** The same for the cells of pools. */
+  cellOverload = 0;
   /** Updates so far, which measure work. */
   steps = 0;
   /** Money units for open nodes and moves. */
@@ -172,7 +171,7 @@ export class Assignment {
     this.steps += 1;
     if (!this.#communication || location[from] === location[to]) return;
     this.#communication.shift(workload, location[from], location[to], 1);
-    this.steps += this.problem.communication?.callsOf[workload].length ?? 0;
+    this.steps += 2 * (this.problem.communication?.callsOf[workload].length ?? 0);
   }
 
   #toggle(node: number): void {
@@ -185,24 +184,23 @@ export class Assignment {
 
   /** Adds a row of amounts to the free capacity of a cell and its pool. */
   #load(cell: number, amounts: Float64Array, row: number, sign: number): void {
-    const resources = this.#resources;
-    const free = this.#free;
     const pool = this.cells.poolOf[cell];
+    if (pool >= 0) this.cellOverload += this.#add(cell, amounts, row, sign);
+    this.overload += this.#add(pool < 0 ? cell : pool, amounts, row, sign);
+  }
+
+  /** @returns the change of the bin's overload */
+  #add(bin: number, amounts: Float64Array, row: number, sign: number): number {
+    const resources = this.#resources;
     let twice = 0;
     for (let r = 0; r < resources; r++) {
-      // |x| − x is twice the overload.
       const amount = sign * amounts[row * resources + r];
-      const own = free[cell * resources + r];
-      free[cell * resources + r] = own + amount;
-      const inCell = Math.abs(own + amount) - Math.abs(own) - amount;
-      if (pool < 0) twice += inCell;
-      else {
-        const shared = free[pool * resources + r];
-        free[pool * resources + r] = shared + amount;
-        twice += CELL_SHARE * inCell + Math.abs(shared + amount) - Math.abs(shared) - amount;
-      }
+      const free = this.#free[bin * resources + r];
+      this.#free[bin * resources + r] = free + amount;
+      // |x| − x is twice the overload.
+      twice += Math.abs(free + amount) - Math.abs(free) - amount;
     }
-    this.overload += twice / 2;
+    return twice / 2;
   }
 
   #count(workload: number, cell: number, count: number): void {

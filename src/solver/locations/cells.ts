@@ -4,6 +4,8 @@ import { admissionKey, type Fleet } from '../selection/fleet.ts';
 
 /** With more cells than this, finer distinctions are dropped; with more locations, there is no location search. */
 const MOST_CELLS = 256;
+/** Up to so many nodes, rules about single nodes split cells too, because a location may keep only one or two. */
+const FEW_NODES = 24;
 
 /** Nodes that the location search treats as one: same location, same zones, and open to the same replicas. */
 export interface Cells {
@@ -46,7 +48,8 @@ export function cellsOf({ problem, columnOf }: Fleet): Cells | undefined {
   const pools = nodes;
   const maps = new Map(problem.domainRules.map(({ domainOf, domains }) => [domainOf, domains]));
   for (const [domainOf, domains] of maps)
-    if (domains < domainOf.filter((domain) => domain >= 0).length) refine((node) => domainOf[node]);
+    if (usable.length <= FEW_NODES || domains < domainOf.filter((domain) => domain >= 0).length)
+      refine((node) => domainOf[node]);
   const [cellOf, poolOfNode] = [indexOf(problem, nodes), indexOf(problem, pools)];
   const location = Int32Array.from(nodes, ([node]) => problem.location[node]);
   const inLocation = Array.from({ length: problem.locations }, (): number[] => []);

@@ -12,19 +12,22 @@ const STEPS_PER_UNIT = 13;
 const STEPS_AT_ONCE = 20_000;
 /** The last temperature, in moves. */
 const LAST_TEMPERATURE = 0.1;
-/**
- * The cost of overloading by one mean replica at first, as a multiple of the cost of hosting one. It is so low that
- * groups find the nodes that the master chose before the nodes start to follow the groups.
- */
-const FIRST_PENALTY = 0.015;
+/** The first weight of overload in one cell of a pool. Replicas can usually switch to another zone. */
+const FIRST_CELL_WEIGHT = 0.05;
 
 export interface Cooling {
   /** Money units for a move. */
   readonly alpha: number;
   /** The first temperature, as a multiple of the cost of hosting a mean replica. */
   readonly heat: number;
-  /** The last value of the penalty that starts at `FIRST_PENALTY`. */
+  /**
+   * The cost of overloading by one mean replica, in the same unit. A very low start lets the groups find the nodes that
+   * the master chose before the nodes follow the groups.
+   */
+  readonly firstPenalty: number;
   readonly lastPenalty: number;
+  /** The last weight of overload in one cell of a pool. A low one leaves zones and nodes to the packing. */
+  readonly lastCellWeight: number;
   readonly work: number;
 }
 
@@ -43,6 +46,7 @@ export class LocationSearch {
   /** The nodes that the current move opens or closes. */
   #toggled: number[] = [];
   #penalty = 0;
+  #cellWeight = FIRST_CELL_WEIGHT;
 
   constructor(assignment: Assignment, nodes: NodeChoice, random: Rng) {
     this.#assignment = assignment;
@@ -55,18 +59,19 @@ export class LocationSearch {
       this.#closable.set(node, isOpen === 1 && nodes.mayClose(node));
   }
 
-  *anneal({ alpha, heat, lastPenalty, work }: Cooling): Task<void> {
+  *anneal({ alpha, heat, firstPenalty, lastPenalty, lastCellWeight, work }: Cooling): Task<void> {
     const assignment = this.#assignment;
     const { bill } = assignment.problem;
     const total = bill.reduce((sum, price, node) => sum + price * assignment.isOpen[node], 0);
     const hosting = Math.max(alpha, total / assignment.replicas.count);
     let temperature = heat * hosting;
-    this.#penalty = FIRST_PENALTY * hosting;
+    this.#penalty = firstPenalty * hosting;
     const cooling = perLevel(Math.min(1, (LAST_TEMPERATURE * Math.max(alpha, hosting / 20)) / temperature));
-    const growth = perLevel(lastPenalty / FIRST_PENALTY);
+    const growth = perLevel(lastPenalty / firstPenalty);
     for (let level = 0; level < LEVELS; level++) {
       temperature *= cooling;
       this.#penalty *= growth;
+      this.#cellWeight *= perLevel(lastCellWeight / FIRST_CELL_WEIGHT);
       for (let left = (work * STEPS_PER_UNIT) / LEVELS; left > 0; left -= assignment.steps) {
         assignment.steps = 0;
         while (assignment.steps < Math.min(left, STEPS_AT_ONCE)) this.#step(temperature);
@@ -76,7 +81,8 @@ export class LocationSearch {
   }
 
   get #energy(): number {
-    return this.#assignment.cost + this.#penalty * this.#assignment.overload;
+    const { cost, overload, cellOverload } = this.#assignment;
+    return cost + this.#penalty * (overload + this.#cellWeight * cellOverload);
   }
 
   #step(temperature: number): void {

@@ -36,9 +36,13 @@ export function* removeOverload(packing: Packing, annealing: Annealing, cutoff: 
 function* unload(packing: Packing, node: number): Task<void> {
   const { problem, replicas, free } = packing;
   const { amounts, moved, weight } = replicas;
-  const culprits = packing.visitors[node].filter((replica) =>
-    weight.some((_, k) => free[node * weight.length + k] < 0 && amounts[moved[replica] + k] > 0),
+  const isCulprit = (replica: number): boolean =>
+    weight.some((_, k) => free[node * weight.length + k] < 0 && amounts[moved[replica] + k] > 0);
+  // A node without such visitors is overloaded by the capacity that it holds back.
+  const culprits = (packing.visitors[node].some(isCulprit) ? packing.visitors : packing.stayers)[node].filter(
+    isCulprit,
   );
+  if (culprits.length === 0) return;
   const replica = pick(packing.random, culprits);
   const home = replicas.home[replica];
   const fits = (other: number): boolean =>
@@ -75,13 +79,17 @@ function netPrice({ problem, replicas, options }: Packing, node: number): number
   return problem.price[node] - options.alpha * replicas.residents[node].length;
 }
 
-/** Local search over nodes: closes one or two, opens up to two that cost less, and keeps the change if it can be packed. */
+/**
+ * Local search over nodes: closes one or two, opens up to two that cost less, and keeps the change if it can be packed.
+ * @param confirm a further test of a change, which may adjust the packing
+ */
 export function* improveNodes(
   packing: Packing,
   annealing: Annealing,
   model: SelectionModel,
   cuts: readonly Inequality[],
   work: number,
+  confirm?: () => Task<boolean>,
 ): Task<void> {
   for (const node of [...packing.open.members])
     packing.setOpen(
@@ -94,7 +102,7 @@ export function* improveNodes(
   for (let until = work; meter.spent < Math.min(until, 4 * work); ) {
     const change = drawChange(packing, choice);
     if (!change) return;
-    if (!(yield* meter.run(tryChange(packing, annealing, change)))) continue;
+    if (!(yield* meter.run(tryChange(packing, annealing, change, confirm)))) continue;
     choice.apply(change);
     until = Math.max(until, meter.spent + work / 2);
   }
@@ -131,14 +139,20 @@ function drawChange(packing: Packing, choice: NodeChoice): NodeChange | undefine
   return undefined;
 }
 
-function* tryChange(packing: Packing, annealing: Annealing, { opened, closed }: NodeChange): Task<boolean> {
+function* tryChange(
+  packing: Packing,
+  annealing: Annealing,
+  { opened, closed }: NodeChange,
+  confirm?: () => Task<boolean>,
+): Task<boolean> {
   const before = packing.value;
   packing.commit();
   const held = yield* changeNodes(packing, opened, closed);
   const isPacked =
     held.length === 0 &&
     (yield* annealing.relieve(EXCHANGES_PER_OVERLOAD * packing.overloaded.members.length));
-  const isBetter = isPacked && packing.value < before;
+  const isBetter =
+    isPacked && packing.value < before && (!confirm || ((yield* confirm()) && packing.value < before));
   if (!isBetter) packing.rollBack(0);
   yield 5 + packing.takeWork();
   return isBetter;

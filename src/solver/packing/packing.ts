@@ -196,12 +196,13 @@ export class Packing {
     return false;
   }
 
-  /** Sets the room that a node keeps free. It is at most the room at the start, and is not rolled back. */
+  /** Sets the room that a node keeps free. This is not rolled back. */
   holdBack(node: number, amounts: Float64Array): void {
     const free = this.free.subarray(node * amounts.length, (node + 1) * amounts.length);
     const before = this.heldBack.get(node);
     for (const [k, amount] of amounts.entries()) free[k] -= amount - (before?.[k] ?? 0);
-    this.heldBack.set(node, amounts);
+    if (amounts.some((amount) => amount > 0)) this.heldBack.set(node, amounts);
+    else this.heldBack.delete(node);
     this.overloaded.set(
       node,
       free.some((amount) => amount < 0),

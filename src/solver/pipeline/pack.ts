@@ -15,16 +15,19 @@ import { Holdback } from '../reserve/holdback.ts';
 import { hasReserve } from '../reserve/scenarios.ts';
 import { Rng } from '../rng.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
+import { reserveGuesses } from '../selection/guesses.ts';
 import { NodeChoice } from '../selection/node-choice.ts';
 import type { Context, StageEnd } from './context.ts';
 import { type Attempts, offer, type State } from './state.ts';
 import { chooseScope, chooseTarget, learn, type Scope, SMALL } from './target.ts';
-import type { Task } from './task.ts';
+import { Meter, type Task } from './task.ts';
 
 /** Work units of one location search at most. */
 const MOST_LOCATING = 2_000_000;
 /** Exchanges of one annealing run at most, plus a few per replica. This bounds what a resumed step has to repeat. */
 const MOST_EXCHANGES = 1_200_000;
+/** Exchanges per replica at most beside a location search, where more attempts gain more than longer ones. */
+const LOCATED_EFFORT = 300;
 /** Times that moves without a slot are taken out and the rest packed again. */
 const ORDERING_ROUNDS = 6;
 /** An improvement below this share does not count as progress. */
@@ -32,13 +35,20 @@ const PROGRESS = 0.0003;
 
 /** One attempt: chooses nodes and packs into them, or improves the incumbent's nodes; then orders the moves. */
 export function* packStage(context: Context, state: State): Task<StageEnd> {
-  const { problem } = context;
   const scope = chooseScope(context, state);
+  const meter = new Meter();
+  yield* meter.run(attempt(context, state, scope));
+  scope.attempts.idleWork = scope.attempts.idle > 0 ? scope.attempts.idleWork + Math.ceil(meter.spent) : 0;
+  return { isLast: false };
+}
+
+function* attempt(context: Context, state: State, scope: Scope): Task<void> {
+  const { problem } = context;
   const { attempts, pool } = scope;
   const random = new Rng(state.random);
   const alpha = guidingAlpha(problem);
   const before = weigh(scoreOf(problem, state.best), alpha);
-  const isWarm = attempts.isWarm && !attempts.suggested && (state.best.length > 0 || weighsPlaces(problem));
+  const isWarm = attempts.isWarm && (state.best.length > 0 || weighsPlaces(problem));
   const target = isWarm ? undefined : yield* chooseTarget(context, state, scope, alpha);
   yield 200 + problem.groups + problem.nodes;
   const slots = target?.at(-1) ?? evaluate(problem, state.best).slots;
@@ -49,18 +59,17 @@ export function* packStage(context: Context, state: State): Task<StageEnd> {
   const start = target && !pool && startsOver ? EMPTY_SCHEDULE : state.best;
   const packing = new Packing(problem, context.replicas, random, options, start);
   const cutoff = packing.value + before - weigh(evaluate(problem, start), alpha);
-  for (const node of target ? [] : (spareNodes(problem, start) ?? [])) packing.setOpen(node, true);
-  const cells = !pool && (target || random.below(2) === 0) && context.cells;
-  if (cells) yield* locate(context, cells, state, packing, target);
-  else if (target) yield* moveTo(context, attempts, packing, target);
-  const replicas = pool?.replicas ?? problem.movableReplicas;
-  const exchanges = Math.min(MOST_EXCHANGES + 12 * replicas, attempts.effort * replicas);
-  const isPacked = yield* fill(context, state, packing, {
-    isWarm: !target,
-    cutoff,
-    slotCost: alpha * slots,
-    exchanges,
-  });
+  const isPromising = yield* setNodes(context, state, scope, packing, target);
+  const exchanges = exchangesFor(context, scope);
+  const isPacked =
+    !isPromising ||
+    (yield* fill(context, state, packing, {
+      isWarm: !target,
+      cutoff,
+      slotCost: alpha * slots,
+      exchanges,
+    }));
+  if (packing.heldBack.size > 0 && !pool) attempts.heldBack = totalHeldBack(packing);
   if (!isPacked && options.evictions === 'direct') attempts.isTight = true;
   const gain = before - weigh(scoreOf(problem, state.best), alpha);
   learn(
@@ -70,7 +79,33 @@ export function* packStage(context: Context, state: State): Task<StageEnd> {
     gain > PROGRESS * (problem.surcharge > 0 ? before % problem.surcharge : before),
   );
   state.random = random.state;
-  return { isLast: false };
+}
+
+/**
+ * Gives the packing the nodes of the target, or else those of the incumbent. The location search may adjust them.
+ * @returns whether packing them may beat the incumbent
+ */
+function* setNodes(
+  context: Context,
+  state: State,
+  { pool, attempts }: Scope,
+  packing: Packing,
+  target?: number[],
+): Task<boolean> {
+  for (const node of target ? [] : (spareNodes(context.problem, state.best) ?? []))
+    packing.setOpen(node, true);
+  // Some attempts go without it, for the rules that it does not know.
+  const isSkipped = target ? attempts.idle % 6 === 5 : packing.random.below(2) === 0;
+  const cells = !pool && !isSkipped && context.cells;
+  if (cells) return yield* locate(context, cells, state, packing, target);
+  if (target) yield* moveTo(context, attempts, packing, target);
+  return true;
+}
+
+function exchangesFor({ problem, cells }: Context, { pool, attempts }: Scope): number {
+  const replicas = pool?.replicas ?? problem.movableReplicas;
+  const effort = cells && !pool ? Math.min(attempts.effort, LOCATED_EFFORT) : attempts.effort;
+  return Math.min(MOST_EXCHANGES + 12 * replicas, effort * replicas);
 }
 
 interface Filling {
@@ -109,22 +144,31 @@ function* fill(
   const chosen = packing.open.members.length;
   const isValid = (yield* removeOverload(packing, annealing, cutoff)) && (yield* secure());
   const isPacked = isRelieved && packing.open.members.length === chosen;
-  if (!isValid) return isPacked;
-  yield* improveNodes(packing, annealing, model, state.cuts, exchanges / (isWarm ? 4 : 20));
+  if (!isValid) return isPacked && !holdback;
+  yield* improveNodes(
+    packing,
+    annealing,
+    model,
+    [...state.cuts, ...reserveGuesses(model.fleet, totalHeldBack(packing), 0.85)],
+    exchanges / (isWarm ? 4 : 20),
+    holdback && (() => holdback.repair(annealing)),
+  );
+  // Polishing may break the reserve for good, so the plan is offered before it too.
+  if (holdback && packing.value < cutoff) yield* schedule(state, packing, annealing, secure);
   yield* annealing.polish(exchanges / 4);
   if (packing.value <= cutoff + slotCost && (yield* secure()))
     yield* schedule(state, packing, annealing, secure);
   return isPacked;
 }
 
-/** Chooses locations, and adjusts the nodes of the target or the packing to them. */
+/** Chooses locations, and adjusts the nodes to them. @returns whether the result may beat the incumbent */
 function* locate(
   { model }: Context,
   cells: Cells,
-  { cuts, attempts: [attempts] }: State,
+  { cuts, best, attempts: [attempts] }: State,
   packing: Packing,
   target?: number[],
-): Task<void> {
+): Task<boolean> {
   const { random, problem, options } = packing;
   const assignment = new Assignment(packing, model, cells, attempts.margin);
   const { isOpen } = assignment;
@@ -135,11 +179,24 @@ function* locate(
   const nodes = new NodeChoice(model, cuts, (node) => isOpen[node] === 1);
   yield* new LocationSearch(assignment, nodes, random).anneal({
     alpha: options.alpha,
-    heat: [0.05, 0.1, 0.2, 0.4][random.below(4)],
+    // Cool runs are best on average. Once they stall, hot ones find other groupings.
+    heat: [0.05, 0.1, 0.2, 0.4, 1, 2, 4][random.below(attempts.idle > 3 ? 7 : 4)],
+    firstPenalty: [0.015, 0.015, 0.1, 0.4][random.below(attempts.idle > 3 ? 4 : 1)],
+    lastCellWeight: [1, 0.1, 0.02][random.below(3)],
     lastPenalty: [3, 6, 15][random.below(3)],
     work: Math.min(2000 * problem.movableReplicas, 60_000 + 60 * problem.movableReplicas, MOST_LOCATING),
   });
+  // Pooled capacity is optimistic, so packing can hardly improve on this cost.
+  if (!problem.commitments && assignment.cost >= weigh(scoreOf(problem, best), options.alpha)) return false;
   yield* relocate(packing, assignment);
+  return true;
+}
+
+/** The capacity that all nodes together hold back for the reserve, by resource. */
+function totalHeldBack({ problem, heldBack }: Packing): number[] {
+  return problem.resourceNames.map((_, k) =>
+    [...heldBack.values()].reduce((sum, amounts) => sum + amounts[k], 0),
+  );
 }
 
 /** Where moves cost nothing they still break ties: all of them together weigh less than a small share of one node. */

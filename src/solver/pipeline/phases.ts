@@ -22,6 +22,9 @@ import { selectionWork } from './target.ts';
 const ALWAYS = Number.POSITIVE_INFINITY;
 /** Groups up to which the heuristic takes next to no time. */
 const FEW_GROUPS = 1000;
+/** The other engines are a fallback, for tiny problems and for a gap that packing has left this large. */
+const VERY_FEW_GROUPS = 150;
+const LARGE_GAP = 0.05;
 /** The longest step that cannot pause. */
 const LONGEST_SLOT = 2_000_000;
 /** A proof is worth as much work as closing this gap. */
@@ -29,7 +32,7 @@ const PROOF_WORTH = 0.02;
 
 /** Proofs finish where nodes hold few replicas: with many, too many packings are about equally good. */
 function isProvable(problem: Problem): boolean {
-  const most = Math.max(32, 4 * new Set(problem.groupNode).size);
+  const most = Math.max(32, problem.reserve ? 0 : 4 * new Set(problem.groupNode).size);
   return problem.movableReplicas <= most && !problem.unlisted && proverFor(problem) !== undefined;
 }
 
@@ -42,7 +45,7 @@ function slotWork({ groups, groupNode }: Problem): number {
 function fallbackShare(problem: Problem, state: State, share: number): number {
   const hasFailed = state.best.length === 0;
   if (slotWork(problem) >= LONGEST_SLOT || (problem.reserve && !hasFailed)) return 0;
-  return problem.groups <= FEW_GROUPS || gapOf(problem, state) > 0.05 ? share : 0;
+  return problem.groups <= VERY_FEW_GROUPS || gapOf(problem, state) > LARGE_GAP ? share : 0;
 }
 
 const construct = (share: PipelinePhase['share']): PipelinePhase => ({
@@ -136,15 +139,15 @@ const prove = (share: PipelinePhase['share']): PipelinePhase => ({
 /** Branch and price usually finishes where its patterns hold every rule, but it gains nothing until it does. */
 function proofShare({ problem }: Context): number {
   const isExact = proverFor(problem) === exact;
-  if (!isProvable(problem)) return isExact && problem.movableReplicas <= 70 ? 0.3 : 0;
-  return (isExact && !hasSideRules(problem)) || problem.movableReplicas <= 12 ? ALWAYS : 0.5;
+  if (!isProvable(problem)) return isExact && !problem.reserve && problem.movableReplicas <= 70 ? 0.3 : 0;
+  return (isExact && !hasSideRules(problem)) || problem.movableReplicas <= 12 ? ALWAYS : 0.3;
 }
 
 /** The work limit decides only how far this list is followed, never what a stage does. */
 export const PHASES: readonly PipelinePhase[] = [
   construct(({ problem }) => (problem.groups <= FEW_GROUPS ? ALWAYS : 0)),
   // A tiny problem is proved in less time than the other phases take to start.
-  prove(({ problem }) => (problem.movableReplicas <= 12 && proverFor(problem) === exact ? 0.03 : 0)),
+  prove(({ problem }) => (problem.movableReplicas <= 12 ? 0.03 : 0)),
   bound(1),
   pack(({ problem }) => (isProvable(problem) ? 0.03 : 0.1)),
   {
@@ -153,23 +156,27 @@ export const PHASES: readonly PipelinePhase[] = [
     stage: poolBoundStage,
   },
   bound(3),
-  pack(({ problem }) =>
-    isProvable(problem) ? 0.15 : problem.withoutOpenable || problem.reserve ? 0.4 : 0.6,
-  ),
+  pack(({ problem }) => (isProvable(problem) ? 0.25 : problem.withoutOpenable ? 0.45 : 0.6)),
   construct(({ problem }, state) => (problem.groups > FEW_GROUPS ? fallbackShare(problem, state, 0.3) : 0)),
-  localSearch(true, ({ problem }) => (problem.repair ? ALWAYS : weighsPlaces(problem) ? 0.1 : 0)),
+  localSearch(true, ({ problem }, state) => {
+    if (problem.repair) return ALWAYS;
+    return weighsPlaces(problem) ? fallbackShare(problem, state, 0.1) : 0;
+  }),
   localSearch(false, ({ problem }, state) => fallbackShare(problem, state, 0.1)),
   {
     name: 'neighbourhoods',
     share: ({ problem }, state) =>
-      problem.groups <= FEW_GROUPS && !problem.reserve && !isProvable(problem) && gapOf(problem, state) > 0.05
+      problem.groups <= FEW_GROUPS &&
+      !problem.reserve &&
+      !isProvable(problem) &&
+      gapOf(problem, state) > LARGE_GAP
         ? 0.15
         : 0,
     stage: neighbourhoodStage,
   },
   withoutNewNodes,
   prove(proofShare),
-  pack(({ problem }) => (problem.reserve ? 0.1 : 0.3)),
+  pack(({ problem }) => (problem.reserve ? 0 : 0.5)),
   prove(({ isExhaustive }) => (isExhaustive ? ALWAYS : 0)),
   pack(({ problem, isExhaustive }, state) =>
     isExhaustive && state.attempts[0].idle < 100 && gapOf(problem, state) > 0 ? ALWAYS : 0,

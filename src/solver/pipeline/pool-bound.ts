@@ -34,7 +34,7 @@ export async function* poolBoundStage(
   const whole = relaxed < 0.99 * cost ? yield* solveWhole(context, state, pool, cost) : undefined;
   const least = Math.max(0, relaxed, whole?.least ?? 0);
   state.pools = [...state.pools, { least }];
-  state.attempts.push({ ...initialAttempts(problem), effort: 100, suggested: whole?.counts });
+  state.attempts.push({ ...initialAttempts(problem), effort: 300, suggested: whole?.counts });
   state.cuts.push(poolCut(model.fleet, new Set(pool.columns), least));
   // The cuts of single pools would each claim the same moves, so their sum is a cut of its own.
   const total = state.pools.reduce((sum, one) => sum + one.least, 0);

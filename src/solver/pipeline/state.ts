@@ -40,6 +40,8 @@ export interface Attempts {
   effort: number;
   /** Stages since the last clear improvement. */
   idle: number;
+  /** Their work units. */
+  idleWork: number;
   /** Whether the next stage works on the incumbent instead of a new choice of nodes. */
   isWarm: boolean;
   /** Whether packing has failed with only the room that is free at the start for evictions. */
@@ -48,6 +50,8 @@ export interface Attempts {
   failures: Inequality[];
   /** Columns that rules kept from being emptied. */
   held: number[];
+  /** The capacity that the last attempt held back for the reserve, by resource. */
+  heldBack?: number[];
   /** Nodes of each column to try next, from the integer program of a pool. */
   suggested?: number[] | undefined;
 }
@@ -77,7 +81,7 @@ export function initialState(problem: Problem): State {
 export function initialAttempts({ groupNode, movableReplicas }: Problem): Attempts {
   // The smaller replicas are beside their nodes, the less slack a packing needs.
   const margin = Math.min(0.012, (0.15 * new Set(groupNode).size) / Math.max(1, movableReplicas));
-  return { margin, effort: 20, idle: 0, isWarm: false, isTight: false, failures: [], held: [] };
+  return { margin, effort: 20, idle: 0, idleWork: 0, isWarm: false, isTight: false, failures: [], held: [] };
 }
 
 /**

@@ -4,7 +4,7 @@ import { carryOut, initialProgress, priceOf } from '../progress.ts';
 import { spareNodes } from '../reserve/acceptance.ts';
 import { rowsOf } from '../schedule.ts';
 import { selectAmongCases, selectNodes } from '../selection/branch-and-bound.ts';
-import { zoneGuesses } from '../selection/guesses.ts';
+import { reserveGuesses, zoneGuesses } from '../selection/guesses.ts';
 import { activity, type Inequality } from '../selection/inequality.ts';
 import { type Goal, Master } from '../selection/master.ts';
 import { countsOf } from '../selection/node-choice.ts';
@@ -19,6 +19,8 @@ const MOST_EFFORT = 1500;
 const SMALLEST_MARGIN = 0.0004;
 const LARGEST_MARGIN = 0.3;
 const MOST_FAILURES = 12;
+/** Work units that the next attempt on any scope is taken to cost. */
+const LEAST_WORK = 20_000;
 
 /** What one packing attempt works on: the whole cluster, or one pool with the rest as in the incumbent. */
 export interface Scope {
@@ -44,13 +46,13 @@ export function poolCosts({ problem, model, pools }: Context, { best }: State): 
   });
 }
 
-/** The scope with the largest gap, discounted by its attempts without progress. Pools are used once they have bounds. */
+/** The scope with the largest gap, per unit of work spent on it since its last progress. Pools are used once they have bounds. */
 export function chooseScope(context: Context, state: State): Scope {
   const costs = state.pools.length > 0 ? poolCosts(context, state) : [];
   const gaps = state.pools.map(({ least }, p) => Math.max(0, costs[p] - least));
   // An attempt on the whole cluster fails if any pool does, so it gets less than the pools together.
   const promise = [gaps.reduce((a, b) => a + b, 0) / 4, ...gaps].map(
-    (gap, i) => gap / (1 + state.attempts[i].idle) ** 2,
+    (gap, i) => gap / (state.attempts[i].idleWork + LEAST_WORK),
   );
   const best = promise.indexOf(Math.max(...promise));
   return { pool: context.pools[best - 1], attempts: state.attempts[best] };
@@ -72,8 +74,8 @@ export function* chooseTarget(
   const cutoff = pool
     ? poolCosts(context, state)[context.pools.indexOf(pool)]
     : priceOf(problem, end.hosted) + alpha * (end.moves + slots);
-  const point = attempts.suggested ?? (yield* solveMaster(context, state, scope, alpha, cutoff));
-  attempts.suggested = undefined;
+  const suggested = attempts.idle % 2 === 0 && attempts.idle < 6 ? attempts.suggested : undefined;
+  const point = suggested ?? (yield* solveMaster(context, state, scope, alpha, cutoff));
   if (!point || !pool) return point;
   const target = [
     ...countsOf(model.fleet, (node) => end.hosted[node] > 0 || problem.price[node] === 0),
@@ -101,6 +103,8 @@ function* solveMaster(
   const isLarge = problem.groups > SMALL;
   const isGuessing = isLarge ? attempts.idle % 4 < 3 : state.stages % 3 < 2;
   let guesses = isGuessing && !pool ? zoneGuesses(model.fleet, isLarge) : [];
+  const share = [0.9, 0.7, 1, 0.5][attempts.idle % 4];
+  if (attempts.heldBack && !pool) guesses.push(...reserveGuesses(model.fleet, attempts.heldBack, share));
   const work = (selectionWork(problem) * Math.min(4, 1 + attempts.idle)) / (pool ? 4 : 1);
   for (;;) {
     const goal: Goal = {
@@ -132,6 +136,7 @@ export function learn(
   isPacked: boolean,
   isProgress: boolean,
 ): void {
+  if (isProgress && target) attempts.suggested = undefined;
   attempts.idle = isProgress ? 0 : attempts.idle + 1;
   attempts.effort = Math.min(MOST_EFFORT, Math.ceil(attempts.effort * (attempts.effort < 150 ? 2 : 1.2)));
   attempts.isWarm = target ? attempts.idle % 3 === 1 : !attempts.isWarm && isProgress;

@@ -11,8 +11,12 @@ import { Simulation } from './simulation.ts';
 
 /** Times that the reserve is tested and the packing adjusted. */
 const MOST_ROUNDS = 10;
+const POLISH_PER_REPLICA = 20;
+const REPAIR_ROUNDS = 4;
 /** More room changes where the first pods of a scenario go, so it is repeated. */
 const MOST_REPEATS = 4;
+/** The share of its movable requests that a node may evict to hold capacity back. It must keep some replica to stay. */
+const EVICTED_SHARE = 0.7;
 const WARM_HOLDERS = 6;
 const EXCHANGES_PER_OVERLOAD = 4000;
 
@@ -24,16 +28,24 @@ export class Holdback {
   readonly #problem: ReservedProblem;
   readonly #packing: Packing;
   /** The room that must be free, [node * resources + resource]. */
-  readonly #needed: Float64Array;
+  #needed: Float64Array;
   readonly #idle: ReadonlySet<number>;
   /** The nodes with room held back. */
-  readonly #holders = new Set<number>();
+  #holders = new Set<number>();
+  /** The most capacity that can be held back by evicting replicas, [node * resources + resource]. */
+  readonly #mostEvicting: Float64Array;
 
   constructor(problem: ReservedProblem, packing: Packing) {
     this.#problem = problem;
     this.#packing = packing;
     this.#needed = new Float64Array(packing.free.length);
     this.#idle = new Set(problem.reserve.idle);
+    this.#mostEvicting = this.#needed.map((_, at) => this.#limit(at));
+    const { replicas, options } = packing;
+    for (const [replica, home] of options.evictions === 'none' ? [] : replicas.home.entries())
+      for (let k = 0; k < problem.requested; k++)
+        this.#mostEvicting[home * problem.resources + k] +=
+          EVICTED_SHARE * replicas.amounts[replicas.unmoved[replica] + k];
   }
 
   /**
@@ -57,6 +69,7 @@ export class Holdback {
       yield simulation.takeWork();
     }
     this.#apply();
+    this.#packing.commit();
   }
 
   /** Holds back more room, and opens nodes, until every scenario succeeds. @returns whether they do below the cutoff */
@@ -67,9 +80,32 @@ export class Holdback {
       if (isSafe) return true;
       if (homeless && !(yield* this.#openFor(homeless))) return false;
       this.#apply();
+      packing.commit();
       yield* annealing.relieve(EXCHANGES_PER_OVERLOAD * packing.overloaded.members.length);
-      if (!(yield* removeOverload(packing, annealing, cutoff))) return false;
+      if (!(yield* removeOverload(packing, annealing, Number.POSITIVE_INFINITY))) return false;
+      // Removing overload leaves needless moves behind.
+      if (packing.value >= cutoff) yield* annealing.polish(POLISH_PER_REPLICA * packing.replicas.count);
     }
+    return false;
+  }
+
+  /**
+   * Like `secure`, but opens no node and commits nothing. On failure the capacity held back is as before, and the caller
+   * must roll the packing back.
+   */
+  *repair(annealing: Annealing): Task<boolean> {
+    const packing = this.#packing;
+    const [needed, holders, held] = [this.#needed.slice(), new Set(this.#holders), new Map(packing.heldBack)];
+    for (let round = 0; round < REPAIR_ROUNDS; round++) {
+      const { isSafe, homeless } = yield* this.#test();
+      if (isSafe) return true;
+      if (homeless) break;
+      this.#apply();
+      if (!(yield* annealing.relieve(EXCHANGES_PER_OVERLOAD * packing.overloaded.members.length))) break;
+    }
+    [this.#needed, this.#holders] = [needed, holders];
+    for (const [node, amounts] of [...packing.heldBack])
+      packing.holdBack(node, held.get(node) ?? amounts.map(() => 0));
     return false;
   }
 
@@ -121,8 +157,10 @@ export class Holdback {
       let [lack, most] = [0, Number.MAX_SAFE_INTEGER];
       for (let k = 0, at = node * resources; k < resources; k++, at++) {
         const wanted = taken[at] + demand[row + k];
-        if (wanted > Math.max(free[at], this.#limit(at))) return Number.POSITIVE_INFINITY;
-        lack += weight[k] * Math.max(0, wanted - free[at]);
+        if (wanted > Math.max(free[at], this.#mostEvicting[at])) return Number.POSITIVE_INFINITY;
+        lack +=
+          weight[k] *
+          (Math.max(0, wanted - free[at]) + Math.max(0, wanted - Math.max(free[at], this.#limit(at))));
         if (weight[k] * demand[row + k] > 0) most = Math.min(most, this.#limit(at) / demand[row + k]);
       }
       return lack + pod.size / (1 + most);
@@ -163,7 +201,7 @@ export class Holdback {
     for (const [node, pods] of Map.groupBy(held, ([, target]) => target))
       for (let k = 0, at = node * resources; k < resources; k++, at++) {
         const taken = pods.reduce((sum, [{ workload }]) => sum + demand[workload * resources + k], 0);
-        this.#needed[at] = Math.max(this.#needed[at], Math.min(taken, this.#limit(at)));
+        this.#needed[at] = Math.max(this.#needed[at], Math.min(taken, this.#mostEvicting[at]));
       }
   }
 
@@ -177,7 +215,6 @@ export class Holdback {
       });
       if (amounts.some((amount) => amount > 0)) this.#packing.holdBack(node, amounts);
     }
-    this.#packing.commit();
   }
 
   /** Opens the cheapest node that can take the pod, if possible in the topology domains of the lost node. */

@@ -1,3 +1,4 @@
+import { pooledCuts } from './cuts.ts';
 import type { Fleet } from './fleet.ts';
 import type { Inequality } from './inequality.ts';
 import { sum } from './node-classes.ts';
@@ -32,4 +33,16 @@ export function zoneGuesses({ problem, columns, available, zonings }: Fleet, isL
       return { nodes, moves: 0, slots: 0, least, isCapacity: true };
     }).filter(({ least }) => least > 0);
   });
+}
+
+/**
+ * Valid cuts keep the capacity of one node free, but scheduling rules and whole pods need more. These guesses ask for a
+ * share of what a packing held back.
+ */
+export function reserveGuesses(fleet: Fleet, heldBack: readonly number[], share: number): Inequality[] {
+  if (heldBack.every((amount) => amount === 0)) return [];
+  const cuts = pooledCuts(fleet);
+  return heldBack.flatMap((amount, k) =>
+    amount > 0 ? [{ ...cuts[k], least: cuts[k].least + share * amount }] : [],
+  );
 }

@@ -2,6 +2,7 @@ import { type Problem, released } from '../../model/problem.ts';
 import { hasReserve, type ReservedProblem } from '../reserve/scenarios.ts';
 import type { Fleet } from './fleet.ts';
 import type { Inequality } from './inequality.ts';
+import { scopeCuts } from './reserve-scopes.ts';
 
 /**
  * What the reserve implies for the choice of nodes. After the loss of any node, the others hold all replicas. So a cut on
@@ -18,11 +19,12 @@ export interface LossCase {
 const MOST_CASES = 6;
 
 /** Pooled room as kube-scheduler sees it, for all replicas alone and with the pods of a rollout or scale-up. */
-export function reserveCuts({ problem, columns, columnOf, shapes }: Fleet): Inequality[] {
+export function reserveCuts(fleet: Fleet): Inequality[] {
+  const { problem, columns, columnOf, shapes } = fleet;
   if (!hasReserve(problem)) return [];
   const { resources, reserve, demand } = problem;
   const available = schedulerCapacity(problem);
-  return problem.resourceNames.slice(0, problem.requested).flatMap((_, k): Inequality[] => {
+  const pooled = problem.resourceNames.slice(0, problem.requested).flatMap((_, k): Inequality[] => {
     let least = 0;
     for (const { residents } of columns)
       for (const { shape, group, count } of residents)
@@ -44,6 +46,7 @@ export function reserveCuts({ problem, columns, columnOf, shapes }: Fleet): Ineq
       { ...cut, least: least + extra },
     ];
   });
+  return [...pooled, ...scopeCuts(fleet, problem, available)];
 }
 
 /** Like `Fleet.room`, without the limits of the plan's options. */
