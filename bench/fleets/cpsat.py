@@ -1,4 +1,4 @@
-"""CP-SAT on a fleet's final placement. Reads the request of peers.ts, prints the best placement found."""
+"""CP-SAT on a fleet's final placement. Reads the request of a benchmark, prints the best placement found."""
 
 import json
 import sys
@@ -22,6 +22,22 @@ def add_rules(model: Any, service: dict[str, Any], count: list[Any], zones: list
             model.add(total <= replicas - 1)
         if service.get("rule") == "spread":
             model.add_linear_constraint(total, replicas // len(in_zone), -(-replicas // len(in_zone)))
+
+
+def add_latency_limits(model: Any, request: dict[str, Any], counts: list[list[Any]]) -> None:
+    """A caller and its callee may not have replicas in two locations that are too far apart."""
+    present = {}
+    for service, count in zip(request["services"], counts, strict=True):
+        for x, machine in zip(count, request["machines"], strict=True):
+            key = (service["name"], machine["location"])
+            if key not in present:
+                present[key] = model.new_bool_var("")
+            model.add(x <= len(service["on"]) * present[key])
+    for call in request["calls"]:
+        for pair in request["pairs"]:
+            if pair["microseconds"] > call["maxLatencyMicroseconds"]:
+                for one, other in ((pair["from"], pair["to"]), (pair["to"], pair["from"])):
+                    model.add_at_most_one(present[call["from"], one], present[call["to"], other])
 
 
 def stop_after(solver: Any, seconds: float) -> None:
@@ -61,6 +77,8 @@ def solve(request: dict[str, Any]) -> list[list[int]] | None:
         for k, room in enumerate(machine["room"]):
             load = sum(s["requests"][k] * count[node] for s, count in zip(services, counts, strict=True))
             model.add(load <= room * used[node])
+    if "calls" in request:
+        add_latency_limits(model, request, counts)
     model.add_hint(slots, 1)
     price = sum(round(1e4 * machine["price"]) * y for machine, y in zip(machines, used, strict=True))
     model.minimize(price + round(1e4 * request["alpha"]) * (sum(moves) + slots))
