@@ -5,6 +5,9 @@ import type { Replicas } from '../packing/replicas.ts';
 import type { SelectionModel } from '../selection/master.ts';
 import type { CellRule, Cells } from './cells.ts';
 
+/** Even one small replica in a cell forces a node to stay there, so it weighs as much as this many more. */
+const CLOSED_CELL = 8;
+
 /**
  * A cell for each replica and a set of open nodes, with the capacity of a cell pooled. Changes are journaled, and the
  * cost and the overload are kept up to date.
@@ -21,6 +24,8 @@ export class Assignment {
   overload = 0;
   /** The same for the cells of pools. */
   cellOverload = 0;
+  /** Replicas in cells without an open node, plus `CLOSED_CELL` for each such cell. */
+  homeless = 0;
   /** Updates so far, which measure work. */
   steps = 0;
   /** Money units for open nodes and moves. */
@@ -35,6 +40,11 @@ export class Assignment {
   readonly #free: Float64Array;
   /** Replicas that start on the node and are still in its cell, [node]. */
   readonly #residents: Int32Array;
+  /** Replicas and open nodes, [cell]. */
+  readonly #population: Int32Array;
+  readonly #openNodes: Int32Array;
+  /** The capacity of the largest node, [cell * resources + resource]. */
+  readonly #largest: Float64Array;
   /** Replicas in the domains of the cell rules. */
   readonly #counts: Int32Array;
   /** Replica and cell before each change; −1 and the node for a node opened or closed. */
@@ -63,9 +73,18 @@ export class Assignment {
     this.#counts = new Int32Array(cells.domains);
     this.cell = replicas.home.map((node) => cells.cellOf[node]);
     this.isOpen = new Uint8Array(problem.nodes);
+    this.#openNodes = new Int32Array(cells.count);
+    this.#population = new Int32Array(cells.count);
+    for (const cell of this.cell) this.#populate(cell, 1);
+    const whole = scaled(fleet.available, problem.nodes, 1);
+    this.#largest = Float64Array.from({ length: cells.count * resources.length }, (_, at) => {
+      const r = at % resources.length;
+      const nodes = cells.nodes[(at - r) / resources.length];
+      return nodes.reduce((most, node) => Math.max(most, whole[node * resources.length + r]), 0);
+    });
     this.#cost = this.#alpha * replicas.count;
     for (const [group, node] of problem.groupNode.entries())
-      this.#count(problem.groupWorkload[group], cells.cellOf[node], problem.groupCount[group]);
+      this.#count(problem.groupWorkload[group], cells.cellOf[node], problem.groupCount[group], -1);
     for (const [replica, cell] of this.cell.entries())
       this.#load(cell, this.#requests, replicas.workload[replica], -1);
     for (const node of packing.open.members) if (cells.cellOf[node] >= 0) this.toggle(node);
@@ -91,11 +110,17 @@ export class Assignment {
   /** Whether the replica may go to the cell by its own demands and the rules of cells. Latency is not checked. */
   allows(replica: number, cell: number): boolean {
     const { cells, replicas, problem } = this;
-    const isHome = cells.cellOf[replicas.home[replica]] === cell;
-    if (!isHome && !cells.admits[problem.arrivalClass[replicas.group[replica]] * cells.count + cell])
+    const home = cells.cellOf[replicas.home[replica]];
+    if (cell !== home && !cells.admits[problem.arrivalClass[replicas.group[replica]] * cells.count + cell])
       return false;
+    for (
+      let r = 0, row = replicas.workload[replica] * this.#resources;
+      cell !== home && r < this.#resources;
+      r++
+    )
+      if (this.#requests[row + r] > this.#largest[cell * this.#resources + r]) return false;
     for (const rule of cells.rulesOf[replicas.workload[replica]])
-      if (!this.#keeps(rule, rule.domainOf[this.cell[replica]], rule.domainOf[cell])) return false;
+      if (!this.#keeps(rule, home, this.cell[replica], cell)) return false;
     return true;
   }
 
@@ -142,9 +167,12 @@ export class Assignment {
     this.#journal.length = 0;
   }
 
-  #keeps({ rule, offset }: CellRule, from: number, to: number): boolean {
+  #keeps({ rule, offset, domainOf }: CellRule, home: number, source: number, target: number): boolean {
+    const from = domainOf[source];
+    const to = domainOf[target];
     if (from === to) return true;
-    if (rule.form === 'at-most') return to < 0 || this.#counts[offset + to] < rule.most;
+    if (rule.form === 'at-most')
+      return to < 0 || to === domainOf[home] || this.#counts[offset + to] < rule.most;
     let least = rule.isLow ? 0 : Number.POSITIVE_INFINITY;
     let most = 0;
     for (let d = 0; d < rule.domains; d++) {
@@ -164,10 +192,12 @@ export class Assignment {
     this.#residents[home] += returns;
     this.#cost -= this.#alpha * returns * this.isOpen[home];
     this.cell[replica] = to;
+    this.#populate(from, -1);
+    this.#populate(to, 1);
     this.#load(from, this.#requests, workload, 1);
     this.#load(to, this.#requests, workload, -1);
-    this.#count(workload, from, -1);
-    this.#count(workload, to, 1);
+    this.#count(workload, from, -1, cellOf[home]);
+    this.#count(workload, to, 1, cellOf[home]);
     this.steps += 1;
     if (!this.#communication || location[from] === location[to]) return;
     this.#communication.shift(workload, location[from], location[to], 1);
@@ -176,10 +206,23 @@ export class Assignment {
 
   #toggle(node: number): void {
     const sign = this.isOpen[node] ? -1 : 1;
+    const cell = this.cells.cellOf[node];
     this.isOpen[node] += sign;
+    this.#openNodes[cell] += sign;
+    if (this.#openNodes[cell] === (sign > 0 ? 1 : 0)) this.homeless -= sign * this.#weightOf(cell);
     this.#cost += sign * (this.problem.price[node] - this.#alpha * this.#residents[node]);
-    this.#load(this.cells.cellOf[node], this.#capacity, node, sign);
+    this.#load(cell, this.#capacity, node, sign);
     this.steps += 1;
+  }
+
+  #populate(cell: number, count: number): void {
+    const before = this.#weightOf(cell);
+    this.#population[cell] += count;
+    if (this.#openNodes[cell] === 0) this.homeless += this.#weightOf(cell) - before;
+  }
+
+  #weightOf(cell: number): number {
+    return this.#population[cell] > 0 ? this.#population[cell] + CLOSED_CELL : 0;
   }
 
   /** Adds a row of amounts to the free capacity of a cell and its pool. */
@@ -203,8 +246,11 @@ export class Assignment {
     return twice / 2;
   }
 
-  #count(workload: number, cell: number, count: number): void {
-    for (const { domainOf, offset } of this.cells.rulesOf[workload])
-      if (domainOf[cell] >= 0) this.#counts[offset + domainOf[cell]] += count;
+  /** As in `Separation`, an at-most rule counts a replica where it starts even after it has left. */
+  #count(workload: number, cell: number, count: number, home: number): void {
+    for (const { rule, domainOf, offset } of this.cells.rulesOf[workload]) {
+      const isFixed = rule.form === 'at-most' && home >= 0 && domainOf[cell] === domainOf[home];
+      if (domainOf[cell] >= 0 && !isFixed) this.#counts[offset + domainOf[cell]] += count;
+    }
   }
 }

@@ -12,9 +12,6 @@ const STEPS_PER_UNIT = 13;
 const STEPS_AT_ONCE = 20_000;
 /** The last temperature, in moves. */
 const LAST_TEMPERATURE = 0.1;
-/** The first weight of overload in one cell of a pool. Replicas can usually switch to another zone. */
-const FIRST_CELL_WEIGHT = 0.05;
-
 export interface Cooling {
   /** Money units for a move. */
   readonly alpha: number;
@@ -26,8 +23,8 @@ export interface Cooling {
    */
   readonly firstPenalty: number;
   readonly lastPenalty: number;
-  /** The last weight of overload in one cell of a pool. A low one leaves zones and nodes to the packing. */
-  readonly lastCellWeight: number;
+  /** The first and last weight of overload in one cell of a pool. Low ones leave zones and nodes to the packing. */
+  readonly cellWeights: readonly [first: number, last: number];
   readonly work: number;
 }
 
@@ -46,7 +43,7 @@ export class LocationSearch {
   /** The nodes that the current move opens or closes. */
   #toggled: number[] = [];
   #penalty = 0;
-  #cellWeight = FIRST_CELL_WEIGHT;
+  #cellWeight = 0;
 
   constructor(assignment: Assignment, nodes: NodeChoice, random: Rng) {
     this.#assignment = assignment;
@@ -59,19 +56,20 @@ export class LocationSearch {
       this.#closable.set(node, isOpen === 1 && nodes.mayClose(node));
   }
 
-  *anneal({ alpha, heat, firstPenalty, lastPenalty, lastCellWeight, work }: Cooling): Task<void> {
+  *anneal({ alpha, heat, firstPenalty, lastPenalty, cellWeights, work }: Cooling): Task<void> {
     const assignment = this.#assignment;
     const { bill } = assignment.problem;
     const total = bill.reduce((sum, price, node) => sum + price * assignment.isOpen[node], 0);
     const hosting = Math.max(alpha, total / assignment.replicas.count);
     let temperature = heat * hosting;
     this.#penalty = firstPenalty * hosting;
+    this.#cellWeight = cellWeights[0];
     const cooling = perLevel(Math.min(1, (LAST_TEMPERATURE * Math.max(alpha, hosting / 20)) / temperature));
     const growth = perLevel(lastPenalty / firstPenalty);
     for (let level = 0; level < LEVELS; level++) {
       temperature *= cooling;
       this.#penalty *= growth;
-      this.#cellWeight *= perLevel(lastCellWeight / FIRST_CELL_WEIGHT);
+      this.#cellWeight *= perLevel(cellWeights[1] / cellWeights[0]);
       for (let left = (work * STEPS_PER_UNIT) / LEVELS; left > 0; left -= assignment.steps) {
         assignment.steps = 0;
         while (assignment.steps < Math.min(left, STEPS_AT_ONCE)) this.#step(temperature);
@@ -81,8 +79,8 @@ export class LocationSearch {
   }
 
   get #energy(): number {
-    const { cost, overload, cellOverload } = this.#assignment;
-    return cost + this.#penalty * (overload + this.#cellWeight * cellOverload);
+    const { cost, overload, cellOverload, homeless } = this.#assignment;
+    return cost + this.#penalty * (overload + homeless + this.#cellWeight * cellOverload);
   }
 
   #step(temperature: number): void {

@@ -28,6 +28,13 @@ const MOST_LOCATING = 2_000_000;
 const MOST_EXCHANGES = 1_200_000;
 /** Exchanges per replica at most beside a location search, where more attempts gain more than longer ones. */
 const LOCATED_EFFORT = 300;
+/** The last two suit cells that are mostly single nodes, which the packing fills better than the location search. */
+const CELL_WEIGHTS = [
+  [1, 1],
+  [0.3, 1],
+  [0.05, 0.1],
+  [0.05, 0.02],
+] as const;
 /** Times that moves without a slot are taken out and the rest packed again. */
 const ORDERING_ROUNDS = 6;
 /** An improvement below this share does not count as progress. */
@@ -182,7 +189,7 @@ function* locate(
     // Cool runs are best on average. Once they stall, hot ones find other groupings.
     heat: [0.05, 0.1, 0.2, 0.4, 1, 2, 4][random.below(attempts.idle > 3 ? 7 : 4)],
     firstPenalty: [0.015, 0.015, 0.1, 0.4][random.below(attempts.idle > 3 ? 4 : 1)],
-    lastCellWeight: [1, 0.1, 0.02][random.below(3)],
+    cellWeights: CELL_WEIGHTS[random.below(cells.count * 2 > problem.nodes || attempts.idle > 3 ? 4 : 2)],
     lastPenalty: [3, 6, 15][random.below(3)],
     work: Math.min(2000 * problem.movableReplicas, 60_000 + 60 * problem.movableReplicas, MOST_LOCATING),
   });
