@@ -57,6 +57,7 @@ describe('the work limit', () => {
     expect(seen[1]).toEqual({
       work: plan.options.workLimit,
       cost: plan.cost.after,
+      bill: plan.cost.after,
       value: plan.objective.levels[0].value,
       gap: plan.objective.levels[0].gap,
     });

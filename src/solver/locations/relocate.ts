@@ -27,14 +27,13 @@ export function* relocate(packing: Packing, { cell, cells, isOpen }: Assignment)
     problem.location[node[replica]] !== cells.location[cell[replica]];
   const bySize = [...node.keys()].sort((a, b) => replicas.size[b] - replicas.size[a]);
   const seen = new Set<number>();
-  const late = new Set<number>();
   for (const replica of bySize) {
     const workload = replicas.workload[replica];
     if (seen.has(workload) || replicas.ties.of(workload).length === 0 || !isCrossing(replica)) continue;
     const tied = replicas.tiedTo(replica);
     for (const other of tied) seen.add(replicas.workload[other]);
     // Partners that crossed earlier may have done so in a later slot of the witness, and now join the first.
-    for (const other of tied) if (packing.witness.slot[other] > 1 && !isCrossing(other)) late.add(other);
+    const late = new Set(tied.filter((other) => packing.witness.slot[other] > 1 && !isCrossing(other)));
     packing.tryTogether(tied, (move) =>
       tied.every((other) =>
         late.has(other) ? move(other, node[other]) : !isCrossing(other) || place(other, move),
