@@ -40,6 +40,8 @@ export class Assignment {
   readonly #free: Float64Array;
   /** Replicas that start on the node and are still in its cell, [node]. */
   readonly #residents: Int32Array;
+  /** With direct evictions: the requests that have left each node, which it does not get back, [node * resources + resource]. */
+  readonly #departed: Float64Array | undefined;
   /** Replicas and open nodes, [cell]. */
   readonly #population: Int32Array;
   readonly #openNodes: Int32Array;
@@ -73,6 +75,7 @@ export class Assignment {
     this.#counts = new Int32Array(cells.domains);
     this.cell = replicas.home.map((node) => cells.cellOf[node]);
     this.isOpen = new Uint8Array(problem.nodes);
+    if (packing.options.evictions !== 'chained') this.#departed = new Float64Array(this.#capacity.length);
     this.#openNodes = new Int32Array(cells.count);
     this.#population = new Int32Array(cells.count);
     for (const cell of this.cell) this.#populate(cell, 1);
@@ -192,6 +195,7 @@ export class Assignment {
     this.#residents[home] += returns;
     this.#cost -= this.#alpha * returns * this.isOpen[home];
     this.cell[replica] = to;
+    if (this.#departed && returns !== 0) this.#depart(this.#departed, replica, -returns);
     this.#populate(from, -1);
     this.#populate(to, 1);
     this.#load(from, this.#requests, workload, 1);
@@ -212,7 +216,16 @@ export class Assignment {
     if (this.#openNodes[cell] === (sign > 0 ? 1 : 0)) this.homeless -= sign * this.#weightOf(cell);
     this.#cost += sign * (this.problem.price[node] - this.#alpha * this.#residents[node]);
     this.#load(cell, this.#capacity, node, sign);
+    if (this.#departed) this.#load(cell, this.#departed, node, -sign);
     this.steps += 1;
+  }
+
+  #depart(departed: Float64Array, replica: number, count: number): void {
+    const home = this.replicas.home[replica];
+    const workload = this.replicas.workload[replica];
+    for (let r = 0; r < this.#resources; r++)
+      departed[home * this.#resources + r] += count * this.#requests[workload * this.#resources + r];
+    if (this.isOpen[home]) this.#load(this.cells.cellOf[home], this.#requests, workload, -count);
   }
 
   #populate(cell: number, count: number): void {

@@ -227,7 +227,11 @@ function freedomFor(
 ): Omit<PackingOptions, 'alpha'> {
   const within = (more: number): number => Math.min(problem.maxSlots, Math.max(2, slots + more));
   if (problem.maxSlots === 1) return { evictions: 'none', slots: 1, heat: 1 };
-  if (cells) return { evictions: 'chained', slots: within(3), heat: 1 };
+  if (cells) {
+    // Groups that exchange full locations have no order, so some attempts then count on no capacity being freed.
+    const isCautious = attempts.isDeadlocked && random.below(2) === 0;
+    return { evictions: isCautious ? 'direct' : 'chained', slots: within(3), heat: 1 };
+  }
   if ((pool?.groups.length ?? problem.groups) > SMALL)
     return {
       evictions: (attempts.isTight ? attempts.idle % 4 < 3 : attempts.idle % 3 === 2) ? 'chained' : 'direct',
@@ -262,6 +266,7 @@ function* schedule(
     const { schedule: ordered, stuck } = yield* orderMoves(packing);
     offer(packing.problem, state, ordered);
     if (stuck.length === 0) return;
+    state.attempts[0].isDeadlocked = true;
     // The others usually wait for the room that a stuck eviction would make.
     const evictions = stuck.filter((replica) => packing.hosted[packing.replicas.home[replica]] > 0);
     const undone = evictions.length > 0 ? evictions : stuck;

@@ -46,6 +46,8 @@ export interface Attempts {
   isWarm: boolean;
   /** Whether packing has failed with only the room that is free at the start for evictions. */
   isTight: boolean;
+  /** Whether moves have found no slot, because evictions waited for each other. */
+  isDeadlocked?: boolean;
   /** Choices that could not be packed: each demands a node that it did not have. */
   failures: Inequality[];
   /** Columns that rules kept from being emptied. */
