@@ -1,0 +1,140 @@
+import type { Api, KubernetesObject, List } from '../../test/cluster/api.ts';
+import { isReady, type Pod } from '../../test/cluster/pods.ts';
+import { typeOf } from '../karpenter/clusters.ts';
+
+export interface Totals {
+  /** The bill per hour whenever it changed, by simulated hour. */
+  readonly bills: [hour: number, perHour: number][];
+  /** Ready pods that were evicted, or replaced by an adopted copy. */
+  restarts: number;
+  /** Simulated seconds in which a Deployment had no Ready pod, summed over Deployments. */
+  downSeconds: number;
+  /** Simulated seconds that pods waited for a node, summed over pods. */
+  pendingSeconds: number;
+}
+
+type WatchedNode = KubernetesObject & { spec: { taints?: { key: string }[] } };
+type WatchedPod = Pod & { status?: { phase?: string; conditions?: { reason?: string }[] } };
+
+/** Watches pods and nodes, and keeps the simulated clock. It shares no code with either tool. */
+export class Meter {
+  readonly totals: Totals = { bills: [], restarts: 0, downSeconds: 0, pendingSeconds: 0 };
+  /** When a pod or node last changed. */
+  changedAt = Date.now();
+  readonly #speed: number;
+  readonly #ready = new Map<string, Set<string>>();
+  readonly #deleted = new Set<string>();
+  readonly #pending = new Set<string>();
+  /** Pods that are starting, ending or part of a Job. */
+  readonly #unsettled = new Set<string>();
+  readonly #disrupted = new Set<string>();
+  readonly #prices = new Map<string, number>();
+  readonly #leaving = new Set<string>();
+  #zero = Date.now();
+  #integratedAt = Date.now();
+
+  /** @param speed simulated seconds per real one */
+  constructor(speed: number) {
+    this.#speed = speed;
+  }
+
+  get hour(): number {
+    return ((Date.now() - this.#zero) * this.#speed) / 3_600_000;
+  }
+
+  /** Whether something is under way that will change the cluster without a new decision. */
+  get isBusy(): boolean {
+    return this.#unsettled.size + this.#leaving.size > 0;
+  }
+
+  skip(hours: number): void {
+    this.#zero -= (hours * 3_600_000) / this.#speed;
+  }
+
+  /** A deleted Deployment is not down. */
+  forget(app: string): void {
+    this.#integrate();
+    this.#deleted.add(app);
+  }
+
+  /** @returns the function that stops it */
+  async start(api: Api): Promise<() => void> {
+    const follow = async <T>(path: string, see: (object: T, isGone: boolean) => void) => {
+      const { items, metadata } = await api.get<List<T>>(path);
+      for (const item of items) see(item, false);
+      return api.watch<T>(path, metadata.resourceVersion, ({ type, object }) =>
+        see(object, type === 'DELETED'),
+      );
+    };
+    const stops = [
+      await follow<WatchedPod>('/api/v1/pods', (pod, isGone) => this.#seePod(pod, isGone)),
+      await follow<WatchedNode>('/api/v1/nodes', (node, isGone) => this.#seeNode(node, isGone)),
+    ];
+    this.#zero = Date.now();
+    this.totals.bills.splice(0, Infinity, [0, this.#bill]);
+    return () => {
+      for (const stop of stops) stop();
+      this.#integrate();
+    };
+  }
+
+  get #bill(): number {
+    return [...this.#prices.values()].reduce((sum, price) => sum + price, 0);
+  }
+
+  #seeNode({ metadata, spec }: WatchedNode, isGone: boolean): void {
+    const before = [this.#prices.size, this.#leaving.size].join();
+    const bill = this.#bill;
+    if (isGone) this.#prices.delete(metadata.name);
+    else this.#prices.set(metadata.name, Number(typeOf(metadata.labels).price));
+    const isDisrupted = spec.taints?.some(({ key }) => key === 'karpenter.sh/disrupted') ?? false;
+    include(
+      this.#leaving,
+      metadata.name,
+      !isGone && (isDisrupted || metadata.deletionTimestamp !== undefined),
+    );
+    if (before !== [this.#prices.size, this.#leaving.size].join()) this.changedAt = Date.now();
+    if (bill !== this.#bill) this.totals.bills.push([this.hour, this.#bill]);
+  }
+
+  #seePod(pod: WatchedPod, isGone: boolean): void {
+    this.#integrate();
+    this.changedAt = Date.now();
+    const { name, labels, annotations, deletionTimestamp, ownerReferences } = pod.metadata;
+    const isLive = !isGone && deletionTimestamp === undefined && pod.status?.phase !== 'Succeeded';
+    include(
+      this.#unsettled,
+      name,
+      !isGone && !(isLive && isReady(pod) && ownerReferences?.[0]?.kind !== 'Job'),
+    );
+    include(
+      this.#pending,
+      name,
+      isLive && pod.spec.nodeName === undefined && !pod.spec.schedulingGates?.length,
+    );
+    const isEvicted = pod.status?.conditions?.some(({ reason }) => reason === 'EvictionByEvictionAPI');
+    const isReplaced = !isLive && annotations?.['controller.kubernetes.io/pod-deletion-cost'] !== undefined;
+    const wasReady = pod.status?.conditions?.some(
+      ({ type, status }) => type === 'Ready' && status === 'True',
+    );
+    if (wasReady && (isEvicted || isReplaced)) this.totals.restarts = this.#disrupted.add(name).size;
+    const app = labels?.['app'];
+    if (app === undefined) return;
+    // A new Deployment counts from its first Ready pod.
+    if (isLive && isReady(pod)) this.#ready.set(app, (this.#ready.get(app) ?? new Set<string>()).add(name));
+    else this.#ready.get(app)?.delete(name);
+  }
+
+  #integrate(): void {
+    const seconds = ((Date.now() - this.#integratedAt) * this.#speed) / 1000;
+    this.#integratedAt = Date.now();
+    this.totals.pendingSeconds += this.#pending.size * seconds;
+    for (const [app, pods] of this.#ready)
+      if (pods.size === 0 && !this.#deleted.has(app)) this.totals.downSeconds += seconds;
+  }
+}
+
+function include(set: Set<string>, member: string, isIncluded: boolean): void {
+  if (isIncluded) set.add(member);
+  else set.delete(member);
+}
