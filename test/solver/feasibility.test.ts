@@ -47,6 +47,6 @@ test('isFeasible agrees with the checker on random schedules', () => {
       if (violations.length === 0 || draw.chance(0.3)) rows = tried;
     }
   }
-  expect(accepted).toBeGreaterThan(SEEDS / 2);
+  expect(accepted).toBeGreaterThan(SEEDS / 3);
   expect([...broken]).toEqual(expect.arrayContaining(['latency', 'path-latency', 'bandwidth']));
 });

@@ -19,7 +19,7 @@ const GAIN_FACTOR = 3;
 /** A smaller gap counts as this one, since later levels of the objective may still be open. */
 const SMALLEST_GAP = 0.001;
 /** The budget of a run: about six CPU seconds, and more for very many replicas. */
-const BUDGET = { least: 3_500_000, perReplica: 160, most: 10_000_000 };
+const BUDGET = { least: 3_500_000, perReplica: 120, most: 10_000_000 };
 
 export function budgetOf({ movableReplicas }: Problem): number {
   return Math.min(BUDGET.most, Math.max(BUDGET.least, BUDGET.perReplica * movableReplicas));
