@@ -23,7 +23,7 @@ import { chooseScope, chooseTarget, learn, type Scope, SMALL } from './target.ts
 import { Meter, type Task } from './task.ts';
 
 /** Work units of one location search at most. */
-const MOST_LOCATING = 2_000_000;
+const MOST_LOCATING = 1_300_000;
 /** Exchanges of one annealing run at most, plus a few per replica. This bounds what a resumed step has to repeat. */
 const MOST_EXCHANGES = 1_200_000;
 /** Exchanges per replica at most beside a location search, where more attempts gain more than longer ones. */
