@@ -143,6 +143,13 @@ function proofShare({ problem }: Context): number {
   return (isExact && !hasSideRules(problem)) || problem.movableReplicas <= 12 ? ALWAYS : 0.3;
 }
 
+function packShare(context: Context): number {
+  const { problem } = context;
+  if (!isProvable(problem)) return problem.withoutOpenable ? 0.45 : 0.6;
+  // A small proof finds the best plan sooner than more packing would.
+  return problem.movableReplicas <= 32 && proofShare(context) === ALWAYS ? 0.02 : 0.25;
+}
+
 /** The work limit decides only how far this list is followed, never what a stage does. */
 export const PHASES: readonly PipelinePhase[] = [
   construct(({ problem }) => (problem.groups <= FEW_GROUPS ? ALWAYS : 0)),
@@ -156,7 +163,7 @@ export const PHASES: readonly PipelinePhase[] = [
     stage: poolBoundStage,
   },
   bound(3),
-  pack(({ problem }) => (isProvable(problem) ? 0.25 : problem.withoutOpenable ? 0.45 : 0.6)),
+  pack(packShare),
   construct(({ problem }, state) => (problem.groups > FEW_GROUPS ? fallbackShare(problem, state, 0.3) : 0)),
   localSearch(true, ({ problem }, state) => {
     if (problem.repair) return ALWAYS;
