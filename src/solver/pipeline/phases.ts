@@ -11,7 +11,6 @@ import { sideCountsOf } from '../side-rules/side-counts.ts';
 import type { Context, PipelinePhase, StageEnd } from './context.ts';
 import { delegate } from './delegate.ts';
 import { afterStage, isWorthMore } from './effort.ts';
-import { neighbourhoodStage } from './neighbourhood.ts';
 import { packStage } from './pack.ts';
 import { poolBoundStage } from './pool-bound.ts';
 import { proofOf, proverFor } from './prover.ts';
@@ -22,7 +21,7 @@ import { selectionWork } from './target.ts';
 const ALWAYS = Number.POSITIVE_INFINITY;
 /** Groups up to which the heuristic takes next to no time. */
 const FEW_GROUPS = 1000;
-/** The other engines are a fallback, for tiny problems and for a gap that packing has left this large. */
+/** The search is a fallback, for tiny problems and for a gap that packing has left this large. */
 const VERY_FEW_GROUPS = 150;
 const LARGE_GAP = 0.05;
 /** The longest step that cannot pause. */
@@ -170,17 +169,6 @@ export const PHASES: readonly PipelinePhase[] = [
     return weighsPlaces(problem) ? fallbackShare(problem, state, 0.1) : 0;
   }),
   localSearch(false, ({ problem }, state) => fallbackShare(problem, state, 0.1)),
-  {
-    name: 'neighbourhoods',
-    share: ({ problem }, state) =>
-      problem.groups <= FEW_GROUPS &&
-      !problem.reserve &&
-      !isProvable(problem) &&
-      gapOf(problem, state) > LARGE_GAP
-        ? 0.15
-        : 0,
-    stage: neighbourhoodStage,
-  },
   withoutNewNodes,
   prove(proofShare),
   pack(({ problem }) => (problem.reserve ? 0 : 0.5)),
