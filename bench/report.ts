@@ -3,7 +3,7 @@ import { embedded } from '../client/planner/embedded.ts';
 import { textTable } from '../client/terminal/text-table.ts';
 import type { Offer, OfferKind } from '../src/model/cluster-facts.ts';
 import type { Plan } from '../src/model/plan.ts';
-import type { Question } from '../src/model/read-question.ts';
+import type { PlanRequest } from '../src/model/read-question.ts';
 import { type Snapshot, workloadKey } from '../src/model/snapshot.ts';
 import { createReport } from '../src/planning/report/report.ts';
 import { HOURS_PER_MONTH } from '../src/planning/report/wording.ts';
@@ -15,7 +15,7 @@ const [sizes = [30, 100, 1_000], seeds = [101]] = process.argv
   .map((list) => list.split(',').map(Number));
 
 /** A fleet in which every step has something to try: 5 % of the workloads need a restart, and each type has a spot and an Arm twin. */
-function requestOf(nodes: number, seed: number): Question {
+function requestOf(nodes: number, seed: number): PlanRequest {
   const fleet = fleetSnapshot(drawFleet(nodes, seed));
   const workloads = fleet.workloads.map((each, i) =>
     i % 20 === 0 ? { ...each, mode: 'recreate' as const } : each,
@@ -44,7 +44,7 @@ async function timed<T>(work: () => Promise<T>): Promise<[result: T, seconds: nu
   return [result, (user + system) / 1e6];
 }
 
-const solve = (request: Question): Promise<Plan> => embedded.plan(request);
+const solve = (request: PlanRequest): Promise<Plan> => embedded.plan(request);
 // Compiling the solver is no part of either side.
 await createReport(requestOf(8, 1), solve);
 const rows = [['Nodes', 'Seed', 'Plan, s', 'Report, s', 'Ratio', 'Steps above a full solve']];

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import type { Plan } from '../../src/model/plan.ts';
-import type { Question } from '../../src/model/read-question.ts';
+import type { PlanRequest } from '../../src/model/read-question.ts';
 import { countReplicas } from '../../src/model/replicas/placement.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { counted } from '../../src/model/values/counted.ts';
@@ -98,7 +98,7 @@ export class PlanningCycle {
     return due && !isWaiting ? { ...due, movesPerDay } : undefined;
   }
 
-  async #publish(figures: Figures, request: Question | undefined, signal: AbortSignal): Promise<void> {
+  async #publish(figures: Figures, request: PlanRequest | undefined, signal: AbortSignal): Promise<void> {
     const begun = performance.now();
     const known = this.#report;
     if (request === undefined || (known && (begun < known.next || known.digest === digestOf(request)))) {
@@ -112,7 +112,7 @@ export class PlanningCycle {
     this.#report = { digest: digestOf(request), next, figures: figuresOf(report) };
   }
 
-  async #cached(request: Question, signal: AbortSignal): Promise<Plan> {
+  async #cached(request: PlanRequest, signal: AbortSignal): Promise<Plan> {
     const digest = digestOf(request);
     const plan = this.#plans.get(digest) ?? (await solve(request, signal));
     this.#plans.delete(digest);
@@ -128,7 +128,7 @@ export class PlanningCycle {
   }
 }
 
-async function solve(request: Question, signal: AbortSignal): Promise<Plan> {
+async function solve(request: PlanRequest, signal: AbortSignal): Promise<Plan> {
   const plan = await embedded.plan(request, async () => {
     // Probes and lease renewals are answered between the steps of the search.
     await setImmediate();
@@ -138,7 +138,7 @@ async function solve(request: Question, signal: AbortSignal): Promise<Plan> {
   return plan;
 }
 
-function digestOf(request: Question): string {
+function digestOf(request: PlanRequest): string {
   return createHash('sha256').update(JSON.stringify(request)).digest('hex');
 }
 

@@ -15,10 +15,10 @@ type Choice = { readonly nodes?: readonly string[]; readonly workloads?: readonl
 
 /** A planner that sees pseudonyms alone. What it answers has the names again, in messages, too. */
 export function anonymous(planner: Planner): Planner {
-  const ask = async <Question extends Pick<RequestBody, 'snapshot'>, Answer>(
-    question: Question,
-    rest: (rename: Rename) => Partial<Question>,
-    answer: (body: Question) => Promise<Answer>,
+  const ask = async <PlanRequest extends Pick<RequestBody, 'snapshot'>, Answer>(
+    question: PlanRequest,
+    rest: (rename: Rename) => Partial<PlanRequest>,
+    answer: (body: PlanRequest) => Promise<Answer>,
   ): Promise<Answer> => {
     const body = keepPseudonyms((pseudonyms) => ({
       ...question,

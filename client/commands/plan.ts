@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import type { Plan } from '../../src/model/plan.ts';
-import type { Question } from '../../src/model/read-question.ts';
+import type { PlanRequest } from '../../src/model/read-question.ts';
 import type { Report } from '../../src/planning/report/format.ts';
 import { inputWarnings, reportOn } from '../../src/planning/report/report.ts';
 import { planWithoutReserve } from '../../src/planning/report/resilience.ts';
@@ -104,7 +104,7 @@ async function runPlan(
 
 function explained(
   planner: Planner,
-  { snapshot, options }: Question,
+  { snapshot, options }: PlanRequest,
   answer: Plan,
   reasons: Record<string, unknown>,
 ): Promise<Explanation> {

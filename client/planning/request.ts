@@ -1,5 +1,5 @@
 import { MAX_WORK_LIMIT, Options } from '../../src/model/options.ts';
-import { type Question, readQuestion } from '../../src/model/read-question.ts';
+import { type PlanRequest, readQuestion } from '../../src/model/read-question.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { withPermissions } from '../../src/planning/solve-request.ts';
 import { withUnsupported } from '../../src/planning/unsupported.ts';
@@ -16,7 +16,10 @@ import type { PlanValues } from './arguments.ts';
 import { questionOf } from './question.ts';
 
 /** The request that the flags of `restow plan` make. @throws Failure or UsageError */
-export async function readRequest(values: PlanValues & ClusterValues, terminal: Terminal): Promise<Question> {
+export async function readRequest(
+  values: PlanValues & ClusterValues,
+  terminal: Terminal,
+): Promise<PlanRequest> {
   const pools = Options.shape.pools.safeParse(optionsOf(values)['pools']).data;
   const cluster = await seenForPlanning({ ...values, prices: pricesFileOf(values) }, terminal, pools);
   const isConverted = cluster.snapshot.alternatives !== undefined;

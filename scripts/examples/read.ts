@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Question, readQuestion } from '../../src/model/read-question.ts';
+import { type PlanRequest, readQuestion } from '../../src/model/read-question.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { boutiqueSnapshot } from './boutique.ts';
 import { paperSnapshot } from './paper.ts';
@@ -17,7 +17,7 @@ export const GENERATED: Partial<Record<ExampleName, () => Snapshot>> = {
 };
 
 /** The committed question of an example; no file of options means the defaults. */
-export function readExample(name: ExampleName): Question {
+export function readExample(name: ExampleName): PlanRequest {
   const file = (kind: string) => join(EXAMPLES_FOLDER, name, `${kind}.json`);
   const json = (path: string): unknown => JSON.parse(readFileSync(path, 'utf8'));
   const options = existsSync(file('options')) ? json(file('options')) : {};

@@ -1,6 +1,6 @@
 import type { Options } from '../model/options.ts';
 import type { Plan } from '../model/plan.ts';
-import type { Question } from '../model/read-question.ts';
+import type { PlanRequest } from '../model/read-question.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import type { Explained } from '../reasons/explain.ts';
 import type { ReasonsRequest } from '../reasons/explanation.ts';
@@ -30,7 +30,7 @@ export interface Service {
   /** The solver on an engine of this runtime; `rejected` are plans that the exit check did not let through. */
   solve(snapshot: Snapshot, options: Options): Promise<{ plan: Plan; rejected: readonly unknown[] }>;
   /** The same, with reasons why a plan does not do more. */
-  explain(question: Question, reasons: ReasonsRequest): Promise<Explained>;
+  explain(question: PlanRequest, reasons: ReasonsRequest): Promise<Explained>;
   /** Tells the dispatcher that there may be steps of jobs to send. */
   wakeJobs(): Promise<void>;
   /** Has events sent that are waiting. It never fails: whatever happens, they are sent later. */

@@ -1,4 +1,4 @@
-import type { Question } from '../model/read-question.ts';
+import type { PlanRequest } from '../model/read-question.ts';
 import { type NewJob, newJob } from '../store/jobs.ts';
 import type { Statement, TenantStore } from '../store/tenant-store.ts';
 import type { Progress } from './progress.ts';
@@ -10,7 +10,7 @@ import type { Progress } from './progress.ts';
  */
 export function createJob(
   store: TenantStore,
-  question: Question,
+  question: PlanRequest,
   job: Omit<NewJob, 'input' | 'progress'>,
 ): [Statement, ...Statement[]] {
   const progress: Progress = { state: 'queued', work: 0 };

@@ -2,7 +2,7 @@ import { questionDigest } from '../model/canonical.ts';
 import { checkPlan } from '../model/check/index.ts';
 import { resolveOptions } from '../model/options.ts';
 import type { Plan } from '../model/plan.ts';
-import type { Question } from '../model/read-question.ts';
+import type { PlanRequest } from '../model/read-question.ts';
 import { STEP } from '../solver/run-strategy.ts';
 import { isRepeatable, type Solution } from '../solver/solve.ts';
 import type { SolvedStep } from '../solver/solve-step.ts';
@@ -29,7 +29,7 @@ export async function nextStep(
   runner: Runner,
   store: TenantStore,
   job: StoredJob,
-  question: Question,
+  question: PlanRequest,
   search: Uint8Array | undefined,
 ): Promise<Done> {
   const before: Progress = JSON.parse(job.progress);
@@ -62,7 +62,7 @@ interface Known {
 async function knownAnswer(
   { solverVersion }: Runner,
   store: TenantStore,
-  { snapshot, options }: Question,
+  { snapshot, options }: PlanRequest,
 ): Promise<Known | null> {
   const digest = await questionDigest(snapshot, resolveOptions(snapshot, options), solverVersion);
   const plan = await planByQuestion(store, digest);
@@ -88,7 +88,7 @@ async function toStore(
   runner: Runner,
   store: TenantStore,
   { id, carefulUntil }: StoredJob,
-  question: Question,
+  question: PlanRequest,
   { best }: Progress,
   solved: SolvedStep,
 ): Promise<Done> {
@@ -125,7 +125,7 @@ async function takesOver(
   { solverVersion }: Runner,
   store: TenantStore,
   id: string,
-  question: Question,
+  question: PlanRequest,
   best: Progress['best'],
   { isOver, solution }: { isOver: boolean; solution: Solution },
 ): Promise<boolean> {
@@ -135,7 +135,11 @@ async function takesOver(
 }
 
 /** Whether the plan that is stored with the job breaks no rule as they are read now. */
-async function stillHolds(store: TenantStore, id: string, { snapshot, options }: Question): Promise<boolean> {
+async function stillHolds(
+  store: TenantStore,
+  id: string,
+  { snapshot, options }: PlanRequest,
+): Promise<boolean> {
   const json = await jobText(store, id, 'plan');
   if (json === null) return false;
   const { slots }: Plan = JSON.parse(json);

@@ -1,6 +1,6 @@
 import type { InputErrors } from '../model/input-error.ts';
 import type { Options } from '../model/options.ts';
-import { type Question, readQuestion } from '../model/read-question.ts';
+import { type PlanRequest, readQuestion } from '../model/read-question.ts';
 import { addPlan } from '../store/deployment-plans.ts';
 import { deploymentText, type KnownDeployment } from '../store/deployments.ts';
 import type { Statement, TenantStore } from '../store/tenant-store.ts';
@@ -15,7 +15,7 @@ export async function latestQuestion(
   store: TenantStore,
   { deployment, snapshot }: KnownDeployment,
   changes: Options = {},
-): Promise<Question | InputErrors> {
+): Promise<PlanRequest | InputErrors> {
   const [state, options] = await Promise.all([
     deploymentText(store, deployment.id, snapshot.digest),
     deployment.options === null ? null : deploymentText(store, deployment.id, deployment.options),
@@ -33,7 +33,7 @@ export async function latestQuestion(
 export function planDeployment(
   store: TenantStore,
   { deployment, snapshot }: KnownDeployment,
-  question: Question,
+  question: PlanRequest,
   {
     plan,
     job,

@@ -1,4 +1,4 @@
-import type { Question } from '../model/read-question.ts';
+import type { PlanRequest } from '../model/read-question.ts';
 import type { StepMessage } from '../store/due-jobs.ts';
 import { isTransientFault } from '../store/fault.ts';
 import { claimStep, refundAttempt, releaseStep, saveStep, searchState } from '../store/job-steps.ts';
@@ -24,7 +24,7 @@ export async function runStep(runner: Runner, message: StepMessage): Promise<Ste
     const input = await jobText(store, job.id, 'input');
     // Erased since.
     if (input === null) return undefined;
-    const question: Question = JSON.parse(input);
+    const question: PlanRequest = JSON.parse(input);
     let search = job.solverVersion === runner.solverVersion ? await searchState(store, job.id) : undefined;
     for (;;) {
       const isFirst = search === undefined;

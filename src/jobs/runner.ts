@@ -1,11 +1,11 @@
-import type { Question } from '../model/read-question.ts';
+import type { PlanRequest } from '../model/read-question.ts';
 import type { SolvedStep } from '../solver/solve-step.ts';
 import type { StepMessage } from '../store/due-jobs.ts';
 
 /** The dependencies of running jobs. */
 export interface Runner {
   db: D1Database;
-  solveStep(question: Question, before?: Uint8Array, units?: number): Promise<SolvedStep>;
+  solveStep(question: PlanRequest, before?: Uint8Array, units?: number): Promise<SolvedStep>;
   solverVersion: string;
   /** Milliseconds since 1970. */
   now(): number;

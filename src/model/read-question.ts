@@ -17,7 +17,7 @@ import { PlanClaim } from './plan.ts';
 import type { Snapshot } from './snapshot.ts';
 
 /** A plan request: a snapshot and options. */
-export interface Question {
+export interface PlanRequest {
   snapshot: Snapshot;
   options: Options;
 }
@@ -25,7 +25,7 @@ export interface Question {
 const checkPlan = structureOf(PlanClaim, AMOUNT_RULES);
 
 /** A question from a request body `{ "snapshot": …, "options"?: … }`. All errors at once, with pointers into the body. */
-export function readQuestion(body: unknown): Question | InputErrors {
+export function readQuestion(body: unknown): PlanRequest | InputErrors {
   const { lists, question } = questionErrors(body, ['snapshot'], ['options']);
   return hasErrors(lists) ? inDocumentOrder(body, '', lists) : question;
 }
@@ -34,7 +34,7 @@ export function readQuestion(body: unknown): Question | InputErrors {
  * A plan to be checked and the question it is for, from a request body `{ "snapshot": …, "options"?: …, "plan": … }`.
  * Whether the plan fits the snapshot is for the check to say, not an error of the input.
  */
-export function readCheck(body: unknown): (Question & { plan: PlanClaim }) | InputErrors {
+export function readCheck(body: unknown): (PlanRequest & { plan: PlanClaim }) | InputErrors {
   const { lists, question } = questionErrors(body, ['snapshot', 'plan'], ['options']);
   const plan = field(body, 'plan');
   const errors = new ErrorList(['plan']);
@@ -52,10 +52,10 @@ export function questionErrors(body: unknown, required: readonly string[], optio
   const inOptions = optionsErrors(options, ['options']);
   lists.push(inOptions);
   if (input === undefined)
-    return { lists, question: { snapshot: { nodes: [], workloads: [] }, options } as Question };
+    return { lists, question: { snapshot: { nodes: [], workloads: [] }, options } as PlanRequest };
   const { lists: inSnapshot, part, indexOf } = snapshotErrors(input, ['snapshot']);
   lists.push(...inSnapshot);
-  const question: Question = { snapshot: part, options: options as Options };
+  const question: PlanRequest = { snapshot: part, options: options as Options };
   if (inOptions.total === 0) lists.push(...choiceErrors(question, input, indexOf));
   if (!hasErrors(lists)) question.options = withDefaults(part, question.options);
   return { lists, question };
@@ -65,7 +65,11 @@ export function questionErrors(body: unknown, required: readonly string[], optio
  * Checks well-formed options against a snapshot.
  * @param input the snapshot as it was given; the request holds its readable part
  */
-export function choiceErrors({ snapshot, options }: Question, input: unknown, indexOf: Index): ErrorList[] {
+export function choiceErrors(
+  { snapshot, options }: PlanRequest,
+  input: unknown,
+  indexOf: Index,
+): ErrorList[] {
   const lists = [
     unknownNames,
     duplicatePools,
@@ -113,3 +117,6 @@ export function fieldErrors(
   }
   return errors;
 }
+
+/** @deprecated The released name of `PlanRequest`. */
+export type Question = PlanRequest;

@@ -7,7 +7,7 @@ import { formatMoney } from './decimal.ts';
 import { inForce, targetNodes } from './options/in-force.ts';
 import { type ResolvedOptions, resolveOptions } from './options.ts';
 import type { Move, PlanClaim } from './plan.ts';
-import type { Question } from './read-question.ts';
+import type { PlanRequest } from './read-question.ts';
 import { byName } from './replicas/placement.ts';
 import type { Rule } from './violation.ts';
 
@@ -72,7 +72,7 @@ interface Subject {
  * @param workloads `namespace/name` of those whose replicas are scored, also when they stay; undefined: all replicas that move
  */
 export function scorePlaces(
-  { snapshot, options }: Question,
+  { snapshot, options }: PlanRequest,
   plan: Pick<PlanClaim, 'slots'>,
   workloads?: readonly string[],
 ): PlaceScores {

@@ -1,6 +1,6 @@
 /** Decides when continuous consolidation acts, so that it does not chase noise. */
 import type { Plan } from '../model/plan.ts';
-import type { Question } from '../model/read-question.ts';
+import type { PlanRequest } from '../model/read-question.ts';
 import { countReplicas, occupiedNodes } from '../model/replicas/placement.ts';
 import { nodesToRemove } from '../model/scheduling/removable.ts';
 import { workloadKey } from '../model/snapshot.ts';
@@ -41,7 +41,7 @@ export interface Decision {
  * among them, and those that become needed drop out.
  */
 export async function decide(
-  request: Question,
+  request: PlanRequest,
   damping: Damping,
   { surplus, movedAt = {} }: History,
   now: number,
@@ -69,10 +69,10 @@ export async function decide(
 }
 
 function withoutRecentMoves(
-  { snapshot, options }: Question,
+  { snapshot, options }: PlanRequest,
   { movesLeft }: Damping,
   isRecent: (owner: string) => boolean,
-): Question {
+): PlanRequest {
   const recent = snapshot.workloads.map(workloadKey).filter((key) => isRecent(ownerKey(key)));
   const workloads = [...(options.exclude?.workloads ?? []), ...recent];
   // A plan never has more moves than replicas. The cap keeps the request equal, and its plan cached, while `movesLeft` is ample.
@@ -81,7 +81,7 @@ function withoutRecentMoves(
   return { snapshot, options: { ...options, maxMoves, exclude: { ...options.exclude, workloads } } };
 }
 
-function keepingAllBut({ snapshot, options }: Question, nodes: readonly string[]): Question {
+function keepingAllBut({ snapshot, options }: PlanRequest, nodes: readonly string[]): PlanRequest {
   const others = snapshot.nodes.map(({ name }) => name).filter((name) => !nodes.includes(name));
   return {
     snapshot,
@@ -89,7 +89,7 @@ function keepingAllBut({ snapshot, options }: Question, nodes: readonly string[]
   };
 }
 
-function removedNodes({ snapshot }: Question, plan: Plan, removesIdle: boolean): string[] {
+function removedNodes({ snapshot }: PlanRequest, plan: Plan, removesIdle: boolean): string[] {
   const candidates = removesIdle ? new Set(snapshot.nodes.map(({ name }) => name)) : occupiedNodes(snapshot);
   return nodesToRemove(plan).filter((name) => candidates.has(name));
 }

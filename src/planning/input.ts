@@ -7,7 +7,7 @@ import { inDocumentOrder } from '../model/input/document-order.ts';
 import { ErrorList } from '../model/input/error-list.ts';
 import type { InputErrors } from '../model/input-error.ts';
 import type { Options } from '../model/options.ts';
-import { type Question, readQuestion } from '../model/read-question.ts';
+import { type PlanRequest, readQuestion } from '../model/read-question.ts';
 import { readSnapshot } from '../model/read-snapshot.ts';
 import { prepareCluster, type Settings } from './prepare.ts';
 
@@ -44,7 +44,7 @@ export function holdsSnapshot(document: unknown): document is JsonRecord {
  * Reads a snapshot, a plan request, or the response of `POST /v1/snapshots`.
  * @returns the options as the document states them, without the snapshot's defaults
  */
-export function readSavedRequest(document: JsonRecord): Question | InputErrors {
+export function readSavedRequest(document: JsonRecord): PlanRequest | InputErrors {
   const { warnings: _, immovable: __, pending: ___, reasons: ____, ...request } = document;
   const isWrapped = 'snapshot' in document;
   const parsed = isWrapped ? readQuestion(request) : readSnapshot(document);

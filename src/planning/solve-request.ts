@@ -4,13 +4,13 @@ import { LIMITS } from '../model/limits.ts';
 import type { OpenablePool } from '../model/options/openable.ts';
 import type { Plan } from '../model/plan.ts';
 import { parseQuantity } from '../model/quantity.ts';
-import type { Question } from '../model/read-question.ts';
+import type { PlanRequest } from '../model/read-question.ts';
 import { refKey, type Snapshot, type Workload, workloadKey } from '../model/snapshot.ts';
 import { assumptionsField } from '../model/warnings/assumptions.ts';
 import { withResizes } from './right-sizing/resized.ts';
 
 /** Returns a checked plan. It adds the snapshot's defaults to the options, as `readQuestion` does. */
-export type Solve = (request: Question) => Promise<Plan>;
+export type Solve = (request: PlanRequest) => Promise<Plan>;
 
 /** Which of a snapshot's alternatives a plan may use. `spot` and `arm` imply `catalog`. */
 export interface Permissions {
@@ -34,7 +34,7 @@ export function permittedOffers({ alternatives }: Snapshot, { catalog, spot, arm
 }
 
 /** The request with the permitted alternatives in force. Workloads that do not change keep their identity. */
-export function withPermissions({ snapshot, options }: Question, permissions: Permissions): Question {
+export function withPermissions({ snapshot, options }: PlanRequest, permissions: Permissions): PlanRequest {
   const { catalog, spot, arm, allowRecreate, unpin, rightSize } = permissions;
   const own = options.openable ?? [];
   const named = new Set(own.map(({ name }) => name));
@@ -91,12 +91,12 @@ function withWorkloads(
 
 /** A plan and the request that it answers. */
 export interface Solved {
-  request: Question;
+  request: PlanRequest;
   plan: Plan;
 }
 
 /** A node group's limits span instance types, which the solver cannot express. A plan beyond them is redone with fewer offers. */
-export async function solveWithinLimits(request: Question, solve: Solve): Promise<Solved> {
+export async function solveWithinLimits(request: PlanRequest, solve: Solve): Promise<Solved> {
   const plan = await solve(request);
   const openable = withinLimits(request, plan);
   if (openable === undefined) return { request, plan };
@@ -106,7 +106,7 @@ export async function solveWithinLimits(request: Question, solve: Solve): Promis
 
 /** @returns undefined if the opened nodes keep all limits; otherwise as many of them as do, in the order of the options */
 export function withinLimits(
-  { snapshot, options }: Question,
+  { snapshot, options }: PlanRequest,
   { opened = [] }: Plan,
 ): OpenablePool[] | undefined {
   const { offers = [], limits = [] } = snapshot.alternatives ?? {};

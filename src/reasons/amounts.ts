@@ -1,4 +1,4 @@
-import type { Question } from '../model/read-question.ts';
+import type { PlanRequest } from '../model/read-question.ts';
 import type { Demand } from './demand.ts';
 import type { Amount, Obstacle } from './lift-rule.ts';
 import { lift, liftRule } from './lift-rules.ts';
@@ -19,7 +19,7 @@ export interface Found extends Amount {
  */
 export async function findAmounts(
   solver: WhatIfSolver,
-  question: Question,
+  question: PlanRequest,
   demand: Demand,
   obstacles: readonly Obstacle[],
 ): Promise<(Found | undefined)[]> {
@@ -43,10 +43,10 @@ export async function findAmounts(
 /** Bisects the candidate amounts. What a found plan really needs narrows the interval faster. */
 async function leastAmount(
   solver: WhatIfSolver,
-  question: Question,
+  question: PlanRequest,
   demand: Demand,
   { rule, subject }: Obstacle,
-  liftedBy: (amount: bigint) => Question,
+  liftedBy: (amount: bigint) => PlanRequest,
 ): Promise<{ amount: Found; by: bigint } | undefined> {
   const { degrees } = liftRule(rule);
   if (!degrees) return undefined;

@@ -4,7 +4,7 @@ import { money } from '../model/decimal.ts';
 import { inForce, targetNodes } from '../model/options/in-force.ts';
 import type { Options } from '../model/options.ts';
 import type { Plan } from '../model/plan.ts';
-import type { Question } from '../model/read-question.ts';
+import type { PlanRequest } from '../model/read-question.ts';
 import { byName } from '../model/replicas/placement.ts';
 import type { Engine } from '../solver/highs.ts';
 import { inTurn, type Solution, solve } from '../solver/solve.ts';
@@ -51,7 +51,7 @@ const RELAXATION_DIVISOR = 5;
  * @param solved its solution, if the caller already has it
  */
 export async function explain(
-  question: Question,
+  question: PlanRequest,
   request: ReasonsRequest,
   engine: Engine,
   solverVersion: string,
@@ -67,7 +67,7 @@ export async function explain(
  * The canonical request for what-if questions. It fixes the plan's objective, so that lifting a rule cannot change
  * α. New nodes become ordinary nodes, and placeholders and the minimum saving are left out.
  */
-function normalized({ snapshot: given, options }: Question, plan: Plan): Question {
+function normalized({ snapshot: given, options }: PlanRequest, plan: Plan): PlanRequest {
   const { minimumSaving: _, openable: __, ignorePriorityBelow: ___, include, ...rest } = options;
   const { objective } = plan.options;
   const snapshot = inForce(canonicalSnapshot(given, plan.options), plan.options, targetNodes(plan));
@@ -84,7 +84,7 @@ function normalized({ snapshot: given, options }: Question, plan: Plan): Questio
 
 async function reasonsFor(
   plan: Plan,
-  question: Question,
+  question: PlanRequest,
   request: ReasonsRequest,
   engine: Engine,
 ): Promise<Explanation> {

@@ -1,5 +1,5 @@
 import { formatMoney } from '../model/decimal.ts';
-import type { Question } from '../model/read-question.ts';
+import type { PlanRequest } from '../model/read-question.ts';
 import { parseAmount } from '../model/score.ts';
 import { DEFAULT_CURRENCY } from '../model/snapshot.ts';
 import { better } from '../solver/levels.ts';
@@ -40,7 +40,7 @@ export interface Reasons {
 
 /** What all demands on one request share. */
 export interface Context {
-  readonly question: Question;
+  readonly question: PlanRequest;
   readonly obstacles: readonly Obstacle[];
   readonly hosts: Hosts;
   readonly solver: WhatIfSolver;
@@ -48,7 +48,7 @@ export interface Context {
   readonly heldBack?: Best;
 }
 
-export function contextOf(question: Question, solver: WhatIfSolver): Context {
+export function contextOf(question: PlanRequest, solver: WhatIfSolver): Context {
   return { question, obstacles: obstaclesOf(question), hosts: hostsOf(question), solver };
 }
 
@@ -203,7 +203,7 @@ async function minimalSubset(
  */
 async function savingOf(
   solver: WhatIfSolver,
-  question: Question,
+  question: PlanRequest,
   demand: Demand,
   optimum: Optimum,
   known: Best | undefined,
@@ -222,7 +222,7 @@ async function savingOf(
   return { value: formatMoney(more), unit: unitOf(name, question), least, ...(cause && { cause }) };
 }
 
-function unitOf(name: string, { snapshot }: Question): string {
+function unitOf(name: string, { snapshot }: PlanRequest): string {
   const isCount = name !== 'weighted' && name !== 'price';
   return name === 'unmet' ? 'unmet demands' : isCount ? name : (snapshot.currency ?? DEFAULT_CURRENCY);
 }

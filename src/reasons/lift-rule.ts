@@ -1,5 +1,5 @@
 import type { Problem, Schedule } from '../model/problem.ts';
-import type { Question } from '../model/read-question.ts';
+import type { PlanRequest } from '../model/read-question.ts';
 
 /**
  * A rule that can be lifted for one subject at a time. Lifting edits the request, in the public format, so that
@@ -9,12 +9,12 @@ export interface LiftRule {
   /** The rule's name, as in violations. */
   readonly rule: string;
   /** The nodes, workloads or options that the rule constrains, sorted. Lifting other rules does not change them. */
-  subjects(question: Question): string[];
-  lift(question: Question, subjects: ReadonlySet<string>): Question;
+  subjects(question: PlanRequest): string[];
+  lift(question: PlanRequest, subjects: ReadonlySet<string>): PlanRequest;
   /** The reason as a sentence. */
-  words(question: Question, subject: string): string;
+  words(question: PlanRequest, subject: string): string;
   /** The affected replicas, for a rule about single replicas. */
-  replicas?(question: Question, subject: string): string[];
+  replicas?(question: PlanRequest, subject: string): string[];
   /** Present if the rule has an amount, such as a capacity or a limit. */
   readonly degrees?: Degrees;
 }
@@ -22,13 +22,13 @@ export interface LiftRule {
 /** Relaxes a rule by an amount, in the rule's unit. A larger amount allows every plan that a smaller one does. */
 export interface Degrees {
   /** The number of candidate amounts. `at` gives them in ascending order, from 1. Even the largest may not suffice. */
-  most(question: Question, subject: string): number;
-  at(question: Question, subject: string, degree: number): bigint;
+  most(question: PlanRequest, subject: string): number;
+  at(question: PlanRequest, subject: string, degree: number): bigint;
   /** The request with the rule relaxed by this amount. */
-  liftBy(question: Question, subject: string, amount: bigint): Question;
+  liftBy(question: PlanRequest, subject: string, amount: bigint): PlanRequest;
   amount(subject: string, amount: bigint): Amount;
   /** The amount that a plan really needs, and on which nodes. The plan was found with a larger amount. */
-  needed?(question: Question, subject: string, plan: Moves): Need;
+  needed?(question: PlanRequest, subject: string, plan: Moves): Need;
 }
 
 /** A schedule with the problem that its indices refer to. */
@@ -59,16 +59,18 @@ export interface Obstacle {
 
 /** The request with each node changed. */
 export function withNodes(
-  { snapshot, options }: Question,
-  change: (node: Question['snapshot']['nodes'][number]) => Question['snapshot']['nodes'][number],
-): Question {
+  { snapshot, options }: PlanRequest,
+  change: (node: PlanRequest['snapshot']['nodes'][number]) => PlanRequest['snapshot']['nodes'][number],
+): PlanRequest {
   return { snapshot: { ...snapshot, nodes: snapshot.nodes.map(change) }, options };
 }
 
 /** The request with each workload changed. */
 export function withWorkloads(
-  { snapshot, options }: Question,
-  change: (workload: Question['snapshot']['workloads'][number]) => Question['snapshot']['workloads'][number],
-): Question {
+  { snapshot, options }: PlanRequest,
+  change: (
+    workload: PlanRequest['snapshot']['workloads'][number],
+  ) => PlanRequest['snapshot']['workloads'][number],
+): PlanRequest {
   return { snapshot: { ...snapshot, workloads: snapshot.workloads.map(change) }, options };
 }

@@ -1,4 +1,4 @@
-import type { Question } from '../model/read-question.ts';
+import type { PlanRequest } from '../model/read-question.ts';
 import type { LiftRule, Obstacle } from './lift-rule.ts';
 import { bandwidth, uplinkBandwidth } from './rules/bandwidth.ts';
 import { nodeCapacity, transientCapacity } from './rules/capacity.ts';
@@ -75,14 +75,14 @@ export function liftRule(name: string): LiftRule {
 }
 
 /** Every possible obstacle of a request, in the order of `LIFT_RULES`. */
-export function obstaclesOf(question: Question): Obstacle[] {
+export function obstaclesOf(question: PlanRequest): Obstacle[] {
   return LIFT_RULES.flatMap((rule) =>
     rule.subjects(question).map((subject) => ({ rule: rule.rule, subject })),
   );
 }
 
 /** The request with these obstacles lifted. */
-export function lift(question: Question, obstacles: readonly Obstacle[]): Question {
+export function lift(question: PlanRequest, obstacles: readonly Obstacle[]): PlanRequest {
   const byRule = Map.groupBy(obstacles, ({ rule }) => rule);
   return LIFT_RULES.reduce((lifted, rule) => {
     const some = byRule.get(rule.rule);

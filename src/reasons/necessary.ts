@@ -1,5 +1,5 @@
 import { resolveExclusion } from '../model/options/taking-part.ts';
-import type { Question } from '../model/read-question.ts';
+import type { PlanRequest } from '../model/read-question.ts';
 import { byName, countsOf, movableCountsOf } from '../model/replicas/placement.ts';
 import { workloadKey } from '../model/snapshot.ts';
 import type { Demand } from './demand.ts';
@@ -27,7 +27,7 @@ export interface Hosts {
   readonly keptUp: ReadonlySet<string>;
 }
 
-export function hostsOf(question: Question): Hosts {
+export function hostsOf(question: PlanRequest): Hosts {
   const { snapshot, options } = question;
   const { nodes, workloads } = resolveExclusion(snapshot, options);
   const hosted = snapshot.workloads.flatMap((workload): Hosted[] => {
@@ -53,7 +53,7 @@ export function hostsOf(question: Question): Hosts {
  * The obstacles that are in every minimal set, found without a search: those that pin any replica on a demanded
  * node, or every replica of a demanded workload.
  */
-export function necessaryObstacles({ options }: Question, hosts: Hosts, demand: Demand): Obstacle[] {
+export function necessaryObstacles({ options }: PlanRequest, hosts: Hosts, demand: Demand): Obstacle[] {
   if (demand.kind === 'empty') {
     const all = demand.nodes.flatMap((node) => hosts.onNode.get(node) ?? []);
     const replicas = all.reduce((sum, { count }) => sum + count, 0);
@@ -81,7 +81,7 @@ function pinsOf(
   return found;
 }
 
-function tooSmallLimits({ maxMoves, maxSlots }: Question['options'], moves: number): Obstacle[] {
+function tooSmallLimits({ maxMoves, maxSlots }: PlanRequest['options'], moves: number): Obstacle[] {
   const found: Obstacle[] = [];
   if (maxMoves !== undefined && maxMoves < moves) found.push({ rule: 'max-moves', subject: 'maxMoves' });
   if (maxSlots === 0 && moves > 0) found.push({ rule: 'slot-used', subject: 'maxSlots' });

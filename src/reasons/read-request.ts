@@ -4,7 +4,7 @@ import { field, isWhole, nodesOf, text } from '../model/input/readable.ts';
 import { hasErrors } from '../model/input/snapshot-errors.ts';
 import { structureOf } from '../model/input/structure.ts';
 import type { InputErrors } from '../model/input-error.ts';
-import { type Question, questionErrors } from '../model/read-question.ts';
+import { type PlanRequest, questionErrors } from '../model/read-question.ts';
 import { ReasonsRequest } from './explanation.ts';
 
 const checkStructure = structureOf(ReasonsRequest, new Map());
@@ -12,7 +12,7 @@ const checkStructure = structureOf(ReasonsRequest, new Map());
 /** A request body `{ "snapshot": …, "options"?: …, "reasons"?: … }`. All errors at once, with pointers into the body. */
 export function readExplanationRequest(
   body: unknown,
-): (Question & { reasons: ReasonsRequest }) | InputErrors {
+): (PlanRequest & { reasons: ReasonsRequest }) | InputErrors {
   const { lists, question } = questionErrors(body, ['snapshot'], ['options', 'reasons']);
   const given = field(body, 'reasons');
   const reasons = (given === undefined ? {} : given) as ReasonsRequest;

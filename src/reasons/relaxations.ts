@@ -1,6 +1,6 @@
 import { totalOf } from '../model/bill/statement.ts';
 import { formatMoney } from '../model/decimal.ts';
-import type { Question } from '../model/read-question.ts';
+import type { PlanRequest } from '../model/read-question.ts';
 import { byName } from '../model/replicas/placement.ts';
 import { isWorthwhile } from '../solver/minimum-saving.ts';
 import { chargesOf } from './bill.ts';
@@ -29,12 +29,12 @@ type MinimumSaving = Parameters<typeof isWorthwhile>[0];
 interface Step {
   readonly rule: string;
   readonly subject: string;
-  readonly question: Question;
+  readonly question: PlanRequest;
   readonly message: string;
 }
 
 /** One relaxation for each limit: a count rises by one, and any other limit is lifted. */
-function stepsOf(question: Question): Step[] {
+function stepsOf(question: PlanRequest): Step[] {
   return RELAXED.flatMap((name) => {
     const rule = liftRule(name);
     return rule
@@ -60,7 +60,7 @@ function stepsOf(question: Question): Step[] {
 }
 
 /** An `include` list excludes everything else on purpose, which would be too many relaxations to try. */
-function withoutInclude({ snapshot, options: { include: _, ...options } }: Question): Question {
+function withoutInclude({ snapshot, options: { include: _, ...options } }: PlanRequest): PlanRequest {
   return { snapshot, options };
 }
 
@@ -88,7 +88,7 @@ function stepText(rule: string, subject: string): string {
  */
 export async function findRelaxations(
   solver: WhatIfSolver,
-  question: Question,
+  question: PlanRequest,
   plan: { price: bigint; before: bigint; isBest: boolean; minimumSaving: MinimumSaving },
   limit: number,
 ): Promise<{ relaxations: Relaxation[]; untried: number }> {

@@ -1,7 +1,7 @@
 import { resolveOptions } from '../model/options.ts';
 import type { Level } from '../model/plan.ts';
 import type { Problem, Schedule } from '../model/problem.ts';
-import type { Question } from '../model/read-question.ts';
+import type { PlanRequest } from '../model/read-question.ts';
 import { toProblem } from '../model/to-problem.ts';
 import { isFeasible } from '../solver/exact/incumbent.ts';
 import type { Engine } from '../solver/highs.ts';
@@ -79,7 +79,7 @@ export class WhatIfSolver {
   }
 
   /** Whether any plan meets the demand, whatever it costs. */
-  async can(question: Question, demand: Demand): Promise<Answer> {
+  async can(question: PlanRequest, demand: Demand): Promise<Answer> {
     const answer = await this.#canWithoutReserve(question, demand);
     if (answer.verdict !== 'yes' || !answer.problem.reserve) return answer;
     const { problem, schedule } = answer;
@@ -89,7 +89,7 @@ export class WhatIfSolver {
     return { verdict: lacksRoomForReserve(problem, emptied) ? 'no' : 'unknown' };
   }
 
-  async #canWithoutReserve(question: Question, demand: Demand): Promise<Answer> {
+  async #canWithoutReserve(question: PlanRequest, demand: Demand): Promise<Answer> {
     const problem = this.#problemOf(question);
     if (problem === undefined) return { verdict: 'unknown' };
     const built = this.#build(problem, demand);
@@ -112,7 +112,11 @@ export class WhatIfSolver {
    * @param isBestWithout whether the explained plan is the best of those that do not meet it
    * @returns undefined if no work is left, or if the problem is small enough for a proof
    */
-  async estimate(question: Question, demand: Demand, isBestWithout: boolean): Promise<Estimate | undefined> {
+  async estimate(
+    question: PlanRequest,
+    demand: Demand,
+    isBestWithout: boolean,
+  ): Promise<Estimate | undefined> {
     const problem = this.#problemOf(question);
     if (problem === undefined || !isLarge(problem)) return undefined;
     const first = (schedule: Schedule) => levelsOf(problem, scoreOf(problem, schedule))[0];
@@ -154,7 +158,7 @@ export class WhatIfSolver {
    * The best plan, or with a demand the best that meets it. Undefined if none was found.
    * @param orNone skip the search if too little work is left for a proof
    */
-  async best(question: Question, demand?: Demand, { orNone = false } = {}): Promise<Best | undefined> {
+  async best(question: PlanRequest, demand?: Demand, { orNone = false } = {}): Promise<Best | undefined> {
     const problem = this.#problemOf(question);
     if (problem === undefined) return undefined;
     const mayProve = this.#mayProve(problem);
@@ -172,7 +176,7 @@ export class WhatIfSolver {
   }
 
   /** Translates the request. Undefined if no work is left. */
-  #problemOf({ snapshot, options }: Question): Problem | undefined {
+  #problemOf({ snapshot, options }: PlanRequest): Problem | undefined {
     if (this.limit <= 0) return undefined;
     const problem = toProblem(snapshot, resolveOptions(snapshot, options));
     this.#count(translationWork(problem));

@@ -1,4 +1,4 @@
-import type { Question } from '../model/read-question.ts';
+import type { PlanRequest } from '../model/read-question.ts';
 import { counted } from '../model/values/counted.ts';
 import type { Demand } from './demand.ts';
 import { MINIMUM_SAVING, NOWHERE, type Reason, SAVING } from './explanation.ts';
@@ -6,7 +6,7 @@ import type { Reasons } from './find-reasons.ts';
 import { liftRule } from './lift-rules.ts';
 
 /** Reasons in the public format, each with its message. */
-export function inWords(question: Question, demand: Demand, found: Reasons): Reason[] {
+export function inWords(question: PlanRequest, demand: Demand, found: Reasons): Reason[] {
   const subject = demand.kind === 'empty' ? demand.nodes.join(', ') : demand.workload;
   if (found.isHopeless) {
     const others = question.snapshot.nodes.length - (demand.kind === 'empty' ? demand.nodes.length : 1);
@@ -41,7 +41,7 @@ function shortfallText({ value, unit, least, nodes = [] }: NonNullable<Reason['a
   return `; short by ${least ? '' : 'at most '}${counted(value, unit)}${where}`;
 }
 
-function savingText({ snapshot }: Question, demand: Demand, { saving, obstacles }: Reasons): string {
+function savingText({ snapshot }: PlanRequest, demand: Demand, { saving, obstacles }: Reasons): string {
   const { value, unit } = saving ?? { value: '0', unit: '' };
   const isMoney = /^[A-Z]{3}$/.test(unit);
   const [doing, it] = demand.kind === 'empty' ? ['emptying', 'it'] : ['moving', 'it'];

@@ -110,7 +110,7 @@ export interface DoneStep {
   solverVersion: string;
   carefulUntil: number;
   reason?: NonNullable<StoredJob['reason']>;
-  /** Question that the plan is the whole answer to, where it stands among all plans. */
+  /** PlanRequest that the plan is the whole answer to, where it stands among all plans. */
   answers?: string | undefined;
 }
 

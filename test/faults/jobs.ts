@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Question } from '../../src/model/read-question.ts';
+import type { PlanRequest } from '../../src/model/read-question.ts';
 
 /** A job that the service has accepted. */
 export interface Made {
   id: string;
-  question: Question;
+  question: PlanRequest;
 }
 
 /** Sends a question until it is accepted: an answer that was lost on the way must not make two jobs. */
-export async function accept(url: string, question: Question, key: string): Promise<string> {
+export async function accept(url: string, question: PlanRequest, key: string): Promise<string> {
   for (;;) {
     const response = await fetch(`${url}/v1/jobs`, {
       method: 'POST',

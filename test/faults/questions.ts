@@ -1,9 +1,9 @@
 import { readExample } from '../../scripts/examples/read.ts';
-import type { Question } from '../../src/model/read-question.ts';
+import type { PlanRequest } from '../../src/model/read-question.ts';
 import { drawWorkload } from '../../src/workloads/draw-workload.ts';
 
 /** Questions that no other job has. Most are done at once; each fourth, unless all are to be tiny, takes several steps. */
-export function questionOf(number: number, isTiny: boolean): Question {
+export function questionOf(number: number, isTiny: boolean): PlanRequest {
   const options = { workLimit: 4_000_000 + number };
   if (isTiny || number % 4 !== 3) return { snapshot: readExample('hand').snapshot, options };
   const request = { kind: 'applications', seed: number, applications: 320, nodes: 400, locations: 5 };

@@ -10,7 +10,7 @@ declare module 'vitest' {
   }
 }
 
-export interface Question {
+export interface PlanRequest {
   snapshot: Snapshot;
   options: Options;
 }
@@ -19,7 +19,7 @@ export interface Question {
 const TINY = [0, 1, 2, 3, 4, 5, 9, 13, 17, 18, 21, 29, 30, 37];
 
 /** Questions of every kind of option; the last one is cut off by its work limit. */
-export function questions(): Question[] {
+export function questions(): PlanRequest[] {
   const tiny = TINY.map((seed) => ({ snapshot: tinySnapshot(seed), options: choices(seed) }));
   const larger = [3, 5].map((seed) => ({
     snapshot: largerSnapshot(seed),

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { money } from '../../src/model/decimal.ts';
 import { resolveOptions } from '../../src/model/options.ts';
-import type { Question } from '../../src/model/read-question.ts';
+import type { PlanRequest } from '../../src/model/read-question.ts';
 import { explain } from '../../src/reasons/explain.ts';
 import type { Reason } from '../../src/reasons/explanation.ts';
 import { lift } from '../../src/reasons/lift-rules.ts';
@@ -17,7 +17,7 @@ const LONG = process.env['RESTOW_LONG'] !== undefined;
 const engine = createEngine(loadHighsNode);
 
 /** All plans within the budgets. */
-function plansOf({ snapshot, options }: Question): Reached[] {
+function plansOf({ snapshot, options }: PlanRequest): Reached[] {
   const { latencyIn, maxMoves, maxSlots } = resolveOptions(snapshot, options);
   return reachable(snapshot, latencyIn, options).filter(
     ({ moves, slots }) => moves <= maxMoves && slots <= maxSlots,
@@ -29,7 +29,7 @@ function does({ used, moved }: Reached, { kind, name }: Claim): boolean {
 }
 
 /** The lowest levels of some plans. */
-function lowest({ snapshot, options }: Question, plans: readonly Reached[]): bigint[] {
+function lowest({ snapshot, options }: PlanRequest, plans: readonly Reached[]): bigint[] {
   return plans
     .map((plan) => levels(snapshot, options, plan))
     .reduce((a, b) => {
@@ -38,7 +38,12 @@ function lowest({ snapshot, options }: Question, plans: readonly Reached[]): big
     });
 }
 
-function savingIs({ amount }: Reason, question: Question, claim: Claim, plans: readonly Reached[]): boolean {
+function savingIs(
+  { amount }: Reason,
+  question: PlanRequest,
+  claim: Claim,
+  plans: readonly Reached[],
+): boolean {
   const best = lowest(question, plans);
   const demanded = lowest(
     question,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { canonicalSnapshot } from '../../src/model/canonical.ts';
 import { resolveOptions } from '../../src/model/options.ts';
-import type { Question } from '../../src/model/read-question.ts';
+import type { PlanRequest } from '../../src/model/read-question.ts';
 import { toProblem } from '../../src/model/to-problem.ts';
 import { construct } from '../../src/reasons/construct.ts';
 import { type Demand, does, onlyDemand } from '../../src/reasons/demand.ts';
@@ -18,11 +18,11 @@ import { drawnQuestion } from './drawn-question.ts';
 const engine = createEngine(loadHighsNode);
 const LONG = process.env['RESTOW_LONG'] !== undefined;
 
-function problemOf({ snapshot, options }: Question) {
+function problemOf({ snapshot, options }: PlanRequest) {
   return toProblem(snapshot, resolveOptions(snapshot, options));
 }
 
-function demandsOf({ snapshot }: Question): Demand[] {
+function demandsOf({ snapshot }: PlanRequest): Demand[] {
   return [
     ...problemOf({ snapshot, options: {} }).workloadNames.map((workload) => ({
       kind: 'move' as const,

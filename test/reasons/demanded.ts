@@ -1,7 +1,7 @@
 import { canonicalSnapshot } from '../../src/model/canonical.ts';
 import { withOpenable } from '../../src/model/options/openable.ts';
 import type { Plan } from '../../src/model/plan.ts';
-import type { Question } from '../../src/model/read-question.ts';
+import type { PlanRequest } from '../../src/model/read-question.ts';
 import type { Explanation, Reason } from '../../src/reasons/explanation.ts';
 import { lift } from '../../src/reasons/lift-rules.ts';
 
@@ -32,7 +32,11 @@ export function claimsOf({ nodes, workloads }: Explanation): Claim[] {
 const SURCHARGE = 100_000;
 
 /** The question without some of the reasons. To lift `saving` is to make keeping the node dearer than all else. */
-export function without(question: Question, { kind, name }: Claim, lifted: readonly Reason[]): Question {
+export function without(
+  question: PlanRequest,
+  { kind, name }: Claim,
+  lifted: readonly Reason[],
+): PlanRequest {
   const obstacles = lifted.filter(({ rule }) => rule !== 'saving');
   const free = lift(question, obstacles);
   if (obstacles.length === lifted.length || kind === 'move') return free;
@@ -52,7 +56,7 @@ export function properSubsets(reasons: readonly Reason[]): Reason[][] {
 }
 
 /** The question with α as it is in force, and with nodes that may be opened as nodes. */
-export function fixedQuestion({ snapshot, options }: Question, plan: Plan): Question {
+export function fixedQuestion({ snapshot, options }: PlanRequest, plan: Plan): PlanRequest {
   const { openable: _, ...rest } = options;
   const { objective, openable } = plan.options;
   return {

@@ -1,5 +1,5 @@
 import { LATENCY_MODES, type Options } from '../../src/model/options.ts';
-import type { Question } from '../../src/model/read-question.ts';
+import type { PlanRequest } from '../../src/model/read-question.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
 import { drawnChoices, withSpot } from '../generate/choices.ts';
 import { withKindRules } from '../generate/kind-rules.ts';
@@ -10,12 +10,12 @@ import { tinySnapshot } from '../generate/tiny-snapshot.ts';
 import { tightSnapshot } from '../solver/brute-force-tight.ts';
 
 /**
- * Question number i about a tiny deployment: by turns full ones and mixed ones, two of three with rules about nodes; by turns
+ * PlanRequest number i about a tiny deployment: by turns full ones and mixed ones, two of three with rules about nodes; by turns
  * with rules about other pods, with workloads of all kinds and downtime allowed or not, and with the choices of the user.
  * Options, in percent: at most 1–3 moves (25), at most 1 or 2 slots (25), a node excluded (20), a workload excluded (20);
  * every latency mode; α of 0, by default, or 0.5, or lexicographic.
  */
-export function drawnQuestion(i: number): Question {
+export function drawnQuestion(i: number): PlanRequest {
   const draw = random(i ^ 0x0b5e55ed);
   const plain = i % 2 === 0 ? tightSnapshot(i) : tinySnapshot(i);
   const placed = i % 3 === 0 ? plain : withNodeRules(plain, i);

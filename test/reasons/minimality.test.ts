@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { resolveOptions } from '../../src/model/options.ts';
-import type { Question } from '../../src/model/read-question.ts';
+import type { PlanRequest } from '../../src/model/read-question.ts';
 import { toProblem } from '../../src/model/to-problem.ts';
 import { explain } from '../../src/reasons/explain.ts';
 import { LIFT_RULES } from '../../src/reasons/lift-rules.ts';
@@ -18,7 +18,7 @@ const LONG = process.env['RESTOW_LONG'] !== undefined;
 const engine = createEngine(loadHighsNode);
 
 /** Whether the best plan of a question empties the node, or moves the workload. */
-async function isDone({ snapshot, options }: Question, { kind, name }: Claim): Promise<boolean> {
+async function isDone({ snapshot, options }: PlanRequest, { kind, name }: Claim): Promise<boolean> {
   const limited = { ...options, workLimit: 100_000_000 };
   let { plan, rejected } = await solve(snapshot, limited, engine, 'test');
   // Each of the two now and then gives up: `exact` on latency between slots, `ilp` where HiGHS does.
@@ -33,7 +33,7 @@ async function isDone({ snapshot, options }: Question, { kind, name }: Claim): P
 }
 
 /** By the integer program: whether any plan does it, whatever it costs. */
-async function isPossible({ snapshot, options }: Question, { kind, name }: Claim): Promise<boolean> {
+async function isPossible({ snapshot, options }: PlanRequest, { kind, name }: Claim): Promise<boolean> {
   const problem = toProblem(snapshot, resolveOptions(snapshot, options));
   const price = problem.price.map((_, n) => (kind === 'empty' && problem.nodeNames[n] === name ? 1 : 0));
   const stayPrice = { workload: problem.workloadNames.indexOf(name), price: 1 };

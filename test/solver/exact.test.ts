@@ -14,7 +14,7 @@ import { violationsOf } from './checked-schedule.ts';
 import { againstBruteForce, answer, isLower } from './exact-answer.ts';
 import { noEngine } from './planned.ts';
 
-/** Question number i: every combination of objective and budgets comes up. */
+/** PlanRequest number i: every combination of objective and budgets comes up. */
 function optionsOf(i: number, latencyIn: LatencyMode): Options {
   return {
     latencyIn,

@@ -15,7 +15,7 @@ import { reachable, scoreOf } from './brute-force.ts';
 import { violationsOf } from './checked-schedule.ts';
 import { noEngine } from './planned.ts';
 
-/** Question number i: every combination of mode, objective and budgets comes up. */
+/** PlanRequest number i: every combination of mode, objective and budgets comes up. */
 function optionsOf(i: number): Options {
   return {
     latencyIn: LATENCY_MODES[i % 3],

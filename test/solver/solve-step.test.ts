@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { readExample } from '../../scripts/examples/read.ts';
-import type { Question } from '../../src/model/read-question.ts';
+import type { PlanRequest } from '../../src/model/read-question.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 import { decodeRun, encodeRun } from '../../src/solver/run-state.ts';
 import { isOver, nextStep, outcomeOf, type Run } from '../../src/solver/run-strategy.ts';
@@ -15,14 +15,14 @@ import { withTraffic } from '../generate/traffic.ts';
 
 const engine = createEngine(loadHighsNode);
 
-function drawn(request: object): Question {
+function drawn(request: object): PlanRequest {
   const workload = drawWorkload({ kind: 'applications', ...request });
   if ('errors' in workload) throw new Error(JSON.stringify(workload.errors));
   return { snapshot: workload.snapshot, options: {} };
 }
 
 /** As another machine would do it: from the stored bytes, with a new engine. */
-async function inSteps(question: Question): Promise<SolvedStep[]> {
+async function inSteps(question: PlanRequest): Promise<SolvedStep[]> {
   const steps: SolvedStep[] = [];
   for (let state: Uint8Array | undefined; !steps.at(-1)?.isOver; state = steps.at(-1)?.state.slice())
     steps.push(await solveStep(question, createEngine(loadHighsNode), 'test', state));
@@ -30,7 +30,7 @@ async function inSteps(question: Question): Promise<SolvedStep[]> {
 }
 
 describe('a question solved step by step, stored after each', () => {
-  const questions: Record<string, Question> = {
+  const questions: Record<string, PlanRequest> = {
     hand: { snapshot: readExample('hand').snapshot, options: {} },
     boutique: { snapshot: readExample('boutique').snapshot, options: {} },
     // Several steps of the strategy.

@@ -7,7 +7,7 @@ import { createJob } from '../../src/jobs/create-job.ts';
 import { runStep } from '../../src/jobs/run-step.ts';
 import type { Runner } from '../../src/jobs/runner.ts';
 import type { Plan } from '../../src/model/plan.ts';
-import type { Question } from '../../src/model/read-question.ts';
+import type { PlanRequest } from '../../src/model/read-question.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { solve } from '../../src/solver/solve.ts';
 import { solveStep } from '../../src/solver/solve-step.ts';
@@ -20,7 +20,7 @@ import { failingAt } from './failing-db.ts';
 
 const store = openStore(env.DB, 'acme');
 const snapshot = boutique as Snapshot;
-const question: Question = { snapshot, options: {} };
+const question: PlanRequest = { snapshot, options: {} };
 const first: StepMessage = { tenant: 'acme', job: 'job_1', step: 0 };
 
 /** The answer to the question, without jobs. */
@@ -30,7 +30,7 @@ beforeAll(async () => {
 });
 
 /** Makes the job, and somebody who works on it by a clock of his own. */
-async function start(replaced: Partial<Runner> = {}, asked: Question = question) {
+async function start(replaced: Partial<Runner> = {}, asked: PlanRequest = question) {
   const clock = { now: 1_000_000 };
   const faults: unknown[] = [];
   const runner: Runner = {
@@ -247,7 +247,7 @@ describe('a new version of the solver', () => {
 
 describe('a database that fails at any moment', () => {
   // Small, and with a step for every atom.
-  const asked: Question = { snapshot: hand, options: { strategy: 'exact' } };
+  const asked: PlanRequest = { snapshot: hand, options: { strategy: 'exact' } };
   const steps: Partial<Runner> = {
     solveStep: (question, before) => solveStep(question, engine, 'v1', before, 1),
   };

@@ -3,7 +3,7 @@ import type { Context } from 'hono';
 import { createJob } from '../../jobs/create-job.ts';
 import type { InputErrors } from '../../model/input-error.ts';
 import { Options } from '../../model/options.ts';
-import { type Question, readQuestion } from '../../model/read-question.ts';
+import { type PlanRequest, readQuestion } from '../../model/read-question.ts';
 import { jobText } from '../../store/jobs.ts';
 import { storeOf } from '../auth/access.ts';
 import { readBody, readInput, readOptionalBody } from '../http/body.ts';
@@ -19,7 +19,7 @@ import {
   operation,
   textHeader,
 } from '../openapi/operation.ts';
-import { PlanRequest } from '../plans/plans.ts';
+import { PlanRequest as PlanRequestSchema } from '../plans/plans.ts';
 import { requireCapacity } from '../plans/solving.ts';
 import type { Service } from '../service.ts';
 import { findJob, jobAnswer, jobParams, notFound } from './answer.ts';
@@ -67,7 +67,7 @@ export function jobs(app: OpenAPIHono<AppEnv>, service: Service): void {
         'Plans in the background. A first plan is available early and then improves. The final plan is identical to that of `POST /v1/plans`.',
       request: {
         headers: PreferHeader,
-        body: { required: true, content: jsonContent(PlanRequest, { snapshot: example.snapshot }) },
+        body: { required: true, content: jsonContent(PlanRequestSchema, { snapshot: example.snapshot }) },
       },
       responses: accepted,
       problems: BODY_PROBLEMS,
@@ -102,7 +102,7 @@ export function jobs(app: OpenAPIHono<AppEnv>, service: Service): void {
     },
     async (context) => {
       const { id, deployment } = await findJob(context);
-      const old: Question = JSON.parse((await jobText(storeOf(context), id, 'input')) ?? '{}');
+      const old: PlanRequest = JSON.parse((await jobText(storeOf(context), id, 'input')) ?? '{}');
       const question = readInput(await readOptionalBody(context.req.raw), (body) => readRetry(body, old));
       return answerNew(context, service, question, {
         retryOf: id,
@@ -116,7 +116,7 @@ export function jobs(app: OpenAPIHono<AppEnv>, service: Service): void {
 async function answerNew(
   context: Context<AppEnv>,
   service: Service,
-  question: Question,
+  question: PlanRequest,
   more: { deployment?: string; retryOf?: string } = {},
 ): Promise<Response> {
   requireCapacity(service, question.snapshot);
@@ -145,7 +145,7 @@ export async function wakeJobs(context: Context<AppEnv>, { wakeJobs, log }: Serv
 
 export const readChanges = fieldsOf(OptionChanges);
 
-function readRetry(body: unknown, { snapshot, options }: Question): Question | InputErrors {
+function readRetry(body: unknown, { snapshot, options }: PlanRequest): PlanRequest | InputErrors {
   const changes = readChanges(body);
   return 'errors' in changes
     ? changes

@@ -10,7 +10,7 @@ import { LIMITS } from '../../model/limits.ts';
 import { inForce } from '../../model/options/in-force.ts';
 import { Options, resolveOptions } from '../../model/options.ts';
 import { PlanClaim } from '../../model/plan.ts';
-import { type Question, questionErrors } from '../../model/read-question.ts';
+import { type PlanRequest, questionErrors } from '../../model/read-question.ts';
 import { replicasOf } from '../../model/replicas/replicas.ts';
 import { refKey, Snapshot, workloadKey } from '../../model/snapshot.ts';
 import { WorkloadRef } from '../../model/values/names.ts';
@@ -35,7 +35,7 @@ const checkOthers = structureOf(z.strictObject(others), AMOUNT_RULES);
 /** All errors at once, with pointers into the body. */
 export function readScoreRequest(
   body: unknown,
-): (Question & { plan: PlanClaim | undefined; workloads: string[] | undefined }) | InputErrors {
+): (PlanRequest & { plan: PlanClaim | undefined; workloads: string[] | undefined }) | InputErrors {
   const { lists, question } = questionErrors(body, ['snapshot'], ['options', 'plan', 'workloads']);
   const { plan, workloads } = { plan: field(body, 'plan'), workloads: field(body, 'workloads') };
   const errors = new ErrorList();
@@ -64,7 +64,7 @@ function unknownWorkloads(snapshot: unknown, refs: readonly string[], errors: Er
       errors.add(['workloads', i], 'unknown-workload', () => `unknown workload ${show(refKey(ref))}`);
 }
 
-function unknownInMoves({ snapshot, options }: Question, { slots }: PlanClaim, errors: ErrorList): void {
+function unknownInMoves({ snapshot, options }: PlanRequest, { slots }: PlanClaim, errors: ErrorList): void {
   const { nodes, workloads } = inForce(snapshot, resolveOptions(snapshot, options));
   const nodeNames = new Set(nodes.map(({ name }) => name));
   const replicas = new Map(

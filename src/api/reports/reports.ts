@@ -4,7 +4,7 @@ import { accepts } from 'hono/accepts';
 import { createJob } from '../../jobs/create-job.ts';
 import { withDefaults } from '../../model/options/defaults.ts';
 import type { Plan } from '../../model/plan.ts';
-import type { Question } from '../../model/read-question.ts';
+import type { PlanRequest } from '../../model/read-question.ts';
 import { Report } from '../../planning/report/format.ts';
 import { htmlReport } from '../../planning/report/html.ts';
 import { markdownReport } from '../../planning/report/markdown.ts';
@@ -161,7 +161,10 @@ async function answerJob(context: Context<AppEnv>, service: Service, id: string)
     if (input === null || plan === null)
       throw new RequestProblem('conflict', `The job ${id} ended without a plan.`);
     const solver = new ReportSolver(context, service);
-    const report = await createReport(JSON.parse(input) as Question, solver.following(id, JSON.parse(plan)));
+    const report = await createReport(
+      JSON.parse(input) as PlanRequest,
+      solver.following(id, JSON.parse(plan)),
+    );
     if (solver.pending.length === 0) return answerReport(context, service, report, solver);
     pending = solver.pending;
   }

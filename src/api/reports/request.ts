@@ -9,7 +9,7 @@ import { DUMP_COMMAND } from '../../kubernetes/warnings.ts';
 import { inDocumentOrder } from '../../model/input/document-order.ts';
 import { optionsErrors } from '../../model/input/options-errors.ts';
 import { Options } from '../../model/options.ts';
-import { type Question, readQuestion } from '../../model/read-question.ts';
+import { type PlanRequest, readQuestion } from '../../model/read-question.ts';
 import { Snapshot } from '../../model/snapshot.ts';
 import { POLICY_PINS } from '../../model/warnings/assumptions.ts';
 import { holdsSnapshot, prepareDump, readSavedRequest } from '../../planning/input.ts';
@@ -92,7 +92,7 @@ export async function readReportRequest(
   request: Request,
   query: Query,
   maxMemory = 512 * MIB,
-): Promise<Question> {
+): Promise<PlanRequest> {
   try {
     const set = new ObjectSet(pruneWithin(maxMemory));
     const body = await readBody(request, set);
@@ -180,7 +180,10 @@ function fromQuery({ unpin, reserve, options, ...flags }: Query, body: JsonRecor
   };
 }
 
-function fromDump(set: ObjectSet, { objects: _, options, prices, catalog, ...fields }: JsonRecord): Question {
+function fromDump(
+  set: ObjectSet,
+  { objects: _, options, prices, catalog, ...fields }: JsonRecord,
+): PlanRequest {
   const errors = optionsErrors(options, ['options']);
   if (errors.total > 0) validate({ options }, (body) => inDocumentOrder(body, '', [errors]));
   const notices: string[] = [];
@@ -204,7 +207,7 @@ function fromDump(set: ObjectSet, { objects: _, options, prices, catalog, ...fie
   return { snapshot, options: options as Options };
 }
 
-function fromSnapshot(body: JsonRecord, catalog: unknown, { unpin = [] }: Permissions): Question {
+function fromSnapshot(body: JsonRecord, catalog: unknown, { unpin = [] }: Permissions): PlanRequest {
   if (catalog !== undefined && typeof catalog !== 'boolean')
     throw invalid('a catalog needs a dump; for a snapshot, set options.openable', '/catalog');
   if (unpin.some((pin) => pin !== 'empty-dir')) throw invalid('a snapshot has its own pins', '/unpin');

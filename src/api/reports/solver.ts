@@ -4,7 +4,7 @@ import { questionDigest, sha256 } from '../../model/canonical.ts';
 import { withDefaults } from '../../model/options/defaults.ts';
 import { DEFAULT_WORK_LIMIT, resolveOptions } from '../../model/options.ts';
 import type { Plan } from '../../model/plan.ts';
-import type { Question } from '../../model/read-question.ts';
+import type { PlanRequest } from '../../model/read-question.ts';
 import { countReplicas } from '../../model/replicas/placement.ts';
 import type { Solve } from '../../planning/solve-request.ts';
 import { isRepeatable } from '../../solver/solve.ts';
@@ -23,7 +23,7 @@ import type { Service } from '../service.ts';
 const MAX_REPLICAS_IN_REQUEST = 5_000;
 
 /** Whether a request is too long to solve while the caller waits. */
-export function needsJob({ snapshot, options }: Question): boolean {
+export function needsJob({ snapshot, options }: PlanRequest): boolean {
   const replicas = snapshot.workloads.reduce((sum, workload) => sum + countReplicas(workload), 0);
   return replicas > MAX_REPLICAS_IN_REQUEST || (options.workLimit ?? 0) > DEFAULT_WORK_LIMIT;
 }
@@ -48,7 +48,7 @@ export class ReportSolver {
     return this.#cache.isUp ? this.#state : 'unavailable';
   }
 
-  async cached(request: Question): Promise<Plan | undefined> {
+  async cached(request: PlanRequest): Promise<Plan | undefined> {
     const digest = await this.#digestOf(request);
     const known = await this.#cache.ask((store) => planByQuestion(store, digest));
     return known ? JSON.parse(known.chunks.join('')) : undefined;
@@ -69,12 +69,12 @@ export class ReportSolver {
     };
   }
 
-  #digestOf({ snapshot, options }: Question): Promise<string> {
+  #digestOf({ snapshot, options }: PlanRequest): Promise<string> {
     const resolved = resolveOptions(snapshot, withDefaults(snapshot, options));
     return questionDigest(snapshot, resolved, this.#service.solverVersion);
   }
 
-  async #solveNow({ snapshot, options }: Question): Promise<Plan> {
+  async #solveNow({ snapshot, options }: PlanRequest): Promise<Plan> {
     const [context, service] = [this.#context, this.#service];
     const solution = await whileSolving(context, service, () =>
       service.solve(snapshot, withDefaults(snapshot, options)),
@@ -94,7 +94,7 @@ export class ReportSolver {
   }
 
   /** The job's ID follows from its request, so that polling finds it again. @returns undefined until it has ended */
-  async #solveAsJob(parent: string, { snapshot, options }: Question): Promise<Plan | undefined> {
+  async #solveAsJob(parent: string, { snapshot, options }: PlanRequest): Promise<Plan | undefined> {
     const [context, service] = [this.#context, this.#service];
     const store = storeOf(context);
     const id = `job_${(await sha256(`${parent} ${await this.#digestOf({ snapshot, options })}`)).slice(-32)}`;

@@ -1,7 +1,7 @@
 import { z } from '@hono/zod-openapi';
 import { latestQuestion, planDeployment } from '../../jobs/plan-deployment.ts';
 import { sha256 } from '../../model/canonical.ts';
-import type { Question } from '../../model/read-question.ts';
+import type { PlanRequest } from '../../model/read-question.ts';
 import { deploymentByName, type KnownDeployment } from '../../store/deployments.ts';
 import { drawId } from '../../store/draw-id.ts';
 import type { TenantStore } from '../../store/tenant-store.ts';
@@ -55,7 +55,7 @@ export async function foresee(
 /** The request for the job that an alert starts. */
 interface JobRequest {
   deployment: KnownDeployment;
-  question: Question;
+  question: PlanRequest;
 }
 
 /**

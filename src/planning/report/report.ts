@@ -4,7 +4,7 @@ import { billOf } from '../../model/bill/statement.ts';
 import { formatDecimal, formatMoney } from '../../model/decimal.ts';
 import type { Plan } from '../../model/plan.ts';
 import { resourceUnits } from '../../model/quantity.ts';
-import type { Question } from '../../model/read-question.ts';
+import type { PlanRequest } from '../../model/read-question.ts';
 import { nodesToRemove } from '../../model/scheduling/removable.ts';
 import { refKey, workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
@@ -30,7 +30,7 @@ import {
 } from './wording.ts';
 
 /** Plans a request and every further step. The same request gives the same report by every route. */
-export async function createReport(request: Question, solve: Solve): Promise<Report> {
+export async function createReport(request: PlanRequest, solve: Solve): Promise<Report> {
   const solved = { request, plan: (await solveWithinLimits(request, solve)).plan };
   return reportOn(solved, await furtherSteps(solved, solve), await planWithoutReserve(solved, solve));
 }
@@ -90,13 +90,13 @@ export function reportOn(
   };
 }
 
-function groupChangesOf(plan: Plan, snapshot: Question['snapshot']): Pick<Report, 'groupChanges'> {
+function groupChangesOf(plan: Plan, snapshot: PlanRequest['snapshot']): Pick<Report, 'groupChanges'> {
   const groupChanges = plan.opened?.length ? nodeGroupChanges(plan, snapshot) : [];
   return groupChanges.some(({ before, after }) => after > before) ? { groupChanges } : {};
 }
 
 /** Warnings about the input: those of the conversion, and what this request makes of the snapshot. */
-export function inputWarnings({ snapshot, options }: Question): ReportWarning[] {
+export function inputWarnings({ snapshot, options }: PlanRequest): ReportWarning[] {
   const restarting = new Set(snapshot.workloads.filter(({ mode }) => mode === 'recreate').map(workloadKey));
   const excluded = (snapshot.defaults?.unsupported ?? []).filter(
     ({ workload }) => options.allowRecreate || !restarting.has(refKey(workload)),
@@ -124,7 +124,7 @@ export function inputWarnings({ snapshot, options }: Question): ReportWarning[] 
   ];
 }
 
-function warningsOf(request: Question, plan: Plan): ReportWarning[] {
+function warningsOf(request: PlanRequest, plan: Plan): ReportWarning[] {
   const own = plan.warnings.filter(({ code }) => code !== 'conversion' && code !== 'estimated-prices');
   return [...inputWarnings(request), ...own];
 }

@@ -1,7 +1,7 @@
 /** The step that lowers requests. It lists only the changes that its saving needs. */
 import { billOf } from '../../model/bill/statement.ts';
 import type { Plan } from '../../model/plan.ts';
-import type { Question } from '../../model/read-question.ts';
+import type { PlanRequest } from '../../model/read-question.ts';
 import type { Resize } from '../../model/resizes.ts';
 import { fewestResizes } from '../right-sizing/fewest.ts';
 import { requestChanges } from '../right-sizing/patches.ts';
@@ -11,7 +11,7 @@ import { type Solve, type Solved, solveWithinLimits } from '../solve-request.ts'
 import type { Step } from './format.ts';
 import { monthlyAmount, signedMoney } from './wording.ts';
 
-function resizesOf({ snapshot }: Question): readonly Resize[] {
+function resizesOf({ snapshot }: PlanRequest): readonly Resize[] {
   return snapshot.alternatives?.rightSizing?.resizes ?? [];
 }
 
@@ -19,7 +19,7 @@ function costOf({ plan }: Pick<Solved, 'plan'>): bigint {
   return signedMoney(billOf(plan).after);
 }
 
-export function lacksUsage({ snapshot }: Question): string | undefined {
+export function lacksUsage({ snapshot }: PlanRequest): string | undefined {
   const { rightSizing } = snapshot.alternatives ?? {};
   if (!rightSizing)
     return `Supply ${MIN_HISTORY_DAYS} days of usage (--prometheus URL), or VPA objects or KRR's JSON beside the dump.`;
@@ -27,7 +27,7 @@ export function lacksUsage({ snapshot }: Question): string | undefined {
   return isBlocked ? 'No request can be lowered safely.' : undefined;
 }
 
-export function rightSizeDetails(request: Question): Pick<Step, 'changes' | 'notes'> {
+export function rightSizeDetails(request: PlanRequest): Pick<Step, 'changes' | 'notes'> {
   const { snapshot } = request;
   const { notes = [] } = snapshot.alternatives?.rightSizing ?? {};
   return {
@@ -43,7 +43,7 @@ export async function withFewestChanges(
   solve: Solve,
 ): Promise<(Solved & Pick<Step, 'changes'>) | undefined> {
   const { snapshot, options } = before.request;
-  const requestWith = (some: readonly Resize[]): Question => ({
+  const requestWith = (some: readonly Resize[]): PlanRequest => ({
     snapshot: withResizes(snapshot, some),
     options,
   });

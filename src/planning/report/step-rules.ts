@@ -3,7 +3,7 @@ import { NODE_POOL } from '../../kubernetes/groups/templates.ts';
 import { inForce, targetNodes } from '../../model/options/in-force.ts';
 import { openedIn } from '../../model/options/openable.ts';
 import type { Plan } from '../../model/plan.ts';
-import type { Question } from '../../model/read-question.ts';
+import type { PlanRequest } from '../../model/read-question.ts';
 import { type Node, refKey, type Snapshot } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
 import { permittedOffers, type Solve, type Solved } from '../solve-request.ts';
@@ -14,16 +14,16 @@ export interface StepRule {
   readonly id: StepId;
   readonly title: string;
   /** What the step adds to the request. */
-  options(request: Question): StepOptions;
+  options(request: PlanRequest): StepOptions;
   /** What to supply, if the step cannot be planned. */
-  lacks?(request: Question): string | undefined;
-  risk(request: Question, plan?: Plan): string;
+  lacks?(request: PlanRequest): string | undefined;
+  risk(request: PlanRequest, plan?: Plan): string;
   /** Whether the plan makes use of the step. Otherwise a saving is only a luckier search. Default: yes. */
-  isUsed?(request: Question, plan: Plan): boolean;
+  isUsed?(request: PlanRequest, plan: Plan): boolean;
   /** What to change before `apply` can run the plan. */
   requires(plan: Plan): string | undefined;
   /** What else the step lists, whatever its result. */
-  details?(request: Question): Pick<Step, 'changes' | 'notes'>;
+  details?(request: PlanRequest): Pick<Step, 'changes' | 'notes'>;
   /** Makes a step that saves ask for less, or returns undefined if it needs nothing. @param before the request and the best plan of the step before */
   narrow?(
     before: Solved,
@@ -106,7 +106,7 @@ export function isKarpenter({ options }: Plan): boolean {
   return options.openable?.every(({ labels = {} }) => NODE_POOL in labels) ?? false;
 }
 
-function lacksOffers({ snapshot, options }: Question, kind: string, what: string): string | undefined {
+function lacksOffers({ snapshot, options }: PlanRequest, kind: string, what: string): string | undefined {
   const { alternatives } = snapshot;
   if (kind === 'standard' && options.openable?.length) return undefined;
   if (!alternatives) return `Plan from a dump, or list ${what} in the option openable.`;
@@ -116,7 +116,7 @@ function lacksOffers({ snapshot, options }: Question, kind: string, what: string
   return `Supply a catalog with ${what} that the node groups can launch (--catalog FILE).${note ? ` ${note}` : ''}`;
 }
 
-function restartRisk({ snapshot }: Question, plan?: Plan): string {
+function restartRisk({ snapshot }: PlanRequest, plan?: Plan): string {
   if (!plan) return 'Pods that cannot run twice are down while they move.';
   const restartable = new Set(snapshot.alternatives?.restartable?.map((ref) => refKey(ref)));
   const wiped = plan.slots.flatMap(({ moves }) => moves).filter(({ workload }) => restartable.has(workload));

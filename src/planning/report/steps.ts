@@ -4,7 +4,7 @@ import { billOf } from '../../model/bill/statement.ts';
 import { formatDecimal } from '../../model/decimal.ts';
 import { DEFAULT_WORK_LIMIT } from '../../model/options.ts';
 import type { Level, Plan } from '../../model/plan.ts';
-import { type Question, readQuestion } from '../../model/read-question.ts';
+import { type PlanRequest, readQuestion } from '../../model/read-question.ts';
 import { countReplicas } from '../../model/replicas/placement.ts';
 import { isRightSized } from '../right-sizing/resized.ts';
 import { type Solve, type Solved, solveWithinLimits, withPermissions } from '../solve-request.ts';
@@ -39,7 +39,7 @@ export function firstStep({ request, plan }: Solved): Step {
 
 /** How far the steps have come. */
 interface Reached {
-  readonly request: Question;
+  readonly request: PlanRequest;
   readonly options: StepOptions;
   readonly best: Plan;
   readonly figures: Figures;
@@ -118,7 +118,7 @@ async function tryStep(
 }
 
 /** The request for a short search. */
-export function briefly({ request: { snapshot, options }, plan }: Solved): Question {
+export function briefly({ request: { snapshot, options }, plan }: Solved): PlanRequest {
   const replicas = snapshot.workloads.reduce((sum, workload) => sum + countReplicas(workload), 0);
   const workLimit = Math.min(
     options.workLimit ?? DEFAULT_WORK_LIMIT,
@@ -127,7 +127,7 @@ export function briefly({ request: { snapshot, options }, plan }: Solved): Quest
   return { snapshot, options: { ...options, workLimit, savingCurve: false } };
 }
 
-function isIncluded(id: StepId, { snapshot, options }: Question): boolean {
+function isIncluded(id: StepId, { snapshot, options }: PlanRequest): boolean {
   if (id === 'restarts') return options.allowRecreate === true;
   if (id === 'right-size') return isRightSized(snapshot);
   const used = new Set(options.openable?.map(({ name }) => name));
@@ -136,7 +136,7 @@ function isIncluded(id: StepId, { snapshot, options }: Question): boolean {
 }
 
 /** Whether relaxing changed anything that a plan depends on. */
-function differs(before: Question, after: Question): boolean {
+function differs(before: PlanRequest, after: PlanRequest): boolean {
   const { snapshot, options } = after;
   const mayRestart = options.allowRecreate && !before.options.allowRecreate;
   return (
@@ -150,7 +150,7 @@ function differs(before: Question, after: Question): boolean {
 }
 
 /** The offers of a snapshot are validated as options only when they are used. */
-function faultOf(request: Question): string | undefined {
+function faultOf(request: PlanRequest): string | undefined {
   const read = readQuestion(request);
   return 'errors' in read ? `Correct the offers: ${read.errors[0].message}` : undefined;
 }

@@ -1,17 +1,17 @@
 import { canonicalBandwidth } from '../../model/canonical/bandwidth.ts';
-import type { Question } from '../../model/read-question.ts';
+import type { PlanRequest } from '../../model/read-question.ts';
 import type { LiftRule } from '../lift-rule.ts';
 
 /** Each subject is a link. Lifting removes its bandwidth limit. */
 
 const nameOf = ({ from, to }: { from: string; to: string }) => `${from} -> ${to}`;
 
-const bandwidthOf = ({ snapshot }: Question) => canonicalBandwidth(snapshot.bandwidth);
+const bandwidthOf = ({ snapshot }: PlanRequest) => canonicalBandwidth(snapshot.bandwidth);
 
 /** A snapshot without traffic has no bandwidth obstacles. */
-const hasTraffic = ({ snapshot }: Question) => snapshot.calls?.some(({ stress }) => stress !== undefined);
+const hasTraffic = ({ snapshot }: PlanRequest) => snapshot.calls?.some(({ stress }) => stress !== undefined);
 
-const free = ({ options }: Question) =>
+const free = ({ options }: PlanRequest) =>
   options.bandwidthHeadroom ? `, with ${options.bandwidthHeadroom} % reserved as headroom` : '';
 
 export const bandwidth: LiftRule = {

@@ -2,7 +2,7 @@ import { gcd } from '../../model/decimal.ts';
 import { locationOf } from '../../model/network/latency-table.ts';
 import { peakName } from '../../model/problem/observed-peaks.ts';
 import { formatUnits, resourceUnits } from '../../model/quantity.ts';
-import type { Question } from '../../model/read-question.ts';
+import type { PlanRequest } from '../../model/read-question.ts';
 import { byName, countReplicas } from '../../model/replicas/placement.ts';
 import type { Node, Workload } from '../../model/snapshot.ts';
 import { type LiftRule, withNodes } from '../lift-rule.ts';
@@ -16,7 +16,7 @@ import { peakUse } from '../peak-use.ts';
 const PODS = 'pods';
 
 /** An upper bound on the total requests of each requested resource, before and after any moves. */
-function requested({ snapshot }: Question): Map<string, bigint> {
+function requested({ snapshot }: PlanRequest): Map<string, bigint> {
   const totals = new Map<string, bigint>();
   for (const workload of snapshot.workloads) {
     const count = BigInt(countReplicas(workload));
@@ -58,7 +58,7 @@ const resourceIn = (subject: string) => subject.slice(subject.lastIndexOf(' ') +
 const locationIn = (subject: string) => subject.slice(0, subject.lastIndexOf(' '));
 
 /** Raises the capacity of every node in the location, up to the total requests. */
-function addRoom(question: Question, subjects: ReadonlySet<string>, by?: bigint): Question {
+function addRoom(question: PlanRequest, subjects: ReadonlySet<string>, by?: bigint): PlanRequest {
   const totals = [...requested(question)];
   return withNodes(question, (node) => {
     const more = totals.flatMap(([resource, total]) => {
@@ -72,7 +72,7 @@ function addRoom(question: Question, subjects: ReadonlySet<string>, by?: bigint)
 }
 
 /** The greatest common divisor of requests and capacities. Only its multiples are candidate amounts. */
-function grainOf(question: Question, resource: string): bigint {
+function grainOf(question: PlanRequest, resource: string): bigint {
   let grain = 0n;
   for (const workload of question.snapshot.workloads) {
     for (const requests of [workload.requests, ...ownRequests(workload)])

@@ -1,5 +1,5 @@
 import { resolveExclusion } from '../../model/options/taking-part.ts';
-import type { Question } from '../../model/read-question.ts';
+import type { PlanRequest } from '../../model/read-question.ts';
 import { byName, countMovable, countReplicas } from '../../model/replicas/placement.ts';
 import { workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
@@ -26,7 +26,7 @@ export const excluded: LiftRule = {
 };
 
 /** Workloads that move by recreate, when no downtime is allowed. */
-export function keptUp({ snapshot, options }: Question): string[] {
+export function keptUp({ snapshot, options }: PlanRequest): string[] {
   if (options.allowRecreate) return [];
   return snapshot.workloads
     .filter((workload) => workload.mode === 'recreate' && countReplicas(workload) > 0)
@@ -60,7 +60,7 @@ function limit(
   unit: string,
   words: string,
 ): LiftRule {
-  const given = ({ options }: Question) => options[option] ?? 0;
+  const given = ({ options }: PlanRequest) => options[option] ?? 0;
   return {
     rule,
     subjects: ({ options }) => (options[option] === undefined ? [] : [option]),
@@ -85,7 +85,7 @@ function limit(
   };
 }
 
-function mayMove({ snapshot, options }: Question) {
+function mayMove({ snapshot, options }: PlanRequest) {
   return { exclude: resolveExclusion(snapshot, options), allowRecreate: options.allowRecreate ?? false };
 }
 

@@ -1,4 +1,4 @@
-import type { Question } from '../../model/read-question.ts';
+import type { PlanRequest } from '../../model/read-question.ts';
 import { byName, countReplicas } from '../../model/replicas/placement.ts';
 import { type Call, refKey, workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
@@ -8,18 +8,22 @@ import type { LiftRule } from '../lift-rule.ts';
 
 const subjectOf = ({ from, to }: Call) => `${refKey(from)} -> ${refKey(to)}`;
 
-function callOf({ snapshot }: Question, subject: string): Call | undefined {
+function callOf({ snapshot }: PlanRequest, subject: string): Call | undefined {
   return snapshot.calls?.find((call) => subjectOf(call) === subject);
 }
 
 /** The candidate limits of a call: the known latencies above its own, ascending. */
-function higherLimits(question: Question, subject: string): number[] {
+function higherLimits(question: PlanRequest, subject: string): number[] {
   const limit = callOf(question, subject)?.maxLatencyMicroseconds ?? 0;
   const known = (question.snapshot.latency?.pairs ?? []).map(({ microseconds }) => microseconds);
   return [...new Set(known)].filter((microseconds) => microseconds > limit).sort((a, b) => a - b);
 }
 
-function withLimit({ snapshot, options }: Question, subjects: ReadonlySet<string>, limit?: number): Question {
+function withLimit(
+  { snapshot, options }: PlanRequest,
+  subjects: ReadonlySet<string>,
+  limit?: number,
+): PlanRequest {
   const calls = (snapshot.calls ?? []).map((call) => {
     if (!subjects.has(subjectOf(call))) return call;
     const { maxLatencyMicroseconds: _, ...rest } = call;

@@ -1,4 +1,4 @@
-import type { Question } from '../../model/read-question.ts';
+import type { PlanRequest } from '../../model/read-question.ts';
 import { byName, countsOf, movableCountsOf } from '../../model/replicas/placement.ts';
 import { type Replica, replicasOf } from '../../model/replicas/replicas.ts';
 import { type PlacedReplica, type Workload, workloadKey } from '../../model/snapshot.ts';
@@ -8,7 +8,7 @@ import { type LiftRule, withWorkloads } from '../lift-rule.ts';
 
 const subjectOf = (workload: Workload, node: string) => `${workloadKey(workload)} on ${node}`;
 
-function stuckOn({ snapshot }: Question, subject: string): Replica[] {
+function stuckOn({ snapshot }: PlanRequest, subject: string): Replica[] {
   for (const workload of snapshot.workloads) {
     if (!subject.startsWith(`${workloadKey(workload)} on `)) continue;
     return replicasOf(workload).filter(

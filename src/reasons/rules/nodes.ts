@@ -1,4 +1,4 @@
-import type { Question } from '../../model/read-question.ts';
+import type { PlanRequest } from '../../model/read-question.ts';
 import { byName, occupiedNodes } from '../../model/replicas/placement.ts';
 import type { Node } from '../../model/snapshot.ts';
 import { type LiftRule, withNodes } from '../lift-rule.ts';
@@ -7,7 +7,7 @@ import { type LiftRule, withNodes } from '../lift-rule.ts';
 
 const namesOf = (nodes: readonly Node[]) => nodes.map(({ name }) => name).sort(byName);
 
-function closedNodes({ snapshot }: Question): Node[] {
+function closedNodes({ snapshot }: PlanRequest): Node[] {
   const occupied = occupiedNodes(snapshot);
   return snapshot.nodes.filter(({ name, pricePerHour }) => pricePerHour === undefined && !occupied.has(name));
 }

@@ -2,7 +2,7 @@ import { gcd } from '../../model/decimal.ts';
 import { peakName } from '../../model/problem/observed-peaks.ts';
 import { requestUnits } from '../../model/problem/request-units.ts';
 import { formatUnits, resourceUnits } from '../../model/quantity.ts';
-import type { Question } from '../../model/read-question.ts';
+import type { PlanRequest } from '../../model/read-question.ts';
 import { peakedResources, peakOf } from '../../model/replicas/peaks.ts';
 import { byName, countReplicas } from '../../model/replicas/placement.ts';
 import type { Node, PlacedReplica, Workload } from '../../model/snapshot.ts';
@@ -36,7 +36,7 @@ function amountsOf(workload: Workload, resource: string): bigint[] {
   ];
 }
 
-function grainOf({ snapshot }: Question, resource: string): bigint {
+function grainOf({ snapshot }: PlanRequest, resource: string): bigint {
   const rooms = snapshot.nodes.map((node) => roomOf(node, resource) ?? 0n);
   return [...rooms, ...snapshot.workloads.flatMap((workload) => amountsOf(workload, resource))].reduce(gcd);
 }

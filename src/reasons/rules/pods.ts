@@ -1,4 +1,4 @@
-import type { Question } from '../../model/read-question.ts';
+import type { PlanRequest } from '../../model/read-question.ts';
 import { byName, countReplicas } from '../../model/replicas/placement.ts';
 import { type Workload, workloadKey } from '../../model/snapshot.ts';
 import { type LiftRule, withWorkloads } from '../lift-rule.ts';
@@ -7,7 +7,7 @@ import { type LiftRule, withWorkloads } from '../lift-rule.ts';
 
 const TERMS = 'requiredDuringSchedulingIgnoredDuringExecution';
 
-function keysWhere({ snapshot }: Question, demands: (workload: Workload) => boolean): string[] {
+function keysWhere({ snapshot }: PlanRequest, demands: (workload: Workload) => boolean): string[] {
   return snapshot.workloads
     .filter((workload) => countReplicas(workload) > 0 && demands(workload))
     .map(workloadKey)

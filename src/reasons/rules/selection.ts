@@ -1,4 +1,4 @@
-import type { Question } from '../../model/read-question.ts';
+import type { PlanRequest } from '../../model/read-question.ts';
 import { byName, countReplicas } from '../../model/replicas/placement.ts';
 import { matchesAnyTerm, requiredTerms, untolerated } from '../../model/scheduling/node-selection.ts';
 import { type Node, type Workload, workloadKey } from '../../model/snapshot.ts';
@@ -6,7 +6,7 @@ import { type LiftRule, withWorkloads } from '../lift-rule.ts';
 
 /** Lifting the rules about which nodes a workload may use. */
 
-const running = ({ snapshot }: Question) => snapshot.workloads.filter((one) => countReplicas(one) > 0);
+const running = ({ snapshot }: PlanRequest) => snapshot.workloads.filter((one) => countReplicas(one) > 0);
 const keysOf = (workloads: readonly Workload[]) => workloads.map(workloadKey).sort(byName);
 
 function isSelected({ nodeSelector = {}, affinity }: Workload, { name, labels = {} }: Node): boolean {

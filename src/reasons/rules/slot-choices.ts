@@ -1,6 +1,6 @@
 import { resolveReserve } from '../../model/options/reserve.ts';
 import { DEFAULT_KEEP_SPREAD, resolveOptions } from '../../model/options.ts';
-import type { Question } from '../../model/read-question.ts';
+import type { PlanRequest } from '../../model/read-question.ts';
 import { byName, countsOf } from '../../model/replicas/placement.ts';
 import { counted } from '../../model/values/counted.ts';
 import type { LiftRule } from '../lift-rule.ts';
@@ -12,7 +12,7 @@ type Budget = 'nodesPerSlot' | 'replicasPerSlot' | 'workloadPerSlot';
 /** Lifting removes the budget per slot. */
 function budget(rule: string, name: Budget, unit: string, words: string): LiftRule {
   /** The budget as a count. Undefined for a percentage, which differs by workload. */
-  const given = ({ snapshot, options }: Question) => {
+  const given = ({ snapshot, options }: PlanRequest) => {
     const share = resolveOptions(snapshot, options).budgets?.[name];
     return typeof share === 'number' ? share : undefined;
   };
@@ -45,7 +45,7 @@ function budget(rule: string, name: Budget, unit: string, words: string): LiftRu
   };
 }
 
-function sizes({ snapshot, options }: Question): { movable: number } {
+function sizes({ snapshot, options }: PlanRequest): { movable: number } {
   const { maxMoves: _, ...rest } = options;
   return { movable: resolveOptions(snapshot, rest).maxMoves };
 }

@@ -1,4 +1,4 @@
-import type { Question } from '../../model/read-question.ts';
+import type { PlanRequest } from '../../model/read-question.ts';
 import { byName, countReplicas } from '../../model/replicas/placement.ts';
 import { isShared, type Volume } from '../../model/scheduling/volumes.ts';
 import { type Workload, workloadKey } from '../../model/snapshot.ts';
@@ -11,7 +11,7 @@ function volumesOf({ volumes = [], replicas }: Workload): Volume[] {
   return [...volumes, ...own];
 }
 
-function keysWhere({ snapshot }: Question, has: (volume: Volume) => boolean): string[] {
+function keysWhere({ snapshot }: PlanRequest, has: (volume: Volume) => boolean): string[] {
   return snapshot.workloads
     .filter((workload) => countReplicas(workload) > 0 && volumesOf(workload).some(has))
     .map(workloadKey)
@@ -19,7 +19,11 @@ function keysWhere({ snapshot }: Question, has: (volume: Volume) => boolean): st
 }
 
 /** The request with every volume of these workloads changed. */
-function withVolumes(question: Question, subjects: ReadonlySet<string>, change: (volume: Volume) => Volume) {
+function withVolumes(
+  question: PlanRequest,
+  subjects: ReadonlySet<string>,
+  change: (volume: Volume) => Volume,
+) {
   return withWorkloads(question, (workload) => {
     if (!subjects.has(workloadKey(workload))) return workload;
     const { volumes, replicas } = workload;

@@ -5,7 +5,7 @@ import { better, evaluate, weighsPlaces } from '../levels.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import { search } from '../search/index.ts';
 import { type Attempt, attempt, unlessTooLarge } from './attempt.ts';
-import { type Question, relaxedModel, slotModel } from './model.ts';
+import { type PlanRequest, relaxedModel, slotModel } from './model.ts';
 import { phasesOf, phaseValue } from './phases.ts';
 import { bestOf, type State } from './state.ts';
 import { mostSlots } from './stop-rule.ts';
@@ -101,7 +101,7 @@ export async function doubtMaxMoves(problem: Problem, state: State, engine: Engi
   return result.work;
 }
 
-function questionOf(problem: Problem, state: State): Question {
+function questionOf(problem: Problem, state: State): PlanRequest {
   const phases = phasesOf(problem);
   const score = evaluate(problem, bestOf(state));
   const kept = phases.slice(0, state.phase).map((phase) => ({ phase, value: phaseValue(phase, score) }));

@@ -34,7 +34,7 @@ export interface Model {
 }
 
 /** What a model is to minimise, and within what. */
-export interface Question {
+export interface PlanRequest {
   readonly phase: LevelObjective;
   /** Earlier phases and the values that they have reached. */
   readonly kept: readonly { phase: LevelObjective; value: number }[];
@@ -48,7 +48,7 @@ export interface Question {
  */
 export function slotModel(
   problem: Problem,
-  question: Question,
+  question: PlanRequest,
   slots: number,
   among?: readonly Schedule[],
 ): Model {
@@ -84,7 +84,7 @@ export interface Relaxation {
 }
 
 /** The relaxation R of `stop-rule.ts`. Slots count nothing in it. @throws TooLarge */
-export function relaxedModel(problem: Problem, question: Question, relaxation: Relaxation): Model {
+export function relaxedModel(problem: Problem, question: PlanRequest, relaxation: Relaxation): Model {
   const draft = startDraft(problem, { slots: 1, relaxed: true, nonZeros: question.nonZeros });
   const price = nodeCapacity(draft).addSum(stayPrice(draft), 1).addSum(repair(draft), 1);
   const unkept = preferences(draft);

@@ -2,7 +2,7 @@ import { readClusterFiles } from '../../../client/input/cluster-files.ts';
 import { readPriceFile } from '../../../client/prices/file.ts';
 import { errorText, objectErrorText } from '../../../client/terminal/input-errors.ts';
 import { ReadError } from '../../../src/input/read-error.ts';
-import type { Question } from '../../../src/model/read-question.ts';
+import type { PlanRequest } from '../../../src/model/read-question.ts';
 import type { PolicyPin } from '../../../src/model/warnings/assumptions.ts';
 import { prepareDump, readSavedRequest } from '../../../src/planning/input.ts';
 import { mount } from './files.ts';
@@ -14,7 +14,7 @@ export interface Input {
   unpin?: PolicyPin[];
 }
 
-export interface Cluster extends Question {
+export interface Cluster extends PlanRequest {
   isDump: boolean;
 }
 

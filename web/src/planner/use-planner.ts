@@ -1,7 +1,7 @@
 import { useRef, useState } from 'preact/hooks';
 import { type BestPlan, JobFailedError, type JobMetadata } from '../../../sdk/typescript/src/index.ts';
 import type { Options } from '../../../src/model/options.ts';
-import type { Question } from '../../../src/model/read-question.ts';
+import type { PlanRequest } from '../../../src/model/read-question.ts';
 import type { Report, StepOptions } from '../../../src/planning/report/format.ts';
 import { reportOn } from '../../../src/planning/report/report.ts';
 import { withPermissions } from '../../../src/planning/solve-request.ts';
@@ -20,7 +20,7 @@ export interface Attempt {
 }
 
 export interface Run extends Required<Attempt> {
-  request: Question;
+  request: PlanRequest;
   report: Report;
 }
 
