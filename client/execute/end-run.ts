@@ -67,7 +67,7 @@ export async function endRun(
   if (left.length > 0) say(`Empty and cordoned, and billed until ${who} them: ${left.join(', ')}`);
 }
 
-/** Nodes that were empty all along are touched only when somebody is to remove nodes. */
+/** Nodes that were already empty are touched only if the run has a node remover. */
 export function idleNodes({ idle = [] }: Approval, { emptied = 'none' }: RunPolicy): readonly string[] {
   return emptied === 'none' ? [] : idle;
 }

@@ -15,7 +15,7 @@ export interface RunSlot {
   readonly emptied: readonly string[];
 }
 
-/** What the user agreed to. A repaired plan stays within it. */
+/** The limits that the user approved. A repaired plan stays within them. */
 export interface Approval {
   /** Nodes to empty. */
   readonly drain: readonly string[];
@@ -71,7 +71,7 @@ export function project(snapshot: Snapshot, slots: readonly RunSlot[]): Snapshot
   return applyPlan(snapshot, { slots: slots.map(({ moves }) => ({ moves: [...moves] })) });
 }
 
-/** What the slots alone imply, as for journals of version 0.1 and for rollbacks. */
+/** The approval that the slots alone imply, for journals of version 0.1 and for rollbacks. */
 export function impliedApproval(slots: readonly RunSlot[], extraMoves?: number): Approval {
   const moves = movesOf(slots);
   return {

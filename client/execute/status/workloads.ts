@@ -3,7 +3,7 @@ import type { Stage } from '../decide/step.ts';
 import { fatalReason, isGated, isLive, isReady, moveOf, uidOf, unschedulable } from '../observe/pods.ts';
 import type { Group, PodMove } from '../plan/group.ts';
 
-/** What a replica waits for. */
+/** The reason that a move is waiting. */
 export interface Wait {
   readonly text: string;
   /** When the wait began, by the pod's timestamps. */
