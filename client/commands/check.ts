@@ -1,4 +1,6 @@
 import { recordAt } from '../../src/input/record.ts';
+import { billOf } from '../../src/model/bill/statement.ts';
+import type { CheckAnswer } from '../../src/model/check/answer.ts';
 import { Options, resolveOptions } from '../../src/model/options.ts';
 import { Plan, PlanClaim } from '../../src/model/plan.ts';
 import { type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
@@ -44,6 +46,7 @@ ${OUTPUT_HELP}`,
     // As in `apply`, a live pod may have been replaced by another replica. A file is judged by the names as given.
     const plan = claimed(cluster.origin === 'cluster' ? { ...stated, slots } : stated, snapshot);
     const answer = await plannerFor(values, terminal.env).check({ snapshot, plan });
+    if (answer.valid && !shortfall) warnOfOtherBill(document, answer, warner(terminal));
     terminal.out(
       format({ ...answer, ...(shortfall && { shortfall }) }, () => {
         if (answer.valid && shortfall) return `${shortfall}\n`;
@@ -55,6 +58,15 @@ ${OUTPUT_HELP}`,
     return answer.valid && !shortfall ? 0 : 1;
   },
 };
+
+/** Only the moves decide whether a plan holds, because its figures may be for an earlier state of the cluster. */
+function warnOfOtherBill(document: unknown, { recomputed }: CheckAnswer, warn: (text: string) => void): void {
+  const plan = Plan.safeParse(document).data;
+  if (!plan) return;
+  const [stated, actual] = [plan, recomputed].map((each) => billOf(each).after);
+  if (stated !== actual)
+    warn(`The plan states a bill of ${stated} per hour, but its moves lead to ${actual}.`);
+}
 
 /** The moves, and the options resolved for today's snapshot. The plan's figures were for another one. */
 function claimed({ slots, options, reserve }: PlanClaim, snapshot: Snapshot): PlanClaim {

@@ -17,6 +17,9 @@ export function nextCommands(
   if (next.action === 'plan-cluster') return text(next.message, words);
   // URLs may carry passwords.
   const again = ['restow', 'plan', ...argv.map((arg) => arg.replace(/\w+:\/\/.*/s, withoutCredentials))];
+  // With --right-size, the patches would hold every possible change instead of the needed ones.
+  if (next.action === 'patch')
+    return text(next.message, [...again.filter((arg) => arg !== '--right-size'), ...words.slice(2)]);
   if (next.action !== 'apply') return text(next.message, [...again, ...words.slice(2)]);
   const source = { ...values, prices: pricesFileOf(values) };
   const shared = (['kubeconfig', 'context', 'prices', 'network'] as const).flatMap((flag) =>

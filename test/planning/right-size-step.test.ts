@@ -96,6 +96,7 @@ test('the command prints the patches, also from a saved snapshot, and never offe
   const { text } = await restow('plan', ...inputs, '--right-size');
   expect(text).toContain('2 → 1 node');
   expect(text).not.toContain('restow apply');
+  expect(text).toMatch(/Next (?!.*--right-size).*-o patches/);
 });
 
 test.each([

@@ -20,7 +20,10 @@ export async function releaseStranded(batch: BatchContext, groups: readonly Grou
       await act(batch, group, { do: 'release', pod }).catch(throwUnlessOutdated);
 }
 
-/** A method steers the pods that it expects as soon as they appear. Creation times are rounded down to seconds. */
+/**
+ * A move binds its own gated pod at once, so one that waits this long belongs to no move. Creation times have
+ * whole seconds.
+ */
 const OVERDUE_MS = 3_000;
 
 /** Releases the gated pods that their owner wants and that the method's next steps ignore. */

@@ -48,10 +48,13 @@ const running = new WeakMap<Uint8Array, { problem: Problem; run: Run }>();
 
 /** Slots that the search uses at most: chains of more are rare, and every slot costs time and memory. */
 const MOST_SLOTS = 4;
-/** The same with side rules, which may let few replicas move at once. */
+/** The same under topology rules or budgets, which may let only a few replicas move at once. */
 const MOST_NARROW_SLOTS = 200;
 /** Tries of one iteration. */
 const TRIES = 20;
+/** Work units for one change of the schedule, and for the fixed part of one try. */
+const WORK_PER_CHANGE = 2.5;
+const WORK_PER_TRY = 80;
 /** The search ends after this many unsuccessful tries in a row, plus so many per node. */
 const IDLE_TRIES_PER_NODE = 20;
 const IDLE_TRIES = 200;
@@ -191,8 +194,9 @@ class Run {
       if (this.#problem.communication) again = this.#startAgain(search);
       else state.done = true;
     }
-    const steps = (draft.changes - changes) * 2.5 + (draft.evaluations - evaluations) + (draft.asked - asked);
-    return Math.ceil(steps + again + TRIES * 80);
+    const steps =
+      (draft.changes - changes) * WORK_PER_CHANGE + (draft.evaluations - evaluations) + (draft.asked - asked);
+    return Math.ceil(steps + again + TRIES * WORK_PER_TRY);
   }
 
   /** Saves the best plan as `rival` and continues from a perturbed copy. @returns the work spent */
@@ -212,7 +216,7 @@ class Run {
     const draft = scheduleStateOf(problem, rowsOf(from), slots);
     this.#search = { ...search, draft };
     if (!state.done) shake(this.#search);
-    return problem.groups + draft.changes * 2.5;
+    return problem.groups + draft.changes * WORK_PER_CHANGE;
   }
 
   #searchOf(): Search {

@@ -26,18 +26,19 @@ export function repack(search: Search, node: number, into: readonly number[]): b
   const { draft } = search;
   const before = draft.score();
   const mark = draft.mark();
-  const loose: Loose = { groups: [], homeless: new Set([node]) };
+  const loose: Loose = { groups: [], toEmpty: new Set([node]) };
   for (const target of [...into, node]) collect(draft, target, loose, false);
   for (const target of [...into, node]) collect(draft, target, loose, true);
-  const isPacked =
-    draft.arrived[node] === 0 &&
-    sendOff(
+  const isClear = draft.arrived[node] === 0;
+  if (isClear) {
+    evictStranding(
       search,
-      into.filter((target) => !loose.homeless.has(target)),
+      into.filter((target) => !loose.toEmpty.has(target)),
       into,
-    ) &&
-    leaveNode(search, node, loose) &&
-    pack(search, loose.groups, into);
+    );
+    unassignAll(search, node, loose);
+  }
+  const isPacked = isClear && pack(search, loose.groups, into);
   if (isPacked && better(draft.problem, draft.score(), before)) {
     draft.settle();
     return true;
@@ -51,40 +52,39 @@ interface Loose {
   /** The group of each. */
   readonly groups: number[];
   /** Nodes that must be emptied again, because the plan had emptied them before the ruin. */
-  readonly homeless: Set<number>;
+  readonly toEmpty: Set<number>;
 }
 
 /** Cancels moves to a node. `chained` selects those whose source also receives replicas, or the others. */
-function collect(draft: ScheduleState, target: number, { groups, homeless }: Loose, chained: boolean): void {
+function collect(draft: ScheduleState, target: number, { groups, toEmpty }: Loose, chained: boolean): void {
   for (const [group, , slot, count] of draft.rows.arriving(target)) {
     const source = draft.problem.groupNode[group];
     if (draft.arrived[source] > 0 !== chained) continue;
-    if (draft.hosted[source] === 0) homeless.add(source);
+    if (draft.hosted[source] === 0) toEmpty.add(source);
     for (let i = 0; i < count && draft.takeBack(group, target, slot); i++)
-      if (homeless.has(source)) groups.push(group);
+      if (toEmpty.has(source)) groups.push(group);
   }
 }
 
 /** Unassigns all replicas on the node, including those whose moves were cancelled. */
-function leaveNode({ draft, groups }: Search, node: number, loose: Loose): boolean {
+function unassignAll({ draft, groups }: Search, node: number, loose: Loose): void {
   const { groupNode } = draft.problem;
   const others = loose.groups.filter((group) => groupNode[group] !== node);
   const own = Array.from(groups.on(node)).flatMap((group) =>
     new Array<number>(draft.left[group]).fill(group),
   );
   loose.groups.splice(0, loose.groups.length, ...others, ...own);
-  return true;
 }
 
-/** Most replicas that are sent off one node. */
-const MOST_SENT = 4;
+/** The most replicas that one try evicts from a node. */
+const MAX_EVICTIONS = 4;
 
 /** Evicts in slot 1 the replicas that request much of a node's scarcest resource and little of its most plentiful one. */
-function sendOff(search: Search, from: readonly number[], into: readonly number[]): boolean {
+function evictStranding(search: Search, from: readonly number[], into: readonly number[]): void {
   const { draft, groups, rng } = search;
   const { problem } = draft;
   for (const node of from) {
-    const most = rng.below(MOST_SENT + 1);
+    const most = rng.below(MAX_EVICTIONS + 1);
     if (most === 0) continue;
     const relief = rng.below(2)
       ? reliefOf(search, node)
@@ -97,7 +97,6 @@ function sendOff(search: Search, from: readonly number[], into: readonly number[
       if (slot === 1) draft.move(group, target, 1, 1);
     }
   }
-  return true;
 }
 
 /** A replica's share of the node's scarcest resource less its share of the most plentiful one. */

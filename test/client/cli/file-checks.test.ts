@@ -53,3 +53,13 @@ test('says what is wrong with the prices', async () => {
 test('help lists the report formats', async () => {
   expect((await restow('plan', '--help')).text).toContain('html, markdown or patches');
 });
+
+test('check says when the stated bill is not the one that the moves lead to', async () => {
+  const snapshot = 'examples/hand/snapshot.json';
+  const plan = JSON.parse((await restow('plan', snapshot, '--json')).out);
+  expect(await restow('check', file(plan), snapshot)).toMatchObject({ code: 0, err: '' });
+  const edited = file({ ...plan, bill: { ...plan.bill, after: '1' } });
+  expect((await restow('check', edited, snapshot)).err).toContain(
+    'states a bill of 1 per hour, but its moves lead to 2',
+  );
+});
