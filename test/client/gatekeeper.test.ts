@@ -27,17 +27,14 @@ test.each([
   // A batch that already gates pods needs the gate to finish.
   { given: { adopt: true }, slot: 'with --adopt', begun: undefined },
   { given: { adopt: true, swept: 40 }, slot: 'with --adopt', begun: '--unguarded' },
-])(
-  'with $given, pods are gated only if a sweeper would release them',
-  async ({ given, slot, begun }) => {
-    const gatekeeper = await keeper(given);
-    const [objection, risk] = [await gatekeeper.objection(), await gatekeeper.riskOf()];
-    if (slot === undefined) expect(objection).toBeUndefined();
-    else expect(objection).toContain(slot);
-    if (begun === undefined) expect(risk).toBeUndefined();
-    else expect(risk).toContain(begun);
-  },
-);
+])('with $given, pods are gated only if a sweeper would release them', async ({ given, slot, begun }) => {
+  const gatekeeper = await keeper(given);
+  const [objection, risk] = [await gatekeeper.objection(), await gatekeeper.riskOf()];
+  if (slot === undefined) expect(objection).toBeUndefined();
+  else expect(objection).toContain(slot);
+  if (begun === undefined) expect(risk).toBeUndefined();
+  else expect(risk).toContain(begun);
+});
 
 test('a sweeper guards only its own namespaces', async () => {
   const lease = {

@@ -29,27 +29,24 @@ function through(world: World, group: Group, stage: Stage, random: Random): void
 }
 
 describe('a Deployment whose replicas move', () => {
-  test.each(METHODS)(
-    'by %s never lacks a replica and ends as planned, in any order of events',
-    (method) => {
-      for (let seed = 1; seed <= 400; seed++) {
-        const random = drawn(seed);
-        const nodes = Array.from({ length: random.int(1, 5) }, (_, i) => `from-${i}`);
-        const world = new World(random, nodes);
-        const group = groupOf(world, random.int(1, nodes.length), method);
-        const isUndone = random.chance(1 / 3);
-        if (!isUndone || random.chance(0.5)) through(world, group, 'arrive', random);
-        through(world, group, isUndone ? 'undo' : 'leave', random);
-        for (let turn = 0; turn < 20; turn++) {
-          world.look();
-          world.control();
-          world.run();
-        }
-        const moved = isUndone ? [] : group.errands;
-        const expected = [...nodes.slice(moved.length), ...moved.map(({ to }) => to)];
-        expect(world.pods.map(({ spec }) => spec?.nodeName).sort(), `seed ${seed}`).toEqual(expected.sort());
-        expect(world).toMatchObject({ replicas: nodes.length, mark: undefined });
+  test.each(METHODS)('by %s never lacks a replica and ends as planned, in any order of events', (method) => {
+    for (let seed = 1; seed <= 400; seed++) {
+      const random = drawn(seed);
+      const nodes = Array.from({ length: random.int(1, 5) }, (_, i) => `from-${i}`);
+      const world = new World(random, nodes);
+      const group = groupOf(world, random.int(1, nodes.length), method);
+      const isUndone = random.chance(1 / 3);
+      if (!isUndone || random.chance(0.5)) through(world, group, 'arrive', random);
+      through(world, group, isUndone ? 'undo' : 'leave', random);
+      for (let turn = 0; turn < 20; turn++) {
+        world.look();
+        world.control();
+        world.run();
       }
-    },
-  );
+      const moved = isUndone ? [] : group.errands;
+      const expected = [...nodes.slice(moved.length), ...moved.map(({ to }) => to)];
+      expect(world.pods.map(({ spec }) => spec?.nodeName).sort(), `seed ${seed}`).toEqual(expected.sort());
+      expect(world).toMatchObject({ replicas: nodes.length, mark: undefined });
+    }
+  });
 });

@@ -44,8 +44,10 @@ async function outputOf(commands: string, cwd: string): Promise<string> {
 
 function matches(language: string, shown: string, output: string): boolean {
   if (language === 'json') return isDeepStrictEqual(JSON.parse(shown), JSON.parse(output));
-  const parts = shown.split(/^…\n/m).map((part) => RegExp.escape(part));
-  return new RegExp(`^${parts.join('(?:.*\\n)*')}$`).test(output.replace(/ +$/gm, ''));
+  const parts = shown
+    .split(/^…\n/m)
+    .map((part) => part.replace(/[^\w\s]/gu, (sign) => `\\u{${sign.codePointAt(0)?.toString(16)}}`));
+  return new RegExp(`^${parts.join('(?:.*\\n)*')}$`, 'u').test(output.replace(/ +$/gm, ''));
 }
 
 /** Output that was cut at the end stays cut to the same length. */
