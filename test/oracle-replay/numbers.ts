@@ -47,7 +47,10 @@ function percent(before: bigint, saved: bigint): string {
   return text(hundredths * 10n ** 10n);
 }
 
-type Numbers = Pick<Plan, 'cost' | 'downtime' | 'calls' | 'communication' | 'placement' | 'returnable'> & {
+type Numbers = Pick<
+  Plan,
+  'cost' | 'bill' | 'downtime' | 'calls' | 'communication' | 'placement' | 'returnable'
+> & {
   slots: Omit<Plan['slots'][number], 'moves'>[];
   objective: Omit<Plan['objective'], 'levels'>;
   levels: { name: Plan['objective']['levels'][number]['name']; value: string }[];
@@ -103,6 +106,14 @@ export function numbersOf(deployed: Deployed): Numbers {
       saved: text(before - after),
       savedPercent: percent(before, before - after),
       peak: text(peak),
+    },
+    // These snapshots have neither commitments nor traffic prices; test/bill covers those.
+    bill: {
+      before: text(before),
+      after: text(after),
+      saved: text(before - after),
+      savedPercent: percent(before, before - after),
+      nodes: { before: text(before), after: text(after) },
     },
     slots: slots.map((slot, i) => ({
       emptied: names.filter(

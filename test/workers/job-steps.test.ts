@@ -36,7 +36,7 @@ async function start(replaced: Partial<Runner> = {}, asked: PlanRequest = questi
   const runner: Runner = {
     db: env.DB,
     // So little work a step that there are several.
-    solveStep: (asked, before, units) => solveStep(asked, engine, 'v1', before, units ?? 100_000),
+    solveStep: (asked, before, units) => solveStep(asked, engine, 'v1', before, units ?? 10_000),
     solverVersion: 'v1',
     now: () => clock.now,
     newId: () => crypto.randomUUID(),
@@ -159,9 +159,11 @@ describe('steps that die', () => {
     clock.now += LEASE;
   }
 
-  test('twice are done atom by atom, and the plan is not kept as the answer', async () => {
+  test('twice are done one iteration at a time, and the plan is not kept as the answer', async () => {
     const units: (number | undefined)[] = [];
-    const { clock, runner } = await start();
+    // The default strategy proves this snapshot within one short step.
+    const options = { strategy: 'search' } as const;
+    const { clock, runner } = await start({}, { snapshot, options });
     const watched: Runner = {
       ...runner,
       solveStep: (asked, before, each) => {
@@ -174,12 +176,13 @@ describe('steps that die', () => {
     await finish(watched, { ...first, step: 2 });
     expect(new Set(units)).toEqual(new Set([1]));
     expect(units.length).toBeGreaterThan(2);
-    expect(withoutWork(await jobText(store, 'job_1', 'plan'))).toEqual(withoutWork(answer));
+    const { plan } = await solve(snapshot, options, engine, 'v1');
+    expect(withoutWork(await jobText(store, 'job_1', 'plan'))).toEqual({ ...plan, work: 0 });
     await expectOneEnd('succeeded');
     expect((await jobById(store, 'job_1'))?.planId).toBeNull();
   });
 
-  test('as a single atom, too, end the job with its best plan, if there is one', async () => {
+  test('as a single iteration, too, end the job with its best plan, if there is one', async () => {
     for (const [before, state] of [
       [1, 'stopped'],
       [0, 'failed'],
