@@ -26,6 +26,8 @@ export interface RunningServer {
 const SHUTDOWN_GRACE_MS = 5_000;
 /** Longer than the 60 seconds for which load balancers commonly reuse a connection. */
 const KEEP_ALIVE_MS = 75_000;
+/** The longest valid query is 120 kB once it is percent-encoded. Node's default would answer it with a bare 431. */
+const MAX_HEADER_BYTES = 192 * 1024;
 
 /** @throws RangeError for invalid settings */
 export async function startServer({
@@ -52,7 +54,10 @@ export async function startServer({
     const listener = getRequestListener((request) => runtime.fetch(withForwardedScheme(request)), {
       overrideGlobalObjects: false,
     });
-    const http = createServer({ keepAliveTimeout: KEEP_ALIVE_MS }, listener).listen(port, host);
+    const http = createServer(
+      { keepAliveTimeout: KEEP_ALIVE_MS, maxHeaderSize: MAX_HEADER_BYTES },
+      listener,
+    ).listen(port, host);
     await once(http, 'listening');
     opened.push({ close: () => drain(http) });
     runtime.start();

@@ -144,3 +144,22 @@ test('a solver thread that dies fails only its own call', async () => {
   const results = await Promise.allSettled([pool.solve(null as never, {}), pool.solve(snapshot, {})]);
   expect(results).toMatchObject([{ status: 'rejected' }, { value: { plan: { cost: { after: '2' } } } }]);
 });
+
+test('a long query gets an answer from the API, not from Node', async () => {
+  const server = await startServer({
+    host: '127.0.0.1',
+    port: 0,
+    data,
+    threads: 1,
+    env: { KEYS: 'off' },
+    log: () => {},
+  });
+  onTestFinished(() => server.close());
+  const post = (options: string) =>
+    fetch(`${server.url}/v1/reports?options=${encodeURIComponent(options)}`, {
+      method: 'POST',
+      body: JSON.stringify(snapshot),
+    });
+  expect((await post(`{${' '.repeat(9_000)}}`)).status).toBe(200);
+  expect(await (await post('è'.repeat(10_001))).json()).toMatchObject({ status: 400 });
+});
