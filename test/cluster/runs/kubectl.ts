@@ -74,6 +74,7 @@ const LIMITS = {
       { from: 'dear', to: 'less-dear', microseconds: 10 },
       { from: 'cheap', to: 'less-dear', microseconds: 1000 },
       { from: 'cheap', to: 'dear', microseconds: 1000 },
+      ...['dear', 'less-dear', 'cheap'].map((to) => ({ from: 'cheap-too', to, microseconds: 1000 })),
     ],
   },
   calls: [{ from: 'scaled', to: 'adopted', maxLatencyMicroseconds: 100 }],
