@@ -146,28 +146,30 @@ function resizeOf(
   const { owner, workloads, spec, recommended, autoscalers } = candidate;
   const containers = runningContainers(spec);
   const current = new Map(containers.map((container) => [container.name, requestOf(container, resource)]));
+  const before = podRequest(spec, resource, current);
   const wanted = new Map(current);
   // A patch cannot reach a container that admission injects.
   const inTemplate = new Set(runningContainers(owner.object.spec?.template?.spec).map(({ name }) => name));
   for (const container of containers.filter(({ name }) => inTemplate.has(name))) {
     const lower = lowerRequest(candidate, container, resource, index);
     if (lower === undefined) continue;
-    const obstacle = recommended.get(container.name)?.obstacle ?? obstacleOf(candidate, resource, current);
+    const obstacle = recommended.get(container.name)?.obstacle ?? obstacleOf(candidate, resource, before);
     if (obstacle) block(obstacle);
     else wanted.set(container.name, lower);
   }
-  if (podRequest(spec, resource, wanted) === podRequest(spec, resource, current)) return undefined;
+  if (podRequest(spec, resource, wanted) === before) return undefined;
   const scaled = keepScalePoint(autoscalers, resource, current, wanted);
   if (!scaled) block('autoscaler');
   const { requests = current, autoscaler } = scaled ?? {};
-  if (podRequest(spec, resource, requests) === podRequest(spec, resource, current)) return undefined;
+  const after = podRequest(spec, resource, requests);
+  if (after === before) return undefined;
   return {
     kind: owner.kind,
     namespace: owner.namespace,
     name: owner.name,
     workloads: workloads.map(workloadKey),
     resource,
-    request: formatUnits(resource, podRequest(spec, resource, requests)),
+    request: formatUnits(resource, after),
     containers: containers.flatMap((container) => {
       const { name } = container;
       const [from, to] = [current, requests].map((each) => quantityText(resource, each.get(name) ?? 0n));
@@ -214,10 +216,11 @@ function admittedMinimums(
     });
 }
 
+/** @param request the pod's current request of the resource */
 function obstacleOf(
   { owner, workloads, spec }: Candidate,
   resource: Resource,
-  current: Requests,
+  request: bigint,
 ): Obstacle | undefined {
   if (controllerOf(owner.object)) return 'operated';
   if (Object.keys(recordAt(spec, 'resources')).length > 0) return 'pod-level';
@@ -225,7 +228,6 @@ function obstacleOf(
     RESOURCES.every((each) => unitsIn(container.resources?.limits, each) === requestOf(container, each)),
   );
   if (isGuaranteed) return 'guaranteed';
-  const request = podRequest(spec, resource, current);
   const isSettled = workloads
     .flatMap(({ requests, replicas }) => [
       requests,
