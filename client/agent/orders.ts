@@ -7,7 +7,7 @@ import type { Connection, Kube } from '../cluster/kube.ts';
 import { type ClusterState, read } from '../cluster/source.ts';
 import type { RunContext } from '../execute/context.ts';
 import { endRun } from '../execute/end-run.ts';
-import { execute, takenOver } from '../execute/executing.ts';
+import { execute, takeOverJournal } from '../execute/executing.ts';
 import { finish } from '../execute/finish.ts';
 import { Journal, type RunSpec } from '../execute/journal/journal.ts';
 import type { Lease } from '../execute/journal/lease.ts';
@@ -67,7 +67,7 @@ export class Orders {
     if (journal?.progress.run !== order.run) return this.#report(order);
     const { paused } = journal.progress;
     if (paused === undefined)
-      return this.#work(order, takenOver, async (run, context) => {
+      return this.#work(order, takeOverJournal, async (run, context) => {
         await run.carryOut();
         const moves = await this.#coolDown(context.journal.runSpec);
         // The service books the whole promised saving for an applied plan, so a shortfall is a failure.
@@ -80,7 +80,7 @@ export class Orders {
       return 'waiting';
     }
     // No user is present to resolve a pause, so the run ends. The next cycle plans from the resulting cluster.
-    return this.#work(order, takenOver, async (run, context) => {
+    return this.#work(order, takeOverJournal, async (run, context) => {
       await run.finishSlot(true);
       const { slot } = context.journal.progress;
       const done = `ended after ${slot} of ${journal.runSpec.slots.length} slots: ${paused}`;

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ApiError, throwUnlessOutdated } from '../cluster/api-error.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { withoutGate } from '../execute/act/act.ts';
-import { armedGates, gateApi, openGates } from '../execute/act/gate.ts';
+import { deleteBindings, gateApi, listBindings } from '../execute/act/gate.ts';
 import { Lease } from '../execute/journal/lease.ts';
 import { covers, sweeperElection } from '../execute/journal/sweeper-lease.ts';
 import { isGated, isLive, podPath, podsWithoutNode } from '../execute/observe/pods.ts';
@@ -15,9 +15,9 @@ import { isGated, isLive, podPath, podsWithoutNode } from '../execute/observe/po
 export async function sweep(kube: Kube, namespaces: readonly string[] = ['*']): Promise<string[]> {
   const api = await gateApi(kube);
   if (api !== undefined) {
-    const armed = await armedGates(kube, api);
+    const armed = await listBindings(kube, api);
     if (await Lease.isTaken(kube)) return [];
-    await openGates(kube, api, armed);
+    await deleteBindings(kube, api, armed);
   }
   // Pods are checked even without a binding, because a client may have crashed after deleting it.
   const gated = (await podsWithoutNode(kube)).filter(

@@ -3,9 +3,9 @@ import { Plan } from '../../src/model/plan.ts';
 import { rebind } from '../../src/planning/rebind.ts';
 import type { ClusterState } from '../cluster/source.ts';
 import type { RunSpec } from '../execute/journal/journal.ts';
-import { approve, movesOf, project } from '../execute/plan/approval.ts';
+import { afterSlots, approve, movesOf } from '../execute/plan/approval.ts';
 import { placementOf, runSpecOf } from '../execute/plan/run-spec.ts';
-import { lastingOptions } from '../execute/plan/slot-check.ts';
+import { perSlotOptions } from '../execute/plan/slot-check.ts';
 import type { AgentConfig } from './config.ts';
 import type { Order } from './ledger.ts';
 import { objections } from './policy.ts';
@@ -34,7 +34,7 @@ export function validatePlan(
   const plan = read.data;
   const refused = objections({ ...policy, movesPerSlot: undefined }, plan.slots, movedToday);
   if (refused.length > 0) return `the plan violates the agent's policy: ${refused.join('; ')}`;
-  const { ignorePriorityBelow: _, ...kept } = lastingOptions(plan);
+  const { ignorePriorityBelow: _, ...kept } = perSlotOptions(plan);
   const options = { ...kept, allowRecreate: policy.allowRecreate ?? false };
   const moves = movesOf(plan.slots);
   const known = new Set(withOpenable(snapshot, plan.options.openable).nodes.map(({ name }) => name));
@@ -61,7 +61,10 @@ export function validatePlan(
   return {
     commission: { ...runSpecOf({ ...plan, slots }, snapshot, prices), options, terms: runPolicy, approval },
     places: Object.fromEntries(
-      placementOf(movesOf(bound), project(snapshot, bound)).map(({ workload, nodes }) => [workload, nodes]),
+      placementOf(movesOf(bound), afterSlots(snapshot, bound)).map(({ workload, nodes }) => [
+        workload,
+        nodes,
+      ]),
     ),
     moves: moves.length,
   };

@@ -1,12 +1,12 @@
 import { collect } from '../cluster/collect.ts';
 import { Kube } from '../cluster/kube.ts';
-import { openAllGates } from '../execute/act/gate.ts';
-import { EXECUTION_FLAGS, EXECUTION_HELP, execute, takenOver } from '../execute/executing.ts';
+import { deleteAllBindings } from '../execute/act/gate.ts';
+import { EXECUTION_FLAGS, EXECUTION_HELP, execute, takeOverJournal } from '../execute/executing.ts';
 import { finish } from '../execute/finish.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { Lease } from '../execute/journal/lease.ts';
 import { removeUnused } from '../execute/nodes/remove-nodes.ts';
-import { remnantsOf, takeBack, titlesOf } from '../execute/observe/remnants.ts';
+import { remnantsOf, removeRemnants, titlesOf } from '../execute/observe/remnants.ts';
 import { Failure } from '../terminal/failure.ts';
 import { readFlags } from '../terminal/flags.ts';
 import type { Terminal } from '../terminal/terminal.ts';
@@ -28,7 +28,7 @@ ${EXECUTION_HELP}`,
     const { values } = readFlags(argv, FLAGS);
     const kube = new Kube(values);
     if ((await Journal.read(kube)) === undefined) return tidyUp(kube, values['take-over'] ?? false, terminal);
-    return execute(values, terminal, takenOver, async (run, context) => {
+    return execute(values, terminal, takeOverJournal, async (run, context) => {
       await run.finishSlot(true);
       const { progress, runSpec } = context.journal;
       await removeUnused(context, await cleanupCommand(context.journal, values, terminal));
@@ -47,8 +47,8 @@ async function tidyUp(kube: Kube, isForced: boolean, terminal: Terminal): Promis
   if (titles.length === 0) throw new Failure('no run in progress');
   const lease = await Lease.take(kube, isForced);
   try {
-    await openAllGates(kube);
-    await takeBack(kube, remnants);
+    await deleteAllBindings(kube);
+    await removeRemnants(kube, remnants);
   } finally {
     await lease.release(true);
   }

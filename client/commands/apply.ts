@@ -8,7 +8,7 @@ import { readNetwork } from '../cluster/network.ts';
 import { assumedBy, pricesFrom, readFile, seen } from '../cluster/source.ts';
 import { isAllowed } from '../doctor/rights.ts';
 import { oldVersion } from '../doctor/server.ts';
-import { rehearsalText, rehearse } from '../execute/act/dry-run.ts';
+import { dryRunFirstSlot, dryRunText } from '../execute/act/dry-run.ts';
 import { Gatekeeper } from '../execute/act/gatekeeper.ts';
 import { endRun, idleNodes } from '../execute/end-run.ts';
 import { EXECUTION_FLAGS, EXECUTION_HELP, execute } from '../execute/executing.ts';
@@ -89,7 +89,7 @@ ${EXECUTION_HELP}`,
     if (dryRun === 'client') return repaired.skipped.size > 0 ? 1 : 0;
     if (plan.slots.length === 0 && idleNodes(approval, terms).length === 0) return 0;
     if (dryRun === 'server') {
-      const objections = await rehearse(
+      const objections = await dryRunFirstSlot(
         new Kube(values, { isDryRun: true }),
         runSpec,
         groupsOf(repaired.slots[0]?.moves ?? [], '', collected, ungated),
@@ -97,7 +97,7 @@ ${EXECUTION_HELP}`,
         ungated === undefined ? gatekeeper.api : undefined,
         (namespace) => isAllowed(kube, { group: '', resource: 'pods', verb: 'create', namespace }),
       );
-      terminal.out(rehearsalText(objections));
+      terminal.out(dryRunText(objections));
       return objections.every(({ isPassing }) => isPassing) ? 0 : 1;
     }
     await requireYes(`Apply ${counted(movesOf(remaining).length, 'moves')}?`, values.yes, terminal);

@@ -1,6 +1,6 @@
 import { commandsOf, removalCommand, type TermsValues, termsOf } from '../between/run-policy.ts';
 import type { Kube } from '../cluster/kube.ts';
-import { runOf, takenOver } from '../execute/executing.ts';
+import { requireJournal, takeOverJournal } from '../execute/executing.ts';
 import type { Journal } from '../execute/journal/journal.ts';
 import type { Lease } from '../execute/journal/lease.ts';
 import { Failure } from '../terminal/failure.ts';
@@ -27,7 +27,7 @@ export function consented(
   terminal: Terminal,
 ): (kube: Kube, lease: Lease) => Promise<Journal> {
   return async (kube, lease) => {
-    const before = (await runOf(kube)).runSpec.terms ?? {};
+    const before = (await requireJournal(kube)).runSpec.terms ?? {};
     const terms = termsOf(values, before);
     const commands = commandsOf(terms).filter(
       (each) => ![values.health, values.emptied, values.open].includes(each),
@@ -37,7 +37,7 @@ export function consented(
       throw new Failure(
         `the run's stored commands were not confirmed (${commands.join('; ')}); pass --yes to run them on this machine`,
       );
-    const journal = await takenOver(kube, lease);
+    const journal = await takeOverJournal(kube, lease);
     if (JSON.stringify(terms) !== JSON.stringify(before)) await journal.amend(terms);
     return journal;
   };

@@ -3,7 +3,7 @@ import { yamlText } from '../../src/input/yaml.ts';
 import { agentConfig } from '../agent/config.ts';
 import { Kube } from '../cluster/kube.ts';
 import { CONNECTION_FLAGS, readFile } from '../cluster/source.ts';
-import { openAllGates } from '../execute/act/gate.ts';
+import { deleteAllBindings } from '../execute/act/gate.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { isSweeperAlive } from '../execute/journal/sweeper-lease.ts';
 import { install as make, policyVersion, uninstall as remove, staleBindings } from '../install/apply.ts';
@@ -110,7 +110,7 @@ ${HELP}`,
       throw new Failure(`run ${run} is not finished; resume, roll back or abort it first`);
     await requireYes(`Remove from ${kube.title}: ${titles(objects)}?`, values.yes, terminal);
     // Bound to the policy of a later installation, they would gate pods again.
-    await openAllGates(kube);
+    await deleteAllBindings(kube);
     objects.push(...(await staleBindings(kube, accountsOf(objects), objects)));
     terminal.say(`Removed: ${titles(await remove(kube, objects))}`);
     return 0;

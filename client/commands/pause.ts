@@ -1,6 +1,6 @@
 import { Kube } from '../cluster/kube.ts';
 import { CONNECTION_FLAGS } from '../cluster/source.ts';
-import { runOf } from '../execute/executing.ts';
+import { requireJournal } from '../execute/executing.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { readFlags } from '../terminal/flags.ts';
 import type { Command } from './command.ts';
@@ -11,7 +11,7 @@ export const pause: Command = {
   flags: CONNECTION_FLAGS,
   async run(argv, terminal) {
     const kube = new Kube(readFlags(argv, CONNECTION_FLAGS).values);
-    await runOf(kube);
+    await requireJournal(kube);
     await Journal.requestAction(kube, 'pause');
     terminal.say('The run will pause after its current slot');
     return 0;

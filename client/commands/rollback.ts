@@ -1,7 +1,7 @@
 import { counted } from '../../src/model/values/counted.ts';
 import { collect } from '../cluster/collect.ts';
 import { read } from '../cluster/source.ts';
-import { EXECUTION_FLAGS, EXECUTION_HELP, execute, takenOver } from '../execute/executing.ts';
+import { EXECUTION_FLAGS, EXECUTION_HELP, execute, takeOverJournal } from '../execute/executing.ts';
 import { finish } from '../execute/finish.ts';
 import { cordonedBy, reopen, uncordon } from '../execute/nodes/cordon.ts';
 import { removeUnused } from '../execute/nodes/remove-nodes.ts';
@@ -26,7 +26,7 @@ ${EXECUTION_HELP}`,
   flags: FLAGS,
   async run(argv, terminal) {
     const { values } = readFlags(argv, FLAGS);
-    return execute(values, terminal, takenOver, async (run, context) => {
+    return execute(values, terminal, takeOverJournal, async (run, context) => {
       const { kube, lease, journal, gatekeeper } = context;
       await run.finishSlot(true);
       const { runSpec, progress } = journal;

@@ -1,7 +1,7 @@
 import { SLOTS_TAKEN_BACK } from '../metrics/counters.ts';
 import type { BatchContext, RunContext } from './context.ts';
 import { reconcileGroups } from './control-loop.ts';
-import { returned } from './decide/recreate/steps.ts';
+import { describeReturnedPods } from './decide/recreate/steps.ts';
 import type { Stage } from './decide/step.ts';
 import { Stuck, Unsafe } from './errors.ts';
 import { assertReplacements } from './guard/removal.ts';
@@ -15,23 +15,26 @@ import { awaitTermination } from './wait/termination.ts';
 import { awaitDetachment } from './wait/volumes.ts';
 
 /**
- * Takes a journaled batch through its stages: replacements arrive, then originals leave.
- * @throws Stuck, after undoing the batch if it had not fully arrived or has become unsafe
+ * Takes a journaled batch through its stages: the replacements start (`arrive`), then the originals are
+ * removed (`leave`).
+ * @param firstStage the stage at which to start or resume
+ * @param disarmGate stops the gating of new pods
+ * @throws Stuck, after undoing the batch if it had not completed `arrive` or has become unsafe
  */
 export async function moveBatch(
   context: RunContext,
   batch: BatchContext,
   underWay: UnderWay,
-  from: Stage,
-  openGate: () => Promise<void>,
+  firstStage: Stage,
+  disarmGate: () => Promise<void>,
 ): Promise<void> {
   const { kube, journal, patience: timeouts } = context;
   const { groups } = underWay;
   const { run, slot, moved = 0 } = journal.progress;
-  if (from === 'undo') return undo(context, batch, underWay);
+  if (firstStage === 'undo') return undo(context, batch, underWay);
   try {
-    if (from === 'arrive') {
-      await cordon(kube, run, sourcesOf(journal));
+    if (firstStage === 'arrive') {
+      await cordon(kube, run, nodesToCordon(journal));
       await reconcileGroups(batch, groups, 'arrive', timeouts);
       // A fast workload's target may have failed while a slow one was starting.
       const [live, nodes] = [[...batch.pods.all].filter(isLive), [...batch.nodes.all]];
@@ -46,13 +49,16 @@ export async function moveBatch(
     }
     throw error;
   }
-  const done = moved + groups.flatMap(({ errands: podMoves }) => podMoves).length;
-  const isLast = done >= journal.runSpec.slots[slot].moves.length;
-  const emptied = isLast ? journal.runSpec.slots[slot].emptied : [];
-  await openGate();
+  const movesDone = moved + groups.flatMap(({ errands: podMoves }) => podMoves).length;
+  const isSlotDone = movesDone >= journal.runSpec.slots[slot].moves.length;
+  const emptied = isSlotDone ? journal.runSpec.slots[slot].emptied : [];
+  await disarmGate();
   await awaitTermination(batch, groups, emptied);
   await awaitDetachment(batch, emptied);
-  await journal.write({ stage: undefined, ...(isLast ? { slot: slot + 1, moved: 0 } : { moved: done }) });
+  await journal.write({
+    stage: undefined,
+    ...(isSlotDone ? { slot: slot + 1, moved: 0 } : { moved: movesDone }),
+  });
   await recordEvents(context, [
     ...workloadEvents(groups, 'Moved'),
     ...nodeEvents(emptied, 'Emptied', 'moved the replicas off this node; it stays cordoned'),
@@ -60,13 +66,17 @@ export async function moveBatch(
 }
 
 /** Nodes that the current slot drains and no later move needs. */
-function sourcesOf({ runSpec, progress }: Journal): string[] {
+function nodesToCordon({ runSpec, progress }: Journal): string[] {
   const rest = runSpec.slots.slice(progress.slot);
   const sources = new Set(rest[0].moves.map(({ from }) => from));
   for (const { to } of movesOf(rest)) sources.delete(to);
   return rest.flatMap(({ emptied }) => emptied).filter((node) => sources.has(node));
 }
 
+/**
+ * Removes the batch's replacements and uncordons its source nodes.
+ * @throws Paused when that is not possible yet
+ */
 async function undo(
   { kube, journal, patience: timeouts, say }: RunContext,
   batch: BatchContext,
@@ -75,14 +85,14 @@ async function undo(
   const { groups } = underWay;
   await journal.write({ stage: 'undo' });
   // A recreated pod that goes back needs its old node.
-  await uncordon(kube, journal.progress.run, sourcesOf(journal));
+  await uncordon(kube, journal.progress.run, nodesToCordon(journal));
   try {
     await reconcileGroups(batch, groups, 'undo', timeouts);
   } catch (error) {
     if (!(error instanceof Stuck)) throw error;
     return pause(journal, `the slot cannot be undone yet: ${error.message}`);
   }
-  for (const line of returned(batch.pods.all, groups)) say(line);
+  for (const line of describeReturnedPods(batch.pods.all, groups)) say(line);
   await journal.write({ stage: undefined }, { ...underWay, groups: [] });
   SLOTS_TAKEN_BACK.add();
 }

@@ -1,3 +1,7 @@
+/**
+ * The executor's terms. A run applies one plan to a cluster. A plan's slots are applied in order, each in one
+ * or more batches of concurrent moves. Within a batch, a group holds the moves of one controller's pods.
+ */
 import type { Deployment } from 'kubernetes-types/apps/v1';
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import type { VolumeAttachment } from 'kubernetes-types/storage/v1';
@@ -23,7 +27,7 @@ export interface RunContext {
   readonly lease: Lease;
   readonly journal: Journal;
   readonly gatekeeper: Gatekeeper;
-  /** The key is part of the released argument of `Run`. */
+  /** The timeouts. The name is released. */
   readonly patience: Timeouts;
   readonly say: (line: string) => void;
   /** Asks for confirmation before each slot, with `--step`. */

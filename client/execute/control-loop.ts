@@ -1,3 +1,7 @@
+/**
+ * The control loop of a batch. For each group it observes the cluster, asks `nextSteps` what to do, passes the
+ * steps through the guards and performs them, until the group has completed the stage.
+ */
 import { setMaxListeners } from 'node:events';
 import type { Pod } from 'kubernetes-types/core/v1';
 import { ApiError } from '../cluster/api-error.ts';
@@ -11,29 +15,35 @@ import { Conflict, Overruled, Stuck, Unsafe } from './errors.ts';
 import { placementObstacle } from './guard/placement.ts';
 import { assertReplacements, guardRemovals } from './guard/removal.ts';
 import { copiesOf } from './observe/copies.ts';
-import { nodeNamed, troubleOf, unfitReason } from './observe/nodes.ts';
+import { nodeNamed, outageOfNamed, unfitReason } from './observe/nodes.ts';
 import { podsOfDeployment } from './observe/owners.ts';
 import { fatalReason, isInGracePeriod, isLive, isReady, nameOf, unschedulable } from './observe/pods.ts';
 import { Stall } from './observe/stall.ts';
 import { Watcher } from './observe/watcher.ts';
 import type { Group } from './plan/group.ts';
 
-/** Replica resets after which a controller is assumed. A single reset may be a user who scales. */
-const CONTESTED = 2;
+/**
+ * After this many resets of the replica count, another controller is assumed to own it. A single reset may be
+ * a user who scales.
+ */
+const MAX_RESETS = 2;
+/** A pod that is still unschedulable at this age makes the batch fail. */
 const UNSCHEDULABLE_MS = 20_000;
+/** After this long without a change, no controller is expected to act any more. */
 const QUIET_MS = 10_000;
 /** Upper limit on the time between observations, in case a watch misses a change. */
-const LOOK_AGAIN_MS = 1_000;
+const RESYNC_MS = 1_000;
 
 /** The groups of a batch that have yet to complete a stage. A finished group rejoins them when its workload changes. */
 interface Barrier {
-  readonly open: Set<Group>;
+  readonly unfinished: Set<Group>;
   readonly stop: AbortController;
 }
 
 /**
- * Reconciles all groups concurrently, until all are through a stage at once. A failed replacement cancels the others; a failed removal
- * does not. It throws only when no group is acting any more, so that nothing redoes what is being undone.
+ * Reconciles all groups concurrently, until all have completed the stage at the same time. A failed
+ * replacement cancels the other groups; a failed removal does not. It throws only after every group has
+ * stopped, so that none repeats a step that is being undone.
  * @throws Stuck, Away, LeaseLost, Interrupted
  */
 export async function reconcileGroups(
@@ -42,26 +52,26 @@ export async function reconcileGroups(
   stage: Stage,
   timeouts: Timeouts,
 ): Promise<void> {
-  const barrier = { open: new Set(groups), stop: new AbortController() };
+  const barrier = { unfinished: new Set(groups), stop: new AbortController() };
   setMaxListeners(0, barrier.stop.signal);
-  await allEnded(
+  await allAfterSettling(
     groups.map((group) =>
-      settle(batch, group, stage, timeouts, barrier).catch((error: unknown) => {
+      reconcileGroup(batch, group, stage, timeouts, barrier).catch((error: unknown) => {
         if (stage === 'arrive' || !(error instanceof Stuck)) barrier.stop.abort();
-        pass(barrier, group);
+        markDone(barrier, group);
         throw error;
       }),
     ),
   );
 }
 
-function pass({ open, stop }: Barrier, group: Group): void {
-  open.delete(group);
-  if (open.size === 0) stop.abort();
+function markDone({ unfinished, stop }: Barrier, group: Group): void {
+  unfinished.delete(group);
+  if (unfinished.size === 0) stop.abort();
 }
 
 /** Like `Promise.all`, but it throws only after all promises have settled. */
-async function allEnded<T>(promises: readonly Promise<T>[]): Promise<T[]> {
+async function allAfterSettling<T>(promises: readonly Promise<T>[]): Promise<T[]> {
   const results = await Promise.allSettled(promises);
   // An error that requires an undo takes precedence over one that only pauses.
   for (const result of results)
@@ -69,8 +79,11 @@ async function allEnded<T>(promises: readonly Promise<T>[]): Promise<T[]> {
   return Promise.all(promises);
 }
 
-/** Keeps a group through a stage until the barrier opens. A finished group is still watched, because its pods are still gated. */
-async function settle(
+/**
+ * Reconciles one group until all groups are done. A finished group is still watched, because its new pods are
+ * still gated.
+ */
+async function reconcileGroup(
   batch: BatchContext,
   group: Group,
   stage: Stage,
@@ -86,7 +99,7 @@ async function settle(
       if (observed === undefined) return;
       if (stage === 'leave' && isFirst) countMoves(copiesOf(group, observed.pods).values());
       const changed = watcher.next(QUIET_MS);
-      pass(barrier, group);
+      markDone(barrier, group);
       if (signal.aborted) watcher.end();
       await changed;
     }
@@ -96,8 +109,8 @@ async function settle(
 }
 
 /**
- * Observes and acts until a group is through a stage. Each step restarts the timeout, up to one timeout per replica: another controller
- * may keep undoing the steps.
+ * Observes and acts until a group has completed the stage. Each step restarts the timeout. The total is
+ * limited to one timeout per move plus one, because another controller may keep undoing the steps.
  * @returns the last observation; undefined when the batch was cancelled
  * @throws Stuck, Away, LeaseLost, Interrupted
  */
@@ -106,49 +119,52 @@ async function converge(
   group: Group,
   stage: Stage,
   timeouts: Timeouts,
-  { open, stop: { signal } }: Barrier,
+  { unfinished, stop: { signal } }: Barrier,
   watcher: Watcher,
 ): Promise<Observed | undefined> {
-  let acted = performance.now();
+  let lastStepAt = performance.now();
   const stall = new Stall(batch, group, stage);
-  // Time that the workload itself asks for does not count against the timeouts.
+  // minReadySeconds and grace periods do not count against the timeouts.
   const minReady = (group.minReadySeconds ?? 0) * 1000;
-  const total = (group.errands.length + 1) * (Math.max(timeouts.ready, timeouts.eviction) + minReady);
-  let graceSeen = acted;
+  const totalTimeout = (group.errands.length + 1) * (Math.max(timeouts.ready, timeouts.eviction) + minReady);
+  let lastGracePeriodAt = lastStepAt;
   while (!signal.aborted) {
-    const changed = watcher.next(LOOK_AGAIN_MS);
+    const changed = watcher.next(RESYNC_MS);
     await watcher.refresh();
     batch.lease.assert();
     if (signal.aborted) break;
-    const isQuiet = performance.now() - Math.max(acted, watcher.changed) > QUIET_MS;
+    const isQuiet = performance.now() - Math.max(lastStepAt, watcher.changed) > QUIET_MS;
     const observed = watcher.look(isQuiet, stall.isBlocked, stage);
     const next = nextSteps(group, stage, observed);
     const steps = [...next.steps, ...overdueReleases(batch, group, observed.pods, next)];
     if (next.isDone && steps.length === 0) return observed;
-    open.add(group);
+    unfinished.add(group);
     assertProgress(batch, group, stage, observed, watcher);
-    const made = await perform(batch, group, stage, observed, steps, watcher);
+    const outcomes = await perform(batch, group, stage, observed, steps, watcher);
     const now = performance.now();
-    if (made.includes('made')) acted = now;
+    if (outcomes.includes('made')) lastStepAt = now;
     if (group.errands.some(({ uid }) => isInGracePeriod(batch.pods.get(uid) ?? {}, batch.kube.now)))
-      graceSeen = now;
-    const refusal = made.find((outcome) => outcome instanceof ApiError);
-    await stall.ask(acted, observed, watcher.deployment, refusal);
-    const limit = refusal ? timeouts.eviction : timeouts.ready + minReady;
-    if (now - Math.max(acted, graceSeen) > limit || now - graceSeen > total)
-      throw new Stuck(`${group.title}: ${LATE[stage]}${stall.reason}`);
-    if (!made.includes('made')) await changed;
+      lastGracePeriodAt = now;
+    const refusal = outcomes.find((outcome) => outcome instanceof ApiError);
+    await stall.ask(lastStepAt, observed, watcher.deployment, refusal);
+    const stepTimeout = refusal ? timeouts.eviction : timeouts.ready + minReady;
+    if (now - Math.max(lastStepAt, lastGracePeriodAt) > stepTimeout || now - lastGracePeriodAt > totalTimeout)
+      throw new Stuck(`${group.title}: ${TIMEOUT_MESSAGES[stage]}${stall.reason}`);
+    if (!outcomes.includes('made')) await changed;
   }
   return undefined;
 }
 
-const LATE: Readonly<Record<Stage, string>> = {
+const TIMEOUT_MESSAGES: Readonly<Record<Stage, string>> = {
   arrive: 'the replacement pods did not become Available in time',
   leave: 'the original pods were not removed in time',
   undo: 'the replacement pods were not removed in time',
 };
 
-/** The result of a step. An ApiError means that a disruption budget refused an eviction. */
+/**
+ * The result of a step: performed (`made`), to be decided again (`outdated`), or an eviction that a disruption
+ * budget refused.
+ */
 type Outcome = 'made' | 'outdated' | ApiError;
 
 /** Performs the steps that the removal guard allows. */
@@ -160,25 +176,27 @@ async function perform(
   steps: readonly Step[],
   watcher: Watcher,
 ): Promise<Outcome[]> {
-  const seen = watcher.changed;
+  const observedAt = watcher.changed;
   const failed = (error: unknown) => outcomeOf(error, group, stage);
   const allowed = await guardRemovals(batch, group, stage, observed, steps).catch(failed);
   if (typeof allowed === 'string' || allowed instanceof ApiError) return [allowed];
   // The workload changed while the guard asked the API server.
-  if (watcher.changed !== seen) return ['outdated'];
+  if (watcher.changed !== observedAt) return ['outdated'];
   for (const step of allowed) if (step.do === 'scale') watcher.isShrinking = step.extra === 0;
-  return allEnded(allowed.map((step) => attempt(batch, group, stage, step).catch(failed)));
+  return allAfterSettling(allowed.map((step) => attempt(batch, group, stage, step).catch(failed)));
 }
 
+/** Performs one step, if its target node can take the pod. */
 async function attempt(batch: BatchContext, group: Group, stage: Stage, step: Step): Promise<Outcome> {
   const obstacle = placementObstacle(batch, group, stage, step);
   if (obstacle === undefined) await act(batch, group, step);
   else if (obstacle.isPassing) return 'outdated';
-  // Its original is already gone or going, so any node is better than none.
+  // The target cannot take the pod, but its original is already gone or terminating, so any node is better
+  // than none.
   else if (stage === 'leave' && group.way === 'scale' && step.do === 'steer')
     await act(batch, group, { do: 'release', pod: step.pod });
   else
-    throw misplacement(
+    throw placementError(
       batch,
       obstacle.node,
       `${group.title} cannot move to ${obstacle.node}: the node ${obstacle.why}`,
@@ -186,8 +204,11 @@ async function attempt(batch: BatchContext, group: Group, stage: Stage, step: St
   return 'made';
 }
 
-/** A target that has filled up is routine, and the plan is repaired. A failing one pauses the run. */
-function misplacement({ nodes }: BatchContext, target: string, message: string): Unsafe {
+/**
+ * The error for a target that cannot take a pod. A full node is routine and leads to a plan repair; an
+ * unhealthy one pauses the run.
+ */
+function placementError({ nodes }: BatchContext, target: string, message: string): Unsafe {
   return unfitReason(nodeNamed(nodes.all, target)) === undefined
     ? new Conflict(message)
     : new Unsafe(message);
@@ -218,7 +239,8 @@ function assertProgress(
   watcher: Watcher,
 ): void {
   if (stage === 'undo') return;
-  // The undo uncordons the sources, which lets the pod start.
+  // Cordons may be what keeps a pod unschedulable. The Conflict undoes the batch, which uncordons its source
+  // nodes.
   const pending = longPending(
     rollout === undefined ? pods : podsOfDeployment(watcher.deployment, batch.pods.all),
     batch.kube.now,
@@ -226,7 +248,7 @@ function assertProgress(
   if (pending !== undefined)
     throw new Conflict(`${nameOf(pending)} is unschedulable: ${unschedulable(pending)}`);
   if (rollout !== undefined) return;
-  if (watcher.overruled >= CONTESTED) throw new Overruled(group, watcher.deployment);
+  if (watcher.overruled >= MAX_RESETS) throw new Overruled(group, watcher.deployment);
   const live = pods.filter(isLive);
   const copies = copiesOf(group, live);
   for (const { id, to } of group.errands) {
@@ -236,8 +258,8 @@ function assertProgress(
       throw new Stuck(`${nameOf(pod)} failed to start on ${to}: ${why}`);
     const node = pod.spec?.nodeName ?? to;
     if (stage === 'arrive' && node !== to) {
-      const trouble = troubleOf(batch.nodes.all, to) ?? 'had no capacity for it';
-      throw misplacement(batch, to, `${nameOf(pod)} is on ${node}, not on ${to}, which ${trouble}`);
+      const outage = outageOfNamed(batch.nodes.all, to) ?? 'had no capacity for it';
+      throw placementError(batch, to, `${nameOf(pod)} is on ${node}, not on ${to}, which ${outage}`);
     }
   }
   assertReplacements(group, live, [...batch.nodes.all]);

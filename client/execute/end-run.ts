@@ -6,14 +6,16 @@ import type { RunContext } from './context.ts';
 import { finish } from './finish.ts';
 import { uncordon } from './nodes/cordon.ts';
 import { removeNodes, removeUnused } from './nodes/remove-nodes.ts';
-import { occupant } from './nodes/retention.ts';
+import { occupiedReason } from './nodes/retention.ts';
 import { type Approval, approvalOf, movesOf } from './plan/approval.ts';
 import { plannedNames, savingText } from './plan/saving.ts';
 import { nodeEvents, recordEvents } from './status/events.ts';
 
 /**
- * After the last slot: waits for `commit` if asked to, removes emptied nodes, and reports the saving. It can be repeated after a crash.
- * @param record told the shortfall, if any, while the journal still exists
+ * Ends a run after its last slot: waits for `commit` if asked to, removes emptied nodes, and reports the
+ * saving. It can be repeated after a crash.
+ * @param record called while the journal still exists, with a description of what the run has not achieved, if
+ * anything
  * @throws Paused when a command for a node fails
  */
 export async function endRun(
@@ -34,13 +36,14 @@ export async function endRun(
     return;
   }
   const unused = await removeUnused(context, removalCommand(runPolicy));
-  const { given, left, kept } = await removeNodes(context, [
-    ...approval.drain,
-    ...idleNodes(approval, runPolicy),
-  ]);
+  const {
+    given: removed,
+    left: leftCordoned,
+    kept,
+  } = await removeNodes(context, [...approval.drain, ...idleNodes(approval, runPolicy)]);
   const podsByNode = Map.groupBy(await listAll(kube, 'Pod'), ({ spec }) => spec?.nodeName ?? '');
   const occupied = [...podsByNode].flatMap(([node, pods]) =>
-    !approval.drain.includes(node) && occupant(journal, pods) ? [node] : [],
+    !approval.drain.includes(node) && occupiedReason(journal, pods) ? [node] : [],
   );
   const saving = savingText(
     approval,
@@ -48,23 +51,25 @@ export async function endRun(
     'achieved',
   );
   const reasons = [...kept].map(([node, why]) => `${node} stays: ${skipped[node] ?? why}`);
-  const unmade = approval.drain.length === 0 ? movesOf(deferred).length : 0;
-  if (unmade > 0) reasons.push(`${counted(unmade, 'moves')} could not be applied`);
-  const isShort = unmade > 0 || unused.length > 0 || approval.drain.some((node) => kept.has(node));
-  const shortfall = isShort ? [saving, ...reasons].join('; ').slice(0, 2000) : undefined;
+  const unapplied = approval.drain.length === 0 ? movesOf(deferred).length : 0;
+  if (unapplied > 0) reasons.push(`${counted(unapplied, 'moves')} could not be applied`);
+  const isIncomplete = unapplied > 0 || unused.length > 0 || approval.drain.some((node) => kept.has(node));
+  const shortfall = isIncomplete ? [saving, ...reasons].join('; ').slice(0, 2000) : undefined;
   if (shortfall !== journal.progress.shortfall || Object.keys(skipped).length > 0)
     await journal.write({ shortfall, skipped: {} });
   await record?.(shortfall);
-  await finish(context, [...given, ...left, ...unused]);
-  await recordEvents(context, nodeEvents(given, 'GivenBack', 'removing this empty node'));
+  await finish(context, [...removed, ...leftCordoned, ...unused]);
+  await recordEvents(context, nodeEvents(removed, 'GivenBack', 'removing this empty node'));
   for (const line of reasons) say(line);
   say(
-    `${isShort ? colour('yellow', 'Incomplete') : colour('green', 'Done')}: ${counted(movesOf(slots).length, 'moves')}`,
+    `${isIncomplete ? colour('yellow', 'Incomplete') : colour('green', 'Done')}: ${counted(movesOf(slots).length, 'moves')}`,
   );
   say(saving);
-  if (given.length > 0) say(`Removed: ${given.join(', ')}`);
-  const who = runPolicy.emptied === 'cluster-autoscaler' ? 'the Cluster Autoscaler removes' : 'you remove';
-  if (left.length > 0) say(`Empty and cordoned, and billed until ${who} them: ${left.join(', ')}`);
+  if (removed.length > 0) say(`Removed: ${removed.join(', ')}`);
+  const whoRemoves =
+    runPolicy.emptied === 'cluster-autoscaler' ? 'the Cluster Autoscaler removes' : 'you remove';
+  if (leftCordoned.length > 0)
+    say(`Empty and cordoned, and billed until ${whoRemoves} them: ${leftCordoned.join(', ')}`);
 }
 
 /** Nodes that were already empty are touched only if the run has a node remover. */

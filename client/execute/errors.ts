@@ -1,3 +1,7 @@
+/**
+ * The errors that end a batch. Their class decides whether the run pauses, undoes the batch, or repairs the
+ * plan.
+ */
 import type { Deployment } from 'kubernetes-types/apps/v1';
 import { replicasOwner } from '../../src/kubernetes/workloads/replicas-owner.ts';
 import type { Group } from './plan/group.ts';

@@ -1,3 +1,4 @@
+/** Flags, lease handling and error reporting shared by the commands that change a cluster. */
 import { type TimeoutValues, timeoutsOf } from '../between/run-policy.ts';
 import { Kube } from '../cluster/kube.ts';
 import { CONNECTION_FLAGS } from '../cluster/source.ts';
@@ -11,9 +12,7 @@ import { Interrupted, Lease, LeaseLost } from './journal/lease.ts';
 import { Paused } from './journal/paused.ts';
 import { DRAIN_TIMEOUT_S } from './reconcile.ts';
 import { Run } from './run.ts';
-import { throughOutages } from './wait/api-outage.ts';
-
-/** Flags, lease handling and error reporting shared by the commands that change a cluster. */
+import { withOutageRetries } from './wait/api-outage.ts';
 
 export const EXECUTION_HELP = `  --slots N            pause after N slots
   --step               ask for confirmation before each slot
@@ -63,7 +62,7 @@ export async function execute(
   work: (run: Run, context: RunContext) => Promise<void>,
 ): Promise<0 | 1> {
   const slots = wholeNumber('--slots', values.slots);
-  const given = timeoutsOf(values);
+  const flagTimeouts = timeoutsOf(values);
   if (!values['take-over']) await Lease.awaitExpiry(new Kube(values), terminal.say);
   const lease = await Lease.take(new Kube(values, { timeout: RENEWAL_MS }), values['take-over'] ?? false);
   const kube = new Kube(values, { fence: () => lease.assertHeld() });
@@ -75,18 +74,18 @@ export async function execute(
   for (const signal of SIGNALS) process.once(signal, interrupt);
   let journal: Journal | undefined;
   try {
-    const begun = await begin(kube, lease);
-    journal = begun;
-    const { terms: runPolicy } = begun.runSpec;
-    const timeouts = { ...DEFAULT_TIMEOUTS, ...runPolicy?.timeouts, ...given };
+    const firstJournal = await begin(kube, lease);
+    journal = firstJournal;
+    const { terms: runPolicy } = firstJournal.runSpec;
+    const timeouts = { ...DEFAULT_TIMEOUTS, ...runPolicy?.timeouts, ...flagTimeouts };
     const gatekeeper = await Gatekeeper.of(kube, { ...values, adopt: values.adopt ?? runPolicy?.adopt });
     const { say } = terminal;
     const ask = values.step ? terminal.confirm : undefined;
     let shortfall: string | undefined;
-    await throughOutages(lease, say, async (isAgain) => {
+    await withOutageRetries(lease, say, async (isRetry) => {
       shortfall = journal?.progress.shortfall;
       // The last write may have succeeded without a response, so the journal is read again.
-      journal = isAgain ? await Journal.read(kube) : begun;
+      journal = isRetry ? await Journal.read(kube) : firstJournal;
       if (journal === undefined) return say('The run has ended');
       const context = { kube, lease, journal, gatekeeper, patience: timeouts, say, ask };
       await work(new Run(context, slots), context);
@@ -109,15 +108,15 @@ export async function execute(
 }
 
 /** The journal of the cluster's run. @throws Failure when there is none */
-export async function runOf(kube: Kube): Promise<Journal> {
+export async function requireJournal(kube: Kube): Promise<Journal> {
   const journal = await Journal.read(kube);
   if (journal === undefined) throw new Failure('no run in progress');
   return journal;
 }
 
 /** Reads the journal and records the new lease holder's epoch in it. */
-export async function takenOver(kube: Kube, lease: Lease): Promise<Journal> {
-  const journal = await runOf(kube);
+export async function takeOverJournal(kube: Kube, lease: Lease): Promise<Journal> {
+  const journal = await requireJournal(kube);
   await journal.write({ epoch: lease.epoch });
   return journal;
 }

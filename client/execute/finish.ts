@@ -1,22 +1,22 @@
 import { listAll } from '../cluster/resources.ts';
-import { openAllGates } from './act/gate.ts';
+import { deleteAllBindings } from './act/gate.ts';
 import type { RunContext } from './context.ts';
+import { CommandLog } from './nodes/command-log.ts';
 import { cordonedBy, uncordon } from './nodes/cordon.ts';
-import { occupant } from './nodes/retention.ts';
-import { Claims } from './nodes/run-once.ts';
+import { occupiedReason } from './nodes/retention.ts';
 import { unshield } from './nodes/shield.ts';
 
 /**
- * Removes a run's marks and its journal.
+ * Cleans up at the end of a run: removes its annotations, cordons, policy bindings and journal.
  * @param emptied the nodes that stay cordoned; by default those of the run that are empty
- * @returns those nodes
+ * @returns the nodes that stay cordoned
  */
 export async function finish({ kube, journal }: RunContext, emptied?: readonly string[]): Promise<string[]> {
   const { run, unmarked = [], claims = '', openClaims = '' } = journal.progress;
-  const ours = await cordonedBy(kube, run);
+  const cordoned = await cordonedBy(kube, run);
   const pods = Map.groupBy(emptied ? [] : await listAll(kube, 'Pod'), ({ spec }) => spec?.nodeName);
-  const staying = ours.filter(
-    (name) => emptied?.includes(name) ?? occupant(journal, pods.get(name) ?? []) === undefined,
+  const staying = cordoned.filter(
+    (name) => emptied?.includes(name) ?? occupiedReason(journal, pods.get(name) ?? []) === undefined,
   );
   // Once the nodes lose their annotation, only the journal tells a rollback which cordons were ours.
   if (staying.some((name) => !unmarked.includes(name)))
@@ -25,12 +25,12 @@ export async function finish({ kube, journal }: RunContext, emptied?: readonly s
   await uncordon(
     kube,
     run,
-    ours.filter((name) => !staying.includes(name)),
+    cordoned.filter((name) => !staying.includes(name)),
   );
   await unshield(kube);
-  // A client that died between two slots may have left gates.
-  await openAllGates(kube);
+  // A client that died between two slots may have left policy bindings.
+  await deleteAllBindings(kube);
   await journal.end();
-  for (const name of [claims, openClaims]) Claims.find(name)?.end();
+  for (const name of [claims, openClaims]) CommandLog.find(name)?.end();
   return staying;
 }

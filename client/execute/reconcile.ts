@@ -15,10 +15,10 @@ import { listServices, type Services } from './observe/services.ts';
 import { approvalOf, movesOf } from './plan/approval.ts';
 import { batchesOf } from './plan/batches.ts';
 import { type Repaired, repair } from './plan/repair.ts';
+import { repairInputOf } from './plan/repair-input.ts';
 import { placementOf } from './plan/run-spec.ts';
 import { sourceNodesOf } from './plan/run-start.ts';
 import { plannedNames, savingText } from './plan/saving.ts';
-import { situationOf } from './plan/situation.ts';
 import { awaitWithdrawnCopies } from './wait/withdrawn-copies.ts';
 
 export const DRAIN_TIMEOUT_S = 300;
@@ -33,22 +33,26 @@ export interface Batch {
 
 /** Brings the journal's plan in line with the cluster before each batch. */
 export class Reconciler {
-  /** See `Capabilities`. */
+  /** What failed batches have shown. See `contested` and `refused` in `Capabilities`. */
   readonly contested = new Set<string | undefined>();
   readonly refused = new Map<string, string>();
   readonly #context: RunContext;
   #services: Services | undefined;
-  #waited = 0;
-  #said = '';
+  #waitedMs = 0;
+  #lastLogged = '';
 
   constructor(context: RunContext) {
     this.#context = context;
   }
 
-  /** @returns `again` after a wait, `finished` when nothing more can be done */
+  /**
+   * Repairs the plan and returns its next batch.
+   * @param known a listing of the cluster, used if it is still fresh
+   * @returns `again` after a wait, `finished` when nothing more can be done
+   */
   async next(known?: Collected): Promise<Batch | 'again' | 'finished'> {
     const { kube, journal, gatekeeper, lease } = this.#context;
-    const begun = performance.now();
+    const startedAt = performance.now();
     const { runSpec, progress } = journal;
     const approval = approvalOf(runSpec);
     const namespaces = [...new Set(movesOf(runSpec.slots).map(namespaceOf))];
@@ -57,7 +61,7 @@ export class Reconciler {
     const state = read(collected, runSpec.prices, 'the cluster');
     this.#services ??= await listServices(kube);
     const repaired = await repair(
-      situationOf(state, runSpec, progress, {
+      repairInputOf(state, runSpec, progress, {
         ungated,
         services: this.#services,
         contested: this.contested,
@@ -81,33 +85,45 @@ export class Reconciler {
       [...new Set([...needed, ...skippedNodes(repaired, false)])].filter(isCordoned),
     );
     const [moves] = batches;
-    if (moves === undefined) return this.#wait(repaired, needed, begun);
+    if (moves === undefined) return this.#wait(repaired, needed, startedAt);
     // A repair has brought in a namespace that the sweeper may not cover.
     if (moves.some((move) => !namespaces.includes(namespaceOf(move)))) return this.next(collected);
     return { moves, collected, ungated };
   }
 
-  async #wait(repaired: Repaired, needed: readonly string[], begun: number): Promise<'again' | 'finished'> {
+  /**
+   * With no move possible now, waits one interval for temporary blockers, unless the drain timeout is used up.
+   */
+  async #wait(
+    repaired: Repaired,
+    needed: readonly string[],
+    startedAt: number,
+  ): Promise<'again' | 'finished'> {
     const { kube, journal, patience: timeouts, say } = this.#context;
     const waitsFor = needed.length > 0 ? `Pending pods to start on ${needed.join(', ')}` : repaired.waitsFor;
-    const left = (timeouts.drain ?? DRAIN_TIMEOUT_S * 1000) - this.#waited;
-    if (waitsFor === undefined || left <= 0) return 'finished';
-    if (waitsFor !== this.#said) say(`Waiting for ${waitsFor}`);
-    this.#said = waitsFor;
+    const remainingMs = (timeouts.drain ?? DRAIN_TIMEOUT_S * 1000) - this.#waitedMs;
+    if (waitsFor === undefined || remainingMs <= 0) return 'finished';
+    if (waitsFor !== this.#lastLogged) say(`Waiting for ${waitsFor}`);
+    this.#lastLogged = waitsFor;
     if (journal.progress.waits?.for !== 'drain')
-      await journal.write({ waits: { for: 'drain', until: new Date(Date.now() + left).toISOString() } });
-    // Otherwise the next Job lands there as well.
+      await journal.write({
+        waits: { for: 'drain', until: new Date(Date.now() + remainingMs).toISOString() },
+      });
+    // The nodes are cordoned during the wait, or the next Job would start there as well.
     await cordon(
       kube,
       journal.progress.run,
       skippedNodes(repaired, true).filter((node) => !needed.includes(node)),
     );
-    await sleep(Math.min(left, Math.max(POLL_MS, performance.now() - begun)));
-    this.#waited += performance.now() - begun;
+    await sleep(Math.min(remainingMs, Math.max(POLL_MS, performance.now() - startedAt)));
+    this.#waitedMs += performance.now() - startedAt;
     return 'again';
   }
 
-  /** @param next the moves of the first repaired slot, in batch order */
+  /**
+   * Writes the repaired plan to the journal, if it differs.
+   * @param next the moves of the first repaired slot, in batch order
+   */
   async #record(repaired: Repaired, next: readonly Move[], snapshot: Snapshot): Promise<void> {
     const { journal, say } = this.#context;
     const { runSpec, progress } = journal;

@@ -24,18 +24,18 @@ export class Run {
   readonly #maxSlots: number;
   readonly #reconciler: Reconciler;
   #conflicts = 0;
-  #announced: number | undefined;
+  #announcedSlot: number | undefined;
 
-  /** @param most slots to apply before pausing */
-  constructor(context: RunContext, most = Number.POSITIVE_INFINITY) {
+  /** @param maxSlots slots to apply before pausing */
+  constructor(context: RunContext, maxSlots = Number.POSITIVE_INFINITY) {
     this.#context = context;
-    this.#maxSlots = most;
+    this.#maxSlots = maxSlots;
     this.#reconciler = new Reconciler(context);
   }
 
   /**
    * Applies the remaining slots.
-   * @param known the lists that the plan was just validated against
+   * @param known the listing of the cluster that the plan was just validated against
    * @throws Paused
    */
   carryOut(known?: Collected): Promise<void> {
@@ -48,24 +48,25 @@ export class Run {
     await this.finishSlot();
     await openNodes(this.#context, []);
     const first = journal.progress.slot;
-    let admitted: number | undefined;
-    for (let lists = known; ; lists = undefined) {
+    // The slot that has passed the run gates, such as the maintenance window.
+    let admittedSlot: number | undefined;
+    for (let listing = known; ; listing = undefined) {
       await gates.afterSlot();
       const { slot } = journal.progress;
       const { slots } = journal.runSpec;
-      if (slot < slots.length && admitted !== slot) {
+      if (slot < slots.length && admittedSlot !== slot) {
         if (slot - first >= this.#maxSlots)
           return this.#pause(`reached the --slots limit of ${counted(this.#maxSlots, 'slots')}`);
-        if (slot > first) await this.#heedPause();
+        if (slot > first) await this.#pauseIfRequested();
         await gates.beforeSlot();
-        admitted = slot;
+        admittedSlot = slot;
       }
-      const next = await this.#reconciler.next(lists);
+      const next = await this.#reconciler.next(listing);
       if (next === 'finished') return gates.afterSlot();
       if (next === 'again') {
-        await this.#heedPause();
-        admitted = undefined;
-      } else if (admitted === slot) await this.#begin(next);
+        await this.#pauseIfRequested();
+        admittedSlot = undefined;
+      } else if (admittedSlot === slot) await this.#beginBatch(next);
     }
   }
 
@@ -81,30 +82,30 @@ export class Run {
     if (risk !== undefined)
       return this.#pause(`slot ${progress.slot + 1} gates pods and cannot continue ${risk}`);
     try {
-      await withSession(this.#context, underWay, known, (batch, openGate) =>
-        moveBatch(this.#context, batch, underWay, stage, openGate),
+      await withSession(this.#context, underWay, known, (batch, disarmGate) =>
+        moveBatch(this.#context, batch, underWay, stage, disarmGate),
       );
       this.#conflicts = 0;
     } catch (error) {
       if (!(error instanceof Stuck)) throw error;
-      if (error instanceof Conflict && this.#retries(error)) return;
+      if (error instanceof Conflict && this.#shouldRetry(error)) return;
       await recordEvents(this.#context, workloadEvents(underWay.groups, 'Paused', error.message));
       return this.#pause(error.message);
     }
   }
 
-  /** Journals the batch before any of it is done. */
-  async #begin({ moves, collected, ungated }: Batch): Promise<void> {
+  /** Journals the batch before its first write to a workload, and then applies it. */
+  async #beginBatch({ moves, collected, ungated }: Batch): Promise<void> {
     const { kube, journal, lease, say } = this.#context;
     const { run, slot, moved = 0, batches = 0 } = journal.progress;
     const { slots } = journal.runSpec;
-    if (this.#announced !== slot)
+    if (this.#announcedSlot !== slot)
       say(`Slot ${slot + 1} of ${slots.length}: ${counted(slots[slot].moves.length, 'moves')}`);
-    this.#announced = slot;
+    this.#announcedSlot = slot;
     const rest = movesOf(slots.slice(slot));
     const involved = new Set(rest.flatMap(({ from, to }) => [from, to]));
     await shield(kube, run, poolsOf(involved, collected.all('Node')));
-    // A real node differs from its catalogue entry, so the batch is judged again.
+    // A real node differs from its catalogue entry, so after opening one the batch is validated again.
     if (
       await openNodes(
         this.#context,
@@ -127,7 +128,8 @@ export class Run {
     await this.finishSlot(false, collected);
   }
 
-  #retries(conflict: Conflict): boolean {
+  /** Whether the run continues after an undone batch. Records the cause, so that the next repair avoids it. */
+  #shouldRetry(conflict: Conflict): boolean {
     const { journal, say } = this.#context;
     if (conflict instanceof Overruled) this.#reconciler.contested.add(conflict.deployment);
     else if (journal.runSpec.approval?.isStrict) return false;
@@ -140,7 +142,7 @@ export class Run {
     return true;
   }
 
-  async #heedPause(): Promise<void> {
+  async #pauseIfRequested(): Promise<void> {
     if (await this.#context.journal.isPauseRequested()) await this.#pause('a pause was requested');
   }
 

@@ -11,22 +11,22 @@ import type { UnderWay } from './journal/journal.ts';
 import type { Group } from './plan/group.ts';
 
 /**
- * Runs `work` with watch caches, and with the gate armed if the batch needs it. The gate is disarmed afterwards, even
- * on errors.
- * @param known lists recent enough for the watches to start from
+ * Runs `work` with watch caches, and with new pods gated if the batch needs it. The gating ends afterwards,
+ * even on errors.
+ * @param known a listing of the cluster that is recent enough for the watches to start from
  */
 export async function withSession(
   { kube, lease, journal, gatekeeper, say }: RunContext,
   { isGated, groups }: UnderWay,
   known: Collected | undefined,
-  work: (batch: BatchContext, open: () => Promise<void>) => Promise<void>,
+  work: (batch: BatchContext, disarmGate: () => Promise<void>) => Promise<void>,
 ): Promise<void> {
   const { run, slot } = journal.progress;
   const collected = known ?? (await collect(kube));
   const mirror = <K extends 'Pod' | 'Deployment' | 'Node'>(kind: K) =>
     new Mirror<Kinds[K]>(listPath(kind), collected.all(kind), collected.versionOf(kind));
   const [pods, deployments, nodes] = [mirror('Pod'), mirror('Deployment'), mirror('Node')];
-  const seen = { pods, deployments, nodes, sentAway: new Set<string>(), steered: new Map<string, string>() };
+  const state = { pods, deployments, nodes, sentAway: new Set<string>(), steered: new Map<string, string>() };
   const attachments = collected.all('VolumeAttachment');
   const batch: BatchContext = {
     kube,
@@ -35,14 +35,14 @@ export async function withSession(
     say,
     attachments,
     unpin: journal.runSpec.prices.unpin,
-    ...seen,
+    ...state,
   };
-  const end = new AbortController();
-  const following = [pods, deployments, nodes].map((each) => each.follow(kube, end.signal));
+  const stopWatches = new AbortController();
+  const watches = [pods, deployments, nodes].map((each) => each.follow(kube, stopWatches.signal));
   const { api } = gatekeeper;
   const gate = isGated && api ? new Gate(kube, api, `${run}-${slot}-${lease.term}`, groups) : undefined;
   try {
-    await takeOver(batch, groups);
+    await fenceDeployments(batch, groups);
     lease.assert();
     await gate?.arm();
     await work(batch, async () => gate?.disarm());
@@ -54,8 +54,8 @@ export async function withSession(
         await releaseStranded(batch, groups);
       }
     } finally {
-      end.abort();
-      await Promise.all(following);
+      stopWatches.abort();
+      await Promise.all(watches);
     }
   }
 }
@@ -64,7 +64,7 @@ export async function withSession(
  * Writes our epoch into each scaled-up Deployment, so that the API server refuses late writes of a former lease
  * holder.
  */
-async function takeOver(
+async function fenceDeployments(
   { kube, lease, run, deployments }: BatchContext,
   groups: readonly Group[],
 ): Promise<void> {

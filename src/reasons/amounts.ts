@@ -1,3 +1,4 @@
+/** Finds by how much each obstacle must be relaxed, such as the memory that a node lacks. */
 import type { PlanRequest } from '../model/read-question.ts';
 import type { Demand } from './demand.ts';
 import type { Amount, Obstacle } from './lift-rule.ts';
@@ -19,73 +20,78 @@ export interface Found extends Amount {
  */
 export async function findAmounts(
   solver: WhatIfSolver,
-  question: PlanRequest,
+  request: PlanRequest,
   demand: Demand,
   obstacles: readonly Obstacle[],
 ): Promise<(Found | undefined)[]> {
   const amounts: (Found | undefined)[] = [];
-  /** The request with the amounts found so far. Obstacles without one are collected in `whole`. */
-  let partly = question;
-  const whole: Obstacle[] = [];
-  for (const [at, obstacle] of obstacles.entries()) {
-    const rest = [...whole, ...obstacles.slice(at + 1)];
-    const found = await leastAmount(solver, question, demand, obstacle, (amount) => {
-      const by = liftRule(obstacle.rule).degrees?.liftBy(partly, obstacle.subject, amount) ?? partly;
-      return lift(by, rest);
+  /** The request with the amounts found so far. Obstacles without an amount are collected in `fullyLifted`. */
+  let relaxed = request;
+  const fullyLifted: Obstacle[] = [];
+  for (const [position, obstacle] of obstacles.entries()) {
+    const rest = [...fullyLifted, ...obstacles.slice(position + 1)];
+    const found = await leastAmount(solver, request, demand, obstacle, (amount) => {
+      const partlyRelaxed =
+        liftRule(obstacle.rule).degrees?.liftBy(relaxed, obstacle.subject, amount) ?? relaxed;
+      return lift(partlyRelaxed, rest);
     });
     amounts.push(found?.amount);
-    if (found) partly = liftRule(obstacle.rule).degrees?.liftBy(partly, obstacle.subject, found.by) ?? partly;
-    else whole.push(obstacle);
+    if (found)
+      relaxed = liftRule(obstacle.rule).degrees?.liftBy(relaxed, obstacle.subject, found.by) ?? relaxed;
+    else fullyLifted.push(obstacle);
   }
   return amounts;
 }
 
-/** Bisects the candidate amounts. What a found plan really needs narrows the interval faster. */
+/**
+ * Finds the smallest sufficient amount by binary search over the rule's candidates. The amount that a found
+ * plan really needs narrows the interval faster.
+ */
 async function leastAmount(
   solver: WhatIfSolver,
-  question: PlanRequest,
+  request: PlanRequest,
   demand: Demand,
   { rule, subject }: Obstacle,
   liftedBy: (amount: bigint) => PlanRequest,
 ): Promise<{ amount: Found; by: bigint } | undefined> {
-  const { degrees } = liftRule(rule);
-  if (!degrees) return undefined;
-  const at = (degree: number) => degrees.at(question, subject, degree);
+  const { degrees: scale } = liftRule(rule);
+  if (!scale) return undefined;
+  const amountAt = (index: number) => scale.at(request, subject, index);
   let low = 0;
-  let high = degrees.most(question, subject);
+  let high = scale.most(request, subject);
   let nodes: string[] | undefined;
-  let enough: bigint | undefined;
-  let least = true;
+  let sufficientAmount: bigint | undefined;
+  let isProvedMinimal = true;
   /** Tests one candidate, and records the amount that its plan needs. */
-  const isEnough = async (degree: number): Promise<boolean | undefined> => {
-    const answer = await solver.can(liftedBy(at(degree)), demand);
+  const isEnough = async (index: number): Promise<boolean | undefined> => {
+    const answer = await solver.can(liftedBy(amountAt(index)), demand);
     if (answer.verdict !== 'yes') return answer.verdict === 'no' ? false : undefined;
-    const need = degrees.needed?.(question, subject, answer);
+    const need = scale.needed?.(request, subject, answer);
     nodes = need?.nodes;
-    enough = at(degree);
-    if (need?.amount !== undefined && need.amount < enough) enough = need.amount;
+    sufficientAmount = amountAt(index);
+    if (need?.amount !== undefined && need.amount < sufficientAmount) sufficientAmount = need.amount;
     return true;
   };
   if (high < 1 || !(await isEnough(high))) return undefined;
-  const firstEnough = (from: number, to: number, amount: bigint) => {
+  const firstIndexReaching = (from: number, to: number, amount: bigint) => {
     while (from < to) {
       const middle = Math.floor((from + to) / 2);
-      if (at(middle) >= amount) to = middle;
+      if (amountAt(middle) >= amount) to = middle;
       else from = middle + 1;
     }
     return to;
   };
-  high = firstEnough(1, high, enough ?? at(high));
+  high = firstIndexReaching(1, high, sufficientAmount ?? amountAt(high));
   while (high - low > 1) {
     const middle = Math.floor((low + high) / 2);
     const answer = await isEnough(middle);
     if (answer === undefined) {
-      least = false;
+      isProvedMinimal = false;
       break;
     }
-    if (answer) high = firstEnough(low + 1, middle, enough ?? at(middle));
+    if (answer) high = firstIndexReaching(low + 1, middle, sufficientAmount ?? amountAt(middle));
     else low = middle;
   }
-  const by = at(high);
-  return { amount: { ...degrees.amount(subject, by), least, ...(nodes && { nodes }) }, by };
+  const by = amountAt(high);
+  return { amount: { ...scale.amount(subject, by), least: isProvedMinimal, ...(nodes && { nodes }) }, by };
 }

@@ -30,7 +30,10 @@ export function drawbacksOf({ bill }: Plan): Drawbacks {
   };
 }
 
-/** What an alternative plan is worse in, as a clause. Undefined if neither part grows. */
+/**
+ * The parts of the bill in which an alternative is worse than the plan, as a clause. Undefined if there are
+ * none.
+ */
 export function drawbackText(alternative: Drawbacks, plan: Drawbacks, currency: string): string | undefined {
   const more = (part: keyof Drawbacks): bigint => (alternative[part] ?? 0n) - (plan[part] ?? 0n);
   const clauses = [
@@ -45,7 +48,9 @@ function perHour(amount: bigint, currency: string): string {
   return `${formatMoney((amount / MILLIONTH) * MILLIONTH)} ${currency} per hour`;
 }
 
-/** What single changes to the final placement would do to the bill. */
+/**
+ * Marginal costs: how removing one node or moving one replica would change the bill of the final placement.
+ */
 export class BillMargins {
   readonly #problem: Problem;
   readonly #currency: string;

@@ -1,3 +1,4 @@
+/** A greedy heuristic that answers most what-if questions without a solver. */
 import type { Problem, Schedule } from '../model/problem.ts';
 import { firstSlot } from '../solver/search/fit.ts';
 import { ScheduleState } from '../solver/state/schedule-state.ts';
@@ -26,12 +27,16 @@ const MAX_SLOTS = 3;
 /**
  * Builds a plan that meets the demand by best fit decreasing, preferring nodes that are already in use. Every move
  * is checked against the rules.
- * @param first moves to make beforehand, except invalid ones and those to a node that is to be emptied
+ * @param initialMoves moves to make beforehand, except invalid ones and those to a node that is to be emptied
  */
-export function construct(problem: Problem, demand: Demand, first: readonly NamedMove[] = []): Construction {
-  const last = first.reduce((most, { slot }) => Math.max(most, slot), 0);
-  const state = new ScheduleState(problem, Math.min(problem.maxSlots, Math.max(MAX_SLOTS, last)));
-  replay(state, first, demand);
+export function construct(
+  problem: Problem,
+  demand: Demand,
+  initialMoves: readonly NamedMove[] = [],
+): Construction {
+  const lastSlot = initialMoves.reduce((most, { slot }) => Math.max(most, slot), 0);
+  const state = new ScheduleState(problem, Math.min(problem.maxSlots, Math.max(MAX_SLOTS, lastSlot)));
+  replay(state, initialMoves, demand);
   const done = demand.kind === 'empty' ? emptyNodes(state, demand.nodes) : moveOne(state, demand.workload);
   const work = Math.ceil(
     state.evaluations + state.asked + state.changes * 3 + problem.groups + problem.nodes,
@@ -41,12 +46,13 @@ export function construct(problem: Problem, demand: Demand, first: readonly Name
 
 /** The schedule of these moves in a relaxed problem. Undefined if one of them is invalid there. */
 export function replayed(problem: Problem, moves: readonly NamedMove[]): Schedule | undefined {
-  const last = moves.reduce((most, { slot }) => Math.max(most, slot), 0);
-  const state = new ScheduleState(problem, Math.min(problem.maxSlots, last));
+  const lastSlot = moves.reduce((most, { slot }) => Math.max(most, slot), 0);
+  const state = new ScheduleState(problem, Math.min(problem.maxSlots, lastSlot));
   replay(state, moves);
   return state.moves === moves.length ? state.schedule() : undefined;
 }
 
+/** Makes those of the moves that are valid and do not target a node that the demand empties. */
 function replay(state: ScheduleState, moves: readonly NamedMove[], demand?: Demand): void {
   const { problem } = state;
   const nodes = indexOf(problem.nodeNames);
@@ -64,6 +70,7 @@ function replay(state: ScheduleState, moves: readonly NamedMove[], demand?: Dema
   }
 }
 
+/** Moves all replicas off the nodes, largest first. @returns false if one of them fits nowhere */
 function emptyNodes(state: ScheduleState, names: readonly string[]): boolean {
   const { groups, groupNode, groupMovable, groupWorkload, nodeNames } = state.problem;
   const leaving = Uint8Array.from(nodeNames, () => 0);
@@ -74,7 +81,7 @@ function emptyNodes(state: ScheduleState, names: readonly string[]): boolean {
     if (!groupMovable[group]) return false;
     all.push(group);
   }
-  const size = all.map((group) => ({ group, size: shareOf(state.problem, groupWorkload[group]) }));
+  const size = all.map((group) => ({ group, size: dominantShare(state.problem, groupWorkload[group]) }));
   size.sort((a, b) => b.size - a.size || a.group - b.group);
   for (const { group } of size) {
     while (state.left[group] > 0) {
@@ -86,6 +93,10 @@ function emptyNodes(state: ScheduleState, names: readonly string[]): boolean {
   return true;
 }
 
+/**
+ * Moves one replica of the workload to the cheapest node, unless one has moved already.
+ * @returns false if none can
+ */
 function moveOne(state: ScheduleState, name: string): boolean {
   const { groupStart, workloadNames, nodeNames } = state.problem;
   const workload = workloadNames.indexOf(name);
@@ -146,12 +157,12 @@ function freeShare({ free, problem: { resources, capacity } }: ScheduleState, ta
 }
 
 /** The largest share of any node's capacity, over resources, that one replica requests. */
-function shareOf({ nodes, resources, demand, capacity }: Problem, workload: number): number {
+function dominantShare({ nodes, resources, demand, capacity }: Problem, workload: number): number {
   let share = 0;
   for (let k = 0; k < resources; k++) {
-    let most = 0;
-    for (let n = 0; n < nodes; n++) most = Math.max(most, capacity[n * resources + k]);
-    if (most > 0) share = Math.max(share, demand[workload * resources + k] / most);
+    let largestCapacity = 0;
+    for (let n = 0; n < nodes; n++) largestCapacity = Math.max(largestCapacity, capacity[n * resources + k]);
+    if (largestCapacity > 0) share = Math.max(share, demand[workload * resources + k] / largestCapacity);
   }
   return share;
 }

@@ -1,7 +1,11 @@
+/**
+ * A demand is the outcome that a what-if question asks about: "can this node be emptied?" or "can this
+ * workload move?". The functions here encode it in a problem's prices, so that the ordinary solvers can
+ * answer.
+ */
 import type { Problem, Schedule } from '../model/problem.ts';
 import { evaluate } from '../solver/levels.ts';
 
-/** The outcome whose obstacles are sought. */
 export type Demand =
   /** All of these nodes end up empty. */
   | { readonly kind: 'empty'; readonly nodes: readonly string[] }
@@ -24,12 +28,13 @@ export function onlyDemand(problem: Problem, demand: Demand): Problem {
     moneyUnit: 1n,
     objective: 'weighted',
   };
-  return priced(free, demand, 1);
+  return withPenalty(free, demand, 1);
 }
 
 /**
  * The problem in which missing the demand costs more than all other terms together.
- * @returns also that penalty: a plan whose first level is below it meets the demand
+ * @returns the problem, and that penalty as `price`: a plan whose first objective level is below it meets the
+ * demand
  */
 export function withDemand(problem: Problem, demand: Demand): { problem: Problem; price: number } {
   const { alpha, maxMoves, maxSlots, preferences, communication, repair, surcharge } = problem;
@@ -40,21 +45,24 @@ export function withDemand(problem: Problem, demand: Demand): { problem: Problem
     Number((problem.commitments?.mostCovered ?? 0n) / problem.moneyUnit) +
     (repair?.most ?? 0) * surcharge;
   const price = problem.price.reduce((sum, each) => sum + each, 1 + others);
-  return { problem: priced(problem, demand, price), price };
+  return { problem: withPenalty(problem, demand, price), price };
 }
 
-function priced(problem: Problem, demand: Demand, amount: number): Problem {
+/**
+ * Adds a penalty for each demanded node that stays in use, or for the demanded workload if it does not move.
+ */
+function withPenalty(problem: Problem, demand: Demand, penalty: number): Problem {
   if (demand.kind === 'move') {
     const workload = problem.workloadNames.indexOf(demand.workload);
-    return { ...problem, stayPrice: { workload, price: amount } };
+    return { ...problem, stayPrice: { workload, price: penalty } };
   }
   const price = problem.price.slice();
-  for (const name of demand.nodes) price[problem.nodeNames.indexOf(name)] += amount;
+  for (const name of demand.nodes) price[problem.nodeNames.indexOf(name)] += penalty;
   return { ...problem, price };
 }
 
 /** Whether a schedule meets the demand. */
-export function does(problem: Problem, demand: Demand, schedule: Schedule): boolean {
+export function meetsDemand(problem: Problem, demand: Demand, schedule: Schedule): boolean {
   return evaluate(onlyDemand(problem, demand), schedule).price === 0;
 }
 
@@ -62,11 +70,14 @@ export function does(problem: Problem, demand: Demand, schedule: Schedule): bool
 export function withMovers(problem: Problem, demand: Demand): Problem {
   const { groupMovable, groupNode, groupWorkload, groupCount, nodeNames, workloadNames } = problem;
   const nodes = new Set(demand.kind === 'empty' ? demand.nodes : []);
-  const isAsked = (group: number) =>
+  const isDemanded = (group: number) =>
     demand.kind === 'empty'
       ? nodes.has(nodeNames[groupNode[group]])
       : workloadNames[groupWorkload[group]] === demand.workload;
-  const movers = groupMovable.map((may, group) => (may && isAsked(group) ? 1 : 0));
+  const movers = groupMovable.map((isMovable, group) => (isMovable && isDemanded(group) ? 1 : 0));
   const movableReplicas = groupCount.reduce((sum, count, group) => (movers[group] ? sum + count : sum), 0);
   return { ...problem, groupMovable: movers, movableReplicas };
 }
+
+/** Released name. */
+export { meetsDemand as does };

@@ -1,3 +1,8 @@
+/**
+ * The entry point of explanations. For each node that the plan keeps and each workload that it leaves in
+ * place, a what-if question (`Demand`) finds the rules that prevent the change. All questions share one work
+ * limit.
+ */
 import { billOf } from '../model/bill/statement.ts';
 import { canonicalSnapshot } from '../model/canonical.ts';
 import { money } from '../model/decimal.ts';
@@ -21,9 +26,9 @@ import {
   type WorkloadReasons,
 } from './explanation.ts';
 import { type Context, contextOf, findReasons, type Optimum, type Reasons } from './find-reasons.ts';
+import { inWords } from './messages.ts';
 import { findRelaxations } from './relaxations.ts';
 import { WhatIfSolver } from './what-if-solver.ts';
-import { inWords } from './words.ts';
 
 export interface Explained {
   explanation: Explanation;
@@ -45,27 +50,28 @@ const ROUNDS = [0.4, 1];
 const RELAXATION_DIVISOR = 5;
 
 /**
- * Plans, and finds a minimal set of reasons for each node that is kept and each workload that stays. The result is
- * deterministic.
- * @param question validated by `readQuestion`
+ * Solves the request, and finds a minimal set of reasons for each node that is kept and each workload that
+ * stays. The result is deterministic.
+ * @param request validated by `readQuestion`
  * @param solved its solution, if the caller already has it
  */
 export async function explain(
-  question: PlanRequest,
-  request: ReasonsRequest,
+  request: PlanRequest,
+  settings: ReasonsRequest,
   engine: Engine,
   solverVersion: string,
   solved?: Solution,
 ): Promise<Explained> {
   const { plan, rejected } =
-    solved ?? (await solve(question.snapshot, question.options, engine, solverVersion));
-  const explanation = await inTurn(() => reasonsFor(plan, normalized(question, plan), request, engine));
+    solved ?? (await solve(request.snapshot, request.options, engine, solverVersion));
+  const explanation = await inTurn(() => reasonsFor(plan, normalized(request, plan), settings, engine));
   return { explanation, rejected };
 }
 
 /**
- * The canonical request for what-if questions. It fixes the plan's objective, so that lifting a rule cannot change
- * α. New nodes become ordinary nodes, and placeholders and the minimum saving are left out.
+ * The canonical request for what-if questions. It fixes the plan's objective, so that lifting a rule cannot
+ * change α, the cost of a move. New nodes become ordinary nodes, and placeholder pods and the minimum saving
+ * are left out.
  */
 function normalized({ snapshot: given, options }: PlanRequest, plan: Plan): PlanRequest {
   const { minimumSaving: _, openable: __, ignorePriorityBelow: ___, include, ...rest } = options;
@@ -84,25 +90,25 @@ function normalized({ snapshot: given, options }: PlanRequest, plan: Plan): Plan
 
 async function reasonsFor(
   plan: Plan,
-  question: PlanRequest,
-  request: ReasonsRequest,
+  request: PlanRequest,
+  settings: ReasonsRequest,
   engine: Engine,
 ): Promise<Explanation> {
-  const limit = request.workLimit ?? DEFAULT_REASONS_WORK_LIMIT;
+  const limit = settings.workLimit ?? DEFAULT_REASONS_WORK_LIMIT;
   const solver = new WhatIfSolver(engine);
   solver.limit = limit;
   solver.moves = plan.slots.flatMap(({ moves }, at) =>
     moves.map(({ workload, from, to }) => ({ workload, from, to, slot: at + 1 })),
   );
-  const isHeldBack = plan.warnings.some(({ code }) => code === MINIMUM_SAVING);
-  const heldBack = isHeldBack ? await solver.best(question) : undefined;
-  const context = { ...contextOf(question, solver), ...(heldBack && { heldBack }) };
+  const isWithheld = plan.warnings.some(({ code }) => code === MINIMUM_SAVING);
+  const heldBack = isWithheld ? await solver.best(request) : undefined;
+  const context = { ...contextOf(request, solver), ...(heldBack && { heldBack }) };
   const optimum = heldBack ?? optimumOf(plan);
   const nodes = nodeStates(plan, context);
   const workloads = workloadStates(plan);
-  const wanted = [...new Set(request.empty ?? [])].sort(byName);
-  const forReasons = limit - Math.floor(limit / RELAXATION_DIVISOR);
-  const open: Inquiry[] = [
+  const nodesToEmpty = [...new Set(settings.empty ?? [])].sort(byName);
+  const workForReasons = limit - Math.floor(limit / RELAXATION_DIVISOR);
+  const unchanged: Inquiry[] = [
     ...nodes
       .filter(({ state }) => state === 'kept')
       .map((entry) => ({ entry, demand: { kind: 'empty', nodes: [entry.node] } as const })),
@@ -111,34 +117,38 @@ async function reasonsFor(
       .map((entry) => ({ entry, demand: { kind: 'move', workload: entry.workload } as const })),
   ];
   const requested: Inquiry | undefined =
-    wanted.length > 0 ? { entry: {}, demand: { kind: 'empty', nodes: wanted } } : undefined;
-  const all = requested ? [requested, ...open] : open;
+    nodesToEmpty.length > 0 ? { entry: {}, demand: { kind: 'empty', nodes: nodesToEmpty } } : undefined;
+  const all = requested ? [requested, ...unchanged] : unchanged;
   // Rounds make sure that simple inquiries are answered before a hard one uses up the work.
-  for (const part of ROUNDS) {
-    const asked = all.filter(({ entry }) => entry.proved !== true);
-    const end = Math.floor(forReasons * part);
-    for (const [at, one] of asked.entries()) {
-      solver.limit = Math.floor((end - solver.spent) / (asked.length - at));
-      if (solver.limit <= 0 && one.found) continue;
-      one.found = await findReasons(context, one.demand, optimum);
-      const { proved, rulesProved } = one.found;
-      Object.assign(one.entry, { reasons: inWords(question, one.demand, one.found), proved, rulesProved });
+  for (const share of ROUNDS) {
+    const unproved = all.filter(({ entry }) => entry.proved !== true);
+    const end = Math.floor(workForReasons * share);
+    for (const [at, inquiry] of unproved.entries()) {
+      solver.limit = Math.floor((end - solver.spent) / (unproved.length - at));
+      if (solver.limit <= 0 && inquiry.found) continue;
+      inquiry.found = await findReasons(context, inquiry.demand, optimum);
+      const { proved, rulesProved } = inquiry.found;
+      Object.assign(inquiry.entry, {
+        reasons: inWords(request, inquiry.demand, inquiry.found),
+        proved,
+        rulesProved,
+      });
     }
   }
-  const demand = requested && demandReasons(wanted, requested);
+  const demand = requested && demandReasons(nodesToEmpty, requested);
   const price = money(billOf(plan).after);
-  const steps = await findRelaxations(
+  const relaxations = await findRelaxations(
     solver,
-    question,
+    request,
     {
       price,
       before: money(billOf(plan).before),
       isBest: optimum.proved,
       minimumSaving: plan.options.minimumSaving,
     },
-    Math.min(limit - solver.spent, limit - forReasons),
+    Math.min(limit - solver.spent, limit - workForReasons),
   );
-  return { plan, nodes, workloads, ...(demand && { demand }), ...steps, work: solver.spent };
+  return { plan, nodes, workloads, ...(demand && { demand }), ...relaxations, work: solver.spent };
 }
 
 /** The plan's objective, as the baseline for comparisons. */
@@ -159,8 +169,8 @@ function nodeStates(plan: Plan, { hosts }: Context): NodeReasons[] {
 
 function workloadStates({ slots, placement }: Plan): WorkloadReasons[] {
   const moves = new Map<string, number>();
-  for (const { moves: some } of slots)
-    for (const { workload } of some) moves.set(workload, (moves.get(workload) ?? 0) + 1);
+  for (const { moves: slotMoves } of slots)
+    for (const { workload } of slotMoves) moves.set(workload, (moves.get(workload) ?? 0) + 1);
   return placement
     .filter(({ nodes }) => Object.keys(nodes).length > 0)
     .map(({ workload }): WorkloadReasons => {
@@ -169,11 +179,12 @@ function workloadStates({ slots, placement }: Plan): WorkloadReasons[] {
     });
 }
 
+/** The answer for the nodes that the caller asked to empty together. */
 function demandReasons(nodes: string[], { entry, found }: Inquiry): DemandReasons {
   const { reasons = [], proved = false, rulesProved = false } = entry;
-  const stopped = found !== undefined && (found.obstacles.length > 0 || found.isHopeless);
+  const isBlocked = found !== undefined && (found.obstacles.length > 0 || found.isHopeless);
   const saving = found?.saving;
-  const possible = stopped ? 'no' : saving === undefined ? 'unknown' : 'yes';
+  const possible = isBlocked ? 'no' : saving === undefined ? 'unknown' : 'yes';
   return {
     nodes,
     possible,

@@ -1,3 +1,7 @@
+/**
+ * Answers one what-if question: which rules prevent a demand, by how much, and whether meeting it would pay.
+ * To lift a rule is to remove it from the request; see `LiftRule`.
+ */
 import { formatMoney } from '../model/decimal.ts';
 import type { PlanRequest } from '../model/read-question.ts';
 import { parseAmount } from '../model/score.ts';
@@ -5,14 +9,14 @@ import { DEFAULT_CURRENCY } from '../model/snapshot.ts';
 import { better } from '../solver/levels.ts';
 import { type Found as FoundAmount, findAmounts } from './amounts.ts';
 import { chargesOf, type Drawbacks, drawbackText } from './bill.ts';
-import { type Demand, does } from './demand.ts';
+import { type Demand, meetsDemand } from './demand.ts';
 import type { Amount, Obstacle } from './lift-rule.ts';
 import { lift, obstaclesOf } from './lift-rules.ts';
 import { minimal } from './minimal.ts';
 import { type Hosts, hostsOf, isSame, necessaryObstacles } from './necessary.ts';
 import { type Best, bestOf, type WhatIfSolver } from './what-if-solver.ts';
 
-/** The extra cost of meeting a demand. */
+/** The extra cost of meeting a demand, reported under the reason `saving`. */
 export interface Saving extends Amount {
   /** Whether the amount is exact. Otherwise it is an upper bound. */
   readonly least: boolean;
@@ -40,6 +44,7 @@ export interface Reasons {
 
 /** What all demands on one request share. */
 export interface Context {
+  /** The request that is being explained. */
   readonly question: PlanRequest;
   readonly obstacles: readonly Obstacle[];
   readonly hosts: Hosts;
@@ -48,8 +53,8 @@ export interface Context {
   readonly heldBack?: Best;
 }
 
-export function contextOf(question: PlanRequest, solver: WhatIfSolver): Context {
-  return { question, obstacles: obstaclesOf(question), hosts: hostsOf(question), solver };
+export function contextOf(request: PlanRequest, solver: WhatIfSolver): Context {
+  return { question: request, obstacles: obstaclesOf(request), hosts: hostsOf(request), solver };
 }
 
 /** The objective of the best plan, and whether it is proved optimal. */
@@ -58,23 +63,23 @@ export type Optimum = Best | (Pick<Best, 'levels' | 'proved'> & { readonly drawb
 const NONE = { isHopeless: false, amounts: [] };
 
 /**
- * Finds why the best plan does not meet a demand, within the solver's remaining work. With any one of the
- * obstacles in force, no plan meets it at any cost. `saving` is present if the best plan without them still does
- * not.
+ * Finds why the best plan does not meet a demand, within the solver's remaining work. Lifting all returned
+ * obstacles makes the demand possible, and lifting fewer does not. `saving` is present if the best plan
+ * without them still does not meet it.
  */
 export async function findReasons(context: Context, demand: Demand, optimum: Optimum): Promise<Reasons> {
-  const { question, solver, hosts } = context;
+  const { question: request, solver, hosts } = context;
   const { heldBack } = context;
-  if (heldBack && does(heldBack.problem, demand, heldBack.schedule))
+  if (heldBack && meetsDemand(heldBack.problem, demand, heldBack.schedule))
     return { ...NONE, obstacles: [], isHeldBack: true, proved: heldBack.proved, rulesProved: true };
-  const necessary = necessaryObstacles(question, hosts, demand);
+  const necessary = necessaryObstacles(request, hosts, demand);
   if (necessary.length === 0) {
-    const answer = await solver.can(question, demand);
+    const answer = await solver.can(request, demand);
     if (answer.verdict === 'unknown') return { ...NONE, obstacles: [], proved: false, rulesProved: false };
     if (answer.verdict === 'yes') {
       const known = bestOf(answer.problem, answer.schedule, false);
-      const saving = await savingOf(solver, question, demand, optimum, known);
-      // An optimal plan that does not meet the demand proves that it does not pay.
+      const saving = await extraCostOf(solver, request, demand, optimum, known);
+      // If the optimal plan does not meet a feasible demand, meeting it does not pay.
       const proved = optimum.proved && saving !== undefined && !saving.value.startsWith('-');
       return { ...NONE, obstacles: [], ...(saving && { saving }), proved, rulesProved: true };
     }
@@ -85,45 +90,49 @@ export async function findReasons(context: Context, demand: Demand, optimum: Opt
   if (found === 'unknown') return { ...NONE, obstacles: necessary, proved: false, rulesProved: false };
   if (!found.proved) return { ...NONE, ...found, rulesProved: false };
   const { obstacles } = found;
-  const { saving, proved } = await savingWithout(context, demand, obstacles, optimum);
+  const { saving, proved } = await extraCostWhenLifted(context, demand, obstacles, optimum);
   return {
     obstacles,
     ...(saving && { saving }),
     isHopeless: false,
-    amounts: await findAmounts(solver, question, demand, obstacles),
+    amounts: await findAmounts(solver, request, demand, obstacles),
     proved,
     rulesProved: true,
   };
 }
 
 /** The extra cost of meeting the demand once the obstacles are lifted, if there is any. */
-async function savingWithout(
-  { question, solver }: Context,
+async function extraCostWhenLifted(
+  { question: request, solver }: Context,
   demand: Demand,
   obstacles: readonly Obstacle[],
   optimum: Optimum,
 ): Promise<{ saving?: Saving; proved: boolean }> {
-  const lifted = lift(question, obstacles);
-  const estimate = await solver.estimate(lifted, demand, optimum.proved && isAboutMovers(demand, obstacles));
+  const lifted = lift(request, obstacles);
+  const estimate = await solver.estimate(
+    lifted,
+    demand,
+    optimum.proved && liftsOnlyOwnPins(demand, obstacles),
+  );
   // The bounds prove that the best plan meets the demand.
   if (estimate && estimate.doing.found < estimate.not.bound) return { proved: true };
   const best = await solver.best(lifted, undefined, { orNone: true });
-  const isDone = best !== undefined && does(best.problem, demand, best.schedule);
+  const isMet = best !== undefined && meetsDemand(best.problem, demand, best.schedule);
   if (best?.proved) {
-    const saving = isDone ? undefined : await savingOf(solver, lifted, demand, best, estimate?.best);
+    const saving = isMet ? undefined : await extraCostOf(solver, lifted, demand, best, estimate?.best);
     return {
       ...(saving && { saving }),
-      proved: saving === undefined ? isDone : !saving.value.startsWith('-'),
+      proved: saving === undefined ? isMet : !saving.value.startsWith('-'),
     };
   }
   // The bounds prove that the best plan does not meet it.
   if (estimate?.best && estimate.doing.bound > estimate.not.found) {
-    const more = estimate.doing.found - Math.min(estimate.doing.bound, estimate.not.bound);
-    if (!Number.isFinite(more)) return { proved: false };
+    const extra = estimate.doing.found - Math.min(estimate.doing.bound, estimate.not.bound);
+    if (!Number.isFinite(extra)) return { proved: false };
     const [{ name }] = estimate.best.levels;
-    const units = name === 'unmet' ? undefined : BigInt(Math.ceil(more)) * estimate.moneyUnit;
+    const units = name === 'unmet' ? undefined : BigInt(Math.ceil(extra)) * estimate.moneyUnit;
     if (units === undefined) return { proved: false };
-    const saving = { value: formatMoney(units), unit: unitOf(name, question), least: false };
+    const saving = { value: formatMoney(units), unit: unitOf(name, request), least: false };
     return { saving, proved: true };
   }
   return { proved: false };
@@ -133,7 +142,7 @@ async function savingWithout(
  * Whether only the workload's own pins are lifted. Plans that leave it in place are then plans of the original
  * request.
  */
-function isAboutMovers(demand: Demand, obstacles: readonly Obstacle[]): boolean {
+function liftsOnlyOwnPins(demand: Demand, obstacles: readonly Obstacle[]): boolean {
   return (
     demand.kind === 'move' &&
     obstacles.every(({ rule, subject }) => rule === 'movable' && subject.startsWith(`${demand.workload} on `))
@@ -142,20 +151,20 @@ function isAboutMovers(demand: Demand, obstacles: readonly Obstacle[]): boolean 
 
 /** A minimal set of obstacles, or a certain part of one. `none` means that lifting all of them does not suffice. */
 async function findObstacles(
-  { question, solver, obstacles }: Context,
+  { question: request, solver, obstacles }: Context,
   demand: Demand,
   necessary: readonly Obstacle[],
   others: readonly Obstacle[],
 ): Promise<{ obstacles: Obstacle[]; proved: boolean } | 'none' | 'unknown'> {
-  const { verdict } = await solver.can(lift(question, obstacles), demand);
+  const { verdict } = await solver.can(lift(request, obstacles), demand);
   if (verdict !== 'yes') return verdict === 'no' ? 'none' : 'unknown';
   const { needed, unsure } = await minimal(others, async (kept) => {
     if (necessary.length + kept.length === 0) return 'no';
-    return (await solver.can(lift(question, [...necessary, ...kept]), demand)).verdict;
+    return (await solver.can(lift(request, [...necessary, ...kept]), demand)).verdict;
   });
   const { chosen, sure } =
     unsure.length === 0
-      ? await minimalSubset({ question, solver }, demand, necessary, needed)
+      ? await minimalSubset({ question: request, solver }, demand, necessary, needed)
       : { chosen: needed, sure: false };
   const all = [...necessary, ...chosen];
   return { obstacles: obstacles.filter((one) => all.some((other) => isSame(one, other))), proved: sure };
@@ -169,29 +178,29 @@ const MAX_EXHAUSTIVE = 4;
  * domains and can forbid a plan, so the deletion filter's result may not be minimal.
  */
 async function minimalSubset(
-  { question, solver }: Pick<Context, 'question' | 'solver'>,
+  { question: request, solver }: Pick<Context, 'question' | 'solver'>,
   demand: Demand,
   necessary: readonly Obstacle[],
   chosen: readonly Obstacle[],
 ): Promise<{ chosen: readonly Obstacle[]; sure: boolean }> {
-  const isSpread = question.snapshot.workloads.some(
+  const hasSpreadConstraints = request.snapshot.workloads.some(
     ({ topologySpreadConstraints = [] }) => topologySpreadConstraints.length > 0,
   );
-  if (!isSpread) return { chosen, sure: true };
+  if (!hasSpreadConstraints) return { chosen, sure: true };
   let sure = true;
-  const parts =
+  const subsets =
     chosen.length > MAX_EXHAUSTIVE
       ? chosen.map((_, at) => chosen.filter((__, i) => i !== at))
       : Array.from({ length: 2 ** chosen.length - 1 }, (_, mask) =>
           chosen.filter((__, i) => mask & (1 << i)),
         );
-  for (const part of parts.sort((a, b) => a.length - b.length)) {
-    if (part.length + necessary.length === 0) continue;
-    const { verdict } = await solver.can(lift(question, [...necessary, ...part]), demand);
+  for (const subset of subsets.sort((a, b) => a.length - b.length)) {
+    if (subset.length + necessary.length === 0) continue;
+    const { verdict } = await solver.can(lift(request, [...necessary, ...subset]), demand);
     if (verdict === 'yes')
-      return part.length > MAX_EXHAUSTIVE
-        ? minimalSubset({ question, solver }, demand, necessary, part)
-        : { chosen: part, sure };
+      return subset.length > MAX_EXHAUSTIVE
+        ? minimalSubset({ question: request, solver }, demand, necessary, subset)
+        : { chosen: subset, sure };
     if (verdict === 'unknown') sure = false;
   }
   return { chosen, sure };
@@ -201,25 +210,25 @@ async function minimalSubset(
  * How much worse the best plan that meets the demand is, at the first level that differs.
  * @param known a plan that meets it, used if the work runs out
  */
-async function savingOf(
+async function extraCostOf(
   solver: WhatIfSolver,
-  question: PlanRequest,
+  request: PlanRequest,
   demand: Demand,
   optimum: Optimum,
   known: Best | undefined,
 ): Promise<Saving | undefined> {
-  const plans = [known, await solver.best(question, demand, { orNone: true })];
-  if (!plans[1]?.proved) plans.push((await solver.estimate(question, demand, true))?.best);
+  const plans = [known, await solver.best(request, demand, { orNone: true })];
+  if (!plans[1]?.proved) plans.push((await solver.estimate(request, demand, true))?.best);
   const [first, ...rest] = plans.filter((plan) => plan !== undefined);
   if (first === undefined) return undefined;
   const best = rest.reduce((a, b) => (b.proved || better(b.problem, b.score, a.score) ? b : a), first);
   const at = best.levels.findIndex(({ value }, level) => value !== optimum.levels[level].value);
   const { name, value } = best.levels[Math.max(at, 0)];
-  const more = at < 0 ? 0n : amountOf(value) - amountOf(optimum.levels[at].value);
-  const least = optimum.proved && (best.proved || more === 0n);
-  const own = 'problem' in optimum ? chargesOf(optimum) : optimum.drawbacks;
-  const cause = own && drawbackText(chargesOf(best), own, unitOf('price', question));
-  return { value: formatMoney(more), unit: unitOf(name, question), least, ...(cause && { cause }) };
+  const extra = at < 0 ? 0n : amountOf(value) - amountOf(optimum.levels[at].value);
+  const least = optimum.proved && (best.proved || extra === 0n);
+  const baseline = 'problem' in optimum ? chargesOf(optimum) : optimum.drawbacks;
+  const cause = baseline && drawbackText(chargesOf(best), baseline, unitOf('price', request));
+  return { value: formatMoney(extra), unit: unitOf(name, request), least, ...(cause && { cause }) };
 }
 
 function unitOf(name: string, { snapshot }: PlanRequest): string {

@@ -1,3 +1,4 @@
+/** Quick proofs that a demand cannot be met, which save a solver run. */
 import { mayArrive, type Problem, released } from '../model/problem.ts';
 import type { Demand } from './demand.ts';
 
@@ -9,7 +10,7 @@ export function isImpossible(problem: Problem, demand: Demand): boolean {
   const { groups, groupNode, groupWorkload, groupMovable, groupCount, nodeNames, workloadNames } = problem;
   const leaving = Uint8Array.from(nodeNames, () => 0);
   for (const name of demand.kind === 'empty' ? demand.nodes : []) leaving[nodeNames.indexOf(name)] = 1;
-  const least = stayingUse(problem);
+  const pinned = pinnedUse(problem);
   const workload = demand.kind === 'move' ? workloadNames.indexOf(demand.workload) : -1;
   let replicas = 0;
   let canMove = false;
@@ -17,18 +18,18 @@ export function isImpossible(problem: Problem, demand: Demand): boolean {
     const isDemanded =
       demand.kind === 'empty' ? leaving[groupNode[group]] : groupWorkload[group] === workload;
     if (!isDemanded) continue;
-    const may = groupMovable[group] === 1 && hasTarget(problem, group, leaving, least);
-    if (demand.kind === 'empty' && !may) return true;
-    canMove ||= may;
+    const canMoveGroup = groupMovable[group] === 1 && hasTarget(problem, group, leaving, pinned);
+    if (demand.kind === 'empty' && !canMoveGroup) return true;
+    canMove ||= canMoveGroup;
     replicas += groupCount[group];
   }
   if (demand.kind === 'move') return !canMove || problem.maxMoves < 1 || problem.maxSlots < 1;
   if (replicas > problem.maxMoves || (replicas > 0 && problem.maxSlots === 0)) return true;
-  return isTooFull(problem, leaving);
+  return lacksTotalCapacity(problem, leaving);
 }
 
 /** The requests of pinned replicas, [node * resources + resource]. */
-function stayingUse(problem: Problem): Float64Array {
+function pinnedUse(problem: Problem): Float64Array {
   const { groups, groupNode, groupMovable, groupCount, resources } = problem;
   const use = problem.use.slice();
   for (let group = 0; group < groups; group++) {
@@ -39,11 +40,13 @@ function stayingUse(problem: Problem): Float64Array {
   return use;
 }
 
+/** The amount of resource `k` that one replica of the group holds on its current node. */
 function usedBy({ release, demand, groupWorkload, resources }: Problem, group: number, k: number): number {
   return release ? release[group * resources + k] : demand[groupWorkload[group] * resources + k];
 }
 
-function hasTarget(problem: Problem, group: number, leaving: Uint8Array, least: Float64Array): boolean {
+/** Whether a replica of the group fits on some remaining node that hosts only its pinned replicas. */
+function hasTarget(problem: Problem, group: number, leaving: Uint8Array, pinned: Float64Array): boolean {
   const { nodes, resources, demand, capacity, groupWorkload, groupNode } = problem;
   const row = groupWorkload[group] * resources;
   for (let target = 0; target < nodes; target++) {
@@ -51,7 +54,7 @@ function hasTarget(problem: Problem, group: number, leaving: Uint8Array, least: 
     let fits = true;
     for (let k = 0; k < resources && fits; k++) {
       const at = target * resources + k;
-      fits = demand[row + k] === 0 || least[at] + demand[row + k] <= capacity[at];
+      fits = demand[row + k] === 0 || pinned[at] + demand[row + k] <= capacity[at];
     }
     if (fits) return true;
   }
@@ -59,7 +62,7 @@ function hasTarget(problem: Problem, group: number, leaving: Uint8Array, least: 
 }
 
 /** Compares total requests with total capacity. An overcommitted node counts with what it already hosts. */
-function isTooFull(problem: Problem, leaving: Uint8Array): boolean {
+function lacksTotalCapacity(problem: Problem, leaving: Uint8Array): boolean {
   const { nodes, groups, resources, requested, use, capacity, open, demand, groupWorkload, groupCount } =
     problem;
   for (let k = 0; k < requested; k++) {
@@ -81,17 +84,19 @@ function isTooFull(problem: Problem, leaving: Uint8Array): boolean {
 }
 
 /**
- * Whether the remaining nodes lack the total capacity for the reserve. Any of them may be lost, so at least the
- * smallest does not count.
+ * Whether the remaining nodes lack the total capacity for the reserve. If it covers the loss of any node and
+ * all its pods, at least the smallest node's capacity must be spare.
  */
 export function lacksRoomForReserve(problem: Problem, emptied: readonly number[]): boolean {
   const { reserve, resources, demand, use, groupWorkload, groupCount } = problem;
   if (!reserve) return false;
-  const left = [...problem.nodeNames.keys()].filter((node) => !emptied.includes(node));
-  const isTotal =
+  const remaining = [...problem.nodeNames.keys()].filter((node) => !emptied.includes(node));
+  const mustReschedule =
     reserve.exempt.size === 0 && !reserve.rescheduled.includes(0) && !reserve.losable.includes(0);
   return problem.resourceNames.slice(0, problem.requested).some((_, k) => {
-    const capacities = left.map((n) => Math.max(reserve.capacity[n * resources + k], use[n * resources + k]));
+    const capacities = remaining.map((n) =>
+      Math.max(reserve.capacity[n * resources + k], use[n * resources + k]),
+    );
     const needed = groupWorkload.reduce(
       (sum, w, group) =>
         sum + groupCount[group] * Math.min(demand[w * resources + k], released(problem, group, k)),
@@ -100,7 +105,7 @@ export function lacksRoomForReserve(problem: Problem, emptied: readonly number[]
     const requests = (workloads: readonly number[]) => workloads.map((w) => demand[w * resources + k]);
     const growth = requests(reserve.growth).reduce((a, b) => a + b, 0);
     const surge = requests(reserve.rollouts).reduce((a, b) => Math.max(a, b), 0);
-    const lost = isTotal && needed > 0 ? Math.min(...capacities) : 0;
+    const lost = mustReschedule && needed > 0 ? Math.min(...capacities) : 0;
     return capacities.reduce((a, b) => a + b, 0) < needed + Math.max(growth, surge, lost);
   });
 }

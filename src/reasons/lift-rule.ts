@@ -2,19 +2,20 @@ import type { Problem, Schedule } from '../model/problem.ts';
 import type { PlanRequest } from '../model/read-question.ts';
 
 /**
- * A rule that can be lifted for one subject at a time. Lifting edits the request, in the public format, so that
- * the rule no longer constrains that subject. Subjects and rules are lifted independently of each other.
+ * A rule that can be lifted (removed) for one subject at a time, such as one node or workload. Lifting edits
+ * the request, in the public format, so that the rule no longer constrains that subject. Subjects and rules
+ * are lifted independently of each other.
  */
 export interface LiftRule {
   /** The rule's name, as in violations. */
   readonly rule: string;
   /** The nodes, workloads or options that the rule constrains, sorted. Lifting other rules does not change them. */
-  subjects(question: PlanRequest): string[];
-  lift(question: PlanRequest, subjects: ReadonlySet<string>): PlanRequest;
+  subjects(request: PlanRequest): string[];
+  lift(request: PlanRequest, subjects: ReadonlySet<string>): PlanRequest;
   /** The reason as a sentence. */
-  words(question: PlanRequest, subject: string): string;
+  words(request: PlanRequest, subject: string): string;
   /** The affected replicas, for a rule about single replicas. */
-  replicas?(question: PlanRequest, subject: string): string[];
+  replicas?(request: PlanRequest, subject: string): string[];
   /** Present if the rule has an amount, such as a capacity or a limit. */
   readonly degrees?: Degrees;
 }
@@ -22,13 +23,13 @@ export interface LiftRule {
 /** Relaxes a rule by an amount, in the rule's unit. A larger amount allows every plan that a smaller one does. */
 export interface Degrees {
   /** The number of candidate amounts. `at` gives them in ascending order, from 1. Even the largest may not suffice. */
-  most(question: PlanRequest, subject: string): number;
-  at(question: PlanRequest, subject: string, degree: number): bigint;
+  most(request: PlanRequest, subject: string): number;
+  at(request: PlanRequest, subject: string, index: number): bigint;
   /** The request with the rule relaxed by this amount. */
-  liftBy(question: PlanRequest, subject: string, amount: bigint): PlanRequest;
+  liftBy(request: PlanRequest, subject: string, amount: bigint): PlanRequest;
   amount(subject: string, amount: bigint): Amount;
   /** The amount that a plan really needs, and on which nodes. The plan was found with a larger amount. */
-  needed?(question: PlanRequest, subject: string, plan: Moves): Need;
+  needed?(request: PlanRequest, subject: string, plan: Moves): Need;
 }
 
 /** A schedule with the problem that its indices refer to. */

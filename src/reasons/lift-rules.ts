@@ -2,9 +2,9 @@ import type { PlanRequest } from '../model/read-question.ts';
 import type { LiftRule, Obstacle } from './lift-rule.ts';
 import { bandwidth, uplinkBandwidth } from './rules/bandwidth.ts';
 import { nodeCapacity, transientCapacity } from './rules/capacity.ts';
-import { excluded, maxDowntime, maxMoves, maxSlots, surge } from './rules/choices.ts';
 import { latency } from './rules/latency.ts';
 import { movable } from './rules/movable.ts';
+import { excluded, maxDowntime, maxMoves, maxSlots, surge } from './rules/move-options.ts';
 import { disruptionBudget, resourceQuota } from './rules/namespaces.ts';
 import { nodeNotReady, nodeUnschedulable, pricedTarget } from './rules/nodes.ts';
 import { pathLatency } from './rules/path-latency.ts';
@@ -20,7 +20,7 @@ import {
   replicasPerSlot,
   reserve,
   workloadPerSlot,
-} from './rules/slot-choices.ts';
+} from './rules/slot-options.ts';
 import { volumeNodeAffinity, volumeRestrictions } from './rules/volumes.ts';
 
 /**
@@ -75,17 +75,17 @@ export function liftRule(name: string): LiftRule {
 }
 
 /** Every possible obstacle of a request, in the order of `LIFT_RULES`. */
-export function obstaclesOf(question: PlanRequest): Obstacle[] {
+export function obstaclesOf(request: PlanRequest): Obstacle[] {
   return LIFT_RULES.flatMap((rule) =>
-    rule.subjects(question).map((subject) => ({ rule: rule.rule, subject })),
+    rule.subjects(request).map((subject) => ({ rule: rule.rule, subject })),
   );
 }
 
 /** The request with these obstacles lifted. */
-export function lift(question: PlanRequest, obstacles: readonly Obstacle[]): PlanRequest {
+export function lift(request: PlanRequest, obstacles: readonly Obstacle[]): PlanRequest {
   const byRule = Map.groupBy(obstacles, ({ rule }) => rule);
   return LIFT_RULES.reduce((lifted, rule) => {
-    const some = byRule.get(rule.rule);
-    return some ? rule.lift(lifted, new Set(some.map(({ subject }) => subject))) : lifted;
-  }, question);
+    const ofRule = byRule.get(rule.rule);
+    return ofRule ? rule.lift(lifted, new Set(ofRule.map(({ subject }) => subject))) : lifted;
+  }, request);
 }

@@ -10,17 +10,17 @@ export interface Minimal<Element> {
 /**
  * A deletion filter: removes each element that the rest can do without. The result is minimal if the test is
  * monotone. Blocks are tried first, which only saves tests.
- * @param does whether these elements suffice. All elements together must.
+ * @param suffices whether these elements suffice. All elements together must.
  */
 export async function minimal<Element>(
   elements: readonly Element[],
-  does: (kept: readonly Element[]) => Promise<Verdict>,
+  suffices: (kept: readonly Element[]) => Promise<Verdict>,
 ): Promise<Minimal<Element>> {
   const result: Minimal<Element> = { needed: [], unsure: [] };
   /** The elements of `block` that must stay, given that `before` is decided and all of `after` is still present. */
   const filter = async (before: readonly Element[], block: readonly Element[], after: readonly Element[]) => {
     if (block.length === 0) return [];
-    const verdict = await does([...before, ...after]);
+    const verdict = await suffices([...before, ...after]);
     if (verdict === 'yes') return [];
     if (block.length === 1) {
       (verdict === 'no' ? result.needed : result.unsure).push(...block);

@@ -1,10 +1,11 @@
+/** Finds the obstacles that are evident from the snapshot and options, such as a pinned replica. */
 import { resolveExclusion } from '../model/options/taking-part.ts';
 import type { PlanRequest } from '../model/read-question.ts';
 import { byName, countsOf, movableCountsOf } from '../model/replicas/placement.ts';
 import { workloadKey } from '../model/snapshot.ts';
 import type { Demand } from './demand.ts';
 import type { Obstacle } from './lift-rule.ts';
-import { keptUp } from './rules/choices.ts';
+import { keptUp } from './rules/move-options.ts';
 
 /** Replicas of one workload on one node. */
 interface Hosted {
@@ -27,25 +28,25 @@ export interface Hosts {
   readonly keptUp: ReadonlySet<string>;
 }
 
-export function hostsOf(question: PlanRequest): Hosts {
-  const { snapshot, options } = question;
+export function hostsOf(request: PlanRequest): Hosts {
+  const { snapshot, options } = request;
   const { nodes, workloads } = resolveExclusion(snapshot, options);
   const hosted = snapshot.workloads.flatMap((workload): Hosted[] => {
-    const free = movableCountsOf(workload);
+    const movableCounts = movableCountsOf(workload);
     return [...countsOf(workload)].map(([node, count]) => ({
       workload: workloadKey(workload),
       node,
       count,
-      free: free.get(node) ?? 0,
+      free: movableCounts.get(node) ?? 0,
     }));
   });
-  const silent = snapshot.nodes.filter(({ ready }) => ready === false);
+  const notReady = snapshot.nodes.filter(({ ready }) => ready === false);
   return {
     onNode: Map.groupBy(hosted, ({ node }) => node),
     ofWorkload: Map.groupBy(hosted, ({ workload }) => workload),
-    silent: new Set(silent.map(({ name }) => name)),
+    silent: new Set(notReady.map(({ name }) => name)),
     excluded: new Set([...nodes, ...workloads]),
-    keptUp: new Set(keptUp(question)),
+    keptUp: new Set(keptUp(request)),
   };
 }
 
@@ -57,25 +58,27 @@ export function necessaryObstacles({ options }: PlanRequest, hosts: Hosts, deman
   if (demand.kind === 'empty') {
     const all = demand.nodes.flatMap((node) => hosts.onNode.get(node) ?? []);
     const replicas = all.reduce((sum, { count }) => sum + count, 0);
-    const kept = all.flatMap((one) => pinsOf(hosts, one, one.free < one.count));
-    return distinct([...kept, ...tooSmallLimits(options, replicas)]);
+    const pins = all.flatMap((each) => pinsOf(hosts, each, each.free < each.count));
+    return distinct([...pins, ...tooSmallLimits(options, replicas)]);
   }
   const all = hosts.ofWorkload.get(demand.workload) ?? [];
-  const [first = [], ...others] = all.map((one) => pinsOf(hosts, one, one.free === 0));
-  const everywhere = first.filter((one) => others.every((list) => list.some((other) => isSame(one, other))));
+  const [first = [], ...others] = all.map((each) => pinsOf(hosts, each, each.free === 0));
+  const everywhere = first.filter((each) =>
+    others.every((list) => list.some((other) => isSame(each, other))),
+  );
   return distinct([...everywhere, ...tooSmallLimits(options, 1)]);
 }
 
 /** The obstacles that each alone keep these replicas on their node. */
 function pinsOf(
-  { silent, excluded, keptUp: up }: Hosts,
+  { silent: notReady, excluded, keptUp: recreateOnly }: Hosts,
   { workload, node }: Hosted,
   isPinned: boolean,
 ): Obstacle[] {
   const found: Obstacle[] = [];
   if (isPinned) found.push({ rule: 'movable', subject: `${workload} on ${node}` });
-  if (up.has(workload)) found.push({ rule: 'surge', subject: workload });
-  if (silent.has(node)) found.push({ rule: 'node-not-ready', subject: node });
+  if (recreateOnly.has(workload)) found.push({ rule: 'surge', subject: workload });
+  if (notReady.has(node)) found.push({ rule: 'node-not-ready', subject: node });
   for (const subject of [node, workload].filter((name) => excluded.has(name)))
     found.push({ rule: 'excluded', subject });
   return found;
@@ -93,6 +96,6 @@ export function isSame(a: Obstacle, b: Obstacle): boolean {
 }
 
 function distinct(obstacles: readonly Obstacle[]): Obstacle[] {
-  const byKey = new Map(obstacles.map((one) => [`${one.rule} ${one.subject}`, one]));
-  return [...byKey].sort((a, b) => byName(a[0], b[0])).map(([, one]) => one);
+  const byKey = new Map(obstacles.map((each) => [`${each.rule} ${each.subject}`, each]));
+  return [...byKey].sort((a, b) => byName(a[0], b[0])).map(([, each]) => each);
 }

@@ -16,21 +16,24 @@ export function peakUse({ problem, schedule }: Moves, resource: string): Map<str
   const slots = rows.reduce((most, [, , slot]) => Math.max(most, slot), 0);
   for (let slot = 1; slot <= slots; slot++) {
     const moving = rows.filter(([, , at]) => at === slot);
-    /** Frees what the originals hold: those that stop before their replacement starts, or the others. */
+    /**
+     * Frees the resource that the originals hold: either those that free it before their replacements start,
+     * or the others.
+     */
     const release = (isBeforeArrivals: boolean) => {
       for (const [group, , , count] of moving) {
-        const goesFirst = !transient[k] || recreate[groupWorkload[group]] === 1;
-        if (goesFirst === isBeforeArrivals) use[groupNode[group]] -= released(problem, group, k) * count;
+        const isFreedFirst = !transient[k] || recreate[groupWorkload[group]] === 1;
+        if (isFreedFirst === isBeforeArrivals) use[groupNode[group]] -= released(problem, group, k) * count;
       }
     };
     release(true);
-    const reached = new Set<number>();
+    const targets = new Set<number>();
     for (const [group, target, , count] of moving) {
       const amount = demand[groupWorkload[group] * resources + k] * count;
       use[target] += amount;
-      if (amount > 0) reached.add(target);
+      if (amount > 0) targets.add(target);
     }
-    for (const target of reached) {
+    for (const target of targets) {
       const units = BigInt(use[target]) * problem.resourceUnit[k];
       const before = peaks.get(nodeNames[target]) ?? 0n;
       peaks.set(nodeNames[target], units > before ? units : before);

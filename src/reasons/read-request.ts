@@ -9,18 +9,21 @@ import { ReasonsRequest } from './explanation.ts';
 
 const checkStructure = structureOf(ReasonsRequest, new Map());
 
-/** A request body `{ "snapshot": …, "options"?: …, "reasons"?: … }`. All errors at once, with pointers into the body. */
+/**
+ * Validates a request body `{ "snapshot": …, "options"?: …, "reasons"?: … }`. Returns all errors at once, with
+ * pointers into the body.
+ */
 export function readExplanationRequest(
   body: unknown,
 ): (PlanRequest & { reasons: ReasonsRequest }) | InputErrors {
-  const { lists, question } = questionErrors(body, ['snapshot'], ['options', 'reasons']);
+  const { lists, question: request } = questionErrors(body, ['snapshot'], ['options', 'reasons']);
   const given = field(body, 'reasons');
   const reasons = (given === undefined ? {} : given) as ReasonsRequest;
   const errors = new ErrorList(['reasons']);
   checkStructure(reasons, [], errors);
   if (errors.total === 0) unknownNodes(field(body, 'snapshot'), reasons, errors);
   lists.push(errors);
-  return hasErrors(lists) ? inDocumentOrder(body, '', lists) : { ...question, reasons };
+  return hasErrors(lists) ? inDocumentOrder(body, '', lists) : { ...request, reasons };
 }
 
 function unknownNodes(snapshot: unknown, { empty = [] }: ReasonsRequest, errors: ErrorList): void {

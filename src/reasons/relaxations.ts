@@ -1,3 +1,6 @@
+/**
+ * Sensitivity analysis: how much more a plan would save if one of the user's limits were relaxed by one step.
+ */
 import { totalOf } from '../model/bill/statement.ts';
 import { formatMoney } from '../model/decimal.ts';
 import type { PlanRequest } from '../model/read-question.ts';
@@ -9,7 +12,7 @@ import { liftRule } from './lift-rules.ts';
 import type { Best, WhatIfSolver } from './what-if-solver.ts';
 
 /** The limits that users choose, and so could relax: options and pins. */
-const RELAXED = [
+const RELAXABLE_RULES = [
   'max-moves',
   'slot-used',
   'nodes-per-slot',
@@ -29,29 +32,29 @@ type MinimumSaving = Parameters<typeof isWorthwhile>[0];
 interface Step {
   readonly rule: string;
   readonly subject: string;
-  readonly question: PlanRequest;
+  readonly request: PlanRequest;
   readonly message: string;
 }
 
 /** One relaxation for each limit: a count rises by one, and any other limit is lifted. */
-function stepsOf(question: PlanRequest): Step[] {
-  return RELAXED.flatMap((name) => {
+function stepsOf(request: PlanRequest): Step[] {
+  return RELAXABLE_RULES.flatMap((name) => {
     const rule = liftRule(name);
     return rule
-      .subjects(name === 'excluded' ? withoutInclude(question) : question)
+      .subjects(name === 'excluded' ? withoutInclude(request) : request)
       .flatMap((subject): Step[] => {
-        const { degrees } = rule;
-        if (!degrees) {
-          const lifted = rule.lift(question, new Set([subject]));
-          return [{ rule: name, subject, question: lifted, message: stepText(name, subject) }];
+        const { degrees: scale } = rule;
+        if (!scale) {
+          const lifted = rule.lift(request, new Set([subject]));
+          return [{ rule: name, subject, request: lifted, message: stepText(name, subject) }];
         }
-        if (degrees.most(question, subject) < 1) return [];
-        const by = degrees.at(question, subject, 1);
+        if (scale.most(request, subject) < 1) return [];
+        const by = scale.at(request, subject, 1);
         return [
           {
             rule: name,
             subject,
-            question: degrees.liftBy(question, subject, by),
+            request: scale.liftBy(request, subject, by),
             message: ONE_MORE[name] ?? `raise ${name} by one`,
           },
         ];
@@ -88,16 +91,16 @@ function stepText(rule: string, subject: string): string {
  */
 export async function findRelaxations(
   solver: WhatIfSolver,
-  question: PlanRequest,
+  request: PlanRequest,
   plan: { price: bigint; before: bigint; isBest: boolean; minimumSaving: MinimumSaving },
   limit: number,
 ): Promise<{ relaxations: Relaxation[]; untried: number }> {
-  const steps = stepsOf(question);
-  const currency = question.snapshot.currency ?? 'USD';
+  const steps = stepsOf(request);
+  const currency = request.snapshot.currency ?? 'USD';
   const end = solver.spent + limit;
   const found: (Relaxation & { units: bigint })[] = [];
   let untried = 0;
-  for (const [at, { rule, subject, question: relaxed, message }] of steps.entries()) {
+  for (const [at, { rule, subject, request: relaxed, message }] of steps.entries()) {
     solver.limit = Math.floor((end - solver.spent) / (steps.length - at));
     const best = await solver.best(relaxed);
     if (best === undefined) {
@@ -108,8 +111,8 @@ export async function findRelaxations(
     if (units <= 0n || !reachesMinimumSaving(plan, best)) continue;
     const saves = formatMoney(units);
     const proved = best.proved && plan.isBest;
-    const words = `${message}: saves an additional ${saves} ${currency} per hour`;
-    found.push({ rule, subject, saves, proved, message: words, units });
+    const sentence = `${message}: saves an additional ${saves} ${currency} per hour`;
+    found.push({ rule, subject, saves, proved, message: sentence, units });
   }
   found.sort(
     (a, b) => Number(b.units - a.units > 0n) - Number(b.units - a.units < 0n) || byName(a.message, b.message),

@@ -1,4 +1,7 @@
-/** Why each node stays, in one line and without a search. Every line states a fact about the final placement. */
+/**
+ * Explains in one line why each node stays, without running a solver. Every line states a fact about the final
+ * placement. `explain.ts` finds proved, minimal reasons instead.
+ */
 import { applyPlan } from '../model/apply-plan.ts';
 import { isItemized } from '../model/bill/statement.ts';
 import { inForce, targetNodes } from '../model/options/in-force.ts';
@@ -40,6 +43,7 @@ interface Hosted {
   readonly replica: Replica;
 }
 
+/** Messages by a node's `removableReason`. */
 const RETAINED: Readonly<Record<string, string>> = {
   'control-plane': 'it runs the control plane',
   virtual: 'it is a virtual node',
@@ -49,23 +53,24 @@ const RETAINED: Readonly<Record<string, string>> = {
 
 /** A reason for every node that the plan does not remove. */
 export function simpleReasons(given: Snapshot, plan: Plan): Map<string, SimpleReason> {
-  const layout = new FinalPlacement(given, plan);
+  const placement = new FinalPlacement(given, plan);
   const existing = new Set(given.nodes.map(({ name }) => name));
   return new Map(
-    layout.nodes
+    placement.nodes
       .filter(({ name }) => existing.has(name))
       .map((node) => [
         node.name,
-        layout.protection(node) ??
-          layout.pin(node) ??
-          layout.policy(node) ??
-          layout.bill(node) ??
-          layout.obstacle(node) ??
-          layout.rest(node),
+        placement.protectionReason(node) ??
+          placement.pinReason(node) ??
+          placement.policyReason(node) ??
+          placement.bill(node) ??
+          placement.noTargetReason(node) ??
+          placement.fallbackReason(node),
       ]),
   );
 }
 
+/** The cluster after the plan. Each public method returns one kind of reason for a node, if it applies. */
 class FinalPlacement {
   /** The nodes that exist after the plan. */
   readonly nodes: readonly Node[];
@@ -76,7 +81,7 @@ class FinalPlacement {
   readonly #hosted: ReadonlyMap<string, readonly Hosted[]>;
   readonly #arrivals: ReadonlyMap<string, readonly string[]>;
   /** Nodes that accept pods, also those that the plan removes. */
-  readonly #open: readonly Node[];
+  readonly #schedulable: readonly Node[];
   readonly #margins: BillMargins | undefined;
   readonly #allowed = new Map<string, readonly Node[]>();
   readonly #free = new Map<string, ReadonlyMap<Node, bigint>>();
@@ -101,12 +106,12 @@ class FinalPlacement {
       ({ name, billedWhenEmpty }) =>
         !removed.has(name) && (billedWhenEmpty !== false || this.#hosted.has(name)),
     );
-    this.#open = after.nodes.filter(
+    this.#schedulable = after.nodes.filter(
       ({ name, ready, unschedulable }) => ready !== false && !unschedulable && !this.#excluded.has(name),
     );
   }
 
-  protection({ name, removable, removableReason, ready }: Node): SimpleReason | undefined {
+  protectionReason({ name, removable, removableReason, ready }: Node): SimpleReason | undefined {
     const message =
       (removable === false && (RETAINED[removableReason ?? ''] ?? 'it is marked as not removable')) ||
       (this.#protected.has(name) && 'it looks empty only because the dump lacks pods') ||
@@ -116,7 +121,7 @@ class FinalPlacement {
     return message ? { kind: 'protected', message } : undefined;
   }
 
-  pin({ name }: Node): SimpleReason | undefined {
+  pinReason({ name }: Node): SimpleReason | undefined {
     const pins = (this.#hosted.get(name) ?? []).flatMap(({ workload, replica }) => {
       const key = workloadKey(workload);
       if (!replica.movable)
@@ -130,7 +135,7 @@ class FinalPlacement {
     return pins.length > 0 ? { kind: 'pin', message: pins[0] + more } : undefined;
   }
 
-  policy({ name, pricePerHour }: Node): SimpleReason | undefined {
+  policyReason({ name, pricePerHour }: Node): SimpleReason | undefined {
     const pool = this.#bindingPool(name);
     if (pool) return { kind: 'minimum', message: `its node group must keep ${counted(pool, 'nodes')}` };
     if (pricePerHour === undefined)
@@ -138,7 +143,7 @@ class FinalPlacement {
     return undefined;
   }
 
-  /** A commitment or traffic that leaves nothing to save. */
+  /** The reason if a commitment or traffic charges leave nothing to save. */
   bill(node: Node): SimpleReason | undefined {
     const margins = this.#margins;
     if (!margins) return undefined;
@@ -161,8 +166,8 @@ class FinalPlacement {
     return undefined;
   }
 
-  /** A pod that has nowhere to go. */
-  obstacle(node: Node): SimpleReason | undefined {
+  /** The reason if one of the node's pods fits on no other node. */
+  noTargetReason(node: Node): SimpleReason | undefined {
     const workloads = [...new Set(this.#hosted.get(node.name)?.map(({ workload }) => workload))];
     for (const workload of workloads) {
       const allowed = this.#allowedFor(workload);
@@ -196,7 +201,7 @@ class FinalPlacement {
     return undefined;
   }
 
-  rest({ name }: Node): SimpleReason {
+  fallbackReason({ name }: Node): SimpleReason {
     const pods = this.#hosted.get(name)?.length ?? 0;
     const arrivals = this.#arrivals.get(name)?.length ?? 0;
     if (pods === 0) return { kind: 'other', message: 'it is empty, and kept as spare capacity' };
@@ -210,7 +215,7 @@ class FinalPlacement {
     };
   }
 
-  /** The minimum of a pool of this node that has no node to spare, or 0. */
+  /** The size of the node's pool, if the pool's minimum keeps the node; otherwise 0. */
   #bindingPool(name: string): number {
     const pools = this.#plan.options.pools ?? [];
     const node = pools.length > 0 ? this.nodes.find((each) => each.name === name) : undefined;
@@ -233,13 +238,14 @@ class FinalPlacement {
       .filter(({ amount }) => amount > 0n);
   }
 
+  /** The schedulable nodes that the workload's selectors, tolerations and spot setting allow. */
   #allowedFor(workload: Workload): readonly Node[] {
     const { nodeSelector = {}, tolerations = [], spot } = workload;
     const terms = requiredTerms(workload);
     const key = JSON.stringify([nodeSelector, terms, tolerations, !spot]);
     const allowed =
       this.#allowed.get(key) ??
-      this.#open.filter(
+      this.#schedulable.filter(
         (node) =>
           isInPool(nodeSelector, node) &&
           (spot || node.capacityType !== 'spot') &&
@@ -251,7 +257,7 @@ class FinalPlacement {
     return allowed;
   }
 
-  /** What each remaining node has left of a resource. */
+  /** The free amount of a resource on each remaining node. */
   #freeOf(resource: string): ReadonlyMap<Node, bigint> {
     const known = this.#free.get(resource);
     if (known) return known;
@@ -272,7 +278,7 @@ class FinalPlacement {
   }
 }
 
-/** A node that names no pod limit has none. */
+/** A node's allocatable amount. A node that states no pod limit has no limit. */
 function capacityOf({ allocatable }: Node, resource: string): bigint {
   return resourceUnits(resource, allocatable[resource] ?? (resource === 'pods' ? 1e9 : 0));
 }

@@ -14,7 +14,7 @@ import { EMPTY_SCHEDULE } from '../solver/schedule.ts';
 import { search } from '../solver/search/index.ts';
 import type { StepResult, Strategy } from '../solver/strategy.ts';
 import { construct, type NamedMove, replayed } from './construct.ts';
-import { type Demand, does, onlyDemand, withDemand, withMovers } from './demand.ts';
+import { type Demand, meetsDemand, onlyDemand, withDemand, withMovers } from './demand.ts';
 import { isImpossible, lacksRoomForReserve } from './impossible.ts';
 
 export type Verdict = 'yes' | 'no' | 'unknown';
@@ -41,7 +41,10 @@ export interface Best {
 /** Above this many movable replicas, plans that move only the demanded ones are tried first. */
 const FEW_REPLICAS = 20;
 
-/** From this product of movable replicas and nodes on, a proof is tried only with enough work units per cell. */
+/**
+ * A problem is large from this many cells (movable replicas × nodes). A proof for it is tried only with
+ * `UNITS_PER_CELL` work units per cell.
+ */
 const LARGE_CELLS = 1500;
 const UNITS_PER_CELL = 400;
 
@@ -79,8 +82,8 @@ export class WhatIfSolver {
   }
 
   /** Whether any plan meets the demand, whatever it costs. */
-  async can(question: PlanRequest, demand: Demand): Promise<Answer> {
-    const answer = await this.#canWithoutReserve(question, demand);
+  async can(request: PlanRequest, demand: Demand): Promise<Answer> {
+    const answer = await this.#canWithoutReserve(request, demand);
     if (answer.verdict !== 'yes' || !answer.problem.reserve) return answer;
     const { problem, schedule } = answer;
     const emptied =
@@ -89,21 +92,28 @@ export class WhatIfSolver {
     return { verdict: lacksRoomForReserve(problem, emptied) ? 'no' : 'unknown' };
   }
 
-  async #canWithoutReserve(question: PlanRequest, demand: Demand): Promise<Answer> {
-    const problem = this.#problemOf(question);
+  async #canWithoutReserve(request: PlanRequest, demand: Demand): Promise<Answer> {
+    const problem = this.#problemOf(request);
     if (problem === undefined) return { verdict: 'unknown' };
-    const built = this.#build(problem, demand);
+    const built = this.#greedyPlan(problem, demand);
     if (built) return { verdict: 'yes', problem, schedule: built };
     if (isImpossible(problem, demand)) return { verdict: 'no' };
     if (problem.movableReplicas > FEW_REPLICAS) {
-      const few = onlyDemand(withMovers(problem, demand), demand);
-      const quick = await this.#run(few, ({ best, bounds }) => bounds[0] > 0 || meetsDemand(few, best));
-      if (quick && meetsDemand(few, quick.best)) return { verdict: 'yes', problem, schedule: quick.best };
+      const restricted = onlyDemand(withMovers(problem, demand), demand);
+      const quick = await this.#run(
+        restricted,
+        ({ best, bounds }) => bounds[0] > 0 || costsNothing(restricted, best),
+      );
+      if (quick && costsNothing(restricted, quick.best))
+        return { verdict: 'yes', problem, schedule: quick.best };
     }
-    const asked = onlyDemand(problem, demand);
-    const found = await this.#run(asked, ({ best, bounds }) => bounds[0] > 0 || meetsDemand(asked, best));
+    const demandProblem = onlyDemand(problem, demand);
+    const found = await this.#run(
+      demandProblem,
+      ({ best, bounds }) => bounds[0] > 0 || costsNothing(demandProblem, best),
+    );
     const schedule = found?.best ?? EMPTY_SCHEDULE;
-    if (meetsDemand(asked, schedule)) return { verdict: 'yes', problem, schedule };
+    if (costsNothing(demandProblem, schedule)) return { verdict: 'yes', problem, schedule };
     return { verdict: found !== undefined && (found.proved || found.bounds[0] > 0) ? 'no' : 'unknown' };
   }
 
@@ -113,40 +123,50 @@ export class WhatIfSolver {
    * @returns undefined if no work is left, or if the problem is small enough for a proof
    */
   async estimate(
-    question: PlanRequest,
+    request: PlanRequest,
     demand: Demand,
     isBestWithout: boolean,
   ): Promise<Estimate | undefined> {
-    const problem = this.#problemOf(question);
+    const problem = this.#problemOf(request);
     if (problem === undefined || !isLarge(problem)) return undefined;
-    const first = (schedule: Schedule) => levelsOf(problem, scoreOf(problem, schedule))[0];
+    const firstLevel = (schedule: Schedule) => levelsOf(problem, scoreOf(problem, schedule))[0];
     const given = this.#replayed(problem);
     const found: Schedule[] = given ? [given] : [];
     for (const moves of [this.moves, []]) {
-      const built = this.#build(problem, demand, moves);
+      const built = this.#greedyPlan(problem, demand, moves);
       if (built) found.push(built);
     }
-    const { problem: asked, price } = withDemand(problem, demand);
-    const doing = await this.#run(asked, () => false, search, ESTIMATE_WORK);
-    if (doing && isFeasible(problem, doing.best)) found.push(doing.best);
-    let bound = isBestWithout && given ? first(given) : Number.NEGATIVE_INFINITY;
+    const { problem: demandProblem, price } = withDemand(problem, demand);
+    const searched = await this.#run(demandProblem, () => false, search, ESTIMATE_WORK);
+    if (searched && isFeasible(problem, searched.best)) found.push(searched.best);
+    let bound = isBestWithout && given ? firstLevel(given) : Number.NEGATIVE_INFINITY;
     if (!isBestWithout && demand.kind === 'empty' && demand.nodes.length === 1) {
       // Plans that keep the node pay for it whatever they do.
       const node = problem.nodeNames.indexOf(demand.nodes[0]);
       const paid = problem.price[node];
-      const keeping = await this.#run(withSpareKept(problem, [node]), () => false, search, ESTIMATE_WORK);
-      if (keeping && isFeasible(problem, keeping.best)) found.push(keeping.best);
-      if (keeping) bound = keeping.bounds[0] + paid;
+      const withNodeKept = await this.#run(
+        withSpareKept(problem, [node]),
+        () => false,
+        search,
+        ESTIMATE_WORK,
+      );
+      if (withNodeKept && isFeasible(problem, withNodeKept.best)) found.push(withNodeKept.best);
+      if (withNodeKept) bound = withNodeKept.bounds[0] + paid;
     }
-    const least = (some: Schedule[]) => Math.min(...some.map(first));
-    const [meeting, missing] = [true, false].map((may) =>
-      found.filter((schedule) => does(problem, demand, schedule) === may && spareNodes(problem, schedule)),
+    const least = (some: Schedule[]) => Math.min(...some.map(firstLevel));
+    const [meeting, missing] = [true, false].map((isMet) =>
+      found.filter(
+        (schedule) => meetsDemand(problem, demand, schedule) === isMet && spareNodes(problem, schedule),
+      ),
     );
-    const schedule = meeting.find((one) => first(one) === least(meeting));
+    const schedule = meeting.find((one) => firstLevel(one) === least(meeting));
     return {
       moneyUnit: problem.moneyUnit,
       best: schedule && bestOf(problem, schedule, false),
-      doing: { found: least(meeting), bound: Math.min(doing?.bounds[0] ?? Number.NEGATIVE_INFINITY, price) },
+      doing: {
+        found: least(meeting),
+        bound: Math.min(searched?.bounds[0] ?? Number.NEGATIVE_INFINITY, price),
+      },
       not: { found: least(missing), bound },
     };
   }
@@ -156,22 +176,30 @@ export class WhatIfSolver {
 
   /**
    * The best plan, or with a demand the best that meets it. Undefined if none was found.
-   * @param orNone skip the search if too little work is left for a proof
+   * @param onlyIfProvable skip the search if too little work is left for a proof
    */
-  async best(question: PlanRequest, demand?: Demand, { orNone = false } = {}): Promise<Best | undefined> {
-    const problem = this.#problemOf(question);
+  async best(
+    request: PlanRequest,
+    demand?: Demand,
+    { orNone: onlyIfProvable = false } = {},
+  ): Promise<Best | undefined> {
+    const problem = this.#problemOf(request);
     if (problem === undefined) return undefined;
     const mayProve = this.#mayProve(problem);
-    if (!mayProve && orNone) return undefined;
-    const { problem: asked, price } = demand
+    if (!mayProve && onlyIfProvable) return undefined;
+    const { problem: demandProblem, price } = demand
       ? withDemand(problem, demand)
       : { problem, price: Number.POSITIVE_INFINITY };
     // Without a demand, the result must equal the plan that `solve` returns, so the strategy runs to its end.
     const isEnough = ({ proved, bounds }: StepResult) => (demand && proved) || bounds[0] >= price;
-    const found = await this.#run(asked, isEnough, demand ? (mayProve ? undefined : search) : pipeline);
+    const found = await this.#run(
+      demandProblem,
+      isEnough,
+      demand ? (mayProve ? undefined : search) : pipeline,
+    );
     const schedule = found?.best ?? EMPTY_SCHEDULE;
     const spare = spareNodes(problem, schedule);
-    if (evaluate(asked, schedule).price >= price || !spare) return undefined;
+    if (evaluate(demandProblem, schedule).price >= price || !spare) return undefined;
     return bestOf(problem, schedule, (found?.proved ?? false) && (!demand || spare.length === 0));
   }
 
@@ -179,7 +207,7 @@ export class WhatIfSolver {
   #problemOf({ snapshot, options }: PlanRequest): Problem | undefined {
     if (this.limit <= 0) return undefined;
     const problem = toProblem(snapshot, resolveOptions(snapshot, options));
-    this.#count(translationWork(problem));
+    this.#spend(translationWork(problem));
     return problem;
   }
 
@@ -187,19 +215,19 @@ export class WhatIfSolver {
   async #run(
     problem: Problem,
     isAnswered: (result: StepResult) => boolean | undefined,
-    by?: Strategy,
-    most = Number.POSITIVE_INFINITY,
+    chosenStrategy?: Strategy,
+    maxWork = Number.POSITIVE_INFINITY,
   ): Promise<StepResult | undefined> {
     if (this.limit <= 0) return undefined;
-    const end = this.limit - most;
+    const end = this.limit - maxWork;
     if (Math.min(problem.movableReplicas, problem.maxMoves, problem.maxSlots) === 0)
       return emptyResult(problem);
-    const strategy = by ?? proverFor(problem) ?? search;
-    if (!by && !this.#mayProve(problem)) return undefined;
+    const strategy = chosenStrategy ?? proverFor(problem) ?? search;
+    if (!chosenStrategy && !this.#mayProve(problem)) return undefined;
     let state = strategy.start(problem);
     for (;;) {
       const result = await strategy.step(problem, state, Math.min(STEP_WORK, this.limit), this.#engine);
-      this.#count(result.work);
+      this.#spend(result.work);
       if (result.done || isAnswered(result) || this.limit <= Math.max(0, end)) return result;
       state = result.state;
     }
@@ -212,9 +240,9 @@ export class WhatIfSolver {
   }
 
   /** A greedy plan that meets the demand, checked against every rule. */
-  #build(problem: Problem, demand: Demand, first?: readonly NamedMove[]): Schedule | undefined {
+  #greedyPlan(problem: Problem, demand: Demand, first?: readonly NamedMove[]): Schedule | undefined {
     const { schedule, work } = construct(problem, demand, first);
-    this.#count(work);
+    this.#spend(work);
     return schedule && isFeasible(problem, schedule) ? schedule : undefined;
   }
 
@@ -224,7 +252,7 @@ export class WhatIfSolver {
     return schedule && isFeasible(problem, schedule) ? schedule : undefined;
   }
 
-  #count(work: number): void {
+  #spend(work: number): void {
     this.spent += work;
     this.limit -= work;
   }
@@ -242,7 +270,7 @@ export function bestOf(problem: Problem, schedule: Schedule, proved: boolean): B
 }
 
 /** In a problem from `onlyDemand`, exactly the plans that meet the demand cost nothing. */
-function meetsDemand(problem: Problem, schedule: Schedule): boolean {
+function costsNothing(problem: Problem, schedule: Schedule): boolean {
   return evaluate(problem, schedule).price === 0;
 }
 

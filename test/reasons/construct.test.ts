@@ -4,7 +4,7 @@ import { resolveOptions } from '../../src/model/options.ts';
 import type { PlanRequest } from '../../src/model/read-question.ts';
 import { toProblem } from '../../src/model/to-problem.ts';
 import { construct } from '../../src/reasons/construct.ts';
-import { type Demand, does, onlyDemand } from '../../src/reasons/demand.ts';
+import { type Demand, meetsDemand, onlyDemand } from '../../src/reasons/demand.ts';
 import { isImpossible } from '../../src/reasons/impossible.ts';
 import { lift, obstaclesOf } from '../../src/reasons/lift-rules.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
@@ -49,7 +49,7 @@ test('greedy plans meet their demand, and infeasibility certificates are right',
         counts.asked++;
         counts.possible += possible ? 1 : 0;
         if (schedule) {
-          expect(does(problem, demand, schedule), context).toBe(true);
+          expect(meetsDemand(problem, demand, schedule), context).toBe(true);
           expect(possible, context).toBe(true);
           counts.built++;
         }

@@ -1,3 +1,4 @@
+/** Turns the steps that `decide/` has chosen into writes to the API server. */
 import type { Pod } from 'kubernetes-types/core/v1';
 import { MOVE } from '../../../src/kubernetes/pins/annotations.ts';
 import type { Kube, PatchOperation } from '../../cluster/kube.ts';
@@ -55,6 +56,7 @@ export async function act(batch: BatchContext, group: Group, step: Step): Promis
   }
 }
 
+/** Sets the number of extra replicas of the group's Deployment. */
 async function scale(
   { kube, lease, run, deployments }: BatchContext,
   group: Group,
@@ -100,13 +102,14 @@ export async function evict(kube: Kube, pod: Pod, isDryRun = false): Promise<voi
   });
 }
 
+/** The patch that gives a pod the lowest deletion cost, or restores the cost that it had before the batch. */
 export function deletionCostPatch(
   { errands: podMoves }: Group,
   pod: Pod,
-  isCheap: boolean,
+  isLowest: boolean,
 ): readonly PatchOperation[] {
-  const own = podMoves.find(({ uid, cost }) => uid === uidOf(pod) && cost !== LOWEST_COST)?.cost;
-  const cost = isCheap ? LOWEST_COST : own;
+  const originalCost = podMoves.find(({ uid, cost }) => uid === uidOf(pod) && cost !== LOWEST_COST)?.cost;
+  const cost = isLowest ? LOWEST_COST : originalCost;
   return cost === undefined
     ? [{ op: 'remove', path: annotationPath(DELETION_COST) }]
     : annotate(pod.metadata, DELETION_COST, cost);

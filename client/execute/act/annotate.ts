@@ -1,8 +1,9 @@
+/** Builds JSON patches (RFC 6902) for annotations. */
 import type { ObjectMeta } from 'kubernetes-types/meta/v1';
 import type { PatchOperation } from '../../cluster/kube.ts';
 
 export function annotationPath(name: string): string {
-  // RFC 6901: `~` and `/` within a step are escaped.
+  // RFC 6901: `~` and `/` within a path segment are escaped.
   return `/metadata/annotations/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`;
 }
 
@@ -17,17 +18,20 @@ export function annotate(
   value: string,
 ): readonly PatchOperation[] {
   const path = '/metadata/annotations';
-  const first: PatchOperation[] = [
+  const createMap: PatchOperation[] = [
     { op: 'test', path, value: null },
     { op: 'add', path, value: {} },
   ];
   return [
-    ...(metadata?.annotations === undefined ? first : []),
+    ...(metadata?.annotations === undefined ? createMap : []),
     { op: 'add', path: annotationPath(name), value },
   ];
 }
 
-/** For an object that has annotations. Adds before it removes, because removing a missing key fails. */
+/**
+ * The patch that sets an annotation, or removes it if `value` is undefined. The object must already have
+ * annotations. The patch adds before it removes, because removing a missing key fails.
+ */
 export function setAnnotation(name: string, value: string | undefined): PatchOperation[] {
   const path = annotationPath(name);
   return [

@@ -9,24 +9,26 @@ import { Irreplaceable } from '../errors.ts';
 import { type Group, hashLabelOf, type PodMove } from '../plan/group.ts';
 
 /**
- * Creates a pod for its ReplicaSet to adopt later. A dry run shows what admission makes of the ReplicaSet's own pods, and the copy
- * must come out the same. Its name follows from the move, so a second attempt gets a 409.
+ * Creates a copy of a pod, for its ReplicaSet to adopt later. A dry run shows how admission webhooks change
+ * the ReplicaSet's own pods, and the copy must come out the same. Its name is derived from the move, so a
+ * second attempt gets a 409.
+ * @param earlierCopies the number of earlier copies for this move
  * @throws Irreplaceable when no equal copy can be made
  */
 export async function createCopy(
   { kube, pods }: Pick<BatchContext, 'kube' | 'pods'>,
   group: Group,
   podMove: PodMove,
-  before = 0,
+  earlierCopies = 0,
 ): Promise<void> {
   const { namespace, controller } = group;
   const path = `/api/v1/namespaces/${namespace}/pods`;
   const admit = (pod: Pod) => kube.create<Pod>(`${path}?dryRun=All`, pod);
-  const set = await kube.get<ReplicaSet>(objectPath('ReplicaSet', namespace, controller.name));
-  const suffix = createHash('sha256').update(`${podMove.id} ${before}`).digest('hex').slice(0, 8);
-  const requested = replicaOf(set, `${controller.name}-${suffix}`, podMove.id);
+  const replicaSet = await kube.get<ReplicaSet>(objectPath('ReplicaSet', namespace, controller.name));
+  const suffix = createHash('sha256').update(`${podMove.id} ${earlierCopies}`).digest('hex').slice(0, 8);
+  const requested = replicaOf(replicaSet, `${controller.name}-${suffix}`, podMove.id);
   const reference = await admit(requested);
-  // The ReplicaSet will create the real pod: this is `apply --dry-run=server`.
+  // With the other methods the controller creates the real pod. Only `apply --dry-run=server` gets here.
   if (group.way !== 'adopt') return;
   const label = hashLabelOf(group);
   if (readsLabel(reference, label))
@@ -36,7 +38,7 @@ export async function createCopy(
     );
   let why = '';
   for (const candidate of copyCandidates(requested, reference, label)) {
-    const admitted = await admit(candidate).catch(rejection);
+    const admitted = await admit(candidate).catch(rejectionMessage);
     let fields = typeof admitted === 'string' ? [admitted] : differingFields(reference, admitted, label);
     if (fields.length > 0) {
       // Webhooks may inject values that differ for every pod.
@@ -52,7 +54,8 @@ export async function createCopy(
   );
 }
 
-function rejection(error: unknown): string {
+/** The message of a rejection by admission. Any other error is rethrown. */
+function rejectionMessage(error: unknown): string {
   // A sidecar that is injected twice can fail with a 500.
   if (
     error instanceof ApiError &&

@@ -1,3 +1,4 @@
+/** Implements `apply --dry-run=server`. */
 import type { Pod } from 'kubernetes-types/core/v1';
 import { ApiError } from '../../cluster/api-error.ts';
 import type { Collected } from '../../cluster/collect.ts';
@@ -15,7 +16,7 @@ import { createCopy } from './create-copy.ts';
 import { Gate } from './gate.ts';
 
 /** A write that the API server refused in a dry run. */
-export interface Objection {
+export interface Rejection {
   readonly what: string;
   readonly why: string;
   /** Whether the refusal is temporary: a disruption budget allows the eviction once the replacements are Ready. */
@@ -30,25 +31,25 @@ const RUN = 'dry-run';
  * @param api the API path of admission policies, if pods are to be gated
  * @param mayMakePods whether the caller may create pods in a namespace, which only adoption requires
  */
-export async function rehearse(
+export async function dryRunFirstSlot(
   kube: Kube,
   runSpec: RunSpec,
   groups: readonly Group[],
   collected: Collected,
   api: string | undefined,
   mayMakePods: (namespace: string) => Promise<boolean>,
-): Promise<Objection[]> {
+): Promise<Rejection[]> {
   const byUid = new Map(collected.all('Pod').map((pod) => [uidOf(pod), pod]));
   const deployments = new Map(collected.all('Deployment').map((each) => [each.metadata?.uid, each]));
-  const objections: Objection[] = [];
-  const attempt = async (what: string, write: () => Promise<unknown>, isLater = false) => {
+  const rejections: Rejection[] = [];
+  const attempt = async (what: string, write: () => Promise<unknown>, mayPassLater = false) => {
     try {
       await write();
     } catch (error) {
-      if (error instanceof Stuck) return void objections.push({ what, why: error.message, isPassing: false });
+      if (error instanceof Stuck) return void rejections.push({ what, why: error.message, isPassing: false });
       if (!(error instanceof ApiError)) throw error;
       const why = [error.message, ...error.causes].join(' ');
-      objections.push({ what, why, isPassing: isLater && error.status === 429 });
+      rejections.push({ what, why, isPassing: mayPassLater && error.status === 429 });
     }
   };
   await attempt('write the journal', () => Journal.begin(kube, runSpec, { run: RUN, epoch: 0, slot: 0 }));
@@ -74,18 +75,20 @@ export async function rehearse(
         await attempt(`evict ${namespace}/${name}`, () => evict(kube, pod), method === 'scale');
     }
   }
-  return objections;
+  return rejections;
 }
 
-export function rehearsalText(objections: readonly Objection[]): string {
-  const [later, refused] = [true, false].map((isPassing) =>
-    objections.filter((each) => each.isPassing === isPassing).map(({ what, why }) => `  ${what}: ${why}`),
+export function dryRunText(rejections: readonly Rejection[]): string {
+  const [temporary, refused] = [true, false].map((isPassing) =>
+    rejections.filter((each) => each.isPassing === isPassing).map(({ what, why }) => `  ${what}: ${why}`),
   );
   return `${[
     refused.length === 0
       ? "The API server would accept the first slot's writes"
       : 'The API server would reject these writes:',
     ...refused,
-    ...(later.length === 0 ? [] : ['Blocked until the replacement pods are Ready, as expected:', ...later]),
+    ...(temporary.length === 0
+      ? []
+      : ['Blocked until the replacement pods are Ready, as expected:', ...temporary]),
   ].join('\n')}\n`;
 }

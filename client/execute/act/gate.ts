@@ -1,3 +1,7 @@
+/**
+ * Scheduling gates keep a new pod from the scheduler until the run has chosen its node. Restow's admission
+ * policy adds the gate, but only to pods that a policy binding selects. This file manages those bindings.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { throwUnless } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
@@ -26,24 +30,24 @@ function bindingsPath(api: string): string {
 }
 
 /** The names of all our bindings, including those of crashed clients. @param api from `gateApi` */
-export async function armedGates(kube: Kube, api: string): Promise<string[]> {
+export async function listBindings(kube: Kube, api: string): Promise<string[]> {
   const { items } = await kube.get<{ items: { metadata: { name: string } }[] }>(bindingsPath(api));
   return items.map(({ metadata }) => metadata.name).filter((name) => name.startsWith(`${POLICY}-`));
 }
 
 /** Deletes bindings, ignoring those that are already gone. @param api from `gateApi` */
-export async function openGates(kube: Kube, api: string, names: readonly string[]): Promise<void> {
+export async function deleteBindings(kube: Kube, api: string, names: readonly string[]): Promise<void> {
   for (const name of names) await kube.delete(`${bindingsPath(api)}/${name}`).catch(throwUnless(404));
 }
 
 /** Deletes all our bindings, whichever client created them. */
-export async function openAllGates(kube: Kube): Promise<void> {
+export async function deleteAllBindings(kube: Kube): Promise<void> {
   const api = await gateApi(kube);
-  if (api !== undefined) await openGates(kube, api, await armedGates(kube, api));
+  if (api !== undefined) await deleteBindings(kube, api, await listBindings(kube, api));
 }
 
 /** Label that a StatefulSet gives each of its pods. */
-const ORDINAL = 'statefulset.kubernetes.io/pod-name';
+const POD_NAME_LABEL = 'statefulset.kubernetes.io/pod-name';
 
 /** Selects the pods in these namespaces whose label has one of the values. */
 interface Binding {
@@ -69,15 +73,15 @@ export class Gate {
     this.#api = api;
     const gated = groups.filter(({ way: method }) => method !== 'adopt');
     const byLabel = Map.groupBy(gated, (group) =>
-      group.controller.kind === 'StatefulSet' ? ORDINAL : hashLabelOf(group),
+      group.controller.kind === 'StatefulSet' ? POD_NAME_LABEL : hashLabelOf(group),
     );
-    this.#bindings = [...byLabel].map(([label, own], i) => ({
+    this.#bindings = [...byLabel].map(([label, members], i) => ({
       name: `${POLICY}-${name}-${i}`,
       label,
-      values: own.flatMap(({ hash, errands: podMoves }) =>
-        label === ORDINAL ? podMoves.map((each) => each.name) : (hash ?? []),
+      values: members.flatMap(({ hash, errands: podMoves }) =>
+        label === POD_NAME_LABEL ? podMoves.map((each) => each.name) : (hash ?? []),
       ),
-      namespaces: namespacesOf(own),
+      namespaces: namespacesOf(members),
     }));
   }
 
@@ -85,8 +89,8 @@ export class Gate {
   async arm(): Promise<void> {
     this.#isArmed = true;
     await this.bind();
-    const heeded = await Promise.all(this.#bindings.map((binding) => this.#until(true, binding)));
-    if (heeded.includes(false))
+    const inEffect = await Promise.all(this.#bindings.map((binding) => this.#awaitGating(true, binding)));
+    if (inEffect.includes(false))
       throw new Failure('the API server does not gate new pods, although the admission policy is bound');
   }
 
@@ -98,19 +102,23 @@ export class Gate {
   /** Returns once a probe pod is no longer gated. Pods created before then may still have the gate. */
   async disarm(): Promise<void> {
     if (!this.#isArmed) return;
-    await openGates(this.#kube, this.#api, await armedGates(this.#kube, this.#api));
-    await this.#until(false, this.#bindings[0]);
+    await deleteBindings(this.#kube, this.#api, await listBindings(this.#kube, this.#api));
+    await this.#awaitGating(false, this.#bindings[0]);
     this.#isArmed = false;
   }
 
   async #bind({ name, label, values, namespaces }: Binding): Promise<void> {
-    const within = { key: 'kubernetes.io/metadata.name', operator: 'In', values: [...namespaces, NAMESPACE] };
+    const inNamespaces = {
+      key: 'kubernetes.io/metadata.name',
+      operator: 'In',
+      values: [...namespaces, NAMESPACE],
+    };
     const binding = {
       metadata: { name },
       spec: {
         policyName: POLICY,
         matchResources: {
-          namespaceSelector: { matchExpressions: [within] },
+          namespaceSelector: { matchExpressions: [inNamespaces] },
           objectSelector: { matchExpressions: [{ key: label, operator: 'In', values }] },
         },
       },
@@ -118,9 +126,13 @@ export class Gate {
     await this.#kube.create(bindingsPath(this.#api), binding).catch(throwUnless(409));
   }
 
-  async #until(isHeeded: boolean, { label, values }: Pick<Binding, 'label' | 'values'>): Promise<boolean> {
+  /** Probes until the binding has, or no longer has, an effect. @returns false on a timeout */
+  async #awaitGating(
+    isGatingExpected: boolean,
+    { label, values }: Pick<Binding, 'label' | 'values'>,
+  ): Promise<boolean> {
     for (const end = performance.now() + TIMEOUT_MS; performance.now() < end; await sleep(PROBE_MS))
-      if ((await this.#isGating({ [label]: values[0] })) === isHeeded) return true;
+      if ((await this.#isGating({ [label]: values[0] })) === isGatingExpected) return true;
     return false;
   }
 
@@ -135,11 +147,11 @@ export class Gate {
       securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
     };
     const securityContext = { runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } };
-    const made = await this.#kube.create<{ spec: { schedulingGates?: { name: string }[] } }>(
+    const probe = await this.#kube.create<{ spec: { schedulingGates?: { name: string }[] } }>(
       `/api/v1/namespaces/${NAMESPACE}/pods?dryRun=All`,
       { metadata: { name: 'probe', labels }, spec: { containers: [container], securityContext } },
     );
-    return made.spec.schedulingGates?.some(({ name }) => name === GATE) ?? false;
+    return probe.spec.schedulingGates?.some(({ name }) => name === GATE) ?? false;
   }
 }
 

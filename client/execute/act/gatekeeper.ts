@@ -11,19 +11,22 @@ export interface GateOptions {
   readonly unguarded?: boolean | undefined;
 }
 
-const NOBODY =
+const NO_SWEEPER =
   'without a sweeper for its namespace: run `kubectl restow sweep --every 10` in the cluster or `kubectl restow install --image IMAGE`, or accept the risk with --unguarded';
 
 /** After an API outage, a sweeper needs this long to renew its lease. */
-const BACK_MS = 15_000;
+const SWEEPER_RECOVERY_MS = 15_000;
 
-/** Decides before each batch whether pods may be gated. */
+/**
+ * Decides before each batch whether pods may be gated. That needs the admission policy, and a sweeper that
+ * would release the gated pods if this client crashed.
+ */
 export class Gatekeeper {
   /** The API path of admission policies; undefined when the server has none, or ours is not installed. */
   readonly api: string | undefined;
   readonly #kube: Kube;
   readonly #options: GateOptions;
-  #wasGuarded = false;
+  #wasSweeperAlive = false;
 
   private constructor(kube: Kube, api: string | undefined, options: GateOptions) {
     this.#kube = kube;
@@ -43,14 +46,15 @@ export class Gatekeeper {
   /** Like `objection`, for a batch that already gates pods. `--adopt` cannot change its method any more. */
   async riskOf(namespaces: readonly string[] = []): Promise<string | undefined> {
     if (this.api === undefined) return 'without admission policies';
-    return this.#options.unguarded || (await this.#isGuarded(namespaces)) ? undefined : NOBODY;
+    return this.#options.unguarded || (await this.#hasSweeper(namespaces)) ? undefined : NO_SWEEPER;
   }
 
-  async #isGuarded(namespaces: readonly string[]): Promise<boolean> {
-    const end = performance.now() + (this.#wasGuarded ? BACK_MS : 0);
+  /** Whether a sweeper covers the namespaces. One that was alive at the last check gets time to recover. */
+  async #hasSweeper(namespaces: readonly string[]): Promise<boolean> {
+    const deadline = performance.now() + (this.#wasSweeperAlive ? SWEEPER_RECOVERY_MS : 0);
     for (;;) {
-      this.#wasGuarded = await isSweeperAlive(this.#kube, namespaces);
-      if (this.#wasGuarded || performance.now() >= end) return this.#wasGuarded;
+      this.#wasSweeperAlive = await isSweeperAlive(this.#kube, namespaces);
+      if (this.#wasSweeperAlive || performance.now() >= deadline) return this.#wasSweeperAlive;
       await sleep(1000);
     }
   }

@@ -1,3 +1,7 @@
+/**
+ * The gate catches every new pod of a moving workload, not only the replacements. This file releases the
+ * others.
+ */
 import type { Pod } from 'kubernetes-types/core/v1';
 import { throwUnlessOutdated } from '../../cluster/api-error.ts';
 import type { BatchContext } from '../context.ts';
@@ -16,7 +20,7 @@ export async function releaseStranded(batch: BatchContext, groups: readonly Grou
   if (gated.length === 0) return;
   const byController = Map.groupBy(gated, (pod) => controllerOf(pod)?.uid);
   for (const group of groups)
-    for (const pod of stranded(batch, group, byController.get(group.controller.uid) ?? []))
+    for (const pod of wantedByOwner(batch, group, byController.get(group.controller.uid) ?? []))
       await act(batch, group, { do: 'release', pod }).catch(throwUnlessOutdated);
 }
 
@@ -26,18 +30,18 @@ export async function releaseStranded(batch: BatchContext, groups: readonly Grou
  */
 const OVERDUE_MS = 3_000;
 
-/** Releases the gated pods that their owner wants and that the method's next steps ignore. */
+/** During a batch: the steps that release gated pods which their owner wants and `next` does not handle. */
 export function overdueReleases(batch: BatchContext, group: Group, pods: readonly Pod[], next: Next): Step[] {
   const handled = new Set(next.steps.flatMap((step) => ('pod' in step ? [uidOf(step.pod)] : [])));
   const gated = pods.filter(
     (pod) => isGated(pod) && isLive(pod) && controllerOf(pod)?.uid === group.controller.uid,
   );
-  // While the method acts on gated pods, it is not yet known which are left over.
+  // While the move method still acts on gated pods, it is not yet known which are left over.
   if (gated.some((pod) => handled.has(uidOf(pod))) || next.steps.some((step) => step.do === 'scale'))
     return [];
   const isOverdue = ({ metadata }: Pod) =>
     next.isDone || batch.kube.now - Date.parse(metadata?.creationTimestamp ?? '') > OVERDUE_MS;
-  return stranded(batch, group, gated)
+  return wantedByOwner(batch, group, gated)
     .filter(isOverdue)
     .map((pod) => ({ do: 'release', pod }));
 }
@@ -46,7 +50,11 @@ export function overdueReleases(batch: BatchContext, group: Group, pods: readonl
  * The gated pods that the owner wants. Those that exist only for our extra replicas stay gated until the scale-down
  * deletes them.
  */
-function stranded({ pods, deployments }: BatchContext, group: Group, gated: readonly Pod[]): readonly Pod[] {
+function wantedByOwner(
+  { pods, deployments }: BatchContext,
+  group: Group,
+  gated: readonly Pod[],
+): readonly Pod[] {
   const owner = deployments.get(group.deployment ?? '');
   if (owner === undefined || gated.length === 0) return gated;
   const isOwn = (pod: Pod) => controllerOf(pod)?.uid === group.controller.uid;

@@ -19,7 +19,7 @@ const METHODS: Readonly<Record<MoveMethod, (group: Group, stage: Stage, observed
 export function nextSteps(group: Group, stage: Stage, observed: Observed): Next {
   return observed.rollout === undefined
     ? METHODS[group.way](group, stage, observed)
-    : superseded(group, stage, observed);
+    : stepsAfterTemplateChange(group, stage, observed);
 }
 
 /**
@@ -27,10 +27,10 @@ export function nextSteps(group: Group, stage: Stage, observed: Observed): Next 
  * so only our copies, gates and extra replicas are removed. The scale-down waits for the end of the rollout, because
  * it could delete Ready pods of both versions.
  */
-export function superseded(
+export function stepsAfterTemplateChange(
   { errands: podMoves }: Group,
   stage: Stage,
-  { pods, extra, isMarked, rollout }: Observed,
+  { pods, extra, isMarked: hasSurgeMark, rollout }: Observed,
 ): Next {
   const ids = new Set(podMoves.map(({ id }) => id));
   const steps = pods.filter(isLive).flatMap((pod): Step[] => {
@@ -38,6 +38,6 @@ export function superseded(
     return isGated(pod) ? [{ do: 'release', pod }] : [];
   });
   if (steps.length > 0) return { isDone: false, steps };
-  if (!isMarked || stage === 'arrive') return DONE;
+  if (!hasSurgeMark || stage === 'arrive') return DONE;
   return extra > 0 && rollout === 'under-way' ? WAIT : { isDone: false, steps: [{ do: 'scale', extra: 0 }] };
 }

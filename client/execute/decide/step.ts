@@ -1,3 +1,7 @@
+/**
+ * The input and output of the move methods in this folder. Each is a pure function from a group, a stage and
+ * the observed cluster to the next steps.
+ */
 import type { Pod } from 'kubernetes-types/core/v1';
 import type { PodMove } from '../plan/group.ts';
 
@@ -10,17 +14,23 @@ export type Stage = 'arrive' | 'leave' | 'undo';
 export type Step =
   /** Set the number of replicas that the Deployment has beyond its owner's count. */
   | { readonly do: 'scale'; readonly extra: number }
-  /** Send a gated pod to the target node of a move. */
+  /** Send a gated pod to the target node of the move in `errand`. */
   | { readonly do: 'steer'; readonly pod: Pod; readonly errand: PodMove }
   /** Remove the gate of a pod that belongs to no move. */
   | { readonly do: 'release'; readonly pod: Pod }
   | { readonly do: 'evict'; readonly pod: Pod }
   // The remaining steps serve adoption.
-  /** Create a copy. `before` counts the move's earlier copies, which the ReplicaSet has kept as ordinary replicas. */
+  /**
+   * Create a copy for the move in `errand`. `before` counts the move's earlier copies, which the ReplicaSet
+   * has kept as ordinary replicas.
+   */
   | { readonly do: 'make'; readonly errand: PodMove; readonly before: number }
   | { readonly do: 'adopt'; readonly pod: Pod }
   | { readonly do: 'delete'; readonly pod: Pod }
-  /** Set or restore the deletion cost that makes the ReplicaSet delete this pod first. */
+  /**
+   * Give the pod the lowest deletion cost (`isCheap`), so that the ReplicaSet deletes it first, or restore its
+   * cost.
+   */
   | { readonly do: 'cheapen'; readonly pod: Pod; readonly isCheap: boolean };
 
 /** The part of the cluster that concerns one group. */
@@ -35,7 +45,7 @@ export interface Observed {
   readonly isDisturbed: boolean;
   /** Set when the template has changed since the batch began: `through` once all replicas are updated and Ready. */
   readonly rollout?: 'under-way' | 'through' | undefined;
-  /** A disruption budget allows no eviction, however many are Ready. */
+  /** A disruption budget allows no eviction, however many pods are Ready. */
   readonly isBlocked: boolean;
   /** All pods of the controller, and the copies that the run has created for it. */
   readonly pods: readonly Pod[];
@@ -45,4 +55,8 @@ export interface Observed {
 
 export const WAIT: Next = { isDone: false, steps: [] };
 export const DONE: Next = { isDone: true, steps: [] };
+/**
+ * The steps to perform now, and whether the group has completed the stage. No steps and not done means
+ * waiting.
+ */
 export type Next = { readonly isDone: boolean; readonly steps: readonly Step[] };

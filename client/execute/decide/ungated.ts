@@ -15,8 +15,10 @@ export function evictUngated(podMoves: readonly PodMove[], live: readonly Pod[],
 export function youngestUnsteered(podMoves: readonly PodMove[], live: readonly Pod[], count: number): Pod[] {
   // Skips the sort in the common case, because this runs at every observation.
   if (count <= 0) return [];
-  const leaving = new Set(podMoves.map(({ uid }) => uid));
-  const others = live.filter((pod) => !leaving.has(uidOf(pod)) && moveOf(pod) === undefined && !isGated(pod));
+  const originals = new Set(podMoves.map(({ uid }) => uid));
+  const others = live.filter(
+    (pod) => !originals.has(uidOf(pod)) && moveOf(pod) === undefined && !isGated(pod),
+  );
   const youngest = others.sort(
     (a, b) => Number(isReady(a)) - Number(isReady(b)) || createdAt(b) - createdAt(a),
   );

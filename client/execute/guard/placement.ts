@@ -4,11 +4,11 @@ import type { Stage, Step } from '../decide/step.ts';
 import { nodeNamed } from '../observe/nodes.ts';
 import { uidOf } from '../observe/pods.ts';
 import type { Group } from '../plan/group.ts';
-import { lostLabels, type Obstacle, obstacleFor } from './room.ts';
+import { lostLabels, type Obstacle, obstacleFor } from './node-fit.ts';
 
 /**
- * Checks that the target still has room, just before a replacement is steered or a recreated pod is evicted. Pods
- * that were steered a moment ago count too.
+ * Why the move's target cannot take the pod, checked just before a replacement is steered or a recreated pod
+ * is evicted. If a steered pod fits, it is recorded in `batch.steered`, so that it counts in the next checks.
  */
 export function placementObstacle(
   batch: BatchContext,
@@ -39,13 +39,14 @@ export function placementObstacle(
 const warned = new WeakSet<Group>();
 
 /** Missing labels do not stop a move, but Services and policies may select by them. */
-function warnOfLabels({ say }: BatchContext, group: Group, pod: Pod, old: Pod | undefined): void {
-  const lost = old === undefined || warned.has(group) ? [] : lostLabels(pod, old);
+function warnOfLabels({ say }: BatchContext, group: Group, pod: Pod, original: Pod | undefined): void {
+  const lost = original === undefined || warned.has(group) ? [] : lostLabels(pod, original);
   if (lost.length === 0) return;
   warned.add(group);
   say(`Warning: replacement pods of ${group.title} lack the labels ${lost.join(', ')}`);
 }
 
+/** Matches the pods that are bound to the node, or nominated for it. */
 function isOn(node: string, steered: ReadonlyMap<string, string>): (pod: Pod) => boolean {
   return (pod) => {
     const { spec, status } = pod;

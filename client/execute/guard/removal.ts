@@ -1,3 +1,4 @@
+/** The safety checks that must pass before the run removes a pod. */
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1';
 import { Unvalidated } from '../../../src/kubernetes/input/unvalidated.ts';
@@ -20,7 +21,7 @@ import type { Group } from '../plan/group.ts';
 import { successorRefusal } from './successor.ts';
 
 /**
- * The one check before any pod is removed, by eviction or by adoption of its replacement.
+ * Filters the steps that remove a pod, by eviction or by adoption of its replacement.
  * @returns the steps that may run now; the others have to wait
  * @throws Unsafe when the batch must be undone, Stuck when it must pause
  */
@@ -51,7 +52,7 @@ export async function guardRemovals(
     return allowed.filter((step) => !isRemoval(step));
   if (group.way === 'adopt') await assertBudgetsAllow(kube, group, victims);
   if (group.way === 'recreate') await assertSuccessors(kube, group, victims);
-  // Read last and directly, because a watch may lag.
+  // The target nodes are read last, and from the API server, because a watch may lag.
   const names = new Set([...copiesOf(group, live).values()].flatMap(({ spec }) => spec?.nodeName ?? []));
   if (group.way === 'recreate') for (const { to } of group.errands) names.add(to);
   const nodes = (await Promise.all([...names].map((name) => getNode(kube, name)))).flatMap(
@@ -62,7 +63,10 @@ export async function guardRemovals(
   return allowed;
 }
 
-/** A recreated pod goes before its successor exists. @throws Unsafe when admission would refuse that successor */
+/**
+ * A recreated pod is evicted before its successor exists.
+ * @throws Unsafe when admission would refuse that successor
+ */
 async function assertSuccessors(kube: Kube, group: Group, victims: readonly Pod[]): Promise<void> {
   for (const pod of victims) {
     const why = await successorRefusal(kube, group, pod.metadata?.name ?? '');
@@ -75,7 +79,7 @@ function isRemoval(step: Step): boolean {
   return step.do === 'evict' || step.do === 'adopt';
 }
 
-/** After an adoption, the ReplicaSet deletes any one of the originals. */
+/** The pods that a step may remove. After an adoption, the ReplicaSet deletes any one of the originals. */
 function victimsOf({ errands: podMoves }: Group, live: readonly Pod[], step: Step): Pod[] {
   if (step.do === 'evict') return [step.pod];
   return step.do === 'adopt' ? live.filter((pod) => podMoves.some(({ uid }) => uid === uidOf(pod))) : [];
@@ -93,7 +97,7 @@ export function withinAvailability(
   return steps.filter((step) => step.do !== 'evict' || !isReady(step.pod) || spare-- > 0);
 }
 
-/** @throws Conflict when the pod has asked to stay since the batch began */
+/** @throws Conflict when an annotation now forbids disrupting the pod */
 function assertDisruptable(pod: Pod, now: number, unpin: readonly string[] = []): void {
   const annotations = pod.metadata?.annotations ?? {};
   const pins = {
@@ -110,7 +114,9 @@ function assertTarget({ title }: Group, nodes: readonly Node[], name: string): v
   if (why !== undefined) throw new Unsafe(`${title} cannot move to ${name}, which ${why}`);
 }
 
-/** @throws Unsafe unless every replacement is on a sound node and was admitted as its original was */
+/**
+ * @throws Unsafe unless every replacement is on a healthy node and has its original's containers and requests
+ */
 export function assertReplacements(group: Group, live: readonly Pod[], nodes: readonly Node[]): void {
   const copies = copiesOf(group, live);
   for (const { id, uid } of group.errands) {
@@ -122,13 +128,16 @@ export function assertReplacements(group: Group, live: readonly Pod[], nodes: re
   }
 }
 
-/** What a replacement lacks, as when a webhook is down. Requests may drift by a quarter, as vertical autoscalers make them. */
+/**
+ * What a replacement lacks compared with its original, as when a webhook is down. Requests may fall by a
+ * quarter, because vertical autoscalers change them.
+ */
 function admissionLoss(original: Pod, copy: Pod): string | undefined {
   for (const { name, resources } of containersOf(original)) {
-    const twin = containersOf(copy).find((each) => each.name === name);
-    if (twin === undefined) return `its replacement pod lacks the container ${name}`;
+    const counterpart = containersOf(copy).find((each) => each.name === name);
+    if (counterpart === undefined) return `its replacement pod lacks the container ${name}`;
     for (const [resource, before] of Object.entries(resources?.requests ?? {})) {
-      const after = twin.resources?.requests?.[resource] ?? '0';
+      const after = counterpart.resources?.requests?.[resource] ?? '0';
       if (4n * (parseQuantity(after) ?? 0n) < 3n * (parseQuantity(before) ?? 0n))
         return `its replacement pod requests ${after} of ${resource} for ${name} instead of ${before}`;
     }
@@ -136,7 +145,10 @@ function admissionLoss(original: Pod, copy: Pod): string | undefined {
   return undefined;
 }
 
-/** A ReplicaSet ignores disruption budgets, so they are asked here. @throws ApiError as an eviction would */
+/**
+ * A ReplicaSet ignores disruption budgets, so a dry-run eviction checks them before an adoption.
+ * @throws ApiError as an eviction would
+ */
 async function assertBudgetsAllow(
   kube: Kube,
   { namespace, title }: Group,
@@ -152,7 +164,8 @@ async function assertBudgetsAllow(
       matches(selector, new Map(Object.entries(pod.metadata?.labels ?? {}))),
     );
     if (victim === undefined) continue;
-    // An unadopted copy counts as healthy but not as expected, so the dry run would pass these.
+    // An unadopted copy counts as healthy but not as expected, so the dry run would wrongly pass these
+    // budgets.
     if (spec?.maxUnavailable === 0 || spec?.maxUnavailable === '0%' || spec?.minAvailable === '100%')
       throw new Stuck(`${title}: the disruption budget ${metadata?.name} allows no disruption`);
     await evict(kube, victim, true);

@@ -7,8 +7,8 @@ import { objectPath } from '../../cluster/resources.ts';
 import type { Group } from '../plan/group.ts';
 
 /**
- * Refusals that do not predict the real pod's fate: the caller may not read the controller, or the quota still counts the original.
- * The checker's rule `resource-quota` covers the latter.
+ * Refusals that do not predict what happens to the real pod: the caller lacks a permission, or the quota still
+ * counts the original. The checker's rule `resource-quota` covers the latter.
  */
 const INCONCLUSIVE = /cannot (create|get) resource|exceeded quota/;
 

@@ -6,7 +6,7 @@ import { createLease, findLease, isHeld, LEASES, type LeaseObject, microTime, SE
 /** The leader renews its lease at this interval. */
 const RENEW_MS = 10_000;
 /** Another replica takes over after this long, well before clients consider the lease expired. */
-const VACANT_S = 18;
+const TAKEOVER_S = 18;
 const DURATION_S = 30;
 
 /**
@@ -19,14 +19,17 @@ export class Election {
 
   readonly #annotations: Record<string, string>;
 
-  /** @param annotations that the leader puts on the Lease */
+  /** @param annotations written to the Lease by the leader */
   constructor(kube: Kube, name: string, annotations: Record<string, string> = {}) {
     this.#annotations = annotations;
     this.#kube = kube;
     this.#name = name;
   }
 
-  /** Whether a leader has renewed the lease within its duration. */
+  /**
+   * Whether a leader has renewed the lease within its duration.
+   * @param accepts a further condition on the Lease's annotations
+   */
   async isDecided(accepts: (annotations: Record<string, string>) => boolean = () => true): Promise<boolean> {
     const lease = await findLease(this.#kube, this.#name);
     return isHeld(lease, DURATION_S) && accepts(lease?.metadata.annotations ?? {});
@@ -39,8 +42,8 @@ export class Election {
 
   /** Acquires or renews the lease. @returns false when another process holds it */
   async win(): Promise<boolean> {
-    const known = await findLease(this.#kube, this.#name);
-    return this.#isOpen(known) && this.#write(known, SELF);
+    const lease = await findLease(this.#kube, this.#name);
+    return this.#isOpen(lease) && this.#write(lease, SELF);
   }
 
   /**
@@ -59,11 +62,11 @@ export class Election {
       term = undefined;
     };
     while (!signal.aborted) {
-      const isWon = await this.win().catch((error: Error) => {
+      const isLeader = await this.win().catch((error: Error) => {
         say(`Warning: ${error.message}`);
         return term !== undefined;
       });
-      if (!isWon) await endTerm();
+      if (!isLeader) await endTerm();
       else if (term === undefined) {
         const end = new AbortController();
         term = { end, work: work(end.signal) };
@@ -76,23 +79,23 @@ export class Election {
 
   /** Releases the lease. If the write fails, the lease expires by itself. */
   async resign(): Promise<void> {
-    const known = await findLease(this.#kube, this.#name).catch(() => undefined);
-    if (known?.spec.holderIdentity === SELF) await this.#write(known, '').catch(() => undefined);
+    const lease = await findLease(this.#kube, this.#name).catch(() => undefined);
+    if (lease?.spec.holderIdentity === SELF) await this.#write(lease, '').catch(() => undefined);
   }
 
-  #isOpen(known: LeaseObject | undefined): boolean {
-    return known?.spec.holderIdentity === SELF || !isHeld(known, VACANT_S);
+  #isOpen(lease: LeaseObject | undefined): boolean {
+    return lease?.spec.holderIdentity === SELF || !isHeld(lease, TAKEOVER_S);
   }
 
   /** The write carries the resource version, so one of two simultaneous candidates gets a conflict. */
-  async #write(known: LeaseObject | undefined, holderIdentity: string): Promise<boolean> {
+  async #write(lease: LeaseObject | undefined, holderIdentity: string): Promise<boolean> {
     const spec = { holderIdentity, leaseDurationSeconds: DURATION_S, renewTime: microTime() };
     try {
-      if (known === undefined) await createLease(this.#kube, this.#name, spec, this.#annotations);
+      if (lease === undefined) await createLease(this.#kube, this.#name, spec, this.#annotations);
       else
         await this.#kube.replace(`${LEASES}/${this.#name}`, {
-          ...known,
-          metadata: { ...known.metadata, annotations: this.#annotations },
+          ...lease,
+          metadata: { ...lease.metadata, annotations: this.#annotations },
           spec,
         });
       return true;

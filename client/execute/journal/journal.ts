@@ -16,11 +16,15 @@ const NAME = 'restow-run';
 export const UNFINISHED_RUN =
   'another run is not finished; check it with `kubectl restow status`, then resume, roll back or abort it';
 
+/** The groups of all batches of the current slot so far. */
 export function slotGroups(underWay: UnderWay | undefined): Group[] {
   return [...(underWay?.earlier ?? []), ...(underWay?.groups ?? [])];
 }
 
-/** `commission` holds the `RunSpec`, and `wish` the requested action. Stored keys keep their released names. */
+/**
+ * The stored form. `commission` holds the `RunSpec`, `slot` the current batch, `wish` the requested action,
+ * and `reopened` the nodes that were uncordoned for Pending pods. Stored keys keep their released names.
+ */
 interface ConfigMap {
   metadata: { name: string; resourceVersion: string };
   data: { progress: string; commission: string; slot?: string; wish?: string; reopened?: string };
@@ -57,13 +61,13 @@ export class Journal {
     return this.#underWay;
   }
 
-  static async begin(kube: Kube, runSpec: RunSpec, begun: Progress): Promise<Journal> {
-    const progress = { ...begun, since: new Date().toISOString() };
+  static async begin(kube: Kube, runSpec: RunSpec, initial: Progress): Promise<Journal> {
+    const progress = { ...initial, since: new Date().toISOString() };
     const object = {
       apiVersion: 'v1',
       kind: 'ConfigMap',
       metadata: { name: NAME },
-      data: { progress: JSON.stringify(progress), commission: packed(withoutSecrets(runSpec)) },
+      data: { progress: JSON.stringify(progress), commission: compress(withoutSecrets(runSpec)) },
     };
     try {
       await kube.create(PATH, object);
@@ -104,8 +108,8 @@ export class Journal {
   }
 
   static #of(kube: Kube, { data }: ConfigMap): Journal {
-    const underWay = data.slot ? unpacked<UnderWay>(data.slot) : undefined;
-    const journal = new Journal(kube, unpacked(data.commission), JSON.parse(data.progress), underWay);
+    const underWay = data.slot ? decompress<UnderWay>(data.slot) : undefined;
+    const journal = new Journal(kube, decompress(data.commission), JSON.parse(data.progress), underWay);
     journal.#reopened = JSON.parse(data.reopened ?? '{}');
     return journal;
   }
@@ -127,7 +131,7 @@ export class Journal {
       { op: 'replace', path: '/data/progress', value: JSON.stringify(progress) },
       ...(underWay === undefined
         ? []
-        : [{ op: 'add' as const, path: '/data/slot', value: underWay === null ? '' : packed(underWay) }]),
+        : [{ op: 'add' as const, path: '/data/slot', value: underWay === null ? '' : compress(underWay) }]),
     ]);
     this.#progress = progress;
   }
@@ -143,6 +147,7 @@ export class Journal {
     await this.#replace({ ...this.#runSpec, terms: runPolicy }, this.#progress);
   }
 
+  /** Changes the plan and the progress in one write, as after a repair. */
   async revise(changed: Partial<RunSpec>, progress: Partial<Progress> = {}): Promise<void> {
     await this.#replace({ ...this.#runSpec, ...changed }, { ...this.#progress, ...progress });
   }
@@ -151,7 +156,7 @@ export class Journal {
     const path = '/data/commission';
     await this.#patch([
       { op: 'test', path: '/data/progress', value: JSON.stringify(this.#progress) },
-      { op: 'replace', path, value: packed(withoutSecrets(runSpec)) },
+      { op: 'replace', path, value: compress(withoutSecrets(runSpec)) },
       { op: 'replace', path: '/data/progress', value: JSON.stringify(progress) },
     ]);
     this.#runSpec = runSpec;
@@ -161,8 +166,8 @@ export class Journal {
   /** @throws LeaseLost when another client has changed or deleted the journal */
   async #patch(operations: readonly PatchOperation[]): Promise<void> {
     await this.#kube.patch(`${PATH}/${NAME}`, operations).catch((error: unknown) => {
-      const isOther = error instanceof ApiError && (error.status === 422 || error.status === 404);
-      throw isOther ? new LeaseLost('another client has changed the run') : error;
+      const isChangedByOther = error instanceof ApiError && (error.status === 422 || error.status === 404);
+      throw isChangedByOther ? new LeaseLost('another client has changed the run') : error;
     });
   }
 
@@ -171,7 +176,10 @@ export class Journal {
     return this.#reopened;
   }
 
-  /** Has a key of its own, because the sweeper writes it without the lease. */
+  /**
+   * Records that a node was uncordoned. This has a key of its own, because the sweeper writes it without the
+   * lease.
+   */
   async noteReopened(node: string, why: string): Promise<void> {
     this.#reopened = { ...this.#reopened, [node]: why };
     const value = JSON.stringify(this.#reopened);
@@ -238,12 +246,12 @@ function withoutSecrets(runSpec: RunSpec): RunSpec {
   return { ...runSpec, terms: { ...runPolicy, healthQuery } };
 }
 
-/** A ConfigMap holds 1 MiB, and names repeat: 10,000 moves are some 200 KiB. */
-function packed(value: object): string {
+/** Compresses a record, because a ConfigMap holds only 1 MiB. 10,000 moves take about 200 KiB. */
+function compress(value: object): string {
   return gzipSync(JSON.stringify(value)).toString('base64');
 }
 
-function unpacked<T>(text: string): T {
+function decompress<T>(text: string): T {
   return JSON.parse(gunzipSync(Buffer.from(text, 'base64')).toString());
 }
 

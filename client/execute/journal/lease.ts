@@ -12,7 +12,7 @@ const RENEW_MS = 5_000;
 const DEADLINE_MS = 20_000;
 /** How long to wait for an unresponsive API server. */
 const TIMEOUT_MS = 300_000;
-const AGAIN_MS = 1_000;
+const RETRY_MS = 1_000;
 
 /** Another client holds the lease, so this one must not write any more. */
 export class LeaseLost extends Error {
@@ -38,19 +38,19 @@ export class Lease {
   readonly epoch: number;
   readonly #kube: Kube;
   #object: LeaseObject;
-  #renewed: Moment;
+  #renewedAt: Timestamp;
   #renewing: Promise<void> | undefined;
   #timer: NodeJS.Timeout | undefined;
   #outages = 0;
   #isLost = false;
   #isInterrupted = false;
 
-  private constructor(kube: Kube, object: LeaseObject, asked: Moment) {
+  private constructor(kube: Kube, object: LeaseObject, requestedAt: Timestamp) {
     this.#kube = kube;
     this.#object = object;
-    this.#renewed = asked;
+    this.#renewedAt = requestedAt;
     this.epoch = object.spec.leaseTransitions ?? 0;
-    this.#timer = setTimeout(() => this.#keep(), RENEW_MS);
+    this.#timer = setTimeout(() => this.#renewPeriodically(), RENEW_MS);
   }
 
   /**
@@ -59,10 +59,10 @@ export class Lease {
    * @throws Failure when another client holds it
    */
   static async take(kube: Kube, isForced: boolean): Promise<Lease> {
-    const asked = now();
+    const requestedAt = now();
     const known = await findLease(kube, NAME);
     // Of two clients that start at once, the second gets a conflict.
-    if (known === undefined) return new Lease(kube, await createLease(kube, NAME, specOf(1)), asked);
+    if (known === undefined) return new Lease(kube, await createLease(kube, NAME, specOf(1)), requestedAt);
     const { holderIdentity, leaseTransitions = 0 } = known.spec;
     if (isHeld(known, DURATION_S) && !isForced)
       throw new Failure(
@@ -73,7 +73,7 @@ export class Lease {
       ...known,
       spec: specOf(leaseTransitions + 1),
     });
-    return new Lease(kube, taken, asked);
+    return new Lease(kube, taken, requestedAt);
   }
 
   /** Waits for the lease of a crashed client to expire. Returns early when its holder proves to be alive. */
@@ -82,7 +82,7 @@ export class Lease {
     if (!isHeld(first, DURATION_S)) return;
     say(`Waiting up to ${DURATION_S} s for the lease of ${first?.spec.holderIdentity} to expire`);
     for (let known = first; isHeld(known, DURATION_S) && known?.spec.renewTime === first?.spec.renewTime; ) {
-      await sleep(AGAIN_MS);
+      await sleep(RETRY_MS);
       known = await findLease(kube, NAME);
     }
   }
@@ -107,7 +107,7 @@ export class Lease {
 
   /** Whether the lease is certainly still held. This is false in a process that was suspended past the deadline. */
   get isHeld(): boolean {
-    return !this.#isLost && since(this.#renewed) < DEADLINE_MS;
+    return !this.#isLost && elapsedSince(this.#renewedAt) < DEADLINE_MS;
   }
 
   /** Called before every write. @throws LeaseLost or Away */
@@ -138,12 +138,12 @@ export class Lease {
    */
   async regain(): Promise<void> {
     if (!this.isHeld) this.#outages++;
-    for (const begin = now(); ; await sleep(AGAIN_MS)) {
+    for (const begin = now(); ; await sleep(RETRY_MS)) {
       this.#assertNotInterrupted();
       await this.#renew();
       if (this.#isLost) return this.assertHeld();
       if (this.isHeld) return;
-      if (since(begin) > TIMEOUT_MS)
+      if (elapsedSince(begin) > TIMEOUT_MS)
         throw new LeaseLost(`the API server has not responded for ${TIMEOUT_MS / 60_000} minutes`);
     }
   }
@@ -156,10 +156,10 @@ export class Lease {
 
   /**
    * Releases the lease.
-   * @param isOver whether the run has ended, which deletes the Lease. Otherwise it stays, so that the next holder
+   * @param hasRunEnded whether the run has ended, which deletes the Lease. Otherwise it stays, so that the next holder
    * gets a higher epoch
    */
-  async release(isOver: boolean): Promise<void> {
+  async release(hasRunEnded: boolean): Promise<void> {
     clearTimeout(this.#timer);
     this.#timer = undefined;
     await this.#renewing;
@@ -167,17 +167,20 @@ export class Lease {
     const path = `${LEASES}/${NAME}`;
     const free = { ...this.#object, spec: { ...specOf(this.epoch), holderIdentity: '' } };
     // Both writes carry our resource version. If they fail, the lease expires by itself.
-    const released = isOver
+    const released = hasRunEnded
       ? this.#kube.delete(path, { preconditions: { resourceVersion } })
       : this.#kube.replace(path, free);
     await released.catch(() => undefined);
   }
 
-  async #keep(): Promise<void> {
-    const asked = now();
+  async #renewPeriodically(): Promise<void> {
+    const requestedAt = now();
     await this.#renew();
     if (this.#timer === undefined || this.#isLost) return;
-    this.#timer = setTimeout(() => this.#keep(), Math.max(0, RENEW_MS - since(asked)));
+    this.#timer = setTimeout(
+      () => this.#renewPeriodically(),
+      Math.max(0, RENEW_MS - elapsedSince(requestedAt)),
+    );
   }
 
   /** Concurrent callers share one renewal, because two would conflict with each other. */
@@ -188,17 +191,17 @@ export class Lease {
     return this.#renewing;
   }
 
-  async #renewOnce(isAgain = false): Promise<void> {
-    const asked = now();
+  async #renewOnce(isRetry = false): Promise<void> {
+    const requestedAt = now();
     try {
       const renewed = { ...this.#object, spec: specOf(this.epoch) };
       this.#object = await this.#kube.replace<LeaseObject>(`${LEASES}/${NAME}`, renewed);
-      this.#renewed = asked;
+      this.#renewedAt = requestedAt;
     } catch (error) {
       // Any error but a conflict may be temporary.
       if (!(error instanceof ApiError) || !error.isOutdated) return;
       await this.#resolveConflict();
-      if (!this.#isLost && !isAgain) await this.#renewOnce(true);
+      if (!this.#isLost && !isRetry) await this.#renewOnce(true);
     }
   }
 
@@ -217,18 +220,18 @@ export class Lease {
 }
 
 /** A time by both clocks: the monotonic one stops while the machine sleeps, and the wall clock can be set back. */
-interface Moment {
-  readonly steady: number;
+interface Timestamp {
+  readonly monotonic: number;
   readonly wall: number;
 }
 
-function now(): Moment {
-  return { steady: performance.now(), wall: Date.now() };
+function now(): Timestamp {
+  return { monotonic: performance.now(), wall: Date.now() };
 }
 
 /** Elapsed milliseconds by the clock that shows more. */
-function since({ steady, wall }: Moment): number {
-  return Math.max(performance.now() - steady, Date.now() - wall);
+function elapsedSince({ monotonic, wall }: Timestamp): number {
+  return Math.max(performance.now() - monotonic, Date.now() - wall);
 }
 
 function specOf(epoch: number) {

@@ -1,3 +1,4 @@
+/** The journal's records. Their keys are stored in clusters, and must not be renamed. */
 import type { Target } from '../../../src/model/options/target.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { Node } from '../../../src/model/snapshot.ts';
@@ -7,8 +8,6 @@ import type { GivenPrices } from '../../cluster/prices-file.ts';
 import type { Stage } from '../decide/step.ts';
 import type { Approval, RunSlot } from '../plan/approval.ts';
 import type { Group } from '../plan/group.ts';
-
-/** The journal's records. Their keys are stored in clusters, and must not be renamed. */
 
 /** The plan of a run. Repairs rewrite the slots that are still to come. */
 export interface RunSpec {
@@ -26,12 +25,14 @@ export interface RunSpec {
   readonly start: Target;
   /** The nodes that moves leave, as they were before. Absent in older journals. */
   readonly sourceNodes?: readonly Node[];
+  /** The run policy: maintenance windows, health checks, timeouts, and how nodes are added and removed. */
   readonly terms?: RunPolicy;
 }
 
 /** The progress of a run. It is stored uncompressed, so that `kubectl get configmap` shows it. */
 export interface Progress {
   readonly run: string;
+  /** The fencing token of the last lease holder. See `Lease`. */
   readonly epoch: number;
   /** The slot that is under way, or comes next, from 0. */
   readonly slot: number;
@@ -45,7 +46,7 @@ export interface Progress {
   readonly skipped?: Readonly<Record<string, string>>;
   /** The epoch in which the sweeper cleaned the run up. */
   readonly sweptIn?: number;
-  /** Set just before a run ends with less than it promised. */
+  /** A description of what the run has not achieved. Set just before an incomplete run ends. */
   readonly shortfall?: string | undefined;
   /** The stage of the batch in progress; absent between batches. */
   readonly stage?: Stage | undefined;
@@ -64,11 +65,11 @@ export interface Progress {
   readonly isCommitted?: boolean;
   /** Set as the run ends: the nodes that stay cordoned, and may already have lost the run's annotation. */
   readonly unmarked?: readonly string[];
-  /** The name of the `Claims` that record which removal commands have run. */
+  /** The name of the `CommandLog` that records which node removal commands have run. */
   readonly claims?: string | undefined;
-  /** The same for `--open`, while nodes are being requested. */
+  /** The name of the `CommandLog` of the `--open` commands, while nodes are being requested. */
   readonly openClaims?: string | undefined;
-  /** When they were requested, in milliseconds by the API server's clock. */
+  /** When the new nodes were requested, in milliseconds by the API server's clock. */
   readonly requestedAt?: number;
 }
 
@@ -77,6 +78,6 @@ export interface UnderWay {
   readonly groups: readonly Group[];
   /** The groups of the slot's earlier batches. */
   readonly earlier?: readonly Group[];
-  /** Whether the API server gates pods for it. */
+  /** Whether the API server gates the batch's new pods. */
   readonly isGated: boolean;
 }

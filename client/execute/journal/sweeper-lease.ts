@@ -1,3 +1,7 @@
+/**
+ * The sweeper is a process in the cluster that cleans up after crashed clients. Its Lease tells clients that
+ * it is running, and in which namespaces.
+ */
 import type { Kube } from '../../cluster/kube.ts';
 import { Election } from './election.ts';
 import { findLease } from './lease-object.ts';

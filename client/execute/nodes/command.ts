@@ -1,7 +1,7 @@
 import type { RunContext } from '../context.ts';
 import type { Journal } from '../journal/journal.ts';
 import { pause } from '../journal/paused.ts';
-import { Claims } from './run-once.ts';
+import { CommandLog } from './command-log.ts';
 
 /**
  * Runs the user's command for a node at most once, even if the client is killed meanwhile.
@@ -9,30 +9,31 @@ import { Claims } from './run-once.ts';
  */
 export async function runForNode(
   { journal, lease }: Pick<RunContext, 'journal' | 'lease'>,
-  claims: Claims,
+  log: CommandLog,
   key: string,
   command: string,
   variables: Readonly<Record<string, string>>,
 ): Promise<void> {
-  const { code, last } = await claims.run(
-    key,
-    command,
-    { RESTOW_RUN: journal.progress.run, ...variables },
-    () => lease.assert(),
+  const { code, last } = await log.run(key, command, { RESTOW_RUN: journal.progress.run, ...variables }, () =>
+    lease.assert(),
   );
   if (code === 0) return;
-  const how = code === 'unknown' ? 'was killed: check the node, then abort' : `exited with code ${code}`;
-  await pause(journal, `the command for ${variables['RESTOW_NODE']} ${how}${last ? `: ${last}` : ''}`);
+  const failure = code === 'unknown' ? 'was killed: check the node, then abort' : `exited with code ${code}`;
+  await pause(journal, `the command for ${variables['RESTOW_NODE']} ${failure}${last ? `: ${last}` : ''}`);
 }
 
-/** Journals where commands are recorded before the first one runs. @returns undefined when that was on another machine */
-export async function claimsOf(
+/**
+ * The run's log of removal commands (`log`) or `--open` commands (`openClaims`). A new log is named in the
+ * journal before its first command runs.
+ * @returns undefined when the log is on another machine, or was deleted
+ */
+export async function commandLogOf(
   journal: Journal,
   field: 'claims' | 'openClaims',
-): Promise<Claims | undefined> {
+): Promise<CommandLog | undefined> {
   const name = journal.progress[field];
-  if (name !== undefined) return Claims.find(name);
-  const claims = Claims.begin();
-  await journal.write({ [field]: claims.name });
-  return claims;
+  if (name !== undefined) return CommandLog.find(name);
+  const log = CommandLog.begin();
+  await journal.write({ [field]: log.name });
+  return log;
 }

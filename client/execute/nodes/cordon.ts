@@ -11,7 +11,7 @@ import { getNode } from '../observe/nodes.ts';
  * Annotations that keep autoscalers from removing an emptied node during the run, which would prevent a rollback.
  * Removing them afterwards is safe, because pods on a node that already has one never move.
  */
-export const HOLDS = [SCALE_DOWN_DISABLED, DO_NOT_DISRUPT[0]] as const;
+export const SCALE_DOWN_BLOCKERS = [SCALE_DOWN_DISABLED, DO_NOT_DISRUPT[0]] as const;
 
 /**
  * Cordons nodes and annotates them with the run's id. A node that is already cordoned is left alone, so the run never
@@ -32,7 +32,11 @@ async function cordonOne(kube: Kube, run: string, name: string, tries: number): 
     await kube.patch(path, [
       { op: 'test', path: '/metadata/uid', value: metadata?.uid },
       ...annotate(metadata, CORDONED, run),
-      ...HOLDS.map((hold) => ({ op: 'add' as const, path: annotationPath(hold), value: 'true' })),
+      ...SCALE_DOWN_BLOCKERS.map((annotation) => ({
+        op: 'add' as const,
+        path: annotationPath(annotation),
+        value: 'true',
+      })),
       { op: 'add', path: '/spec/unschedulable', value: true },
     ]);
   } catch (error) {
@@ -42,7 +46,7 @@ async function cordonOne(kube: Kube, run: string, name: string, tries: number): 
   }
 }
 
-/** The nodes that the run has cordoned. @param names to look at; all by default */
+/** The nodes that the run has cordoned. @param names limits the result to these nodes */
 export async function cordonedBy(kube: Kube, run: string, names?: readonly string[]): Promise<string[]> {
   return (await listAll(kube, 'Node'))
     .flatMap(({ metadata }) => (metadata?.annotations?.[CORDONED] === run ? (metadata.name ?? []) : []))
@@ -60,19 +64,19 @@ export async function reopen(kube: Kube, names: readonly string[]): Promise<void
     names.map((name) =>
       kube
         .patch(objectPath('Node', '', name), patch)
-        .then(() => untainted(kube, name))
+        .then(() => awaitTaintRemoval(kube, name))
         .catch(throwUnlessOutdated),
     ),
   );
 }
 
 const TAINT = 'node.kubernetes.io/unschedulable';
-const TAINTED_MS = 10_000;
+const TAINT_TIMEOUT_MS = 10_000;
 const INTERVAL_MS = 200;
 
 /** Waits for the node controller to remove its taint from an uncordoned node. Until then, no pod can move there. */
-async function untainted(kube: Kube, name: string): Promise<void> {
-  for (const end = performance.now() + TAINTED_MS; performance.now() < end; await sleep(INTERVAL_MS)) {
+async function awaitTaintRemoval(kube: Kube, name: string): Promise<void> {
+  for (const end = performance.now() + TAINT_TIMEOUT_MS; performance.now() < end; await sleep(INTERVAL_MS)) {
     const { spec } = await kube.get<Node>(objectPath('Node', '', name));
     if (!spec?.taints?.some(({ key }) => key === TAINT)) return;
   }
@@ -94,10 +98,10 @@ export async function uncordon(
         .patch(objectPath('Node', '', name), [
           { op: 'test', path: annotationPath(CORDONED), value: run },
           { op: 'remove', path: annotationPath(CORDONED) },
-          ...HOLDS.flatMap((hold) => setAnnotation(hold, undefined)),
+          ...SCALE_DOWN_BLOCKERS.flatMap((annotation) => setAnnotation(annotation, undefined)),
           ...(end === 'open' ? [{ op: 'add' as const, path: '/spec/unschedulable', value: false }] : []),
         ])
-        .then(() => (end === 'open' ? untainted(kube, name) : undefined))
+        .then(() => (end === 'open' ? awaitTaintRemoval(kube, name) : undefined))
         .catch(throwUnlessOutdated),
     ),
   );

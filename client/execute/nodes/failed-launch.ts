@@ -1,3 +1,4 @@
+/** Detects that Karpenter cannot launch a new node, and falls back to another instance type. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Event } from 'kubernetes-types/core/v1';
 import type { Condition, ObjectMeta } from 'kubernetes-types/meta/v1';
@@ -10,7 +11,7 @@ import { Failure } from '../../terminal/failure.ts';
 import type { RunContext } from '../context.ts';
 import { type Approval, approvalOf } from '../plan/approval.ts';
 import { isValid } from '../plan/repair.ts';
-import { situationOf } from '../plan/situation.ts';
+import { repairInputOf } from '../plan/repair-input.ts';
 import { claimName, NODE_CLAIMS, nodeClaimsFor, nodePools, requiredLabels } from './karpenter.ts';
 
 interface ClaimState {
@@ -63,9 +64,9 @@ export async function fallBack(context: RunContext, failed: PlannedNode): Promis
   const pools = await nodePools(kube);
   for (const [i, offer] of offers.entries()) {
     const node = { ...offer, name: failed.name, labels: requiredLabels(offer) };
-    const approval = replaced(before, node, offers.slice(i + 1));
-    const situation = situationOf(state, { ...runSpec, approval }, progress, { ungated: undefined });
-    if (!isValid(situation, situation.intent)) continue;
+    const approval = withFallback(before, node, offers.slice(i + 1));
+    const input = repairInputOf(state, { ...runSpec, approval }, progress, { ungated: undefined });
+    if (!isValid(input, input.intent)) continue;
     try {
       nodeClaimsFor(progress.run, [node], pools);
     } catch (error) {
@@ -78,7 +79,7 @@ export async function fallBack(context: RunContext, failed: PlannedNode): Promis
   return undefined;
 }
 
-function replaced(approval: Approval, node: PlannedNode, remaining: readonly PlannedNode[]): Approval {
+function withFallback(approval: Approval, node: PlannedNode, remaining: readonly PlannedNode[]): Approval {
   const { open = [], fallbacks, saving } = approval;
   const price = String(node.pricePerHour);
   return {

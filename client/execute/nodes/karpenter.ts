@@ -1,3 +1,4 @@
+/** Builds the Karpenter NodeClaims for the new nodes of a plan. */
 import { createHash } from 'node:crypto';
 import type { ObjectMeta } from 'kubernetes-types/meta/v1';
 import { customLabelValues, NODE_POOL, readNodePool } from '../../../src/kubernetes/groups/node-pool.ts';
@@ -49,11 +50,14 @@ export async function nodePools(kube: Kube): Promise<NodePool[]> {
   return list.items;
 }
 
-/** The same for every attempt, so that a crash never opens a node twice. */
+/**
+ * The name of a node's NodeClaim. It is the same for every attempt, so that a crash never opens a node twice.
+ */
 export function claimName(run: string, planned: string): string {
   return `restow-${run}-${createHash('sha256').update(planned).digest('hex').slice(0, 8)}`;
 }
 
+/** The offer that a new node comes from: `m5.large` for `m5.large-new-1`. */
 export function poolName({ name }: PlannedNode): string {
   return name.replace(/-new-\d+$/, '');
 }
@@ -68,8 +72,8 @@ export function requiredLabels(node: PlannedNode): Record<string, string> {
 }
 
 /**
- * One NodeClaim per node, from the heaviest NodePool that allows it. Karpenter applies a pool's limits only to its own claims,
- * so they are checked here.
+ * One NodeClaim per node, from the NodePool with the highest weight that allows it. Karpenter applies a pool's
+ * limits only to its own claims, so they are checked here.
  * @throws Failure
  */
 export function nodeClaimsFor(
@@ -154,7 +158,8 @@ function nodeClaim(run: string, node: PlannedNode, pool: NodePool): object {
       annotations: {
         ...template.metadata?.annotations,
         ...Object.fromEntries(hashes),
-        // Karpenter would remove the new node as empty before it could be shielded. It copies these to the node, and then reads only those.
+        // Without these annotations, Karpenter would remove the new node as empty. It copies them to the node,
+        // and then reads only the node's.
         ...shieldAnnotations(run, template.metadata?.annotations),
       },
       ownerReferences: [

@@ -1,3 +1,4 @@
+/** Provisions ("opens") the new nodes of a plan, with Karpenter or with the user's `--open` command. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Node } from 'kubernetes-types/core/v1';
 import { ZONE } from '../../../src/model/scheduling/pod-selection.ts';
@@ -9,7 +10,8 @@ import type { RunContext } from '../context.ts';
 import { pause } from '../journal/paused.ts';
 import { getNode, nodeNamed, unfitReason } from '../observe/nodes.ts';
 import { approvalOf } from '../plan/approval.ts';
-import { claimsOf, runForNode } from './command.ts';
+import { commandLogOf, runForNode } from './command.ts';
+import { CommandLog } from './command-log.ts';
 import { fallBack, launchFailure } from './failed-launch.ts';
 import {
   CAPACITY_TYPE,
@@ -22,7 +24,6 @@ import {
   poolName,
   requiredLabels,
 } from './karpenter.ts';
-import { Claims } from './run-once.ts';
 import { shield } from './shield.ts';
 
 const POLL_MS = 1_000;
@@ -30,17 +31,18 @@ const POLL_MS = 1_000;
 const STARTUP_TAINT = /not-ready$|uninitialized$|unregistered$|network-unavailable$/;
 
 /**
- * Requests those of the targets that do not exist yet, and waits for them and for any that an earlier client requested.
- * @returns whether there were any
+ * Requests the targets that do not exist yet. Waits until they, and any that an earlier client requested, are
+ * Ready.
+ * @returns whether any node was waited for
  * @throws Paused
  */
 export async function openNodes(context: RunContext, targets: readonly string[]): Promise<boolean> {
   const { kube, journal, lease, patience: timeouts, say } = context;
-  const { opened = {}, isBack } = journal.progress;
+  const { opened = {}, isBack: isRollback } = journal.progress;
   const planned = approvalOf(journal.runSpec).open ?? [];
   const added = planned.filter(({ name }) => opened[name] === undefined && targets.includes(name));
   const waiting = new Set([...added, ...planned.filter(({ name }) => opened[name] === '')]);
-  if (waiting.size === 0 || isBack) return false;
+  if (waiting.size === 0 || isRollback) return false;
   const names = () => [...waiting].map(({ name }) => name).join(', ');
   say(`Provisioning ${names()}`);
   if (added.length > 0)
@@ -49,21 +51,24 @@ export async function openNodes(context: RunContext, targets: readonly string[])
       requestedAt: kube.now,
       openClaims: undefined,
     });
-  await request(context, [...waiting]);
+  await requestNodes(context, [...waiting]);
   for (const end = performance.now() + timeouts.ready; waiting.size > 0; await sleep(POLL_MS)) {
     lease.assert();
     if (performance.now() > end) return pause(journal, `new nodes did not become Ready in time: ${names()}`);
     if (journal.progress.waits === undefined) await journal.write({ waits: { for: 'nodes' } });
     for (const each of [...waiting]) {
-      if (await isRelaunched(context, each, waiting)) continue;
+      if (await relaunchIfFailed(context, each, waiting)) continue;
       if (await hasJoined(context, each)) waiting.delete(each);
     }
   }
-  Claims.find(journal.progress.openClaims ?? '')?.end();
+  CommandLog.find(journal.progress.openClaims ?? '')?.end();
   return true;
 }
 
-/** Shields the real node as soon as it exists, and records its name once it has started. */
+/**
+ * Whether the node has started. Protects it from autoscalers as soon as it exists, and journals its real name
+ * once it has started.
+ */
 async function hasJoined(context: RunContext, planned: PlannedNode): Promise<boolean> {
   const { kube, journal, say } = context;
   const node = await findOpened(context, planned);
@@ -75,8 +80,12 @@ async function hasJoined(context: RunContext, planned: PlannedNode): Promise<boo
   return true;
 }
 
-/** Replaces a node in `waiting` whose launch has failed. @throws Paused when no approved type is left */
-async function isRelaunched(
+/**
+ * If the node's launch has failed, requests a fallback and puts that into `waiting`.
+ * @returns whether it did
+ * @throws Paused when no approved type is left
+ */
+async function relaunchIfFailed(
   context: RunContext,
   node: PlannedNode,
   waiting: Set<PlannedNode>,
@@ -92,7 +101,7 @@ async function isRelaunched(
   const failure = `Karpenter could not launch ${typeOf(node)}: ${why}`;
   const next = (await fallBack(context, node)) ?? (await pause(journal, failure));
   say(`${failure}. Trying ${typeOf(next)}`);
-  await request(context, [next]);
+  await requestNodes(context, [next]);
   waiting.delete(node);
   waiting.add(next);
   return true;
@@ -108,7 +117,7 @@ function hasStarted(node: Node): boolean {
   );
 }
 
-async function request(context: RunContext, nodes: readonly PlannedNode[]): Promise<void> {
+async function requestNodes(context: RunContext, nodes: readonly PlannedNode[]): Promise<void> {
   const { kube, journal } = context;
   const { open } = journal.runSpec.terms ?? {};
   if (typeof open !== 'object') {
@@ -123,8 +132,8 @@ async function request(context: RunContext, nodes: readonly PlannedNode[]): Prom
     }
     return;
   }
-  const claims = await claimsOf(journal, 'openClaims');
-  // Requested from another machine: running the command again could open a second node.
+  const claims = await commandLogOf(journal, 'openClaims');
+  // The nodes were requested from another machine. Running the command again could open a second node.
   if (claims === undefined) return;
   for (const node of nodes) {
     const labels = requiredLabels(node);
@@ -147,7 +156,10 @@ function findClaim(
     .catch(throwUnless(404));
 }
 
-/** The real node for a planned one. After a command: a new node with the printed or planned name, or else of the right type and zone. */
+/**
+ * Finds the real node for a planned one. With an `--open` command, that is the node whose name the command
+ * printed, or that has the planned name, or else a new node of the right type and zone.
+ */
 export async function findOpened(
   context: Pick<RunContext, 'kube' | 'journal'>,
   planned: PlannedNode,
@@ -167,7 +179,7 @@ export async function findOpened(
   );
   const labels = requiredLabels(planned);
   return (
-    nodeNamed(fresh, Claims.find(openClaims)?.lastLine(planned.name) ?? '') ??
+    nodeNamed(fresh, CommandLog.find(openClaims)?.lastLine(planned.name) ?? '') ??
     nodeNamed(unclaimed, planned.name) ??
     fresh.find(({ metadata }) =>
       [INSTANCE_TYPE, ZONE].every((key) => !(key in labels) || metadata?.labels?.[key] === labels[key]),

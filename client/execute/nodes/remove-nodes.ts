@@ -12,19 +12,25 @@ import { pause } from '../journal/paused.ts';
 import { getNode, nodeNamed } from '../observe/nodes.ts';
 import { isInGracePeriod } from '../observe/pods.ts';
 import { approvalOf, type RunSlot } from '../plan/approval.ts';
-import { claimsOf, runForNode } from './command.ts';
+import { commandLogOf, runForNode } from './command.ts';
 import { cordon, uncordon } from './cordon.ts';
 import { claimName, NODE_CLAIMS } from './karpenter.ts';
 import { findOpened } from './open-nodes.ts';
 import { isKarpenterNode } from './removers.ts';
-import { currentMinimums, isStarved, neededBy, occupant, poolMinimum } from './retention.ts';
+import {
+  currentMinimums,
+  isStarved,
+  occupiedReason,
+  pendingPodsReason,
+  poolMinimumReason,
+} from './retention.ts';
 
 type Context = Pick<RunContext, 'kube' | 'journal' | 'lease' | 'say'>;
 
 export interface Removal {
-  /** Being removed. */
+  /** Nodes whose removal has begun. */
   readonly given: string[];
-  /** Empty and cordoned, for others to remove. */
+  /** Nodes left empty and cordoned, for an autoscaler or the user to remove. */
   readonly left: string[];
   /** Why nodes stay, by name. */
   readonly kept: Map<string, string>;
@@ -44,7 +50,7 @@ export async function removeNodes(context: Context, names: readonly string[]): P
   const remaining = new Set(collected.all('Node').filter(({ metadata }) => !metadata?.deletionTimestamp));
   const starved = new Set(collected.all('Pod').filter((pod) => isStarved(pod, at)));
   const podsByNode = Map.groupBy(collected.all('Pod'), ({ spec }) => spec?.nodeName);
-  // Read again: a minimum may have been raised since the plan was made.
+  // The minimums are read again, because one may have been raised since the plan was made.
   const pools = [...(limits?.pools ?? []), ...(await currentMinimums(kube, collected, context.say))];
   const retained = new Map([
     ...(limits?.keep?.nodes ?? []).map((name) => [name, 'the plan keeps it'] as const),
@@ -56,18 +62,18 @@ export async function removeNodes(context: Context, names: readonly string[]): P
     lease.assert();
     const { name = '' } = node.metadata ?? {};
     const pods = podsByNode.get(name) ?? [];
-    const isForOthers = emptied === 'none' || emptied === 'cluster-autoscaler' || retained.has(name);
+    const isLeftCordoned = emptied === 'none' || emptied === 'cluster-autoscaler' || retained.has(name);
     const why =
-      occupant(journal, pods) ??
+      occupiedReason(journal, pods) ??
       // A node drained for maintenance stays cordoned, even if it can never be removed.
       (required.includes(name) ? undefined : retained.get(name)) ??
-      poolMinimum(node, remaining, pools) ??
-      neededBy(starved, node, pods) ??
-      (await seal(context, name)) ??
-      (isForOthers ? undefined : await remove(context, node, emptied));
+      poolMinimumReason(node, remaining, pools) ??
+      pendingPodsReason(starved, node, pods) ??
+      (await cordonAndRecheck(context, name)) ??
+      (isLeftCordoned ? undefined : await remove(context, node, emptied));
     if (why !== undefined) removal.kept.set(name, why);
     else {
-      removal[isForOthers ? 'left' : 'given'].push(name);
+      removal[isLeftCordoned ? 'left' : 'given'].push(name);
       remaining.delete(node);
     }
   }
@@ -76,8 +82,8 @@ export async function removeNodes(context: Context, names: readonly string[]): P
 
 /**
  * Removes the nodes that the run opened and no pod uses.
- * @param command for nodes that a command opened
- * @returns those that the user has to remove
+ * @param command the removal command, for nodes that an `--open` command created
+ * @returns the nodes that the user has to remove
  */
 export async function removeUnused(context: Context, command: string | undefined): Promise<string[]> {
   const { kube, journal, say } = context;
@@ -87,7 +93,11 @@ export async function removeUnused(context: Context, command: string | undefined
     if (requested === undefined) continue;
     const node = await findOpened(context, planned);
     const name = node?.metadata?.name ?? (requested || planned.name);
-    if (node && (occupant(journal, await podsOn(kube, name)) ?? (await seal(context, name)))) continue;
+    if (
+      node &&
+      (occupiedReason(journal, await podsOn(kube, name)) ?? (await cordonAndRecheck(context, name)))
+    )
+      continue;
     if (journal.runSpec.terms?.open === 'karpenter')
       await kube
         .delete(`${NODE_CLAIMS}/${claimName(journal.progress.run, planned.name)}`)
@@ -99,14 +109,14 @@ export async function removeUnused(context: Context, command: string | undefined
     }
     say(`Removed the unused new node ${name}`);
     await uncordon(kube, journal.progress.run, [name], 'stay');
-    await forget(journal, planned.name, name);
+    await forgetOpenedNode(journal, planned.name, name);
   }
   if (left.length > 0) say(`Unused nodes that this run requested, for you to remove: ${left.join(', ')}`);
   return left;
 }
 
 /** Lets a later `resume` open the node again under its planned name. */
-function forget(journal: Journal, planned: string, real: string): Promise<void> {
+function forgetOpenedNode(journal: Journal, planned: string, real: string): Promise<void> {
   const { [planned]: _, ...opened } = journal.progress.opened ?? {};
   const rename = (slots: readonly RunSlot[] = []) =>
     slots.map((slot) => ({
@@ -124,18 +134,22 @@ function podsOn(kube: Kube, node: string): Promise<Pod[]> {
 }
 
 /** Cordons the node and reads it again. @returns why it must stay */
-async function seal({ kube, journal }: Context, name: string): Promise<string | undefined> {
+async function cordonAndRecheck({ kube, journal }: Context, name: string): Promise<string | undefined> {
   await cordon(kube, journal.progress.run, [name]);
   const node = await getNode(kube, name);
   if (node !== undefined && !node.spec?.unschedulable) return 'it was uncordoned';
-  return occupant(journal, await podsOn(kube, name));
+  return occupiedReason(journal, await podsOn(kube, name));
 }
 
-/** @returns why it stays */
-async function remove(context: Context, node: Node, how: RunPolicy['emptied']): Promise<string | undefined> {
+/** Deletes a Karpenter node, or runs the user's removal command. @returns why the node stays, if it does */
+async function remove(
+  context: Context,
+  node: Node,
+  remover: RunPolicy['emptied'],
+): Promise<string | undefined> {
   const { kube, journal, lease } = context;
   const { name = '', uid = '' } = node.metadata ?? {};
-  if (typeof how !== 'object') {
+  if (typeof remover !== 'object') {
     if (!isKarpenterNode(node)) return 'Karpenter does not manage it';
     await kube.delete(objectPath('Node', '', name), { preconditions: { uid } }).catch(throwUnless(404));
     return undefined;
@@ -143,13 +157,13 @@ async function remove(context: Context, node: Node, how: RunPolicy['emptied']): 
   // Karpenter waits for terminating pods by itself; a command may not.
   for (; (await podsOn(kube, name)).some((pod) => isInGracePeriod(pod, kube.now)); await sleep(1000))
     lease.assert();
-  const claims =
-    (await claimsOf(journal, 'claims')) ??
+  const log =
+    (await commandLogOf(journal, 'claims')) ??
     (await pause(
       journal,
       `the command for ${name} may have run on another machine, or before a restart: check the nodes, then abort`,
     ));
-  await runForNode(context, claims, uid, how.command, {
+  await runForNode(context, log, uid, remover.command, {
     RESTOW_NODE: name,
     RESTOW_PROVIDER_ID: node.spec?.providerID ?? '',
   });

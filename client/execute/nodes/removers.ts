@@ -1,3 +1,4 @@
+/** Determines which nodes the remover chosen with `--emptied` can remove. */
 import type { Node } from 'kubernetes-types/core/v1';
 import { GROUP_LABELS } from '../../../src/kubernetes/groups/templates.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';

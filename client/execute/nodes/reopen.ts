@@ -1,3 +1,4 @@
+/** Uncordons nodes during a run when other pods are Pending for lack of capacity. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CORDONED } from '../../../src/kubernetes/pins/annotations.ts';
 import type { Kube } from '../../cluster/kube.ts';
@@ -6,7 +7,7 @@ import type { Journal } from '../journal/journal.ts';
 import { moveOf, podsWithoutNode } from '../observe/pods.ts';
 import { approvalOf } from '../plan/approval.ts';
 import { uncordon } from './cordon.ts';
-import { isStarved, neededBy } from './retention.ts';
+import { isStarved, pendingPodsReason } from './retention.ts';
 
 const INTERVAL_MS = 2_000;
 
@@ -37,7 +38,7 @@ export async function reopenNeededNodes(
   const pods = Map.groupBy(await listAll(kube, 'Pod'), ({ spec }) => spec?.nodeName);
   for (const node of [...reopened, ...cordoned]) {
     const { name = '' } = node.metadata ?? {};
-    const why = neededBy(starved, node, pods.get(name) ?? []);
+    const why = pendingPodsReason(starved, node, pods.get(name) ?? []);
     if (why === undefined || reopened.includes(node)) continue;
     await uncordon(kube, run, [name]);
     await journal.noteReopened(name, why);
@@ -45,7 +46,7 @@ export async function reopenNeededNodes(
   }
 }
 
-/** Does `work`, and meanwhile keeps the run's cordons from starving other pods, whatever the work is waiting for. */
+/** Runs `work`, and calls `reopenNeededNodes` periodically until it ends. */
 export async function whileReopening(
   { kube, journal, say }: { kube: Kube; journal: Journal; say: (line: string) => void },
   work: () => Promise<void>,

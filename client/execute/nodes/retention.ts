@@ -1,3 +1,4 @@
+/** Reasons why an emptied node must stay after all. */
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { groupMinimums } from '../../../src/kubernetes/groups/minimums.ts';
 import { readNodes } from '../../../src/kubernetes/groups/templates.ts';
@@ -6,15 +7,17 @@ import { isInPool, type Pool } from '../../../src/model/options/pools.ts';
 import type { Options } from '../../../src/model/options.ts';
 import { type Collected, collectNodeGroups } from '../../cluster/collect.ts';
 import type { Kube } from '../../cluster/kube.ts';
-import { obstacleFor } from '../guard/room.ts';
+import { obstacleFor } from '../guard/node-fit.ts';
 import type { Journal } from '../journal/journal.ts';
 import { nodeNamed } from '../observe/nodes.ts';
 import { isLive, nameOf, unschedulable } from '../observe/pods.ts';
 import type { Approval } from '../plan/approval.ts';
 
-/** Reasons why an emptied node must stay after all. */
-
-export function occupant({ runSpec }: Pick<Journal, 'runSpec'>, pods: readonly Pod[]): string | undefined {
+/** Names a pod that keeps the node in use. DaemonSet pods and low-priority placeholders do not count. */
+export function occupiedReason(
+  { runSpec }: Pick<Journal, 'runSpec'>,
+  pods: readonly Pod[],
+): string | undefined {
   const { ignorePriorityBelow = Number.NEGATIVE_INFINITY } = runSpec.options;
   const pod = pods.find(
     (each) => isLive(each) && !isDaemonPod(each) && (each.spec?.priority ?? 0) >= ignorePriorityBelow,
@@ -22,7 +25,7 @@ export function occupant({ runSpec }: Pick<Journal, 'runSpec'>, pods: readonly P
   return pod && `${nameOf(pod)} is running on it`;
 }
 
-export function poolMinimum(
+export function poolMinimumReason(
   node: Node,
   remaining: ReadonlySet<Node>,
   pools: Options['pools'] = [],
@@ -35,7 +38,7 @@ export function poolMinimum(
   return undefined;
 }
 
-/** Created during the run, and Pending for lack of capacity. */
+/** Whether the pod was created after `since` and is Pending for lack of capacity. */
 export function isStarved(pod: Pod, since: number): boolean {
   const isNew = Date.parse(pod.metadata?.creationTimestamp ?? '') + 1000 > since;
   return (
@@ -45,12 +48,15 @@ export function isStarved(pod: Pod, since: number): boolean {
   );
 }
 
-/** Takes the pods that would fit on the uncordoned node out of `starved`. */
-export function neededBy(starved: Set<Pod>, node: Node, pods: readonly Pod[]): string | undefined {
+/**
+ * Names a Pending pod that would fit on the node if it were uncordoned. Removes all such pods from `starved`.
+ */
+export function pendingPodsReason(starved: Set<Pod>, node: Node, pods: readonly Pod[]): string | undefined {
   const taints = node.spec?.taints?.filter(({ key }) => key !== 'node.kubernetes.io/unschedulable') ?? [];
-  const open = { ...node, spec: { ...node.spec, unschedulable: false, taints } };
+  const uncordoned = { ...node, spec: { ...node.spec, unschedulable: false, taints } };
   const placed: Pod[] = [];
-  for (const pod of starved) if (obstacleFor(pod, open, [...pods, ...placed]) === undefined) placed.push(pod);
+  for (const pod of starved)
+    if (obstacleFor(pod, uncordoned, [...pods, ...placed]) === undefined) placed.push(pod);
   for (const pod of placed) starved.delete(pod);
   return placed.length > 0 ? `the pending pod ${nameOf(placed[0])} needs it` : undefined;
 }
@@ -64,7 +70,7 @@ export async function currentMinimums(
   return groupMinimums(await collectNodeGroups(kube, warn), readNodes(collected.all('Node')), warn);
 }
 
-/** The nodes to empty that Pending pods need now. Those that are open already count first. */
+/** The nodes to empty that Pending pods need now. Nodes that are not cordoned are filled first. */
 export function neededNodes(collected: Collected, { drain, at = 0 }: Approval): string[] {
   const starved = new Set(collected.all('Pod').filter((pod) => isStarved(pod, at)));
   if (starved.size === 0) return [];
@@ -72,6 +78,6 @@ export function neededNodes(collected: Collected, { drain, at = 0 }: Approval): 
   return drain
     .flatMap((name) => nodeNamed(collected.all('Node'), name) ?? [])
     .sort((a, b) => Number(a.spec?.unschedulable ?? false) - Number(b.spec?.unschedulable ?? false))
-    .filter((node) => neededBy(starved, node, pods.get(node.metadata?.name) ?? []))
+    .filter((node) => pendingPodsReason(starved, node, pods.get(node.metadata?.name) ?? []))
     .map(({ metadata }) => metadata?.name ?? '');
 }

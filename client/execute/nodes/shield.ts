@@ -1,3 +1,4 @@
+/** A shield is a set of node annotations that keeps autoscalers from consolidating the node during a run. */
 import type { Node } from 'kubernetes-types/core/v1';
 import { GROUP_LABELS } from '../../../src/kubernetes/groups/templates.ts';
 import { throwUnless, throwUnlessOutdated } from '../../cluster/api-error.ts';
@@ -5,7 +6,7 @@ import type { Kube } from '../../cluster/kube.ts';
 import { listAll, objectPath } from '../../cluster/resources.ts';
 import { annotate, setAnnotation } from '../act/annotate.ts';
 import { SHIELDED } from '../names.ts';
-import { HOLDS } from './cordon.ts';
+import { SCALE_DOWN_BLOCKERS } from './cordon.ts';
 
 /**
  * The named nodes and all others of their pools. An autoscaler that drained any of them would evict pods without replacements, onto the
@@ -22,9 +23,11 @@ export function shieldAnnotations(
   run: string,
   current: Readonly<Record<string, string>> = {},
 ): Record<string, string> {
-  const before = Object.fromEntries(HOLDS.map((hold) => [hold, current[hold]]));
+  const before = Object.fromEntries(
+    SCALE_DOWN_BLOCKERS.map((annotation) => [annotation, current[annotation]]),
+  );
   return {
-    ...Object.fromEntries(HOLDS.map((hold) => [hold, 'true'])),
+    ...Object.fromEntries(SCALE_DOWN_BLOCKERS.map((annotation) => [annotation, 'true'])),
     [SHIELDED]: current[SHIELDED] ?? JSON.stringify({ run, before }),
   };
 }
@@ -34,10 +37,10 @@ export async function shield(kube: Kube, run: string, nodes: readonly Node[]): P
   await Promise.all(
     nodes.map(async ({ metadata }) => {
       const annotations = metadata?.annotations ?? {};
-      if (HOLDS.every((hold) => annotations[hold] === 'true')) return;
+      if (SCALE_DOWN_BLOCKERS.every((annotation) => annotations[annotation] === 'true')) return;
       const patch = [
         ...annotate(metadata, SHIELDED, shieldAnnotations(run, annotations)[SHIELDED]),
-        ...HOLDS.flatMap((hold) => setAnnotation(hold, 'true')),
+        ...SCALE_DOWN_BLOCKERS.flatMap((annotation) => setAnnotation(annotation, 'true')),
       ];
       // If the node has changed, the next batch tries again.
       await kube.patch(objectPath('Node', '', metadata?.name ?? ''), patch).catch(throwUnlessOutdated);
@@ -52,7 +55,7 @@ export async function unshield(kube: Kube): Promise<void> {
       const marker = metadata?.annotations?.[SHIELDED];
       if (marker === undefined) return;
       const { before } = JSON.parse(marker) as { before: Record<string, string | undefined> };
-      const patch = [SHIELDED, ...HOLDS].flatMap((name) => setAnnotation(name, before[name]));
+      const patch = [SHIELDED, ...SCALE_DOWN_BLOCKERS].flatMap((name) => setAnnotation(name, before[name]));
       await kube.patch(objectPath('Node', '', metadata?.name ?? ''), patch).catch(throwUnless(404));
     }),
   );

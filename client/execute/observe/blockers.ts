@@ -1,3 +1,4 @@
+/** Finds out why a group makes no progress, for log lines and to fail early when waiting is futile. */
 import type { Deployment } from 'kubernetes-types/apps/v1';
 import type { Pod } from 'kubernetes-types/core/v1';
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1';
@@ -7,7 +8,7 @@ import { RESOURCES } from '../../cluster/resources.ts';
 import type { BatchContext } from '../context.ts';
 import type { Observed, Stage } from '../decide/step.ts';
 import type { Group } from '../plan/group.ts';
-import { troubleOf } from './nodes.ts';
+import { outageOfNamed } from './nodes.ts';
 import { podsOfDeployment } from './owners.ts';
 import { fatalReason, isGated, isLive, isReady, moveOf, uidOf } from './pods.ts';
 
@@ -20,31 +21,31 @@ export interface WaitReason {
 
 /** Why pods are not Ready: the replacements in the stage `arrive`, and later all pods that stay. */
 export function waitReasonOf(
-  { nodes, pods: known }: Pick<BatchContext, 'nodes' | 'pods'>,
+  { nodes, pods: allPods }: Pick<BatchContext, 'nodes' | 'pods'>,
   { errands: podMoves, way: method }: Group,
   stage: Stage,
   { pods, rollout }: Pick<Observed, 'pods' | 'rollout'>,
   deployment: Deployment | undefined,
 ): WaitReason | undefined {
-  if (deployment !== undefined && rollout !== undefined) return rolloutWaitReason(deployment, known.all);
+  if (deployment !== undefined && rollout !== undefined) return rolloutWaitReason(deployment, allPods.all);
   const failure = conditionOf(deployment, 'ReplicaFailure');
-  const isLacking = pods.filter(isLive).length < (deployment?.spec?.replicas ?? 1);
+  const lacksPods = pods.filter(isLive).length < (deployment?.spec?.replicas ?? 1);
   // Removing an original needs no new pod, unless it is recreated.
-  const isNeeded = isLacking && (stage === 'arrive' || method === 'recreate');
-  if (isNeeded && failure?.status === 'True')
+  const needsNewPods = lacksPods && (stage === 'arrive' || method === 'recreate');
+  if (needsNewPods && failure?.status === 'True')
     return { why: `its ReplicaSet cannot create pods: ${failure.message}`, isLasting: true };
   const ids = new Set(podMoves.map((podMove) => (stage === 'arrive' ? podMove.id : podMove.uid)));
-  const counts = (pod: Pod) =>
+  const isAwaited = (pod: Pod) =>
     stage === 'arrive' ? ids.has(moveOf(pod) ?? '') : !ids.has(uidOf(pod)) && !isGated(pod);
-  const waiting = pods.filter((pod) => isLive(pod) && !isReady(pod) && counts(pod));
-  const found = waiting.map(({ metadata, spec }) => {
-    const trouble = spec?.nodeName === undefined ? undefined : troubleOf(nodes.all, spec.nodeName);
+  const waiting = pods.filter((pod) => isLive(pod) && !isReady(pod) && isAwaited(pod));
+  const reasons = waiting.map(({ metadata, spec }) => {
+    const outage = spec?.nodeName === undefined ? undefined : outageOfNamed(nodes.all, spec.nodeName);
     const where =
       spec?.nodeName === undefined ? 'is not scheduled yet' : `is on ${spec.nodeName} and not Available yet`;
-    const why = `${metadata?.name} ${trouble ? `is on ${spec?.nodeName}, which ${trouble}` : where}`;
-    return { why, isLasting: trouble !== undefined };
+    const why = `${metadata?.name} ${outage ? `is on ${spec?.nodeName}, which ${outage}` : where}`;
+    return { why, isLasting: outage !== undefined };
   });
-  return found.find(({ isLasting }) => isLasting) ?? found[0];
+  return reasons.find(({ isLasting }) => isLasting) ?? reasons[0];
 }
 
 function conditionOf(deployment: Deployment | undefined, type: string) {

@@ -1,3 +1,4 @@
+/** Looks up pods and their owners in a listing of the cluster. Each listing is indexed once. */
 import type { Deployment, ReplicaSet, StatefulSet } from 'kubernetes-types/apps/v1';
 import type { Pod } from 'kubernetes-types/core/v1';
 import type { Move } from '../../../src/model/plan.ts';
@@ -25,7 +26,7 @@ function indexOf(collected: Collected): Index {
   return index;
 }
 
-/** By `namespace/name`. */
+/** The pods by `namespace/name`. */
 export function podsByName(collected: Collected): ReadonlyMap<string, Pod> {
   return indexOf(collected).pods;
 }
@@ -38,6 +39,7 @@ export function podKey(move: Pick<Move, 'workload' | 'replica'>): string {
   return `${namespaceOf(move)}/${move.replica}`;
 }
 
+/** The pod's ReplicaSet or StatefulSet, and the Deployment that owns that. */
 export function ownersOf(
   collected: Collected,
   pod: Pod,

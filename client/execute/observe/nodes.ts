@@ -13,8 +13,8 @@ export function nodeNamed(nodes: Iterable<Node>, name: string): Node | undefined
   return undefined;
 }
 
-/** Why pods neither start nor terminate on a node. */
-export function troubleOf(nodes: Iterable<Node>, name: string): string | undefined {
+/** Why pods neither start nor terminate on the named node; undefined when it is Ready. */
+export function outageOfNamed(nodes: Iterable<Node>, name: string): string | undefined {
   return outageOf(nodeNamed(nodes, name));
 }
 

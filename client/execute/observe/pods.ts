@@ -1,3 +1,4 @@
+/** Predicates and accessors for live pods. */
 import type { Pod } from 'kubernetes-types/core/v1';
 import { MOVE } from '../../../src/kubernetes/pins/annotations.ts';
 import { HASH_LABELS } from '../../../src/planning/unsupported.ts';
@@ -28,7 +29,10 @@ export function isReady({ status }: Pod): boolean {
   return status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') ?? false;
 }
 
-/** The package kubernetes-types predates `schedulingGates`. */
+/**
+ * Whether the pod has our scheduling gate. The cast is needed because kubernetes-types predates
+ * `schedulingGates`.
+ */
 export function isGated({ spec }: Pod): boolean {
   const { schedulingGates = [] } = (spec ?? {}) as { schedulingGates?: { name: string }[] };
   return schedulingGates.some(({ name }) => name === GATE);
@@ -63,7 +67,7 @@ export function fatalReason({ status }: Pod): string | undefined {
   return undefined;
 }
 
-/** Why the scheduler finds no node for it. */
+/** The scheduler's message, if it finds no node for the pod. */
 export function unschedulable({ spec, status }: Pod): string | undefined {
   // The condition can outlast the binding.
   if (spec?.nodeName !== undefined) return undefined;
@@ -87,15 +91,18 @@ export function isAvailable(pod: Pod, minReadySeconds: number | undefined, now: 
   return !minReadySeconds || Date.parse(since ?? '') + (minReadySeconds + 1) * 1000 <= now;
 }
 
-/** The deletion timestamp is the end of the grace period. */
+/** Whether the pod is terminating and still within its grace period, whose end is the deletion timestamp. */
 export function isInGracePeriod({ metadata }: Pod, now: number): boolean {
   return Date.parse(metadata?.deletionTimestamp ?? '') > now;
 }
 
-/** A copy that may be deleted. Once it has the hash label, its ReplicaSet may already be deleting the original for it. */
+/**
+ * Whether the pod is an unadopted copy that may be deleted. Once a copy has the hash label, its ReplicaSet may
+ * already be deleting the original for it.
+ */
 export function isSpareCopy(pod: Pod): boolean {
-  const isOffered = HASH_LABELS.some((label) => pod.metadata?.labels?.[label] !== undefined);
-  return moveOf(pod) !== undefined && controllerOf(pod) === undefined && !isOffered;
+  const hasHashLabel = HASH_LABELS.some((label) => pod.metadata?.labels?.[label] !== undefined);
+  return moveOf(pod) !== undefined && controllerOf(pod) === undefined && !hasHashLabel;
 }
 
 /** Released name. */

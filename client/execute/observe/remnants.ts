@@ -42,7 +42,7 @@ export function titlesOf({ deployments, nodes, pods }: Remnants): string[] {
 }
 
 /** Removes extra replicas, cordons, shields and unadopted copies. It is idempotent. */
-export async function takeBack(kube: Kube, { deployments, nodes, pods }: Remnants): Promise<void> {
+export async function removeRemnants(kube: Kube, { deployments, nodes, pods }: Remnants): Promise<void> {
   for (const deployment of deployments) {
     const { namespace = '', name = '' } = deployment.metadata ?? {};
     const none = { run: '', epoch: 0, extra: 0 };

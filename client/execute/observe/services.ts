@@ -1,3 +1,4 @@
+/** Checks that Services send traffic to a copy before its ReplicaSet adopts it. */
 import type { Pod, Service } from 'kubernetes-types/core/v1';
 import { throwUnless } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
@@ -11,7 +12,10 @@ export async function listServices(kube: Kube): Promise<Services> {
   return list?.items ?? 'unknown';
 }
 
-/** An adopted copy lacks the hash label until its original is removed. @returns why it would get no traffic until then */
+/**
+ * Why a copy of the pod would get no traffic: a Service selects the hash label, which a copy lacks until it is
+ * adopted.
+ */
 export function unservedReason(pod: Pod, hashLabel: string, services: Services): string | undefined {
   // Argo Rollouts adds the hash to its Services' selectors. Kubernetes never does so for a Deployment.
   if (services === 'unknown')

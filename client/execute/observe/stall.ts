@@ -14,9 +14,9 @@ export class Stall {
   readonly #batch: BatchContext;
   readonly #group: Group;
   readonly #stage: Stage;
-  #asked = performance.now();
-  #known: WaitReason | undefined;
-  /** A disruption budget allows no eviction, however many are Ready. */
+  #checkedAt = performance.now();
+  #reason: WaitReason | undefined;
+  /** A disruption budget allows no eviction, however many pods are Ready. */
   isBlocked = false;
 
   constructor(batch: BatchContext, group: Group, stage: Stage) {
@@ -27,37 +27,38 @@ export class Stall {
 
   /** The last known reason, as a suffix for an error message. */
   get reason(): string {
-    return this.#known ? `: ${this.#known.why}` : '';
+    return this.#reason ? `: ${this.#reason.why}` : '';
   }
 
   /**
-   * @param acted when the last step was made
+   * Looks for the reason of a stall, at most once per `STALL_MS`.
+   * @param lastStepAt when the last step was performed
    * @param refusal an eviction that a disruption budget refused
    * @throws Stuck when waiting is futile
    */
   async ask(
-    acted: number,
+    lastStepAt: number,
     observed: Observed,
     deployment: Deployment | undefined,
     refusal: ApiError | undefined,
   ): Promise<void> {
     const now = performance.now();
-    if (now - Math.max(acted, this.#asked) < STALL_MS) return;
-    const before = acted > this.#asked ? undefined : this.#known;
-    this.#asked = now;
+    if (now - Math.max(lastStepAt, this.#checkedAt) < STALL_MS) return;
+    const previous = lastStepAt > this.#checkedAt ? undefined : this.#reason;
+    this.#checkedAt = now;
     const { kube, say } = this.#batch;
-    const known = refusal
+    const reason = refusal
       ? await budgetWaitReason(kube, this.#group.namespace, refusal)
       : waitReasonOf(this.#batch, this.#group, this.#stage, observed, deployment);
-    this.#known = known;
+    this.#reason = reason;
     // A blocked group sends no more evictions, so only a new refusal may change the flag.
-    if (refusal !== undefined) this.isBlocked = known?.isLasting === true;
-    if (known === undefined) return;
+    if (refusal !== undefined) this.isBlocked = reason?.isLasting === true;
+    if (reason === undefined) return;
     const { title } = this.#group;
     // An undo proceeds despite lasting problems, unless a rollout forbids the scale-down.
     const isFatal = this.#stage !== 'undo' || observed.rollout !== undefined;
     // The reason must be seen twice, because a busy controller is slow to clear an outdated condition.
-    if (known.isLasting && before?.isLasting && isFatal) throw new Stuck(`${title}: ${known.why}`);
-    if (known.why !== before?.why) say(`Waiting for ${title}: ${known.why}`);
+    if (reason.isLasting && previous?.isLasting && isFatal) throw new Stuck(`${title}: ${reason.why}`);
+    if (reason.why !== previous?.why) say(`Waiting for ${title}: ${reason.why}`);
   }
 }

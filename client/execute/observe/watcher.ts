@@ -11,40 +11,41 @@ import { isSettled } from './owners.ts';
 import { controllerOf, isAvailable, moveOf, uidOf } from './pods.ts';
 
 /** A ReplicaSet reacts to a new replica count within this time. */
-const DISTURBED_MS = 3_000;
+const RESET_REACTION_MS = 3_000;
 
 /** Tracks the pods and the Deployment of one group, and when they last changed. */
 export class Watcher {
   readonly #batch: BatchContext;
   readonly #group: Group;
   readonly #pods = new Map<string, Pod>();
-  readonly #ends: (() => void)[];
+  readonly #unsubscribers: (() => void)[];
   #wake: () => void = () => undefined;
+  /** When the pods or the Deployment last changed, by `performance.now()`. */
   changed = performance.now();
   /** How often the replica count was reset while the run had extra replicas. */
   overruled = 0;
-  #disturbed = Number.NEGATIVE_INFINITY;
+  #resetAt = Number.NEGATIVE_INFINITY;
   #extra = 0;
-  #setReplicas: number | undefined;
-  /** The run itself has asked to end the surge. */
+  #controllerReplicas: number | undefined;
+  /** Set while the run itself removes its extra replicas, which must not count as a reset. */
   isShrinking = false;
 
   constructor(batch: BatchContext, group: Group) {
     this.#batch = batch;
     this.#group = group;
     const ids = new Set(group.errands.map(({ id }) => id));
-    const concerns = (pod: Pod) =>
+    const isInGroup = (pod: Pod) =>
       controllerOf(pod)?.uid === group.controller.uid || ids.has(moveOf(pod) ?? '');
-    for (const pod of batch.pods.all) if (concerns(pod)) this.#keep(pod);
-    this.#ends = [
+    for (const pod of batch.pods.all) if (isInGroup(pod)) this.#onPodChange(pod);
+    this.#unsubscribers = [
       batch.pods.onChange((pod) => {
-        if (concerns(pod)) this.#keep(pod);
+        if (isInGroup(pod)) this.#onPodChange(pod);
       }),
       batch.deployments.onChange(({ metadata }) => {
-        if (metadata?.uid === group.deployment) this.#count();
+        if (metadata?.uid === group.deployment) this.#onDeploymentChange();
       }),
     ];
-    this.#count();
+    this.#onDeploymentChange();
   }
 
   get deployment(): Deployment | undefined {
@@ -57,25 +58,29 @@ export class Watcher {
     const kind = controller.kind === 'StatefulSet' ? 'StatefulSet' : 'ReplicaSet';
     if (deployment !== undefined || (kind === 'ReplicaSet' && hashLabel === undefined)) return;
     const path = objectPath(kind, namespace, controller.name);
-    this.#setReplicas =
+    this.#controllerReplicas =
       (await this.#batch.kube.get<ReplicaSet>(path).catch(throwUnless(404)))?.spec?.replicas ?? 0;
   }
 
+  /**
+   * The group's current state, for `nextSteps`. A deleted or scaled-to-zero owner counts as a finished
+   * rollout.
+   */
   look(isQuiet: boolean, isBlocked: boolean, stage?: Stage): Observed {
     const { deployment } = this;
     const mark = deployment && surgeOf(deployment);
     const isOwnerGone =
-      this.#setReplicas === 0 ||
+      this.#controllerReplicas === 0 ||
       (this.#group.deployment !== undefined &&
         (!deployment?.spec?.replicas || deployment.metadata?.deletionTimestamp !== undefined));
     const healthy = new Set(
       [...this.#batch.nodes.all].flatMap((node) => (outageOf(node) ? [] : [node.metadata?.name])),
     );
     return {
-      replicas: deployment?.spec?.replicas ?? this.#setReplicas,
+      replicas: deployment?.spec?.replicas ?? this.#controllerReplicas,
       extra: mark?.extra ?? 0,
       isMarked: mark !== undefined,
-      isDisturbed: performance.now() - this.#disturbed < DISTURBED_MS,
+      isDisturbed: performance.now() - this.#resetAt < RESET_REACTION_MS,
       isBlocked,
       rollout: isOwnerGone ? 'through' : deployment && rolloutOf(this.#group, deployment),
       pods: [...this.#pods.values()].map((pod) => this.#effective(pod, healthy, stage)),
@@ -83,12 +88,16 @@ export class Watcher {
     };
   }
 
-  /** Decisions count a pod as Ready only once it is Available on a live node: its own status outlasts a lost node. */
+  /**
+   * The pod as decisions should see it. It is terminating once the run has evicted or deleted it. It is Ready
+   * only when Available on a Ready node, because a pod's own status outlasts a lost node.
+   */
   #effective(pod: Pod, healthy: ReadonlySet<string | undefined>, stage: Stage | undefined): Pod {
     const { sentAway, kube } = this.#batch;
     const { errands: podMoves, minReadySeconds, way: method } = this.#group;
-    if (sentAway.has(uidOf(pod))) return terminating(pod);
-    // These would be evicted at once if they counted as unready, although they serve traffic.
+    if (sentAway.has(uidOf(pod))) return asTerminating(pod);
+    // Pods that the stage removes are exempt from minReadySeconds. As unready pods they would be evicted at
+    // once, although they serve traffic.
     const isExempt =
       stage === 'undo' ? method === 'recreate' : podMoves.some(({ uid }) => uid === uidOf(pod));
     if (healthy.has(pod.spec?.nodeName) && (isExempt || isAvailable(pod, minReadySeconds, kube.now)))
@@ -109,28 +118,28 @@ export class Watcher {
   }
 
   end(): void {
-    for (const end of this.#ends) end();
+    for (const unsubscribe of this.#unsubscribers) unsubscribe();
     this.#wake();
   }
 
-  #keep(pod: Pod): void {
+  #onPodChange(pod: Pod): void {
     const uid = pod.metadata?.uid ?? '';
     if (this.#batch.pods.get(uid) === undefined) this.#pods.delete(uid);
     else this.#pods.set(uid, pod);
-    this.#tell();
+    this.#notify();
   }
 
-  #count(): void {
+  #onDeploymentChange(): void {
     const mark = this.deployment && surgeOf(this.deployment);
-    // A reconciler may remove the annotation along with the extra replicas.
+    // A GitOps controller may remove the annotation along with the extra replicas.
     const isReset = this.#extra > 0 && !mark?.extra && !this.isShrinking;
-    if (isReset || mark?.extra === 0) this.#disturbed = performance.now();
+    if (isReset || mark?.extra === 0) this.#resetAt = performance.now();
     if (isReset) this.overruled++;
     this.#extra = mark?.extra ?? 0;
-    this.#tell();
+    this.#notify();
   }
 
-  #tell(): void {
+  #notify(): void {
     this.changed = performance.now();
     this.#wake();
   }
@@ -142,7 +151,7 @@ export function rolloutOf({ revision }: Group, deployment: Deployment): Observed
   return isSettled(deployment) ? 'through' : 'under-way';
 }
 
-function terminating(pod: Pod): Pod {
+function asTerminating(pod: Pod): Pod {
   return {
     ...pod,
     metadata: { ...pod.metadata, deletionTimestamp: pod.metadata?.deletionTimestamp ?? 'now' },

@@ -1,3 +1,4 @@
+/** Derives from a plan the limits within which the run may repair it. */
 import { applyPlan } from '../../../src/model/apply-plan.ts';
 import { billOf } from '../../../src/model/bill/statement.ts';
 import { formatMoney, money } from '../../../src/model/decimal.ts';
@@ -10,6 +11,7 @@ import type { Node, Snapshot } from '../../../src/model/snapshot.ts';
 import { namespaceOf, podKey } from '../observe/lookup.ts';
 import { fallbackTypes } from './fallback-types.ts';
 
+/** A slot as the journal stores it: its moves, and the nodes that they empty. */
 export interface RunSlot {
   readonly moves: readonly Move[];
   readonly emptied: readonly string[];
@@ -34,7 +36,7 @@ export interface Approval {
   readonly limits?: Pick<Options, 'budgets' | 'exclude' | 'pools' | 'keep'>;
   /** The plan's reserve, and the empty nodes that it needs. */
   readonly reserve?: { readonly parts: ReserveParts; readonly spare: readonly string[] };
-  /** Whose pods may move; all when absent. */
+  /** The namespaces whose pods may move; all when absent. */
   readonly namespaces?: readonly string[] | undefined;
   /** False when the run may not create pods. */
   readonly adopt?: boolean;
@@ -48,7 +50,7 @@ export interface Approval {
 
 export interface Saving {
   readonly currency: string;
-  /** Per hour. */
+  /** The saving per hour that the plan states. */
   readonly promised: string;
   readonly isEstimated?: boolean | undefined;
   /** Prices of the nodes to empty, and of the targets that the plan starts to use. Absent unless they add up to `promised`. */
@@ -67,7 +69,8 @@ export function withoutPods(slots: readonly RunSlot[], isDropped: (move: Move) =
     .filter(({ moves }) => moves.length > 0);
 }
 
-export function project(snapshot: Snapshot, slots: readonly RunSlot[]): Snapshot {
+/** The snapshot after the slots' moves. */
+export function afterSlots(snapshot: Snapshot, slots: readonly RunSlot[]): Snapshot {
   return applyPlan(snapshot, { slots: slots.map(({ moves }) => ({ moves: [...moves] })) });
 }
 
@@ -92,6 +95,7 @@ export function approvalOf({
   return approval ?? impliedApproval(slots);
 }
 
+/** @param extraMoves moves that repairs may add; by default a quarter of the plan's, and at least 10 */
 export function approve(plan: Plan, snapshot: Snapshot, extraMoves?: number): Approval {
   const implied = impliedApproval(plan.slots, extraMoves);
   const { budgets, exclude, pools, keep, openable, drain: required } = plan.options;
@@ -99,7 +103,7 @@ export function approve(plan: Plan, snapshot: Snapshot, extraMoves?: number): Ap
   const open = withOpenable({ nodes: [], workloads: [] }, openable, implied.targets).nodes.filter(
     ({ name }) => implied.targets.includes(name) && !existing.has(name),
   );
-  // A new node that only stages pods is removed as unused.
+  // A new node that hosts pods only temporarily is left to `removeUnused`.
   const removable = new Set(nodesToRemove(plan)).difference(new Set(open.map(({ name }) => name)));
   const drain = implied.drain.filter((name) => removable.has(name) || required?.nodes.includes(name));
   return {
@@ -113,7 +117,7 @@ export function approve(plan: Plan, snapshot: Snapshot, extraMoves?: number): Ap
     ...(plan.options.reserve && {
       reserve: { parts: plan.options.reserve, spare: plan.reserve?.nodes.map(({ node }) => node) ?? [] },
     }),
-    // A plan for part of the cluster says nothing about workloads that have appeared elsewhere.
+    // A plan that excludes workloads does not approve moves in other namespaces.
     namespaces: exclude.workloads.length > 0 ? implied.namespaces : undefined,
     saving: savingOf(plan, drain, [...snapshot.nodes, ...open]),
   };

@@ -4,7 +4,10 @@ import type { Collected } from '../../cluster/collect.ts';
 import { ownersOf, podKey, podsByName } from '../observe/lookup.ts';
 import { controllerOf } from '../observe/pods.ts';
 
-/** Splits a slot so that no workload has more extra pods at once than its `maxSurge`. @param size most moves in a batch */
+/**
+ * Splits a slot into batches, so that no workload has more extra pods at once than its `maxSurge`.
+ * @param size the maximum number of moves in a batch
+ */
 export function batchesOf(
   moves: readonly Move[],
   collected: Collected,
@@ -26,7 +29,7 @@ export function batchesOf(
   return batches.map((batch) => batch.moves);
 }
 
-/** An Argo Rollout's own setting is not read, so it gets one extra pod at a time. */
+/** The Deployment's `maxSurge` in pods, at least 1. An Argo Rollout's setting is not read, so it gets 1. */
 function maxSurgeOf(deployment: Deployment | undefined): number {
   const { replicas = 1, strategy } = deployment?.spec ?? {};
   const surge = strategy?.rollingUpdate?.maxSurge ?? '25%';

@@ -1,3 +1,4 @@
+/** Finds the workloads that no move method can move in a given cluster. */
 import { type Replica, replicasOf } from '../../../src/model/replicas/replicas.ts';
 import { type Snapshot, type Workload, workloadKey } from '../../../src/model/snapshot.ts';
 import type { Kube } from '../../cluster/kube.ts';
@@ -50,7 +51,10 @@ export function unsupported(
   });
 }
 
-/** For planning, where only the API server counts: Restow and its sweeper can still be installed afterwards. */
+/**
+ * Like `unsupported`, at planning time. Only the API server's features count, because Restow and its sweeper
+ * can still be installed afterwards.
+ */
 export async function unsupportedIn(
   kube: Kube,
   state: Pick<ClusterState, 'snapshot' | 'collected'>,

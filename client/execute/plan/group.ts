@@ -32,6 +32,7 @@ export interface PodMove {
 
 /** The moves of one controller's pods in a batch. Journals store it, so `way` and `errands` keep their names. */
 export interface Group {
+  /** The move method. */
   readonly way: MoveMethod;
   /** The Deployment, or else the pods' controller, as in `shop/web`. */
   readonly title: string;
@@ -47,19 +48,20 @@ export interface Group {
   /** The label that holds `hash`; `pod-template-hash` when absent. */
   readonly hashLabel?: string | undefined;
   readonly minReadySeconds?: number | undefined;
+  /** The pod moves. */
   readonly errands: readonly PodMove[];
 }
 
 /**
  * Groups the moves of a batch by controller.
- * @param slot `RUN/EPOCH.BATCH`, unique even when a batch is retried
+ * @param batchId the batch's id, `RUN/EPOCH.BATCH`, unique even when a batch is retried
  * @param ungated why the API server cannot gate pods, as `without …`; undefined when it can
  * @param contested uids of Deployments whose replica count must not be changed
  * @throws Failure when a pod is gone, or naming every group that no method can move
  */
 export function groupsOf(
   moves: readonly Move[],
-  slot: string,
+  batchId: string,
   collected: Collected,
   ungated: string | undefined,
   contested: ReadonlySet<string | undefined> = new Set(),
@@ -69,15 +71,17 @@ export function groupsOf(
     const pod = pods.get(podKey(move));
     if (pod === undefined || controllerOf(pod) === undefined)
       throw new Failure(`pod ${podKey(move)} no longer exists`);
-    return { move, pod, id: `${slot}.${i}` };
+    return { move, pod, id: `${batchId}.${i}` };
   });
-  const groups = [...Map.groupBy(found, ({ pod }) => controllerOf(pod)?.uid).values()].map((own): Group => {
-    const isRecreated = own.some(({ move }) => move.mode === 'recreate');
-    return {
-      ...groupFor(own[0].pod, isRecreated, collected, ungated, contested),
-      errands: own.map(({ id, pod, move }) => podMoveOf(id, pod, move)),
-    };
-  });
+  const groups = [...Map.groupBy(found, ({ pod }) => controllerOf(pod)?.uid).values()].map(
+    (members): Group => {
+      const isRecreated = members.some(({ move }) => move.mode === 'recreate');
+      return {
+        ...groupFor(members[0].pod, isRecreated, collected, ungated, contested),
+        errands: members.map(({ id, pod, move }) => podMoveOf(id, pod, move)),
+      };
+    },
+  );
   const obstacles = groups.flatMap((group) => unsupportedReason(group, ungated) ?? []);
   if (obstacles.length > 0) throw new Failure(obstacles.join('\n'));
   return groups;
@@ -87,7 +91,7 @@ export function hashLabelOf({ hashLabel }: Group): string {
   return hashLabel ?? HASH_LABELS[0];
 }
 
-/** Chooses how a pod moves. */
+/** The group of a pod's controller, with its move method and no moves yet. */
 export function groupFor(
   pod: Pod,
   isRecreated: boolean,
@@ -98,7 +102,7 @@ export function groupFor(
   const { namespace = '', labels = {} } = pod.metadata ?? {};
   const { apiVersion = 'v1', kind = 'Pod', name = '', uid = '' } = controllerOf(pod) ?? {};
   const { set, deployment } = ownersOf(collected, pod);
-  // Never fight a controller that would reset the replica count.
+  // Scaling is no option if another controller would reset the replica count.
   const canScale =
     ungated === undefined &&
     deployment !== undefined &&

@@ -12,13 +12,13 @@ import { approvalOf, movesOf } from './approval.ts';
 import { unsupported } from './capabilities.ts';
 import { groupFor } from './group.ts';
 import { type Repaired, repair } from './repair.ts';
-import { situationOf } from './situation.ts';
+import { repairInputOf } from './repair-input.ts';
 
-const MOST_LINES = 20;
+const MAX_LINES = 20;
 
 /**
- * Judges a plan against the cluster before the first write.
- * @throws Failure when it needs something that this cluster cannot do, or nothing of it can be saved
+ * Validates a plan against the cluster before the first write, and repairs it if the cluster has drifted.
+ * @throws Failure when it needs something that this cluster cannot do, or none of its moves is still valid
  */
 export async function preflight(
   kube: Kube,
@@ -28,8 +28,8 @@ export async function preflight(
 ): Promise<Repaired> {
   const { adopt, isStrict, open = [], targets } = approvalOf(runSpec);
   const services = await listServices(kube);
-  const situation = situationOf(state, runSpec, { slot: 0 }, { ungated, services });
-  const moving = new Set(movesOf(situation.intent).map(({ workload }) => workload));
+  const input = repairInputOf(state, runSpec, { slot: 0 }, { ungated, services });
+  const moving = new Set(movesOf(input.intent).map(({ workload }) => workload));
   const impossible = unsupported(state, { ungated, adopt, services }).filter(({ workload }) =>
     moving.has(workload),
   );
@@ -43,7 +43,7 @@ export async function preflight(
       `the plan needs new nodes (${open.map(({ name }) => name).join(', ')}): use --open karpenter or --open COMMAND`,
     );
   if (open.length > 0 && runSpec.terms?.open === 'karpenter') nodeClaimsFor('', open, await nodePools(kube));
-  const repaired = await repair(situation);
+  const repaired = await repair(input);
   const { drift, slots, waitsFor } = repaired;
   if (drift.length > 0 && (isStrict || (slots.length === 0 && waitsFor === undefined)))
     throw new Failure(
@@ -56,7 +56,10 @@ export async function preflight(
   return repaired;
 }
 
-/** Emptying a node that nobody removes saves nothing, and a new node beside it raises the bill. */
+/**
+ * Refuses a plan that empties nodes which `--emptied` cannot remove. It would save nothing, and its new nodes
+ * would raise the bill.
+ */
 function assertRemovable({ collected }: ClusterState, runSpec: RunSpec): void {
   const { drain, required = [] } = approvalOf(runSpec);
   const remover = runSpec.terms?.emptied;
@@ -67,7 +70,7 @@ function assertRemovable({ collected }: ClusterState, runSpec: RunSpec): void {
   throw new Failure(
     [
       `the plan empties nodes that --emptied ${remover} cannot remove; create it with \`restow plan --emptied ${remover}\``,
-      ...foreign.slice(0, MOST_LINES).map(([name, why]) => `  ${name}: ${why}`),
+      ...foreign.slice(0, MAX_LINES).map(([name, why]) => `  ${name}: ${why}`),
     ].join('\n'),
   );
 }
@@ -77,7 +80,7 @@ export class SuccessorsRefused extends Failure {
   readonly workloads: readonly string[];
 
   constructor(refusals: ReadonlyMap<string, string>) {
-    const lines = [...refusals].slice(0, MOST_LINES).map(([workload, why]) => `  ${workload}: ${why}`);
+    const lines = [...refusals].slice(0, MAX_LINES).map(([workload, why]) => `  ${workload}: ${why}`);
     super(['the API server would refuse replacement pods:', ...lines].join('\n'));
     this.workloads = [...refusals.keys()];
   }
@@ -100,6 +103,6 @@ async function assertSuccessors(
 }
 
 export function driftLines({ drift }: Repaired): string[] {
-  const more = drift.length > MOST_LINES ? [`and ${drift.length - MOST_LINES} more`] : [];
-  return [...drift.slice(0, MOST_LINES), ...more].map((line) => `  ${line}`);
+  const more = drift.length > MAX_LINES ? [`and ${drift.length - MAX_LINES} more`] : [];
+  return [...drift.slice(0, MAX_LINES), ...more].map((line) => `  ${line}`);
 }

@@ -3,24 +3,25 @@ import type { Move, Plan } from '../../../src/model/plan.ts';
 import { occupiedNodes } from '../../../src/model/replicas/placement.ts';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import { rebind } from '../../../src/planning/rebind.ts';
-import { approve, project } from './approval.ts';
+import { afterSlots, approve } from './approval.ts';
 import { savingText } from './saving.ts';
 
 export interface Rechecked {
-  /** The plan's moves with the pod names of now. */
+  /** The plan's moves with the current pod names. */
   readonly slots: { moves: Move[] }[];
   /** Set when the moves no longer empty every node that the plan counts on. */
   readonly shortfall?: string;
 }
 
-/** For `check`: what a plan means, and still saves, in the cluster as it is now. */
+/** Binds a plan to the current pods and computes what it still saves, for `restow check`. */
 export function recheck(plan: Plan, snapshot: Snapshot): Rechecked {
   const current = withoutPlaceholders(snapshot, plan.options.ignorePriorityBelow);
   const bound = rebind(plan.slots, current);
-  // A plan that matches no pod at all is for another cluster, or was applied: the checker says so.
+  // A plan that matches no pod is for another cluster, or was already applied. It stays as it is, so that the
+  // checker reports that.
   const slots = (bound.length > 0 ? bound : plan.slots).map(({ moves }) => ({ moves: [...moves] }));
   const approval = approve(plan, snapshot);
-  const inUse = occupiedNodes(project(current, bound));
+  const inUse = occupiedNodes(afterSlots(current, bound));
   const staying = approval.drain.filter((node) => inUse.has(node));
   if (staying.length === 0) return { slots };
   const lines = [

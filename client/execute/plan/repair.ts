@@ -1,3 +1,4 @@
+/** Repairs the rest of a plan after the cluster has drifted from it. The checker validates every result. */
 import { money } from '../../../src/model/decimal.ts';
 import type { Options } from '../../../src/model/options.ts';
 import { occupiedNodes } from '../../../src/model/replicas/placement.ts';
@@ -6,18 +7,19 @@ import { counted } from '../../../src/model/values/counted.ts';
 import type { Violation } from '../../../src/model/violation.ts';
 import { embedded } from '../../planner/embedded.ts';
 import { podKey } from '../observe/lookup.ts';
-import { movesOf, project, type RunSlot, withoutPods } from './approval.ts';
+import { afterSlots, movesOf, type RunSlot, withoutPods } from './approval.ts';
 import { pinReplicas } from './capabilities.ts';
+import type { Blocker, RepairInput } from './repair-input.ts';
 import { withinReserve } from './reserve.ts';
 import { placementOf } from './run-spec.ts';
-import { sinceStart } from './run-start.ts';
-import type { Blocker, Situation } from './situation.ts';
+import { confirmedFromStart } from './run-start.ts';
 import { brokenBy } from './slot-check.ts';
 
 /** The rest of a run, as it can be applied now. */
 export interface Repaired {
-  /** Accepted by the checker. */
+  /** The slots to apply, which the checker has accepted. */
   readonly slots: readonly RunSlot[];
+  /** Planned moves that are impossible for now, to be tried again later. */
   readonly deferred: readonly RunSlot[];
   /** Nodes that these slots do not empty. */
   readonly skipped: ReadonlyMap<string, Blocker>;
@@ -33,26 +35,26 @@ export interface Repaired {
 const WORK_LIMIT = 500_000;
 
 /** Keeps as much of the plan as still holds, and finds moves for whatever else is on the nodes to empty. */
-export async function repair(situation: Situation): Promise<Repaired> {
-  const { intent, drain, blockers, pinned, isSettling, movesLeft } = situation;
+export async function repair(input: RepairInput): Promise<Repaired> {
+  const { intent, drain, blockers, pinned, isSettling, movesLeft } = input;
   const drift = [
     ...[...blockers].map(([node, { why }]) => `${node}: ${why}`),
-    ...violationsOf(situation, intent).map(({ slot, message }) => `slot ${slot}: ${message}`),
-    ...leftOver(situation, intent).map((node) => `${node} has pods that the plan does not move`),
+    ...violationsOf(input, intent).map(({ slot, message }) => `slot ${slot}: ${message}`),
+    ...unemptiedNodes(input, intent).map((node) => `${node} has pods that the plan does not move`),
     ...(movesOf(intent).length > movesLeft ? ['the limit on extra moves (--extra-moves) is reached'] : []),
   ];
-  const slots = drift.length === 0 ? intent : await search(situation);
-  const inUse = inUseAfter(situation, slots);
-  const noWay = {
+  const slots = drift.length === 0 ? intent : await searchRepair(input);
+  const inUse = inUseAfter(input, slots);
+  const notFound = {
     why: `found no way to empty it at a saving within the ${counted(movesLeft, 'moves')} left`,
     isTemporary: isSettling,
   };
   const skipped = new Map(
-    drain.filter((node) => inUse.has(node)).map((node) => [node, blockers.get(node) ?? noWay]),
+    drain.filter((node) => inUse.has(node)).map((node) => [node, blockers.get(node) ?? notFound]),
   );
   const moving = new Set(movesOf(slots).map(podKey));
-  const isReached = skipped.size === 0 && situation.approval.drain.length > 0;
-  const deferred = isReached ? [] : withoutPods(intent, (move) => moving.has(podKey(move)));
+  const isGoalReached = skipped.size === 0 && input.approval.drain.length > 0;
+  const deferred = isGoalReached ? [] : withoutPods(intent, (move) => moving.has(podKey(move)));
   const pending =
     drain.length > 0
       ? [...skipped].map(([node, each]) => ({ ...each, why: `${node}: ${each.why}` }))
@@ -71,24 +73,28 @@ export async function repair(situation: Situation): Promise<Repaired> {
   };
 }
 
-async function search(situation: Situation): Promise<readonly RunSlot[]> {
-  const { intent, snapshot, blockers, pinned } = situation;
-  const { drain, required = [], saving } = situation.approval;
+/**
+ * Tries the valid part of the plan with further moves, and a new plan. Returns the cheapest result, which may
+ * be no moves.
+ */
+async function searchRepair(input: RepairInput): Promise<readonly RunSlot[]> {
+  const { intent, snapshot, blockers, pinned } = input;
+  const { drain, required = [], saving } = input.approval;
   // Moving pods off a node that stays would disrupt them for nothing.
   const kept = withoutPods(intent, (move) => blockers.has(move.from) || pinned.has(podKey(move)));
-  const base = isValid(situation, kept) ? kept : await reachable(situation, kept);
+  const base = isValid(input, kept) ? kept : await reachablePart(input, kept);
   if (drain.length === 0) return base;
-  const candidates = [await withDrain(situation, base)];
-  if (base.length > 0 && leftOver(situation, candidates[0]).length > 0)
-    candidates.push(await withDrain(situation, []));
+  const candidates = [await withDrain(input, base)];
+  if (base.length > 0 && unemptiedNodes(input, candidates[0]).length > 0)
+    candidates.push(await withDrain(input, []));
   const safe = candidates.map((candidate) => {
-    const slots = pruned(situation, candidate);
-    const part = withinReserve(situation, slots);
-    return part === slots || isValid(situation, part) ? part : [];
+    const slots = withoutUselessMoves(input, candidate);
+    const part = withinReserve(input, slots);
+    return part === slots || isValid(input, part) ? part : [];
   });
   const scored = [[], ...safe].map((slots) => {
-    const inUse = inUseAfter(situation, slots);
-    // Without prices, the approved nodes are all there is to go by.
+    const inUse = inUseAfter(input, slots);
+    // Without prices, the result that empties the most approved nodes wins.
     const unmet = (saving?.prices ? required : drain).filter((node) => inUse.has(node)).length;
     const cost = snapshot.nodes.reduce(
       (sum, { name, pricePerHour = 0 }) => (inUse.has(name) ? sum + money(pricePerHour) : sum),
@@ -99,31 +105,32 @@ async function search(situation: Situation): Promise<readonly RunSlot[]> {
   return scored.sort((a, b) => a.unmet - b.unmet || Number(a.cost - b.cost))[0].slots;
 }
 
-/** As much of the slots' final placement as can be reached in any order. */
-async function reachable(situation: Situation, slots: readonly RunSlot[]): Promise<readonly RunSlot[]> {
-  const { snapshot } = situation;
+/** Slots that reach as much of the given slots' final placement as possible, in any order. */
+async function reachablePart(input: RepairInput, slots: readonly RunSlot[]): Promise<readonly RunSlot[]> {
+  const { snapshot } = input;
   const nodes = new Set(snapshot.nodes.map(({ name }) => name));
   const possible = withoutPods(slots, ({ to }) => !nodes.has(to));
-  const target = placementOf(movesOf(possible), project(snapshot, possible));
-  return target.length === 0 ? [] : extend(situation, [], { strategy: 'target', target });
+  const target = placementOf(movesOf(possible), afterSlots(snapshot, possible));
+  return target.length === 0 ? [] : extend(input, [], { strategy: 'target', target });
 }
 
-async function withDrain(situation: Situation, base: readonly RunSlot[]): Promise<readonly RunSlot[]> {
-  const nodes = leftOver(situation, base);
+/** Appends moves that empty the nodes which `base` leaves in use. */
+async function withDrain(input: RepairInput, base: readonly RunSlot[]): Promise<readonly RunSlot[]> {
+  const nodes = unemptiedNodes(input, base);
   if (nodes.length === 0) return base;
-  const keep = [...inUseAfter(situation, base)].filter((node) => !nodes.includes(node));
-  return extend(situation, base, { drain: { nodes }, keep: { nodes: keep } });
+  const keep = [...inUseAfter(input, base)].filter((node) => !nodes.includes(node));
+  return extend(input, base, { drain: { nodes }, keep: { nodes: keep } });
 }
 
 /** Appends what the solver finds for the cluster as it is after `base`. */
 async function extend(
-  situation: Situation,
+  input: RepairInput,
   base: readonly RunSlot[],
   goal: Options,
 ): Promise<readonly RunSlot[]> {
-  const { options, approval, movesLeft, intent } = situation;
+  const { options, approval, movesLeft, intent } = input;
   const moved = new Set(movesOf(base).map(podKey));
-  const after = pinReplicas(project(situation.snapshot, base), (workload, { name }) =>
+  const after = pinReplicas(afterSlots(input.snapshot, base), (workload, { name }) =>
     moved.has(podKey({ workload: workloadKey(workload), replica: name })) ? 'already moved' : undefined,
   );
   const closed = new Set(goal.drain ? approval.drain : []);
@@ -137,49 +144,50 @@ async function extend(
     workLimit: WORK_LIMIT,
   };
   const budgets = { ...approval.limits?.budgets };
-  // The solver takes the half-moved cluster for the start, and would preserve a spread that the run itself made.
-  const isHalfway = base.length > 0 || situation.start().moves.length > 0;
+  // The solver treats the half-moved cluster as the start, and would preserve a spread that the run itself
+  // created.
+  const isHalfway = base.length > 0 || input.start().moves.length > 0;
   for (const relaxed of isHalfway ? [{ keepSpread: false }, {}] : [{}]) {
     const plan = await embedded.plan({
       snapshot,
       options: { ...options, ...limits, budgets, ...relaxed, ...goal },
     });
     const slots = [...base, ...plan.slots];
-    if (isValid(situation, slots)) return slots;
+    if (isValid(input, slots)) return slots;
   }
   return base;
 }
 
-/** Without the moves off nodes that stay in use anyway. */
-function pruned(situation: Situation, slots: readonly RunSlot[]): readonly RunSlot[] {
-  const staying = new Set(leftOver(situation, slots));
+/** Drops the moves off nodes that stay in use anyway, if the rest is still valid. */
+function withoutUselessMoves(input: RepairInput, slots: readonly RunSlot[]): readonly RunSlot[] {
+  const staying = new Set(unemptiedNodes(input, slots));
   const fewer = withoutPods(slots, ({ from }) => staying.has(from));
-  return staying.size > 0 && isValid(situation, fewer) ? fewer : slots;
+  return staying.size > 0 && isValid(input, fewer) ? fewer : slots;
 }
 
-/** Slots are judged whole. The checker covers every order of a slot's moves, and so every split into batches. */
-function violationsOf({ snapshot, start, options }: Situation, slots: readonly RunSlot[]): Violation[] {
-  // The checker caps both at the number of movable pods. A run has its own allowance.
+/** Checks whole slots. The checker covers every order of a slot's moves, and so every split into batches. */
+function violationsOf({ snapshot, start, options }: RepairInput, slots: readonly RunSlot[]): Violation[] {
+  // The checker caps moves and slots at the number of movable pods. A run has its own allowance.
   const violations = brokenBy(slots, snapshot, options).filter(
     ({ rule }) => rule !== 'max-moves' && rule !== 'slot-used',
   );
-  return sinceStart(violations, slots, start, options);
+  return confirmedFromStart(violations, slots, start, options);
 }
 
-export function isValid(situation: Situation, slots: readonly RunSlot[]): boolean {
-  return movesOf(slots).length <= situation.movesLeft && violationsOf(situation, slots).length === 0;
+export function isValid(input: RepairInput, slots: readonly RunSlot[]): boolean {
+  return movesOf(slots).length <= input.movesLeft && violationsOf(input, slots).length === 0;
 }
 
 function downtimeOf(slots: readonly RunSlot[]): number {
   return movesOf(slots).filter(({ mode }) => mode === 'recreate').length;
 }
 
-/** Nodes that could be emptied and are not. */
-function leftOver(situation: Situation, slots: readonly RunSlot[]): string[] {
-  const inUse = inUseAfter(situation, slots);
-  return situation.drain.filter((node) => inUse.has(node) && !situation.blockers.has(node));
+/** Nodes to empty that have no blocker, but are still in use after the slots. */
+function unemptiedNodes(input: RepairInput, slots: readonly RunSlot[]): string[] {
+  const inUse = inUseAfter(input, slots);
+  return input.drain.filter((node) => inUse.has(node) && !input.blockers.has(node));
 }
 
-function inUseAfter({ snapshot }: Situation, slots: readonly RunSlot[]): Set<string> {
-  return occupiedNodes(project(snapshot, slots));
+function inUseAfter({ snapshot }: RepairInput, slots: readonly RunSlot[]): Set<string> {
+  return occupiedNodes(afterSlots(snapshot, slots));
 }

@@ -1,13 +1,19 @@
-/** A repaired plan must keep the reserve of the approved one. */
+/**
+ * A repaired plan must keep the approved plan's reserve: the spare capacity for rollouts, a lost node or a
+ * scale-up.
+ */
 import { checkPlan } from '../../../src/model/check/index.ts';
 import { resolveOptions } from '../../../src/model/options.ts';
 import { movesOf, type RunSlot, withoutPods } from './approval.ts';
-import type { Situation } from './situation.ts';
-import { renamed } from './slot-check.ts';
+import type { RepairInput } from './repair-input.ts';
+import { withCurrentWorkloads } from './slot-check.ts';
 
-type Context = Pick<Situation, 'snapshot' | 'options' | 'approval'>;
+type Context = Pick<RepairInput, 'snapshot' | 'options' | 'approval'>;
 
-/** The reserve is judged against the cluster with all nodes that the run has cordoned, which it could give back. */
+/**
+ * Whether the reserve holds after the slots. Nodes that the run has cordoned count as schedulable, because it
+ * could uncordon them.
+ */
 export function keepsReserve({ snapshot, options, approval }: Context, slots: readonly RunSlot[]): boolean {
   if (!approval.reserve || slots.length === 0) return true;
   const { parts, spare } = approval.reserve;
@@ -15,17 +21,23 @@ export function keepsReserve({ snapshot, options, approval }: Context, slots: re
   const nodes = snapshot.nodes.map((node) =>
     usable.has(node.name) ? { ...node, unschedulable: false } : node,
   );
-  const whole = { ...snapshot, nodes };
+  const uncordoned = { ...snapshot, nodes };
   const keep = { nodes: [...(approval.limits?.keep?.nodes ?? []), ...spare] };
   const plan = {
-    slots: slots.map(({ moves }) => ({ moves: renamed(moves, whole) })),
+    slots: slots.map(({ moves }) => ({ moves: withCurrentWorkloads(moves, uncordoned) })),
     reserve: { nodes: [] },
   };
-  const { violations } = checkPlan(whole, resolveOptions(whole, { ...options, keep, reserve: parts }), plan);
+  const { violations } = checkPlan(
+    uncordoned,
+    resolveOptions(uncordoned, { ...options, keep, reserve: parts }),
+    plan,
+  );
   return violations.every(({ rule }) => rule !== 'reserve');
 }
 
-/** The slots, less the moves off the last nodes to be emptied, until the reserve holds. The result may break other rules. */
+/**
+ * Drops the moves off the last nodes to be emptied, until the reserve holds. The result may break other rules.
+ */
 export function withinReserve(context: Context, slots: readonly RunSlot[]): readonly RunSlot[] {
   const sources = [...new Set(movesOf(slots).map(({ from }) => from))];
   let rest = slots;

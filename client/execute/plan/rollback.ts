@@ -5,10 +5,10 @@ import type { RunSpec } from '../journal/journal.ts';
 import { approvalOf, impliedApproval } from './approval.ts';
 
 /**
- * Plans the return to a run's initial placement. It plans from the current cluster, because the run's moves need not
- * be valid in reverse.
+ * Plans the return to a run's initial placement. It plans from the current cluster, because the run's moves
+ * need not be valid in reverse.
  * @param allowRecreate whether recreated pods can be steered
- * @returns the rollback, and a reason for everything that cannot be undone
+ * @returns the rollback's `RunSpec` (`commission`), and a reason for everything that cannot be undone (`irreversible`)
  */
 export async function planRollback(
   runSpec: RunSpec,
@@ -19,15 +19,15 @@ export async function planRollback(
     snapshot.workloads.map((workload) => [workloadKey(workload), countsOf(workload)]),
   );
   const nodes = new Set(snapshot.nodes.map(({ name }) => name));
-  const lost: string[] = [];
+  const irreversible: string[] = [];
   const target = runSpec.start.filter(({ workload, nodes: wanted }) => {
-    const now = workloads.get(String(workload));
+    const current = workloads.get(String(workload));
     const counts = Object.entries(wanted);
     const gone = counts.find(([node]) => !nodes.has(node));
-    if (now === undefined) lost.push(`${workload} no longer exists`);
-    else if (gone !== undefined) lost.push(`${workload}: node ${gone[0]} no longer exists`);
-    else if (total(counts.map(([, count]) => count)) !== total([...now.values()]))
-      lost.push(`${workload} has been scaled`);
+    if (current === undefined) irreversible.push(`${workload} no longer exists`);
+    else if (gone !== undefined) irreversible.push(`${workload}: node ${gone[0]} no longer exists`);
+    else if (total(counts.map(([, count]) => count)) !== total([...current.values()]))
+      irreversible.push(`${workload} has been scaled`);
     else return true;
     return false;
   });
@@ -38,19 +38,19 @@ export async function planRollback(
   // Pods that can only move together may not fit into one paced slot.
   const unpaced = budgets && paced.unreached?.length ? await embedded.plan({ snapshot, options }) : paced;
   const { slots, unreached = [] } = unpaced.objective.moves > paced.objective.moves ? unpaced : paced;
-  lost.push(...unreached.map(({ message }) => message));
-  const { latencyIn, headroom, ...kept } = runSpec.options;
-  const { network, ...same } = runSpec;
-  const back = slots.map(({ moves }) => ({ moves, emptied: [] }));
+  irreversible.push(...unreached.map(({ message }) => message));
+  const { latencyIn, headroom, ...keptOptions } = runSpec.options;
+  const { network, ...unchanged } = runSpec;
+  const rollbackSlots = slots.map(({ moves }) => ({ moves, emptied: [] }));
   const { open, emptied, adopt, timeouts } = runSpec.terms ?? {};
   return {
     commission: {
-      ...same,
+      ...unchanged,
       // A rollback empties no node.
-      slots: back,
+      slots: rollbackSlots,
       deferred: [],
-      approval: { ...impliedApproval(back), open: opened, limits: { budgets }, batchSize },
-      options: { ...kept, allowRecreate, keepSpread: false },
+      approval: { ...impliedApproval(rollbackSlots), open: opened, limits: { budgets }, batchSize },
+      options: { ...keptOptions, allowRecreate, keepSpread: false },
       // A rollback skips windows, soaks and health checks.
       terms: {
         ...(open && { open }),
@@ -59,7 +59,7 @@ export async function planRollback(
         ...(timeouts && { timeouts }),
       },
     },
-    lost,
+    lost: irreversible,
   };
 }
 

@@ -6,7 +6,7 @@ import type { GivenPrices } from '../../cluster/prices-file.ts';
 import type { RunSpec } from '../journal/journal.ts';
 import { movesOf } from './approval.ts';
 import { sourceNodesOf } from './run-start.ts';
-import { lastingOptions, renamed } from './slot-check.ts';
+import { perSlotOptions, withCurrentWorkloads } from './slot-check.ts';
 
 /** The part of a plan that the journal stores. @param snapshot the cluster before the first move */
 export function runSpecOf(
@@ -18,7 +18,7 @@ export function runSpecOf(
 ): RunSpec {
   return {
     slots: plan.slots.map(({ moves, emptied }) => ({ moves, emptied })),
-    options: lastingOptions(plan),
+    options: perSlotOptions(plan),
     prices,
     start: placementOf(movesOf(plan.slots), snapshot),
     sourceNodes: sourceNodesOf(movesOf(plan.slots), snapshot),
@@ -27,7 +27,7 @@ export function runSpecOf(
 
 /** Where the workloads of these moves run in the snapshot. */
 export function placementOf(moves: readonly Move[], snapshot: Snapshot): RunSpec['start'] {
-  const moving = new Set(renamed(moves, snapshot).map(({ workload }) => workload));
+  const moving = new Set(withCurrentWorkloads(moves, snapshot).map(({ workload }) => workload));
   return snapshot.workloads
     .filter((workload) => moving.has(workloadKey(workload)))
     .map((workload) => ({ workload: workloadKey(workload), nodes: Object.fromEntries(countsOf(workload)) }));

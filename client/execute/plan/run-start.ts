@@ -1,3 +1,7 @@
+/**
+ * Some rules compare with the initial placement: a latency that was already too high may stay so, for example.
+ * Halfway through a run, this file reconstructs that placement for the checker.
+ */
 import { applyPlan } from '../../../src/model/apply-plan.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { Move } from '../../../src/model/plan.ts';
@@ -9,14 +13,17 @@ import { podKey } from '../observe/lookup.ts';
 import { movesOf, type RunSlot } from './approval.ts';
 import { brokenBy } from './slot-check.ts';
 
-/** Today's cluster with the run's finished moves taken back, so that changes made by others still count. */
+/** The current cluster with the run's finished moves reversed, so that changes made by others still count. */
 export interface RunStart {
   readonly snapshot: Snapshot;
-  /** Lead from `snapshot` to the current placement. */
+  /** The moves that lead from `snapshot` to the current placement. */
   readonly moves: readonly Move[];
 }
 
-/** Rules whose limit depends on the initial placement. All other rules judge arrivals alone. */
+/**
+ * Rules whose limit depends on the initial placement. All other rules check only the pods that arrive on a
+ * node.
+ */
 const RELATIVE_RULES: ReadonlySet<Rule> = new Set([
   'keep-spread',
   'topology-spread',
@@ -33,7 +40,8 @@ export function sourceNodesOf(moves: readonly Move[], snapshot: Snapshot): Node[
 }
 
 /**
- * Takes finished moves back. A replacement has a new name, so any replica of the workload on the target stands for it.
+ * Reverses the finished moves. A replacement has a new name, so any replica of the workload on the target
+ * stands for it.
  * @param snapshot the current cluster, including source nodes that were removed
  */
 export function rewind(snapshot: Snapshot, finished: readonly Move[], remaining: readonly Move[]): RunStart {
@@ -52,24 +60,25 @@ export function rewind(snapshot: Snapshot, finished: readonly Move[], remaining:
   );
   const byOwner = Map.groupBy(replicas, ({ workload }) => ownerKey(workload));
   for (const move of finished.toReversed().filter(({ from }) => nodes.has(from))) {
-    const there = byOwner.get(ownerKey(move.workload))?.filter(({ from }) => from === move.to) ?? [];
+    const onTarget = byOwner.get(ownerKey(move.workload))?.filter(({ from }) => from === move.to) ?? [];
     // A replica that has yet to move was on the target all along.
-    const replica = there.find((each) => !toMove.has(podKey(each))) ?? there[0];
+    const replica = onTarget.find((each) => !toMove.has(podKey(each))) ?? onTarget[0];
     if (replica !== undefined) replica.from = move.from;
   }
   const moves = replicas.filter(({ from, to }) => from !== to);
-  const back = moves.map((move) => ({ ...move, from: move.to, to: move.from }));
-  return { snapshot: applyPlan(snapshot, { slots: [{ moves: back }] }), moves };
+  const reversed = moves.map((move) => ({ ...move, from: move.to, to: move.from }));
+  return { snapshot: applyPlan(snapshot, { slots: [{ moves: reversed }] }), moves };
 }
 
 /** Drops the violations that exist only because the half-moved cluster was mistaken for the start. */
-export function sinceStart(
+export function confirmedFromStart(
   violations: readonly Violation[],
   slots: readonly RunSlot[],
   start: () => RunStart,
   options: Options,
 ): Violation[] {
-  // The scheduler judges an arrival's skew on the cluster as it is, so the start never excuses it.
+  // The scheduler checks an arriving pod's skew against the current cluster, so the initial placement never
+  // excuses it.
   const arrivals = new Set(movesOf(slots).map(({ workload, to }) => `${workload} ${to}`));
   const isRelative = ({ rule, subject }: Violation) =>
     RELATIVE_RULES.has(rule) && !(rule === 'topology-spread' && arrivals.has(subject));

@@ -1,3 +1,4 @@
+/** Compares the saving that a run achieves with the one that its plan promised. */
 import { formatMoney, money } from '../../../src/model/decimal.ts';
 import { counted } from '../../../src/model/values/counted.ts';
 import type { Progress } from '../journal/journal.ts';
@@ -32,7 +33,7 @@ export function savingText(
   return `${saving.isEstimated ? 'Estimated saving' : 'Saving'} per hour: ${saving.promised} ${saving.currency} promised, ${result}, with ${nodes}`;
 }
 
-/** Calls the nodes that a run has opened by their names in the plan. */
+/** Maps the names of nodes that the run has opened to their names in the plan. */
 export function plannedNames(
   nodes: Iterable<string>,
   { opened = {} }: Pick<Progress, 'opened'>,

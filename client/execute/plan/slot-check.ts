@@ -6,7 +6,7 @@ import { type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
 import type { Violation } from '../../../src/model/violation.ts';
 
 /** The options that hold for every part of a plan. Limits on the whole plan, such as `maxMoves`, are left out. */
-export function lastingOptions({ options }: Pick<Plan, 'options'>): Options {
+export function perSlotOptions({ options }: Pick<Plan, 'options'>): Options {
   const { latencyIn, allowRecreate, keepSpread, headroom, ignorePriorityBelow } = options;
   return {
     latencyIn,
@@ -21,7 +21,7 @@ export function lastingOptions({ options }: Pick<Plan, 'options'>): Options {
  * Updates the moves' workload names. Pods keep their names, but a Deployment's pods may be split into workloads
  * differently than when the plan was made.
  */
-export function renamed(moves: readonly Move[], snapshot: Snapshot): Move[] {
+export function withCurrentWorkloads(moves: readonly Move[], snapshot: Snapshot): Move[] {
   const workloads = new Map<string, string>();
   for (const workload of snapshot.workloads)
     for (const { name } of replicasOf(workload))
@@ -38,6 +38,6 @@ export function brokenBy(
   snapshot: Snapshot,
   options: Options,
 ): Violation[] {
-  const plan = { slots: slots.map(({ moves }) => ({ moves: renamed(moves, snapshot) })) };
+  const plan = { slots: slots.map(({ moves }) => ({ moves: withCurrentWorkloads(moves, snapshot) })) };
   return checkPlan(snapshot, resolveOptions(snapshot, options), plan).violations;
 }

@@ -19,8 +19,8 @@ interface RunEvent {
 }
 
 const CONTROLLER = 'restow.dev/kubectl-restow';
-const NOTE_LENGTH = 1024;
-const PAIRS = 5;
+const MAX_NOTE_LENGTH = 1024;
+const MAX_ROUTES = 5;
 
 /** One Event for each workload of a batch. @param why the reason for an undo or a pause */
 export function workloadEvents(
@@ -41,13 +41,13 @@ export function workloadEvents(
   }));
 }
 
-/** `node-1 -> node-4 (2), node-2 -> node-4` */
+/** Summarizes moves as `node-1 -> node-4 (2), node-2 -> node-4`. */
 function routesOf(podMoves: Group['errands']): string {
   const pairs = [...Map.groupBy(podMoves, ({ from, to }) => `${from} -> ${to}`)];
   const named = pairs
-    .slice(0, PAIRS)
+    .slice(0, MAX_ROUTES)
     .map(([pair, { length }]) => (length > 1 ? `${pair} (${length})` : pair));
-  return [...named, ...(pairs.length > PAIRS ? [`${pairs.length - PAIRS} more`] : [])].join(', ');
+  return [...named, ...(pairs.length > MAX_ROUTES ? [`${pairs.length - MAX_ROUTES} more`] : [])].join(', ');
 }
 
 export function nodeEvents(
@@ -72,7 +72,7 @@ export async function recordEvents(
   events: readonly RunEvent[],
 ): Promise<void> {
   const { run, slot, batches = 0 } = journal.progress;
-  const made = await Promise.allSettled(
+  const results = await Promise.allSettled(
     events.map(({ regarding, reason, note }) => {
       // Events about cluster-scoped objects belong in `default`.
       const { namespace = 'default', name } = regarding;
@@ -89,19 +89,19 @@ export async function recordEvents(
         type: isWarning ? 'Warning' : 'Normal',
         reason,
         regarding,
-        note: `Restow run ${run}: ${note}`.slice(0, NOTE_LENGTH),
+        note: `Restow run ${run}: ${note}`.slice(0, MAX_NOTE_LENGTH),
       });
     }),
   );
-  const failed = made.flatMap((each) => (each.status === 'rejected' ? [each.reason as Error] : []));
-  const [unknown] = failed.filter(
+  const failed = results.flatMap((each) => (each.status === 'rejected' ? [each.reason as Error] : []));
+  const [unexpected] = failed.filter(
     (error) =>
       !(
         error instanceof ApiError &&
         (error.status === 409 || error.status === 404 || error.isNamespaceTerminating)
       ),
   );
-  if (unknown !== undefined) say(`Warning: cannot create an Event: ${unknown.message}`);
+  if (unexpected !== undefined) say(`Warning: cannot create an Event: ${unexpected.message}`);
 }
 
 /** Released names. */

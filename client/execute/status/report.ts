@@ -31,7 +31,7 @@ export function reportOf(
     underWay,
     reopened = {},
   }: Pick<Journal, 'commission' | 'progress' | 'underWay'> & Partial<Pick<Journal, 'reopened'>>,
-  isWorkedOn: boolean,
+  hasClient: boolean,
   pods: readonly Pod[] | undefined,
 ): Report {
   const { slots } = runSpec;
@@ -41,7 +41,7 @@ export function reportOf(
     ...progress,
     slots: slots.length,
     moves: { done: count(slots.slice(0, progress.slot)) + (progress.moved ?? 0), total: count(slots) },
-    isWorkedOn,
+    isWorkedOn: hasClient,
     ...(Object.keys(reopened).length > 0 && { uncordoned: reopened }),
     ...(stage && underWay && pods && { workloads: workloadStatuses(underWay.groups, stage, pods) }),
   };
@@ -67,8 +67,8 @@ export function workloadLine({ workload, moves, ready, gone }: WorkloadStatus): 
 
 /** The final line and exit code of a run that has ended, paused or awaits `commit`; undefined while it continues. */
 export function endOf(report: Report, isEnded: boolean): { code: 0 | 1; text: string } | undefined {
-  const { slot, slots, paused, waits, isBack } = report;
-  if (isEnded && isBack) return { code: 1, text: 'Rolled back' };
+  const { slot, slots, paused, waits, isBack: isRollback } = report;
+  if (isEnded && isRollback) return { code: 1, text: 'Rolled back' };
   if (isEnded && slot < slots) return { code: 1, text: `Ended after ${slot} of ${counted(slots, 'slots')}` };
   if (isEnded && report.shortfall) return { code: 1, text: `Incomplete. ${report.shortfall}` };
   if (isEnded && Object.keys(report.skipped ?? {}).length > 0) return { code: 1, text: 'Incomplete' };
@@ -79,13 +79,22 @@ export function endOf(report: Report, isEnded: boolean): { code: 0 | 1; text: st
 
 /** @param now in milliseconds since 1970 */
 export function reportText(report: Report, now: number): string {
-  const { run, isBack, moves, since, waits, paused, isWorkedOn, workloads = [] } = report;
+  const {
+    run,
+    isBack: isRollback,
+    moves,
+    since,
+    waits,
+    paused,
+    isWorkedOn: hasClient,
+    workloads = [],
+  } = report;
   const ago = (time: string | undefined) =>
     time === undefined ? '' : `, for ${durationText(now - Date.parse(time))}`;
   const until = waits?.until === undefined ? '' : `, ${durationText(Date.parse(waits.until) - now)} left`;
   const isWaiting = paused !== undefined || waits?.for === 'commit';
   return [
-    `Run ${run}${isBack ? ', rolling back' : ''}: ${moves.done} of ${counted(moves.total, 'moves')} done`,
+    `Run ${run}${isRollback ? ', rolling back' : ''}: ${moves.done} of ${counted(moves.total, 'moves')} done`,
     `${headline(report)}${ago(since)}${until}`,
     ...workloads.map((each) => {
       const [wait, ...more] = each.waits;
@@ -94,7 +103,7 @@ export function reportText(report: Report, now: number): string {
     }),
     ...Object.entries(report.uncordoned ?? {}).map(([node, why]) => `Uncordoned ${node}: ${why}`),
     ...(paused === undefined ? [] : ['Next: kubectl restow resume, rollback or abort']),
-    ...(isWorkedOn || isWaiting
+    ...(hasClient || isWaiting
       ? []
       : ['The run has no active client. Next: kubectl restow resume, rollback or abort']),
     '',

@@ -12,7 +12,7 @@ export interface Wait {
 
 /** The progress of one workload in the current batch. */
 export interface WorkloadStatus {
-  /** `shop/web` */
+  /** The workload's name, as in `shop/web`. */
   readonly workload: string;
   readonly moves: number;
   /** Replacements that are Ready. */
@@ -23,40 +23,40 @@ export interface WorkloadStatus {
   readonly waits: readonly Wait[];
 }
 
-/** @param pods of the whole cluster */
+/** @param pods all pods of the cluster */
 export function workloadStatuses(
   groups: readonly Group[],
   stage: Stage,
   pods: readonly Pod[],
 ): WorkloadStatus[] {
   const byUid = new Map(pods.map((pod) => [uidOf(pod), pod]));
-  const copies = new Map(pods.filter(isLive).map((pod) => [moveOf(pod), pod]));
+  const replacements = new Map(pods.filter(isLive).map((pod) => [moveOf(pod), pod]));
   return groups.map(({ title, way: method, errands: podMoves }) => {
     const waits = podMoves.flatMap((podMove) => {
-      const [old, copy] = [byUid.get(podMove.uid), copies.get(podMove.id)];
-      if (stage === 'undo') return leaving(copy);
+      const [original, replacement] = [byUid.get(podMove.uid), replacements.get(podMove.id)];
+      if (stage === 'undo') return removalWait(replacement);
       // A recreated pod's original goes before its replacement exists.
-      if (method === 'recreate' ? stage === 'arrive' : stage === 'leave') return leaving(old);
-      return leaving(method === 'recreate' ? old : undefined)
-        .concat(arriving(podMove, copy))
+      if (method === 'recreate' ? stage === 'arrive' : stage === 'leave') return removalWait(original);
+      return removalWait(method === 'recreate' ? original : undefined)
+        .concat(startupWait(podMove, replacement))
         .slice(0, 1);
     });
     return {
       workload: title,
       moves: podMoves.length,
-      ready: podMoves.filter(({ id }) => isReady(copies.get(id) ?? {})).length,
+      ready: podMoves.filter(({ id }) => isReady(replacements.get(id) ?? {})).length,
       gone: podMoves.filter(({ uid }) => !byUid.has(uid)).length,
-      waits: waits.sort((a, b) => rank(a) - rank(b)),
+      waits: waits.sort((a, b) => waitStart(a) - waitStart(b)),
     };
   });
 }
 
-function rank({ since }: Wait): number {
+function waitStart({ since }: Wait): number {
   return since === undefined ? Number.POSITIVE_INFINITY : Date.parse(since);
 }
 
 /** The wait for a pod to terminate; none once it is gone. */
-function leaving(pod: Pod | undefined): Wait[] {
+function removalWait(pod: Pod | undefined): Wait[] {
   if (pod === undefined) return [];
   const { name, deletionTimestamp } = pod.metadata ?? {};
   const node = pod.spec?.nodeName;
@@ -66,13 +66,14 @@ function leaving(pod: Pod | undefined): Wait[] {
 }
 
 /** The wait for a replacement; none once it is Ready. */
-function arriving({ name, to }: PodMove, copy: Pod | undefined): Wait[] {
-  if (copy === undefined) return [{ text: `the replacement pod for ${name} is not assigned to ${to} yet` }];
-  if (isReady(copy)) return [];
-  const { metadata, spec } = copy;
+function startupWait({ name, to }: PodMove, replacement: Pod | undefined): Wait[] {
+  if (replacement === undefined)
+    return [{ text: `the replacement pod for ${name} is not assigned to ${to} yet` }];
+  if (isReady(replacement)) return [];
+  const { metadata, spec } = replacement;
   const where =
     spec?.nodeName === undefined ? `is waiting to be scheduled on ${to}` : `is starting on ${spec.nodeName}`;
-  const why = isGated(copy) ? undefined : (fatalReason(copy) ?? unschedulable(copy));
+  const why = isGated(replacement) ? undefined : (fatalReason(replacement) ?? unschedulable(replacement));
   return [{ text: `${metadata?.name} ${where}${why ? `: ${why}` : ''}`, since: metadata?.creationTimestamp }];
 }
 

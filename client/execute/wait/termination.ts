@@ -7,18 +7,18 @@ import { releaseStranded } from '../act/release-gated.ts';
 import type { BatchContext } from '../context.ts';
 import { Stuck } from '../errors.ts';
 import { type WaitReason, waitReasonOf } from '../observe/blockers.ts';
-import { troubleOf } from '../observe/nodes.ts';
+import { outageOfNamed } from '../observe/nodes.ts';
 import { isSettled } from '../observe/owners.ts';
 import { controllerOf, isInGracePeriod, uidOf } from '../observe/pods.ts';
 import { rolloutOf } from '../observe/watcher.ts';
 import type { Group } from '../plan/group.ts';
 
-/** Counted from the end of the last grace period. */
+/** The wait for pods to terminate, counted from the end of the last grace period. */
 const TIMEOUT_MS = 120_000;
 /** Log the reason for waiting after this delay. */
 const STALL_MS = 5_000;
-/** An owner that is still unsettled by then is busy with something else, which plan repair handles. */
-const OWNER_MS = 30_000;
+/** The wait for owners to have all replicas Ready. After it, the plan repair deals with them. */
+const OWNER_TIMEOUT_MS = 30_000;
 const INTERVAL_MS = 200;
 
 /**
@@ -31,62 +31,64 @@ export async function awaitTermination(
   groups: readonly Group[],
   emptied: readonly string[],
 ): Promise<void> {
-  const open = new Set(groups);
+  const unsettledGroups = new Set(groups);
   const originals = new Set(groups.flatMap(({ errands: podMoves }) => podMoves.map(({ uid }) => uid)));
-  const begun = performance.now();
-  let graceSeen = begun;
-  for (let said = ''; ; await sleep(INTERVAL_MS)) {
+  const startedAt = performance.now();
+  let lastGracePeriodAt = startedAt;
+  for (let lastLogged = ''; ; await sleep(INTERVAL_MS)) {
     batch.lease.assert();
     // An owner may have scaled up just before the gate was disarmed.
     await releaseStranded(batch, groups);
-    const age = performance.now() - begun;
-    const ending = [...batch.pods.all].filter(
+    const age = performance.now() - startedAt;
+    const terminating = [...batch.pods.all].filter(
       (pod) =>
-        isEndingOn(emptied, pod) ||
+        isTerminatingOn(emptied, pod) ||
         (originals.has(uidOf(pod)) && (pod.metadata?.deletionTimestamp || batch.sentAway.has(uidOf(pod)))),
     );
-    if (ending.some((pod) => isInGracePeriod(pod, batch.kube.now))) graceSeen = performance.now();
-    const found = [
-      ...ending.map((pod) => lingering(batch, pod)),
-      ...(age > OWNER_MS ? [] : await unsettledOwners(batch, open)),
+    if (terminating.some((pod) => isInGracePeriod(pod, batch.kube.now)))
+      lastGracePeriodAt = performance.now();
+    const reasons = [
+      ...terminating.map((pod) => terminationWaitReason(batch, pod)),
+      ...(age > OWNER_TIMEOUT_MS ? [] : await unsettledOwners(batch, unsettledGroups)),
     ];
-    if (found.length === 0) return;
-    const { why, isLasting } = found.find((each) => each.isLasting) ?? found[0];
-    if (performance.now() - graceSeen > TIMEOUT_MS || (isLasting && age > 2 * STALL_MS)) throw new Stuck(why);
-    if (age <= STALL_MS || said === why) continue;
+    if (reasons.length === 0) return;
+    const { why, isLasting } = reasons.find((each) => each.isLasting) ?? reasons[0];
+    if (performance.now() - lastGracePeriodAt > TIMEOUT_MS || (isLasting && age > 2 * STALL_MS))
+      throw new Stuck(why);
+    if (age <= STALL_MS || lastLogged === why) continue;
     batch.say(`Waiting: ${why}`);
-    said = why;
+    lastLogged = why;
   }
 }
 
-/** Removes settled groups from `open`. */
-async function unsettledOwners(batch: BatchContext, open: Set<Group>): Promise<WaitReason[]> {
-  const found: WaitReason[] = [];
-  for (const group of open) {
-    const reason = await unsettled(batch, group);
-    if (reason === undefined) open.delete(group);
-    else found.push(reason);
+/** Why owners are not settled yet. Removes the groups of settled owners from `unsettledGroups`. */
+async function unsettledOwners(batch: BatchContext, unsettledGroups: Set<Group>): Promise<WaitReason[]> {
+  const reasons: WaitReason[] = [];
+  for (const group of unsettledGroups) {
+    const reason = await ownerWaitReason(batch, group);
+    if (reason === undefined) unsettledGroups.delete(group);
+    else reasons.push(reason);
   }
-  return found;
+  return reasons;
 }
 
 /** Only terminating pods are waited for. `removeNodes` finds any pod that still runs on an emptied node. */
-function isEndingOn(emptied: readonly string[], { metadata, spec }: Pod): boolean {
+function isTerminatingOn(emptied: readonly string[], { metadata, spec }: Pod): boolean {
   return metadata?.deletionTimestamp !== undefined && emptied.includes(spec?.nodeName ?? '');
 }
 
 /** Only the kubelet can finish a termination, so waiting is futile on a node that is down. */
-function lingering({ nodes }: BatchContext, { metadata, spec }: Pod): WaitReason {
+function terminationWaitReason({ nodes }: BatchContext, { metadata, spec }: Pod): WaitReason {
   const name = `${metadata?.namespace}/${metadata?.name}`;
-  const trouble = troubleOf(nodes.all, spec?.nodeName ?? '');
-  const isLasting = trouble !== undefined;
+  const outage = outageOfNamed(nodes.all, spec?.nodeName ?? '');
+  const isLasting = outage !== undefined;
   return {
-    why: `${name} is still terminating on ${spec?.nodeName}${trouble ? `, which ${trouble}` : ''}`,
+    why: `${name} is still terminating on ${spec?.nodeName}${outage ? `, which ${outage}` : ''}`,
     isLasting,
   };
 }
 
-async function unsettled(batch: BatchContext, group: Group): Promise<WaitReason | undefined> {
+async function ownerWaitReason(batch: BatchContext, group: Group): Promise<WaitReason | undefined> {
   const { kube, pods, deployments } = batch;
   const deployment = deployments.get(group.deployment ?? '');
   const rollout = deployment && rolloutOf(group, deployment);

@@ -3,7 +3,7 @@ import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { type Collected, collect } from '../../cluster/collect.ts';
 import { listPath } from '../../cluster/resources.ts';
 import type { RunContext } from '../context.ts';
-import { troubleOf } from '../observe/nodes.ts';
+import { outageOfNamed } from '../observe/nodes.ts';
 import { moveOf } from '../observe/pods.ts';
 
 const TIMEOUT_MS = 60_000;
@@ -18,25 +18,25 @@ export async function awaitWithdrawnCopies(
   known: Collected,
 ): Promise<Collected> {
   const nodes = known.all('Node');
-  let ending = endingOf(known.all('Pod'), nodes);
-  if (ending === undefined) return known;
-  say(`Waiting for ${ending.metadata?.namespace}/${ending.metadata?.name} to terminate`);
-  for (const end = performance.now() + TIMEOUT_MS; ending && performance.now() < end; ) {
+  let terminating = terminatingReplacement(known.all('Pod'), nodes);
+  if (terminating === undefined) return known;
+  say(`Waiting for ${terminating.metadata?.namespace}/${terminating.metadata?.name} to terminate`);
+  for (const end = performance.now() + TIMEOUT_MS; terminating && performance.now() < end; ) {
     lease.assert();
     await sleep(INTERVAL_MS);
     const { items } = await kube.get<{ items: Pod[] }>(listPath('Pod'));
-    ending = endingOf(items, nodes);
+    terminating = terminatingReplacement(items, nodes);
   }
   return collect(kube);
 }
 
 /** A terminating replacement. Those on nodes that are down are skipped, because they would never finish. */
-function endingOf(pods: readonly Pod[], nodes: readonly Node[]): Pod | undefined {
+function terminatingReplacement(pods: readonly Pod[], nodes: readonly Node[]): Pod | undefined {
   return pods.find(
     (pod) =>
       moveOf(pod) !== undefined &&
       pod.metadata?.deletionTimestamp !== undefined &&
-      troubleOf(nodes, pod.spec?.nodeName ?? '') === undefined,
+      outageOfNamed(nodes, pod.spec?.nodeName ?? '') === undefined,
   );
 }
 

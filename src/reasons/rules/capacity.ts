@@ -1,3 +1,7 @@
+/**
+ * Lifting `node-capacity` for a resource in a location gives each node there enough for all replicas. Lifting
+ * `transient-capacity` for a resource lets originals free it at once.
+ */
 import { gcd } from '../../model/decimal.ts';
 import { locationOf } from '../../model/network/latency-table.ts';
 import { peakName } from '../../model/problem/observed-peaks.ts';
@@ -8,15 +12,10 @@ import type { Node, Workload } from '../../model/snapshot.ts';
 import { type LiftRule, withNodes } from '../lift-rule.ts';
 import { peakUse } from '../peak-use.ts';
 
-/**
- * Lifting `node-capacity` for a resource in a location gives each node there enough for all replicas. Lifting
- * `transient-capacity` for a resource lets originals free it at once.
- */
-
 const PODS = 'pods';
 
 /** An upper bound on the total requests of each requested resource, before and after any moves. */
-function requested({ snapshot }: PlanRequest): Map<string, bigint> {
+function totalRequests({ snapshot }: PlanRequest): Map<string, bigint> {
   const totals = new Map<string, bigint>();
   for (const workload of snapshot.workloads) {
     const count = BigInt(countReplicas(workload));
@@ -47,7 +46,7 @@ function requestsOf({ requests }: Pick<Workload, 'requests'>): Map<string, bigin
 }
 
 /** A node's allocatable amount. Undefined for `pods` on a node without a pod limit. */
-function roomOf({ allocatable }: Node, resource: string): bigint | undefined {
+function allocatableOf({ allocatable }: Node, resource: string): bigint | undefined {
   const amount = allocatable[resource];
   if (amount === undefined) return resource === PODS ? undefined : 0n;
   return resourceUnits(resource, amount);
@@ -57,14 +56,17 @@ const subjectOf = (node: Node, resource: string) => `${locationOf(node)} ${resou
 const resourceIn = (subject: string) => subject.slice(subject.lastIndexOf(' ') + 1);
 const locationIn = (subject: string) => subject.slice(0, subject.lastIndexOf(' '));
 
-/** Raises the capacity of every node in the location, up to the total requests. */
-function addRoom(question: PlanRequest, subjects: ReadonlySet<string>, by?: bigint): PlanRequest {
-  const totals = [...requested(question)];
-  return withNodes(question, (node) => {
+/**
+ * Raises the capacity of every node in the subjects' locations, by `by` or else fully, up to the total
+ * requests.
+ */
+function addCapacity(request: PlanRequest, subjects: ReadonlySet<string>, by?: bigint): PlanRequest {
+  const totals = [...totalRequests(request)];
+  return withNodes(request, (node) => {
     const more = totals.flatMap(([resource, total]) => {
-      const room = roomOf(node, resource);
-      if (room === undefined || room >= total || !subjects.has(subjectOf(node, resource))) return [];
-      const raised = by === undefined || room + by > total ? total : room + by;
+      const capacity = allocatableOf(node, resource);
+      if (capacity === undefined || capacity >= total || !subjects.has(subjectOf(node, resource))) return [];
+      const raised = by === undefined || capacity + by > total ? total : capacity + by;
       return [[resource, formatUnits(resource, raised)] as const];
     });
     return { ...node, allocatable: { ...node.allocatable, ...Object.fromEntries(more) } };
@@ -72,53 +74,53 @@ function addRoom(question: PlanRequest, subjects: ReadonlySet<string>, by?: bigi
 }
 
 /** The greatest common divisor of requests and capacities. Only its multiples are candidate amounts. */
-function grainOf(question: PlanRequest, resource: string): bigint {
-  let grain = 0n;
-  for (const workload of question.snapshot.workloads) {
+function stepSizeOf(request: PlanRequest, resource: string): bigint {
+  let step = 0n;
+  for (const workload of request.snapshot.workloads) {
     for (const requests of [workload.requests, ...ownRequests(workload)])
-      grain = gcd(grain, requestsOf({ requests }).get(resource) ?? 0n);
+      step = gcd(step, requestsOf({ requests }).get(resource) ?? 0n);
   }
-  for (const node of question.snapshot.nodes) grain = gcd(grain, roomOf(node, resource) ?? 0n);
-  return grain;
+  for (const node of request.snapshot.nodes) step = gcd(step, allocatableOf(node, resource) ?? 0n);
+  return step;
 }
 
 export const nodeCapacity: LiftRule = {
   rule: 'node-capacity',
-  subjects(question) {
-    const totals = [...requested(question)];
-    const short = question.snapshot.nodes.flatMap((node) =>
+  subjects(request) {
+    const totals = [...totalRequests(request)];
+    const short = request.snapshot.nodes.flatMap((node) =>
       totals
-        .filter(([resource, total]) => (roomOf(node, resource) ?? total) < total)
+        .filter(([resource, total]) => (allocatableOf(node, resource) ?? total) < total)
         .map(([resource]) => subjectOf(node, resource)),
     );
     return [...new Set(short)].sort(byName);
   },
-  lift: (question, subjects) => addRoom(question, subjects),
+  lift: (request, subjects) => addCapacity(request, subjects),
   words: (_, subject) => `insufficient ${resourceIn(subject)} in ${locationIn(subject)}`,
   degrees: {
-    most(question, subject) {
+    most(request, subject) {
       const resource = resourceIn(subject);
-      return Number((requested(question).get(resource) ?? 0n) / grainOf(question, resource));
+      return Number((totalRequests(request).get(resource) ?? 0n) / stepSizeOf(request, resource));
     },
-    at: (question, subject, degree) => grainOf(question, resourceIn(subject)) * BigInt(degree),
-    liftBy: (question, subject, amount) => addRoom(question, new Set([subject]), amount),
+    at: (request, subject, index) => stepSizeOf(request, resourceIn(subject)) * BigInt(index),
+    liftBy: (request, subject, amount) => addCapacity(request, new Set([subject]), amount),
     amount: (subject, amount) => ({
       value: formatUnits(resourceIn(subject), amount),
       unit: resourceIn(subject),
     }),
-    needed(question, subject, plan) {
+    needed(request, subject, plan) {
       const resource = resourceIn(subject);
       // The capacity must cover both requests and observed peaks.
       const peaks = [resource, peakName(resource)].map((name) => peakUse(plan, name));
-      const over = question.snapshot.nodes.flatMap((node) => {
-        const room = roomOf(node, resource);
-        if (subjectOf(node, resource) !== subject || room === undefined) return [];
+      const over = request.snapshot.nodes.flatMap((node) => {
+        const capacity = allocatableOf(node, resource);
+        if (subjectOf(node, resource) !== subject || capacity === undefined) return [];
         const use = largest(peaks.map((peak) => peak.get(node.name) ?? 0n));
-        return use > room ? [{ name: node.name, amount: use - room }] : [];
+        return use > capacity ? [{ name: node.name, amount: use - capacity }] : [];
       });
       return {
         // Headroom may be a percentage, and then grows with the capacity.
-        amount: question.options.headroom?.[resource] ? undefined : largest(over.map(({ amount }) => amount)),
+        amount: request.options.headroom?.[resource] ? undefined : largest(over.map(({ amount }) => amount)),
         nodes: over.map(({ name }) => name).sort(byName),
       };
     },
@@ -127,11 +129,13 @@ export const nodeCapacity: LiftRule = {
 
 export const transientCapacity: LiftRule = {
   rule: 'transient-capacity',
-  subjects(question) {
-    const rules = question.snapshot.resources ?? {};
-    return [...requested(question).keys()]
+  subjects(request) {
+    const rules = request.snapshot.resources ?? {};
+    return [...totalRequests(request).keys()]
       .filter((resource) => rules[resource]?.transient !== false)
-      .filter((resource) => question.snapshot.nodes.some((node) => roomOf(node, resource) !== undefined))
+      .filter((resource) =>
+        request.snapshot.nodes.some((node) => allocatableOf(node, resource) !== undefined),
+      )
       .sort(byName);
   },
   lift({ snapshot, options }, subjects) {

@@ -1,10 +1,9 @@
+/** Lifting latency limits. Each subject is a call between two workloads. */
 import type { PlanRequest } from '../../model/read-question.ts';
 import { byName, countReplicas } from '../../model/replicas/placement.ts';
 import { type Call, refKey, workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
 import type { LiftRule } from '../lift-rule.ts';
-
-/** Each subject is a call. Lifting removes its latency limit. */
 
 const subjectOf = ({ from, to }: Call) => `${refKey(from)} -> ${refKey(to)}`;
 
@@ -13,9 +12,9 @@ function callOf({ snapshot }: PlanRequest, subject: string): Call | undefined {
 }
 
 /** The candidate limits of a call: the known latencies above its own, ascending. */
-function higherLimits(question: PlanRequest, subject: string): number[] {
-  const limit = callOf(question, subject)?.maxLatencyMicroseconds ?? 0;
-  const known = (question.snapshot.latency?.pairs ?? []).map(({ microseconds }) => microseconds);
+function higherLimits(request: PlanRequest, subject: string): number[] {
+  const limit = callOf(request, subject)?.maxLatencyMicroseconds ?? 0;
+  const known = (request.snapshot.latency?.pairs ?? []).map(({ microseconds }) => microseconds);
   return [...new Set(known)].filter((microseconds) => microseconds > limit).sort((a, b) => a - b);
 }
 
@@ -42,20 +41,20 @@ export const latency: LiftRule = {
       .map(subjectOf)
       .sort(byName);
   },
-  lift: (question, subjects) => withLimit(question, subjects),
-  words(question, subject) {
-    const limit = callOf(question, subject)?.maxLatencyMicroseconds;
+  lift: (request, subjects) => withLimit(request, subjects),
+  words(request, subject) {
+    const limit = callOf(request, subject)?.maxLatencyMicroseconds;
     return `the call ${subject} must stay within ${counted(limit ?? 0, 'microseconds')}`;
   },
   degrees: {
-    most: (question, subject) => higherLimits(question, subject).length,
-    at(question, subject, degree) {
-      const limit = callOf(question, subject)?.maxLatencyMicroseconds ?? 0;
-      return BigInt((higherLimits(question, subject)[degree - 1] ?? limit) - limit);
+    most: (request, subject) => higherLimits(request, subject).length,
+    at(request, subject, index) {
+      const limit = callOf(request, subject)?.maxLatencyMicroseconds ?? 0;
+      return BigInt((higherLimits(request, subject)[index - 1] ?? limit) - limit);
     },
-    liftBy(question, subject, amount) {
-      const limit = callOf(question, subject)?.maxLatencyMicroseconds ?? 0;
-      return withLimit(question, new Set([subject]), limit + Number(amount));
+    liftBy(request, subject, amount) {
+      const limit = callOf(request, subject)?.maxLatencyMicroseconds ?? 0;
+      return withLimit(request, new Set([subject]), limit + Number(amount));
     },
     amount: (_, amount) => ({ value: String(amount), unit: 'microseconds' }),
   },

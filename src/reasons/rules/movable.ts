@@ -1,14 +1,13 @@
+/** Lifting pins. Each subject is a workload's pinned replicas on one node, as in `shop/web on node-1`. */
 import type { PlanRequest } from '../../model/read-question.ts';
 import { byName, countsOf, movableCountsOf } from '../../model/replicas/placement.ts';
 import { type Replica, replicasOf } from '../../model/replicas/replicas.ts';
 import { type PlacedReplica, type Workload, workloadKey } from '../../model/snapshot.ts';
 import { type LiftRule, withWorkloads } from '../lift-rule.ts';
 
-/** Each subject is a workload's pinned replicas on one node. Lifting unpins them. */
-
 const subjectOf = (workload: Workload, node: string) => `${workloadKey(workload)} on ${node}`;
 
-function stuckOn({ snapshot }: PlanRequest, subject: string): Replica[] {
+function pinnedReplicas({ snapshot }: PlanRequest, subject: string): Replica[] {
   for (const workload of snapshot.workloads) {
     if (!subject.startsWith(`${workloadKey(workload)} on `)) continue;
     return replicasOf(workload).filter(
@@ -23,34 +22,34 @@ export const movable: LiftRule = {
   subjects: ({ snapshot }) =>
     snapshot.workloads
       .flatMap((workload) => {
-        const free = movableCountsOf(workload);
+        const movableCounts = movableCountsOf(workload);
         return [...countsOf(workload)]
-          .filter(([node, count]) => (free.get(node) ?? 0) < count)
+          .filter(([node, count]) => (movableCounts.get(node) ?? 0) < count)
           .map(([node]) => subjectOf(workload, node));
       })
       .sort(byName),
-  lift: (question, subjects) =>
-    withWorkloads(question, (workload) => {
+  lift: (request, subjects) =>
+    withWorkloads(request, (workload) => {
       if (![...countsOf(workload).keys()].some((node) => subjects.has(subjectOf(workload, node))))
         return workload;
       const { movable: _, ...rest } = workload;
       const all = Array.isArray(workload.replicas)
         ? workload.replicas
         : replicasOf(workload).map(({ node }) => ({ node }));
-      const replicas = all.map(({ movable: may, ...replica }: PlacedReplica) => {
-        const isStuck = workload.movable === false || may === false;
-        const staysSo = isStuck && !subjects.has(subjectOf(workload, replica.node));
-        return { ...replica, ...(staysSo && { movable: false }) };
+      const replicas = all.map(({ movable: isMovable, ...replica }: PlacedReplica) => {
+        const isPinned = workload.movable === false || isMovable === false;
+        const staysPinned = isPinned && !subjects.has(subjectOf(workload, replica.node));
+        return { ...replica, ...(staysPinned && { movable: false }) };
       });
       return { ...rest, replicas };
     }),
-  words(question, subject) {
-    const stuck = stuckOn(question, subject);
+  words(request, subject) {
+    const pinned = pinnedReplicas(request, subject);
     const texts = new Set(
-      stuck.map(({ movableReason }) => movableReason).filter((text) => text !== undefined),
+      pinned.map(({ movableReason }) => movableReason).filter((text) => text !== undefined),
     );
     const why = texts.size > 0 ? `: ${[...texts].join('; ')}` : '';
-    return `${stuck.map(({ name }) => name).join(', ')} of ${subject} cannot move${why}`;
+    return `${pinned.map(({ name }) => name).join(', ')} of ${subject} cannot move${why}`;
   },
-  replicas: (question, subject) => stuckOn(question, subject).map(({ name }) => name),
+  replicas: (request, subject) => pinnedReplicas(request, subject).map(({ name }) => name),
 };

@@ -1,7 +1,6 @@
+/** Lifting quotas and disruption budgets. Subjects are namespace/name. */
 import { byName } from '../../model/replicas/placement.ts';
 import type { LiftRule } from '../lift-rule.ts';
-
-/** Lifting quotas and disruption budgets. Subjects are namespace/name. */
 
 const keyOf = ({ namespace = 'default', name }: { namespace?: string | undefined; name: string }) =>
   `${namespace}/${name}`;

@@ -1,13 +1,12 @@
+/** Lifting the rules about a node's own state. */
 import type { PlanRequest } from '../../model/read-question.ts';
 import { byName, occupiedNodes } from '../../model/replicas/placement.ts';
 import type { Node } from '../../model/snapshot.ts';
 import { type LiftRule, withNodes } from '../lift-rule.ts';
 
-/** Lifting the rules about a node's own state. */
-
 const namesOf = (nodes: readonly Node[]) => nodes.map(({ name }) => name).sort(byName);
 
-function closedNodes({ snapshot }: PlanRequest): Node[] {
+function emptyUnpricedNodes({ snapshot }: PlanRequest): Node[] {
   const occupied = occupiedNodes(snapshot);
   return snapshot.nodes.filter(({ name, pricePerHour }) => pricePerHour === undefined && !occupied.has(name));
 }
@@ -16,8 +15,8 @@ function closedNodes({ snapshot }: PlanRequest): Node[] {
 export const nodeUnschedulable: LiftRule = {
   rule: 'node-unschedulable',
   subjects: ({ snapshot }) => namesOf(snapshot.nodes.filter(({ unschedulable }) => unschedulable)),
-  lift: (question, subjects) =>
-    withNodes(question, ({ unschedulable, ...node }) =>
+  lift: (request, subjects) =>
+    withNodes(request, ({ unschedulable, ...node }) =>
       unschedulable && !subjects.has(node.name) ? { ...node, unschedulable } : node,
     ),
   words: (_, node) => `${node} is cordoned, so no replica can move to it`,
@@ -27,8 +26,8 @@ export const nodeUnschedulable: LiftRule = {
 export const nodeNotReady: LiftRule = {
   rule: 'node-not-ready',
   subjects: ({ snapshot }) => namesOf(snapshot.nodes.filter(({ ready }) => ready === false)),
-  lift: (question, subjects) =>
-    withNodes(question, ({ ready, ...node }) =>
+  lift: (request, subjects) =>
+    withNodes(request, ({ ready, ...node }) =>
       ready === false && !subjects.has(node.name) ? { ...node, ready } : node,
     ),
   words: (_, node) => `${node} is not ready, so no replica can move to or from it`,
@@ -37,11 +36,11 @@ export const nodeNotReady: LiftRule = {
 /** Lifting lets replicas move to an empty node without a price. It counts as free, like such a node in use. */
 export const pricedTarget: LiftRule = {
   rule: 'priced-target',
-  subjects: (question) => namesOf(closedNodes(question)),
-  lift(question, subjects) {
-    const closed = new Set(closedNodes(question).map(({ name }) => name));
-    return withNodes(question, (node) =>
-      closed.has(node.name) && subjects.has(node.name) ? { ...node, pricePerHour: '0' } : node,
+  subjects: (request) => namesOf(emptyUnpricedNodes(request)),
+  lift(request, subjects) {
+    const unpriced = new Set(emptyUnpricedNodes(request).map(({ name }) => name));
+    return withNodes(request, (node) =>
+      unpriced.has(node.name) && subjects.has(node.name) ? { ...node, pricePerHour: '0' } : node,
     );
   },
   words: (_, node) => `${node} is empty and its price is unknown, so no replica can move to it`,

@@ -1,3 +1,7 @@
+/**
+ * Lifting the rule that the observed peak usage of replicas must fit on their nodes. Each subject is a
+ * resource.
+ */
 import { gcd } from '../../model/decimal.ts';
 import { peakName } from '../../model/problem/observed-peaks.ts';
 import { requestUnits } from '../../model/problem/request-units.ts';
@@ -11,14 +15,14 @@ import { peakUse } from '../peak-use.ts';
 
 type Owner = Pick<PlacedReplica, 'peak'>;
 
-function without<Peaked extends Owner>(owner: Peaked, resources: ReadonlySet<string>): Peaked {
+function withoutPeaks<Peaked extends Owner>(owner: Peaked, resources: ReadonlySet<string>): Peaked {
   if (owner.peak === undefined) return owner;
   const left = Object.entries(owner.peak).filter(([resource]) => !resources.has(resource));
   return { ...owner, peak: Object.fromEntries(left) };
 }
 
 /** A node's allocatable amount. Undefined for `pods` on a node without a pod limit. */
-function roomOf({ allocatable }: Node, resource: string): bigint | undefined {
+function allocatableOf({ allocatable }: Node, resource: string): bigint | undefined {
   const amount = allocatable[resource];
   if (amount === undefined) return resource === 'pods' ? undefined : 0n;
   return resourceUnits(resource, amount);
@@ -36,9 +40,12 @@ function amountsOf(workload: Workload, resource: string): bigint[] {
   ];
 }
 
-function grainOf({ snapshot }: PlanRequest, resource: string): bigint {
-  const rooms = snapshot.nodes.map((node) => roomOf(node, resource) ?? 0n);
-  return [...rooms, ...snapshot.workloads.flatMap((workload) => amountsOf(workload, resource))].reduce(gcd);
+/** The greatest common divisor of capacities, requests and peaks. Only its multiples are candidate amounts. */
+function stepSizeOf({ snapshot }: PlanRequest, resource: string): bigint {
+  const capacities = snapshot.nodes.map((node) => allocatableOf(node, resource) ?? 0n);
+  return [...capacities, ...snapshot.workloads.flatMap((workload) => amountsOf(workload, resource))].reduce(
+    gcd,
+  );
 }
 
 /** Lifting ignores observed peaks. Relaxing by an amount adds that much to every node. */
@@ -46,46 +53,46 @@ export const peakUsage: LiftRule = {
   rule: 'peak-usage',
   subjects: ({ snapshot }) =>
     peakedResources(snapshot.workloads).filter((resource) =>
-      snapshot.nodes.some((node) => roomOf(node, resource) !== undefined),
+      snapshot.nodes.some((node) => allocatableOf(node, resource) !== undefined),
     ),
-  lift: (question, subjects) =>
-    withWorkloads(question, (workload) => ({
-      ...without(workload, subjects),
+  lift: (request, subjects) =>
+    withWorkloads(request, (workload) => ({
+      ...withoutPeaks(workload, subjects),
       ...(Array.isArray(workload.replicas) && {
-        replicas: workload.replicas.map((replica) => without(replica, subjects)),
+        replicas: workload.replicas.map((replica) => withoutPeaks(replica, subjects)),
       }),
     })),
   words: (_, resource) => `insufficient ${resource} for the observed peak usage of the replicas`,
   degrees: {
-    most(question, resource) {
+    most(request, resource) {
       let total = 0n;
-      for (const workload of question.snapshot.workloads) {
+      for (const workload of request.snapshot.workloads) {
         const highest = largest(amountsOf(workload, resource));
         total += highest * BigInt(countReplicas(workload));
       }
-      return Number(total / grainOf(question, resource));
+      return Number(total / stepSizeOf(request, resource));
     },
-    at: (question, resource, degree) => grainOf(question, resource) * BigInt(degree),
-    liftBy: (question, resource, amount) =>
-      withNodes(question, (node) => {
-        const room = roomOf(node, resource);
-        if (room === undefined) return node;
+    at: (request, resource, index) => stepSizeOf(request, resource) * BigInt(index),
+    liftBy: (request, resource, amount) =>
+      withNodes(request, (node) => {
+        const capacity = allocatableOf(node, resource);
+        if (capacity === undefined) return node;
         return {
           ...node,
-          allocatable: { ...node.allocatable, [resource]: formatUnits(resource, room + amount) },
+          allocatable: { ...node.allocatable, [resource]: formatUnits(resource, capacity + amount) },
         };
       }),
     amount: (resource, amount) => ({ value: formatUnits(resource, amount), unit: resource }),
-    needed(question, resource, plan) {
+    needed(request, resource, plan) {
       const peak = peakUse(plan, peakName(resource));
-      const over = question.snapshot.nodes.flatMap((node) => {
-        const room = roomOf(node, resource);
+      const over = request.snapshot.nodes.flatMap((node) => {
+        const capacity = allocatableOf(node, resource);
         const use = peak.get(node.name) ?? 0n;
-        return room !== undefined && use > room ? [{ name: node.name, amount: use - room }] : [];
+        return capacity !== undefined && use > capacity ? [{ name: node.name, amount: use - capacity }] : [];
       });
       return {
         // Headroom may be a percentage, and then grows with the capacity.
-        amount: question.options.headroom?.[resource] ? undefined : largest(over.map(({ amount }) => amount)),
+        amount: request.options.headroom?.[resource] ? undefined : largest(over.map(({ amount }) => amount)),
         nodes: over.map(({ name }) => name).sort(byName),
       };
     },

@@ -1,32 +1,30 @@
+/** Lifting the rules between replicas, and those about spot nodes. */
 import type { PlanRequest } from '../../model/read-question.ts';
 import { byName, countReplicas } from '../../model/replicas/placement.ts';
 import { type Workload, workloadKey } from '../../model/snapshot.ts';
 import { type LiftRule, withWorkloads } from '../lift-rule.ts';
 
-/** Lifting the rules between replicas, and those about spot nodes. */
-
 const TERMS = 'requiredDuringSchedulingIgnoredDuringExecution';
 
-function keysWhere({ snapshot }: PlanRequest, demands: (workload: Workload) => boolean): string[] {
+function keysWhere({ snapshot }: PlanRequest, matches: (workload: Workload) => boolean): string[] {
   return snapshot.workloads
-    .filter((workload) => countReplicas(workload) > 0 && demands(workload))
+    .filter((workload) => countReplicas(workload) > 0 && matches(workload))
     .map(workloadKey)
     .sort(byName);
 }
 
 /** Lifting removes the workload's required pod affinity or anti-affinity. */
-function podTerms(rule: string, kind: 'podAffinity' | 'podAntiAffinity', words: string): LiftRule {
+function podTerms(rule: string, kind: 'podAffinity' | 'podAntiAffinity', message: string): LiftRule {
   return {
     rule,
-    subjects: (question) =>
-      keysWhere(question, ({ affinity }) => (affinity?.[kind]?.[TERMS]?.length ?? 0) > 0),
-    lift: (question, subjects) =>
-      withWorkloads(question, (workload) => {
+    subjects: (request) => keysWhere(request, ({ affinity }) => (affinity?.[kind]?.[TERMS]?.length ?? 0) > 0),
+    lift: (request, subjects) =>
+      withWorkloads(request, (workload) => {
         if (!subjects.has(workloadKey(workload))) return workload;
         const { [TERMS]: _, ...preferences } = workload.affinity?.[kind] ?? {};
         return { ...workload, affinity: { ...workload.affinity, [kind]: preferences } };
       }),
-    words: (_, subject) => `${subject} ${words}`,
+    words: (_, subject) => `${subject} ${message}`,
   };
 }
 
@@ -44,16 +42,16 @@ const isHard = ({ whenUnsatisfiable = 'DoNotSchedule' }: Constraint) => whenUnsa
 /** Lifting removes the workload's hard spread constraints. */
 export const topologySpread: LiftRule = {
   rule: 'topology-spread',
-  subjects: (question) =>
-    keysWhere(question, ({ topologySpreadConstraints = [] }) => topologySpreadConstraints.some(isHard)),
-  lift: (question, subjects) =>
-    withWorkloads(question, (workload) => {
+  subjects: (request) =>
+    keysWhere(request, ({ topologySpreadConstraints = [] }) => topologySpreadConstraints.some(isHard)),
+  lift: (request, subjects) =>
+    withWorkloads(request, (workload) => {
       if (!subjects.has(workloadKey(workload))) return workload;
       const preferences = (workload.topologySpreadConstraints ?? []).filter((one) => !isHard(one));
       return { ...workload, topologySpreadConstraints: preferences };
     }),
-  words(question, subject) {
-    const workload = question.snapshot.workloads.find((one) => workloadKey(one) === subject);
+  words(request, subject) {
+    const workload = request.snapshot.workloads.find((one) => workloadKey(one) === subject);
     const hard = (workload?.topologySpreadConstraints ?? []).filter(isHard);
     const keys = hard.map(({ topologyKey, maxSkew }) => `${topologyKey} (maxSkew ${maxSkew})`);
     return `${subject} must stay spread over ${keys.join(', ')}`;
@@ -63,12 +61,12 @@ export const topologySpread: LiftRule = {
 /** Lifting allows spot nodes for the workload. */
 export const spotAllowed: LiftRule = {
   rule: 'spot-allowed',
-  subjects: (question) =>
-    question.snapshot.nodes.some(({ capacityType }) => capacityType === 'spot')
-      ? keysWhere(question, ({ spot }) => spot === undefined)
+  subjects: (request) =>
+    request.snapshot.nodes.some(({ capacityType }) => capacityType === 'spot')
+      ? keysWhere(request, ({ spot }) => spot === undefined)
       : [],
-  lift: (question, subjects) =>
-    withWorkloads(question, (workload) =>
+  lift: (request, subjects) =>
+    withWorkloads(request, (workload) =>
       subjects.has(workloadKey(workload)) && workload.spot === undefined
         ? { ...workload, spot: {} }
         : workload,
@@ -79,13 +77,13 @@ export const spotAllowed: LiftRule = {
 /** Lifting removes the workload's limit on its spot share. */
 export const spotShare: LiftRule = {
   rule: 'spot-share',
-  subjects: (question) => keysWhere(question, ({ spot }) => spot?.maxShare !== undefined),
-  lift: (question, subjects) =>
-    withWorkloads(question, (workload) =>
+  subjects: (request) => keysWhere(request, ({ spot }) => spot?.maxShare !== undefined),
+  lift: (request, subjects) =>
+    withWorkloads(request, (workload) =>
       subjects.has(workloadKey(workload)) && workload.spot ? { ...workload, spot: {} } : workload,
     ),
-  words(question, subject) {
-    const workload = question.snapshot.workloads.find((one) => workloadKey(one) === subject);
+  words(request, subject) {
+    const workload = request.snapshot.workloads.find((one) => workloadKey(one) === subject);
     return `at most ${workload?.spot?.maxShare} of the replicas of ${subject} may be on spot nodes`;
   },
 };

@@ -1,10 +1,9 @@
+/** Lifting the rules about volumes. */
 import type { PlanRequest } from '../../model/read-question.ts';
 import { byName, countReplicas } from '../../model/replicas/placement.ts';
 import { isShared, type Volume } from '../../model/scheduling/volumes.ts';
 import { type Workload, workloadKey } from '../../model/snapshot.ts';
 import { type LiftRule, withWorkloads } from '../lift-rule.ts';
-
-/** Lifting the rules about volumes. */
 
 function volumesOf({ volumes = [], replicas }: Workload): Volume[] {
   const own = Array.isArray(replicas) ? replicas.flatMap((replica) => replica.volumes ?? []) : [];
@@ -20,11 +19,11 @@ function keysWhere({ snapshot }: PlanRequest, has: (volume: Volume) => boolean):
 
 /** The request with every volume of these workloads changed. */
 function withVolumes(
-  question: PlanRequest,
+  request: PlanRequest,
   subjects: ReadonlySet<string>,
   change: (volume: Volume) => Volume,
 ) {
-  return withWorkloads(question, (workload) => {
+  return withWorkloads(request, (workload) => {
     if (!subjects.has(workloadKey(workload))) return workload;
     const { volumes, replicas } = workload;
     return {
@@ -42,19 +41,19 @@ function withVolumes(
 /** Lifting makes the workload's volumes reachable from every node. */
 export const volumeNodeAffinity: LiftRule = {
   rule: 'volume-node-affinity',
-  subjects: (question) => keysWhere(question, ({ nodeAffinity }) => nodeAffinity !== undefined),
-  lift: (question, subjects) => withVolumes(question, subjects, ({ nodeAffinity: _, ...volume }) => volume),
+  subjects: (request) => keysWhere(request, ({ nodeAffinity }) => nodeAffinity !== undefined),
+  lift: (request, subjects) => withVolumes(request, subjects, ({ nodeAffinity: _, ...volume }) => volume),
   words: (_, subject) => `${subject} has a volume that only some nodes can access`,
 };
 
 /** Lifting lets several nodes mount the workload's volumes at once. */
 export const volumeRestrictions: LiftRule = {
   rule: 'volume-restrictions',
-  subjects: (question) => keysWhere(question, (volume) => !isShared(volume)),
-  lift: (question, subjects) =>
-    withVolumes(question, subjects, (volume) => ({ ...volume, accessModes: ['ReadWriteMany'] })),
-  words(question, subject) {
-    const workload = question.snapshot.workloads.find((one) => workloadKey(one) === subject);
+  subjects: (request) => keysWhere(request, (volume) => !isShared(volume)),
+  lift: (request, subjects) =>
+    withVolumes(request, subjects, (volume) => ({ ...volume, accessModes: ['ReadWriteMany'] })),
+  words(request, subject) {
+    const workload = request.snapshot.workloads.find((one) => workloadKey(one) === subject);
     const claims = (workload ? volumesOf(workload) : [])
       .filter((volume) => !isShared(volume))
       .flatMap(({ claim }) => claim ?? []);

@@ -2,12 +2,12 @@ import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { Claims } from '../../../client/execute/nodes/run-once.ts';
+import { CommandLog } from '../../../client/execute/nodes/command-log.ts';
 
-let claims: Claims;
+let claims: CommandLog;
 let log: string;
 beforeEach(() => {
-  claims = Claims.begin();
+  claims = CommandLog.begin();
   log = join(tmpdir(), claims.name, 'log');
 });
 afterEach(() => claims.end());
@@ -20,7 +20,7 @@ function run(key: string, code = 0) {
 const called = () => readFileSync(log, 'utf8').trim().split('\n');
 
 test('a command runs once, for concurrent and later callers alike', async () => {
-  const again = Claims.find(claims.name);
+  const again = CommandLog.find(claims.name);
   expect(again).toBeDefined();
   expect(await Promise.all([run('a'), run('a'), run('b')])).toEqual(Array(3).fill({ code: 0, last: 'bye' }));
   expect(await run('a')).toEqual({ code: 0, last: 'bye' });
@@ -43,5 +43,5 @@ test('a command keeps running after its caller stops waiting', async () => {
 });
 
 test('claims of another machine are not found', () => {
-  expect(Claims.find('restow-none-such')).toBeUndefined();
+  expect(CommandLog.find('restow-none-such')).toBeUndefined();
 });

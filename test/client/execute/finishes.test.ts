@@ -5,8 +5,8 @@ import { read } from '../../../client/cluster/source.ts';
 import { approve, movesOf } from '../../../client/execute/plan/approval.ts';
 import { batchesOf } from '../../../client/execute/plan/batches.ts';
 import { repair } from '../../../client/execute/plan/repair.ts';
+import { repairInputOf } from '../../../client/execute/plan/repair-input.ts';
 import { runSpecOf } from '../../../client/execute/plan/run-spec.ts';
-import { situationOf } from '../../../client/execute/plan/situation.ts';
 import { embedded } from '../../../client/planner/embedded.ts';
 import { random } from '../../generate/random.ts';
 import { controller, deployment, node, pod } from '../../kubernetes/objects.ts';
@@ -91,7 +91,7 @@ async function applyUndisturbed(seed: number): Promise<number> {
   for (let [slot, moved] = [0, 0]; slot < runSpec.slots.length; batches++) {
     const seen = observe(world);
     const { drift, slots } = await repair(
-      situationOf(seen, runSpec, { slot, moved }, { ungated: undefined }),
+      repairInputOf(seen, runSpec, { slot, moved }, { ungated: undefined }),
     );
     expect(drift, `seed ${seed}, slot ${slot + 1} after ${moved} moves`).toEqual([]);
     const split = batchesOf(slots[0].moves, seen.collected, batchSize);

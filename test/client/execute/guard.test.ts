@@ -5,7 +5,7 @@ import { nextSteps } from '../../../client/execute/decide/next-steps.ts';
 import type { Observed } from '../../../client/execute/decide/step.ts';
 import { assertReplacements, withinAvailability } from '../../../client/execute/guard/removal.ts';
 import { Journal } from '../../../client/execute/journal/journal.ts';
-import { neededBy } from '../../../client/execute/nodes/retention.ts';
+import { pendingPodsReason } from '../../../client/execute/nodes/retention.ts';
 import type { Group } from '../../../client/execute/plan/group.ts';
 import { awaitTermination } from '../../../client/execute/wait/termination.ts';
 import { node, pod } from '../../kubernetes/objects.ts';
@@ -74,8 +74,8 @@ test('a terminating pod gets its grace period and two minutes', async () => {
 test('pending pods keep only as many emptied nodes as they need', () => {
   const starved = new Set([pod('pending', undefined)]);
   const cordoned = node('a', {}, { spec: { unschedulable: true } });
-  expect(neededBy(starved, cordoned, [])).toContain('shop/pending');
-  expect(neededBy(starved, cordoned, [])).toBeUndefined();
+  expect(pendingPodsReason(starved, cordoned, [])).toContain('shop/pending');
+  expect(pendingPodsReason(starved, cordoned, [])).toBeUndefined();
 });
 
 test('the journal holds no Prometheus password', async () => {

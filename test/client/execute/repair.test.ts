@@ -5,9 +5,9 @@ import { read } from '../../../client/cluster/source.ts';
 import { type Approval, approve, movesOf } from '../../../client/execute/plan/approval.ts';
 import { batchesOf } from '../../../client/execute/plan/batches.ts';
 import { repair } from '../../../client/execute/plan/repair.ts';
+import { repairInputOf } from '../../../client/execute/plan/repair-input.ts';
 import { runSpecOf } from '../../../client/execute/plan/run-spec.ts';
 import { savingText } from '../../../client/execute/plan/saving.ts';
-import { situationOf } from '../../../client/execute/plan/situation.ts';
 import { embedded } from '../../../client/planner/embedded.ts';
 import { deployment, node, pod, statefulSet } from '../../kubernetes/objects.ts';
 
@@ -29,7 +29,7 @@ async function repaired(objects: Json[], changed: Partial<Approval> = {}) {
     ...runSpecOf(plan, seen.snapshot, {}),
     approval: { ...approve(plan, seen.snapshot), ...changed },
   };
-  const result = await repair(situationOf(seen, runSpec, { slot: 0 }, { ungated: undefined }));
+  const result = await repair(repairInputOf(seen, runSpec, { slot: 0 }, { ungated: undefined }));
   return {
     ...result,
     moves: movesOf(result.slots)

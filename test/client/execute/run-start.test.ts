@@ -3,8 +3,8 @@ import { collectedFrom } from '../../../client/cluster/collect.ts';
 import { read } from '../../../client/cluster/source.ts';
 import { approve, movesOf } from '../../../client/execute/plan/approval.ts';
 import { repair } from '../../../client/execute/plan/repair.ts';
+import { repairInputOf } from '../../../client/execute/plan/repair-input.ts';
 import { runSpecOf } from '../../../client/execute/plan/run-spec.ts';
-import { situationOf } from '../../../client/execute/plan/situation.ts';
 import { embedded } from '../../../client/planner/embedded.ts';
 import { deployment, node } from '../../kubernetes/objects.ts';
 
@@ -28,7 +28,7 @@ async function halfway(before: Json[], after: (first: string) => Json[]) {
   const runSpec = { ...runSpecOf(plan, snapshot, {}), approval: approve(plan, snapshot) };
   const seen = cluster(after(plan.slots[0].moves[0].replica));
   const { slots, drift } = await repair(
-    situationOf(seen, runSpec, { slot: 0, moved: 1 }, { ungated: undefined }),
+    repairInputOf(seen, runSpec, { slot: 0, moved: 1 }, { ungated: undefined }),
   );
   return { drift, moves: movesOf(slots).map(({ from, to }) => `${from} ${to}`) };
 }

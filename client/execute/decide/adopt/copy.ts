@@ -1,3 +1,7 @@
+/**
+ * Builds the copy that a ReplicaSet will adopt. Admission webhooks may treat it differently from the
+ * ReplicaSet's own pods, so it is compared with a reference: the result of submitting such a pod as a dry run.
+ */
 import type { ReplicaSet } from 'kubernetes-types/apps/v1';
 import type { Container, Pod, PodSpec } from 'kubernetes-types/core/v1';
 import type { LabelSelector } from 'kubernetes-types/meta/v1';
@@ -5,15 +9,15 @@ import { MOVE } from '../../../../src/kubernetes/pins/annotations.ts';
 import { GATE } from '../../names.ts';
 
 /** The pod that the ReplicaSet would submit, plus our name, annotation and scheduling gate. */
-export function replicaOf(set: ReplicaSet, name: string, move: string): Pod {
-  const { metadata, spec } = set.spec?.template ?? {};
-  const owner = { name: set.metadata?.name ?? '', uid: set.metadata?.uid ?? '' };
+export function replicaOf(replicaSet: ReplicaSet, name: string, moveId: string): Pod {
+  const { metadata, spec } = replicaSet.spec?.template ?? {};
+  const owner = { name: replicaSet.metadata?.name ?? '', uid: replicaSet.metadata?.uid ?? '' };
   return {
     metadata: {
       name,
       generateName: `${owner.name}-`,
       labels: metadata?.labels ?? {},
-      annotations: { ...metadata?.annotations, [MOVE]: move },
+      annotations: { ...metadata?.annotations, [MOVE]: moveId },
       finalizers: metadata?.finalizers ?? [],
       ownerReferences: [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', ...owner, controller: true }],
     },
@@ -22,8 +26,8 @@ export function replicaOf(set: ReplicaSet, name: string, move: string): Pod {
 }
 
 /**
- * Pods that admission may turn into the reference. The first is the reference itself. The second suits webhooks that
- * would inject twice: the template, with the reference's resources.
+ * The pods to try as the copy, both without the hash label. The first is the reference itself. The second
+ * suits webhooks that would inject twice: the template, with the reference's resources.
  */
 export function copyCandidates(requested: Pod, reference: Pod, hashLabel: string): Pod[] {
   const resized = structuredClone(requested);
@@ -48,7 +52,9 @@ export function containersOf({ spec }: Pod): Container[] {
   return [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])];
 }
 
-/** Environment variables are fixed when a container starts. */
+/**
+ * Whether a container reads the label into an environment variable, which is fixed when the container starts.
+ */
 export function readsLabel(pod: Pod, label: string): boolean {
   return containersOf(pod).some(({ env = [] }) =>
     env.some(({ valueFrom }) => valueFrom?.fieldRef?.fieldPath === `metadata.labels['${label}']`),
@@ -64,13 +70,13 @@ interface SelectingTerm {
 /** Writes `matchLabelKeys` out as selectors, because the API server skips the hash label that a copy lacks. */
 function resolvedSpec(pod: Pod): PodSpec {
   const spec: PodSpec = structuredClone(pod.spec ?? { containers: [] });
-  const runPolicy: SelectingTerm[] = [spec.affinity?.podAffinity, spec.affinity?.podAntiAffinity].flatMap(
+  const terms: SelectingTerm[] = [spec.affinity?.podAffinity, spec.affinity?.podAntiAffinity].flatMap(
     (rules) => [
       ...(rules?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
       ...(rules?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map((each) => each.podAffinityTerm),
     ],
   );
-  for (const term of runPolicy.concat(spec.topologySpreadConstraints ?? []))
+  for (const term of terms.concat(spec.topologySpreadConstraints ?? []))
     resolveTerm(term, pod.metadata?.labels ?? {});
   return spec;
 }
@@ -104,6 +110,7 @@ export function differingFields(a: Pod, b: Pod, hashLabel: string): string[] {
   );
 }
 
+/** Flattens a value into pairs of a dotted path and a primitive. */
 function leaves(path: string, value: unknown): [string, unknown][] {
   if (typeof value !== 'object' || value === null) return [[path, value]];
   return Object.entries(value).flatMap(([key, each]) => leaves(`${path}.${key}`, each));

@@ -12,17 +12,17 @@ export function recreate(group: Group, stage: Stage, observed: Observed): Next {
   if (stage === 'arrive') return DONE;
   if (stage === 'undo') return undo(group, observed);
   const live = observed.pods.filter(isLive);
-  const isThere = ({ id }: PodMove) => live.some((pod) => moveOf(pod) === id && isReady(pod));
+  const isMoved = ({ id }: PodMove) => live.some((pod) => moveOf(pod) === id && isReady(pod));
   // A StatefulSet that is complete without the pod has been scaled down.
   const isComplete = group.controller.kind === 'StatefulSet' && live.length === observed.replicas;
-  const isObsolete = (each: PodMove) => isComplete && oldOf(group, each, live) === undefined;
-  const podMove = group.errands.find((each) => !isThere(each) && !isObsolete(each));
-  if (podMove === undefined) return released(live);
+  const isObsolete = (each: PodMove) => isComplete && originalOf(group, each, live) === undefined;
+  const podMove = group.errands.find((each) => !isMoved(each) && !isObsolete(each));
+  if (podMove === undefined) return releaseGated(live);
   return { isDone: false, steps: recreateOne(group, podMove, live, observed.replicas) };
 }
 
 /** Releases the gated pods that belong to no move, such as those of a scale-up. */
-function released(live: readonly Pod[]): Next {
+function releaseGated(live: readonly Pod[]): Next {
   const steps = live.filter(isGated).map((pod): Step => ({ do: 'release', pod }));
   return steps.length === 0 ? DONE : { isDone: false, steps };
 }
@@ -35,21 +35,25 @@ function recreateOne(
   replicas: number | undefined,
 ): Step[] {
   if (live.some((pod) => moveOf(pod) === podMove.id)) return [];
-  const old = oldOf(group, podMove, live);
-  if (old !== undefined && !isGated(old)) return live.every(isReady) ? [{ do: 'evict', pod: old }] : [];
-  const next = old ?? live.find(isGated);
-  if (next !== undefined) return [{ do: 'steer', pod: next, errand: podMove }];
-  const isBack = replicas !== undefined && live.length >= replicas && live.every(isReady);
-  return isBack && group.controller.kind !== 'StatefulSet' ? evictUngated(group.errands, live, 1) : [];
+  const original = originalOf(group, podMove, live);
+  if (original !== undefined && !isGated(original))
+    return live.every(isReady) ? [{ do: 'evict', pod: original }] : [];
+  const gatedSuccessor = original ?? live.find(isGated);
+  if (gatedSuccessor !== undefined) return [{ do: 'steer', pod: gatedSuccessor, errand: podMove }];
+  // The original is gone and the workload is complete again, so its successor bypassed the gate.
+  const isFullyReady = replicas !== undefined && live.length >= replicas && live.every(isReady);
+  return isFullyReady && group.controller.kind !== 'StatefulSet' ? evictUngated(group.errands, live, 1) : [];
 }
 
 /**
  * The move's original. A StatefulSet's pod is found by name, so that a pod recreated after a crash of the client
  * counts too.
  */
-function oldOf({ controller }: Group, podMove: PodMove, live: readonly Pod[]): Pod | undefined {
-  const isSet = controller.kind === 'StatefulSet';
-  return live.find((pod) => (isSet ? pod.metadata?.name === podMove.name : uidOf(pod) === podMove.uid));
+function originalOf({ controller }: Group, podMove: PodMove, live: readonly Pod[]): Pod | undefined {
+  const isStatefulSet = controller.kind === 'StatefulSet';
+  return live.find((pod) =>
+    isStatefulSet ? pod.metadata?.name === podMove.name : uidOf(pod) === podMove.uid,
+  );
 }
 
 /** The move that returns a pod to its source node after it failed to start on the target. */
@@ -67,7 +71,7 @@ function undo(group: Group, observed: Observed): Next {
     const next = undoMove(group, podMove, live, observed);
     if (!next.isDone) return next;
   }
-  return released(live);
+  return releaseGated(live);
 }
 
 function undoMove(
@@ -76,38 +80,40 @@ function undoMove(
   live: readonly Pod[],
   { replicas, isQuiet }: Observed,
 ): Next {
-  const copy = live.find((pod) => moveOf(pod) === podMove.id);
-  if (copy !== undefined)
-    return isReady(copy) ? DONE : { isDone: false, steps: [{ do: 'evict', pod: copy }] };
-  const home = returnMove(podMove);
-  const returned = live.find((pod) => moveOf(pod) === home.id);
-  if (returned !== undefined) return isReady(returned) || fatalReason(returned) || isQuiet ? DONE : WAIT;
-  const old = oldOf(group, podMove, live);
-  if (old !== undefined && !isGated(old)) return DONE;
-  const next = old ?? live.find(isGated);
-  if (next !== undefined) return { isDone: false, steps: [{ do: 'steer', pod: next, errand: home }] };
+  const successor = live.find((pod) => moveOf(pod) === podMove.id);
+  if (successor !== undefined)
+    return isReady(successor) ? DONE : { isDone: false, steps: [{ do: 'evict', pod: successor }] };
+  const moveBack = returnMove(podMove);
+  const describeReturnedPods = live.find((pod) => moveOf(pod) === moveBack.id);
+  if (describeReturnedPods !== undefined)
+    return isReady(describeReturnedPods) || fatalReason(describeReturnedPods) || isQuiet ? DONE : WAIT;
+  const original = originalOf(group, podMove, live);
+  if (original !== undefined && !isGated(original)) return DONE;
+  const gatedSuccessor = original ?? live.find(isGated);
+  if (gatedSuccessor !== undefined)
+    return { isDone: false, steps: [{ do: 'steer', pod: gatedSuccessor, errand: moveBack }] };
   // A full replica count means that the successor bypassed the gate and runs elsewhere.
   return replicas !== undefined && live.length >= replicas ? DONE : WAIT;
 }
 
 /** One log line for each pod that an undo sent back, with its node and readiness. */
-export function returned(pods: Iterable<Pod>, groups: readonly Group[]): string[] {
-  const homes = new Map(
+export function describeReturnedPods(pods: Iterable<Pod>, groups: readonly Group[]): string[] {
+  const byReturnId = new Map(
     groups.flatMap(({ way: method, errands: podMoves }) =>
       method === 'recreate' ? podMoves.map((podMove) => [returnMove(podMove).id, podMove] as const) : [],
     ),
   );
-  if (homes.size === 0) return [];
+  if (byReturnId.size === 0) return [];
   return [...pods].flatMap((pod) => {
-    const podMove = homes.get(moveOf(pod) ?? '');
+    const podMove = byReturnId.get(moveOf(pod) ?? '');
     if (podMove === undefined) return [];
     const { metadata, spec } = pod;
     const name = `${metadata?.namespace}/${metadata?.name}`;
     const place = spec?.nodeName === podMove.from ? `back on ${podMove.from}` : `on ${spec?.nodeName}`;
     const where = spec?.nodeName === undefined ? 'nowhere' : place;
     const why = fatalReason(pod) ?? unschedulable(pod);
-    const how = isReady(pod) ? '' : `, and not Ready${why === undefined ? '' : `: ${why}`}`;
-    return [`${name} did not become Ready on ${podMove.to}, and is ${where}${how}`];
+    const readiness = isReady(pod) ? '' : `, and not Ready${why === undefined ? '' : `: ${why}`}`;
+    return [`${name} did not become Ready on ${podMove.to}, and is ${where}${readiness}`];
   });
 }
 

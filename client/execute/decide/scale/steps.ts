@@ -1,3 +1,13 @@
+/**
+ * Moves a Deployment's pods by a temporary scale-up.
+ *
+ * 1. `arrive`: add one replica for each pod to move. The new pods start with a scheduling gate, and each is
+ *    steered (sent to its target node and ungated).
+ * 2. `leave`: evict the originals, and remove the extra replicas again.
+ *
+ * `undo` removes the replacements instead of the originals. Each call returns only the next steps; the control
+ * loop performs them and calls again. `replicas` always includes the run's `extra` replicas.
+ */
 import type { Pod } from 'kubernetes-types/core/v1';
 import { copiesOf } from '../../observe/copies.ts';
 import { isGated, isLive, isReady, uidOf } from '../../observe/pods.ts';
@@ -6,136 +16,153 @@ import { hasLowestCost } from '../adopt/steps.ts';
 import { DONE, type Next, type Observed, type Stage, type Step, WAIT } from '../step.ts';
 import { evictUngated } from '../ungated.ts';
 
-/**
- * Moves by a temporary scale-up: the replacements start first, then the originals go. An undo removes the
- * replacements instead.
- */
 export function scale(group: Group, stage: Stage, observed: Observed): Next {
+  const { errands: podMoves } = group;
   const live = observed.pods.filter(isLive);
-  const copies = copiesOf(group, live);
-  if (stage === 'arrive') return arrive(group, observed, live, copies);
+  const replacements = copiesOf(group, live);
+  if (stage === 'arrive') return startReplacements(podMoves, observed, live, replacements);
   if (stage === 'leave') {
-    const old = new Set(group.errands.map(({ uid }) => uid));
-    const open = group.errands.filter(({ id }) => !copies.has(id));
-    const left = live.filter((pod) => old.has(uidOf(pod)));
-    // The replica count was reset, and the ReplicaSet has deleted pods of its own choice.
-    if (observed.extra < left.length) return { isDone: false, steps: [{ do: 'scale', extra: left.length }] };
-    return leave(group, observed, live, left, open);
+    const originalUids = new Set(podMoves.map(({ uid }) => uid));
+    const unreplaced = podMoves.filter(({ id }) => !replacements.has(id));
+    const originals = live.filter((pod) => originalUids.has(uidOf(pod)));
+    // The replica count was reset, and the ReplicaSet has deleted pods of its own choice. Scale up again.
+    if (observed.extra < originals.length)
+      return { isDone: false, steps: [{ do: 'scale', extra: originals.length }] };
+    return evictAndScaleDown(podMoves, observed, live, originals, unreplaced);
   }
-  const left = undoneCopies(group, observed, live, copies);
-  return observed.isBlocked && left.length > 0
-    ? shrink(observed, live, left)
-    : leave(group, observed, live, left);
+  const toRemove = replacementsToUndo(podMoves, observed, live, replacements);
+  return observed.isBlocked && toRemove.length > 0
+    ? scaleDownByDeletionCost(observed, live, toRemove)
+    : evictAndScaleDown(podMoves, observed, live, toRemove);
 }
 
 /**
- * Adds one replica for each original, and steers the gated pods that result. The successor of an original that is
- * already gone serves as its replacement.
+ * Adds one replica for each original, and steers the gated pods that result. If an original is already gone,
+ * the pod that the ReplicaSet creates for it serves as its replacement.
  */
-function arrive(
-  { errands: podMoves }: Group,
-  { replicas = 0, extra, isDisturbed }: Observed,
+function startReplacements(
+  podMoves: readonly PodMove[],
+  { replicas = 0, extra, isDisturbed: wasJustReset }: Observed,
   live: readonly Pod[],
-  copies: ReadonlyMap<string, Pod>,
+  replacements: ReadonlyMap<string, Pod>,
 ): Next {
-  const there = new Set(live.map(uidOf));
-  const due = podMoves.filter(({ uid }) => there.has(uid));
-  if (extra < due.length) return { isDone: false, steps: [{ do: 'scale', extra: due.length }] };
-  const isOpen = ({ id }: PodMove) => !copies.has(id);
-  const missing = due.filter(isOpen);
-  const steps = steerOrRelease(live.filter(isGated), [...new Set([...missing, ...podMoves.filter(isOpen)])]);
+  const liveUids = new Set(live.map(uidOf));
+  const withOriginal = podMoves.filter(({ uid }) => liveUids.has(uid));
+  if (extra < withOriginal.length)
+    return { isDone: false, steps: [{ do: 'scale', extra: withOriginal.length }] };
+  const isUnreplaced = ({ id }: PodMove) => !replacements.has(id);
+  const missing = withOriginal.filter(isUnreplaced);
+  // Moves whose original still runs get the first gated pods.
+  const unreplaced = [...new Set([...missing, ...podMoves.filter(isUnreplaced)])];
+  const steps = steerOrRelease(live.filter(isGated), unreplaced);
   if (steps.length > 0) return { isDone: false, steps };
-  if (missing.length > 0 && (isDisturbed || live.length !== replicas)) return WAIT;
-  // After a scale-down by the owner, there may be no pod to evict.
-  const ungated = evictUngated(podMoves, live, missing.length);
-  if (ungated.length > 0) return { isDone: false, steps: ungated };
-  return [...copies.values()].every(isReady) ? DONE : WAIT;
+  // The ReplicaSet may still be creating or deleting pods.
+  if (missing.length > 0 && (wasJustReset || live.length !== replicas)) return WAIT;
+  // All pods exist, so the missing replacements bypassed the gate. If the owner has scaled down, there may
+  // be no such pod to evict.
+  const evictions = evictUngated(podMoves, live, missing.length);
+  if (evictions.length > 0) return { isDone: false, steps: evictions };
+  return [...replacements.values()].every(isReady) ? DONE : WAIT;
 }
 
-/** Steers gated pods to the targets of the moves that lack a replacement, and releases the rest. */
-function steerOrRelease(gated: readonly Pod[], open: readonly PodMove[]): Step[] {
+/** Steers gated pods to the targets of the moves that lack a replacement, and ungates the rest. */
+function steerOrRelease(gated: readonly Pod[], unreplaced: readonly PodMove[]): Step[] {
   return gated.map((pod, i) =>
-    i < open.length ? { do: 'steer', pod, errand: open[i] } : { do: 'release', pod },
+    i < unreplaced.length ? { do: 'steer', pod, errand: unreplaced[i] } : { do: 'release', pod },
   );
 }
 
 /**
- * Evicts pods and removes one extra replica for each. The ReplicaSet replaces an evicted pod with a gated one, and on
- * a scale-down deletes pods without a node first. So the scale-down waits for that gated pod; any earlier, it could
- * delete a running pod.
- * @param left the pods that have yet to go
- * @param open moves whose replacement was deleted; the next gated pod takes its place
+ * Evicts pods and removes one extra replica for each. The ReplicaSet replaces an evicted pod with a gated
+ * successor, and on a scale-down deletes pods without a node first. So the scale-down waits for that
+ * successor; any earlier, it could delete a running pod.
+ * @param toRemove the pods that have yet to be evicted
+ * @param unreplaced moves whose replacement was deleted; the next gated pod takes its place
  */
-function leave(
-  { errands: podMoves }: Group,
-  { replicas = 0, extra, isMarked, isDisturbed, isBlocked, isQuiet }: Observed,
+function evictAndScaleDown(
+  podMoves: readonly PodMove[],
+  { replicas = 0, extra, isMarked: hasSurgeMark, isDisturbed: wasJustReset, isBlocked, isQuiet }: Observed,
   live: readonly Pod[],
-  left: readonly Pod[],
-  open: readonly PodMove[] = [],
+  toRemove: readonly Pod[],
+  unreplaced: readonly PodMove[] = [],
 ): Next {
   const gated = live.filter(isGated);
-  const spare = extra - left.length;
-  // Gated pods beyond those that the scale-down will delete belong to the owner, and are released.
-  const surplus = Math.max(0, spare) + Math.max(0, live.length - replicas);
-  const released = steerOrRelease(gated.slice(surplus), open);
-  if (spare > 0) {
-    const isMade = live.length >= replicas;
-    // A successor that bypassed the gate is already running, and the scale-down could delete any pod in its place.
-    const lacking = spare - gated.length;
-    if (isMade && lacking > 0 && !isBlocked && live.every((pod) => isReady(pod) || isGated(pod))) {
-      const ungated = evictUngated(podMoves, live, lacking);
-      if (ungated.length > 0) return { isDone: false, steps: ungated };
+  // Extra replicas whose pod is already evicted.
+  const unneeded = extra - toRemove.length;
+  // Gated pods beyond those that the scale-down will delete belong to the owner, and are ungated.
+  const surplus = Math.max(0, unneeded) + Math.max(0, live.length - replicas);
+  const ungating = steerOrRelease(gated.slice(surplus), unreplaced);
+
+  if (unneeded > 0) {
+    const allPodsExist = live.length >= replicas;
+    const missingSuccessors = unneeded - gated.length;
+    // A successor that bypassed the gate is already running, and the scale-down could delete any pod in its
+    // place. Evicting it yields a gated one.
+    const isStable = live.every((pod) => isReady(pod) || isGated(pod));
+    if (allPodsExist && missingSuccessors > 0 && !isBlocked && isStable) {
+      const evictions = evictUngated(podMoves, live, missingSuccessors);
+      if (evictions.length > 0) return { isDone: false, steps: evictions };
     }
     // A full quota may prevent the successor, so a quiet period also ends the wait.
-    const isSeen = (lacking <= 0 && isMade) || isQuiet;
-    return isSeen ? { isDone: false, steps: [{ do: 'scale', extra: left.length }, ...released] } : WAIT;
+    const mayScaleDown = (missingSuccessors <= 0 && allPodsExist) || isQuiet;
+    return mayScaleDown
+      ? { isDone: false, steps: [{ do: 'scale', extra: toRemove.length }, ...ungating] }
+      : WAIT;
   }
-  if (left.length === 0) {
-    const steps: Step[] = isMarked ? [{ do: 'scale', extra: 0 }, ...released] : released;
+
+  if (toRemove.length === 0) {
+    // Scaling to no extra replicas also removes the run's annotation from the Deployment.
+    const steps: Step[] = hasSurgeMark ? [{ do: 'scale', extra: 0 }, ...ungating] : ungating;
     return steps.length === 0 ? DONE : { isDone: false, steps };
   }
-  // After a scale-down by the owner, the ReplicaSet deletes its pods before we evict any.
-  if (isDisturbed || live.length - gated.length > replicas) return { isDone: false, steps: released };
-  // The owner's replica count always stays Ready.
-  const room = live.filter(isReady).length - (replicas - extra);
-  const unready = left.filter((pod) => !isReady(pod));
-  const ready = left.filter(isReady).slice(0, Math.max(0, room));
-  const evicted = [...unready, ...ready].map((pod): Step => ({ do: 'evict', pod }));
-  return { isDone: false, steps: [...released, ...evicted] };
+
+  // After a scale-down by the owner, the ReplicaSet must delete its pods before the run evicts any.
+  if (wasJustReset || live.length - gated.length > replicas) return { isDone: false, steps: ungating };
+  // As many pods as the owner wants must stay Ready.
+  const spareReady = live.filter(isReady).length - (replicas - extra);
+  const unready = toRemove.filter((pod) => !isReady(pod));
+  const ready = toRemove.filter(isReady).slice(0, Math.max(0, spareReady));
+  const evictions = [...unready, ...ready].map((pod): Step => ({ do: 'evict', pod }));
+  return { isDone: false, steps: [...ungating, ...evictions] };
 }
 
 /**
- * The replacements that an undo removes. It keeps those needed for the owner's replica count, because originals have
- * already gone or the owner has scaled up.
+ * The replacements that an undo removes. It keeps those needed for the owner's replica count, because
+ * originals have already gone or the owner has scaled up.
  */
-function undoneCopies(
-  { errands: podMoves }: Group,
+function replacementsToUndo(
+  podMoves: readonly PodMove[],
   { replicas = 0, extra }: Observed,
   live: readonly Pod[],
-  copies: ReadonlyMap<string, Pod>,
+  replacements: ReadonlyMap<string, Pod>,
 ): Pod[] {
-  const there = new Set(live.map(uidOf));
-  const own = new Set(copies.values());
-  const others = live.filter((pod) => !own.has(pod) && !isGated(pod)).length;
-  const needed = Math.max(0, replicas - extra - others);
-  const useful = podMoves
-    .filter(({ id }) => copies.has(id) && isReady(copies.get(id) as Pod))
-    .sort((a, b) => Number(there.has(a.uid)) - Number(there.has(b.uid)))
+  const liveUids = new Set(live.map(uidOf));
+  const replacementPods = new Set(replacements.values());
+  const otherPods = live.filter((pod) => !replacementPods.has(pod) && !isGated(pod)).length;
+  const needed = Math.max(0, replicas - extra - otherPods);
+  // Replacements whose original is gone are kept first.
+  const keptMoves = podMoves
+    .filter(({ id }) => replacements.has(id) && isReady(replacements.get(id) as Pod))
+    .sort((a, b) => Number(liveUids.has(a.uid)) - Number(liveUids.has(b.uid)))
     .slice(0, needed);
-  const kept = new Set(useful.map(({ id }) => copies.get(id)));
-  return [...own].filter((pod) => !kept.has(pod));
+  const kept = new Set(keptMoves.map(({ id }) => replacements.get(id)));
+  return [...replacementPods].filter((pod) => !kept.has(pod));
 }
 
 /**
- * Removes our extra replicas when a disruption budget allows no eviction: they get the lowest deletion cost, and the
- * Deployment scales down. This waits until the ReplicaSet has seen the cost and the other pods are Ready, because
- * readiness outranks cost.
+ * Removes pods when a disruption budget allows no eviction: they get the lowest deletion cost (`cheapen`),
+ * and the Deployment scales down. This waits until the ReplicaSet has seen the cost and the other pods are
+ * Ready, because a ReplicaSet deletes unready pods first whatever their cost.
  */
-function shrink({ extra, isQuiet }: Observed, live: readonly Pod[], left: readonly Pod[]): Next {
-  const unmarked = left.filter((pod) => !hasLowestCost(pod));
+function scaleDownByDeletionCost(
+  { extra, isQuiet }: Observed,
+  live: readonly Pod[],
+  toRemove: readonly Pod[],
+): Next {
+  const unmarked = toRemove.filter((pod) => !hasLowestCost(pod));
   if (unmarked.length > 0)
     return { isDone: false, steps: unmarked.map((pod) => ({ do: 'cheapen', pod, isCheap: true })) };
-  const isSure = live.every((pod) => isReady(pod) || left.includes(pod));
-  if (extra < left.length || !isQuiet || !isSure) return WAIT;
-  return { isDone: false, steps: [{ do: 'scale', extra: extra - left.length }] };
+  const othersAreReady = live.every((pod) => isReady(pod) || toRemove.includes(pod));
+  if (extra < toRemove.length || !isQuiet || !othersAreReady) return WAIT;
+  return { isDone: false, steps: [{ do: 'scale', extra: extra - toRemove.length }] };
 }

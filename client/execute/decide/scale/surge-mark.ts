@@ -15,11 +15,11 @@ export interface SurgeMark {
 }
 
 export function surgeOf({ metadata, spec }: Deployment): SurgeMark | undefined {
-  const found = /^(\S+)\/(\d+) (\d+)\+(\d+)$/.exec(metadata?.annotations?.[SURGE] ?? '');
-  if (found === null) return undefined;
-  const [wanted, extra] = [Number(found[3]), Number(found[4])];
-  const isOurs = (spec?.replicas ?? 1) === wanted + extra;
-  return { run: found[1], epoch: Number(found[2]), extra: isOurs ? extra : 0 };
+  const match = /^(\S+)\/(\d+) (\d+)\+(\d+)$/.exec(metadata?.annotations?.[SURGE] ?? '');
+  if (match === null) return undefined;
+  const [wanted, extra] = [Number(match[3]), Number(match[4])];
+  const isUnchanged = (spec?.replicas ?? 1) === wanted + extra;
+  return { run: match[1], epoch: Number(match[2]), extra: isUnchanged ? extra : 0 };
 }
 
 /**
@@ -30,15 +30,15 @@ export function surgePatch(deployment: Deployment, mark: SurgeMark): PatchOperat
   const { metadata, spec } = deployment;
   const replicas = spec?.replicas ?? 1;
   const wanted = replicas - (surgeOf(deployment)?.extra ?? 0);
-  const text = metadata?.annotations?.[SURGE];
+  const current = metadata?.annotations?.[SURGE];
   const path = annotationPath(SURGE);
   const value = `${mark.run}/${mark.epoch} ${wanted}+${mark.extra}`;
   const tests: PatchOperation[] = [
     { op: 'test', path: '/metadata/uid', value: metadata?.uid },
     { op: 'test', path: '/spec/replicas', value: replicas },
-    ...(text === undefined ? [] : [{ op: 'test' as const, path, value: text }]),
+    ...(current === undefined ? [] : [{ op: 'test' as const, path, value: current }]),
   ];
-  const unmarked: PatchOperation[] = text === undefined ? [] : [{ op: 'remove', path }];
+  const unmarked: PatchOperation[] = current === undefined ? [] : [{ op: 'remove', path }];
   const marked = mark.extra === 0 ? unmarked : annotate(metadata, SURGE, value);
   return [...tests, { op: 'replace', path: '/spec/replicas', value: wanted + mark.extra }, ...marked];
 }

@@ -1,3 +1,4 @@
+/** Builds the input of a plan repair from the journal and the current cluster. */
 import { CORDONED } from '../../../src/kubernetes/pins/annotations.ts';
 import { withoutPlaceholders } from '../../../src/model/options/placeholders.ts';
 import type { Options } from '../../../src/model/options.ts';
@@ -24,9 +25,9 @@ export interface Blocker {
 }
 
 /** The cluster as a repair sees it. Whatever the approval does not cover is pinned or unschedulable. */
-export interface Situation {
+export interface RepairInput {
   readonly snapshot: Snapshot;
-  /** Computed on first use. */
+  /** The placement at the start of the run, computed on first use. */
   readonly start: () => RunStart;
   readonly options: Options;
   readonly approval: Approval;
@@ -35,28 +36,29 @@ export interface Situation {
   /** Nodes that are still to be emptied. */
   readonly drain: readonly string[];
   readonly blockers: ReadonlyMap<string, Blocker>;
-  /** By pod. */
+  /** Why pods cannot move, by `namespace/name`. */
   readonly pinned: ReadonlyMap<string, Blocker>;
   /** Jobs, rollouts or terminating pods may yet free capacity. */
   readonly isSettling: boolean;
   readonly movesLeft: number;
 }
 
+/** Pin reasons that end without intervention. */
 const TEMPORARY: ReadonlySet<string> = new Set(['job', 'rollout-under-way', 'not-ready']);
 
-export function situationOf(
+export function repairInputOf(
   state: ClusterState,
   runSpec: RunSpec,
   { slot, moved = 0, opened = {} }: Pick<Progress, 'slot' | 'moved' | 'opened'>,
   capabilities: Capabilities,
-): Situation {
+): RepairInput {
   const { slots, deferred = [], options, network = {}, sourceNodes = [] } = runSpec;
   const approval = approvalOf(runSpec);
-  const real = (node: string) => (Object.hasOwn(opened, node) && opened[node]) || node;
-  const withRealNames = (move: Move) => ({ ...move, from: real(move.from), to: real(move.to) });
-  const completed = (snapshot: Snapshot) =>
+  const realName = (node: string) => (Object.hasOwn(opened, node) && opened[node]) || node;
+  const withRealNames = (move: Move) => ({ ...move, from: realName(move.from), to: realName(move.to) });
+  const prepared = (snapshot: Snapshot) =>
     withoutPlaceholders(withNetwork(snapshot, network), options.ignorePriorityBelow);
-  const current = completed(state.snapshot);
+  const current = prepared(state.snapshot);
   const finished = [...movesOf(slots.slice(0, slot)), ...(slots[slot]?.moves.slice(0, moved) ?? [])];
   const rest = [...slots.slice(slot), ...deferred].map(({ moves }, i) => ({
     moves: moves.slice(i === 0 ? moved : 0).map(withRealNames),
@@ -69,40 +71,43 @@ export function situationOf(
       .all('Namespace')
       .flatMap(({ metadata }) => (metadata?.deletionTimestamp ? [metadata.name] : [])),
   );
-  const restriction = restrictions(state, approval, intent, capabilities);
+  const pinReason = pinReasons(state, approval, intent, capabilities);
   const restricted = pinReplicas(current, (workload, replica) =>
-    terminating.has(workload.namespace) ? 'its namespace is being deleted' : restriction(workload, replica),
+    terminating.has(workload.namespace) ? 'its namespace is being deleted' : pinReason(workload, replica),
   );
   const isSettling =
     state.immovable.some(({ reason }) => TEMPORARY.has(reason)) ||
     state.collected.all('Pod').some(({ metadata }) => metadata?.deletionTimestamp !== undefined);
-  // A budget that unready pods have used up recovers with them.
-  const passes = (reason: string) => TEMPORARY.has(reason) || (reason === 'disruption-budget' && isSettling);
+  // A disruption budget that unready pods have used up recovers when they do.
+  const isTemporaryReason = (reason: string) =>
+    TEMPORARY.has(reason) || (reason === 'disruption-budget' && isSettling);
   const pinned = new Map<string, Blocker>();
   const blockers = nodeBlockers(state, approval, drain);
   const reasons = Map.groupBy(state.immovable, ({ workload }) => workload);
   for (const each of restricted.workloads) {
     const workload = workloadKey(each);
     for (const { name, node, movableReason } of replicasOf(each).filter(({ movable }) => !movable)) {
-      const own = (reasons.get(workload) ?? []).filter(({ replicas }) => replicas?.includes(name) ?? true);
-      const temporary = own.find(({ reason }) => passes(reason));
+      const podReasons = (reasons.get(workload) ?? []).filter(
+        ({ replicas }) => replicas?.includes(name) ?? true,
+      );
+      const temporary = podReasons.find(({ reason }) => isTemporaryReason(reason));
       const key = podKey({ workload, replica: name });
       const isJob = controllerOf(podsByName(state.collected).get(key) ?? {})?.kind === 'Job';
       const blocker = {
-        why: `${key} cannot move: ${(temporary ?? own[0])?.message ?? movableReason}`,
+        why: `${key} cannot move: ${(temporary ?? podReasons[0])?.message ?? movableReason}`,
         isTemporary: isJob || terminating.has(each.namespace) || temporary !== undefined,
       };
       pinned.set(key, blocker);
       if (drain.includes(node) && blockers.get(node)?.isTemporary !== false) blockers.set(node, blocker);
     }
   }
-  const nodes = usableNodes(current, approval, real);
+  const nodes = usableNodes(current, approval, realName);
   let start: RunStart | undefined;
   const rewound = () => {
     const existing = new Set(nodes.map(({ name }) => name));
     const removed = sourceNodes.filter(({ name }) => !existing.has(name));
-    const whole = completed({ ...state.snapshot, nodes: [...nodes, ...removed] });
-    return rewind(whole, finished.map(withRealNames), movesOf(intent));
+    const withRemoved = prepared({ ...state.snapshot, nodes: [...nodes, ...removed] });
+    return rewind(withRemoved, finished.map(withRealNames), movesOf(intent));
   };
   return {
     snapshot: { ...restricted, nodes },
@@ -118,7 +123,8 @@ export function situationOf(
   };
 }
 
-function restrictions(
+/** Returns a function that says why the run may not move a replica, if it may not. */
+function pinReasons(
   state: ClusterState,
   { namespaces, limits, adopt }: Approval,
   intent: readonly RunSlot[],
@@ -162,21 +168,26 @@ function nodeBlockers(
   return blockers;
 }
 
+/**
+ * The existing and the approved new nodes, with their prices. Nodes that the run may not use are
+ * unschedulable.
+ */
 function usableNodes(
   snapshot: Snapshot,
   { open = [], targets, limits, saving }: Approval,
-  real: (node: string) => string,
+  realName: (node: string) => string,
 ): Node[] {
   const usable = occupiedNodes(snapshot)
-    .union(new Set(targets.map(real)))
+    .union(new Set(targets.map(realName)))
     .difference(new Set(limits?.exclude?.nodes));
-  const prices = new Map(open.map(({ name, pricePerHour }) => [real(name), pricePerHour]));
+  const prices = new Map(open.map(({ name, pricePerHour }) => [realName(name), pricePerHour]));
   const existing = new Set(snapshot.nodes.map(({ name }) => name));
-  const future = open.filter(({ name }) => real(name) === name && !existing.has(name));
+  const future = open.filter(({ name }) => realName(name) === name && !existing.has(name));
   const isPriced = saving?.prices !== undefined;
   return [...snapshot.nodes, ...future].map((node) => ({
     ...node,
-    // Without the plan's prices a repair counts nodes. This stand-in is never reported.
+    // Without the plan's prices, every node costs 1, so that a repair counts nodes. This price is never
+    // reported.
     pricePerHour: (isPriced ? (prices.get(node.name) ?? node.pricePerHour) : undefined) ?? '1',
     ...(!usable.has(node.name) && { unschedulable: true }),
   }));

@@ -5,11 +5,11 @@ import { MINIMUM_SAVING, NOWHERE, type Reason, SAVING } from './explanation.ts';
 import type { Reasons } from './find-reasons.ts';
 import { liftRule } from './lift-rules.ts';
 
-/** Reasons in the public format, each with its message. */
-export function inWords(question: PlanRequest, demand: Demand, found: Reasons): Reason[] {
+/** Converts the reasons that were found to the public format, each with its message. */
+export function inWords(request: PlanRequest, demand: Demand, found: Reasons): Reason[] {
   const subject = demand.kind === 'empty' ? demand.nodes.join(', ') : demand.workload;
   if (found.isHopeless) {
-    const others = question.snapshot.nodes.length - (demand.kind === 'empty' ? demand.nodes.length : 1);
+    const others = request.snapshot.nodes.length - (demand.kind === 'empty' ? demand.nodes.length : 1);
     const message = others > 0 ? 'relaxing constraints does not help' : 'there is no other node';
     return [{ rule: NOWHERE, subject, message }];
   }
@@ -20,19 +20,19 @@ export function inWords(question: PlanRequest, demand: Demand, found: Reasons): 
   const reasons = found.obstacles.map((obstacle, at): Reason => {
     const rule = liftRule(obstacle.rule);
     const amount = found.amounts[at];
-    const replicas = rule.replicas?.(question, obstacle.subject);
+    const replicas = rule.replicas?.(request, obstacle.subject);
     return {
       rule: obstacle.rule,
       subject: obstacle.subject,
       ...(replicas && { replicas }),
       ...(amount && { amount }),
-      message: rule.words(question, obstacle.subject) + (amount ? shortfallText(amount) : ''),
+      message: rule.words(request, obstacle.subject) + (amount ? shortfallText(amount) : ''),
     };
   });
   if (!found.saving) return reasons;
   const { cause, ...amount } = found.saving;
   const message =
-    savingText(question, demand, found) + (cause && !amount.value.startsWith('-') ? `: ${cause}` : '');
+    savingText(request, demand, found) + (cause && !amount.value.startsWith('-') ? `: ${cause}` : '');
   return [...reasons, { rule: SAVING, subject, amount, message }];
 }
 
@@ -44,8 +44,8 @@ function shortfallText({ value, unit, least, nodes = [] }: NonNullable<Reason['a
 function savingText({ snapshot }: PlanRequest, demand: Demand, { saving, obstacles }: Reasons): string {
   const { value, unit } = saving ?? { value: '0', unit: '' };
   const isMoney = /^[A-Z]{3}$/.test(unit);
-  const [doing, it] = demand.kind === 'empty' ? ['emptying', 'it'] : ['moving', 'it'];
-  const even = obstacles.length > 0 ? 'even without these constraints, ' : '';
+  const [action, it] = demand.kind === 'empty' ? ['emptying', 'it'] : ['moving', 'it'];
+  const prefix = obstacles.length > 0 ? 'even without these constraints, ' : '';
   const unknown =
     demand.kind === 'empty' &&
     demand.nodes.every(
@@ -54,8 +54,8 @@ function savingText({ snapshot }: PlanRequest, demand: Demand, { saving, obstacl
       ? 'its price is unknown, and '
       : '';
   if (value.startsWith('-'))
-    return `${even}a better plan includes this change, so the current plan is not optimal`;
-  if (value === '0') return `${even}${unknown}${doing} ${it} saves no more than it costs`;
-  const most = saving?.least ? '' : 'at most ';
-  return `${even}${unknown}${doing} ${it} costs ${most}${isMoney ? `${value} ${unit} per hour` : counted(value, unit)} more than it saves`;
+    return `${prefix}a better plan includes this change, so the current plan is not optimal`;
+  if (value === '0') return `${prefix}${unknown}${action} ${it} saves no more than it costs`;
+  const atMost = saving?.least ? '' : 'at most ';
+  return `${prefix}${unknown}${action} ${it} costs ${atMost}${isMoney ? `${value} ${unit} per hour` : counted(value, unit)} more than it saves`;
 }

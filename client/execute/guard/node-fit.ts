@@ -1,3 +1,7 @@
+/**
+ * A subset of the scheduler's filters, for one live pod and node: node state, taints, selectors, capacity and
+ * host ports.
+ */
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { NO_AMOUNTS, ONE, plus } from '../../../src/kubernetes/input/amounts.ts';
 import type { Known } from '../../../src/kubernetes/input/kinds.ts';
@@ -24,17 +28,18 @@ export interface Obstacle {
  * @returns undefined when the pod fits
  */
 export function obstacleFor(pod: Pod, node: Node, others: readonly Pod[]): Obstacle | undefined {
-  const [own] = podsOf(pod);
-  const there = nodeOf(node);
-  const why = nodeObstacle(there) ?? selectionObstacle(own, there);
+  const [candidate] = podsOf(pod);
+  const target = nodeOf(node);
+  const why = nodeObstacle(target) ?? selectionObstacle(candidate, target);
   if (why !== undefined) return { why, isPassing: false };
   const present = others.filter((other) => other.metadata?.uid !== pod.metadata?.uid).flatMap(podsOf);
-  const taken = capacityObstacle(own, there, present) ?? portObstacle(own, present);
-  if (taken === undefined) return undefined;
+  const conflict = capacityObstacle(candidate, target, present) ?? portObstacle(candidate, present);
+  if (conflict === undefined) return undefined;
   const staying = present.filter(({ isTerminating }) => !isTerminating);
   return {
-    why: taken,
-    isPassing: (capacityObstacle(own, there, staying) ?? portObstacle(own, staying)) === undefined,
+    why: conflict,
+    isPassing:
+      (capacityObstacle(candidate, target, staying) ?? portObstacle(candidate, staying)) === undefined,
   };
 }
 
@@ -60,16 +65,16 @@ function selectionObstacle({ demands }: ClusterPod, node: ClusterNode): string |
     return `has the taint ${taint.key}:${taint.effect}, which the pod does not tolerate`;
   const label = [...demands.nodeSelector].find(([key, value]) => node.labels.get(key) !== value);
   if (label !== undefined) return `lacks the label ${label.join('=')}, which the pod's nodeSelector requires`;
-  const isChosen = demands.terms === undefined || matchesAnyTerm(demands.terms, node);
-  return isChosen ? undefined : "does not match the pod's node affinity";
+  const matchesAffinity = demands.terms === undefined || matchesAnyTerm(demands.terms, node);
+  return matchesAffinity ? undefined : "does not match the pod's node affinity";
 }
 
 function capacityObstacle(
-  own: ClusterPod,
+  candidate: ClusterPod,
   node: ClusterNode,
   others: readonly ClusterPod[],
 ): string | undefined {
-  const wanted = new Map([...own.requests, ['pods', ONE]]);
+  const wanted = new Map([...candidate.requests, ['pods', ONE]]);
   const used = others.reduce((sum, { requests }) => plus(sum, requests), NO_AMOUNTS);
   const taken = new Map([...used, ['pods', ONE * BigInt(others.length)]]);
   for (const [resource, nano] of wanted) {
@@ -77,12 +82,12 @@ function capacityObstacle(
     const free =
       unitsOf(resource, node.allocatable.get(resource) ?? 0n) - unitsOf(resource, taken.get(resource) ?? 0n);
     if (amount > 0n && amount > free)
-      return `has ${shown(resource, free < 0n ? 0n : free)} free, but the pod requests ${shown(resource, amount)}`;
+      return `has ${amountText(resource, free < 0n ? 0n : free)} free, but the pod requests ${amountText(resource, amount)}`;
   }
   return undefined;
 }
 
-function shown(resource: string, units: bigint): string {
+function amountText(resource: string, units: bigint): string {
   const isBytes = resource === 'memory' || resource.endsWith('storage');
   const amount = isBytes ? `${units / 2n ** 20n}Mi` : formatUnits(resource, units);
   return `${amount} of ${resource}`;
@@ -90,26 +95,29 @@ function shown(resource: string, units: bigint): string {
 
 function portObstacle({ hostPorts }: ClusterPod, others: readonly ClusterPod[]): string | undefined {
   const taken = others.flatMap((other) => other.hostPorts.map(takenPort));
-  const port = hostPorts.map(takenPort).find((own) => taken.some((other) => portsConflict(own, other)));
+  const port = hostPorts
+    .map(takenPort)
+    .find((candidate) => taken.some((other) => portsConflict(candidate, other)));
   return port && `has another pod on host port ${port.hostPort}`;
 }
 
 /** Parsed pods. A watch delivers a new object for every change, so entries never go stale. */
-const pods = new WeakMap<Pod, ClusterPod[]>();
+const parsedPods = new WeakMap<Pod, ClusterPod[]>();
 
-/** @returns none for a pod that has ended */
+/** The parsed pod, or an empty list for a pod that has ended. */
 function podsOf(pod: Pod): ClusterPod[] {
-  const known = pods.get(pod) ?? [readPod(knownAs('Pod', pod), new Warnings())].filter((read) => !!read);
-  pods.set(pod, known);
+  const known =
+    parsedPods.get(pod) ?? [readPod(forReader('Pod', pod), new Warnings())].filter((read) => !!read);
+  parsedPods.set(pod, known);
   return known;
 }
 
 function nodeOf(node: Node): ClusterNode {
-  return readNode(knownAs('Node', node), new Warnings());
+  return readNode(forReader('Node', node), new Warnings());
 }
 
 /** Wraps an object for the snapshot readers. The API server has validated it, so their errors are ignored. */
-function knownAs<T extends Node | Pod>(kind: 'Node' | 'Pod', object: T): Known<T> {
+function forReader<T extends Node | Pod>(kind: 'Node' | 'Pod', object: T): Known<T> {
   const { name = '', namespace = '', uid } = object.metadata ?? {};
   const origin = { title: `${kind} ${name}`, errors: new ErrorList(), faulty: new Set<string>() };
   const key = kind === 'Pod' ? `${namespace}/${name}` : name;

@@ -13,32 +13,32 @@ cd "$RESTOW_CLAIM" && echo $$ > pid && cd - > /dev/null
 sh -c "$RESTOW_COMMAND" > "$RESTOW_CLAIM/output" 2>&1
 echo $? > "$RESTOW_CLAIM/code~" && mv "$RESTOW_CLAIM/code~" "$RESTOW_CLAIM/code"`;
 
-const LOOK_MS = 100;
+const POLL_MS = 100;
 const PREFIX = 'restow-commands-';
 
 export interface Outcome {
   /** `unknown` when the command started and its process died without an exit code. */
   readonly code: number | 'unknown';
-  /** The last line that it printed. */
+  /** The last line that the command printed. */
   readonly last: string;
 }
 
 /** Records the commands that must not run twice, in a temporary folder of this machine. */
-export class Claims {
+export class CommandLog {
   readonly #folder: string;
 
   private constructor(folder: string) {
     this.#folder = folder;
   }
 
-  static begin(): Claims {
-    return new Claims(mkdtempSync(join(tmpdir(), PREFIX)));
+  static begin(): CommandLog {
+    return new CommandLog(mkdtempSync(join(tmpdir(), PREFIX)));
   }
 
   /** @returns undefined when the folder is on another machine, or was deleted */
-  static find(name: string): Claims | undefined {
+  static find(name: string): CommandLog | undefined {
     const folder = join(tmpdir(), basename(name));
-    return name.startsWith(PREFIX) && existsSync(folder) ? new Claims(folder) : undefined;
+    return name.startsWith(PREFIX) && existsSync(folder) ? new CommandLog(folder) : undefined;
   }
 
   get name(): string {
@@ -58,7 +58,7 @@ export class Claims {
     assert: () => void,
   ): Promise<Outcome> {
     const claim = join(this.#folder, encodeURIComponent(key));
-    const text = (name: string) =>
+    const readClaimFile = (name: string) =>
       existsSync(join(claim, name)) ? readFileSync(join(claim, name), 'utf8') : '';
     if (!existsSync(claim)) {
       const env = { ...process.env, ...variables, RESTOW_CLAIM: claim, RESTOW_COMMAND: command };
@@ -66,9 +66,10 @@ export class Claims {
       await new Promise((resolve, reject) => child.once('spawn', resolve).once('error', reject));
       child.unref();
     }
-    const isUnderWay = () => text('code') === '' && (text('pid') === '' || isAlive(Number(text('pid'))));
-    for (; isUnderWay(); await sleep(LOOK_MS)) assert();
-    const code = text('code') === '' ? 'unknown' : Number(text('code'));
+    const isRunning = () =>
+      readClaimFile('code') === '' && (readClaimFile('pid') === '' || isAlive(Number(readClaimFile('pid'))));
+    for (; isRunning(); await sleep(POLL_MS)) assert();
+    const code = readClaimFile('code') === '' ? 'unknown' : Number(readClaimFile('code'));
     const last = this.lastLine(key) ?? '';
     if (code !== 0 && code !== 'unknown') renameSync(claim, `${claim}.failed-${Date.now()}`);
     return { code, last };

@@ -1,3 +1,4 @@
+/** Lifting the options about slots and nodes. */
 import { resolveReserve } from '../../model/options/reserve.ts';
 import { DEFAULT_KEEP_SPREAD, resolveOptions } from '../../model/options.ts';
 import type { PlanRequest } from '../../model/read-question.ts';
@@ -5,12 +6,13 @@ import { byName, countsOf } from '../../model/replicas/placement.ts';
 import { counted } from '../../model/values/counted.ts';
 import type { LiftRule } from '../lift-rule.ts';
 
-/** Lifting the options about slots and nodes. */
-
 type Budget = 'nodesPerSlot' | 'replicasPerSlot' | 'workloadPerSlot';
 
-/** Lifting removes the budget per slot. */
-function budget(rule: string, name: Budget, unit: string, words: string): LiftRule {
+/**
+ * The rule for a budget per slot. Lifting removes the budget.
+ * @param template the message, with N for the budget
+ */
+function budget(rule: string, name: Budget, unit: string, template: string): LiftRule {
   /** The budget as a count. Undefined for a percentage, which differs by workload. */
   const given = ({ snapshot, options }: PlanRequest) => {
     const share = resolveOptions(snapshot, options).budgets?.[name];
@@ -26,18 +28,21 @@ function budget(rule: string, name: Budget, unit: string, words: string): LiftRu
     },
     words({ options }) {
       const share = options.budgets?.[name] ?? 0;
-      return words.replace('N', typeof share === 'number' ? counted(share, unit) : `${share} of the ${unit}`);
+      return template.replace(
+        'N',
+        typeof share === 'number' ? counted(share, unit) : `${share} of the ${unit}`,
+      );
     },
     degrees: {
-      most(question) {
-        const count = given(question);
-        const { movable } = sizes(question);
+      most(request) {
+        const count = given(request);
+        const { movable } = sizes(request);
         return count === undefined ? 0 : Math.max(0, movable - count);
       },
-      at: (_, __, degree) => BigInt(degree),
-      liftBy(question, _, amount) {
-        const { snapshot, options } = question;
-        const count = (given(question) ?? 0) + Number(amount);
+      at: (_, __, index) => BigInt(index),
+      liftBy(request, _, amount) {
+        const { snapshot, options } = request;
+        const count = (given(request) ?? 0) + Number(amount);
         return { snapshot, options: { ...options, budgets: { ...options.budgets, [name]: count } } };
       },
       amount: (_, amount) => ({ value: String(amount), unit }),

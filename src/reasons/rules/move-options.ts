@@ -1,11 +1,10 @@
+/** Lifting the options that limit which and how many replicas move. */
 import { resolveExclusion } from '../../model/options/taking-part.ts';
 import type { PlanRequest } from '../../model/read-question.ts';
 import { byName, countMovable, countReplicas } from '../../model/replicas/placement.ts';
 import { workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
 import type { LiftRule } from '../lift-rule.ts';
-
-/** Lifting the options that limit which and how many replicas move. */
 
 /** Lifting includes the node or workload. */
 export const excluded: LiftRule = {
@@ -41,9 +40,9 @@ export function keptUp({ snapshot, options }: PlanRequest): string[] {
 export const surge: LiftRule = {
   rule: 'surge',
   subjects: keptUp,
-  lift(question, subjects) {
-    const { snapshot, options } = question;
-    const others = keptUp(question).filter((key) => !subjects.has(key));
+  lift(request, subjects) {
+    const { snapshot, options } = request;
+    const others = keptUp(request).filter((key) => !subjects.has(key));
     const workloads = [...(options.exclude?.workloads ?? []), ...others];
     return {
       snapshot,
@@ -53,12 +52,15 @@ export const surge: LiftRule = {
   words: (_, subject) => `${subject} moves only by recreate, and the options allow no downtime`,
 };
 
-/** Lifting removes the limit. */
+/**
+ * The rule for a limit on the whole plan. Lifting removes the limit.
+ * @param template the message, with N for the limit
+ */
 function limit(
   rule: string,
   option: 'maxMoves' | 'maxSlots' | 'maxDowntime',
   unit: string,
-  words: string,
+  template: string,
 ): LiftRule {
   const given = ({ options }: PlanRequest) => options[option] ?? 0;
   return {
@@ -69,13 +71,13 @@ function limit(
       const { [option]: _, ...rest } = options;
       return { snapshot, options: rest };
     },
-    words: (question) => words.replace('N', counted(given(question), unit)),
+    words: (request) => template.replace('N', counted(given(request), unit)),
     degrees: {
-      most(question) {
-        const { movable, down } = countMovable(question.snapshot, mayMove(question));
-        return Math.max(0, (option === 'maxDowntime' ? down : movable) - given(question));
+      most(request) {
+        const { movable, down: recreated } = countMovable(request.snapshot, mayMove(request));
+        return Math.max(0, (option === 'maxDowntime' ? recreated : movable) - given(request));
       },
-      at: (_, __, degree) => BigInt(degree),
+      at: (_, __, index) => BigInt(index),
       liftBy: ({ snapshot, options }, _, amount) => ({
         snapshot,
         options: { ...options, [option]: (options[option] ?? 0) + Number(amount) },
