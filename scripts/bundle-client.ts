@@ -17,7 +17,7 @@ writeFileSync(
 copyFileSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
 copyFileSync(join(root, 'README.md'), join(folder, 'README.md'));
 chmodSync(join(folder, 'kubectl-restow.mjs'), 0o755);
-// kubectl runs this to complete what is typed after `kubectl restow`.
+// kubectl runs this file for shell completion after `kubectl restow`.
 const completion = join(folder, 'kubectl_complete-restow');
 writeFileSync(completion, '#!/bin/sh\nexec kubectl-restow __complete "$@"\n');
 chmodSync(completion, 0o755);

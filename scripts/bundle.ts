@@ -25,9 +25,9 @@ export async function bundle(folder: string, entries: Record<string, string> = {
       },
     },
   });
-  // HiGHS looks for it beside itself.
+  // HiGHS loads its WebAssembly file from the folder of the bundle.
   copyFileSync(join(ROOT, 'node_modules/highs/build/highs.wasm'), join(folder, 'highs.wasm'));
-  // For `restow serve`.
+  // `restow serve` needs the web page.
   await buildAssets();
   cpSync(join(ROOT, 'public'), join(folder, 'public'), { recursive: true });
   cpSync(join(ROOT, 'migrations'), join(folder, 'migrations'), {

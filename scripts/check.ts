@@ -1,4 +1,7 @@
-/** `npm run check`: types, lint and format, and that no generated file is stale. All at once, the failures in full. */
+/**
+ * `npm run check`: checks types, lint and format, and that no generated file is stale. The checks run
+ * concurrently.
+ */
 import { execFile } from 'node:child_process';
 import { cp, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { delimiter, join, relative } from 'node:path';
@@ -27,7 +30,7 @@ async function types(): Promise<void> {
   );
 }
 
-/** Whether drizzle-kit, on a copy of the migrations, finds something left to write. */
+/** Fails if drizzle-kit, run on a copy of the migrations, would generate another one. */
 async function migrations(): Promise<void> {
   const copy = await mkdtemp(join(root, 'node_modules/.migrations-'));
   try {

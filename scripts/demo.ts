@@ -1,4 +1,4 @@
-/** `npm run demo`: a server of its own with an empty database, one question, the answer as a table. */
+/** `npm run demo`: starts a server with an empty database, requests one plan, and prints it as a table. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -15,10 +15,10 @@ const env = {
   WRANGLER_SEND_METRICS: 'false',
   WRANGLER_HIDE_BANNER: 'true',
   CLOUDFLARE_CF_FETCH_ENABLED: 'false',
-  // Or every request is written down beside the database, which is slow and grows for ever.
+  // Otherwise every request is recorded beside the database, which is slow and grows without limit.
   X_LOCAL_OBSERVABILITY: 'false',
   X_LOCAL_EXPLORER: 'false',
-  // Instead of below the home folder.
+  // Keeps wrangler's logs out of the home folder.
   WRANGLER_LOG_PATH: join(root, 'node_modules/.cache/wrangler/logs'),
   WRANGLER_REGISTRY_PATH: join(root, 'node_modules/.cache/wrangler/registry'),
 };
@@ -45,13 +45,13 @@ export interface DevServer {
 export async function startDevServer(options: {
   port: number;
   state: string;
-  /** Another entry than the one in wrangler.toml. */
+  /** An entry module to use instead of the one in wrangler.toml. */
   main?: string;
   /** `on`: requests need a key, as on a deployment. */
   keys?: 'on' | 'off';
-  /** Of one key; as in wrangler.toml unless it is given. */
+  /** The rate limit per key; by default that of wrangler.toml. */
   requestsPerMinute?: number;
-  /** Gets what the server prints, a line for every request and more. Without it only warnings are kept, in the log. */
+  /** Receives the server's output, including a line per request. Without it, the log keeps only warnings. */
   show?: NodeJS.WritableStream;
 }): Promise<DevServer> {
   const { port, state, main, keys = 'off', requestsPerMinute, show } = options;
@@ -72,7 +72,7 @@ export async function startDevServer(options: {
   });
   ended.catch(() => undefined);
   const url = `http://127.0.0.1:${port}`;
-  const isUp = () => Promise.race([answers(`${url}/healthz`, () => dev.log), ended]);
+  const isUp = () => Promise.race([awaitResponse(`${url}/healthz`, () => dev.log), ended]);
   await isUp();
   const crash = async () => {
     process.kill(await dev.runtime(port), 'SIGKILL');
@@ -113,7 +113,10 @@ class Wrangler {
     });
   }
 
-  /** The id of the workerd that runs the Worker. Another one hands on what comes in at `port`, and can't be replaced. */
+  /**
+   * The process id of the workerd that runs the Worker. A second workerd proxies `port`, and cannot be
+   * restarted.
+   */
   async runtime(port: number): Promise<number> {
     const { stdout } = await promisify(execFile)('ps', ['-A', '-o', 'pid=,pgid=,args=']);
     for (const line of stdout.split('\n')) {
@@ -124,7 +127,7 @@ class Wrangler {
     throw new Error('cannot find the workerd process of the Worker');
   }
 
-  /** Asks the group to end, and ends it when it does not within five seconds. */
+  /** Asks the process group to terminate, and kills it after five seconds. */
   async stop(): Promise<void> {
     this.#signal('SIGTERM');
     await Promise.race([this.exit, setTimeout(5000, undefined, { ref: false })]);
@@ -136,7 +139,7 @@ class Wrangler {
     try {
       process.kill(-this.#child.pid, signal);
     } catch {
-      // Nothing of the group is left.
+      // The process group is already gone.
     }
   }
 }
@@ -161,8 +164,11 @@ export async function freePort(): Promise<number> {
   return address.port;
 }
 
-/** When the Worker can't be built, wrangler holds requests back for ever, and says why in its log. */
-async function answers(url: string, log: () => string): Promise<void> {
+/**
+ * Waits until the server responds. If the Worker cannot be built, wrangler blocks requests and only logs the
+ * reason.
+ */
+async function awaitResponse(url: string, log: () => string): Promise<void> {
   const end = performance.now() + 120_000;
   while (performance.now() < end) {
     const response = await fetch(url, { signal: AbortSignal.timeout(10_000) }).catch(() => null);

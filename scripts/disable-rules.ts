@@ -1,6 +1,7 @@
 /**
- * `npm run test:rules`: does any test miss a rule of the checker? On a copy of src/ and test/, each rule in turn finds
- * nothing. Both its micro-tests and the comparison with the second replay must then fail; with all rules they must pass.
+ * `npm run test:rules`: mutation testing of the checker. On a copy of src/ and test/, each rule in turn is
+ * disabled. Both its unit tests and the comparison with the second replay must then fail. With all rules
+ * enabled they must pass.
  */
 import { execFile } from 'node:child_process';
 import { cp, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
@@ -12,9 +13,9 @@ import { RULES, type Rule } from '../src/model/violation.ts';
 const root = join(import.meta.dirname, '..');
 const COMPARISON = 'test/oracle-replay/mutated-plans.test.ts';
 const SUITES = ['test/model/check', COMPARISON];
-/** Copies tested at the same time. */
+/** The number of copies that are tested concurrently. */
 const AT_ONCE = 2;
-/** Without RESTOW_LONG, one rule in so many is tried. */
+/** Without RESTOW_LONG, only every tenth rule is tried. */
 const SAMPLE_EVERY = 10;
 
 interface Counts {
@@ -22,13 +23,13 @@ interface Counts {
   numFailedTests: number;
 }
 
-/** A copy of what the tests need; node_modules is that of the repository. */
+/** Copies the files that the tests need, and links the repository's node_modules. */
 async function copyProject(): Promise<string> {
   const copy = await mkdtemp(join(tmpdir(), 'disable-rules-'));
   for (const folder of ['src', 'test']) await cp(join(root, folder), join(copy, folder), { recursive: true });
   await symlink(join(root, 'node_modules'), join(copy, 'node_modules'));
   await writeFile(join(copy, 'package.json'), '{ "type": "module" }');
-  // Of its own, so that copies tested at once do not share a cache.
+  // Each copy has its own configuration, so that concurrent copies do not share a cache.
   await writeFile(
     join(copy, 'vitest.config.ts'),
     "export default { cacheDir: '.cache', test: { maxWorkers: 1, isolate: false, testTimeout: 180_000 } };",
@@ -36,7 +37,7 @@ async function copyProject(): Promise<string> {
   return copy;
 }
 
-/** Makes the function of a rule find nothing. */
+/** Patches a rule's function to report no violation. */
 async function disable(copy: string, rule: Rule): Promise<void> {
   const file = join(copy, 'src/model/check', `${rule}.ts`);
   const name = rule.replace(/-(.)/g, (_, letter) => letter.toUpperCase());
@@ -49,10 +50,10 @@ async function disable(copy: string, rule: Rule): Promise<void> {
 async function runTests(copy: string, suite: string): Promise<Counts> {
   const report = join(copy, 'report.json');
   await rm(report, { force: true });
-  // Of the slow comparison, which is one file, the first failure is enough.
+  // The comparison is slow, and its first failure is enough.
   const bail = suite === COMPARISON ? ['--bail=1'] : [];
   const args = ['run', suite, '--root', copy, '--reporter=json', `--outputFile=${report}`, ...bail];
-  // vitest exits with an error when tests fail, which is what is wanted here: the report says what happened.
+  // Failing tests are expected here, so the exit code is ignored and the report is read instead.
   await promisify(execFile)(join(root, 'node_modules/.bin/vitest'), args, {
     cwd: copy,
     maxBuffer: 2 ** 26,
@@ -93,7 +94,7 @@ const waiting = RULES.filter((_, index) => process.env['RESTOW_LONG'] || index %
 async function work(): Promise<void> {
   for (let rule = waiting.shift(); rule; rule = waiting.shift()) {
     for (const [i, { numTotalTests, numFailedTests }] of (await countsWithout(rule)).entries()) {
-      // As many tests as before: a file that does not load would be no proof.
+      // The number of tests must be unchanged, because a file that fails to load proves nothing.
       const ok = numFailedTests > 0 && numTotalTests === whole[i].numTotalTests;
       report(ok, `without ${rule}, ${SUITES[i]}: ${numFailedTests} of ${numTotalTests} tests fail`);
     }

@@ -1,6 +1,6 @@
 /**
- * `npm run examples [-- --check]`: writes what is generated in examples/, or only says what is stale. A plan that comes
- * out as it was keeps the solver version that first made it, so that not every change of the solver touches every plan.
+ * `npm run examples [-- --check]`: writes the generated files in examples/, or only lists the stale ones. An
+ * unchanged plan keeps its solver version, so that a solver change does not touch every plan.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

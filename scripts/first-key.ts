@@ -18,7 +18,7 @@ export async function makeFirstKey(tenant: string, where: string[]): Promise<str
   return key;
 }
 
-/** In wrangler's words, without the statement that its error quotes. */
+/** Fails with wrangler's message, without the SQL statement that it quotes. */
 function refuse({ stderr = '' }: { stderr?: string }): never {
   const [, why = 'wrangler failed'] = /\[ERROR\] (.+)/.exec(stripVTControlCharacters(stderr)) ?? [];
   const advice = why.includes('no such table')

@@ -5,7 +5,7 @@ import { createConfig, lint } from '@redocly/openapi-core';
 const config = await createConfig({
   extends: ['recommended-strict'],
   rules: {
-    // Whether the service is well and what it can do is open to anybody, takes nothing, and so can't be asked wrongly.
+    // The health and capability routes need no key and take no input, so they have no 4xx response.
     'operation-4xx-response': 'off',
   },
 });

@@ -6,7 +6,7 @@ import { createApp } from '../src/app.ts';
 
 const file = join(import.meta.dirname, '../openapi/openapi.json');
 
-/** The text of openapi/openapi.json as the routes say it now. */
+/** The text of openapi/openapi.json, generated from the current routes. */
 export function openapiText(kind: 'portable' | 'exact' = 'portable'): string {
   const none = () => {
     throw new Error('this script serves only the OpenAPI document');

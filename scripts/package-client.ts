@@ -39,7 +39,7 @@ To enable shell completion, also link the completion script:
 `,
     platforms: [
       {
-        // The same for every processor. Windows would need a program of its own to start it.
+        // One archive serves all architectures. Windows would need its own launcher.
         selector: { matchExpressions: [{ key: 'os', operator: 'In', values: ['darwin', 'linux'] }] },
         uri: `${values.url.replace(/\/$/, '')}/${archive}`,
         sha256: createHash('sha256')

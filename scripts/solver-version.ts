@@ -1,6 +1,7 @@
 /**
- * `npm run solver-version [-- --check]`: writes src/solver/version.ts, the version of everything that a plan depends on
- * but its question: the package's, and a digest of src/model, src/solver and HiGHS.
+ * `npm run solver-version [-- --check]`: writes src/solver/version.ts. The version covers everything that a
+ * plan depends on apart from its request: the package version, and a digest of src/model, src/solver and
+ * HiGHS.
  */
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -9,7 +10,7 @@ import { join, relative, sep } from 'node:path';
 const ROOT = join(import.meta.dirname, '..');
 const target = 'src/solver/version.ts';
 
-/** The version that the files below a folder laid out as this repository should have. */
+/** Computes the solver version of the repository at `root`. */
 export function solverVersion(root = ROOT): string {
   const hash = createHash('sha256');
   const sources = ['src/model', 'src/solver']

@@ -116,7 +116,7 @@ if (failed > 0) console.log(complaints.slice(-3000), server.log());
 console.log(`${results.length - failed} passed, ${failed} failed`);
 process.exitCode = failed > 0 ? 1 : 0;
 
-/** Tells Alertmanager of an alert, as Prometheus does. */
+/** Posts an alert to Alertmanager, as Prometheus does. */
 async function alert(alertname: string, endsAt?: Date): Promise<void> {
   await ask('POST', `${alerts}/api/v2/alerts`, JSON.stringify([{ labels: { alertname }, endsAt }]));
 }

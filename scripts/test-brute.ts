@@ -17,13 +17,15 @@ import { compareMixed, FIRST_MIXED, FIRST_SPREAD } from '../test/solver/brute-fo
 import { onThreads, range } from './on-threads.ts';
 
 /**
- * Holds the strategies `ilp` and `exact` against brute force: `npm run test:brute [-- FIRST COUNT]`. Without arguments, `ilp`
- * on 2,000 tiny instances for both objectives and another 520 within limits, each in every mode of `latencyIn`, and both on
- * 5,000 with all rules mixed, and 700 each with topology spread, with preferences that weigh something, and broken at the start and to
- * be repaired, and 1,000 with limits of the network, most of them with communication that weighs something, and 1,500 with traffic prices and
- * commitments, one question each, on two threads.
- * These are the counts with RESTOW_LONG; otherwise a tenth of each runs. `-- 70000 2250` takes more with limits of the network.
- * The last line is `N passed, N failed`, counted in instances.
+ * `npm run test:brute [-- FIRST COUNT]`: compares the strategies `ilp` and `exact` with brute force, on two
+ * threads. With RESTOW_LONG it runs these instances, and otherwise a tenth of each:
+ *
+ * - `ilp`: 2,000 tiny ones for both objectives and 520 within limits, each in every mode of `latencyIn`.
+ * - Both strategies: 5,000 with all rules mixed; 700 each with topology spread, with weighted preferences, and
+ *   with violations to repair; 1,000 with network limits, most with weighted communication; and 1,500 with
+ *   traffic prices and commitments.
+ *
+ * `-- 70000 2250` runs more with network limits. The last line is `N passed, N failed`, counted in instances.
  */
 
 const [first, count] = process.argv.slice(2).map(Number);

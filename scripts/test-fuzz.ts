@@ -8,21 +8,22 @@ import { tinySnapshot } from '../test/generate/tiny-snapshot.ts';
 import { onThreads, range } from './on-threads.ts';
 
 /**
- * All strategies on generated snapshots with all rules mixed; the exit check must turn no plan down: `npm run test:fuzz
- * [-- FIRST COUNT]`. Without arguments 800 seeds from 0, or 10,000 with RESTOW_LONG. Odd seeds are
- * tiny snapshots, even ones larger. `ilp` takes every fifth of the tiny ones, `exact` all of them and every fourth of the larger.
+ * `npm run test:fuzz [-- FIRST COUNT]`: runs all strategies on generated snapshots with all rules mixed. The
+ * checker must accept every plan. The default is 800 seeds from 0, or 10,000 with RESTOW_LONG. Odd seeds give
+ * tiny snapshots, even ones larger. `ilp` solves every fifth tiny one, and `exact` all tiny ones and every
+ * fourth larger one.
  */
 
-/** Enough for most of the tiny ones to be proved; the point is plans, not proofs. */
+/** Enough to prove most tiny instances optimal. The test needs plans, not proofs. */
 const WORK_LIMIT = 200_000;
 const ILP_EVERY = 10;
 const EXACT_EVERY = 8;
-/** Plans that do something, in percent of all. */
+/** The minimum percentage of plans that must move a replica. */
 const LEAST_MOVING = 10;
 
 interface Result {
   seed: number;
-  /** What the exit check said against a plan, by strategy. */
+  /** The checker's reasons for rejecting a plan, by strategy. */
   rejected: string[];
   plans: number;
   moving: number;

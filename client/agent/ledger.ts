@@ -130,7 +130,7 @@ export class Ledger {
           { op: 'replace', path: '/data/ledger', value: ledger },
         ]);
     } catch (error) {
-      // Of two agents that start or end an order at once, the second must fail.
+      // If two agents start or end an order at once, the second must fail.
       const isRetried = tries > 1 && isDeepStrictEqual(await this.order(), read(text).order);
       if (!(error instanceof ApiError && error.isOutdated && isRetried)) throw error;
       await this.#write(change, tries - 1);

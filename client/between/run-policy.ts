@@ -19,9 +19,9 @@ export interface RunPolicy {
   /** A command that exits with 0 when the cluster is healthy. */
   readonly health?: string;
   readonly healthQuery?: { readonly prometheus: string; readonly query: string };
-  /** Who removes emptied nodes at the end. With `none`, the default, they are only listed. */
+  /** The remover of emptied nodes at the end of the run. With `none`, the default, they are only listed. */
   readonly emptied?: (typeof REMOVERS)[number] | { readonly command: string };
-  /** Who provides the plan's new nodes. */
+  /** The provisioner of the plan's new nodes. */
   readonly open?: 'karpenter' | { readonly command: string };
   /** Whether the run waits for `kubectl restow commit` before it ends. */
   readonly commit?: boolean;

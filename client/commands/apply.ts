@@ -126,7 +126,7 @@ function dryRunOf(positionals: readonly string[], value = 'none'): string {
   return value;
 }
 
-/** What the user approves beyond the plan's moves. */
+/** The lines of the confirmation prompt that go beyond the plan's moves. */
 function outlook(runSpec: RunSpec, repaired: Repaired): string {
   const approval = approvalOf(runSpec);
   const { open = [], maxMoves, isStrict } = approval;

@@ -43,7 +43,8 @@ ${OUTPUT_HELP}`,
     const whole = cluster.origin === 'snapshot' ? undefined : Plan.safeParse(document).data;
     if (whole) warnOfMissingReserve(whole, snapshot, warner(terminal));
     const { slots = stated.slots, shortfall } = whole ? recheck(whole, snapshot) : {};
-    // As in `apply`, a live pod may have been replaced by another replica. A file is judged by the names as given.
+    // As in `apply`, a live pod may have been replaced by another replica. A file is checked with the names as
+    // given.
     const plan = claimed(cluster.origin === 'cluster' ? { ...stated, slots } : stated, snapshot);
     const answer = await plannerFor(values, terminal.env).check({ snapshot, plan });
     if (answer.valid && !shortfall) warnOfOtherBill(document, answer, warner(terminal));

@@ -1,7 +1,7 @@
 import type { ClusterState } from '../cluster/source.ts';
 import type { Finding } from './finding.ts';
 
-/** Of no use to empty, and never moved onto: nobody knows what they cost. */
+/** Plans gain nothing by emptying a node without a price, and never start to use an empty one. */
 export function nodesWithoutPrice({ snapshot: { nodes } }: Pick<ClusterState, 'snapshot'>): Finding[] {
   const unknown = nodes.filter(({ pricePerHour }) => pricePerHour === undefined);
   if (unknown.length === 0) return [];

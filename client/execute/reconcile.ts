@@ -33,7 +33,7 @@ export interface Batch {
 
 /** Brings the journal's plan in line with the cluster before each batch. */
 export class Reconciler {
-  /** What failed batches have shown. See `contested` and `refused` in `Capabilities`. */
+  /** Facts learned from failed batches. See `contested` and `refused` in `Capabilities`. */
   readonly contested = new Set<string | undefined>();
   readonly refused = new Map<string, string>();
   readonly #context: RunContext;

@@ -50,7 +50,7 @@ const NODE_GROUPS: Rule[] = [
   { apiGroups: ['karpenter.sh'], resources: ['nodepools'], verbs: ['list'] },
 ];
 
-/** What pods use, and what the VPA recommends. */
+/** Permissions to read pod metrics and VPA recommendations. */
 const USAGE: Rule[] = [
   { apiGroups: ['metrics.k8s.io'], resources: ['pods'], verbs: ['list'] },
   { apiGroups: ['autoscaling.k8s.io'], resources: ['verticalpodautoscalers'], verbs: ['list'] },

@@ -6,7 +6,7 @@ import { textTable } from './text-table.ts';
 type Slot = { readonly moves: readonly Move[] };
 
 /**
- * What a plan changes: which pods move, which nodes are emptied, and the saving.
+ * Describes a plan's changes: which pods move, which nodes are emptied, and the saving.
  * @param remaining the plan's slots as repaired for the current cluster
  */
 export function difference(

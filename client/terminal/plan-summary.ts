@@ -168,7 +168,7 @@ export function keptNodes({ nodes }: Report): string {
   return lines.length > 0 ? asText(['Why nodes stay:', ...lines]) : '';
 }
 
-/** What the plan itself warns of. Warnings about the input go to standard error. */
+/** The plan's own warnings. Warnings about the input go to standard error. */
 export function planNotes({ plan }: Report, width: number): string {
   const first = (entries: readonly { message: string }[] = []): string | false =>
     entries.length > 0 &&

@@ -1,6 +1,6 @@
-/** What the boutique example takes from the outside, and the few numbers that are ours (marked *ours*). */
+/** The public facts behind the boutique example, and a few numbers that we chose (marked *ours*). */
 
-/** What is free on a node, or what a replica takes of it (always one pod). */
+/** A node's free capacity, or a replica's requests (always one pod). */
 export interface Size {
   milliCpu: number;
   memoryMi: number;

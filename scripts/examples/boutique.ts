@@ -40,7 +40,7 @@ export function boutiqueSnapshot(): Snapshot {
   };
 }
 
-/** A node while it fills up. */
+/** A node's state while replicas are being placed. */
 interface Room {
   node: (typeof NODES)[number];
   free: Size;

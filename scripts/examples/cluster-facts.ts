@@ -1,12 +1,13 @@
 /**
- * A shop on EKS, as `examples/cluster` has it: names and sizes are ours, instance types and their on-demand prices in us-east-1 are
- * AWS's. Allocatable is what EKS leaves of them: its reservations are 11 MiB a pod, 255 MiB and 100 MiB of memory, and of cpu 70m of
- * two cores and 80m of four; what the hypervisor takes of the memory is put at 3.5 %.
+ * The facts of `examples/cluster`, a shop on EKS. Names and sizes are ours; instance types and their on-demand
+ * prices in us-east-1 are AWS's. Allocatable is the capacity less EKS's reservations: 11 MiB per pod, 255 MiB
+ * and 100 MiB of memory, and 70m of two cores or 80m of four. The hypervisor's share of memory is estimated at
+ * 3.5 %.
  */
 
 interface InstanceType {
   price: string;
-  /** Of the same type as spot capacity. */
+  /** The spot price of the same instance type. */
   spot?: string;
   cores: 2 | 4;
   gib: number;
@@ -61,11 +62,11 @@ export const POOLS: readonly Pool[] = [
   { name: 'old', type: 'm5.large', perZone: 1, zones: 2 },
 ];
 
-/** Nodes of the pool `old`: the first is cordoned, the second does not answer. */
+/** Nodes of the pool `old`: the first is cordoned, the second is not Ready. */
 export const CORDONED = 'old-a-1';
 export const SILENT = 'old-b-1';
 
-/** What runs on every node. */
+/** The DaemonSets. */
 export const DAEMONS = [
   { name: 'cni', cpu: '50m', memory: '64Mi' },
   { name: 'proxy', cpu: '50m', memory: '32Mi' },

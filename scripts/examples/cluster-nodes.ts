@@ -1,6 +1,6 @@
 import { INSTANCE_TYPES, POOLS, type Pool, REGION, ZONES } from './cluster-facts.ts';
 
-/** A node while it fills up. */
+/** A node's state while pods are being placed. */
 export interface Host {
   name: string;
   pool: Pool;
@@ -14,7 +14,7 @@ export interface Host {
   hosted: string[];
 }
 
-/** Milli-cores and MiB that EKS leaves (see `cluster-facts.ts`). */
+/** The empty nodes, with their allocatable millicores and MiB (see `cluster-facts.ts`). */
 export function hosts(): Host[] {
   return POOLS.flatMap((pool) => {
     const { cores, gib, pods, gpus = 0 } = INSTANCE_TYPES[pool.type];

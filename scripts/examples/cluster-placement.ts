@@ -22,9 +22,9 @@ function sizeOf({ cpu, memory, sidecar, init }: Service) {
 }
 
 /**
- * Where the pods of each service run, in the order of their numbers. One after another goes where fewest of its service are and then the
- * least is allocated, as the scheduler's spread and least-allocated scores have it; hard rules are kept. The volumes of a stateful
- * service bind each pod to its zone only afterwards.
+ * Places each service's pods in order. Each goes to the node with the fewest pods of its service, then to the
+ * least allocated one, like the scheduler's spread and least-allocated scores. Hard rules are kept. The
+ * volumes of a stateful service bind each pod to its zone only afterwards.
  */
 export function place(hosts: readonly Host[]): Map<Service, Host[]> {
   for (const host of hosts)

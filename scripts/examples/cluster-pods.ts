@@ -1,6 +1,9 @@
 import type { Service } from './cluster-services.ts';
 
-/** Pod specs and the objects around them, as an API server would print them once what nobody needs is stripped. */
+/**
+ * Pod specs and related objects as an API server would print them, without the fields that Restow does not
+ * read.
+ */
 
 export function podSpec(service: Service): Record<string, unknown> {
   const {
@@ -93,7 +96,7 @@ function affinityOf({ apart, near, name }: Service): object | undefined {
         requiredDuringSchedulingIgnoredDuringExecution: [term(name, 'kubernetes.io/hostname')],
       },
     };
-  if (apart === 'wish')
+  if (apart === 'preferred')
     return {
       podAntiAffinity: {
         preferredDuringSchedulingIgnoredDuringExecution: [

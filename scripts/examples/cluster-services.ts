@@ -9,8 +9,8 @@ export interface Service {
   tolerates?: string;
   hostPorts?: number[];
   /** Required anti-affinity to itself, by host name; or a spread constraint over zones. */
-  apart?: 'hosts' | 'zones' | 'wish';
-  /** Of that constraint. */
+  apart?: 'hosts' | 'zones' | 'preferred';
+  /** `minDomains` of the spread constraint. */
   minDomains?: number;
   /** Required affinity to pods of this name. */
   near?: string;
@@ -38,7 +38,7 @@ export const SERVICES: readonly Service[] = [
     replicas: 2,
     cpu: '100m',
     memory: '70Mi',
-    apart: 'wish',
+    apart: 'preferred',
     budget: { maxUnavailable: 1 },
     priorityClass: 'system-cluster-critical',
   },

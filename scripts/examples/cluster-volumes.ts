@@ -3,7 +3,7 @@ import type { Host } from './cluster-nodes.ts';
 const DISKS = 'disk.csi.example';
 const FILES = 'files.csi.example';
 
-/** Disks of one zone for one node at a time, and shared files. */
+/** The example's volumes: zonal ReadWriteOnce disks, and shared file systems. */
 export class ClusterVolumes {
   readonly #add: (object: object) => void;
   #volumes = 0;

@@ -16,7 +16,7 @@ export function clusterPrices(): object[] {
   ]);
 }
 
-/** What kubectl would print of the cluster. No two calls differ. */
+/** The example cluster as kubectl would print it. The result is deterministic. */
 export function clusterObjects(): { apiVersion: string; kind: string; items: object[] } {
   const all = hosts();
   const placed = place(all);
@@ -179,7 +179,7 @@ class Builder {
     }
   }
 
-  /** What runs on every node, what has ended, waits or ends, and the rest of the rules. */
+  /** Adds DaemonSet pods, finished, pending and terminating pods, and the objects for the remaining rules. */
   others(all: readonly Host[]): void {
     for (const { name, cpu, memory, ...more } of DAEMONS) {
       const uid = this.#uid();

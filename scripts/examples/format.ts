@@ -1,12 +1,12 @@
 /**
- * JSON as a person lays it out: what fits on a line stays on one, the rest is opened up by two spaces a level. The
- * generated examples are read by people and compared in reviews, where one replica is one line.
+ * Formats JSON for reviews: a value that fits on a line stays on one, and others are indented by two spaces
+ * per level. One replica is then one line of a diff.
  */
 export function formatJson(value: unknown): string {
   return `${layOut(value, '', 0)}\n`;
 }
 
-/** A Kubernetes List, one object a line: hundreds of objects can be compared, and nobody reads them all. */
+/** Formats a Kubernetes List with one object per line, which keeps diffs of hundreds of objects small. */
 export function formatList({ items, ...list }: { items: readonly object[] }): string {
   const head = JSON.stringify(list).slice(0, -1);
   return `${head},"items":[\n${items.map((item) => JSON.stringify(item)).join(',\n')}\n]}\n`;

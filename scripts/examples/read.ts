@@ -16,7 +16,7 @@ export const GENERATED: Partial<Record<ExampleName, () => Snapshot>> = {
   boutique: boutiqueSnapshot,
 };
 
-/** The committed question of an example; no file of options means the defaults. */
+/** The committed snapshot and options of an example. Without an options file, the defaults apply. */
 export function readExample(name: ExampleName): PlanRequest {
   const file = (kind: string) => join(EXAMPLES_FOLDER, name, `${kind}.json`);
   const json = (path: string): unknown => JSON.parse(readFileSync(path, 'utf8'));

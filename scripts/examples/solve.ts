@@ -20,9 +20,8 @@ export function committedPlan(name: ExampleName): string {
 }
 
 /**
- * The plan of an example as the file should have it. It states the solver version of the committed plan when that is
- * all that would change, because then that version makes the same plan.
- * @throws Error when the exit check turned the plan down
+ * Solves an example. If only the solver version would change, the plan keeps the committed one.
+ * @throws Error when the checker rejects the plan
  */
 export async function planExample(name: ExampleName): Promise<Plan> {
   const committed = committedPlan(name);
@@ -41,19 +40,19 @@ async function planWith(name: ExampleName, solverVersion: string): Promise<Plan>
   return plan;
 }
 
-/** What POST /v1/checks answers to the bare moves of an example's plan. */
+/** The response of POST /v1/checks for the moves of an example's plan. */
 export function checkExample(name: ExampleName, { slots }: Plan) {
   const { snapshot, options } = readExample(name);
   const moves = { slots: slots.map((slot) => ({ moves: slot.moves })) };
   return answerCheck(snapshot, options, moves);
 }
 
-/** What POST /v1/scores answers to the moves of an example's plan. */
+/** The response of POST /v1/scores for the moves of an example's plan. */
 export function scoresExample(name: ExampleName, plan: Plan) {
   return scorePlaces(readExample(name), plan);
 }
 
-/** What POST /v1/explanations answers besides the plan. */
+/** The response of POST /v1/explanations, without the plan. */
 export async function reasonsExample(name: ExampleName): Promise<Omit<Explanation, 'plan'>> {
   const { explanation } = await explain(readExample(name), {}, engine, SOLVER_VERSION);
   const { plan: _, ...reasons } = explanation;

@@ -100,7 +100,7 @@ export class Prices {
     if (row.length > 0) return this.#read(row, node, 'prices');
     const samples = this.#samples.get(node.name);
     if (samples !== undefined) return this.#read([...samples].map(rounded), node, 'node_total_hourly_cost');
-    // Virtual nodes advertise capacity that nobody pays for.
+    // Virtual nodes advertise capacity that is not billed.
     const estimate =
       this.#mayEstimate && retentionOf(node.object.claimed.raw as Node) !== 'virtual'
         ? estimatePrice(node.capacity, node.capacityType, node.os, node.instanceType)
@@ -115,7 +115,10 @@ export class Prices {
     return estimate;
   }
 
-  /** What a row for the node must match, and where an existing row of its type differs. */
+  /**
+   * Describes the fields that a price row for the node must match, and where an existing row of its type
+   * differs.
+   */
   #describe(node: ClusterNode): string {
     const what = [node.instanceType ?? 'no instance type', locationOf(node) ?? 'no zone', node.capacityType];
     const [row] = this.#rows.get(folded(node.instanceType ?? '')) ?? [];

@@ -1,4 +1,7 @@
-/** What converting a cluster learns beyond nodes and workloads. A saved snapshot keeps it, so every route plans alike. */
+/**
+ * Facts about a cluster beyond its nodes and workloads. A saved snapshot keeps them, so that every entry point
+ * gives the same plan.
+ */
 import { z } from 'zod';
 import { LIMITS } from './limits.ts';
 import { ReserveParts } from './options/reserve.ts';

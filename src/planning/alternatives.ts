@@ -1,4 +1,7 @@
-/** What the steps of a report may try. Conversion stores it in the snapshot, because a server never keeps the dump. */
+/**
+ * The alternatives that the steps of a report may try. Conversion stores them in the snapshot, because a
+ * server never keeps the dump.
+ */
 import { ReadError } from '../input/read-error.ts';
 import { buildCatalog } from '../kubernetes/groups/catalog.ts';
 import type { Offer as CatalogOffer } from '../kubernetes/groups/limits.ts';

@@ -1,4 +1,4 @@
-/** What a user may hand in: a dump, or a document that is or holds a snapshot. */
+/** Recognizes a user's input: a dump, or a document that is or holds a snapshot. */
 import { isRecord, type JsonRecord } from '../input/record.ts';
 import type { ObjectSet } from '../kubernetes/input/object-set.ts';
 import type { ClusterSnapshot } from '../kubernetes/to-snapshot.ts';

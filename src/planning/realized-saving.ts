@@ -7,7 +7,7 @@ import { hasTraffic } from '../model/warnings/stress.ts';
 
 const HOUR_MS = 3_600_000n;
 
-/** What all existing nodes cost, cordoned and empty ones included, with commitments and traffic. */
+/** The cost of all existing nodes, cordoned and empty ones included, with commitments and traffic. */
 export interface Bill {
   readonly currency: string;
   readonly perHour: string;

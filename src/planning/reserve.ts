@@ -1,4 +1,7 @@
-/** What the reserve needs to know about a cluster: where no autoscaler adds nodes, and which workloads have an HPA. */
+/**
+ * Finds the facts that the reserve depends on: where no autoscaler adds nodes, and which workloads have an
+ * HPA.
+ */
 import { type JsonRecord, recordAt } from '../input/record.ts';
 import { GROUP_LABELS, NODE_POOL } from '../kubernetes/groups/templates.ts';
 import type { ClusterNode } from '../kubernetes/nodes/node.ts';

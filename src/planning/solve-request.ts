@@ -21,7 +21,7 @@ export interface Permissions {
   /** Plans as if every request of `rightSizing` had been lowered. */
   rightSize?: boolean | undefined;
   allowRecreate?: boolean | undefined;
-  /** Of the pins, only `empty-dir` can still be lifted after the conversion. */
+  /** `empty-dir` is the only pin that can still be lifted after the conversion. */
   unpin?: readonly string[] | undefined;
 }
 

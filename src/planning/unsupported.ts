@@ -20,8 +20,8 @@ export function ownerObstacle(kind: string, isTemplated: boolean): string | unde
 
 /**
  * Finds the movable workloads that `apply` refuses in every cluster.
- * @param unpin whoever unpins Jobs or custom owners asks for their moves, and makes them by other means
- * @returns the workloads that plans leave alone, and a warning for each that they may move all the same
+ * @param unpin unpinned Jobs and custom owners stay movable, because the user moves them by other means
+ * @returns the workloads that plans leave alone, and a warning for each that stays movable
  */
 export function unsupportedOwners(
   { workloads }: Snapshot,

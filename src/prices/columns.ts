@@ -1,17 +1,17 @@
-/** What the headings of a price table mean. */
+/** Recognizes the column headings of a price table. */
 
 export interface Column {
   readonly field: string;
   /** A loose heading, such as `Name` or `Price`, counts only where no exact one gives the field. */
   readonly isLoose: boolean;
-  /** Of memory: `Gi` or `Mi`. */
+  /** The unit of a memory column: `Gi` or `Mi`. */
   readonly unit?: string | undefined;
   readonly currency?: string | undefined;
-  /** Of a price: the hours that it pays for, if the heading tells. */
+  /** The hours that a price column pays for, if the heading states them. */
   readonly hours?: number | undefined;
   readonly os?: string | undefined;
   readonly capacityType?: string | undefined;
-  /** Of a label column: its key. */
+  /** The key of a label column. */
   readonly label?: string | undefined;
 }
 

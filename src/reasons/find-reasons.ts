@@ -42,7 +42,7 @@ export interface Reasons {
   readonly rulesProved: boolean;
 }
 
-/** What all demands on one request share. */
+/** The state that all demands on one request share. */
 export interface Context {
   /** The request that is being explained. */
   readonly question: PlanRequest;

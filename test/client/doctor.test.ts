@@ -119,7 +119,7 @@ test.each(OF_SERVER)('%o of a server', (find, there, severity, notThere) => {
   expect(find({ ...SERVER, ...notThere })).toEqual([]);
 });
 
-test('what a run has left behind is told from a run that goes on', () => {
+test('the remnants of a run are distinguished from a run in progress', () => {
   const marked = node('n3', {}, { annotations: { ...PRICE.annotations, 'restow.dev/cordoned-by': '1a2b' } });
   const { collected } = cluster(marked);
   expect(remnants(SERVER, collected)).toMatchObject([{ code: 'remnants', objects: ['Node n3'] }]);

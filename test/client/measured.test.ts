@@ -100,7 +100,7 @@ test('Prometheus has prices, latency between zones and traffic between workloads
   });
 });
 
-test('what a file says of the network counts before what is measured, and is judged whole', async () => {
+test('network facts from a file take precedence over measurements, and are validated as a whole', async () => {
   const limit = { from: 'shop/web', to: 'shop/cart', maxLatencyMicroseconds: 500 };
   const network = file('network.json', { calls: [limit] });
   const { calls, latency } = await snapshotWith({ prometheus: url, network });
@@ -115,7 +115,7 @@ test('what a file says of the network counts before what is measured, and is jud
   );
 });
 
-test('zones that nobody has measured have the latency that is given for them', async () => {
+test('unmeasured zones have the latency that is given for them', async () => {
   const pairs = [{ from: 'b', to: 'c', microseconds: 700 }];
   const network = file('pairs.json', { latency: { pairs } });
   const { latency } = await snapshotWith({ network, 'zone-latency': '900' });
@@ -123,7 +123,7 @@ test('zones that nobody has measured have the latency that is given for them', a
   expect((await snapshotWith({ prometheus: url, 'zone-latency': '900' })).latency?.pairs).toHaveLength(1);
 });
 
-test('limits of what is gone since hold nobody', () => {
+test('limits of workloads that no longer exist are ignored', () => {
   const on = (name: string, where: string) => ({ name, requests: {}, replicas: { [where]: 1 } });
   const snapshot = {
     nodes: [{ name: 'n1', allocatable: {} }],

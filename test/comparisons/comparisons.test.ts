@@ -34,7 +34,7 @@ describe('two plans', () => {
     expect(Comparison.parse(comparison)).toEqual(comparison);
   });
 
-  test('a rule that one of them breaks is told, and the same move in another slot is another', () => {
+  test('a rule that one plan breaks is reported, and the same move in another slot counts as different', () => {
     const { rules, moves, first, second } = comparePlans(hand, {}, together, best);
     expect([first.valid, second.valid]).toEqual([false, true]);
     expect(rules.onlyFirst).toMatchObject([{ rule: 'transient-capacity', subject: 'n2 cpu' }]);

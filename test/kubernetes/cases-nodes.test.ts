@@ -175,13 +175,13 @@ describe('spot nodes', () => {
     deployment('web', on, say === undefined ? {} : { annotations: { 'restow.dev/spot': say } });
   const moves = async (...objects: Parameters<typeof list>) => (await planned(list(...objects))).moves;
 
-  test('take nobody from nodes that stay, unless he said so', async () => {
+  test('take no pods from on-demand nodes unless the pods opt in', async () => {
     expect(await moves(node('n1'), node('n2'), web(['n1']))).toEqual(['shop/web-0 n1>n2']);
     expect(await moves(node('n1'), spot('n2'), web(['n1']))).toEqual([]);
     expect(await moves(node('n1'), spot('n2'), web(['n1'], 'true'))).toEqual(['shop/web-0 n1>n2']);
   });
 
-  test('take whom his workload lets go, and none where one pod of several says so', async () => {
+  test('take pods only if the Deployment or every pod opts in', async () => {
     const owned = (say: string) =>
       deployment('web', ['n1'], { deployment: { metadata: { annotations: { 'restow.dev/spot': say } } } });
     expect(await moves(node('n1'), spot('n2'), owned('true'))).toEqual(['shop/web-0 n1>n2']);

@@ -89,7 +89,7 @@ describe('required anti-affinity', () => {
 
 describe('required affinity', () => {
   const nodes = zoned('a', 'a', 'b');
-  test('leads to the dearer node that is near', async () => {
+  test('leads to the more expensive node that is near', async () => {
     const web = (spec: Json) => deployment('web', ['n1'], withSpec(spec));
     const db = pinned('db', ['n1']);
     const room = node('n1', { cpu: '2' }, { labels: { [ZONE]: 'a' } });
@@ -122,7 +122,7 @@ describe('spread that must be kept', () => {
   const nodes = zoned('a', 'b', 'a', 'b');
   const web = (spec: Json) => deployment('web', ['n1', 'n2', 'n2'], withSpec(spec));
 
-  test('takes a replica to the dearer node of its zone, where the other zone has more of them already', async () => {
+  test('takes a replica to the more expensive node of its zone, where the other zone has more of them already', async () => {
     const loose = await planned(list(nodes, web({})), PRICES, { keepSpread: false });
     expect(loose.moves).toEqual(['shop/web-0 n1>n4', 'shop/web-1 n2>n4', 'shop/web-2 n2>n4']);
     const kept = await planned(list(nodes, web(over())), PRICES, { keepSpread: false });

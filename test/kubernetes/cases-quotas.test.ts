@@ -27,7 +27,7 @@ async function outcome(objects: Parameters<typeof list>, options = {}) {
   };
 }
 
-describe('a quota on all of a namespace is said in the snapshot', () => {
+describe('a quota on a whole namespace appears in the snapshot', () => {
   test.each([
     ['cpu without room for a second copy', { 'requests.cpu': '1' }, { 'requests.cpu': '1' }, 0],
     ['cpu with room', { 'requests.cpu': '2' }, { 'requests.cpu': '1' }, 1],
@@ -103,7 +103,7 @@ describe('a quota on all of a namespace is said in the snapshot', () => {
     expect(await outcome([web(), full], options)).toMatchObject({ moves: 0 });
   });
 
-  test('of a resource that nobody asks for, or of what is no pod, nothing is said', async () => {
+  test('unless it limits a resource that no pod requests, or objects other than pods', async () => {
     const others = {
       services: '1',
       'requests.storage': '1',

@@ -12,7 +12,7 @@ const web = (parts: Parameters<typeof deployment>[2] = {}) => deployment('web', 
 const MOVED = ['shop/web-0 n1>n2'];
 
 describe('without anything in the way', () => {
-  test('the pod leaves the dear node', async () => {
+  test('the pod leaves the expensive node', async () => {
     const { moves, emptied } = await planned(list(two, web()));
     expect([moves, emptied]).toEqual([MOVED, ['n1']]);
   });

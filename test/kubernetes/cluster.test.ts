@@ -99,7 +99,7 @@ describe('the committed cluster', async () => {
     );
   });
 
-  test('has nothing left to do once the plan is carried out', async () => {
+  test('has nothing left to do once the plan is applied', async () => {
     const targets = new Map(
       plan.slots.flatMap(({ moves }) =>
         moves.map(({ workload, replica, to }) => [`${workload.split('/')[0]}/${replica}`, to]),

@@ -228,7 +228,7 @@ describe('the price of a new node', () => {
     expect(notes).toMatch(/prices m6i.xlarge at 0.02[\s\S]*\(r6i.xlarge\) because their price is 0/);
   });
 
-  test('rises with a dear region, and does not fall with a discount', () => {
+  test('rises with an expensive region, and does not fall with a discount', () => {
     const price = (n1: number) =>
       offered(nodes, undefined, {}, { nodePrices: { n1 } }).byType['c6a.large'].pricePerHour;
     expect([price(0.384), price(0.1)]).toEqual(['0.153', '0.0765']);

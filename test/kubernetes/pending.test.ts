@@ -63,7 +63,7 @@ describe('a pod with a claim', () => {
     );
   });
 
-  test('that is not bound is not judged', async () => {
+  test('that is not bound is not checked', async () => {
     expect(await fits(pending({ spec: { volumes } }))).toBe(undefined);
   });
 });

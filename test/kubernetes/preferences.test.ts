@@ -68,7 +68,7 @@ test('all that pods prefer is in the snapshot, but for labels that single pods h
   ]);
 });
 
-test('a wish about a single pod is none about all of them', async () => {
+test('a preference of a single pod does not apply to the whole workload', async () => {
   const labelSelector = { matchLabels: { 'statefulset.kubernetes.io/pod-name': 'web-0' } };
   const podAffinityTerm = { labelSelector, topologyKey: 'kubernetes.io/hostname' };
   const near = { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, podAffinityTerm }] };

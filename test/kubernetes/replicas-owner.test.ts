@@ -52,7 +52,7 @@ test.each([
   expect(replicasOwner(web, [autoscaler('api')])).toBeUndefined();
 });
 
-test('autoscalers own what they name, and KEDA is told from others', () => {
+test('autoscalers own their targets, and KEDA is distinguished from others', () => {
   const web = { kind: 'Deployment', metadata: { name: 'web', namespace: 'shop' } };
   expect(replicasOwner(web, [autoscaler('web')])).toEqual({
     code: 'autoscaler',

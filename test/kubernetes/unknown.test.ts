@@ -97,7 +97,7 @@ describe('a pod stays where what is not known may be a rule', () => {
   });
 });
 
-describe('what is no rule is said, with the object', () => {
+describe('unsupported features get a warning that names the object', () => {
   const quota = (spec: Json) => ({
     apiVersion: 'v1',
     kind: 'ResourceQuota',

@@ -83,7 +83,7 @@ describe('plans that hold', () => {
     }
   });
 
-  test('are taken back by their inverse, and done again by the inverse of that', () => {
+  test('are undone by their inverse, and redone by the inverse of that', () => {
     for (const { given, plan } of cases) {
       const inverse = invertPlan(plan);
       expect(counts(applyPlan(applyPlan(given, plan), inverse))).toEqual(counts(given));

@@ -15,7 +15,7 @@ test('a good question is read as it stands, and options may be left out', () => 
   expect(readOptions(body.options)).toEqual({ options: body.options });
 });
 
-test('a claim can be on one node at a time or on several, whoever of its namespace names it', () => {
+test('all workloads of a namespace must agree on whether a claim is shared between nodes', () => {
   const question = (first: string[] | undefined, second: string[], workload = 1) => {
     const body = good();
     const volume = { claim: 'data', ...(first && { accessModes: first }) };

@@ -119,7 +119,7 @@ test('an unknown latency is no matter without a limit, without replicas on both 
   expect(named(without)).toEqual(['no-latency default/x -> default/y']);
 });
 
-test('traffic over an unknown latency is said once, with what it counts as', () => {
+test('traffic over an unknown latency gets one warning, with the assumed value', () => {
   const busy = { ...SNAPSHOT, calls: [{ from: 'x', to: 'y', stress: 1 }] };
   expect(named(busy)).toEqual([]);
   const pairs = SNAPSHOT.latency?.pairs.slice(0, 2) ?? [];
@@ -132,7 +132,7 @@ test('traffic over an unknown latency is said once, with what it counts as', () 
   expect(named({ ...busy, calls: [{ from: 'x', to: 'idle', stress: 1 }], latency: { pairs } })).toEqual([]);
 });
 
-test('when every node in use hosts a replica that may not move, that is said once', () => {
+test('one warning says that every node in use hosts a pinned replica', () => {
   const pinned = (nodes: string[]) => ({
     ...running('agent'),
     movable: false,

@@ -58,7 +58,7 @@ test('a node without a price withholds the percentage', async () => {
   expect(await run(snapshot, 'markdown')).toMatch(/^## [^%\n]*\n.*No price for 1 node/s);
 });
 
-test('a drain onto a new, dearer node is an extra cost', async () => {
+test('a drain onto a new, more expensive node is an extra cost', async () => {
   const request = {
     snapshot: {
       nodes: [{ name: 'a', pricePerHour: 1, allocatable: { cpu: 2 } }],

@@ -30,7 +30,7 @@ test.each([
   await expect(check(await senders.token(claims))).rejects.toThrow(Untrusted);
 });
 
-test('a token that somebody else has signed, or nobody, is none', async () => {
+test('a token with a foreign signature, or without one, is rejected', async () => {
   const claims = { iss: 'https://accounts.google.com', aud: AUDIENCE, email: EMAIL, email_verified: true };
   const { privateKey } = await generateKeyPair('RS256');
   const forged = new SignJWT({ ...claims, exp: seconds + 60 }).setProtectedHeader({

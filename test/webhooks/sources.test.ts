@@ -171,7 +171,7 @@ describe.each(SOURCE_NAMES)('%s', (name) => {
   );
 });
 
-test('a payload that is not what it should be is told where, all at once', () => {
+test('an invalid payload gets all its errors at once, with their places', () => {
   const { read, example } = SOURCES.alertmanager;
   const wrong = changed(example, {
     version: '5',

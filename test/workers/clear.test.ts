@@ -45,7 +45,7 @@ async function settle(tenant: string) {
   return ask;
 }
 
-test('a tenant is erased whole, and nobody else is', async () => {
+test('a tenant is erased completely, and other tenants are untouched', async () => {
   const [acme] = [await settle('acme'), await settle('other')];
   const others = await rows('other');
   expect((await acme('DELETE', '/v1/tenants/other')).status).toBe(404);

@@ -211,7 +211,7 @@ test('approval policies and savings go by the bill', async () => {
   expect(await (await ask('GET', '/savings')).json()).toMatchObject({ items: [{ perHour: '4' }] });
 });
 
-test('of many agents at once one carries out a plan', async () => {
+test('only one of many concurrent agents applies a plan', async () => {
   const { agent, other, ask, plan } = await start();
   const plans = [await plan(), await plan()];
   for (const { id } of plans) await ask('POST', `/plans/${id}/approve`, {});
@@ -245,7 +245,7 @@ test('a claim that has run out is for others, with a larger number, and the firs
   expect(await (await claim(agent)).json()).toMatchObject({ state: 'claimed', claim: { number: 3 } });
 });
 
-test('while a plan is carried out the deployment may change; once its claim has run out it needs a new approval', async () => {
+test('the deployment may change while a plan is applied; an expired claim needs a new approval', async () => {
   const { clock, agent, other, ask, plan } = await start();
   const { id } = await plan();
   const stateOf = async () => (await (await ask('GET', `/plans/${id}`)).json<Shown>()).state;
@@ -260,7 +260,7 @@ test('while a plan is carried out the deployment may change; once its claim has 
   expect((await ask('POST', `/plans/${id}/claims`, { seconds: 60 }, other)).status).toBe(201);
 });
 
-test('what else was approved lapses when a plan is carried out, until the deployment is known again', async () => {
+test('other approvals lapse when a plan is applied, until a new snapshot arrives', async () => {
   const { agent, ask, plan, events } = await start();
   const [first, second] = [await plan(), await plan()];
   const approve = async ({ id }: Shown) => (await ask('POST', `/plans/${id}/approve`)).status;
@@ -289,7 +289,7 @@ test('who has released a plan can neither go on with it nor end it', async () =>
   expect((await (await ask('GET', `/plans/${id}`)).json<Shown>()).state).toBe('lapsed');
 });
 
-test('a plan that is being carried out can be taken back, which its holder learns', async () => {
+test('a plan that is being applied can be withdrawn, and its holder learns of it', async () => {
   const { agent, ask, plan } = await start();
   const [first, second] = [await plan(), await plan()];
   await ask('POST', `/plans/${first.id}/approve`);

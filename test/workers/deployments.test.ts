@@ -143,7 +143,7 @@ test('names that no address could have are refused', async () => {
   expect(answer.status).toBe(400);
 });
 
-test('whoever sends no snapshot for long is told of once, until there is one again', async () => {
+test('a deployment without a recent snapshot is reported once, until a new one arrives', async () => {
   const ask = start();
   await ask('PUT', '/shop/snapshot', snapshot);
   const told = async () => (await env.DB.prepare('SELECT data FROM events').all()).results.length;

@@ -66,7 +66,7 @@ function start() {
   return { clock, ask, subscribe, send, deliveries, tell };
 }
 
-test('whoever subscribed is told, signed, in the form of the catalogue', async () => {
+test('subscribers receive signed events in the documented format', async () => {
   const { subscribe, send, deliveries, tell } = start();
   const url = addressFor('200');
   const subscription = await subscribe(url, ['plan.ready']);
@@ -119,7 +119,7 @@ test('a redirect is a failure and not followed, and a receiver that hangs is lef
   expect(await receivedAt(redirecting.replace('/302/', '/200/led-by-'))).toEqual([]);
 });
 
-test('a receiver that is gone is told nothing more until it is put again', async () => {
+test('a receiver that is gone gets no more events until its subscription is put again', async () => {
   const { ask, subscribe, send, deliveries, tell } = start();
   const gone = await subscribe(addressFor('410'));
   await tell('plan.ready');
@@ -190,7 +190,7 @@ test('addresses within a network are refused', async () => {
   expect([answer.status, await answer.json()]).toMatchObject([422, { errors: [{ pointer: '/url' }] }]);
 });
 
-test('of one tenant nobody else is told', async () => {
+test('events of one tenant never reach another', async () => {
   const { subscribe, deliveries } = start();
   const subscription = await subscribe(addressFor('200'));
   const store = openStore(env.DB, 'other');
@@ -199,7 +199,7 @@ test('of one tenant nobody else is told', async () => {
   expect(await deliveries(subscription)).toEqual([]);
 });
 
-test('whoever subscribed hears of the end of a job, however many events there are', async () => {
+test('subscribers learn of the end of a job, however many events there are', async () => {
   const { subscribe, send, tell } = start();
   const url = addressFor('200');
   await subscribe(url, ['job.succeeded']);

@@ -134,7 +134,7 @@ describe('keys', () => {
   });
 });
 
-test('a key that has used up its requests is told when to come again', async () => {
+test('a key over its rate limit learns when to retry', async () => {
   const { key } = await keyOf('acme', ['read']);
   const left: RateLimit = { limit: 600, windowSeconds: 60, remaining: 3, resetSeconds: 7 };
   const fine = await start({ limit: async () => left })('/v1/me', key);

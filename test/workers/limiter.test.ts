@@ -23,7 +23,7 @@ test('a key waits for so many answers at a time', async () => {
   expect(await limiter.begin('3', 2)).toBe(true);
 });
 
-test('who waits for too many is told so, and what is stored is answered all the same', async () => {
+test('a caller with too many waiting requests is refused, but stored results are still returned', async () => {
   const { key } = await keyOf('acme', ['plan']);
   const ended: string[] = [];
   let mayBegin = true;

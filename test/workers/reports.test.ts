@@ -137,7 +137,7 @@ test.each([
   ]);
 });
 
-test('a dump sent for a plan is told where to go', async () => {
+test('a dump sent for a plan gets an error that names the right route', async () => {
   const response = await exports.default.fetch('http://localhost/v1/plans', {
     method: 'POST',
     headers: { 'Content-Type': 'application/json' },

@@ -16,7 +16,7 @@ test('a question without a plan is solved, and its moves are scored', async () =
   expect(body).toEqual({ ...committed, plan: expect.objectContaining({ status: 'optimal' }) });
 });
 
-test('all that is wrong with the request is said at once', async () => {
+test('all errors of a request are reported at once', async () => {
   const { status, body } = await ask({ snapshot, options: { maxMoves: -1 }, workloads: ['A', 'gone'] });
   expect([status, body['errors']]).toMatchObject([
     422,

@@ -83,7 +83,7 @@ describe('a plan', () => {
     expect(await stored.text()).toBe(await first.text());
   });
 
-  test('is not sent again to whoever has it', async () => {
+  test('is not sent again to a client that has it', async () => {
     const first = await post('/v1/plans', { snapshot });
     const location = first.headers.get('Location') ?? '';
     const tag = (await call(location)).headers.get('ETag') ?? '';

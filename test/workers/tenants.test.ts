@@ -52,7 +52,7 @@ test('no operation answers a key without its scope, whatever there is', async ()
   }
 });
 
-test('no operation tells another tenant anything, nor changes what is not his', async () => {
+test('no operation reveals or changes the data of another tenant', async () => {
   const ask = startAsking();
   const [acme, other, third] = [
     await keyOf('acme', ['admin']),

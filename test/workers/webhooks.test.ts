@@ -132,7 +132,7 @@ describe('an alert is ignored', () => {
     return { ...rest, status, alerts: [{ ...alerts[0], status, fingerprint }] };
   };
 
-  test('when it is resolved, also when that is told first', async () => {
+  test('when it is resolved, also when the resolution arrives first', async () => {
     const { post } = await connect('alertmanager', { coolDownSeconds: 0 });
     expect([
       await post(told('firing', 'a')),

@@ -62,7 +62,7 @@ test('the defaults are the paper’s, and a planted answer states its cost', () 
   expect(plantedCost).toBe(String(kept));
 });
 
-describe('all that is wrong is said at once, where it was given', () => {
+describe('all errors are reported at once, with their places', () => {
   const wrong = (request: unknown) =>
     errorsOf(drawWorkload(request)).errors.map(({ pointer, code }) => `${pointer} ${code}`);
 

@@ -129,8 +129,8 @@ export function assertReplacements(group: Group, live: readonly Pod[], nodes: re
 }
 
 /**
- * What a replacement lacks compared with its original, as when a webhook is down. Requests may fall by a
- * quarter, because vertical autoscalers change them.
+ * The container or request that a replacement lacks compared with its original, as when a webhook is down.
+ * Requests may fall by a quarter, because vertical autoscalers change them.
  */
 function admissionLoss(original: Pod, copy: Pod): string | undefined {
   for (const { name, resources } of containersOf(original)) {

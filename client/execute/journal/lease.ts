@@ -61,7 +61,7 @@ export class Lease {
   static async take(kube: Kube, isForced: boolean): Promise<Lease> {
     const requestedAt = now();
     const known = await findLease(kube, NAME);
-    // Of two clients that start at once, the second gets a conflict.
+    // If two clients start at once, the second gets a conflict.
     if (known === undefined) return new Lease(kube, await createLease(kube, NAME, specOf(1)), requestedAt);
     const { holderIdentity, leaseTransitions = 0 } = known.spec;
     if (isHeld(known, DURATION_S) && !isForced)

@@ -1,4 +1,7 @@
-/** What a new node offers to pods. Every figure is that of a running node of its type, or else one that is safe. */
+/**
+ * The allocatable resources of a new node. Each figure comes from a running node of its type, or is a
+ * conservative estimate.
+ */
 import { type Amounts, ONE } from '../input/amounts.ts';
 import { lowestPodLimit } from '../machines/aws.ts';
 import { builtInType } from '../machines/built-in.ts';
@@ -12,7 +15,9 @@ export const ATTACHMENTS = 'attachable-volumes-csi-';
 /** Drivers whose attach limit depends on the instance type. */
 const SIZED_DRIVER =
   /(ebs\.csi\.(aws|eks\.amazonaws)\.com|disk\.csi\.azure\.com|pd\.csi\.storage\.gke\.io|linodebs\.csi\.linode\.com)$/;
-/** What the smallest default root volumes leave: 20 GiB on EKS, an ephemeral OS disk on AKS. */
+/**
+ * The ephemeral storage left by the smallest default root volumes: 20 GiB on EKS, an ephemeral OS disk on AKS.
+ */
 const ROOT_VOLUME = { aws: 17n * 1024n * MEBIBYTE, azure: 25n * 1024n * MEBIBYTE };
 const LOCAL_DISK_LABEL = /instance-local-nvme|gke-ephemeral-storage-local-ssd/;
 

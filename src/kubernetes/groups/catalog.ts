@@ -169,7 +169,7 @@ function diskKindsInUse(
   return [...new Set(kinds?.flatMap((kind) => (kind === 'unknown' ? possible : (kind ?? []))) ?? possible)];
 }
 
-/** What a user must know before relying on the offers. */
+/** Warnings that a user should read before relying on the offers. */
 function caveats(offers: readonly TypeOffer[], { prices, workers }: OfferContext): string[] {
   const estimated = offers.find(({ isEstimated }) => isEstimated);
   const hasArm = workers.some((node) => archOf(node) === 'arm64');

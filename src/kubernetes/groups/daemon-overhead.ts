@@ -21,7 +21,7 @@ export interface Daemon {
   readonly terms: readonly (readonly NodeSelectorRequirement[])[];
   readonly tolerations: readonly Toleration[];
   readonly declaredRequests: Amounts;
-  /** What its pods request, by node. Admission and autoscalers may have raised that above the template. */
+  /** The requests of its pods, by node. Admission and autoscalers may have raised them above the template. */
   readonly requestsOn: Map<string, Amounts>;
 }
 
@@ -67,7 +67,10 @@ export function readDaemons(daemonSets: readonly DaemonSet[], pods: readonly Pod
   return [...daemons.values()];
 }
 
-/** What the daemons that may run on a new node of the group request together. An unknown label counts as a match. */
+/**
+ * The total requests of the daemons that may run on a new node of the group. An unknown label counts as a
+ * match.
+ */
 export function daemonOverhead(
   daemons: readonly Daemon[],
   { taints }: NodeTemplate,

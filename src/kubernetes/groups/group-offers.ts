@@ -19,10 +19,10 @@ import { decisiveKeys, type NewLabels, type Site, typeLabels, verdict, verdictOf
 import type { NodeTemplate } from './templates.ts';
 import { UNKNOWN } from './type-labels.ts';
 
-/** What is offered only on request. */
+/** The kinds of instances that are offered only on request. */
 export type CatalogRequest = { readonly [Kind in SpecialKind | 'spot' | 'arm']?: boolean | undefined };
 
-/** What all groups of a cluster share. */
+/** The facts that all node groups of a cluster share. */
 export interface OfferContext extends Omit<Surroundings, 'peers'> {
   readonly snapshot: Snapshot;
   readonly request: CatalogRequest;

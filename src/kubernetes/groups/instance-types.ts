@@ -21,7 +21,7 @@ export interface InstanceType extends TypeFacts {
   readonly kind: SpecialKind | undefined;
   /** Empty for a type that only the built-in facts name. */
   readonly rows: readonly PriceRow[];
-  /** What the catalog states beside the size. */
+  /** The catalog's columns other than CPU and memory. */
   readonly stated: { readonly [Column in 'pods' | 'disks' | 'ephemeralStorage']: bigint | undefined };
   readonly labels: ReadonlyMap<string, string>;
   /** Nodes of this type in the cluster. */

@@ -18,7 +18,7 @@ export type OfferPrice = { amount: string; isEstimated: boolean } | { missing: s
 export class OfferPrices {
   readonly #nodePrices: ReadonlyMap<string, string>;
   readonly #byType: ReadonlyMap<string, readonly PriceRow[]>;
-  /** What estimates are multiplied by; undefined where they cannot be compared with the node prices. */
+  /** The factor for estimated prices; undefined where they cannot be compared with the node prices. */
   readonly #scale: number | undefined;
   /** Whether rows without an `os` also hold for Windows. */
   readonly #isOsNeutral: boolean;
@@ -50,7 +50,8 @@ export class OfferPrices {
       .filter((ratio) => ratio > 0)
       .sort((a, b) => a - b);
     const median = ratios.at(ratios.length >> 1);
-    // A discount on the running types need not cover other types, but a dearer region affects them all.
+    // A discount on the running types need not cover other types, but a more expensive region affects them
+    // all.
     this.#scale =
       (snapshot.currency ?? DEFAULT_CURRENCY) === DEFAULT_CURRENCY ? Math.max(1, median ?? 1) : median;
     this.#isOsNeutral =

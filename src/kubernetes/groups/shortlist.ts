@@ -6,7 +6,7 @@ import { requiredTerms } from '../../model/scheduling/node-selection.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { labelTerms } from './sites.ts';
 
-/** What the movable replicas of one node request, by the index of `Loads.resources`. */
+/** The requests of one node's movable replicas, by the index of `Loads.resources`. */
 export interface Load {
   readonly total: number[];
   /** The largest request of any one replica. */
@@ -24,7 +24,7 @@ export interface Loads {
 
 export interface Candidate {
   readonly price: number;
-  /** What is left for replicas, by the index of `Loads.resources`. */
+  /** The capacity left for replicas, by the index of `Loads.resources`. */
   readonly room: readonly number[];
   /** Selectors that the node fails. */
   readonly refused: ReadonlySet<number>;

@@ -33,7 +33,7 @@ const NOT_INHERITED = /hostname|zone|instance-(type|id)|reservation|^restow\.dev
 const PLATFORM_LABEL =
   /^[^/]*(amazonaws\.com|azure\.com|google\.com|gke\.io|kubernetes\.io|k8s\.io|karpenter\.[^/]+)\//;
 
-/** What new nodes of a group have in common. */
+/** The properties that all new nodes of a group share. */
 export interface NodeTemplate {
   readonly name: string;
   readonly isKarpenter: boolean;
@@ -45,7 +45,10 @@ export interface NodeTemplate {
   readonly typePrefixes: ReadonlySet<string>;
   readonly taints: readonly Taint[];
   readonly requirements: readonly NodeSelectorRequirement[];
-  /** What a NodePool's limits leave. New nodes start before old ones go, so all members count. */
+  /**
+   * The capacity that a NodePool's limits still allow. New nodes start before old ones go, so all members
+   * count.
+   */
   readonly headroom: Amounts;
 }
 

@@ -1,6 +1,9 @@
 import { countLines } from '../../input/yaml.ts';
 
-/** What `kubectl cluster-info dump` prints between its lists. A log need not end with a newline. */
+/**
+ * The markers around the logs that `kubectl cluster-info dump` prints between its lists. A log need not end
+ * with a newline.
+ */
 const MARKERS = {
   objects: /\n(==== START logs for |Cluster info dumped to )/,
   log: /==== END logs for /,

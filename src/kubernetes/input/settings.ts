@@ -44,7 +44,7 @@ export const PriceRow = z
     description: 'The most specific matching row wins: by `os`, then `zone`, then `region`.',
   });
 
-/** What a price file may say about the bill beside node prices. */
+/** The billing terms that a price file may contain beside node prices. */
 export const BILL_TERMS = {
   trafficPrices: TrafficPrices.optional().describe(
     "Prices between zones or regions. They override the estimates from the clouds' usual rates.",

@@ -1,4 +1,4 @@
-/** What the name of an instance type says by its cloud's naming rules, also for types that are not built in. */
+/** Parses the name of an instance type by its cloud's naming rules, also for types that are not built in. */
 import { AWS_NAME } from './aws.ts';
 import { AZURE_NAME } from './azure.ts';
 import { GOOGLE_NAME } from './google.ts';

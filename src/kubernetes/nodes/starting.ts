@@ -17,7 +17,7 @@ export function isStartupTaint(key: string): boolean {
 }
 
 /**
- * Nodes that are not ready to be judged: still initializing, or so new that their pods have not arrived yet.
+ * Nodes that are still initializing, or so new that their pods have not arrived yet.
  * @param pools Karpenter's NodePools by name
  * @param nowMs the time of the dump; 0 if unknown
  */

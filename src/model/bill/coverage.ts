@@ -1,6 +1,6 @@
 /**
- * What commitments mean: which nodes each may cover, at what rate, and in which order they apply. The solver and the
- * checker each compute the bill from these terms on their own.
+ * The terms of commitments: which nodes each may cover, at what rate, and in which order they apply. The
+ * solver and the checker each compute the bill from these terms on their own.
  */
 import { MONEY_SCALE, money } from '../decimal.ts';
 import { byName } from '../replicas/placement.ts';

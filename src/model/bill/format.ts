@@ -1,4 +1,4 @@
-/** What a snapshot may say about the invoice beyond node prices, and how a plan states the resulting bill. */
+/** The schemas of a snapshot's billing terms beyond node prices, and of the bill in a plan. */
 import { z } from 'zod';
 import { LIMITS } from '../limits.ts';
 import { Amount, Money } from '../values/amounts.ts';

@@ -1,4 +1,4 @@
-/** What the labels and the location of a node say about the instance that is billed for it. */
+/** Derives the billed instance from a node's labels and location. */
 import type { Cloud } from './format.ts';
 
 export const INSTANCE_LABELS = {

@@ -1,4 +1,7 @@
-/** What `trafficPrices` mean. The solver and the checker each add up the charges of a placement on their own. */
+/**
+ * The rates that `trafficPrices` define. The solver and the checker each add up the charges of a placement on
+ * their own.
+ */
 import { money } from '../decimal.ts';
 import { locationOf } from '../network/latency-table.ts';
 import { resourceUnits } from '../quantity.ts';

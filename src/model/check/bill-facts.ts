@@ -5,7 +5,7 @@ import type { Node, Snapshot } from '../snapshot.ts';
 import type { Network } from './network.ts';
 import type { TrafficFacts } from './traffic-facts.ts';
 
-/** What the bill depends on beside node prices. */
+/** The inputs of the bill other than node prices. */
 export interface BillFacts {
   /** Commitments, in the order in which they apply. */
   readonly coverages: readonly Coverage[];

@@ -6,8 +6,8 @@ import type { Replay } from './replay.ts';
 import { hostedInTheEnd } from './unmet.ts';
 
 /**
- * What one replica adds to the bill on a node, with all others where a replay leaves them. Amounts are in 10⁻¹² of the
- * currency per hour, and undefined for an empty node of unknown price.
+ * The amount that one replica adds to the bill on a node, with all others where a replay leaves them. Amounts
+ * are in 10⁻¹² of the currency per hour, and undefined for an empty node of unknown price.
  */
 export function marginalBill(
   indexed: IndexedSnapshot,

@@ -2,7 +2,10 @@ import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import { idleNodes, type ReserveOptions, Scenarios } from './reserve-scenarios.ts';
 import type { NewPod } from './simulated-scheduler.ts';
 
-/** What the option `reserve` requires of a plan: the scenarios that it names, less what fails before the plan. */
+/**
+ * The scenarios that the option `reserve` requires a plan to survive: those that it names, less those that
+ * fail before the plan.
+ */
 export interface ReserveDemand {
   /** Workloads that need room for a surge pod. */
   readonly rollouts: readonly number[];

@@ -12,7 +12,7 @@ export interface ResilienceCount {
   readonly failing: readonly string[];
 }
 
-/** What a placement can absorb, by the tests of the rule reserve. */
+/** The events that a placement can absorb, by the tests of the rule `reserve`. */
 export interface Resilience {
   /** Workloads without room for a surge pod. */
   readonly rollouts: ResilienceCount;

@@ -95,7 +95,7 @@ export class SimulatedScheduler {
   /**
    * The pods that stay Pending. Pods with rules about other pods go first, then the largest. They go to the first node
    * that takes them, trying the emptiest nodes first and, if that fails, the fullest.
-   * @param witness bindings to try before that, in order; each is judged like any other
+   * @param witness bindings to try before that, in order; each is checked like any other
    */
   pending({ lost, pods }: Scenario, witness: readonly Binding[] = []): readonly NewPod[] {
     const sorted = pods

@@ -5,8 +5,8 @@ import { isInPool, type Pool } from './pools.ts';
 import { ResolvedOptionsEcho } from './resolved.ts';
 
 /**
- * Adds the snapshot's `defaults` to valid options. Adding them twice changes nothing.
- * The options that a plan echoes are complete, so that a plan is always judged as it was made.
+ * Adds the snapshot's `defaults` to valid options. Adding them twice changes nothing. The options that a plan
+ * echoes are complete, so that a plan is always checked with the options that produced it.
  */
 export function withDefaults(snapshot: Snapshot, options: Options): Options {
   const { defaults } = snapshot;

@@ -86,7 +86,7 @@ function mostCoveredBy({ capacity, rates }: CommitmentTerms): Fraction {
   return lowest ? capacity.over(lowest) : Fraction.ZERO;
 }
 
-/** What commitments add to the range of the objective. */
+/** The contribution of commitments to the range of the objective. */
 export function commitmentScale(commitments: Commitments | undefined): CostScale {
   if (!commitments) return { price: 0n, weight: 0n };
   const { fees, mostCovered, step } = commitments;

@@ -12,7 +12,7 @@ import type { Rule } from '../violation.ts';
  * - L(d): fewest. A replica that is there before and after the slot counts 1, but for one that moves with recreate.
  * - E(d): replicas after the slot.
  *
- * Every form but `even` judges arrivals alone: where no subject arrives in d in the slot, nothing is asked of d.
+ * Every form but `even` checks only arrivals: where no subject arrives in d in the slot, nothing is asked of d.
  */
 interface DomainForm {
   /** The checker's rule that this is part of. */
@@ -22,7 +22,7 @@ interface DomainForm {
   readonly domains: number;
   /** Workloads whose copies are counted, sorted. */
   readonly counted: readonly number[];
-  /** Workloads whose arrivals are judged, sorted. */
+  /** Workloads whose arrivals are checked, sorted. */
   readonly subjects: readonly number[];
 }
 
@@ -51,8 +51,8 @@ export interface Skew extends DomainForm {
 }
 
 /**
- * After every slot, whoever moves in it: E(d) − E(d') ≤ most for all domains d and d'. So it is at the start, too, and a slot that
- * nobody counted moves in changes nothing. There are no subjects.
+ * After every slot, whichever replicas move in it: E(d) − E(d') ≤ most for all domains d and d'. This also
+ * holds at the start, so only slots that move a counted replica matter. There are no subjects.
  */
 export interface Even extends DomainForm {
   readonly form: 'even';
@@ -67,7 +67,10 @@ export type DomainRule = AtMost | Partner | Skew | Even;
 export interface Budget {
   readonly rule: Rule;
   readonly over: 'slot' | 'plan';
-  /** Of one moving replica of a workload, whole numbers above 0; those that are not named have none. */
+  /**
+   * The weight of one moving replica, by workload: a positive integer. Workloads that are not listed weigh
+   * nothing.
+   */
   readonly weight: ReadonlyMap<number, number>;
   readonly most: number;
 }

@@ -1,7 +1,10 @@
 import type { Misplacing } from '../scheduling/misplaced.ts';
 import type { Topology } from './topologies.ts';
 
-/** What calls cost in the objective, in money units per hour: the weight of their delay plus their traffic charges. */
+/**
+ * The cost of calls in the objective, in money units per hour: the weight of their delay plus their traffic
+ * charges.
+ */
 export interface Communication {
   /** The price for one pair of replicas of `traffic[call]`, with the caller in location g and the callee in h. */
   price(call: number, g: number, h: number): number;

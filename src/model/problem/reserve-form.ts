@@ -1,4 +1,7 @@
-/** The rule reserve as the solvers see it. Destinations are judged as kube-scheduler would, not by the plan's options. */
+/**
+ * The rule `reserve` as the solvers see it. Destinations are filtered as kube-scheduler would, not by the
+ * plan's options.
+ */
 export interface Reserve {
   /** Allocatable, without headroom; infinite for peaks and where there is no limit, [node * resources + resource]. */
   readonly capacity: Float64Array;

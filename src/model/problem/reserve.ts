@@ -51,7 +51,10 @@ export function reserveOf(
   };
 }
 
-/** What the cluster can absorb before the plan is defined by the checker's test. Both sort nodes by name. */
+/**
+ * The checker's test defines which scenarios the cluster survives before the plan. Both sides sort nodes by
+ * name.
+ */
 function demandOf(
   snapshot: Snapshot,
   running: readonly RunningWorkload[],

@@ -57,7 +57,7 @@ function stepRow({
   requires,
   flags,
 }: Step): string {
-  // What to supply can quote names from the input.
+  // The text of `requires` can quote names from the input, so it is escaped.
   if (monthlyCost === undefined) return row(title, '', '', '', `Not planned: ${code(requires ?? '')}`, '');
   const note = status === 'saves' ? [risk, requires].filter(Boolean).join(' ') : 'No further saving found.';
   const command = status === 'saves' && flags.length > 0 ? code(flags.join(' ')) : '';

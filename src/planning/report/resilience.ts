@@ -1,4 +1,4 @@
-/** What the cluster can absorb before and after a plan, and what its reserve costs. */
+/** Reports the events that the cluster can absorb before and after a plan, and the cost of its reserve. */
 import { billOf } from '../../model/bill/statement.ts';
 import { type Resilience, resilienceOf } from '../../model/check/resilience.ts';
 import type { Plan } from '../../model/plan.ts';

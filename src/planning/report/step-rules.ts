@@ -13,16 +13,16 @@ import { lacksUsage, rightSizeDetails, withFewestChanges } from './right-size.ts
 export interface StepRule {
   readonly id: StepId;
   readonly title: string;
-  /** What the step adds to the request. */
+  /** The options that the step adds to the request. */
   options(request: PlanRequest): StepOptions;
-  /** What to supply, if the step cannot be planned. */
+  /** The missing input, if the step cannot be planned. */
   lacks?(request: PlanRequest): string | undefined;
   risk(request: PlanRequest, plan?: Plan): string;
   /** Whether the plan makes use of the step. Otherwise a saving is only a luckier search. Default: yes. */
   isUsed?(request: PlanRequest, plan: Plan): boolean;
-  /** What to change before `apply` can run the plan. */
+  /** The change that is needed before `apply` can run the plan. */
   requires(plan: Plan): string | undefined;
-  /** What else the step lists, whatever its result. */
+  /** Further changes and notes that the step lists, whatever its result. */
   details?(request: PlanRequest): Pick<Step, 'changes' | 'notes'>;
   /** Makes a step that saves ask for less, or returns undefined if it needs nothing. @param before the request and the best plan of the step before */
   narrow?(

@@ -1,4 +1,7 @@
-/** What each container should request: by its history, or else by KRR's or the VPA's recommendation. */
+/**
+ * Recommends requests for each container, from its usage history or else from KRR's or the VPA's
+ * recommendation.
+ */
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
 import { isOomKilled } from '../../kubernetes/input/prune.ts';
 import { latestTime } from '../../kubernetes/pods/do-not-disrupt.ts';
@@ -19,7 +22,7 @@ import {
 export interface Recommendation {
   readonly source: ResizeSource;
   readonly requests: Usage;
-  /** What the recommender expects the container to use at most. */
+  /** The highest usage that the recommender expects. */
   readonly peak: Usage;
   /** Why the recommendation may lower no request. */
   readonly obstacle?: 'short-history' | 'oom-kill' | undefined;

@@ -40,7 +40,7 @@ const MIB = 1n << 20n;
 interface Candidate {
   readonly owner: Owner;
   readonly workloads: readonly Workload[];
-  /** Of one of its pods, so with what admission added. */
+  /** The spec of one of its pods, which includes the changes made by admission. */
   readonly spec: PodSpec;
   readonly recommended: ReadonlyMap<string, Recommendation>;
   /** The highest usage of each container. */
@@ -198,7 +198,10 @@ function lowerRequest(
   return rounded < requestOf(container, resource) ? rounded : undefined;
 }
 
-/** What the namespace's LimitRanges demand. A minimum for the pod is asked of each container, which is the safe side. */
+/**
+ * The minimum requests that the namespace's LimitRanges admit. To be safe, a minimum for the pod applies to
+ * each container.
+ */
 function admittedMinimums(
   owner: Owner,
   container: Container,
@@ -237,7 +240,7 @@ function obstacleOf(
   return isSettled ? undefined : 'unsettled';
 }
 
-/** What the scheduler counts for the pod, if its running containers have these requests. */
+/** The pod's request as the scheduler counts it, if its running containers have these requests. */
 function podRequest(spec: PodSpec, resource: Resource, requests: Requests): bigint {
   const only = (units = 0n): Map<string, bigint> => new Map([[resource, units]]);
   const amounts = (container: Container): Map<string, bigint> =>

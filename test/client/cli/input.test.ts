@@ -123,7 +123,7 @@ test('chunk boundaries change nothing', async () => {
   expect([set.size, ...set.partial]).toEqual([items.length, expect.stringContaining('most namespaces')]);
 });
 
-test('check judges the plan inside a file, and nothing else passes for one', async () => {
+test('check validates the plan inside a file, and accepts nothing else as a plan', async () => {
   const broken = JSON.stringify(clean).replace('web-0', 'gone');
   const check = (content: unknown) => restow('check', file(content), file(json));
   expect((await check({ plan: clean })).code).toBe(0);

@@ -58,7 +58,7 @@ test('who is not included is echoed as excluded, so both ways to say it are one 
   expect(resolved.maxMoves).toBe(1);
 });
 
-test('nodes that may be opened take part whoever else does', () => {
+test('nodes that may be opened take part whichever other nodes do', () => {
   const openable = [{ name: 'new', count: 1, pricePerHour: 1, allocatable: {} }];
   const plan = planOf(['b-0 n1>new-new-1']);
   expect(broken('excluded', snapshot, plan, { openable, include: { nodes: ['n1'] } })).toEqual([]);

@@ -76,7 +76,7 @@ describe('peak-usage', () => {
     expect(broken('peak-usage', snapshot, back)).toContain('2: n2 memory by 4');
   });
 
-  test('a resource that nobody requests is counted too, and of none a node has nothing', () => {
+  test('a resource without requests is counted too, and a node that omits it has none', () => {
     const snapshot: Snapshot = {
       nodes: nodesOf({ n1: { cpu: 1, memory: 8 }, n2: { cpu: 1 }, n3: { memory: 3 } }),
       workloads: [{ ...workloadOf('a', {}, { n1: 1 }), peak: { memory: 3 } }],

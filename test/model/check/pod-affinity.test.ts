@@ -95,7 +95,7 @@ describe('pod-affinity', () => {
     expect(refused(demands, slots)).toEqual(expected);
   });
 
-  test('a node without the key takes nobody', () => {
+  test('a node without the topology key accepts no replica', () => {
     const workloads = [{ ...labelled('web', { n1: 1 }), ...near(about('db')) }, labelled('db', { n4: 1 })];
     expect(broken('pod-affinity', { nodes, workloads }, planOf(['web-0 n1>n4']))).toEqual([
       '1: default/web n4 by 1',

@@ -63,7 +63,7 @@ describe('pod-anti-affinity', () => {
     expect(broken('pod-anti-affinity', { nodes, workloads }, planOf(...slots))).toEqual(expected);
   });
 
-  test('a wish is none: the twin of a required term', () => {
+  test('a preferred term forbids nothing, unlike the same required term', () => {
     const terms = [about('web', 'kubernetes.io/hostname')];
     const preferred = terms.map((podAffinityTerm) => ({ weight: 1, podAffinityTerm }));
     const wish = {

@@ -55,7 +55,7 @@ test('what has left is repaired, and so is a node when the rest fits', () => {
   expect(level).toEqual({ name: 'unmet', value: '2' });
 });
 
-test('a cordon, and other taints that Kubernetes gives by itself, put nobody in the wrong place', () => {
+test('a cordon and other automatic taints do not make a replica misplaced', () => {
   const taints = ['unschedulable', 'not-ready'].map((condition) => ({
     key: `node.kubernetes.io/${condition}`,
     effect: 'NoSchedule' as const,

@@ -49,7 +49,7 @@ test.each([
   expect(broken('resource-quota', quotaOf({ hard }), plan, { allowRecreate: true })).toEqual(expected);
 });
 
-test('resource-quota goes by what is said to be used, and lets no new copy into one that is exceeded', () => {
+test('resource-quota uses the stated usage, and admits no new copy to an exceeded quota', () => {
   const full = quotaOf({ hard: { cpu: 6 }, used: { cpu: 7 } });
   expect(broken('resource-quota', full, planOf(['a-0 n1>n2']))).toEqual(['1: default/team cpu by 2']);
 });

@@ -140,7 +140,7 @@ describe('a pending replica would fit', () => {
   });
 });
 
-test('without pending replicas nothing is said; a wrong claim is one', () => {
+test('nothing is reported without pending replicas, and a wrong claim is a violation', () => {
   const none = snapshotOf({ pending: 0 });
   expect(placesOf(none)).toBe(undefined);
   const claim = (node: string) => ({ slots: [], wouldFit: [{ workload: 'default/p', node }] });

@@ -8,7 +8,7 @@ import { List, Table } from '../ui/parts.tsx';
 import { loadAt } from './load.ts';
 import { NodeReasons } from './node-reasons.tsx';
 
-/** What only the live page adds to the panel. */
+/** The parts of the panel that only the live page has. */
 export interface PanelExtras {
   explain?: (node: ReportNode) => ComponentChildren;
   actions?: (node: ReportNode) => ComponentChildren;

@@ -3,7 +3,7 @@ import type { Report, RequestChange, Step } from '../../../src/planning/report/f
 import { percent, requestChangeText, roughly } from '../../../src/planning/report/wording.ts';
 import { Card } from '../ui/parts.tsx';
 
-/** What only the live page adds. */
+/** The controls that only the live page has. */
 export interface StepsProps {
   onPlan?: (step: Step) => void;
   isLoading?: boolean;
