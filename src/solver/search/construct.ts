@@ -1,34 +1,39 @@
+/**
+ * Builds the first plan of the local search by rounding the solution of the relaxation, with best fit decreasing.
+ */
 import type { ScheduleState } from '../state/schedule-state.ts';
-import { mend } from './broken.ts';
-import { drain, sendOff } from './drain.ts';
-import { Holes } from './holes.ts';
-import type { Search } from './repack.ts';
+import { BestFitIndex } from './best-fit-index.ts';
+import type { NodeGroups, Search } from './context.ts';
+import { repairGreedily } from './repair.ts';
+import type { Weights } from './weights.ts';
 
 /**
- * Builds a plan from the relaxation. Kept nodes first evict the replicas that are cheaper elsewhere. Then the nodes that
- * the relaxation closes are emptied, the highest saving per unit of load first.
+ * Nodes that the relaxation keeps first evict the replicas that are cheaper elsewhere. Then the nodes that it
+ * closes are emptied, the highest saving per unit of load first. A node that cannot be emptied becomes a target
+ * for the rest.
  * @returns the number of nodes evaluated
  */
 export function construct(search: Search): number {
   const { draft, weights, groups } = search;
-  mend(search);
+  repairGreedily(search);
   const leaving = nodesToEmpty(search);
   const isLeaving = new Uint8Array(draft.problem.nodes);
   for (const node of leaving) isLeaving[node] = 1;
   const staying: number[] = [];
-  for (let n = 0; n < draft.problem.nodes; n++) if (!isLeaving[n] && isOpen(search, n)) staying.push(n);
-  const holes = new Holes(draft, weights, staying);
-  for (const node of staying) if (draft.hosted[node] > 0) sendOff(draft, weights, groups, holes, node);
+  for (let n = 0; n < draft.problem.nodes; n++) if (!isLeaving[n] && isTarget(search, n)) staying.push(n);
+  const index = new BestFitIndex(draft, weights, staying);
+  for (const node of staying)
+    if (draft.hosted[node] > 0) evictToCheaperNodes(draft, weights, groups, index, node);
   for (const node of leaving) {
-    if (!drain(draft, weights, groups, holes, node)) holes.add(node);
+    if (!emptyNode(draft, weights, groups, index, node)) index.add(node);
   }
-  mend(search);
+  repairGreedily(search);
   draft.settle();
-  return holes.evaluations;
+  return index.evaluations;
 }
 
 /** Whether a node may receive replicas: it is in use, or the relaxation opens it. */
-function isOpen({ draft, weights }: Search, node: number): boolean {
+function isTarget({ draft, weights }: Search, node: number): boolean {
   return draft.problem.open[node] === 1 && (draft.hosted[node] > 0 || weights.loss[node] < 0);
 }
 
@@ -43,10 +48,72 @@ function nodesToEmpty({ draft, weights, pinned }: Search): number[] {
     .sort((a, b) => gain(b) - gain(a) || a - b);
 }
 
+/** Whether a node is in use, costs money and has no pinned replica. */
 export function isWorthEmptying(
   { problem, hosted }: ScheduleState,
   pinned: Uint8Array,
   node: number,
 ): boolean {
   return hosted[node] > 0 && !pinned[node] && problem.price[node] > 0;
+}
+
+/** Empties a node by best fit, the largest replica first. Changes nothing if some replica fits nowhere. */
+export function emptyNode(
+  draft: ScheduleState,
+  weights: Weights,
+  groups: NodeGroups,
+  index: BestFitIndex,
+  node: number,
+): boolean {
+  const mark = draft.mark();
+  const touched: number[] = [];
+  for (const group of bySize(draft, weights, groups.on(node))) {
+    while (draft.left[group] > 0) {
+      const [target, slot] = index.best(group);
+      if (target < 0) {
+        draft.rollBack(mark);
+        for (const changed of touched) index.refresh(changed);
+        return false;
+      }
+      draft.move(group, target, slot, 1);
+      index.refresh(target);
+      touched.push(target);
+    }
+  }
+  return true;
+}
+
+/** Sorts groups by the size of one replica, the largest first. */
+function bySize(
+  { problem: { groupWorkload } }: ScheduleState,
+  { size }: Weights,
+  groups: Int32Array,
+): Int32Array {
+  return groups.slice().sort((a, b) => size[groupWorkload[b]] - size[groupWorkload[a]] || a - b);
+}
+
+/** Evictions happen no later than this slot, so that later slots can use the freed capacity. */
+const LAST_EVICTION_SLOT = 2;
+
+/** Evicts the replicas whose requests cost less at another node's prices, by more than the cost of a move. */
+export function evictToCheaperNodes(
+  draft: ScheduleState,
+  weights: Weights,
+  groups: NodeGroups,
+  index: BestFitIndex,
+  node: number,
+): void {
+  const { groupWorkload, groupMovable } = draft.problem;
+  const latest = Math.min(LAST_EVICTION_SLOT, draft.slots - 1);
+  for (const group of bySize(draft, weights, groups.on(node))) {
+    const workload = groupWorkload[group];
+    if (!groupMovable[group] || weights.relief(workload, node) <= 0) continue;
+    while (draft.left[group] > 0) {
+      const [target, slot] = index.best(group, latest);
+      if (target < 0 || weights.vectorOf[target] === weights.vectorOf[node]) break;
+      draft.move(group, target, slot, 1);
+      index.refresh(target);
+    }
+  }
+  index.refresh(node);
 }

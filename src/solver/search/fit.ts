@@ -1,3 +1,6 @@
+/**
+ * Two questions about one replica and one target node: how well it fits, and from which slot it may move there.
+ */
 import type { ScheduleState } from '../state/schedule-state.ts';
 import type { Weights } from './weights.ts';
 
@@ -5,8 +8,9 @@ import type { Weights } from './weights.ts';
 const LEFTOVER_WEIGHT = 0.001;
 
 /**
- * How badly a replica fits a node: the angle between its requests and the free capacity, with resources weighted by price.
- * A small angle avoids stranding a resource (Panigrahy et al., Heuristics for Vector Bin Packing, 2011).
+ * How badly a replica fits a node: 1 − cos of the angle between its requests and the free capacity, with resources
+ * weighted by price. A small angle avoids stranding a resource (Panigrahy et al., Heuristics for Vector Bin
+ * Packing, 2011).
  */
 export function misfit(
   draft: ScheduleState,
@@ -17,16 +21,20 @@ export function misfit(
   const { resources, demand } = draft.problem;
   const { free } = draft;
   let dot = 0;
-  let available = 0;
-  let size = 0;
+  let freeSquared = 0;
+  let requestSquared = 0;
   for (let k = 0; k < resources; k++) {
-    const a = resource[k] * free[target * resources + k];
-    const b = resource[k] * demand[workload * resources + k];
-    dot += a * b;
-    available += a * a;
-    size += b * b;
+    const spare = resource[k] * free[target * resources + k];
+    const request = resource[k] * demand[workload * resources + k];
+    dot += spare * request;
+    freeSquared += spare * spare;
+    requestSquared += request * request;
   }
-  return 1 - dot / Math.sqrt(available * size || 1) + LEFTOVER_WEIGHT * Math.sqrt(available / (size || 1));
+  return (
+    1 -
+    dot / Math.sqrt(freeSquared * requestSquared || 1) +
+    LEFTOVER_WEIGHT * Math.sqrt(freeSquared / (requestSquared || 1))
+  );
 }
 
 /** The earliest slot in which a replica may move to a node, at most one past the last in use; 0 if there is none. */

@@ -1,3 +1,15 @@
+/**
+ * The strategy `search`: local search for large deployments, guided and bounded by a Lagrangian relaxation.
+ *
+ * A run has four stages:
+ *    1. Run the paper's heuristic. Its plan is the first incumbent, the best plan that is kept beside the working one.
+ *    2. Solve the relaxation (`lagrangian.ts`), for a lower bound and for prices that guide the next stages.
+ *    3. Build the working plan from those prices (`construct.ts`).
+ *    4. Improve the working plan by random attempts, until too many in a row have failed.
+ *
+ * With a communication cost, stage 4 is an iterated local search: it restarts from a perturbed copy of the
+ * incumbent. The answer is the better of the incumbent and the working plan.
+ */
 import { hasSlotBudgets } from '../../model/problem/side-rules.ts';
 import { hasLatencyLimits, type Problem, type Schedule } from '../../model/problem.ts';
 import { heuristicSchedule } from '../heuristic/heuristic.ts';
@@ -14,27 +26,20 @@ import { Rng, seedOf } from '../rng.ts';
 import { EMPTY_SCHEDULE, rowsOf } from '../schedule.ts';
 import { scheduleStateOf } from '../state/schedule-state.ts';
 import type { StepResult, Strategy } from '../strategy.ts';
-import { brokenGroups, mend } from './broken.ts';
+import { cancelNeedlessMoves, compactSlots } from './clean-up.ts';
+import { perturb, tryColocate } from './colocate.ts';
 import { construct } from './construct.ts';
-import { gather, shake } from './gather.ts';
+import { NodeGroups, type Search } from './context.ts';
+import { dualPrices } from './covering-duals.ts';
+import { tryEmptyNode } from './empty-node.ts';
 import { evaluateDual, Relaxation } from './lagrangian.ts';
 import { lagrangianBound } from './lagrangian-bound.ts';
-import { NodeGroups } from './node-groups.ts';
-import { tryPreferred } from './prefer.ts';
-import { dualPrices } from './prices.ts';
-import type { Search } from './repack.ts';
-import { decodeState, encodeState, type State } from './state.ts';
+import { tryRelocate } from './relocate.ts';
+import { groupsToRepair, repairGreedily } from './repair.ts';
+import { decodeState, encodeState, STAGE, type State } from './state.ts';
 import { improveMultipliers, initialMultipliers, shapesOf } from './subgradient.ts';
-import { shorten, takeBackUseless } from './tidy.ts';
-import { tryOnce } from './tries.ts';
 import { Weights } from './weights.ts';
 
-/**
- * Local search for large deployments, guided and bounded by a Lagrangian relaxation (`lagrangian.ts`).
- *
- * The first three iterations run the paper's heuristic, solve the relaxation and build a plan from it. Each later one makes
- * several attempts to empty a node by repacking a few others (`repack.ts`), until improvements stop.
- */
 export const search: Strategy = {
   name: 'search',
   summary:
@@ -43,29 +48,32 @@ export const search: Strategy = {
   step: (problem, state, work) => Promise.resolve(step(problem, state, work)),
 };
 
-/** Live runs by the checkpoint that they returned. Rebuilding one gives the same result but takes tenths of a second. */
-const running = new WeakMap<Uint8Array, { problem: Problem; run: Run }>();
+/**
+ * Runs in memory, keyed by their last checkpoint. Rebuilding a run gives the same result but takes tenths of a
+ * second.
+ */
+const liveRuns = new WeakMap<Uint8Array, { problem: Problem; run: Run }>();
 
-/** Slots that the search uses at most: chains of more are rare, and every slot costs time and memory. */
-const MOST_SLOTS = 4;
-/** The same under topology rules or budgets, which may let only a few replicas move at once. */
-const MOST_NARROW_SLOTS = 200;
-/** Tries of one iteration. */
-const TRIES = 20;
-/** Work units for one change of the schedule, and for the fixed part of one try. */
+/** The most slots of a plan. Longer chains of moves are rare, and every slot costs time and memory. */
+const MAX_SLOTS = 4;
+/** The most slots under topology rules or budgets, which may let only a few replicas move at once. */
+const MAX_THROTTLED_SLOTS = 200;
+/** Attempts per iteration of the local search. */
+const ATTEMPTS = 20;
+/** Work units for one change of the schedule, and for the fixed part of one attempt. */
 const WORK_PER_CHANGE = 2.5;
-const WORK_PER_TRY = 80;
-/** The search ends after this many unsuccessful tries in a row, plus so many per node. */
-const IDLE_TRIES_PER_NODE = 20;
-const IDLE_TRIES = 200;
-/** With a communication cost, the search restarts from a perturbed best plan, until this many restarts in a row have failed. */
-const MOST_SHAKES = 40;
+const WORK_PER_ATTEMPT = 80;
+/** The search has stalled after nodes · STALL_ATTEMPTS_PER_NODE + STALL_ATTEMPTS failed attempts in a row. */
+const STALL_ATTEMPTS_PER_NODE = 20;
+const STALL_ATTEMPTS = 200;
+/** The iterated local search ends after this many restarts in a row without a better plan. */
+const MAX_FAILED_RESTARTS = 40;
 
 function initialState(problem: Problem): State {
   const multipliers = { count: 0, rate: new Float64Array(0), perMove: 0 };
   const rng = seedOf(problem);
   return {
-    phase: 0,
+    phase: STAGE.heuristic,
     done: false,
     rng,
     idle: 0,
@@ -77,72 +85,86 @@ function initialState(problem: Problem): State {
   };
 }
 
-/** A state that improves a plan which keeps every rule, instead of building one. */
+/** A checkpoint that starts from a given feasible plan, instead of the heuristic's. */
 export function searchFrom(problem: Problem, best: Schedule): Uint8Array {
-  const fits = evaluate(problem, best).slots <= slotsOf(problem);
-  return encodeState({ ...initialState(problem), phase: 1, rival: best, rows: fits ? best : EMPTY_SCHEDULE });
+  const fits = evaluate(problem, best).slots <= slotLimit(problem);
+  return encodeState({
+    ...initialState(problem),
+    phase: STAGE.relax,
+    rival: best,
+    rows: fits ? best : EMPTY_SCHEDULE,
+  });
 }
 
 function step(problem: Problem, bytes: Uint8Array, work: number): StepResult {
-  const known = running.get(bytes);
+  const cached = liveRuns.get(bytes);
   // The run is about to change, so a second caller with these bytes must rebuild it.
-  running.delete(bytes);
-  const run = known?.problem === problem ? known.run : new Run(problem, decodeState(bytes));
+  liveRuns.delete(bytes);
+  const run = cached?.problem === problem ? cached.run : new Run(problem, decodeState(bytes));
   const { state } = run;
   let spent = 0;
   while (!state.done && spent < work) spent += run.next();
   run.save();
-  const best = bestOf(problem, state);
+  const best = bestPlan(problem, state);
   const score = evaluate(problem, best);
+  // Any plan that moves something also pays α for at least one slot.
   const bounds = relaxationBounds(problem, state.bound + problem.alpha, score);
   const proved = isProved(levelsOf(problem, score), bounds);
   if (proved) state.done = true;
-  const after = encodeState(state);
-  if (!state.done) running.set(after, { problem, run });
+  const checkpoint = encodeState(state);
+  if (!state.done) liveRuns.set(checkpoint, { problem, run });
   return {
-    state: after,
+    state: checkpoint,
     best,
     bounds,
     done: state.done,
     proved,
-    binding: proved ? [] : bindingOf(problem),
+    binding: proved ? [] : bindingOptions(problem),
     work: spent,
   };
 }
 
-/** A checkpoint and the working structures derived from it. */
+/** A run in progress: the last checkpoint, and the working structures derived from it. */
 class Run {
   readonly #problem: Problem;
   readonly state: State;
+  /** The cost of a move in the first level of the objective. */
   readonly #alpha: number;
+  #incumbent: Schedule;
+  #failedRestarts: number;
   #search: Search | undefined;
 
   constructor(problem: Problem, state: State) {
     this.#problem = problem;
     this.state = state;
+    this.#incumbent = state.rival;
+    this.#failedRestarts = state.shakes;
     this.#alpha = problem.objective === 'weighted' ? problem.alpha : 0;
   }
 
-  /** Runs one iteration. @returns the work spent */
+  /** Runs one iteration. This and the four stage methods return the work units spent. */
   next(): number {
     const phase = this.state.phase;
-    if (phase < 3) this.state.phase += 1;
-    if (phase === 0) return this.#askHeuristic();
-    if (phase === 1) return this.#relax();
-    if (phase === 2) return this.#construct();
-    return this.#try();
+    if (phase < STAGE.improve) this.state.phase += 1;
+    if (phase === STAGE.heuristic) return this.#runHeuristic();
+    if (phase === STAGE.relax) return this.#relax();
+    if (phase === STAGE.construct) return this.#construct();
+    return this.#improve();
   }
 
+  /** Writes the working structures back to the checkpoint. */
   save(): void {
+    this.state.rival = this.#incumbent;
+    this.state.shakes = this.#failedRestarts;
     if (!this.#search) return;
     this.state.rows = this.#search.draft.schedule();
     this.state.rng = this.#search.rng.state;
   }
 
-  #askHeuristic(): number {
+  #runHeuristic(): number {
     const { nodes, groups, maxSlots, movableReplicas } = this.#problem;
     if (maxSlots === 0 || movableReplicas === 0) this.state.done = true;
-    else this.state.rival = heuristicSchedule(this.#problem);
+    else this.#incumbent = heuristicSchedule(this.#problem);
     return Math.ceil((nodes * nodes) / 20 + groups * 2);
   }
 
@@ -162,90 +184,99 @@ class Run {
   }
 
   #construct(): number {
-    const search = this.#searchOf();
+    const search = this.#context();
     const { draft } = search;
     let evaluations = 0;
-    if (draft.moves > 0) mend(search);
+    // A plan given to `searchFrom` is kept, and only repaired.
+    if (draft.moves > 0) repairGreedily(search);
     else evaluations = construct(search);
-    takeBackUseless(draft);
-    shorten(draft);
-    const { rival } = this.state;
+    cancelNeedlessMoves(draft);
+    compactSlots(draft);
     const problem = this.#problem;
-    if (better(problem, draft.score(), evaluate(problem, rival))) this.state.rival = EMPTY_SCHEDULE;
+    if (better(problem, draft.score(), evaluate(problem, this.#incumbent))) this.#incumbent = EMPTY_SCHEDULE;
     return Math.ceil((evaluations + draft.changes) * 1.5 + draft.asked);
   }
 
-  #try(): number {
-    const search = this.#searchOf();
+  /**
+   * Makes a batch of attempts. Each tries three neighbourhoods: empty a node, improve a preference, co-locate a
+   * call.
+   */
+  #improve(): number {
+    const search = this.#context();
     const { draft } = search;
     const { changes, evaluations, asked } = draft;
     const state = this.state;
-    const mostIdle = IDLE_TRIES_PER_NODE * this.#problem.nodes + IDLE_TRIES;
-    for (let i = 0; i < TRIES; i++) {
-      const isBetter = tryOnce(search);
-      const isPreferred = weighsPlaces(this.#problem) && tryPreferred(search);
-      const isGathered = gather(search);
-      state.idle = isBetter || isPreferred || isGathered ? 0 : state.idle + 1;
+    const stallLimit = STALL_ATTEMPTS_PER_NODE * this.#problem.nodes + STALL_ATTEMPTS;
+    for (let i = 0; i < ATTEMPTS; i++) {
+      const emptied = tryEmptyNode(search);
+      const preferred = weighsPlaces(this.#problem) && tryRelocate(search);
+      const colocated = tryColocate(search);
+      state.idle = emptied || preferred || colocated ? 0 : state.idle + 1;
     }
-    let again = 0;
-    if (state.idle >= mostIdle) {
-      takeBackUseless(draft);
-      shorten(draft);
-      if (this.#problem.communication) again = this.#startAgain(search);
+    let restartWork = 0;
+    if (state.idle >= stallLimit) {
+      cancelNeedlessMoves(draft);
+      compactSlots(draft);
+      if (this.#problem.communication) restartWork = this.#restart(search);
       else state.done = true;
     }
     const steps =
       (draft.changes - changes) * WORK_PER_CHANGE + (draft.evaluations - evaluations) + (draft.asked - asked);
-    return Math.ceil(steps + again + TRIES * WORK_PER_TRY);
+    return Math.ceil(steps + restartWork + ATTEMPTS * WORK_PER_ATTEMPT);
   }
 
-  /** Saves the best plan as `rival` and continues from a perturbed copy. @returns the work spent */
-  #startAgain(search: Search): number {
+  /**
+   * Updates the incumbent and continues from a perturbed copy of it.
+   * @returns the work spent
+   */
+  #restart(search: Search): number {
     const { state } = this;
     const problem = this.#problem;
-    if (better(problem, search.draft.score(), evaluate(problem, state.rival))) {
-      state.rival = search.draft.schedule();
-      state.shakes = 0;
+    if (better(problem, search.draft.score(), evaluate(problem, this.#incumbent))) {
+      this.#incumbent = search.draft.schedule();
+      this.#failedRestarts = 0;
     }
-    state.shakes += 1;
+    this.#failedRestarts += 1;
     state.idle = 0;
-    state.done = state.shakes > Math.min(MOST_SHAKES, problem.movableReplicas);
-    const slots = slotsOf(problem);
-    // The heuristic's plan may have more slots than the draft schedule.
-    const from = evaluate(problem, state.rival).slots > slots ? search.draft.schedule() : state.rival;
+    state.done = this.#failedRestarts > Math.min(MAX_FAILED_RESTARTS, problem.movableReplicas);
+    const slots = slotLimit(problem);
+    // The heuristic's plan may have more slots than the working plan can hold.
+    const from = evaluate(problem, this.#incumbent).slots > slots ? search.draft.schedule() : this.#incumbent;
     const draft = scheduleStateOf(problem, rowsOf(from), slots);
     this.#search = { ...search, draft };
-    if (!state.done) shake(this.#search);
+    if (!state.done) perturb(this.#search);
     return problem.groups + draft.changes * WORK_PER_CHANGE;
   }
 
-  #searchOf(): Search {
+  /** Builds the working structures from the checkpoint on first use. */
+  #context(): Search {
     if (this.#search) return this.#search;
     const { multipliers, rows, rng } = this.state;
     const problem = this.#problem;
     const { choice } = evaluateDual(new Relaxation(problem, this.#alpha), multipliers);
     this.#search = {
-      draft: scheduleStateOf(problem, rowsOf(rows), slotsOf(problem)),
+      draft: scheduleStateOf(problem, rowsOf(rows), slotLimit(problem)),
       weights: new Weights(problem, multipliers, this.#alpha, choice),
       groups: new NodeGroups(problem),
       pinned: pinnedNodes(problem),
-      broken: brokenGroups(problem),
+      broken: groupsToRepair(problem),
       rng: new Rng(rng),
     };
     return this.#search;
   }
 }
 
-function slotsOf(problem: Problem): number {
-  const isNarrow = problem.domainRules.length > 0 || hasSlotBudgets(problem);
-  return Math.min(isNarrow ? MOST_NARROW_SLOTS : MOST_SLOTS, problem.maxSlots);
+function slotLimit(problem: Problem): number {
+  const isThrottled = problem.domainRules.length > 0 || hasSlotBudgets(problem);
+  return Math.min(isThrottled ? MAX_THROTTLED_SLOTS : MAX_SLOTS, problem.maxSlots);
 }
 
-function bestOf(problem: Problem, { rows, rival }: State): Schedule {
-  return better(problem, evaluate(problem, rival), evaluate(problem, rows)) ? rival : rows;
+function bestPlan(problem: Problem, { rows: working, rival: incumbent }: State): Schedule {
+  return better(problem, evaluate(problem, incumbent), evaluate(problem, working)) ? incumbent : working;
 }
 
-function bindingOf(problem: Problem): string[] {
+/** The options that may exclude a better plan. */
+function bindingOptions(problem: Problem): string[] {
   const { maxSlots, maxMoves, movableReplicas, latencyIn } = problem;
   const names: string[] = [];
   if (maxSlots < movableReplicas) names.push('maxSlots');

@@ -1,54 +1,79 @@
+/**
+ * A Lagrangian relaxation of the final placement. It gives a lower bound on price + α · moves, and prices for the search.
+ *
+ * Indices are n for nodes and w for workloads. Requests and capacities are vectors over the resources.
+ *
+ *   P_n      price of the node                    y_n    1 if the node is in use in the end
+ *   C_n      capacity, less pinned replicas       h_wn   replicas that stay on the node
+ *   R_w      movable replicas                     a_wn   replicas that arrive on the node
+ *   c_wn     those that start on the node         α      cost of a move
+ *   s_wn     requests of a running replica        r_w    requests of a new copy
+ *
+ * Every plan is a solution of this linear program, which ignores slots and all other rules:
+ *
+ *   minimize  Σ_n P_n y_n + α Σ_wn a_wn
+ *   (π_w)     Σ_n (h_wn + a_wn) = R_w                  every replica ends somewhere
+ *   (λ)       Σ_w (s_wn h_wn + r_w a_wn) ≤ C_n y_n     capacity
+ *   (μ)       Σ_wn a_wn ≤ maxMoves
+ *             0 ≤ h_wn ≤ c_wn y_n
+ *
+ * The three marked constraints move into the objective, with the multipliers in brackets. To keep their number small,
+ * nodes share a few price vectors λ_q ≥ 0, each with a price per unit of every resource.
+ *
+ * Setting π_w = α + μ + min_q λ_q·r_w, the cost of moving a replica to where it is cheapest, makes no arrival profitable,
+ * so a = 0. The rest separates by node. A node in use earns the value of its capacity, plus a gain for each replica that
+ * is cheaper to keep than to move:
+ *
+ *   V_nq = λ_q·C_n + Σ_w c_wn max(0, π_w − λ_q·s_wn)
+ *
+ * Any q is valid for any node, and the smallest V_nq gives the best bound; call it V_n. The dual function is
+ *
+ *   L(λ, μ) = Σ_w π_w R_w − μ maxMoves + Σ_n min(0, P_n − V_n)
+ *
+ * where a node with a pinned replica counts P_n − V_n even if that is positive. This file evaluates L and a subgradient
+ * in floating point. `subgradient.ts` maximizes it, and `lagrangian-bound.ts` evaluates the result without rounding errors.
+ * In the code, Q is the number of price vectors and K the number of resources.
+ */
 import { type Problem, released } from '../../model/problem.ts';
 import { pinnedNodes } from '../levels.ts';
 
-/**
- * The linear relaxation of the final placement, with capacity per node and resource and a cost per move:
- *
- *   min Σ_n P_n y_n + α Σ_{w,n} a_{w,n}
- *   Σ_n (h_{w,n} + a_{w,n}) = R_w          every replica of workload w ends somewhere: stays (h) or arrives (a);
- *                                          w ranges over movable workloads; pinned replicas reduce C
- *   Σ_w (s_{w,n,k} h_{w,n} + r_{w,k} a_{w,n}) ≤ C_{n,k} y_n,   0 ≤ h_{w,n} ≤ count_{w,n} y_n,   Σ a ≤ maxMoves
- *                                          s are the requests of a running replica, r those of a new copy
- *
- * The multipliers are a few vectors λ_q ≥ 0 of money per unit of each resource. For any λ and any μ ≥ 0 (money per move beyond α),
- * with π_w = α + μ + min_q λ_q·r_w as the price of having a replica somewhere, no arrival pays off on any node at
- * any vector, so the dual function is at least
- *
- *   Σ_w π_w R_w − μ maxMoves + Σ_n min(0, P_n − V_n),
- *   V_n = min_q [ λ_q·C_n + Σ_w max(0, π_w − λ_q·s_{w,n}) count_{w,n} ]
- *
- * (no min for a node that keeps a pinned replica). Every plan is a solution of the relaxation, so this is a bound on
- * price + α · moves. The multipliers are found by a subgradient method in floating point; `lagrangianBound` then evaluates
- * them exactly.
- */
+/** The multipliers λ and μ. π follows from them. */
 export interface Multipliers {
+  /** Q, the number of price vectors. */
   readonly count: number;
-  /** Money units per unit of a resource, [vector * resources + resource]. */
+  /** λ, in money units per unit of a resource, [vector * resources + resource]. */
   readonly rate: Float64Array;
-  /** μ, money units. */
+  /** μ, in money units. */
   readonly perMove: number;
 }
 
-/** The choices of the relaxation at given multipliers, which guide the search. */
+/** The solution of the relaxed problem at given multipliers. */
 export interface DualChoice {
-  /** The vector of each node, [node]. */
+  /** The price vector q of each node, [node]. */
   readonly vectorOf: Uint8Array;
-  /** The vector of each workload: the one that is cheapest for it, [workload]. */
+  /** The q that minimizes λ_q·r_w, [workload]. */
   readonly cheapestVector: Uint8Array;
-  /** Money units that a replica is worth at λ, [workload * count + vector]. */
+  /** λ_q·r_w, in money units, [workload * count + vector]. */
   readonly cost: Float64Array;
-  /** P_n − V_n in money units. The relaxation empties a node where this is positive, [node]. */
+  /**
+   * The reduced cost P_n − V_n, in money units. The relaxation empties an unpinned node unless it is negative,
+   * [node].
+   */
   readonly loss: Float64Array;
 }
 
-/** The data of the relaxation. */
+/** The constants of the linear program. */
 export class Relaxation {
   readonly problem: Problem;
   readonly alpha: number;
+  /** 1 where a pinned replica keeps the node in use, [node]. */
   readonly pinned: Uint8Array;
-  /** C: capacity, or the use at the start if that is higher, less the use of pinned replicas. */
+  /**
+   * C_n: capacity, or the use at the start if that is higher, less the use of pinned replicas, [node * K +
+   * resource].
+   */
   readonly available: Float64Array;
-  /** Replicas that may move, [workload]. */
+  /** R_w, [workload]. */
   readonly movers: Int32Array;
 
   constructor(problem: Problem, alpha: number) {
@@ -73,21 +98,23 @@ export class Relaxation {
   }
 }
 
+/** The dual function at one point. */
 export interface DualPoint {
+  /** L(λ, μ), in money units. */
   value: number;
-  /** A subgradient by vector and resource, μ last. */
+  /** A subgradient of L: one entry per rate of λ, then one for μ. */
   slope: Float64Array;
   choice: DualChoice;
 }
 
 /**
- * The dual function in floating point.
- * @param given the vector of each node, which need not be the best: then the function is concave in the multipliers
+ * Evaluates L(λ, μ) and a subgradient.
+ * @param fixedVectors a price vector for each node, to use instead of the best one. L is then concave in λ and μ.
  */
 export function evaluateDual(
   relaxation: Relaxation,
   multipliers: Multipliers,
-  given?: Uint8Array,
+  fixedVectors?: Uint8Array,
 ): DualPoint {
   const { problem } = relaxation;
   const point: DualPoint = {
@@ -101,16 +128,17 @@ export function evaluateDual(
     },
   };
   point.slope[multipliers.count * problem.resources] = -problem.maxMoves;
-  placeAll(relaxation, multipliers, point);
-  const kept = given
-    ? keepGiven(relaxation, multipliers, point, given)
-    : keepNodes(relaxation, multipliers, point);
-  letStay(relaxation, multipliers, point, kept);
+  addReplicaTerms(relaxation, multipliers, point);
+  const nodeValue = fixedVectors
+    ? valuesAtFixedVectors(relaxation, multipliers, point, fixedVectors)
+    : valuesAtBestVectors(relaxation, multipliers, point);
+  const kept = addNodeTerms(relaxation, point, nodeValue);
+  correctForStayers(relaxation, multipliers, point, kept);
   return point;
 }
 
-/** Σ_w π_w R_w: every replica at its cheapest vector. */
-function placeAll(
+/** Adds Σ_w π_w R_w, as if every replica moved to a node of its cheapest price vector. */
+function addReplicaTerms(
   { problem, alpha, movers }: Relaxation,
   { count: Q, rate, perMove }: Multipliers,
   point: DualPoint,
@@ -128,68 +156,82 @@ function placeAll(
   }
 }
 
-/** Σ_n min(0, P_n − V_n). @returns 1 where the node stays, [node] */
-function keepNodes(relaxation: Relaxation, multipliers: Multipliers, point: DualPoint): Uint8Array {
-  const { problem, alpha, available } = relaxation;
-  const { nodes, resources: K, groupMovable, groupWorkload, groupNode, groupCount } = problem;
-  const { count: Q, rate, perMove } = multipliers;
-  const { cost, cheapestVector, vectorOf } = point.choice;
-  const staying = costOfStaying(problem, multipliers, cost);
-  const earned = new Float64Array(nodes * Q);
-  for (let n = 0, cell = 0; n < nodes; n++)
-    for (let q = 0; q < Q; q++, cell++)
-      for (let k = 0; k < K; k++) earned[cell] += rate[q * K + k] * available[n * K + k];
-  for (let group = 0; group < problem.groups; group++) {
-    const w = groupWorkload[group];
-    if (!groupMovable[group]) continue;
-    const worth = alpha + perMove + cost[w * Q + cheapestVector[w]];
-    for (let q = 0; q < Q; q++)
-      earned[groupNode[group] * Q + q] += Math.max(0, worth - staying(group, q)) * groupCount[group];
-  }
-  const own = new Float64Array(nodes);
-  for (let n = 0; n < nodes; n++) {
-    for (let q = 1; q < Q; q++) if (earned[n * Q + q] < earned[n * Q + vectorOf[n]]) vectorOf[n] = q;
-    own[n] = earned[n * Q + vectorOf[n]];
-  }
-  return keepEarning(relaxation, point, own);
-}
-
-/** The same with the multipliers of the nodes given. */
-function keepGiven(
+/**
+ * Computes V_nq for every price vector, and gives each node the vector with the smallest.
+ * @returns V_n, [node]
+ */
+function valuesAtBestVectors(
   relaxation: Relaxation,
   multipliers: Multipliers,
   point: DualPoint,
-  given: Uint8Array,
-): Uint8Array {
+): Float64Array {
   const { problem, alpha, available } = relaxation;
   const { nodes, resources: K, groupMovable, groupWorkload, groupNode, groupCount } = problem;
   const { count: Q, rate, perMove } = multipliers;
   const { cost, cheapestVector, vectorOf } = point.choice;
-  const staying = costOfStaying(problem, multipliers, cost);
-  vectorOf.set(given);
-  const own = new Float64Array(nodes);
-  for (let n = 0; n < nodes; n++)
-    for (let k = 0; k < K; k++) own[n] += rate[given[n] * K + k] * available[n * K + k];
+  const stayCost = costOfStaying(problem, multipliers, cost);
+  const valueAt = new Float64Array(nodes * Q);
+  for (let n = 0, cell = 0; n < nodes; n++)
+    for (let q = 0; q < Q; q++, cell++)
+      for (let k = 0; k < K; k++) valueAt[cell] += rate[q * K + k] * available[n * K + k];
   for (let group = 0; group < problem.groups; group++) {
-    const [w, n] = [groupWorkload[group], groupNode[group]];
-    const profit = alpha + perMove + cost[w * Q + cheapestVector[w]] - staying(group, given[n]);
-    if (profit > 0 && groupMovable[group]) own[n] += profit * groupCount[group];
+    const w = groupWorkload[group];
+    if (!groupMovable[group]) continue;
+    const pi = alpha + perMove + cost[w * Q + cheapestVector[w]];
+    for (let q = 0; q < Q; q++)
+      valueAt[groupNode[group] * Q + q] += Math.max(0, pi - stayCost(group, q)) * groupCount[group];
   }
-  return keepEarning(relaxation, point, own);
+  const nodeValue = new Float64Array(nodes);
+  for (let n = 0; n < nodes; n++) {
+    for (let q = 1; q < Q; q++) if (valueAt[n * Q + q] < valueAt[n * Q + vectorOf[n]]) vectorOf[n] = q;
+    nodeValue[n] = valueAt[n * Q + vectorOf[n]];
+  }
+  return nodeValue;
 }
 
-/** @param earned V_n, [node] */
-function keepEarning(
+/**
+ * Computes V_nq only for the vector given for each node, which is Q times faster.
+ * @returns V_nq, [node]
+ */
+function valuesAtFixedVectors(
+  relaxation: Relaxation,
+  multipliers: Multipliers,
+  point: DualPoint,
+  fixedVectors: Uint8Array,
+): Float64Array {
+  const { problem, alpha, available } = relaxation;
+  const { nodes, resources: K, groupMovable, groupWorkload, groupNode, groupCount } = problem;
+  const { count: Q, rate, perMove } = multipliers;
+  const { cost, cheapestVector, vectorOf } = point.choice;
+  const stayCost = costOfStaying(problem, multipliers, cost);
+  vectorOf.set(fixedVectors);
+  const nodeValue = new Float64Array(nodes);
+  for (let n = 0; n < nodes; n++)
+    for (let k = 0; k < K; k++) nodeValue[n] += rate[fixedVectors[n] * K + k] * available[n * K + k];
+  for (let group = 0; group < problem.groups; group++) {
+    const [w, n] = [groupWorkload[group], groupNode[group]];
+    const gain = alpha + perMove + cost[w * Q + cheapestVector[w]] - stayCost(group, fixedVectors[n]);
+    if (gain > 0 && groupMovable[group]) nodeValue[n] += gain * groupCount[group];
+  }
+  return nodeValue;
+}
+
+/**
+ * Adds Σ_n min(0, P_n − V_n).
+ * @param nodeValue V_n, [node]
+ * @returns y_n, [node]
+ */
+function addNodeTerms(
   { problem, pinned, available }: Relaxation,
   point: DualPoint,
-  earned: Float64Array,
+  nodeValue: Float64Array,
 ): Uint8Array {
   const { nodes, resources: K, price, closed } = problem;
   const { vectorOf, loss } = point.choice;
   const kept = new Uint8Array(nodes);
   for (let n = 0; n < nodes; n++) {
     if (closed[n]) continue;
-    loss[n] = price[n] - earned[n];
+    loss[n] = price[n] - nodeValue[n];
     if (!pinned[n] && loss[n] >= 0) continue;
     kept[n] = 1;
     point.value += loss[n];
@@ -198,8 +240,8 @@ function keepEarning(
   return kept;
 }
 
-/** Corrects the subgradient for the replicas that stay on kept nodes. */
-function letStay(
+/** Corrects the subgradient for the replicas that stay, which `addReplicaTerms` counted as moving. */
+function correctForStayers(
   { problem, alpha }: Relaxation,
   multipliers: Multipliers,
   { slope, choice: { cost, cheapestVector, vectorOf } }: DualPoint,
@@ -207,14 +249,14 @@ function letStay(
 ): void {
   const { resources: K, demand, groupMovable, groupWorkload, groupNode, groupCount } = problem;
   const { count: Q, perMove } = multipliers;
-  const staying = costOfStaying(problem, multipliers, cost);
+  const stayCost = costOfStaying(problem, multipliers, cost);
   for (let group = 0; group < problem.groups; group++) {
     const n = groupNode[group];
     if (!kept[n]) continue;
     const w = groupWorkload[group];
     if (
       !groupMovable[group] ||
-      alpha + perMove + cost[w * Q + cheapestVector[w]] <= staying(group, vectorOf[n])
+      alpha + perMove + cost[w * Q + cheapestVector[w]] <= stayCost(group, vectorOf[n])
     )
       continue;
     slope[Q * K] -= groupCount[group];
@@ -226,9 +268,9 @@ function letStay(
 }
 
 /**
- * The cost of a replica that stays, at a vector. Its requests may differ from those of a new copy.
- * @param cost of new copies, [workload * count + vector]
- * @param rounded the rounding that `cost` had
+ * Returns λ_q·s_wn as a function of a group and a price vector.
+ * @param cost λ_q·r_w, which is the answer unless running replicas and new copies differ in their requests
+ * @param rounded the rounding that was applied to `cost`
  */
 export function costOfStaying(
   { release, resources, groupWorkload }: Problem,

@@ -1,44 +1,36 @@
+/**
+ * Ruin and recreate (Schrimpf et al., Record breaking optimization results, 2000) on a few nodes.
+ *
+ * The ruin cancels the planned moves to these nodes, and evicts replicas that strand a resource: they use up one
+ * resource of a node and leave another unusable. The recreate step places the unassigned replicas by best fit
+ * decreasing.
+ */
 import { better } from '../levels.ts';
-import type { Rng } from '../rng.ts';
 import type { ScheduleState } from '../state/schedule-state.ts';
+import type { Search } from './context.ts';
 import { firstSlot, misfit } from './fit.ts';
-import type { NodeGroups } from './node-groups.ts';
-import type { Weights } from './weights.ts';
-
-/** The working state of the local search. */
-export interface Search {
-  readonly draft: ScheduleState;
-  readonly weights: Weights;
-  readonly groups: NodeGroups;
-  /** 1 where a pinned replica is, [node]. */
-  readonly pinned: Uint8Array;
-  /** Groups with something to be repaired. */
-  readonly broken: Int32Array;
-  readonly rng: Rng;
-}
 
 /**
- * Ruin and recreate (Schrimpf et al., Record breaking optimization results, 2000) on a few nodes. Cancels the moves to
- * them, evicts replicas that strand a resource, and repacks all of these with the replicas of the node to be emptied.
- * The result is kept if it improves the plan.
+ * Tries to empty `node` into `targets`. The result is kept only if it improves the plan.
+ * @returns whether it did
  */
-export function repack(search: Search, node: number, into: readonly number[]): boolean {
+export function repack(search: Search, node: number, targets: readonly number[]): boolean {
   const { draft } = search;
   const before = draft.score();
   const mark = draft.mark();
-  const loose: Loose = { groups: [], toEmpty: new Set([node]) };
-  for (const target of [...into, node]) collect(draft, target, loose, false);
-  for (const target of [...into, node]) collect(draft, target, loose, true);
-  const isClear = draft.arrived[node] === 0;
-  if (isClear) {
+  const unassigned: Unassigned = { groups: [], toEmpty: new Set([node]) };
+  for (const target of [...targets, node]) cancelArrivals(draft, target, unassigned, false);
+  for (const target of [...targets, node]) cancelArrivals(draft, target, unassigned, true);
+  const hasNoArrivals = draft.arrived[node] === 0;
+  if (hasNoArrivals) {
     evictStranding(
       search,
-      into.filter((target) => !loose.toEmpty.has(target)),
-      into,
+      targets.filter((target) => !unassigned.toEmpty.has(target)),
+      targets,
     );
-    unassignAll(search, node, loose);
+    unassignAll(search, node, unassigned);
   }
-  const isPacked = isClear && pack(search, loose.groups, into);
+  const isPacked = hasNoArrivals && pack(search, unassigned.groups, targets);
   if (isPacked && better(draft.problem, draft.score(), before)) {
     draft.settle();
     return true;
@@ -47,16 +39,26 @@ export function repack(search: Search, node: number, into: readonly number[]): b
   return false;
 }
 
-/** Replicas that must find a node. */
-interface Loose {
-  /** The group of each. */
+/** The replicas that the recreate step must place. */
+interface Unassigned {
+  /** The group of each replica. */
   readonly groups: number[];
   /** Nodes that must be emptied again, because the plan had emptied them before the ruin. */
   readonly toEmpty: Set<number>;
 }
 
-/** Cancels moves to a node. `chained` selects those whose source also receives replicas, or the others. */
-function collect(draft: ScheduleState, target: number, { groups, toEmpty }: Loose, chained: boolean): void {
+/**
+ * Cancels the moves to a node. A replica is unassigned if its source must stay empty; otherwise it stays on its
+ * source.
+ * @param chained selects the moves whose source also receives replicas. These go second, because cancelling the
+ * others frees the capacity that they need.
+ */
+function cancelArrivals(
+  draft: ScheduleState,
+  target: number,
+  { groups, toEmpty }: Unassigned,
+  chained: boolean,
+): void {
   for (const [group, , slot, count] of draft.rows.arriving(target)) {
     const source = draft.problem.groupNode[group];
     if (draft.arrived[source] > 0 !== chained) continue;
@@ -67,40 +69,46 @@ function collect(draft: ScheduleState, target: number, { groups, toEmpty }: Loos
 }
 
 /** Unassigns all replicas on the node, including those whose moves were cancelled. */
-function unassignAll({ draft, groups }: Search, node: number, loose: Loose): void {
+function unassignAll({ draft, groups }: Search, node: number, unassigned: Unassigned): void {
   const { groupNode } = draft.problem;
-  const others = loose.groups.filter((group) => groupNode[group] !== node);
-  const own = Array.from(groups.on(node)).flatMap((group) =>
+  const others = unassigned.groups.filter((group) => groupNode[group] !== node);
+  const residents = Array.from(groups.on(node)).flatMap((group) =>
     new Array<number>(draft.left[group]).fill(group),
   );
-  loose.groups.splice(0, loose.groups.length, ...others, ...own);
+  unassigned.groups.splice(0, unassigned.groups.length, ...others, ...residents);
 }
 
-/** The most replicas that one try evicts from a node. */
+/** The most replicas that one attempt evicts from a node. */
 const MAX_EVICTIONS = 4;
 
-/** Evicts in slot 1 the replicas that request much of a node's scarcest resource and little of its most plentiful one. */
-function evictStranding(search: Search, from: readonly number[], into: readonly number[]): void {
+/**
+ * Evicts some replicas in slot 1. They are ranked either by `imbalanceOf` or by the prices of the relaxation, at
+ * random.
+ */
+function evictStranding(search: Search, from: readonly number[], targets: readonly number[]): void {
   const { draft, groups, rng } = search;
   const { problem } = draft;
   for (const node of from) {
-    const most = rng.below(MAX_EVICTIONS + 1);
-    if (most === 0) continue;
-    const relief = rng.below(2)
-      ? reliefOf(search, node)
+    const limit = rng.below(MAX_EVICTIONS + 1);
+    if (limit === 0) continue;
+    const benefit = rng.below(2)
+      ? imbalanceOf(search, node)
       : (group: number) => search.weights.relief(problem.groupWorkload[group], node);
     const sorted = Array.from(groups.on(node))
-      .filter((group) => draft.left[group] > 0 && problem.groupMovable[group] && relief(group) > 0)
-      .sort((a, b) => relief(b) - relief(a) || a - b);
-    for (const group of sorted.slice(0, most)) {
-      const [target, slot] = bestOf(search, group, into);
+      .filter((group) => draft.left[group] > 0 && problem.groupMovable[group] && benefit(group) > 0)
+      .sort((a, b) => benefit(b) - benefit(a) || a - b);
+    for (const group of sorted.slice(0, limit)) {
+      const [target, slot] = bestFit(search, group, targets);
       if (slot === 1) draft.move(group, target, 1, 1);
     }
   }
 }
 
-/** A replica's share of the node's scarcest resource less its share of the most plentiful one. */
-function reliefOf({ draft, weights: { mean } }: Search, node: number): (group: number) => number {
+/**
+ * Ranks replicas by their request of the node's scarcest resource less that of its most plentiful one, both
+ * relative to the mean.
+ */
+function imbalanceOf({ draft, weights: { mean } }: Search, node: number): (group: number) => number {
   const { resources, demand, groupWorkload } = draft.problem;
   const { free } = draft;
   let scarce = -1;
@@ -119,20 +127,20 @@ function reliefOf({ draft, weights: { mean } }: Search, node: number): (group: n
 }
 
 /** Random noise on replica sizes, in sixteenths, which varies the packing order between tries. */
-const SPREADS = [0, 0, 4, 16] as const;
+const NOISE_LEVELS = [0, 0, 4, 16] as const;
 
 /** Places every unassigned replica, the largest first. */
-function pack(search: Search, loose: readonly number[], into: readonly number[]): boolean {
+function pack(search: Search, unassigned: readonly number[], targets: readonly number[]): boolean {
   const { draft, weights, rng } = search;
   const { groupWorkload } = draft.problem;
-  const spread = SPREADS[rng.below(SPREADS.length)];
-  const sized = loose.map((group) => ({
+  const noise = NOISE_LEVELS[rng.below(NOISE_LEVELS.length)];
+  const sized = unassigned.map((group) => ({
     group,
-    size: weights.size[groupWorkload[group]] * (16 + rng.below(spread + 1)),
+    size: weights.size[groupWorkload[group]] * (16 + rng.below(noise + 1)),
   }));
   sized.sort((a, b) => b.size - a.size || a.group - b.group);
   for (const { group } of sized) {
-    const [target, slot] = bestOf(search, group, into);
+    const [target, slot] = bestFit(search, group, targets);
     if (target < 0) return false;
     draft.move(group, target, slot, 1);
   }
@@ -140,19 +148,19 @@ function pack(search: Search, loose: readonly number[], into: readonly number[])
 }
 
 /** The node that a replica fits best, and the first slot in which it may move there; −1 when there is none. */
-function bestOf(
+function bestFit(
   { draft, weights }: Search,
   group: number,
   nodes: readonly number[],
 ): [target: number, slot: number] {
   const workload = draft.problem.groupWorkload[group];
   let best: [number, number] = [-1, 0];
-  let least = Number.POSITIVE_INFINITY;
+  let lowest = Number.POSITIVE_INFINITY;
   for (const node of nodes) {
     const slot = firstSlot(draft, group, node);
     if (slot === 0) continue;
     const value = misfit(draft, weights, workload, node);
-    if (value < least) [least, best] = [value, [node, slot]];
+    if (value < lowest) [lowest, best] = [value, [node, slot]];
   }
   return best;
 }

@@ -1,29 +1,32 @@
+/** The checkpoint of the strategy `search` (`index.ts`), and its binary encoding. */
 import type { Schedule } from '../../model/problem.ts';
 import type { Multipliers } from './lagrangian.ts';
 
-/** The checkpoint between two iterations. */
+/** The stages of a run, in order. The last one repeats until the run is done. */
+export const STAGE = { heuristic: 0, relax: 1, construct: 2, improve: 3 } as const;
+
 export interface State {
-  /** Completed steps: 0 none, 1 the paper's heuristic, 2 the relaxation, 3 the first plan. */
+  /** The stage that runs next, a value of `STAGE`. */
   phase: number;
   done: boolean;
   /** The state of the random generator. */
   rng: number;
-  /** Tries since the last that made the plan better. */
+  /** Failed attempts since the working plan last improved. */
   idle: number;
   /** Restarts in a row that found nothing better. */
   shakes: number;
-  /** No plan has price + α · moves (lexicographic: a price) below this, in money units. */
+  /** A lower bound on price + α · moves, in money units. Under the lexicographic objective α is 0. */
   bound: number;
   multipliers: Multipliers;
-  /** The current plan. */
+  /** The working plan. */
   rows: Schedule;
-  /** The best plan, from the heuristic or an earlier restart, while it beats the current one; otherwise empty. */
+  /** The incumbent: a plan from the heuristic, the caller or an earlier restart. Empty if there is none. */
   rival: Schedule;
 }
 
-const HEADER = 10;
+const HEADER_DOUBLES = 10;
 
-/** Doubles first: header, rates of the multipliers; then the rows of both plans. */
+/** The layout is a header of doubles, the multipliers' rates as doubles, then both plans as 32-bit integers. */
 export function encodeState({
   phase,
   done,
@@ -48,26 +51,26 @@ export function encodeState({
     perMove,
     rows.length,
   ]);
-  const bytes = new Uint8Array(8 * (HEADER + rate.length) + 4 * (rows.length + rival.length));
+  const bytes = new Uint8Array(8 * (HEADER_DOUBLES + rate.length) + 4 * (rows.length + rival.length));
   const put = (list: Float64Array | Int32Array, at: number) =>
     bytes.set(new Uint8Array(list.buffer, list.byteOffset, list.byteLength), at);
   put(head, 0);
-  put(rate, 8 * HEADER);
-  put(rows, 8 * (HEADER + rate.length));
-  put(rival, 8 * (HEADER + rate.length) + 4 * rows.length);
+  put(rate, 8 * HEADER_DOUBLES);
+  put(rows, 8 * (HEADER_DOUBLES + rate.length));
+  put(rival, 8 * (HEADER_DOUBLES + rate.length) + 4 * rows.length);
   return bytes;
 }
 
 export function decodeState(state: Uint8Array): State {
-  // A copy: stored bytes need not lie on a multiple of eight.
+  // Typed arrays need aligned bytes, and stored bytes may not be aligned, so they are copied.
   const { buffer } = state.slice();
   const [phase, done, rng, idle, shakes, bound, count, rates, perMove, rowWords] = new Float64Array(
     buffer,
     0,
-    HEADER,
+    HEADER_DOUBLES,
   );
-  const rate = new Float64Array(buffer, 8 * HEADER, rates);
-  const words = new Int32Array(buffer, 8 * (HEADER + rates));
+  const rate = new Float64Array(buffer, 8 * HEADER_DOUBLES, rates);
+  const words = new Int32Array(buffer, 8 * (HEADER_DOUBLES + rates));
   return {
     phase,
     done: done === 1,

@@ -1,16 +1,23 @@
+/**
+ * Turns the solution of the Lagrangian relaxation (`lagrangian.ts`) into prices that guide the search. The
+ * relaxation has a few price vectors, each with a price per unit of every resource, and assigns one to each node.
+ * No bound depends on the values here.
+ */
 import type { Problem } from '../../model/problem.ts';
 import type { DualChoice, Multipliers } from './lagrangian.ts';
 
-/** Prices from the relaxation that guide the search. No bound depends on them. */
 export class Weights {
-  /** Money units per unit of each resource: the mean over the nodes, and a little where that is 0, [resource]. */
+  /**
+   * Money units per unit of a resource: the mean over all capacity, with a floor of MIN_PRICE_SHARE, [resource].
+   */
   readonly resource: Float64Array;
-  /** Mean request of a replica in resources that count, 0 in others, [resource]. */
+  /** The mean request of a replica; 0 for a resource without a price, [resource]. */
   readonly mean: Float64Array;
-  /** The requests of one replica, in money units, [workload]. */
+  /** The value of one replica's requests at the mean prices, in money units, [workload]. */
   readonly size: Float64Array;
+  /** The number of price vectors. */
   readonly vectors: number;
-  /** The vector of each node, [node]. */
+  /** The price vector of each node, [node]. */
   readonly vectorOf: Uint8Array;
   /** The reduced cost of keeping a node, in money units. Positive means that it should be emptied, [node]. */
   readonly loss: Float64Array;
@@ -49,7 +56,9 @@ export class Weights {
     return order;
   }
 
-  /** The gain from evicting a replica from a node, net of the move, in money units. */
+  /**
+   * The gain from moving a replica off a node to a node of its cheapest price vector, net of the cost of the move.
+   */
   relief(workload: number, node: number): number {
     const at = workload * this.vectors;
     return (
@@ -58,15 +67,15 @@ export class Weights {
   }
 }
 
-/** The worth of a row of amounts, [row * resources + resource]. */
+/** The value at the given prices of one row of `amounts`, which is indexed [row * resources + resource]. */
 export function worth(resource: Float64Array, amounts: Float64Array, row: number): number {
   let sum = 0;
   for (let k = 0; k < resource.length; k++) sum += resource[k] * amounts[row * resource.length + k];
   return sum;
 }
 
-/** A resource without a price still gets this share of the total, so that best fit does not ignore it. */
-const LEAST_SHARE = 0.02;
+/** Each resource is valued at no less than this share of all node prices, so that best fit does not ignore it. */
+const MIN_PRICE_SHARE = 0.02;
 
 function meanRates(
   { nodes, resources, capacity, price }: Problem,
@@ -74,16 +83,16 @@ function meanRates(
   vectorOf: Uint8Array,
 ): Float64Array {
   const total = new Float64Array(resources);
-  const paid = new Float64Array(resources);
-  let money = 0;
+  const value = new Float64Array(resources);
+  let totalPrice = 0;
   for (let n = 0; n < nodes; n++) {
-    money += price[n];
+    totalPrice += price[n];
     for (let k = 0; k < resources; k++) {
       total[k] += capacity[n * resources + k];
-      paid[k] += rate[vectorOf[n] * resources + k] * capacity[n * resources + k];
+      value[k] += rate[vectorOf[n] * resources + k] * capacity[n * resources + k];
     }
   }
-  return paid.map((sum, k) => (total[k] > 0 ? Math.max(sum, LEAST_SHARE * money) / total[k] : 0));
+  return value.map((sum, k) => (total[k] > 0 ? Math.max(sum, MIN_PRICE_SHARE * totalPrice) / total[k] : 0));
 }
 
 function meanRequests(

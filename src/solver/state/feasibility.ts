@@ -2,7 +2,10 @@ import { mayArrive, type Problem, type Schedule } from '../../model/problem.ts';
 import { rowsOf } from '../schedule.ts';
 import { scheduleStateOf } from './schedule-state.ts';
 
-/** Whether a schedule keeps every rule in every slot, except the reserve. It reads the state that the searches use. */
+/**
+ * Whether a schedule keeps every rule in every slot, except the reserve. It uses the same counters as the
+ * searches.
+ */
 export function isFeasible(problem: Problem, schedule: Schedule): boolean {
   const rows = [...rowsOf(schedule)];
   const slots = new Set(rows.map(([, , slot]) => slot));

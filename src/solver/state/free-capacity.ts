@@ -3,9 +3,12 @@ import { type Problem, released } from '../../model/problem.ts';
 /** Free capacity per slot, for the rules node-capacity and transient-capacity. */
 export class FreeCapacity {
   readonly #problem: Problem;
-  /** Capacity less use in the end, [node * resources + resource]. */
+  /** Free capacity in the final placement, [node * resources + resource]. */
   readonly end: Float64Array;
-  /** The same during each slot, both copies counted, [slot − 1]; in later slots it is `end`. */
+  /**
+   * One such array per slot, counting both the old and the new copy of a moving replica, [slot − 1]. Later slots
+   * equal `end`.
+   */
   readonly #during: Float64Array[] = [];
 
   constructor(problem: Problem, use: Float64Array) {
@@ -55,22 +58,22 @@ export class FreeCapacity {
     return true;
   }
 
-  /** Moves replicas in a slot, or takes moves back when negative. */
+  /** Records `count` moves in a slot. A negative count cancels them. */
   shift(group: number, target: number, slot: number, count: number): void {
     while (this.#during.length < slot) this.#during.push(this.end.slice());
     const { resources, demand, groupWorkload, groupNode } = this.#problem;
     for (let k = 0; k < resources; k++) {
       const taken = demand[groupWorkload[group] * resources + k] * count;
-      const given = released(this.#problem, group, k) * count;
+      const freed = released(this.#problem, group, k) * count;
       if (taken !== 0) {
         const at = target * resources + k;
         for (let t = slot - 1; t < this.#during.length; t++) this.#during[t][at] -= taken;
         this.end[at] -= taken;
       }
-      if (given === 0) continue;
+      if (freed === 0) continue;
       const at = groupNode[group] * resources + k;
-      for (let t = this.#firstWithout(k, slot); t < this.#during.length; t++) this.#during[t][at] += given;
-      this.end[at] += given;
+      for (let t = this.#firstWithout(k, slot); t < this.#during.length; t++) this.#during[t][at] += freed;
+      this.end[at] += freed;
     }
   }
 
@@ -80,7 +83,10 @@ export class FreeCapacity {
   }
 }
 
-/** Counts the resources of a node that `repair` still finds overcommitted. @param free capacity less use in the end */
+/**
+ * Counts the resources of a node that `repair` still finds overcommitted.
+ * @param free free capacity in the final placement
+ */
 export function overfullOn(
   { repair, resources, capacity }: Problem,
   free: Float64Array,

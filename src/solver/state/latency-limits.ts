@@ -4,12 +4,12 @@ import type { Problem } from '../../model/problem.ts';
 export class LatencyLimits {
   readonly #problem: Problem;
   readonly #callsOf: number[][];
-  /** Replicas per location at the start, of workloads with a call. */
+  /** Replicas per location at the start, by workload. Filled on demand. */
   readonly #starts = new Map<number, Map<number, number>>();
-  readonly #startClasses = new Map<number, (readonly [number, number])[]>();
-  /** 1: callee of a `nearest` call, [workload]. */
+  readonly #startPositions = new Map<number, (readonly [number, number])[]>();
+  /** 1 for the callee of a `nearest` call, [workload]. */
   readonly serves: Uint8Array;
-  /** 1 for such a callee under `copies`, which must stay in its location, [workload]. */
+  /** 1 for such a callee under `latencyIn: copies`, where it must stay in its location, [workload]. */
   readonly held: Uint8Array;
 
   constructor(problem: Problem) {
@@ -38,15 +38,18 @@ export class LatencyLimits {
 
   /** Pairs [start, now] for a workload before any move. */
   startsOf(workload: number): readonly (readonly [number, number])[] {
-    let classes = this.#startClasses.get(workload);
-    if (!classes) {
-      classes = Array.from(this.#countsOf(workload).keys(), (location) => [location, location] as const);
-      this.#startClasses.set(workload, classes);
+    let positions = this.#startPositions.get(workload);
+    if (!positions) {
+      positions = Array.from(this.#countsOf(workload).keys(), (location) => [location, location] as const);
+      this.#startPositions.set(workload, positions);
     }
-    return classes;
+    return positions;
   }
 
-  /** `all`: whether a caller and a callee that started at these locations may be at those. */
+  /**
+   * For a call with reach `all`: whether a caller and a callee may be at these locations, given where they
+   * started.
+   */
   allows(call: number, callerStart: number, calleeStart: number, caller: number, callee: number): boolean {
     if (caller === callerStart && callee === calleeStart) return true;
     const { delay, callLimit } = this.#problem;
@@ -54,17 +57,20 @@ export class LatencyLimits {
     return latency >= 0 && latency <= Math.max(callLimit[call], delay(callerStart, calleeStart));
   }
 
-  /** `nearest`: whether one of the callees serves a caller that started at one location and is at another. */
+  /**
+   * For a call with reach `nearest`: whether some callee is close enough to a caller that went from `start` to
+   * `now`. The limit is relaxed to the caller's nearest callee at the start, if that was farther away.
+   */
   serve(call: number, start: number, now: number, callees: readonly (readonly [number, number])[]): boolean {
     const { delay, callLimit, callTo } = this.#problem;
-    let least = Number.POSITIVE_INFINITY;
+    let nearest = Number.POSITIVE_INFINITY;
     const starts = this.startsOf(callTo[call]);
     for (const [place] of starts) {
       const latency = delay(start, place);
-      if (latency >= 0) least = Math.min(least, latency);
+      if (latency >= 0) nearest = Math.min(nearest, latency);
     }
-    const unknown = least === Number.POSITIVE_INFINITY;
-    const limit = unknown ? callLimit[call] : Math.max(callLimit[call], least);
+    const unknown = nearest === Number.POSITIVE_INFINITY;
+    const limit = unknown ? callLimit[call] : Math.max(callLimit[call], nearest);
     return callees.some(([, place]) => {
       const latency = delay(now, place);
       if (latency >= 0 && latency <= limit) return true;

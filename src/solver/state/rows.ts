@@ -14,9 +14,9 @@ export class Rows {
   #count = new Int32Array(FIRST_SIZE);
   /** Next and previous row of the same group, and of the same target. */
   #nextOfGroup = new Int32Array(FIRST_SIZE);
-  #backOfGroup = new Int32Array(FIRST_SIZE);
+  #previousOfGroup = new Int32Array(FIRST_SIZE);
   #nextOfTarget = new Int32Array(FIRST_SIZE);
-  #backOfTarget = new Int32Array(FIRST_SIZE);
+  #previousOfTarget = new Int32Array(FIRST_SIZE);
   readonly #firstOfGroup: Int32Array;
   readonly #firstOfTarget: Int32Array;
   /** Indices of deleted rows, for reuse. */
@@ -69,14 +69,14 @@ export class Rows {
     this.#target[row] = target;
     this.#slot[row] = slot;
     this.#count[row] = 0;
-    link(this.#nextOfGroup, this.#backOfGroup, this.#firstOfGroup, group, row);
-    link(this.#nextOfTarget, this.#backOfTarget, this.#firstOfTarget, target, row);
+    link(this.#nextOfGroup, this.#previousOfGroup, this.#firstOfGroup, group, row);
+    link(this.#nextOfTarget, this.#previousOfTarget, this.#firstOfTarget, target, row);
     return row;
   }
 
   #delete(row: number): void {
-    unlink(this.#nextOfGroup, this.#backOfGroup, this.#firstOfGroup, this.#group[row], row);
-    unlink(this.#nextOfTarget, this.#backOfTarget, this.#firstOfTarget, this.#target[row], row);
+    unlink(this.#nextOfGroup, this.#previousOfGroup, this.#firstOfGroup, this.#group[row], row);
+    unlink(this.#nextOfTarget, this.#previousOfTarget, this.#firstOfTarget, this.#target[row], row);
     this.#unused.push(row);
   }
 
@@ -91,9 +91,9 @@ export class Rows {
     this.#slot = doubled(this.#slot);
     this.#count = doubled(this.#count);
     this.#nextOfGroup = doubled(this.#nextOfGroup);
-    this.#backOfGroup = doubled(this.#backOfGroup);
+    this.#previousOfGroup = doubled(this.#previousOfGroup);
     this.#nextOfTarget = doubled(this.#nextOfTarget);
-    this.#backOfTarget = doubled(this.#backOfTarget);
+    this.#previousOfTarget = doubled(this.#previousOfTarget);
   }
 }
 
@@ -101,16 +101,16 @@ function inOrder(rows: ScheduleRow[]): ScheduleRow[] {
   return rows.sort((a, b) => a[0] - b[0] || a[1] - b[1] || a[2] - b[2]);
 }
 
-function link(next: Int32Array, back: Int32Array, first: Int32Array, list: number, row: number): void {
+function link(next: Int32Array, previous: Int32Array, first: Int32Array, list: number, row: number): void {
   const head = first[list];
   next[row] = head;
-  back[row] = NONE;
-  if (head !== NONE) back[head] = row;
+  previous[row] = NONE;
+  if (head !== NONE) previous[head] = row;
   first[list] = row;
 }
 
-function unlink(next: Int32Array, back: Int32Array, first: Int32Array, list: number, row: number): void {
-  if (back[row] === NONE) first[list] = next[row];
-  else next[back[row]] = next[row];
-  if (next[row] !== NONE) back[next[row]] = back[row];
+function unlink(next: Int32Array, previous: Int32Array, first: Int32Array, list: number, row: number): void {
+  if (previous[row] === NONE) first[list] = next[row];
+  else next[previous[row]] = next[row];
+  if (next[row] !== NONE) previous[next[row]] = previous[row];
 }

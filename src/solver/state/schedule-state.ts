@@ -1,3 +1,9 @@
+/**
+ * A schedule under construction, with counters that tell at once whether one more move breaks a rule.
+ *
+ * The schedule is a set of rows [group, target node, slot, count]. Changes are journalled, so a search can try
+ * moves and roll them back. All answers depend on the rows alone, so a search can resume from them.
+ */
 import { mayArrive, type Problem } from '../../model/problem.ts';
 import { NodeBill } from '../bill/node-bill.ts';
 import { TrafficCosts } from '../bill/traffic-costs.ts';
@@ -12,35 +18,31 @@ import { LatencyConstraints } from './latency-constraints.ts';
 import { Rows } from './rows.ts';
 
 /** The work of one update of the side rules, in queries. */
-const ASKED_PER_CHANGE = 4;
+const QUERIES_PER_CHANGE = 4;
 
-/**
- * A schedule under construction, with the counters that tell at once whether one more move breaks a rule. The state
- * depends on the rows alone, so a search can resume from them.
- */
 export class ScheduleState {
   readonly problem: Problem;
   readonly rows: Rows;
   readonly latency: LatencyConstraints;
-  readonly #sides: SideCounts | undefined;
-  /** Slots that rows may use. */
+  readonly #sideRules: SideCounts | undefined;
+  /** The highest slot that a row may use. */
   readonly slots: number;
   readonly #capacity: FreeCapacity;
   /** Replicas that do not move, [group]. */
   readonly left: Int32Array;
-  /** Replicas in the end, [node]. */
+  /** Replicas in the final placement, [node]. */
   readonly hosted: Int32Array;
   /** Replicas that move here, [node]. */
   readonly arrived: Int32Array;
   /** Moves in each slot, [slot − 1]. */
   readonly #movesIn: Int32Array;
   readonly #bill: NodeBill;
-  /** Money units of the preferences that are not kept in the end, as far as replica and node alone decide. */
-  #places: number;
-  readonly #pods: PodPreferenceCounts | undefined;
+  /** The cost of missed node preferences in the final placement, in money units. */
+  #nodePreferences: number;
+  readonly #podPreferences: PodPreferenceCounts | undefined;
   readonly #communication: TrafficCosts | undefined;
   /** Violations that the option `repair` asks to fix and that remain. */
-  #broken: number;
+  #unrepaired: number;
   moves = 0;
   /** Last slot with a row. */
   last = 0;
@@ -60,7 +62,7 @@ export class ScheduleState {
     const { use, left, hosted } = initialProgress(problem);
     this.rows = new Rows(problem.groups, problem.nodes);
     this.latency = new LatencyConstraints(problem);
-    this.#sides = sideCountsOf(problem);
+    this.#sideRules = sideCountsOf(problem);
     this.#capacity = new FreeCapacity(problem, use);
     this.left = left;
     this.hosted = hosted;
@@ -68,10 +70,10 @@ export class ScheduleState {
     this.#movesIn = new Int32Array(slots);
     this.#bill = new NodeBill(problem, hosted);
     const { places = undefined, pods = [] } = problem.preferences ?? {};
-    this.#places = places ? costOfPlaces(problem, places, EMPTY_SCHEDULE) : 0;
-    this.#pods = pods.length > 0 ? new PodPreferenceCounts(problem, pods) : undefined;
+    this.#nodePreferences = places ? costOfPlaces(problem, places, EMPTY_SCHEDULE) : 0;
+    this.#podPreferences = pods.length > 0 ? new PodPreferenceCounts(problem, pods) : undefined;
     this.#communication = problem.communication && new TrafficCosts(problem, problem.communication);
-    this.#broken = problem.repair?.most ?? 0;
+    this.#unrepaired = problem.repair?.most ?? 0;
   }
 
   /** Money units per hour of the nodes in use in the end. */
@@ -79,7 +81,7 @@ export class ScheduleState {
     return this.#bill.total;
   }
 
-  /** Capacity less use in the end, [node * resources + resource]. */
+  /** Free capacity in the final placement, [node * resources + resource]. */
   get free(): Float64Array {
     return this.#capacity.end;
   }
@@ -88,8 +90,8 @@ export class ScheduleState {
   score(): Score {
     let slots = 0;
     for (let slot = 0; slot < this.last; slot++) if (this.#movesIn[slot] > 0) slots += 1;
-    const price = this.price + this.problem.surcharge * this.#broken;
-    const preferences = this.#places + (this.#pods?.total ?? 0);
+    const price = this.price + this.problem.surcharge * this.#unrepaired;
+    const preferences = this.#nodePreferences + (this.#podPreferences?.total ?? 0);
     const calls = this.#communication?.terms ?? { communication: 0 };
     return { price, preferences, ...calls, moves: this.moves, slots };
   }
@@ -109,14 +111,17 @@ export class ScheduleState {
     );
   }
 
-  /** Rules movable, node-not-ready, moved, max-moves and all that `mayArrive` knows. */
+  /**
+   * Whether the group may move to the target at all: the rules movable, node-not-ready, moved, max-moves and
+   * `mayArrive`.
+   */
   isOpen(group: number, target: number): boolean {
     const { groupMovable, groupNode, maxMoves } = this.problem;
     if (!groupMovable[group] || groupNode[group] === target || this.moves >= maxMoves) return false;
     return mayArrive(this.problem, group, target);
   }
 
-  /** Rule latency. */
+  /** Whether the rule latency allows the move. */
   mayReach(group: number, target: number, slot: number): boolean {
     const { groupWorkload, groupNode, location } = this.problem;
     const workload = groupWorkload[group];
@@ -128,21 +133,24 @@ export class ScheduleState {
 
   /** Checks the budgets alone, which is cheaper than `keepsSides`. */
   isWithinBudgets(group: number, slot: number): boolean {
-    if (!this.#sides || this.#sides.isWithinBudgets(group, slot)) return true;
+    if (!this.#sideRules || this.#sideRules.isWithinBudgets(group, slot)) return true;
     this.refusals += 1;
     return false;
   }
 
   /** Checks the side rules: budgets, pool minimums, topology rules, paths and bandwidth. */
   keepsSides(group: number, target: number, slot: number): boolean {
-    if (!this.#sides) return true;
+    if (!this.#sideRules) return true;
     this.asked += 1;
-    if (this.#sides.may(group, target, slot)) return true;
+    if (this.#sideRules.may(group, target, slot)) return true;
     this.refusals += 1;
     return false;
   }
 
-  /** Rules node-capacity and transient-capacity: whether a replica of the workload has room from the slot on. */
+  /**
+   * Whether a replica of the workload fits on the target from the slot on: the rules node-capacity and
+   * transient-capacity.
+   */
   fits(workload: number, target: number, slot: number): boolean {
     return this.firstFit(workload, target) <= slot;
   }
@@ -188,7 +196,7 @@ export class ScheduleState {
   /** Whether latency and the side rules hold from a slot on, after rows of these groups and targets have changed. */
   holdsAround(moves: readonly (readonly [group: number, target: number])[], slot: number): boolean {
     const workloads = new Set(moves.map(([group]) => this.problem.groupWorkload[group]));
-    this.asked += moves.length + ASKED_PER_CHANGE * workloads.size;
+    this.asked += moves.length + QUERIES_PER_CHANGE * workloads.size;
     return (
       moves.every(([group, target]) => this.keepsDomains(group, target, slot)) &&
       [...workloads].every((workload) => this.latency.holds(workload, slot))
@@ -200,7 +208,10 @@ export class ScheduleState {
     const source = this.problem.groupNode[group];
     if (this.arrived[source] > 0 && !this.#capacity.isStillFree(group, slot, this.last)) return false;
     this.move(group, target, slot, -1);
-    if (this.#reachesBack(group, target) && (!this.#sides || this.#sides.holds(group, target, slot)))
+    if (
+      this.#keepsLatencyAfterCancel(group, target) &&
+      (!this.#sideRules || this.#sideRules.holds(group, target, slot))
+    )
       return true;
     this.move(group, target, slot, 1);
     return false;
@@ -208,10 +219,10 @@ export class ScheduleState {
 
   /** Whether the side rules hold from a slot on, after a row of the group, node and slot has changed. */
   keepsDomains(group: number, node: number, slot: number): boolean {
-    return !this.#sides || this.#sides.holds(group, node, slot);
+    return !this.#sideRules || this.#sideRules.holds(group, node, slot);
   }
 
-  #reachesBack(group: number, target: number): boolean {
+  #keepsLatencyAfterCancel(group: number, target: number): boolean {
     const { groupWorkload, groupNode, location } = this.problem;
     const workload = groupWorkload[group];
     const [start, now] = [location[groupNode[group]], location[target]];
@@ -219,7 +230,7 @@ export class ScheduleState {
     return this.latency.holdsBack(workload, start, now);
   }
 
-  /** A point to roll back to. */
+  /** The current position in the undo journal, for `rollBack`. */
   mark(): number {
     return this.#journal.length;
   }
@@ -233,7 +244,7 @@ export class ScheduleState {
     }
   }
 
-  /** Clears the undo journal. */
+  /** Commits all changes by clearing the undo journal. */
   settle(): void {
     this.#journal.length = 0;
   }
@@ -244,15 +255,15 @@ export class ScheduleState {
     const workload = groupWorkload[group];
     this.changes += 1;
     this.rows.change(group, target, slot, count);
-    if (repair) this.#broken -= this.#overfullOn(source, target);
+    if (repair) this.#unrepaired -= this.#overfullOn(source, target);
     this.#capacity.shift(group, target, slot, count);
-    if (repair) this.#broken += this.#overfullOn(source, target) - (repair.misplaced[group] ? count : 0);
-    if (this.#sides) {
-      this.asked += ASKED_PER_CHANGE;
-      this.#sides.change(group, target, slot, count);
+    if (repair) this.#unrepaired += this.#overfullOn(source, target) - (repair.misplaced[group] ? count : 0);
+    if (this.#sideRules) {
+      this.asked += QUERIES_PER_CHANGE;
+      this.#sideRules.change(group, target, slot, count);
     }
-    if (this.problem.preferences) this.#places += count * this.strain(group, target);
-    this.#pods?.change(group, target, count);
+    if (this.problem.preferences) this.#nodePreferences += count * this.strain(group, target);
+    this.#podPreferences?.change(group, target, count);
     this.#communication?.change(group, target, count);
     this.left[group] -= count;
     this.moves += count;

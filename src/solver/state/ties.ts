@@ -9,8 +9,9 @@ export interface Tie {
 }
 
 /**
- * Which replicas must change location together. Every limit is read as one between all pairs of replicas, and a path as
- * limits of 0 between its neighbours. That is sufficient for the rules but not necessary, so no bound may rely on it.
+ * Tells which replicas must change location together. Every limit is treated as one between all pairs of replicas,
+ * and a path as limits of 0 between its neighbours. That is sufficient for the rules but not necessary, so no
+ * bound may rely on it.
  */
 export class Ties {
   readonly #problem: Problem;
@@ -29,7 +30,11 @@ export class Ties {
     return this.#ties[workload];
   }
 
-  /** Whether a replica that went from `start` to `now` keeps the limit with one of the partner. All four are locations. */
+  /**
+   * Whether the limit holds between a replica that went from `start` to `now` and a partner that went from
+   * `otherStart` to `other`. All four are locations. A latency that was already over the limit may stay, but not
+   * grow.
+   */
   allows({ isCaller, limit }: Tie, start: number, now: number, otherStart: number, other: number): boolean {
     if (now === start && other === otherStart) return true;
     const { delay } = this.#problem;

@@ -1,3 +1,10 @@
+/**
+ * An index of target nodes for best fit, which avoids scanning all nodes for every replica.
+ *
+ * Nodes are divided into partitions by price vector (`weights.ts`) and location. Within a partition they are in
+ * buckets by free capacity, each a doubly linked list. A query starts at the smallest bucket that can hold the
+ * replica and compares the first few nodes that are feasible.
+ */
 import type { Problem } from '../../model/problem.ts';
 import type { ScheduleState } from '../state/schedule-state.ts';
 import { firstSlot, misfit } from './fit.ts';
@@ -6,52 +13,58 @@ import type { Weights } from './weights.ts';
 const NONE = -1;
 const BUCKETS = 256;
 /** With more locations than this, all share one index and latency is checked per node. */
-const MOST_LOCATIONS = 16;
-/** Limits per list: feasible nodes compared, and nodes scanned to find them. */
+const MAX_LOCATIONS = 16;
+/** Limits per partition: feasible nodes compared, and nodes scanned to find them. */
 const CANDIDATES = 12;
 const EVALUATIONS = 300;
 
-interface Found {
+/** The best target of a query so far. */
+interface BestTarget {
   target: number;
   slot: number;
   misfit: number;
-  /** Slots later than this are of no use. */
+  /** The last slot that the caller accepts. */
   readonly latest: number;
 }
 
-/** An index of target nodes by location and free capacity, so that best fit need not scan all nodes. */
-export class Holes {
+export class BestFitIndex {
   readonly #draft: ScheduleState;
   readonly #weights: Weights;
-  /** The number of locations that have lists of their own. */
-  readonly #places: number;
+  /** The number of locations that the partitions distinguish. */
+  readonly #locations: number;
+  /** The first node of each list, [partition * BUCKETS + bucket]. */
   readonly #first: Int32Array;
+  /** The links of each node, and the index in `#first` of its list, [node]. */
   readonly #next: Int32Array;
-  readonly #back: Int32Array;
+  readonly #previous: Int32Array;
   readonly #bucket: Int32Array;
-  /** Mean request per resource that nearly all replicas request, others are 0, [resource]. */
+  /** The mean request; 0 for a resource that is not indexed, [resource]. */
   readonly #mean: Float64Array;
+  /** Scales sizes so that the largest node falls into the last bucket. */
   readonly #unit: number;
   /** Nodes in the order in which they were added. */
   readonly #added: number[] = [];
-  /** By workload and location: the number of nodes when its search last failed. Only nodes added since can fit. */
-  readonly #fullFor = new Map<number, number>();
-  /** Nodes looked at. */
+  /**
+   * By workload and source location: the length of `#added` when a query last failed. Only nodes added since can
+   * fit.
+   */
+  readonly #failedAt = new Map<number, number>();
+  /** Nodes evaluated so far, a measure of work. */
   evaluations = 0;
 
   constructor(draft: ScheduleState, weights: Weights, nodes: Iterable<number>) {
     const { problem } = draft;
     this.#draft = draft;
     this.#weights = weights;
-    this.#places = problem.locations <= MOST_LOCATIONS ? problem.locations : 1;
-    this.#first = new Int32Array(weights.vectors * this.#places * BUCKETS).fill(NONE);
+    this.#locations = problem.locations <= MAX_LOCATIONS ? problem.locations : 1;
+    this.#first = new Int32Array(weights.vectors * this.#locations * BUCKETS).fill(NONE);
     this.#next = new Int32Array(problem.nodes).fill(NONE);
-    this.#back = new Int32Array(problem.nodes).fill(NONE);
+    this.#previous = new Int32Array(problem.nodes).fill(NONE);
     this.#bucket = new Int32Array(problem.nodes).fill(NONE);
     this.#mean = meanRequests(problem);
-    let most = 0;
-    for (let n = 0; n < problem.nodes; n++) most = Math.max(most, this.#copies(problem.capacity, n));
-    this.#unit = most / (BUCKETS - 1) ** 2 || 1;
+    let largest = 0;
+    for (let n = 0; n < problem.nodes; n++) largest = Math.max(largest, this.#sizeOf(problem.capacity, n));
+    this.#unit = largest / (BUCKETS - 1) ** 2 || 1;
     for (const node of nodes) this.add(node);
   }
 
@@ -61,20 +74,20 @@ export class Holes {
   }
 
   #insert(node: number): void {
-    const bucket = this.#listOf(node) * BUCKETS + this.#bucketOf(this.#copies(this.#draft.free, node));
+    const bucket = this.#partitionOf(node) * BUCKETS + this.#bucketOf(this.#sizeOf(this.#draft.free, node));
     const head = this.#first[bucket];
     this.#next[node] = head;
-    this.#back[node] = NONE;
-    if (head !== NONE) this.#back[head] = node;
+    this.#previous[node] = NONE;
+    if (head !== NONE) this.#previous[head] = node;
     this.#first[bucket] = node;
     this.#bucket[node] = bucket;
   }
 
   remove(node: number): void {
     if (this.#bucket[node] === NONE) return;
-    if (this.#back[node] === NONE) this.#first[this.#bucket[node]] = this.#next[node];
-    else this.#next[this.#back[node]] = this.#next[node];
-    if (this.#next[node] !== NONE) this.#back[this.#next[node]] = this.#back[node];
+    if (this.#previous[node] === NONE) this.#first[this.#bucket[node]] = this.#next[node];
+    else this.#next[this.#previous[node]] = this.#next[node];
+    if (this.#next[node] !== NONE) this.#previous[this.#next[node]] = this.#previous[node];
     this.#bucket[node] = NONE;
   }
 
@@ -85,36 +98,39 @@ export class Holes {
     this.#insert(node);
   }
 
-  /** The node that a replica of a group fits best, and the first slot in which it may move there; −1 when there is none. */
+  /**
+   * The node that a replica of the group fits best and the first slot in which it may move there; [−1, 0] if there
+   * is none.
+   */
   best(group: number, latest = this.#draft.slots): [target: number, slot: number] {
     const { groupWorkload, groupNode, location, locations, demand } = this.#draft.problem;
     const workload = groupWorkload[group];
     const key = workload * locations + location[groupNode[group]];
-    const full = this.#fullFor.get(key);
+    const failedAt = this.#failedAt.get(key);
     const { refusals } = this.#draft;
-    const found: Found = { target: NONE, slot: 0, misfit: Number.POSITIVE_INFINITY, latest };
-    if (full === undefined) {
-      const from = this.#bucketOf(this.#copies(demand, workload));
+    const found: BestTarget = { target: NONE, slot: 0, misfit: Number.POSITIVE_INFINITY, latest };
+    if (failedAt === undefined) {
+      const from = this.#bucketOf(this.#sizeOf(demand, workload));
       for (const vector of this.#weights.vectorsFor(workload)) {
-        for (let place = 0; place < this.#places; place++)
-          this.#scan(group, vector * this.#places + place, from, found);
+        for (let locationIndex = 0; locationIndex < this.#locations; locationIndex++)
+          this.#scan(group, vector * this.#locations + locationIndex, from, found);
         if (found.target !== NONE) break;
       }
     } else {
-      this.evaluations += this.#added.length - full;
-      for (const node of this.#added.slice(full)) this.#compare(group, node, found);
+      this.evaluations += this.#added.length - failedAt;
+      for (const node of this.#added.slice(failedAt)) this.#compare(group, node, found);
     }
     // A node refused by a side rule alone may accept the next replica.
     if (found.target === NONE && latest === this.#draft.slots && this.#draft.refusals === refusals)
-      this.#fullFor.set(key, this.#added.length);
+      this.#failedAt.set(key, this.#added.length);
     return [found.target, found.slot];
   }
 
-  #scan(group: number, list: number, from: number, found: Found): void {
+  #scan(group: number, partition: number, from: number, found: BestTarget): void {
     let candidates = 0;
     let evaluations = 0;
     for (let bucket = from; bucket < BUCKETS; bucket++) {
-      for (let node = this.#first[list * BUCKETS + bucket]; node !== NONE; node = this.#next[node]) {
+      for (let node = this.#first[partition * BUCKETS + bucket]; node !== NONE; node = this.#next[node]) {
         evaluations += 1;
         if (evaluations > EVALUATIONS || candidates === CANDIDATES) {
           this.evaluations += evaluations;
@@ -126,8 +142,11 @@ export class Holes {
     this.evaluations += evaluations;
   }
 
-  /** @returns whether the node is a candidate at all */
-  #compare(group: number, node: number, found: Found): boolean {
+  /**
+   * Records the node if it is the best so far.
+   * @returns whether the replica may move there
+   */
+  #compare(group: number, node: number, found: BestTarget): boolean {
     const slot = firstSlot(this.#draft, group, node, found.latest);
     if (slot === 0) return false;
     const value = misfit(this.#draft, this.#weights, this.#draft.problem.groupWorkload[group], node);
@@ -139,13 +158,16 @@ export class Holes {
     return true;
   }
 
-  #listOf(node: number): number {
-    const place = this.#places === 1 ? 0 : this.#draft.problem.location[node];
-    return this.#weights.vectorOf[node] * this.#places + place;
+  #partitionOf(node: number): number {
+    const locationIndex = this.#locations === 1 ? 0 : this.#draft.problem.location[node];
+    return this.#weights.vectorOf[node] * this.#locations + locationIndex;
   }
 
-  /** The number of mean replicas that fit into a row of amounts. A node with a lower number than a replica cannot hold it. */
-  #copies(amounts: Float64Array, row: number): number {
+  /**
+   * The size of a row of amounts: how many mean replicas fit into it. A node of smaller size than a replica cannot
+   * hold it.
+   */
+  #sizeOf(amounts: Float64Array, row: number): number {
     const mean = this.#mean;
     let least = Number.POSITIVE_INFINITY;
     for (let k = 0; k < mean.length; k++)
@@ -160,7 +182,7 @@ export class Holes {
 }
 
 /** A resource is indexed if at least this share of the replicas requests it. */
-const NEARLY_ALL = 0.9;
+const MIN_REQUESTING_SHARE = 0.9;
 
 function meanRequests({ workloads, resources, demand, replicas }: Problem): Float64Array {
   const sum = new Float64Array(resources);
@@ -174,5 +196,5 @@ function meanRequests({ workloads, resources, demand, replicas }: Problem): Floa
       if (amount > 0) requesting[k] += replicas[w];
     }
   }
-  return sum.map((total, k) => (requesting[k] >= NEARLY_ALL * all ? total / all : 0));
+  return sum.map((total, k) => (requesting[k] >= MIN_REQUESTING_SHARE * all ? total / all : 0));
 }

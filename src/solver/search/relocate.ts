@@ -1,41 +1,43 @@
+/** The neighbourhood for preferences: relocate one replica, whether or not that empties a node. */
 import { better } from '../levels.ts';
+import type { Search } from './context.ts';
 import { firstSlot } from './fit.ts';
-import type { Search } from './repack.ts';
 
-/** Nodes that a replica is tried on. */
+/** Random target nodes tried per replica. */
 const CANDIDATES = 12;
 
 /**
- * Tries a random replica on some other nodes and keeps the best, to lower the cost of preferences.
+ * Moves a random replica to the best of some random nodes, or cancels its move if that is better.
  * @returns whether the plan improved
  */
-export function tryPreferred({ draft, rng }: Search): boolean {
+export function tryRelocate({ draft, rng }: Search): boolean {
   const { problem } = draft;
   const group = rng.below(problem.groups);
   if (!problem.groupMovable[group]) return false;
   const before = draft.score();
   const mark = draft.mark();
+  // If the chosen replica already moves, that move is cancelled first.
   const rows = draft.rows.leaving(group);
-  const at = rng.below(draft.left[group] + rows.length);
-  if (at < rows.length) {
-    const [, target, slot] = rows[at];
+  const pick = rng.below(draft.left[group] + rows.length);
+  if (pick < rows.length) {
+    const [, target, slot] = rows[pick];
     if (!draft.takeBack(group, target, slot)) return false;
   }
   let best = better(problem, draft.score(), before) ? draft.score() : before;
-  let place: readonly [target: number, slot: number] | undefined;
+  let bestMove: readonly [target: number, slot: number] | undefined;
   for (let i = 0; i < CANDIDATES; i++) {
     const target = rng.below(problem.nodes);
     const slot = firstSlot(draft, group, target);
     if (slot === 0) continue;
-    const back = draft.mark();
+    const undo = draft.mark();
     draft.move(group, target, slot, 1);
     const score = draft.score();
-    draft.rollBack(back);
+    draft.rollBack(undo);
     if (!better(problem, score, best)) continue;
     best = score;
-    place = [target, slot];
+    bestMove = [target, slot];
   }
-  if (place) draft.move(group, ...place, 1);
+  if (bestMove) draft.move(group, ...bestMove, 1);
   if (better(problem, draft.score(), before)) {
     draft.settle();
     return true;

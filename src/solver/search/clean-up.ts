@@ -1,14 +1,15 @@
+/** Clean-up passes that remove needless moves and slots from a plan. */
 import { better, weighsPlaces } from '../levels.ts';
 import type { ScheduleState } from '../state/schedule-state.ts';
 import { firstSlot } from './fit.ts';
 
 /** Cancels moves off nodes that stay in use, unless a rule or the objective needs them. */
-export function takeBackUseless(draft: ScheduleState): void {
+export function cancelNeedlessMoves(draft: ScheduleState): void {
   const { groupNode, repair } = draft.problem;
-  const isWeighed = repair !== undefined || weighsPlaces(draft.problem);
+  const movesMayPay = repair !== undefined || weighsPlaces(draft.problem);
   for (const [group, target, slot, count] of [...draft.rows.all()]) {
     for (let i = 0; i < count && draft.hosted[groupNode[group]] > 0; i++) {
-      const before = isWeighed && draft.score();
+      const before = movesMayPay && draft.score();
       if (!draft.takeBack(group, target, slot)) break;
       if (!before || !better(draft.problem, before, draft.score())) continue;
       draft.move(group, target, slot, 1);
@@ -19,11 +20,11 @@ export function takeBackUseless(draft: ScheduleState): void {
 }
 
 /** Shortens the plan while all moves of its last slot fit into earlier slots. */
-export function shorten(draft: ScheduleState): void {
+export function compactSlots(draft: ScheduleState): void {
   while (draft.last > 1) {
     const before = draft.score();
     const mark = draft.mark();
-    if (!emptySlot(draft, draft.last) || !better(draft.problem, draft.score(), before)) {
+    if (!moveToEarlierSlots(draft, draft.last) || !better(draft.problem, draft.score(), before)) {
       draft.rollBack(mark);
       break;
     }
@@ -31,7 +32,8 @@ export function shorten(draft: ScheduleState): void {
   draft.settle();
 }
 
-function emptySlot(draft: ScheduleState, last: number): boolean {
+/** Moves every row of the last slot to an earlier one. On failure the caller must roll back. */
+function moveToEarlierSlots(draft: ScheduleState, last: number): boolean {
   for (const [group, target, slot, count] of [...draft.rows.all()]) {
     if (slot !== last) continue;
     for (let i = 0; i < count; i++) {
