@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { MipResult } from '../../src/solver/highs.ts';
+import { margin, provenValue } from '../../src/solver/ilp/attempt.ts';
 import type { Model } from '../../src/solver/ilp/model.ts';
 import { Program } from '../../src/solver/ilp/program.ts';
-import { margin, provenValue } from '../../src/solver/ilp/proof.ts';
 import { Sum } from '../../src/solver/ilp/sum.ts';
 import { EMPTY_SCHEDULE } from '../../src/solver/schedule.ts';
 

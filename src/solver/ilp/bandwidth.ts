@@ -1,3 +1,11 @@
+/**
+ * The rows for the rules bandwidth and uplink-bandwidth. For every link and slot:
+ *
+ *    Σ over calls of load · (callers at one end) · (callees at the other) ≤ the link's limit
+ *
+ * The products are linearized. The relaxation keeps the row for the final placement, which has no more copies than the
+ * last slot.
+ */
 import type { LinkLimit } from '../../model/problem/bandwidth.ts';
 import { LinkLoads } from '../link-loads.ts';
 import type { Draft } from './draft.ts';
@@ -5,10 +13,6 @@ import { addTaken } from './moves.ts';
 import type { Program } from './program.ts';
 import { Sum } from './sum.ts';
 
-/**
- * Rules bandwidth and uplink-bandwidth: in every slot, for every link, Σ load · (callers at one end · callees at the other) ≤ what it may
- * carry. The relaxation keeps it for the end: there are no more copies than in the last slot.
- */
 export function bandwidth(draft: Draft): void {
   const { problem, program, moves } = draft;
   if (problem.links.length === 0) return;
@@ -18,14 +22,14 @@ export function bandwidth(draft: Draft): void {
       const products = productsOf(draft, link, slot);
       const most = products.reduce((sum, { load, one, other }) => sum + load * one.most * other.most, 0);
       if (most <= allowed[i]) continue;
-      const carried = new Sum();
-      for (const { load, one, other } of products) carried.addSum(product(program, one, other), load);
-      program.atMost(carried, allowed[i]);
+      const traffic = new Sum();
+      for (const { load, one, other } of products) traffic.addSum(product(program, one, other), load);
+      program.atMost(traffic, allowed[i]);
     }
   }
 }
 
-/** Copies, from 0 to some most. */
+/** A count of copies, and an upper bound on it. */
 interface Copies {
   readonly sum: Sum;
   readonly most: number;
@@ -37,7 +41,7 @@ interface Product {
   readonly other: Copies;
 }
 
-/** Callers at one end and callees at the other, and the other way round, for each call. */
+/** Two products per call: one for each direction across the link. */
 function productsOf(draft: Draft, { from, to }: LinkLimit, slot: number): Product[] {
   const { traffic, loads } = draft.problem;
   const farEnd = (workload: number) =>
@@ -50,7 +54,7 @@ function productsOf(draft: Draft, { from, to }: LinkLimit, slot: number): Produc
     .filter(({ one, other }) => one.most * other.most > 0);
 }
 
-/** Copies of a workload on a node in a slot, old and new; in the relaxation in the end. */
+/** The old and new copies of a workload on a node during a slot; in the relaxation, its replicas there in the end. */
 function copiesOn(draft: Draft, workload: number, node: number, slot: number): Copies {
   const { problem, moves, hosted, relaxed, program } = draft;
   const own = hosted[node].filter((group) => problem.groupWorkload[group] === workload);
@@ -64,7 +68,7 @@ function copiesOn(draft: Draft, workload: number, node: number, slot: number): C
   return { sum, most: Math.min(program.most(sum), problem.replicas[workload]) };
 }
 
-/** Copies of a workload on all other nodes: one that moves there from another of them counts twice. */
+/** The copies of a workload on all other nodes. A replica that moves between two of them counts twice. */
 function copiesElsewhere(draft: Draft, workload: number, node: number, slot: number): Copies {
   const { problem, moves, relaxed, program } = draft;
   const replicas = problem.replicas[workload];
@@ -77,7 +81,8 @@ function copiesElsewhere(draft: Draft, workload: number, node: number, slot: num
 }
 
 /**
- * At least a · b, and just that where nothing pushes it up: for each k up to the most of a, a column that is at least b where a ≥ k.
+ * Linearizes a · b by a unary expansion of the smaller factor a: for each k, a column is at least b if a ≥ k. Their
+ * sum is at least a · b, and can equal it.
  */
 function product(program: Program, one: Copies, other: Copies): Sum {
   const [a, b] = one.most <= other.most ? [one, other] : [other, one];
@@ -93,7 +98,7 @@ function product(program: Program, one: Copies, other: Copies): Sum {
   return total;
 }
 
-/** 1 where there are at least k copies. */
+/** A binary column that is 1 if there are at least k copies. */
 function reaches(program: Program, { sum, most }: Copies, k: number): Sum {
   const column = program.column(1);
   program.indicate(new Sum().addSum(sum, 1).addConstant(1 - k), most - k + 1, column);

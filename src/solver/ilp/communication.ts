@@ -1,18 +1,19 @@
+/** The cost of calls in the final placement, as terms of the integer program's objective. g and h are locations. */
 import type { Communication, RoutedCalls } from '../../model/problem/objective-terms.ts';
 import type { Problem } from '../../model/problem.ts';
 import { DomainCounts } from './domain-counts.ts';
 import type { Draft } from './draft.ts';
 import { Sum } from './sum.ts';
 
-/** Replicas of a workload that end in one location. */
+/** The replicas of a workload that end in one location, and an upper bound on them. */
 interface Place {
   readonly place: number;
   readonly count: Sum;
   readonly most: number;
 }
 
-/** Two workloads that call each other, one way or both, and what a pair of their replicas costs in money units. */
-interface Talk {
+/** Two workloads with calls in one or both directions, and the cost of a pair of their replicas in money units. */
+interface CallPair {
   readonly one: number;
   readonly other: number;
   price(g: number, h: number): number;
@@ -20,7 +21,10 @@ interface Talk {
 
 type Places = (workload: number) => readonly Place[];
 
-/** What calls cost in the end, in money units. The weighted objective has one level, and all cost per pair in `delay`. */
+/**
+ * The cost of calls, in money units. The weighted objective has a single level, so all its costs per pair are in
+ * `delay`.
+ */
 export interface CallCosts {
   readonly delay: Sum;
   readonly traffic: Sum;
@@ -35,7 +39,7 @@ export function communication(draft: Draft): CallCosts {
   return costs;
 }
 
-/** The callers in g pay for h where h has a callee and no nearer location has one. */
+/** The cost of calls with zone-local routing. Callers in g pay for h if h has a callee and no nearer location has one. */
 function routedCosts(
   { problem, program }: Draft,
   places: Places,
@@ -67,33 +71,34 @@ function routedCosts(
 }
 
 /**
- * A cost per pair of replicas, in money units. The cost of a pair of replicas depends on where both are, so it is
- * quadratic in the counts n(g) of one workload and m(h) of the other. With columns z(g, i) = [n(g) ≥ i], it is linear in
+ * The sum of a cost per pair of replicas. It is quadratic in the counts n(g) of one workload and m(h) of the other,
+ * whose totals are N and M. With binary columns z(g, i) = [n(g) ≥ i], it is linear in the products w(g, i, h) = z(g,
+ * i) · m(h):
  *
- *   w(g, i, h) = z(g, i) · m(h):  Σ_h w = M z(g, i),  w ≤ m(h),  Σ_{g,i} w = N m(h)
+ *    Σ_h w = M z(g, i),   w ≤ m(h),   Σ_{g,i} w = N m(h)
  *
- * where N and M are all replicas of the two. In whole points these rows leave w no choice; in fractions they are the first level
- * of the reformulation-linearization technique (Adams and Sherali). Who can't leave makes it linear without them.
+ * These rows fix w in integer solutions. They are the first level of the reformulation-linearization technique (Adams
+ * and Sherali). If one of the two workloads cannot change location, the cost is linear and needs none of this.
  */
 function pairCosts(draft: Draft, places: Places, costsOfPairs: Communication | undefined): Sum {
   const { problem } = draft;
   const total = new Sum();
   if (!costsOfPairs) return total;
-  const alone = new Map<number, Map<number, number>>();
-  for (const talk of talksOf(problem, costsOfPairs)) {
-    const [ones, others] = [places(talk.one), places(talk.other)];
-    if (ones.every(isSettled)) charge(alone, talk.other, others, ones, (h, g) => talk.price(g, h));
-    else if (others.every(isSettled)) charge(alone, talk.one, ones, others, talk.price);
-    else total.addSum(together(draft, talk, ones, others), 1);
+  const linear = new Map<number, Map<number, number>>();
+  for (const pair of callPairsOf(problem, costsOfPairs)) {
+    const [ones, others] = [places(pair.one), places(pair.other)];
+    if (ones.every(isFixed)) addLinearCosts(linear, pair.other, others, ones, (h, g) => pair.price(g, h));
+    else if (others.every(isFixed)) addLinearCosts(linear, pair.one, ones, others, pair.price);
+    else total.addSum(quadraticCost(draft, pair, ones, others), 1);
   }
-  for (const [workload, costs] of alone)
-    total.addSum(costAlone(draft, places(workload), problem.replicas[workload], costs), 1);
+  for (const [workload, costs] of linear)
+    total.addSum(linearCost(draft, places(workload), problem.replicas[workload], costs), 1);
   return total;
 }
 
-const isSettled = ({ count }: Place) => count.terms.size === 0;
+const isFixed = ({ count }: Place) => count.terms.size === 0;
 
-/** Where the replicas of a workload can end. */
+/** Returns the possible final locations of each workload, cached. */
 function placesOf(draft: Draft): Places {
   const { problem, program, moves } = draft;
   const known = new Map<number, Place[]>();
@@ -118,9 +123,9 @@ function placesOf(draft: Draft): Places {
   };
 }
 
-function talksOf({ traffic }: Problem, { price }: Communication): Talk[] {
+function callPairsOf({ traffic }: Problem, { price }: Communication): CallPair[] {
   const callOf = new Map(traffic.map(({ from, to }, call) => [`${from} ${to}`, call]));
-  return traffic.flatMap(({ from, to }, call): Talk[] => {
+  return traffic.flatMap(({ from, to }, call): CallPair[] => {
     const back = callOf.get(`${to} ${from}`);
     if (back === undefined) return [{ one: from, other: to, price: (g, h) => price(call, g, h) }];
     if (to < from) return [];
@@ -128,24 +133,24 @@ function talksOf({ traffic }: Problem, { price }: Communication): Talk[] {
   });
 }
 
-/** Adds what replicas of a workload cost in each place beside others that stay where they are. */
-function charge(
-  alone: Map<number, Map<number, number>>,
+/** Adds to a workload's cost per location that of its calls with a partner that cannot change location. */
+function addLinearCosts(
+  linear: Map<number, Map<number, number>>,
   workload: number,
   places: readonly Place[],
-  settled: readonly Place[],
+  fixed: readonly Place[],
   price: (place: number, other: number) => number,
 ): void {
-  const costs = alone.get(workload) ?? new Map<number, number>();
-  alone.set(workload, costs);
+  const costs = linear.get(workload) ?? new Map<number, number>();
+  linear.set(workload, costs);
   for (const { place } of places) {
-    const cost = settled.reduce((sum, other) => sum + price(place, other.place) * other.count.constant, 0);
+    const cost = fixed.reduce((sum, other) => sum + price(place, other.place) * other.count.constant, 0);
     costs.set(place, (costs.get(place) ?? 0) + cost);
   }
 }
 
-/** A column counts the replicas in each place that costs more than the cheapest. */
-function costAlone(
+/** The total of a cost per replica and location. A column counts the replicas in each location above the cheapest. */
+function linearCost(
   { program }: Draft,
   places: readonly Place[],
   replicas: number,
@@ -154,28 +159,28 @@ function costAlone(
   const least = Math.min(...costs.values());
   const total = new Sum().addConstant(least * replicas);
   for (const { place, count, most } of places) {
-    const more = (costs.get(place) ?? 0) - least;
-    if (more === 0) continue;
+    const extra = (costs.get(place) ?? 0) - least;
+    if (extra === 0) continue;
     if (count.terms.size === 0) {
-      total.addConstant(more * count.constant);
+      total.addConstant(extra * count.constant);
       continue;
     }
     const here = program.column(most);
     program.atLeast(here, count);
-    total.add(here, more);
+    total.add(here, extra);
   }
   return total;
 }
 
-function together(
+function quadraticCost(
   draft: Draft,
-  { one, other, price }: Talk,
+  { one, other, price }: CallPair,
   ones: readonly Place[],
   others: readonly Place[],
 ): Sum {
   const { replicas } = draft.problem;
   const size = (places: readonly Place[]) => places.reduce((sum, { most }) => sum + most, 0);
-  // Either may be the one that is counted one by one.
+  // The workload that needs fewer product columns is the one expanded into z.
   if (size(ones) * others.length <= size(others) * ones.length)
     return products(draft, [ones, replicas[one]], [others, replicas[other]], price);
   return products(draft, [others, replicas[other]], [ones, replicas[one]], (h, g) => price(g, h));
@@ -188,25 +193,26 @@ function products(
   price: (g: number, h: number) => number,
 ): Sum {
   const total = new Sum();
-  const shares = others.map(({ count }) => new Sum().addSum(count, -all));
+  const sumsOverG = others.map(({ count }) => new Sum().addSum(count, -all));
   for (const { place, count, most } of ones) {
     for (let i = 1; i <= most; i++) {
-      const hasSome = all === 1 ? count : hasAtLeast(i, count, most, program);
-      const lacking = new Sum().addSum(hasSome, rest);
+      const z = all === 1 ? count : hasAtLeast(i, count, most, program);
+      const sumOverH = new Sum().addSum(z, rest);
       for (const [at, { place: there, count: some, most: limit }] of others.entries()) {
-        const both = program.product(limit, hasSome, some);
-        total.add(both, price(place, there));
-        lacking.add(both, -1);
-        shares[at].add(both, 1);
-        if (all > 1) program.atMost(new Sum().add(both, 1).addSum(some, -1), 0);
+        const w = program.product(limit, z, some);
+        total.add(w, price(place, there));
+        sumOverH.add(w, -1);
+        sumsOverG[at].add(w, 1);
+        if (all > 1) program.atMost(new Sum().add(w, 1).addSum(some, -1), 0);
       }
-      program.atMost(lacking, 0);
+      program.atMost(sumOverH, 0);
     }
   }
-  for (const share of shares) program.atMost(share, 0);
+  for (const sumOverG of sumsOverG) program.atMost(sumOverG, 0);
   return total;
 }
 
+/** An expression that is 1 if the count is at least i. */
 function hasAtLeast(i: number, count: Sum, most: number, program: Draft['program']): Sum {
   if (count.terms.size === 0) return new Sum().addConstant(count.constant >= i ? 1 : 0);
   const column = program.column(1);

@@ -3,26 +3,26 @@ import type { Draft } from './draft.ts';
 import { addTaken, type Route } from './moves.ts';
 import { Sum } from './sum.ts';
 
-/** Where the routes of some workloads lead, as one domain sees it. */
-interface Traffic {
+/** The routes that enter a domain, leave it or stay within it. */
+interface DomainRoutes {
   readonly inward: Route[];
   readonly outward: Route[];
   readonly within: Route[];
 }
 
 /**
- * Copies of the counted workloads of a rule per domain and slot, as sums of moves: U, L and E of
- * `model/problem/side-rules.ts`. The slots count from 1.
+ * The copies of a rule's counted workloads per topology domain and slot, as sums of move columns. U, L and E are
+ * defined in `model/problem/forms.ts`. Slots count from 1.
  */
 export class DomainCounts {
   readonly #draft: Draft;
   readonly #atStart: Int32Array;
-  readonly #traffic: readonly Traffic[];
-  /** Routes of the subjects into each domain, from anywhere, [domain]. */
+  readonly #routes: readonly DomainRoutes[];
+  /** The routes of the rule's subjects that end in each domain, [domain]. */
   readonly arrivals: readonly Route[][];
-  /** Copies counted in all. */
+  /** The total replicas of the counted workloads. */
   readonly total: number;
-  /** Whether whatever is counted is judged when it arrives. */
+  /** Whether every counted workload is also a subject, whose arrivals the rule checks. */
   readonly judgesAll: boolean;
 
   constructor(
@@ -37,7 +37,7 @@ export class DomainCounts {
     const { problem, moves, program } = draft;
     this.#draft = draft;
     this.#atStart = new Int32Array(domains);
-    this.#traffic = Array.from({ length: domains }, () => ({ inward: [], outward: [], within: [] }));
+    this.#routes = Array.from({ length: domains }, () => ({ inward: [], outward: [], within: [] }));
     this.arrivals = Array.from({ length: domains }, () => []);
     const isCounted = new Set(counted);
     const isSubject = new Set(subjects);
@@ -60,40 +60,40 @@ export class DomainCounts {
 
   #count(route: Route, from: number, to: number): void {
     if (from === to) {
-      if (to >= 0) this.#traffic[to].within.push(route);
+      if (to >= 0) this.#routes[to].within.push(route);
       return;
     }
-    if (to >= 0) this.#traffic[to].inward.push(route);
-    if (from >= 0) this.#traffic[from].outward.push(route);
+    if (to >= 0) this.#routes[to].inward.push(route);
+    if (from >= 0) this.#routes[from].outward.push(route);
   }
 
   atStart(domain: number): number {
     return this.#atStart[domain];
   }
 
-  /** E. */
+  /** E: the replicas in the domain after the slot. */
   after(domain: number, slot: number): Sum {
-    const { inward, outward } = this.#traffic[domain];
+    const { inward, outward } = this.#routes[domain];
     const sum = new Sum().addConstant(this.#atStart[domain]);
     return addTaken(addTaken(sum, inward, 1, slot, 1), outward, 1, slot, -1);
   }
 
-  /** U. */
+  /** U: the most copies that can be in the domain at once during the slot. */
   most(domain: number, slot: number): Sum {
-    const { inward, within } = this.#traffic[domain];
+    const { inward, within } = this.#routes[domain];
     const twice = within.filter((route) => !this.#recreates(route));
     const sum = addTaken(this.after(domain, slot - 1), inward, slot, slot, 1);
     return addTaken(sum, twice, slot, slot, 1);
   }
 
-  /** L. */
+  /** L: the fewest copies that can be in the domain during the slot. */
   fewest(domain: number, slot: number): Sum {
-    const { outward, within } = this.#traffic[domain];
+    const { outward, within } = this.#routes[domain];
     const gone = within.filter((route) => this.#recreates(route));
     return addTaken(addTaken(this.after(domain, slot - 1), outward, slot, slot, -1), gone, slot, slot, -1);
   }
 
-  /** The largest that U can be. */
+  /** An upper bound on U, for use as a big-M. */
   ceiling(domain: number, slot: number): number {
     const most = this.#draft.program.most(this.most(domain, slot));
     return Math.min(most, 2 * this.total);
@@ -108,7 +108,7 @@ export class DomainCounts {
     return column;
   }
 
-  /** Replicas that can take one of the routes. */
+  /** The number of replicas that can take one of the routes. */
   #movers(routes: readonly Route[]): number {
     const { groupCount } = this.#draft.problem;
     return [...new Set(routes.map(({ group }) => group))].reduce((sum, group) => sum + groupCount[group], 0);

@@ -1,16 +1,27 @@
+/**
+ * The strategy `ilp`: the paper's integer program (2)–(10) on HiGHS, over counts of replicas instead of single
+ * replicas.
+ *
+ * The levels of the objective are minimized one after another, as phases (`phases.ts`). Within a phase, two models
+ * take turns: one with a fixed number of slots, which finds plans, and a relaxation without slots, which bounds plans
+ * of any length. The number of slots is raised until more cannot help (`stop-rule.ts`). An iteration makes at most one
+ * HiGHS call.
+ */
 import type { Problem, Schedule } from '../../model/problem.ts';
 import type { Engine } from '../highs.ts';
 import { evaluate, isProved, levelsOf } from '../levels.ts';
 import type { StepResult, Strategy } from '../strategy.ts';
-import { askHeuristic, doubtMaxMoves, followHint, solveRelaxed, solveSlots } from './iterations.ts';
+import {
+  checkMaxMoves,
+  findFirstPlan,
+  scheduleRelaxedMoves,
+  solveRelaxed,
+  solveSlots,
+} from './iterations.ts';
 import { phasesOf } from './phases.ts';
-import { boundsOf, settle } from './settle.ts';
 import { bestOf, decodeState, encodeState, initialState, type State } from './state.ts';
+import { advance, boundsOf } from './stop-rule.ts';
 
-/**
- * The paper's integer program (2)–(10) on HiGHS, over counts instead of single replicas, with the number of slots
- * raised step by step until more can't help (`stop-rule.ts`). An iteration is one HiGHS call.
- */
 export const ilp: Strategy = {
   name: 'ilp',
   summary:
@@ -19,10 +30,10 @@ export const ilp: Strategy = {
   step,
 };
 
-/** A state that starts from a plan which keeps every rule. */
+/** A checkpoint that starts from a given feasible plan, instead of the heuristic's. */
 export function ilpFrom(problem: Problem, best: Schedule): Uint8Array {
   const state = { ...initialState(problem), started: true, best: Array.from(best) };
-  settle(problem, state);
+  advance(problem, state);
   return encodeState(state);
 }
 
@@ -31,7 +42,7 @@ async function step(problem: Problem, bytes: Uint8Array, work: number, engine: E
   let spent = 0;
   while (!state.done && spent < work) {
     spent += await nextIteration(problem, state, engine);
-    settle(problem, state);
+    advance(problem, state);
   }
   const best = bestOf(state);
   const bounds = boundsOf(problem, state);
@@ -48,10 +59,10 @@ async function step(problem: Problem, bytes: Uint8Array, work: number, engine: E
 }
 
 function nextIteration(problem: Problem, state: State, engine: Engine): Promise<number> {
-  if (!state.started) return askHeuristic(problem, state, engine);
-  if (state.phase === phasesOf(problem).length) return doubtMaxMoves(problem, state, engine);
-  if (state.hint.length > 0) return followHint(problem, state, engine);
-  // The relaxation first, as it is the smaller one, then both in turn.
+  if (!state.started) return findFirstPlan(problem, state, engine);
+  if (state.phase === phasesOf(problem).length) return checkMaxMoves(problem, state, engine);
+  if (state.hint.length > 0) return scheduleRelaxedMoves(problem, state, engine);
+  // The relaxation goes first, because it is smaller. Then the two models alternate.
   if (!state.relaxed.closed && (state.stuck || state.relaxed.attempt <= state.attempt)) {
     return solveRelaxed(problem, state, engine);
   }

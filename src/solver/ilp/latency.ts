@@ -1,16 +1,17 @@
+/**
+ * The rows for the rule latency (4), described in docs/reference/network-rules.md.
+ *
+ * Rows are written per class of replicas (`population.ts`). A workload is one class, unless a call is over its limit
+ * or unknown at the start: the allowed latency then depends on where a replica started, so there is one class per
+ * start location.
+ */
+
+import type { Problem } from '../../model/problem.ts';
 import type { Draft } from './draft.ts';
-import { allowsAll, allowsNearest, isSplit } from './latency-limits.ts';
 import { Population, type ReplicaClass } from './population.ts';
 import { Sum } from './sum.ts';
 
-/**
- * Rule latency (4) over classes: the replicas of a workload, told apart by their start location only in calls with a
- * breach or an unknown at the start, because only there does what is allowed depend on it. A column q says "some
- * replica of the class is in one of these locations"; for a class of one replica (or a pinned one) the moves say it.
- *
- * It holds for the end in mode `end` and in the relaxation, and for every slot in `slots` and `copies`
- * (`population.ts` has what counts as being somewhere in a slot).
- */
+/** Adds the rows for every slot, or only for the final placement in the relaxation and under `latencyIn: end`. */
 export function latency(draft: Draft): void {
   const { problem, moves } = draft;
   const onlyEnd = draft.relaxed || problem.latencyIn === 'end';
@@ -19,21 +20,21 @@ export function latency(draft: Draft): void {
     draft.program.effort(population.startPairs(problem.callFrom[call], problem.callTo[call]));
     const split = isSplit(problem, call);
     for (let slot = onlyEnd ? moves.slots : 1; slot <= moves.slots; slot++) {
-      if (problem.callNearest[call]) nearest(draft, population, call, split, slot);
-      else all(draft, population, call, split, slot);
+      if (problem.callNearest[call]) reachNearest(draft, population, call, split, slot);
+      else reachAll(draft, population, call, split, slot);
     }
   }
 }
 
 /**
- * Reach `all`: where a class has a replica, the other has none in any location that the pair of classes may not
- * combine with it. Locations with the same forbidden ones share a row:
+ * Reach `all`: if class U has a replica in the locations G, class V has none in a location that is too far from G.
  *
- *   |V| · [U has one in G] + Σ (replicas of V in the locations forbidden from G) ≤ |V|
+ *    |V| · [U has a replica in G] + (replicas of V in the locations forbidden from G) ≤ |V|
  *
- * Either side may be U. One of them is enough; both make a tighter relaxation and are had where they cost no column.
+ * Locations with the same forbidden set share a row. Either caller or callee may be U. One direction is enough, but
+ * both give a tighter relaxation, so both are added if they need no column.
  */
-function all(draft: Draft, population: Population, call: number, split: boolean, slot: number): void {
+function reachAll(draft: Draft, population: Population, call: number, split: boolean, slot: number): void {
   const { problem } = draft;
   for (const caller of population.classes(problem.callFrom[call], split)) {
     for (const callee of population.classes(problem.callTo[call], split)) {
@@ -65,11 +66,17 @@ function exclude(
 }
 
 /**
- * Reach `nearest`: where a class of callers has a replica, at least one callee is in a location allowed from there.
+ * Reach `nearest`: if the callers U have a replica in the locations G, some callee is close enough to G.
  *
- *   [U has one in G] ≤ Σ (callees in the locations allowed from G)
+ *    [U has a replica in G] ≤ (callees in the locations allowed from G)
  */
-function nearest(draft: Draft, population: Population, call: number, split: boolean, slot: number): void {
+function reachNearest(
+  draft: Draft,
+  population: Population,
+  call: number,
+  split: boolean,
+  slot: number,
+): void {
   const { problem, program } = draft;
   const [callee] = population.classes(problem.callTo[call], false);
   for (const caller of population.classes(problem.callFrom[call], split)) {
@@ -79,4 +86,57 @@ function nearest(draft: Draft, population: Population, call: number, split: bool
       program.atMost(new Sum().addSum(present, 1).addSum(population.staying(callee, to, slot), -1), 0);
     }
   }
+}
+
+/** Tests a caller's location against a callee's. */
+
+type Allows = (from: number, to: number) => boolean;
+
+/** Whether a call needs one class per start location, because it is over its limit or unknown at the start. */
+export function isSplit(problem: Problem, call: number): boolean {
+  const callers = startLocations(problem, problem.callFrom[call]);
+  const callees = startLocations(problem, problem.callTo[call]);
+  const keeps = (g: number, h: number) =>
+    problem.delay(g, h) >= 0 && problem.delay(g, h) <= problem.callLimit[call];
+  if (problem.callNearest[call]) return !callers.every((g) => callees.some((h) => keeps(g, h)));
+  return !callers.every((g) => callees.every((h) => keeps(g, h)));
+}
+
+/** For reach `all`: the locations where a caller and a callee of these classes may be at the same time. */
+export function allowsAll(
+  problem: Problem,
+  call: number,
+  caller: ReplicaClass,
+  callee: ReplicaClass,
+): Allows {
+  const [start, other] = [caller.start, callee.start];
+  const atStart = start === undefined || other === undefined ? -1 : problem.delay(start, other);
+  const limit = Math.max(problem.callLimit[call], atStart);
+  return (from, to) => (from === start && to === other) || within(problem, from, to, limit);
+}
+
+/** For reach `nearest`: the locations from which a callee can serve a caller of this class. */
+export function allowsNearest(
+  problem: Problem,
+  call: number,
+  caller: ReplicaClass,
+  callee: ReplicaClass,
+): Allows {
+  const { start } = caller;
+  if (start === undefined) return (from, to) => within(problem, from, to, problem.callLimit[call]);
+  const callees = startLocations(problem, callee.workload);
+  const known = callees.map((to) => problem.delay(start, to)).filter((delay) => delay >= 0);
+  const limit = Math.max(problem.callLimit[call], known.length === 0 ? -1 : Math.min(...known));
+  return (from, to) =>
+    within(problem, from, to, limit) || (known.length === 0 && from === start && callees.includes(to));
+}
+
+function within(problem: Problem, from: number, to: number, limit: number): boolean {
+  const delay = problem.delay(from, to);
+  return delay >= 0 && delay <= limit;
+}
+
+function startLocations({ groupStart, groupNode, location }: Problem, workload: number): number[] {
+  const nodes = groupNode.subarray(groupStart[workload], groupStart[workload + 1]);
+  return [...new Set(Array.from(nodes, (node) => location[node]))];
 }

@@ -1,61 +1,59 @@
+/**
+ * Assembles the two models of the strategy `ilp` from the rules: the program with a fixed number of slots, and its
+ * relaxation without slots. Each rule adds its rows to a `Draft`, and returns its term of the objective if it has one.
+ */
 import type { Problem, Schedule } from '../../model/problem.ts';
 import type { Mip } from '../mip.ts';
 import { rowsOf, type ScheduleRow, toSchedule } from '../schedule.ts';
 import { bandwidth } from './bandwidth.ts';
+import { nodeCapacity, transientCapacity } from './capacity.ts';
 import { type CallCosts, communication } from './communication.ts';
-import { contiguous } from './contiguous.ts';
 import { type Draft, startDraft } from './draft.ts';
 import { latency } from './latency.ts';
-import { maxMoves } from './max-moves.ts';
-import { moved } from './moved.ts';
+import { contiguous, maxMoves, moved, oneMove, slotUsed } from './move-rules.ts';
 import { pointOf, scheduleOf } from './moves.ts';
-import { nodeCapacity } from './node-capacity.ts';
-import { oneMove } from './one-move.ts';
 import { pathLatency } from './path-latency.ts';
+import { repair, stayPrice } from './penalties.ts';
 import type { LevelObjective } from './phases.ts';
 import { preferences } from './preferences.ts';
-import { repair } from './repair.ts';
 import { sideRules } from './side-rules.ts';
-import { slotUsed } from './slot-used.ts';
-import { stayPrice } from './stay-price.ts';
 import { Sum } from './sum.ts';
-import { transientCapacity } from './transient-capacity.ts';
 
-/** The integer program of the paper for plans of at most so many slots, or its relaxation without slots. */
+/** A finished program, with conversions between its solutions and schedules. */
 export interface Model {
   readonly mip: Mip;
-  /** Value of the phase = constant + unit · objective of the program. */
+  /** The phase's value is constant + unit · (objective of the program). */
   readonly constant: number;
   readonly unit: number;
-  /** The point that a schedule is, or null when it breaks a row or has more slots than the model. */
+  /** The column values of a schedule; null if it breaks a row or has more slots than the model. */
   point(schedule: Schedule): Float64Array | null;
-  /** The schedule of a point. Only its moves are read. */
+  /** The schedule of a solution. Only the move columns are read. */
   schedule(point: Float64Array): Schedule;
 }
 
-/** What a model is to minimise, and within what. */
-export interface PlanRequest {
+/** The objective of a model, and the limit on its size. */
+export interface ModelSpec {
   readonly phase: LevelObjective;
-  /** Earlier phases and the values that they have reached. */
+  /** Earlier phases, with the values that they must keep. */
   readonly kept: readonly { phase: LevelObjective; value: number }[];
   readonly nonZeros: number;
 }
 
 /**
- * Plans of at most `slots` slots.
- * @param among only moves from and to where one of these schedules has some, in any slot
+ * The model of all plans of at most `slots` slots.
+ * @param among restricts the moves to the pairs of group and target that one of these schedules uses
  * @throws TooLarge
  */
 export function slotModel(
   problem: Problem,
-  question: PlanRequest,
+  spec: ModelSpec,
   slots: number,
   among?: readonly Schedule[],
 ): Model {
-  const draft = startDraft(problem, { slots, relaxed: false, nonZeros: question.nonZeros, among });
+  const draft = startDraft(problem, { slots, relaxed: false, nonZeros: spec.nonZeros, among });
   const price = nodeCapacity(draft).addSum(stayPrice(draft), 1).addSum(repair(draft), 1);
-  const unkept = preferences(draft);
-  const talk = communication(draft);
+  const missed = preferences(draft);
+  const calls = communication(draft);
   transientCapacity(draft);
   latency(draft);
   pathLatency(draft);
@@ -64,31 +62,32 @@ export function slotModel(
   oneMove(draft);
   const moves = moved(draft);
   maxMoves(draft, moves);
-  const counted = [question.phase, ...question.kept.map(({ phase }) => phase)].some(
-    (phase) => phase.slots > 0,
-  );
-  const used = counted ? contiguous(draft, slotUsed(draft)) : new Sum();
-  const cost = (phase: LevelObjective) => weigh(phase, price, unkept, talk, moves, used);
-  for (const { phase, value } of question.kept) draft.program.atMost(cost(phase), value);
-  return finish(draft, cost(question.phase));
+  const countsSlots = [spec.phase, ...spec.kept.map(({ phase }) => phase)].some((phase) => phase.slots > 0);
+  const used = countsSlots ? contiguous(draft, slotUsed(draft)) : new Sum();
+  const cost = (phase: LevelObjective) => objectiveOf(phase, price, missed, calls, moves, used);
+  for (const { phase, value } of spec.kept) draft.program.atMost(cost(phase), value);
+  return finish(draft, cost(spec.phase));
 }
 
-/** How the relaxation counts what it leaves out. */
+/** The settings of the relaxation. */
 export interface Relaxation {
-  /** Plans with fewer moves are not wanted: they may be missing. */
+  /** The bound needs to hold only for plans of at least this many moves. */
   readonly leastMoves: number;
-  /** A value of the phase that need not be told from higher ones. */
+  /** The value of the best plan. A higher bound is of no use. */
   readonly enough: number;
-  /** Whether rule max-moves is kept. */
+  /** Whether the rule max-moves is kept. */
   readonly limited: boolean;
 }
 
-/** The relaxation R of `stop-rule.ts`. Slots count nothing in it. @throws TooLarge */
-export function relaxedModel(problem: Problem, question: PlanRequest, relaxation: Relaxation): Model {
-  const draft = startDraft(problem, { slots: 1, relaxed: true, nonZeros: question.nonZeros });
+/**
+ * The relaxation R of `stop-rule.ts`. Slots cost nothing in it.
+ * @throws TooLarge
+ */
+export function relaxedModel(problem: Problem, spec: ModelSpec, relaxation: Relaxation): Model {
+  const draft = startDraft(problem, { slots: 1, relaxed: true, nonZeros: spec.nonZeros });
   const price = nodeCapacity(draft).addSum(stayPrice(draft), 1).addSum(repair(draft), 1);
-  const unkept = preferences(draft);
-  const talk = communication(draft);
+  const missed = preferences(draft);
+  const calls = communication(draft);
   latency(draft);
   pathLatency(draft);
   bandwidth(draft);
@@ -96,30 +95,37 @@ export function relaxedModel(problem: Problem, question: PlanRequest, relaxation
   oneMove(draft);
   const moves = moved(draft);
   if (relaxation.limited) maxMoves(draft, moves);
-  const cost = (phase: LevelObjective) => weigh(phase, price, unkept, talk, moves, new Sum());
-  // Whatever has moves has a slot.
-  for (const { phase, value } of question.kept) draft.program.atMost(cost(phase), value - phase.slots);
-  const total = cost(question.phase);
-  if (relaxation.leastMoves > 0) addShortfall(draft, moves, total, relaxation);
+  const cost = (phase: LevelObjective) => objectiveOf(phase, price, missed, calls, moves, new Sum());
+  // A plan with moves has at least one slot, whose cost is not in these sums.
+  for (const { phase, value } of spec.kept) draft.program.atMost(cost(phase), value - phase.slots);
+  const total = cost(spec.phase);
+  if (relaxation.leastMoves > 0) requireMoves(draft, moves, total, relaxation);
   return finish(draft, total);
 }
 
 /**
- * moves ≥ leastMoves, or `enough` is paid. Staying as it is remains a solution this way, so HiGHS never has to be
- * believed that there is none.
+ * Adds moves ≥ leastMoves as a soft constraint with the penalty `enough`. The empty plan then stays feasible, so a
+ * report of infeasibility from HiGHS never has to be trusted.
  */
-function addShortfall({ program }: Draft, moves: Sum, cost: Sum, { leastMoves, enough }: Relaxation): void {
-  const short = program.column(1);
-  program.indicate(new Sum().addConstant(leastMoves).addSum(moves, -1), leastMoves, short);
-  cost.add(short, enough - cost.constant);
+function requireMoves({ program }: Draft, moves: Sum, cost: Sum, { leastMoves, enough }: Relaxation): void {
+  const isShort = program.column(1);
+  program.indicate(new Sum().addConstant(leastMoves).addSum(moves, -1), leastMoves, isShort);
+  cost.add(isShort, enough - cost.constant);
 }
 
-function weigh(phase: LevelObjective, price: Sum, unkept: Sum, talk: CallCosts, moves: Sum, slots: Sum): Sum {
+function objectiveOf(
+  phase: LevelObjective,
+  price: Sum,
+  missed: Sum,
+  calls: CallCosts,
+  moves: Sum,
+  slots: Sum,
+): Sum {
   return new Sum()
     .addSum(price, phase.price)
-    .addSum(unkept, phase.preferences)
-    .addSum(talk.delay, phase.communication)
-    .addSum(talk.traffic, phase.traffic)
+    .addSum(missed, phase.preferences)
+    .addSum(calls.delay, phase.communication)
+    .addSum(calls.traffic, phase.traffic)
     .addSum(moves, phase.moves)
     .addSum(slots, phase.slots);
 }

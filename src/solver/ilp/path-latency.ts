@@ -1,18 +1,22 @@
+/**
+ * The rows for the rule path-latency, which limits the total latency along a chain of one replica per workload of a
+ * path.
+ *
+ * A finite automaton reads the locations of a chain one by one. Prefixes that allow the same continuations share a
+ * state, so there are few states. A binary column per state is 1 if some chain reaches it. For a transition from s to
+ * s' through the locations G:
+ *
+ *    [s is reached] + [the next workload has a replica in G] − 1 ≤ [s' is reached]
+ *
+ * If s' is FORBIDDEN, the right side is 0.
+ */
 import type { Problem } from '../../model/problem.ts';
 import { type PathRule, pathRules } from '../path-latency.ts';
 import type { Draft } from './draft.ts';
 import { Population, type ReplicaClass } from './population.ts';
 import { Sum } from './sum.ts';
 
-/**
- * Rule path-latency as an automaton that reads a chain of replicas, location by location. A state is what the rest of the path may
- * still do after the locations so far; those that leave the same rest are one state, so there are few. A column says "some
- * chain of replicas reaches the state":
- *
- *   [s is reached] + [the next workload has one in G] − 1 ≤ [the state from s through G is reached]
- *
- * and through the locations that no chain may go on to, the left side is at most 0. Rows hold in the slots that `latency` has.
- */
+/** Adds the rows for every slot, or only for the final placement in the relaxation and under `latencyIn: end`. */
 export function pathLatency(draft: Draft): void {
   const { problem, moves, relaxed } = draft;
   if (problem.paths.length === 0) return;
@@ -21,21 +25,22 @@ export function pathLatency(draft: Draft): void {
   for (const rule of pathRules(problem)) {
     const steps = rule.workloads.map((workload) => population.classes(workload, false)[0]);
     const root = automaton(draft, rule, steps, population);
-    for (let slot = first; slot <= moves.slots; slot++) forbid(draft, population, steps, root, slot);
+    for (let slot = first; slot <= moves.slots; slot++) addRows(draft, population, steps, root, slot);
   }
 }
 
-/** FREE: whatever follows is allowed. FORBIDDEN: nothing that follows is. */
+/** The final states: every continuation is allowed, or none is. */
 const FREE = 'free';
 const FORBIDDEN = 'forbidden';
-type State = typeof FREE | typeof FORBIDDEN | Way[];
+type State = typeof FREE | typeof FORBIDDEN | Transition[];
 
-/** Locations of the next workload that lead to the same state. */
-interface Way {
+/** The locations of the next workload that lead to one state. */
+interface Transition {
   readonly places: number[];
   readonly state: State;
 }
 
+/** Builds the minimal automaton of a path by memoized recursion, and returns its start state. */
 function automaton(
   { problem, program }: Draft,
   rule: PathRule,
@@ -44,8 +49,8 @@ function automaton(
 ): State {
   const places = steps.map((step) => population.places(step));
   const known = new Map<string, State>();
-  /** States of one step by what they allow. */
-  const same = new Map<string, State>();
+  /** The states by step and transitions, so that equivalent ones are shared. */
+  const shared = new Map<string, State>();
   const numbers = new Map<State, number>();
   const numberOf = (state: State) => {
     const number = numbers.get(state) ?? numbers.size;
@@ -53,41 +58,46 @@ function automaton(
     return number;
   };
 
-  /** @param taken microseconds so far, Infinity when unknown. @param isNew whether the chain was not there at the start */
-  const after = (step: number, place: number, taken: number, isNew: boolean): State => {
-    if (isNew && taken > rule.allowed) return FORBIDDEN;
+  /**
+   * The state after the workload of `step` is put in `place`.
+   * @param elapsed microseconds so far, Infinity if unknown
+   * @param isNew whether the chain differs from all at the start, which are exempt from the limit
+   */
+  const stateAfter = (step: number, place: number, elapsed: number, isNew: boolean): State => {
+    if (isNew && elapsed > rule.allowed) return FORBIDDEN;
     if (step === steps.length - 1) return FREE;
-    const key = `${step} ${place} ${taken} ${isNew}`;
-    const state = known.get(key) ?? merged(step + 1, (next) => taken + delayOf(problem, place, next), isNew);
+    const key = `${step} ${place} ${elapsed} ${isNew}`;
+    const state =
+      known.get(key) ?? stateAt(step + 1, (next) => elapsed + delayOf(problem, place, next), isNew);
     known.set(key, state);
     return state;
   };
-  const merged = (step: number, taken: (next: number) => number, wasNew: boolean): State => {
+  const stateAt = (step: number, elapsed: (next: number) => number, wasNew: boolean): State => {
     program.effort(places[step].length);
     const next = places[step].map((place) =>
-      after(step, place, taken(place), wasNew || !rule.starts[step].has(place)),
+      stateAfter(step, place, elapsed(place), wasNew || !rule.starts[step].has(place)),
     );
     if (next.every((state) => state === next[0]) && typeof next[0] === 'string') return next[0];
     const key = `${step} ${next.map(numberOf).join()}`;
-    const state = same.get(key) ?? waysOf(places[step], next);
-    same.set(key, state);
+    const state = shared.get(key) ?? transitionsOf(places[step], next);
+    shared.set(key, state);
     return state;
   };
-  return merged(0, () => 0, false);
+  return stateAt(0, () => 0, false);
 }
 
-function waysOf(places: readonly number[], next: readonly State[]): Way[] {
-  const ways = new Map<State, Way>();
+function transitionsOf(places: readonly number[], next: readonly State[]): Transition[] {
+  const transitions = new Map<State, Transition>();
   for (const [i, place] of places.entries()) {
-    const way = ways.get(next[i]) ?? { places: [], state: next[i] };
-    way.places.push(place);
-    ways.set(next[i], way);
+    const transition = transitions.get(next[i]) ?? { places: [], state: next[i] };
+    transition.places.push(place);
+    transitions.set(next[i], transition);
   }
-  return [...ways.values()].filter(({ state }) => state !== FREE);
+  return [...transitions.values()].filter(({ state }) => state !== FREE);
 }
 
-/** The rows of one slot, step by step, so that a state is known before what follows from it. */
-function forbid(
+/** Adds the rows of one slot, step by step, so that a state's column is derived before those of its successors. */
+function addRows(
   { program }: Draft,
   population: Population,
   steps: readonly ReplicaClass[],
@@ -99,17 +109,17 @@ function forbid(
     const columns = new Map<State, number>();
     for (const [state, isReached] of reached) {
       if (typeof state === 'string') continue;
-      for (const way of state) {
+      for (const transition of state) {
         const both = new Sum()
           .addSum(isReached, 1)
-          .addSum(population.hasOne(step, way.places, slot), 1)
+          .addSum(population.hasOne(step, transition.places, slot), 1)
           .addConstant(-1);
-        if (way.state === FORBIDDEN) {
+        if (transition.state === FORBIDDEN) {
           program.atMost(both, 0);
           continue;
         }
-        const column = columns.get(way.state) ?? program.column(1);
-        columns.set(way.state, column);
+        const column = columns.get(transition.state) ?? program.column(1);
+        columns.set(transition.state, column);
         program.indicate(both, 1, column);
       }
     }

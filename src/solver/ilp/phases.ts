@@ -1,10 +1,11 @@
+/**
+ * Lexicographic optimization in phases. Each phase minimizes one weighted sum of the objective's terms. A later phase
+ * starts when the earlier ones are proved, and holds their values with a row each.
+ */
 import type { Problem } from '../../model/problem.ts';
 import type { Score } from '../levels.ts';
 
-/**
- * What is minimised in one phase: a weighted sum of price, preferences that are not kept, communication, moves and slots. A later phase starts when the earlier
- * ones are proved, and keeps their values by a row.
- */
+/** The weight of each term in one phase. */
 export interface LevelObjective {
   readonly price: number;
   readonly preferences: number;
@@ -13,11 +14,11 @@ export interface LevelObjective {
   readonly traffic: number;
   readonly moves: number;
   readonly slots: number;
-  /** Whether more slots are tried as long as they might help (`stop-rule.ts`). */
+  /** Whether the number of slots is raised for as long as that might help (`stop-rule.ts`). */
   readonly raise: boolean;
 }
 
-const NOTHING: Omit<LevelObjective, 'raise'> = {
+const ZERO_WEIGHTS: Omit<LevelObjective, 'raise'> = {
   price: 0,
   preferences: 0,
   communication: 0,
@@ -25,17 +26,16 @@ const NOTHING: Omit<LevelObjective, 'raise'> = {
   moves: 0,
   slots: 0,
 };
-const PRICE: LevelObjective = { ...NOTHING, price: 1, traffic: 1, raise: true };
-const PREFERENCES: LevelObjective = { ...NOTHING, preferences: 1, raise: true };
-const COMMUNICATION: LevelObjective = { ...NOTHING, communication: 1, raise: true };
-const MOVES: LevelObjective = { ...NOTHING, moves: 1, raise: true };
-/** No plan with more slots than the best has fewer. */
-const SLOTS: LevelObjective = { ...NOTHING, slots: 1, raise: false };
+const PRICE: LevelObjective = { ...ZERO_WEIGHTS, price: 1, traffic: 1, raise: true };
+const PREFERENCES: LevelObjective = { ...ZERO_WEIGHTS, preferences: 1, raise: true };
+const COMMUNICATION: LevelObjective = { ...ZERO_WEIGHTS, communication: 1, raise: true };
+const MOVES: LevelObjective = { ...ZERO_WEIGHTS, moves: 1, raise: true };
+/** Adding slots to the model cannot lower the number of slots. */
+const SLOTS: LevelObjective = { ...ZERO_WEIGHTS, slots: 1, raise: false };
 
 /**
- * The levels of the objective, then what breaks ties. Weighted with α = 0 is lexicographic, but for how much of it is
- * reported as a level. With α > 0, plans that cost the same with fewer moves and more slots than any model had are
- * not looked for.
+ * The phases of a problem: the levels of its objective, then the tie-breakers moves and slots. With α > 0, ties are
+ * broken only within the slots that the first phase needed.
  */
 export function phasesOf({
   objective,
@@ -51,7 +51,7 @@ export function phasesOf({
       MOVES,
       SLOTS,
     ];
-  const paid: LevelObjective = {
+  const weighted: LevelObjective = {
     price: 1,
     preferences: 1,
     communication: 1,
@@ -60,10 +60,10 @@ export function phasesOf({
     slots: alpha,
     raise: true,
   };
-  return [paid, alpha === 0 ? MOVES : { ...MOVES, raise: false }, SLOTS];
+  return [weighted, alpha === 0 ? MOVES : { ...MOVES, raise: false }, SLOTS];
 }
 
-/** How many of the phases are levels, whose values are claimed. */
+/** The number of phases that are levels of the objective, for which bounds are reported. The rest break ties. */
 export function levelCount(problem: Problem): number {
   return problem.objective === 'weighted' ? 1 : phasesOf(problem).length;
 }

@@ -1,27 +1,29 @@
+/**
+ * Counts the replicas of a workload in a set of locations, as sums of move columns, for the latency rows. Replicas are
+ * handled in classes: all of a workload, or those that started in one location.
+ */
 import type { Draft } from './draft.ts';
 import { addTaken } from './moves.ts';
 import { Sum } from './sum.ts';
 
-/** Replicas of a workload, all of them or those that started in one location. */
 export interface ReplicaClass {
   readonly workload: number;
-  /** The location where they all started; undefined when they are not told apart. */
+  /** The location where they all started; undefined if the class is the whole workload. */
   readonly start: number | undefined;
   readonly groups: readonly number[];
-  /** Replicas. */
+  /** The number of replicas. */
   readonly size: number;
 }
 
-/** Locations of one class, and all those of another that each of them is related to. */
-interface Alike {
+/** Locations `from` of one class that are all related to the same locations `to` of another. */
+interface RelatedLocations {
   readonly from: readonly number[];
   readonly to: readonly number[];
 }
 
-/** Where the replicas of a class are in a slot, as sums of moves. */
 export class Population {
   readonly #draft: Draft;
-  /** Copies count (`copies`): an old copy is still where it was during its slot. */
+  /** Whether `latencyIn` is `copies`, where a moving replica is in both its old and its new location during its slot. */
   readonly #copies: boolean;
   readonly #classes = new Map<string, ReplicaClass[]>();
   readonly #present = new Map<string, Sum>();
@@ -39,7 +41,7 @@ export class Population {
     return classes;
   }
 
-  /** Pairs of groups of two workloads: what it takes to look at where all their replicas start. */
+  /** The number of pairs of groups of two workloads, which is the cost of comparing their start locations. */
   startPairs(workload: number, other: number): number {
     const { groupStart } = this.#draft.problem;
     return (groupStart[workload + 1] - groupStart[workload]) * (groupStart[other + 1] - groupStart[other]);
@@ -60,13 +62,17 @@ export class Population {
     }));
   }
 
-  /** Whether `hasOne` is a sum of moves by itself. */
+  /** Whether `hasOne` needs no column, because the class has one replica or cannot move. */
   needsNoColumn({ size, groups }: ReplicaClass): boolean {
     return size === 1 || groups.every((group) => this.#draft.moves.leaving[group].length === 0);
   }
 
-  /** The locations of one class, those together that are related to the same locations of another. */
-  alike(one: ReplicaClass, other: ReplicaClass, related: (place: number, other: number) => boolean): Alike[] {
+  /** Partitions the locations of one class by the set of the other class's locations that they are related to. */
+  alike(
+    one: ReplicaClass,
+    other: ReplicaClass,
+    related: (place: number, other: number) => boolean,
+  ): RelatedLocations[] {
     const others = this.places(other);
     const alike = new Map<string, { from: number[]; to: number[] }>();
     const places = this.places(one);
@@ -81,7 +87,7 @@ export class Population {
     return [...alike.values()];
   }
 
-  /** Locations where a replica of the class is or can get, sorted. */
+  /** The locations that the class starts in or can move to, sorted. */
   places({ groups }: ReplicaClass): number[] {
     const { problem, moves } = this.#draft;
     const places = new Set<number>();
@@ -93,8 +99,8 @@ export class Population {
   }
 
   /**
-   * Replicas of a class that are in one of some locations: after the slot, or, when copies count, with any copy
-   * during it. No replica is counted twice, although it may have both its copies there.
+   * The replicas of a class that are in these locations after the slot. Under `copies`, those with any copy there
+   * during the slot, each counted once.
    */
   alive(replicas: ReplicaClass, places: readonly number[], slot: number): Sum {
     const left = this.#copies ? slot - 1 : slot;
@@ -106,7 +112,7 @@ export class Population {
     return sum;
   }
 
-  /** The same, without those that move in the slot when copies count. */
+  /** Like `alive`, but under `copies` without the replicas that move in the slot. */
   staying(replicas: ReplicaClass, places: readonly number[], slot: number): Sum {
     if (!this.#copies) return this.alive(replicas, places, slot);
     const sum = new Sum();
@@ -117,7 +123,10 @@ export class Population {
     return sum;
   }
 
-  /** The groups of a class as some locations see them: in them at the start or not, with the routes into and out of them. */
+  /**
+   * For each group of the class: whether it starts in these locations, and its routes that end inside and outside
+   * them.
+   */
   #members({ groups }: ReplicaClass, places: readonly number[]) {
     const { problem, moves, program } = this.#draft;
     const within = new Set(places);
@@ -134,7 +143,10 @@ export class Population {
     });
   }
 
-  /** 1 when `alive` is above 0: as it is when it can't be above 1 (or is known), otherwise a column for it. */
+  /**
+   * An expression that is 1 if `alive` is positive. It takes a binary column unless the class has one replica or is
+   * fixed.
+   */
   hasOne(replicas: ReplicaClass, places: readonly number[], slot: number): Sum {
     const key = `${replicas.workload} ${replicas.start} ${slot} ${places.join()}`;
     const present = this.#present.get(key) ?? this.#presence(replicas, places, slot);

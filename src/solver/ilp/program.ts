@@ -1,24 +1,29 @@
+/**
+ * A builder for integer programs: integer columns from 0 to an upper bound, and rows Σ ≤ limit with integer
+ * coefficients.
+ *
+ * Every column other than a move is derived: it is a product, or takes the least value that its rows from `indicate`
+ * and `atLeast` allow. The moves therefore determine the whole solution (`complete`), and only the moves of a solution
+ * from HiGHS are trusted.
+ */
 import type { Mip } from '../mip.ts';
 import { Sum } from './sum.ts';
 
-/** Rows with larger coefficients are scaled down by a power of two (exactly): HiGHS's tolerances are absolute. */
+/**
+ * Rows with larger coefficients are scaled down by a power of two, which is exact, because HiGHS's tolerances are
+ * absolute.
+ */
 const LARGEST_COEFFICIENT = 1024;
 const NO_COLUMN = -1;
 
-/** Steps of building, looks at a pair of locations or at a route, for each non-zero that a program may have. */
+/** The most building steps per allowed non-zero. A step examines one route or one pair of locations. */
 const STEPS_PER_NON_ZERO = 50;
 
-/** A program got larger than it may be; it was not built any further. */
+/** Thrown when a program exceeds its size limit while it is built. */
 export class TooLarge extends Error {
   override readonly name = 'TooLarge';
 }
 
-/**
- * A program under construction: integer columns from 0 up to a bound, rows Σ ≤ limit with whole coefficients.
- *
- * Every column that is no move is *derived*: the least that the rows of `indicate` and `atLeast` ask for, or a product. So the moves alone give
- * the whole point ({@link complete}), and of a point that HiGHS returns only the moves are believed.
- */
 export class Program {
   readonly #nonZeros: number;
   readonly #upper: number[] = [];
@@ -26,20 +31,20 @@ export class Program {
   readonly #rowUpper: number[] = [];
   /** The column that a row derives, or NO_COLUMN, [row]. */
   readonly #derives: number[] = [];
-  /** By how much a unit of that column relieves the row, [row]. */
-  readonly #relief: number[] = [];
+  /** The negated coefficient of that column in the row, [row]. */
+  readonly #derivedCoefficient: number[] = [];
   readonly #index: number[] = [];
   readonly #value: number[] = [];
   #steps = 0;
   readonly #amounts: number[] = [];
   readonly #products: { readonly column: number; readonly one: Sum; readonly other: Sum }[] = [];
 
-  /** @param nonZeros going beyond this many throws {@link TooLarge} */
+  /** @param nonZeros the size limit; exceeding it throws {@link TooLarge} */
   constructor(nonZeros: number) {
     this.#nonZeros = nonZeros;
   }
 
-  /** Counts steps of building that may add nothing, so that not even looking takes for ever. */
+  /** Counts building steps that may add no row, so that the time to build is limited too. */
   effort(steps: number): void {
     this.#steps += steps;
     if (this.#steps > this.#nonZeros * STEPS_PER_NON_ZERO)
@@ -54,15 +59,15 @@ export class Program {
     return this.#index.length;
   }
 
-  /** A new column. */
+  /** Adds a column with the range 0 to `upper`, and returns its index. */
   column(upper: number): number {
     if (this.columns >= this.#nonZeros) throw new TooLarge(`over ${this.#nonZeros} columns`);
     return this.#upper.push(upper) - 1;
   }
 
   /**
-   * A new column that is the product of two sums of columns made before. Its rows must leave it no other value where these are whole,
-   * so it need not be whole itself.
+   * Adds a column for the product of two sums of earlier columns. The caller's rows must force that value whenever the
+   * factors are integers, so the column can be continuous.
    */
   product(upper: number, one: Sum, other: Sum): number {
     const column = this.column(upper);
@@ -70,7 +75,7 @@ export class Program {
     return column;
   }
 
-  /** A new column that is the largest of 0 and some sums. Its range is money, so it is left continuous. */
+  /** Adds a column for the maximum of 0 and some sums. It holds money and has a wide range, so it is continuous. */
   amount(sums: readonly Sum[]): number {
     const column = this.column(Math.max(0, ...sums.map((sum) => this.most(sum))));
     for (const sum of sums) this.atLeast(column, sum);
@@ -78,7 +83,7 @@ export class Program {
     return column;
   }
 
-  /** The largest value that the column bounds allow a sum. */
+  /** The largest value of a sum within the column bounds. */
   most(sum: Sum): number {
     let most = sum.constant;
     for (const [column, coefficient] of sum.terms)
@@ -86,20 +91,20 @@ export class Program {
     return most;
   }
 
-  /** The row sum ≤ limit, unless the column bounds say so already. */
+  /** Adds the row sum ≤ limit, unless the column bounds imply it. */
   atMost(sum: Sum, limit: number): void {
     this.#row(sum, limit, NO_COLUMN);
   }
 
   /**
-   * Makes a 0/1 column 1 when a sum is above 0: the row sum ≤ most · column.
-   * @param most what the sum is at most in any solution; a smaller one makes the relaxation tighter
+   * Forces a binary column to 1 when a sum is positive, by the big-M row sum ≤ most · column.
+   * @param most an upper bound on the sum in any solution; a smaller one gives a tighter relaxation
    */
   indicate(sum: Sum, most: number, column: number): void {
     this.#row(new Sum().addSum(sum, 1).add(column, -most), 0, column);
   }
 
-  /** Makes a column at least a sum: the row sum ≤ column. */
+  /** Adds the row sum ≤ column. */
   atLeast(column: number, sum: Sum): void {
     this.indicate(sum, 1, column);
   }
@@ -118,10 +123,15 @@ export class Program {
     // The sum without its constant is a multiple of the factor, so the limit can be rounded down to one.
     this.#rowUpper.push(Math.floor((limit - sum.constant) / factor) * scale);
     this.#derives.push(derives);
-    this.#relief.push(derives === NO_COLUMN ? 0 : (-(sum.terms.get(derives) ?? 0) / factor) * scale);
+    this.#derivedCoefficient.push(
+      derives === NO_COLUMN ? 0 : (-(sum.terms.get(derives) ?? 0) / factor) * scale,
+    );
   }
 
-  /** The program that minimises a sum of coefficients ≥ 0, divided by their common factor and without its constant. */
+  /**
+   * The finished program. The cost must have no negative coefficient; it is divided by their GCD and loses its
+   * constant.
+   */
   minimise(cost: Sum): Mip {
     const rows = this.#rowUpper.length;
     const unit = cost.commonFactor();
@@ -145,9 +155,9 @@ export class Program {
   }
 
   /**
-   * The whole point that moves lead to, or null when it breaks a row. Whole numbers only: every coefficient is a
-   * whole number times one power of two a row, and every sum stays below 2^53 of them, so nothing is rounded.
-   * @param point values of the move columns, 0 elsewhere; it is filled in
+   * Fills in the derived columns from the moves; null if the result breaks a row. Nothing is rounded: the coefficients
+   * of a row are integers times one power of two, and every sum stays below 2^53 such units.
+   * @param point the values of the move columns, and 0 elsewhere; it is changed in place
    */
   complete(point: Float64Array): Float64Array | null {
     const rows = this.#rowUpper.length;
@@ -155,7 +165,7 @@ export class Program {
       const derived = this.#derives[row];
       if (derived === NO_COLUMN) continue;
       const excess = this.#activity(row, point) - this.#rowUpper[row];
-      if (excess > 0) point[derived] += Math.ceil(excess / this.#relief[row]);
+      if (excess > 0) point[derived] += Math.ceil(excess / this.#derivedCoefficient[row]);
     }
     for (const { column, one, other } of this.#products) point[column] = one.at(point) * other.at(point);
     for (let column = 0; column < this.columns; column++)
@@ -173,7 +183,7 @@ export class Program {
   }
 }
 
-/** The largest power of two up to 1 that takes a coefficient below the limit. */
+/** The largest power of two, at most 1, that scales a coefficient to within the limit. */
 function scaleFor(largest: number): number {
   let scale = 1;
   while (largest * scale > LARGEST_COEFFICIENT) scale /= 2;

@@ -1,47 +1,49 @@
+/**
+ * The checkpoint of the strategy `ilp` (`index.ts`). It is stored as JSON, so it holds only integers and short
+ * strings.
+ */
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { leastScore, type Score } from '../levels.ts';
 
-/** Where the search stands between two iterations. It is kept as UTF-8 JSON: whole numbers and short texts only. */
 export interface State {
   /** Whether the heuristic has run. */
   started: boolean;
-  /** Whether nothing is left to do. */
   done: boolean;
-  /** The best schedule, flat (`Schedule`). */
+  /** The best schedule so far, in the flat form of `Schedule`. */
   best: number[];
-  /** No end state has less of anything, in money units (`levels.ts`). */
+  /** A lower bound on each term of the objective for any final placement (`leastScore`). */
   least: Score;
-  /** Position in `phasesOf`. */
+  /** The index of the current phase in `phasesOf`. */
   phase: number;
-  /** Bounds of the levels whose phase is over. */
+  /** The proved values of the levels whose phase is over. */
   bounds: number[];
   /** No plan of at most so many slots beats `best` in this phase. */
   covered: number;
-  /** Slots of the model at hand, failed attempts at it, and its bound on the phase. */
+  /** The current model with slots: its number of slots, the attempts made at it, and its bound in this phase. */
   slots: number;
   attempt: number;
   slotBound: number;
-  /** Whether more attempts at this model are no use. */
+  /** Whether more attempts at this model cannot help. */
   stuck: boolean;
   relaxed: Relaxed;
-  /** Solution of the relaxation that has not been tried as a plan, flat. */
+  /** A solution of the relaxation that has not been tried as a plan yet, in the flat form of `Schedule`. */
   hint: number[];
-  /** Options that may keep the answer from being better. */
+  /** The options that may exclude a better plan. */
   binding: string[];
-  /** Value of the first phase, while it is open whether 'maxMoves' is rightly among them. */
+  /** The proved value of the first phase, while it remains to be checked whether 'maxMoves' is binding. */
   doubtful?: number;
   engineFailed?: string;
 }
 
-/** What is known of the relaxation without slots in this phase. */
+/** The progress on the relaxation without slots in the current phase. */
 export interface Relaxed {
-  /** A bound on the phase, slots not counted, for plans of at least `leastMoves` moves. */
+  /** A lower bound on the phase's objective, without the cost of slots, for plans of at least `leastMoves` moves. */
   bound: number;
   leastMoves: number;
   attempt: number;
   /** Whether more attempts would give no better bound. */
   closed: boolean;
-  /** Asking for at least so many moves gives no better bound either: the solution found has them. */
+  /** The moves of the solution found. Raising `leastMoves` up to this number cannot improve the bound. */
   moves: number;
 }
 

@@ -1,4 +1,4 @@
-/** A linear sum of columns with whole coefficients: constant + Σ coefficient · column. */
+/** A linear expression with integer coefficients: constant + Σ coefficient · column. The methods change it in place. */
 export class Sum {
   readonly terms = new Map<number, number>();
   constant = 0;
@@ -21,14 +21,14 @@ export class Sum {
     return this.addConstant(other.constant * factor);
   }
 
-  /** Its value at a point. */
+  /** The value at given column values. */
   at(point: Float64Array): number {
     let value = this.constant;
     for (const [column, coefficient] of this.terms) value += coefficient * point[column];
     return value;
   }
 
-  /** The largest size of a coefficient. */
+  /** The largest absolute coefficient. */
   largest(): number {
     let largest = 0;
     for (const coefficient of this.terms.values()) largest = Math.max(largest, Math.abs(coefficient));

@@ -1,24 +1,27 @@
+/**
+ * The limits of one HiGHS call, and its cost in work units. Both are counts rather than times, so runs are
+ * deterministic.
+ */
 import type { MipLimits, MipResult } from '../highs.ts';
 import type { Mip } from '../mip.ts';
 
-/** Limits of one HiGHS call, and what it has cost. */
-
 const MEBIBYTE = 2 ** 20;
-/** Larger programs are not built: presolve, which can't be stopped, would take more than 80 MiB of WASM memory. */
+/** Larger programs are not built: presolve cannot be stopped, and would take more than 80 MiB of WASM memory. */
 export const MOST_NON_ZEROS = 150_000;
-/** Work units of building a program up to the point where it turns out too large. */
+/** The work units charged for building a program that turns out too large. */
 export const WORK_OF_BUILDING = 2 * MOST_NON_ZEROS;
+/** Branch-and-bound nodes of a first attempt. */
 const FIRST_NODES = 400;
-/** Work units of a first attempt that stays at its callbacks. */
+/** The work units that a first attempt may spend, which are converted to a limit on callbacks. */
 const FIRST_WORK = 1_500_000;
-/** As many as the root of the search takes before it branches. */
-const FEWEST_CALLBACKS = 50;
-/** Programs up to this size, at the first attempt, stay far below the limit of the heap. */
+/** The root of the search takes about this many callbacks before it branches. */
+const MIN_CALLBACKS = 50;
+/** The first attempt at a program up to this size stays far below the heap limit. */
 const SMALL_NON_ZEROS = 5_000;
 
-/** Every further attempt at a program has twice the limits: in all it costs at most twice the attempt that succeeds. */
+/** The limits double with every attempt, so all attempts together cost at most twice the one that succeeds. */
 export function limitsOf(mip: Mip, failures: number): MipLimits {
-  const callbacks = Math.max(FEWEST_CALLBACKS, Math.floor(FIRST_WORK / workOfCallback(mip)));
+  const callbacks = Math.max(MIN_CALLBACKS, Math.floor(FIRST_WORK / workOfCallback(mip)));
   return {
     nodes: FIRST_NODES * 2 ** failures,
     callbacks: callbacks * 2 ** failures,
@@ -28,17 +31,17 @@ export function limitsOf(mip: Mip, failures: number): MipLimits {
 }
 
 /**
- * Whether the WASM heap could matter for how a call ends. Such a call gets an instance of its own, so that it does not
- * depend on what was solved before, here or in another isolate.
+ * Whether the state of the WASM heap could affect the result. Such a call gets a fresh instance, so that it does not
+ * depend on earlier calls.
  */
 export function isLarge(mip: Mip, failures: number): boolean {
   return failures > 0 || mip.index.length > SMALL_NON_ZEROS;
 }
 
 /**
- * Work units of a call, about a microsecond each: fitted to the CPU time of 190 calls in Node, on a busy machine, on
- * programs of 70 to 100,000 non-zeros. Most are within a factor of two; the first of a process, which compiles
- * HiGHS, takes a second more.
+ * The work units of a call, about a microsecond each. The formula was fitted to the CPU time of 190 calls in Node, on
+ * a busy machine, with 70 to 100,000 non-zeros. Most calls are within a factor of two. The first call of a process
+ * takes a second more, to compile HiGHS.
  */
 export function workOf(mip: Mip, { iterations, callbacks }: MipResult): number {
   const nonZeros = mip.index.length;
