@@ -4,8 +4,8 @@ import type { Snapshot } from '../../src/model/snapshot.ts';
 import { toProblem } from '../../src/model/to-problem.ts';
 import { ANY_SLOTS, toBins } from '../../src/solver/exact/bins.ts';
 import { EMPTY, toDomain } from '../../src/solver/exact/domain.ts';
+import { listPatterns } from '../../src/solver/exact/enumeration.ts';
 import { toInstance } from '../../src/solver/exact/instance.ts';
-import { listPatterns } from '../../src/solver/exact/listing.ts';
 import { random } from '../generate/random.ts';
 import { againstBruteForce } from './exact-answer.ts';
 

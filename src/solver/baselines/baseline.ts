@@ -3,8 +3,8 @@ import type { Problem, Schedule } from '../../model/problem.ts';
 import type { Strategy } from '../strategy.ts';
 
 /**
- * A strategy to compare with, of one iteration. It may break rules: its plan is returned with the violations that the checker
- * finds, `auto` never picks it and nothing applies it.
+ * Makes a one-iteration strategy for comparisons. Its plan may break rules and is returned with the checker's
+ * violations. `auto` never picks it, and it is never applied.
  */
 export function baseline(
   name: string,

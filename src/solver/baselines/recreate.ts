@@ -4,8 +4,8 @@ import { baseline } from './baseline.ts';
 import { Scheduler } from './scheduler.ts';
 
 /**
- * The paper's baseline RC: every movable replica is deleted first and then scheduled anew, all in one slot. Cheap, but
- * nothing serves meanwhile, and latency limits are only a preference.
+ * The paper's baseline RC: deletes every movable replica, then schedules all of them again, in one slot. The result is
+ * cheap, but the services are down meanwhile, and latency limits are only a preference.
  */
 export const recreate = baseline(
   'recreate',
@@ -24,7 +24,8 @@ export function recreateSchedule(problem: Problem): Schedule {
     if (!groupMovable[g]) continue;
     for (let replica = 0; replica < groupCount[g]; replica++) {
       const node = scheduler.nodeFor(g);
-      // A pod that fits nowhere stays pending on a cluster; a plan has no such place, so it goes back.
+      // On a cluster, a pod that fits nowhere stays Pending. A plan cannot express that, so the pod keeps its
+      // node.
       const target = node < 0 ? groupNode[g] : node;
       scheduler.add(workload, target);
       if (target !== groupNode[g]) rows.push([g, target, 1, 1]);

@@ -4,9 +4,9 @@ import { baseline } from './baseline.ts';
 import { Scheduler } from './scheduler.ts';
 
 /**
- * The paper's baseline RU: the replicas of the most expensive location in use are rolled over. New copies are placed while the
- * old ones are there; what fits nowhere waits for the next slot, when the old copies of this one are gone. No slot
- * knows of another.
+ * The paper's baseline RU: a rolling update of the replicas in the most expensive location in use. New copies are
+ * placed while the old ones still run. A replica that fits nowhere waits for the next slot, when the old copies of
+ * this one are gone.
  */
 export const rollingUpdate = baseline(
   'rolling-update',
@@ -39,7 +39,7 @@ export function rollingUpdateSchedule(problem: Problem): Schedule {
   return toSchedule(rows);
 }
 
-/** The group of every movable replica in the location of the most expensive node in use, replica by replica. */
+/** The group of each movable replica in the location of the most expensive node in use, one entry per replica. */
 export function replicasToRoll(problem: Problem): number[] {
   const { groups, groupNode, groupCount, groupMovable, location, price } = problem;
   let costliest = -1;

@@ -10,9 +10,9 @@ const MAX_SCORE = 100;
 const MAX_TERM = 100;
 
 /**
- * kube-scheduler as the paper configures it for its baselines, pod by pod, without looking ahead:
+ * A model of kube-scheduler as the paper configures it for its baselines. It places one pod at a time:
  *
- * - filter NodeResourcesFit: requests fit into what is free;
+ * - filter NodeResourcesFit: the requests fit into the free capacity;
  * - score NodeResourcesFit, MostAllocated (pkg/scheduler/framework/plugins/noderesources/most_allocated.go): the mean over
  *   resources of requested · 100 / allocatable, the pod included;
  * - score NodeAffinity: one preferred term per price, of weight 100 for the lowest down to 1 for the highest, normalised
@@ -21,11 +21,11 @@ const MAX_TERM = 100;
  *   pod of a partner in the location counts, once for the pod's term and once for its own; normalised from least and
  *   most to 0..100.
  *
- * All other plugins are off. Latency limits are no filter: that is the paper's point. Where kube-scheduler draws among
- * equal nodes, the first by name is taken. All in integers, rounded down where kube-scheduler does.
+ * All other plugins are off. As in the paper, latency limits filter no node. Where kube-scheduler picks at random among
+ * equal nodes, this takes the first by name. Scores are integers, rounded down where kube-scheduler rounds.
  */
 export class Scheduler {
-  /** Units in use, [node * resources + resource]; to be changed by the caller as copies come and go. */
+  /** Units in use, [node * resources + resource]. */
   readonly use: Float64Array;
   /** Pods per workload and location, [workload * locations + location]. */
   readonly pods: Int32Array;
@@ -51,7 +51,7 @@ export class Scheduler {
     this.#count(workload, node, copies);
   }
 
-  /** Takes old copies of a group away, which give back what they run with. */
+  /** Removes old copies of a group, which frees their current requests. */
   leave(group: number, copies: number): void {
     const { resources, groupWorkload, groupNode } = this.#problem;
     const node = groupNode[group];

@@ -3,8 +3,10 @@ import { priceBound } from '../levels.ts';
 import type { Weights } from './instance-types.ts';
 
 /**
- * Options that may keep the answer from being better. One is left out only where a plan beyond it, of the lowest price
- * there can be, is worth no less.
+ * The options that may exclude a better plan. An option is left out only if a plan just beyond it would be no better,
+ * even at the lowest possible price.
+ * @param value the weighted value of the best plan
+ * @param latencyBinds whether latency limits during the plan may have excluded a schedule
  */
 export function bindingOf(
   problem: Problem,

@@ -1,62 +1,64 @@
-import type { Instance } from './instance-types.ts';
-import { spent } from './side-rules.ts';
-import { toTopology } from './topology.ts';
-
 /**
- * Where patterns go: one node, or several equal ones taken together. A *pattern* is what a bin's node hosts in the end:
- * own movers that stay and foreign ones that arrive.
+ * The bins of branch and price. A bin is one node, or several interchangeable ones, which removes symmetry from the
+ * search. A pattern is the set of movers (movable replicas) that one node of a bin hosts in the end. The bins depend
+ * on the `Kind`, which says how the relaxation models slots.
  */
+
+import type { Problem } from '../../model/problem.ts';
+import type { Instance } from './instance-types.ts';
+import { budgetUse } from './item-rules.ts';
+
 export interface Bin {
   readonly nodes: readonly number[];
-  /** Weighted price of using one node; 0 for a node that stays in use whatever happens. */
+  /** The weighted price of one node; 0 if a pinned replica keeps it in use anyway. */
   readonly price: number;
   readonly location: number;
-  /** Its place in `Bins.places`. */
+  /** An index into `Bins.places`. */
   readonly place: number;
-  /** Movers that are there at the start, when the bin is one node. */
+  /** The movers that start there. Empty if the bin has several nodes, or if start nodes do not matter. */
   readonly own: readonly number[];
-  /** Room for arrivals and stayers together, [resource]; own stayers may exceed it. */
+  /** The capacity for movers, [resource]. Those that start there and stay may exceed it. */
   readonly base: Float64Array;
-  /** Room for arrivals while every old copy that is not recreated is there, [resource]; −1: no such limit in this kind of plan. */
+  /** The capacity for arrivals in the first slot, beside the old copies, [resource]; −1 if this kind has no such limit. */
   readonly slotRoom: Float64Array;
 }
 
+/** A class of bins in the same location and under the same limits. A mover has the same dual value in all of them. */
 export interface Place {
   readonly location: number;
-  /** Limits of the instance that count who ends there. */
+  /** Indices into `Instance.limits`. */
   readonly limits: readonly number[];
 }
 
-/** All arrive beside all old copies. */
+/** Plans of one slot: all arrivals must fit beside all old copies. */
 export const ONE_SLOT = 0;
-/** Early arrivals do; late ones have the room that those who left early gave up. */
+/** Plans of two slots: early arrivals must fit beside the old copies, and late ones may use what early leavers freed. */
 export const TWO_SLOTS = 1;
-/** Slots are not looked at, only the final placement: a relaxation of plans of any number of slots. */
+/** Ignores slots, so it is a relaxation of plans of any length. */
 export const ANY_SLOTS = 2;
-/** The same with every node for itself: what equal nodes taken together can't tell apart. */
+/** Like ANY_SLOTS, with one bin per node. */
 export const EACH_NODE = 3;
 export type Kind = typeof ONE_SLOT | typeof TWO_SLOTS | typeof ANY_SLOTS | typeof EACH_NODE;
 
-/** The bins of all plans of one kind. */
+/** The bins of one kind. */
 export interface Bins {
   readonly bins: readonly Bin[];
-  /** Weighted price of the nodes that stay in use whatever happens. */
+  /** The weighted price of the nodes that pinned replicas keep in use. */
   readonly sunk: number;
   readonly kind: Kind;
-  /** Whether it matters to no bin who was there at the start. */
+  /** Whether start nodes do not matter, so that no bin has movers of its own. */
   readonly anonymous: boolean;
-  /** 1 where the mover may be, [mover * bins + bin]. */
+  /** 1 where the mover may end, [mover * bins + bin]. */
   readonly allowed: Uint8Array;
-  /** What it is to end in a bin, beside what it takes: bins of one place are alike. */
   readonly places: readonly Place[];
-  /** Sets of bins whose number in use is branched on: bins of equal price, then all. */
+  /** The sets of bins whose number in use is branched on: those of equal price, then all. */
   readonly groups: readonly (readonly number[])[];
 }
 
 export function toBins(instance: Instance, kind: Kind): Bins {
   const { problem, nodes, resources, movers, weights, base, free, pinned } = instance;
-  const anonymous = kind === ANY_SLOTS && problem.maxSlots > 2 && isFree(instance);
-  const topology = toTopology(problem);
+  const anonymous = kind === ANY_SLOTS && problem.maxSlots > 2 && areMovesFree(instance);
+  const topology = topologyLabels(problem);
   const byKey = new Map<string, number[]>();
   for (let n = 0; n < nodes; n++) {
     const key = kind === EACH_NODE ? `node ${n}` : binKey(instance, topology, n, anonymous);
@@ -73,10 +75,12 @@ export function toBins(instance: Instance, kind: Kind): Bins {
       price: pinned[n] ? 0 : problem.price[n] * weights.price,
       location: problem.location[n],
       place: placeOf[n],
-      own: members.length === 1 && (!anonymous || isOver(instance, n)) ? instance.own[n] : [],
-      base: at(base).map((room) => Math.max(0, room)),
-      slotRoom: at(free).map((room, k) =>
-        looksAtSlots(kind) && problem.transient[k] ? Math.max(0, room + givenFirst(instance, n, k)) : -1,
+      own: members.length === 1 && (!anonymous || startsInViolation(instance, n)) ? instance.own[n] : [],
+      base: at(base).map((amount) => Math.max(0, amount)),
+      slotRoom: at(free).map((amount, k) =>
+        modelsSlots(kind) && problem.transient[k]
+          ? Math.max(0, amount + freedWithinSlot(instance, n, k))
+          : -1,
       ),
     };
   });
@@ -88,11 +92,11 @@ export function toBins(instance: Instance, kind: Kind): Bins {
       if (bin.nodes.some((n) => instance.allowed[i * nodes + n])) allowed[i * bins.length + b] = 1;
     }
   }
-  const noHomes = anonymous && bins.every(({ own }) => own.length === 0);
-  return { bins, sunk, kind, anonymous: noHomes, allowed, places, groups: countGroups(bins) };
+  const hasNoOwnMovers = anonymous && bins.every(({ own }) => own.length === 0);
+  return { bins, sunk, kind, anonymous: hasNoOwnMovers, allowed, places, groups: countGroups(bins) };
 }
 
-/** Equal numbers for nodes that are in one location and count for the same limits, [node]. */
+/** The places, and the place of each node. */
 function placesOf({ problem, nodes, limits }: Instance): { places: Place[]; placeOf: Int32Array } {
   const places: Place[] = Array.from({ length: problem.locations }, (_, location) => ({
     location,
@@ -110,34 +114,34 @@ function placesOf({ problem, nodes, limits }: Instance): { places: Place[]; plac
   return { places, placeOf };
 }
 
-/** What those who are recreated give back at once, if they all leave. */
-function givenFirst({ own, resources, givesFirst, release }: Instance, n: number, k: number): number {
-  let room = 0;
-  for (const i of own[n]) if (givesFirst[i * resources + k]) room += release[i * resources + k];
-  return room;
+/** The amount of a resource that a node's movers free within their slot, if they all leave. */
+function freedWithinSlot({ own, resources, givesFirst, release }: Instance, n: number, k: number): number {
+  let amount = 0;
+  for (const i of own[n]) if (givesFirst[i * resources + k]) amount += release[i * resources + k];
+  return amount;
 }
 
-const looksAtSlots = (kind: Kind) => kind === ONE_SLOT || kind === TWO_SLOTS;
+const modelsSlots = (kind: Kind) => kind === ONE_SLOT || kind === TWO_SLOTS;
 
 /**
- * Whether moves cost nothing and any number may be made, so that it does not matter to a final placement who was where: not
- * even to what a replica takes.
+ * Whether start nodes do not matter: moves cost nothing, no budget limits their total, and old and new requests are
+ * equal.
  */
-function isFree({ problem, weights, workload, movers }: Instance): boolean {
+function areMovesFree({ problem, weights, workload, movers }: Instance): boolean {
   if (weights.move > 0 || problem.maxMoves < movers || problem.stayPrice || problem.release) return false;
   const all = Array.from({ length: movers }, (_, i) => i);
   return problem.budgets.every(
     ({ over, weight, most }) =>
-      spent(workload, weight, all) <= most * (over === 'slot' ? problem.maxSlots : 1),
+      budgetUse(workload, weight, all) <= most * (over === 'slot' ? problem.maxSlots : 1),
   );
 }
 
-/** Equal for nodes that a final placement need not tell apart. */
+/** A key that is equal for interchangeable nodes. */
 function binKey(instance: Instance, topology: readonly Int32Array[], n: number, anonymous: boolean): string {
   const { problem, nodes, resources, movers, base, pinned } = instance;
   const own = (array: Float64Array) => array.subarray(n * resources, (n + 1) * resources);
   const isEmpty = instance.own[n].length === 0;
-  if (pinned[n] || !(isEmpty || (anonymous && !isOver(instance, n)))) return `node ${n}`;
+  if (pinned[n] || !(isEmpty || (anonymous && !startsInViolation(instance, n)))) return `node ${n}`;
   const allowed = Array.from({ length: movers }, (_, i) => instance.allowed[i * nodes + n]).join('');
   return [
     problem.price[n],
@@ -149,8 +153,11 @@ function binKey(instance: Instance, topology: readonly Int32Array[], n: number, 
   ].join(' ');
 }
 
-/** Whether what starts there may stay there, and breaks a limit: no other movers may do the same. */
-function isOver({ problem, rules, source }: Instance, n: number): boolean {
+/**
+ * Whether a node starts over its capacity or a topology limit. Its own movers may stay, but others may not do the
+ * same.
+ */
+function startsInViolation({ problem, rules, source }: Instance, n: number): boolean {
   for (const { rule, counted } of rules) {
     if (rule.form !== 'at-most') continue;
     if (counted.filter((i) => rule.domainOf[source[i]] === rule.domainOf[n]).length > rule.most) return true;
@@ -171,4 +178,27 @@ function countGroups(bins: readonly Bin[]): number[][] {
   const groups = [...byPrice.values()].filter((members) => members.length > 1);
   const all = [...byPrice.values()].flat().sort((a, b) => a - b);
   return byPrice.size > 1 && all.length > 1 ? [...groups, all] : groups;
+}
+
+/**
+ * Labels for a node in no domain, and for one that is alone in its domain. Rules treat all nodes with such a label
+ * alike.
+ */
+const NO_DOMAIN = -1;
+const SINGLETON = -2;
+
+/** One label per node for each topology and floor. Side rules cannot distinguish two nodes that agree in all labels. */
+export function topologyLabels({ domainRules, floors, nodes }: Problem): Int32Array[] {
+  const maps = new Set(domainRules.map(({ domainOf }) => domainOf));
+  const domains = Array.from(maps, (domainOf) => {
+    const size = new Map<number, number>();
+    for (const domain of domainOf) size.set(domain, (size.get(domain) ?? 0) + 1);
+    return domainOf.map((domain) => (domain < 0 ? NO_DOMAIN : size.get(domain) === 1 ? SINGLETON : domain));
+  });
+  const inFloors = floors.map((floor) => {
+    const inside = new Int32Array(nodes);
+    for (const n of floor.nodes) inside[n] = 1;
+    return inside;
+  });
+  return [...domains, ...inFloors].filter((map) => map.some((value) => value !== map[0]));
 }

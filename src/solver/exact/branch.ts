@@ -1,5 +1,9 @@
+/**
+ * The branching rules of the strategy `exact`. They are tried in order: the number of bins in use, whether one bin is
+ * used, the whole set of bins in use, a mover's location, a pair of movers, and a mover's bin.
+ */
 import type { Bins } from './bins.ts';
-import { slackOf, tightest } from './cover.ts';
+import type { Relaxed } from './column-generation.ts';
 import {
   APART,
   AT,
@@ -15,21 +19,21 @@ import {
   TOGETHER,
 } from './domain.ts';
 import type { Instance } from './instance-types.ts';
-import type { Relaxed } from './relax.ts';
+import { slackOf, tightest } from './slack.ts';
 
-/** Shares of a fractional placement. */
+/** The totals of a fractional solution. */
 export interface Shares {
-  /** How much of each bin is in use, [bin]. */
+  /** The number of nodes in use, [bin]. */
   readonly used: Float64Array;
-  /** How much of a mover ends in a bin, [mover * bins + bin]. */
+  /** The fraction of a mover that ends in a bin, [mover * bins + bin]. */
   readonly at: Float64Array;
 }
 
-/** Sets of decisions of which every placement keeps exactly one. */
-export type Parts = readonly (readonly Decision[])[];
+/** The children of a branch, each as a list of decisions. Every placement satisfies exactly one. */
+export type Children = readonly (readonly Decision[])[];
 
-const WHOLE = 1e-3;
-const isWhole = (share: number) => Math.abs(share - Math.round(share)) < WHOLE;
+const INTEGRALITY_TOLERANCE = 1e-3;
+const isIntegral = (share: number) => Math.abs(share - Math.round(share)) < INTEGRALITY_TOLERANCE;
 
 export function sharesOf(instance: Instance, bins: Bins, relaxed: Relaxed): Shares {
   const count = bins.bins.length;
@@ -42,39 +46,39 @@ export function sharesOf(instance: Instance, bins: Bins, relaxed: Relaxed): Shar
   return { used, at };
 }
 
-/** Parts of what is left, by what is most undecided about it; undefined when the placement is whole. */
+/** Branches on a fractional solution by the first rule that applies; undefined if the solution is integral. */
 export function branchOn(
   instance: Instance,
   bins: Bins,
   domain: Domain,
   shares: Shares,
   relaxed: Relaxed,
-): Parts | undefined {
+): Children | undefined {
   return (
     branchOnCount(bins, domain, shares) ??
-    heaviest(binChoices(bins, domain, shares)) ??
+    bestChoice(binChoices(bins, domain, shares)) ??
     branchOnUse(instance, bins, domain, shares) ??
-    heaviest(locationChoices(instance, bins, domain, shares)) ??
-    heaviest(pairChoices(instance, bins, domain, relaxed)) ??
-    heaviest(moverChoices(instance, bins, domain, shares))
+    bestChoice(locationChoices(instance, bins, domain, shares)) ??
+    bestChoice(pairChoices(instance, bins, domain, relaxed)) ??
+    bestChoice(moverChoices(instance, bins, domain, shares))
   );
 }
 
-type Choice = readonly [weight: number, parts: Parts];
+type Choice = readonly [weight: number, parts: Children];
 
-/** The first of those with the greatest weight. */
-function heaviest(choices: Iterable<Choice>): Parts | undefined {
+/** The choice with the highest score, the first among equals. */
+function bestChoice(choices: Iterable<Choice>): Children | undefined {
   let best = 0;
-  let chosen: Parts | undefined;
-  for (const [weight, parts] of choices) {
-    if (weight <= best) continue;
-    best = weight;
-    chosen = parts;
+  let chosen: Children | undefined;
+  for (const [score, children] of choices) {
+    if (score <= best) continue;
+    best = score;
+    chosen = children;
   }
   return chosen;
 }
 
-function branchOnCount(bins: Bins, domain: Domain, { used }: Shares): Parts | undefined {
+function branchOnCount(bins: Bins, domain: Domain, { used }: Shares): Children | undefined {
   for (let g = bins.groups.length - 1; g >= 0; g--) {
     let kept = 0;
     let open = 0;
@@ -83,8 +87,8 @@ function branchOnCount(bins: Bins, domain: Domain, { used }: Shares): Parts | un
       else open += used[b];
     }
     const [low, high] = [kept + Math.floor(open), kept + Math.ceil(open)];
-    // A relaxation that ended early may not keep what has been decided.
-    if (isWhole(open) || high <= domain.least[g] || low >= domain.most[g]) continue;
+    // A relaxation that stopped early may violate earlier decisions on the count.
+    if (isIntegral(open) || high <= domain.least[g] || low >= domain.most[g]) continue;
     return [[[AT_LEAST, g, high]], [[AT_MOST, g, low]]];
   }
   return undefined;
@@ -92,36 +96,36 @@ function branchOnCount(bins: Bins, domain: Domain, { used }: Shares): Parts | un
 
 function* binChoices(bins: Bins, domain: Domain, { used }: Shares): Generator<Choice> {
   for (const [b, { nodes, price }] of bins.bins.entries()) {
-    if (domain.state[b] !== 'open' || nodes.length > 1 || isWhole(used[b])) continue;
-    const parts: Parts = [[[KEPT, b, 0]], [[EMPTY, b, 0]]];
-    yield [Math.min(used[b], 1 - used[b]) * (1 + price), parts];
+    if (domain.state[b] !== 'open' || nodes.length > 1 || isIntegral(used[b])) continue;
+    const children: Children = [[[KEPT, b, 0]], [[EMPTY, b, 0]]];
+    yield [Math.min(used[b], 1 - used[b]) * (1 + price), children];
   }
 }
 
 /**
- * Where the bins in use have hardly any room to spare: these bins and no others, or one of them differs. Once they are
- * settled, patterns can be listed.
+ * If the bins in use have almost no spare capacity, one child fixes exactly that set, which lets its patterns be
+ * enumerated. Each other child differs from it in one bin.
  */
 function branchOnUse(
   instance: Instance,
   bins: Bins,
   { state, most }: Domain,
   { used }: Shares,
-): Parts | undefined {
+): Children | undefined {
   const next = state.slice();
-  const settled: Decision[] = [];
+  const fixed: Decision[] = [];
   const others: Decision[] = [];
   for (const [b, { nodes }] of bins.bins.entries()) {
-    const isEmpty = used[b] < WHOLE;
+    const isEmpty = used[b] < INTEGRALITY_TOLERANCE;
     if (state[b] !== 'open' || (nodes.length > 1 && !isEmpty)) continue;
     next[b] = isEmpty ? 'empty' : 'kept';
-    settled.push([isEmpty ? EMPTY : KEPT, b, 0]);
+    fixed.push([isEmpty ? EMPTY : KEPT, b, 0]);
     others.push([isEmpty ? KEPT : EMPTY, b, 0]);
   }
-  if (settled.length === 0) return undefined;
+  if (fixed.length === 0) return undefined;
   const left = slackOf(instance, bins, { state: next, most });
   if (!tightest(instance, left).isTight || bins.bins.some(({ nodes }) => nodes.length > 1)) return undefined;
-  return [settled, ...others.map((other, j) => [...settled.slice(0, j), other])];
+  return [fixed, ...others.map((other, j) => [...fixed.slice(0, j), other])];
 }
 
 function* locationChoices(instance: Instance, bins: Bins, domain: Domain, { at }: Shares): Generator<Choice> {
@@ -133,14 +137,14 @@ function* locationChoices(instance: Instance, bins: Bins, domain: Domain, { at }
     here.fill(0);
     for (let b = 0; b < count; b++) here[bins.bins[b].location] += at[i * count + b];
     for (let g = 0; g < locations; g++) {
-      const split = Math.min(here[g], 1 - here[g]);
-      const parts: Parts = [[[IN, i, g]], [[NOT_IN, i, g]]];
-      if (split > WHOLE) yield [split, parts];
+      const fractionality = Math.min(here[g], 1 - here[g]);
+      const children: Children = [[[IN, i, g]], [[NOT_IN, i, g]]];
+      if (fractionality > INTEGRALITY_TOLERANCE) yield [fractionality, children];
     }
   }
 }
 
-/** Ryan and Foster's: large movers that are partly together, where bins stand for several nodes and nobody has a home. */
+/** Ryan–Foster branching on whether two movers share a node, preferring large ones. It applies only to anonymous bins. */
 function* pairChoices(
   instance: Instance,
   bins: Bins,
@@ -158,28 +162,28 @@ function* pairChoices(
   for (let a = 0; a < movers; a++) {
     for (let b = a + 1; b < movers; b++) {
       const share = together[a * movers + b];
-      const split = Math.min(share, 1 - share);
-      const parts: Parts = [[[TOGETHER, a, b]], [[APART, a, b]]];
-      if (split > WHOLE) yield [split + 0.3 * (size[a] + size[b]), parts];
+      const fractionality = Math.min(share, 1 - share);
+      const children: Children = [[[TOGETHER, a, b]], [[APART, a, b]]];
+      if (fractionality > INTEGRALITY_TOLERANCE) yield [fractionality + 0.3 * (size[a] + size[b]), children];
     }
   }
 }
 
-/** Largest first among the most undecided: whether it stays, then where it is. */
+/** Branches on a mover's bin. Prefers the question whether it stays, then fractions near a half and large movers. */
 function* moverChoices(instance: Instance, bins: Bins, domain: Domain, { at }: Shares): Generator<Choice> {
   const count = bins.bins.length;
   for (const i of undecided(instance, bins, domain)) {
     for (let b = 0; b < count; b++) {
       const share = at[i * count + b];
-      const split = Math.min(share, 1 - share);
-      if (split <= WHOLE) continue;
+      const fractionality = Math.min(share, 1 - share);
+      if (fractionality <= INTEGRALITY_TOLERANCE) continue;
       const stays = bins.bins[b].own.includes(i) ? 1 : 0;
-      yield [split + stays + 0.1 * sizeOf(instance, i), whereIs(i, b)];
+      yield [fractionality + stays + 0.1 * sizeOf(instance, i), branchOnMover(i, b)];
     }
   }
 }
 
-const whereIs = (i: number, b: number): Parts => [[[AT, i, b]], [[NOT_AT, i, b]]];
+const branchOnMover = (i: number, b: number): Children => [[[AT, i, b]], [[NOT_AT, i, b]]];
 
 /** Movers that may still end in several bins. */
 function undecided({ movers }: Instance, { bins }: Bins, { allowed }: Domain): number[] {
@@ -192,7 +196,7 @@ function undecided({ movers }: Instance, { bins }: Bins, { allowed }: Domain): n
   return found;
 }
 
-/** Demand as a share of the largest capacity, the greatest over resources. */
+/** A mover's largest request, as a share of the largest capacity of that resource. */
 function sizeOf({ demand, resources, problem, nodes }: Instance, item: number): number {
   let size = 0;
   for (let k = 0; k < resources; k++) {
@@ -203,17 +207,22 @@ function sizeOf({ demand, resources, problem, nodes }: Instance, item: number): 
   return size;
 }
 
-/** Splits off a whole placement that is not good enough: one of its movers, not yet fixed, is there or is not. */
-export function branchOff(instance: Instance, bins: Bins, domain: Domain, { at }: Shares): Parts | undefined {
+/** Branches on an integral solution that did not resolve the branch: one unfixed mover ends in its bin, or it does not. */
+export function branchOff(
+  instance: Instance,
+  bins: Bins,
+  domain: Domain,
+  { at }: Shares,
+): Children | undefined {
   const count = bins.bins.length;
-  let fallback: Parts | undefined;
+  let fallback: Children | undefined;
   for (const i of undecided(instance, bins, domain)) {
     let here = -1;
     for (let b = 0; b < count; b++)
-      if (at[i * count + b] > 1 - WHOLE && domain.allowed[i * count + b]) here = b;
+      if (at[i * count + b] > 1 - INTEGRALITY_TOLERANCE && domain.allowed[i * count + b]) here = b;
     if (here < 0) continue;
-    if (!bins.bins[here].own.includes(i)) return whereIs(i, here);
-    fallback ??= whereIs(i, here);
+    if (!bins.bins[here].own.includes(i)) return branchOnMover(i, here);
+    fallback ??= branchOnMover(i, here);
   }
   return fallback;
 }

@@ -1,18 +1,22 @@
 import { mayArrive } from '../../model/problem.ts';
 import type { Instance } from './instance-types.ts';
-import { domainHolds, mayBeEnd, withinBudgets } from './side-rules.ts';
+import { allowsPlacement, domainHolds, withinBudgets } from './item-rules.ts';
 
-/** A way to carry a final placement out. */
-export interface Carried {
+/** A schedule for a final placement. */
+export interface SlotAssignment {
   slots: number;
-  /** Slot of each mover from 1, 0 where it stays. */
+  /** The slot of each mover, from 1; 0 if it stays. */
   slotOf: Int32Array;
 }
 
 /** Whether a schedule keeps every rule in every slot. The last word on each plan of this strategy. */
-export function isCarriedOut(instance: Instance, target: Int32Array, { slots, slotOf }: Carried): boolean {
+export function isCarriedOut(
+  instance: Instance,
+  target: Int32Array,
+  { slots, slotOf }: SlotAssignment,
+): boolean {
   const { problem, movers } = instance;
-  if (slots > problem.maxSlots || !mayBeEnd(instance, target)) return false;
+  if (slots > problem.maxSlots || !allowsPlacement(instance, target)) return false;
   const node = instance.source.slice();
   const free = instance.free.slice();
   const all = Array.from({ length: movers }, (_, i) => i);
@@ -22,7 +26,7 @@ export function isCarriedOut(instance: Instance, target: Int32Array, { slots, sl
       return false;
     if (!hasRoom(instance, target, moving, free) || !withinBudgets(instance, moving)) return false;
     const step = { node, target, moving };
-    if (!instance.rules.every((judged) => domainHolds(instance, judged, step))) return false;
+    if (!instance.rules.every((itemRule) => domainHolds(instance, itemRule, step))) return false;
     if (problem.latencyIn === 'copies' && !copiesHold(instance, node, target, moving)) return false;
     for (const i of moving) node[i] = target[i];
     if (problem.latencyIn !== 'end' && !instance.latency.holds(node)) return false;
@@ -58,18 +62,22 @@ function hasRoom(
   return true;
 }
 
-/** Rule latency for all copies alive in a slot: every pair of old and new copies; a callee that moves serves nobody. */
+/**
+ * The rule latency under `latencyIn: copies`. It must hold for every pair of old and new copies, and a moving callee
+ * serves no caller.
+ */
 export function copiesHold(
   instance: Instance,
   node: Int32Array,
   target: Int32Array,
   moving: readonly number[],
 ): boolean {
-  const still = new Uint8Array(node.length).fill(1);
-  for (const i of moving) still[i] = 0;
+  const isStationary = new Uint8Array(node.length).fill(1);
+  for (const i of moving) isStationary[i] = 0;
   const after = node.slice();
   for (const i of moving) after[i] = target[i];
-  if (!instance.latency.holds(node, still) || !instance.latency.holds(after, still)) return false;
+  if (!instance.latency.holds(node, isStationary) || !instance.latency.holds(after, isStationary))
+    return false;
   const mixed = node.slice();
   for (const i of moving) {
     mixed[i] = target[i];

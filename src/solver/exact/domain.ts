@@ -1,8 +1,12 @@
+/**
+ * Branching decisions, and the domain that they leave: which bins may be used, and where each mover may end. The
+ * domain is narrowed by constraint propagation on capacity and latency.
+ */
 import type { Bins } from './bins.ts';
-import { slackOf } from './cover.ts';
 import type { Instance } from './instance-types.ts';
+import { slackOf } from './slack.ts';
 
-/** What a branch has decided, as rows of [kind, a, b]. */
+/** The kinds of decision [kind, a, b]. A group here is a set of bins, from `Bins.groups`. */
 export const KEPT = 0; // bin a stays in use: its price is sunk
 export const EMPTY = 1; // bin a hosts nothing in the end
 export const AT_LEAST = 2; // of group a at least b bins are in use
@@ -18,24 +22,24 @@ export type Decision = readonly [kind: number, a: number, b: number];
 /** The plans that a branch still allows. */
 export interface Domain {
   readonly state: ('open' | 'kept' | 'empty')[];
-  /** [mover * bins + bin] */
+  /** 1 where the mover may end, [mover * bins + bin]. */
   readonly allowed: Uint8Array;
-  /** Fewest and most bins in use, of those of each group that may be in use, [group]. */
+  /** The fewest and the most nodes in use in each group of bins, [group]. */
   readonly least: Int32Array;
   readonly most: Int32Array;
-  /** First of the movers that end together with this one, [mover]. */
+  /** The representative of the movers that must share a node with this one, [mover]. */
   readonly first: Int32Array;
-  /** Pairs of such first movers that end in different nodes. */
+  /** Pairs of representatives that must end on different nodes. */
   readonly apart: readonly (readonly [number, number])[];
-  /** Room that is left over at most when all is placed, [resource]. */
+  /** An upper bound on the total capacity left over in the end, [resource]. */
   readonly slack: Float64Array;
 }
 
-/** The domain of a branch, or undefined when it is plainly empty. */
+/** The domain of a branch; undefined if propagation shows that it is empty. */
 export function toDomain(instance: Instance, bins: Bins, decisions: readonly Decision[]): Domain | undefined {
   const count = bins.bins.length;
   const { movers } = instance;
-  const first = joined(movers, decisions);
+  const first = representatives(movers, decisions);
   const apart = decisions
     .filter(([kind]) => kind === APART)
     .map(([, a, b]): readonly [number, number] => [first[a], first[b]]);
@@ -63,7 +67,7 @@ export function toDomain(instance: Instance, bins: Bins, decisions: readonly Dec
   return propagateLatency(instance, bins, domain.allowed) ? domain : undefined;
 }
 
-function joined(movers: number, decisions: readonly Decision[]): Int32Array {
+function representatives(movers: number, decisions: readonly Decision[]): Int32Array {
   const first = Int32Array.from({ length: movers }, (_, i) => i);
   for (const [kind, a, b] of decisions) {
     if (kind !== TOGETHER) continue;
@@ -73,7 +77,10 @@ function joined(movers: number, decisions: readonly Decision[]): Int32Array {
   return first;
 }
 
-/** False when the decision leaves nothing. */
+/**
+ * Applies one decision.
+ * @returns false if it contradicts an earlier one
+ */
 function decide(bins: Bins, { state, allowed, least, most }: Domain, [kind, a, b]: Decision): boolean {
   const count = bins.bins.length;
   const keepOnly = (isKept: (bin: number) => boolean) => {
@@ -94,7 +101,7 @@ function decide(bins: Bins, { state, allowed, least, most }: Domain, [kind, a, b
   return true;
 }
 
-/** Movers by who ends together, each set ascending. */
+/** The sets of movers that must share a node, each sorted. */
 export function togetherIn({ first }: Domain): number[][] {
   const sets = new Map<number, number[]>();
   for (const [i, head] of first.entries()) {
@@ -116,15 +123,17 @@ export function placesLeft({ movers, problem }: Instance, { bins }: Bins, allowe
   return places;
 }
 
-/** Takes away locations that no location left to a partner allows. False when a mover has nowhere to be. */
+/**
+ * Arc consistency: removes a mover's locations that fit no remaining location of a partner.
+ * @returns false if a mover has none left
+ */
 function propagateLatency(instance: Instance, bins: Bins, allowed: Uint8Array): boolean {
   const { movers, latency, problem } = instance;
   const { locations } = problem;
   const count = bins.bins.length;
   const places = placesLeft(instance, bins, allowed);
   let changed = true;
-  /** Takes the locations of a mover that no location of its partner allows. */
-  const narrow = (i: number, partner: number, isBad: (g: number, h: number) => boolean) => {
+  const revise = (i: number, partner: number, isBad: (g: number, h: number) => boolean) => {
     for (let g = 0; g < locations; g++) {
       if (!places[i * locations + g] || supported(places, partner, locations, (h) => isBad(g, h))) continue;
       places[i * locations + g] = 0;
@@ -135,8 +144,8 @@ function propagateLatency(instance: Instance, bins: Bins, allowed: Uint8Array): 
   while (changed) {
     changed = false;
     for (const { u, v, bad } of latency.conflicts) {
-      narrow(u, v, (g, h) => bad[g * locations + h] === 1);
-      narrow(v, u, (h, g) => bad[g * locations + h] === 1);
+      revise(u, v, (g, h) => bad[g * locations + h] === 1);
+      revise(v, u, (h, g) => bad[g * locations + h] === 1);
     }
   }
   for (let i = 0; i < movers; i++) {

@@ -1,3 +1,15 @@
+/**
+ * The strategy `exact`: branch and price over node patterns.
+ *
+ * A pattern is the set of movers (movable replicas) that one node hosts in the end, so a final placement is one
+ * pattern per node. The linear relaxation over all patterns bounds each branch (`column-generation.ts`), in exact
+ * integers. Plans of one slot are searched separately, with patterns that fit beside all old copies. For longer plans
+ * the relaxation ignores slots, so its bound holds for any number of them, and `slots.ts` schedules each placement
+ * found.
+ *
+ * All levels of the objective are combined into one integer, the weighted value (`Weights`). An iteration is one
+ * branch.
+ */
 import { isNetworked, type Problem, type Schedule } from '../../model/problem.ts';
 import { heuristicSchedule } from '../heuristic/heuristic.ts';
 import type { Engine } from '../highs.ts';
@@ -8,22 +20,15 @@ import { isFeasible } from '../state/feasibility.ts';
 import type { StepResult, Strategy } from '../strategy.ts';
 import { bindingOf } from './binding.ts';
 import { toBins } from './bins.ts';
+import type { Pool } from './column-generation.ts';
 import { NOT_AT } from './domain.ts';
-import { toIncumbent } from './incumbent.ts';
+import { levelBounds, toIncumbent } from './incumbent.ts';
 import { toInstance, weightsOf } from './instance.ts';
 import type { Weights } from './instance-types.ts';
-import { levelBounds } from './level-bounds.ts';
-import type { Pool } from './relax.ts';
 import { decode, encode, restorePattern, type Saved, toSaved } from './state.ts';
 import { KINDS, lowerBound, rootBranches, seedPool, toKinds, visit } from './tree.ts';
 import type { Branch, Tree } from './tree-types.ts';
 
-/**
- * Branch and price: a final placement is one pattern per node (who stays, who arrives); the relaxation over all
- * patterns bounds every branch, in exact integers. Plans of one slot are a search of their own, whose patterns fit
- * beside all old copies; for the others the relaxation knows no slots, which makes its bound valid for every number of
- * them. An iteration is one branch, with the column generation and the dive that belong to it.
- */
 export const exact: Strategy = {
   name: 'exact',
   summary: 'Branch and price over node patterns: proves plans optimal for every number of slots.',
@@ -31,29 +36,33 @@ export const exact: Strategy = {
   step: (problem, state, work, engine) => step(problem, decode(state), work, engine),
 };
 
-/** Movers, movers × nodes, and movers × bins (equal nodes are one), beyond which a relaxation takes too long. */
+/**
+ * Size limits beyond which a relaxation takes too long: movers, movers × nodes, and movers × bins (classes of equal
+ * nodes).
+ */
 const MAX_MOVERS = 150;
 const MAX_CELLS = 50_000;
 const MAX_BIN_CELLS = 6000;
 
-/** Whether the strategy searches the problem at all; otherwise it only has the heuristic's answer and trivial bounds. */
+/** Whether the strategy can search the problem. Otherwise it returns only its first plan and trivial bounds. */
 export function supports(problem: Problem): boolean {
   const { movableReplicas, nodes, repair } = problem;
-  // Patterns know only node prices: no costs of places, no commitments, and no rules about several workloads at once.
+  // Patterns know only node prices: no preferences, communication, commitments, repair, paths or bandwidth.
   if (weighsPlaces(problem) || problem.commitments || repair || isNetworked(problem)) return false;
-  if (movableReplicas > MAX_MOVERS || movableReplicas * nodes > MAX_CELLS || !isExact(problem)) return false;
-  return movableReplicas * mostBins(problem) <= MAX_BIN_CELLS;
+  if (movableReplicas > MAX_MOVERS || movableReplicas * nodes > MAX_CELLS || !fitsDoubles(problem))
+    return false;
+  return movableReplicas * maxBins(problem) <= MAX_BIN_CELLS;
 }
 
-/** Bins of the kind of plan that has most. */
-function mostBins(problem: Problem): number {
+/** The most bins in any of the root branches, or the number of nodes if that is small enough. */
+function maxBins(problem: Problem): number {
   if (problem.movableReplicas * problem.nodes <= MAX_BIN_CELLS) return problem.nodes;
   const instance = toInstance(problem);
   const kinds = new Set(rootsOf(problem).map(({ kind }) => kind));
   return Math.max(0, ...[...kinds].map((kind) => toBins(instance, kind).bins.length));
 }
 
-/** With the bounds that need no search: any plan in them has a move and its slots. */
+/** The root branches, with a trivial bound: every plan in them pays the lowest price, one move and its slots. */
 function rootsOf(problem: Problem, price = priceBound(problem)): Branch[] {
   const weights = weightsOf(problem);
   const least = price * weights.price + weights.move;
@@ -65,8 +74,8 @@ function rootsOf(problem: Problem, price = priceBound(problem)): Branch[] {
 }
 
 /**
- * All plans that move a replica of the workload: those of one group are interchangeable, so in one of the branches the
- * first of a group does not end where it is. All other plans pay for staying (`stayBound`).
+ * Restricts the roots to plans that move a replica of the workload, with one branch per group. Replicas of a group are
+ * interchangeable, so it is enough to forbid the first one to stay. `stayBound` covers all other plans.
  */
 function leavingRoots(problem: Problem, workload: number, roots: readonly Branch[]): Branch[] {
   const instance = toInstance(problem);
@@ -98,7 +107,7 @@ function startState(problem: Problem): Saved {
   };
 }
 
-/** A state that starts from a plan which keeps every rule, and from a bound on the first level. */
+/** A checkpoint that starts from a given feasible plan, and from a lower bound on the first level of the objective. */
 export function exactFrom(problem: Problem, best: Schedule, bound: number): Uint8Array {
   const floor = bound * weightsOf(problem).price;
   return encode({ ...startState(problem), started: true, schedule: Array.from(best), floor });
@@ -122,9 +131,9 @@ async function step(problem: Problem, saved: Saved, work: number, engine: Engine
       schedule: Array.from(isKept ? schedule : EMPTY_SCHEDULE),
     };
   }
-  if (!state.searches) return answerWithout(problem, state, spent());
+  if (!state.searches) return resultWithoutSearch(problem, state, spent());
   const { settled } = state;
-  const tree = toTree(settled ? byMoves(problem) : problem, state);
+  const tree = toTree(settled ? asLexicographic(problem) : problem, state);
   const { floor } = state;
   const isOver = () =>
     !tree.open.some(({ bound }) => bound < tree.best.value) ||
@@ -133,30 +142,30 @@ async function step(problem: Problem, saved: Saved, work: number, engine: Engine
   const over = isOver();
   const lowest = Math.min(tree.best.value, Math.max(floor, lowerBound(tree)), stayBound(problem));
   const bound = settled?.bound ?? lowest;
-  const next = over && !settled ? fewerMoves(problem, tree, bound, counter.steps) : undefined;
+  const next = over && !settled ? startTieBreak(problem, tree, bound, counter.steps) : undefined;
   return {
     state: encode(next ?? toSaved(tree, { steps: counter.steps, floor, settled })),
-    ...claims(problem, tree, bound),
+    ...resultOf(problem, tree, bound),
     done: over && !next,
     work: spent(),
   };
 }
 
-/** No plan that keeps the workload where it is has a lower weighted value: these are in no branch. */
+/** A lower bound on the weighted value of plans that pay `stayPrice`, which are in no branch. */
 function stayBound(problem: Problem): number {
   if (!problem.stayPrice) return Infinity;
   return (problem.stayPrice.price + priceBound(problem)) * weightsOf(problem).price;
 }
 
 /**
- * Movers × nodes from which another search goes first: it costs little beside the tree, and knows better plans. Where rules
- * compare domains it always does: the tree's placements seldom keep them by chance. So it does where preferences or communication weigh something,
- * which are not in the patterns: its plan is the answer then.
+ * From this many movers × nodes on, the first plan comes from `search`, which is cheap compared with the tree. It also
+ * does with spread rules, which the tree's placements seldom keep by chance, and with costs or rules that patterns
+ * ignore.
  */
 const FIRST_SEARCH_CELLS = 1500;
 const FIRST_SEARCH_UNITS = 1_000_000;
 
-/** A plan to start from, a bound on the weighted value, and what they cost in work units. */
+/** A first incumbent, a lower bound on the weighted value, and the work units spent on them. */
 async function firstPlan(problem: Problem, weights: Weights, engine: Engine) {
   const cells = problem.movableReplicas * problem.nodes;
   const spent = 1000 + problem.groups * problem.nodes;
@@ -177,7 +186,7 @@ async function firstPlan(problem: Problem, weights: Weights, engine: Engine) {
   return { schedule: best, floor: bounds[0] * weights.price, spent: spent + work };
 }
 
-function claims(problem: Problem, { best, latencyBinds }: Tree, bound: number) {
+function resultOf(problem: Problem, { best, latencyBinds }: Tree, bound: number) {
   const weights = weightsOf(problem);
   const bounds = levelBounds(problem, weights, best.score, bound);
   const { value } = toIncumbent(problem, weights, best.schedule);
@@ -189,35 +198,36 @@ function claims(problem: Problem, { best, latencyBinds }: Tree, bound: number) {
   };
 }
 
-const byMoves = (problem: Problem): Problem => ({ ...problem, objective: 'lexicographic' });
+const asLexicographic = (problem: Problem): Problem => ({ ...problem, objective: 'lexicographic' });
 
-/** A search for fewer moves may always take so many steps. */
-const LEAST_STEPS = 6e8;
+/** The search for fewer moves may always take this many steps. */
+const MIN_TIE_BREAK_STEPS = 6e8;
 
 /**
- * Where moves and slots weigh nothing, equal nodes are one bin and who was where is not looked at. Of equally cheap plans
- * the one of fewest moves, then slots, is wanted all the same: another search for these at the price that is
- * reached, of as many steps as the first took. What it finds is no claim.
+ * With α = 0, the first search ignores moves and slots. This starts a second search that breaks ties by them at the
+ * price reached, for as many steps as the first took. It changes no bound. Returns undefined if it is not needed or
+ * too large.
  */
-function fewerMoves(problem: Problem, tree: Tree, bound: number, steps: number): Saved | undefined {
+function startTieBreak(problem: Problem, tree: Tree, bound: number, steps: number): Saved | undefined {
   const weights = weightsOf(problem);
-  const other = byMoves(problem);
-  const isFree = weights.move + weights.slot === 0 && tree.best.score.moves > 1;
-  if (!isFree || problem.movableReplicas * problem.nodes > MAX_BIN_CELLS || !isExact(other)) return undefined;
+  const lexicographic = asLexicographic(problem);
+  const hasTies = weights.move + weights.slot === 0 && tree.best.score.moves > 1;
+  if (!hasTies || problem.movableReplicas * problem.nodes > MAX_BIN_CELLS || !fitsDoubles(lexicographic))
+    return undefined;
   return {
     ...startState(problem),
     started: true,
     searches: true,
     schedule: Array.from(tree.best.schedule),
-    open: rootsOf(other, tree.best.score.price),
+    open: rootsOf(lexicographic, tree.best.score.price),
     latencyBinds: tree.latencyBinds,
     steps,
-    settled: { bound, until: steps + Math.max(steps, LEAST_STEPS) },
+    settled: { bound, until: steps + Math.max(steps, MIN_TIE_BREAK_STEPS) },
   };
 }
 
-/** Whether doubles hold all that comes up. */
-function isExact(problem: Problem): boolean {
+/** Whether all values of the search are small enough for doubles to hold them exactly. */
+function fitsDoubles(problem: Problem): boolean {
   const { movableReplicas, nodes } = problem;
   const { price, move, slot } = weightsOf(problem);
   const total = problem.price.reduce((sum, units) => sum + units, problem.stayPrice?.price ?? 0);
@@ -225,10 +235,10 @@ function isExact(problem: Problem): boolean {
   return largest * 8 * (movableReplicas + nodes + 700) < 2 ** 51;
 }
 
-/** Counted steps (two multiplications each, or two thirds of a table cell) that take about a microsecond. */
+/** Work is counted in steps of two multiplications, or two thirds of a table cell. This many take about a microsecond. */
 const STEPS_PER_UNIT = 300;
 
-function answerWithout(problem: Problem, state: Saved, work: number): StepResult {
+function resultWithoutSearch(problem: Problem, state: Saved, work: number): StepResult {
   const best = Int32Array.from(state.schedule);
   const bounds = trivialBounds(problem);
   const proved = isProved(levelsOf(problem, evaluate(problem, best)), bounds);

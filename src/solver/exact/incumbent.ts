@@ -1,11 +1,12 @@
+/** The best plan of the strategy `exact`, and how a placement from the tree becomes one. */
 import type { Problem, Schedule } from '../../model/problem.ts';
-import { better, evaluate, type Score } from '../levels.ts';
+import { better, evaluate, type Score, trivialBounds } from '../levels.ts';
 import { type ScheduleRow, toSchedule } from '../schedule.ts';
 import { isFeasible } from '../state/feasibility.ts';
-import { type Carried, isCarriedOut } from './carried-out.ts';
+import { isCarriedOut, type SlotAssignment } from './carried-out.ts';
 import type { Instance, Weights } from './instance-types.ts';
+import { allowsPlacement } from './item-rules.ts';
 import type { Counter } from './knapsack.ts';
-import { mayBeEnd } from './side-rules.ts';
 import { fewestSlots } from './slots.ts';
 
 // Released at this path.
@@ -15,7 +16,7 @@ export { isFeasible };
 export interface Incumbent {
   schedule: Schedule;
   score: Score;
-  /** Its weighted value. */
+  /** The weighted value (`Weights`). */
   value: number;
 }
 
@@ -32,8 +33,9 @@ export function toIncumbent(problem: Problem, weights: Weights, schedule: Schedu
 }
 
 /**
- * Takes a final placement when it can be carried out and is better than what there is.
- * @returns whether no other schedule of the same placement can be better
+ * Schedules a final placement, and makes it the incumbent if it is feasible and better.
+ * @param target the final node of each mover
+ * @returns whether the placement is resolved: no other schedule of it can be better
  */
 export function offer(
   tree: { instance: Instance; best: Incumbent; latencyBinds: boolean },
@@ -42,9 +44,9 @@ export function offer(
 ): boolean {
   const { instance } = tree;
   const { problem } = instance;
-  const everywhere = instance.source.slice();
-  everywhere.set(target);
-  if (!instance.latency.holds(everywhere) || !mayBeEnd(instance, target)) return true;
+  const finalNodes = instance.source.slice();
+  finalNodes.set(target);
+  if (!instance.latency.holds(finalNodes) || !allowsPlacement(instance, target)) return true;
   const { carried, exact } = fewestSlots(instance, target, counter);
   if (problem.latencyIn !== 'end' && !tree.latencyBinds) {
     const atEnd = fewestSlots(instance, target, counter, 'end').carried;
@@ -57,9 +59,28 @@ export function offer(
   return exact;
 }
 
-function toRows({ movers, source, group }: Instance, target: Int32Array, { slotOf }: Carried): Schedule {
+function toRows(
+  { movers, source, group }: Instance,
+  target: Int32Array,
+  { slotOf }: SlotAssignment,
+): Schedule {
   const rows: ScheduleRow[] = [];
   for (let i = 0; i < movers; i++)
     if (target[i] !== source[i]) rows.push([group[i], target[i], slotOf[i], 1]);
   return toSchedule(rows);
+}
+
+/**
+ * Decodes a bound on the weighted value into one bound per level. Under the lexicographic objective, a level gets a
+ * bound only once the levels before it are proved.
+ */
+export function levelBounds(problem: Problem, weights: Weights, best: Score, bound: number): number[] {
+  const trivial = trivialBounds(problem);
+  if (problem.objective === 'weighted') return [Math.max(trivial[0], bound)];
+  const price = Math.max(trivial[0], Math.floor(bound / weights.price));
+  if (price < best.price) return [price, 0, 0];
+  const remainder = Math.max(0, bound - price * weights.price);
+  const moves = Math.floor(remainder / weights.move);
+  if (moves < best.moves) return [price, moves, 0];
+  return [price, moves, Math.max(0, remainder - moves * weights.move)];
 }

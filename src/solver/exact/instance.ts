@@ -1,24 +1,24 @@
+/** Expands a problem into the `Instance` that branch and price works on, with one item per replica. */
 import { mayArrive, type Problem, released } from '../../model/problem.ts';
-import { endLimits } from './end-limits.ts';
 import type { Instance, Weights } from './instance-types.ts';
+import { itemRules } from './item-rules.ts';
 import { latencyOf } from './latency.ts';
-import { nodeLimits } from './node-limits.ts';
-import { judgedRules } from './side-rules.ts';
+import { domainLimits, nodeLimits } from './placement-limits.ts';
 
 export function weightsOf(problem: Problem): Weights {
   if (problem.objective === 'weighted') return { price: 1, move: problem.alpha, slot: problem.alpha };
-  const above = problem.movableReplicas + 1;
-  return { price: above * above, move: above, slot: 1 };
+  const radix = problem.movableReplicas + 1;
+  return { price: radix * radix, move: radix, slot: 1 };
 }
 
-/** Where nothing has a latency limit it does not matter where a node is, and equal nodes of all locations are equal. */
-function inOnePlace(problem: Problem): Problem {
+/** Without latency limits, locations do not matter. Merging them lets equal nodes of different locations share a bin. */
+function withoutLocations(problem: Problem): Problem {
   if (problem.callFrom.length > 0) return problem;
   return { ...problem, locations: 1, location: new Int32Array(problem.nodes) };
 }
 
-export function toInstance(given: Problem): Instance {
-  const problem = inOnePlace(given);
+export function toInstance(original: Problem): Instance {
+  const problem = withoutLocations(original);
   const { nodes, resources } = problem;
   const order = itemOrder(problem);
   const items = order.length;
@@ -46,8 +46,8 @@ export function toInstance(given: Problem): Instance {
   }
   const free = problem.capacity.map((capacity, at) => capacity - problem.use[at]);
   const latency = latencyOf(problem, { items, movers, workload, source });
-  const allowed = allowedIn(problem, { movers, group, source, demand, base, latency });
-  const rules = judgedRules(problem, workload);
+  const allowed = allowedNodes(problem, { movers, group, source, demand, base, latency });
+  const rules = itemRules(problem, workload);
   return {
     problem,
     items,
@@ -67,7 +67,7 @@ export function toInstance(given: Problem): Instance {
     allowed,
     latency,
     rules,
-    limits: endLimits({ movers, nodes, source }, rules),
+    limits: domainLimits({ movers, nodes, source }, rules),
     nodeLimits: nodeLimits({ movers, nodes, source }, rules),
     weights: weightsOf(problem),
   };
@@ -75,7 +75,10 @@ export function toInstance(given: Problem): Instance {
 
 type Placed = Pick<Instance, 'movers' | 'group' | 'source' | 'demand' | 'base' | 'latency'>;
 
-function allowedIn(problem: Problem, { movers, group, source, demand, base, latency }: Placed): Uint8Array {
+function allowedNodes(
+  problem: Problem,
+  { movers, group, source, demand, base, latency }: Placed,
+): Uint8Array {
   const { nodes, resources, locations, location } = problem;
   const allowed = new Uint8Array(movers * nodes);
   for (let i = 0; i < movers; i++) {
@@ -95,7 +98,7 @@ function allowedIn(problem: Problem, { movers, group, source, demand, base, late
   return allowed;
 }
 
-/** Group of every item: movers by group, then the pinned ones. */
+/** The group of every item: first the movers, then the pinned items. */
 function itemOrder(problem: Problem): number[] {
   const movers: number[] = [];
   const pinned: number[] = [];

@@ -1,24 +1,30 @@
-import { countOff, hasLeft } from './node-limits.ts';
-
 /**
- * The best pattern of one bin: of candidates with a value and a request per resource, a subset that fits and is worth
- * most. Depth first, guided by tables of what the rest is worth at most when one resource alone counts.
+ * A multidimensional knapsack solver for pricing: the subset of candidates that fits a node and has the highest value.
+ *
+ * It is a depth-first branch and bound. The bounds come from dynamic programming tables, each of which solves the
+ * knapsack for one resource alone.
  */
+import { adjustLimits, withinLimits } from './placement-limits.ts';
+
+/** The items of the knapsack, sorted by falling value per size. A position is an index in this order. */
 export interface Candidates {
-  /** Movers taken together, worth more than 0, best value for size first. */
+  /** The movers of each candidate, [position]. */
   readonly members: readonly (readonly number[])[];
-  /** Exact integers, [position]. */
+  /** Positive exact integers, [position]. */
   readonly values: Float64Array;
   /** [position * resources + resource] */
   readonly demand: Float64Array;
-  /** Positions that may not be taken beside this one, [position]. */
+  /** The positions that conflict with this one, [position]. */
   readonly apart: readonly (readonly number[])[];
-  /** Limits of the node that count the members, once for each, [position]. */
+  /** The node limits that count the members, once per member, [position]. */
   readonly limits: readonly (readonly number[])[];
   readonly tables: readonly Table[];
 }
 
-/** best[j * (width + 1) + c]: worth of positions j … in room c, sizes and room divided by `unit` and rounded down. */
+/**
+ * best[j * (width + 1) + c] is the highest value of positions from j on in capacity c. Sizes are in `unit`s, rounded
+ * down.
+ */
 interface Table {
   readonly resource: number;
   readonly unit: number;
@@ -26,21 +32,21 @@ interface Table {
   readonly best: Float64Array;
 }
 
-/** Cells of a table row: few are fast, and enough until a search with them takes too long. */
+/** Columns of a table. Coarse tables are fast, and are used until a search with them hits the step limit. */
 export const COARSE = 1024;
 export const FINE = 8192;
-/** Steps of one search; beyond them the table's bound stands for what was not looked at. */
+/** The step limit of one search. Beyond it, the tables' bound stands in for the unexplored part. */
 export const MAX_STEPS = 20_000;
 
+/** Counts the work of the strategy `exact`. */
 export interface Counter {
   steps: number;
 }
 
-/** How finely tables guide a search. */
 export type Width = typeof COARSE | typeof FINE;
 
-/** Movers that are taken together or not at all, what they are worth and request together. */
-export interface Lot {
+/** Movers that are taken together or not at all, with their total value and requests. */
+export interface Bundle {
   readonly members: readonly number[];
   readonly value: number;
   readonly demand: Float64Array;
@@ -48,27 +54,28 @@ export interface Lot {
 }
 
 /**
- * @param guides resources that get a table, with the most room of them there is
- * @param mayMeet whether two lots may be taken together
+ * Sorts the bundles of positive value and builds the tables.
+ * @param guides the resources that get a table, each with the largest capacity of any bin
+ * @param areCompatible whether two bundles may be taken together
  */
 export function toCandidates(
-  lots: readonly Lot[],
+  bundles: readonly Bundle[],
   resources: number,
   guides: readonly { resource: number; room: number }[],
   cells: Width,
-  mayMeet: ((a: Lot, b: Lot) => boolean) | undefined,
+  areCompatible: ((a: Bundle, b: Bundle) => boolean) | undefined,
   counter: Counter,
 ): Candidates {
   const main = guides.length > 0 ? guides[0].resource : -1;
-  const size = (lot: Lot) => (main < 0 ? 0 : lot.demand[main]);
-  const sorted = lots
+  const size = (bundle: Bundle) => (main < 0 ? 0 : bundle.demand[main]);
+  const sorted = bundles
     .filter(({ value }) => value > 0)
     .sort(
       (a, b) => b.value * size(a) - a.value * size(b) || size(b) - size(a) || a.members[0] - b.members[0],
     );
   const values = Float64Array.from(sorted, ({ value }) => value);
   const demand = new Float64Array(sorted.length * resources);
-  for (const [j, lot] of sorted.entries()) demand.set(lot.demand, j * resources);
+  for (const [j, bundle] of sorted.entries()) demand.set(bundle.demand, j * resources);
   const tables = guides.map(({ resource, room }): Table => {
     const unit = Math.ceil((room + 1) / cells);
     const width = Math.floor(room / unit);
@@ -89,8 +96,10 @@ export function toCandidates(
     counter.steps += 1.5 * sorted.length * row;
     return { resource, unit, width, best };
   });
-  const apart = sorted.map((lot) =>
-    mayMeet ? sorted.flatMap((other, j) => (other === lot || mayMeet(lot, other) ? [] : [j])) : [],
+  const apart = sorted.map((bundle) =>
+    areCompatible
+      ? sorted.flatMap((other, j) => (other === bundle || areCompatible(bundle, other) ? [] : [j]))
+      : [],
   );
   return {
     members: sorted.map(({ members }) => members),
@@ -102,14 +111,14 @@ export function toCandidates(
   };
 }
 
-/** Worth of positions `from` … at most, in the room left. */
-export function restBound({ tables, values }: Candidates, from: number, room: Float64Array): number {
+/** An upper bound on the value of the positions from `from` on, in the capacity left. */
+export function restBound({ tables, values }: Candidates, from: number, capacity: Float64Array): number {
   let bound = Infinity;
   for (let t = 0; t < tables.length; t++) {
     const { resource, unit, width, best } = tables[t];
-    const cells = Math.min(width, Math.floor(room[resource] / unit));
-    const worth = best[from * (width + 1) + cells];
-    if (worth < bound) bound = worth;
+    const cells = Math.min(width, Math.floor(capacity[resource] / unit));
+    const value = best[from * (width + 1) + cells];
+    if (value < bound) bound = value;
   }
   if (bound < Infinity) return bound;
   let all = 0;
@@ -118,39 +127,40 @@ export function restBound({ tables, values }: Candidates, from: number, room: Fl
 }
 
 export interface Found {
-  /** No pattern is worth more. */
+  /** An upper bound on the value of any pattern. */
   bound: number;
-  /** The best that was found above the floor, if any. */
+  /** The best value and pattern found. Without a pattern above the floor, the value is the floor. */
   worth: number;
   pattern: Contents | undefined;
-  /** Whether the search was too long, so that `bound` may be above the worth of every pattern. */
+  /** Whether the search hit the step limit, so that `bound` may not be attained. */
   isCut: boolean;
 }
 
-/** What a pattern holds, beside its bin. */
+/** The contents of a pattern. */
 export interface Contents {
-  /** Movers that end there. */
+  /** The movers that end on the node. */
   readonly items: readonly number[];
-  /** Those that arrive early, where slots are told apart. */
+  /** With two slots: those that arrive in the first. */
   readonly early: readonly number[];
-  /** Own movers that leave early. */
+  /** With two slots: the node's own movers that leave in the first. */
   readonly leaving: readonly number[];
 }
 
-/** A search for the most valuable pattern of a bin. The rooms and lists are as they were when a call returns. */
+/** The state of the search for one bin. Every recursive call restores the capacities and lists before it returns. */
 export interface Search {
   candidates: Candidates;
   resources: number;
   /** 1 where the position may be taken, [position]. */
   usable: Uint8Array;
-  /** Positions taken that may not be beside this one, [position]. */
+  /** The number of taken positions that conflict with this one, [position]. */
   blocked: Uint8Array;
-  /** How many more of its movers each limit of the node takes, [limit]. */
+  /** The remainder of each node limit, [limit]. */
   left: Int32Array;
-  /** Part of a candidate's value that only an early arrival has, [position]. */
+  /** The part of a candidate's value that it has only if it arrives in the first slot, [position]. */
   bonus: Float64Array;
+  /** The remaining capacity, [resource]. */
   room: Float64Array;
-  /** Room for early arrivals, part of the room. */
+  /** The part of it that is free in the first slot. */
   earlyRoom: Float64Array;
   found: Found;
   items: number[];
@@ -159,12 +169,15 @@ export interface Search {
   steps: number;
 }
 
-/** Goes through the subsets of positions `from` …, `worth` being what has been taken already. */
-export function extend(search: Search, from: number, worth: number): void {
+/**
+ * Searches the subsets of the positions from `from` on, the more promising side of each choice first.
+ * @param total the value already taken
+ */
+export function extend(search: Search, from: number, total: number): void {
   const { candidates, resources, room, found } = search;
   const { demand, values } = candidates;
-  if (worth > found.worth) {
-    found.worth = worth;
+  if (total > found.worth) {
+    found.worth = total;
     found.pattern = {
       items: search.items.slice(),
       early: search.early.slice(),
@@ -173,7 +186,7 @@ export function extend(search: Search, from: number, worth: number): void {
   }
   for (let j = from; j < values.length; j++) {
     search.steps += 1;
-    const bound = worth + restBound(candidates, j, room);
+    const bound = total + restBound(candidates, j, room);
     if (bound <= found.worth) return;
     if (search.steps > MAX_STEPS) {
       found.isCut = true;
@@ -181,61 +194,65 @@ export function extend(search: Search, from: number, worth: number): void {
       return;
     }
     if (!mayTake(search, j)) continue;
-    const skipped = worth + restBound(candidates, j + 1, room);
+    const skipped = total + restBound(candidates, j + 1, room);
     take(demand, resources, j, room, -1);
-    const taken = worth + values[j] + restBound(candidates, j + 1, room);
+    const taken = total + values[j] + restBound(candidates, j + 1, room);
     if (taken < skipped) {
       take(demand, resources, j, room, 1);
-      extend(search, j + 1, worth);
+      extend(search, j + 1, total);
       if (taken <= found.worth) return;
       take(demand, resources, j, room, -1);
     }
-    extendWith(search, j, worth);
+    extendWith(search, j, total);
     take(demand, resources, j, room, 1);
     if (taken < skipped) return;
   }
 }
 
 function mayTake({ candidates, resources, usable, blocked, left, room }: Search, j: number): boolean {
-  if (!usable[j] || blocked[j] > 0 || !hasLeft(left, candidates.limits[j])) return false;
+  if (!usable[j] || blocked[j] > 0 || !withinLimits(left, candidates.limits[j])) return false;
   return fits(candidates.demand, resources, j, room);
 }
 
-/** Takes a position whose room has been taken: early, where that is worth more and there is room, and late. */
-function extendWith(search: Search, j: number, worth: number): void {
+/**
+ * Continues with position j, whose capacity is already taken: as an early arrival if that pays and fits, and as a late
+ * one.
+ */
+function extendWith(search: Search, j: number, total: number): void {
   const { candidates, bonus, resources, earlyRoom, blocked, left } = search;
   const { demand, values, members, apart, limits } = candidates;
   const [taken, arrived] = [search.items.length, search.early.length];
   search.items.push(...members[j]);
   for (const other of apart[j]) blocked[other] += 1;
-  countOff(left, limits[j], -1);
+  adjustLimits(left, limits[j], -1);
   if (bonus[j] > 0 && fits(demand, resources, j, earlyRoom)) {
     take(demand, resources, j, earlyRoom, -1);
     search.early.push(...members[j]);
-    extend(search, j + 1, worth + values[j]);
+    extend(search, j + 1, total + values[j]);
     search.early.length = arrived;
     take(demand, resources, j, earlyRoom, 1);
   }
-  extend(search, j + 1, worth + values[j] - bonus[j]);
+  extend(search, j + 1, total + values[j] - bonus[j]);
   for (const other of apart[j]) blocked[other] -= 1;
-  countOff(left, limits[j], 1);
+  adjustLimits(left, limits[j], 1);
   search.items.length = taken;
 }
 
-export function fits(demand: Float64Array, resources: number, item: number, room: Float64Array): boolean {
+export function fits(demand: Float64Array, resources: number, item: number, capacity: Float64Array): boolean {
   for (let k = 0; k < resources; k++) {
     const request = demand[item * resources + k];
-    if (request > 0 && request > room[k]) return false;
+    if (request > 0 && request > capacity[k]) return false;
   }
   return true;
 }
 
+/** Adds sign · (requests of an item) to the capacity. */
 export function take(
   demand: Float64Array,
   resources: number,
   item: number,
-  room: Float64Array,
+  capacity: Float64Array,
   sign: number,
 ): void {
-  for (let k = 0; k < resources; k++) room[k] += sign * demand[item * resources + k];
+  for (let k = 0; k < resources; k++) capacity[k] += sign * demand[item * resources + k];
 }

@@ -1,19 +1,25 @@
+/**
+ * The rule latency on single items, for the strategy `exact`. g and h are locations, and g0 and h0 are those at the
+ * start.
+ */
 import type { Problem } from '../../model/problem.ts';
 
-/** Rule latency between single items, by location. */
 export interface LatencyRules {
-  /** 1 where pinned partners let the mover be, [mover * locations + location]. */
+  /** 1 where the limits with pinned partners allow the mover, [mover * locations + location]. */
   readonly reachable: Uint8Array;
-  /** Pairs of movers that may not be everywhere at once (reach `all`). */
+  /** The pairs of movers that have forbidden pairs of locations, from calls with reach `all`. */
   readonly conflicts: readonly Conflict[];
   readonly hasNearest: boolean;
-  /** Whether every limit of reach `all` holds when items are on these nodes, [item]. */
+  /** Whether no conflict is violated when the items are on these nodes, [item]. */
   pairsHold(node: Int32Array): boolean;
-  /** Whether every limit holds; of reach `nearest`, only items with serves = 1 count as callees, [item]. */
+  /**
+   * Whether no conflict and no `nearest` call is violated. Only items with serves = 1 count as callees of the latter,
+   * [item].
+   */
   holds(node: Int32Array, serves?: Uint8Array): boolean;
 }
 
-/** Movers u and v, and the location pairs they may not be at: bad[g * locations + h] = 1. */
+/** Movers u and v may not be at g and h if bad[g * locations + h] is 1. */
 export interface Conflict {
   readonly u: number;
   readonly v: number;
@@ -27,7 +33,7 @@ interface Items {
   source: Int32Array;
 }
 
-/** Whether a pair of copies may be at (g, h) when it was at (g0, h0) at the start: reach `all`. */
+/** Reach `all`: whether a caller and a callee that started at (g0, h0) may be at (g, h). */
 function pairHolds(problem: Problem, call: number, g0: number, h0: number, g: number, h: number): boolean {
   if (g === g0 && h === h0) return true;
   const delay = problem.delay(g, h);
@@ -38,7 +44,7 @@ export function latencyOf(problem: Problem, items: Items): LatencyRules {
   const { locations, location } = problem;
   const byWorkload: number[][] = Array.from({ length: problem.workloads }, () => []);
   for (let i = 0; i < items.items; i++) byWorkload[items.workload[i]].push(i);
-  const home = items.source.map((n) => location[n]);
+  const startLocation = items.source.map((n) => location[n]);
   const reachable = new Uint8Array(items.movers * locations).fill(1);
   const conflicts: Conflict[] = [];
   const forbid = (i: number, isBad: (g: number) => boolean) => {
@@ -46,20 +52,20 @@ export function latencyOf(problem: Problem, items: Items): LatencyRules {
   };
   const add = (u: number, v: number, bad: Uint8Array) => {
     if (u < items.movers && v < items.movers) conflicts.push({ u, v, bad });
-    else if (u < items.movers) forbid(u, (g) => bad[g * locations + home[v]] === 1);
-    else if (v < items.movers) forbid(v, (h) => bad[home[u] * locations + h] === 1);
+    else if (u < items.movers) forbid(u, (g) => bad[g * locations + startLocation[v]] === 1);
+    else if (v < items.movers) forbid(v, (h) => bad[startLocation[u] * locations + h] === 1);
   };
   for (let call = 0; call < problem.callFrom.length; call++) {
     if (problem.callNearest[call]) continue;
-    const badOf = badPairs(problem, call);
+    const badOf = forbiddenPairs(problem, call);
     for (const u of byWorkload[problem.callFrom[call]]) {
       for (const v of byWorkload[problem.callTo[call]]) {
-        const bad = badOf(home[u], home[v]);
+        const bad = badOf(startLocation[u], startLocation[v]);
         if (bad.includes(1)) add(u, v, bad);
       }
     }
   }
-  const nearest = nearestCalls(problem, byWorkload, home);
+  const nearest = nearestCalls(problem, byWorkload, startLocation);
   const pairsHold = (node: Int32Array) =>
     conflicts.every(({ u, v, bad }) => !bad[location[node[u]] * locations + location[node[v]]]);
   const holds = (node: Int32Array, serves?: Uint8Array) =>
@@ -67,8 +73,8 @@ export function latencyOf(problem: Problem, items: Items): LatencyRules {
   return { reachable, conflicts, hasNearest: nearest.length > 0, pairsHold, holds };
 }
 
-/** The location pairs that a pair of the call may not be at, by where it was at the start. */
-function badPairs(problem: Problem, call: number): (g0: number, h0: number) => Uint8Array {
+/** Returns a call's table of forbidden pairs of locations for each pair of start locations, cached. */
+function forbiddenPairs(problem: Problem, call: number): (g0: number, h0: number) => Uint8Array {
   const { locations } = problem;
   const tables = new Map<number, Uint8Array>();
   return (g0, h0) => {
@@ -85,35 +91,35 @@ function badPairs(problem: Problem, call: number): (g0: number, h0: number) => U
   };
 }
 
-type Where = (item: number) => number;
+type LocationOf = (item: number) => number;
 
-/** Reach `nearest`: one rule per call, told where every item is. */
+/** Reach `nearest`: one test per call, which takes the location of every item. */
 function nearestCalls(
   problem: Problem,
   byWorkload: readonly number[][],
-  home: Int32Array,
-): ((at: Where, serves?: Uint8Array) => boolean)[] {
+  startLocation: Int32Array,
+): ((at: LocationOf, serves?: Uint8Array) => boolean)[] {
   return [...problem.callFrom.keys()]
     .filter((call) => problem.callNearest[call])
     .map((call) => {
       const callees = byWorkload[problem.callTo[call]];
       const callers = byWorkload[problem.callFrom[call]].map((item) => {
         const known = callees
-          .map((callee) => problem.delay(home[item], home[callee]))
+          .map((callee) => problem.delay(startLocation[item], startLocation[callee]))
           .filter((delay) => delay >= 0);
         const limit =
           known.length > 0 ? Math.max(problem.callLimit[call], Math.min(...known)) : problem.callLimit[call];
         return { item, limit, unknown: known.length === 0 };
       });
-      const places = new Set(callees.map((callee) => home[callee]));
-      return (at: Where, serves?: Uint8Array) =>
+      const places = new Set(callees.map((callee) => startLocation[callee]));
+      return (at: LocationOf, serves?: Uint8Array) =>
         callers.every(({ item, limit, unknown }) => {
           const g = at(item);
           return callees.some((callee) => {
             if (serves && !serves[callee]) return false;
             const h = at(callee);
             const delay = problem.delay(g, h);
-            return (delay >= 0 && delay <= limit) || (unknown && g === home[item] && places.has(h));
+            return (delay >= 0 && delay <= limit) || (unknown && g === startLocation[item] && places.has(h));
           });
         });
     });

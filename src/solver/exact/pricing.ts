@@ -1,27 +1,33 @@
+/**
+ * The pricing problem of column generation: the most valuable pattern of each bin, at the values of `duals.ts`.
+ *
+ * A depth-first search first decides which of the bin's own movers, those that start there, stay or leave. For each
+ * choice, `knapsack.ts` fills the remaining capacity with arrivals.
+ */
 import { type Bins, ONE_SLOT, TWO_SLOTS } from './bins.ts';
 import { type Domain, togetherIn } from './domain.ts';
 import type { Values } from './duals.ts';
+import { type Listing, priceListed } from './enumeration.ts';
 import type { Instance } from './instance-types.ts';
 import {
+  type Bundle,
   type Candidates,
   type Counter,
   extend,
   type Found,
-  type Lot,
   MAX_STEPS,
   restBound,
   type Search,
   toCandidates,
   type Width,
 } from './knapsack.ts';
-import { type Listing, priceListed } from './listing.ts';
-import { countOff, hasLeft } from './node-limits.ts';
+import { adjustLimits, withinLimits } from './placement-limits.ts';
 
 /**
- * The most valuable pattern of every open bin.
- * @param listing all patterns there are, where they are few
- * @param floor patterns worth no more are of no use, [bin]
- * @returns per bin; `bound` is never below the worth of any pattern the domain allows
+ * Prices every bin that the branch may use.
+ * @param floor patterns of no higher value are ignored, [bin]
+ * @param listing all feasible patterns, if they are few enough to enumerate
+ * @returns a result per bin, whose `bound` is at least the value of any pattern that the branch allows
  */
 export function priceBins(
   instance: Instance,
@@ -46,6 +52,7 @@ export function priceBins(
   });
 }
 
+/** The knapsack items for all bins of one place, which share their values. */
 function candidatesAt(
   instance: Instance,
   bins: Bins,
@@ -57,26 +64,33 @@ function candidatesAt(
 ): Candidates {
   const { resources, movers, demand } = instance;
   const here = bins.bins.flatMap((bin, b) => (bin.place === place && domain.state[b] !== 'empty' ? [b] : []));
-  const worth = values.arriving[place];
+  const arrivalValue = values.arriving[place];
   const guides = guideResources(instance).map((resource) => ({
     resource,
-    room: Math.max(0, ...here.map((b) => arrivalRoom(bins, b, resource))),
+    room: Math.max(0, ...here.map((b) => arrivalCapacity(bins, b, resource))),
   }));
-  const lots: Lot[] = [];
+  const bundles: Bundle[] = [];
   for (const members of togetherIn(domain)) {
     if (!here.some((b) => domain.allowed[members[0] * bins.bins.length + b])) continue;
     const sum = new Float64Array(resources);
     for (const i of members) for (let k = 0; k < resources; k++) sum[k] += demand[i * resources + k];
-    const value = members.reduce((total, i) => total + worth[i] + values.early[i], 0);
+    const value = members.reduce((total, i) => total + arrivalValue[i] + values.early[i], 0);
     const limits = members.flatMap((i) => instance.nodeLimits.of[i]);
-    lots.push({ members, value, demand: sum, limits });
+    bundles.push({ members, value, demand: sum, limits });
   }
-  const parted = new Set(domain.apart.flatMap(([a, b]) => [a * movers + b, b * movers + a]));
-  const mayMeet = (a: Lot, b: Lot) => !parted.has(a.members[0] * movers + b.members[0]);
-  return toCandidates(lots, resources, guides, cells, parted.size > 0 ? mayMeet : undefined, counter);
+  const conflicts = new Set(domain.apart.flatMap(([a, b]) => [a * movers + b, b * movers + a]));
+  const areCompatible = (a: Bundle, b: Bundle) => !conflicts.has(a.members[0] * movers + b.members[0]);
+  return toCandidates(
+    bundles,
+    resources,
+    guides,
+    cells,
+    conflicts.size > 0 ? areCompatible : undefined,
+    counter,
+  );
 }
 
-/** The one or two resources that are shortest over all. */
+/** The one or two resources with the highest utilization, which bound the knapsack search. */
 function guideResources({ resources, nodes, problem }: Instance): number[] {
   const load = (k: number) => {
     let use = 0;
@@ -87,16 +101,16 @@ function guideResources({ resources, nodes, problem }: Instance): number[] {
     }
     return use / Math.max(1, capacity);
   };
-  const shortest = Array.from({ length: resources }, (_, k) => k).sort((a, b) => load(b) - load(a) || a - b);
-  return shortest.slice(0, 2);
+  const scarcest = Array.from({ length: resources }, (_, k) => k).sort((a, b) => load(b) - load(a) || a - b);
+  return scarcest.slice(0, 2);
 }
 
-function arrivalRoom({ bins, kind }: Bins, b: number, resource: number): number {
+function arrivalCapacity({ bins, kind }: Bins, b: number, resource: number): number {
   const { slotRoom, base } = bins[b];
   return kind === ONE_SLOT && slotRoom[resource] >= 0 ? slotRoom[resource] : base[resource];
 }
 
-/** Counted steps of one candidate tried, and of getting one mover ready for a search. */
+/** Counted steps for trying one candidate, and for preparing one mover. */
 const STEPS_PER_TRY = 25;
 const STEPS_PER_MOVER = 60;
 
@@ -125,7 +139,7 @@ function priceBin(
     bonus: Float64Array.from(candidates.members, (members) =>
       members.reduce((sum, i) => sum + values.early[i], 0),
     ),
-    room: Float64Array.from(bin.base, (_, k) => arrivalRoom(bins, b, k)),
+    room: Float64Array.from(bin.base, (_, k) => arrivalCapacity(bins, b, k)),
     earlyRoom: Float64Array.from(bin.slotRoom, (room) => (room < 0 ? Infinity : room)),
     found: { bound: 0, worth: Math.max(0, floor), pattern: undefined, isCut: false },
     items: [],
@@ -134,75 +148,97 @@ function priceBin(
     steps: 0,
   };
   const stayers = bin.own
-    .map((item): Own => {
-      const worth = domain.allowed[item * count + b] ? values.arriving[bin.place][item] + values.staying : 0;
+    .map((item): OwnMover => {
+      const stayValue = domain.allowed[item * count + b]
+        ? values.arriving[bin.place][item] + values.staying
+        : 0;
       const limits = instance.nodeLimits.of[item];
-      const gives = givesWay(search, limits, worth);
-      return { item, worth: Math.max(0, worth), early: -values.early[item], limits, gives };
+      const mayYield = mayYieldLimit(search, limits, stayValue);
+      return { item, stayValue: Math.max(0, stayValue), early: -values.early[item], limits, mayYield };
     })
-    .filter(({ worth }) => worth > 0 || bins.kind === TWO_SLOTS)
-    .sort((x, y) => y.worth - x.worth || x.item - y.item);
+    .filter(({ stayValue }) => stayValue > 0 || bins.kind === TWO_SLOTS)
+    .sort((x, y) => y.stayValue - x.stayValue || x.item - y.item);
   const { givesFirst, release } = instance;
   const isKept = (item: number) => !givesFirst.subarray(item * resources, (item + 1) * resources).includes(1);
-  // Where every resource counts old copies too, staying takes no room from arrivals.
-  const free = bins.kind === ONE_SLOT && bin.own.every(isKept);
-  const late = bins.kind === TWO_SLOTS && !bin.own.every(isKept);
-  chooseOwn({ search, bins, resources, stayers, free, late, release, givesFirst }, 0, 0, suffixSums(stayers));
+  // With one slot and only transient resources, leaving frees nothing for arrivals, so staying is free.
+  const isStayingFree = bins.kind === ONE_SLOT && bin.own.every(isKept);
+  const mayLeaveLate = bins.kind === TWO_SLOTS && !bin.own.every(isKept);
+  chooseOwn(
+    { search, bins, resources, stayers, isStayingFree, mayLeaveLate, release, givesFirst },
+    0,
+    0,
+    suffixSums(stayers),
+  );
   counter.steps += search.steps * STEPS_PER_TRY + movers * STEPS_PER_MOVER;
   search.found.bound = Math.max(search.found.bound, search.found.worth);
   return search.found;
 }
 
-/** A mover that is in the bin at the start: worth of staying (0: it may not), and of leaving early. */
-interface Own {
+/** A mover that starts in the bin, with the value of staying (0 if it may not) and of leaving in the first slot. */
+interface OwnMover {
   item: number;
-  worth: number;
+  stayValue: number;
   early: number;
-  /** Limits of the node that count it. */
+  /** The node limits that count it. */
   limits: readonly number[];
-  /** Whether it may leave for one of these, though it takes no room. */
-  gives: boolean;
+  /** Whether it may have to leave, so that an arrival can use one of those limits. */
+  mayYield: boolean;
 }
 
-interface Choice {
+/** The state of the search over a bin's own movers. */
+interface OwnSearch {
   search: Search;
   bins: Bins;
   resources: number;
-  stayers: readonly Own[];
-  free: boolean;
-  late: boolean;
+  stayers: readonly OwnMover[];
+  isStayingFree: boolean;
+  mayLeaveLate: boolean;
   release: Float64Array;
   givesFirst: Uint8Array;
 }
 
-function suffixSums(stayers: readonly Own[]): Float64Array {
+function suffixSums(stayers: readonly OwnMover[]): Float64Array {
   const suffix = new Float64Array(stayers.length + 1);
-  for (let s = stayers.length - 1; s >= 0; s--) suffix[s] = suffix[s + 1] + stayers[s].worth;
+  for (let s = stayers.length - 1; s >= 0; s--) suffix[s] = suffix[s + 1] + stayers[s].stayValue;
   return suffix;
 }
 
-function occupy({ search, release, resources }: Choice, item: number, counts: (at: number) => boolean): void {
+function occupy(
+  { search, release, resources }: OwnSearch,
+  item: number,
+  counts: (at: number) => boolean,
+): void {
   const { room } = search;
   for (let k = 0; k < resources; k++) {
     const at = item * resources + k;
-    // What is overcommitted stays so: it takes no room from arrivals that there was not.
+    // Stayers may overcommit a node. That only leaves no capacity for arrivals.
     if (counts(at)) room[k] = Math.max(0, room[k] - release[at]);
   }
 }
 
-/** Whether a mover that takes no room may leave for another that a limit counts, too: of one limit only where that is worth more. */
-function givesWay({ candidates, usable }: Search, limits: readonly number[], worth: number): boolean {
+/**
+ * Whether a mover shares a node limit with a candidate that could replace it. With a single limit, only a more
+ * valuable one can.
+ */
+function mayYieldLimit(
+  { candidates, usable }: Search,
+  limits: readonly number[],
+  stayValue: number,
+): boolean {
   if (limits.length === 0) return false;
   return candidates.limits.some(
     (others, j) =>
       usable[j] &&
-      (candidates.values[j] > worth || limits.length > 1) &&
+      (candidates.values[j] > stayValue || limits.length > 1) &&
       limits.some((l) => others.includes(l)),
   );
 }
 
-/** Who of the own movers stays, leaves early, or leaves last; then the arrivals. */
-function chooseOwn(choice: Choice, s: number, value: number, suffix: Float64Array): void {
+/**
+ * Decides for own mover `s` and the later ones whether they stay, leave early or leave late; then searches the
+ * arrivals.
+ */
+function chooseOwn(choice: OwnSearch, s: number, value: number, suffix: Float64Array): void {
   const { search, bins, stayers, givesFirst } = choice;
   if (s === stayers.length) {
     extend(search, 0, value);
@@ -216,18 +252,18 @@ function chooseOwn(choice: Choice, s: number, value: number, suffix: Float64Arra
     search.found.bound = Math.max(search.found.bound, bound);
     return;
   }
-  const { item, worth, early, limits, gives } = stayers[s];
+  const { item, stayValue, early, limits, mayYield } = stayers[s];
   const room = search.room.slice();
-  const stays = worth > 0 && hasLeft(search.left, limits);
+  const stays = stayValue > 0 && withinLimits(search.left, limits);
   if (stays) {
     search.items.push(item);
-    countOff(search.left, limits, -1);
+    adjustLimits(search.left, limits, -1);
     occupy(choice, item, (at) => bins.kind !== ONE_SLOT || givesFirst[at] === 1);
-    chooseOwn(choice, s + 1, value + worth, suffix);
+    chooseOwn(choice, s + 1, value + stayValue, suffix);
     search.room.set(room);
-    countOff(search.left, limits, 1);
+    adjustLimits(search.left, limits, 1);
     search.items.pop();
-    if (choice.free && !gives) return;
+    if (choice.isStayingFree && !mayYield) return;
   }
   if (bins.kind !== TWO_SLOTS) {
     chooseOwn(choice, s + 1, value, suffix);
@@ -236,7 +272,7 @@ function chooseOwn(choice: Choice, s: number, value: number, suffix: Float64Arra
   search.leaving.push(item);
   chooseOwn(choice, s + 1, value + early, suffix);
   search.leaving.pop();
-  if (stays && !choice.late && !gives) return;
+  if (stays && !choice.mayLeaveLate && !mayYield) return;
   occupy(choice, item, (at) => givesFirst[at] === 0);
   chooseOwn(choice, s + 1, value, suffix);
   search.room.set(room);

@@ -1,14 +1,16 @@
 /**
- * A primal simplex for column generation: minimise c·x with rows of 0/1 or small integer coefficients, x ≥ 0. Rows are
- * Σ ≥ right side (an artificial of cost `penalty` makes up what is missing) or Σ ≤ right side. Floating point decides
- * which duals come out, never what is proved from them: see `bound.ts`.
+ * A revised primal simplex for column generation, with an explicit basis inverse. It minimizes c·x over x ≥ 0, with
+ * small integer coefficients. A ≥ row has an artificial variable of cost `penalty`, so the start is always feasible.
+ *
+ * Rounding errors affect only the quality of the duals, never the validity of a bound (`duals.ts`).
  */
+
 export interface Row {
   readonly sense: '>=' | '<=';
   readonly right: number;
 }
 
-/** A column's rows: r for a coefficient of 1, ~r for −1, repeated where it is greater. */
+/** A sparse column. `rows` holds r for a coefficient of 1 in row r and ~r for −1, repeated for larger coefficients. */
 export interface Column {
   readonly cost: number;
   readonly rows: Int32Array;
@@ -25,21 +27,21 @@ export interface Simplex {
   readonly isBasic: Uint8Array;
   readonly value: Float64Array;
   readonly dual: Float64Array;
-  /** Multiplications so far, and how many pivots. */
+  /** Multiplications and pivots so far. */
   flops: number;
   pivots: number;
 }
 
 const COST_TOLERANCE = 1e-7;
 const PIVOT_TOLERANCE = 1e-7;
-/** Entries below this are rounding. */
+/** Entries below this count as zero. */
 const ZERO = 1e-12;
-/** Right sides are moved apart by about this, which keeps degenerate steps from cycling. */
+/** Right sides are perturbed by about this much, which keeps degenerate pivots from cycling. */
 const PERTURBATION = 1e-6;
 const MAX_COLUMNS = 1 << 16;
 
-/** A fixed scatter of 0..1 over row numbers. */
-function scatter(row: number): number {
+/** A deterministic hash of a row number into 0..1. */
+function hashRow(row: number): number {
   return ((Math.imul(row + 1, 0x9e3779b1) >>> 8) & 0xffff) / 0xffff;
 }
 
@@ -51,7 +53,7 @@ export function startSimplex(rows: readonly Row[], penalty: number): Simplex {
   const dual = new Float64Array(m);
   for (const [r, { sense, right }] of rows.entries()) {
     inverse[r * m + r] = 1;
-    const shift = PERTURBATION * (0.5 + scatter(r));
+    const shift = PERTURBATION * (0.5 + hashRow(r));
     value[r] = sense === '>=' ? Math.max(0, right - shift) : right + shift;
     basis[r] = sense === '>=' ? -1 - m - r : -1 - r;
     dual[r] = sense === '>=' ? penalty : 0;
@@ -74,9 +76,9 @@ export function addColumn(simplex: Simplex, column: Column): number {
   return simplex.columns.push(column) - 1;
 }
 
-/** Cost of a column less what its rows' duals pay for it. */
+/** The cost of a column less the duals of its rows. */
 export function reducedCost({ dual }: Simplex, column: Column): number {
-  return rateOf(column, dual);
+  return reducedCostAt(column, dual);
 }
 
 export function objective(simplex: Simplex): number {
@@ -91,63 +93,63 @@ function costOf({ rows, columns, penalty }: Simplex, variable: number): number {
   return variable < -rows.length ? penalty : 0;
 }
 
-/** Columns that are looked at again after every pivot; all are looked at when none of these improves. */
+/** Partial pricing: only this many columns are checked after a pivot, and all of them once none of these improves. */
 const SHORT_LIST = 40;
 
-/** Pivots until no known column improves, or the limit. */
+/** Pivots until no known column improves, or `maxPivots` is reached. */
 export function optimise(simplex: Simplex, maxPivots: number): void {
   const tolerance = COST_TOLERANCE * Math.max(1, simplex.penalty * 1e-3);
   let list: number[] = [];
   for (let pivot = 0; pivot < maxPivots; pivot++) {
-    let entering = steepest(simplex, list, tolerance);
+    let entering = chooseEntering(simplex, list, tolerance);
     if (entering === undefined) {
       list = shortList(simplex, tolerance);
-      entering = steepest(simplex, list, tolerance);
+      entering = chooseEntering(simplex, list, tolerance);
     }
-    if (entering === undefined || !enter(simplex, entering)) return;
+    if (entering === undefined || !pivotIn(simplex, entering)) return;
   }
 }
 
 interface Entering {
   variable: number;
-  rate: number;
+  reduced: number;
 }
 
 /** The columns with the lowest reduced costs, all below 0. */
 function shortList(simplex: Simplex, tolerance: number): number[] {
   const { columns, dual, isBasic } = simplex;
-  const improving: { c: number; rate: number }[] = [];
+  const improving: { c: number; reduced: number }[] = [];
   for (let c = 0; c < columns.length; c++) {
     if (isBasic[c]) continue;
-    const rate = rateOf(columns[c], dual);
+    const reduced = reducedCostAt(columns[c], dual);
     simplex.flops += columns[c].rows.length + 2;
-    if (rate < -tolerance) improving.push({ c, rate });
+    if (reduced < -tolerance) improving.push({ c, reduced });
   }
   return improving
-    .sort((a, b) => a.rate - b.rate || a.c - b.c)
+    .sort((a, b) => a.reduced - b.reduced || a.c - b.c)
     .slice(0, SHORT_LIST)
     .map(({ c }) => c);
 }
 
-/** The lowest reduced cost below 0 among the listed columns and all slacks. */
-function steepest(simplex: Simplex, list: readonly number[], tolerance: number): Entering | undefined {
+/** The variable with the most negative reduced cost (Dantzig's rule), among the listed columns, slacks and artificials. */
+function chooseEntering(simplex: Simplex, list: readonly number[], tolerance: number): Entering | undefined {
   const { columns, rows, dual, isBasic, penalty } = simplex;
   let best = -tolerance;
   let variable: number | undefined;
   for (const c of list) {
     if (isBasic[c]) continue;
-    const rate = rateOf(columns[c], dual);
+    const reduced = reducedCostAt(columns[c], dual);
     simplex.flops += columns[c].rows.length;
-    if (rate < best) {
-      best = rate;
+    if (reduced < best) {
+      best = reduced;
       variable = c;
     }
   }
   for (let r = 0; r < rows.length; r++) {
     const covers = rows[r].sense === '>=';
-    const rate = covers ? dual[r] : -dual[r];
-    if (rate < best) {
-      best = rate;
+    const reduced = covers ? dual[r] : -dual[r];
+    if (reduced < best) {
+      best = reduced;
       variable = -1 - r;
     }
     if (covers && penalty - dual[r] < best) {
@@ -156,16 +158,16 @@ function steepest(simplex: Simplex, list: readonly number[], tolerance: number):
     }
   }
   simplex.flops += rows.length;
-  return variable === undefined ? undefined : { variable, rate: best };
+  return variable === undefined ? undefined : { variable, reduced: best };
 }
 
-function rateOf({ cost, rows }: Column, dual: Float64Array): number {
-  let rate = cost;
+function reducedCostAt({ cost, rows }: Column, dual: Float64Array): number {
+  let reduced = cost;
   for (let at = 0; at < rows.length; at++) {
     const r = rows[at];
-    rate -= r >= 0 ? dual[r] : -dual[~r];
+    reduced -= r >= 0 ? dual[r] : -dual[~r];
   }
-  return rate;
+  return reduced;
 }
 
 /** B⁻¹ times the column of a variable. */
@@ -182,7 +184,11 @@ function direction({ columns, rows, inverse }: Simplex, variable: number): Float
   return out;
 }
 
-function enter(simplex: Simplex, { variable, rate }: Entering): boolean {
+/**
+ * Pivots a variable into the basis.
+ * @returns false if the ratio test finds no leaving variable
+ */
+function pivotIn(simplex: Simplex, { variable, reduced }: Entering): boolean {
   const { inverse, basis, value, dual, isBasic, rows } = simplex;
   const m = rows.length;
   const step = direction(simplex, variable);
@@ -196,7 +202,7 @@ function enter(simplex: Simplex, { variable, rate }: Entering): boolean {
       leaving = i;
     }
   }
-  // Unbounded is impossible (costs are ≥ 0): rounding has spoilt the basis.
+  // Costs are not negative, so the program cannot be unbounded. Rounding errors have spoilt the basis.
   if (leaving < 0) return false;
   for (let i = 0; i < m; i++) value[i] -= ratio * step[i];
   value[leaving] = ratio;
@@ -212,19 +218,19 @@ function enter(simplex: Simplex, { variable, rate }: Entering): boolean {
     if (scaled === 0) continue;
     for (let t = 0; t < count; t++) inverse[at + rowsTouched[t]] -= scaled * factors[t];
     inverse[at + leaving] = scaled;
-    dual[r] += rate * scaled;
+    dual[r] += reduced * scaled;
     simplex.flops += count;
   }
   if (basis[leaving] >= 0) isBasic[basis[leaving]] = 0;
   basis[leaving] = variable;
   if (variable >= 0) isBasic[variable] = 1;
   simplex.pivots += 1;
-  // Lists that are made anew with every pivot, and what goes through all rows.
+  // The overhead of a pivot: its temporary lists and its passes over all rows.
   simplex.flops += 50 * m;
   return true;
 }
 
-/** Values of the basic columns above a trifle, and the sum of what artificials make up. */
+/** The basic columns with a non-negligible value, and the total value of the artificials. */
 export function basicColumns({ basis, value, rows }: Simplex): {
   columns: [column: number, value: number][];
   missing: number;

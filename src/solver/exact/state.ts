@@ -1,16 +1,20 @@
-import type { Pattern } from './layout.ts';
-import { addPattern, type Pool } from './relax.ts';
+/** The checkpoint of the strategy `exact`, stored as JSON. Fields without a comment are those of `Tree`. */
+
+import { addPattern, type Pool } from './column-generation.ts';
+import type { Pattern } from './master-problem.ts';
 import type { Branch, Tree } from './tree-types.ts';
 
-/** All that a later step needs, as plain JSON. */
 export interface Saved {
+  /** Whether the first plan has been computed. */
   started: boolean;
+  /** Whether the tree is searched at all (`supports`). */
   searches: boolean;
+  /** The incumbent, in the flat form of `Schedule`. */
   schedule: number[];
-  /** Patterns of each kind of plan, in the order in which they were found: [bin, items, early, …items, …early, …leaving]. */
+  /** The column pool of each kind, in order. A pattern is [bin, item count, early count, …items, …early, …leaving]. */
   patterns: number[][][];
   open: Branch[];
-  /** −1: none. */
+  /** `Tree.given`, with −1 for Infinity. */
   given: number;
   apart: readonly Branch[];
   nextId: number;
@@ -18,14 +22,14 @@ export interface Saved {
   latencyBinds: boolean;
   /** Counted steps so far. */
   steps: number;
-  /** No plan has a lower weighted value, says the search that goes first. */
+  /** A lower bound on the weighted value, from the caller or from the search for the first plan. */
   floor: number;
-  /** Where moves and slots weigh nothing: the bound of the search that is over, once fewer of them are looked for. */
+  /** Set during the second search, which breaks ties by moves and slots when α is 0. */
   settled?: Settled;
 }
 
 export interface Settled {
-  /** No plan has a lower weighted value. */
+  /** The final bound of the first search. */
   bound: number;
   /** Counted steps at which to stop. */
   until: number;
@@ -35,7 +39,7 @@ export function encode(saved: Saved): Uint8Array {
   return new TextEncoder().encode(JSON.stringify(saved));
 }
 
-/** Only ever given what `encode` made. */
+/** Does not validate, because the bytes always come from `encode`. */
 export function decode(state: Uint8Array): Saved {
   return JSON.parse(new TextDecoder().decode(state)) as Saved;
 }

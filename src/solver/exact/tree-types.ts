@@ -1,34 +1,37 @@
 import type { Bins, Kind } from './bins.ts';
+import type { Pool } from './column-generation.ts';
 import type { Decision } from './domain.ts';
 import type { Incumbent } from './incumbent.ts';
 import type { Instance } from './instance-types.ts';
-import type { Pool } from './relax.ts';
 
-/** A part of the plans that is still to be looked at. */
+/** An open node of the branch-and-bound tree: the plans that satisfy its decisions. */
 export interface Branch {
+  /** How its relaxation models slots (`bins.ts`). */
   readonly kind: Kind;
-  /** Fewest slots of its plans; exactly as many unless the kind is ANY_SLOTS. */
+  /** The slots of its plans: exactly this many for ONE_SLOT and TWO_SLOTS, and at least this many otherwise. */
   readonly slots: number;
   readonly decisions: readonly Decision[];
-  /** No plan in it has a lower weighted value. */
+  /** A lower bound on the weighted value of its plans. */
   readonly bound: number;
   readonly id: number;
-  /** Patterns to start its relaxation from, as places in the pool of its kind. */
+  /** The patterns that warm-start its relaxation, as indices into the pool of its kind. */
   readonly start: readonly number[];
 }
 
+/** The state of the branch-and-bound search. */
 export interface Tree {
   readonly instance: Instance;
+  /** The bins and the column pool of each kind, [kind]. */
   readonly kinds: readonly Bins[];
   readonly pools: readonly Pool[];
   open: Branch[];
-  /** Lowest bound of the branches that were given up without an answer; Infinity when there is none. */
+  /** The lowest bound of the branches that were abandoned unresolved; Infinity if there are none. */
   given: number;
-  /** Roots whose plans are looked at node by node: so are those of all branches inside them. */
+  /** The roots of kind EACH_NODE. They replace the branches that they contain. */
   apart: readonly Branch[];
   nextId: number;
   visited: number;
   best: Incumbent;
-  /** Whether a placement was refused or took longer because latency holds before the end, too. */
+  /** Whether latency limits during the plan made some placement unreachable or longer. */
   latencyBinds: boolean;
 }

@@ -1,23 +1,29 @@
-import { isApart, mayTakeApart, takeApart } from './apart.ts';
+/**
+ * Best-first branch and bound for the strategy `exact`. A visit bounds a branch by column generation, then prunes it,
+ * splits it, or offers its integral solution as a plan. Bins, patterns and the kinds of slot model are defined in
+ * `bins.ts`.
+ */
+
+import { hasSideRules } from '../../model/problem/side-rules.ts';
 import { ANY_SLOTS, type Bins, EACH_NODE, ONE_SLOT, TWO_SLOTS, toBins } from './bins.ts';
 import { branchOff, branchOn, sharesOf } from './branch.ts';
+import { addPattern, type Pool, solveRelaxation } from './column-generation.ts';
 import { dive } from './dive.ts';
-import { toDomain } from './domain.ts';
+import { type Decision, toDomain } from './domain.ts';
 import { offer } from './incumbent.ts';
 import type { Instance, Weights } from './instance-types.ts';
 import type { Counter } from './knapsack.ts';
-import { placementOf } from './place.ts';
-import { addPattern, type Pool, relax } from './relax.ts';
+import { placementOf } from './placement.ts';
 import type { Branch, Tree } from './tree-types.ts';
 
 export const KINDS = [ONE_SLOT, TWO_SLOTS, ANY_SLOTS, EACH_NODE] as const;
 
-/** A dive for better plans after the first branch of a kind and then after every so many. */
+/** A diving heuristic runs at each root, and then once in this many visits. */
 const DIVE_EVERY = 16;
 
 /**
- * All plans that move something: those of one slot, and those of more. Where neither moves nor slots cost anything,
- * plans of one slot are not looked at apart: what holds for any number of them holds for one.
+ * The roots cover all plans that move something: those of one slot, and those of more. If moves and slots cost
+ * nothing, the second root's bound also holds for one slot, so the first is left out.
  */
 export function rootBranches(most: number, { move, slot }: Weights): Branch[] {
   const roots: Branch[] = [
@@ -32,16 +38,16 @@ export function toKinds(instance: Instance): Bins[] {
   return KINDS.map((kind) => toBins(instance, kind));
 }
 
-/** Everything stays, as patterns: a start for every relaxation. */
+/** Adds the patterns of the current placement, so that every relaxation has columns to start from. */
 export function seedPool(pool: Pool, bins: Bins): void {
   for (const [b, { own }] of bins.bins.entries())
     if (own.length > 0) addPattern(pool, b, { items: own, early: [], leaving: [] });
 }
 
-/** Looks at the most promising branch. One iteration. */
+/** Processes the open branch with the lowest bound. This is one iteration. */
 export function visit(tree: Tree, counter: Counter): void {
   const branch = takeBranch(tree);
-  if (!branch || isApart(tree, branch)) return;
+  if (!branch || isDisaggregated(tree, branch)) return;
   tree.visited += 1;
   const { instance } = tree;
   const bins = tree.kinds[branch.kind];
@@ -50,34 +56,43 @@ export function visit(tree: Tree, counter: Counter): void {
   counter.steps += 100 * instance.movers * bins.bins.length;
   const domain = toDomain(instance, bins, branch.decisions);
   if (!domain) return;
-  const relaxed = relax(instance, bins, domain, pool, tree.best.value - slots, counter, branch.start);
+  const relaxed = solveRelaxation(
+    instance,
+    bins,
+    domain,
+    pool,
+    tree.best.value - slots,
+    counter,
+    branch.start,
+  );
   const bound = Math.max(branch.bound, relaxed.bound + slots);
   if (bound >= tree.best.value) return;
   const shares = sharesOf(instance, bins, relaxed);
-  let settled = false;
-  const halves =
+  let isResolved = false;
+  const fractional =
     relaxed.patterns.length === 0 ? undefined : branchOn(instance, bins, domain, shares, relaxed);
-  if (!halves) {
+  if (!fractional) {
     const target = placementOf(instance, bins, relaxed);
-    if (target) settled = offer(tree, target, counter);
+    if (target) isResolved = offer(tree, target, counter);
     if (bound >= tree.best.value) return;
   } else if (branch.decisions.length === 0 || tree.visited % DIVE_EVERY === 0) {
     dive(tree, branch, relaxed.basis, counter);
   }
-  if (!halves && isSplit(tree, branch)) {
-    split(tree, branch, bound);
+  if (!fractional && shouldSplitBySlots(tree, branch)) {
+    splitBySlots(tree, branch, bound);
     return;
   }
-  const parts = halves ?? branchOff(instance, bins, domain, shares);
-  if (!parts) {
-    // Every mover is where it is: the placement was the only one left, and `offer` has had it.
-    if (!settled || !isSingle(instance, bins, domain.allowed)) giveUp(tree, branch, bound);
+  const children = fractional ?? branchOff(instance, bins, domain, shares);
+  if (!children) {
+    // No mover is left to branch on. The branch is resolved if `offer` had its only placement and scheduled it
+    // optimally.
+    if (!isResolved || !hasOnePlacement(instance, bins, domain.allowed)) abandon(tree, branch, bound);
     return;
   }
-  for (const part of parts) {
+  for (const child of children) {
     tree.open.push({
       ...branch,
-      decisions: [...branch.decisions, ...part],
+      decisions: [...branch.decisions, ...child],
       bound,
       id: tree.nextId++,
       start: relaxed.basis,
@@ -85,35 +100,38 @@ export function visit(tree: Tree, counter: Counter): void {
   }
 }
 
-/** Leaves a branch without an answer, or to a search that tells its nodes apart. */
-function giveUp(tree: Tree, branch: Branch, bound: number): void {
-  if (mayTakeApart(tree, branch)) takeApart(tree, branch, bound);
+/** Hands an unresolved branch to a search that tells equal nodes apart, or else keeps its bound as a gap. */
+function abandon(tree: Tree, branch: Branch, bound: number): void {
+  if (mayDisaggregate(tree, branch)) disaggregate(tree, branch, bound);
   else tree.given = Math.min(tree.given, bound);
 }
 
-/** Whether plans of two slots are looked at apart from longer ones, now that a whole placement needs more than two. */
-function isSplit({ instance }: Tree, { kind, slots }: Branch): boolean {
+/** Whether to split a branch with an integral but unresolved solution into plans of two slots and longer ones. */
+function shouldSplitBySlots({ instance }: Tree, { kind, slots }: Branch): boolean {
   return kind === ANY_SLOTS && slots === 2 && (instance.weights.slot > 0 || instance.problem.maxSlots === 2);
 }
 
-function split(tree: Tree, branch: Branch, bound: number): void {
+function splitBySlots(tree: Tree, branch: Branch, bound: number): void {
   const { weights, problem } = tree.instance;
   tree.open.push({ ...branch, kind: TWO_SLOTS, bound, id: tree.nextId++, start: [] });
   if (problem.maxSlots <= 2) return;
   tree.open.push({ ...branch, slots: 3, bound: bound + weights.slot, id: tree.nextId++ });
 }
 
-/** Whether each mover has one bin left, of one node. */
-function isSingle({ movers }: Instance, { bins }: Bins, allowed: Uint8Array): boolean {
+/** Whether every mover has only one node left. */
+function hasOnePlacement({ movers }: Instance, { bins }: Bins, allowed: Uint8Array): boolean {
   for (let i = 0; i < movers; i++) {
-    let places = 0;
-    for (let b = 0; b < bins.length; b++) places += allowed[i * bins.length + b] * bins[b].nodes.length;
-    if (places > 1) return false;
+    let nodesLeft = 0;
+    for (let b = 0; b < bins.length; b++) nodesLeft += allowed[i * bins.length + b] * bins[b].nodes.length;
+    if (nodesLeft > 1) return false;
   }
   return true;
 }
 
-/** Lowest bound first, then most decided, then oldest. Branches that can't hold anything better are dropped. */
+/**
+ * Removes and returns the branch with the lowest bound, then the deepest, then the oldest. Prunes by the incumbent
+ * first.
+ */
 function takeBranch(tree: Tree): Branch | undefined {
   tree.open = tree.open.filter(({ bound }) => bound < tree.best.value);
   let first: Branch | undefined;
@@ -130,10 +148,55 @@ function takeBranch(tree: Tree): Branch | undefined {
   return first;
 }
 
-/** No plan at all has a lower weighted value. */
+/** A lower bound on the weighted value of every plan. */
 export function lowerBound(tree: Tree): number {
   return tree.open.reduce(
     (least, { bound }) => Math.min(least, bound),
     Math.min(tree.given, tree.best.value),
+  );
+}
+
+/** The largest movers × nodes for which equal nodes are told apart. */
+const MAX_DISAGGREGATED_CELLS = 6000;
+
+/**
+ * Whether a branch merges equal nodes into bins although side rules may distinguish them, and is small enough to undo
+ * that.
+ */
+export function mayDisaggregate({ instance }: Tree, { kind }: Branch): boolean {
+  return (
+    kind !== EACH_NODE &&
+    hasSideRules(instance.problem) &&
+    instance.movers * instance.nodes <= MAX_DISAGGREGATED_CELLS
+  );
+}
+
+/** Opens a new root with one bin per node, for all plans of at least this branch's slots and at its bound. */
+export function disaggregate(
+  tree: Tree,
+  { slots, decisions, start: _, ...branch }: Branch,
+  bound: number,
+): void {
+  const { stayPrice } = tree.instance.problem;
+  // Under `stayPrice` the first decision forbids one mover to stay (`leavingRoots`). It is kept, with the mover's
+  // node as the bin.
+  const first = stayPrice
+    ? decisions.slice(0, 1).map(([kind, i]): Decision => [kind, i, tree.instance.source[i]])
+    : [];
+  const id = tree.nextId++;
+  const root: Branch = { ...branch, kind: EACH_NODE, slots, decisions: first, bound, id, start: [] };
+  tree.open.push(root);
+  tree.apart = [...tree.apart, root];
+}
+
+/** Whether a root with one bin per node already contains the branch. */
+export function isDisaggregated(
+  { apart, instance }: Tree,
+  { kind, slots, decisions, bound }: Branch,
+): boolean {
+  if (kind === EACH_NODE) return false;
+  const leaver = instance.problem.stayPrice ? decisions[0][1] : -1;
+  return apart.some(
+    (root) => root.slots <= slots && root.bound <= bound && (root.decisions[0]?.[1] ?? -1) === leaver,
   );
 }

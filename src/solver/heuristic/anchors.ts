@@ -1,13 +1,13 @@
 import type { Problem } from '../../model/problem.ts';
 
 /**
- * Under `copies` a caller with reach `nearest` needs a callee that does not move in the slot. This holds one replica
- * of every such callee back in every location, in every slot.
+ * Under `latencyIn: copies`, a caller with reach `nearest` needs a callee that does not move in the slot. This keeps
+ * one replica of each such callee in place per location, as an anchor. An instance covers one slot.
  */
 export class Anchors {
   readonly #problem: Problem;
   readonly #needed: Uint8Array;
-  /** Replicas that have not moved in this slot, by workload and location; made when first asked for. */
+  /** Replicas that have not moved in this slot, by workload and location. Filled on demand. */
   readonly #unmoved = new Map<number, number>();
 
   constructor(problem: Problem) {
@@ -38,7 +38,7 @@ export class Anchors {
     return groupWorkload[group] * locations + location[groupNode[group]];
   }
 
-  /** The same in every slot: such replicas never leave their location. */
+  /** The count is the same in every slot, because the heuristic keeps such replicas in their location. */
   #replicasInLocationOf(group: number): number {
     const { groupWorkload, groupNode, groupCount, groupStart, location } = this.#problem;
     const workload = groupWorkload[group];

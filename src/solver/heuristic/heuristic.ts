@@ -1,3 +1,11 @@
+/**
+ * The strategy `heuristic`: the paper's greedy Algorithm 1, extended to several resources, a price per node and groups
+ * of interchangeable replicas.
+ *
+ * An iteration fills one slot (`slot.ts`). Slots are added while they lower the price, and for a few more if budgets
+ * spread the emptying of a node over several. The result is the prefix of slots with the best objective, which may be
+ * empty.
+ */
 import { hasSlotBudgets } from '../../model/problem/side-rules.ts';
 import { hasLatencyLimits, type Problem, SCHEDULE_ROW, type Schedule } from '../../model/problem.ts';
 import { better, evaluate, isProved, levelsOf, trivialBounds } from '../levels.ts';
@@ -8,12 +16,6 @@ import type { StepResult, Strategy } from '../strategy.ts';
 import { fillSlot } from './slot.ts';
 import { type Sources, sourcesOf } from './sources.ts';
 
-/**
- * The paper's Algorithm 1, for several resources, a price per node and groups of interchangeable replicas
- * (`docs/design/solver.md`). An iteration is one slot. Slots go on while they lower the price, and some further where
- * budgets let only a part of a node leave in each; of all prefixes, none included, the one with the least objective is
- * the answer.
- */
 export const heuristic: Strategy = {
   name: 'heuristic',
   summary:
@@ -22,18 +24,18 @@ export const heuristic: Strategy = {
   step: (problem, state, work) => Promise.resolve(step(problem, decode(state), work)),
 };
 
-/** The heuristic's answer in one go. */
+/** Runs the heuristic to its end. */
 export function heuristicSchedule(problem: Problem): Schedule {
   return step(problem, decode(heuristic.start(problem)), Number.POSITIVE_INFINITY).best;
 }
 
 interface State {
   done: boolean;
-  /** Slots of the best prefix. */
+  /** The number of slots in the best prefix. */
   best: number;
   /** Slots since the last that lowered the price. */
   idle: number;
-  /** Every slot so far. */
+  /** The rows of all slots so far. */
   rows: Schedule;
 }
 
@@ -54,24 +56,27 @@ function step(problem: Problem, before: State, work: number): StepResult {
     bounds,
     done: state.done,
     proved,
-    binding: proved ? [] : bindingOf(problem),
+    binding: proved ? [] : bindingOptions(problem),
     work: spent,
   };
 }
 
-/** Adds one slot, or ends. Returns the work spent. */
+/**
+ * Adds one slot, or ends the run.
+ * @returns the work spent
+ */
 function nextSlot(problem: Problem, sources: Sources, progress: Progress, state: State): number {
   const slots = slotsOf(state.rows);
   if (slots === problem.maxSlots) {
     state.done = true;
     return 1;
   }
-  const sides = sideCountsOf(problem, rowsOf(state.rows));
-  const { rows, evaluations } = fillSlot(problem, sources, progress, sides, slots + 1);
+  const sideRules = sideCountsOf(problem, rowsOf(state.rows));
+  const { rows, evaluations } = fillSlot(problem, sources, progress, sideRules, slots + 1);
   const price = priceOf(problem, progress.hosted);
   carryOut(problem, progress, rows);
   state.idle = priceOf(problem, progress.hosted) < price ? 0 : state.idle + 1;
-  if (rows.length > 0 && state.idle <= patienceOf(problem)) {
+  if (rows.length > 0 && state.idle <= idleSlotLimit(problem)) {
     state.rows = toSchedule([...rowsOf(state.rows), ...rows]);
     const bestYet = evaluate(problem, prefix(state.rows, state.best));
     if (better(problem, evaluate(problem, state.rows), bestYet)) state.best = slots + 1;
@@ -81,19 +86,19 @@ function nextSlot(problem: Problem, sources: Sources, progress: Progress, state:
   return Math.ceil(evaluations / EVALUATIONS_PER_UNIT);
 }
 
-/** Slots in vain for the smallest problems, and looks at nodes that all of them may take: a slot looks at all pairs. */
-const MOST_IDLE = 64;
+/** Limits on a run of slots without a saving: their number, and their evaluations. A slot evaluates all pairs of nodes. */
+const MAX_IDLE_SLOTS = 64;
 const IDLE_EVALUATIONS = 4_000_000;
 
-/** Slots that need not lower the price: only where budgets may take several to empty one node. */
-function patienceOf(problem: Problem): number {
+/** The slots in a row that may save nothing. Only budgets justify any, because emptying one node may then take several. */
+function idleSlotLimit(problem: Problem): number {
   const { nodes } = problem;
   return hasSlotBudgets(problem)
-    ? Math.min(MOST_IDLE, 2 + Math.floor(IDLE_EVALUATIONS / (nodes * nodes)))
+    ? Math.min(MAX_IDLE_SLOTS, 2 + Math.floor(IDLE_EVALUATIONS / (nodes * nodes)))
     : 0;
 }
 
-/** A look at a node or a group takes about a tenth of a microsecond, the moves that follow included. */
+/** Evaluating a node or a group takes about a tenth of a microsecond, including the moves that follow. */
 const EVALUATIONS_PER_UNIT = 10;
 
 function slotsOf(rows: Schedule): number {
@@ -105,8 +110,8 @@ function prefix(rows: Schedule, slots: number): Schedule {
   return rows.filter((_, i) => rows[i - (i % SCHEDULE_ROW) + 2] <= slots);
 }
 
-/** Without a proof, every option that excludes some plan may be what keeps the answer from being better. */
-function bindingOf(problem: Problem): string[] {
+/** Without a proof, every option that excludes some plan may exclude a better one. */
+function bindingOptions(problem: Problem): string[] {
   const { maxSlots, maxMoves, movableReplicas, latencyIn } = problem;
   const names: string[] = [];
   if (latencyIn !== 'end' && hasLatencyLimits(problem)) names.push('latencyIn');
@@ -125,7 +130,7 @@ function encode({ done, best, idle, rows }: State): Uint8Array {
 }
 
 function decode(state: Uint8Array): State {
-  // A copy: stored bytes need not lie on a multiple of four.
+  // Typed arrays need aligned bytes, and stored bytes may not be aligned, so they are copied.
   const words = new Int32Array(state.slice().buffer);
   return { done: words[0] === 1, best: words[1], idle: words[2], rows: words.slice(HEADER) };
 }

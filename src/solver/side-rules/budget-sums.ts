@@ -1,16 +1,16 @@
 import type { Problem } from '../../model/problem.ts';
 import type { Start } from './start.ts';
 
-/** Budgets, and the nodes left in a slot, beside a schedule that changes. Taking moves back never breaks these. */
+/** Incremental check of the budgets on moves, and of `sourcesPerSlot`. Removing a move never breaks these. */
 export class BudgetSums {
   readonly #problem: Problem;
   /** Budgets that a workload has a weight in, [workload]. */
   readonly #budgetsOf: readonly (readonly number[])[];
-  /** Budgets in which every workload has a weight, and the least of them. */
-  readonly #general: readonly { readonly budget: number; readonly least: number }[];
-  /** Of the slot, or of the plan in slot 0, [slot * budgets + budget]. */
+  /** The budgets that cover every workload, each with its smallest weight. */
+  readonly #universal: readonly { readonly budget: number; readonly least: number }[];
+  /** The amount spent, [slot * budgets + budget]. Budgets of the whole plan are in slot 0. */
   #sums: Float64Array;
-  /** Replicas that leave each node, [slot]. */
+  /** The number of replicas that leave each node, [slot]. */
   readonly #leaving: Map<number, number>[] = [];
 
   constructor(problem: Problem, start: Start) {
@@ -24,7 +24,7 @@ export class BudgetSums {
       }
     }
     this.#budgetsOf = budgetsOf;
-    this.#general = problem.budgets
+    this.#universal = problem.budgets
       .map(({ weight }, budget) => ({ budget, weight }))
       .filter(({ weight }) => weight.size === problem.workloads)
       .map(({ budget, weight }) => ({
@@ -40,10 +40,10 @@ export class BudgetSums {
     return this.#budgetsOf[workload].length > 0 || this.#problem.sourcesPerSlot < Number.POSITIVE_INFINITY;
   }
 
-  /** Whether anything at all may still leave a node in a slot, as far as budgets of all workloads say. */
+  /** Whether any replica may still leave a node in a slot, by the budgets that cover all workloads. */
   mayLeave(node: number, slot: number): boolean {
     const { budgets, sourcesPerSlot } = this.#problem;
-    for (const { budget, least } of this.#general) {
+    for (const { budget, least } of this.#universal) {
       const { over, most } = budgets[budget];
       if (this.#spent(over === 'slot' ? slot : 0, budget) + least > most) return false;
     }
@@ -63,7 +63,7 @@ export class BudgetSums {
     return (leaving?.size ?? 0) < sourcesPerSlot || leaving?.has(groupNode[group]) === true;
   }
 
-  /** Whether what the row is part of is within its limits. */
+  /** Whether the budgets that a row counts against hold. */
   holds(group: number, slot: number): boolean {
     const { budgets, groupWorkload, sourcesPerSlot } = this.#problem;
     for (const b of this.#budgetsOf[groupWorkload[group]]) {
@@ -94,7 +94,7 @@ export class BudgetSums {
       const { over, weight } = budgets[b];
       const at = (over === 'slot' ? slot : 0) * budgets.length + b;
       while (at >= this.#sums.length) this.#grow();
-      // A slot that is done has no room to give any more.
+      // Moves of the fixed slots come with slot 0, and count only against budgets of the whole plan.
       if (over === 'plan' || slot > 0) this.#sums[at] += (weight.get(workload) ?? 0) * count;
     }
   }

@@ -1,16 +1,23 @@
+/**
+ * The copies that one topology rule counts, per domain and slot. `model/problem/forms.ts` defines U, L and E.
+ *
+ * Storage is sparse: a sorted list of the domains with replicas at the start, and per domain a linked list of blocks,
+ * one for each slot with a move. Reading uses a cursor, to avoid allocation: `seek` a domain and slot, read the public
+ * fields, and call `next` for the following slot.
+ */
 import type { DomainRule } from '../../model/problem/side-rules.ts';
 import type { Problem } from '../../model/problem.ts';
 import { Histogram } from './histogram.ts';
 import type { Start } from './start.ts';
 
-/** What a workload is to a rule, and how its replicas move. */
+/** The bits of a workload's role in a rule: its copies are counted, its arrivals are checked, its old copy goes first. */
 export const COUNTED = 1;
 export const SUBJECT = 2;
 export const RECREATE = 4;
 
 /**
- * Of a block: its slot, the next block of the domain; counted replicas that come from other domains, go to others, move
- * within it by either mode; subjects that arrive.
+ * The fields of a block: its slot and the next block; counted replicas that enter, leave, or move within the domain by
+ * surge or by recreate; and subjects that arrive.
  */
 const SLOT = 0;
 const NEXT = 1;
@@ -24,33 +31,27 @@ const FIELDS = 7;
 const NONE = -1;
 const FIRST_BLOCKS = 8;
 
-/**
- * The copies that a rule counts, per domain and slot. What is there at the start is kept as a sorted list of the domains
- * that have any; a record of all slots is only made for domains that moves touch.
- *
- * To read: `seek` a domain and a slot, then the numbers of the slot (U, L, E of `side-rules.ts`) are in the fields; `next`.
- */
 export class DomainCounts {
-  /** U: most copies at once. */
+  /** U: the most copies at once during the slot. */
   most = 0;
-  /** L: fewest. */
+  /** L: the fewest copies during the slot. */
   fewest = 0;
-  /** E: after the slot. */
+  /** E: the replicas after the slot. */
   after = 0;
   /** Subjects that arrive. */
   arrivals = 0;
-  /** Most counted replicas of a domain at the start. */
+  /** The highest count of any domain at the start. */
   readonly peak: number;
   /** Domains with counted replicas at the start, sorted. */
   readonly #domains: Int32Array;
   readonly #counts: Int32Array;
-  /** First block of each domain that moves touch, by slot. */
+  /** The first block of each domain that has moves. Blocks are sorted by slot. */
   readonly #first = new Map<number, number>();
   #blocks = new Int32Array(FIRST_BLOCKS * FIELDS);
   #used = 0;
-  /** Blocks given back, linked by NEXT. */
+  /** The free list of blocks, linked by NEXT. */
   #unused = NONE;
-  /** Where reading is: the slot read last, and the first block after it. */
+  /** The cursor: the current slot, and the first block after it. */
   #slot = 0;
   #block = NONE;
 
@@ -71,7 +72,10 @@ export class DomainCounts {
     this.peak = this.#counts.reduce((a, b) => Math.max(a, b), 0);
   }
 
-  /** How many of so many domains have how many replicas after all slots, the last of which is before this one. */
+  /**
+   * A histogram of the replicas per domain after a slot.
+   * @param domains the number of domains, including empty ones
+   */
   histogram(domains: number, slot: number): Histogram {
     const replicas = new Histogram();
     const known = new Set([...this.#domains, ...this.#first.keys()]);
@@ -83,13 +87,13 @@ export class DomainCounts {
     return replicas;
   }
 
-  /** Counts replicas that move from one domain (−1: none) to another in a slot, or takes them out when negative. */
-  change(kind: number, from: number, to: number, slot: number, count: number): void {
-    const counted = kind & COUNTED ? count : 0;
+  /** Records moves from one domain to another in a slot; −1 stands for no domain. A negative count removes them. */
+  change(role: number, from: number, to: number, slot: number, count: number): void {
+    const counted = role & COUNTED ? count : 0;
     if (to >= 0) {
-      const arriving = kind & SUBJECT ? count : 0;
+      const arriving = role & SUBJECT ? count : 0;
       if (from !== to) this.#add(to, slot, ENTER, counted, arriving);
-      else this.#add(to, slot, kind & RECREATE ? RECREATED : SURGE, counted, arriving);
+      else this.#add(to, slot, role & RECREATE ? RECREATED : SURGE, counted, arriving);
     }
     if (from >= 0 && from !== to && counted !== 0) this.#add(from, slot, LEAVE, counted, 0);
   }
@@ -119,7 +123,10 @@ export class DomainCounts {
     this.#block = blocks[block + NEXT];
   }
 
-  /** The next slot in which something moves. @returns whether there is one */
+  /**
+   * Advances to the domain's next slot with a move.
+   * @returns whether there is one
+   */
   nextTouched(): boolean {
     if (this.#block === NONE) return false;
     this.#slot = this.#blocks[this.#block + SLOT] - 1;
@@ -147,7 +154,7 @@ export class DomainCounts {
     }
     if (block === NONE || this.#blocks[block + SLOT] !== slot) {
       const next = block;
-      block = this.#take();
+      block = this.#allocate();
       this.#blocks.fill(0, block, block + FIELDS);
       this.#blocks[block + SLOT] = slot;
       this.#blocks[block + NEXT] = next;
@@ -161,14 +168,14 @@ export class DomainCounts {
     this.#unused = block;
   }
 
-  /** Lets a block come after another one, or first of its domain. */
+  /** Links a block after `before`, or as the first of its domain. */
   #link(domain: number, before: number, block: number): void {
     if (before !== NONE) this.#blocks[before + NEXT] = block;
     else if (block !== NONE) this.#first.set(domain, block);
     else this.#first.delete(domain);
   }
 
-  #take(): number {
+  #allocate(): number {
     if (this.#unused !== NONE) {
       const block = this.#unused;
       this.#unused = this.#blocks[block + NEXT];

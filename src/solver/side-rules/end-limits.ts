@@ -1,7 +1,8 @@
+/** Limits on the final placement that topology rules imply, for use in bounds. */
 import type { DomainRule } from '../../model/problem/side-rules.ts';
 import { mayArrive, type Problem } from '../../model/problem.ts';
 
-/** In the final placement of every plan, all replicas of a workload are in domains, and at most `most` are in each. */
+/** In the final placement of every plan, all replicas of a workload are in domains, with at most `most` in each. */
 export interface EndLimit {
   readonly domainOf: Int32Array;
   readonly most: number;
@@ -40,7 +41,10 @@ function limitsOf(rule: DomainRule, replicas: Int32Array): [workload: number, mo
   return rule.counted.map((w) => [w, most]);
 }
 
-/** Tests whether the replicas of a workload all start in domains of a map, and can arrive nowhere else. */
+/**
+ * Returns a test of whether all replicas of a workload start in some domain of a topology, and can arrive nowhere
+ * else.
+ */
 export function insideTest(problem: Problem): (workload: number, domainOf: Int32Array) => boolean {
   const { groupStart, groupNode, groupMovable, arrivalClass } = problem;
   const known = new Map<Int32Array, Map<number, boolean>>();

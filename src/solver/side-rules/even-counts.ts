@@ -3,11 +3,14 @@ import type { DomainCounts } from './domain-counts.ts';
 import type { Histogram } from './histogram.ts';
 import type { RuleCounts } from './rule-counts.ts';
 
-/** Rule Even beside a schedule that changes, from how many domains have how many replicas after each slot. */
+/**
+ * Incremental check of the form `even`: after every slot, the replica counts of any two domains differ by at most
+ * `most`.
+ */
 export class EvenCounts implements RuleCounts {
   readonly #rule: Even;
   readonly #counts: DomainCounts;
-  /** E of every domain, [slot − 1]. */
+  /** A histogram of the domains' replica counts after each slot, [slot − 1]. */
   readonly #slots: Histogram[] = [];
 
   constructor(rule: Even, counts: DomainCounts) {
@@ -15,12 +18,12 @@ export class EvenCounts implements RuleCounts {
     this.#counts = counts;
   }
 
-  change(kind: number, from: number, to: number, slot: number, count: number): void {
+  change(role: number, from: number, to: number, slot: number, count: number): void {
     if (from === to) return;
-    this.#reach(slot);
+    this.#extendTo(slot);
     this.#tally(from, slot, -1);
     this.#tally(to, slot, -1);
-    this.#counts.change(kind, from, to, slot, count);
+    this.#counts.change(role, from, to, slot, count);
     this.#tally(from, slot, 1);
     this.#tally(to, slot, 1);
   }
@@ -29,14 +32,14 @@ export class EvenCounts implements RuleCounts {
     return from === to || this.#isWithin(this.#rule.most, slot);
   }
 
-  may(kind: number, from: number, to: number, slot: number): boolean {
+  may(role: number, from: number, to: number, slot: number): boolean {
     if (from === to) return true;
-    this.#reach(slot);
-    // One replica more takes the highest and the lowest domain one further apart each, at most.
+    this.#extendTo(slot);
+    // One more move widens the gap between the highest and the lowest domain by at most 2.
     if (this.#isWithin(this.#rule.most - 2, slot)) return true;
-    this.change(kind, from, to, slot, 1);
+    this.change(role, from, to, slot, 1);
     const holds = this.holds(from, to, slot);
-    this.change(kind, from, to, slot, -1);
+    this.change(role, from, to, slot, -1);
     return holds;
   }
 
@@ -46,12 +49,12 @@ export class EvenCounts implements RuleCounts {
     return true;
   }
 
-  #reach(slot: number): void {
+  #extendTo(slot: number): void {
     while (this.#slots.length < slot)
       this.#slots.push(this.#counts.histogram(this.#rule.domains, this.#slots.length + 1));
   }
 
-  /** Counts a domain in or out, in all slots from one on. */
+  /** Adds a domain to the histograms of all slots from this one on, or removes it if `times` is −1. */
   #tally(domain: number, slot: number, times: number): void {
     if (domain < 0) return;
     this.#counts.seek(domain, slot);

@@ -1,15 +1,15 @@
 import type { Problem } from '../../model/problem.ts';
 import type { Start } from './start.ts';
 
-/** Floors beside a schedule that changes: nodes of each that host a replica after the last slot. */
+/** Incremental check of floors, such as pool minimums: at least some number of a set of nodes stay in use in the end. */
 export class FloorCounts {
   /** Floors that a node is part of. */
   readonly #floorsOf = new Map<number, number[]>();
-  /** [floor] */
+  /** The nodes in use in the end, [floor]. */
   readonly #hosting: Int32Array;
-  /** What each asks for: no more than there is at the start, so that staying keeps it, [floor]. */
+  /** The required number, capped at the number at the start so that the empty plan is feasible, [floor]. */
   readonly #least: Int32Array;
-  /** Replicas in the end, [node]. */
+  /** Replicas in the final placement, [node]. */
   readonly #hosted: Int32Array;
 
   constructor(problem: Problem, start: Start) {
@@ -24,7 +24,7 @@ export class FloorCounts {
     this.#least = this.#hosting.map((hosting, floor) => Math.min(hosting, floors[floor].least));
   }
 
-  /** Whether no floor falls short when one replica more goes from a node to another one for good. */
+  /** Whether all floors still hold if one more replica moves between these nodes. */
   may(from: number, to: number): boolean {
     if (this.#hosted[from] !== 1) return true;
     for (const floor of this.#floorsOf.get(from) ?? []) {
@@ -34,7 +34,7 @@ export class FloorCounts {
     return true;
   }
 
-  /** Whether no floor of either node falls short. */
+  /** Whether all floors of the two nodes hold. */
   holds(from: number, to: number): boolean {
     const isKept = (floor: number) => this.#hosting[floor] >= this.#least[floor];
     return [from, to].every((node) => (this.#floorsOf.get(node) ?? []).every(isKept));

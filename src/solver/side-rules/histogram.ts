@@ -1,7 +1,7 @@
-/** How often each whole number of at least 0 occurs, with the least and the greatest one known as numbers come and go. */
+/** A multiset of small non-negative integers, with a fast minimum and maximum. */
 export class Histogram {
   readonly #counts: number[] = [];
-  /** No number that occurs is below, and none above. */
+  /** Bounds on the minimum and maximum, which `least` and `most` tighten lazily. */
   #least = 0;
   #most = -1;
 
@@ -17,13 +17,13 @@ export class Histogram {
     return this.#counts[value] ?? 0;
   }
 
-  /** Some number has to occur. */
+  /** The minimum. The histogram must not be empty. */
   least(): number {
     while (this.#counts[this.#least] === 0) this.#least += 1;
     return this.#least;
   }
 
-  /** −1 when none occurs. */
+  /** The maximum; −1 if the histogram is empty. */
   most(): number {
     while (this.#most >= 0 && this.#counts[this.#most] === 0) this.#most -= 1;
     return this.#most;

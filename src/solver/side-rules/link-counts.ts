@@ -2,10 +2,10 @@ import type { Problem } from '../../model/problem.ts';
 import { LinkLoads } from '../link-loads.ts';
 import type { Start } from './start.ts';
 
-/** Rules bandwidth and uplink-bandwidth beside a schedule that changes. */
+/** Incremental check of the rules bandwidth and uplink-bandwidth. */
 export class LinkCounts {
   readonly #problem: Problem;
-  /** What links carry in each slot, old and new copies counted, and last after all of them, [slot − 1]. */
+  /** The link loads during each slot, with old and new copies, [slot − 1]. The last entry is the final placement. */
   readonly #slots: LinkLoads[];
 
   constructor(problem: Problem, { arrived }: Start) {
@@ -32,7 +32,7 @@ export class LinkCounts {
     return holds;
   }
 
-  /** Whether no link carries too much from a slot on, once replicas of a row have been counted in or out. */
+  /** Whether no link is overloaded from a slot on, after `change`. */
   holds(group: number, slot: number): boolean {
     if (!this.binds(this.#problem.groupWorkload[group])) return true;
     for (let at = slot; at <= this.#slots.length; at++) if (this.#slots[at - 1].overloaded > 0) return false;

@@ -3,21 +3,21 @@ import { type PathRule, pathHolds, pathRules } from '../path-latency.ts';
 import type { Start } from './start.ts';
 
 /** Replicas of a workload that go from one location to another in a slot. */
-interface Crossing {
+interface LocationChange {
   readonly from: number;
   readonly to: number;
   readonly slot: number;
   count: number;
 }
 
-/** Rule path-latency beside a schedule that changes. Only who leaves its location changes anything. */
+/** Incremental check of the rule path-latency. Only moves between locations affect it, so only those are recorded. */
 export class PathCounts {
   readonly #problem: Problem;
-  /** Of each workload that is on a path. */
+  /** The paths that each workload is on. */
   readonly #rulesOf = new Map<number, PathRule[]>();
-  /** Replicas by location before slot 1. */
+  /** The replicas per location before slot 1, by workload. */
   readonly #before = new Map<number, Map<number, number>>();
-  readonly #crossings = new Map<number, Crossing[]>();
+  readonly #changes = new Map<number, LocationChange[]>();
 
   constructor(problem: Problem, start: Start) {
     this.#problem = problem;
@@ -36,45 +36,45 @@ export class PathCounts {
   }
 
   may(group: number, target: number, slot: number): boolean {
-    if (!this.#isCrossing(group, target)) return true;
+    if (!this.#affectsPath(group, target)) return true;
     this.change(group, target, slot, 1);
     const holds = this.holds(group, target, slot);
     this.change(group, target, slot, -1);
     return holds;
   }
 
-  /** Whether the paths of a workload hold from a slot on, once replicas of a row have been counted in or out. */
+  /** Whether the paths of the group's workload hold from a slot on, after `change`. */
   holds(group: number, target: number, slot: number): boolean {
-    if (!this.#isCrossing(group, target)) return true;
+    if (!this.#affectsPath(group, target)) return true;
     const rules = this.#rulesOf.get(this.#problem.groupWorkload[group]) ?? [];
     return rules.every((rule) => this.#slotsFrom(rule, slot).every((at) => this.#holdsAt(rule, at)));
   }
 
   change(group: number, target: number, slot: number, count: number): void {
-    if (!this.#isCrossing(group, target)) return;
+    if (!this.#affectsPath(group, target)) return;
     const { groupWorkload, groupNode, location } = this.#problem;
     const [from, to] = [location[groupNode[group]], location[target]];
-    const crossings = this.#crossings.get(groupWorkload[group]) ?? [];
-    this.#crossings.set(groupWorkload[group], crossings);
-    const at = crossings.findIndex((one) => one.from === from && one.to === to && one.slot === slot);
-    if (at < 0) crossings.push({ from, to, slot, count });
+    const changes = this.#changes.get(groupWorkload[group]) ?? [];
+    this.#changes.set(groupWorkload[group], changes);
+    const at = changes.findIndex((one) => one.from === from && one.to === to && one.slot === slot);
+    if (at < 0) changes.push({ from, to, slot, count });
     else {
-      crossings[at].count += count;
-      if (crossings[at].count === 0) crossings.splice(at, 1);
+      changes[at].count += count;
+      if (changes[at].count === 0) changes.splice(at, 1);
     }
   }
 
-  #isCrossing(group: number, target: number): boolean {
+  #affectsPath(group: number, target: number): boolean {
     const { groupWorkload, groupNode, location } = this.#problem;
     return location[groupNode[group]] !== location[target] && this.binds(groupWorkload[group]);
   }
 
-  /** Slots in which the rule has to hold and something on the path may have changed. */
+  /** The slots to check: this one, and the later ones in which a workload of the path changes location. */
   #slotsFrom({ workloads }: PathRule, slot: number): number[] {
     if (this.#problem.latencyIn === 'end') return [Number.POSITIVE_INFINITY];
     const later = workloads
-      .flatMap((workload) => this.#crossings.get(workload) ?? [])
-      .map((crossing) => crossing.slot)
+      .flatMap((workload) => this.#changes.get(workload) ?? [])
+      .map((change) => change.slot)
       .filter((at) => at > slot);
     return [...new Set([slot, ...later])];
   }
@@ -87,14 +87,14 @@ export class PathCounts {
     );
   }
 
-  /** Locations with a replica after the slot, or with any copy in it. */
+  /** The locations that have a replica after the slot; under `latencyIn: copies`, any copy during it. */
   #placesAt(workload: number, slot: number): Iterable<number> {
     const before = this.#before.get(workload) ?? new Map<number, number>();
-    const crossings = this.#crossings.get(workload) ?? [];
-    if (crossings.length === 0) return before.keys();
+    const changes = this.#changes.get(workload) ?? [];
+    if (changes.length === 0) return before.keys();
     const places = new Map(before);
     const isCopying = this.#problem.latencyIn === 'copies';
-    for (const { from, to, slot: at, count } of crossings) {
+    for (const { from, to, slot: at, count } of changes) {
       if (at > slot) continue;
       places.set(to, (places.get(to) ?? 0) + count);
       if (at < slot || !isCopying) places.set(from, (places.get(from) ?? 0) - count);
@@ -103,7 +103,7 @@ export class PathCounts {
   }
 }
 
-/** Replicas of a workload by location once the slots that are done are done. */
+/** The replicas of a workload per location before slot 1. */
 function placesAfter(
   { groupStart, groupNode, location }: Problem,
   { left, arrived }: Start,

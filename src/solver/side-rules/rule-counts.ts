@@ -1,21 +1,27 @@
 import type { AtMost, Partner } from '../../model/problem/side-rules.ts';
 import { COUNTED, type DomainCounts } from './domain-counts.ts';
 
-/** A domain rule beside a schedule that changes. `kind` is of the bits of `domain-counts.ts`, domains are −1 for none. */
+/**
+ * The counters of one topology rule. `role` holds the workload's bits from `domain-counts.ts`, and `from` and `to` are
+ * domains, or −1 for a node in none.
+ */
 export interface RuleCounts {
-  /** Counts replicas in, or out when negative. Not asked whether they may. */
-  change(kind: number, from: number, to: number, slot: number, count: number): void;
-  /** Whether the rule holds in all slots from one on, after a change between two domains. */
+  /** Records moves without checking them. A negative count removes them. */
+  change(role: number, from: number, to: number, slot: number, count: number): void;
+  /** Whether the rule holds from a slot on, after a change between two domains. */
   holds(from: number, to: number, slot: number): boolean;
   /** Whether one more replica may move. */
-  may(kind: number, from: number, to: number, slot: number): boolean;
+  may(role: number, from: number, to: number, slot: number): boolean;
 }
 
-/** Rules of one domain at a time: at most so many copies where subjects arrive, or at least one. */
+/**
+ * The forms `at-most` and `partner`, which test one domain at a time: where a subject arrives, there are at most
+ * `most` copies, or at least one.
+ */
 export class OneDomainCounts implements RuleCounts {
   readonly #rule: AtMost | Partner;
   readonly #counts: DomainCounts;
-  /** Counted replicas that have moved: no domain has more copies than the peak at the start and these. */
+  /** Counted replicas that have moved. No domain has more copies than these plus the highest count at the start. */
   #moved = 0;
 
   constructor(rule: AtMost | Partner, counts: DomainCounts) {
@@ -23,21 +29,21 @@ export class OneDomainCounts implements RuleCounts {
     this.#counts = counts;
   }
 
-  change(kind: number, from: number, to: number, slot: number, count: number): void {
-    if (kind & COUNTED) this.#moved += count;
-    this.#counts.change(kind, from, to, slot, count);
+  change(role: number, from: number, to: number, slot: number, count: number): void {
+    if (role & COUNTED) this.#moved += count;
+    this.#counts.change(role, from, to, slot, count);
   }
 
   holds(from: number, to: number, slot: number): boolean {
     return this.#holdsIn(to, slot) && (from === to || this.#holdsIn(from, slot));
   }
 
-  may(kind: number, from: number, to: number, slot: number): boolean {
+  may(role: number, from: number, to: number, slot: number): boolean {
     const rule = this.#rule;
     if (rule.form === 'at-most' && this.#counts.peak + this.#moved < rule.most) return true;
-    this.#counts.change(kind, from, to, slot, 1);
+    this.#counts.change(role, from, to, slot, 1);
     const holds = this.holds(from, to, slot);
-    this.#counts.change(kind, from, to, slot, -1);
+    this.#counts.change(role, from, to, slot, -1);
     return holds;
   }
 

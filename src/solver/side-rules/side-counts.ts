@@ -1,3 +1,11 @@
+/**
+ * Incremental checks of the side rules, which concern several replicas or nodes (`model/problem/forms.ts`), and of
+ * path and bandwidth limits. The counters follow a schedule row by row, and tell whether one more move breaks a rule
+ * in its slot or a later one. Slots count from 1.
+ *
+ * A query costs time in the workload's rules and the slots in use, not in nodes or domains. Memory grows with the
+ * moves.
+ */
 import { type DomainRule, hasSideRules } from '../../model/problem/side-rules.ts';
 import { isNetworked, type Problem } from '../../model/problem.ts';
 import type { ScheduleRow } from '../schedule.ts';
@@ -12,11 +20,6 @@ import { SkewCounts } from './skew-counts.ts';
 import { isSmallRule, SmallCounts } from './small-counts.ts';
 import { type Start, startAfter } from './start.ts';
 
-/**
- * The side rules (`model/problem/side-rules.ts`), and limits of the network, beside a schedule that changes row by row: says at once whether one more
- * row breaks one of them, in its slot or in any later one. Slots are counted from 1. What a question costs grows with
- * the rules of the workload and the slots in use, not with nodes or domains; memory with what has moved.
- */
 export class SideCounts {
   readonly #problem: Problem;
   readonly #start: Start;
@@ -25,13 +28,13 @@ export class SideCounts {
   readonly #floors: FloorCounts | undefined;
   readonly #paths: PathCounts | undefined;
   readonly #links: LinkCounts | undefined;
-  /** Domain rules of a workload, and what it is to each, [workload]. */
+  /** The topology rules of a workload, and its role in each as bits of COUNTED, SUBJECT and RECREATE, [workload]. */
   readonly #rulesOf: number[][];
-  readonly #kindOf: number[][];
-  /** Made when first asked, [rule]. */
+  readonly #rolesOf: number[][];
+  /** The counters of each topology rule, created on first use, [rule]. */
   readonly #rules: (RuleCounts | undefined)[];
 
-  /** @param done rows of slots before slot 1 */
+  /** @param done the rows of slots that precede slot 1 */
   constructor(problem: Problem, done: Iterable<ScheduleRow> = [], isSmall = isSmallRule) {
     this.#isSmall = isSmall;
     this.#problem = problem;
@@ -43,14 +46,14 @@ export class SideCounts {
     this.#rules = problem.domainRules.map(() => undefined);
     const none: number[] = [];
     this.#rulesOf = new Array<number[]>(problem.workloads).fill(none);
-    this.#kindOf = new Array<number[]>(problem.workloads).fill(none);
+    this.#rolesOf = new Array<number[]>(problem.workloads).fill(none);
     for (const [rule, { counted, subjects }] of problem.domainRules.entries()) {
-      for (const w of counted) this.#tie(w, rule, COUNTED);
-      for (const w of subjects) this.#tie(w, rule, SUBJECT);
+      for (const w of counted) this.#addRole(w, rule, COUNTED);
+      for (const w of subjects) this.#addRole(w, rule, SUBJECT);
     }
   }
 
-  /** Whether a rule looks at where replicas of the workload go, or when: if not, they always may. */
+  /** Whether any rule restricts the moves of the workload. */
   binds(workload: number): boolean {
     return (
       this.#rulesOf[workload].length > 0 ||
@@ -66,7 +69,7 @@ export class SideCounts {
     return this.#budgets.may(group, slot);
   }
 
-  /** Whether anything at all may still leave a node in a slot, as far as budgets of all workloads say. */
+  /** Whether any replica may still leave a node in a slot, by the budgets that cover all workloads. */
   mayLeave(node: number, slot: number): boolean {
     return this.#budgets.mayLeave(node, slot);
   }
@@ -83,13 +86,13 @@ export class SideCounts {
     const rules = this.#rulesOf[workload];
     for (let i = 0; i < rules.length; i++) {
       const { domainOf } = domainRules[rules[i]];
-      if (!this.#countsOf(rules[i]).may(this.#kindOf[workload][i], domainOf[source], domainOf[target], slot))
+      if (!this.#countsOf(rules[i]).may(this.#rolesOf[workload][i], domainOf[source], domainOf[target], slot))
         return false;
     }
     return true;
   }
 
-  /** Counts replicas of a row in, or out when negative. Not asked whether they may. */
+  /** Records the moves of a row without checking them. A negative count removes them. */
   change(group: number, target: number, slot: number, count: number): void {
     const { groupWorkload, groupNode, domainRules } = this.#problem;
     const source = groupNode[group];
@@ -102,7 +105,7 @@ export class SideCounts {
     for (let i = 0; i < rules.length; i++) {
       const { domainOf } = domainRules[rules[i]];
       this.#countsOf(rules[i]).change(
-        this.#kindOf[workload][i],
+        this.#rolesOf[workload][i],
         domainOf[source],
         domainOf[target],
         slot,
@@ -111,7 +114,7 @@ export class SideCounts {
     }
   }
 
-  /** Whether all rules still hold in the slot and all later ones, once replicas of a row have been counted in or out. */
+  /** Whether the rules that a row affects hold from its slot on, after `change`. */
   holds(group: number, target: number, slot: number): boolean {
     const { groupWorkload, groupNode, domainRules } = this.#problem;
     const source = groupNode[group];
@@ -126,14 +129,14 @@ export class SideCounts {
     return this.#budgets.holds(group, slot);
   }
 
-  #tie(workload: number, rule: number, kind: number): void {
-    if (this.#rulesOf[workload].length === 0) [this.#rulesOf[workload], this.#kindOf[workload]] = [[], []];
+  #addRole(workload: number, rule: number, role: number): void {
+    if (this.#rulesOf[workload].length === 0) [this.#rulesOf[workload], this.#rolesOf[workload]] = [[], []];
     const rules = this.#rulesOf[workload];
-    const kinds = this.#kindOf[workload];
-    if (rules.at(-1) === rule) kinds[kinds.length - 1] |= kind;
+    const roles = this.#rolesOf[workload];
+    if (rules.at(-1) === rule) roles[roles.length - 1] |= role;
     else {
       rules.push(rule);
-      kinds.push(kind | (this.#problem.recreate[workload] ? RECREATE : 0));
+      roles.push(role | (this.#problem.recreate[workload] ? RECREATE : 0));
     }
   }
 
@@ -150,7 +153,7 @@ export class SideCounts {
   }
 }
 
-/** Undefined where nothing is asked of more than one replica and one node. */
+/** The counters for a problem; undefined if it has no such rules. */
 export function sideCountsOf(problem: Problem, done?: Iterable<ScheduleRow>): SideCounts | undefined {
   return hasSideRules(problem) || isNetworked(problem) ? new SideCounts(problem, done) : undefined;
 }

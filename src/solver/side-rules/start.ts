@@ -1,11 +1,11 @@
 import type { Problem } from '../../model/problem.ts';
 import type { ScheduleRow } from '../schedule.ts';
 
-/** A deployment in which some slots are done already; those that follow are counted from 1. */
+/** The placement that the counters start from, after some slots that are already fixed. Later slots count from 1. */
 export interface Start {
   /** Replicas that have not moved, [group]. */
   readonly left: Int32Array;
-  /** Rows that are done, by workload. */
+  /** The rows of the fixed slots, by workload. */
   readonly arrived: ReadonlyMap<number, readonly ScheduleRow[]>;
 }
 

@@ -1,8 +1,13 @@
+/**
+ * The side rules (`model/problem/forms.ts`) on single items, for the strategy `exact`. They test a whole slot or a
+ * whole final placement at once.
+ */
 import type { Budget, Even } from '../../model/problem/side-rules.ts';
 import type { Problem } from '../../model/problem.ts';
-import type { Instance, Judged } from './instance-types.ts';
+import type { Instance, ItemRule } from './instance-types.ts';
 
-export function judgedRules(problem: Problem, workload: Int32Array): Judged[] {
+/** Expands the workloads of every topology rule into items. */
+export function itemRules(problem: Problem, workload: Int32Array): ItemRule[] {
   const itemsOf: number[][] = Array.from({ length: problem.workloads }, () => []);
   for (const [item, w] of workload.entries()) itemsOf[w].push(item);
   return problem.domainRules.map((rule) => {
@@ -18,39 +23,42 @@ export function judgedRules(problem: Problem, workload: Int32Array): Judged[] {
 }
 
 /**
- * How many copies that a rule counts may be in a domain in the end; undefined where it says nothing of that.
+ * The most counted copies that a domain can hold in the end; undefined if the rule implies no limit.
  *
- * `at-most`: where all that is counted is judged when it arrives, the last arrival has kept the limit, and copies only leave
- * since; where there is none, what there was may stay. `even`: the others have at least so many less `most`, each.
- * @param there copies at the start
+ * `at-most`: if every counted item is a subject, the last arrival kept the limit, and a domain without arrivals has no
+ * more than at the start. `even`: every other domain has at least this count less `most`.
+ * @param atStart the copies in the domain at the start
  */
-export function mostInEnd({ rule, counted, isSubject }: Judged, there: number): number | undefined {
+export function maxFinalCopies({ rule, counted, isSubject }: ItemRule, atStart: number): number | undefined {
   if (rule.form === 'at-most')
-    return counted.every((i) => isSubject[i]) ? Math.max(rule.most, there) : undefined;
+    return counted.every((i) => isSubject[i]) ? Math.max(rule.most, atStart) : undefined;
   if (rule.form !== 'even') return undefined;
   return rule.isLow
     ? rule.most
     : Math.floor((counted.length + (rule.domains - 1) * rule.most) / rule.domains);
 }
 
-/** The moves of one slot: where every item is before it, and which movers go to their targets. */
+/** The moves of one slot. */
 export interface Step {
-  /** [item] */
+  /** The node of every item before the slot, [item]. */
   readonly node: Int32Array;
-  /** [mover] */
+  /** The final node of every mover, [mover]. */
   readonly target: Int32Array;
   readonly moving: readonly number[];
 }
 
-/** How many copies there are in each domain during a slot and after it: U, L and E of `model/problem/side-rules.ts`. */
+/**
+ * The copies per domain: the most and the fewest at once during the slot, and those after it (U, L and E in
+ * `forms.ts`).
+ */
 function copiesIn(
   { problem, workload }: Instance,
-  { rule, counted }: Judged,
+  { rule, counted }: ItemRule,
   { node, target, moving }: Step,
 ) {
   const { domainOf, domains } = rule;
-  const goes = new Uint8Array(node.length);
-  for (const i of moving) goes[i] = 1;
+  const isMoving = new Uint8Array(node.length);
+  for (const i of moving) isMoving[i] = 1;
   const most = new Int32Array(domains);
   const fewest = new Int32Array(domains);
   const after = new Int32Array(domains);
@@ -60,7 +68,7 @@ function copiesIn(
   for (const item of counted) {
     const from = domainOf[node[item]];
     add(most, from);
-    if (!goes[item]) {
+    if (!isMoving[item]) {
       add(fewest, from);
       add(after, from);
       continue;
@@ -75,19 +83,19 @@ function copiesIn(
 }
 
 /**
- * Whether a domain rule holds in a slot.
- * @param growing says no only where it does not hold for more moves in the same slot either: what counts the copies after a
- *   slot may be put right by another that leaves
+ * Whether a topology rule holds in a slot.
+ * @param isPartial more moves may join the slot, so rules on the counts after it are skipped: a departure may still
+ * satisfy them
  */
-export function domainHolds(instance: Instance, judged: Judged, step: Step, growing = false): boolean {
-  const { rule, isSubject, isCounted } = judged;
+export function domainHolds(instance: Instance, itemRule: ItemRule, step: Step, isPartial = false): boolean {
+  const { rule, isSubject, isCounted } = itemRule;
   const { node, target, moving } = step;
-  if (growing && (rule.form === 'even' || (rule.form === 'at-most' && rule.when === 'after'))) return true;
-  if (rule.form === 'even') return isEven(rule, copiesIn(instance, judged, step).after);
+  if (isPartial && (rule.form === 'even' || (rule.form === 'at-most' && rule.when === 'after'))) return true;
+  if (rule.form === 'even') return isEven(rule, copiesIn(instance, itemRule, step).after);
   const { domainOf } = rule;
   const arriving = moving.filter((i) => isSubject[i] && domainOf[target[i]] >= 0);
   if (arriving.length === 0) return true;
-  const { most, fewest, after } = copiesIn(instance, judged, step);
+  const { most, fewest, after } = copiesIn(instance, itemRule, step);
   return arriving.every((i) => {
     const d = domainOf[target[i]];
     if (rule.form === 'at-most') return (rule.when === 'during' ? most : after)[d] <= rule.most;
@@ -101,28 +109,29 @@ export function domainHolds(instance: Instance, judged: Judged, step: Step, grow
   });
 }
 
-/** @param replicas after a slot, [domain] */
+/** @param replicas the count after a slot, [domain] */
 function isEven({ most, isLow }: Even, replicas: Int32Array): boolean {
   return Math.max(...replicas) - (isLow ? 0 : Math.min(...replicas)) <= most;
 }
 
-/** Whether these may move in one slot as far as budgets and the nodes that they leave go. */
+/** Whether these movers may move in one slot under the budgets and `sourcesPerSlot`. */
 export function withinBudgets({ problem, workload, source }: Instance, moving: readonly number[]): boolean {
   if (problem.budgets.length > 0) {
     for (const { over, weight, most } of problem.budgets) {
-      if (over === 'slot' && spent(workload, weight, moving) > most) return false;
+      if (over === 'slot' && budgetUse(workload, weight, moving) > most) return false;
     }
   }
   if (moving.length <= problem.sourcesPerSlot) return true;
   return new Set(moving.map((i) => source[i])).size <= problem.sourcesPerSlot;
 }
 
-export function spent(workload: Int32Array, weight: Budget['weight'], moving: readonly number[]): number {
+/** The amount of a budget that these movers use. */
+export function budgetUse(workload: Int32Array, weight: Budget['weight'], moving: readonly number[]): number {
   return moving.reduce((sum, i) => sum + (weight.get(workload[i]) ?? 0), 0);
 }
 
-/** What is asked of a final placement, whatever its slots are: maxMoves, budgets of the plan, floors, rules of the form `even`. */
-export function mayBeEnd(instance: Instance, target: Int32Array): boolean {
+/** Whether a final placement keeps the rules that do not depend on slots: maxMoves, plan budgets, floors and `even`. */
+export function allowsPlacement(instance: Instance, target: Int32Array): boolean {
   const { problem, movers, workload, source, pinned } = instance;
   const moving: number[] = [];
   const hosts = pinned.slice();
@@ -133,14 +142,14 @@ export function mayBeEnd(instance: Instance, target: Int32Array): boolean {
   return (
     moving.length <= problem.maxMoves &&
     problem.budgets.every(
-      ({ over, weight, most }) => over === 'slot' || spent(workload, weight, moving) <= most,
+      ({ over, weight, most }) => over === 'slot' || budgetUse(workload, weight, moving) <= most,
     ) &&
     problem.floors.every(({ nodes, least }) => nodes.reduce((sum, n) => sum + hosts[n], 0) >= least) &&
-    instance.rules.every((judged) => endsEven(instance, judged, target))
+    instance.rules.every((itemRule) => endsEven(instance, itemRule, target))
   );
 }
 
-function endsEven({ movers, source }: Instance, { rule, counted }: Judged, target: Int32Array): boolean {
+function endsEven({ movers, source }: Instance, { rule, counted }: ItemRule, target: Int32Array): boolean {
   if (rule.form !== 'even') return true;
   const replicas = new Int32Array(rule.domains);
   for (const item of counted) {

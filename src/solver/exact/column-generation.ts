@@ -1,19 +1,28 @@
+/**
+ * Solves the linear relaxation of one branch by column generation.
+ *
+ * The master problem (`master-problem.ts`) takes patterns in fractions so that every mover is covered. Each round
+ * solves it over the known patterns, then finds the most valuable pattern of every bin at its duals (`pricing.ts`).
+ * The bound is the Lagrangian bound for duals rounded to integers, so it has no rounding error and is valid after any
+ * round.
+ */
 import type { Bins } from './bins.ts';
 import { type Domain, togetherIn } from './domain.ts';
 import { type Duals, toValues } from './duals.ts';
+import { type Listing, listPatterns } from './enumeration.ts';
 import type { Instance } from './instance-types.ts';
 import { COARSE, type Contents, type Counter, FINE, type Width } from './knapsack.ts';
-import { type Layout, layoutRows, type Pattern } from './layout.ts';
-import { type Listing, listPatterns } from './listing.ts';
+import { type Layout, masterProblem, type Pattern } from './master-problem.ts';
 import { priceBins } from './pricing.ts';
 import { addColumn, basicColumns, objective, optimise, reducedCost, startSimplex } from './simplex.ts';
 
-/** Every pattern met so far, each once; shared by all branches of one kind of plan. */
+/** The column pool: every pattern found so far, shared by all branches of one kind. */
 export interface Pool {
   patterns: Pattern[];
   known: Set<string>;
 }
 
+/** Adds a pattern to the pool. Returns undefined if it is there already. */
 export function addPattern(pool: Pool, bin: number, contents: Contents): Pattern | undefined {
   const sorted = (items: readonly number[]) => [...items].sort((a, b) => a - b);
   const pattern = {
@@ -30,37 +39,36 @@ export function addPattern(pool: Pool, bin: number, contents: Contents): Pattern
 }
 
 export interface Relaxed {
-  /** No final placement in the domain has a lower weighted price and moves. An exact integer; Infinity: there is none. */
+  /** A lower bound on the weighted price and moves of the branch, as an exact integer; Infinity if it has no placement. */
   bound: number;
-  /** The fractional placement, empty when `bound` reached the cutoff first. */
+  /** The fractional solution; empty if `bound` reached the cutoff first. */
   patterns: { pattern: Pattern; share: number }[];
-  /** How many movers are left without a place. */
+  /** The total by which movers are left uncovered. */
   missing: number;
-  /** Patterns of the final basis, as places in the pool: where a relaxation of a part starts best. */
+  /** The patterns of the final basis, as indices into the pool. They warm-start the child branches. */
   basis: readonly number[];
 }
 
-/** A bin in use that hosts nothing: where a count of bins asks for more than there is to host. */
-const NOTHING: Contents = { items: [], early: [], leaving: [] };
+/** The empty pattern, needed when a branch requires more bins in use than the movers fill. */
+const EMPTY_PATTERN: Contents = { items: [], early: [], leaving: [] };
 
 const MAX_ROUNDS = 400;
 
-/** Counted steps after which a relaxation ends as it is: its bound is valid all the same. */
+/** A relaxation stops after this many counted steps. Its bound is still valid. */
 const MAX_STEPS = 6e8;
-/** Counted steps of a multiplication, and of looking whether a known pattern is allowed. */
+/** Counted steps for one multiplication, and for testing whether the branch allows a known pattern. */
 const STEPS_PER_FLOP = 0.5;
 const STEPS_PER_PATTERN = 400;
 
-/** Weight of the best duals so far in those that are priced by. */
+/** Dual smoothing (Wentges): the weight of the best duals so far in those used for pricing. */
 const SMOOTHING = 0.8;
 
 /**
- * Least cost of a final placement when whole patterns may be taken in shares: the linear relaxation over all patterns,
- * by column generation. The bound is Lagrange's for duals rounded to integers, so no rounding error is in it.
- * @param start patterns that are likely to be in it, as places in the pool
- * @param cutoff the search ends once the bound is at least this
+ * Solves the relaxation.
+ * @param cutoff stops once the bound reaches this value
+ * @param start patterns that are likely to be in the solution, as indices into the pool
  */
-export function relax(
+export function solveRelaxation(
   instance: Instance,
   bins: Bins,
   domain: Domain,
@@ -70,59 +78,62 @@ export function relax(
   start: readonly number[],
   maxRounds = MAX_ROUNDS,
 ): Relaxed {
-  const layout = layoutRows(instance, bins, domain);
+  const layout = masterProblem(instance, bins, domain);
   const listing = listPatterns(instance, bins, domain, counter);
-  // Leaving a mover out by a hundredth already costs more than the best plan.
+  // With this penalty, leaving a hundredth of a mover uncovered costs as much as the cutoff.
   const penalty = 100 * Math.max(1, cutoff);
   const simplex = startSimplex(layout.rows, penalty);
   const used: number[] = [];
-  const add = (place: number) => {
-    addColumn(simplex, layout.columnOf(pool.patterns[place]));
-    used.push(place);
+  const add = (index: number) => {
+    addColumn(simplex, layout.columnOf(pool.patterns[index]));
+    used.push(index);
   };
   const first = new Set(start);
   counter.steps += pool.patterns.length * STEPS_PER_PATTERN;
   const allows = allowedBy(bins, domain, listing);
-  for (const place of start) if (allows(pool.patterns[place])) add(place);
-  // A few good columns alone lead to a good basis in few pivots.
+  for (const index of start) if (allows(pool.patterns[index])) add(index);
+  // Optimizing over the warm-start columns alone reaches a good basis in few pivots.
   optimise(simplex, 50 * layout.rows.length);
-  for (const [place, pattern] of pool.patterns.entries()) {
-    if (!first.has(place) && allows(pattern)) add(place);
+  for (const [index, pattern] of pool.patterns.entries()) {
+    if (!first.has(index) && allows(pattern)) add(index);
   }
   const tolerance = 1e-6 * Math.max(1, cutoff * 0.1);
   let bound = 0;
-  let centre: Float64Array | undefined;
+  let bestDuals: Float64Array | undefined;
   let cells: Width = COARSE;
-  /** Prices every bin by the duals, adds what it finds, and says whether the relaxation gets lower by it. */
+  /**
+   * Prices every bin at these duals and adds the patterns found.
+   * @returns whether one has a negative reduced cost
+   */
   const price = (dual: Float64Array): boolean => {
     const duals = toValues(instance, layout, dual, cutoff);
     const priced = priceBins(instance, bins, domain, duals.values, duals.floor, cells, listing, counter);
-    const proved = boundOf(bins, layout, duals, priced);
+    const proved = lagrangianBound(bins, layout, duals, priced);
     if (priced.some((found) => found?.isCut)) cells = FINE;
     if (proved > bound) {
       bound = proved;
-      centre = dual.slice();
+      bestDuals = dual.slice();
     }
     let improves = false;
     for (const [b, found] of priced.entries()) {
       if (!found || (!found.pattern && (listing || duals.floor[b] >= 0))) continue;
-      const pattern = addPattern(pool, b, found.pattern ?? NOTHING);
+      const pattern = addPattern(pool, b, found.pattern ?? EMPTY_PATTERN);
       if (!pattern) continue;
       improves ||= reducedCost(simplex, layout.columnOf(pattern)) < -tolerance;
       add(pool.patterns.length - 1);
     }
     return improves;
   };
-  const latest = counter.steps + MAX_STEPS;
-  for (let round = 0; round < maxRounds && counter.steps < latest; round++) {
+  const stepLimit = counter.steps + MAX_STEPS;
+  for (let round = 0; round < maxRounds && counter.steps < stepLimit; round++) {
     optimise(simplex, 50 * layout.rows.length);
     counter.steps += simplex.flops * STEPS_PER_FLOP;
     simplex.flops = 0;
-    // Duals between the best so far and the newest swing less, and give better bounds earlier.
-    const between = centre?.map((dual, r) => SMOOTHING * dual + (1 - SMOOTHING) * simplex.dual[r]);
-    const improves = (between && price(between)) || (bound < cutoff && price(simplex.dual));
+    // Smoothed duals oscillate less, and give better bounds earlier.
+    const smoothed = bestDuals?.map((dual, r) => SMOOTHING * dual + (1 - SMOOTHING) * simplex.dual[r]);
+    const improves = (smoothed && price(smoothed)) || (bound < cutoff && price(simplex.dual));
     if (bound >= cutoff) return { bound, patterns: [], missing: 0, basis: [] };
-    // Costs are whole numbers: when rounding up closes the difference, more rounds change nothing.
+    // Costs are integers, so more rounds cannot help once the bound reaches the master's value rounded up.
     if (!improves || bound >= Math.ceil(objective(simplex) + layout.sunk - 1e-4)) break;
   }
   const { columns, missing } = basicColumns(simplex);
@@ -138,7 +149,7 @@ export function relax(
   };
 }
 
-/** Whether the domain allows a pattern; told once about the domain, asked for every pattern. */
+/** Returns a test of whether a branch allows a pattern. */
 function allowedBy(bins: Bins, domain: Domain, listing: Listing | undefined): (pattern: Pattern) => boolean {
   const { state, allowed, apart } = domain;
   const count = bins.bins.length;
@@ -157,8 +168,8 @@ function allowedBy(bins: Bins, domain: Domain, listing: Listing | undefined): (p
     (!listing || listing.fills(bin, items));
 }
 
-/** Lagrange's bound: what the duals collect, plus what the best pattern of every bin can get back. Rounded up. */
-function boundOf(
+/** The Lagrangian bound: the dual objective, less the gain of the best pattern on every node, rounded up. */
+function lagrangianBound(
   bins: Bins,
   layout: Layout,
   duals: Duals,

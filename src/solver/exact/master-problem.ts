@@ -1,33 +1,44 @@
+/**
+ * The master problem of column generation for one branch. Each column is a pattern, which costs its bin's price plus
+ * its moves. The rows are, in order:
+ *
+ *  - each mover is in at least one pattern;
+ *  - each bin takes at most as many patterns as it has nodes;
+ *  - the branch's limits on the number of nodes in use;
+ *  - maxMoves;
+ *  - latency conflicts and topology limits;
+ *  - with two slots: a mover that leaves in the first slot also arrives in it.
+ */
 import { type Bins, TWO_SLOTS } from './bins.ts';
 import { type Domain, placesLeft } from './domain.ts';
 import type { Instance } from './instance-types.ts';
 import type { Contents } from './knapsack.ts';
 import type { Column, Row } from './simplex.ts';
 
-/** Rows of the relaxation in one domain, and how a pattern becomes a column. */
+/** The rows, and the conversion of a pattern into a column. */
 export interface Layout {
   readonly rows: readonly Row[];
-  /** Weighted price of what stays in use in the whole domain. */
+  /** The weighted price of the nodes that every plan of the branch uses. */
   readonly sunk: number;
-  /** First of the rows "a bin takes at most as many patterns as it has nodes". */
+  /** The index of the first bin's row. */
   readonly binRow: number;
   readonly bins: number;
   readonly places: number;
-  /** Rows of latency and of limits that count mover i in place p, [i * places + p]. */
+  /** The latency and topology rows that count mover i in place p, [i * places + p]. */
   readonly placeRows: readonly (readonly number[])[];
-  /** Row of maxMoves, −1 when it does not bind. */
+  /** The row of maxMoves; −1 if it cannot bind. */
   readonly movesRow: number;
-  /** First of the rows "who leaves early arrives early", −1 when slots are not told apart. */
+  /** The first of the rows for two slots; −1 for the other kinds. */
   readonly earlyRow: number;
   columnOf(pattern: Pattern): Column;
-  /** What a pattern of each bin costs whatever it holds, from the scaled duals of the count rows. */
+  /** The scaled cost of any pattern of each bin: its price and the duals of the rows on nodes in use, [bin]. */
   fixedCost(scaled: Float64Array, scale: number): Float64Array;
 }
 
-/** More latency rows than this are left out, most expensive memory first: the bound stays valid. */
+/** Latency rows beyond this number are dropped. The bound stays valid. */
 const MAX_LATENCY_ROWS = 600;
 
-export function layoutRows(instance: Instance, bins: Bins, domain: Domain): Layout {
+export function masterProblem(instance: Instance, bins: Bins, domain: Domain): Layout {
   const { movers, problem, weights } = instance;
   const rows: Row[] = [];
   for (let i = 0; i < movers; i++) rows.push({ sense: '>=', right: 1 });
@@ -43,7 +54,6 @@ export function layoutRows(instance: Instance, bins: Bins, domain: Domain): Layo
     rows.push({ sense: '<=', right: problem.maxMoves });
   }
   const placeRows = addPlaceRows(instance, bins, domain, rows);
-  // Who leaves early must arrive early.
   const earlyRow = bins.kind === TWO_SLOTS ? rows.length : -1;
   if (earlyRow >= 0) for (let i = 0; i < movers; i++) rows.push({ sense: '<=', right: 0 });
   const columnOf = ({ bin, items, early, leaving }: Pattern): Column => {
@@ -89,7 +99,10 @@ function addCountRows(
   if (domain.most[g] - kept < size) count({ sense: '<=', right: Math.max(0, domain.most[g] - kept) });
 }
 
-/** The rows of latency, by location, and those of the limits, as each place sees them. */
+/**
+ * Adds the latency and topology rows.
+ * @returns `Layout.placeRows`
+ */
 function addPlaceRows(instance: Instance, bins: Bins, domain: Domain, rows: Row[]): number[][] {
   const { movers, problem, limits } = instance;
   const latencyRows = addLatencyRows(instance, bins, domain, rows);
@@ -106,7 +119,7 @@ function addPlaceRows(instance: Instance, bins: Bins, domain: Domain, rows: Row[
   return counted;
 }
 
-/** For movers u, v of a limited call: u at g and v at a location it may not be at together count at most 1. */
+/** For movers u and v with a latency limit: [u is at g] + [v is at a location too far from g] ≤ 1. */
 function addLatencyRows(instance: Instance, bins: Bins, domain: Domain, rows: Row[]): number[][] {
   const { movers, latency, problem } = instance;
   const { locations } = problem;
@@ -118,19 +131,19 @@ function addLatencyRows(instance: Instance, bins: Bins, domain: Domain, rows: Ro
   for (const { u, v, bad } of latency.conflicts) {
     for (let g = 0; g < locations; g++) {
       if (!places[u * locations + g]) continue;
-      const hits = everywhere.filter((h) => bad[g * locations + h] && places[v * locations + h]);
-      const key = `${u} ${v} ${g} ${hits.join(' ')}`;
-      if (hits.length === 0 || seen.has(key) || rows.length - from >= MAX_LATENCY_ROWS) continue;
+      const tooFar = everywhere.filter((h) => bad[g * locations + h] && places[v * locations + h]);
+      const key = `${u} ${v} ${g} ${tooFar.join(' ')}`;
+      if (tooFar.length === 0 || seen.has(key) || rows.length - from >= MAX_LATENCY_ROWS) continue;
       seen.add(key);
       counted[u * locations + g].push(rows.length);
-      for (const h of hits) counted[v * locations + h].push(rows.length);
+      for (const h of tooFar) counted[v * locations + h].push(rows.length);
       rows.push({ sense: '<=', right: 1 });
     }
   }
   return counted;
 }
 
-/** What a bin hosts in the end, and who arrives and leaves early. All ascending. */
+/** A column of the master problem: the contents of one node of a bin. All lists are sorted. */
 export interface Pattern extends Contents {
   readonly bin: number;
 }

@@ -1,25 +1,28 @@
+/**
+ * Finds the movers whose slot matters when a final placement is scheduled, which keeps the search in `slots.ts` small.
+ *
+ * A mover whose source receives nothing can wait for the last slot: its departure frees no capacity that is needed,
+ * and a late arrival takes none away. So only the other movers need ordering, with those that latency, topology rules
+ * or budgets constrain.
+ */
 import type { LatencyMode } from '../../model/options.ts';
 import type { DomainRule, Even } from '../../model/problem/side-rules.ts';
-import type { Instance, Judged } from './instance-types.ts';
-import { spent } from './side-rules.ts';
+import type { Instance, ItemRule } from './instance-types.ts';
+import { budgetUse } from './item-rules.ts';
 
-/** What carrying out one final placement has to look at. */
 export interface Order {
-  /** Movers that can't simply wait for the last slot, ascending. */
+  /** The movers that need ordering, sorted. */
   readonly ordered: readonly number[];
+  /** The movers that can wait for the last slot. */
   readonly waiting: readonly number[];
-  /** Domain rules that some order of the moves would break. */
-  readonly rules: readonly Judged[];
-  /** No order has fewer slots, as far as budgets tell. */
+  /** The topology rules that some order of the moves would break. */
+  readonly rules: readonly ItemRule[];
+  /** A lower bound on the slots, from the budgets. */
   readonly leastSlots: number;
 }
 
-/**
- * A mover whose node receives nothing may as well wait for the last slot: its leaving makes room for nobody, and its
- * arriving late takes room from nobody. So only the others are ordered, and those whose latency, domain rules or budgets
- * depend on who has moved.
- */
-export function orderOf(instance: Instance, target: Int32Array, latencyIn: LatencyMode): Order {
+/** @param target the final node of each mover */
+export function moveOrder(instance: Instance, target: Int32Array, latencyIn: LatencyMode): Order {
   const { movers, source, problem, workload } = instance;
   const moving: number[] = [];
   const receives = new Set<number>();
@@ -32,14 +35,14 @@ export function orderOf(instance: Instance, target: Int32Array, latencyIn: Laten
   const addAll = (items: readonly number[]) => {
     for (const i of items) ordered.add(i);
   };
-  const rules = instance.rules.filter((judged) => {
-    const depending = dependingOn(instance, judged, target, moving);
-    addAll(depending ?? []);
-    return depending !== undefined;
+  const rules = instance.rules.filter((itemRule) => {
+    const constrained = constrainedMovers(instance, itemRule, target, moving);
+    addAll(constrained ?? []);
+    return constrained !== undefined;
   });
   let leastSlots = moving.length > 0 ? 1 : 0;
   for (const { over, weight, most } of problem.budgets) {
-    const sum = over === 'slot' ? spent(workload, weight, moving) : 0;
+    const sum = over === 'slot' ? budgetUse(workload, weight, moving) : 0;
     if (sum <= most) continue;
     leastSlots = Math.max(leastSlots, Math.ceil(sum / most));
     addAll(moving.filter((i) => weight.has(workload[i])));
@@ -58,17 +61,14 @@ export function orderOf(instance: Instance, target: Int32Array, latencyIn: Laten
   };
 }
 
-/**
- * Movers whose slots a domain rule may depend on; undefined where the rule holds in whatever order they move. Of all
- * others it does not matter when they move: they are counted in no domain that is judged and full before, or gone before.
- */
-function dependingOn(
+/** The movers whose slots can decide whether a topology rule holds; undefined if it holds in any order. */
+function constrainedMovers(
   instance: Instance,
-  judged: Judged,
+  itemRule: ItemRule,
   target: Int32Array,
   moving: readonly number[],
 ): number[] | undefined {
-  const { rule, isCounted, isSubject } = judged;
+  const { rule, isCounted, isSubject } = itemRule;
   const { source, movers } = instance;
   const { domainOf, domains } = rule;
   const end = (item: number) => domainOf[item < movers ? target[item] : source[item]];
@@ -79,26 +79,26 @@ function dependingOn(
   };
   if (rule.form === 'even') {
     const crossing = moving.filter((i) => isCounted[i] && domainOf[source[i]] !== end(i));
-    return isAlwaysEven(instance, judged, rule, target, crossing) ? undefined : crossing;
+    return isAlwaysEven(instance, itemRule, rule, target, crossing) ? undefined : crossing;
   }
   const arrives = touched((i) => isSubject[i] === 1);
   if (!arrives.includes(1)) return undefined;
-  const isBinding = bindingDomains(instance, { ...judged, rule }, target, arrives);
+  const isBinding = bindingDomains(instance, { ...itemRule, rule }, target, arrives);
   if (!isBinding.includes(1)) return undefined;
-  const takesPart = moving.filter((i) => isCounted[i] || isSubject[i]);
-  if (rule.form === 'skew') return takesPart;
+  const involved = moving.filter((i) => isCounted[i] || isSubject[i]);
+  if (rule.form === 'skew') return involved;
   const binds = (d: number) => d >= 0 && isBinding[d] === 1;
   const leaves = (i: number) => isCounted[i] === 1 && binds(domainOf[source[i]]);
-  if (rule.form === 'partner') return takesPart.filter((i) => binds(end(i)) || leaves(i));
-  // Arrivals that are counted and not judged can fill a domain after those that are judged have come.
+  if (rule.form === 'partner') return involved.filter((i) => binds(end(i)) || leaves(i));
+  // Arrivals that are counted but not checked may fill a domain, so the subjects must arrive before them.
   const filled = touched((i) => isCounted[i] === 1 && isSubject[i] === 0);
-  return takesPart.filter((i) => leaves(i) || (binds(end(i)) && isSubject[i] === 1 && filled[end(i)] === 1));
+  return involved.filter((i) => leaves(i) || (binds(end(i)) && isSubject[i] === 1 && filled[end(i)] === 1));
 }
 
-/** Whether the rule holds whoever of those that cross has moved. */
+/** Whether an `even` rule holds whichever of the movers that change domain have moved. */
 function isAlwaysEven(
   { source }: Instance,
-  { counted }: Judged,
+  { counted }: ItemRule,
   { domainOf, domains, most, isLow }: Even,
   target: Int32Array,
   crossing: readonly number[],
@@ -113,10 +113,10 @@ function isAlwaysEven(
   return Math.max(...highest) - (isLow ? 0 : Math.min(...lowest)) <= most;
 }
 
-/** Domains in which some order of the moves would break the rule: 1, [domain]. */
+/** 1 for the domains in which some order of the moves may break the rule, [domain]. */
 function bindingDomains(
   { problem, source, workload, movers }: Instance,
-  { rule, counted }: Judged & { rule: Exclude<DomainRule, Even> },
+  { rule, counted }: ItemRule & { rule: Exclude<DomainRule, Even> },
   target: Int32Array,
   arrives: Uint8Array,
 ): Uint8Array {
@@ -145,7 +145,10 @@ function bindingDomains(
   return arrives.map((flag, d) => (flag && isBinding(d) ? 1 : 0));
 }
 
-/** Movers whose latency depends on who has moved, beside those that are ordered anyway. */
+/**
+ * The movers whose order latency limits constrain.
+ * @param already those that need ordering for other reasons
+ */
 function latencyOrdered(
   { problem, latency, source }: Instance,
   target: Int32Array,

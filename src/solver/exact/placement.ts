@@ -1,12 +1,13 @@
+/** Turns an integral solution of the master problem into a final placement. */
 import type { Bins } from './bins.ts';
+import type { Relaxed } from './column-generation.ts';
 import type { Instance } from './instance-types.ts';
-import type { Relaxed } from './relax.ts';
 
 const NEARLY_ONE = 0.99;
 
 /**
- * The final placement that whole patterns give, node by mover; undefined when they are not whole. Patterns of a bin of
- * several nodes go to the nodes that host most of them already, so that little has to move.
+ * The final node of each mover; undefined if the solution is fractional. In a bin of several nodes, each pattern goes
+ * to the node that already hosts most of it, which saves moves.
  */
 export function placementOf(instance: Instance, bins: Bins, relaxed: Relaxed): Int32Array | undefined {
   if (relaxed.missing > 1e-6) return undefined;
@@ -43,7 +44,7 @@ export function placementOf(instance: Instance, bins: Bins, relaxed: Relaxed): I
   return target.includes(-1) ? undefined : target;
 }
 
-/** Largest overlap first. */
+/** Assigns patterns to nodes greedily, the largest overlap first. */
 function matchNodes(
   source: Int32Array,
   nodes: readonly number[],
