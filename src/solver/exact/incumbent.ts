@@ -3,11 +3,10 @@ import type { Problem, Schedule } from '../../model/problem.ts';
 import { better, evaluate, type Score, trivialBounds } from '../levels.ts';
 import { type ScheduleRow, toSchedule } from '../schedule.ts';
 import { isFeasible } from '../state/feasibility.ts';
-import { isCarriedOut, type SlotAssignment } from './carried-out.ts';
 import type { Instance, Weights } from './instance-types.ts';
 import { allowsPlacement } from './item-rules.ts';
 import type { Counter } from './knapsack.ts';
-import { fewestSlots } from './slots.ts';
+import { fewestSlots, type SlotAssignment } from './slots.ts';
 
 // Released at this path.
 export { isFeasible };
@@ -53,10 +52,22 @@ export function offer(
     tree.latencyBinds = atEnd !== undefined && (!carried || carried.slots > atEnd.slots);
   }
   if (!carried) return exact;
-  if (!isCarriedOut(instance, target, carried)) return false;
+  if (!isValidAssignment(instance, target, carried)) return false;
   const found = toIncumbent(problem, instance.weights, toRows(instance, target, carried));
   if (better(problem, found.score, tree.best.score)) tree.best = found;
   return exact;
+}
+
+/** Whether the moves fill exactly the slots 1 to `slots`, and keep every rule. Every plan of the tree passes this test. */
+export function isValidAssignment(
+  instance: Instance,
+  target: Int32Array,
+  assignment: SlotAssignment,
+): boolean {
+  const { slots, slotOf } = assignment;
+  const used = new Set(slotOf.filter((_, i) => target[i] !== instance.source[i]));
+  if (used.size !== slots || [...used].some((slot) => slot < 1 || slot > slots)) return false;
+  return isFeasible(instance.problem, toRows(instance, target, assignment));
 }
 
 function toRows(

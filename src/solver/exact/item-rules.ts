@@ -1,5 +1,5 @@
 /**
- * The side rules (`model/problem/forms.ts`) on single items, for the strategy `exact`. They test a whole slot or a
+ * The side rules (`model/problem/forms.ts`) and latency on single items, for the strategy `exact`. They test a whole slot or a
  * whole final placement at once.
  */
 import type { Budget, Even } from '../../model/problem/side-rules.ts';
@@ -157,4 +157,35 @@ function endsEven({ movers, source }: Instance, { rule, counted }: ItemRule, tar
     if (domain >= 0) replicas[domain] += 1;
   }
   return isEven(rule, replicas);
+}
+
+/**
+ * The rule latency under `latencyIn: copies`. It must hold for every pair of old and new copies, and a moving callee
+ * serves no caller.
+ */
+export function copiesHold(
+  instance: Instance,
+  node: Int32Array,
+  target: Int32Array,
+  moving: readonly number[],
+): boolean {
+  const isStationary = new Uint8Array(node.length).fill(1);
+  for (const i of moving) isStationary[i] = 0;
+  const after = node.slice();
+  for (const i of moving) after[i] = target[i];
+  if (!instance.latency.holds(node, isStationary) || !instance.latency.holds(after, isStationary))
+    return false;
+  const mixed = node.slice();
+  for (const i of moving) {
+    mixed[i] = target[i];
+    if (!instance.latency.pairsHold(mixed)) return false;
+    for (const j of moving) {
+      if (j === i) continue;
+      mixed[j] = target[j];
+      if (!instance.latency.pairsHold(mixed)) return false;
+      mixed[j] = node[j];
+    }
+    mixed[i] = node[i];
+  }
+  return true;
 }

@@ -6,9 +6,8 @@
  * slots are filled greedily.
  */
 import type { LatencyMode } from '../../model/options.ts';
-import { copiesHold, type SlotAssignment } from './carried-out.ts';
 import type { Instance } from './instance-types.ts';
-import { domainHolds, withinBudgets } from './item-rules.ts';
+import { copiesHold, domainHolds, withinBudgets } from './item-rules.ts';
 import { type Counter, fits, take } from './knapsack.ts';
 import { moveOrder, type Order } from './move-order.ts';
 
@@ -19,6 +18,13 @@ const MAX_TRIES = 200_000;
 /** Counted steps for one try, and for each copy or domain that a rule counts in it. */
 const STEPS_PER_TRY = 60;
 const STEPS_PER_COUNT = 4;
+
+/** A schedule for a final placement. */
+export interface SlotAssignment {
+  slots: number;
+  /** The slot of each mover, from 1; 0 if it stays. */
+  slotOf: Int32Array;
+}
 
 export interface ShortestSchedule {
   carried: SlotAssignment | undefined;
