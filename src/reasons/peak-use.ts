@@ -1,3 +1,4 @@
+import { maxBigint } from '../model/decimal.ts';
 import { released } from '../model/problem.ts';
 import { rowsOf } from '../solver/schedule.ts';
 import type { Moves } from './lift-rule.ts';
@@ -36,7 +37,7 @@ export function peakUse({ problem, schedule }: Moves, resource: string): Map<str
     for (const target of targets) {
       const units = BigInt(use[target]) * problem.resourceUnit[k];
       const before = peaks.get(nodeNames[target]) ?? 0n;
-      peaks.set(nodeNames[target], units > before ? units : before);
+      peaks.set(nodeNames[target], maxBigint(units, before));
     }
     release(false);
   }

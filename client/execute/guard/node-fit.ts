@@ -9,6 +9,7 @@ import { Unvalidated } from '../../../src/kubernetes/input/unvalidated.ts';
 import { type ClusterNode, readNode } from '../../../src/kubernetes/nodes/node.ts';
 import { type ClusterPod, readPod } from '../../../src/kubernetes/pods/pod.ts';
 import { Warnings } from '../../../src/kubernetes/warnings.ts';
+import { maxBigint } from '../../../src/model/decimal.ts';
 import { ErrorList } from '../../../src/model/input/error-list.ts';
 import { formatUnits, unitsOf } from '../../../src/model/quantity.ts';
 import { portsConflict, takenPort } from '../../../src/model/scheduling/host-ports.ts';
@@ -82,7 +83,7 @@ function capacityObstacle(
     const free =
       unitsOf(resource, node.allocatable.get(resource) ?? 0n) - unitsOf(resource, taken.get(resource) ?? 0n);
     if (amount > 0n && amount > free)
-      return `has ${amountText(resource, free < 0n ? 0n : free)} free, but the pod requests ${amountText(resource, amount)}`;
+      return `has ${amountText(resource, maxBigint(free, 0n))} free, but the pod requests ${amountText(resource, amount)}`;
   }
   return undefined;
 }

@@ -1,5 +1,5 @@
 import { billOf } from '../../../src/model/bill/statement.ts';
-import { formatMoney, money } from '../../../src/model/decimal.ts';
+import { formatMoney, minBigint, money } from '../../../src/model/decimal.ts';
 import { openedName } from '../../../src/model/options/openable.ts';
 import type { Plan } from '../../../src/model/plan.ts';
 import { parseQuantity } from '../../../src/model/quantity.ts';
@@ -17,9 +17,9 @@ export function fallbackTypes(plan: Plan, open: readonly Node[], snapshot: Snaps
   if (open.length === 0) return {};
   const { options, slots, cost } = plan;
   // Under a commitment, the bill falls by less than the node prices do.
-  const [saved] = [billOf(plan), cost]
+  const saved = [billOf(plan), cost]
     .map((each) => (each.saved.startsWith('-') ? 0n : money(each.saved)))
-    .sort((a, b) => Number(a - b));
+    .reduce(minBigint);
   const allowance = saved / BigInt(2 * open.length);
   const requests = new Map(snapshot.workloads.map((each) => [workloadKey(each), each.requests]));
   const moves = slots.flatMap((slot) => slot.moves);

@@ -2,13 +2,15 @@
  * The allocatable resources of a new node. Each figure comes from a running node of its type, or is a
  * conservative estimate.
  */
+
+import { maxBigint, minBigint } from '../../model/decimal.ts';
 import { type Amounts, ONE } from '../input/amounts.ts';
 import { lowestPodLimit } from '../machines/aws.ts';
 import { builtInType } from '../machines/built-in.ts';
 import type { Cloud } from '../machines/machine-type.ts';
 import { cloudOfType, diskKindsOf, familyOf } from '../machines/names.ts';
 import type { ClusterNode } from '../nodes/node.ts';
-import { GPU, type InstanceType, MEBIBYTE, smaller } from './instance-types.ts';
+import { GPU, type InstanceType, MEBIBYTE } from './instance-types.ts';
 
 const STORAGE = 'ephemeral-storage';
 export const ATTACHMENTS = 'attachable-volumes-csi-';
@@ -40,7 +42,7 @@ export function oneOfEachSize(nodes: readonly ClusterNode[]): ClusterNode[] {
     const allocatable = new Map<string, bigint>();
     for (const node of alike)
       for (const [resource, each] of node.allocatable)
-        allocatable.set(resource, smaller(each, allocatable.get(resource) ?? each));
+        allocatable.set(resource, minBigint(each, allocatable.get(resource) ?? each));
     return { ...alike[0], allocatable };
   });
 }
@@ -62,7 +64,8 @@ export function allocatableOf(
     .map((resource): [string, bigint] => {
       const seen = least(peers, resource);
       if (!SIZED_DRIVER.test(resource)) return [resource, seen];
-      const limit = type.stated.disks ?? (type.builtIn && smaller(seen, BigInt(type.builtIn.maxDisks) * ONE));
+      const limit =
+        type.stated.disks ?? (type.builtIn && minBigint(seen, BigInt(type.builtIn.maxDisks) * ONE));
       if (limit === undefined) assume('disks', resource);
       return [resource, canAttach ? (limit ?? 0n) : 0n];
     });
@@ -85,7 +88,7 @@ function amount({ allocatable }: ClusterNode, resource: string): bigint {
 }
 
 function least(nodes: readonly ClusterNode[], resource: string): bigint {
-  return nodes.map((node) => amount(node, resource)).reduce(smaller);
+  return nodes.map((node) => amount(node, resource)).reduce(minBigint);
 }
 
 function podLimit(
@@ -95,7 +98,8 @@ function podLimit(
 ): bigint {
   // A provider's list gives the limit of the hardware, which the group's settings may lower.
   if (stated.pods !== undefined && rows.some(({ offer }) => offer !== 'on-request')) return stated.pods;
-  if (cloudOfType(name) !== 'aws') return smaller(least(peers, 'pods'), stated.pods ?? least(peers, 'pods'));
+  if (cloudOfType(name) !== 'aws')
+    return minBigint(least(peers, 'pods'), stated.pods ?? least(peers, 'pods'));
   const known = stated.pods === undefined ? builtIn?.maxPods : Number(stated.pods / ONE);
   if (known === undefined) assume('pods', 'pods');
   const byInterfaces = known ?? lowestPodLimit(name, cpu);
@@ -190,7 +194,7 @@ function ephemeralStorage(
       cloud !== 'aws' && cloud !== 'google' && cpu < Number(peer.capacity.get('cpu') ?? 0n) / 1e9;
     if (seen <= root || !(isLocal || shrinks)) return seen;
     assume('ephemeralStorage', STORAGE);
-    return smaller(seen, isLocal && local > root ? local : root);
+    return minBigint(seen, isLocal ? maxBigint(local, root) : root);
   });
-  return estimates.reduce(smaller);
+  return estimates.reduce(minBigint);
 }

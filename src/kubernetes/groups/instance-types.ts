@@ -1,4 +1,5 @@
 import { ReadError } from '../../input/read-error.ts';
+import { minBigint } from '../../model/decimal.ts';
 import { parseQuantity } from '../../model/quantity.ts';
 import { type Amounts, ONE } from '../input/amounts.ts';
 import { builtInType, builtInTypes } from '../machines/built-in.ts';
@@ -104,7 +105,7 @@ function instanceTypeOf(
     if (values.size > 1 && field !== 'pods' && field !== 'ephemeralStorage')
       throw new ReadError(`catalog: the rows of ${name} differ in ${field}`);
     return [...values].reduce<bigint | undefined>(
-      (least, value) => smaller(least ?? value ?? 0n, value ?? 0n),
+      (least, value) => minBigint(least ?? value ?? 0n, value ?? 0n),
       undefined,
     );
   };
@@ -184,9 +185,4 @@ export function isCurrent({ name, builtIn, rows }: InstanceType): boolean {
 /** A bare number with the unit that it most likely has. */
 export function suggestedMemory(number: number): string {
   return `${number}${number >= 1000 ? 'Mi' : 'Gi'}`;
-}
-
-export function smaller(a: bigint, b: bigint): bigint {
-  if (a < b) return a;
-  return b;
 }

@@ -1,3 +1,4 @@
+import { maxBigint } from '../../model/decimal.ts';
 import { parseQuantity } from '../../model/quantity.ts';
 import type { Unvalidated } from './unvalidated.ts';
 
@@ -33,15 +34,10 @@ export function plus(a: Amounts, b: Amounts): Amounts {
 
 /** The larger amount of each resource. */
 export function larger(a: Amounts, b: Amounts): Amounts {
-  return merged(a, b, largest);
+  return merged(a, b, maxBigint);
 }
 
 /** `Math.max` takes no bigint. */
-function largest(x: bigint, y: bigint): bigint {
-  if (x < y) return y;
-  return x;
-}
-
 function merged(a: Amounts, b: Amounts, merge: (x: bigint, y: bigint) => bigint): Amounts {
   if (b.size === 0) return a;
   if (a.size === 0) return b;

@@ -1,4 +1,5 @@
 import type { PodSpec, ResourceQuota } from 'kubernetes-types/core/v1';
+import { minBigint } from '../../model/decimal.ts';
 import { formatUnits, unitsOf } from '../../model/quantity.ts';
 import { byName } from '../../model/replicas/placement.ts';
 import { isOnLimits, type Quota, quotaResource } from '../../model/scheduling/namespace-rules.ts';
@@ -73,6 +74,10 @@ export function readQuotas(
   return { quotas: quotas.filter(mayMove), reasons };
 }
 
+function stricterLimit(specified: bigint, enforced = specified): bigint {
+  return minBigint(specified, enforced);
+}
+
 function readQuota(
   quota: Known<ResourceQuota>,
   pods: readonly ClusterPod[],
@@ -92,7 +97,7 @@ function readQuota(
     .sort(byName);
   const kept = new Set(about.filter((pod) => keys.some((key) => NAMED.has(key) && !isNamed(pod, key))));
   for (const key of keys) {
-    const most = smaller(hard.get(key) as bigint, inForce.get(key));
+    const most = stricterLimit(hard.get(key) as bigint, inForce.get(key));
     const resource = quotaResource(key);
     const takes = (pod: ClusterPod) => takenBy(movable.get(pod), key);
     const isKnown = STATED.test(key);
@@ -107,10 +112,6 @@ function readQuota(
   }
   if (Object.keys(stated.hard).length === 0) return { kept };
   return { stated: { namespace: quota.namespace, name: quota.name, ...stated }, kept };
-}
-
-function smaller(a: bigint, b: bigint | undefined): bigint {
-  return b !== undefined && b < a ? b : a;
 }
 
 /** For the new copies of all of them at once. */

@@ -1,3 +1,4 @@
+import { maxBigint } from '../../model/decimal.ts';
 import { unitsOf } from '../../model/quantity.ts';
 import { portsConflict, type TakenPort, takenPort } from '../../model/scheduling/host-ports.ts';
 import { type Amounts, NO_AMOUNTS, plus } from '../input/amounts.ts';
@@ -44,7 +45,7 @@ export class Overhead {
       const taken = resource === 'pods' ? pods : unitsOf(resource, requests.get(resource) ?? 0n);
       const rest = unitsOf(resource, all ?? 0n) - taken;
       if (rest < 0n && all !== undefined) warnings.add('overhead-too-large', resource, node.name);
-      left.set(resource, rest < 0n ? 0n : rest);
+      left.set(resource, maxBigint(rest, 0n));
     }
     return left;
   }

@@ -2,7 +2,7 @@
  * The rates that `trafficPrices` define. The solver and the checker each add up the charges of a placement on
  * their own.
  */
-import { money } from '../decimal.ts';
+import { maxBigint, money } from '../decimal.ts';
 import { locationOf } from '../network/latency-table.ts';
 import { resourceUnits } from '../quantity.ts';
 import { countReplicas, occupiedNodes } from '../replicas/placement.ts';
@@ -50,7 +50,7 @@ export function trafficScale(snapshot: Snapshot): CostScale {
   const locations = new Set(snapshot.nodes.map(locationOf));
   const highest = snapshot.trafficPrices
     .filter(({ from, to }) => locations.has(from) && locations.has(to))
-    .reduce((most, { from, to }) => larger(most, tariff.between(from, to)), 0n);
+    .reduce((most, { from, to }) => maxBigint(most, tariff.between(from, to)), 0n);
   const replicas = new Map(snapshot.workloads.map((each) => [workloadKey(each), countReplicas(each)]));
   let [shares, most] = [0n, 0n];
   for (const { from, to, stress = 0, reach } of snapshot.calls ?? []) {
@@ -65,12 +65,8 @@ export function trafficScale(snapshot: Snapshot): CostScale {
     (sum, { name, pricePerHour = 0 }) => (occupied.has(name) ? sum + money(pricePerHour) : sum),
     0n,
   );
-  const tolerance = larger(most / TRAFFIC_PRECISION, nodes / NODE_PRECISION);
+  const tolerance = maxBigint(most / TRAFFIC_PRECISION, nodes / NODE_PRECISION);
   let step = MILLIONTH;
   while (step > 1n && step * shares > tolerance) step /= 10n;
   return { price: step, weight: most / step + 1n };
-}
-
-function larger(a: bigint, b: bigint): bigint {
-  return a > b ? a : b;
 }

@@ -1,5 +1,5 @@
 import { trafficScale } from '../bill/tariff.ts';
-import { formatMoney, money } from '../decimal.ts';
+import { formatMoney, maxBigint, money } from '../decimal.ts';
 import { communicationScale } from '../network/communication-scale.ts';
 import { inForce } from '../options/in-force.ts';
 import { isCatalog, withOpenable } from '../options/openable.ts';
@@ -83,9 +83,9 @@ export function peakRange(snapshot: Snapshot, indexOf: Index, errors: ErrorList)
         : [{}];
       const requested = requestUnits(workload, resource);
       const seen = list.map((replica) => peakOf(workload, replica, resource));
-      const arriving = seen.reduce(more, requested);
+      const arriving = seen.reduce(maxBigint, requested);
       const own = list.map(({ requests }, i) =>
-        more(seen[i], requests ? requestUnits({ requests }, resource) : requested),
+        maxBigint(seen[i], requests ? requestUnits({ requests }, resource) : requested),
       );
       const apart = own.filter((units) => units !== arriving);
       return [
@@ -179,5 +179,3 @@ function mostBroken({ nodes, workloads }: Snapshot): number {
   const amounts = resources.size + 1 + peakedResources(workloads).length;
   return workloads.reduce((sum, workload) => sum + countReplicas(workload), nodes.length * amounts);
 }
-
-const more = (a: bigint, b: bigint): bigint => (a > b ? a : b);

@@ -1,3 +1,4 @@
+import { maxBigint } from '../decimal.ts';
 import { peakedResources, peakOf } from '../replicas/peaks.ts';
 import type { Variant } from '../replicas/variants.ts';
 import type { Groups, RunningWorkload } from './groups.ts';
@@ -38,13 +39,9 @@ export function peakResources(
       const variant = variants[group] ?? {};
       const requested = requestUnits({ requests: variant.requests ?? workload.requests }, resource);
       const peak = peakOf(workload, variant, resource);
-      arriving[w] = most(arriving[w], peak);
-      return most(requested, peak);
+      arriving[w] = maxBigint(arriving[w], peak);
+      return maxBigint(requested, peak);
     });
     return { resource, arriving, running: taken };
   });
-}
-
-function most(a: bigint, b: bigint): bigint {
-  return a > b ? a : b;
 }

@@ -1,3 +1,4 @@
+import { maxBigint, minBigint } from '../decimal.ts';
 import { withoutHeadroom } from '../options/headroom.ts';
 import type { ResolvedOptions } from '../options.ts';
 import type { Problem } from '../problem.ts';
@@ -116,7 +117,7 @@ export function resourcesOf(
     }
     for (const [n, units] of offered.entries()) {
       const limit = BigInt(use[n * resources + k]) + total / 2n;
-      capacity[n * resources + k] = Number(units === undefined ? limit : least(units / unit, limit));
+      capacity[n * resources + k] = Number(units === undefined ? limit : minBigint(units / unit, limit));
     }
     return unit;
   });
@@ -139,7 +140,7 @@ function roomOn(node: Node, resource: string, headroom: string | undefined): big
   const units = allocatableUnits(node, resource);
   if (units === undefined || headroom === undefined) return units;
   const left = withoutHeadroom(resource, units, headroom);
-  return left > 0n ? left : 0n;
+  return maxBigint(left, 0n);
 }
 
 /** The requests of groups that differ from their workload's, in the resource's unit. */
@@ -154,8 +155,6 @@ function exactScale(resource: string, requests: Parameters<typeof resourceScale>
   if (scale.total <= MAX_EXACT) return scale;
   throw new RangeError(`requests of ${resource} add up to more than 2^53 steps of ${scale.unit}`);
 }
-
-const least = (a: bigint, b: bigint): bigint => (a < b ? a : b);
 
 /** A node's allocatable amount, in the resource's unit. Undefined if it is unlimited. */
 export function allocatableUnits(node: Node, resource: string): bigint | undefined {

@@ -1,6 +1,7 @@
 /** Reports the events that the cluster can absorb before and after a plan, and the cost of its reserve. */
 import { billOf } from '../../model/bill/statement.ts';
 import { type Resilience, resilienceOf } from '../../model/check/resilience.ts';
+import { maxBigint } from '../../model/decimal.ts';
 import type { Plan } from '../../model/plan.ts';
 import { type Solve, type Solved, solveWithinLimits } from '../solve-request.ts';
 import type { Report } from './format.ts';
@@ -32,7 +33,7 @@ export function resilienceReport({ request, plan }: Solved, unreserved?: Plan): 
     rollouts: counts('rollouts'),
     nodeLoss: counts('nodeLoss'),
     scaleUp: counts('scaleUp'),
-    ...(extra !== undefined && { monthlyCost: monthlyAmount(extra > 0n ? extra : 0n) }),
+    ...(extra !== undefined && { monthlyCost: monthlyAmount(maxBigint(extra, 0n)) }),
   };
 }
 

@@ -3,22 +3,14 @@ import type { HorizontalPodAutoscaler } from 'kubernetes-types/autoscaling/v2';
 import type { Container, PodSpec } from 'kubernetes-types/core/v1';
 import { recordAt, recordsIn } from '../../input/record.ts';
 import { effectiveRequests } from '../../kubernetes/pods/effective-requests.ts';
+import { maxBigint, minBigint } from '../../model/decimal.ts';
 import { formatUnits, parseQuantity, resourceUnits, unitsOf } from '../../model/quantity.ts';
 import type { Resize, RightSizing } from '../../model/resizes.ts';
 import { type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
 import { controllerOf, type ObjectIndex } from '../object-index.ts';
 import { someOf } from '../report/wording.ts';
 import { isSidecar, type Owner, runningContainers, type UsageByOwner } from '../usage/by-owner.ts';
-import {
-  highest,
-  larger,
-  peakOf,
-  RESOURCES,
-  type Resource,
-  smaller,
-  total,
-  type Usage,
-} from '../usage/readings.ts';
+import { highest, peakOf, RESOURCES, type Resource, total, type Usage } from '../usage/readings.ts';
 import { MIN_HISTORY_DAYS, type Recommendation, Recommendations } from './recommendations.ts';
 import { keepScalePoint, type Requests } from './scale-point.ts';
 
@@ -130,7 +122,7 @@ function expectedPeak({ spec, recommended }: Candidate): Usage {
       for (const resource of source === 'history' ? [] : RESOURCES) {
         const current = requestOf(container, resource);
         const [wanted = current, most = 0n] = [requests[resource], peak[resource]];
-        expected[resource] = larger(wanted, smaller(most, current));
+        expected[resource] = maxBigint(wanted, minBigint(most, current));
       }
       return expected;
     }),
@@ -193,7 +185,7 @@ function lowerRequest(
   if (wanted === undefined) return undefined;
   const used = resource === 'memory' ? (observed.get(container.name)?.memory ?? 0n) : 0n;
   // A request of zero could make the pod BestEffort.
-  const least = [wanted, used, 1n, ...admittedMinimums(owner, container, resource, index)].reduce(larger);
+  const least = [wanted, used, 1n, ...admittedMinimums(owner, container, resource, index)].reduce(maxBigint);
   const rounded = resource === 'memory' ? ((least + MIB - 1n) / MIB) * MIB : least;
   return rounded < requestOf(container, resource) ? rounded : undefined;
 }

@@ -1,8 +1,9 @@
 /** An HPA adds replicas at request × target utilization. A lower request needs a higher target to scale at the same load. */
 import type { HorizontalPodAutoscaler, MetricSpec } from 'kubernetes-types/autoscaling/v2';
 import { recordAt, recordsIn } from '../../input/record.ts';
+import { minBigint } from '../../model/decimal.ts';
 import type { Resize } from '../../model/resizes.ts';
-import { type Resource, smaller } from '../usage/readings.ts';
+import type { Resource } from '../usage/readings.ts';
 
 /** Above this target, pods are saturated before new replicas are Ready. */
 const MAX_TARGET = 90n;
@@ -48,13 +49,13 @@ export function keepScalePoint(
   );
   if (least === before) return { requests: wanted };
   const scalePoint = before * BigInt(percent);
-  const target = smaller(scalePoint / least, MAX_TARGET);
+  const target = minBigint(scalePoint / least, MAX_TARGET);
   const isRaised = target > percent;
   let missing = (isRaised ? (scalePoint + target - 1n) / target : before) - least;
   const requests = new Map(wanted);
   for (const name of names) {
     const [request = 0n, most = 0n] = [wanted.get(name), current.get(name)];
-    const added = smaller(missing, most - request);
+    const added = minBigint(missing, most - request);
     requests.set(name, request + added);
     missing -= added;
   }

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { ReadError } from '../../input/read-error.ts';
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
+import { maxBigint } from '../../model/decimal.ts';
 import { parseQuantity, unitsOf } from '../../model/quantity.ts';
 import type { ObjectIndex } from '../object-index.ts';
 
@@ -95,7 +96,7 @@ export function titleOf(object: JsonRecord): string {
 }
 
 export function highest(all: readonly Usage[]): Usage {
-  return combined(all, larger);
+  return combined(all, maxBigint);
 }
 
 export function total(all: readonly Usage[]): Usage {
@@ -113,12 +114,4 @@ function combined(all: readonly Usage[], combine: (a: bigint, b: bigint) => bigi
 /** The highest total of a pod's containers in any reading. */
 export function peakOf(readings: readonly Reading[]): Usage {
   return highest(readings.map(({ containers }) => total(containers.map(({ peak }) => peak))));
-}
-
-export function larger(a: bigint, b: bigint): bigint {
-  return a > b ? a : b;
-}
-
-export function smaller(a: bigint, b: bigint): bigint {
-  return a < b ? a : b;
 }

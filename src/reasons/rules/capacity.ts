@@ -2,7 +2,7 @@
  * Lifting `node-capacity` for a resource in a location gives each node there enough for all replicas. Lifting
  * `transient-capacity` for a resource lets originals free it at once.
  */
-import { gcd } from '../../model/decimal.ts';
+import { gcd, maxBigint } from '../../model/decimal.ts';
 import { locationOf } from '../../model/network/latency-table.ts';
 import { peakName } from '../../model/problem/observed-peaks.ts';
 import { formatUnits, resourceUnits } from '../../model/quantity.ts';
@@ -46,7 +46,7 @@ function requestsOf({ requests }: Pick<Workload, 'requests'>): Map<string, bigin
 }
 
 /** A node's allocatable amount. Undefined for `pods` on a node without a pod limit. */
-function allocatableOf({ allocatable }: Node, resource: string): bigint | undefined {
+export function allocatableOf({ allocatable }: Node, resource: string): bigint | undefined {
   const amount = allocatable[resource];
   if (amount === undefined) return resource === PODS ? undefined : 0n;
   return resourceUnits(resource, amount);
@@ -115,12 +115,14 @@ export const nodeCapacity: LiftRule = {
       const over = request.snapshot.nodes.flatMap((node) => {
         const capacity = allocatableOf(node, resource);
         if (subjectOf(node, resource) !== subject || capacity === undefined) return [];
-        const use = largest(peaks.map((peak) => peak.get(node.name) ?? 0n));
+        const use = peaks.map((peak) => peak.get(node.name) ?? 0n).reduce(maxBigint, 0n);
         return use > capacity ? [{ name: node.name, amount: use - capacity }] : [];
       });
       return {
         // Headroom may be a percentage, and then grows with the capacity.
-        amount: request.options.headroom?.[resource] ? undefined : largest(over.map(({ amount }) => amount)),
+        amount: request.options.headroom?.[resource]
+          ? undefined
+          : over.map(({ amount }) => amount).reduce(maxBigint, 0n),
         nodes: over.map(({ name }) => name).sort(byName),
       };
     },
@@ -146,9 +148,3 @@ export const transientCapacity: LiftRule = {
   words: (_, resource) =>
     `insufficient ${resource} to run old replicas and their replacements at the same time`,
 };
-
-function largest(amounts: readonly bigint[]): bigint {
-  let most = 0n;
-  for (const amount of amounts) if (amount > most) most = amount;
-  return most;
-}

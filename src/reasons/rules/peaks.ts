@@ -2,16 +2,17 @@
  * Lifting the rule that the observed peak usage of replicas must fit on their nodes. Each subject is a
  * resource.
  */
-import { gcd } from '../../model/decimal.ts';
+import { gcd, maxBigint } from '../../model/decimal.ts';
 import { peakName } from '../../model/problem/observed-peaks.ts';
 import { requestUnits } from '../../model/problem/request-units.ts';
-import { formatUnits, resourceUnits } from '../../model/quantity.ts';
+import { formatUnits } from '../../model/quantity.ts';
 import type { PlanRequest } from '../../model/read-question.ts';
 import { peakedResources, peakOf } from '../../model/replicas/peaks.ts';
 import { byName, countReplicas } from '../../model/replicas/placement.ts';
-import type { Node, PlacedReplica, Workload } from '../../model/snapshot.ts';
+import type { PlacedReplica, Workload } from '../../model/snapshot.ts';
 import { type LiftRule, withNodes, withWorkloads } from '../lift-rule.ts';
 import { peakUse } from '../peak-use.ts';
+import { allocatableOf } from './capacity.ts';
 
 type Owner = Pick<PlacedReplica, 'peak'>;
 
@@ -19,13 +20,6 @@ function withoutPeaks<Peaked extends Owner>(owner: Peaked, resources: ReadonlySe
   if (owner.peak === undefined) return owner;
   const left = Object.entries(owner.peak).filter(([resource]) => !resources.has(resource));
   return { ...owner, peak: Object.fromEntries(left) };
-}
-
-/** A node's allocatable amount. Undefined for `pods` on a node without a pod limit. */
-function allocatableOf({ allocatable }: Node, resource: string): bigint | undefined {
-  const amount = allocatable[resource];
-  if (amount === undefined) return resource === 'pods' ? undefined : 0n;
-  return resourceUnits(resource, amount);
 }
 
 /** Every amount that one of the workload's replicas may count with. */
@@ -67,7 +61,7 @@ export const peakUsage: LiftRule = {
     most(request, resource) {
       let total = 0n;
       for (const workload of request.snapshot.workloads) {
-        const highest = largest(amountsOf(workload, resource));
+        const highest = amountsOf(workload, resource).reduce(maxBigint, 0n);
         total += highest * BigInt(countReplicas(workload));
       }
       return Number(total / stepSizeOf(request, resource));
@@ -92,15 +86,11 @@ export const peakUsage: LiftRule = {
       });
       return {
         // Headroom may be a percentage, and then grows with the capacity.
-        amount: request.options.headroom?.[resource] ? undefined : largest(over.map(({ amount }) => amount)),
+        amount: request.options.headroom?.[resource]
+          ? undefined
+          : over.map(({ amount }) => amount).reduce(maxBigint, 0n),
         nodes: over.map(({ name }) => name).sort(byName),
       };
     },
   },
 };
-
-function largest(amounts: readonly bigint[]): bigint {
-  let most = 0n;
-  for (const amount of amounts) if (amount > most) most = amount;
-  return most;
-}
