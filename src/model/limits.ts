@@ -37,6 +37,8 @@ export const LIMITS = {
   podMatches: 20_000_000,
   /** Node pools with a minimum, or that may be opened. */
   pools: 1_000,
+  /** Conversion warnings that a snapshot carries. */
+  warnings: 200,
   /** Slots of a plan to be checked. The answer has numbers for each. */
   slots: 2_000,
   /** Points of a saving curve: each is a plan to be checked. */

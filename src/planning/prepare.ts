@@ -15,6 +15,7 @@ import type { RightSizing } from '../model/resizes.ts';
 import { type Call, refKey, type Snapshot, workloadKey } from '../model/snapshot.ts';
 import { counted } from '../model/values/counted.ts';
 import { alternativesOf, type CatalogSettings } from './alternatives.ts';
+import { boundedWarnings } from './bounded-warnings.ts';
 import { ObjectIndex } from './object-index.ts';
 import { defaultReserve, withAutoscalers } from './reserve.ts';
 import { rightSizingOf } from './right-sizing/resizes.ts';
@@ -39,7 +40,6 @@ type Warning = NonNullable<Snapshot['warnings']>[number];
 
 /** Karpenter's default disruption budget. */
 const LIVE_NODES_PER_SLOT = '10%';
-const MAX_WARNINGS = 200;
 
 /**
  * Converts a List of Kubernetes objects. The snapshot carries the cluster's safeguards, its warnings, and what the
@@ -78,7 +78,7 @@ export function prepareCluster(objects: unknown, settings: Settings, errors: Err
   };
   const { workloads, evidence, rightSizing } = measured(cluster.snapshot, index);
   const calls = knownCalls(settings.calls ?? [], cluster.snapshot, (text) => notices.push(text));
-  const carried = bounded([
+  const carried = boundedWarnings([
     ...(evidence ? [{ code: 'usage', subject: 'usage', message: evidence }] : []),
     ...manual,
     // File readers drop unknown kinds early, so this warning would differ by route.
@@ -149,20 +149,4 @@ function seeminglyEmpty({ snapshot, warnings }: ClusterSnapshot): string[] {
   if (!warnings.some(({ code, subject }) => code === 'partial-dump' && showsMissingPods(subject))) return [];
   const occupied = occupiedNodes(snapshot);
   return snapshot.nodes.map(({ name }) => name).filter((name) => !occupied.has(name));
-}
-
-/** Cuts warnings to the limits of a snapshot. Every code still appears. */
-function bounded(warnings: readonly Warning[]): Warning[] {
-  const byCode = Map.groupBy(warnings, ({ code }) => code);
-  const perCode = warnings.length <= MAX_WARNINGS ? Infinity : Math.floor(MAX_WARNINGS / byCode.size) - 1;
-  return [...byCode].flatMap(([code, all]) => [
-    ...all.slice(0, perCode).map(({ subject, message }) => ({
-      code,
-      subject: subject.slice(0, 2_000),
-      message: message.slice(0, 10_000),
-    })),
-    ...(all.length > perCode
-      ? [{ code, subject: code, message: `${all.length - perCode} more warnings of this kind are omitted.` }]
-      : []),
-  ]);
 }

@@ -1,6 +1,7 @@
 import { loadAll } from 'js-yaml';
 import { expect, test } from 'vitest';
 import { check, plan, report, toSnapshot } from '../../client/library.ts';
+import { LIMITS } from '../../src/model/limits.ts';
 import { fewestResizes } from '../../src/planning/right-sizing/fewest.ts';
 import { withResizes } from '../../src/planning/right-sizing/resized.ts';
 import { harness, priced } from '../client/cli/harness.ts';
@@ -109,4 +110,29 @@ test.each([
     code: 2,
     err: expect.stringContaining(message),
   });
+});
+
+test.each([
+  ['one code', () => 'a', '2 more warnings of this kind are omitted.'],
+  ['different codes', (i: number) => `code-${i}`, '2 more warnings of other kinds are omitted.'],
+])('resizing counts the warnings that it cuts from a full list of %s', (_, codeOf, last) => {
+  const { snapshot } = toSnapshot([nodes, base, sized('web', ['b'], '3'), vpa('web')]);
+  const resizes = snapshot.alternatives?.rightSizing?.resizes ?? [];
+  const full = Array.from({ length: LIMITS.warnings }, (_, i) => ({
+    code: codeOf(i),
+    subject: '',
+    message: `${i}`,
+  }));
+  const { warnings = [] } = withResizes({ ...snapshot, warnings: full }, resizes);
+  expect([warnings.length, warnings[0].code, warnings.at(-1)?.message]).toEqual([
+    LIMITS.warnings,
+    'right-sized',
+    last,
+  ]);
+  // An earlier count is added to the new one.
+  const again = withResizes(
+    { ...snapshot, warnings: [{ ...full[0], code: codeOf(-1) }, ...warnings.slice(1)] },
+    resizes,
+  );
+  expect(again.warnings?.at(-1)?.message).toMatch(/^3 more warnings/);
 });

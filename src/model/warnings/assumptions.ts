@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { LIMITS } from '../limits.ts';
 
 /** Reasons for pinning a pod that are policy, so a user may override them. */
 export const POLICY_PINS = [
@@ -60,5 +61,5 @@ export const ConversionWarnings = z
       })
       .meta({ id: 'ConversionWarning' }),
   )
-  .meta({ maxItems: 200 })
+  .meta({ maxItems: LIMITS.warnings })
   .describe('Warnings from converting a cluster. Plans repeat them with the code `conversion`.');

@@ -2,6 +2,7 @@ import { resourceUnits } from '../../model/quantity.ts';
 import type { Resize } from '../../model/resizes.ts';
 import { refKey, type Snapshot, type Workload, workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
+import { boundedWarnings } from '../bounded-warnings.ts';
 
 /** The code of the warning that marks a snapshot whose requests are not those of the cluster. */
 export const RIGHT_SIZED = 'right-sized';
@@ -39,9 +40,9 @@ export function withResizes(snapshot: Snapshot, resizes: readonly Resize[]): Sna
     return { ...workload, requests, replicas, ...peak };
   });
   const message = `The plan assumes lower requests for ${counted(byWorkload.size, 'workloads')}. Merge the patches, then plan again.`;
-  const warnings = [
+  const warnings = boundedWarnings([
     { code: RIGHT_SIZED, subject: RIGHT_SIZED, message },
-    ...(snapshot.warnings ?? []).slice(0, 199),
-  ];
+    ...(snapshot.warnings ?? []),
+  ]);
   return { ...snapshot, workloads, warnings };
 }
