@@ -2,8 +2,10 @@ import { decodeStream, peek } from '../../src/input/bytes.ts';
 import { ReadError, TooLargeError } from '../../src/input/read-error.ts';
 import type { JsonRecord } from '../../src/input/record.ts';
 import { KINDS } from '../../src/kubernetes/input/kinds.ts';
+import { KRR_BANNER } from '../../src/kubernetes/input/kubectl-text.ts';
 import { ObjectSet } from '../../src/kubernetes/input/object-set.ts';
 import { DUMP_COMMAND } from '../../src/kubernetes/warnings.ts';
+import { isPlanFile, PLAN_FILE_ADVICE } from '../../src/model/read-question.ts';
 import { holdsSnapshot } from '../../src/planning/input.ts';
 import { Failure } from '../terminal/failure.ts';
 import { failureIn, type InputFile, visitFiles } from './files.ts';
@@ -32,6 +34,7 @@ export async function readClusterFiles(
     const others = await objects.read(text, name).catch((error) => {
       throw failureIn(name, error);
     });
+    if (others.some(isPlanFile)) throw new Failure(`${name}: ${PLAN_FILE_ADVICE}`, 2);
     if (!others.every(holdsSnapshot))
       throw new Failure(
         `${name}: neither Kubernetes objects ("kind" is missing) nor a snapshot ("nodes" is missing)`,
@@ -63,8 +66,9 @@ async function readMember(objects: ObjectSet, { name, bytes }: InputFile): Promi
     const start = new TextDecoder().decode(head).replaceAll('\0', '');
     if (looksNeeded(start)) throw error;
     const skipped = `${name} was skipped (${error.message})`;
+    if (KRR_BANNER.test(start)) objects.notices.add(skipped);
     // Without any kind in sight, the file may hold needed objects after all.
-    if (/\bmetadata"?:/.test(start))
+    else if (/\bmetadata"?:/.test(start))
       (/\bkind"?:/.test(start.replace(/kind"?: *"?List/, '')) ? objects.notices : objects.partial).add(
         skipped,
       );

@@ -1,4 +1,5 @@
 import type { CheckAnswer } from '../../src/model/check/answer.ts';
+import { errorLine } from '../../src/model/input/error-list.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import type { Explanation } from '../../src/reasons/explanation.ts';
 import { Failure, unreachable } from '../terminal/failure.ts';
@@ -27,7 +28,7 @@ export function service(url: string, key: string | undefined): Planner {
     });
     if (response.ok) return (await response.json()) as T;
     const problem = (await response.json().catch(() => ({}))) as Problem;
-    const lines = (problem.errors ?? []).map(({ pointer, message }) => `  ${pointer}: ${message}`);
+    const lines = (problem.errors ?? []).map((error) => `  ${errorLine(error)}`);
     const said = problem.detail ?? problem.title ?? `status ${response.status}`;
     throw new Failure([`${target.host}: ${said}`, ...lines].join('\n'), response.status === 422 ? 2 : 1);
   };

@@ -40,6 +40,8 @@ export const WARNING_CODES = [
   'unused-traffic-price',
   'unmatched-commitment',
   'unoptimized-cost',
+  'unknown-resource',
+  'tiny-discount',
 ] as const;
 export const Warning = z
   .strictObject({ code: z.enum(WARNING_CODES), subject: z.string(), message: z.string() })

@@ -108,6 +108,10 @@ export function fieldErrors(
     return errors;
   }
   const fields = [...required, ...optional];
+  if (required.includes('snapshot') && !fields.includes('plan') && isPlanFile(body)) {
+    errors.add([], 'required', () => `"snapshot" is missing: ${PLAN_FILE_ADVICE}`);
+    return errors;
+  }
   for (const key of required) {
     if (field(body, key) === undefined) errors.add([], 'required', () => `"${key}" is missing`);
   }
@@ -120,3 +124,13 @@ export function fieldErrors(
 
 /** @deprecated The released name of `PlanRequest`. */
 export type Question = PlanRequest;
+
+export const PLAN_FILE_ADVICE =
+  'this is a plan, not a dump or snapshot. Apply it with `restow apply`, or check it with `restow check` or POST /v1/checks';
+
+/** Whether a document is a saved plan, or a report, explanation or job that holds one. */
+export function isPlanFile(document: unknown): boolean {
+  const hasSlots = (plan: unknown): boolean => Array.isArray(field(plan, 'slots'));
+  const hasCluster = field(document, 'snapshot') !== undefined;
+  return !hasCluster && (hasSlots(document) || hasSlots(field(document, 'plan')));
+}

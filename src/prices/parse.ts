@@ -3,6 +3,7 @@ import { ReadError } from '../input/read-error.ts';
 import { isRecord, type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
 import { countLines } from '../input/yaml.ts';
 import { parseMoney } from '../model/decimal.ts';
+import { errorLine } from '../model/input/error-list.ts';
 import { parseJson } from '../model/json-text.ts';
 import { counted } from '../model/values/counted.ts';
 import { MAX_CELL_LENGTH, toQuantity } from './cells.ts';
@@ -24,9 +25,7 @@ export function parsePrices(content: string, warn: Warn): GivenPrices {
     readDocument(text, isJson);
   const prices = readPrices(tidied({ ...value }, warn));
   if (!('errors' in prices)) return prices;
-  const lines = prices.errors.map(
-    ({ pointer, code, message }) => `  ${pointer || '(root)'}: ${message} [${code}]`,
-  );
+  const lines = prices.errors.map((error) => `  ${errorLine(error)} [${error.code}]`);
   const rest = prices.total > lines.length ? [`  and ${prices.total - lines.length} more`] : [];
   throw new ReadError([counted(prices.total, 'errors'), ...lines, ...rest].join('\n'));
 }
@@ -97,21 +96,17 @@ function tidied(file: Record<string, unknown>, warn: Warn): unknown {
     file['nodePrices'] = Object.fromEntries(
       Object.entries(nodePrices).flatMap(([name, price]) => tidy(price).map((each) => [name, each])),
     );
-  tidyBillTerms(file, tidy, warn);
+  tidyBillTerms(file, tidy);
   if (blank > 0) warn(`skipped ${counted(blank, 'blank prices')}`);
   if (rounded > 0) warn(`rounded ${counted(rounded, 'prices')} to ${DECIMALS} decimals`);
   return file;
 }
 
 /** Accepts `28%`, a quoted count and a list left empty. A blank amount stays an error: skipping it would change the bill. */
-function tidyBillTerms(file: Record<string, unknown>, tidy: (price: unknown) => unknown[], warn: Warn): void {
+function tidyBillTerms(file: Record<string, unknown>, tidy: (price: unknown) => unknown[]): void {
   const amount = (value: unknown): unknown => (value ? (tidy(value)[0] ?? value) : value);
-  const percent = (value: unknown): unknown => {
-    const meant = Math.round(Number(value) * 100);
-    if (Number(value) > 0 && Number(value) < 1)
-      warn(`discountPercent ${value} is less than 1 %. For ${meant} %, write ${meant}`);
-    return amount(typeof value === 'string' ? value.replace(/%\s?$/, '') : value);
-  };
+  const percent = (value: unknown): unknown =>
+    amount(typeof value === 'string' ? value.replace(/%\s?$/, '') : value);
   const eachOf =
     (fields: Record<string, (value: unknown) => unknown>) =>
     (list: unknown): unknown => {

@@ -114,16 +114,28 @@ test('a reserved type is offered even if its list price is poor', () => {
 test.each([
   ['commitments: [{ spendPerHour: 1,5, discountPercent: 30 }]', 'line 1: 1,5 has a decimal comma'],
   ['commitments:\n  - spendPerHour:\n    discountPercent: 30', '/commitments/0/spendPerHour'],
-  ['commitments: [{ instanceType: m5.large, count: 2 }]', 'commitments[0]: "pricePerHour" is missing'],
+  ['commitments: [{ instanceType: m5.large, count: 2 }]', '/commitments/0: "pricePerHour" is missing'],
   ['trafficPrices: [{ from: a, to: b, pricePerGb: 1 }]', 'valid fields are from, to, pricePerGB'],
 ])('the price file %j is refused', (text, message) => {
   expect(() => parsePrices(text, () => {})).toThrow(message);
 });
 
-test('a discount that looks like a fraction gets a warning', () => {
-  const warnings: string[] = [];
-  parsePrices('commitments: [{ spendPerHour: 1, discountPercent: 0.28 }]', (text) => warnings.push(text));
-  expect(warnings).toEqual(['discountPercent 0.28 is less than 1 %. For 28 %, write 28']);
+test('a discount that looks like a fraction gets one warning, from a price file or a snapshot', async () => {
+  const discounts = [{ instanceType: 'm5.xlarge', discountPercent: 0.315 }];
+  const commitments = [
+    { spendPerHour: 1, discountPercent: 0.28, discounts },
+    { spendPerHour: 1, discountPercent: 1 },
+  ];
+  const snapshot = { ...toSnapshot(objects, { prices: terms.prices }).snapshot, commitments };
+  for (const input of [[dump, '--prices', file({ ...terms, commitments })], [file(snapshot)]]) {
+    const { warnings } = await report(...input);
+    expect(warnings.map(({ message }) => message).filter((text) => text.includes('discountPercent'))).toEqual(
+      [
+        "A commitment's discountPercent is 0.28, which is less than 1 %. For 28 %, write 28.",
+        "A commitment's discountPercent is 0.315, which is less than 1 %. For 31.5 %, write 31.5.",
+      ],
+    );
+  }
 });
 
 test('a price file may quote its numbers and leave a list empty', () => {

@@ -149,6 +149,7 @@ test('one warning says that every node in use hosts a pinned replica', () => {
 test('memory requests below a kibibyte are named: a suffix is missing', () => {
   const asking = (memory: string) => ({
     ...SNAPSHOT,
+    nodes: SNAPSHOT.nodes.map((each) => ({ ...each, allocatable: { cpu: 2, memory: '1Gi' } })),
     workloads: [{ ...running('x'), requests: { cpu: 1, memory } }, running('y')],
   });
   expect(named(asking('256m'))).toEqual(['tiny-request default/x memory']);
@@ -172,4 +173,36 @@ test('placeholders are named, and not warned of otherwise', () => {
   const snapshot = { ...SNAPSHOT, workloads: [...SNAPSHOT.workloads, low] };
   expect(named(snapshot, -9)).toEqual(['placeholder default/low']);
   expect(named(snapshot, -10)).toEqual(['best-effort default/low']);
+});
+
+const resourceMessages = (requests: Record<string, number>, ...allocatables: Record<string, number>[]) =>
+  warningsOf({
+    nodes: allocatables.map((allocatable, i) => ({ name: `n${i + 1}`, pricePerHour: 1, allocatable })),
+    workloads: ['y', 'x'].map((name) => ({ ...running(name), requests })),
+  })
+    .filter(({ code }) => code === 'unknown-resource')
+    .map(({ message }) => message);
+
+test.each([
+  ['memroy', 'memory'],
+  ['Memory', 'memory'],
+  ['mem', 'memory'],
+  ['memmory', 'memory'],
+  ['ephemeralStorage', 'ephemeral-storage'],
+  ['nvidia.com/gpus', 'nvidia.com/gpu'],
+  ['gpu', undefined],
+  ['licence', undefined],
+])('a request for %s, which no node offers, suggests %s', (name, meant) => {
+  const messages = resourceMessages({ cpu: 1, [name]: 1 }, { cpu: 4, memory: 9, 'nvidia.com/gpu': 1 });
+  expect(messages).toEqual([
+    expect.stringMatching(/^default\/x and 1 more workload, requests.*no node offers/),
+  ]);
+  expect(/Did you mean (.*)\?/.exec(messages[0])?.[1]).toBe(meant);
+});
+
+test('a misspelt allocatable resource is named with its node', () => {
+  expect(resourceMessages({ memory: 1 }, { memory: 9 }, { memroy: 9 })).toEqual([
+    'n2, allocatable.memroy: no workload requests memroy. Did you mean memory?',
+  ]);
+  expect(resourceMessages({ cpu: 1, pods: 1, fpga: 0 }, { cpu: 4, gpu: 1, licence: 1 })).toEqual([]);
 });

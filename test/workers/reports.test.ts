@@ -189,3 +189,15 @@ test("a form with KRR's JSON gives the step that lowers requests", async () => {
     next: { action: 'patch' },
   });
 });
+
+test.each(['plans', 'reports'])('a plan sent to /v1/%s is recognized', async (route) => {
+  const response = await exports.default.fetch(`http://localhost/v1/${route}`, {
+    method: 'POST',
+    headers: { 'Content-Type': 'application/json' },
+    body: JSON.stringify({ status: 'optimal', slots: [] }),
+  });
+  expect(await response.json()).toMatchObject({
+    status: 422,
+    detail: expect.stringContaining('POST /v1/checks'),
+  });
+});

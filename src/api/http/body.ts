@@ -1,6 +1,6 @@
 import { gunzip } from '../../input/bytes.ts';
 import { ReadError, TooLargeError } from '../../input/read-error.ts';
-import { place } from '../../model/input/error-list.ts';
+import { errorLine } from '../../model/input/error-list.ts';
 import type { InputErrors } from '../../model/input-error.ts';
 import { parseJson } from '../../model/json-text.ts';
 import { RequestProblem } from './problem.ts';
@@ -170,15 +170,6 @@ export function notJson(message: string): RequestProblem {
 
 function summary({ errors, total }: InputErrors): string {
   const [first] = errors;
-  const fault = first.pointer === '' ? first.message : `${first.pointer}: ${withoutPlace(first)}`;
+  const fault = first.pointer === '' ? first.message : errorLine(first);
   return total === 1 ? fault : `${total} errors in the request body; the first: ${fault}`;
-}
-
-/** Most messages begin with their place, for people who see no pointer. It may be that within a part of the body. */
-function withoutPlace({ pointer, message }: InputErrors['errors'][0]): string {
-  const steps = pointer
-    .split('/')
-    .map((step) => (/^\d+$/.test(step) ? Number(step) : step.replaceAll('~1', '/').replaceAll('~0', '~')));
-  const places = steps.map((_, index) => place(steps.slice(index + 1)));
-  return message.slice(places.find((words) => message.startsWith(words))?.length);
 }

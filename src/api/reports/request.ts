@@ -9,7 +9,7 @@ import { DUMP_COMMAND } from '../../kubernetes/warnings.ts';
 import { inDocumentOrder } from '../../model/input/document-order.ts';
 import { optionsErrors } from '../../model/input/options-errors.ts';
 import { Options } from '../../model/options.ts';
-import { type PlanRequest, readQuestion } from '../../model/read-question.ts';
+import { isPlanFile, PLAN_FILE_ADVICE, type PlanRequest, readQuestion } from '../../model/read-question.ts';
 import { Snapshot } from '../../model/snapshot.ts';
 import { POLICY_PINS } from '../../model/warnings/assumptions.ts';
 import { holdsSnapshot, prepareDump, readSavedRequest } from '../../planning/input.ts';
@@ -135,6 +135,7 @@ async function readFile(bytes: Bytes, set: ObjectSet, name: string): Promise<Jso
       throw invalid('expected a List of Kubernetes objects', '/objects');
     return body;
   }
+  if (isPlanFile(body)) throw new ReadError(PLAN_FILE_ADVICE);
   if (!holdsSnapshot(body))
     throw new ReadError(`found neither Nodes and Pods nor a snapshot. Take a dump with: ${DUMP_COMMAND}`);
   return 'snapshot' in body ? body : { snapshot: body };

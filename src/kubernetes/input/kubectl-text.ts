@@ -7,12 +7,14 @@ const FORMS: readonly (readonly [start: RegExp, command: string])[] = [
   [/^Name: {2,}\S+\r?\n(Namespace|Roles|Labels|Priority):/, 'kubectl describe'],
   [/^(NAMESPACE {2,})?NAME {2,}(STATUS|READY|DESIRED|AGE)\b/, 'kubectl get, as a table'],
 ];
-const HEAD_LENGTH = 600;
+/** KRR prints this line after its logo, unless it runs with `-q` (robusta_krr/core/runner.py). */
+export const KRR_BANNER = /^Running Robusta's KRR /m;
+const HEAD_LENGTH = 4096;
 const MAX_TABLE_LENGTH = 16 * MIB;
 
 /**
  * Passes JSON and YAML through, and turns the table of `kubectl top pods` into JSON.
- * @throws ReadError for any other table or description, which lacks the rules that planning needs
+ * @throws ReadError for any other table or description, which lacks the rules that planning needs, and for KRR's output with its banner
  */
 export async function* withoutTables(
   chunks: AsyncIterable<string> | Iterable<string>,
@@ -35,6 +37,10 @@ function formOf(head: string): 'objects' | 'usage' {
   // Pasted output often starts with its prompt and command.
   const start = head.slice(0, HEAD_LENGTH).replace(/^\s*(.*\bkubectl .*\r?\n)?/, '');
   if (TOP_HEADER.test(start)) return 'usage';
+  if (KRR_BANNER.test(start) && !start.startsWith('{'))
+    throw new ReadError(
+      "KRR's banner and log come before its JSON. Run it quietly: krr simple -q -f json > krr.json",
+    );
   const [, command] = FORMS.find(([form]) => form.test(start)) ?? [];
   if (command === undefined) return 'objects';
   throw new ReadError(

@@ -1,4 +1,4 @@
-import { type InputErrorCode, MAX_ERRORS } from '../input-error.ts';
+import { type InputError, type InputErrorCode, MAX_ERRORS } from '../input-error.ts';
 
 export type Path = readonly (string | number)[];
 
@@ -39,6 +39,18 @@ export function place(path: Path): string {
     else text += `[${show(step)}]`;
   }
   return text === '' ? '' : `${text}: `;
+}
+
+/**
+ * An error as `POINTER: cause`. Most messages begin with their place, for readers who see no pointer; that
+ * prefix is dropped. It may be relative to a part of the input.
+ */
+export function errorLine({ pointer, message }: Pick<InputError, 'pointer' | 'message'>): string {
+  const steps = pointer
+    .split('/')
+    .map((step) => (/^\d+$/.test(step) ? Number(step) : step.replaceAll('~1', '/').replaceAll('~0', '~')));
+  const places = steps.map((_, index) => place(steps.slice(index + 1)));
+  return `${pointer || '(root)'}: ${message.slice(places.find((prefix) => message.startsWith(prefix))?.length)}`;
 }
 
 /** A value in a message, cut to what a line can take. */

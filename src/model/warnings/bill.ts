@@ -3,6 +3,7 @@ import { canonicalCommitment } from '../bill/canonical.ts';
 import { coverageOf, instanceOf } from '../bill/coverage.ts';
 import { labelOf, regionOfLocation } from '../bill/instances.ts';
 import { tariffOf } from '../bill/tariff.ts';
+import { formatMoney, money } from '../decimal.ts';
 import { locationOf } from '../network/latency-table.ts';
 import { inForce, targetNodes } from '../options/in-force.ts';
 import type { Plan, Warning } from '../plan.ts';
@@ -25,6 +26,7 @@ export function billWarnings(given: Snapshot, plan: Planned): Warning[] {
     ...unlistedPairs(snapshot, plan),
     ...unusedPrices(snapshot),
     ...unmatchedCommitments(snapshot),
+    ...tinyDiscounts(snapshot),
     ...unoptimized(snapshot, plan),
   ];
 }
@@ -129,6 +131,19 @@ function unmatchedCommitments({ nodes, commitments = [] }: Snapshot): Warning[] 
       .join(', ');
     const message = `The commitment (${subject}) matches no priced on-demand node, so its fee covers nothing.${hint}`;
     return [{ code: 'unmatched-commitment', subject, message }];
+  });
+}
+
+/** A discount below 1 % was probably written as a fraction. */
+function tinyDiscounts({ commitments = [] }: Snapshot): Warning[] {
+  const percents = commitments
+    .flatMap((commitment) => [commitment, ...(commitment.discounts ?? [])])
+    .map(({ discountPercent = 0 }) => money(discountPercent))
+    .filter((percent) => percent > 0n && percent < money(1));
+  return Array.from(new Set(percents), (percent): Warning => {
+    const [given, meant] = [formatMoney(percent), formatMoney(100n * percent)];
+    const message = `A commitment's discountPercent is ${given}, which is less than 1 %. For ${meant} %, write ${meant}.`;
+    return { code: 'tiny-discount', subject: `discountPercent ${given}`, message };
   });
 }
 

@@ -10,6 +10,7 @@ import { byName, countReplicas, countsOf, occupiedNodes } from '../replicas/plac
 import { refKey, type Snapshot, workloadKey } from '../snapshot.ts';
 import { counted } from '../values/counted.ts';
 import { bandwidthWarnings } from './bandwidth.ts';
+import { resourceWarnings } from './resources.ts';
 import { hasTraffic } from './stress.ts';
 
 /**
@@ -29,6 +30,7 @@ export function warningsOf(given: Snapshot, ignorePriorityBelow?: number, weighs
     unknownPrices(snapshot),
     estimatedPrices(snapshot),
     placeholders(given, ignorePriorityBelow),
+    resourceWarnings(snapshot),
     tinyMemory(snapshot),
     unusedLocations(snapshot),
     unusedPaths(snapshot),

@@ -1,5 +1,6 @@
 /** The first line of a report, and what to do next. */
 import { nodesToRemove } from '../../model/scheduling/removable.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
 import type { SimpleReason } from '../../reasons/simple.ts';
 import { RIGHT_SIZED } from '../right-sizing/resized.ts';
@@ -81,7 +82,19 @@ function whyNothing({ plan, warnings, cluster }: Figures, reasons: readonly Simp
   return `the placement rules and the cost of moves keep ${some}`;
 }
 
-export function nextOf({ plan, steps, warnings }: Pick<Report, 'plan' | 'steps' | 'warnings'>): Next {
+/** `apply` finds pods by name. A converted cluster names every replica, and a hand-written snapshot seldom does. */
+function namesItsPods({ workloads }: Snapshot): boolean {
+  return workloads.every(({ replicas }) =>
+    Array.isArray(replicas)
+      ? replicas.every(({ name }) => name !== undefined)
+      : Object.values(replicas).every((count) => count === 0),
+  );
+}
+
+export function nextOf(
+  { plan, steps, warnings }: Pick<Report, 'plan' | 'steps' | 'warnings'>,
+  snapshot: Snapshot,
+): Next {
   const codes = new Set(warnings.map(({ code }) => code));
   const fromCluster = (message: string): Next => ({
     action: 'plan-cluster',
@@ -114,8 +127,18 @@ export function nextOf({ plan, steps, warnings }: Pick<Report, 'plan' | 'steps' 
     return fromCluster(
       'apply cannot move Jobs or pods of custom owners. Plan from the cluster, which leaves them out',
     );
-  const open = plan.opened?.length ? ` --open ${isKarpenter(plan) ? 'karpenter' : 'COMMAND'}` : '';
   const [{ requires }] = steps;
-  const message = `${requires ? `${requires} Then ` : ''}save the plan and apply it`;
-  return { action: 'apply', message, command: `restow apply plan.json${open}` };
+  const first = requires ? `${requires} Then ` : '';
+  if (!namesItsPods(snapshot))
+    return {
+      action: 'save-plan',
+      message: `${first}save the plan and make its moves with your own tools, one slot after another`,
+      command: 'restow plan --out plan.json',
+    };
+  const open = plan.opened?.length ? ` --open ${isKarpenter(plan) ? 'karpenter' : 'COMMAND'}` : '';
+  return {
+    action: 'apply',
+    message: `${first}save the plan and apply it`,
+    command: `restow apply plan.json${open}`,
+  };
 }

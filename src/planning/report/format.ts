@@ -188,7 +188,7 @@ export type Blocker = z.infer<typeof Blocker>;
 
 const Next = z
   .strictObject({
-    action: z.enum(['apply', 'plan-step', 'plan-cluster', 'fix-prices', 'explain', 'patch']),
+    action: z.enum(['apply', 'plan-step', 'plan-cluster', 'fix-prices', 'explain', 'patch', 'save-plan']),
     message: z.string(),
     command: z.string().describe('For `restow plan`, add your input and flags.'),
   })

@@ -73,7 +73,7 @@ export function reportOn(
     resilience,
     steps,
     blockers: blockersOf(snapshot, plan),
-    next: nextOf({ plan, steps, warnings }),
+    next: nextOf({ plan, steps, warnings }, snapshot),
     nodesToRemove: nodesToRemove(plan),
     ...groupChangesOf(plan, snapshot),
     facts: factsOf(plan, resilience),

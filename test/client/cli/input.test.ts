@@ -75,6 +75,7 @@ test('so do a folder, several files, and the snapshot in any format', async () =
     expect(await plan(file(utf16((await restow('snapshot', file(json), '-o', format)).out)))).toEqual(clean);
 });
 
+const krrWithBanner = `${' | |/ /\n'.repeat(99)}Running Robusta's KRR (Kubernetes Resource Recommender) v1\nUsing strategy: Simple\n\n{"scans": []}`;
 const aliases = Array.from({ length: 30 }, (_, i) => `a${i + 1}: &a${i + 1} [*a${i}, *a${i}]`).join('\n');
 
 test.each([
@@ -83,6 +84,10 @@ test.each([
   ['line 3', '{"items": [\n{"kind": "Node"},\n{"kind": secret}]}'],
   ['line 2: invalid YAML', 'a: 1\n b: 2'],
   ['neither Kubernetes objects', 'NAME STATUS\nbig Ready'],
+  ['Apply it with `restow apply`', clean],
+  ['this is a plan', { headline: 'a report', nodes: [], plan: clean }],
+  ['krr simple -q -f json', krrWithBanner],
+  ['/nodes/0/name: expected', { nodes: [{ name: 1, allocatable: {} }], workloads: [] }],
   ['item 1 is not a Kubernetes object', [big, 7]],
   ['Node big differs', [...items, priced('big', 3)]],
   ['cannot be combined', `${json}{"nodes": [], "workloads": []}`],
@@ -216,4 +221,22 @@ test('a damaged file of a bundle is skipped with a warning, unless planning need
   expect(err).toMatch(/other\.yaml was skipped/);
   file(broken('Pod'), 'redacted/other.yaml');
   expect((await restow('plan', root)).code).toBe(2);
+});
+
+test("KRR's output with its banner is skipped with advice in a folder", async () => {
+  const root = join(file(json, 'krr/dump.json'), '..');
+  file(krrWithBanner, 'krr/krr.json');
+  expect(await restow('plan', root)).toMatchObject({
+    code: 0,
+    err: expect.stringContaining('krr simple -q'),
+  });
+});
+
+test('a snapshot without pod names is not sent to apply', async () => {
+  const snapshot = 'examples/hand/snapshot.json';
+  const unsaved = await restow('plan', snapshot);
+  const saved = await restow('plan', snapshot, '--out', file(''));
+  expect(unsaved.text).toMatch(/Next:? save the plan and make its moves .* --out plan.json/);
+  expect(saved.text).toMatch(/Next:? make the plan's moves with your own tools/);
+  expect(unsaved.text + saved.text).not.toContain('restow apply');
 });

@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { ConnectionError, JobFailedError, RestowError } from '../../../sdk/typescript/src/index.ts';
 import { ReadError } from '../../../src/input/read-error.ts';
+import { errorLine } from '../../../src/model/input/error-list.ts';
 import { List } from '../ui/parts.tsx';
 import { hasKey, signIn } from './session.ts';
 import type { Query } from './use-query.ts';
@@ -101,9 +102,7 @@ export function Problem({ error, retry }: { error?: unknown; retry?: () => void 
     <div class="card stack problem" role="alert">
       <h2>{title}</h2>
       <pre>{error instanceof Error ? error.message : String(error)}</pre>
-      {!!response?.errors.length && (
-        <List items={response.errors.map(({ pointer, message }) => `${pointer}: ${message}`)} />
-      )}
+      {!!response?.errors.length && <List items={response.errors.map(errorLine)} />}
       <p>{action}</p>
       {response?.status === 403 && <KeyForm onDone={retry} />}
       {mayRetry && retry && (
