@@ -43,7 +43,7 @@ async function whyKept(snapshot: Snapshot, options: Options = {}) {
 }
 
 describe('a node is kept because', () => {
-  test('there is too little of a resource, and this much more on this node would do', async () => {
+  test('a resource is short, by an amount on a named node', async () => {
     const reasons = await whyKept(deployment({ requests: { cpu: '3300m' } }));
     expect(reasons).toEqual([
       {
@@ -321,7 +321,7 @@ describe('a node is kept because', () => {
     expect(await whyKept(snapshot, options)).toMatchObject(expected);
   });
 
-  test('emptying it costs more than it saves, by so much', async () => {
+  test('emptying it costs more than it saves, by a stated amount', async () => {
     const snapshot = deployment();
     const { nodes } = await ask(snapshot, { objective: { kind: 'weighted', alpha: '6' } });
     expect(nodes[0].reasons).toEqual([

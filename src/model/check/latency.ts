@@ -16,10 +16,14 @@ export function latency({ deployment, options: { latencyIn }, replay }: CheckCon
   const { calls, callsOf, network } = deployment;
   const walk = walkCopies(deployment);
   const violations: Violation[] = [];
-  const judge = (slot: number, workloads: Iterable<number>, look: (workload: number) => Present) => {
+  const checkSlot = (
+    slot: number,
+    workloads: Iterable<number>,
+    presenceOf: (workload: number) => Present,
+  ) => {
     const seen = new Map<number, Present>();
     const present = (workload: number): Present => {
-      const copies = seen.get(workload) ?? look(workload);
+      const copies = seen.get(workload) ?? presenceOf(workload);
       seen.set(workload, copies);
       return copies;
     };
@@ -33,13 +37,15 @@ export function latency({ deployment, options: { latencyIn }, replay }: CheckCon
   const moved = new Set<number>();
   for (const [index, { carried }] of replay.entries()) {
     const movers: Movers = moversOf(deployment, carried);
-    if (latencyIn === 'copies') judge(index + 1, movers.keys(), (workload) => walk.during(workload, movers));
+    if (latencyIn === 'copies')
+      checkSlot(index + 1, movers.keys(), (workload) => walk.during(workload, movers));
     walk.carryOut(movers);
-    if (latencyIn === 'slots') judge(index + 1, movers.keys(), (workload) => walk.after(workload, movers));
+    if (latencyIn === 'slots')
+      checkSlot(index + 1, movers.keys(), (workload) => walk.after(workload, movers));
     for (const workload of movers.keys()) moved.add(workload);
   }
   if (latencyIn === 'end') {
-    judge(replay.length, moved, (workload) => {
+    checkSlot(replay.length, moved, (workload) => {
       const all = walk.placed(workload);
       return { all, moving: all, lasting: all };
     });

@@ -15,7 +15,7 @@ export function pathLatency({ deployment, options: { latencyIn }, replay }: Chec
   if (paths.length === 0) return [];
   const places = new Places(deployment);
   const violations: Violation[] = [];
-  const judge = (slot: number, moved: ReadonlySet<number>) => {
+  const checkSlot = (slot: number, moved: ReadonlySet<number>) => {
     for (const path of paths) {
       if (!path.workloads.some((workload) => moved.has(workload))) continue;
       const excess = excessOf(deployment, path, places);
@@ -28,11 +28,11 @@ export function pathLatency({ deployment, options: { latencyIn }, replay }: Chec
     const moved = new Set(carried.map(({ workload }) => workload));
     for (const workload of moved) ever.add(workload);
     places.arrive(carried);
-    if (latencyIn === 'copies') judge(index + 1, moved);
+    if (latencyIn === 'copies') checkSlot(index + 1, moved);
     places.leave(carried);
-    if (latencyIn === 'slots') judge(index + 1, moved);
+    if (latencyIn === 'slots') checkSlot(index + 1, moved);
   }
-  if (latencyIn === 'end') judge(replay.length, ever);
+  if (latencyIn === 'end') checkSlot(replay.length, ever);
   return violations;
 }
 

@@ -128,19 +128,19 @@ export class Tallies {
 
   /**
    * Collects findings for each arrival, with all tallies set to its slot.
-   * @param isJudged selects the workloads whose arrivals are checked
+   * @param isChecked selects the workloads whose arrivals are checked
    * @param prepare creates the tallies that the callback will read
-   * @param judge called for each replica's last move in a slot; rule one-move reports the others
+   * @param check called for each replica's last move in a slot; rule one-move reports the others
    */
   judge<Found>(
     replay: Replay,
-    isJudged: (workload: number) => boolean,
+    isChecked: (workload: number) => boolean,
     prepare: (workload: number) => void,
-    judge: (move: CarriedMove, slot: number) => Found[],
+    check: (move: CarriedMove, slot: number) => Found[],
   ): Found[] {
-    for (const workload of movedWorkloads(replay)) if (isJudged(workload)) prepare(workload);
+    for (const workload of movedWorkloads(replay)) if (isChecked(workload)) prepare(workload);
     return this.walk(replay, (_, carried, slot) =>
-      carried.flatMap((move) => (move.last && isJudged(move.workload) ? judge(move, slot) : [])),
+      carried.flatMap((move) => (move.last && isChecked(move.workload) ? check(move, slot) : [])),
     );
   }
 

@@ -73,7 +73,7 @@ function leftApart({ deployment, replay }: CheckContext): Violation[] {
   const { workloads, pods } = deployment;
   const moved = movedWorkloads(replay);
   const tallies = new Tallies(deployment);
-  const judges = new Map<Tally, ((slot: number) => Violation[])[]>();
+  const checks = new Map<Tally, ((slot: number) => Violation[])[]>();
   for (const [w, { key, counts }] of workloads.entries()) {
     for (const { constraint, map, counted } of counts.length > 0 ? pods.spread[w] : []) {
       if (!counted.has(w) || counted.isDisjointFrom(moved)) continue;
@@ -81,20 +81,20 @@ function leftApart({ deployment, replay }: CheckContext): Violation[] {
       const tally = tallies.of(counted, map);
       const isLow = map.domains < minDomains;
       const most = Math.max(maxSkew, tally.skewAfter(isLow));
-      const judge = (slot: number): Violation[] => {
+      const check = (slot: number): Violation[] => {
         const excess = tally.skewAfter(isLow) - most;
         if (excess <= 0) return [];
         const message = `after the slot, ${key} exceeds its allowed skew over ${topologyKey} by ${excess}`;
         const subject = `${key} ${topologyKey}`;
         return [{ rule: 'topology-spread', slot, subject, excess: String(excess), message }];
       };
-      judges.set(tally, [...(judges.get(tally) ?? []), judge]);
+      checks.set(tally, [...(checks.get(tally) ?? []), check]);
     }
   }
   const found = tallies.walk(replay, (entered, _, slot) =>
     [...entered]
       .filter(({ changes }) => changes)
-      .flatMap((tally) => (judges.get(tally) ?? []).flatMap((judge) => judge(slot))),
+      .flatMap((tally) => (checks.get(tally) ?? []).flatMap((check) => check(slot))),
   );
   return found.sort((a, b) => Number(b.excess) - Number(a.excess));
 }
