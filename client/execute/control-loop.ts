@@ -20,7 +20,7 @@ import { podsOfDeployment } from './observe/owners.ts';
 import { fatalReason, isInGracePeriod, isLive, isReady, nameOf, unschedulable } from './observe/pods.ts';
 import { Stall } from './observe/stall.ts';
 import { Watcher } from './observe/watcher.ts';
-import type { Group } from './plan/group.ts';
+import { type Group, podMovesOf } from './plan/group.ts';
 
 /**
  * After this many resets of the replica count, another controller is assumed to own it. A single reset may be
@@ -126,7 +126,8 @@ async function converge(
   const stall = new Stall(batch, group, stage);
   // minReadySeconds and grace periods do not count against the timeouts.
   const minReady = (group.minReadySeconds ?? 0) * 1000;
-  const totalTimeout = (group.errands.length + 1) * (Math.max(timeouts.ready, timeouts.eviction) + minReady);
+  const totalTimeout =
+    (podMovesOf(group).length + 1) * (Math.max(timeouts.ready, timeouts.eviction) + minReady);
   let lastGracePeriodAt = lastStepAt;
   while (!signal.aborted) {
     const changed = watcher.next(RESYNC_MS);
@@ -143,7 +144,7 @@ async function converge(
     const outcomes = await perform(batch, group, stage, observed, steps, watcher);
     const now = performance.now();
     if (outcomes.includes('made')) lastStepAt = now;
-    if (group.errands.some(({ uid }) => isInGracePeriod(batch.pods.get(uid) ?? {}, batch.kube.now)))
+    if (podMovesOf(group).some(({ uid }) => isInGracePeriod(batch.pods.get(uid) ?? {}, batch.kube.now)))
       lastGracePeriodAt = now;
     const refusal = outcomes.find((outcome) => outcome instanceof ApiError);
     await stall.ask(lastStepAt, observed, watcher.deployment, refusal);
@@ -251,7 +252,7 @@ function assertProgress(
   if (watcher.overruled >= MAX_RESETS) throw new Overruled(group, watcher.deployment);
   const live = pods.filter(isLive);
   const copies = copiesOf(group, live);
-  for (const { id, to } of group.errands) {
+  for (const { id, to } of podMovesOf(group)) {
     const pod = copies.get(id) ?? {};
     const why = fatalReason(pod);
     if (why !== undefined && !isReady(pod))

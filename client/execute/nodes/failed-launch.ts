@@ -66,7 +66,7 @@ export async function fallBack(context: RunContext, failed: PlannedNode): Promis
     const node = { ...offer, name: failed.name, labels: requiredLabels(offer) };
     const approval = withFallback(before, node, offers.slice(i + 1));
     const input = repairInputOf(state, { ...runSpec, approval }, progress, { ungated: undefined });
-    if (!isValid(input, input.intent)) continue;
+    if (!isValid(input, input.plannedSlots)) continue;
     try {
       nodeClaimsFor(progress.run, [node], pools);
     } catch (error) {

@@ -96,8 +96,8 @@ export class Watcher {
     const { sentAway, kube } = this.#batch;
     const { errands: podMoves, minReadySeconds, way: method } = this.#group;
     if (sentAway.has(uidOf(pod))) return asTerminating(pod);
-    // Pods that the stage removes are exempt from minReadySeconds. As unready pods they would be evicted at
-    // once, although they serve traffic.
+    // Originals, and recreated pods during an undo, are exempt from minReadySeconds. As unready pods they
+    // would be evicted at once, although they serve traffic.
     const isExempt =
       stage === 'undo' ? method === 'recreate' : podMoves.some(({ uid }) => uid === uidOf(pod));
     if (healthy.has(pod.spec?.nodeName) && (isExempt || isAvailable(pod, minReadySeconds, kube.now)))

@@ -29,7 +29,7 @@ export async function preflight(
   const { adopt, isStrict, open = [], targets } = approvalOf(runSpec);
   const services = await listServices(kube);
   const input = repairInputOf(state, runSpec, { slot: 0 }, { ungated, services });
-  const moving = new Set(movesOf(input.intent).map(({ workload }) => workload));
+  const moving = new Set(movesOf(input.plannedSlots).map(({ workload }) => workload));
   const impossible = unsupported(state, { ungated, adopt, services }).filter(({ workload }) =>
     moving.has(workload),
   );

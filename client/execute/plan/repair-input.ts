@@ -32,7 +32,7 @@ export interface RepairInput {
   readonly options: Options;
   readonly approval: Approval;
   /** The rest of the plan, bound to current pods. */
-  readonly intent: readonly RunSlot[];
+  readonly plannedSlots: readonly RunSlot[];
   /** Nodes that are still to be emptied. */
   readonly drain: readonly string[];
   readonly blockers: ReadonlyMap<string, Blocker>;
@@ -63,15 +63,15 @@ export function repairInputOf(
   const rest = [...slots.slice(slot), ...deferred].map(({ moves }, i) => ({
     moves: moves.slice(i === 0 ? moved : 0).map(withRealNames),
   }));
-  const intent = rebind(rest, current);
-  const used = occupiedNodes(current).union(new Set(movesOf(intent).map(({ to }) => to)));
+  const plannedSlots = rebind(rest, current);
+  const used = occupiedNodes(current).union(new Set(movesOf(plannedSlots).map(({ to }) => to)));
   const drain = approval.drain.filter((node) => used.has(node));
   const terminating = new Set(
     state.collected
       .all('Namespace')
       .flatMap(({ metadata }) => (metadata?.deletionTimestamp ? [metadata.name] : [])),
   );
-  const pinReason = pinReasons(state, approval, intent, capabilities);
+  const pinReason = pinReasons(state, approval, plannedSlots, capabilities);
   const restricted = pinReplicas(current, (workload, replica) =>
     terminating.has(workload.namespace) ? 'its namespace is being deleted' : pinReason(workload, replica),
   );
@@ -107,14 +107,14 @@ export function repairInputOf(
     const existing = new Set(nodes.map(({ name }) => name));
     const removed = sourceNodes.filter(({ name }) => !existing.has(name));
     const withRemoved = prepared({ ...state.snapshot, nodes: [...nodes, ...removed] });
-    return rewind(withRemoved, finished.map(withRealNames), movesOf(intent));
+    return rewind(withRemoved, finished.map(withRealNames), movesOf(plannedSlots));
   };
   return {
     snapshot: { ...restricted, nodes },
     start: () => (start ??= rewound()),
     options,
     approval,
-    intent,
+    plannedSlots,
     drain,
     blockers,
     pinned,
@@ -127,13 +127,13 @@ export function repairInputOf(
 function pinReasons(
   state: ClusterState,
   { namespaces, limits, adopt }: Approval,
-  intent: readonly RunSlot[],
+  plannedSlots: readonly RunSlot[],
   capabilities: Capabilities,
 ): (workload: Workload, replica: Replica) => string | undefined {
   const impossible = new Map(
     unsupported(state, { ...capabilities, adopt }).map((each) => [each.workload, each.reason]),
   );
-  const planned = new Map(movesOf(intent).map((move) => [podKey(move), move.mode]));
+  const planned = new Map(movesOf(plannedSlots).map((move) => [podKey(move), move.mode]));
   const excluded = new Set(limits?.exclude?.workloads?.map(ownerKey));
   const untouched = new Set(limits?.exclude?.nodes);
   return (each, { name, node }) => {

@@ -36,14 +36,16 @@ const WORK_LIMIT = 500_000;
 
 /** Keeps as much of the plan as still holds, and finds moves for whatever else is on the nodes to empty. */
 export async function repair(input: RepairInput): Promise<Repaired> {
-  const { intent, drain, blockers, pinned, isSettling, movesLeft } = input;
+  const { plannedSlots, drain, blockers, pinned, isSettling, movesLeft } = input;
   const drift = [
     ...[...blockers].map(([node, { why }]) => `${node}: ${why}`),
-    ...violationsOf(input, intent).map(({ slot, message }) => `slot ${slot}: ${message}`),
-    ...unemptiedNodes(input, intent).map((node) => `${node} has pods that the plan does not move`),
-    ...(movesOf(intent).length > movesLeft ? ['the limit on extra moves (--extra-moves) is reached'] : []),
+    ...violationsOf(input, plannedSlots).map(({ slot, message }) => `slot ${slot}: ${message}`),
+    ...unemptiedNodes(input, plannedSlots).map((node) => `${node} has pods that the plan does not move`),
+    ...(movesOf(plannedSlots).length > movesLeft
+      ? ['the limit on extra moves (--extra-moves) is reached']
+      : []),
   ];
-  const slots = drift.length === 0 ? intent : await searchRepair(input);
+  const slots = drift.length === 0 ? plannedSlots : await searchRepair(input);
   const inUse = inUseAfter(input, slots);
   const notFound = {
     why: `found no way to empty it at a saving within the ${counted(movesLeft, 'moves')} left`,
@@ -54,7 +56,7 @@ export async function repair(input: RepairInput): Promise<Repaired> {
   );
   const moving = new Set(movesOf(slots).map(podKey));
   const isGoalReached = skipped.size === 0 && input.approval.drain.length > 0;
-  const deferred = isGoalReached ? [] : withoutPods(intent, (move) => moving.has(podKey(move)));
+  const deferred = isGoalReached ? [] : withoutPods(plannedSlots, (move) => moving.has(podKey(move)));
   const pending =
     drain.length > 0
       ? [...skipped].map(([node, each]) => ({ ...each, why: `${node}: ${each.why}` }))
@@ -78,10 +80,10 @@ export async function repair(input: RepairInput): Promise<Repaired> {
  * be no moves.
  */
 async function searchRepair(input: RepairInput): Promise<readonly RunSlot[]> {
-  const { intent, snapshot, blockers, pinned } = input;
+  const { plannedSlots, snapshot, blockers, pinned } = input;
   const { drain, required = [], saving } = input.approval;
   // Moving pods off a node that stays would disrupt them for nothing.
-  const kept = withoutPods(intent, (move) => blockers.has(move.from) || pinned.has(podKey(move)));
+  const kept = withoutPods(plannedSlots, (move) => blockers.has(move.from) || pinned.has(podKey(move)));
   const base = isValid(input, kept) ? kept : await reachablePart(input, kept);
   if (drain.length === 0) return base;
   const candidates = [await withDrain(input, base)];
@@ -128,7 +130,7 @@ async function extend(
   base: readonly RunSlot[],
   goal: Options,
 ): Promise<readonly RunSlot[]> {
-  const { options, approval, movesLeft, intent } = input;
+  const { options, approval, movesLeft, plannedSlots } = input;
   const moved = new Set(movesOf(base).map(podKey));
   const after = pinReplicas(afterSlots(input.snapshot, base), (workload, { name }) =>
     moved.has(podKey({ workload: workloadKey(workload), replica: name })) ? 'already moved' : undefined,
@@ -140,7 +142,7 @@ async function extend(
   };
   const limits = {
     maxMoves: Math.min(movesLeft - movesOf(base).length, 1_000_000),
-    maxDowntime: Math.max(0, downtimeOf(intent) - downtimeOf(base)),
+    maxDowntime: Math.max(0, downtimeOf(plannedSlots) - downtimeOf(base)),
     workLimit: WORK_LIMIT,
   };
   const budgets = { ...approval.limits?.budgets };
