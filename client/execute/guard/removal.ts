@@ -17,7 +17,7 @@ import { copiesOf } from '../observe/copies.ts';
 import { getNode, nodeNamed, unfitReason } from '../observe/nodes.ts';
 import { isOfOneVersion } from '../observe/owners.ts';
 import { isAvailable, isLive, isReady, nameOf, uidOf } from '../observe/pods.ts';
-import type { Group } from '../plan/group.ts';
+import { type Group, podMovesOf } from '../plan/group.ts';
 import { successorRefusal } from './successor.ts';
 
 /**
@@ -54,7 +54,7 @@ export async function guardRemovals(
   if (group.way === 'recreate') await assertSuccessors(kube, group, victims);
   // The target nodes are read last, and from the API server, because a watch may lag.
   const names = new Set([...copiesOf(group, live).values()].flatMap(({ spec }) => spec?.nodeName ?? []));
-  if (group.way === 'recreate') for (const { to } of group.errands) names.add(to);
+  if (group.way === 'recreate') for (const { to } of podMovesOf(group)) names.add(to);
   const nodes = (await Promise.all([...names].map((name) => getNode(kube, name)))).flatMap(
     (node) => node ?? [],
   );
@@ -119,7 +119,7 @@ function assertTarget({ title }: Group, nodes: readonly Node[], name: string): v
  */
 export function assertReplacements(group: Group, live: readonly Pod[], nodes: readonly Node[]): void {
   const copies = copiesOf(group, live);
-  for (const { id, uid } of group.errands) {
+  for (const { id, uid } of podMovesOf(group)) {
     const copy = copies.get(id);
     if (copy?.spec?.nodeName !== undefined) assertTarget(group, nodes, copy.spec.nodeName);
     const original = live.find((pod) => uidOf(pod) === uid);

@@ -5,7 +5,7 @@ import { objectPath } from '../../cluster/resources.ts';
 import type { BatchContext } from '../context.ts';
 import { surgeOf } from '../decide/scale/surge-mark.ts';
 import type { Observed, Stage } from '../decide/step.ts';
-import { type Group, revisionOf } from '../plan/group.ts';
+import { type Group, podMovesOf, revisionOf } from '../plan/group.ts';
 import { outageOf } from './nodes.ts';
 import { isSettled } from './owners.ts';
 import { controllerOf, isAvailable, moveOf, uidOf } from './pods.ts';
@@ -33,7 +33,7 @@ export class Watcher {
   constructor(batch: BatchContext, group: Group) {
     this.#batch = batch;
     this.#group = group;
-    const ids = new Set(group.errands.map(({ id }) => id));
+    const ids = new Set(podMovesOf(group).map(({ id }) => id));
     const isInGroup = (pod: Pod) =>
       controllerOf(pod)?.uid === group.controller.uid || ids.has(moveOf(pod) ?? '');
     for (const pod of batch.pods.all) if (isInGroup(pod)) this.#onPodChange(pod);

@@ -87,6 +87,10 @@ export function groupsOf(
   return groups;
 }
 
+export function podMovesOf({ errands }: Group): readonly PodMove[] {
+  return errands;
+}
+
 export function hashLabelOf({ hashLabel }: Group): string {
   return hashLabel ?? HASH_LABELS[0];
 }

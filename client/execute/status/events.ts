@@ -3,7 +3,7 @@ import { counted } from '../../../src/model/values/counted.ts';
 import { ApiError } from '../../cluster/api-error.ts';
 import type { RunContext } from '../context.ts';
 import { microTime } from '../journal/lease-object.ts';
-import type { Group } from '../plan/group.ts';
+import type { Group, PodMove } from '../plan/group.ts';
 
 /** A Kubernetes Event about one workload or node of a run. */
 interface RunEvent {
@@ -42,7 +42,7 @@ export function workloadEvents(
 }
 
 /** Summarizes moves as `node-1 -> node-4 (2), node-2 -> node-4`. */
-function routesOf(podMoves: Group['errands']): string {
+function routesOf(podMoves: readonly PodMove[]): string {
   const pairs = [...Map.groupBy(podMoves, ({ from, to }) => `${from} -> ${to}`)];
   const named = pairs
     .slice(0, MAX_ROUTES)

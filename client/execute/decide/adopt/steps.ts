@@ -10,8 +10,7 @@ import {
   moveOf,
   uidOf,
 } from '../../observe/pods.ts';
-import type { Group, PodMove } from '../../plan/group.ts';
-import { hashLabelOf } from '../../plan/group.ts';
+import { type Group, hashLabelOf, type PodMove, podMovesOf } from '../../plan/group.ts';
 import { DONE, type Next, type Observed, type Stage, type Step, WAIT } from '../step.ts';
 
 /**
@@ -21,7 +20,7 @@ import { DONE, type Next, type Observed, type Stage, type Step, WAIT } from '../
  */
 export function adopt(group: Group, stage: Stage, observed: Observed): Next {
   const live = observed.pods.filter(isLive);
-  const ids = new Set(group.errands.map(({ id }) => id));
+  const ids = new Set(podMovesOf(group).map(({ id }) => id));
   const unadopted = live.filter((pod) => controllerOf(pod) === undefined && ids.has(moveOf(pod) ?? ''));
   if (stage === 'arrive') return startCopies(group, live);
   // During and just after an adoption, the ReplicaSet is choosing the pod to delete.

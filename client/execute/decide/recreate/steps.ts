@@ -1,6 +1,6 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import { fatalReason, isGated, isLive, isReady, moveOf, uidOf, unschedulable } from '../../observe/pods.ts';
-import type { Group, PodMove } from '../../plan/group.ts';
+import { type Group, type PodMove, podMovesOf } from '../../plan/group.ts';
 import { DONE, type Next, type Observed, type Stage, type Step, WAIT } from '../step.ts';
 import { evictUngated } from '../ungated.ts';
 
@@ -16,7 +16,7 @@ export function recreate(group: Group, stage: Stage, observed: Observed): Next {
   // A StatefulSet that is complete without the pod has been scaled down.
   const isComplete = group.controller.kind === 'StatefulSet' && live.length === observed.replicas;
   const isObsolete = (each: PodMove) => isComplete && originalOf(group, each, live) === undefined;
-  const podMove = group.errands.find((each) => !isMoved(each) && !isObsolete(each));
+  const podMove = podMovesOf(group).find((each) => !isMoved(each) && !isObsolete(each));
   if (podMove === undefined) return releaseGated(live);
   return { isDone: false, steps: recreateOne(group, podMove, live, observed.replicas) };
 }
@@ -42,7 +42,9 @@ function recreateOne(
   if (gatedSuccessor !== undefined) return [{ do: 'steer', pod: gatedSuccessor, errand: podMove }];
   // The original is gone and the workload is complete again, so its successor bypassed the gate.
   const isFullyReady = replicas !== undefined && live.length >= replicas && live.every(isReady);
-  return isFullyReady && group.controller.kind !== 'StatefulSet' ? evictUngated(group.errands, live, 1) : [];
+  return isFullyReady && group.controller.kind !== 'StatefulSet'
+    ? evictUngated(podMovesOf(group), live, 1)
+    : [];
 }
 
 /**
@@ -67,7 +69,7 @@ export function returnMove(podMove: PodMove): PodMove {
  */
 function undo(group: Group, observed: Observed): Next {
   const live = observed.pods.filter(isLive);
-  for (const podMove of group.errands) {
+  for (const podMove of podMovesOf(group)) {
     const next = undoMove(group, podMove, live, observed);
     if (!next.isDone) return next;
   }
