@@ -1,3 +1,4 @@
+/** The communication cost: a price per pair of a calling and a called replica, which depends on their locations. */
 import type { Communication } from '../model/problem/objective-terms.ts';
 import type { Problem, Schedule } from '../model/problem.ts';
 import { EMPTY_SCHEDULE, rowsOf } from './schedule.ts';
@@ -21,7 +22,7 @@ function shift(counts: Map<number, number>, location: number, count: number): vo
   else counts.set(location, left);
 }
 
-/** The communication cost of a placement that changes, in money units. */
+/** Maintains the cost as replicas move, in money units. */
 export class CommunicationCosts {
   readonly #problem: Problem;
   readonly #communication: Communication;
@@ -40,7 +41,7 @@ export class CommunicationCosts {
           this.total += callers * callees * communication.price(call, g, h);
   }
 
-  /** Moves replicas of a group from where they start to a node, or back when negative. */
+  /** Moves replicas of a group from their start node to a target. A negative count moves them back. */
   change(group: number, target: number, count: number): void {
     const { groupWorkload, groupNode, location } = this.#problem;
     this.shift(groupWorkload[group], location[groupNode[group]], location[target], count);
@@ -54,7 +55,7 @@ export class CommunicationCosts {
     this.#add(workload, to, count);
   }
 
-  /** How much more one replica of a workload costs in one location than in another, all others where they are. */
+  /** The change in cost if one replica of a workload moves between two locations. */
   difference(workload: number, from: number, to: number): number {
     const { price, callsOf } = this.#communication;
     const calls = callsOf[workload];

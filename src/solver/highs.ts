@@ -1,8 +1,8 @@
 /**
  * Mixed-integer and linear programs, solved by HiGHS compiled to WebAssembly.
  *
- * All limits count work, never time: on Cloudflare's edge clocks stand still during computation, so the same
- * program with the same limits ends at the same node everywhere.
+ * All limits count work, never time, because clocks on Cloudflare Workers stand still during computation. The same
+ * program with the same limits therefore stops at the same search node everywhere.
  */
 import loadHighs, { type Highs } from 'highs';
 import {
@@ -35,13 +35,13 @@ export interface Engine {
   /** Solves one program at a time; further calls wait their turn. Never rejects: a crash is `failed`. */
   solve(mip: Mip, limits: MipLimits): Promise<MipResult>;
   /**
-   * Drops the WASM instance; the next solve makes a new one (10 to 40 ms). Called before every plan, it makes even
-   * the outcome of `heapBytes` depend on that plan alone.
+   * Drops the WASM instance; the next solve makes a new one, in 10 to 40 ms. After a reset, whether a call exceeds
+   * `heapBytes` does not depend on earlier calls.
    */
   reset(): void;
 }
 
-/** An engine on instances made by `load`, one at a time and lazily. */
+/** An engine that creates its instance with `load` on first use. */
 export function createEngine(load: () => Promise<HighsModule>): Engine {
   let instance: Promise<HighsModule> | null = null;
   let last: Promise<unknown> = Promise.resolve();
@@ -109,7 +109,10 @@ export function loadHighsWorkers(
   };
 }
 
-/** Keeps Emscripten, which looks at once, from taking nodejs_compat for Node: there is no file to load from. */
+/**
+ * Emscripten checks its environment synchronously. This keeps it from mistaking nodejs_compat for Node and loading a
+ * file.
+ */
 function asBrowser<T>(start: () => T): T {
   const process = (globalThis as { process?: { type?: string } }).process;
   if (process) process.type = 'renderer';
@@ -120,7 +123,10 @@ function asBrowser<T>(start: () => T): T {
   }
 }
 
-/** The first callback compiles the trampoline, later ones use it again. So have the first one here. */
+/**
+ * Emscripten compiles the trampoline for the first callback and reuses it. This triggers that with the precompiled
+ * module.
+ */
 function registerCallbacks(highs: HighsModule, trampoline: WebAssembly.Module): void {
   const webAssembly = WebAssembly as { Module: unknown };
   const original = webAssembly.Module;
@@ -143,14 +149,15 @@ const options = {
   random_seed: 0,
   mip_rel_gap: 0,
   mip_abs_gap: 0,
-  // Measured on programs of 150 to 700 columns: HiGHS's own 10,000 cuts take up to 126 MiB, these up to 51, as fast.
+  // On programs of 150 to 700 columns, HiGHS's default of 10,000 cuts took up to 126 MiB. This took up to 51, and
+  // was as fast.
   mip_pool_soft_limit: 300,
   mip_feasibility_tolerance: 1e-9,
   primal_feasibility_tolerance: 1e-9,
   dual_feasibility_tolerance: 1e-9,
 };
 
-/** Runs one program; the native model is released at the end, whatever happens. */
+/** Runs one program. The native model is always released afterwards. */
 function run(highs: HighsModule, mip: Mip, limits: MipLimits): MipResult {
   const isLp = !mip.integer.includes(1);
   return highs.withModel(modelData(mip, isLp), (model): MipResult => {
@@ -181,7 +188,7 @@ function run(highs: HighsModule, mip: Mip, limits: MipLimits): MipResult {
     return {
       ...(startFault === null ? {} : { message: `start ignored: ${startFault}` }),
       ...outcome(highs, mip, modelStatus, values, stated),
-      // HiGHS says −1 when it did not get as far as counting.
+      // HiGHS reports −1 if it stopped before counting.
       nodes: Math.max(0, Number(model.info.get('mip_node_count'))),
       iterations: Math.max(0, Number(model.info.get('simplex_iteration_count'))),
       callbacks,
@@ -211,7 +218,10 @@ function modelData(mip: Mip, isLp: boolean) {
   };
 }
 
-/** What a HiGHS status means here. `stated` is the dual bound before the cutoff is thought of. */
+/**
+ * Translates a HiGHS status.
+ * @param stated HiGHS's dual bound, which ignores the cutoff
+ */
 function outcome(
   highs: HighsModule,
   mip: Mip,
@@ -228,7 +238,7 @@ function outcome(
   switch (modelStatus) {
     case code.optimal:
       if (objective === null) return failed('optimal, but not within the tolerances');
-      // With a cutoff below the optimum HiGHS calls the best point it came across optimal.
+      // With a cutoff below the optimum, HiGHS reports the best point that it found as optimal.
       if (objective > cutoff + tolerance(cutoff)) return infeasible;
       return { status: 'optimal', values, objective, bound: Math.min(stated, objective) };
     case code.infeasible:

@@ -1,3 +1,7 @@
+/**
+ * The objective, equation (2) of the paper: the score of a schedule, the comparison of two scores, and lower bounds
+ * that need no search. The weighted objective has one level. The lexicographic one has several, compared in order.
+ */
 import { type Problem, released, type Schedule } from '../model/problem.ts';
 import { leastBill, linearBill } from './bill/linear-bill.ts';
 import { NodeBill } from './bill/node-bill.ts';
@@ -7,17 +11,15 @@ import { leastPreferences, preferencesAfter } from './preferences.ts';
 import { leastUnrepairedPrice, unrepairedPrice } from './repair.ts';
 import { EMPTY_SCHEDULE, rowsOf } from './schedule.ts';
 
-/** The objective (2): what a schedule costs, which of two is better, and what no schedule can cost less than. */
-
-/** What a schedule comes to. All are integers, exact below 2^53. */
+/** The terms of the objective. All are integers, exact below 2^53. */
 export interface Score {
-  /** Money units per hour: the `NodeBill` of the nodes that host a replica in the end, and what is left to be repaired. */
+  /** Money units per hour: the `NodeBill` of the nodes in use in the end, plus penalties for unmet goals. */
   price: number;
-  /** Money units per hour that preferences cost which are not kept in the end; 0 where they weigh nothing. */
+  /** The cost of missed preferences in the final placement, in money units per hour. */
   preferences: number;
-  /** Money units per hour that calls cost by where replicas end, for delay and traffic; 0 where they cost nothing. */
+  /** The cost of calls in the final placement, for delay and traffic, in money units per hour. */
   communication: number;
-  /** The part of `communication` that is billed; absent where none is. */
+  /** The part of `communication` that is billed; absent without traffic prices. */
   traffic?: number;
   moves: number;
   slots: number;
@@ -51,8 +53,10 @@ export function evaluate(problem: Problem, schedule: Schedule, spare: readonly n
 }
 
 /**
- * The values that are minimised, the first one first: [price + preferences + communication + α (moves + slots)], or [price + traffic,
- * moves, slots] with preferences and delay after the first level where they weigh something.
+ * The levels to minimize, the most important first.
+ *
+ *    weighted:       [price + preferences + communication + α (moves + slots)]
+ *    lexicographic:  [price + traffic, preferences, delay, moves, slots], without unpriced preferences or delay
  */
 export function levelsOf(problem: Problem, score: Score): number[] {
   const { price, preferences, communication, traffic = 0, moves, slots } = score;
@@ -75,7 +79,7 @@ export function better(problem: Problem, a: Score, b: Score): boolean {
   return differing >= 0 && left[differing] < right[differing];
 }
 
-/** Whether no level can get lower: every bound has reached its value. */
+/** Whether every level's bound has reached its value. */
 export function isProved(levels: readonly number[], bounds: readonly number[]): boolean {
   return levels.every((value, level) => bounds[level] >= value);
 }
@@ -86,8 +90,8 @@ export function trivialBounds(problem: Problem): number[] {
 }
 
 /**
- * Bounds per level from a relaxation that knows neither repair, preferences nor communication.
- * @param relaxed no plan that moves something has a lower price + α · (moves + slots)
+ * Bounds per level, from a relaxation that ignores repair, preferences and communication.
+ * @param relaxed a lower bound on price + α · (moves + slots) for the plans that move something
  * @param best the best plan known
  */
 export function relaxationBounds(problem: Problem, relaxed: number, best: Score): number[] {
@@ -104,7 +108,7 @@ export function relaxationBounds(problem: Problem, relaxed: number, best: Score)
   return [first, ...later.slice(0, -2), Math.min(best.moves, 1), Math.min(best.slots, 1)];
 }
 
-/** No plan has less of anything. */
+/** A lower bound on every term. */
 export function leastScore(problem: Problem): Score {
   return {
     price: priceBound(problem),
@@ -122,12 +126,12 @@ function leastOfCalls(problem: Problem): Pick<Score, 'communication' | 'traffic'
   return { communication: traffic + leastCommunication({ ...problem, communication: delay }), traffic };
 }
 
-/** Whether it costs something where replicas end, beside the nodes that they keep in use. */
-export function weighsPlaces({ preferences, communication }: Problem): boolean {
+/** Whether preferences or communication make the cost depend on where each replica ends. */
+export function hasPlacementCosts({ preferences, communication }: Problem): boolean {
   return preferences !== undefined || communication !== undefined;
 }
 
-/** Nodes that host a replica which may not move, and so host one in the end: 1, [node]. */
+/** 1 for the nodes with a pinned replica, which are in use in every plan, [node]. */
 export function pinnedNodes(problem: Problem): Uint8Array {
   const pinned = new Uint8Array(problem.nodes);
   for (let group = 0; group < problem.groups; group++) {
@@ -137,8 +141,8 @@ export function pinnedNodes(problem: Problem): Uint8Array {
 }
 
 /**
- * No end state is cheaper, in money units: the nodes that stay in use whatever happens, and what it costs at least to
- * find room for the rest, taking one resource at a time and paying for nodes by the piece.
+ * A lower bound on the price, in money units: the pinned nodes, plus a fractional cover of the remaining use of the
+ * most expensive resource.
  */
 export function priceBound(problem: Problem): number {
   const pinned = pinnedNodes(problem);
@@ -158,8 +162,8 @@ export function priceBound(problem: Problem): number {
   return Math.max(fixed + most, committed) + leastUnrepairedPrice(problem);
 }
 
-/** How much less all replicas may use in the end than at the start: those that move take their new demand. */
-function spared(problem: Problem, resource: number): number {
+/** The most by which total use can fall, because a new copy may request less than the running replica. */
+function mostReduction(problem: Problem, resource: number): number {
   if (!problem.release) return 0;
   let sum = 0;
   for (let group = 0; group < problem.groups; group++) {
@@ -171,36 +175,40 @@ function spared(problem: Problem, resource: number): number {
 }
 
 /**
- * Least Σ P_n y_n with Σ C_n y_n ≥ all use in the end and 0 ≤ y ≤ 1. For any λ ≥ 0, λ·use − Σ max(0, λ C_n − P_n) is a bound;
- * the λ = P/C of the node that the use runs out on gives the best one. It is computed exactly, so a rounding error in
- * the order of the nodes can only make it weaker.
+ * The fractional knapsack cover of one resource: min Σ P_n y_n with Σ C_n y_n ≥ use and 0 ≤ y ≤ 1, for prices P and
+ * capacities C. For any λ ≥ 0, λ · use − Σ max(0, λ C_n − P_n) is a bound. The best λ is P/C of the critical node, the
+ * last one needed in order of price per unit. The bound is evaluated exactly, so a rounding error in that order only
+ * weakens it.
  */
 function coverBound(problem: Problem, resource: number, pinned: Uint8Array): number {
-  let left = -spared(problem, resource);
-  const paid: { price: number; room: number; copies: number }[] = [];
+  let left = -mostReduction(problem, resource);
+  const paid: { price: number; capacity: number; copies: number }[] = [];
   for (let node = 0; node < problem.nodes; node++) {
     const at = node * problem.resources + resource;
     left += problem.use[at];
-    // An overcommitted node may keep what it has, and one where nothing may arrive has room for no more.
-    const room = problem.open[node] ? Math.max(problem.capacity[at], problem.use[at]) : problem.use[at];
+    // An overcommitted node may keep its current use, and one that admits no arrivals can hold no more than that.
+    const capacity = problem.open[node] ? Math.max(problem.capacity[at], problem.use[at]) : problem.use[at];
     const copies = 1 + (problem.unlisted?.[node] ?? 0);
-    if (problem.price[node] === 0 || pinned[node]) left -= room * copies;
-    else if (room > 0) paid.push({ price: problem.price[node], room, copies });
+    if (problem.price[node] === 0 || pinned[node]) left -= capacity * copies;
+    else if (capacity > 0) paid.push({ price: problem.price[node], capacity, copies });
   }
   if (left <= 0) return 0;
-  paid.sort((a, b) => a.price * b.room - b.price * a.room);
+  paid.sort((a, b) => a.price * b.capacity - b.price * a.capacity);
   let covered = 0;
-  const critical = paid.find(({ room, copies }) => {
-    covered += room * copies;
+  const critical = paid.find(({ capacity, copies }) => {
+    covered += capacity * copies;
     return covered >= left;
   });
   if (!critical) return 0;
   const price = BigInt(critical.price);
-  const room = BigInt(critical.room);
+  const capacity = BigInt(critical.capacity);
   let scaled = price * BigInt(left);
   for (const node of paid) {
-    const gain = price * BigInt(node.room) - BigInt(node.price) * room;
+    const gain = price * BigInt(node.capacity) - BigInt(node.price) * capacity;
     if (gain > 0n) scaled -= gain * BigInt(node.copies);
   }
-  return scaled > 0n ? Number((scaled + room - 1n) / room) : 0;
+  return scaled > 0n ? Number((scaled + capacity - 1n) / capacity) : 0;
 }
+
+// Released under this name.
+export { hasPlacementCosts as weighsPlaces };

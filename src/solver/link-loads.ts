@@ -1,19 +1,23 @@
+/**
+ * The traffic on network links, for the rules bandwidth and uplink-bandwidth. Loads are in thousandths of a bit per
+ * second, and equal in both directions.
+ */
 import type { Problem } from '../model/problem.ts';
 
-/** Who talks with whom over which links: what does not change with a schedule. */
-interface Wiring {
+/** The data that does not depend on the placement. */
+interface Network {
   readonly nodes: number;
-  /** With whom a workload talks, and what one pair of replicas sends in each direction, [workload]. */
+  /** The partners of a workload, and the load of one pair of replicas in each direction, [workload]. */
   readonly partners: readonly (readonly { readonly workload: number; readonly load: number }[])[];
-  /** Links between two nodes by `from * nodes + to`, both ways round. */
+  /** The links between two nodes, keyed by `from * nodes + to` in both orders. */
   readonly between: ReadonlyMap<number, readonly number[]>;
-  /** Links by the node that they are the uplink of. */
+  /** The uplink of each node that has one. */
   readonly uplinks: ReadonlyMap<number, number>;
-  /** What each link may carry: its room, or what it carries at the start where that is more, [link]. */
+  /** The limit of each link, or its load at the start if that is higher, [link]. */
   readonly allowed: Float64Array;
 }
 
-function wiringOf({ nodes, workloads, links, loads, traffic }: Problem): Wiring {
+function networkOf({ nodes, workloads, links, loads, traffic }: Problem): Network {
   const partners = Array.from({ length: workloads }, (): { workload: number; load: number }[] => []);
   for (const [i, { from, to }] of traffic.entries()) {
     partners[from].push({ workload: to, load: loads[i] });
@@ -31,33 +35,33 @@ function wiringOf({ nodes, workloads, links, loads, traffic }: Problem): Wiring 
   return { nodes, partners, between, uplinks, allowed };
 }
 
-/** What links carry as copies come and go, in thousandths of a bit per second. Both directions carry the same. */
+/** Maintains the loads as copies are added and removed. */
 export class LinkLoads {
-  readonly #wiring: Wiring;
+  readonly #network: Network;
   /** Copies by node, [workload]. */
   readonly #copies: readonly Map<number, number>[];
   /** [link] */
   readonly loads: Float64Array;
 
-  /** Links that carry more than they may. */
+  /** The number of links over their limit. */
   overloaded: number;
 
   private constructor(
-    wiring: Wiring,
+    network: Network,
     copies: readonly Map<number, number>[],
     loads: Float64Array,
     overloaded: number,
   ) {
-    this.#wiring = wiring;
+    this.#network = network;
     this.#copies = copies;
     this.loads = loads;
     this.overloaded = overloaded;
   }
 
-  /** At the start. */
+  /** The loads before any move. */
   static of(problem: Problem): LinkLoads {
     const copies = Array.from({ length: problem.workloads }, () => new Map<number, number>());
-    const start = new LinkLoads(wiringOf(problem), copies, new Float64Array(problem.links.length), 0);
+    const start = new LinkLoads(networkOf(problem), copies, new Float64Array(problem.links.length), 0);
     for (let group = 0; group < problem.groups; group++)
       start.add(problem.groupWorkload[group], problem.groupNode[group], problem.groupCount[group]);
     for (const [link, { room }] of problem.links.entries())
@@ -67,7 +71,7 @@ export class LinkLoads {
 
   clone(): LinkLoads {
     return new LinkLoads(
-      this.#wiring,
+      this.#network,
       this.#copies.map((counts) => new Map(counts)),
       this.loads.slice(),
       this.overloaded,
@@ -75,23 +79,23 @@ export class LinkLoads {
   }
 
   get allowed(): Float64Array {
-    return this.#wiring.allowed;
+    return this.#network.allowed;
   }
 
   isTalking(workload: number): boolean {
-    return this.#wiring.partners[workload].length > 0;
+    return this.#network.partners[workload].length > 0;
   }
 
-  /** Copies come to a node, or go when negative. */
+  /** Adds copies to a node. A negative count removes them. */
   add(workload: number, node: number, count: number): void {
-    const { nodes, partners, between, uplinks } = this.#wiring;
+    const { nodes, partners, between, uplinks } = this.#network;
     for (const { workload: partner, load } of partners[workload]) {
       for (const [other, copies] of this.#copies[partner]) {
         if (other === node) continue;
         const amount = load * copies * count;
-        for (const link of between.get(node * nodes + other) ?? []) this.#raise(link, amount);
-        this.#raise(uplinks.get(node), amount);
-        this.#raise(uplinks.get(other), amount);
+        for (const link of between.get(node * nodes + other) ?? []) this.#addLoad(link, amount);
+        this.#addLoad(uplinks.get(node), amount);
+        this.#addLoad(uplinks.get(other), amount);
       }
     }
     const own = this.#copies[workload];
@@ -100,7 +104,7 @@ export class LinkLoads {
     else own.set(node, sum);
   }
 
-  #raise(link: number | undefined, amount: number): void {
+  #addLoad(link: number | undefined, amount: number): void {
     if (link === undefined) return;
     const allowed = this.allowed[link];
     const before = this.loads[link];

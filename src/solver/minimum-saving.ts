@@ -1,16 +1,20 @@
+/** The option `minimumSaving`, which drops a plan that saves too little in total or per move. */
 import { formatMoney, money } from '../model/decimal.ts';
 import type { ResolvedOptions } from '../model/options.ts';
 import type { Warning } from '../model/plan.ts';
 import type { Problem } from '../model/problem.ts';
 import { counted } from '../model/values/counted.ts';
-import { evaluate, isProved, levelsOf, weighsPlaces } from './levels.ts';
+import { evaluate, hasPlacementCosts, isProved, levelsOf } from './levels.ts';
 import { billAfter } from './plan/bill.ts';
 import { billOf, moneyUnits } from './plan/money.ts';
 import { scoreOf, spareNodes, withSpareKept } from './reserve/acceptance.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import type { Outcome } from './strategy.ts';
 
-/** Whether a saving of so much, in 10⁻¹² of the currency per hour, is worth the moves: rule minimum-saving. */
+/**
+ * Whether a saving justifies the moves.
+ * @param amount in 10⁻¹² of the currency per hour
+ */
 export function isWorthwhile(
   minimum: { plan?: string | undefined; perMove?: string | undefined } | undefined,
   amount: bigint,
@@ -21,9 +25,9 @@ export function isWorthwhile(
 }
 
 /**
- * The best plan that was found, or to stay where it saves too little. That no plan saves enough is proved where the bound of
- * the price says so: by itself with the lexicographic objective, and where neither moves nor places cost
- * anything.
+ * Returns the outcome, or the empty plan if it saves too little. The empty plan is proved optimal if the bound rules
+ * out a large enough saving. That needs a bound on the bill alone: the lexicographic objective, or no cost for moves
+ * and placement.
  */
 export function worthwhile<Found extends Outcome>(
   problem: Problem,
@@ -37,10 +41,10 @@ export function worthwhile<Found extends Outcome>(
   const after = evaluate(problem, found.schedule);
   if (isWorthwhile(options.minimumSaving, saved, after.moves)) return { outcome: found, warnings: [] };
   const isPriceBound =
-    (problem.objective === 'lexicographic' || (problem.alpha === 0 && !weighsPlaces(problem))) &&
+    (problem.objective === 'lexicographic' || (problem.alpha === 0 && !hasPlacementCosts(problem))) &&
     !problem.reserve?.idle.length;
-  const most = (): bigint => before - moneyUnits(problem, billOf(problem, Math.ceil(found.bounds[0])));
-  const nonePays = isPriceBound && !isWorthwhile(options.minimumSaving, most(), 1);
+  const maxSaving = (): bigint => before - moneyUnits(problem, billOf(problem, Math.ceil(found.bounds[0])));
+  const nonePays = isPriceBound && !isWorthwhile(options.minimumSaving, maxSaving(), 1);
   const values = levelsOf(problem, scoreOf(problem, EMPTY_SCHEDULE));
   const proved = nonePays || isProved(values, found.bounds);
   const message = `The best plan found saves ${formatMoney(saved)} per hour with ${counted(after.moves, 'moves')}, which is below the minimum saving, so no replica moves`;

@@ -1,16 +1,16 @@
 /** The limits and the result of solving a program, and the results that need no solver. */
 import { firstFault, type Mip } from './mip.ts';
 
-/** Budgets of work. A limit is a normal outcome, `limit`, with the best point and bound so far. */
+/** Limits on work. Reaching one is a normal outcome, `limit`, with the best point and bound so far. */
 export interface MipLimits {
-  /** Branch-and-bound nodes. 0 still presolves and takes over the start. */
+  /** Branch-and-bound nodes. With 0, HiGHS still presolves and accepts the starting point. */
   nodes: number;
   /**
    * HiGHS's `mipInterrupt` callbacks, the only way to stop inside the root node; the spacing ranges from well below
    * a millisecond to about a second. An LP gets 1000 simplex iterations for each.
    */
   callbacks: number;
-  /** Size of the WASM memory in bytes, looked at in every callback. The instance that exceeds it is dropped. */
+  /** The size of the WASM memory in bytes, checked in every callback. An instance that exceeds it is dropped. */
   heapBytes: number;
   /** Entries of A; a larger program is refused as `too-large` before anything is built. */
   nonZeros: number;
@@ -29,7 +29,7 @@ export interface MipResult {
   values: Float64Array | null;
   /** cost·values, added up in column order. */
   objective: number | null;
-  /** No solution costs less. −Infinity when HiGHS has none, +Infinity or the cutoff when infeasible. */
+  /** A lower bound on the objective. −Infinity if HiGHS has none; +Infinity or the cutoff if infeasible. */
   bound: number;
   /** Branch-and-bound nodes, 0 for an LP. */
   nodes: number;

@@ -1,4 +1,4 @@
-/** What a mixed-integer program is, and arithmetic on one that needs no solver. */
+/** The data structure of a mixed-integer program, and the arithmetic on it that needs no solver. */
 
 /**
  * Row-wise sparse program: minimise cost·x, rowLower ≤ A x ≤ rowUpper, lower ≤ x ≤ upper. Missing bounds are
@@ -29,7 +29,7 @@ export interface Mip {
   objectiveCutoff?: number;
 }
 
-/** Room for rounding when a number of this size is compared. */
+/** The rounding tolerance for comparing a number of this size. */
 export function tolerance(size: number): number {
   return 1e-9 * Math.max(1, Math.abs(size));
 }
@@ -45,6 +45,7 @@ export function rounded(mip: Mip, values: Float64Array): Float64Array {
   return values.map((value, column) => (mip.integer[column] === 1 ? Math.round(value) + 0 : value));
 }
 
+/** The point with the lower objective, preferring `found`. */
 export function better(
   mip: Mip,
   found: Float64Array | null,
@@ -54,14 +55,14 @@ export function better(
   return objectiveOf(mip, found) <= objectiveOf(mip, start) ? found : start.slice();
 }
 
-/** Whether no point within the column bounds can cost arbitrarily little. */
+/** Whether the column bounds alone keep the objective bounded below. */
 export function isBounded(mip: Mip): boolean {
   return mip.cost.every(
     (cost, column) => cost === 0 || Number.isFinite((cost > 0 ? mip.lower : mip.upper)[column]),
   );
 }
 
-/** The first bound, integrality or row that a point breaks, in words; null when it satisfies them all. */
+/** Describes the first bound, integrality or row that a point violates; null if there is none. */
 export function firstFault(mip: Mip, point: Float64Array): string | null {
   for (let column = 0; column < mip.columns; column++) {
     const value = point[column];
@@ -92,7 +93,7 @@ export function dualBound(mip: Mip, rowDual: Float64Array): number {
   for (let row = 0; row < mip.rows; row++) {
     const dual = rowDual[row];
     const side = dual > 0 ? mip.rowLower[row] : mip.rowUpper[row];
-    // A dual of the wrong sign is rounding; 0 is as valid.
+    // A dual of the wrong sign is a rounding error, and 0 is equally valid.
     if (dual === 0 || !Number.isFinite(side)) continue;
     bound += dual * side;
     for (let k = mip.rowStart[row]; k < mip.rowStart[row + 1]; k++)
@@ -101,18 +102,19 @@ export function dualBound(mip: Mip, rowDual: Float64Array): number {
   for (let column = 0; column < mip.columns; column++) {
     const rate = reduced[column];
     const side = (rate > 0 ? mip.lower : mip.upper)[column];
-    // Within HiGHS's own tolerance of 0, or one rounding error would cost the whole bound.
+    // A reduced cost within HiGHS's tolerance counts as 0. Otherwise one rounding error would make the bound
+    // infinite.
     if (Number.isFinite(side) || Math.abs(rate) > 1e-9) bound += rate * side;
   }
   return bound;
 }
 
-/** HiGHS prunes at the cutoff, give or take its rounding. Too wide a margin costs work but proves no less. */
+/** The margin added to a cutoff for HiGHS's rounding. A wider one costs work, but does not weaken a proof. */
 export function cutoffMargin(cutoff: number): number {
   return 1e-6 * Math.max(1, Math.abs(cutoff));
 }
 
-/** The largest count that HiGHS takes stands for none. */
+/** Caps a limit at the largest value that HiGHS accepts, which stands for no limit. */
 export function int32(count: number): number {
   return Math.min(Math.floor(count), 2 ** 31 - 1);
 }

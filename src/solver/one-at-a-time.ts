@@ -4,7 +4,10 @@ export interface SerialQueue {
   reset(): void;
 }
 
-/** A task starts when the one before it has settled. On Workers, `platform/solver-lock.ts` keeps requests from meeting here. */
+/**
+ * A serial queue: a task starts when the previous one has settled. On Workers, `platform/solver-lock.ts` keeps
+ * concurrent requests out of it.
+ */
 export function oneAtATime(): SerialQueue {
   let last: Promise<unknown> = Promise.resolve();
   const enqueue = <T>(task: () => Promise<T>): Promise<T> => {

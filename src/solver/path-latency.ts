@@ -1,15 +1,15 @@
+/**
+ * The rule path-latency for the solvers. A chain picks one location with a replica for each workload of a path. It is
+ * old if all its locations had such a replica at the start, and new otherwise. Old chains are always allowed. A new
+ * one must have a known latency within the limit, or within that of the longest known old chain.
+ */
 import type { PathLimit, Problem } from '../model/problem.ts';
 
-/**
- * Rule path-latency as the solvers hold it. A chain has one location for each workload along the path. It is *old* where each of them
- * has a replica at the start; old chains are allowed whatever they take. Any other has to be known, and within the limit
- * or the longest known old one.
- */
 export interface PathRule {
   readonly workloads: readonly number[];
-  /** Where each workload along the path is at the start. */
+  /** The start locations of each workload of the path. */
   readonly starts: readonly ReadonlySet<number>[];
-  /** Microseconds that new chains may take. */
+  /** The most microseconds that a new chain may take. */
   readonly allowed: number;
 }
 
@@ -20,7 +20,7 @@ export function pathRules(problem: Problem): PathRule[] {
   });
 }
 
-/** Microseconds beyond the plain limit at the start, 0 when it is kept, Infinity when some latency is unknown. */
+/** The microseconds over the stated limit at the start; 0 if it is kept, Infinity if some latency is unknown. */
 export function excessAtStart(problem: Problem, { workloads, limit }: PathLimit): number {
   const starts = workloads.map((workload) => startsOf(problem, workload));
   const isUnknown = starts.some(
@@ -30,22 +30,25 @@ export function excessAtStart(problem: Problem, { workloads, limit }: PathLimit)
   return isUnknown ? Number.POSITIVE_INFINITY : Math.max(0, longestKnown(problem, starts) - limit);
 }
 
-/** The longest old and the longest new chain to a location, in microseconds; unknown is Infinity, none −1. */
-type End = readonly [place: number, old: number, fresh: number];
+/** The longest old and new chain that end in a location, in microseconds; Infinity if unknown, −1 if there is none. */
+type ChainEnd = readonly [place: number, old: number, fresh: number];
 
-/** Whether no chain through these places is forbidden. @param places of each workload along the path */
+/**
+ * Whether all chains are allowed, by dynamic programming along the path.
+ * @param places the locations of each workload
+ */
 export function pathHolds(
   { delay }: Problem,
   { starts, allowed }: PathRule,
   places: readonly Iterable<number>[],
 ): boolean {
-  let ends: End[] = [];
+  let ends: ChainEnd[] = [];
   for (const place of places[0]) ends.push(starts[0].has(place) ? [place, 0, -1] : [place, -1, 0]);
   for (let step = 1; step < places.length; step++) {
-    const next: End[] = [];
+    const next: ChainEnd[] = [];
     for (const place of places[step]) {
-      const [, old, fresh] = goOn(delay, ends, place);
-      const end: End = starts[step].has(place) ? [place, old, fresh] : [place, -1, Math.max(old, fresh)];
+      const [, old, fresh] = extendChains(delay, ends, place);
+      const end: ChainEnd = starts[step].has(place) ? [place, old, fresh] : [place, -1, Math.max(old, fresh)];
       if (end[2] > allowed) return false;
       next.push(end);
     }
@@ -54,7 +57,7 @@ export function pathHolds(
   return true;
 }
 
-function goOn(delay: Problem['delay'], ends: readonly End[], place: number): End {
+function extendChains(delay: Problem['delay'], ends: readonly ChainEnd[], place: number): ChainEnd {
   let [longestOld, longestNew] = [-1, -1];
   for (const [from, old, fresh] of ends) {
     const known = delay(from, place);
@@ -65,6 +68,7 @@ function goOn(delay: Problem['delay'], ends: readonly End[], place: number): End
   return [place, longestOld, longestNew];
 }
 
+/** The latency of the longest old chain whose latencies are all known. */
 function longestKnown({ delay }: Problem, starts: readonly ReadonlySet<number>[]): number {
   let ends = new Map(Array.from(starts[0], (place) => [place, 0]));
   for (const places of starts.slice(1)) {

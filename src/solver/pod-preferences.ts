@@ -2,21 +2,21 @@ import type { PodPreference } from '../model/problem/objective-terms.ts';
 import type { Problem } from '../model/problem.ts';
 import { Histogram } from './side-rules/histogram.ts';
 
-/** What preferences between replicas cost, in money units, beside a schedule that changes. */
+/** Maintains the cost of missed preferences between replicas as moves are added and removed, in money units. */
 export class PodPreferenceCounts {
   readonly #problem: Problem;
-  /** Those that a workload has, or is counted by, [workload]. */
-  readonly #of: readonly PreferenceCount[][];
+  /** The preferences that a workload has or is counted by, [workload]. */
+  readonly #byWorkload: readonly PreferenceCount[][];
   total = 0;
 
-  /** As everything starts. */
+  /** Starts from the placement before any move. */
   constructor(problem: Problem, preferences: readonly PodPreference[]) {
     this.#problem = problem;
-    this.#of = Array.from({ length: problem.workloads }, () => []);
+    this.#byWorkload = Array.from({ length: problem.workloads }, () => []);
     for (const preference of preferences) {
       const count = new PreferenceCount(preference);
       for (const workload of new Set([...preference.counted, preference.workload])) {
-        this.#of[workload].push(count);
+        this.#byWorkload[workload].push(count);
         for (let group = problem.groupStart[workload]; group < problem.groupStart[workload + 1]; group++)
           count.change(workload, problem.groupNode[group], problem.groupCount[group]);
       }
@@ -24,11 +24,11 @@ export class PodPreferenceCounts {
     }
   }
 
-  /** Moves replicas of a group from where they start to a node, or back when negative. */
+  /** Moves replicas of a group from their start node to a target. A negative count moves them back. */
   change(group: number, target: number, count: number): void {
     const { groupWorkload, groupNode } = this.#problem;
     const workload = groupWorkload[group];
-    for (const preference of this.#of[workload]) {
+    for (const preference of this.#byWorkload[workload]) {
       this.total -= preference.cost();
       preference.change(workload, groupNode[group], -count);
       preference.change(workload, target, count);
@@ -37,16 +37,16 @@ export class PodPreferenceCounts {
   }
 }
 
-/** One of them: see `PodPreference` for what is counted. */
+/** The counts of one preference. `PodPreference` defines the forms. */
 class PreferenceCount {
   readonly #preference: PodPreference;
   readonly #counted: ReadonlySet<number>;
-  /** Own replicas, and counted copies, [domain]. */
+  /** The replicas of the workload that has the preference, and those of the counted workloads, [domain]. */
   readonly #own: Int32Array;
   readonly #copies: Int32Array;
-  /** Of `near` and `apart`: own replicas that do not have what they prefer. */
-  #unkept = 0;
-  /** Of `spread`: how many domains have so many copies. */
+  /** For `near` and `apart`: the replicas that miss the preference. */
+  #misses = 0;
+  /** For `spread`: a histogram of the counts per domain. */
   readonly #sizes = new Histogram();
 
   constructor(preference: PodPreference) {
@@ -69,13 +69,13 @@ class PreferenceCount {
       this.#sizes.add(this.#copies[domain], 1);
       return;
     }
-    this.#unkept -= this.#unkeptIn(domain);
+    this.#misses -= this.#missesIn(domain);
     if (isCounted) this.#copies[domain] += count;
     if (workload === holder) this.#own[domain] += count;
-    this.#unkept += this.#unkeptIn(domain);
+    this.#misses += this.#missesIn(domain);
   }
 
-  #unkeptIn(domain: number): number {
+  #missesIn(domain: number): number {
     const { form, workload } = this.#preference;
     const hasOther = this.#copies[domain] > (this.#counted.has(workload) ? 1 : 0);
     return hasOther === (form === 'apart') ? this.#own[domain] : 0;
@@ -83,12 +83,12 @@ class PreferenceCount {
 
   cost(): number {
     const { form, price, maxSkew, domains } = this.#preference;
-    if (form !== 'spread') return price * this.#unkept;
+    if (form !== 'spread') return price * this.#misses;
     if (domains === 0) return 0;
-    const enough = this.#sizes.least() + maxSkew;
+    const allowed = this.#sizes.least() + maxSkew;
     let excess = 0;
-    for (let size = this.#sizes.most(); size > enough; size--)
-      excess += (size - enough) * this.#sizes.times(size);
+    for (let size = this.#sizes.most(); size > allowed; size--)
+      excess += (size - allowed) * this.#sizes.times(size);
     return price * excess;
   }
 }

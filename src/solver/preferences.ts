@@ -1,19 +1,26 @@
+/**
+ * The cost of missed scheduling preferences. Node preferences depend on one replica and its node, and
+ * `pod-preferences.ts` counts those between replicas.
+ */
 import type { Problem, Schedule } from '../model/problem.ts';
 import { PodPreferenceCounts } from './pod-preferences.ts';
 import { rowsOf } from './schedule.ts';
 
-/** Money units per hour of the preferences that are not kept after a schedule. */
+/** The cost of all missed preferences after a schedule, in money units per hour. */
 export function preferencesAfter(problem: Problem, schedule: Schedule): number {
   if (!problem.preferences) return 0;
   const { places, pods } = problem.preferences;
-  const alone = costOfPlaces(problem, places, schedule);
-  if (pods.length === 0) return alone;
+  const nodeCost = costOfPlaces(problem, places, schedule);
+  if (pods.length === 0) return nodeCost;
   const counts = new PodPreferenceCounts(problem, pods);
   for (const [group, target, , count] of rowsOf(schedule)) counts.change(group, target, count);
-  return alone + counts.total;
+  return nodeCost + counts.total;
 }
 
-/** What all replicas cost where a schedule leaves them. @param costs [arrival class * nodes + node] */
+/**
+ * The sum of a cost per replica and final node.
+ * @param costs [arrival class * nodes + node]
+ */
 export function costOfPlaces(problem: Problem, costs: Float64Array, schedule: Schedule): number {
   const { nodes, groups, groupNode, groupCount, arrivalClass } = problem;
   let sum = 0;
@@ -26,10 +33,7 @@ export function costOfPlaces(problem: Problem, costs: Float64Array, schedule: Sc
   return sum;
 }
 
-/**
- * No schedule leaves preferences unkept that cost less: each replica where it is, or where it may arrive at the least cost. Those
- * between replicas are left out.
- */
+/** A lower bound on that cost: each replica on its cheapest allowed node, ignoring preferences between replicas. */
 export function leastPreferences(problem: Problem): number {
   if (!problem.preferences) return 0;
   const { nodes, groups, groupNode, groupCount, groupMovable, arrivalClass, arrivable } = problem;

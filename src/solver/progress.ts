@@ -2,9 +2,9 @@ import { type Problem, released } from '../model/problem.ts';
 import { NodeBill } from './bill/node-bill.ts';
 import type { ScheduleRow } from './schedule.ts';
 
-/** The deployment after the slots decided so far. */
+/** The placement after the slots decided so far. */
 export interface Progress {
-  /** In units of the problem, [node * resources + resource]. */
+  /** In the problem's units, [node * resources + resource]. */
   use: Float64Array;
   /** Replicas of each group that have not moved yet, [group]. */
   left: Int32Array;
@@ -19,8 +19,8 @@ export function initialProgress(problem: Problem): Progress {
   return { use: problem.use.slice(), left: problem.groupCount.slice(), hosted, moves: 0 };
 }
 
-/** Moves the replicas of every row, whatever its slot: old copies gone, new ones in place. */
-export function carryOut(problem: Problem, progress: Progress, rows: Iterable<ScheduleRow>): void {
+/** Applies the moves of all rows, whatever their slots. */
+export function applyRows(problem: Problem, progress: Progress, rows: Iterable<ScheduleRow>): void {
   const { resources, demand, groupWorkload, groupNode } = problem;
   for (const [group, target, , count] of rows) {
     const source = groupNode[group];
@@ -35,7 +35,10 @@ export function carryOut(problem: Problem, progress: Progress, rows: Iterable<Sc
   }
 }
 
-/** Money units per hour of the nodes that host something. */
+/** The bill of the nodes in use, in money units per hour. */
 export function priceOf(problem: Problem, hosted: Int32Array): number {
   return new NodeBill(problem, hosted).total;
 }
+
+// Released under this name.
+export { applyRows as carryOut };

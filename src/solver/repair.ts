@@ -1,18 +1,17 @@
+/** The option `repair` in the objective: each violation that remains adds one surcharge to the price. */
 import { type Problem, released, type Schedule } from '../model/problem.ts';
-import { carryOut, initialProgress, type Progress } from './progress.ts';
+import { applyRows, initialProgress, type Progress } from './progress.ts';
 import { rowsOf } from './schedule.ts';
 
-/** The option `repair`: what is left broken costs one surcharge each, on top of the price. */
-
-/** What a schedule leaves, in money units; 0 where nothing is to be repaired. */
+/** The surcharges after a schedule, in money units. */
 export function unrepairedPrice(problem: Problem, schedule: Schedule): number {
   if (!problem.repair) return 0;
   const progress = initialProgress(problem);
-  carryOut(problem, progress, rowsOf(schedule));
-  return problem.surcharge * countBroken(problem, progress);
+  applyRows(problem, progress, rowsOf(schedule));
+  return problem.surcharge * countViolations(problem, progress);
 }
 
-/** What no schedule can repair, in money units: it is still broken when everything that may move is gone. */
+/** A lower bound on the surcharges: the violations that remain even if every movable replica leaves. */
 export function leastUnrepairedPrice(problem: Problem): number {
   if (!problem.repair) return 0;
   const { resources, groupMovable, groupCount, groupNode } = problem;
@@ -23,13 +22,13 @@ export function leastUnrepairedPrice(problem: Problem): number {
       use[groupNode[group] * resources + k] -= released(problem, group, k) * groupCount[group];
   }
   const left = groupCount.map((count, group) => (groupMovable[group] ? 0 : count));
-  return problem.surcharge * countBroken(problem, { use, left });
+  return problem.surcharge * countViolations(problem, { use, left });
 }
 
-/** Replicas that have not left where they could not arrive, and cells with more in use than allocatable. */
-function countBroken({ repair }: Problem, { use, left }: Pick<Progress, 'use' | 'left'>): number {
-  let broken = 0;
-  for (const [group, rule] of repair?.misplaced.entries() ?? []) if (rule) broken += left[group];
-  for (const [cell, limit] of repair?.overfull ?? []) if (use[cell] > limit) broken += 1;
-  return broken;
+/** Counts the misplaced replicas that have not moved, and the resources of nodes that are still overcommitted. */
+function countViolations({ repair }: Problem, { use, left }: Pick<Progress, 'use' | 'left'>): number {
+  let violations = 0;
+  for (const [group, rule] of repair?.misplaced.entries() ?? []) if (rule) violations += left[group];
+  for (const [cell, limit] of repair?.overfull ?? []) if (use[cell] > limit) violations += 1;
+  return violations;
 }

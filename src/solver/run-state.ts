@@ -1,9 +1,8 @@
-import type { Run } from './run-strategy.ts';
-
 /**
- * A run as bytes, to be stored between two steps: four lengths, bounds (doubles), schedule (32-bit integers), the rest as
- * JSON, and the strategy's own state as it is.
+ * The binary form of a run, which is stored between steps: four lengths, the bounds as doubles, the schedule as 32-bit
+ * integers, the other fields as JSON, and the strategy's own checkpoint.
  */
+import type { Run } from './run-strategy.ts';
 
 const HEADER_BYTES = 16;
 
@@ -25,9 +24,9 @@ export function encodeRun({ state, best, bounds, ...rest }: Run): Uint8Array<Arr
   return bytes;
 }
 
-/** Only ever given what `encodeRun` of the same solver version made. */
+/** Does not validate, because the bytes always come from `encodeRun` of the same solver version. */
 export function decodeRun(stored: Uint8Array): Run {
-  // A copy: stored bytes need not lie on a multiple of eight.
+  // Typed arrays need aligned bytes, and stored bytes may not be aligned, so they are copied.
   const { buffer } = stored.slice();
   const [bounds, best, json, state] = new Uint32Array(buffer, 0, 4);
   const bestAt = HEADER_BYTES + 8 * bounds;

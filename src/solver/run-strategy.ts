@@ -1,3 +1,4 @@
+/** Runs a strategy step by step, until it is done or reaches the work limit. */
 import type { Problem } from '../model/problem.ts';
 import type { Engine } from './highs.ts';
 import { better, evaluate, isProved, levelsOf, trivialBounds } from './levels.ts';
@@ -5,27 +6,27 @@ import { boundsWithReserve, scoreOf, withinReserve } from './reserve/acceptance.
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import type { Outcome, StepResult, Strategy } from './strategy.ts';
 
-/** Work units per step. The sequence of iterations does not depend on it, only how often the work limit is looked at. */
+/** Work units per step. This does not change the sequence of iterations, only how often the work limit is checked. */
 export const STEP = 1_000_000;
-/** The same for a strategy that pauses anywhere, while its progress is watched or its steps have been killed. */
+/** The step of a strategy that pauses anywhere, if its progress is watched or earlier steps were killed. */
 export const SHORT_STEP = 150_000;
 
-/** A strategy's run between two steps: plain data, so that it can go on elsewhere (`run-state.ts`). */
+/** A run between two steps. It is plain data, so it can be stored and resumed elsewhere (`run-state.ts`). */
 export interface Run extends StepResult {
-  /** Work units of all steps so far. `engineFailed` is what HiGHS said the first time. */
+  /** Work units of all steps so far. Likewise, `engineFailed` holds the first failure of any step. */
   work: number;
 }
 
 export interface Ended extends Outcome {
   /** Set when the caller ended the run before its limit. */
   isInterrupted?: true;
-  /** What HiGHS said when it failed and the strategy went on without it. */
+  /** The message from HiGHS, if it failed and the strategy went on without it. */
   engineFailed?: string;
 }
 
 /**
- * Lets a strategy work until it is done or has spent its work units; the last iteration may exceed them.
- * @param shouldStop asked between steps. A run that it ends is the run whose limit is the work spent so far.
+ * Runs a strategy to its end or to the work limit, which the last iteration may exceed.
+ * @param shouldStop called between steps. A run that it stops equals the run whose limit is the work spent so far.
  */
 export async function runStrategy(
   problem: Problem,
@@ -42,10 +43,9 @@ export async function runStrategy(
 }
 
 /**
- * The first step, or the one after `before`. Where steps end decides what work is counted, so that a run which is to give
- * the same bytes takes the steps of `runStrategy`.
- *
- * @param units of this step at most, but for its last iteration
+ * Runs the first step, or the one after `before`. Step boundaries affect the work counted, so a caller that needs the
+ * same bytes as `runStrategy` must take the same steps.
+ * @param units the most work of this step, which its last iteration may exceed
  */
 export async function nextStep(
   problem: Problem,
@@ -103,11 +103,11 @@ export function outcomeOf(
   };
 }
 
-/** There is one plan only: to stay. */
+/** The result when the empty plan is the only one. */
 function nothingMayMove(problem: Problem): Run {
   const value = levelsOf(problem, evaluate(problem, EMPTY_SCHEDULE));
   const binding =
-    problem.movableReplicas === 0 || isProved(value, trivialBounds(problem)) ? [] : limitsOfNone(problem);
+    problem.movableReplicas === 0 || isProved(value, trivialBounds(problem)) ? [] : zeroLimits(problem);
   return {
     state: new Uint8Array(0),
     best: EMPTY_SCHEDULE,
@@ -119,6 +119,6 @@ function nothingMayMove(problem: Problem): Run {
   };
 }
 
-function limitsOfNone({ maxMoves, maxSlots }: Problem): string[] {
+function zeroLimits({ maxMoves, maxSlots }: Problem): string[] {
   return [...(maxMoves === 0 ? ['maxMoves'] : []), ...(maxSlots === 0 ? ['maxSlots'] : [])];
 }

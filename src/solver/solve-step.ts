@@ -1,3 +1,4 @@
+/** `solve` in resumable steps, for jobs that store their state between steps. */
 import type { Options } from '../model/options.ts';
 import type { Plan } from '../model/plan.ts';
 import type { Snapshot } from '../model/snapshot.ts';
@@ -8,76 +9,75 @@ import { decodeRun, encodeRun } from './run-state.ts';
 import { isOver, nextStep, outcomeOf, type Run, runStrategy, SHORT_STEP } from './run-strategy.ts';
 import { checked, draft, inTurn, type Prepared, prepare, type Solution } from './solve.ts';
 
-/** Groups above which the default strategy has a plan sooner than the heuristic. */
+/** Above this many groups, the default strategy has a first plan sooner than the heuristic. */
 const MANY_GROUPS = 5000;
 
-/** Where a question that is solved step by step stands. */
+/** The result of one step. */
 export interface SolvedStep {
-  /** For the step after this one: bytes to be stored. */
+  /** The bytes to store and pass to the next step. */
   state: Uint8Array<ArrayBuffer>;
-  /** Whether the solution is the answer to the question, byte for byte that of `solve`. */
+  /** Whether the run has ended. The solution is then byte for byte that of `solve`. */
   isOver: boolean;
-  /** The strategy whose step it was. */
+  /** The strategy that ran in this step. */
   strategy: string;
   /** Work units of all steps so far. */
   work: number;
-  /** The best plan so far; undefined while it and its bounds are those of the step before. */
+  /** The best plan so far; undefined if neither it nor its bounds changed in this step. */
   solution: Solution | undefined;
 }
 
 /**
- * One step of `solve`. The first asks the heuristic, so that there soon is a plan, unless its answer is the whole answer;
- * the others are the steps of the strategy itself.
- *
- * @param before state of the step before, by the same version of the solver
- * @param units undefined for a step as `solve` takes it; 1 for a single iteration: the plan is as good, but the work that it
- * counts may differ
+ * Runs one step. The first step usually runs the heuristic, so that a plan is available early. All others run the
+ * requested strategy.
+ * @param before the state from the previous step, written by the same version of the solver
+ * @param units undefined for a step of the size that `solve` takes, or 1 for a single iteration. The plan is then as
+ * good, but the work counted may differ.
  */
 export function solveStep(
-  question: { snapshot: Snapshot; options: Options },
+  request: { snapshot: Snapshot; options: Options },
   engine: Engine,
   solverVersion: string,
   before?: Uint8Array,
   units?: number,
 ): Promise<SolvedStep> {
-  const { snapshot, options } = question;
+  const { snapshot, options } = request;
   return inTurn(async () => {
-    const { plan, resolved, asked, ...step } = await unchecked(
+    const { plan, resolved, requested, ...step } = await stepUnchecked(
       await prepare(snapshot, options, solverVersion),
       engine,
       before && decodeRun(before),
       units,
     );
-    return { ...step, solution: plan && checked(snapshot, resolved, asked, plan) };
+    return { ...step, solution: plan && checked(snapshot, resolved, requested, plan) };
   });
 }
 
-async function unchecked(asked: Prepared, engine: Engine, before?: Run, units?: number) {
-  const { problem, resolved, strategy } = asked;
+async function stepUnchecked(prepared: Prepared, engine: Engine, before?: Run, units?: number) {
+  const { problem, resolved, strategy } = prepared;
   const { workLimit } = resolved;
-  const isSoonerAlone = strategy.pausesAnywhere && problem.groups > MANY_GROUPS;
-  if (!before && strategy !== heuristic && !strategy.breaksRules && !isSoonerAlone) {
-    const { plan, run } = await firstPlan(asked, engine);
+  const isFasterThanHeuristic = strategy.pausesAnywhere && problem.groups > MANY_GROUPS;
+  if (!before && strategy !== heuristic && !strategy.breaksRules && !isFasterThanHeuristic) {
+    const { plan, run } = await firstPlan(prepared, engine);
     return {
       ...{ state: encodeRun(run), isOver: false, work: 0, plan },
-      ...{ strategy: heuristic.name, resolved, asked: strategy },
+      ...{ strategy: heuristic.name, resolved, requested: strategy },
     };
   }
-  // Such a strategy has no iterations: it would take a step for every unit.
+  // A strategy that pauses anywhere has no iterations, so it would take one step per unit.
   const size = units === 1 && strategy.pausesAnywhere ? SHORT_STEP : units;
   const run = await nextStep(problem, strategy, workLimit, engine, before, size);
   const over = isOver(run, workLimit);
-  const isNews = over || !before || !isSame(run.best, before.best) || !isSame(run.bounds, before.bounds);
-  const plan: Plan | undefined = isNews ? draft(asked, outcomeOf(strategy, run, !over)) : undefined;
+  const hasChanged = over || !before || !isSame(run.best, before.best) || !isSame(run.bounds, before.bounds);
+  const plan: Plan | undefined = hasChanged ? draft(prepared, outcomeOf(strategy, run, !over)) : undefined;
   return {
     ...{ state: encodeRun(run), isOver: over, work: run.work, plan },
-    ...{ strategy: strategy.name, resolved, asked: strategy },
+    ...{ strategy: strategy.name, resolved, requested: strategy },
   };
 }
 
-/** The heuristic's plan, and the strategy's run before its first step. */
-async function firstPlan(asked: Prepared, engine: Engine): Promise<{ plan: Plan; run: Run }> {
-  const { problem, resolved, strategy } = asked;
+/** The heuristic's plan, and the requested strategy's run before its first step. */
+async function firstPlan(prepared: Prepared, engine: Engine): Promise<{ plan: Plan; run: Run }> {
+  const { problem, resolved, strategy } = prepared;
   const found = await runStrategy(problem, heuristic, resolved.workLimit, engine);
   const run: Run = {
     state: strategy.start(problem),
@@ -89,7 +89,7 @@ async function firstPlan(asked: Prepared, engine: Engine): Promise<{ plan: Plan;
     work: 0,
   };
   const stoppedBy = found.proved ? 'proof' : 'stopped';
-  return { plan: draft(asked, { ...found, stoppedBy }), run };
+  return { plan: draft(prepared, { ...found, stoppedBy }), run };
 }
 
 function isSame(a: ArrayLike<number>, b: ArrayLike<number>): boolean {

@@ -1,3 +1,7 @@
+/**
+ * The solver's entry point: prepares a request, runs a strategy, writes its plan and passes that through the
+ * independent checker.
+ */
 import { canonicalSnapshot, questionDigest, snapshotDigest } from '../model/canonical.ts';
 import { type CheckResult, prepareCheck } from '../model/check/index.ts';
 import type { Recomputed } from '../model/check/recompute.ts';
@@ -27,7 +31,10 @@ import { type Identity, toPlan } from './to-plan.ts';
 
 export interface Solution {
   plan: Plan;
-  /** Why the exit check turned down the strategy's plan; the answer is then to stay. Empty unless there is a bug. */
+  /**
+   * The violations for which the checker rejected the strategy's plan. `plan` then has no moves. Empty unless there is
+   * a bug.
+   */
   rejected: Violation[];
 }
 
@@ -45,20 +52,19 @@ export interface SolveProgress {
 /** Called between steps. After `stop`, the plan echoes the `workLimit` that reproduces it. */
 export type OnProgress = (progress: SolveProgress) => 'stop' | undefined | Promise<'stop' | undefined>;
 
-/** Whether the question would get this answer again: not when something failed on the way, which may go well another time. */
+/** Whether the same request would give this result again. After a failure, another run might do better. */
 export function isRepeatable({ plan, rejected }: { plan: Plan; rejected: readonly unknown[] }): boolean {
   return rejected.length === 0 && !plan.warnings.some(({ code }) => code === 'engine-failed');
 }
 
-/** Whatever solves waits for its turn here: there is one engine, and little memory. */
+/** The queue that all solving goes through, because there is one engine and little memory. */
 export const inTurn = oneAtATime();
 
 /**
- * From a snapshot to a checked plan. The same question gives the same bytes, whatever the order of its arrays: all that
- * is decided and written is read from the canonical snapshot. The exit check reads the snapshot as it was given.
- *
- * @param snapshot with its cross-references checked (`read-question.ts`)
- * @param solverVersion part of the question's digest, stated in the plan
+ * Computes a checked plan. The same request gives the same bytes, whatever the order of its arrays, because the solver
+ * reads only the canonical snapshot. The checker reads the snapshot as it was given.
+ * @param snapshot with its cross-references validated (`read-question.ts`)
+ * @param solverVersion part of the request's digest, and stated in the plan
  */
 export async function solve(
   snapshot: Snapshot,
@@ -68,7 +74,7 @@ export async function solve(
   onProgress?: OnProgress,
 ): Promise<Solution> {
   return inTurn(async () => {
-    const { plan, resolved, strategy } = await unchecked(
+    const { plan, resolved, strategy } = await solveUnchecked(
       snapshot,
       options,
       engine,
@@ -80,10 +86,15 @@ export async function solve(
 }
 
 /**
- * With what only the checker says, and nothing is decided by: a place for pending replicas, and why a placement is not
+ * Adds the information that only the checker computes: where pending replicas would fit, and why a target was not
  * reached.
  */
-function completed(snapshot: Snapshot, options: ResolvedOptions, plan: Plan, { wouldFit }: Recomputed): Plan {
+function withCheckerFindings(
+  snapshot: Snapshot,
+  options: ResolvedOptions,
+  plan: Plan,
+  { wouldFit }: Recomputed,
+): Plan {
   return {
     ...plan,
     ...(plan.unreached && { unreached: withReasons(snapshot, options, plan, plan.unreached) }),
@@ -92,10 +103,10 @@ function completed(snapshot: Snapshot, options: ResolvedOptions, plan: Plan, { w
 }
 
 /**
- * A plan that is still to be checked. Nothing else is kept: the canonical snapshot and the problem take as much memory
- * as the snapshot, and the check needs its own.
+ * Computes the plan. This is a separate function so that the problem's memory is freed before the checker allocates
+ * its own.
  */
-async function unchecked(
+async function solveUnchecked(
   snapshot: Snapshot,
   options: Options,
   engine: Engine,
@@ -103,17 +114,17 @@ async function unchecked(
   onProgress?: OnProgress,
 ) {
   // The canonical snapshot is a quarter of a large run's memory, so it is made again afterwards.
-  const asked = await prepare(snapshot, options, solverVersion).then(({ canonical: _, ...rest }) => rest);
-  const { problem, resolved, strategy } = asked;
+  const prepared = await prepare(snapshot, options, solverVersion).then(({ canonical: _, ...rest }) => rest);
+  const { problem, resolved, strategy } = prepared;
   const shouldStop =
     onProgress && (async (run: Run) => (await onProgress(progressOf(problem, run))) === 'stop');
   const run = await runStrategy(problem, strategy, resolved.workLimit, engine, shouldStop);
   const canonical = canonicalSnapshot(snapshot, options);
   if (run.isInterrupted) {
-    asked.resolved = { ...resolved, workLimit: run.work };
-    asked.identity.questionDigest = await questionDigest(canonical, asked.resolved, solverVersion);
+    prepared.resolved = { ...resolved, workLimit: run.work };
+    prepared.identity.questionDigest = await questionDigest(canonical, prepared.resolved, solverVersion);
   }
-  return { plan: draft({ ...asked, canonical }, run), resolved: asked.resolved, strategy };
+  return { plan: draft({ ...prepared, canonical }, run), resolved: prepared.resolved, strategy };
 }
 
 function progressOf(problem: Problem, { best, bounds, work }: Run): SolveProgress {
@@ -125,7 +136,7 @@ function progressOf(problem: Problem, { best, bounds, work }: Run): SolveProgres
   return { work, cost: formatMoney(nodes), bill: formatMoney(billAfter(billed, best)), value, gap };
 }
 
-/** A question as strategies see it, and what its plan says of it. */
+/** A request in the form that strategies read, with the digests for its plan. */
 export interface Prepared {
   canonical: Snapshot;
   resolved: ResolvedOptions;
@@ -150,21 +161,24 @@ export async function prepare(
   return { canonical, resolved, identity, problem, strategy: strategyFor(resolved.strategy) };
 }
 
-/** What a run came to as a plan, which is still to be checked. */
+/** Converts a finished run into an unchecked plan, with its warnings. */
 export function draft({ canonical, resolved, identity, problem }: Prepared, run: Ended): Plan {
-  const { outcome, warnings: stays } = worthwhile(problem, resolved, run);
+  const { outcome, warnings: savingWarnings } = worthwhile(problem, resolved, run);
   const warnings = [
     ...warningsOf(canonical, resolved.ignorePriorityBelow, resolved.communicationPrice !== undefined),
     ...stressWarnings(canonical, resolved),
     ...engineWarning(run),
-    ...stays,
+    ...savingWarnings,
     ...noPlanWarning(problem, run),
   ];
   const plan = toPlan(problem, canonical, resolved, outcome, warnings, identity);
   return { ...plan, warnings: [...warnings, ...billWarnings(canonical, plan)] };
 }
 
-/** The plan if it breaks no rule, and otherwise to stay; that of a baseline with what it breaks. */
+/**
+ * Checks a plan. One that breaks a rule is replaced by the empty plan, except that a baseline's is returned with its
+ * violations.
+ */
 export function checked(
   snapshot: Snapshot,
   resolved: ResolvedOptions,
@@ -174,10 +188,11 @@ export function checked(
   const check = prepareCheck(snapshot, resolved);
   const { plan, result } = withNeededWitnesses(drafted, check);
   const { violations: rejected, recomputed } = result;
-  if (rejected.length === 0) return { plan: completed(snapshot, resolved, plan, recomputed), rejected };
+  if (rejected.length === 0)
+    return { plan: withCheckerFindings(snapshot, resolved, plan, recomputed), rejected };
   if (strategy.breaksRules)
     return {
-      plan: completed(
+      plan: withCheckerFindings(
         snapshot,
         resolved,
         { ...plan, status: 'infeasible', violations: rejected },
@@ -185,8 +200,8 @@ export function checked(
       ),
       rejected: [],
     };
-  const staying = withNeededWitnesses(stayInstead(snapshot, resolved, plan, rejected), check);
-  return { plan: completed(snapshot, resolved, staying.plan, staying.result.recomputed), rejected };
+  const staying = withNeededWitnesses(emptyPlan(snapshot, resolved, plan, rejected), check);
+  return { plan: withCheckerFindings(snapshot, resolved, staying.plan, staying.result.recomputed), rejected };
 }
 
 /** Checks a plan. Witnesses are as large as the placement, so it keeps only those without which the check fails. */
@@ -207,8 +222,8 @@ function withNeededWitnesses(
   return { plan, result: check(plan) };
 }
 
-/** The answer that always holds, when the strategy's does not. Nothing the strategy said is believed. */
-function stayInstead(snapshot: Snapshot, resolved: ResolvedOptions, plan: Plan, rejected: Violation[]): Plan {
+/** The empty plan, which is always valid. The bounds of a strategy whose plan was rejected are not trusted. */
+function emptyPlan(snapshot: Snapshot, resolved: ResolvedOptions, plan: Plan, rejected: Violation[]): Plan {
   const canonical = canonicalSnapshot(snapshot, resolved);
   const problem = catalogProblem(canonical, resolved);
   const { strategy, work, snapshotDigest, questionDigest, solverVersion } = plan;

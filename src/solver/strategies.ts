@@ -15,22 +15,22 @@ import { target } from './policies/target.ts';
 import { search } from './search/index.ts';
 import type { Strategy } from './strategy.ts';
 
-/** Every strategy by the name that `options.strategy` has for it. A new one is a line here and a name there. */
+/** Every strategy by its name in `options.strategy`. A new one needs a line here and a name in `STRATEGY_CHOICES`. */
 const BY_NAME: Record<Exclude<(typeof STRATEGY_CHOICES)[number], 'auto'>, Strategy> = {
-  // The paper's: fast at any size, proves little.
+  // The paper's heuristic: fast at any size, with a weak bound.
   heuristic,
-  // For large deployments: starts from the heuristic, states a gap.
+  // Local search for large deployments, with a Lagrangian bound.
   search,
-  // For small ones: proofs by branch and price.
+  // Branch and price, which proves small deployments optimal.
   exact,
-  // The paper's integer program: proofs by HiGHS, where its model is small enough.
+  // The paper's integer program on HiGHS, for models that are small enough.
   ilp,
-  // The paper's baselines RC and RU, to compare with.
+  // The paper's baselines RC and RU, for comparison.
   recreate,
   'rolling-update': rollingUpdate,
-  // A placement from outside.
+  // Schedules the moves to a given placement.
   target,
-  // Aims other than money.
+  // Policies with objectives other than money.
   'call-graph-aware': policyStrategy(callGraphAware),
   'latency-aware': policyStrategy(latencyAware),
   'bandwidth-aware': policyStrategy(bandwidthAware),

@@ -13,16 +13,16 @@ export interface Strategy {
   readonly name: string;
   /** One sentence for GET /v1/strategies. */
   readonly summary: string;
-  /** How all replicas move; each as its workload says when not said. */
+  /** Overrides the move mode of all workloads. */
   readonly mode?: Move['mode'];
-  /** Its plans may break rules: they are returned with their violations, to compare with, and `auto` never takes them. */
+  /** Its plans may break rules. They are returned with their violations, for comparison, and `auto` never takes them. */
   readonly breaksRules?: true;
   /** It optimizes under `Problem.reserve`. The plans of the others are cut down to keep it. */
   readonly keepsReserve?: true;
-  /** Where steps end changes neither its plan nor the work that it counts. */
+  /** The division into steps changes neither its plan nor the work that it counts. */
   readonly pausesAnywhere?: true;
   start(problem: Problem): Uint8Array;
-  /** @param workLimit of the whole run */
+  /** @param workLimit the limit of the whole run */
   step(
     problem: Problem,
     state: Uint8Array,
@@ -34,16 +34,16 @@ export interface Strategy {
 
 export interface StepResult {
   state: Uint8Array;
-  /** The best schedule so far; the empty schedule (all stay) is always one. */
+  /** The best schedule so far, which may be empty. */
   best: Schedule;
-  /** Of a strategy that goes to a placement: what `best` does not reach of it, sorted by workload and nodes. */
+  /** For a strategy that moves to a given placement: the moves that `best` lacks, sorted by workload and nodes. */
   missing?: readonly Missing[];
   /** Valid lower bounds, one per level of the objective (`levels.ts`), in money units or counts. */
   bounds: number[];
   done: boolean;
   /** True when `bounds` reach the value of `best` in every level. */
   proved: boolean;
-  /** Options that may keep the answer from being better: 'maxSlots', 'maxMoves', 'latencyIn'. */
+  /** The options that may exclude a better plan: 'maxSlots', 'maxMoves', 'latencyIn'. */
   binding: string[];
   /** Work units spent in this step: a counted amount, about a microsecond each. */
   work: number;
@@ -51,16 +51,16 @@ export interface StepResult {
   engineFailed?: string;
 }
 
-/** What a strategy came to. */
+/** The result of a strategy's run. */
 export interface Outcome {
   /** The strategy that ran. */
   strategy: string;
   schedule: Schedule;
-  /** Of a strategy that goes to a placement: what the schedule does not reach of it. */
+  /** For a strategy that moves to a given placement: the moves that the schedule lacks. */
   missing?: readonly Missing[] | undefined;
-  /** How all replicas move; undefined: each as its workload says. */
+  /** Overrides the move mode of all workloads, unless undefined. */
   mode: Move['mode'] | undefined;
-  /** Of a baseline: parts of its plan would break rules, too, so it has no saving curve. */
+  /** Set for a baseline. Parts of its plan may break rules too, so it has no saving curve. */
   breaksRules?: true | undefined;
   /** Per level of the objective, in money units or counts. */
   bounds: readonly number[];

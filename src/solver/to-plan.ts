@@ -1,3 +1,7 @@
+/**
+ * Converts a strategy's outcome into a plan in the public format. Every number is computed from the indexed problem.
+ * The checker recomputes them from the snapshot alone, so a mistake on either side shows.
+ */
 import type { BeforeAndAfter } from '../model/bill/format.ts';
 import { inForce } from '../model/options/in-force.ts';
 import type { ResolvedOptions } from '../model/options.ts';
@@ -9,20 +13,15 @@ import { DEFAULT_CURRENCY, type Snapshot } from '../model/snapshot.ts';
 import { evaluate, isProved, levelsOf, type Score, trivialBounds } from './levels.ts';
 import { allocatableOf } from './plan/allocatable.ts';
 import { planBill } from './plan/bill.ts';
-import { callsKept } from './plan/calls.ts';
-import { communicationOf } from './plan/communication.ts';
+import { callsKept, communicationOf } from './plan/calls.ts';
 import { inheritedBreaches } from './plan/inherited.ts';
 import { levelClaims } from './plan/level-claims.ts';
 import { moneyText, moneyUnits } from './plan/money.ts';
-import { openedNodes } from './plan/opened.ts';
-import { finalPlacement } from './plan/placement.ts';
+import { finalPlacement, openedNodes, returnableNodes } from './plan/placement.ts';
 import { planReserve } from './plan/reserve.ts';
-import { returnableNodes } from './plan/returnable.ts';
 import { savingCurvePoints } from './plan/saving-curve.ts';
 import { replay } from './plan/slots.ts';
-import { undrained } from './plan/undrained.ts';
-import { unreached } from './plan/unreached.ts';
-import { unrepaired } from './plan/unrepaired.ts';
+import { undrained, unreached, unrepaired } from './plan/unmet.ts';
 import { spareNodes, withSpareKept } from './reserve/acceptance.ts';
 import { hasReserve } from './reserve/scenarios.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
@@ -30,14 +29,10 @@ import type { Outcome } from './strategy.ts';
 
 export type { Outcome };
 
-/** What identifies the question, and who answered. */
+/** The digests of the request, and the version of the solver. */
 export type Identity = Pick<Plan, 'snapshotDigest' | 'questionDigest' | 'solverVersion'>;
 
-/**
- * The answer in the public format. Every number is computed from the indexed problem; `checkPlan` recomputes them
- * from the snapshot alone, so a mistake in either shows.
- * @param given canonical, so that nodes and workloads are in the problem's order
- */
+/** @param given the canonical snapshot, so that nodes and workloads are in the problem's order */
 export function toPlan(
   problem: Problem,
   given: Snapshot,
@@ -78,9 +73,9 @@ export function toPlan(
     strategy: outcome.strategy,
     options,
     binding: [
-      ...choosing(options),
-      ...keepingUp(problem, snapshot, options),
-      ...keepingSpread(problem, schedule),
+      ...alwaysBindingOptions(options),
+      ...bindingDowntimeOptions(problem, snapshot, options),
+      ...bindingSpreadOption(problem, schedule),
       ...outcome.binding,
     ],
     slots,
@@ -130,8 +125,8 @@ export function toPlan(
   };
 }
 
-/** Nor about what may not be down, where something would have to be. */
-function keepingUp(
+/** The options on downtime that may exclude a better plan. */
+function bindingDowntimeOptions(
   { budgets }: Problem,
   { workloads }: Snapshot,
   { allowRecreate }: ResolvedOptions,
@@ -143,15 +138,15 @@ function keepingUp(
   return wouldMove ? ['allowRecreate'] : [];
 }
 
-/** Where replicas of some workload could go together, and no bound says that it would be of no use. */
-function keepingSpread(problem: Problem, schedule: Schedule): string[] {
+/** `keepSpread` may exclude a better plan if it restricts some workload and the plan is above the trivial bound. */
+function bindingSpreadOption(problem: Problem, schedule: Schedule): string[] {
   if (!problem.domainRules.some(({ rule }) => rule === 'keep-spread')) return [];
   const levels = levelsOf(problem, evaluate(problem, schedule));
   return isProved(levels, trivialBounds(problem)) ? [] : ['keepSpread'];
 }
 
-/** Choices that always forbid some plan which might have been of use: nothing is proved about it. */
-function choosing({ exclude, ...options }: ResolvedOptions): string[] {
+/** The options that are listed as binding whenever they are set, because no bound shows that they cost nothing. */
+function alwaysBindingOptions({ exclude, ...options }: ResolvedOptions): string[] {
   return [
     ...(exclude.nodes.length + exclude.workloads.length > 0 ? ['exclude'] : []),
     ...(
@@ -165,6 +160,6 @@ function choosing({ exclude, ...options }: ResolvedOptions): string[] {
         'minimumSaving',
         'bandwidthHeadroom',
       ] as const
-    ).filter((choice) => options[choice] !== undefined),
+    ).filter((option) => options[option] !== undefined),
   ];
 }

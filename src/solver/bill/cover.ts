@@ -4,9 +4,9 @@ import type { Commitments } from '../../model/problem/commitments.ts';
 
 /** In 10⁻¹² of the currency per hour. */
 export interface Cover {
-  /** Node prices that commitments pay for. */
+  /** The node prices that commitments cover. */
   readonly covered: bigint;
-  /** Fees that pay for nothing. */
+  /** The fees of commitments that go unused. */
   readonly unused: bigint;
 }
 

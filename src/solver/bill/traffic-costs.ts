@@ -3,7 +3,7 @@ import type { Problem, Schedule } from '../../model/problem.ts';
 import { CommunicationCosts, placedBy } from '../communication.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 
-/** Everything that calls cost in the objective, in money units, beside a schedule that changes. */
+/** Maintains all costs of calls in the objective as replicas move, in money units. */
 export class TrafficCosts {
   readonly #problem: Problem;
   readonly #pairs: CommunicationCosts;
@@ -29,7 +29,7 @@ export class TrafficCosts {
     return { communication: this.total, traffic: this.#billed.total + (this.#routed?.total ?? 0) };
   }
 
-  /** Moves replicas of a group from where they start to a node, or back when negative. */
+  /** Moves replicas of a group from their start node to a target. A negative count moves them back. */
   change(group: number, target: number, count: number): void {
     const { groupWorkload, groupNode, location } = this.#problem;
     this.shift(groupWorkload[group], location[groupNode[group]], location[target], count);
@@ -42,13 +42,13 @@ export class TrafficCosts {
     this.#routed?.move(workload, from, to, count);
   }
 
-  /** How much more one replica of a workload costs in one location than in another, all others where they are. */
+  /** The change in cost if one replica of a workload moves between two locations. */
   difference(workload: number, from: number, to: number): number {
     return this.#pairs.difference(workload, from, to) + (this.#routed?.difference(workload, from, to) ?? 0);
   }
 }
 
-/** The location among some that a caller in g talks to. */
+/** The location that zone-local routing picks for a caller in g. */
 export function nearestOf(isNearer: RoutedCalls['isNearer'], g: number, places: Iterable<number>): number {
   let nearest = -1;
   for (const h of places) if (nearest < 0 || isNearer(g, h, nearest)) nearest = h;

@@ -13,7 +13,15 @@
 import { isNetworked, type Problem, type Schedule } from '../../model/problem.ts';
 import { heuristicSchedule } from '../heuristic/heuristic.ts';
 import type { Engine } from '../highs.ts';
-import { better, evaluate, isProved, levelsOf, priceBound, trivialBounds, weighsPlaces } from '../levels.ts';
+import {
+  better,
+  evaluate,
+  hasPlacementCosts,
+  isProved,
+  levelsOf,
+  priceBound,
+  trivialBounds,
+} from '../levels.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import { search } from '../search/index.ts';
 import { isFeasible } from '../state/feasibility.ts';
@@ -48,7 +56,7 @@ const MAX_BIN_CELLS = 6000;
 export function supports(problem: Problem): boolean {
   const { movableReplicas, nodes, repair } = problem;
   // Patterns know only node prices: no preferences, communication, commitments, repair, paths or bandwidth.
-  if (weighsPlaces(problem) || problem.commitments || repair || isNetworked(problem)) return false;
+  if (hasPlacementCosts(problem) || problem.commitments || repair || isNetworked(problem)) return false;
   if (movableReplicas > MAX_MOVERS || movableReplicas * nodes > MAX_CELLS || !fitsDoubles(problem))
     return false;
   return movableReplicas * maxBins(problem) <= MAX_BIN_CELLS;
@@ -170,7 +178,7 @@ async function firstPlan(problem: Problem, weights: Weights, engine: Engine) {
   const cells = problem.movableReplicas * problem.nodes;
   const spent = 1000 + problem.groups * problem.nodes;
   const isNeeded =
-    weighsPlaces(problem) ||
+    hasPlacementCosts(problem) ||
     problem.commitments ||
     isNetworked(problem) ||
     problem.domainRules.some(({ form }) => form === 'skew');

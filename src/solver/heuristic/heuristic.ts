@@ -9,7 +9,7 @@
 import { hasSlotBudgets } from '../../model/problem/side-rules.ts';
 import { hasLatencyLimits, type Problem, SCHEDULE_ROW, type Schedule } from '../../model/problem.ts';
 import { better, evaluate, isProved, levelsOf, trivialBounds } from '../levels.ts';
-import { carryOut, initialProgress, type Progress, priceOf } from '../progress.ts';
+import { applyRows, initialProgress, type Progress, priceOf } from '../progress.ts';
 import { EMPTY_SCHEDULE, rowsOf, toSchedule } from '../schedule.ts';
 import { sideCountsOf } from '../side-rules/side-counts.ts';
 import type { StepResult, Strategy } from '../strategy.ts';
@@ -43,7 +43,7 @@ function step(problem: Problem, before: State, work: number): StepResult {
   const state = { ...before };
   const sources = sourcesOf(problem);
   const progress = initialProgress(problem);
-  carryOut(problem, progress, rowsOf(state.rows));
+  applyRows(problem, progress, rowsOf(state.rows));
   let spent = 0;
   while (!state.done && spent < work) spent += nextSlot(problem, sources, progress, state);
 
@@ -74,7 +74,7 @@ function nextSlot(problem: Problem, sources: Sources, progress: Progress, state:
   const sideRules = sideCountsOf(problem, rowsOf(state.rows));
   const { rows, evaluations } = fillSlot(problem, sources, progress, sideRules, slots + 1);
   const price = priceOf(problem, progress.hosted);
-  carryOut(problem, progress, rows);
+  applyRows(problem, progress, rows);
   state.idle = priceOf(problem, progress.hosted) < price ? 0 : state.idle + 1;
   if (rows.length > 0 && state.idle <= idleSlotLimit(problem)) {
     state.rows = toSchedule([...rowsOf(state.rows), ...rows]);

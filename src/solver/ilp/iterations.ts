@@ -2,7 +2,7 @@
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { heuristic } from '../heuristic/heuristic.ts';
 import type { Engine } from '../highs.ts';
-import { better, evaluate, weighsPlaces } from '../levels.ts';
+import { better, evaluate, hasPlacementCosts } from '../levels.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import { search } from '../search/index.ts';
 import { type Attempt, attempt, unlessTooLarge } from './attempt.ts';
@@ -19,7 +19,7 @@ const UNITS_PER_PLACEMENT = 2000;
 
 /** Takes the plan of the heuristic or the search as the first incumbent, if it beats staying and satisfies the model. */
 export async function findFirstPlan(problem: Problem, state: State, engine: Engine): Promise<number> {
-  const [first, units] = weighsPlaces(problem)
+  const [first, units] = hasPlacementCosts(problem)
     ? [search, Math.min(FIRST_SEARCH_UNITS, UNITS_PER_PLACEMENT * problem.movableReplicas * problem.nodes)]
     : [heuristic, Number.POSITIVE_INFINITY];
   const { best, work } = await first.step(problem, first.start(problem), units, engine);

@@ -3,12 +3,12 @@ import type { Problem } from '../../model/problem.ts';
 import { resourceUnits } from '../../model/quantity.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 
-/** Allocatable as the snapshot states it, in the resource's own unit; undefined: no limit. */
+/** A node's allocatable as the snapshot states it, in the resource's own unit; undefined if it has no limit. */
 export type Allocatable = (node: number, resource: number) => bigint | undefined;
 
 /**
- * Read from the snapshot, because capacities of the problem are rounded and clamped.
- * @param snapshot canonical, so that its nodes are those of the problem, by index
+ * Reads it from the snapshot, because the problem's capacities are rounded and clamped.
+ * @param snapshot canonical, so that its nodes have the problem's indices
  */
 export function allocatableOf({ resources, resourceNames }: Problem, { nodes }: Snapshot): Allocatable {
   const amounts = nodes.flatMap(({ allocatable }) => {

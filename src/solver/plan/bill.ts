@@ -1,3 +1,4 @@
+/** The exact bill before and after a plan: nodes, commitments and traffic charges. */
 import type { Bill } from '../../model/bill/format.ts';
 import { type Charges, formatBill, totalOf } from '../../model/bill/statement.ts';
 import { hourlyCharge } from '../../model/bill/tariff.ts';
@@ -6,14 +7,14 @@ import type { Problem, Schedule } from '../../model/problem.ts';
 import { NodeBill } from '../bill/node-bill.ts';
 import { nearestOf } from '../bill/traffic-costs.ts';
 import { placedBy } from '../communication.ts';
-import { carryOut, initialProgress } from '../progress.ts';
+import { applyRows, initialProgress } from '../progress.ts';
 import { EMPTY_SCHEDULE, rowsOf } from '../schedule.ts';
 import { moneyUnits } from './money.ts';
 
 /** The exact bill after a schedule. @param empty further nodes that are paid for */
 export function chargesAfter(problem: Problem, schedule: Schedule, empty: readonly number[] = []): Charges {
   const progress = initialProgress(problem);
-  carryOut(problem, progress, rowsOf(schedule));
+  applyRows(problem, progress, rowsOf(schedule));
   const { hosted } = progress;
   for (const node of empty) hosted[node] += 1;
   const { bill, kept, commitments } = problem;
@@ -27,7 +28,7 @@ export function chargesAfter(problem: Problem, schedule: Schedule, empty: readon
   };
 }
 
-/** In 10⁻¹² of the currency per hour. */
+/** The total bill after a schedule, in 10⁻¹² of the currency per hour. */
 export function billAfter(problem: Problem, schedule: Schedule): bigint {
   return totalOf(chargesAfter(problem, schedule));
 }

@@ -1,22 +1,26 @@
+/** The figures of a plan about calls: the latency limits that they keep, and their communication cost. */
+
+import { type Communication, costOfCall, formatCommunication } from '../../model/network/communication.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
+import { placedBy } from '../communication.ts';
 import { EMPTY_SCHEDULE, rowsOf } from '../schedule.ts';
 
-/** Limited calls, and how many keep their plain limit everywhere at the start and in the end. */
+/** The number of calls with a latency limit, and how many of them keep it before and after the schedule. */
 export function callsKept(problem: Problem, schedule: Schedule): Plan['calls'] {
   const kept = (after: Schedule) => plainExcesses(problem, after).filter((excess) => excess === 0).length;
   return { limited: problem.callFrom.length, keptBefore: kept(EMPTY_SCHEDULE), keptAfter: kept(schedule) };
 }
 
 /**
- * Rule latency with the calls' own limits, no inherited breach excused, once a schedule is carried out.
- * @returns microseconds beyond the limit, 0 when it is kept, Infinity when latency is unknown, [call]
+ * By how much each call exceeds its stated limit after a schedule, including any excess inherited from the start.
+ * @returns microseconds; 0 if the limit is kept, Infinity if the latency is unknown, [call]
  */
 export function plainExcesses(problem: Problem, schedule: Schedule): number[] {
   const places = locationsOf(problem, schedule);
   return Array.from(problem.callLimit, (limit, call) => {
     const callees = places[problem.callTo[call]];
-    // `nearest` needs one callee within the limit, `all` needs the farthest to be.
+    // `nearest` needs the closest callee within the limit, and `all` the farthest.
     const choose = problem.callNearest[call] ? Math.min : Math.max;
     let worst = 0;
     for (const g of places[problem.callFrom[call]]) {
@@ -45,4 +49,30 @@ function locationsOf(problem: Problem, schedule: Schedule): number[][] {
     if (left[group] > 0) places[groupWorkload[group]].add(location[groupNode[group]]);
   }
   return places.map((set) => [...set]);
+}
+
+/** The communication cost before and after a schedule; undefined without data on traffic or latency. */
+export function communicationOf(problem: Problem, schedule: Schedule): Communication | undefined {
+  if (problem.traffic.length === 0 || problem.longestRoundTrip === 0) return undefined;
+  return formatCommunication(costAfter(problem, EMPTY_SCHEDULE), costAfter(problem, schedule));
+}
+
+/** Σ bytes per second × round-trip time, in 10⁻⁶ bytes. */
+function costAfter(problem: Problem, schedule: Schedule): bigint {
+  const placed = placedBy(problem, schedule);
+  const { replicas, roundTrip, longestRoundTrip } = problem;
+  let cost = 0n;
+  for (const { from, to, stress } of problem.traffic) {
+    let sum = 0n;
+    for (const [h, callees] of placed[to]) {
+      let each = 0;
+      for (const [g, callers] of placed[from]) {
+        const time = roundTrip(g, h);
+        each += callers * (time < 0 ? longestRoundTrip : time);
+      }
+      sum += BigInt(each) * BigInt(callees);
+    }
+    cost += costOfCall(BigInt(stress), BigInt(replicas[from]) * BigInt(replicas[to]), sum);
+  }
+  return cost;
 }

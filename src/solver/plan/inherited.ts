@@ -1,3 +1,4 @@
+/** The violations that exist before any move, which a plan lists as `inherited`. */
 import { formatDecimal } from '../../model/decimal.ts';
 import { BIT_DECIMALS } from '../../model/network/bandwidth.ts';
 import { observedResource } from '../../model/problem/observed-peaks.ts';
@@ -10,19 +11,17 @@ import { EMPTY_SCHEDULE } from '../schedule.ts';
 import type { Allocatable } from './allocatable.ts';
 import { plainExcesses } from './calls.ts';
 
-/**
- * What is broken at the start: nodes by name and resource, by requests and then by peaks; calls by caller and callee, paths and links
- * by name. */
+/** Lists overcommitted nodes, then calls, paths and links that are over their limits. */
 export function inheritedBreaches(problem: Problem, allocatable: Allocatable): Violation[] {
   return [
     ...overfull(problem, allocatable, { use: problem.use, slot: 0, verb: 'starts' }),
-    ...late(problem),
-    ...latePaths(problem),
-    ...overloaded(problem),
+    ...slowCalls(problem),
+    ...slowPaths(problem),
+    ...overloadedLinks(problem),
   ];
 }
 
-/** An instant, and how messages speak of it. */
+/** The use of all nodes at the start or the end of a plan, and the verb for it in messages. */
 interface Instant {
   /** [node * resources + resource] */
   readonly use: Float64Array;
@@ -30,7 +29,7 @@ interface Instant {
   readonly verb: 'starts' | 'ends';
 }
 
-/** Nodes by name and resource, by requests and then by peaks. */
+/** The overcommitted resources of all nodes: first by requests, then by peak usage. */
 export function overfull(problem: Problem, allocatable: Allocatable, instant: Instant): Violation[] {
   const { requested, peaks } = problem;
   return [
@@ -39,7 +38,7 @@ export function overfull(problem: Problem, allocatable: Allocatable, instant: In
   ];
 }
 
-/** Of the resources from `first` to before `end`. */
+/** The violations of one rule, for the resources from `first` up to but excluding `end`. */
 function overfullBy(
   problem: Problem,
   allocatable: Allocatable,
@@ -70,19 +69,21 @@ function overfullBy(
     });
 }
 
-function late(problem: Problem): Violation[] {
+function slowCalls(problem: Problem): Violation[] {
   const { workloadNames, callFrom, callTo } = problem;
   return plainExcesses(problem, EMPTY_SCHEDULE).flatMap((excess, call): Violation[] => {
     if (excess === 0) return [];
     const subject = `${workloadNames[callFrom[call]]} -> ${workloadNames[callTo[call]]}`;
     if (excess === Number.POSITIVE_INFINITY) {
-      return [breach(subject, 'unknown', `the latency of ${subject} is unknown`)];
+      return [latencyViolation(subject, 'unknown', `the latency of ${subject} is unknown`)];
     }
-    return [breach(subject, String(excess), `${subject} exceeds its latency limit by ${excess} µs`)];
+    return [
+      latencyViolation(subject, String(excess), `${subject} exceeds its latency limit by ${excess} µs`),
+    ];
   });
 }
 
-function latePaths(problem: Problem): Violation[] {
+function slowPaths(problem: Problem): Violation[] {
   return problem.paths.flatMap((path): Violation[] => {
     const excess = excessAtStart(problem, path);
     if (excess === 0) return [];
@@ -102,7 +103,7 @@ function latePaths(problem: Problem): Violation[] {
   });
 }
 
-function overloaded(problem: Problem): Violation[] {
+function overloadedLinks(problem: Problem): Violation[] {
   const { nodeNames, links } = problem;
   if (links.length === 0) return [];
   const { loads } = LinkLoads.of(problem);
@@ -120,6 +121,6 @@ function overloaded(problem: Problem): Violation[] {
   });
 }
 
-function breach(subject: string, excess: string, message: string): Violation {
+function latencyViolation(subject: string, excess: string, message: string): Violation {
   return { rule: 'latency', slot: 0, subject, excess, message };
 }

@@ -5,14 +5,13 @@ import { levelsOf, type Score } from '../levels.ts';
 import { billOf, moneyText, unmetIn } from './money.ts';
 
 /**
- * Value, bound and gap of every level of the objective as the plan states them.
+ * The value, lower bound and gap of every level of the objective, as the plan states them.
  *
- * The solvers minimise a price with a surcharge M for every demand left unmet, and without the bill K of the nodes that are
- * kept; what is stated has the bill and not the surcharge. With B their bound, d what this plan leaves, and M − 1
- * the most that all other costs can come to: no plan leaves less than (B − M + 1) / M, and of those that leave at most
- * d, none states less than K + B − d M.
- *
- * @param bounds in money units or counts; rounded up, as values are whole, and at most the value, which a plan has
+ * The solvers minimize a price that includes a surcharge M for every unmet demand, and omits the fixed cost K of kept
+ * nodes and commitments. The plan states the cost with K and without surcharges. All other costs sum to at most M − 1.
+ * So if B is the solvers' bound, every plan leaves at least (B − M + 1) / M demands unmet. If this plan leaves d,
+ * every plan that leaves no more costs at least K + B − d M.
+ * @param bounds in money units or counts. They are rounded up, because values are integers, and capped at the value.
  */
 export function levelClaims(problem: Problem, score: Score, bounds: readonly number[]): Level[] {
   const { surcharge, objective, preferences, communication } = problem;
@@ -29,10 +28,10 @@ export function levelClaims(problem: Problem, score: Score, bounds: readonly num
   const least = bounds.map((bound) => Math.max(0, Math.ceil(bound)));
   const unmet = unmetIn(problem, score.price);
   const shift = billOf(problem, score.price) - score.price;
-  const standing = shift + unmet * surcharge;
+  const fixedCost = shift + unmet * surcharge;
   const levels = levelsOf(problem, score).map((value, level): Claim => {
     if (level > 0) return { name: names[level], value, bound: least[level] };
-    return { name: names[0], value: value + shift, bound: Math.max(0, standing, least[0] + shift) };
+    return { name: names[0], value: value + shift, bound: Math.max(0, fixedCost, least[0] + shift) };
   });
   if (surcharge > 0) {
     const bound = Math.max(0, Math.ceil((least[0] - surcharge + 1) / surcharge));

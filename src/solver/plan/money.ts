@@ -1,27 +1,26 @@
+/** Conversions from the solvers' integer money units and scores to the amounts that a plan states. */
 import { formatMoney } from '../../model/decimal.ts';
 import type { Problem } from '../../model/problem.ts';
 
-/** 10⁻¹² of the currency, from money units of the problem. */
+/** Converts the problem's money units to 10⁻¹² of the currency. */
 export function moneyUnits(problem: Problem, units: number): bigint {
   return BigInt(units) * problem.moneyUnit;
 }
 
-/** An exact decimal, from money units of the problem. */
+/** Formats the problem's money units as an exact decimal. */
 export function moneyText(problem: Problem, units: number): string {
   return formatMoney(moneyUnits(problem, units));
 }
 
-/**
- * How much of what is demanded is not met, from the objective's price: one surcharge is more than everything else.
- */
+/** The number of unmet demands in the price of a `Score`. One surcharge exceeds all other costs together. */
 export function unmetIn({ surcharge }: Problem, price: number): number {
   return surcharge > 0 ? Math.floor(price / surcharge) : 0;
 }
 
-/** What nodes and commitments cost, from the price of a `Score`: without surcharges, with the bills of kept nodes. */
+/** The cost of nodes and commitments, from the price of a `Score`: without surcharges, and with the kept nodes. */
 export function billOf(problem: Problem, price: number): number {
   const { bill, kept, surcharge, commitments, moneyUnit } = problem;
-  const standing = bill.reduce((sum, amount, n) => (kept[n] ? sum + amount : sum), 0);
+  const keptCost = bill.reduce((sum, amount, n) => (kept[n] ? sum + amount : sum), 0);
   const offset = commitments ? Number((commitments.fees - commitments.mostCovered) / moneyUnit) : 0;
-  return price - unmetIn(problem, price) * surcharge + standing + offset;
+  return price - unmetIn(problem, price) * surcharge + keptCost + offset;
 }

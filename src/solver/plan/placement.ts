@@ -1,10 +1,16 @@
+/** The final placement of a plan, and the nodes that it opens or never uses. */
+
+import { formatMoney, money } from '../../model/decimal.ts';
+import { type OpenablePool, openedIn } from '../../model/options/openable.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { type Snapshot, workloadKey } from '../../model/snapshot.ts';
+import { applyRows, initialProgress } from '../progress.ts';
 import { rowsOf } from '../schedule.ts';
+import { moneyText } from './money.ts';
 
 /**
- * Where every replica runs in the end: workloads and their nodes by name. Workloads without replicas are in it, too.
+ * The replicas per node of every workload, by name. Workloads without replicas are included.
  * @param snapshot canonical, so that its workloads are sorted
  */
 export function finalPlacement(problem: Problem, snapshot: Snapshot, schedule: Schedule): Plan['placement'] {
@@ -24,5 +30,35 @@ export function finalPlacement(problem: Problem, snapshot: Snapshot, schedule: S
       .filter(([, count]) => count > 0)
       .sort(([a], [b]) => a - b);
     return { workload, nodes: Object.fromEntries(nodes.map(([node, count]) => [nodeNames[node], count])) };
+  });
+}
+
+/** The new nodes that are in use in the end, sorted by name. */
+export function openedNodes(
+  problem: Problem,
+  openable: readonly OpenablePool[],
+  schedule: Schedule,
+): NonNullable<Plan['opened']> {
+  const progress = initialProgress(problem);
+  applyRows(problem, progress, rowsOf(schedule));
+  const poolOf = openedIn(openable);
+  return [...problem.nodeNames.keys()]
+    .filter((n) => progress.hosted[n] > 0 && poolOf(problem.nodeNames[n]))
+    .map((n) => ({ node: problem.nodeNames[n], pricePerHour: moneyText(problem, problem.bill[n]) }));
+}
+
+/** Billed nodes that are empty throughout the plan and not kept. @param snapshot canonical */
+export function returnableNodes(
+  problem: Problem,
+  snapshot: Snapshot,
+  slots: Plan['slots'] = [],
+): Plan['returnable'] {
+  const { hosted } = initialProgress(problem);
+  const filled = new Set(slots.flatMap(({ moves }) => moves.map(({ to }) => to)));
+  return snapshot.nodes.flatMap(({ name, pricePerHour, billedWhenEmpty }, n) => {
+    if (hosted[n] > 0 || billedWhenEmpty === false || problem.kept[n] || filled.has(name)) return [];
+    return [
+      { node: name, ...(pricePerHour !== undefined && { pricePerHour: formatMoney(money(pricePerHour)) }) },
+    ];
   });
 }

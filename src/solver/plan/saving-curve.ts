@@ -1,3 +1,4 @@
+/** Converts the saving curve of `search/curve.ts` to the plan's format, with exact bills. */
 import { formatMoney } from '../../model/decimal.ts';
 import { LIMITS } from '../../model/limits.ts';
 import type { ResolvedOptions } from '../../model/options.ts';
@@ -13,9 +14,9 @@ import { billAfter, chargesAfter } from './bill.ts';
 import { billOf, moneyUnits } from './money.ts';
 
 /**
- * The saving curve of a plan, each point by the places of the moves that it adds. What drains a node may cost more than the
- * point before, and a few moves may save too little to be a plan: they are then no point of their own.
- * @param slots of the same plan
+ * Each point lists the moves that it adds, by their index in the plan. A point that costs more than the one before, as
+ * a drain may, or saves less than the minimum, is merged into the next.
+ * @param slots the slots of the same plan
  */
 export function savingCurvePoints(
   problem: Problem,
@@ -25,23 +26,23 @@ export function savingCurvePoints(
   spare: readonly number[] = [],
 ): CurvePoint[] {
   const { rows, points } = savingCurve(problem, schedule, Math.max(1, slots.length));
-  const placesOf = movePlaces(problem, schedule, slots);
+  const indicesOf = moveIndexer(problem, schedule, slots);
   let length = 0;
   const estimated = points.map((point) => ({
     ...point,
     bill: moneyUnits(problem, billOf(problem, point.score.price) + (point.score.traffic ?? 0)),
   }));
   // Scores round traffic, so the few points that are kept are priced and compared again.
-  const exact = someOf(everCheaper(estimated, options)).map((point) => {
+  const exact = thinned(improvingPoints(estimated, options)).map((point) => {
     const part = toSchedule(rows.slice(0, point.length));
     const cost = chargesAfter({ ...problem, commitments: undefined, tariff: undefined }, part).nodes;
     return { ...point, cost, bill: billAfter(problem, part) };
   });
-  const safe = everCheaper(exact, options).filter(
+  const safe = improvingPoints(exact, options).filter(
     (point) => !hasReserve(problem) || keepsReserve(problem, rows.slice(0, point.length), spare),
   );
   return safe.map(({ score, length: next, cost, bill }) => {
-    const adds = rows.slice(length, next).flatMap(placesOf);
+    const adds = rows.slice(length, next).flatMap(indicesOf);
     length = next;
     return {
       adds: adds.sort((a, b) => a - b),
@@ -53,8 +54,8 @@ export function savingCurvePoints(
   });
 }
 
-/** The points that have a lower bill than all before them, and save enough. */
-function everCheaper<Point extends { score: Score; bill: bigint }>(
+/** The points that have a lower bill than all before them, and reach the minimum saving. */
+function improvingPoints<Point extends { score: Score; bill: bigint }>(
   points: readonly Point[],
   { minimumSaving }: ResolvedOptions,
 ): Point[] {
@@ -67,35 +68,35 @@ function everCheaper<Point extends { score: Score; bill: bigint }>(
   });
 }
 
-/** All points, or as many as a plan may have: the first, the last and others evenly between. */
-function someOf<Point>(points: readonly Point[]): Point[] {
+/** Thins the points evenly to the most that a plan may have, keeping the first and the last. */
+function thinned<Point>(points: readonly Point[]): Point[] {
   const most = LIMITS.curvePoints;
   if (points.length <= most) return [...points];
   return Array.from({ length: most }, (_, i) => points[Math.round((i * (points.length - 1)) / (most - 1))]);
 }
 
-/** The places of a row's moves in the plan, by the replicas that `slots` of the plan hands out to the rows in order. */
-function movePlaces(
+/** Returns the indices in the plan of a row's moves. It assigns replicas to rows in the same order as `replay`. */
+function moveIndexer(
   problem: Problem,
   schedule: Schedule,
   slots: Plan['slots'],
 ): (row: ScheduleRow) => number[] {
-  const placeOf = new Map<string, number>();
-  let place = 0;
+  const indexOf = new Map<string, number>();
+  let index = 0;
   for (const { moves } of slots)
-    for (const { workload, replica } of moves) placeOf.set(`${workload} ${replica}`, place++);
+    for (const { workload, replica } of moves) indexOf.set(`${workload} ${replica}`, index++);
   const { groupWorkload, workloadNames, replicaName } = problem;
   const taken = new Int32Array(problem.groups);
-  const places = new Map<string, number[]>();
+  const indices = new Map<string, number[]>();
   for (const [group, target, slot, count] of rowsOf(schedule)) {
     const first = taken[group];
     taken[group] += count;
     const names = Array.from({ length: count }, (_, i) => replicaName(group, first + i));
     const workload = workloadNames[groupWorkload[group]];
-    places.set(
+    indices.set(
       `${slot} ${group} ${target}`,
-      names.flatMap((name) => placeOf.get(`${workload} ${name}`) ?? []),
+      names.flatMap((name) => indexOf.get(`${workload} ${name}`) ?? []),
     );
   }
-  return ([group, target, slot]) => places.get(`${slot} ${group} ${target}`) ?? [];
+  return ([group, target, slot]) => indices.get(`${slot} ${group} ${target}`) ?? [];
 }

@@ -1,13 +1,14 @@
-import type { Move, Plan } from '../../model/plan.ts';
+/** Replays a schedule slot by slot, to give each slot of the plan its named moves, costs and peak use. */
+import type { Move, PeakUse, Plan } from '../../model/plan.ts';
 import { type Problem, released, SCHEDULE_ROW, type Schedule } from '../../model/problem.ts';
+import { formatUnits } from '../../model/quantity.ts';
 import { byName } from '../../model/replicas/placement.ts';
-import { carryOut, initialProgress, type Progress, priceOf } from '../progress.ts';
+import { applyRows, initialProgress, type Progress, priceOf } from '../progress.ts';
 import { rowsOf } from '../schedule.ts';
 import type { Allocatable } from './allocatable.ts';
 import { billOf, moneyText } from './money.ts';
-import { peakUse } from './peak-use.ts';
 
-/** The slots as the plan states them, and money units per hour on the way. */
+/** The slots in the plan's format, and the cost before, after and at its peak, in money units per hour. */
 export interface Replay {
   slots: Plan['slots'];
   before: number;
@@ -29,7 +30,7 @@ export function replay(
   for (const [index, rows] of bySlot(schedule).entries()) {
     const during = useDuring(problem, progress, rows);
     const peak = billOf(problem, priceOf(problem, during.hosted));
-    carryOut(problem, progress, rowsOf(rows));
+    applyRows(problem, progress, rowsOf(rows));
     result.after = billOf(problem, priceOf(problem, progress.hosted));
     result.peak = Math.max(result.peak, peak);
     const moves = movesOf(problem, rows, takeNames, mode);
@@ -57,7 +58,7 @@ export function bySlot(schedule: Schedule): Schedule[] {
   return slots;
 }
 
-/** Rule transient-capacity: old copies keep what is transient until the slot ends, and their node stays in use. */
+/** The use during a slot. Old copies hold their transient resources until it ends, and keep their node in use. */
 function useDuring(problem: Problem, before: Progress, rows: Schedule): Pick<Progress, 'use' | 'hosted'> {
   const { resources, demand, transient, groupNode, groupWorkload } = problem;
   const use = before.use.slice();
@@ -72,12 +73,12 @@ function useDuring(problem: Problem, before: Progress, rows: Schedule): Pick<Pro
   return { use, hosted };
 }
 
-/** The slot from whose end on a node hosts nothing, 0 when it always hosts something or never did, [node]. */
+/** The slot after which a node stays empty; 0 if it is in use in the end or never was, [node]. */
 function lastEmptied(problem: Problem, schedule: Schedule): Int32Array {
   const emptied = new Int32Array(problem.nodes);
   const progress = initialProgress(problem);
   for (const [index, rows] of bySlot(schedule).entries()) {
-    carryOut(problem, progress, rowsOf(rows));
+    applyRows(problem, progress, rowsOf(rows));
     for (const [group, target] of rowsOf(rows)) {
       const source = problem.groupNode[group];
       if (progress.hosted[source] === 0) emptied[source] = index + 1;
@@ -114,4 +115,29 @@ function movesOf(
     for (const replica of takeNames(group, count)) moves.push({ workload, replica, from, to, mode });
   }
   return moves.sort((a, b) => byName(a.workload, b.workload) || byName(a.replica, b.replica));
+}
+
+/**
+ * For each resource, the node with the highest use / allocatable; the first among equals.
+ * @param use during a slot, in the problem's units, [node * resources + resource]
+ */
+export function peakUse(problem: Problem, allocatable: Allocatable, use: Float64Array): PeakUse[] {
+  return problem.resourceNames.slice(0, problem.requested).flatMap((resource, k) => {
+    let fullest: { node: string; used: bigint; limit: bigint } | undefined;
+    for (const [n, node] of problem.nodeNames.entries()) {
+      const limit = allocatable(n, k);
+      if (limit === undefined) continue;
+      const used = BigInt(use[n * problem.resources + k]) * problem.resourceUnit[k];
+      if (!fullest || isFuller(used, limit, fullest)) fullest = { node, used, limit };
+    }
+    if (!fullest) return [];
+    const { node, used, limit } = fullest;
+    return [{ resource, node, used: formatUnits(resource, used), allocatable: formatUnits(resource, limit) }];
+  });
+}
+
+/** Compares used / limit by cross-multiplication. 0 / 0 counts as 0, and any other use of a limit of 0 as the highest. */
+function isFuller(used: bigint, limit: bigint, than: { used: bigint; limit: bigint }): boolean {
+  if (used === 0n) return false;
+  return than.used === 0n || used * than.limit > than.used * limit;
 }

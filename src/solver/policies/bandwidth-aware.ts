@@ -4,8 +4,8 @@ import type { Policy } from './policy.ts';
 import { sweep } from './sweep.ts';
 
 /**
- * Policy 3 of the iDynamics paper: much traffic goes over links that carry much, or stays on a node. Of each call counts how much of its
- * link it takes: traffic / bandwidth. Where no bandwidth is given, that is the traffic between nodes.
+ * Policy 3 of the iDynamics paper: keeps heavy traffic on one node or on fast links. A call costs traffic / bandwidth.
+ * Without bandwidth data, the cost is the traffic between nodes.
  */
 export const bandwidthAware: Policy = {
   name: 'bandwidth-aware',

@@ -1,13 +1,12 @@
+/**
+ * Static facts about a cluster for policies, after the utility functions of the iDynamics paper (VII-B). Nodes and
+ * workloads are indices into `problem.nodeNames` and `problem.workloadNames`. `Placement` holds the state that changes
+ * while a policy runs.
+ */
 import type { Problem } from '../../model/problem.ts';
 import type { Distances, Neighbour } from './links.ts';
 
-/**
- * What policies ask of a cluster, as the utility functions of the iDynamics paper (VII-B) answer it. All are pure. Nodes and
- * workloads are indices, sorted by name; `problem.nodeNames` and `problem.workloadNames` have the names. What changes while a
- * policy works (who is where, what is free) is asked of the `Placement`.
- */
-
-/** Neighbours of every workload in both directions, sorted, callees after callers, [workload]. */
+/** The callers and callees of every workload, sorted by workload, [workload]. */
 export function neighboursOf({ workloads, traffic }: Pick<Problem, 'workloads' | 'traffic'>): Neighbour[][] {
   const neighbours: Neighbour[][] = Array.from({ length: workloads }, () => []);
   for (const { from, to, stress } of traffic) {
@@ -31,7 +30,7 @@ export function trafficOf(problem: Problem): Float64Array {
   return sums;
 }
 
-/** Workloads with replicas that may move, those with most traffic first. */
+/** The workloads with movable replicas, the highest traffic first. */
 export function hottestFirst(problem: Problem): number[] {
   const traffic = trafficOf(problem);
   const movable = new Set(
@@ -41,8 +40,8 @@ export function hottestFirst(problem: Problem): number[] {
 }
 
 /**
- * Microseconds that a caller in one location waits for a callee in another, there and back. What is not known counts as the longest
- * that is; where nothing is known, all ways between locations are alike.
+ * Round-trip times between locations, in microseconds. An unknown one counts as the longest known one, or 1 if none is
+ * known.
  */
 export function delaysOf({ location, locations, roundTrip, longestRoundTrip }: Problem): Distances {
   return {
@@ -55,7 +54,7 @@ export function delaysOf({ location, locations, roundTrip, longestRoundTrip }: P
   };
 }
 
-/** 1 between any two nodes, 0 within one. */
+/** The distance 1 between any two nodes, and 0 within one. */
 export function apart({ nodes }: Problem): Distances {
   return {
     placeOf: Int32Array.from({ length: nodes }, (_, node) => node),
@@ -65,11 +64,11 @@ export function apart({ nodes }: Problem): Distances {
 }
 
 /**
- * Seconds that a megabit takes between two nodes, the mean of both ways, as traffic is that. Where no bandwidth is given, all ways between
- * nodes are alike.
+ * Seconds per megabit between two nodes, as the mean of both directions. Without bandwidth data, all pairs of nodes
+ * are equal.
  */
 export function transferTimesOf({ nodes, speed }: Problem): Distances {
-  const time = (from: number, to: number) => 1 / Math.max(speed(from, to), LEAST_SPEED);
+  const time = (from: number, to: number) => 1 / Math.max(speed(from, to), MIN_SPEED);
   return {
     placeOf: Int32Array.from({ length: nodes }, (_, node) => node),
     places: nodes,
@@ -77,10 +76,10 @@ export function transferTimesOf({ nodes, speed }: Problem): Distances {
   };
 }
 
-/** A link that carries nothing is a bad one, and not endlessly bad. */
-const LEAST_SPEED = 0.001;
+/** A floor on speeds, so that a link without bandwidth has a high but finite cost. */
+const MIN_SPEED = 0.001;
 
-/** The share of all replicas that may move for which there are moves, of one at least: 1 where `maxMoves` stops nobody. */
+/** The share of the movable replicas that `maxMoves` lets move, counting at least one move. */
 export function shareToMove({ groupCount, groupMovable, maxMoves }: Problem): number {
   const all = groupCount.reduce((sum, count, group) => sum + (groupMovable[group] ? count : 0), 0);
   return all > maxMoves ? Math.max(1, maxMoves) / all : 1;

@@ -1,8 +1,8 @@
 import { delaysOf, hottestFirst, neighboursOf } from './cluster.ts';
-import { gather } from './gather.ts';
+import { colocate } from './colocate.ts';
 import { Links } from './links.ts';
+import { perturb } from './perturb.ts';
 import { leastProgress, type Policy } from './policy.ts';
-import { shake } from './shake.ts';
 import { swap } from './swap.ts';
 import { sweep } from './sweep.ts';
 
@@ -16,11 +16,12 @@ export const hybrid: Policy = {
     const workloads = hottestFirst(problem);
     return {
       cost: (placement) => links.total(placement),
-      // The quick searches come first, and the others only where these find too little.
+      // Variable neighbourhood descent: the cheap neighbourhoods go first, and the others only if those save too
+      // little.
       improve: (placement) => {
-        const enough = links.total(placement) * (1 - leastProgress(problem));
-        return [sweep, swap, gather, shake].some(
-          (search) => search(placement, links, workloads) && links.total(placement) <= enough,
+        const goal = links.total(placement) * (1 - leastProgress(problem));
+        return [sweep, swap, colocate, perturb].some(
+          (neighbourhood) => neighbourhood(placement, links, workloads) && links.total(placement) <= goal,
         );
       },
     };

@@ -4,9 +4,9 @@ import type { Policy } from './policy.ts';
 import { sweep } from './sweep.ts';
 
 /**
- * Policy 2 of the iDynamics paper: little delay to whoever one calls and is called by. A request waits for each call on its way, however
- * few bytes it has, so all calls count the same; those with a latency limit are part of it though nobody measured their
- * bytes.
+ * Policy 2 of the iDynamics paper: minimizes the delay between callers and callees. A request waits for every call,
+ * however few bytes it sends, so all calls have the same weight. Calls with a latency limit count even without
+ * measured traffic.
  */
 export const latencyAware: Policy = {
   name: 'latency-aware',

@@ -1,30 +1,31 @@
+/**
+ * The cost function of the built-in policies, in the form of the iDynamics paper's equations (3) and (4): the sum of
+ * weight × distance over all pairs of a calling and a called replica. A call's weight is divided evenly among its
+ * pairs.
+ */
 import type { Problem } from '../../model/problem.ts';
 import type { Placement } from './placement.ts';
 
-/** What it costs that a caller is in one place and a callee in another: 0 or more. */
+/** A non-negative distance from a caller's place to a callee's. A place is a node or a location. */
 export interface Distances {
-  /** Nodes in the same place are alike, [node]. */
+  /** The place of each node, [node]. */
   readonly placeOf: Int32Array;
   readonly places: number;
   between(caller: number, callee: number): number;
 }
 
-/** Pairs of places up to which distances are kept in a table. */
-const MOST_PAIRS = 4_000_000;
+/** Distances are cached in a table up to this many pairs of places. */
+const MAX_CACHED_PAIRS = 4_000_000;
 
-/**
- * Σ over calls, over pairs of a calling and a called replica, of weight × distance: the form of the paper's equations (3) and
- * (4). The weight of a call is spread evenly over its pairs of replicas.
- */
 export class Links {
-  /** With the weight of one pair of replicas, [workload]. */
+  /** The neighbours, each with the weight of one pair of replicas, [workload]. */
   readonly #links: readonly (readonly Neighbour[])[];
   readonly #distances: Distances;
-  /** [caller * places + callee], and the other way round; undefined where there are too many. */
+  /** The distances by [caller * places + callee], and their transpose. Undefined if there are too many places. */
   readonly #rows: Float64Array | undefined;
   readonly #columns: Float64Array | undefined;
 
-  /** @param neighbours with the weight of each call as its stress, in both directions, [workload] */
+  /** @param neighbours of each workload in both directions, with the call's weight as `stress` */
   constructor({ replicas }: Problem, neighbours: readonly Neighbour[][], distances: Distances) {
     this.#distances = distances;
     this.#links = neighbours.map((list, own) =>
@@ -34,7 +35,7 @@ export class Links {
       })),
     );
     const { places, between } = distances;
-    if (places * places > MOST_PAIRS) return;
+    if (places * places > MAX_CACHED_PAIRS) return;
     this.#rows = new Float64Array(places * places);
     this.#columns = new Float64Array(places * places);
     for (let i = 0; i < places; i++)
@@ -47,7 +48,7 @@ export class Links {
     return this.#links[workload];
   }
 
-  /** What one replica of a workload costs on a node. */
+  /** The cost of one replica of a workload on a node. */
   at(placement: Placement, workload: number, node: number): number {
     let sum = 0;
     for (const { workload: other, stress, isCalled } of this.#links[workload]) {
@@ -60,7 +61,7 @@ export class Links {
     return sum;
   }
 
-  /** The same on every node, [node]. */
+  /** `at` for every node, [node]. */
   everywhere(placement: Placement, workload: number): Float64Array {
     const { placeOf, places } = this.#distances;
     const sums = new Float64Array(places);
@@ -75,7 +76,7 @@ export class Links {
     return costs;
   }
 
-  /** Of the whole placement. */
+  /** The cost of the whole placement. */
   total(placement: Placement): number {
     let sum = 0;
     for (const [workload, links] of this.#links.entries()) {
@@ -88,7 +89,7 @@ export class Links {
     return sum / 2;
   }
 
-  /** What one pair of replicas of two workloads costs, the first on one node and the second on another. */
+  /** The cost of the calls between one replica of `workload` on `node` and one of `other` on `otherNode`. */
   pair(workload: number, node: number, other: number, otherNode: number): number {
     let sum = 0;
     for (const link of this.#links[workload])
@@ -98,7 +99,7 @@ export class Links {
     return sum;
   }
 
-  /** Adds what it costs everywhere that a partner is in one place. */
+  /** Adds the weighted distance to a partner's place to the sum of every place. */
   #add(sums: Float64Array, weight: number, partner: number, isCalled: boolean): void {
     const table = isCalled ? this.#columns : this.#rows;
     const { between } = this.#distances;
@@ -119,8 +120,8 @@ export class Links {
 /** A workload that another one calls, or is called by. */
 export interface Neighbour {
   readonly workload: number;
-  /** Bytes per second over all their replicas together: the paper's equation (1). */
+  /** Bytes per second between all replicas of the two: the paper's equation (1). */
   readonly stress: number;
-  /** Whether it is the one that is called. */
+  /** Whether the neighbour is the callee. */
   readonly isCalled: boolean;
 }

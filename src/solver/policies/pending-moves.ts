@@ -2,8 +2,8 @@ import type { Problem } from '../../model/problem.ts';
 import { leftToMove, type Errand as PendingMove } from '../../model/replicas/left-to-move.ts';
 
 /**
- * Where replicas are to be in the end, [workload] → [node] → replicas. Each workload has as many as it runs; those that are not
- * named stay.
+ * A final placement: workload → node → replicas. Each listed workload keeps its number of replicas, and the others do
+ * not move.
  */
 export type Wanted = ReadonlyMap<number, ReadonlyMap<number, number>>;
 
@@ -14,7 +14,7 @@ export interface Lacking {
   count: number;
 }
 
-/** Replicas of a workload that were to go from one node to another and do not. */
+/** Moves of a workload that the placement needs but the schedule lacks. */
 export interface Missing extends PendingMove<number> {
   readonly workload: number;
 }
@@ -23,7 +23,7 @@ export interface Missing extends PendingMove<number> {
 export class PendingMoves {
   readonly #problem: Problem;
   readonly #lacking: Lacking[] = [];
-  /** Replicas that are to leave a node, by workload and node. */
+  /** Replicas that must leave, by workload and node. */
   readonly #surplus = new Map<number, Map<number, number>>();
 
   constructor(problem: Problem, wanted: Wanted) {
@@ -42,7 +42,7 @@ export class PendingMoves {
     }
   }
 
-  /** Sorted by workload and node. */
+  /** The nodes that still lack replicas, sorted by workload and node. */
   lacking(): Lacking[] {
     return this.#lacking.filter(({ count }) => count > 0);
   }
@@ -62,7 +62,7 @@ export class PendingMoves {
     });
   }
 
-  /** Groups of which a replica may, and is to, leave its node. */
+  /** The movable groups of a workload on nodes that still have too many of its replicas. */
   leaving(workload: number): number[] {
     const { groupStart, groupNode, groupMovable } = this.#problem;
     const surplus = this.#surplus.get(workload);
@@ -72,6 +72,7 @@ export class PendingMoves {
     return groups;
   }
 
+  /** Records that one replica of the group has moved to the node that lacked it. */
   done(move: Lacking, group: number): void {
     const { groupNode } = this.#problem;
     const surplus = this.#surplus.get(move.workload);

@@ -1,3 +1,10 @@
+/**
+ * Runs a policy as a strategy. An iteration is one round of the policy's local search.
+ *
+ * Once the policy has converged, the scheduler (`scheduler.ts`) orders the moves to its placement. Targets that cannot
+ * be reached are forbidden, and the policy continues from the placement that was reached. This repeats until all moves
+ * are scheduled, at most MAX_PASSES times. A plan that does not lower the policy's cost is dropped.
+ */
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { leftToMove } from '../../model/replicas/left-to-move.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
@@ -5,14 +12,9 @@ import type { StepResult, Strategy } from '../strategy.ts';
 import type { Missing } from './pending-moves.ts';
 import { Placement } from './placement.ts';
 import { type Aim, leastProgress, type Policy } from './policy.ts';
-import { reach } from './reach.ts';
+import { scheduleTo } from './scheduler.ts';
 import { arrived } from './target.ts';
 
-/**
- * A policy as a strategy. Its rounds are the iterations; when it wants nothing more, the one scheduler (`reach.ts`) says how far the
- * placement can be reached. What can't be is closed to the policy, which goes on from there, until all that it wants is reached or
- * the scheduler has been asked often enough. A plan that does not lower the policy's cost is not made.
- */
 export function policyStrategy({ name, summary, on }: Policy): Strategy {
   const aims = new WeakMap<Problem, Aim>();
   return {
@@ -28,45 +30,45 @@ export function policyStrategy({ name, summary, on }: Policy): Strategy {
 }
 
 interface State {
-  /** Times that the scheduler has been asked. */
+  /** The times that the scheduler has run on a converged placement. */
   tries: number;
-  /** Where the scheduler found no way to, [workload * nodes + node]. */
+  /** The targets that the scheduler could not reach, as workload * nodes + node. */
   closed: number[];
-  /** How far the policy has got, as moves from the start. */
+  /** The policy's current placement, as moves from the start. */
   rows: Schedule;
 }
 
-const MOST_TRIES = 4;
+const MAX_PASSES = 4;
 
 function step(problem: Problem, aim: Aim, before: State, work: number): StepResult {
   const state = { ...before };
   const costOf = (rows: Schedule) => aim.cost(new Placement(problem, rows));
-  const staying = costOf(EMPTY_SCHEDULE);
-  const ask = () => {
-    const reached = reach(problem, new Placement(problem, state.rows).wanted());
-    return costOf(reached.schedule) < staying ? reached : { ...reached, schedule: EMPTY_SCHEDULE };
+  const startCost = costOf(EMPTY_SCHEDULE);
+  const scheduleMoves = () => {
+    const reached = scheduleTo(problem, new Placement(problem, state.rows).wanted());
+    return costOf(reached.schedule) < startCost ? reached : { ...reached, schedule: EMPTY_SCHEDULE };
   };
   let spent = 0;
   while (spent < work) {
-    const round = oneRound(problem, aim, state.rows, state.closed);
+    const round = runRound(problem, aim, state.rows, state.closed);
     spent += round.work;
     if (round.rows) {
       state.rows = round.rows;
       continue;
     }
-    const reached = ask();
+    const reached = scheduleMoves();
     spent += reached.work;
     state.tries += 1;
     state.rows = reached.schedule;
-    if (reached.missing.length === 0 || state.tries === MOST_TRIES) {
-      const isWhole = state.closed.length + reached.missing.length === 0;
-      const missing = isWhole ? [] : wishes(problem, aim, reached.schedule);
+    if (reached.missing.length === 0 || state.tries === MAX_PASSES) {
+      const isComplete = state.closed.length + reached.missing.length === 0;
+      const missing = isComplete ? [] : unscheduledMoves(problem, aim, reached.schedule);
       return arrived(problem, encode(state), { ...reached, missing }, spent);
     }
     const closed = reached.missing.map(({ workload, to }) => workload * problem.nodes + to);
     state.closed = [...new Set([...state.closed, ...closed])];
   }
-  const reached = ask();
+  const reached = scheduleMoves();
   return {
     ...arrived(problem, encode(state), reached, spent + reached.work),
     done: false,
@@ -74,11 +76,11 @@ function step(problem: Problem, aim: Aim, before: State, work: number): StepResu
 }
 
 /**
- * Each round starts from where the last one ended as if all had moved there, so that nothing depends on how that came about: who is
- * asked again after the plan finds nothing better either.
- * @returns no rows where the policy leaves everything as it is
+ * Runs one round on a placement that is rebuilt from the rows. The result thus depends on the placement alone, and the
+ * policy finds nothing to improve in its own applied plan.
+ * @returns the new rows, or none if the round saved too little
  */
-function oneRound(problem: Problem, aim: Aim, rows: Schedule, closed: readonly number[]) {
+function runRound(problem: Problem, aim: Aim, rows: Schedule, closed: readonly number[]) {
   const placement = new Placement(problem, rows, closed);
   const cost = aim.cost(placement);
   const isBetter =
@@ -89,10 +91,10 @@ function oneRound(problem: Problem, aim: Aim, rows: Schedule, closed: readonly n
   };
 }
 
-/** What the policy would still move if there were a way. */
-function wishes(problem: Problem, aim: Aim, schedule: Schedule): Missing[] {
+/** The moves that the policy would still make after the schedule, if no target were forbidden. */
+function unscheduledMoves(problem: Problem, aim: Aim, schedule: Schedule): Missing[] {
   let rows = schedule;
-  for (let next: Schedule | undefined = rows; next; next = oneRound(problem, aim, rows, []).rows) rows = next;
+  for (let next: Schedule | undefined = rows; next; next = runRound(problem, aim, rows, []).rows) rows = next;
   const [now, wanted] = [new Placement(problem, schedule), new Placement(problem, rows)];
   const countsOf = (placement: Placement, workload: number) =>
     new Map(placement.nodesOf(workload).map((node, i) => [node, placement.countsOf(workload)[i]]));
@@ -106,13 +108,13 @@ function wishes(problem: Problem, aim: Aim, schedule: Schedule): Missing[] {
   }).flat();
 }
 
-/** Whole numbers that doubles hold, then the rows. */
+/** All values are integers, stored as doubles. */
 function encode({ tries, closed, rows }: State): Uint8Array {
   return new Uint8Array(Float64Array.from([tries, closed.length, ...closed, ...rows]).buffer);
 }
 
 function decode(state: Uint8Array): State {
-  // A copy: stored bytes need not lie on a multiple of eight.
+  // Typed arrays need aligned bytes, and stored bytes may not be aligned, so they are copied.
   const [tries, count, ...rest] = new Float64Array(state.slice().buffer);
   return {
     tries,

@@ -2,13 +2,13 @@ import type { Links } from './links.ts';
 import type { Placement } from './placement.ts';
 import { cheaperNodes, LEAST_GAIN } from './sweep.ts';
 
-/** Full nodes that a replica asks for a place, the cheapest first. */
-const MOST_ASKED = 12;
+/** The most full nodes that are tried per replica, the cheapest first. */
+const MAX_TARGETS = 12;
 
 /**
- * One round of swaps: a replica goes to a node that has no room for it, and another one of that node takes its place, where the two
- * together cost less than before.
- * @returns whether any did
+ * One round of swaps: a replica exchanges places with one on a cheaper but full node, if that lowers their combined
+ * cost.
+ * @returns whether any swap was made
  */
 export function swap(placement: Placement, links: Links, workloads: readonly number[]): boolean {
   let isBetter = false;
@@ -19,8 +19,8 @@ export function swap(placement: Placement, links: Links, workloads: readonly num
         workload,
         from,
         isFull: true,
-      }).slice(0, MOST_ASKED)) {
-        if (!changePlaces(placement, links, workload, from, to, costs[from] - costs[to])) continue;
+      }).slice(0, MAX_TARGETS)) {
+        if (!trySwap(placement, links, workload, from, to, costs[from] - costs[to])) continue;
         isBetter = true;
         break;
       }
@@ -29,8 +29,11 @@ export function swap(placement: Placement, links: Links, workloads: readonly num
   return isBetter;
 }
 
-/** @param gain of the first replica alone */
-function changePlaces(
+/**
+ * Makes the first improving swap with a replica on `to`.
+ * @param gain the gain of the first replica's move alone
+ */
+function trySwap(
   placement: Placement,
   links: Links,
   workload: number,
@@ -41,13 +44,13 @@ function changePlaces(
   for (const other of [...placement.workloadsOn(to)]) {
     if (other === workload) continue;
     const [here, there] = [links.at(placement, other, to), links.at(placement, other, from)];
-    // Both have counted the other one as if it stayed.
-    const between =
+    // Each gain assumed that the other replica stays, so the cost of their own calls is corrected.
+    const correction =
       links.pair(workload, to, other, from) +
       links.pair(workload, from, other, to) -
       links.pair(workload, to, other, to) -
       links.pair(workload, from, other, from);
-    const saved = gain + here - there - between;
+    const saved = gain + here - there - correction;
     if (saved <= LEAST_GAIN * (gain + here + there)) continue;
     const steps = [
       { workload, from, to },

@@ -1,29 +1,32 @@
+/**
+ * Greedy relocation, the basic neighbourhood of the policies: a replica moves to the allowed node where it costs
+ * least.
+ */
 import { shareToMove } from './cluster.ts';
 import type { Links } from './links.ts';
 import type { Placement, Step } from './placement.ts';
 
-/** A step must lower what a replica costs by a larger part than rounding may. */
+/** The smallest relative gain of a move, which keeps rounding errors from counting as gains. */
 export const LEAST_GAIN = 1e-9;
 
-/** Times that a workload chooses again in a round because a neighbour has moved. */
-const MOST_CHOICES = 10;
+/** The most times that one workload relocates in a round. */
+const MAX_VISITS = 10;
 
 /**
- * One round of greedy steps: each replica goes to the node where it costs least, of those that cost less than its own and that all rules
- * let it on. Where one has moved, its neighbours choose again.
- * @param workloads in the order in which they choose
+ * Runs one round. After a workload has moved, its neighbours are visited again.
+ * @param workloads in the order of their visits
  * @returns whether any replica moved
  */
 export function sweep(placement: Placement, links: Links, workloads: readonly number[]): boolean {
   if (shareToMove(placement.problem) < 1) return steepest(placement, links, workloads);
-  const mayChoose = new Map(workloads.map((workload) => [workload, MOST_CHOICES]));
+  const visitsLeft = new Map(workloads.map((workload) => [workload, MAX_VISITS]));
   let isBetter = false;
   for (let waiting = new Set(workloads); waiting.size > 0; ) {
     const again = new Set<number>();
     for (const workload of waiting) {
-      const left = mayChoose.get(workload) ?? 0;
-      if (left === 0 || !choose(placement, links, workload)) continue;
-      mayChoose.set(workload, left - 1);
+      const left = visitsLeft.get(workload) ?? 0;
+      if (left === 0 || !relocate(placement, links, workload)) continue;
+      visitsLeft.set(workload, left - 1);
       isBetter = true;
       for (const neighbour of links.neighboursOf(workload)) again.add(neighbour.workload);
     }
@@ -36,31 +39,31 @@ interface Gain extends Step {
   readonly gain: number;
 }
 
-/** The round where not all may move: always the step that saves most, as who chooses first would use up the moves. */
+/** Steepest descent, for when `maxMoves` binds. Otherwise the first workloads would use up the moves on small gains. */
 function steepest(placement: Placement, links: Links, workloads: readonly number[]): boolean {
   const steps = new Map<number, Gain>();
-  const look = (workload: number) => {
+  const evaluate = (workload: number) => {
     const step = bestStep(placement, links, workload);
     if (step) steps.set(workload, step);
     else steps.delete(workload);
   };
-  for (const workload of workloads) look(workload);
+  for (const workload of workloads) evaluate(workload);
   let isBetter = false;
-  for (let left = placement.problem.maxMoves * MOST_CHOICES; left > 0 && steps.size > 0; left--) {
+  for (let left = placement.problem.maxMoves * MAX_VISITS; left > 0 && steps.size > 0; left--) {
     let [best] = steps.values();
     for (const step of steps.values()) if (step.gain > best.gain) best = step;
     const { workload, from, to } = best;
-    // Others may have taken the room since it was looked at.
+    // Another move may have taken the capacity since this one was evaluated.
     const hasMoved = placement.move(workload, from, to);
     if (hasMoved) isBetter = true;
     if (hasMoved && placement.movesLeft === 0) break;
-    look(workload);
-    if (hasMoved) for (const neighbour of links.neighboursOf(workload)) look(neighbour.workload);
+    evaluate(workload);
+    if (hasMoved) for (const neighbour of links.neighboursOf(workload)) evaluate(neighbour.workload);
   }
   return isBetter;
 }
 
-/** What saves most of all that one replica of a workload may do by itself. */
+/** The allowed move of one replica of a workload with the highest gain. */
 function bestStep(placement: Placement, links: Links, workload: number): Gain | undefined {
   const costs = links.everywhere(placement, workload);
   let best: Gain | undefined;
@@ -78,10 +81,14 @@ function bestStep(placement: Placement, links: Links, workload: number): Gain | 
   return best;
 }
 
-function choose(placement: Placement, links: Links, workload: number): boolean {
+/**
+ * Moves each replica of a workload to the cheapest node that accepts it.
+ * @returns whether any moved
+ */
+function relocate(placement: Placement, links: Links, workload: number): boolean {
   const costs = links.everywhere(placement, workload);
   let hasMoved = false;
-  // Who is worst off chooses first.
+  // The most expensive replicas move first.
   for (const from of [...placement.nodesOf(workload)].sort((a, b) => costs[b] - costs[a] || a - b)) {
     const targets = cheaperNodes(placement, costs, {
       workload,
@@ -97,16 +104,19 @@ function choose(placement: Placement, links: Links, workload: number): boolean {
   return hasMoved;
 }
 
-/** Nodes where a replica costs less than on its own, the cheapest first. @param isFull whether to list those without room, or those with */
+/**
+ * The nodes where a replica would cost less than on `from`, the cheapest first. `isFull` selects those where it does
+ * not fit, instead of those where it does.
+ */
 export function cheaperNodes(
   placement: Placement,
   costs: Float64Array,
   { workload, from, isFull }: { workload: number; from: number; isFull: boolean },
 ): number[] {
-  const most = costs[from] * (1 - LEAST_GAIN);
+  const threshold = costs[from] * (1 - LEAST_GAIN);
   const nodes: number[] = [];
   for (let node = 0; node < costs.length; node++)
-    if (costs[node] < most && placement.fits(workload, node) !== isFull) nodes.push(node);
+    if (costs[node] < threshold && placement.fits(workload, node) !== isFull) nodes.push(node);
   placement.work += costs.length / 200 + nodes.length / 20;
   return nodes.sort((a, b) => costs[a] - costs[b] || a - b);
 }

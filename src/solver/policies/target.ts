@@ -1,24 +1,24 @@
 import type { Problem } from '../../model/problem.ts';
 import { evaluate, isProved, levelsOf, trivialBounds } from '../levels.ts';
 import type { StepResult, Strategy } from '../strategy.ts';
-import { type Reached, reach } from './reach.ts';
+import { type Scheduled, scheduleTo } from './scheduler.ts';
 
-/** Goes to the placement of the option `target`, wherever it comes from. One iteration. */
+/** The strategy `target`: schedules the moves to the placement given in the option `target`, in one iteration. */
 export const target: Strategy = {
   name: 'target',
   summary: 'Orders, checks and prices the moves to a given placement, and lists those that rules block.',
   start: () => new Uint8Array(0),
   step: (problem, state) => {
-    const reached = reach(problem, problem.target ?? new Map());
+    const reached = scheduleTo(problem, problem.target ?? new Map());
     return Promise.resolve(arrived(problem, state, reached, reached.work));
   },
 };
 
 /**
- * The last step on the way to a placement. The bounds are those that need no search: who goes somewhere for other reasons than money
- * may well end above what is paid now.
+ * The final result of a strategy that moves to a given placement. It has only trivial bounds, and may cost more than
+ * staying.
  */
-export function arrived(problem: Problem, state: Uint8Array, reached: Reached, work: number): StepResult {
+export function arrived(problem: Problem, state: Uint8Array, reached: Scheduled, work: number): StepResult {
   const { schedule: best, missing } = reached;
   const bounds = trivialBounds(problem);
   const proved = isProved(levelsOf(problem, evaluate(problem, best)), bounds);

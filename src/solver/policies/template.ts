@@ -4,19 +4,19 @@ import type { Policy } from './policy.ts';
 import { sweep } from './sweep.ts';
 
 /**
- * To be copied: a policy that can be written as weights of calls and distances between nodes needs no more than other ones here. One that
- * can't writes `cost` and `improve` itself (`docs/guides/policies.md`).
+ * A starting point to copy. A policy whose cost is call weights times distances between nodes needs only its own
+ * weights and distances. Any other implements `cost` and `improve` itself (`docs/guides/policies.md`).
  */
 export const template: Policy = {
   // Lower case with dashes, as in `STRATEGY_CHOICES` and `strategies.ts`.
   name: 'template',
   summary: 'One sentence on which workloads the policy moves, where to, and why.',
   on: (problem) => {
-    // Once for a problem: whatever does not depend on where replicas are.
+    // This runs once per problem, so precompute here whatever does not depend on the placement.
     const links = new Links(problem, neighboursOf(problem), delaysOf(problem));
     const workloads = hottestFirst(problem);
     return {
-      // What there should be little of, and a round of steps that lower it.
+      // The cost to minimize, and one round of moves that lower it.
       cost: (placement) => links.total(placement),
       improve: (placement) => sweep(placement, links, workloads),
     };

@@ -16,11 +16,11 @@ import { heuristicSchedule } from '../heuristic/heuristic.ts';
 import {
   better,
   evaluate,
+  hasPlacementCosts,
   isProved,
   levelsOf,
   pinnedNodes,
   relaxationBounds,
-  weighsPlaces,
 } from '../levels.ts';
 import { Rng, seedOf } from '../rng.ts';
 import { EMPTY_SCHEDULE, rowsOf } from '../schedule.ts';
@@ -209,7 +209,7 @@ class Run {
     const stallLimit = STALL_ATTEMPTS_PER_NODE * this.#problem.nodes + STALL_ATTEMPTS;
     for (let i = 0; i < ATTEMPTS; i++) {
       const emptied = tryEmptyNode(search);
-      const preferred = weighsPlaces(this.#problem) && tryRelocate(search);
+      const preferred = hasPlacementCosts(this.#problem) && tryRelocate(search);
       const colocated = tryColocate(search);
       state.idle = emptied || preferred || colocated ? 0 : state.idle + 1;
     }

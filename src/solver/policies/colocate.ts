@@ -1,21 +1,24 @@
+/**
+ * A compound neighbourhood, for when no single move or swap helps. One replica moves to a node, its partners follow
+ * one by one, and replicas in their way are evicted. The moves are kept as soon as they lower the cost in total.
+ */
 import type { Links } from './links.ts';
 import type { Placement, Step } from './placement.ts';
 import { LEAST_GAIN } from './sweep.ts';
 
-/** Nodes that a replica tries to go to with its neighbours, replicas that go there together, and others that make room for each. */
-const MOST_NODES = 4;
-const MOST_TOGETHER = 8;
-const MOST_SENT = 4;
+/** Limits: target nodes per replica, workloads that move together, and evictions per arrival. */
+const MAX_TARGETS = 4;
+const MAX_TOGETHER = 8;
+const MAX_EVICTIONS = 4;
 
-/** Replicas that are tried in a round: those that cost most. */
-const MOST_TRIED = 300;
+/** A round tries this many replicas, the most expensive first. */
+const MAX_REPLICAS = 300;
 
 /**
- * One round of larger steps, for when neither a replica nor two that change places get any further: one goes to a node together
- * with those it talks to, and who is in the way there goes elsewhere. Each such step is taken where it costs less as a whole.
- * @returns whether any was
+ * Runs one round.
+ * @returns whether it lowered the cost
  */
-export function gather(placement: Placement, links: Links, workloads: readonly number[]): boolean {
+export function colocate(placement: Placement, links: Links, workloads: readonly number[]): boolean {
   let isBetter = false;
   const replicas = workloads
     .flatMap((workload) =>
@@ -25,55 +28,57 @@ export function gather(placement: Placement, links: Links, workloads: readonly n
         cost: links.at(placement, workload, from),
       })),
     )
-    // Who costs nothing is where it should be.
     .filter(({ cost }) => cost > 0)
     .sort((a, b) => b.cost - a.cost)
-    .slice(0, MOST_TRIED);
+    .slice(0, MAX_REPLICAS);
   for (const { workload, from } of replicas) {
     if (placement.count(workload, from) === 0) continue;
-    const found = nodesNear(placement, links, workload, from).some((to) =>
-      bringTogether(placement, links, { workload, from, to }),
+    const found = cheapestNodes(placement, links, workload, from).some((to) =>
+      moveWithPartners(placement, links, { workload, from, to }),
     );
     if (found) isBetter = true;
   }
   return isBetter;
 }
 
-/** The nodes where it costs least, and among equal ones those with the most room. */
-function nodesNear(placement: Placement, links: Links, workload: number, from: number): number[] {
+/** The other nodes where the replica costs least. Ties go to the most free capacity in the first resource. */
+function cheapestNodes(placement: Placement, links: Links, workload: number, from: number): number[] {
   const costs = links.everywhere(placement, workload);
-  const room = (node: number) => placement.roomLeft(node, 0);
+  const free = (node: number) => placement.roomLeft(node, 0);
   const nodes = Array.from(costs.keys()).filter((node) => node !== from);
-  return nodes.sort((a, b) => costs[a] - costs[b] || room(b) - room(a) || a - b).slice(0, MOST_NODES);
+  return nodes.sort((a, b) => costs[a] - costs[b] || free(b) - free(a) || a - b).slice(0, MAX_TARGETS);
 }
 
-function bringTogether(placement: Placement, links: Links, first: Step): boolean {
+function moveWithPartners(placement: Placement, links: Links, first: Step): boolean {
   const mark = placement.mark();
   const together = new Set<number>();
   const scale = links.at(placement, first.workload, first.from);
   let change = 0;
-  for (let next: Step | undefined = first; next && together.size < MOST_TOGETHER; ) {
+  for (let next: Step | undefined = first; next && together.size < MAX_TOGETHER; ) {
     together.add(next.workload);
-    const cost = bring(placement, links, next, together);
+    const cost = moveWithEvictions(placement, links, next, together);
     if (cost === undefined) break;
     change += cost;
     if (change < -LEAST_GAIN * scale) return true;
-    next = follower(placement, links, together, first.to);
+    next = bestFollower(placement, links, together, first.to);
   }
   placement.rollBack(mark);
   return false;
 }
 
-/** Moves a replica to a node, after others that leave it for its sake. @returns what that costs; undefined where it can't go */
-function bring(
+/**
+ * Moves a replica to a node, evicting others until it fits.
+ * @returns the change in cost; undefined if it cannot move
+ */
+function moveWithEvictions(
   placement: Placement,
   links: Links,
   { workload, from, to }: Step,
   together: ReadonlySet<number>,
 ): number | undefined {
   let change = 0;
-  for (let sent = 0; !placement.fits(workload, to); sent++) {
-    const cost = sent < MOST_SENT ? sendAway(placement, links, to, together) : undefined;
+  for (let evicted = 0; !placement.fits(workload, to); evicted++) {
+    const cost = evicted < MAX_EVICTIONS ? evictCheapest(placement, links, to, together) : undefined;
     if (cost === undefined) return undefined;
     change += cost;
   }
@@ -81,8 +86,11 @@ function bring(
   return placement.move(workload, from, to) ? change : undefined;
 }
 
-/** The replica that leaves a node at the least cost does. */
-function sendAway(
+/**
+ * Evicts the replica whose move adds the least cost.
+ * @returns that cost; undefined if none can move
+ */
+function evictCheapest(
   placement: Placement,
   links: Links,
   from: number,
@@ -101,8 +109,8 @@ function sendAway(
   return best && placement.move(best.workload, from, best.to) ? best.cost : undefined;
 }
 
-/** Of all that those on the node talk to, the replica that gains most when it comes, too. */
-function follower(
+/** The partner of the moved workloads that gains most by following them to the node. */
+function bestFollower(
   placement: Placement,
   links: Links,
   together: ReadonlySet<number>,

@@ -1,40 +1,40 @@
+/**
+ * List scheduling of the moves to a given placement. Each move goes into the first slot in which all rules allow it,
+ * and passes repeat until no more moves fit. No priority order suits every case, so up to three are tried, and the one
+ * that leaves the fewest moves unscheduled wins.
+ */
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { firstSlot } from '../search/fit.ts';
 import { type ScheduleState, scheduleStateOf } from '../state/schedule-state.ts';
 import { type Lacking, type Missing, PendingMoves, type Wanted } from './pending-moves.ts';
 
-export interface Reached {
+export interface Scheduled {
   readonly schedule: Schedule;
-  /** What is left, sorted by workload and nodes. */
+  /** The moves that could not be scheduled, sorted by workload and nodes. */
   readonly missing: readonly Missing[];
   /** Work units. */
   readonly work: number;
 }
 
-/** Slots that are used at most, and cells of the tables that hold the room in each: a slot costs time and memory. */
-const MOST_SLOTS = 200;
-const MOST_CELLS = 8_000_000;
-const LEAST_SLOTS = 4;
+/** Limits on the slots. Each slot has a table of free capacity, so large clusters get fewer. */
+const MAX_SLOTS = 200;
+const MAX_CELLS = 8_000_000;
+const MIN_SLOTS = 4;
 
-/**
- * The one way from a placement to a plan: every move goes into the first slot in which all rules let it, old copies counted, and
- * what a move makes room for is tried again, until nothing fits any more. Some moves must go before others, and no one
- * order is right for all; so others are tried where something is left, and the one that leaves the least is taken.
- */
-export function reach(problem: Problem, wanted: Wanted): Reached {
+export function scheduleTo(problem: Problem, wanted: Wanted): Scheduled {
   const [first, ...others] = ORDERS;
-  let best = reachInOrder(problem, wanted, first);
+  let best = scheduleInOrder(problem, wanted, first);
   let work = best.work;
   for (const order of others) {
     if (best.missing.length === 0) break;
-    const found = reachInOrder(problem, wanted, order);
+    const found = scheduleInOrder(problem, wanted, order);
     work += found.work;
     if (total(found.missing) < total(best.missing)) best = found;
   }
   return { ...best, work };
 }
 
-/** Who goes first: the pending move with the lowest rank, of equal ones the first by workload and node. */
+/** A priority rule: the move with the lowest rank goes first. Ties go by workload and node. */
 type Order = (problem: Problem, pending: PendingMoves) => (move: Lacking) => number;
 
 const largestFirst: Order = (problem) => {
@@ -45,31 +45,34 @@ const smallestFirst: Order = (problem) => {
   const sizes = sizesOf(problem);
   return ({ workload }) => sizes[workload];
 };
-/** Who leaves a node where others are to come makes room for them. */
-const awaitedFirst: Order = ({ groupNode }, pending) => {
+/** Prefers workloads that leave nodes which others wait for, because they free capacity. */
+const blockersFirst: Order = ({ groupNode }, pending) => {
   const coming = new Map<number, number>();
   for (const { node, count } of pending.lacking()) coming.set(node, (coming.get(node) ?? 0) + count);
   return ({ workload }) =>
     -pending.leaving(workload).reduce((sum, group) => sum + (coming.get(groupNode[group]) ?? 0), 0);
 };
-const ORDERS: readonly [Order, ...Order[]] = [awaitedFirst, largestFirst, smallestFirst];
+const ORDERS: readonly [Order, ...Order[]] = [blockersFirst, largestFirst, smallestFirst];
 
-function reachInOrder(problem: Problem, wanted: Wanted, order: Order): Reached {
-  const draft = scheduleStateOf(problem, [], slotsOf(problem));
+function scheduleInOrder(problem: Problem, wanted: Wanted, order: Order): Scheduled {
+  const draft = scheduleStateOf(problem, [], slotLimit(problem));
   const pending = new PendingMoves(problem, wanted);
   for (let isMoving = draft.slots > 0; isMoving; ) {
     isMoving = false;
     const rankOf = order(problem, pending);
     const ranked = pending.lacking().map((move) => ({ move, rank: rankOf(move) }));
     for (const { move } of ranked.sort((a, b) => a.rank - b.rank))
-      while (move.count > 0 && sendOne(draft, pending, move)) isMoving = true;
+      while (move.count > 0 && scheduleOne(draft, pending, move)) isMoving = true;
   }
   const work = Math.ceil(draft.evaluations + draft.changes * 1.5 + draft.asked);
   return { schedule: draft.schedule(), missing: pending.missing(), work };
 }
 
-/** Moves the replica that can go first, of equal ones one in the same location. @returns whether there is any */
-function sendOne(draft: ScheduleState, pending: PendingMoves, move: Lacking): boolean {
+/**
+ * Schedules the replica that can move earliest, preferring one in the target's location.
+ * @returns whether one could
+ */
+function scheduleOne(draft: ScheduleState, pending: PendingMoves, move: Lacking): boolean {
   const { location, groupNode } = draft.problem;
   let best: { group: number; slot: number; isNear: boolean } | undefined;
   for (const group of pending.leaving(move.workload)) {
@@ -86,12 +89,12 @@ function sendOne(draft: ScheduleState, pending: PendingMoves, move: Lacking): bo
   return true;
 }
 
-function slotsOf({ nodes, resources, maxSlots }: Problem): number {
-  const affordable = Math.floor(MOST_CELLS / Math.max(1, nodes * resources));
-  return Math.min(maxSlots, MOST_SLOTS, Math.max(LEAST_SLOTS, affordable));
+function slotLimit({ nodes, resources, maxSlots }: Problem): number {
+  const affordable = Math.floor(MAX_CELLS / Math.max(1, nodes * resources));
+  return Math.min(maxSlots, MAX_SLOTS, Math.max(MIN_SLOTS, affordable));
 }
 
-/** The largest share that a replica takes of all there is of a resource, [workload]. */
+/** A replica's dominant share: its largest request relative to the cluster's capacity, [workload]. */
 function sizesOf({ workloads, resources, demand, capacity }: Problem): Float64Array {
   const sums = new Float64Array(resources);
   for (const [cell, amount] of capacity.entries()) sums[cell % resources] += amount;
