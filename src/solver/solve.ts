@@ -63,7 +63,7 @@ export const inTurn = oneAtATime();
 /**
  * Computes a checked plan. The same request gives the same bytes, whatever the order of its arrays, because the solver
  * reads only the canonical snapshot. The checker reads the snapshot as it was given.
- * @param snapshot with its cross-references validated (`read-question.ts`)
+ * @param snapshot with its cross-references validated (`model/read-question.ts`)
  * @param solverVersion part of the request's digest, and stated in the plan
  */
 export async function solve(

@@ -24,7 +24,7 @@ export interface OverflowRow {
 
 export interface Overflow {
   readonly rows: readonly OverflowRow[];
-  /** Whether it is paid, since no later commitment takes it up. */
+  /** Whether it is paid, because no later commitment covers it. */
   isPaid: boolean;
 }
 
@@ -35,8 +35,8 @@ export interface LinearBill {
   readonly overflows: readonly Overflow[];
 }
 
-/** Values of λ for one commitment at most. */
-const MOST_ROWS = 8;
+/** The most values of λ, and so rows, for one commitment. */
+const MAX_ROWS = 8;
 
 export function linearBill(problem: Problem): LinearBill {
   const { commitments, price, bill, kept, moneyUnit } = problem;
@@ -69,7 +69,7 @@ export function linearBill(problem: Problem): LinearBill {
 function breakpoints({ rates }: CommitmentTerms): Fraction[] {
   const all = [...new Map([...rates.values()].map((rate) => [String(rate), rate])).values()];
   all.sort((a, b) => a.compare(b));
-  const count = Math.min(MOST_ROWS, all.length);
+  const count = Math.min(MAX_ROWS, all.length);
   return Array.from({ length: count }, (_, i) => all[Math.floor((i * all.length) / count)]);
 }
 

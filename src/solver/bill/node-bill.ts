@@ -4,10 +4,10 @@ import { type Cover, coverOf } from './cover.ts';
 
 /** Searches revisit few sets of nodes, and exact fractions are slow. Shortfalls by the usage of each class. */
 const shortfalls = new WeakMap<Commitments, Map<string, number>>();
-const MOST_CACHED = 5000;
+const MAX_CACHED = 5000;
 
 /**
- * What a set of nodes costs in the objective, in money units per hour. Every engine sums node prices here.
+ * The cost of a set of nodes in the objective, in money units per hour. Every engine sums node prices here.
  *
  * The total is the sum of `Problem.price` plus the shortfall of `Commitments`. That is never negative, so a bound on the
  * sum is a bound on the total.
@@ -76,7 +76,7 @@ export class NodeBill {
     const shortfall =
       known.get(key) ??
       Number((commitments.mostCovered - (this.cover?.covered ?? 0n)) / this.#problem.moneyUnit);
-    if (known.size >= MOST_CACHED) known.clear();
+    if (known.size >= MAX_CACHED) known.clear();
     known.set(key, shortfall);
     return shortfall;
   }

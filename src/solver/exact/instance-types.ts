@@ -85,3 +85,6 @@ export interface Instance {
   readonly nodeLimits: NodeLimits;
   readonly weights: Weights;
 }
+
+// Released under this name.
+export type { ItemRule as Judged };

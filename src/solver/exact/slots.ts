@@ -271,3 +271,6 @@ function reserveCapacity(
   }
   return true;
 }
+
+// Released under this name.
+export type { ShortestSchedule as Fewest };

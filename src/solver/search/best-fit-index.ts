@@ -44,10 +44,7 @@ export class BestFitIndex {
   readonly #unit: number;
   /** Nodes in the order in which they were added. */
   readonly #added: number[] = [];
-  /**
-   * By workload and source location: the length of `#added` when a query last failed. Only nodes added since can
-   * fit.
-   */
+  /** By workload and source location: the length of `#added` when a query last failed. Only nodes added since can fit. */
   readonly #failedAt = new Map<number, number>();
   /** Nodes evaluated so far, a measure of work. */
   evaluations = 0;

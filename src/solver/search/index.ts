@@ -48,10 +48,7 @@ export const search: Strategy = {
   step: (problem, state, work) => Promise.resolve(step(problem, state, work)),
 };
 
-/**
- * Runs in memory, keyed by their last checkpoint. Rebuilding a run gives the same result but takes tenths of a
- * second.
- */
+/** Runs in memory, keyed by their last checkpoint. Rebuilding a run gives the same result but takes tenths of a second. */
 const liveRuns = new WeakMap<Uint8Array, { problem: Problem; run: Run }>();
 
 /** The most slots of a plan. Longer chains of moves are rare, and every slot costs time and memory. */
@@ -197,10 +194,7 @@ class Run {
     return Math.ceil((evaluations + draft.changes) * 1.5 + draft.asked);
   }
 
-  /**
-   * Makes a batch of attempts. Each tries three neighbourhoods: empty a node, improve a preference, co-locate a
-   * call.
-   */
+  /** Makes a batch of attempts. Each tries three neighbourhoods: empty a node, improve a preference, co-locate a call. */
   #improve(): number {
     const search = this.#context();
     const { draft } = search;

@@ -55,10 +55,7 @@ export interface DualChoice {
   readonly cheapestVector: Uint8Array;
   /** λ_q·r_w, in money units, [workload * count + vector]. */
   readonly cost: Float64Array;
-  /**
-   * The reduced cost P_n − V_n, in money units. The relaxation empties an unpinned node unless it is negative,
-   * [node].
-   */
+  /** The reduced cost P_n − V_n, in money units. The relaxation empties an unpinned node unless it is negative, [node]. */
   readonly loss: Float64Array;
 }
 
@@ -68,10 +65,7 @@ export class Relaxation {
   readonly alpha: number;
   /** 1 where a pinned replica keeps the node in use, [node]. */
   readonly pinned: Uint8Array;
-  /**
-   * C_n: capacity, or the use at the start if that is higher, less the use of pinned replicas, [node * K +
-   * resource].
-   */
+  /** C_n: capacity, or the use at the start if that is higher, less the use of pinned replicas, [node * K + resource]. */
   readonly available: Float64Array;
   /** R_w, [workload]. */
   readonly movers: Int32Array;

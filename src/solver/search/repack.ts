@@ -81,10 +81,7 @@ function unassignAll({ draft, groups }: Search, node: number, unassigned: Unassi
 /** The most replicas that one attempt evicts from a node. */
 const MAX_EVICTIONS = 4;
 
-/**
- * Evicts some replicas in slot 1. They are ranked either by `imbalanceOf` or by the prices of the relaxation, at
- * random.
- */
+/** Evicts some replicas in slot 1. They are ranked either by `imbalanceOf` or by the prices of the relaxation, at random. */
 function evictStranding(search: Search, from: readonly number[], targets: readonly number[]): void {
   const { draft, groups, rng } = search;
   const { problem } = draft;
@@ -164,3 +161,6 @@ function bestFit(
   }
   return best;
 }
+
+// Released at this path.
+export type { Search };

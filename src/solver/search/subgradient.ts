@@ -79,10 +79,7 @@ export function shapesOf({ problem, available }: Relaxation, duals: DualPrices):
 /** Rounds of reassigning nodes to vectors, and subgradient steps per round. */
 const ROUNDS = 4;
 const STEPS = 80;
-/**
- * The gain that a step aims at, as a share of the best bound so far (Polyak's rule), in the first and in later
- * rounds.
- */
+/** The gain that a step aims at, as a share of the best bound so far (Polyak's rule), in the first and in later rounds. */
 const FIRST_TARGET_GAIN = 0.005;
 const TARGET_GAIN = 0.002;
 /**

@@ -45,7 +45,7 @@ function limitsOf(rule: DomainRule, replicas: Int32Array): [workload: number, mo
  * Returns a test of whether all replicas of a workload start in some domain of a topology, and can arrive nowhere
  * else.
  */
-export function insideTest(problem: Problem): (workload: number, domainOf: Int32Array) => boolean {
+function insideTest(problem: Problem): (workload: number, domainOf: Int32Array) => boolean {
   const { groupStart, groupNode, groupMovable, arrivalClass } = problem;
   const known = new Map<Int32Array, Map<number, boolean>>();
   return (w, domainOf) => {

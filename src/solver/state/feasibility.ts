@@ -2,10 +2,7 @@ import { mayArrive, type Problem, type Schedule } from '../../model/problem.ts';
 import { rowsOf } from '../schedule.ts';
 import { scheduleStateOf } from './schedule-state.ts';
 
-/**
- * Whether a schedule keeps every rule in every slot, except the reserve. It uses the same counters as the
- * searches.
- */
+/** Whether a schedule keeps every rule in every slot, except the reserve. It uses the same counters as the searches. */
 export function isFeasible(problem: Problem, schedule: Schedule): boolean {
   const rows = [...rowsOf(schedule)];
   const slots = new Set(rows.map(([, , slot]) => slot));

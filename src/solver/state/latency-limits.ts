@@ -46,10 +46,7 @@ export class LatencyLimits {
     return positions;
   }
 
-  /**
-   * For a call with reach `all`: whether a caller and a callee may be at these locations, given where they
-   * started.
-   */
+  /** For a call with reach `all`: whether a caller and a callee may be at these locations, given where they started. */
   allows(call: number, callerStart: number, calleeStart: number, caller: number, callee: number): boolean {
     if (caller === callerStart && callee === calleeStart) return true;
     const { delay, callLimit } = this.#problem;
