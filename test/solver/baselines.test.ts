@@ -29,7 +29,7 @@ const SNAPSHOT: Snapshot = {
 
 const schedulerOf = (snapshot: Snapshot) => new Scheduler(toProblem(snapshot, resolveOptions(snapshot, {})));
 
-test('scores add up as kube-scheduler adds them: fullest, cheapest, then partners', () => {
+test('the score combines utilization, price and partner affinity as kube-scheduler does', () => {
   // For one more w (2 cpu): a1 100 + 2·100 + 0, a2 20 + 2·100 + 0, b1 70 + 2·1 + 2·100.
   const { calls: _, ...alone } = SNAPSHOT;
   expect(schedulerOf(alone).nodeFor(2)).toBe(0);
@@ -40,7 +40,7 @@ test('scores add up as kube-scheduler adds them: fullest, cheapest, then partner
   expect(scheduler.nodeFor(2)).toBe(2);
 });
 
-test('a pod that fits nowhere has no node, and one that fits exactly has', () => {
+test('a pod that fits nowhere gets no node, and one that fits exactly gets one', () => {
   const scheduler = schedulerOf(SNAPSHOT);
   scheduler.add(2, 1, 5);
   scheduler.add(2, 2, 2);
@@ -50,7 +50,7 @@ test('a pod that fits nowhere has no node, and one that fits exactly has', () =>
   expect(scheduler.nodeFor(2)).toBe(-1);
 });
 
-test('RC deletes first and so breaks rules: they are listed, the status says so, nothing is rejected', async () => {
+test('RC returns an infeasible plan with its violations listed', async () => {
   const { plan, rejected } = await solve(SNAPSHOT, { strategy: 'recreate' }, engine, 'test');
   expect(rejected).toEqual([]);
   expect(plan).toMatchObject({ status: 'infeasible', stoppedBy: 'strategy-end', strategy: 'recreate' });
@@ -59,7 +59,7 @@ test('RC deletes first and so breaks rules: they are listed, the status says so,
   expect(rules).toEqual(['latency default/w -> default/v', 'surge default/w w-0']);
 });
 
-test('RU rolls the dearest location over while old copies are there, and what does not fit waits a slot', async () => {
+test('RU rolls the most expensive location, and a pod that does not fit waits one slot', async () => {
   const crowded: Snapshot = {
     nodes: [node('a1', 1, 'a', 3), node('b1', 4, 'b', 5), node('b2', 4, 'b', 4)],
     workloads: [
@@ -74,7 +74,7 @@ test('RU rolls the dearest location over while old copies are there, and what do
   expect(plan.status).toBe('feasible');
 });
 
-test('baselines never break capacity while they have room, and say of every plan what it breaks', async () => {
+test('baselines keep capacity when enough is free, and list every violation', async () => {
   const found = { recreate: 0, 'rolling-update': 0 };
   for (const strategy of ['recreate', 'rolling-update'] as const) {
     for (let seed = 0; seed < 100; seed++) {
@@ -97,7 +97,7 @@ test('baselines never break capacity while they have room, and say of every plan
   expect(found['rolling-update']).toBeGreaterThan(5);
 }, 120_000);
 
-test('what a baseline takes away gives back what it runs with, not what a new copy requests', () => {
+test('a deleted replica frees its running requests, not those of a new copy', () => {
   const nodes = [{ name: 'n1', pricePerHour: 1, allocatable: { cpu: 4 } }];
   const replicas = [{ name: 'a-0', node: 'n1', requests: { cpu: 3 } }];
   const scheduler = schedulerOf({ nodes, workloads: [{ name: 'a', requests: { cpu: 1 }, replicas }] });

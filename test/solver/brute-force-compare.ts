@@ -13,31 +13,31 @@ import { tinySnapshot } from '../generate/tiny-snapshot.ts';
 import { type Reached, reachable } from './brute-force.ts';
 import { tightSnapshot } from './brute-force-tight.ts';
 
-/** The strategy `ilp` held against brute force, alone and in the whole pipeline. */
+/** Compares the strategy `ilp` with brute force, alone and through `solve`. */
 
 export interface Comparison {
-  /** Questions asked, and how many of them have a best plan with moves, with several slots. */
+  /** The requests solved, and how many of their optima have moves or several slots. */
   questions: number;
   moving: number;
   severalSlots: number;
-  /** Questions whose answer `maxSlots` or `maxMoves` makes worse. */
+  /** Requests whose optimum is worse because of `maxSlots` or `maxMoves`. */
   limited: number;
   /** Pairs of snapshot and objective whose answer depends on `latencyIn`. */
   latencyMatters: number;
   /** Snapshots that break a rule at the start. */
   inherited: number;
-  /** Questions whose best plan would be another if preferences weighed nothing. */
+  /** Requests whose optimum depends on preferences. */
   preferring: number;
-  /** The same if communication weighed nothing. */
+  /** Requests whose optimum depends on communication. */
   talking: number;
-  /** Questions whose best plan repairs something, and those in which `search` repairs as much. */
+  /** Requests whose optimum repairs something, and those in which `search` repairs as much. */
   repaired: number;
   searched: number;
-  /** Questions whose answer would be better without limits of the network. */
+  /** Requests whose optimum would be better without network limits. */
   networked: number;
-  /** Questions whose best plan would be another without traffic prices and commitments. */
+  /** Requests whose optimum depends on traffic prices or commitments. */
   billed: number;
-  /** What differs, in words. */
+  /** A description of each mismatch. */
   faults: string[];
 }
 
@@ -57,7 +57,7 @@ export const NOTHING_COMPARED: Comparison = {
   faults: [],
 };
 
-/** Limited questions are asked about instances of their own. */
+/** Requests with limits use instances of their own. */
 export const FIRST_LIMITED = 10_000;
 
 /**
@@ -69,7 +69,7 @@ export function instance(i: number): Snapshot {
   return i % 5 === 4 ? withNodeRules(plain, i) : plain;
 }
 
-/** Of every seventh instance one node takes no part, and one workload of every other of these. */
+/** Every seventh instance excludes a node, and every other one of these also a workload. */
 function exclusion(i: number, { nodes, workloads }: Snapshot): NonNullable<Options['exclude']> {
   if (i % 7 !== 3) return {};
   return { nodes: [nodes[0].name], workloads: i % 2 === 0 ? [workloadKey(workloads[0])] : [] };
@@ -92,7 +92,7 @@ export function limitedObjectives(i: number): Options[] {
   return limits.flatMap((limit) => objectives(i % 2).map((options) => ({ ...options, ...limit })));
 }
 
-/** Asks every question about instance i in each mode, and compares. */
+/** Solves instance i with every objective in each latency mode, and compares. */
 export async function compare(i: number, questions: Options[], engine: Engine): Promise<Comparison> {
   const snapshot = instance(i);
   const result: Comparison = { ...NOTHING_COMPARED, faults: [] };
@@ -181,7 +181,7 @@ export function valuesOf({ objective }: Plan, what: 'value' | 'bound'): bigint[]
   );
 }
 
-/** Where a plan is not the proved best, in words. */
+/** Describes how a plan differs from the proved optimum. */
 function planFaults(plan: Plan, expected: readonly bigint[]): string[] {
   const faults: string[] = [];
   if (plan.status !== 'optimal' || plan.stoppedBy !== 'proof')
@@ -195,7 +195,7 @@ function planFaults(plan: Plan, expected: readonly bigint[]): string[] {
   return faults;
 }
 
-/** What a plan that is perhaps not the best states, and brute force refutes. */
+/** Describes the claims of a possibly suboptimal plan that brute force refutes. */
 function refuted(plan: Plan, best: readonly bigint[]): string[] {
   const [value, bound] = [valuesOf(plan, 'value'), valuesOf(plan, 'bound')];
   const at = value.findIndex((amount, level) => amount !== best[level]);
@@ -209,7 +209,7 @@ function refuted(plan: Plan, best: readonly bigint[]): string[] {
   return faults;
 }
 
-/** One atom at a time: no bound on the way is above the optimum, and the end is the same. */
+/** Runs one iteration at a time: no bound on the way exceeds the optimum, and the result is the same. */
 async function stepFaults(
   snapshot: Snapshot,
   options: Options,

@@ -28,7 +28,7 @@ function priceOf(i: number): number {
   return hasBandwidth(i) ? price / 100 : price;
 }
 
-/** Calls have limits of their own in every fifth: they would hide most of what paths ask. */
+/** Only every fifth instance has limits on single calls, because they would hide most path limits. */
 function networkInstance(i: number): Snapshot {
   const { calls, ...snapshot } = i % 3 === 0 ? tinySnapshot(i) : tightSnapshot(i);
   const called = i % 5 === 0 && calls ? { ...snapshot, calls } : snapshot;
@@ -37,7 +37,7 @@ function networkInstance(i: number): Snapshot {
   return hasBandwidth(i) ? withBandwidth(busy, i) : busy;
 }
 
-/** One question about instance i: the integer program, which `auto` takes, has the best plan; nothing refutes the others. */
+/** Compares instance i: `ilp` must find the optimum, and no other strategy may be refuted. */
 export async function compareNetwork(i: number, engine: Engine): Promise<Comparison> {
   const snapshot = networkInstance(i);
   const latencyIn = LATENCY_MODES[i % 3];

@@ -26,7 +26,7 @@ function preferringInstance(i: number): Snapshot {
   return withPreferences(snapshot, i);
 }
 
-/** One question about instance i: strategies that prove have the best plan, the others none that is better, or a bound above it. */
+/** Compares instance i: exact strategies must find the optimum, and the others no better plan and no higher bound. */
 export async function comparePreferring(i: number, engine: Engine): Promise<Comparison> {
   const snapshot = preferringInstance(i);
   const options: Options = {

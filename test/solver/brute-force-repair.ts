@@ -28,7 +28,7 @@ function brokenInstance(i: number): Snapshot {
   return i % 6 === 1 ? withPreferences(pods, i) : pods;
 }
 
-/** One question about instance i: `ilp` has and proves the best plan, the other strategies state nothing that is refuted. */
+/** Compares instance i: `ilp` must prove the optimum, and no other strategy may be refuted. */
 export async function compareBroken(i: number, engine: Engine): Promise<Comparison> {
   const snapshot = brokenInstance(i);
   const { budgets, pools, headroom } = drawnChoices(snapshot, i);

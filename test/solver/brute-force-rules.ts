@@ -46,7 +46,7 @@ function mixedOptions(i: number, snapshot: Snapshot): Options {
   };
 }
 
-/** One question about instance i, asked of the strategies that prove. */
+/** Compares the exact strategies on instance i. */
 export async function compareMixed(i: number, engine: Engine): Promise<Comparison> {
   const snapshot = mixedInstance(i);
   const options = mixedOptions(i, snapshot);

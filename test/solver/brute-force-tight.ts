@@ -7,7 +7,7 @@ import { type Random, random } from '../generate/random.ts';
  *
  * Drawn by these rules (probabilities in percent):
  * - 3 or 4 nodes in 1–3 locations, or each a location of its own (25). cpu 3–5, memory the same (30) or ample; prices
- *   from 1 to 20, a few dear, most cheap; empty nodes only by chance.
+ *   from 1 to 20, a few expensive, most cheap; empty nodes only by chance.
  * - 3–5 replicas of 1–3 cpu, each on a random node with room, in workloads of one (70) or two. Pinned (10). A first
  *   one that requests nothing (10).
  * - cpu is not transient (8).

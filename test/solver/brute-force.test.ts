@@ -23,7 +23,7 @@ async function compareAll(first: number, count: number, questions: typeof object
   return total;
 }
 
-test('the integer program finds and proves the best of all plans that the checker lets through', async () => {
+test('the integer program proves the brute-force optimum', async () => {
   const { faults, questions, moving, severalSlots, latencyMatters, inherited } = await compareAll(
     0,
     100,
@@ -37,14 +37,14 @@ test('the integer program finds and proves the best of all plans that the checke
   expect(inherited).toBeGreaterThan(10);
 }, 300_000);
 
-test('the same within maxSlots and maxMoves', async () => {
+test('the integer program proves the optimum within maxSlots and maxMoves', async () => {
   const { faults, questions, limited } = await compareAll(FIRST_LIMITED, 16, limitedObjectives);
   expect(faults).toEqual([]);
   expect(questions).toBe(288);
   expect(limited).toBeGreaterThan(10);
 }, 300_000);
 
-test('exact and the integer program prove the best of all plans where all rules are mixed', async () => {
+test('exact and the integer program prove the optimum with all rules mixed', async () => {
   const engine = createEngine(loadHighsNode);
   let total = NOTHING_COMPARED;
   // In the last ones replicas of a workload run with several requests on one node.
@@ -54,7 +54,7 @@ test('exact and the integer program prove the best of all plans where all rules 
   expect(total.moving).toBeGreaterThan(10);
 }, 300_000);
 
-test('the same where topology spread binds', async () => {
+test('exact and the integer program prove the optimum when topology spread binds', async () => {
   const engine = createEngine(loadHighsNode);
   let total = NOTHING_COMPARED;
   for (let i = 0; i < 40; i++) total = add(total, await compareMixed(FIRST_SPREAD + i, engine));
@@ -62,7 +62,7 @@ test('the same where topology spread binds', async () => {
   expect(total.moving).toBeGreaterThan(8);
 }, 300_000);
 
-test('where preferences weigh something, the integer program proves the best, and nothing refutes the others', async () => {
+test('with preferences, the integer program proves the optimum and no other strategy is refuted', async () => {
   const engine = createEngine(loadHighsNode);
   let total = NOTHING_COMPARED;
   for (let i = FIRST_PREFERRING; i < FIRST_PREFERRING + 60; i++)
@@ -72,7 +72,7 @@ test('where preferences weigh something, the integer program proves the best, an
   expect(total.preferring).toBeGreaterThan(3);
 }, 300_000);
 
-test('with repairs first the integer program proves the best plan, and no strategy states what is refuted', async () => {
+test('with repair, the integer program proves the optimum and no other strategy is refuted', async () => {
   const engine = createEngine(loadHighsNode);
   let total = NOTHING_COMPARED;
   for (let i = FIRST_BROKEN; i < FIRST_BROKEN + 60; i++) total = add(total, await compareBroken(i, engine));
@@ -81,7 +81,7 @@ test('with repairs first the integer program proves the best plan, and no strate
   expect(total.searched).toBeGreaterThan(45);
 }, 300_000);
 
-test('with limits along paths the integer program proves the best plan, and nothing refutes the others', async () => {
+test('with path limits, the integer program proves the optimum and no other strategy is refuted', async () => {
   const engine = createEngine(loadHighsNode);
   let total = NOTHING_COMPARED;
   for (let i = FIRST_NETWORK; i < FIRST_NETWORK + 60; i++)

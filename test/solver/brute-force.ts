@@ -17,11 +17,11 @@ import type { Score } from '../../src/solver/levels.ts';
 export interface Reached {
   /** Units of 10⁻¹² of the currency. */
   price: bigint;
-  /** How much is left of what the options demand; undefined where they do not ask for repairs. */
+  /** The number of unmet demands; undefined without `repair`. */
   unmet?: bigint;
-  /** What preferences cost that are not kept, in the same units; 0 where they weigh nothing. */
+  /** The cost of missed preferences, in the same units. */
   preferences: bigint;
-  /** What communication costs in the objective, in the same units; undefined where it weighs nothing. */
+  /** The cost of communication, in the same units; undefined if it has no price. */
   communication?: bigint;
   moves: number;
   /** Fewest slots in which the placement can be reached. */
@@ -78,7 +78,7 @@ export function reachable(given: Snapshot, latencyIn: LatencyMode, options: Opti
         if (seen.has(key)) continue;
         const path = [...visit.path, { moves: movesBetween(visit.nodes, nodes) }];
         const broken = new Set(check({ slots: path }).violations.map(({ rule }) => rule));
-        // What holds for the end alone may still come right.
+        // A rule on the final placement may still be satisfied by a later slot.
         const atEnd = new Set([
           ...(latencyIn === 'end' ? ['latency', 'path-latency'] : []),
           'pool-minimum',

@@ -6,7 +6,7 @@ import type { Snapshot } from '../../src/model/snapshot.ts';
 import type { Violation } from '../../src/model/violation.ts';
 import { toPlan } from '../../src/solver/to-plan.ts';
 
-/** What the checker says of a schedule's slots. */
+/** The violations that the checker finds in a schedule. */
 export function violationsOf(
   snapshot: Snapshot,
   options: Options,

@@ -33,7 +33,7 @@ function isBelow(a: readonly bigint[], b: readonly bigint[]): boolean {
   return differing >= 0 && a[differing] < b[differing];
 }
 
-/** What a plan states that brute force refutes. */
+/** The claims of a plan that brute force refutes. */
 function refuted(plan: Plan, best: readonly bigint[], all: readonly (readonly bigint[])[]): string[] {
   const value = valuesOf(plan, 'value');
   const bound = valuesOf(plan, 'bound');
@@ -51,7 +51,7 @@ function refuted(plan: Plan, best: readonly bigint[], all: readonly (readonly bi
   return faults;
 }
 
-test('tiny deployments with choices: no plan is refuted by brute force or rejected, and small ones are proved', {
+test('with operator options, no tiny plan is refuted by brute force or rejected, and small ones are proved', {
   timeout: 3_600_000,
 }, async () => {
   const engine = createEngine(loadHighsNode);
@@ -61,7 +61,7 @@ test('tiny deployments with choices: no plan is refuted by brute force or reject
   for (let i = 0; i < count; i++) {
     const plain = i % 2 === 0 ? tinySnapshot(i + 500) : tightSnapshot(i + 500);
     const snapshot = i % 3 === 0 ? withSpot(plain, i) : plain;
-    // What repairs come to is compared in `brute-force-repair.ts`.
+    // Plans with `repair` are compared in `brute-force-repair.ts`.
     const { minimumSaving: _, repair: __, ...choices } = drawnChoices(snapshot, i);
     const latencyIn = LATENCY_MODES[i % LATENCY_MODES.length];
     const alpha = [0, '0.5', 1][i % 3];

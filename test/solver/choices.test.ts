@@ -7,7 +7,7 @@ import { solve } from '../../src/solver/solve.ts';
 const engine = createEngine(loadHighsNode);
 const STRATEGIES = ['exact', 'ilp', 'search', 'heuristic'] as const;
 
-/** n1(4,$1){A2} n2(4,$9){B2} n3(4,$2){}: B fits n1, the dear node goes. */
+/** n1(4,$1){A2} n2(4,$9){B2} n3(4,$2){}: B fits n1, so the expensive node goes. */
 const snapshot: Snapshot = {
   nodes: [
     { name: 'n1', pricePerHour: 1, allocatable: { cpu: 4 } },
@@ -32,7 +32,7 @@ async function planned(options: Options, given = snapshot) {
 }
 
 describe.each(STRATEGIES)('%s', (strategy) => {
-  test('twin: without choices the dear node is emptied', async () => {
+  test('control: without options the expensive node is emptied', async () => {
     const { cost, slots } = await planned({ strategy });
     expect([cost.after, slots[0].emptied]).toEqual(['1', ['n2']]);
   });
@@ -63,7 +63,7 @@ test.each(['exact', 'ilp', 'search'] as const)('%s drains a node though it costs
   expect(plan.status).toBe(strategy === 'search' ? plan.status : 'optimal');
 });
 
-test('a node that can not be drained stays, is listed, and that is proved', async () => {
+test('a node that cannot be drained is listed as unmet, with a proof', async () => {
   const pinned: Snapshot = {
     ...snapshot,
     workloads: snapshot.workloads.map((workload) => ({ ...workload, movable: workload.name === 'B' })),
@@ -78,7 +78,7 @@ test('a node that can not be drained stays, is listed, and that is proved', asyn
   expect(open.cost.after).toBe('3');
 });
 
-test('a node may be emptied for maintenance and kept: it is paid for all the while', async () => {
+test('a node that is drained and kept is still billed', async () => {
   const plan = await planned({ drain: { nodes: ['n1'] }, keep: { nodes: ['n1'] } });
   expect(plan.unmet).toEqual([]);
   expect(plan.cost).toMatchObject({ before: '10', after: '3' });
@@ -92,7 +92,7 @@ describe.each(STRATEGIES)('%s', (strategy) => {
     expect([plan.cost.after, plan.inherited, plan.binding.includes('headroom')]).toEqual(['10', [], true]);
   });
 
-  test('a best plan that saves too little is not made', async () => {
+  test('a plan below the minimum saving is dropped', async () => {
     const twin = await planned({ strategy, minimumSaving: { plan: 9, perMove: 9 } });
     expect(twin.cost.saved).toBe('9');
     for (const minimumSaving of [{ plan: '9.01' }, { plan: '91%' }, { perMove: '9.5' }]) {
@@ -103,7 +103,7 @@ describe.each(STRATEGIES)('%s', (strategy) => {
     }
   });
 
-  test('on spot nodes arrives who allows it', async () => {
+  test('only workloads that allow it move to spot nodes', async () => {
     const spot: Snapshot = {
       ...snapshot,
       nodes: snapshot.nodes.map((node) => (node.name === 'n1' ? { ...node, capacityType: 'spot' } : node)),
@@ -116,7 +116,7 @@ describe.each(STRATEGIES)('%s', (strategy) => {
   });
 });
 
-test('what a slot may disrupt makes more slots of a plan', async () => {
+test('a budget per slot spreads a plan over more slots', async () => {
   const many: Snapshot = {
     nodes: [
       { name: 'n1', pricePerHour: 1, allocatable: { cpu: 8 } },
@@ -156,7 +156,7 @@ test.each(STRATEGIES.slice(0, 3))('%s opens a new node where that is cheaper', a
   ]);
 });
 
-test('of a pool at its minimum no node is emptied', async () => {
+test('no node of a pool at its minimum is emptied', async () => {
   const pools = [{ name: 'all', selector: {}, minimum: 2 }];
   const plan = await planned({ strategy: 'search', pools });
   expect(plan.cost.after).toBe('3');

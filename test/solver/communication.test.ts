@@ -31,7 +31,7 @@ const chains: Snapshot = {
   },
 };
 
-describe('what calls each other ends together', () => {
+describe('workloads that call each other are co-located', () => {
   const options: Options = { communicationPrice: 1, objective: { kind: 'weighted', alpha: 0 } };
 
   test.each(['ilp', 'auto'] as const)('%s proves it', async (strategy) => {
@@ -44,7 +44,7 @@ describe('what calls each other ends together', () => {
     });
   });
 
-  test('search finds it; exact does not search, and says no more than it knows', async () => {
+  test('search finds it, and exact returns it without a proof', async () => {
     for (const strategy of ['search', 'exact'] as const) {
       const { plan } = await solve(chains, { ...options, strategy }, engine, 'test');
       expect(plan.communication?.after).toBe('0');
@@ -67,7 +67,7 @@ describe('what calls each other ends together', () => {
   });
 });
 
-test('on random deployments the search keeps every rule, is no worse than staying, and the same in any steps', async () => {
+test('on random deployments, search keeps every rule, never loses to staying and ignores step boundaries', async () => {
   let closer = 0;
   for (let seed = 0; seed < 24; seed++) {
     const snapshot = withTraffic(largerSnapshot(seed), seed);

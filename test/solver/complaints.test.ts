@@ -100,8 +100,7 @@ const COMPLAINTS: Complaint[] = [
     twin: { snapshot: spreadOverZones('Ignore'), moves: [] },
   },
   {
-    about:
-      'a budget is not understood: a surge copy makes up for the old one, recreation does not (cyclops 34)',
+    about: 'budgets are misread: a surge copy replaces the old one, a recreated one does not (cyclops 34)',
     snapshot: pair({}, {}, { disruptionBudgets: [{ name: 'p', workloads: ['a'], minAvailable: 1 }] }),
     moves: MOVED,
     twin: {
@@ -259,23 +258,23 @@ const flat = async (snapshot: Snapshot, options: Options = {}) =>
   movesOf(await planOf(snapshot, { objective: { kind: 'weighted', alpha: 0 }, ...options }, engine)).flat();
 
 describe.each(COMPLAINTS)('$about', ({ snapshot, options = {}, moves, twin }) => {
-  test('is not so here', async () => {
+  test('does not happen', async () => {
     expect(await flat(snapshot, options)).toEqual(moves);
   });
 
-  test('and without the cause it is otherwise', async () => {
+  test('the plan differs without the cause', async () => {
     expect(await flat(twin.snapshot ?? snapshot, twin.options ?? options)).toEqual(twin.moves);
     expect(twin.moves).not.toEqual(moves);
   });
 
-  test('what was done is not done again, nor undone (aws 3921)', async () => {
+  test('a second plan neither repeats nor undoes the first (aws 3921)', async () => {
     const plan = await planOf(snapshot, { ...options, objective: { kind: 'weighted', alpha: 0 } }, engine);
     if (plan.options.maxSlots < plan.slots.length + 1 && plan.slots.length > 0) return;
     expect(await flat(applyPlan(snapshot, plan), options)).toEqual([]);
   });
 });
 
-test('many small replicas without requests fill a node no further than its pods (aws 1759)', async () => {
+test('replicas without requests fill a node only up to its pod limit (aws 1759)', async () => {
   const snapshot: Snapshot = {
     nodes: [node('n1', 4, 10), node('n2', 4, 1, { allocatable: { cpu: 4, pods: 20 } })],
     workloads: [{ name: 'a', requests: {}, replicas: { n1: 21 } }],
@@ -286,12 +285,12 @@ test('many small replicas without requests fill a node no further than its pods 
   ).toHaveLength(20);
 });
 
-test('with a work limit of 1 there is an answer, and it is no worse than to stay (ks 1733)', async () => {
+test('a work limit of 1 gives a plan that is no worse than staying (ks 1733)', async () => {
   const plan = await planOf(pair(), { workLimit: 1 }, engine);
   expect(Number(plan.cost.after)).toBeLessThanOrEqual(Number(plan.cost.before));
 });
 
-test('20 % of 19 nodes are 4 in a slot, and so they are echoed (aws 7026)', async () => {
+test('a budget of 20 % of 19 nodes resolves to 4 per slot (aws 7026)', async () => {
   const nodes = Array.from({ length: 19 }, (_, i) => node(`n${i + 1}`, 1, 1));
   const workloads = nodes.map(({ name }) => workload(`w${name}`, 1, { [name]: 1 }));
   const snapshot: Snapshot = { nodes: [...nodes, node('big', 100, 2)], workloads };
@@ -302,7 +301,7 @@ test('20 % of 19 nodes are 4 in a slot, and so they are echoed (aws 7026)', asyn
     expect(new Set(moves.map(({ from }) => from)).size).toBeLessThanOrEqual(4);
 });
 
-test('a recreated replica is down once, and that is shown', async () => {
+test('a recreated replica is reported as down once', async () => {
   const plan = await planOf(pair({ mode: 'recreate' }), { allowRecreate: true }, engine);
   expect(plan.downtime).toBe(1);
   expect((await planOf(pair(), {}, engine)).downtime).toBe(0);

@@ -104,7 +104,7 @@ function digest(values: Float64Array): string {
   return hash.toString(16);
 }
 
-/** What the engine promises, for one runtime. The very same numbers must come out of Node and of workerd. */
+/** The engine's contract, for one runtime. Node and workerd must give the same numbers. */
 export function engineSuite(load: () => Promise<HighsModule>): void {
   const engine = createEngine(load);
 
@@ -144,7 +144,7 @@ export function engineSuite(load: () => Promise<HighsModule>): void {
     });
   });
 
-  test('a program without columns is as feasible as its rows', async () => {
+  test('a program without columns is feasible if its rows are', async () => {
     expect(await engine.solve(mipOf([], [{ entries: [], upper: 1 }]), roomy)).toMatchObject({
       status: 'optimal',
       objective: 0,
@@ -172,7 +172,7 @@ export function engineSuite(load: () => Promise<HighsModule>): void {
   describe('limits', () => {
     const mip = packing(24, 8, 40);
 
-    test('no nodes at all hand back the start', async () => {
+    test('a node limit of 0 returns the starting point', async () => {
       const result = await engine.solve(mip, { ...roomy, nodes: 0 });
       expect(result.status).toBe('limit');
       expect(result.values).toEqual(mip.start);
@@ -185,7 +185,7 @@ export function engineSuite(load: () => Promise<HighsModule>): void {
       expect(result.values).toEqual(mip.start);
     });
 
-    test('without a start there may be nothing to hand back', async () => {
+    test('without a starting point, a limit may return no solution', async () => {
       const result = await engine.solve(withoutStart(mip), { ...roomy, callbacks: 1 });
       expect(result).toMatchObject({ status: 'limit', values: null, objective: null });
     });
@@ -226,7 +226,7 @@ export function engineSuite(load: () => Promise<HighsModule>): void {
   });
 
   describe('cutoff', () => {
-    test('at the optimum the optimum is found', async () => {
+    test('a cutoff at the optimum finds it', async () => {
       expect(await engine.solve({ ...knapsack, objectiveCutoff: -21 }, roomy)).toMatchObject({
         status: 'optimal',
         objective: -21,
@@ -241,7 +241,7 @@ export function engineSuite(load: () => Promise<HighsModule>): void {
       });
     });
 
-    test('HiGHS itself would call the dearer start optimal', async () => {
+    test('a starting point above the cutoff is not reported as optimal', async () => {
       const mip = packing(24, 8, 40);
       const { objective } = await engine.solve(mip, roomy);
       const objectiveCutoff = (objective ?? NaN) - 1;

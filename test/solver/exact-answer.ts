@@ -33,7 +33,7 @@ export function isLower(a: readonly number[], b: readonly number[]): boolean {
   return level >= 0 && a[level] < b[level];
 }
 
-/** Asserts that the answer keeps every rule, that no bound is above the best there is, and that a proved one is it. */
+/** Asserts that the plan keeps every rule, that no bound exceeds the optimum, and that a proved plan is optimal. */
 export async function againstBruteForce(
   snapshot: Snapshot,
   options: Options,

@@ -43,7 +43,7 @@ function tightSnapshot(seed: number): Snapshot {
 }
 
 test.each(LATENCY_MODES)(
-  'where nodes are filled to the last unit, a proved answer is the best there is (%s)',
+  'with nodes filled to the last unit, a proved plan is optimal (%s)',
   async (latencyIn) => {
     const count = process.env['RESTOW_LONG'] ? 2000 : 60;
     const counts = { proved: 0, moving: 0, several: 0 };
@@ -81,7 +81,7 @@ function listed(spare: number): (readonly number[])[][] | undefined {
   );
 }
 
-test('exactly the patterns that leave no more room than there is to spare are listed', () => {
+test('exactly the patterns that leave at most the slack unused are enumerated', () => {
   expect(listed(-1)).toBeUndefined();
   expect(listed(0)).toEqual([[[2], [0, 1]], []]);
   expect(listed(1)).toEqual([[[2], [0, 1]], []]);

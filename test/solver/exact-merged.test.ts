@@ -16,7 +16,7 @@ function withEqualNodes(seed: number): Snapshot {
 }
 
 test.each(LATENCY_MODES)(
-  'where moves are free and nodes are equal, a proved answer is the best there is (%s)',
+  'with free moves and equal nodes, a proved plan is optimal (%s)',
   async (latencyIn) => {
     const count = process.env['RESTOW_LONG'] ? 3000 : 75;
     const counts = { proved: 0, moving: 0 };
@@ -52,7 +52,7 @@ async function levels(snapshot: Snapshot): Promise<{ value: number[]; bounds: nu
   return { value: levelsOf(problem, evaluate(problem, best)), bounds, proved };
 }
 
-test('an overcommitted node may keep what it has, though no other node may host that', async () => {
+test('an overcommitted node may keep replicas that no other node could host', async () => {
   const overcommitted: Snapshot = {
     nodes: [node('a', 5), node('b', 5), node('c', 9)],
     workloads: [workload('u', 8, 'a'), workload('v', 8, 'a'), workload('w', 4, 'c'), workload('x', 1, 'c')],
@@ -60,7 +60,8 @@ test('an overcommitted node may keep what it has, though no other node may host 
   expect(await levels(overcommitted)).toEqual({ value: [10], bounds: [10], proved: true });
 });
 
-// Of 3 movers of 51 … 94 no node has room: a matching, whose relaxation is half a price too low on odd circles.
+// No node holds three movers of 51 … 94. This is a matching, whose relaxation is half a price too low on odd
+// cycles.
 test.each([
   { sizes: [70, 70, 70], value: 3 },
   { sizes: [50, 50, 50], value: 2 },
@@ -76,7 +77,7 @@ test.each([
   expect(await levels(snapshot)).toEqual({ value: [value], bounds: [value], proved: true });
 });
 
-test('of equally cheap plans it takes the one of fewest moves, then fewest slots', async () => {
+test('ties in price are broken by moves, then slots', async () => {
   let moving = 0;
   const count = process.env['RESTOW_LONG'] ? 2000 : 75;
   for (let i = 0; i < count; i++) {

@@ -14,7 +14,7 @@ import { violationsOf } from './checked-schedule.ts';
 import { againstBruteForce, answer, isLower } from './exact-answer.ts';
 import { noEngine } from './planned.ts';
 
-/** PlanRequest number i: every combination of objective and budgets comes up. */
+/** The options of request i, which cycle through all objectives and limits. */
 function optionsOf(i: number, latencyIn: LatencyMode): Options {
   return {
     latencyIn,
@@ -29,7 +29,7 @@ describe('on tiny deployments, against brute force', () => {
   const count = process.env['RESTOW_LONG'] ? 3000 : 60;
 
   test.each(LATENCY_MODES)(
-    'a proved answer is the best there is, and no bound is above it (%s)',
+    'a proved plan is optimal, and no bound exceeds the optimum (%s)',
     async (latencyIn) => {
       const counts = { proved: 0, moving: 0 };
       for (let i = 0; i < count; i++) {
@@ -106,7 +106,7 @@ test('a problem that is too large is answered by the heuristic, with a bound', a
   expect(result.best).toEqual(heuristicSchedule(problem));
 });
 
-test('where it is hard, the plan and the bound are no worse than those of search', async () => {
+test('on hard problems, the plan and the bound are no worse than those of search', async () => {
   for (const seed of [1, 2]) {
     const snapshot = generateWorkload({
       ...PAPER_PARAMETERS,

@@ -4,7 +4,7 @@ import type { Snapshot } from '../../src/model/snapshot.ts';
 import { solve } from '../../src/solver/solve.ts';
 import { noEngine } from './planned.ts';
 
-/** Moves the second group onto the first node, room or not, and says that nothing is better. */
+/** A faulty strategy: moves the second group onto the first node even if it does not fit, and claims optimality. */
 const careless = vi.hoisted(() => ({
   name: 'careless',
   summary: 'For this test.',
@@ -35,13 +35,13 @@ const snapshot: Snapshot = {
   ],
 };
 
-test('a plan that breaks a rule is not given out: the answer is to stay, with a warning and the breach', async () => {
+test('a plan that breaks a rule is replaced by the empty plan, with a warning that names the violation', async () => {
   const { plan, rejected } = await solve(snapshot, {}, noEngine, 'v');
   expect(rejected.map(({ rule, slot, subject, excess }) => [rule, slot, subject, excess])).toEqual([
     ['node-capacity', 1, 'a cpu', '1'],
     ['transient-capacity', 1, 'a cpu', '1'],
   ]);
-  // Nor is its proof believed.
+  // The strategy's proof is dropped too.
   expect(plan).toMatchObject({ slots: [], status: 'feasible', strategy: 'careless', work: 5 });
   expect(plan.warnings.map(({ code, subject }) => [code, subject])).toEqual([
     ['rejected-by-check', 'node-capacity a cpu'],

@@ -30,7 +30,7 @@ describe.each([
   { strategy: 'ilp', tiny: isLong ? 500 : 30, larger: isLong ? 50 : 3 },
 ] as const)('solving and applying with $strategy', ({ strategy, tiny, larger }) => {
   test(
-    'comes to an end; money never rises, and no placement comes twice',
+    'terminates, never raises the cost and never repeats a placement',
     async () => {
       let again = 0;
       const snapshots = [

@@ -14,7 +14,7 @@ import { reachable } from './brute-force.ts';
 import { bestReached, levels } from './brute-force-compare.ts';
 import { tightSnapshot } from './brute-force-tight.ts';
 
-/** HiGHS with a fault put in: whatever it says, nothing false may come out as proved. */
+/** HiGHS with an injected fault, which must never lead to a false proof. */
 
 const highs = createEngine(loadHighsNode);
 
@@ -31,7 +31,7 @@ const questions: Options[] = [
 ];
 
 interface Outcomes {
-  /** Questions that take HiGHS to be proved, and what became of them. */
+  /** The results on requests that need HiGHS for their proof. */
   asked: number;
   proved: number;
   failed: number;
@@ -106,7 +106,7 @@ describe('a fault of HiGHS never gives a wrong proof', () => {
     expect(proved).toBe(0);
   });
 
-  test('values that are off by rounding are read as what they mean', async () => {
+  test('values with rounding errors are rounded to integers', async () => {
     const engine = faulty((result) => ({
       ...result,
       values: result.values?.map((value, column) => value + (column % 2 ? 3e-7 : -3e-7)) ?? null,
@@ -137,14 +137,14 @@ describe('a fault of HiGHS never gives a wrong proof', () => {
     expect(proved).toBeLessThan(asked);
   });
 
-  test('a bound above a known solution is noticed and counts nothing', async () => {
+  test('a bound above a known solution is detected and ignored', async () => {
     const engine = faulty((result) => ({ ...result, bound: result.bound + 1000 }));
     const { asked, failed, wrong } = await outcomes(engine);
     expect(wrong).toEqual([]);
     expect(failed).toBe(asked);
   });
 
-  test('a bound that is no number counts nothing', async () => {
+  test('a bound of NaN is ignored', async () => {
     const engine = faulty((result) => ({ ...result, bound: Number.NaN }));
     const { asked, proved, wrong } = await outcomes(engine);
     expect(wrong).toEqual([]);

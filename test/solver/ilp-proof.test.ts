@@ -26,7 +26,7 @@ function resultOf(status: MipResult['status'], bound: number): MipResult {
   };
 }
 
-describe('what a bound of HiGHS proves', () => {
+describe('the value that a HiGHS bound proves', () => {
   test.each([
     { bound: 3.2, proves: 4 },
     { bound: 4, proves: 4 },
@@ -34,16 +34,16 @@ describe('what a bound of HiGHS proves', () => {
     { bound: 4.0000001, proves: 4 },
     { bound: 4.1, proves: 5 },
     { bound: 0, proves: 0 },
-  ])('$bound proves $proves: less the margin, then up to a whole value', ({ bound, proves }) => {
+  ])('$bound proves $proves: the margin is subtracted, then the bound is rounded up', ({ bound, proves }) => {
     expect(provenValue(modelOf(3), resultOf('optimal', bound))).toBe(proves);
     expect(provenValue(modelOf(3), resultOf('limit', bound))).toBe(proves);
   });
 
-  test('it is stated in the value of the phase: constant + unit · objective', () => {
+  test('is converted to the phase’s units: constant + unit · objective', () => {
     expect(provenValue(modelOf(3, 50, 7), resultOf('optimal', 3.2))).toBe(207);
   });
 
-  test('with a margin of more than half a unit no value is reached, however near', () => {
+  test('is rounded down if the margin exceeds half a unit', () => {
     const coarse = modelOf(7e8);
     expect(margin(coarse.mip)).toBeGreaterThan(0.5);
     expect(margin(coarse.mip)).toBeLessThan(1);
@@ -71,7 +71,7 @@ describe('programs', () => {
     expect([[...value], [...rowUpper]]).toEqual([[3, 2], [9]]);
   });
 
-  test('large coefficients are scaled by a power of two, so a point is judged exactly all the same', () => {
+  test('large coefficients are scaled by a power of two, so points are still checked exactly', () => {
     const program = new Program(10);
     const [x, y] = [program.column(1), program.column(1)];
     const [a, b] = [2 ** 40 + 1, 2 ** 39 + 1];
@@ -87,7 +87,7 @@ describe('programs', () => {
     expect(program.minimise(new Sum()).rows).toBe(0);
   });
 
-  test('what moves lead to is derived: an indicator is 1 just when its sum is above 0', () => {
+  test('an indicator column is 1 exactly when its sum is positive', () => {
     const program = new Program(10);
     const [x, shown] = [program.column(3), program.column(1)];
     program.indicate(new Sum().add(x, 1).addConstant(-1), 2, shown);
@@ -95,7 +95,7 @@ describe('programs', () => {
     expect(program.complete(Float64Array.of(2, 0))).toEqual(Float64Array.of(2, 1));
   });
 
-  test('a program that gets too large is given up', () => {
+  test('building stops when a program gets too large', () => {
     const program = new Program(1);
     const sum = new Sum().add(program.column(3), 1);
     expect(() => program.column(1)).toThrow('over 1 columns');

@@ -11,7 +11,7 @@ import { type Random, random } from '../generate/random.ts';
 import { instance } from './brute-force-compare.ts';
 import { violationsOf } from './checked-schedule.ts';
 
-/** The rows of the program against the checker, without HiGHS: what is a solution, and what is none. */
+/** Compares the rows of the program with the checker, without HiGHS. */
 
 const SLOTS = 3;
 const FACTOR = process.env['RESTOW_LONG'] ? 20 : 1;
@@ -71,14 +71,14 @@ describe('the rows of the program', () => {
     }
   };
 
-  test('let through the very schedules that the checker lets through, and so does the relaxation', () => {
+  test('accept exactly the schedules that the checker accepts, which the relaxation accepts too', () => {
     const draw = random(1);
     for (let i = 0; i < 240 * FACTOR; i++) compare(`instance ${i}`, instance(i), optionsOf(i), 10, draw);
     for (let i = 0; i < 40 * FACTOR; i++) compare(`larger ${i}`, largerSnapshot(i), optionsOf(i), 10, draw);
     expect(differences).toEqual([]);
   }, 600_000);
 
-  test('both happens often, and every rule that a schedule can break is broken', () => {
+  test('the samples include many valid and invalid schedules, and violate every rule', () => {
     expect({ kept: kept > 300, inSeveralSlots: inSeveralSlots > 60, refused: refused > 800 }).toEqual({
       kept: true,
       inSeveralSlots: true,

@@ -138,7 +138,7 @@ describe('the state machine', () => {
   });
 });
 
-describe('what is too much', () => {
+describe('limits of size and precision', () => {
   test('a model beyond the limit is not built: the heuristic answers, with a bound', async () => {
     const nodes = Array.from({ length: 400 }, (_, i) => ({
       name: `n${i}`,

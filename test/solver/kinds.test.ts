@@ -17,7 +17,7 @@ test.each([
   { strategy: 'exact', tiny: 300, larger: 10 },
   { strategy: 'ilp', tiny: 40, larger: 0 },
 ] as const)(
-  '$strategy plans moves of all kinds, and no plan is turned down',
+  '$strategy moves workloads of all kinds, and no plan is rejected',
   async ({ strategy, tiny, larger }) => {
     const found = { moving: 0, down: 0 };
     const factor = isLong ? 10 : 1;

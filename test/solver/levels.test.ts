@@ -31,7 +31,7 @@ const twoSlots = toSchedule([
   [0, 1, 2, 1],
 ]);
 
-describe('what a schedule comes to', () => {
+describe('the score of a schedule', () => {
   test('staying costs the nodes in use, and nothing else', () => {
     expect(evaluate(weighted, EMPTY_SCHEDULE)).toEqual({
       price: 12,
@@ -42,7 +42,7 @@ describe('what a schedule comes to', () => {
     });
   });
 
-  test('a node counts when something hosts there in the end', () => {
+  test('a node is billed if it hosts a replica in the end', () => {
     expect(evaluate(weighted, twoSlots)).toEqual({
       price: 2,
       preferences: 0,
@@ -58,7 +58,7 @@ describe('what a schedule comes to', () => {
   });
 });
 
-describe('which is better', () => {
+describe('comparing scores', () => {
   test('lexicographic: price before moves before slots', () => {
     const best = { price: 1, preferences: 0, communication: 0, moves: 5, slots: 5 };
     expect(
@@ -68,7 +68,7 @@ describe('which is better', () => {
     expect(better(lexicographic, { ...best, slots: 6 }, best)).toBe(false);
   });
 
-  test('weighted: of equal values the one with fewer moves, then fewer slots', () => {
+  test('weighted: ties are broken by moves, then slots', () => {
     const base = { price: 10, preferences: 0, communication: 0, moves: 2, slots: 2 };
     expect(better(weighted, { price: 10, preferences: 0, communication: 0, moves: 1, slots: 3 }, base)).toBe(
       true,
@@ -93,7 +93,7 @@ describe('which is better', () => {
 });
 
 describe('bounds without search', () => {
-  test('the node of a pinned replica stays, and what else is in use must find room', () => {
+  test('the bound pays for pinned nodes, and for capacity for the remaining use', () => {
     // n3 stays: 1. Of 7 cpu it takes 4, and 3 of the 4 on n2 cost ¾, which is 1 in whole money.
     expect(trivialBounds(weighted)).toEqual([2]);
     expect(trivialBounds(lexicographic)).toEqual([2, 0, 0]);
@@ -112,7 +112,7 @@ describe('bounds without search', () => {
     expect(above).toBeGreaterThan(15);
   });
 
-  test('rounding in the order of nodes can not lift it: prices and rooms near 2^52', () => {
+  test('rounding in the order of nodes cannot raise the bound, with prices and capacities near 2^52', () => {
     const snapshot: Snapshot = {
       nodes: [
         { name: 'a', pricePerHour: '4503.599627370495', allocatable: { memory: '4503599627370496' } },
@@ -137,7 +137,7 @@ describe('schedules', () => {
     expect(toSchedule([...rows].reverse())).toEqual(twoSlots);
   });
 
-  test('join rows of the same moves, leave out empty ones and close up slots', () => {
+  test('merge equal rows, and drop empty rows and slots', () => {
     const schedule = toSchedule([
       [0, 1, 7, 2],
       [0, 1, 7, 1],

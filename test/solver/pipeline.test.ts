@@ -66,7 +66,7 @@ describe('the work limit', () => {
     );
   });
 
-  test('is reached in a few steps by a job that goes atom by atom after a crash', async () => {
+  test('is reached in a few steps by a job that runs single iterations after a crash', async () => {
     let step: SolvedStep | undefined;
     for (let n = 0; n < 3; n++)
       step = await solveStep({ snapshot, options: { workLimit: 200_000 } }, engine, 'test', step?.state, 1);
@@ -136,7 +136,7 @@ describe('a catalogue', () => {
   });
 });
 
-test('a cluster with latency limits and spread keeps room in every location', async () => {
+test('a cluster with latency limits and spread keeps capacity in every location', async () => {
   const snapshot = withRules(clusterSnapshot({ nodes: 60, replicas: 1500, seed: 1 }), 1);
   const options = { workLimit: 800_000 };
   expect(valueOf(await planOf(snapshot, options))).toBeLessThan(

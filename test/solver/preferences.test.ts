@@ -40,7 +40,7 @@ describe.each(['auto', 'ilp', 'exact', 'search'] as const)('%s', (strategy) => {
   });
 
   // Two replicas together are 200 weights: at 0.0099 they cost less than the node that is saved, with α = 0.
-  test('it does where it is worth more than the node', async () => {
+  test('preferred anti-affinity stops a saving if it is priced above the node', async () => {
     const objective = { kind: 'weighted' as const, alpha: 0 };
     const cheap = await planned(apart(preferred), { strategy, objective, preferencePrice: '0.0099' });
     expect(cheap).toMatchObject({ after: '2', preferences: { before: '0', after: '1.98' } });
@@ -48,7 +48,7 @@ describe.each(['auto', 'ilp', 'exact', 'search'] as const)('%s', (strategy) => {
     expect(dear).toMatchObject({ after: '4', preferences: { before: '0', after: '0' } });
   });
 
-  test('a replica moves to where it prefers to be when that is worth a move and a slot, though it saves nothing', async () => {
+  test('a replica moves to its preferred node if that is worth a move and a slot, even without a saving', async () => {
     const preference = { matchExpressions: [{ key: 'disk', operator: 'Exists' as const }] };
     const snapshot: Snapshot = {
       nodes: [

@@ -45,7 +45,7 @@ test('a replica on the wrong node moves, even where a node has to be opened for 
   expect(as).not.toHaveProperty('unmet');
 });
 
-test('of a node with too much on it just enough goes; what has no room is proved to be left', async () => {
+test('just enough replicas leave an overcommitted node, and a violation that cannot be repaired is proved', async () => {
   const snapshot = (room: number): Snapshot => ({
     nodes: [
       node('n1', 'hdd', { allocatable: { cpu: 4 } }),

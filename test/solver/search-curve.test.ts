@@ -40,7 +40,7 @@ test('every point of the saving curve passes the checker, and saves more with mo
   expect(inOneSlot).toBeGreaterThan(40);
 });
 
-test('no move at all is the cheapest plan of no moves', () => {
+test('the point for 0 moves is the empty plan', () => {
   const snapshot = largerSnapshot(1);
   const problem = toProblem(snapshot, resolveOptions(snapshot, {}));
   expect(planWithin(savingCurve(problem, new Int32Array(0), 3), 0)).toHaveLength(0);
@@ -53,7 +53,7 @@ test.each([
   { strategy: 'exact', larger: 30 },
   { strategy: 'ilp', larger: 60 },
 ] as const)(
-  'with the option, $strategy states a curve that ends in its plan, and the exit check lets it through',
+  'with the option, $strategy returns a curve that ends in its plan and passes the checker',
   async ({ strategy, larger }) => {
     const engine = createEngine(loadHighsNode);
     let points = 0;
@@ -70,7 +70,7 @@ test.each([
   },
 );
 
-test('a curve has at most so many points, of which the last is the plan', async () => {
+test('the number of points is limited, and the last is the plan', async () => {
   const pairs = Array.from({ length: 30 }, (_, i) => i);
   const snapshot: Snapshot = {
     nodes: pairs.flatMap((i) => [
@@ -84,7 +84,7 @@ test('a curve has at most so many points, of which the last is the plan', async 
   expect(savingCurve.at(-1)).toMatchObject({ moves: 30, cost: '30' });
 });
 
-test('baselines have no curve, and nobody has one without the option', async () => {
+test('there is no curve for baselines, or without the option', async () => {
   const snapshot = largerSnapshot(3);
   for (const strategy of ['recreate', 'rolling-update'] as const) {
     const plan = await planOf(snapshot, { strategy, savingCurve: true });

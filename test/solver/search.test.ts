@@ -15,7 +15,7 @@ import { reachable, scoreOf } from './brute-force.ts';
 import { violationsOf } from './checked-schedule.ts';
 import { noEngine } from './planned.ts';
 
-/** PlanRequest number i: every combination of mode, objective and budgets comes up. */
+/** The options of request i, which cycle through all latency modes, objectives and limits. */
 function optionsOf(i: number): Options {
   return {
     latencyIn: LATENCY_MODES[i % 3],
@@ -90,7 +90,7 @@ describe('every answer', () => {
     expect(tight).toBeGreaterThan(45);
   });
 
-  test('states no bound above staying, where what runs takes less than its new copy would', async () => {
+  test('states no bound above staying when running replicas request less than new copies', async () => {
     let lighter = 0;
     for (let i = 0; i < 20; i++) {
       const snapshot = withLightReplicas(largerSnapshot(i));

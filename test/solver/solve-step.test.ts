@@ -21,7 +21,7 @@ function drawn(request: object): PlanRequest {
   return { snapshot: workload.snapshot, options: {} };
 }
 
-/** As another machine would do it: from the stored bytes, with a new engine. */
+/** Resumes as another machine would: from the stored bytes, with a new engine. */
 async function inSteps(question: PlanRequest): Promise<SolvedStep[]> {
   const steps: SolvedStep[] = [];
   for (let state: Uint8Array | undefined; !steps.at(-1)?.isOver; state = steps.at(-1)?.state.slice())
@@ -29,7 +29,7 @@ async function inSteps(question: PlanRequest): Promise<SolvedStep[]> {
   return steps;
 }
 
-describe('a question solved step by step, stored after each', () => {
+describe('a request solved in stored steps', () => {
   const questions: Record<string, PlanRequest> = {
     hand: { snapshot: readExample('hand').snapshot, options: {} },
     boutique: { snapshot: readExample('boutique').snapshot, options: {} },
@@ -44,7 +44,7 @@ describe('a question solved step by step, stored after each', () => {
     },
     'nothing may move': { snapshot: readExample('hand').snapshot, options: { maxMoves: 0 } },
   };
-  test.each(Object.entries(questions))('%s: the bytes of the whole', async (name, question) => {
+  test.each(Object.entries(questions))('%s: gives the same bytes as a single run', async (name, question) => {
     const { plan } = await solve(question.snapshot, question.options, engine, 'test');
     const steps = await inSteps(question);
     expect(JSON.stringify(steps.at(-1)?.solution?.plan)).toBe(JSON.stringify(plan));
@@ -61,12 +61,12 @@ describe('a question solved step by step, stored after each', () => {
   });
 });
 
-/** Steps so small that most are a single atom: those of policies take less work than others. */
+/** Steps so small that most are a single iteration. Those of policies take less work than the others. */
 const UNITS = 5_000;
 const isPolicy = (name: string) => name === 'hybrid' || name.endsWith('-aware');
 const ENOUGH = 12;
 
-test.each(STRATEGIES)('$name goes on from its bytes after every step', async (strategy) => {
+test.each(STRATEGIES)('$name resumes from its bytes after every step', async (strategy) => {
   let resumed = 0;
   for (let seed = 0; seed < 30 && resumed < ENOUGH; seed++) {
     // HiGHS takes seconds for some of the larger ones.

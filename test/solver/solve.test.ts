@@ -15,7 +15,7 @@ const pinned: Snapshot = {
   workloads: hand.workloads.map((workload) => ({ ...workload, movable: false })),
 };
 
-describe('the same question gives the same bytes', () => {
+describe('the same request gives the same bytes', () => {
   const bytes = async (snapshot: Snapshot, options: Options, engine: Engine = noEngine) =>
     JSON.stringify(await planOf(snapshot, options, engine));
 
@@ -31,7 +31,7 @@ describe('the same question gives the same bytes', () => {
     expect(moving).toBeGreaterThan(30);
   });
 
-  test('for the integer program, too, and when several questions are asked at once', async () => {
+  test('for the integer program too, and for concurrent requests', async () => {
     const engine = createEngine(loadHighsNode);
     const snapshots = Array.from({ length: 6 }, (_, seed) => tinySnapshot(seed));
     const options: Options = { strategy: 'ilp' };
@@ -44,7 +44,7 @@ describe('the same question gives the same bytes', () => {
   });
 });
 
-describe('what the answer says about itself', () => {
+describe('the status of a plan', () => {
   test('optimal, stopped by proof, when bounds reach the value', async () => {
     const plan = await planOf(hand, {}, createEngine(loadHighsNode));
     expect([plan.status, plan.stoppedBy, plan.strategy]).toEqual(['optimal', 'proof', 'auto']);
@@ -74,7 +74,7 @@ describe('what the answer says about itself', () => {
     [{ maxSlots: 0 }, ['maxSlots']],
     [{ maxMoves: 0 }, ['maxMoves']],
     [{ maxMoves: 0, maxSlots: 0 }, ['maxMoves', 'maxSlots']],
-  ])('optimal within %j, which may keep it from being better', async (options, binding) => {
+  ])('optimal within %j, which is listed as binding', async (options, binding) => {
     expect(await planOf(hand, options)).toMatchObject({ status: 'optimal', binding, slots: [] });
   });
 

@@ -143,7 +143,7 @@ describe('levels', () => {
   });
 });
 
-test('a plan says what it costs on the way, what is emptied, and what was empty before', () => {
+test('a plan states its cost per slot, the nodes that it empties and those that were empty before', () => {
   const snapshot: Snapshot = {
     currency: 'EUR',
     nodes: [

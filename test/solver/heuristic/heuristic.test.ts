@@ -34,19 +34,19 @@ async function heuristicMoves(snapshot: Snapshot, options: Options = {}): Promis
 }
 
 describe('the order of nodes', () => {
-  test('fills the cheapest node first, from the dearest', async () => {
+  test('fills the cheapest node first, from the most expensive', async () => {
     const nodes = [node('a', 4, 3), node('b', 4, 1), node('c', 4, 2)];
     const workloads = [workload('u', 2, { a: 1 }), workload('v', 2, { b: 1 }), workload('w', 2, { c: 1 })];
     expect(await heuristicMoves({ nodes, workloads })).toEqual([['u-0 a>b']]);
   });
 
-  test('of equally dear nodes fills the fullest, from the emptiest', async () => {
+  test('at equal prices, fills the fullest node from the emptiest', async () => {
     const nodes = [node('a', 4, 1), node('b', 4, 1), node('c', 4, 1)];
     const workloads = [workload('u', 2, { a: 1 }), workload('v', 3, { b: 1 }), workload('w', 1, { c: 1 })];
     expect(await heuristicMoves({ nodes, workloads })).toEqual([['w-0 c>b']]);
   });
 
-  test('of equally dear and full nodes fills the first by name, from the last', async () => {
+  test('at equal prices and loads, fills the first node by name from the last', async () => {
     const nodes = [node('b', 4, 1), node('a', 4, 1)];
     const workloads = [workload('u', 1, { a: 1 }), workload('v', 1, { b: 1 })];
     expect(await heuristicMoves({ nodes, workloads })).toEqual([['v-0 b>a']]);
@@ -76,7 +76,7 @@ describe('the order of nodes', () => {
   });
 });
 
-describe('what is moved', () => {
+describe('a moved replica', () => {
   // u fills half of a. q can go there at once; what q leaves on b is what w needs.
   const waiting = {
     nodes: [node('a', 5, 1), node('b', 5, 2), node('c', 4, 9), node('d', 1, 5)],
@@ -89,11 +89,11 @@ describe('what is moved', () => {
     ],
   };
 
-  test('fits beside all old copies: room that a replica leaves can be taken in the next slot', async () => {
+  test('fits beside all old copies, and can use freed capacity in the next slot', async () => {
     expect(await heuristicMoves(waiting)).toEqual([['q-0 b>a', 'x-0 d>a'], ['w-0 c>b']]);
   });
 
-  test('takes room at once that a replica leaves of a resource that is not transient', async () => {
+  test('can use a freed resource in the same slot if it is not transient', async () => {
     const released = { ...waiting, resources: { cpu: { transient: false } } };
     expect(await heuristicMoves(released)).toEqual([['q-0 b>a', 'w-0 c>b', 'x-0 d>a']]);
   });
@@ -111,7 +111,7 @@ describe('what is moved', () => {
     expect(await heuristicMoves({ nodes, workloads: after })).toEqual([['w-0 e>b']]);
   });
 
-  test('takes as many replicas of a group as fit, in order of their names', async () => {
+  test('is joined by as many of its group as fit, in order of their names', async () => {
     const nodes = [node('a', 3, 1), node('b', 3, 2), node('c', 9, 9)];
     const workloads = [workload('u', 1, { a: 1 }), workload('v', 1, { b: 1 }), workload('w', 1, { c: 4 })];
     expect(await heuristicMoves({ nodes, workloads })).toEqual([
@@ -119,7 +119,7 @@ describe('what is moved', () => {
     ]);
   });
 
-  test('has all resources fit that it requests, and only those', async () => {
+  test('needs free capacity only in the resources that it requests', async () => {
     const full = { cpu: 4, gpu: 1 };
     const nodes = [node('a', 0, 1, { allocatable: full }), node('b', 0, 2, { allocatable: full })];
     const workloads = [
@@ -132,7 +132,7 @@ describe('what is moved', () => {
     expect(await heuristicMoves({ nodes, workloads: free })).toEqual([['w-0 b>a']]);
   });
 
-  test('never is a pinned replica, nor one beside it', async () => {
+  test('is never pinned, nor on a node with a pinned replica', async () => {
     const nodes = [node('a', 4, 1), node('b', 4, 2)];
     const workloads = [workload('u', 1, { a: 1 }), workload('v', 1, { b: 1 })];
     const pinned = workload('p', 1, { b: 1 }, { movable: false });
@@ -140,7 +140,7 @@ describe('what is moved', () => {
     expect(await heuristicMoves({ nodes, workloads: [...workloads, pinned] })).toEqual([]);
   });
 
-  test('never stands on a node that costs nothing, or whose price is unknown', async () => {
+  test('never comes from a free or unpriced node', async () => {
     const workloads = [workload('u', 1, { a: 1 }), workload('v', 1, { b: 1 })];
     for (const price of [0, undefined]) {
       expect(await heuristicMoves({ nodes: [node('a', 4, 0), node('b', 4, price)], workloads })).toEqual([]);
@@ -155,7 +155,7 @@ describe('what is moved', () => {
     expect(await heuristicMoves({ nodes, workloads: [workload('u', 1, { b: 1 })] })).toEqual([]);
   });
 
-  test('stops at maxMoves', async () => {
+  test('counts against maxMoves', async () => {
     const nodes = [node('a', 4, 1), node('b', 2, 8), node('c', 2, 9)];
     const workloads = [workload('u', 1, { a: 1 }), workload('v', 1, { b: 1 }), workload('w', 1, { c: 1 })];
     expect(await heuristicMoves({ nodes, workloads })).toEqual([['v-0 b>a', 'w-0 c>a']]);
@@ -163,14 +163,14 @@ describe('what is moved', () => {
   });
 });
 
-describe('when it ends', () => {
+describe('termination', () => {
   test('discards a slot that empties nothing', async () => {
     const nodes = [node('a', 4, 1), node('b', 5, 2)];
     const workloads = [workload('u', 1, { a: 1 }), workload('v', 1, { b: 1 }), workload('w', 4, { b: 1 })];
     expect(await heuristicMoves({ nodes, workloads })).toEqual([]);
   });
 
-  test('moves nothing when what is saved is worth less than the disruption', async () => {
+  test('moves nothing if the saving is below the cost of the moves', async () => {
     const nodes = [node('a', 4, 1), node('b', 4, 3)];
     const workloads = [workload('u', 1, { a: 1 }), workload('v', 1, { b: 1 })];
     const weighted = (alpha: number) => ({ objective: { kind: 'weighted' as const, alpha } });
@@ -202,7 +202,7 @@ describe('latency', () => {
   });
 
   test.each(['end', 'slots', 'copies'] as const)(
-    'in %s, keeps a replica with a partner in its location, however short the way to another',
+    'in %s, keeps a replica with a partner in its location, however close another is',
     async (latencyIn) => {
       const snapshot = { nodes, workloads, calls: limited('all'), latency: { pairs } };
       expect(await heuristicMoves(snapshot, { latencyIn })).toEqual([['v-0 c>b', 'v-1 d>b']]);

@@ -41,7 +41,7 @@ test('the answer and the work do not depend on how the work is divided into step
   expect(divided).toBeGreaterThan(SEEDS.length / 3);
 });
 
-test('of all numbers of slots that it could stop after, the best is the answer', () => {
+test('returns the best prefix of slots', () => {
   let several = 0;
   for (const seed of SEEDS) {
     const value = (maxSlots?: number) => {

@@ -63,7 +63,7 @@ function leastCost({ workloads, calls = [], latency }: Snapshot): number {
   return least;
 }
 
-test('hybrid comes close to the best placement there is, and mostly finds it', async () => {
+test('hybrid comes close to the optimal placement, and usually finds it', async () => {
   const count = { best: 0, cost: 0, least: 0 };
   const seeds = 60;
   for (let seed = 0; seed < seeds; seed++) {

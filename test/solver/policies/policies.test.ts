@@ -34,7 +34,7 @@ function costOf(policy: Policy, snapshot: Snapshot, options: Options): number {
 describe.each([callGraphAware, latencyAware, bandwidthAware, hybrid])('$name', (policy) => {
   const strategy = policy.name as 'hybrid';
 
-  test('with all rules mixed, no plan is turned down, each lowers the cost, and who is asked again stays', async () => {
+  test('with all rules mixed, every plan is valid, lowers the cost and is a fixed point', async () => {
     const count = { moving: 0, whole: 0 };
     const restless: number[] = [];
     for (let seed = 0; seed < SEEDS; seed++) {
@@ -74,7 +74,7 @@ describe.each([callGraphAware, latencyAware, bandwidthAware, hybrid])('$name', (
   });
 });
 
-test('bandwidth-aware takes the widest way where two do not fit on one node', async () => {
+test('bandwidth-aware uses the fastest link when two replicas do not fit on one node', async () => {
   const snapshot: Snapshot = {
     nodes: ['n1', 'n2', 'n3'].map((name) => ({ name, pricePerHour: 1, allocatable: { cpu: 1 } })),
     workloads: [
@@ -98,12 +98,12 @@ test.each([
   [30, 10],
   [250, 1],
 ])(
-  'of %i calls that could each be spared by a move, those go that save most where there are moves for %i',
+  'of %i calls that one move could make local, the heaviest are chosen when maxMoves is %i',
   async (calls, maxMoves) => {
     const draw = random(calls);
     const pairs = Array.from({ length: calls }, (_, i) => {
       const stress = 100 * draw.int(1, 1_000);
-      // Who has most traffic has no more to save than others.
+      // The workload with the most traffic does not have the most to save.
       return { i, stress, microseconds: Math.round(draw.int(10_000_000, 14_000_000) / stress) };
     });
     const snapshot: Snapshot = {

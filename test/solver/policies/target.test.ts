@@ -24,7 +24,7 @@ function drawnTarget(snapshot: Snapshot, seed: number) {
     });
 }
 
-test('with all rules mixed, a drawn placement is reached or it is said who is left and which rule is in the way', async () => {
+test('with all rules mixed, a random placement is reached, or the missing moves are listed with their rules', async () => {
   const count = { moves: 0, left: 0, named: 0 };
   for (let seed = 0; seed < 200; seed++) {
     const drawn = seed % 2 === 0 ? largerSnapshot(seed) : tinySnapshot(seed);
@@ -58,7 +58,7 @@ test('with all rules mixed, a drawn placement is reached or it is said who is le
   expect(count.named / count.left).toBeGreaterThan(0.95);
 }, 120_000);
 
-test('the placement of any plan is reached whole from where the plan started', async () => {
+test('the final placement of any plan is fully reached from its start', async () => {
   let moving = 0;
   let whole = 0;
   for (let seed = 0; seed < 120; seed++) {
@@ -121,7 +121,7 @@ test('two replicas that take each other’s place need a third', async () => {
   ]);
 });
 
-test('where a move saves too little, the reason has the saving that was asked for', async () => {
+test('a move that saves too little is explained with the minimum saving', async () => {
   const nodes = SNAPSHOT.nodes.map((node, i) => ({ ...node, pricePerHour: i + 1 }));
   const target = [{ workload: 'a', nodes: { n3: 1 } }];
   for (const minimumSaving of [{ plan: 4.5 }, { perMove: 4.5 }, { plan: 4.5, perMove: 0 }]) {
@@ -131,7 +131,7 @@ test('where a move saves too little, the reason has the saving that was asked fo
   }
 });
 
-test('says all that is wrong with a target at once', () => {
+test('all errors in a target are reported at once', () => {
   const options = {
     strategy: 'target',
     target: [

@@ -44,7 +44,7 @@ test('the tutorial builds a policy in 30 lines that does what it says', async ()
   const [, code] = /```ts\n([\s\S]*?)```/.exec(readFileSync('docs/guides/policies.md', 'utf8')) ?? [];
   const folder = mkdtempSync(join(tmpdir(), 'policy-'));
   try {
-    // It stands elsewhere, and so do its neighbours.
+    // The file is written to another folder, so its imports are adjusted.
     const policies = pathToFileURL(resolve('src/solver/policies'));
     writeFileSync(join(folder, 'even-traffic.ts'), code.replaceAll("from './", `from '${policies}/`));
     const { evenTraffic } = await import(join(folder, 'even-traffic.ts'));

@@ -16,7 +16,7 @@ interface Replica {
 
 type Nodes = readonly number[];
 
-/** The lowest levels of all plans, and whether they would be lower without the side rules is not said. */
+/** The lowest levels of any plan. */
 export function lowestLevels(problem: Problem): number[] {
   const reached = reachable(problem).map((score) => levelsOf(problem, score));
   return reached.reduce((low, levels) => (isLower(levels, low) ? levels : low));
@@ -88,7 +88,7 @@ function scoreOf(problem: Problem, replicas: readonly Replica[], nodes: Nodes, s
   };
 }
 
-/** What is asked of the whole plan, and of its end. */
+/** The rules on the whole plan and on its final placement. */
 function mayEnd(problem: Problem, replicas: readonly Replica[], nodes: Nodes): boolean {
   const moved = replicas.filter(({ start }, r) => nodes[r] !== start);
   return (

@@ -10,7 +10,7 @@ interface Replica {
   readonly at: number[];
 }
 
-/** What a schedule breaks, in words; empty when it keeps all side rules. */
+/** Describes each side rule that a schedule breaks. */
 export function brokenSideRules(problem: Problem, schedule: Schedule): string[] {
   const slots = Math.max(0, ...Array.from(rowsOf(schedule), ([, , slot]) => slot));
   const replicas = replicasOf(problem, schedule, slots);

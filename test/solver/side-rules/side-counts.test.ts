@@ -76,8 +76,8 @@ class Walk {
   }
 }
 
-describe('counts of a schedule that changes', () => {
-  test('say of every row what the definitions say, added or taken back', () => {
+describe('incremental counters', () => {
+  test('agree with the definitions for every row that is added or removed', () => {
     const total = { may: 0, mayNot: 0, kept: 0, broken: 0 };
     for (let seed = 0; seed < (isLong ? 5000 : 300); seed++) {
       const walk = new Walk(seed);
@@ -94,7 +94,7 @@ describe('counts of a schedule that changes', () => {
     expect(total.broken).toBeGreaterThan(20);
   });
 
-  test('judge whole schedules as the definitions do, and go on after slots that are done', () => {
+  test('agree with the definitions on whole schedules, also after fixed slots', () => {
     let kept = 0;
     for (let seed = 0; seed < 500; seed++) {
       const problem = problemOf(seed);
