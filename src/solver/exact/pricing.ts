@@ -105,6 +105,7 @@ function guideResources({ resources, nodes, problem }: Instance): number[] {
   return scarcest.slice(0, 2);
 }
 
+/** The capacity that arrivals may use. With one slot, they must fit beside all old copies. */
 function arrivalCapacity({ bins, kind }: Bins, b: number, resource: number): number {
   const { slotRoom, base } = bins[b];
   return kind === ONE_SLOT && slotRoom[resource] >= 0 ? slotRoom[resource] : base[resource];
@@ -114,6 +115,7 @@ function arrivalCapacity({ bins, kind }: Bins, b: number, resource: number): num
 const STEPS_PER_TRY = 25;
 const STEPS_PER_MOVER = 60;
 
+/** The most valuable pattern of bin `b`. */
 function priceBin(
   instance: Instance,
   bins: Bins,
@@ -159,12 +161,14 @@ function priceBin(
     .filter(({ stayValue }) => stayValue > 0 || bins.kind === TWO_SLOTS)
     .sort((x, y) => y.stayValue - x.stayValue || x.item - y.item);
   const { givesFirst, release } = instance;
-  const isKept = (item: number) => !givesFirst.subarray(item * resources, (item + 1) * resources).includes(1);
+  const isAllTransient = (item: number) =>
+    !givesFirst.subarray(item * resources, (item + 1) * resources).includes(1);
   // With one slot and only transient resources, leaving frees nothing for arrivals, so staying is free.
-  const isStayingFree = bins.kind === ONE_SLOT && bin.own.every(isKept);
-  const mayLeaveLate = bins.kind === TWO_SLOTS && !bin.own.every(isKept);
+  const isStayingFree = bins.kind === ONE_SLOT && bin.own.every(isAllTransient);
+  // Leaving in the second slot is better than staying only if it frees a resource within that slot.
+  const lateLeavingHelps = bins.kind === TWO_SLOTS && !bin.own.every(isAllTransient);
   chooseOwn(
-    { search, bins, resources, stayers, isStayingFree, mayLeaveLate, release, givesFirst },
+    { search, bins, resources, stayers, isStayingFree, lateLeavingHelps, release, givesFirst },
     0,
     0,
     suffixSums(stayers),
@@ -192,17 +196,19 @@ interface OwnSearch {
   resources: number;
   stayers: readonly OwnMover[];
   isStayingFree: boolean;
-  mayLeaveLate: boolean;
+  lateLeavingHelps: boolean;
   release: Float64Array;
   givesFirst: Uint8Array;
 }
 
+/** The total value of staying for the movers from each position on, which bounds the search. */
 function suffixSums(stayers: readonly OwnMover[]): Float64Array {
   const suffix = new Float64Array(stayers.length + 1);
   for (let s = stayers.length - 1; s >= 0; s--) suffix[s] = suffix[s + 1] + stayers[s].stayValue;
   return suffix;
 }
 
+/** Takes a mover's current requests off the remaining capacity, in the resources that `counts` selects. */
 function occupy(
   { search, release, resources }: OwnSearch,
   item: number,
@@ -272,7 +278,7 @@ function chooseOwn(choice: OwnSearch, s: number, value: number, suffix: Float64A
   search.leaving.push(item);
   chooseOwn(choice, s + 1, value + early, suffix);
   search.leaving.pop();
-  if (stays && !choice.mayLeaveLate && !mayYield) return;
+  if (stays && !choice.lateLeavingHelps && !mayYield) return;
   occupy(choice, item, (at) => givesFirst[at] === 0);
   chooseOwn(choice, s + 1, value, suffix);
   search.room.set(room);

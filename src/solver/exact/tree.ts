@@ -52,7 +52,8 @@ export function visit(tree: Tree, counter: Counter): void {
   const { instance } = tree;
   const bins = tree.kinds[branch.kind];
   const pool = tree.pools[branch.kind];
-  const slots = branch.slots * instance.weights.slot;
+  // Bound: the relaxation covers price and moves, and the branch fixes the cost of slots.
+  const slotCost = branch.slots * instance.weights.slot;
   counter.steps += 100 * instance.movers * bins.bins.length;
   const domain = toDomain(instance, bins, branch.decisions);
   if (!domain) return;
@@ -61,12 +62,13 @@ export function visit(tree: Tree, counter: Counter): void {
     bins,
     domain,
     pool,
-    tree.best.value - slots,
+    tree.best.value - slotCost,
     counter,
     branch.start,
   );
-  const bound = Math.max(branch.bound, relaxed.bound + slots);
+  const bound = Math.max(branch.bound, relaxed.bound + slotCost);
   if (bound >= tree.best.value) return;
+  // Look for a plan: an integral solution is a placement, and a fractional one may start a dive.
   const shares = sharesOf(instance, bins, relaxed);
   let isResolved = false;
   const fractional =
@@ -78,6 +80,7 @@ export function visit(tree: Tree, counter: Counter): void {
   } else if (branch.decisions.length === 0 || tree.visited % DIVE_EVERY === 0) {
     dive(tree, branch, relaxed.basis, counter);
   }
+  // Branch: on the number of slots, on a fractional value, or on a mover of the integral solution.
   if (!fractional && shouldSplitBySlots(tree, branch)) {
     splitBySlots(tree, branch, bound);
     return;

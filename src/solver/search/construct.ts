@@ -1,6 +1,4 @@
-/**
- * Builds the first plan of the local search by rounding the solution of the relaxation, with best fit decreasing.
- */
+/** Builds the first plan of the local search by rounding the solution of the relaxation, with best fit decreasing. */
 import type { ScheduleState } from '../state/schedule-state.ts';
 import { BestFitIndex } from './best-fit-index.ts';
 import type { NodeGroups, Search } from './context.ts';
@@ -37,6 +35,7 @@ function isTarget({ draft, weights }: Search, node: number): boolean {
   return draft.problem.open[node] === 1 && (draft.hosted[node] > 0 || weights.loss[node] < 0);
 }
 
+/** The nodes with a positive reduced cost in the relaxation, the highest per unit of load first. */
 function nodesToEmpty({ draft, weights, pinned }: Search): number[] {
   const { problem } = draft;
   const size = new Float64Array(problem.nodes).fill(1);

@@ -1,4 +1,9 @@
-/** The working state that all neighbourhoods of the local search share. */
+/**
+ * The working state that all neighbourhoods of the local search share.
+ *
+ * A plan moves replicas in numbered slots, and the moves of one slot run at once. Costs are integers in money units, a
+ * fixed fraction of the currency per hour. `model/problem.ts` defines the problem's arrays.
+ */
 import type { Problem } from '../../model/problem.ts';
 import type { Rng } from '../rng.ts';
 import type { ScheduleState } from '../state/schedule-state.ts';
@@ -17,9 +22,7 @@ export interface Search {
   readonly rng: Rng;
 }
 
-/**
- * The groups that start on each node. A group is a set of interchangeable replicas of one workload on one node.
- */
+/** The groups that start on each node. A group is a set of interchangeable replicas of one workload on one node. */
 export class NodeGroups {
   readonly #start: Int32Array;
   readonly #groups: Int32Array;

@@ -15,9 +15,7 @@ const TOURNAMENT_SIZE = 5;
 const MIN_TARGETS = 3;
 const MAX_TARGETS = 12;
 const CANDIDATES = 48;
-/**
- * Targets must have a random margin of free capacity beyond the load: one of SLACK_LEVELS shares below MAX_SLACK.
- */
+/** Targets must have a random margin of free capacity beyond the load: one of SLACK_LEVELS shares below MAX_SLACK. */
 const MAX_SLACK = 0.6;
 const SLACK_LEVELS = 8;
 /** One attempt in this many may open any empty node. The others open only nodes that the relaxation uses. */

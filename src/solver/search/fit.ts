@@ -1,6 +1,4 @@
-/**
- * Two questions about one replica and one target node: how well it fits, and from which slot it may move there.
- */
+/** Two questions about one replica and one target node: how well it fits, and from which slot it may move there. */
 import type { ScheduleState } from '../state/schedule-state.ts';
 import type { Weights } from './weights.ts';
 

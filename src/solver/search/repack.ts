@@ -22,6 +22,7 @@ export function repack(search: Search, node: number, targets: readonly number[])
   for (const target of [...targets, node]) cancelArrivals(draft, target, unassigned, false);
   for (const target of [...targets, node]) cancelArrivals(draft, target, unassigned, true);
   const hasNoArrivals = draft.arrived[node] === 0;
+  // The node cannot be emptied if other moves depend on one of its arrivals.
   if (hasNoArrivals) {
     evictStranding(
       search,
@@ -123,7 +124,7 @@ function imbalanceOf({ draft, weights: { mean } }: Search, node: number): (group
   };
 }
 
-/** Random noise on replica sizes, in sixteenths, which varies the packing order between tries. */
+/** Random noise on replica sizes, in sixteenths, which varies the packing order between attempts. */
 const NOISE_LEVELS = [0, 0, 4, 16] as const;
 
 /** Places every unassigned replica, the largest first. */

@@ -82,9 +82,7 @@ const STEPS = 80;
 /** The gain that a step aims at, as a share of the best bound so far (Polyak's rule), in the first and in later rounds. */
 const FIRST_TARGET_GAIN = 0.005;
 const TARGET_GAIN = 0.002;
-/**
- * The step is halved after more than STALL_STEPS steps without progress. A round ends after MAX_HALVINGS halvings.
- */
+/** The step is halved after more than STALL_STEPS steps without progress. A round ends after MAX_HALVINGS halvings. */
 const MAX_HALVINGS = 6;
 const STALL_STEPS = 10;
 /** The weight of the newest subgradient in the search direction. */
@@ -140,6 +138,7 @@ function ascend(
       halvings += 1;
       continue;
     }
+    // Averaging with the previous direction damps the zigzag of the plain subgradient.
     const { slope } = point;
     direction = direction
       ? direction.map((value, i) => (1 - NEWEST_WEIGHT) * value + NEWEST_WEIGHT * slope[i])
@@ -151,9 +150,7 @@ function ascend(
   return { multipliers: best, steps: step };
 }
 
-/**
- * The total amount in each multiplier's constraint, which normalizes the steps. A 0 keeps the multiplier fixed.
- */
+/** The total amount in each multiplier's constraint, which normalizes the steps. A 0 keeps the multiplier fixed. */
 function scalesOf(
   { problem: { resources, use, maxMoves } }: Relaxation,
   { count, perMove }: Multipliers,

@@ -7,9 +7,7 @@ import type { Problem } from '../../model/problem.ts';
 import type { DualChoice, Multipliers } from './lagrangian.ts';
 
 export class Weights {
-  /**
-   * Money units per unit of a resource: the mean over all capacity, with a floor of MIN_PRICE_SHARE, [resource].
-   */
+  /** Money units per unit of a resource: the mean over all capacity, with a floor of MIN_PRICE_SHARE, [resource]. */
   readonly resource: Float64Array;
   /** The mean request of a replica; 0 for a resource without a price, [resource]. */
   readonly mean: Float64Array;
@@ -56,9 +54,7 @@ export class Weights {
     return order;
   }
 
-  /**
-   * The gain from moving a replica off a node to a node of its cheapest price vector, net of the cost of the move.
-   */
+  /** The gain from moving a replica off a node to a node of its cheapest price vector, net of the cost of the move. */
   relief(workload: number, node: number): number {
     const at = workload * this.vectors;
     return (

@@ -17,9 +17,7 @@ interface LocationChange {
   count: number;
 }
 
-/**
- * Cached answers of `may` for the replicas of a workload that start in a location, [workload * locations + start].
- */
+/** Cached answers of `may` for the replicas of a workload that start in a location, [workload * locations + start]. */
 interface Cached {
   /** The version and slot that the answers are for. `known` and `allowed` have one bit per target location. */
   readonly version: Int32Array;
