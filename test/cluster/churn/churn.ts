@@ -10,6 +10,7 @@ import { APPS, assertExit, DEFAULT_PODS, Driver, JOURNAL } from '../busy/scenari
 import type { Cases } from '../cases.ts';
 import type { Ended } from '../client.ts';
 import type { Pod } from '../pods.ts';
+import { savePlan } from '../runs/run.ts';
 import { node } from '../runs/scenes.ts';
 import type { Deployment } from '../runs/web.ts';
 import { AvailabilityMonitor } from './availability.ts';
@@ -58,7 +59,9 @@ async function underChurn(
   const sizes = new Map(scene.workloads.map((each) => [each.name, countReplicas(each)]));
   for (const each of scene.workloads) monitor.want(each.name, countReplicas(each) - (each.mode ? 1 : 0), 0);
   for (const i of [0, 1, 2]) await user.autoscale(`app-${i}`);
-  const plan = await user.plan('--allow-recreate');
+  await user.settle();
+  const { plan, file } = await savePlan(user.cluster, '--allow-recreate');
+  user.file = file;
   const losesNode = seed % 5 === 0;
   const deathAt = seed % 2 === 0 ? int(5, 30) : undefined;
   const story: string[] = [];

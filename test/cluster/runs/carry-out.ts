@@ -2,7 +2,7 @@ import type { Plan } from '../../../src/model/plan.ts';
 import { startClient } from '../client.ts';
 import { type Death, Proxy } from '../proxy.ts';
 import type { Cluster } from '../start.ts';
-import { planFor } from './run.ts';
+import { savePlan } from './run.ts';
 
 export type Ending = 'resume' | 'rollback';
 
@@ -20,7 +20,7 @@ export async function runWith(
     },
   });
   const asked = ['--allow-recreate', '--nodes-per-slot', '1', '--strategy', 'heuristic'];
-  const { plan, file } = await planFor(cluster, ...asked);
+  const { plan, file } = await savePlan(cluster, ...asked);
   return { slots: plan.slots, apply: ['apply', file, '--yes'] };
 }
 

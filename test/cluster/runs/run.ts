@@ -18,8 +18,13 @@ export async function install(cluster: Cluster, ...flags: string[]): Promise<voi
 /** The small scenes have no spare node, so the default reserve would leave nothing to do. */
 export const NO_RESERVE = ['--reserve', 'none'];
 
-/** Asks the client for a plan, and writes it down for `apply`. In this process, which has loaded the solver already. */
-export async function planFor(cluster: Cluster, ...args: string[]): Promise<{ plan: Plan; file: string }> {
+/** `savePlan` for a scene without a spare node. */
+export function planFor(cluster: Cluster, ...args: string[]): Promise<{ plan: Plan; file: string }> {
+  return savePlan(cluster, ...NO_RESERVE, ...args);
+}
+
+/** Runs `restow plan` and saves the plan for `apply`. It runs in this process, which has loaded the solver already. */
+export async function savePlan(cluster: Cluster, ...args: string[]): Promise<{ plan: Plan; file: string }> {
   const printed: string[] = [];
   const said: string[] = [];
   const terminal = {
@@ -28,7 +33,7 @@ export async function planFor(cluster: Cluster, ...args: string[]): Promise<{ pl
     confirm: async () => false,
     env: {},
   };
-  const asked = ['plan', '-o', 'json', '--kubeconfig', cluster.restrictedKubeconfig, ...NO_RESERVE, ...args];
+  const asked = ['plan', '-o', 'json', '--kubeconfig', cluster.restrictedKubeconfig, ...args];
   if ((await run(asked, terminal)) !== 0) throw new Error(said.join('\n'));
   const file = join(cluster.folder, 'plan.json');
   writeFileSync(file, printed.join(''));
