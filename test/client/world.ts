@@ -175,7 +175,8 @@ export class World {
         this.remove(step.pod);
         return;
       case 'cheapen': {
-        const annotations = step.isCheap ? { [DELETION_COST]: LOWEST_COST } : {};
+        const { [DELETION_COST]: _, ...annotations } = step.pod.metadata?.annotations ?? {};
+        if (step.isCheap) annotations[DELETION_COST] = LOWEST_COST;
         step.pod.metadata = { ...step.pod.metadata, annotations };
       }
     }

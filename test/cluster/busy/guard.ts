@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import type { Api, KubernetesObject } from '../api.ts';
+import { AvailabilityMonitor } from '../churn/availability.ts';
 import { record } from '../judge/recording.ts';
 import { State } from '../judge/state.ts';
+import { node } from '../runs/scenes.ts';
 import { onReplicas, WEB } from '../runs/web.ts';
+import { until } from '../scene.ts';
 import { FAULT } from '../stages.ts';
 import { assertExit, DEFAULT_PODS, type Scenario } from './scenario.ts';
 
@@ -89,6 +92,27 @@ export const GUARD: readonly Scenario[] = [
       },
     },
   ]),
+  {
+    name: 'scale: a scale-down by the owner just before an eviction leaves the replicas that it wants',
+    snapshot: {
+      nodes: [node('a', '10'), node('b', '1'), node('c', '1')],
+      workloads: [{ name: 'web', requests: { cpu: '500m', memory: '128Mi' }, replicas: { a: 1, b: 2 } }],
+    },
+    async play(user) {
+      await user.plan();
+      const monitor = new AvailabilityMonitor();
+      monitor.want('web', 2, 0);
+      const stop = await monitor.watch(user.api);
+      // By itself, a ReplicaSet deletes first where it has most pods, which would spare the original.
+      const scaleDown = async () => {
+        await user.api.patch(WEB, { spec: { replicas: 2 } });
+        await until('two pods are left', async () => (await user.pods()).length === 2);
+      };
+      await user.apply([], { when: (write) => write.endsWith('/eviction'), act: scaleDown }).finally(stop);
+      assert.deepEqual(monitor.faults, []);
+      assert.equal((await user.pods()).length, 2);
+    },
+  },
   {
     name: 'adopt: a budget that allows nothing pauses the run',
     async play(user) {

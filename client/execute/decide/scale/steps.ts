@@ -20,20 +20,32 @@ export function scale(group: Group, stage: Stage, observed: Observed): Next {
   const { errands: podMoves } = group;
   const live = observed.pods.filter(isLive);
   const replacements = copiesOf(group, live);
+  const originalUids = new Set(podMoves.map(({ uid }) => uid));
+  const originals = live.filter((pod) => originalUids.has(uidOf(pod)));
+  const toRemove = stage === 'undo' ? replacementsToUndo(podMoves, observed, live, replacements) : originals;
+  const marking = markForRemoval([...originals, ...replacements.values()], toRemove);
+  if (marking.length > 0) return { isDone: false, steps: marking };
   if (stage === 'arrive') return startReplacements(podMoves, observed, live, replacements);
   if (stage === 'leave') {
-    const originalUids = new Set(podMoves.map(({ uid }) => uid));
     const unreplaced = podMoves.filter(({ id }) => !replacements.has(id));
-    const originals = live.filter((pod) => originalUids.has(uidOf(pod)));
     // The replica count was reset, and the ReplicaSet has deleted pods of its own choice. Scale up again.
     if (observed.extra < originals.length)
       return { isDone: false, steps: [{ do: 'scale', extra: originals.length }] };
     return evictAndScaleDown(podMoves, observed, live, originals, unreplaced);
   }
-  const toRemove = replacementsToUndo(podMoves, observed, live, replacements);
   return observed.isBlocked && toRemove.length > 0
     ? scaleDownByDeletionCost(observed, live, toRemove)
     : evictAndScaleDown(podMoves, observed, live, toRemove);
+}
+
+/**
+ * Gives the pods to remove the lowest deletion cost, and restores the cost of the others. If the owner scales down
+ * while an eviction is under way, the ReplicaSet then deletes that same pod instead of a second one.
+ */
+function markForRemoval(pods: readonly Pod[], toRemove: readonly Pod[]): Step[] {
+  return pods
+    .filter((pod) => hasLowestCost(pod) !== toRemove.includes(pod))
+    .map((pod) => ({ do: 'cheapen', pod, isCheap: toRemove.includes(pod) }));
 }
 
 /**
@@ -150,8 +162,8 @@ function replacementsToUndo(
 }
 
 /**
- * Removes pods when a disruption budget allows no eviction: they get the lowest deletion cost (`cheapen`),
- * and the Deployment scales down. This waits until the ReplicaSet has seen the cost and the other pods are
+ * Removes pods when a disruption budget allows no eviction. They have the lowest deletion cost, so it is enough
+ * that the Deployment scales down. This waits until the ReplicaSet has seen the cost and the other pods are
  * Ready, because a ReplicaSet deletes unready pods first whatever their cost.
  */
 function scaleDownByDeletionCost(
@@ -159,9 +171,6 @@ function scaleDownByDeletionCost(
   live: readonly Pod[],
   toRemove: readonly Pod[],
 ): Next {
-  const unmarked = toRemove.filter((pod) => !hasLowestCost(pod));
-  if (unmarked.length > 0)
-    return { isDone: false, steps: unmarked.map((pod) => ({ do: 'cheapen', pod, isCheap: true })) };
   const othersAreReady = live.every((pod) => isReady(pod) || toRemove.includes(pod));
   if (extra < toRemove.length || !isQuiet || !othersAreReady) return WAIT;
   return { isDone: false, steps: [{ do: 'scale', extra: extra - toRemove.length }] };
