@@ -5,8 +5,8 @@ import { type Snapshot, type Workload, workloadKey } from './snapshot.ts';
 type Slots = Pick<PlanClaim, 'slots'>;
 
 /**
- * The snapshot once all slots of a plan are done. Workloads of which a replica moves list their replicas by name from
- * then on, so that a name keeps meaning the same replica; the rest is untouched.
+ * The snapshot after all slots of a plan. A workload with a moved replica lists its replicas by name from then on,
+ * so that names stay stable.
  * @throws RangeError when a move names a replica that does not exist or is not where the move starts
  */
 export function applyPlan(snapshot: Snapshot, { slots }: Slots): Snapshot {
@@ -46,12 +46,10 @@ function carriedOut(workload: Workload, moves: readonly Move[]): Workload['repli
 }
 
 /**
- * The way back: the slots in reverse, every move turned round, nothing claimed. It leads from `applyPlan(snapshot, plan)` to
- * the placement of `snapshot`.
- *
- * A slot and its reverse have the same copies, so where nothing was inherited at the start the inverse of a plan that
- * holds breaks no rule, but for `priced-target`: a node of unknown price that the plan has emptied is not opened
- * again. An inherited breach that a plan has mended is no longer inherited when it is to be taken back.
+ * The rollback of a plan: its slots and moves reversed, without claimed figures. A slot and its reverse have the
+ * same copies, so the rollback of a valid plan is valid, with two exceptions. Rule `priced-target` forbids
+ * reopening an emptied node of unknown price, and an inherited violation that the plan fixed may not be brought
+ * back.
  */
 export function invertPlan({ slots }: Slots): PlanClaim {
   const turned = slots.map(({ moves }) => ({

@@ -26,11 +26,11 @@ import { assumptionsField } from './warnings/assumptions.ts';
 type Choice = Parameters<typeof weighsPreferences>[0];
 
 /**
- * The one normal form of a snapshot: snapshots that mean the same give the same bytes, whatever the order of their
- * arrays and fields, the spelling of their amounts, and whether replicas without names are counted or listed.
- * Default names are written out (currency, namespace, location) and so are both directions of a latency; what is 0,
- * `true` by default, or of no effect is left out. The normal form is a snapshot itself, and its own normal form.
- * @param options only whether preferences weigh anything: they are of no effect otherwise
+ * The normal form of a snapshot. Equivalent snapshots give the same bytes, whatever the order of arrays and
+ * fields, the spelling of amounts, and whether unnamed replicas are counted or listed. Default names (currency,
+ * namespace, location) and both directions of a latency are written out. Other defaults and fields without effect
+ * are omitted. The result is a valid snapshot, and its own normal form.
+ * @param options decide whether preferences are kept: without a price they have no effect
  */
 export function canonicalSnapshot(snapshot: Snapshot, options: Choice = {}): Snapshot {
   const isPreferring = weighsPreferences(options);
@@ -78,7 +78,7 @@ export async function sha256(input: string | Uint8Array<ArrayBuffer>): Promise<s
   return `sha256:${Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('')}`;
 }
 
-/** Digest of what a snapshot means: equal for equal normal forms. */
+/** The digest of a snapshot's normal form. */
 export function snapshotDigest(snapshot: Snapshot, options?: Choice): Promise<string> {
   return sha256(canonicalText(snapshot, options));
 }
@@ -93,7 +93,7 @@ export function questionDigest<Resolved extends Choice>(
   return sha256(`${JSON.stringify(choices)}\n${canonicalText(snapshot, options)}`);
 }
 
-/** With the keys of every record in order. */
+/** Sorts the keys of every record. */
 function inOrder(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map(inOrder);
@@ -108,7 +108,7 @@ function canonicalNode(node: Snapshot['nodes'][number], amounts: AmountTexts): S
     ...(node.listPricePerHour !== undefined && {
       listPricePerHour: formatMoney(money(node.listPricePerHour)),
     }),
-    // No pods is a limit; a node that does not name pods has none.
+    // `pods: 0` is a limit, so it is kept. A node without `pods` has no limit.
     allocatable: amounts.record(node.allocatable, (resource, text) => text === '0' && resource !== 'pods'),
     ...(node.billedWhenEmpty === false && { billedWhenEmpty: false }),
     ...(node.capacityType !== undefined &&
@@ -126,7 +126,7 @@ function canonicalWorkload(workload: Workload, amounts: AmountTexts): Workload {
   return {
     namespace: workload.namespace ?? 'default',
     name: workload.name,
-    // A replica that does not say requests one pod.
+    // A replica requests one pod by default.
     requests: amounts.record(
       workload.requests,
       (resource, text) => text === (resource === 'pods' ? '1' : '0'),
@@ -181,11 +181,11 @@ function canonicalReplicas(workload: Workload): Workload['replicas'] {
   }));
 }
 
-/** Amounts as `formatUnits` writes them. A cluster has few different ones, so each is only read once. */
+/** Formats amounts with `formatUnits`. Results are cached, because a cluster has few distinct amounts. */
 class AmountTexts {
   readonly #texts = new Map<string, string>();
 
-  /** Sorted by resource. @param without leaves out what says nothing */
+  /** Sorted by resource. @param without selects the entries to omit */
   record(
     amounts: Record<string, string | number>,
     without: (resource: string, text: string) => boolean,
@@ -220,7 +220,7 @@ function canonicalCall({
   };
 }
 
-/** Every known latency in both directions; those that are known without being given are left out. */
+/** Every known latency in both directions, except those that are implied. */
 function canonicalLatency(latency: Snapshot['latency']): Snapshot['latency'] {
   const measure = latency?.measure ?? 'round-trip';
   const all = new Map<string, { from: string; to: string; microseconds: number }>();

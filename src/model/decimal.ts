@@ -12,9 +12,9 @@ const PLAIN = /^([+-]?)(\d+)(?:\.(\d*))?$|^([+-]?)\.(\d+)$/;
 const NUMBER = /^(-?)(\d+)(?:\.(\d+))?(?:e([+-]\d+))?$/;
 
 /**
- * A JSON number as the decimal it was written as. A double keeps any decimal of up to 15 significant
- * digits apart from its neighbours, so its shortest form is what the user wrote; beyond that it is not.
- * @returns plain decimal text, or null for NaN, infinities and numbers of more than 15 digits.
+ * Recovers the decimal that a JSON number was written as. A double preserves up to 15 significant digits, so its
+ * shortest form is then what the user wrote.
+ * @returns plain decimal text, or null for NaN, infinities and numbers of more than 15 digits
  */
 export function decimalOfNumber(value: number): string | null {
   const match = NUMBER.exec(String(value));

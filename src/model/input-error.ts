@@ -32,7 +32,7 @@ export const INPUT_ERROR_CODES = [
 ] as const;
 export type InputErrorCode = (typeof INPUT_ERROR_CODES)[number];
 
-/** One thing wrong with the input: where (RFC 6901 JSON pointer), what kind, and in words. */
+/** An input error: its place (an RFC 6901 JSON pointer), code and message. */
 export const InputError = z
   .strictObject({
     pointer: z
@@ -55,10 +55,10 @@ export interface InputErrors {
   total: number;
 }
 
-/** Keys may be as long as the body; a hundred pointers through a long one must not be. */
+/** Limits a pointer's length, because one key may be as long as the body and appear in a hundred errors. */
 const MAX_POINTER = 2_000;
 
-/** The pointer to a place, or to the innermost place around it whose pointer is not too long. */
+/** The pointer to a path, or to its deepest ancestor within the length limit. */
 export function pointer(path: readonly PropertyKey[]): string {
   let text = '';
   for (const step of path) {

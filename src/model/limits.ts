@@ -1,4 +1,7 @@
-/** Sizes above which input is refused. Guards of our own: the platform's 128 MB are not enforced locally. */
+/**
+ * Sizes above which input is refused. They are checked here, because the platform's 128 MB limit is not enforced
+ * locally.
+ */
 export const LIMITS = {
   nodes: 20_000,
   workloads: 200_000,
@@ -31,9 +34,9 @@ export const LIMITS = {
   volumes: 20,
   /** Host ports of a workload. */
   hostPorts: 20,
-  /** Different rules for where replicas may run × nodes: that table is dense. */
+  /** Distinct sets of node constraints × nodes: that table is dense. */
   arrivals: 20_000_000,
-  /** Workloads and replicas that all different selectors of workloads look at, by the first of their labels that is rare. */
+  /** Candidate workloads and replicas, summed over all distinct pod selectors. */
   podMatches: 20_000_000,
   /** Node pools with a minimum, or that may be opened. */
   pools: 1_000,

@@ -7,7 +7,7 @@ import { countMovable, occupiedNodes } from './replicas/placement.ts';
 import type { Snapshot } from './snapshot.ts';
 import { Money } from './values/amounts.ts';
 
-/** The choices of the user. Whatever is not chosen is resolved here and echoed in the plan. */
+/** The user's options. Defaults are resolved here and echoed in the plan. */
 
 /** When latency limits hold (`docs/reference/network-rules.md`): in the end, after every slot, or between all copies alive. */
 export const LATENCY_MODES = ['end', 'slots', 'copies'] as const;
@@ -46,7 +46,10 @@ export const Objective = z.discriminatedUnion('kind', [WeightedObjective, Lexico
   description: '`weighted`: price + α · (moves + slots). `lexicographic`: price, then moves, then slots.',
 });
 
-/** Work units: about a microsecond of one core each. Counted, never timed: the same question stops at the same point everywhere. */
+/**
+ * A work unit is about a microsecond of one core. Work is counted, never timed, so a request stops at the same
+ * point on every machine.
+ */
 export const DEFAULT_WORK_LIMIT = 20_000_000;
 export const MAX_WORK_LIMIT = 250_000_000;
 
@@ -119,7 +122,7 @@ export interface ResolvedOptions extends ResolvedChoices {
   latencyIn: LatencyMode;
   strategy: (typeof STRATEGY_CHOICES)[number];
   workLimit: number;
-  /** With all that `include` leaves out. */
+  /** Also lists everything that `include` leaves out. */
   exclude: ResolvedExclusion;
   allowRecreate: boolean;
   maxDowntime: number;
@@ -131,8 +134,8 @@ export interface ResolvedOptions extends ResolvedChoices {
 const ALPHA_DECIMALS = 4;
 
 /**
- * 1 % of the mean price of the nodes in use whose price is known, rounded down to 4 decimals, or to the first decimal that
- * is not 0 where all 4 are; 0 when there is no such price.
+ * 1 % of the mean known price of the nodes in use, rounded down to 4 decimals, or to its first non-zero decimal if
+ * it is smaller. 0 if no price is known.
  */
 export function defaultAlpha(snapshot: Snapshot): string {
   const occupied = occupiedNodes(snapshot);
@@ -148,7 +151,7 @@ export function defaultAlpha(snapshot: Snapshot): string {
   return formatMoney((percent / step) * step);
 }
 
-/** Fills in what the user left open and clips limits that the snapshot can't reach. */
+/** Fills in defaults, and clamps limits that the snapshot cannot reach. */
 export function resolveOptions(given: Snapshot, options: Options): ResolvedOptions {
   const snapshot = withoutPlaceholders(given, options.ignorePriorityBelow);
   const exclude = resolveExclusion(snapshot, options);

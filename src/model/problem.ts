@@ -24,11 +24,11 @@ export interface Problem extends SideRules, Links {
   readonly workloads: number;
   readonly resources: number;
   /**
-   * The first so many are what replicas request, then come what they use at peak (rule peak-usage), and those that say who
-   * excludes whom on a node (rule node-ports).
+   * The number of requested resources, which come first. Then come peaks (rule peak-usage) and host ports (rule
+   * node-ports).
    */
   readonly requested: number;
-  /** How many there are of what replicas use at peak. */
+  /** The number of peak resources. */
   readonly peaks: number;
   readonly groups: number;
 
@@ -46,13 +46,13 @@ export interface Problem extends SideRules, Links {
   readonly bill: Float64Array;
   /** Undefined without commitments. `NodeBill` applies them. */
   readonly commitments?: Commitments | undefined;
-  /** 1 where the bill is paid whatever happens, [node]. */
+  /** 1 where the node is billed even when empty, [node]. */
   readonly kept: Uint8Array;
-  /** 1 where the node hosts something at the start and is to be emptied whatever it saves, [node]. */
+  /** 1 where an initially used node is to be emptied at any cost, [node]. */
   readonly drained: Uint8Array;
   /**
-   * Money units that a drained node in use costs on top, and whatever else is demanded and not met: more than all else together.
-   * 0 where nothing is demanded.
+   * The penalty, in money units, for each drained node in use and each unrepaired fault. It exceeds all other
+   * costs together. 0 without `drain` and `repair`.
    */
   readonly surcharge: number;
   /** Undefined where nothing is to be repaired. */
@@ -61,13 +61,13 @@ export interface Problem extends SideRules, Links {
   readonly reserve?: Reserve;
   /** 1 where the price is known, [node]. */
   readonly priced: Uint8Array;
-  /** Rules about where a replica may arrive that look at it and the node alone: class of each, [group]. */
+  /** Groups of one class have the same constraints on nodes, [group]. */
   readonly arrivalClass: Int32Array;
   /** 1 where replicas of the class may arrive, [class * nodes + node]. */
   readonly arrivable: Uint8Array;
   /** 1 where any replica may arrive, [node]. */
   readonly open: Uint8Array;
-  /** 1 where nothing is and nothing may arrive, [node]. */
+  /** 1 where the node is empty and accepts no arrivals, [node]. */
   readonly closed: Uint8Array;
   /** The cost of missed preferences. Undefined if they have no price. */
   readonly preferences: Preferences | undefined;
@@ -85,11 +85,11 @@ export interface Problem extends SideRules, Links {
   readonly locations: number;
 
   /**
-   * Allocatable less headroom, [node * resources + resource]: rounded down to whole units (use comes in no smaller steps) and clamped
-   * to use at the start plus the demand of all replicas (use never exceeds that), so that it is always small.
+   * Allocatable less headroom, [node * resources + resource]. It is rounded down to whole units and clamped to the
+   * initial use plus all demand. That keeps it small and changes no answer.
    */
   readonly capacity: Float64Array;
-  /** Use at the start, [node * resources + resource]. May exceed capacity: an inherited breach. */
+  /** Initial use, [node * resources + resource]. It may exceed capacity (an inherited violation). */
   readonly use: Float64Array;
   /** Request of one replica that arrives, [workload * resources + resource]. */
   readonly demand: Float64Array;
@@ -128,16 +128,19 @@ export interface Problem extends SideRules, Links {
   delay(g: number, h: number): number;
   /** Calls with stress, sorted by from, then to. */
   readonly traffic: readonly Traffic[];
-  /** Microseconds that a caller in g waits for a callee in h on the way there and back; -1 when unknown. */
+  /** The round trip in microseconds for a caller in g and a callee in h; -1 when unknown. */
   roundTrip(g: number, h: number): number;
-  /** Microseconds: what an unknown one counts as in communication cost. 0 where none is known, and there is no such cost. */
+  /**
+   * The microseconds that an unknown round trip counts as. 0 if none is known, and then there is no communication
+   * cost.
+   */
   readonly longestRoundTrip: number;
   /** Price of one GB each way between two locations, in 10⁻¹² of the currency; undefined without traffic prices. */
   readonly tariff?: ((g: number, h: number) => bigint) | undefined;
   /** The cost of calls in the final placement. Undefined if they cost nothing. */
   readonly communication: Communication | undefined;
 
-  /** Mbit/s that fit through from one node to another; what is not given counts as the most that is. */
+  /** The bandwidth from one node to another, in Mbit/s. An unstated one counts as the highest stated. */
   speed(from: number, to: number): number;
 
   /** Replicas that may move, over all workloads. */
@@ -146,7 +149,7 @@ export interface Problem extends SideRules, Links {
   readonly alpha: number;
   /** 10⁻¹² of the currency in one money unit. */
   readonly moneyUnit: bigint;
-  /** Own units (milli-cores, bytes) in one unit of each resource, [resource]. */
+  /** The natural units (millicores, bytes) in one unit of each resource, [resource]. */
   readonly resourceUnit: readonly bigint[];
 
   readonly objective: 'weighted' | 'lexicographic';
@@ -158,8 +161,8 @@ export interface Problem extends SideRules, Links {
    */
   readonly target?: ReadonlyMap<number, ReadonlyMap<number, number>>;
   /**
-   * Money units that a plan costs on top when no replica of the workload moves; no snapshot asks for it, `src/reasons/`
-   * does. `exact` and `ilp` honour it; to the others it is only part of a plan's price.
+   * A penalty, in money units, if no replica of the workload moves. Only `src/reasons/` sets it. `exact` and `ilp`
+   * optimize for it; the other engines only add it to a plan's price.
    */
   readonly stayPrice?: { readonly workload: number; readonly price: number };
 }
@@ -172,17 +175,17 @@ export interface PathLimit {
   readonly limit: number;
 }
 
-/** Whether some latency has a limit, so that it matters where nodes are. */
+/** Whether any call or path has a latency limit. */
 export function hasLatencyLimits({ callFrom, paths }: Problem): boolean {
   return callFrom.length + paths.length > 0;
 }
 
-/** Whether a rule looks at several workloads and nodes at once: limits along paths, and bandwidths. */
+/** Whether there are path or bandwidth limits, which involve several workloads and nodes at once. */
 export function isNetworked({ paths, links }: Problem): boolean {
   return paths.length + links.length > 0;
 }
 
-/** Whether a replica of the group may arrive on the node, as far as the two alone decide. */
+/** Whether a replica of the group may arrive on the node, ignoring capacity and other replicas. */
 export function mayArrive({ arrivalClass, arrivable, nodes }: Problem, group: number, node: number): boolean {
   return arrivable[arrivalClass[group] * nodes + node] === 1;
 }

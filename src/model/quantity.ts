@@ -27,11 +27,11 @@ function ceilDivide(a: bigint, b: bigint): bigint {
   return a >= 0n ? (a + b - 1n) / b : -(-a / b);
 }
 
-/** Powers of ten beyond ± this decide by themselves whether a text of at most {@link MAX_LENGTH} is huge or tiny. */
+/** Beyond this exponent, a text of at most {@link MAX_LENGTH} characters is too large or tiny whatever its digits. */
 const MAX_POWER = 128;
 const MAX_LENGTH = 64;
 
-/** A snapshot repeats few quantities many times. Bounded, and only a memory of what is pure. */
+/** A bounded cache, because a snapshot repeats few quantities many times. */
 const read = new Map<string | number, bigint | null>();
 const MAX_READ = 1000;
 

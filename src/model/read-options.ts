@@ -4,8 +4,8 @@ import type { InputErrors } from './input-error.ts';
 import type { Options } from './options.ts';
 
 /**
- * Options from any value. The value itself is returned, not a copy.
- * @param at JSON pointer of the value within the request body, put before the pointers of all errors
+ * Validates options. The input itself is returned, not a copy.
+ * @param at the input's JSON pointer within the request body, which prefixes all error pointers
  */
 export function readOptions(input: unknown, at = ''): { options: Options } | InputErrors {
   const errors = optionsErrors(input, []);

@@ -24,15 +24,18 @@ export interface PlanRequest {
 
 const checkPlan = structureOf(PlanClaim, AMOUNT_RULES);
 
-/** A question from a request body `{ "snapshot": …, "options"?: … }`. All errors at once, with pointers into the body. */
+/**
+ * Validates a request body `{ "snapshot": …, "options"?: … }`. Reports all errors at once, with pointers into the
+ * body.
+ */
 export function readQuestion(body: unknown): PlanRequest | InputErrors {
   const { lists, question } = questionErrors(body, ['snapshot'], ['options']);
   return hasErrors(lists) ? inDocumentOrder(body, '', lists) : question;
 }
 
 /**
- * A plan to be checked and the question it is for, from a request body `{ "snapshot": …, "options"?: …, "plan": … }`.
- * Whether the plan fits the snapshot is for the check to say, not an error of the input.
+ * Validates a request body `{ "snapshot": …, "options"?: …, "plan": … }`. Whether the plan fits the snapshot is
+ * left to the checker.
  */
 export function readCheck(body: unknown): (PlanRequest & { plan: PlanClaim }) | InputErrors {
   const { lists, question } = questionErrors(body, ['snapshot', 'plan'], ['options']);
@@ -43,7 +46,7 @@ export function readCheck(body: unknown): (PlanRequest & { plan: PlanClaim }) | 
   return hasErrors(lists) ? inDocumentOrder(body, '', lists) : { ...question, plan: plan as PlanClaim };
 }
 
-/** @returns the question, to be used only when no list has an error */
+/** @returns the request, which is valid only if no list has an error */
 export function questionErrors(body: unknown, required: readonly string[], optional: readonly string[]) {
   const lists = [fieldErrors(body, required, optional)];
   const input = field(body, 'snapshot');

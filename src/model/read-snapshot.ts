@@ -4,9 +4,9 @@ import type { InputErrors } from './input-error.ts';
 import type { Snapshot } from './snapshot.ts';
 
 /**
- * A snapshot from any value, such as `parseJson` gives: its structure, what its names refer to, and that sums of its
- * amounts are exact. The value itself is returned, not a copy.
- * @param at JSON pointer of the value within the request body, put before the pointers of all errors
+ * Validates a snapshot: its structure, its references, and that sums of its amounts are exact. The input itself is
+ * returned, not a copy.
+ * @param at the input's JSON pointer within the request body, which prefixes all error pointers
  */
 export function readSnapshot(input: unknown, at = ''): { snapshot: Snapshot } | InputErrors {
   const { lists, part } = snapshotErrors(input, []);

@@ -31,7 +31,7 @@ export interface ReplicaScores {
   from: string;
   /** The plan's node. */
   to: string;
-  /** In which slot it moves; absent: it stays. */
+  /** The slot of its move. Absent if it stays. */
   slot?: number;
   /** Best first. */
   nodes: ScoredNode[];
@@ -42,16 +42,16 @@ export interface ReplicaScores {
 export interface PlaceScores {
   /** In the order in which they move, then those that stay. */
   replicas: ReplicaScores[];
-  /** How many more there are, for which there were too many nodes. */
+  /** The number of replicas left out because of the limit on scored pairs. */
   unscored: number;
 }
 
-/** Pairs of replica and node that are scored at most. */
+/** The limit on scored pairs of replica and node. */
 export const MAX_PLACES = 20_000;
 
-/** Rules of the way there, of the plan as a whole and of what it claims: a replica's place alone does not break them. */
-const OF_NO_PLACE: ReadonlySet<Rule> = new Set<Rule>([
-  // In the end, and with one copy, this is what `transient-capacity` says of every arrival.
+/** Rules about the moves, the whole plan or its claims. They say nothing about one replica's final node. */
+const IGNORED_RULES: ReadonlySet<Rule> = new Set<Rule>([
+  // For a single arrival, `transient-capacity` already covers this.
   'node-capacity',
   ...(['moved', 'slot-used', 'one-move', 'contiguous', 'surge'] as const),
   ...(['nodes-per-slot', 'replicas-per-slot', 'workload-per-slot', 'disruption-budget'] as const),
@@ -91,7 +91,7 @@ export function scorePlaces(
   const stayers = staying.slice(0, Math.floor(left / Math.max(1, nodes.length + replayed.length)));
   const subjects = [...movers, ...stayers];
   const tryOn = (some: readonly Subject[]) => brokenBy(deployment, resolved, slots, some, nodes);
-  // One that has not moved yet may request other than it does when it is back, so each has a replay of its own.
+  // A replica that stayed may request another amount after a trial move, so each needs its own replay.
   const broken = [...tryOn(movers), ...stayers.flatMap((one) => tryOn([one]))];
   const margin = marginalBill(deployment, resolved, replayed);
   const indexOf = (name: string): number => deployment.findNode(name) as number;
@@ -153,7 +153,7 @@ function brokenBy(
 ): Map<string, Rule[]>[] {
   const all = [...slots];
   for (const { workload, replica, to: home } of subjects) {
-    // By `recreate` the old copy is gone when the new one comes.
+    // A recreate move does not count the original beside its replacement.
     const move = { workload, replica, mode: 'recreate' as const };
     for (const node of nodes)
       all.push(
@@ -167,7 +167,7 @@ function brokenBy(
   };
   const context: CheckContext = {
     deployment,
-    // Each arrival is a possible end.
+    // Check each trial placement, since any of them could be final.
     options: { ...resolved, latencyIn: 'slots' },
     plan,
     replay: replay(deployment, plan),
@@ -177,7 +177,7 @@ function brokenBy(
   };
   const broken = subjects.map(() => new Map<string, Rule[]>());
   for (const [name, check] of Object.entries(CHECKS) as [Rule, (typeof CHECKS)[Rule]][]) {
-    if (OF_NO_PLACE.has(name)) continue;
+    if (IGNORED_RULES.has(name)) continue;
     const rule = name === 'transient-capacity' ? 'node-capacity' : name;
     for (const slot of new Set(check(context).map((violation) => violation.slot))) {
       const place = (slot - slots.length - 1) / 2;
@@ -189,7 +189,10 @@ function brokenBy(
   return broken;
 }
 
-/** The plan's node, then the others by what they cost: from 99 for the cheapest to 1 for the dearest, and for what has no known price. */
+/**
+ * Ranks the plan's node first, then the others by cost: 99 for the cheapest, down to 1 for the most expensive and
+ * for unknown prices.
+ */
 function ranked(places: { node: string; cost: bigint | undefined }[], home: string): ScoredNode[] {
   const costs = places.flatMap(({ cost }) => (cost === undefined ? [] : [cost])).sort(byCost);
   const [least = 0n, most = least] = [costs[0], costs.at(-1)];

@@ -9,11 +9,11 @@ export interface Terms {
   price: bigint;
   moves: number;
   slots: number;
-  /** With the options drain and repair: how much of what they demand is left in the end. */
+  /** With `drain` or `repair`: the number of demands that remain unmet. */
   unmet?: number;
-  /** With the option preferencePrice: what the preferences that are not kept in the end cost, in 10⁻¹² of the currency. */
+  /** With `preferencePrice`: the cost of missed preferences, in 10⁻¹² of the currency. */
   preferences?: bigint;
-  /** With the option communicationPrice: what communication costs in the end, in the same unit. */
+  /** With `communicationPrice`: the final communication cost, in the same unit. */
   communication?: bigint;
 }
 

@@ -81,7 +81,7 @@ export type Node = z.infer<typeof Node>;
 
 const ReplicaCount = z.int().min(0).max(LIMITS.replicas);
 
-/** By hand: how many replicas run on each node, `{"n1": 2, "n2": 1}`. */
+/** The short form: replicas per node, such as `{"n1": 2, "n2": 1}`. */
 export const ReplicaCounts = z
   .record(NodeName, ReplicaCount)
   .meta({ id: 'ReplicaCounts', maxProperties: LIMITS.nodes });
@@ -117,7 +117,7 @@ export const PlacedReplica = z
   .meta({ id: 'PlacedReplica' });
 export type PlacedReplica = z.infer<typeof PlacedReplica>;
 
-/** One by one. Either every replica of a workload has a name or none has. */
+/** The long form: one entry per replica. Either all have names or none has. */
 export const ReplicaList = z.array(PlacedReplica).meta({ id: 'ReplicaList', maxItems: LIMITS.replicas });
 
 export const Workload = z

@@ -29,9 +29,9 @@ import type { Snapshot } from './snapshot.ts';
 const indexOf = (names: readonly string[]) => new Map(names.map((name, index) => [name, index]));
 
 /**
- * Names to indices: the only place where a snapshot becomes a problem. Everything is sorted by name first, so the order
- * of the input arrays can't show.
- * @throws TypeError or RangeError for a snapshot that `readQuestion` would have refused: a bug, not an input error.
+ * Converts a snapshot to the solvers' indexed form. Everything is sorted by name first, so input order has no
+ * effect.
+ * @throws TypeError or RangeError for a snapshot that `readQuestion` would have refused, which is a bug
  */
 export function toProblem(given: Snapshot, options: ResolvedOptions): Problem {
   const snapshot = inForce(given, options);
@@ -47,7 +47,7 @@ export function toProblem(given: Snapshot, options: ResolvedOptions): Problem {
   });
   const resources = resourcesOf(snapshot, nodes, running, groups, variants, options);
   const repair = options.repair ? repairOf(nodes, running, groups, variants, resources) : undefined;
-  // With the option there is a surcharge whether anything is broken or not: it makes the level.
+  // With `repair`, the objective has a surcharge level even if there is no fault.
   const broken = options.repair ? (repair?.most ?? 1) : 0;
   const { names: locationNames, location } = locationsOf(nodes);
   const scale = preferenceScale(snapshot, options);
@@ -108,7 +108,7 @@ export function toProblem(given: Snapshot, options: ResolvedOptions): Problem {
 
 type Index = ReadonlyMap<string, number>;
 
-/** Names to indices. Workloads without replicas are no part of a problem, and neither are placeholders. */
+/** The target by indices. Workloads without replicas and placeholders are omitted, as in the problem. */
 export function targetOf(
   target: Target,
   workloadIndex: Index,

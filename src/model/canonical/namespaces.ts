@@ -3,7 +3,7 @@ import { byName, sortedRecord } from '../replicas/placement.ts';
 import { type DisruptionBudget, type Quota, quotaResource } from '../scheduling/namespace-rules.ts';
 import { refKey, type Snapshot, workloadKey } from '../snapshot.ts';
 
-/** The normal form of quotas and disruption budgets: sorted, with their namespaces, and without what says nothing. */
+/** The normal form of quotas and disruption budgets: sorted, with explicit namespaces, and without empty fields. */
 export function canonicalNamespaceRules({
   quotas = [],
   disruptionBudgets = [],

@@ -2,7 +2,7 @@ import type { LatencyPath } from '../network/paths.ts';
 import { byName } from '../replicas/placement.ts';
 import { refKey } from '../snapshot.ts';
 
-/** How messages name a path, and what tells it from others. */
+/** A path's name in messages, which also identifies it. */
 export function pathName({ workloads }: LatencyPath): string {
   return workloads.map((ref) => refKey(ref)).join(' -> ');
 }

@@ -10,8 +10,8 @@ import type { Workload } from '../snapshot.ts';
 import { distinct } from './selection.ts';
 
 /**
- * The normal form of what replicas demand of each other: sorted, labels of a selector as its expressions, the namespaces written out,
- * without preferences and what is so by default.
+ * The normal form of required pod affinity: sorted, with labels as expressions and explicit namespaces, and
+ * without defaults.
  */
 export function canonicalPodAffinity(workload: Workload): Affinity {
   const { affinityTerms, antiAffinityTerms } = podDemands(workload);

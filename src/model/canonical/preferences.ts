@@ -9,9 +9,8 @@ import { canonicalNodeTerm } from './selection.ts';
 type Preferring = Pick<Workload, 'affinity' | 'topologySpreadConstraints'>;
 
 /**
- * The normal form of a workload with what it prefers as well, which is part of what a snapshot means only where preferences weigh
- * something. Equal preferences add up, so each is kept.
- * @param canonical the workload without them
+ * Adds a workload's preferences to its normal form. Equal preferences add up, so duplicates are kept.
+ * @param canonical the normal form without preferences
  */
 export function withPreferences(workload: Workload, canonical: Workload): Workload {
   const { affinityTerms, antiAffinityTerms, constraints } = podPreferences(workload);

@@ -6,7 +6,7 @@ import { podDemands } from '../scheduling/pod-selection.ts';
 import { isShared, type Volume } from '../scheduling/volumes.ts';
 import type { Node, Workload } from '../snapshot.ts';
 
-/** The normal form of what says where replicas may run: sorted, and without what says nothing. */
+/** The normal form of node constraints: sorted, and without fields that have no effect. */
 
 type NodeRules = Pick<Node, 'labels' | 'taints' | 'unschedulable' | 'ready'>;
 type Selection = Pick<Workload, 'nodeSelector' | 'affinity' | 'tolerations'>;
@@ -65,8 +65,8 @@ export function canonicalSelection({ nodeSelector = {}, affinity, tolerations = 
 }
 
 /**
- * All that a workload demands of a node by itself. Where two workloads demand the same, the same nodes will do for both, and their
- * spread constraints count the same nodes.
+ * A workload's constraints on nodes. Workloads with equal constraints may run on the same nodes, and their spread
+ * constraints count the same nodes.
  */
 export function demandsOnNodes(workload: Workload): object {
   const { affinityTerms, constraints } = podDemands(workload);
@@ -83,7 +83,7 @@ export function demandsOnNodes(workload: Workload): object {
   };
 }
 
-/** Without those that all nodes reach and all copies share. */
+/** Omits volumes that constrain nothing: those that all nodes reach and all copies can share. */
 export function canonicalVolumes(volumes: readonly Volume[]): Volume[] {
   const kept = volumes.flatMap((volume): Volume[] => {
     const { claim, nodeAffinity } = volume;

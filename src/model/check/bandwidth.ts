@@ -3,8 +3,8 @@ import type { CheckContext } from './context.ts';
 import { overloaded } from './overloaded.ts';
 
 /**
- * Rule bandwidth: in every slot, what replicas on two nodes send each other, all copies counted, fits into the bandwidth between
- * them less what the option `bandwidthHeadroom` keeps free. Excess in bits per second.
+ * Rule bandwidth: in every slot, the traffic between two nodes, counting old and new copies, fits into their
+ * bandwidth less `bandwidthHeadroom`. Excess in bits per second.
  */
 export function bandwidth(context: CheckContext): Violation[] {
   return overloaded(context, 'bandwidth');

@@ -2,7 +2,7 @@ import { countReplicas } from '../replicas/placement.ts';
 import { isShared, type Volume } from '../scheduling/volumes.ts';
 import type { Snapshot } from '../snapshot.ts';
 
-/** How many replicas name a claim of a namespace that only one node can have, through their workload or by themselves. */
+/** Counts the replicas that use a single-node volume claim, in their own volumes or their workload's. */
 export function claimUsers({ workloads }: Snapshot): (namespace: string, claim: string) => number {
   const users = new Map<string, number>();
   const add = (claims: Iterable<string>, namespace: string, replicas: number) => {

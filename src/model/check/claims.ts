@@ -5,7 +5,7 @@ import type { CheckContext, Recomputed } from './context.ts';
 import { type Difference, differences } from './differences.ts';
 import { missingFrom } from './missing.ts';
 
-/** Claims that are compared as they stand. */
+/** Fields that are compared directly. */
 const PLAIN = [
   'cost',
   'bill',
@@ -40,7 +40,7 @@ export function claims({ plan, options, recomputed, snapshotDigest }: CheckConte
     ...(plan.unreached === undefined || !options.target
       ? []
       : differences(
-          plan.unreached.map(({ rule: _, message: __, ...errand }) => errand),
+          plan.unreached.map(({ rule: _, message: __, ...move }) => move),
           missingFrom(options.target, recomputed().placement),
           ['unreached'],
         )),
@@ -66,7 +66,7 @@ function violation(slot: number, { pointer, message }: Difference): Violation {
   return { rule: 'claims', slot, subject: pointer, excess: '1', message: `${pointer} ${message}` };
 }
 
-/** Listed breaches without their messages, which are prose. */
+/** Compares lists of violations, ignoring their messages. */
 function listDifferences(
   field: 'inherited' | 'unmet',
   claimed: readonly Violation[],
@@ -109,7 +109,7 @@ function boundDifferences(
   return [{ pointer: `${pointer}/gap`, message: `must be ${expected}: (value − bound) / value, rounded up` }];
 }
 
-/** Optimal, stopped by proof, and bounds that reach the values: all of them or none. */
+/** The status `optimal`, a stop by proof, and bounds that equal the values must all hold, or none. */
 function statusDifferences(
   { status, stoppedBy, objective }: PlanClaim,
   recomputed: () => Recomputed,

@@ -27,7 +27,7 @@ export function communication(deployment: IndexedSnapshot, replay: Replay): Comm
   return formatCommunication(before, after);
 }
 
-/** The same in the objective, in 10⁻¹² of the currency per hour; undefined where it weighs nothing. */
+/** Communication cost in the objective, in 10⁻¹² of the currency per hour. Undefined if it has no price. */
 export function communicationCosts(
   deployment: IndexedSnapshot,
   options: Pick<ResolvedOptions, 'communicationPrice'>,

@@ -12,7 +12,7 @@ export interface CheckContext {
   readonly replay: Replay;
   /** The snapshot's digest, if the caller has it. */
   readonly snapshotDigest: string | undefined;
-  /** Computed when first asked for: a plan that claims nothing is checked without it. */
+  /** Lazy, because a plan that claims no figures does not need it. */
   recomputed(): Recomputed;
   /** Checks another plan for the same request. */
   violationsOf(plan: PlanClaim): Violation[];
@@ -26,7 +26,7 @@ export interface Recomputed {
   objective: Omit<Plan['objective'], 'levels'> & { levels: Pick<Level, 'name' | 'value'>[] };
   downtime: Plan['downtime'];
   calls: Plan['calls'];
-  /** Absent where there is none. */
+  /** Absent without communication cost. */
   communication?: NonNullable<Plan['communication']>;
   placement: Plan['placement'];
   returnable: Plan['returnable'];
@@ -35,7 +35,7 @@ export interface Recomputed {
   inherited: Plan['inherited'];
   /** Absent where nothing may be opened. */
   opened?: NonNullable<Plan['opened']>;
-  /** Absent where nothing is demanded. */
+  /** Absent without `drain` and `repair`. */
   unmet?: Violation[];
   /** Undefined where no replica is pending. */
   readonly wouldFit?: Plan['wouldFit'];

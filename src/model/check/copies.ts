@@ -2,8 +2,8 @@ import type { CarriedMove } from './facts.ts';
 import type { IndexedSnapshot } from './indexed-snapshot.ts';
 
 /**
- * Copies of a workload as the rule latency sees them: replicas that started in the same location and are in the
- * same location now are one class. So two workloads of thousands of replicas meet in a handful of pairs.
+ * Replicas of a workload with the same initial and current location. The rule latency compares classes, so that
+ * two large workloads make only a few pairs.
  */
 export interface CopyClass {
   /** Location at the start of the plan. */
@@ -11,7 +11,7 @@ export interface CopyClass {
   readonly now: number;
 }
 
-/** The moves of one slot, per workload that a call with a limit is about. */
+/** The moves of one slot, by workload. Only workloads of calls with a latency limit are listed. */
 export type Movers = ReadonlyMap<number, readonly CarriedMove[]>;
 
 export function moversOf({ callsOf }: IndexedSnapshot, carried: readonly CarriedMove[]): Movers {
@@ -25,23 +25,23 @@ export function moversOf({ callsOf }: IndexedSnapshot, carried: readonly Carried
   return movers;
 }
 
-/** Copies of one workload at some moment. All lists are without repetition. */
+/** The copies of one workload during or after a slot. No list has duplicates. */
 export interface Present {
   readonly all: readonly CopyClass[];
-  /** Those of replicas that move in the slot. */
+  /** Copies of the replicas that move in the slot. */
   readonly moving: readonly CopyClass[];
-  /** Those that a caller can rely on for as long as the moment lasts. */
+  /** Copies that are alive throughout, so that a caller can rely on them. */
   readonly lasting: readonly CopyClass[];
 }
 
 /** Walks through the slots of a plan. */
 export interface CopiesWalk {
-  /** The copies that may be alive in the slot to come: new ones and old ones. */
+  /** The old and new copies that may be alive during the next slot. */
   during(workload: number, movers: Movers): Present;
   carryOut(movers: Movers): void;
-  /** The replicas after the slots carried out so far, the last of which had these movers. */
+  /** The replicas after the slots applied so far. `movers` are those of the last one. */
   after(workload: number, movers: Movers): Present;
-  /** The replicas after the slots carried out so far. */
+  /** The replicas after the slots applied so far. */
   placed(workload: number): readonly CopyClass[];
 }
 

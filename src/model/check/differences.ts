@@ -2,7 +2,7 @@ import { pointer } from '../input-error.ts';
 import { parseQuantity } from '../quantity.ts';
 import { parseAmount } from '../score.ts';
 
-/** A claim that differs from what follows from the moves. */
+/** A claimed figure that differs from the recomputed one. */
 export interface Difference {
   /** RFC 6901 pointer into the plan. */
   pointer: string;
@@ -33,7 +33,7 @@ const AMOUNTS = new Set([
 /** Fields whose text is a Kubernetes quantity: `2000m` states the same as `2`. */
 const QUANTITIES = new Set(['used', 'allocatable']);
 
-/** Where two JSON values differ, field by field. What one of them lacks is a difference, too. */
+/** Compares two JSON values field by field. A missing field is a difference too. */
 export function differences(
   claimed: unknown,
   expected: unknown,

@@ -3,11 +3,11 @@ import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 
 /**
- * Rule disruption-budget: in every slot and every order of its moves the eviction API lets each old copy go. A surge move's
- * new copy is Ready, and wanted, before its old one is evicted; a recreate move's comes after. The last eviction of the worst
- * order sees all of them: healthy − recreate moves ≥ desired(wanted + surge moves). Excess in replicas, per budget and slot.
- *
- * Two budgets over a replica: the API evicts it never (pkg/registry/core/pod/storage/eviction.go). Excess 1 per workload and slot.
+ * Rule disruption-budget: the eviction API allows every eviction of a slot, in any order. A surge move adds a
+ * Ready, desired replica before its eviction, and a recreate move restores one only afterwards. So the worst order
+ * needs healthy − recreate moves ≥ desired(replicas + surge moves). Excess in replicas, per budget and slot. The
+ * API never evicts a pod that two budgets cover (pkg/registry/core/pod/storage/eviction.go): excess 1 per workload
+ * and slot.
  */
 export function disruptionBudget({ deployment, replay }: CheckContext): Violation[] {
   const { namespaces, workloads } = deployment;

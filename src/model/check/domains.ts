@@ -3,7 +3,7 @@ import type { TopologySpreadConstraint } from '../scheduling/pod-scheduling.ts';
 import { topologyValue, ZONE } from '../scheduling/pod-selection.ts';
 import type { NodeFacts, WorkloadFacts } from './facts.ts';
 
-/** Sets of nodes that a rule sees as one place. */
+/** A partition of nodes into topology domains. */
 export interface DomainMap {
   /** Domain of each node, −1 where it is in none, [node]. */
   readonly of: Int32Array;
@@ -22,7 +22,7 @@ function domainsOf(values: readonly (string | undefined)[]): DomainMap {
   return { of, domains: known.size };
 }
 
-/** The domains of one cluster, each map made once. */
+/** Builds and caches the domain maps of one cluster. */
 export class Domains {
   readonly #nodes: readonly NodeFacts[];
   readonly #maps = new Map<string, DomainMap>();
@@ -39,7 +39,7 @@ export class Domains {
     return this.#map('nodes', ({ name }) => `node ${name}`);
   }
 
-  /** All nodes that name no zone are one together. */
+  /** Nodes without a zone label form one zone. */
   zones(): DomainMap {
     return this.#map('zones', ({ labels }) => {
       const zone = labels.get(ZONE);
@@ -47,7 +47,10 @@ export class Domains {
     });
   }
 
-  /** Nodes that a spread constraint counts: those that have the keys of all constraints, and what its policies want. */
+  /**
+   * The domains of a spread constraint. A node counts if it has the keys of all constraints and passes the
+   * inclusion policies.
+   */
   ofConstraint(
     { topologyKey, nodeAffinityPolicy, nodeTaintsPolicy }: TopologySpreadConstraint,
     keys: readonly string[],
@@ -70,7 +73,7 @@ export class Domains {
     });
   }
 
-  /** @param name no two ways of making a map share one: topology keys are free words, such as `zone`. */
+  /** @param name the cache key. It must not collide with a topology key, which may be any word, such as `zone`. */
   #map(name: string, valueOf: (node: NodeFacts) => string | undefined): DomainMap {
     const map = this.#maps.get(name) ?? domainsOf(this.#nodes.map(valueOf));
     this.#maps.set(name, map);

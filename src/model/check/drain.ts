@@ -2,8 +2,8 @@ import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 
 /**
- * Rule drain: nothing arrives on a node that the options drain. (What is left on it in the end is no breach: see
- * `unmet.ts`.) Excess 1 per node and slot.
+ * Rule drain: nothing arrives on a drained node. Excess 1 per node and slot. Replicas that remain on it are no
+ * violation; `unmet.ts` reports them.
  */
 export function drain({ deployment: { nodes }, options, replay }: CheckContext): Violation[] {
   const drained = new Set(options.drain?.nodes);

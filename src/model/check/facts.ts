@@ -62,14 +62,14 @@ export interface CarriedMove {
   readonly workload: number;
   /** Node of the replica at the start of the plan. */
   readonly start: number;
-  /** Node just before the slot, whatever the plan states. */
+  /** The replica's real node before the slot, even if the plan states another. */
   readonly from: number;
   readonly to: number;
   readonly movable: boolean;
   /** The original's requests. After the move, those of the workload apply. */
   readonly released: Requests;
   readonly volumes: readonly Volume[];
-  /** False when a later move of this slot moves the same replica: the copy comes, but does not stay. */
+  /** False if a later move in this slot moves the same replica, so that this copy is only temporary. */
   last: boolean;
 }
 

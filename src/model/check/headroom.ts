@@ -5,9 +5,9 @@ import { overCapacity } from './over-capacity.ts';
 import { arrivalCells, walkUse } from './use.ts';
 
 /**
- * Rule headroom: in every slot, for every node and resource of which a replica that arrives there in this slot requests
- * some, use during the slot, both copies counted, ≤ allocatable less what the options keep free. Excess in units of the
- * resource. What keeps this in every slot keeps it in the end.
+ * Rule headroom: use during a slot, counting old and new copies, is at most allocatable less the headroom. It
+ * applies to each node and resource that an arrival of the slot requests, and implies the same for the final
+ * placement. Excess in units of the resource.
  */
 export function headroom({ deployment, options, replay }: CheckContext): Violation[] {
   const rooms = new Map(Object.entries(options.headroom ?? {}));

@@ -2,8 +2,8 @@ import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import type { ReplayedSlot } from './replay.ts';
 
 /**
- * Copies of workloads on every node, walked slot by slot: `enter` gives those alive during a slot, `leave` those after it.
- * The old copy of a move counts during its slot, whatever its mode: others may arrive before it goes.
+ * Tracks the copies on every node, slot by slot: `enter` gives those during a slot, `leave` those after it. An
+ * original counts during its slot in either mode, because other replicas may arrive before it stops.
  */
 export interface HostedWalk {
   /** Copies by workload. */

@@ -55,7 +55,7 @@ import { volumeRestrictions } from './volume-restrictions.ts';
 import { workloadPerSlot } from './workload-per-slot.ts';
 import { wouldFit } from './would-fit.ts';
 
-/** One function per rule, under the rule's name. A new name in `RULES` does not compile without its check here. */
+/** One function per rule. A new name in `RULES` does not compile without its check here. */
 export const CHECKS: Record<Rule, (context: CheckContext) => Violation[]> = {
   'node-capacity': nodeCapacity,
   latency,
@@ -104,11 +104,11 @@ export const CHECKS: Record<Rule, (context: CheckContext) => Violation[]> = {
 const RULE_ORDER = new Map(RULES.map((rule, index) => [rule, index]));
 
 export interface CheckResult {
-  /** Sorted by slot, rule (as in `RULES`) and subject, which no two share; empty when the plan holds. */
+  /** Sorted by slot, rule (as in `RULES`) and subject, without duplicates. Empty for a valid plan. */
   violations: Violation[];
   /** The plan's figures, computed when first read. */
   readonly recomputed: Recomputed;
-  /** Rules that the snapshot itself breaks; no error. */
+  /** Violations that the snapshot already has. They do not invalidate the plan. */
   inherited: Violation[];
 }
 
@@ -136,7 +136,7 @@ export function prepareCheck(
   snapshotDigest?: string,
 ): (plan: PlanClaim) => CheckResult {
   if (!isCatalog(options.openable ?? [])) return checkOn(inForce(snapshot, options), options, snapshotDigest);
-  // Which nodes of a catalogue there are depends on the plan.
+  // A catalog lists only the nodes that the plan uses, so each plan needs its own snapshot.
   return (plan) => checkOn(inForce(snapshot, options, targetNodes(plan)), options, snapshotDigest)(plan);
 }
 
@@ -160,7 +160,7 @@ function checkOn(
         inherited,
         spareNodes(deployment, options, plan),
       );
-      // Only where it is asked for: no rule needs it.
+      // Lazy, because no rule needs it.
       numbers = isPending
         ? {
             ...plain,
@@ -200,7 +200,7 @@ function orderOf({ rule }: Violation): number {
   return RULE_ORDER.get(rule) ?? 0;
 }
 
-/** The first of each slot, rule and subject: two moves of one replica in a slot may be wrong in the same way. */
+/** Keeps one violation per slot, rule and subject. Two moves of one replica in a slot may break the same rule. */
 function distinct(sorted: readonly Violation[]): Violation[] {
   return sorted.filter((violation, i) => i === 0 || bySlotRuleSubject(violation, sorted[i - 1]) !== 0);
 }

@@ -23,14 +23,13 @@ import { readTraffic, type TrafficFacts, trafficFacts } from './traffic-facts.ts
 export type { NodeFacts, WorkloadFacts };
 
 /**
- * A snapshot as the checker reads it, once for any number of plans. From the public format alone: this shares
- * nothing with `problem.ts`, so a mistake there does not come back here. Nodes, workloads and resources are
- * sorted by name and referred to by their position.
+ * A snapshot indexed for the checker, once for any number of plans. It shares no code with `problem.ts`, so that a
+ * bug there is not repeated here. Nodes, workloads and resources are sorted by name and referred to by index.
  */
 export interface IndexedSnapshot {
   readonly nodes: readonly NodeFacts[];
   readonly workloads: readonly WorkloadFacts[];
-  /** Names of what replicas request; `pods` only when some node limits it. */
+  /** The requested resources. `pods` is among them only if some node limits it. */
   readonly resources: readonly string[];
   /** Whether both copies of a moving replica use the resource, [resource]. */
   readonly transient: readonly boolean[];
@@ -53,7 +52,7 @@ export interface IndexedSnapshot {
   readonly currency: string;
   /** Affinity and spread rules between replicas. */
   readonly pods: PodFacts;
-  /** Weights of what replicas prefer of each other and do not have, in a placement. */
+  /** The total weight of the preferences between replicas that a placement misses. */
   unkeptOfPods(placed: readonly Placed[]): number;
   readonly namespaces: NamespaceFacts;
   /** How many replicas name a claim. */
@@ -70,7 +69,7 @@ export interface ReplicaFacts {
   readonly movable: boolean;
   /** Its requests until it moves. Default: those of the workload. */
   readonly requests: Requests;
-  /** Those of the workload too. */
+  /** Its own volumes and its workload's. */
   readonly volumes: readonly Volume[];
 }
 
@@ -148,7 +147,7 @@ export function indexSnapshot(snapshot: Snapshot): IndexedSnapshot {
     currency: snapshot.currency ?? 'USD',
     pods,
     unkeptOfPods: (placed) => {
-      // Few questions give preferences a price.
+      // Lazy, because few requests give preferences a price.
       unkept ??= podPreferenceWeights(
         workloads.map(({ workload }) => workload),
         facts,
@@ -164,7 +163,7 @@ export function indexSnapshot(snapshot: Snapshot): IndexedSnapshot {
     findNode: (name) => nodeIndex.get(name),
     findWorkload: (key) => workloadIndex.get(key),
     replicas: (workload) => {
-      // Names are made when first asked for: most plans move few of the workloads.
+      // Lazy, because most plans move few of the workloads.
       startOf[workload] ??= new Map(
         replicasOf(workloads[workload].workload).map(({ name: own, node, movable, variant }) => [
           own,

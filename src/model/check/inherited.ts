@@ -8,8 +8,8 @@ import { latePaths } from './path-latency.ts';
 import { AT_PEAK } from './peak-usage.ts';
 
 /**
- * Rules that are broken at the start, slot 0: nodes with more in use, or in use at peak, than allocatable, limited calls and paths
- * beyond their plain limit. No error; a plan may not make them worse.
+ * Violations before the plan (slot 0): nodes whose requests or peaks exceed allocatable, and calls and paths
+ * beyond their stated limit. A plan may keep them, but not make them worse.
  */
 export function inheritedViolations(deployment: IndexedSnapshot): Violation[] {
   const { network, calls, workloads, use } = deployment;

@@ -3,9 +3,9 @@ import type { CheckContext } from './context.ts';
 import { Tallies } from './tally.ts';
 
 /**
- * Rule keep-spread (option `keepSpread`): no slot leaves all replicas of a workload, of which there are several, on one node when they were on
- * more at the start, nor in one zone when they were in more. A zone is a value of `topology.kubernetes.io/zone`; all nodes
- * without that label are one. Excess 1 per workload, kind and slot.
+ * Rule keep-spread (option `keepSpread`): no slot gathers all replicas of a workload on one node, or in one zone,
+ * if they started in several. Nodes without the label `topology.kubernetes.io/zone` form one zone. Excess 1 per
+ * workload, kind and slot.
  */
 export function keepSpread({ deployment, options, replay }: CheckContext): Violation[] {
   if (!options.keepSpread) return [];

@@ -3,11 +3,11 @@ import type { CopyClass } from './copies.ts';
 import type { LimitedCall } from './limited-calls.ts';
 import type { Network } from './network.ts';
 
-/** By how many microseconds a call is beyond what it may take; 0 when it holds, Infinity when latency is unknown. */
+/** The microseconds by which a call exceeds its limit: 0 if it does not, and Infinity if its latency is unknown. */
 
 /**
- * Reach `all`: the worst pair of a caller and a callee. The limit of a pair is raised to what it had at the start.
- * Formulas in `docs/reference/network-rules.md`; D unknown is Infinity here.
+ * Reach `all`: the excess of the worst pair of caller and callee. A pair's limit is at least its initial latency.
+ * The formulas are in `docs/reference/network-rules.md`.
  */
 export function allExcess(
   { delay }: Network,
@@ -18,7 +18,7 @@ export function allExcess(
   let worst = 0;
   for (const caller of callers) {
     for (const callee of callees) {
-      // A pair in which both are where they started is as good as it was.
+      // A pair in its initial locations is no worse than it was.
       if (caller.start === caller.now && callee.start === callee.now) continue;
       const allowed = raised(limit, delay(caller.start, callee.start));
       worst = Math.max(worst, delay(caller.now, callee.now) - allowed);
@@ -28,7 +28,7 @@ export function allExcess(
   return worst;
 }
 
-/** Reach `nearest`: the worst caller. The limit of a caller is raised to the least it knew at the start. */
+/** Reach `nearest`: the excess of the worst caller. Its limit is at least its lowest known initial latency. */
 export function nearestExcess(
   { least }: Network,
   { limit, calleeStarts }: LimitedCall,
@@ -46,7 +46,10 @@ export function nearestExcess(
   return worst;
 }
 
-/** The plain limit d, which excuses nothing: what is inherited, and which calls are kept. */
+/**
+ * The excess over the stated limit, with no allowance for initial latency. It decides which calls count as
+ * inherited or kept.
+ */
 export function plainExcess(
   { delay, least }: Network,
   { limit, nearest }: LimitedCall,
@@ -71,7 +74,7 @@ function raised(limit: number, before: number): number {
   return before === Number.POSITIVE_INFINITY ? limit : Math.max(limit, before);
 }
 
-/** A call that is too slow; excess Infinity stands for unknown. */
+/** The violation of a call. An excess of Infinity means unknown. */
 export function latencyViolation(slot: number, subject: string, excess: number): Violation {
   const unknown = excess === Number.POSITIVE_INFINITY;
   const message = unknown

@@ -6,11 +6,10 @@ import type { LimitedCall } from './limited-calls.ts';
 import type { Network } from './network.ts';
 
 /**
- * Rule latency, (4) of the paper, when the option `latencyIn` says: after the last slot (`end`), after every slot
- * (`slots`), or between all copies alive in a slot (`copies`). Excess in microseconds, or `unknown`.
- *
- * A slot answers for what it changes: for the pairs of which a replica moves in it; with reach `nearest` for the
- * callers that move in it, and for all callers when a callee does. All else is as the slot before left it.
+ * Rule latency, (4) of the paper. The option `latencyIn` says when it holds: after the last slot (`end`), after
+ * every slot (`slots`), or between all copies alive in a slot (`copies`). Excess in microseconds, or `unknown`. A
+ * slot is checked only for the pairs with a replica that moves in it. With reach `nearest`, these are the callers
+ * that move, or all callers if a callee moves.
  */
 export function latency({ deployment, options: { latencyIn }, replay }: CheckContext): Violation[] {
   const { calls, callsOf, network } = deployment;
@@ -55,8 +54,8 @@ export function latency({ deployment, options: { latencyIn }, replay }: CheckCon
 
 function excessOf(network: Network, call: LimitedCall, callers: Present, callees: Present): number {
   if (call.nearest) {
-    const judged = callees.moving.length > 0 ? callers.all : callers.moving;
-    return nearestExcess(network, call, judged, callees.lasting);
+    const affected = callees.moving.length > 0 ? callers.all : callers.moving;
+    return nearestExcess(network, call, affected, callees.lasting);
   }
   return Math.max(
     allExcess(network, call, callers.moving, callees.all),

@@ -3,7 +3,7 @@ import type { Snapshot } from '../snapshot.ts';
 import { refKey } from '../snapshot.ts';
 import type { WorkloadFacts } from './facts.ts';
 
-/** A call that the rule `latency` is about: it has a limit, and both workloads have replicas. */
+/** A call with a latency limit whose workloads both have replicas. */
 export interface LimitedCall {
   readonly from: number;
   readonly to: number;

@@ -6,7 +6,7 @@ import type { WorkloadFacts } from './facts.ts';
 import type { Network } from './network.ts';
 import { type Chains, worstChains } from './worst-chain.ts';
 
-/** A path that the rule `path-latency` is about: all its workloads have replicas. */
+/** A path with a latency limit whose workloads all have replicas. */
 export interface LimitedPath {
   /** In the order of the path. */
   readonly workloads: readonly number[];

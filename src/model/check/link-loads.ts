@@ -3,7 +3,7 @@ import { resourceUnits } from '../quantity.ts';
 import { refKey, type Snapshot } from '../snapshot.ts';
 import type { CarriedMove, NodeFacts, WorkloadFacts } from './facts.ts';
 
-/** A bandwidth that is given: from one node to another, or between a node and all others. */
+/** A link with a stated bandwidth: from one node to another, or between a node and all others. */
 export interface LimitedLink {
   readonly from: number;
   readonly to: number | undefined;
@@ -15,7 +15,10 @@ export interface LimitedLink {
 /** The links and traffic for the bandwidth rules. Traffic is in thousandths of a bit per second. */
 export interface LinkFacts {
   readonly links: readonly LimitedLink[];
-  /** With whom a workload talks, and what one pair of replicas sends in each direction, [workload]. */
+  /**
+   * The workloads that it exchanges traffic with, and the load of one pair of replicas in each direction,
+   * [workload].
+   */
   readonly partners: readonly (readonly { readonly workload: number; readonly load: bigint }[])[];
   /** Replicas at the start, [workload]. */
   readonly counts: readonly WorkloadFacts['counts'][];
@@ -79,12 +82,12 @@ export class LinkLoads {
       for (const { node, count } of placed) this.#add(workload, node, count);
   }
 
-  /** New copies come. */
+  /** Adds the new copies. */
   arrive(carried: readonly CarriedMove[]): void {
     for (const { workload, to } of carried) this.#add(workload, to, 1);
   }
 
-  /** Old copies go, and those that a later move of the slot took back. */
+  /** Removes the originals, and the copies that a later move of the slot superseded. */
   leave(carried: readonly CarriedMove[]): void {
     for (const { workload, from, to, last } of carried) this.#add(workload, last ? from : to, -1);
   }
@@ -111,7 +114,7 @@ export class LinkLoads {
   }
 }
 
-/** The same in both directions, as both carry the same. */
+/** The key is symmetric, because both directions carry the same load. */
 function keyOf(from: number, to: number): string {
   return from < to ? `${from} ${to}` : `${to} ${from}`;
 }

@@ -4,8 +4,8 @@ import type { CheckContext } from './context.ts';
 import type { ReplayedSlot } from './replay.ts';
 
 /**
- * Rule max-downtime: where downtime is allowed at all (rule surge), at most `maxDowntime` moves of mode recreate, as stated.
- * Excess in replicas, for the plan as a whole.
+ * Rule max-downtime: where rule surge allows downtime, the plan states at most `maxDowntime` recreate moves.
+ * Excess in replicas, for the whole plan.
  */
 export function maxDowntime({
   options: { allowRecreate, maxDowntime: limit },
@@ -17,7 +17,7 @@ export function maxDowntime({
   return [{ rule: 'max-downtime', slot: 0, subject: 'maxDowntime', excess: String(down - limit), message }];
 }
 
-/** Replicas that are down once in a slot. */
+/** The number of recreate moves in a slot. */
 export function downtimeIn({ stated }: Pick<ReplayedSlot, 'stated'>): number {
   return stated.filter(({ move }) => move.mode === 'recreate').length;
 }

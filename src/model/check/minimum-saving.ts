@@ -6,7 +6,10 @@ import { chargesAfter } from './bill.ts';
 import type { CheckContext } from './context.ts';
 import { spareNodes } from './reserve-scenarios.ts';
 
-/** Rule minimum-saving: a plan with moves lowers the bill by so much, and by so much per move. The excess is money. */
+/**
+ * Rule minimum-saving: a plan with moves saves at least the given total, and the given amount per move. Excess in
+ * money.
+ */
 export function minimumSaving({ deployment, options, plan: claim, replay }: CheckContext): Violation[] {
   const { plan = '0', perMove = '0' } = options.minimumSaving ?? {};
   const moves = replay.reduce((sum, { stated }) => sum + stated.length, 0);

@@ -1,7 +1,7 @@
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 
-/** Rule movable: a replica that says `movable: false`, or whose workload does, stays. Excess 1 per replica and slot. */
+/** Rule movable: a replica stays if it or its workload has `movable: false`. Excess 1 per replica and slot. */
 export function movable({ deployment, replay }: CheckContext): Violation[] {
   return replay.flatMap(({ carried }, index) =>
     carried.flatMap(({ workload, movable: mayMove, move: { replica } }): Violation[] => {

@@ -30,11 +30,11 @@ export interface BudgetFacts {
   /** namespace/name */
   readonly key: string;
   readonly healthy: number;
-  /** Replicas that must stay healthy while so many more are wanted. */
+  /** The number of replicas that must stay healthy while `more` surge copies exist. */
   desired(more: number): number;
 }
 
-/** @param workloads in the order in which the deployment has them */
+/** @param workloads in the checker's order */
 export function namespaceFacts(
   { quotas = [], disruptionBudgets = [] }: Snapshot,
   workloads: readonly Workload[],

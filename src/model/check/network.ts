@@ -23,7 +23,7 @@ export function network(
     return number;
   });
   const table = latencyTable(snapshot);
-  // Only what is known takes memory: locations may be as many as nodes.
+  // A sparse table, because there may be as many locations as nodes.
   const known = Array.from(
     numbers.keys(),
     (location, number) => new Map([[number, table.get(location, location) ?? 0]]),

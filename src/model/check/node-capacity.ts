@@ -4,8 +4,8 @@ import { overCapacity } from './over-capacity.ts';
 import { arrivalCells, walkUse } from './use.ts';
 
 /**
- * Rule node-capacity, (3) of the paper: in the end, for every node and resource of which a replica that arrived there
- * requests some, use ≤ allocatable. Reported for the last slot; excess in units of the resource.
+ * Rule node-capacity, (3) of the paper: final use is at most allocatable, for each node and resource that an
+ * arrival requests. Reported for the last slot. Excess in units of the resource.
  */
 export function nodeCapacity({ deployment, replay }: CheckContext): Violation[] {
   const walk = walkUse(deployment);

@@ -2,7 +2,7 @@ import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 
 /**
- * Rule node-not-ready: nothing arrives on a node that is not ready, and nothing leaves it: its kubelet confirms no
+ * Rule node-not-ready: nothing arrives on or leaves a node that is not ready, because its kubelet confirms no
  * deletion and detaches no volume. Excess 1 per node and slot.
  */
 export function nodeNotReady({ deployment: { nodes }, replay }: CheckContext): Violation[] {

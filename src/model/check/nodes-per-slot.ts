@@ -2,7 +2,7 @@ import { counted } from '../values/counted.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 
-/** Rule nodes-per-slot: replicas leave at most so many different nodes in a slot. Excess in nodes. */
+/** Rule nodes-per-slot: limits the number of nodes that replicas leave in one slot. Excess in nodes. */
 export function nodesPerSlot({ options: { budgets }, replay }: CheckContext): Violation[] {
   const most = budgets?.nodesPerSlot ?? Number.POSITIVE_INFINITY;
   return replay.flatMap(({ carried }, index): Violation[] => {

@@ -40,7 +40,7 @@ export function placedInTheEnd({ workloads }: IndexedSnapshot, replay: Replay): 
   });
 }
 
-/** Calls that the rule latency is about, and how many keep their plain limit everywhere, at the start and in the end. */
+/** Counts the calls with a latency limit, and those that meet the stated limit before and after the plan. */
 export function callsKept(
   deployment: IndexedSnapshot,
   replay: Replay,

@@ -3,8 +3,8 @@ import type { Violation } from '../violation.ts';
 import type { IndexedSnapshot } from './indexed-snapshot.ts';
 
 /**
- * The cells [node * resources + resource] in which more is in use than is allocatable, as violations of `rule`.
- * @param when how the message says what was measured: `ends with`, `reaches`
+ * Reports the cells [node * resources + resource] whose use exceeds allocatable, as violations of `rule`.
+ * @param when the message's verb: `ends with` or `reaches`
  */
 export function overCapacity(
   { nodes, resources, allocatable }: Pick<IndexedSnapshot, 'nodes' | 'resources' | 'allocatable'>,

@@ -10,7 +10,7 @@ type Rule = 'bandwidth' | 'uplink-bandwidth';
 const linksOf = ({ links }: IndexedSnapshot, rule: Rule): readonly LimitedLink[] =>
   links?.links.filter(({ to }) => (to === undefined) === (rule === 'uplink-bandwidth')) ?? [];
 
-/** Links that carry more than they may, or did at the start where that is more, in the slot that brings the traffic. */
+/** Links whose load exceeds both their limit and their initial load, reported for the slot that adds the traffic. */
 export function overloaded({ deployment, options, replay }: CheckContext, rule: Rule): Violation[] {
   const links = linksOf(deployment, rule);
   if (!deployment.links || links.length === 0) return [];

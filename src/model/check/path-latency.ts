@@ -6,9 +6,9 @@ import type { LimitedPath } from './limited-paths.ts';
 import { worstChains } from './worst-chain.ts';
 
 /**
- * Rule path-latency: the latencies along every chain of replicas add up to no more than the limit of the path, or the
- * longest chain at the start where that is more. It holds when the option `latencyIn` says, as for `latency`; a slot answers for
- * the paths of which a workload moves in it. Excess in microseconds, or `unknown`.
+ * Rule path-latency: the total latency of every chain of replicas is at most the path's limit, or the longest
+ * initial chain if that is more. The option `latencyIn` applies as for rule latency. A slot is checked only for
+ * the paths with a workload that moves in it. Excess in microseconds, or `unknown`.
  */
 export function pathLatency({ deployment, options: { latencyIn }, replay }: CheckContext): Violation[] {
   const { paths } = deployment;
@@ -49,7 +49,7 @@ function excessOf({ network }: IndexedSnapshot, path: LimitedPath, places: Place
 /** Locations with a copy of each workload, slot by slot. */
 class Places {
   readonly #deployment: IndexedSnapshot;
-  /** Copies by location, [workload]; made when first asked for. */
+  /** Copies by location, [workload]. Built lazily. */
   readonly #copies = new Map<number, Map<number, number>>();
 
   constructor(deployment: IndexedSnapshot) {
@@ -60,12 +60,12 @@ class Places {
     return new Set(this.#copiesOf(workload).keys());
   }
 
-  /** New copies come. */
+  /** Adds the new copies. */
   arrive(carried: readonly CarriedMove[]): void {
     for (const { workload, to } of carried) this.#add(workload, to, 1);
   }
 
-  /** Old copies go, and those that a later move of the slot took back. */
+  /** Removes the originals, and the copies that a later move of the slot superseded. */
   leave(carried: readonly CarriedMove[]): void {
     for (const { workload, from, to, last } of carried) this.#add(workload, last ? from : to, -1);
   }
@@ -90,7 +90,7 @@ class Places {
   }
 }
 
-/** Paths beyond their plain limit at the start. */
+/** Paths that exceed their stated limit before the plan. */
 export function latePaths({ paths }: IndexedSnapshot): Violation[] {
   return paths.flatMap(({ subject, limit, atStart }) => {
     const excess = atStart.isUnknown ? Number.POSITIVE_INFINITY : atStart.longest - limit;

@@ -8,9 +8,9 @@ import { arrivalCells, walkUse } from './use.ts';
 export const AT_PEAK = 'in use at peak';
 
 /**
- * Rule peak-usage: in every slot, for every node and resource with observed peaks of which a replica that arrives there in this
- * slot takes some, the sum over all copies during the slot of the observed peak, or the request where that is more, ≤ allocatable.
- * Excess in units of the resource. What keeps this in every slot keeps it in the end.
+ * Rule peak-usage: the observed peaks of all copies on a node during a slot add up to at most allocatable. A copy
+ * counts with its request if that is higher. The rule applies to each node and resource with peaks that an arrival
+ * of the slot uses, and implies the same for the final placement. Excess in units of the resource.
  */
 export function peakUsage({ deployment, replay }: CheckContext): Violation[] {
   const { peaks } = deployment;
@@ -29,7 +29,7 @@ export function peakUsage({ deployment, replay }: CheckContext): Violation[] {
   });
 }
 
-/** The replay with what every old copy uses at peak in place of what it requests. */
+/** The replay with each original's peak in place of its request. */
 export function atPeak(peaks: PeakFacts, replay: Replay): Replay {
   const moved = new Set<string>();
   return replay.map(({ stated, carried }) => {

@@ -3,8 +3,8 @@ import { formatUnits } from '../quantity.ts';
 import type { IndexedSnapshot } from './indexed-snapshot.ts';
 
 /**
- * The fullest node per resource: highest use / allocatable, where 0 / 0 is 0 and use / 0 is above all; of equal ones
- * the first by name. A tournament per resource: after a change, only the matches of that node are played again.
+ * Tracks the fullest node for each resource, by use / allocatable. 0 / 0 counts as 0, any other use / 0 as
+ * infinite, and ties go to the first name. A tournament tree makes an update logarithmic.
  */
 export interface PeakWatch {
   /** To be called after the use of a cell [node * resources + resource] has changed. */
@@ -25,7 +25,8 @@ export function watchPeaks(
     if (a < 0 || b < 0) return Math.max(a, b);
     return above(use[b], allocatable[b] as bigint, use[a], allocatable[a] as bigint) ? b : a;
   };
-  // Cells per position in the tree of a resource: 1 is the final, the leaves are the nodes; -1 has no limit.
+  // The winning cell at each position of a resource's tree. The root is 1, the leaves are the nodes, and -1 means no
+  // limit.
   const trees = resources.map((_, kind) => {
     const tree = new Int32Array(2 * leaves).fill(-1);
     for (let node = 0; node < nodes.length; node++) {

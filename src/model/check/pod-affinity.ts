@@ -6,9 +6,9 @@ import type { Near } from './pod-facts.ts';
 import { Tallies } from './tally.ts';
 
 /**
- * Rule pod-affinity: a replica arrives only on a node that has the topology key of each of its required terms, and where, whatever
- * the order of the slot, a replica that all its terms match is in the domain of each (Kubernetes: plugin InterPodAffinity).
- * The only such replica that there is needs none: it is the first of its kind. Excess 1 per workload, node and slot.
+ * Rule pod-affinity (Kubernetes: plugin InterPodAffinity): a replica arrives only on a node with the topology keys
+ * of all its required terms. In any order of the slot, each of these domains must hold a replica that matches all
+ * terms, unless the arriving replica is the only match. Excess 1 per workload, node and slot.
  */
 export function podAffinity({ deployment, replay }: CheckContext): Violation[] {
   const { nodes, workloads, pods } = deployment;
@@ -37,7 +37,7 @@ export function podAffinity({ deployment, replay }: CheckContext): Violation[] {
   );
 }
 
-/** Kubernetes lets the first of those that require themselves in anywhere: where none that counts is in any domain. */
+/** Kubernetes places a pod that matches its own terms anywhere, if no other matching pod is in any domain. */
 function isOnlyOne(
   { workloads }: IndexedSnapshot,
   { counted, maps }: Near,

@@ -4,9 +4,9 @@ import type { Apart } from './pod-facts.ts';
 import { Tallies } from './tally.ts';
 
 /**
- * Rule pod-anti-affinity: whatever the order of the slot, a replica arrives only where the domain of each of its required terms has no
- * other copy that the term matches, and the domain of each term of another copy that matches it does not have that copy
- * (Kubernetes: plugin InterPodAffinity). A node without the topology key is in no domain. Excess 1 per workload, node and slot.
+ * Rule pod-anti-affinity (Kubernetes: plugin InterPodAffinity): in any order of the slot, a replica arrives in no
+ * domain with a copy that one of its required terms matches, or with a copy whose term matches it. A node without
+ * the topology key is in no domain. Excess 1 per workload, node and slot.
  */
 export function podAntiAffinity({ deployment, replay }: CheckContext): Violation[] {
   const { nodes, workloads, pods } = deployment;
@@ -21,7 +21,7 @@ export function podAntiAffinity({ deployment, replay }: CheckContext): Violation
       const broken = pods.antiAffinity[workload].find((term) => {
         const counted = keptAway(term, workload);
         const domain = term.map.of[to];
-        // The replica itself is one of the copies where it is counted.
+        // The arriving replica does not conflict with itself.
         return domain >= 0 && tallies.of(counted, term.map).most(domain) > Number(counted.has(workload));
       });
       if (!broken) return [];
@@ -33,7 +33,7 @@ export function podAntiAffinity({ deployment, replay }: CheckContext): Violation
   );
 }
 
-/** Whose copies the term keeps a workload from. */
+/** The workloads whose copies conflict with this one under the term. */
 export function keptAway({ matched, holders, both }: Apart, workload: number): ReadonlySet<number> {
   if (!holders.has(workload)) return holders;
   return matched.has(workload) ? both : matched;

@@ -10,27 +10,27 @@ export interface PodFacts {
   readonly domains: Domains;
   /** Required affinity, [workload]; undefined where there is none. */
   readonly affinity: readonly (Near | undefined)[];
-  /** Required anti-affinity that a workload has, or that is about it, [workload]. */
+  /** The required anti-affinity terms that a workload has or is matched by, [workload]. */
   readonly antiAffinity: readonly (readonly Apart[])[];
   /** Hard spread constraints, [workload]. */
   readonly spread: readonly (readonly Spread[])[];
 }
 
 export interface Near {
-  /** Matched by all terms. */
+  /** The workloads that match all terms. */
   readonly counted: ReadonlySet<number>;
   readonly keys: readonly string[];
-  /** One for each of the keys. */
+  /** One map per topology key. */
   readonly maps: readonly DomainMap[];
 }
 
-/** All equal terms in one. */
+/** An anti-affinity term, shared by all workloads that have it. */
 export interface Apart {
   readonly topologyKey: string;
   readonly map: DomainMap;
-  /** That the term is about. */
+  /** The workloads that the term matches. */
   readonly matched: ReadonlySet<number>;
-  /** That have it. */
+  /** The workloads that have the term. */
   readonly holders: ReadonlySet<number>;
   readonly both: ReadonlySet<number>;
 }

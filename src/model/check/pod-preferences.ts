@@ -5,14 +5,14 @@ import type { Workload } from '../snapshot.ts';
 import type { DomainMap, Domains } from './domains.ts';
 import type { Placed, WorkloadFacts } from './facts.ts';
 
-/** Something that the replicas of a workload prefer of others. Workloads are positions. */
+/** A preferred affinity term or a soft spread constraint. Workloads are indices. */
 interface PodPreference {
   readonly kind: 'near' | 'apart' | 'spread';
   readonly workload: number;
   readonly weight: number;
   /** Nodes with the topology key. */
   readonly labelled: DomainMap;
-  /** Those that a spread constraint counts. */
+  /** The domains that count. A spread constraint may leave nodes out. */
   readonly map: DomainMap;
   readonly counted: ReadonlySet<number>;
   readonly maxSkew: number;
@@ -41,7 +41,7 @@ export function podPreferenceWeights(
   };
 }
 
-/** How often a preference is not kept. */
+/** How often a placement misses a preference. */
 function unkept(preference: PodPreference, own: Placed, tally: readonly number[]): number {
   const { kind, workload, labelled: withKey, counted, maxSkew } = preference;
   if (own.length === 0) return 0;

@@ -4,8 +4,8 @@ import type { CheckContext } from './context.ts';
 import { hostedInTheEnd } from './unmet.ts';
 
 /**
- * Rule pool-minimum: in the end at least so many of the pool's nodes host something. Excess in nodes, for the plan as a
- * whole.
+ * Rule pool-minimum: at least the pool's minimum of nodes are in use after the plan. Excess in nodes, for the
+ * whole plan.
  */
 export function poolMinimum({ deployment, options: { pools = [] }, replay }: CheckContext): Violation[] {
   const hosted = hostedInTheEnd(deployment, replay);

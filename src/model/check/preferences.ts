@@ -25,7 +25,10 @@ export function preferenceCosts(
   };
 }
 
-/** Σ weights, a replica counting once for each preference that is not kept where it is. @param placed [workload] */
+/**
+ * The total weight of missed preferences. Each replica counts once for each that it misses.
+ * @param placed [workload]
+ */
 function unkeptWeight(deployment: IndexedSnapshot, placed: readonly Placed[]): number {
   return placed.reduce(
     (sum, counts, w) =>

@@ -3,20 +3,20 @@ import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import type { Replay } from './replay.ts';
 
 /**
- * Prices per hour on the way, in 10⁻¹² of the currency, of the nodes in use and those that the options keep. Nodes of
- * unknown price are in no sum.
+ * The hourly price of the nodes in use or kept, slot by slot, in 10⁻¹² of the currency. Unknown prices are left
+ * out.
  */
 export interface PriceWalk {
   /** At the start. */
   before: bigint;
-  /** The highest on the way: before, and in every slot. */
+  /** The highest price before the plan or during any slot. */
   peak: bigint;
   slots: {
     /** After the slot. */
     after: bigint;
-    /** In the slot: a node that hosts any copy is in use, be it the old one of a move. */
+    /** During the slot, when a node with any old or new copy is in use. */
     peak: bigint;
-    /** Nodes that host something before the slot and nothing from its end to the end of the plan, sorted by name. */
+    /** Nodes that this slot empties and no later slot fills, sorted by name. */
     emptied: string[];
   }[];
 }
@@ -47,7 +47,7 @@ export function walkPrice(
   const before = price;
   let highest = before;
   const slots = replay.map(({ carried }, index): PriceWalk['slots'][number] => {
-    // All copies come before any goes: a node that is left and reached in one slot is in use throughout.
+    // Arrivals count first, so a node that loses and gains replicas in one slot stays in use.
     for (const { to } of carried) come(to);
     const peak = price;
     if (peak > highest) highest = peak;

@@ -1,10 +1,7 @@
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 
-/**
- * Rule priced-target: nothing arrives on a closed node, which is one that hosts nothing at the start and has no known
- * price. Excess 1 per node and slot.
- */
+/** Rule priced-target: nothing arrives on an initially empty node of unknown price. Excess 1 per node and slot. */
 export function pricedTarget({ deployment: { nodes }, replay }: CheckContext): Violation[] {
   return replay.flatMap(({ carried }, index) =>
     carried.flatMap(({ to, move: { replica } }): Violation[] => {

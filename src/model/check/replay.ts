@@ -16,7 +16,7 @@ export type Replay = readonly ReplayedSlot[];
 export interface ReplayedSlot {
   /** The moves as the plan states them. */
   readonly stated: readonly ReplayedMove[];
-  /** Those of them that are carried out. */
+  /** The moves that could be applied. */
   readonly carried: readonly CarriedMove[];
 }
 
@@ -54,7 +54,7 @@ export function replay(deployment: IndexedSnapshot, plan: PlanClaim): Replay {
   });
 }
 
-/** Tells replicas apart: names are unique within a workload. */
+/** A unique key for a replica. Names are unique only within a workload. */
 export function replicaId(workload: number, { replica }: Pick<Move, 'replica'>): string {
   return `${workload} ${replica}`;
 }

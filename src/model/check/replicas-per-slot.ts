@@ -2,7 +2,7 @@ import { counted } from '../values/counted.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 
-/** Rule replicas-per-slot: at most so many replicas move in a slot. Excess in replicas. */
+/** Rule replicas-per-slot: limits the number of replicas that move in one slot. Excess in replicas. */
 export function replicasPerSlot({ options: { budgets }, replay }: CheckContext): Violation[] {
   const most = budgets?.replicasPerSlot ?? Number.POSITIVE_INFINITY;
   return replay.flatMap(({ carried }, index): Violation[] => {

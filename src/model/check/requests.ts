@@ -5,7 +5,7 @@ import type { Snapshot, Workload } from '../snapshot.ts';
 /** One replica's non-zero requests, each in its resource's unit. */
 export type Requests = readonly { readonly resource: number; readonly units: bigint }[];
 
-/** Sorted names of what replicas request. */
+/** The requested resources, sorted by name. */
 export function requestedResources({ nodes, workloads }: Snapshot): string[] {
   const names = new Set<string>();
   for (const workload of workloads) {
@@ -38,7 +38,7 @@ export function requestsOf(
   return list.sort((a, b) => a.resource - b.resource);
 }
 
-/** A resource that the node does not name is 0 there, but for `pods`, which then has no limit. */
+/** A resource that the node does not list is 0, except `pods`, which is then unlimited. */
 export function allocatableOf(
   allocatable: Snapshot['nodes'][number]['allocatable'],
   resources: readonly string[],

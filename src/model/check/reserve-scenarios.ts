@@ -31,7 +31,7 @@ export function spareNodes(
   return new Set(billed.map(({ name }) => name));
 }
 
-/** The cluster after a replay, without the nodes that are then removed, and what may happen to it. */
+/** The failure and growth scenarios of the cluster after a plan and the removal of its nodes. */
 export class Scenarios {
   readonly #deployment: IndexedSnapshot;
   readonly #scheduler: SimulatedScheduler;

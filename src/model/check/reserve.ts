@@ -6,7 +6,7 @@ import { type ReserveDemand, reserveDemand } from './reserve-demand.ts';
 import { idleNodes, Scenarios, spareNodes } from './reserve-scenarios.ts';
 import type { NewPod } from './simulated-scheduler.ts';
 
-/** A deployment is read for one set of options, and may be checked against many plans. */
+/** Cached, because an indexed snapshot has one set of options and may check many plans. */
 const demands = new WeakMap<IndexedSnapshot, ReserveDemand>();
 
 /**

@@ -3,19 +3,19 @@ import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 
 /**
- * Rule resource-quota: in every slot, what the new copies of a namespace take of a quota, if any needs room there, is no more than its
- * room (Kubernetes: admission plugin ResourceQuota). The copy of a recreate move has the room of the old one; where it requests more, or the
- * quota is exceeded, it needs that there is room for all: else it is refused once the old one has gone. Excess in units of the
- * resource, per quota, resource and slot.
+ * Rule resource-quota (Kubernetes: admission plugin ResourceQuota): in every slot, the new copies of a namespace
+ * fit into its remaining quota. A recreated replica reuses its original's share. But if it requests more, or the
+ * quota is exceeded, the whole slot must fit, or admission would refuse it after its original has stopped. Excess
+ * in units of the resource, per quota, resource and slot.
  */
 export function resourceQuota({ deployment, replay }: CheckContext): Violation[] {
   const { quotas } = deployment.namespaces;
   if (quotas.length === 0) return [];
   return replay.flatMap(({ carried }, index) =>
     quotas.flatMap(({ subject, resource, room, taken }): Violation[] => {
-      const asked = carried.flatMap(({ workload }) => taken[workload] ?? []);
-      const sum = asked.reduce((all, amount) => all + amount, 0n);
-      if (asked.length === 0 || sum <= room) return [];
+      const amounts = carried.flatMap(({ workload }) => taken[workload] ?? []);
+      const sum = amounts.reduce((all, amount) => all + amount, 0n);
+      if (amounts.length === 0 || sum <= room) return [];
       const excess = formatUnits(resource, sum - room);
       const message =
         room < 0n

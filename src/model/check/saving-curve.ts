@@ -11,9 +11,9 @@ import { replay } from './replay.ts';
 import { spareNodes } from './reserve-scenarios.ts';
 
 /**
- * Rule saving-curve: each point of the curve is a plan. The moves that it and the points before add, each in its slot of
- * the plan, keep every other rule by themselves, come to the numbers stated, and have a lower bill than the point
- * before. The subject is a JSON pointer to the point; excess 1.
+ * Rule saving-curve: each point of the curve is a valid plan. It consists of the moves of this and all earlier
+ * points, each in its original slot. It must match its stated figures and have a lower bill than the point before.
+ * The subject is a JSON pointer to the point; excess 1.
  */
 export function savingCurve({ plan, deployment, options, violationsOf }: CheckContext): Violation[] {
   const all = plan.slots.flatMap(({ moves }, slot) => moves.map((move) => ({ move, slot })));
@@ -41,7 +41,7 @@ export function savingCurve({ plan, deployment, options, violationsOf }: CheckCo
   });
 }
 
-/** The plan of these moves alone. Slots without moves are no slots. */
+/** The plan of these moves alone, without empty slots. */
 function partOf(all: readonly { move: Move; slot: number }[], taken: ReadonlySet<number>): PlanClaim {
   const moves = all.filter((_, at) => taken.has(at));
   const slots = Map.groupBy(moves, ({ slot }) => slot);

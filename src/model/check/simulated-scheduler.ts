@@ -48,7 +48,7 @@ export class SimulatedScheduler {
   readonly #free: readonly (bigint | undefined)[];
   /** Nodes that take pods, the emptiest first. */
   readonly #targets: readonly number[];
-  /** The most that any target from a position on has free, [position][resource]. */
+  /** The largest free amount among the targets from a position on, [position][resource]. */
   readonly #mostFree: (bigint | undefined)[][] = [];
   readonly #counts = new Map<ReadonlySet<number>, Map<DomainMap, Map<number, number>>>();
   readonly #domains = new Map<DomainMap, number>();

@@ -2,8 +2,8 @@ import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 
 /**
- * Rule spot-allowed: on a node of capacity type spot only replicas of workloads that declare `spot` arrive. Excess 1 per
- * workload, node and slot.
+ * Rule spot-allowed: only workloads that declare `spot` arrive on spot nodes. Excess 1 per workload, node and
+ * slot.
  */
 export function spotAllowed({ deployment: { nodes, workloads }, replay }: CheckContext): Violation[] {
   return replay.flatMap(({ carried }, index) =>

@@ -2,8 +2,8 @@ import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 
 /**
- * Rule surge: a replica moves by the mode of its workload, and by recreate only where the option `allowRecreate` takes the
- * downtime. Excess 1 per replica and slot.
+ * Rule surge: a replica moves in its workload's mode, and by recreate only if `allowRecreate` permits. Excess 1
+ * per replica and slot.
  */
 export function surge({ deployment, replay, options: { allowRecreate } }: CheckContext): Violation[] {
   return replay.flatMap(({ stated }, index) =>

@@ -3,8 +3,8 @@ import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 
 /**
- * Rule taint-toleration: a replica arrives only on a node all of whose taints NoSchedule and NoExecute it tolerates
- * (Kubernetes: plugin TaintToleration). Excess 1 per workload, node and slot.
+ * Rule taint-toleration (Kubernetes: plugin TaintToleration): an arriving replica tolerates every NoSchedule and
+ * NoExecute taint of its node. Excess 1 per workload, node and slot.
  */
 export function taintToleration({ deployment: { nodes, workloads }, replay }: CheckContext): Violation[] {
   return replay.flatMap(({ carried }, index) =>

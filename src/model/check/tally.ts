@@ -4,8 +4,8 @@ import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import type { Replay } from './replay.ts';
 
 /**
- * Copies of some workloads in each domain, walked slot by slot. The moves of a slot run at once, in any order: a new copy comes
- * before its old one goes (mode `recreate`: after). So a domain has a most and a fewest in the slot.
+ * Counts the copies of some workloads in each domain, slot by slot. The moves of a slot run in any order, so each
+ * domain has a highest and a lowest possible count during the slot.
  */
 export class Tally {
   readonly map: DomainMap;
@@ -45,12 +45,12 @@ export class Tally {
     this.#least = undefined;
   }
 
-  /** Most copies in the slot. */
+  /** The highest possible count during the slot. */
   most(domain: number): number {
     return at(this.#before, domain) + at(this.#more, domain);
   }
 
-  /** Fewest copies in the slot. */
+  /** The lowest possible count during the slot. */
   fewest(domain: number): number {
     return at(this.#before, domain) - at(this.#less, domain);
   }
@@ -59,12 +59,12 @@ export class Tally {
     return at(this.#before, domain) + at(this.#change, domain);
   }
 
-  /** Whether the slot leaves other numbers than it found. */
+  /** Whether the slot changes any domain's count. */
   get changes(): boolean {
     return this.#change.size > 0;
   }
 
-  /** The most replicas of a domain after the slot less the fewest of one; less none where the fewest are taken to be 0. */
+  /** The highest count after the slot minus the lowest. @param isLow take the lowest as 0, as `minDomains` demands */
   skewAfter(isLow: boolean): number {
     const touched = new Set([...this.#before.keys(), ...this.#change.keys()]);
     const counts = [...touched].map((domain) => this.after(domain)).filter((count) => count > 0);
@@ -73,7 +73,7 @@ export class Tally {
     return most - counts.reduce((a, b) => Math.min(a, b), most);
   }
 
-  /** The fewest copies of any domain but these two; undefined when there is no other. */
+  /** The lowest count among all other domains. Undefined if there are none. */
   leastBut(one: number, other: number): number | undefined {
     // Domains that are not in the map are empty, so it only matters that one exists.
     if (this.map.domains - this.#before.size > 2) return 0;
@@ -100,7 +100,7 @@ export function movedWorkloads(replay: Replay): Set<number> {
   return new Set(replay.flatMap(({ carried }) => carried.map(({ workload }) => workload)));
 }
 
-/** Tallies of one plan: made for what arrives in it alone, each once. */
+/** The tallies of one plan. Each is built once, and only if an arrival needs it. */
 export class Tallies {
   readonly #deployment: IndexedSnapshot;
   readonly #known = new Map<ReadonlySet<number>, Map<DomainMap, Tally>>();
@@ -110,7 +110,7 @@ export class Tallies {
     this.#deployment = deployment;
   }
 
-  /** @param counted the same set for the same tally */
+  /** @param counted compared by identity */
   of(counted: ReadonlySet<number>, map: DomainMap): Tally {
     const maps = this.#known.get(counted) ?? new Map<DomainMap, Tally>();
     this.#known.set(counted, maps);

@@ -4,16 +4,16 @@ import type { CarriedMove } from './facts.ts';
 import type { Spread } from './pod-facts.ts';
 import { movedWorkloads, Tallies, type Tally } from './tally.ts';
 
-/** Rule topology-spread, of the constraints DoNotSchedule: who arrives, and what each slot leaves behind. */
+/** Rule topology-spread: checks DoNotSchedule constraints for each arrival, and for the placement after each slot. */
 export function topologySpread(context: CheckContext): Violation[] {
-  return [...spreadOnArrival(context), ...leftApart(context)];
+  return [...spreadOnArrival(context), ...spreadAfterSlots(context)];
 }
 
 /**
- * A replica arrives only on a node that has the topology key of each of its constraints, and where,
- * whatever the order of the slot, the domain then has at most maxSkew more of the counted replicas than any other (Kubernetes:
- * plugin PodTopologySpread). Arrivals on a node that a policy leaves out are refused by the policy's own rule. Excess: how
- * many too many, 1 where the key is missing; per workload, node and slot.
+ * A replica arrives only on a node with the topology keys of all its constraints. In any order of the slot, its
+ * domain must then exceed no other by more than maxSkew (Kubernetes: plugin PodTopologySpread). Arrivals on a node
+ * that an inclusion policy leaves out break that policy's own rule instead. Excess in replicas, or 1 for a missing
+ * key, per workload, node and slot.
  */
 export function spreadOnArrival({ deployment, replay }: CheckContext): Violation[] {
   const { nodes, workloads, pods } = deployment;
@@ -65,11 +65,11 @@ function excessOf(
 }
 
 /**
- * Once the old copies have gone, no domain has more than maxSkew of the counted replicas more than another, or than it was at the start. Asked
- * after every slot that changes these numbers, of every workload that is one of those it counts: a constraint about others says where
- * to start, not how they are to stay. Excess: how many too many; per workload, topology key and slot.
+ * After a slot that changes the counts, the skew is at most maxSkew, or the initial skew if that is more. This
+ * applies only to constraints that count their own workload; the others restrict only arrivals. Excess in
+ * replicas, per workload, topology key and slot.
  */
-function leftApart({ deployment, replay }: CheckContext): Violation[] {
+function spreadAfterSlots({ deployment, replay }: CheckContext): Violation[] {
   const { workloads, pods } = deployment;
   const moved = movedWorkloads(replay);
   const tallies = new Tallies(deployment);

@@ -15,13 +15,13 @@ export interface TrafficFacts {
     /** Whether each caller talks only to its nearest callee. */
     readonly isRouted: boolean;
   }[];
-  /** Microseconds there and back between two locations; an unknown round trip is the longest that is known. */
+  /** The round trip between two locations, in microseconds. An unknown one counts as the longest known. */
   roundTrip(from: number, to: number): number;
   /** How the objective counts communication cost. */
   scale(options: Pick<ResolvedOptions, 'communicationPrice'>): CommunicationScale;
 }
 
-/** The facts of communication cost. Undefined where nothing is known to flow, or no latency is known. */
+/** The inputs of communication cost. Undefined if no call has traffic or no latency is known. */
 export function trafficFacts(
   snapshot: Snapshot,
   workloads: readonly WorkloadFacts[],

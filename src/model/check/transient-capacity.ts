@@ -4,9 +4,9 @@ import { overCapacity } from './over-capacity.ts';
 import { arrivalCells, walkUse } from './use.ts';
 
 /**
- * Rule transient-capacity, (5) of the paper: in every slot, for every node and resource of which a replica that arrives
- * there in this slot requests some, use during the slot, both copies counted, ≤ allocatable. Excess in units of
- * the resource.
+ * Rule transient-capacity, (5) of the paper: use during a slot, counting old and new copies, is at most
+ * allocatable. It applies to each node and resource that an arrival of the slot requests. Excess in units of the
+ * resource.
  */
 export function transientCapacity({ deployment, replay }: CheckContext): Violation[] {
   const walk = walkUse(deployment);

@@ -7,13 +7,13 @@ import { countUnrepaired, unrepaired } from './unrepaired.ts';
 
 /** The demands of `drain` and `repair` that a plan does not meet. */
 export interface Unmet {
-  /** No breach: staying always is a plan. */
+  /** These do not invalidate a plan, so that the empty plan is always valid. */
   readonly list: Violation[];
   /** The first level of the objective. */
   readonly count: number;
 }
 
-/** Undefined where nothing is demanded. */
+/** Undefined without `drain` and `repair`. */
 export function unmetDemands(
   deployment: IndexedSnapshot,
   { drain, repair }: Pick<ResolvedOptions, 'drain' | 'repair'>,

@@ -7,18 +7,18 @@ import { counted } from '../values/counted.ts';
 import type { Violation } from '../violation.ts';
 import { prepareCheck } from './index.ts';
 
-/** Errands that are looked at together, and those of them that are looked at once more, each by itself. */
-const MOST_TRIED = 2_000;
+/** Limits on the missing moves that are tried in one replay, and on those that are then retried alone. */
+const MAX_TRIED = 2_000;
 const MOST_ALONE = 50;
 
 /** Rules that only a trial move and its return would break, so they are ignored. */
-const ABOUT_THE_TRY = new Set(['one-move', 'moved', 'contiguous']);
+const TRIAL_ONLY_RULES = new Set(['one-move', 'moved', 'contiguous']);
 
 /**
- * Why replicas do not get where they are wanted: the first rule that is broken when one of them goes there after all. The moves are
- * tried there and back in slots of their own, so that one replay says it of all; where nothing is broken on the way, the
- * end may be what counts, and the move is tried alone.
- * @param plan one that breaks no rule
+ * Adds to each missing move the first rule that it would break. Each is tried and undone in extra slots, so that
+ * one replay tests them all. A move that breaks nothing there is retried alone, because some rules check only the
+ * final placement.
+ * @param plan a valid plan
  */
 export function withReasons(
   snapshot: Snapshot,
@@ -29,22 +29,22 @@ export function withReasons(
   if (left.length === 0) return [];
   const check = prepareCheck(snapshot, options);
   const done = slots.map(({ moves }) => ({ moves }));
-  const moves = triedMoves(snapshot, options, done, left.slice(0, MOST_TRIED));
+  const moves = triedMoves(snapshot, options, done, left.slice(0, MAX_TRIED));
   const there = moves.flatMap((move) => [
     { moves: move ? [move] : [] },
     { moves: move ? [{ ...move, from: move.to, to: move.from }] : [] },
   ]);
   const broken = new Map<number, Violation>();
   for (const violation of check({ slots: [...done, ...there] }).violations)
-    if (!broken.has(violation.slot) && !ABOUT_THE_TRY.has(violation.rule))
+    if (!broken.has(violation.slot) && !TRIAL_ONLY_RULES.has(violation.rule))
       broken.set(violation.slot, violation);
   let alone = 0;
-  return left.map((errand, i) => {
+  return left.map((missingMove, i) => {
     const move = moves.at(i);
     let violation = broken.get(done.length + 2 * i + 1);
     if (!violation && move && alone++ < MOST_ALONE)
       violation = check({ slots: [...done, { moves: [move] }] }).violations.at(0);
-    const { workload, from, to, replicas } = errand;
+    const { workload, from, to, replicas } = missingMove;
     const why = violation?.message ?? 'no feasible move order was found';
     return {
       ...{ workload, from, to, replicas },

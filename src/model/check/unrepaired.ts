@@ -33,7 +33,7 @@ export function unrepaired(deployment: IndexedSnapshot, replay: Replay): Violati
   return [...misplaced(deployment, replay), ...over.sort(bySubject), ...overAtPeak.sort(bySubject)];
 }
 
-/** How much that is: replicas, and pairs of a node and a resource. */
+/** Counts the remaining faults: misplaced replicas, and overloaded pairs of node and resource. */
 export function countUnrepaired(left: readonly Violation[]): number {
   return left.reduce(
     (sum, { rule, excess }) => sum + (rule === 'node-capacity' || rule === 'peak-usage' ? 1 : Number(excess)),
@@ -72,7 +72,7 @@ function misplaced({ nodes, workloads, replicas }: IndexedSnapshot, replay: Repl
   });
 }
 
-/** The first rule about the two alone that would not let the replica arrive. */
+/** The first rule that would forbid the replica on this node, regardless of other replicas. */
 function refusing(
   workload: WorkloadFacts,
   { volumes }: ReplicaFacts,

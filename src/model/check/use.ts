@@ -4,9 +4,9 @@ import type { ReplayedSlot } from './replay.ts';
 export type { Counted };
 
 /**
- * Use of every resource on every node, walked slot by slot: `enter` gives the use during a slot, `leave` the use
- * after it. The old copy of a move counts during its slot, but for resources that are not transient. That of a `recreate`
- * move does, too: moves of a slot run in any order, so others may arrive before it is gone.
+ * Tracks resource use on every node, slot by slot: `enter` gives the use during a slot, `leave` the use after it.
+ * An original counts during its slot, for transient resources only. That includes recreate moves, because other
+ * replicas may arrive before the original stops.
  */
 export interface UseWalk {
   /** In the resource's own unit, [node * resources + resource]. */

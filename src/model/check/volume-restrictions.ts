@@ -3,9 +3,9 @@ import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 
 /**
- * Rule volume-restrictions: a volume that only one node can have at a time lets no old and new copy coexist, so its replica moves
- * by recreate; and where several replicas name its claim they must be on one node, so none of them moves (Kubernetes:
- * plugin VolumeRestrictions, and the attach of a volume). Excess 1 per replica and slot.
+ * Rule volume-restrictions (Kubernetes: plugin VolumeRestrictions, and volume attachment): a replica with a
+ * single-node volume moves only by recreate. Replicas that share such a volume must stay together, so none of them
+ * moves. Excess 1 per replica and slot.
  */
 export function volumeRestrictions({ deployment, replay }: CheckContext): Violation[] {
   const { workloads, claimUsers } = deployment;

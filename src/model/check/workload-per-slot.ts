@@ -3,7 +3,7 @@ import { counted } from '../values/counted.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 
-/** Rule workload-per-slot: of each workload at most so many replicas move in a slot. Excess in replicas. */
+/** Rule workload-per-slot: limits the number of a workload's replicas that move in one slot. Excess in replicas. */
 export function workloadPerSlot({ deployment, options: { budgets }, replay }: CheckContext): Violation[] {
   const share = budgets?.workloadPerSlot;
   if (share === undefined) return [];

@@ -2,18 +2,18 @@ import type { Network } from './network.ts';
 
 /** The latency of a path's chains. A chain picks one location with a replica for each workload of the path. */
 export interface Chains {
-  /** The longest of those whose latencies are all known, in microseconds; 0 when there is none. */
+  /** The longest chain whose latencies are all known, in microseconds. 0 if there is none. */
   readonly longest: number;
-  /** Whether the latency of some is unknown. */
+  /** Whether some chain has an unknown latency. */
   readonly isUnknown: boolean;
-  /** Whether that of some is that were not there at the start. */
+  /** Whether a chain that did not exist before the plan has an unknown latency. */
   readonly isNewUnknown: boolean;
 }
 
 /**
- * All chains at once, workload by workload.
- * @param places where each workload along the path has replicas
- * @param starts where each had some at the start
+ * Evaluates all chains by dynamic programming along the path.
+ * @param places the locations of each workload's replicas
+ * @param starts the same before the plan
  */
 export function worstChains(
   { delay }: Network,
@@ -32,7 +32,7 @@ export function worstChains(
       for (const from of places[step - 1]) {
         const latency = delay(from, to);
         if (latency === Number.POSITIVE_INFINITY) {
-          // Every other workload may be anywhere that it is: one new place is enough to make a new chain.
+          // One new location makes a chain new, wherever the other workloads are.
           isUnknown = true;
           isNewUnknown ||= isNewElsewhere || !starts[step - 1].has(from) || !starts[step].has(to);
           continue;

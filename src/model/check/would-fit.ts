@@ -36,11 +36,11 @@ const RULES: readonly ((context: CheckContext) => Violation[])[] = [
   spreadOnArrival,
 ];
 
-/** Where pending replicas are: a node without a name is in no domain, and no snapshot has one. */
+/** The origin of a trial move. No real node has an empty name, and such a node is in no domain. */
 const NOWHERE = '';
-/** The one replica that each such workload tries with. */
+/** The name of the replica in a trial move. */
 const PENDING = '';
-/** Pairs of workload and node that are tried. */
+/** The limit on trials of a workload on a node. */
 const MAX_TRIES = 20_000;
 
 /**

@@ -3,7 +3,7 @@ import { parseQuantity } from '../quantity.ts';
 import { Money, Quantity } from '../values/amounts.ts';
 import type { ValueRules } from './value.ts';
 
-/** Amounts: which are good, and what to write instead of what people write by hand. */
+/** Fast validation of amounts, and corrections for common misspellings. */
 export const AMOUNT_RULES: ValueRules = new Map([
   [Money, { accepts: isMoney, hint: moneyHint }],
   [Quantity, { accepts: isQuantity, hint: quantityHint }],
@@ -17,7 +17,7 @@ function isQuantity(value: string | number): boolean {
   return (parseQuantity(value) ?? -1n) >= 0n;
 }
 
-/** `$0.192`, `0,192`, `1,234.50`, `0.192 USD`, `1e-3`. */
+/** Suggests a correction for `$0.192`, `0,192`, `1,234.50`, `0.192 USD` or `1e-3`. */
 function moneyHint(value: string | number): string | undefined {
   const text = String(value).trim();
   const bare = text.replace(/^[^\d.,+-]+|[^\d]+$/g, '');
@@ -28,7 +28,7 @@ function moneyHint(value: string | number): string | undefined {
   return alternatives(candidates.filter(isMoney));
 }
 
-/** `500 m`, `16GB`, `16GiB`, `500K`, `16g`, `500mi`, `0,5`. */
+/** Suggests a correction for `500 m`, `16GB`, `16GiB`, `500K`, `16g`, `500mi` or `0,5`. */
 function quantityHint(value: string | number): string | undefined {
   const [, number, suffix] = /^\s*([\d.,]+)\s*([A-Za-z]*)\s*$/.exec(String(value)) ?? [];
   if (number === undefined || suffix === undefined) return undefined;

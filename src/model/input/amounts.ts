@@ -13,7 +13,7 @@ import {
   workloadsOf,
 } from './readable.ts';
 
-/** Amounts that are well-formed and still make no sense where they stand. */
+/** Checks for amounts that are well-formed but invalid for their field. */
 
 export function mixedCurrencies(snapshot: unknown, errors: ErrorList): void {
   const given = field(snapshot, 'currency');

@@ -2,7 +2,7 @@ import { eachDuplicate } from './duplicates.ts';
 import { type ErrorList, show } from './error-list.ts';
 import { isWhole, linksOf, nodesOf, text, uplinksOf } from './readable.ts';
 
-/** Nodes that bandwidth is given for. */
+/** Validates the nodes that bandwidth entries name. */
 
 export function unknownLinkEnds(snapshot: unknown, errors: ErrorList): void {
   const [pairs, uplinks, nodes] = [linksOf(snapshot), uplinksOf(snapshot), nodesOf(snapshot)];

@@ -2,8 +2,8 @@ import { type InputErrors, MAX_ERRORS, pointer } from '../input-error.ts';
 import type { ErrorList, FoundError, Path } from './error-list.ts';
 
 /**
- * The first {@link MAX_ERRORS} errors in document order out of what several checks found. Each check went through the
- * input in document order and kept as many of its own, so none of the first is missing.
+ * Merges the errors of several checks, and keeps the first {@link MAX_ERRORS} in document order. Each check keeps
+ * that many of its own, so none of the first is missing.
  * @param at pointer of the input within the request body
  */
 export function inDocumentOrder(input: unknown, at: string, lists: readonly ErrorList[]): InputErrors {
@@ -18,7 +18,7 @@ export function inDocumentOrder(input: unknown, at: string, lists: readonly Erro
   };
 }
 
-/** Order of places in a JSON document: an object before what is in it, its keys as they stand. */
+/** Compares places in a JSON document. An object precedes its contents, and keys keep their written order. */
 class DocumentOrder {
   readonly #input: unknown;
   readonly #positions = new Map<object, Map<string, number>>();

@@ -6,7 +6,7 @@ import { ScanEnd } from './scan-end.ts';
 
 /** Nested objects and arrays allowed. The format needs 8. */
 export const MAX_DEPTH = 64;
-/** Fields of one object: no format has more, and a million of them take V8 seconds. */
+/** The limit on the fields of one object. No format needs more, and a million take V8 seconds. */
 export const MAX_KEYS = LIMITS.nodes;
 /** A double tells decimals of up to 15 significant digits apart (`decimalOfNumber`). */
 const MAX_DIGITS = 15;
@@ -30,7 +30,7 @@ const LOWER_E = 0x65;
 const UPPER_E = 0x45;
 const NEWLINE = 0x0a;
 const UNDERSCORE = 0x5f;
-/** The three words of JSON as bytes, by their first. */
+/** The literals true, false and null as bytes, by first byte. */
 const WORDS = new Map(
   ['true', 'false', 'null'].map((word) => [word.charCodeAt(0), new TextEncoder().encode(word)]),
 );
@@ -63,7 +63,7 @@ export class JsonScan {
     if (this.#at < this.#bytes.length) this.#fail('the end of the input');
   }
 
-  /** One value and the space behind it. Recursion ends at MAX_DEPTH. */
+  /** Scans one value and the whitespace after it. Recursion ends at MAX_DEPTH. */
   #value(): void {
     const code = this.#bytes[this.#at];
     if (code === QUOTE) this.#string();
@@ -208,7 +208,7 @@ export class JsonScan {
     this.#at = at;
   }
 
-  /** Reports a number that no double holds as it is written. */
+  /** Reports a number that a double cannot preserve. */
   #exact(start: number, mantissa: number): void {
     const digits = this.#significant(start, mantissa);
     const size = Math.abs(Number(this.#decode(start, this.#at)));

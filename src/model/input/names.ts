@@ -13,7 +13,7 @@ import {
   workloadsOf,
 } from './readable.ts';
 
-/** Names of nodes, workloads and replicas, and where replicas run. */
+/** Validates the names of nodes, workloads and replicas, and the nodes that replicas refer to. */
 
 const nameOf = (element: unknown) => text(element, 'name');
 
@@ -63,7 +63,7 @@ export function unknownNodes(snapshot: unknown, errors: ErrorList): void {
   const nodes = nodesOf(snapshot);
   if (!isWhole(snapshot, 'nodes', nodes)) return;
   const known = new Set(nodes.map((node) => text(node, 'name')));
-  // A name that can't be one is an error of its own.
+  // The schema already reports a malformed name.
   const isUnknown = (name: string) => !known.has(name) && NodeName.safeParse(name).success;
   const message = (name: string) => () => `unknown node ${show(name)}`;
   for (const [w, workload] of workloadsOf(snapshot).entries()) {

@@ -6,7 +6,7 @@ import { eachDuplicate } from './duplicates.ts';
 import { type ErrorList, show } from './error-list.ts';
 import { budgetsOf, field, isWhole, keyOf, quotaAmountsOf, quotasOf, text, workloadsOf } from './readable.ts';
 
-/** Quotas and disruption budgets: what their shapes do not say. */
+/** The validation of quotas and disruption budgets beyond their schemas. */
 
 export function duplicateNamespaceRules(snapshot: unknown, errors: ErrorList): void {
   for (const [list, elements] of [
@@ -32,7 +32,7 @@ export function fractionalQuotas(snapshot: unknown, errors: ErrorList): void {
       }
 }
 
-/** Exactly one of the two (policy/v1, PodDisruptionBudgetSpec). */
+/** A budget needs exactly one of `minAvailable` and `maxUnavailable` (policy/v1, PodDisruptionBudgetSpec). */
 export function budgetRules(snapshot: unknown, errors: ErrorList): void {
   for (const [b, budget] of budgetsOf(snapshot).entries()) {
     const given = ['minAvailable', 'maxUnavailable'].filter((key) => field(budget, key) !== undefined);
@@ -56,7 +56,7 @@ export function unknownBudgetWorkloads(snapshot: unknown, errors: ErrorList): vo
     if (!Array.isArray(refs)) continue;
     const namespace = text(budget, 'namespace') ?? 'default';
     for (const [i, ref] of refs.entries()) {
-      // A reference that can't be one is an error of its own.
+      // The schema already reports a malformed reference.
       if (!WorkloadRef.safeParse(ref).success) continue;
       const key = refKey(ref as string, namespace);
       const path = ['disruptionBudgets', b, 'workloads', i];

@@ -1,9 +1,12 @@
-/** Keys of an object up to here are compared one by one, then a set takes over: hashes of bytes can be made to collide. */
+/**
+ * Up to this many keys are compared linearly. Beyond that a set takes over, because byte hashes can be made to
+ * collide.
+ */
 const FEW = 32;
 
 /**
- * The keys of the objects that a JSON scan is inside of, innermost last, to tell whether a key is new in its object.
- * A key is kept as its place in the text, and only made a string where there is no other way.
+ * Detects duplicate keys during a JSON scan, with a stack of the open objects. Keys are stored as offsets into the
+ * text, and become strings only when necessary.
  */
 export class ObjectKeys {
   /** Keys kept, of all open objects. */

@@ -3,9 +3,9 @@ import type { z } from 'zod';
 type Test = (value: unknown) => boolean;
 
 /**
- * A quick test that accepts only what the schema accepts; zod decides about the rest. Large inputs are mostly names and
- * counts, and zod takes ten times as long for one, more so on Workers, where it can't compile itself (no `eval`).
- * Made from the checks in the schema: with one that is not known here, nothing is obvious.
+ * Derives a fast test that accepts a subset of what the schema accepts; zod decides the rest. zod takes ten times
+ * as long for a name or count, and longer on Workers, which has no `eval`. For a schema with an unsupported check,
+ * the test accepts nothing.
  */
 export function obvious(schema: z.core.$ZodType): Test {
   const { def } = (schema as z.core.$ZodTypes)._zod;

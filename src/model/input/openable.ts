@@ -6,7 +6,7 @@ import { eachDuplicate } from './duplicates.ts';
 import { type ErrorList, show } from './error-list.ts';
 import { nodesOf, text } from './readable.ts';
 
-/** Nodes that may be opened: their names must be new, and what they offer must make sense. */
+/** Validates openable pools: their total size, their names, and what they offer. */
 export function openedTwice(
   { openable = [], strategy = 'auto' }: Options,
   errors: ErrorList,

@@ -4,7 +4,7 @@ import { eachDuplicate } from './duplicates.ts';
 import { type ErrorList, type Path, show } from './error-list.ts';
 import { isWhole, keyOf, nodesOf, text, workloadsOf } from './readable.ts';
 
-/** A name that the snapshot does not have chooses nothing, which is not what was meant. */
+/** Reports names in the options that the snapshot lacks. They would select nothing, so they are probably typos. */
 export function unknownNames(
   { include, exclude, keep, drain, reserve }: Options,
   errors: ErrorList,
@@ -38,7 +38,7 @@ export function unknownNames(
   }
 }
 
-/** Pools are told apart by their names. */
+/** Pool names must be unique. */
 export function duplicatePools({ pools = [] }: Options, errors: ErrorList): void {
   eachDuplicate(
     pools,

@@ -6,7 +6,7 @@ import { eachDuplicate } from './duplicates.ts';
 import { type ErrorList, show } from './error-list.ts';
 import { callsOf, field, isWhole, keyOf, pairsOf, text, workloadsOf } from './readable.ts';
 
-/** The two ends of calls and of latency pairs. */
+/** Validates the endpoints of calls and latency pairs. */
 
 export function unknownWorkloads(snapshot: unknown, errors: ErrorList): void {
   const workloads = workloadsOf(snapshot);
@@ -15,27 +15,27 @@ export function unknownWorkloads(snapshot: unknown, errors: ErrorList): void {
   for (const [c, call] of callsOf(snapshot).entries()) {
     for (const end of ends(call)) {
       const ref = text(call, end) ?? '';
-      // A reference that can't be one is an error of its own.
+      // The schema already reports a malformed reference.
       if (known.has(refKey(ref)) || !WorkloadRef.safeParse(ref).success) continue;
       errors.add(['calls', c, end], 'unknown-workload', () => noWorkload(known, ref));
     }
   }
 }
 
-/** That none of the known workloads is meant by a reference. */
+/** The message for a reference to an unknown workload. */
 export function noWorkload(known: ReadonlySet<string | undefined>, ref: string): string {
   const elsewhere = namesakes(known, ref);
   const hint = elsewhere.length === 1 ? `; did you mean ${show(elsewhere[0])}?` : '';
   return `unknown workload ${show(refKey(ref))}${hint}`;
 }
 
-/** Workloads of the same name in any namespace: most often the namespace was forgotten. */
+/** Workloads of the same name in any namespace. The usual mistake is a missing namespace. */
 function namesakes(known: ReadonlySet<string | undefined>, ref: string): string[] {
   const name = refKey(ref).split('/')[1];
   return [...known].filter((key) => key?.split('/')[1] === name).filter((key) => key !== undefined);
 }
 
-/** `from` and `to` in the order in which they stand. */
+/** The keys `from` and `to`, in document order. */
 function ends(call: unknown): string[] {
   if (typeof call !== 'object' || call === null) return [];
   return Object.keys(call).filter((key) => key === 'from' || key === 'to');
@@ -72,7 +72,7 @@ export function duplicatePairs(snapshot: unknown, errors: ErrorList): void {
   });
 }
 
-/** Solvers hold stress in doubles. */
+/** Limits stress, because the solvers store it in doubles. */
 export function tooMuchStress(snapshot: unknown, errors: ErrorList): void {
   for (const [c, call] of callsOf(snapshot).entries()) {
     const stress = field(call, 'stress');

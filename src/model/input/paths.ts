@@ -5,7 +5,7 @@ import { type ErrorList, show } from './error-list.ts';
 import { noWorkload } from './pairs.ts';
 import { isWhole, keyOf, pathsOf, stepsOf, workloadsOf } from './readable.ts';
 
-/** Workloads along paths. */
+/** Validates the workloads of latency paths. */
 
 export function unknownSteps(snapshot: unknown, errors: ErrorList): void {
   const paths = pathsOf(snapshot);
@@ -14,7 +14,7 @@ export function unknownSteps(snapshot: unknown, errors: ErrorList): void {
   const known = new Set(workloads.map(keyOf));
   for (const [p, path] of paths.entries()) {
     for (const [i, ref] of stepsOf(path).entries()) {
-      // A reference that can't be one is an error of its own.
+      // The schema already reports a malformed reference.
       if (typeof ref !== 'string' || known.has(refKey(ref)) || !WorkloadRef.safeParse(ref).success) continue;
       errors.add(['paths', p, 'workloads', i], 'unknown-workload', () => noWorkload(known, ref));
     }

@@ -64,7 +64,7 @@ function spreadFields(constraints: Place, errors: ErrorList): void {
   }
 }
 
-/** Checker and solvers keep a list of those that each different selector selects, and count their replicas. */
+/** Limits the work of matching selectors, because the checker and solvers list the matches of each distinct one. */
 export function tooManyPodMatches({ workloads }: Snapshot, errors: ErrorList): void {
   const selectors = new Map<string, ReturnType<typeof selectorOfTerm>>();
   for (const workload of workloads) {

@@ -14,9 +14,9 @@ import type { PlacedReplica, Snapshot } from '../snapshot.ts';
 import { type CostScale, MAX_EXACT, moneyScale, resourceScale, type Scale } from '../values/scale.ts';
 import type { ErrorList, Path } from './error-list.ts';
 
-/** Amounts so large and at once so fine that sums of them would not be exact, reported at the largest. */
+/** Checks that sums of amounts stay exact in a double. An error points at the largest amount. */
 
-/** An element of the input that can be read, and its index there. */
+/** Finds the index of a well-formed element in the original input. */
 export type Index = (element: object) => number;
 
 export function quantityRange(snapshot: Snapshot, indexOf: Index, errors: ErrorList): void {
@@ -105,7 +105,7 @@ export function peakRange(snapshot: Snapshot, indexOf: Index, errors: ErrorList)
   }
 }
 
-/** @param errors with paths from the root of the question, since the options have a part in it */
+/** @param errors with paths from the root of the request, because the options may be at fault */
 export function moneyRange(snapshot: Snapshot, options: Options, indexOf: Index, errors: ErrorList): void {
   const resolved = resolveOptions(snapshot, options);
   const { objective, maxMoves, maxSlots, drain, repair } = resolved;
@@ -173,7 +173,7 @@ function furtherTermsRange(
   }
 }
 
-/** Replicas, and amounts of which a node could have too much. */
+/** An upper bound on the faults to repair: replicas, plus pairs of node and resource. */
 function mostBroken({ nodes, workloads }: Snapshot): number {
   const resources = new Set(workloads.flatMap(({ requests }) => Object.keys(requests)));
   const amounts = resources.size + 1 + peakedResources(workloads).length;

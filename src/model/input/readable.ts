@@ -3,11 +3,11 @@ import { workloadKey } from '../snapshot.ts';
 import { kindOf } from './error-list.ts';
 
 /**
- * Looking into a snapshot that may be broken anywhere, so that one broken place does not hide the errors of another:
- * what is not as it should be reads as absent, and a list or record that is too long as empty.
+ * Tolerant accessors for an unvalidated snapshot, so that one error does not hide others. A malformed value reads
+ * as absent, and an oversized list or record as empty.
  */
 
-/** @param key one that no object has from its prototype */
+/** @param key must not be a property of `Object.prototype` */
 export function field(value: unknown, key: string): unknown {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return undefined;
   return (value as Record<string, unknown>)[key];
@@ -61,7 +61,7 @@ export function keyOf(workload: unknown): string | undefined {
   return name === undefined ? undefined : workloadKey({ namespace: text(workload, 'namespace'), name });
 }
 
-/** Whether a list has been read as it stands: only then is a name that is not in it unknown. */
+/** Whether a list was read completely. Only then can a name that it lacks be reported as unknown. */
 export function isWhole(snapshot: unknown, key: string, read: readonly unknown[]): boolean {
   const found = field(snapshot, key);
   return Array.isArray(found) && found.length === read.length;

@@ -117,7 +117,10 @@ export function tolerationFields(snapshot: unknown, errors: ErrorList): void {
   }
 }
 
-/** Checker and solvers keep one number per node for each different demand of workloads on nodes. */
+/**
+ * Limits a dense table: the checker and solvers store one number per node for each distinct set of node
+ * constraints.
+ */
 export function tooManyArrivals({ nodes, workloads }: Snapshot, errors: ErrorList): void {
   const demands = new Set<string>();
   for (const workload of workloads) {

@@ -4,11 +4,11 @@ import { type ErrorList, show } from './error-list.ts';
 import { allocatableOf, field, isWhole, nodesOf, requestsOf, text, workloadsOf } from './readable.ts';
 
 /**
- * Choices that can only be mistakes, since they could never change a plan, or since two of them can not both be meant. What means
- * nothing for this snapshot but may for the next one, such as a limit that is never reached, is taken.
+ * Reports options that conflict or can never have an effect. Options that have no effect only on this snapshot,
+ * such as a limit that is never reached, are accepted.
  */
 
-/** Nothing leaves a node that takes no part, so it can't be drained; draining comes before money, so it asks for no saving. */
+/** An excluded node cannot be drained. `drain` and `repair` ignore cost, so they allow no minimum saving. */
 export function contradictions(
   { include, exclude, drain, repair, minimumSaving, allowRecreate, maxDowntime = 0 }: Options,
   errors: ErrorList,
@@ -46,7 +46,7 @@ export function contradictions(
   }
 }
 
-/** Every replica is a pod, whether a node limits them or not. */
+/** `pods` is a valid resource even if no node limits it. */
 const ALWAYS_KNOWN = 'pods';
 
 /** Headroom for a resource that no node has and no workload requests is probably misspelt. */
@@ -72,7 +72,7 @@ export function unknownResources(
   }
 }
 
-/** A pool can't have more nodes in use than it has. One without nodes may well be listed, with a minimum of 0. */
+/** A pool's minimum cannot exceed its size. An empty pool with a minimum of 0 is valid. */
 export function tooSmallPools(
   { pools = [], openable = [] }: Options,
   errors: ErrorList,

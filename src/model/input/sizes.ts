@@ -12,14 +12,14 @@ import {
   workloadsOf,
 } from './readable.ts';
 
-/** Sizes that no single list shows. Those of lists stand in the schema. */
+/** Size limits that span several lists. The schema has those of single lists. */
 
 export function tooManyReplicas(snapshot: unknown, errors: ErrorList): void {
   let total = 0;
   for (const workload of workloadsOf(snapshot)) {
     total += replicaListOf(workload).length;
     for (const [, count] of replicaCountsOf(workload)) {
-      // A count above the limit is an error of its own.
+      // The schema already reports a single count above the limit.
       if (typeof count === 'number' && count > 0 && count <= LIMITS.replicas) total += count;
     }
   }

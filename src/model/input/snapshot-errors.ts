@@ -34,7 +34,7 @@ const checkStructure = structureOf(Snapshot, AMOUNT_RULES);
 const checkNode = structureOf(Node, AMOUNT_RULES);
 const checkWorkload = structureOf(Workload, AMOUNT_RULES);
 
-/** Each goes through its own part of a snapshot, readable or not, in document order. */
+/** Each check walks its part of an unvalidated snapshot in document order. */
 const CHECKS: readonly ((snapshot: unknown, errors: ErrorList) => void)[] = [
   (snapshot, errors) => checkStructure(snapshot, [], errors),
   duplicateNodes,
@@ -75,7 +75,7 @@ const CHECKS: readonly ((snapshot: unknown, errors: ErrorList) => void)[] = [
 export interface ReadSnapshot {
   lists: ErrorList[];
   part: Snapshot;
-  /** Where an element of `part` stands in the input. */
+  /** The index in the input of an element of `part`. */
   indexOf: Index;
 }
 
@@ -106,7 +106,7 @@ export function hasErrors(lists: readonly ErrorList[]): boolean {
   return lists.some((list) => list.total > 0);
 }
 
-/** The nodes and workloads that are well-formed: what sums can be taken over. */
+/** The well-formed nodes and workloads, which the range checks can sum. */
 function readablePart(input: unknown): Snapshot {
   return {
     nodes: nodesOf(input).filter((node): node is Node => conforms(checkNode, node)),

@@ -7,8 +7,8 @@ import { type ValueRules, valueCheck } from './value.ts';
 export type { Check };
 
 /**
- * The check of a schema. Sizes are limited by `minItems`, `maxItems` and `maxProperties` in its `meta`.
- * @throws TypeError for a schema that says something this would not check: when the module loads, not when it matters.
+ * Compiles a schema into a check. Sizes are limited by `minItems`, `maxItems` and `maxProperties` in its `meta`.
+ * @throws TypeError for an unsupported schema feature, so that it fails when the module loads
  */
 export function structureOf(schema: z.core.$ZodType, rules: ValueRules): Check {
   const { def } = (schema as z.core.$ZodTypes)._zod;
@@ -49,7 +49,10 @@ export function structureOf(schema: z.core.$ZodType, rules: ValueRules): Check {
   }
 }
 
-/** Refinements of containers would need the container in a form that zod knows: cross-references are checked by hand. */
+/**
+ * Refinements of containers are unsupported, because zod never sees the container. Cross-references have their own
+ * checks.
+ */
 function refuseChecks(def: z.core.$ZodTypeDef): void {
   if (def.checks?.length) throw new TypeError(`refinements of a whole ${def.type} are not checked`);
 }
@@ -149,7 +152,7 @@ function recordCheck(name: Check, element: Check, maxProperties: number): Check 
   };
 }
 
-/** Objects told apart by one field. */
+/** Checks a discriminated union. */
 function variantCheck(discriminator: string, options: readonly z.core.$ZodType[], rules: ValueRules): Check {
   const variants = new Map<unknown, Check>();
   for (const option of options) {

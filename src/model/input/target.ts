@@ -77,7 +77,7 @@ function countErrors(
   );
 }
 
-/** Undefined where they can not be counted, which is an error by itself. */
+/** Undefined for malformed replicas, which the schema reports. */
 function replicasIn(workload: unknown): number | undefined {
   if (Array.isArray(field(workload, 'replicas'))) {
     const list = replicaListOf(workload);

@@ -13,7 +13,7 @@ export interface ValueRule {
 }
 export type ValueRules = ReadonlyMap<z.core.$ZodType, ValueRule>;
 
-/** Longer texts are nothing that a hint could mend. */
+/** Longer texts get no suggested correction. */
 const MAX_HINTED = 64;
 
 /** The check of a string, a number, a boolean or a union of these. */
@@ -58,9 +58,8 @@ function codeOf(issue: z.core.$ZodIssue): InputErrorCode {
 }
 
 /**
- * Structural checks, made from the zod schemas of the public format. zod alone would do, but for three things: its
- * issues come in the order of the schema and in any number, while errors are reported in document order and only
- * counted beyond the first hundred; of a union it reports every branch; and it copies what it reads. So containers are
- * walked here, and single values are left to zod.
+ * A structural check derived from a zod schema. Containers are walked here, and only single values are left to
+ * zod, because zod reports unlimited issues in schema order, reports every branch of a union, and copies its
+ * input.
  */
 export type Check = (value: unknown, path: (string | number)[], errors: ErrorList) => void;

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { LIMITS } from '../limits.ts';
 import { NodeName } from '../values/names.ts';
 
-/** 10⁶ bits per second. Solvers hold thousandths of a bit in doubles, so there is a most. */
+/** 10⁶ bits per second. The maximum keeps thousandths of a bit exact in a double. */
 const MegabitsPerSecond = z.int().min(0).max(9_000_000);
 
 const BandwidthPair = z

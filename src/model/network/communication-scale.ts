@@ -14,17 +14,20 @@ import { longestRoundTrip } from './longest-round-trip.ts';
  */
 export interface CommunicationScale extends CostScale {
   /**
-   * Steps that one pair of replicas of a call costs.
-   * @param stress of the call, bytes per second
-   * @param pairs of replicas that the call has
-   * @returns by the microseconds of a round trip
+   * The cost in steps of one pair of replicas of a call.
+   * @param stress of the call, in bytes per second
+   * @param pairs the call's number of replica pairs
+   * @returns a function of the round trip in microseconds
    */
   stepsOf(stress: bigint, pairs: bigint): (microseconds: number) => number;
 }
 
 const FINENESS = 10_000n;
 
-/** `price` is that of a step, `weight` the most steps that there can be. Both are 0 where communication weighs nothing. */
+/**
+ * `price` is the price of a step, and `weight` the highest number of steps. Both are 0 if communication has no
+ * price.
+ */
 export function communicationScale(
   snapshot: Snapshot,
   { communicationPrice }: Pick<ResolvedOptions, 'communicationPrice'>,
@@ -56,7 +59,7 @@ export function communicationScale(
 
 const MICRO = 10n ** BigInt(BYTE_DECIMALS);
 
-/** The largest power of ten that is not above a number; 1 for what is less. */
+/** The largest power of ten that is at most `limit`, and at least 1. */
 function powerBelow(limit: bigint): bigint {
   return limit < 1n ? 1n : 10n ** BigInt(limit.toString().length - 1);
 }
@@ -64,7 +67,7 @@ function powerBelow(limit: bigint): bigint {
 /** Relative errors of a quotient of two doubles and of its product with a third are well below this. */
 const ROUNDING = 2 ** -50;
 
-/** ⌈n · numerator / denominator⌉, exactly: by doubles, and where these are too close to a whole number to tell, by integers. */
+/** ⌈n · numerator / denominator⌉, exactly. Uses doubles, and bigints only if the result is too close to an integer. */
 function roundedUp(numerator: bigint, denominator: bigint): (n: number) => number {
   const ratio = Number(numerator) / Number(denominator);
   return (n) => {

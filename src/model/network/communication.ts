@@ -2,8 +2,8 @@ import { z } from 'zod';
 import { formatDecimal } from '../decimal.ts';
 
 /**
- * Communication cost, equation (4) of the iDynamics paper: Σ stress × delay over all calls. Bytes per second times seconds are
- * bytes: as many as are on their way at a time, on average.
+ * Communication cost, equation (4) of the iDynamics paper: Σ stress × delay over all calls. Its unit is bytes: the
+ * average amount in flight.
  */
 
 const Bytes = z

@@ -2,8 +2,8 @@ import type { Snapshot } from '../snapshot.ts';
 import { latencyTable, locationOf } from './latency-table.ts';
 
 /**
- * Microseconds of the longest round trip that is known between locations where nodes are; 0 when none takes any time. Communication cost
- * counts an unknown one as this: not knowing is never better than the worst that is known.
+ * The longest known round trip between locations with nodes, in microseconds, or 0. Communication cost uses it for
+ * unknown round trips, so that missing data never looks cheap.
  */
 export function longestRoundTrip(snapshot: Snapshot): number {
   const inUse = new Set(snapshot.nodes.map(locationOf));

@@ -32,10 +32,7 @@ export const ResolvedBudgets = z
   .meta({ id: 'ResolvedBudgets', description: 'The effective budgets, as numbers.' });
 export type ResolvedBudgets = z.infer<typeof ResolvedBudgets>;
 
-/**
- * @param movable replicas that may move
- * @returns undefined where there is none
- */
+/** @param movable the number of movable replicas @returns undefined without budgets */
 export function resolveBudgets(
   snapshot: Snapshot,
   { nodesPerSlot, replicasPerSlot, workloadPerSlot }: Budgets,

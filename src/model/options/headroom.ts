@@ -28,7 +28,7 @@ export const Headroom = z.record(ResourceName, Room).meta({
 });
 export type Headroom = z.infer<typeof Headroom>;
 
-/** By resource name, amounts as `formatUnits` writes them. @returns undefined where nothing is kept free */
+/** Headroom in normal form, sorted by resource. Undefined if there is none. */
 export function resolveHeadroom(headroom: Headroom): Record<string, string> | undefined {
   const rooms = Object.entries(headroom)
     .map(([resource, room]) => [resource, canonicalRoom(resource, room)] as const)

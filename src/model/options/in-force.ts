@@ -2,7 +2,7 @@ import type { Snapshot } from '../snapshot.ts';
 import { type OpenablePool, withOpenable } from './openable.ts';
 import { withoutPlaceholders } from './placeholders.ts';
 
-/** The snapshot that solvers and checker see: with the nodes that may be opened, without what is ignored. */
+/** The effective snapshot for solvers and checker: with openable nodes, and without placeholder pods. */
 export function inForce(
   snapshot: Snapshot,
   {

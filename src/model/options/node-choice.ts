@@ -6,7 +6,7 @@ import { NodeName } from '../values/names.ts';
 
 const nodes = z.array(NodeName).meta({ maxItems: LIMITS.nodes });
 
-/** Nodes that are paid for whatever happens. */
+/** Nodes that stay billed even when empty. */
 export const Keep = z.strictObject({ nodes }).meta({
   id: 'Keep',
   description: 'Nodes that are paid for even when empty. Emptying one saves nothing.',

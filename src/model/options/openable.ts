@@ -47,9 +47,9 @@ function listedNumbers(pools: readonly OpenablePool[], used: Iterable<string>): 
 }
 
 /**
- * The snapshot with the nodes that may be opened, empty and not paid for, nodes sorted by name. Canonical where the
- * snapshot is, and the pools are resolved.
- * @param used names of nodes that must be among them however large the catalogue is
+ * Adds the openable nodes to a snapshot, empty and unbilled, and sorts nodes by name. The result is canonical if
+ * the snapshot is and the pools are resolved.
+ * @param used nodes that must be listed however large the catalog is
  */
 export function withOpenable(
   snapshot: Snapshot,

@@ -4,7 +4,10 @@ import { countReplicas, countsOf } from '../replicas/placement.ts';
 import { isOnLimits, type Quota, quotaResource } from '../scheduling/namespace-rules.ts';
 import { type Snapshot, type Workload, workloadKey } from '../snapshot.ts';
 
-/** Pods whose priority is below 0 hold room for others, as overprovisioning does; Kubernetes' Cluster Autoscaler ignores those below −10. */
+/**
+ * Pods of negative priority are placeholders that reserve capacity (overprovisioning). The Cluster Autoscaler
+ * ignores those below −10.
+ */
 export const IgnorePriorityBelow = z
   .int()
   .min(-2_147_483_648)
@@ -18,8 +21,8 @@ export function isPlaceholder({ priority = 0 }: Workload, ignorePriorityBelow: n
 }
 
 /**
- * The snapshot as solvers and checker see it: placeholders are there, but have no replicas. Quotas count them as they did,
- * since pods that are pushed out still count. Canonical where the snapshot is.
+ * Removes the replicas of placeholder workloads. Quotas still count them, because preempted pods are recreated.
+ * The result is canonical if the snapshot is.
  */
 export function withoutPlaceholders(snapshot: Snapshot, ignorePriorityBelow: number | undefined): Snapshot {
   const placeholders = snapshot.workloads.filter((workload) => isPlaceholder(workload, ignorePriorityBelow));
@@ -39,7 +42,7 @@ export function withoutPlaceholders(snapshot: Snapshot, ignorePriorityBelow: num
   };
 }
 
-/** The quota with what all replicas use of it now written out, in the order of its keys. */
+/** The quota with its current use written out, sorted by key. */
 function withUse(quota: Quota, { workloads }: Snapshot): Quota {
   const own = workloads.filter(({ namespace = 'default' }) => namespace === (quota.namespace ?? 'default'));
   const used = Object.keys(quota.hard).map((key) => {
@@ -52,7 +55,7 @@ function withUse(quota: Quota, { workloads }: Snapshot): Quota {
   return { ...quota, used: { ...quota.used, ...Object.fromEntries(used) } };
 }
 
-/** With limits for requests where the key sums up limits, which are the same for all replicas. */
+/** The workload with its limits as its requests, if the quota key counts limits. */
 function asSummed(workload: Workload, key: string): Workload {
   if (!isOnLimits(key)) return workload;
   const replicas = Object.fromEntries(countsOf(workload));

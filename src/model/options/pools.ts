@@ -8,7 +8,7 @@ export { Pool };
 
 export const Pools = z.array(Pool).meta({ maxItems: LIMITS.pools });
 
-/** @returns sorted by name, each minimum at most the nodes of the pool in use now; undefined where none binds */
+/** Sorts pools by name and clamps each minimum to the pool's nodes in use. Undefined if no minimum remains. */
 export function resolvePools(snapshot: Snapshot, pools: readonly Pool[]): Pool[] | undefined {
   const occupied = occupiedNodes(snapshot);
   const inUse = snapshot.nodes.filter(({ name }) => occupied.has(name));

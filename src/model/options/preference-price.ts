@@ -5,13 +5,13 @@ export const PreferencePrice = Money.describe(
   'Hourly price per replica and unit of weight of a missed preference. Covers preferred affinity and, with weight 100, `PreferNoSchedule` and `ScheduleAnyway`. Affects the objective, not the bill. Default: none.',
 );
 
-/** Undefined where preferences weigh nothing. */
+/** Undefined if the price is zero. */
 export function resolvePreferencePrice(price: string | number | undefined): string | undefined {
   const units = money(price ?? 0);
   return units > 0n ? formatMoney(units) : undefined;
 }
 
-/** Whether preferences are part of what is asked. */
+/** Whether the options give preferences a price. */
 export function weighsPreferences({
   preferencePrice,
 }: {

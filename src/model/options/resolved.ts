@@ -12,7 +12,7 @@ import { Repair } from './repair.ts';
 import { ReserveParts } from './reserve.ts';
 import { Target } from './target.ts';
 
-/** The options as a plan echoes them: what was not chosen is filled in. */
+/** The options as a plan echoes them, with defaults filled in. */
 
 const ResolvedWeighted = z
   .strictObject({ kind: z.literal('weighted'), alpha: Amount })

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** A count, or a percentage of what the field says, as Kubernetes' IntOrString has them. */
+/** A count or a percentage, like Kubernetes' IntOrString. */
 
 const MOST = 1_000_000;
 
@@ -39,7 +39,7 @@ export function countOfShare(share: Share, whole: number): number {
   return percent === undefined ? Number(share) : Number((percent * BigInt(whole) + 99n) / 100n);
 }
 
-/** The one way to write a share. */
+/** The normal form of a share. */
 export function canonicalShare(share: Share): Share {
   const percent = percentOf(share);
   return percent === undefined ? share : `${percent}%`;

@@ -4,7 +4,7 @@ import { byName } from '../replicas/placement.ts';
 import { refKey, type Snapshot, workloadKey } from '../snapshot.ts';
 import { NodeName, WorkloadRef } from '../values/names.ts';
 
-/** Which nodes and workloads take part: rule excluded. */
+/** The options that include or exclude nodes and workloads (rule excluded). */
 
 const nodes = z.array(NodeName).meta({ maxItems: LIMITS.nodes }).optional();
 const workloads = z.array(WorkloadRef).meta({ maxItems: LIMITS.workloads }).optional();
@@ -42,7 +42,7 @@ export interface ResolvedExclusion {
   workloads: string[];
 }
 
-/** All that takes no part, whichever way it was said. */
+/** Everything that `exclude` names or `include` leaves out. */
 export function resolveExclusion(
   snapshot: Snapshot,
   { include = {}, exclude = {} }: TakingPart,

@@ -14,7 +14,7 @@ const WorkloadTarget = z
   })
   .meta({ id: 'WorkloadTarget' });
 
-/** Where replicas are to be in the end, in the form of a plan's `placement`. */
+/** The desired final placement, in the form of a plan's `placement`. */
 export const Target = z.array(WorkloadTarget).meta({
   maxItems: LIMITS.workloads,
   description:
@@ -22,7 +22,7 @@ export const Target = z.array(WorkloadTarget).meta({
 });
 export type Target = z.infer<typeof Target>;
 
-/** Sorted by name, without nodes that are to have none; undefined where nothing is named. */
+/** Sorted by name, without zero counts. Undefined for an empty target. */
 export function resolveTarget(target: Target): Target | undefined {
   if (target.length === 0) return undefined;
   return target

@@ -14,10 +14,10 @@ import { volumesOf, volumeTerms } from './volumes.ts';
 type Arrivals = Pick<Problem, 'arrivalClass' | 'arrivable' | 'open' | 'closed'>;
 
 /**
- * Where replicas may arrive, as far as workload and node alone decide: rules priced-target, node-unschedulable,
- * node-not-ready, excluded, drain, node-affinity, taint-toleration, spot-allowed and volume-node-affinity; of pod-affinity and
- * topology-spread that a node has the topology keys. Groups with the same demands on a node, and the same
- * preferences where these weigh something, share a class.
+ * Where replicas may arrive, by the rules that involve only a workload and a node: priced-target, node-
+ * unschedulable, node-not-ready, excluded, drain, node-affinity, taint-toleration, spot-allowed and volume-node-
+ * affinity. A node also needs the topology keys of pod-affinity and topology-spread. Groups with equal
+ * constraints, and equal preferences if these have a price, share a class.
  */
 export function arrivalsOf(
   nodes: readonly Node[],

@@ -2,14 +2,14 @@ import { loadOfPair, roomOn } from '../network/bandwidth.ts';
 import type { Snapshot } from '../snapshot.ts';
 import type { Traffic } from './traffic.ts';
 
-/** A bandwidth that traffic may exceed. Thousandths of a bit per second. */
+/** A link that traffic could overload. Amounts are in thousandths of a bit per second. */
 export interface LinkLimit {
   readonly from: number;
   /** −1: all other nodes together. */
   readonly to: number;
   /** Its bandwidth in each direction, less the headroom. */
   readonly room: number;
-  /** The same with nothing kept free. */
+  /** Its full bandwidth. */
   readonly bandwidth: number;
 }
 
@@ -20,7 +20,7 @@ export interface Links {
   readonly loads: Float64Array;
 }
 
-/** Without the links that could carry all traffic there is, old and new copies included: they never matter. */
+/** Omits links that could carry all traffic of old and new copies together, because they never bind. */
 export function linksOf(
   { bandwidth }: Snapshot,
   nodeNames: readonly string[],

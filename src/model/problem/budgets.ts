@@ -4,7 +4,7 @@ import type { Budget } from './forms.ts';
 import type { Groups, RunningWorkload } from './groups.ts';
 import { quotaBudgets } from './quota-budgets.ts';
 
-/** Budgets of a slot that the snapshot itself has, and workloads of which they let no replica move, ever. */
+/** The per-slot budgets that the snapshot implies, and the workloads that they never let move. */
 export interface SnapshotBudgets {
   readonly budgets: readonly Budget[];
   readonly frozen: ReadonlySet<number>;
@@ -18,7 +18,7 @@ export function snapshotBudgets(snapshot: Snapshot, running: readonly RunningWor
   return { budgets, frozen };
 }
 
-/** Those that moves of these groups can exceed. */
+/** The budgets that moves of these groups can exceed. */
 export function bindingBudgets(
   budgets: readonly Budget[],
   { groupWorkload, groupMovable, groupCount }: Groups,

@@ -27,7 +27,7 @@ export interface Commitments {
   /** In the order in which they apply. */
   readonly terms: readonly CommitmentTerms[];
   readonly fees: bigint;
-  /** No set of nodes has more covered. */
+  /** An upper bound on the covered amount. */
   readonly mostCovered: bigint;
   /** The covered amount is rounded down to a multiple of this. */
   readonly step: bigint;

@@ -4,11 +4,11 @@ import type { Budget } from './forms.ts';
 import type { RunningWorkload } from './groups.ts';
 
 /**
- * Rule disruption-budget. With s surge and r recreate moves in a slot, of h healthy replicas and N wanted ones, the last of
- * the evictions, in the order that is worst, is allowed when h − r ≥ desired(N + s). Rounding up a percentage of whole
- * replicas keeps that linear: h − r ≥ ⌈p·(N + s)⌉ exactly when h − r ≥ p·(N + s).
- *
- * @returns budgets per slot, and workloads that never move: two budgets cover them, or too few of theirs are healthy
+ * Rule disruption-budget. With s surge and r recreate moves in a slot, h healthy replicas and N desired ones, the
+ * worst order of evictions is allowed if h − r ≥ desired(N + s). That stays linear for a percentage, because h − r
+ * ≥ ⌈p·(N + s)⌉ exactly when h − r ≥ p·(N + s).
+ * @returns budgets per slot, and the workloads that never move because two budgets cover them or too few replicas
+ * are healthy
  */
 export function disruptionBudgets(
   { disruptionBudgets: all = [] }: Snapshot,

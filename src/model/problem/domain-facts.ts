@@ -9,15 +9,15 @@ export interface DomainFacts {
   readonly nodes: readonly Node[];
   readonly running: readonly RunningWorkload[];
   readonly groups: Groups;
-  /** 1 where the old copy goes before the new one comes, [workload]. */
+  /** 1 where replicas move by recreate, [workload]. */
   readonly recreate: Uint8Array;
   /** Required affinity and spread terms, [workload]. */
   readonly demands: readonly ReturnType<typeof podDemands>[];
   readonly namespaces: readonly string[];
   readonly topologies: Topologies;
-  /** Sorted workloads; the same list for equal selectors. */
+  /** The matching workloads, sorted. Equal selectors give the same array. */
   select(selector: PodSelector): readonly number[];
-  /** Those of them of which a replica may move. */
+  /** Filters workloads to those with a movable replica. */
   movable(workloads: readonly number[]): number[];
 }
 

@@ -13,8 +13,8 @@ import { topologySpreadRules } from './topology-spread.ts';
 export { domainFacts };
 
 /**
- * Rules pod-affinity, pod-anti-affinity, topology-spread and keep-spread. Rules that no move can break are left out, and workloads
- * none of whose replicas may move are no subjects.
+ * Rules pod-affinity, pod-anti-affinity, topology-spread and keep-spread. Rules that no move can break are
+ * omitted, and only workloads with a movable replica are subjects.
  */
 export function domainRulesOf(
   nodes: readonly Node[],

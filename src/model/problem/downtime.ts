@@ -1,7 +1,10 @@
 import type { ResolvedOptions } from '../options.ts';
 import type { Budget } from './forms.ts';
 
-/** Rule max-downtime: recreate moves of the plan. @param recreate 1 where replicas move so, [workload] */
+/**
+ * Rule max-downtime, as a budget on the plan's recreate moves.
+ * @param recreate 1 where replicas move by recreate, [workload]
+ */
 export function downtimeBudget(
   recreate: Uint8Array,
   { maxDowntime }: Pick<ResolvedOptions, 'maxDowntime'>,

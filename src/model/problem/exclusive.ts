@@ -2,9 +2,9 @@ import { ANY_ADDRESS, type TakenPort, takenPort } from '../scheduling/host-ports
 import type { RunningWorkload } from './groups.ts';
 
 /**
- * Rule node-ports as resources of which every node has one: a host port with an address of its own is one, and who
- * takes the port on any address takes all of them and one more. So a set of replicas fits a node exactly when no two
- * of its ports conflict.
+ * Encodes rule node-ports as resources of capacity 1. Each pair of port and address is a resource. A port on any
+ * address takes all of these, and one of its own. So replicas fit a node exactly when none of their ports
+ * conflict.
  */
 export function exclusiveResources(running: readonly RunningWorkload[]): {
   names: string[];
@@ -30,7 +30,7 @@ export function exclusiveResources(running: readonly RunningWorkload[]): {
   return { names, takes };
 }
 
-/** No resource of a snapshot has a colon in its name. */
+/** The colon prevents a collision with the snapshot's resources. */
 function nameOf({ hostPort, protocol, hostIP }: TakenPort): string {
   return `port:${protocol}:${hostPort}:${hostIP}`;
 }

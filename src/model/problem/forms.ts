@@ -39,9 +39,9 @@ export interface Partner extends DomainForm {
 }
 
 /**
- * A subject arrives in d: U(d) − (L(d') + own(d')) ≤ maxSkew for every *other* domain d', where own(d') is 1 where the old copy
- * of the arriving replica is in d', it is counted and its mode is surge. Against d itself nothing is asked: who arrives there
- * makes it no emptier than itself, so the skew is 1 at most.
+ * A subject arrives in d: U(d) − (L(d') + own(d')) ≤ maxSkew for every *other* domain d'. own(d') is 1 if the
+ * arriving replica is counted, moves by surge and has its original in d'. d itself needs no check: if it is the
+ * emptiest domain, the skew is 1.
  */
 export interface Skew extends DomainForm {
   readonly form: 'skew';
@@ -75,7 +75,7 @@ export interface Budget {
   readonly most: number;
 }
 
-/** After the last slot at least so many of the nodes host a replica. */
+/** A minimum number of these nodes are in use after the last slot. */
 export interface Floor {
   readonly rule: Rule;
   readonly nodes: readonly number[];
@@ -86,7 +86,7 @@ export interface SideRules {
   readonly domainRules: readonly DomainRule[];
   readonly budgets: readonly Budget[];
   readonly floors: readonly Floor[];
-  /** Most different nodes that replicas leave in a slot. */
+  /** The limit on the nodes that replicas leave in one slot. */
   readonly sourcesPerSlot: number;
   /** 1 where replicas move with mode `recreate`: the old copy goes before the new one comes, [workload]. */
   readonly recreate: Uint8Array;

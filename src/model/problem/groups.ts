@@ -32,14 +32,14 @@ export type Groups = Pick<
   | 'movableReplicas'
 >;
 
-/** Replicas of one workload on one node that are alike. */
+/** Interchangeable replicas of one workload on one node. */
 interface Group {
   workload: number;
   node: number;
   movable: boolean;
   count: number;
   variant?: Variant | undefined;
-  /** Names of their own, sorted; absent where they are counted. */
+  /** The replicas' names, sorted. Absent if the snapshot only counts them. */
   names?: string[];
 }
 
@@ -52,15 +52,15 @@ export interface Grouped {
 
 /** Causes that pin replicas, beside their own `movable` fields. */
 export interface Kept extends MayMove {
-  /** Rules that let no replica of a workload move, [workload]. */
+  /** Workloads that a rule keeps from moving at all. */
   frozen: ReadonlySet<number>;
   /** Rule volume-restrictions. */
   volumeHolds(workload: Workload, variant: Variant | undefined): boolean;
 }
 
 /**
- * Replicas by workload, node, whether they may move and what they have of their own, sorted by these. Rules movable, surge
- * (recreate only when allowed), node-not-ready (nothing leaves a node that does not answer), excluded, volume-restrictions.
+ * Groups and sorts replicas by workload, node, movability and variant. Movability follows the rules movable,
+ * surge, node-not-ready, excluded and volume-restrictions.
  */
 export function groupsOf(running: readonly RunningWorkload[], nodes: readonly Node[], kept: Kept): Grouped {
   const { exclude, allowRecreate, frozen, volumeHolds } = kept;
@@ -109,7 +109,7 @@ function nodeOf(nodeIndex: ReadonlyMap<string, number>, name: string): number {
   return node;
 }
 
-/** @param free how many may move, by node */
+/** @param free the number of movable replicas, by node */
 function counted(
   workload: number,
   counts: ReadonlyMap<string, number>,
@@ -158,13 +158,13 @@ function listed(
     .map(({ text: _, ...group }) => group);
 }
 
-/** Names of replicas by group and index, the same as `replicasOf` gives; those that are counted are made on demand. */
+/** Names replicas by group and index, as `replicasOf` does. Names of counted replicas are generated on demand. */
 function naming(
   running: readonly RunningWorkload[],
   groups: Groups,
   list: readonly Group[],
 ): Problem['replicaName'] {
-  // Neither `running` nor `list`: what is returned lives as long as the problem, and they are large.
+  // The closure lives as long as the problem, so it must not capture the large `running` and `list`.
   const names = running.map(({ workload }) => workload.name);
   const given = list.flatMap((group) => group.names ?? []);
   // For a group with names, their offset in `given`. Otherwise −1.

@@ -3,9 +3,9 @@ import type { AtMost } from './forms.ts';
 import type { Topology } from './topologies.ts';
 
 /**
- * Rule keep-spread: after a slot in which a replica of the workload arrives in a domain, at most all but one are there. That is the
- * whole rule: a slot that leaves all of them in one domain, when they were in several, brings at least one there. Domains are
- * nodes and zones, for workloads that are in several of them at the start.
+ * Rule keep-spread: after a slot in which a replica arrives in a domain, that domain does not hold all replicas of
+ * the workload. Checking arrivals suffices, because gathering them takes at least one. Domains are nodes and
+ * zones, for workloads that start in several.
  */
 export function keepSpreadRules(facts: DomainFacts): AtMost[] {
   const { groups, topologies, running } = facts;
@@ -27,7 +27,7 @@ export function keepSpreadRules(facts: DomainFacts): AtMost[] {
   });
 }
 
-/** Whether the replicas are in several domains, and those that stay are not. */
+/** Whether moves could gather the workload: its replicas span several domains, but its pinned ones do not. */
 function canGather(w: number, { domainOf }: Topology, { groups }: DomainFacts): boolean {
   const { groupStart, groupNode, groupMovable } = groups;
   const [all, staying] = [new Set<number>(), new Set<number>()];

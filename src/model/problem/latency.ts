@@ -48,8 +48,8 @@ export function limitedPaths(
 const UNKNOWN = 0xffff_ffff;
 
 /**
- * Latency by location index. The matrix is dense, but only over locations that pairs name: every other location is
- * known to itself alone.
+ * Latency by location index. The dense matrix covers only locations that pairs name. Any other has a known latency
+ * only to itself.
  */
 export function delaysOf(snapshot: Snapshot, locationNames: readonly string[]): Problem['delay'] {
   const pairs = snapshot.latency?.pairs ?? [];
@@ -77,7 +77,7 @@ export function delaysOf(snapshot: Snapshot, locationNames: readonly string[]): 
   };
 }
 
-/** There and back: a round trip as it is given, or the sum of the two ways, of which both must be known. */
+/** The round trip as stated, or the sum of both one-way latencies if both are known. */
 export function roundTripOf({ latency }: Snapshot, delay: Problem['delay']): Problem['roundTrip'] {
   if (latency?.measure !== 'one-way') return delay;
   return (g, h) => {

@@ -10,11 +10,14 @@ export interface Communication {
   price(call: number, g: number, h: number): number;
   /** Positions in `traffic` of the calls that a workload is part of, [workload]. */
   readonly callsOf: readonly (readonly number[])[];
-  /** All of it together never comes to more. */
+  /** An upper bound on the total. */
   readonly most: number;
   /** Charges that are not in `price`. They are never negative, so bounds may ignore them. */
   readonly routed?: RoutedCalls;
-  /** The two parts alone, each where it costs something. The lexicographic objective has them in different levels. */
+  /**
+   * The traffic charges and the delay cost alone, if non-zero. The lexicographic objective puts them in different
+   * levels.
+   */
   readonly billed?: Communication;
   readonly delay?: Communication;
 }
@@ -50,12 +53,12 @@ export interface PodPreference extends Topology {
 /** The cost of missed preferences, in money units per hour. */
 export interface Preferences {
   /**
-   * For each replica of an arrival class that ends on a node, as far as the two alone decide: preferred node affinity, taints
-   * `PreferNoSchedule`, and that a node does not have the topology key of a preference, [class * nodes + node].
+   * The cost of one replica on a node, [class * nodes + node]: for preferred node affinity, `PreferNoSchedule`
+   * taints, and missing topology keys of preferences.
    */
   readonly places: Float64Array;
   readonly pods: readonly PodPreference[];
-  /** All of them together never come to more. */
+  /** An upper bound on the total. */
   readonly most: number;
 }
 
@@ -63,8 +66,11 @@ export interface Preferences {
 export interface Repair {
   /** Why replicas of the group could not arrive where they are, [group]. */
   readonly misplaced: readonly (Misplacing | undefined)[];
-  /** Cells [node * resources + resource] with more in use than allocatable, and how much that is, rounded down. */
+  /**
+   * The cells [node * resources + resource] whose use exceeds allocatable, each with its allocatable, rounded
+   * down.
+   */
   readonly overfull: ReadonlyMap<number, number>;
-  /** All of it. */
+  /** The total number of faults. */
   readonly most: number;
 }

@@ -4,20 +4,20 @@ import type { Variant } from '../replicas/variants.ts';
 import type { Groups, RunningWorkload } from './groups.ts';
 import { requestUnits } from './request-units.ts';
 
-/** No resource of a snapshot has a colon in its name. */
+/** The colon prevents a collision with the snapshot's resources. */
 const PREFIX = 'peak:';
 
-/** The resource of the snapshot that a resource of the problem is about. */
+/** The snapshot's resource behind a resource of the problem. */
 export function observedResource(name: string): string {
   return name.startsWith(PREFIX) ? name.slice(PREFIX.length) : name;
 }
 
-/** How the problem names what replicas use of a resource at peak. */
+/** The problem's name for the peak use of a resource. */
 export function peakName(resource: string): string {
   return PREFIX + resource;
 }
 
-/** Rule peak-usage as a resource: a replica takes its observed peak, or what it requests where that is more. */
+/** Rule peak-usage as a resource: a replica takes the larger of its observed peak and its request. */
 export interface PeakResource {
   /** The resource's name in the snapshot. */
   resource: string;

@@ -3,8 +3,8 @@ import type { DomainFacts } from './domain-facts.ts';
 import type { Partner } from './forms.ts';
 
 /**
- * Rule pod-affinity: one form for each topology key. Workloads with the same keys that count the same others share them. That a
- * node must have the keys is in `arrivals.ts`.
+ * Rule pod-affinity: one form per topology key, shared by workloads with the same keys and matches. `arrivals.ts`
+ * checks that a node has the keys.
  */
 export function podAffinityRules(facts: DomainFacts): Partner[] {
   const found = new Map<string, { key: string; counted: readonly number[]; subjects: number[] }>();
@@ -38,8 +38,8 @@ function common(a: readonly number[], b: readonly number[]): number[] {
 }
 
 /**
- * Where a workload's only replica is all that its own terms match, and is in none of the domains when the new copy comes: because it
- * has gone, or runs on a node without the keys.
+ * Whether a workload's only replica is the only match of its terms, and is in no domain when its replacement
+ * starts. That holds if it is recreated, or runs on a node without the keys.
  */
 function isFirstOfItsKind(
   w: number,

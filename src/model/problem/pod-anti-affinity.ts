@@ -5,8 +5,8 @@ import type { AtMost } from './forms.ts';
 import type { Topology } from './topologies.ts';
 
 /**
- * Rule pod-anti-affinity, up to three forms for all equal terms. Who has the term and is matched by it arrives only where there is no
- * other of either kind; who only has it, where none is that it matches; who is only matched, where none is that has it.
+ * Rule pod-anti-affinity: up to three forms per distinct term. A workload that has the term avoids its matches, a
+ * match avoids those that have it, and a workload that is both avoids both.
  */
 export function podAntiAffinityRules(facts: DomainFacts): AtMost[] {
   const terms = new Map<string, { key: string; matched: readonly number[]; holders: number[] }>();
@@ -61,7 +61,7 @@ function apart(
 ): AtMost[] {
   const subjects = movable(candidates);
   const all = counted.reduce((sum, w) => sum + groups.replicas[w], 0);
-  // One replica never is twice on one node: it does not move there.
+  // A single replica cannot conflict with itself on a node, because it never moves to its own node.
   const isAlone = all <= most && topology.domains === nodes.length;
   if (subjects.length === 0 || all === 0 || isAlone) return [];
   return [

@@ -7,7 +7,7 @@ import type { Groups, RunningWorkload } from './groups.ts';
 import type { Preferences } from './objective-terms.ts';
 import { podPreferencesOf } from './pod-preferences.ts';
 
-/** Undefined where they weigh nothing. @param moneyUnit 10⁻¹² of the currency in one money unit */
+/** Undefined if preferences have no price. @param moneyUnit 10⁻¹² of the currency in one money unit */
 export function preferencesOf(
   nodes: readonly Node[],
   running: readonly RunningWorkload[],
@@ -49,7 +49,7 @@ export function preferencesOf(
   };
 }
 
-/** Topology keys that a node has to have for a preference of a workload to be kept there, and its weight. */
+/** The topology key and weight of each preference. A node without the key misses the preference. */
 export function preferredKeys(workload: Workload): { key: string; weight: number }[] {
   const { affinityTerms, constraints } = podPreferences(workload);
   return [

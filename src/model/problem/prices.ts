@@ -10,8 +10,8 @@ type Prices = Pick<
 >;
 
 /**
- * Prices and α in the largest unit of money that all are multiples of, and what a node in use costs in the objective.
- * @param broken what is to be repaired
+ * Scales prices and α by their greatest common divisor, and computes each node's price in the objective.
+ * @param broken the number of faults to repair
  */
 export function pricesOf(
   nodes: readonly Node[],

@@ -8,9 +8,9 @@ import type { RunningWorkload } from './groups.ts';
 import { requestUnits } from './request-units.ts';
 
 /**
- * Rule resource-quota, per quota and resource: what the new copies of a slot take beside old ones ≤ hard − used − what all replicas of the
- * namespace will request more once they have started anew. Where that is below 0 nothing comes that needs any room: of what is recreated that is
- * what grows, and all of it where the quota is exceeded now.
+ * Rule resource-quota, per quota and resource: a slot's surge copies take at most hard − used − the growth in
+ * requests once all replicas have restarted. If that is negative, no move that needs quota is allowed. A recreated
+ * replica needs quota if its requests grow, or if the quota is already exceeded.
  */
 export function quotaBudgets({ quotas = [] }: Snapshot, running: readonly RunningWorkload[]): Budget[] {
   return quotas.flatMap((quota) =>
@@ -30,7 +30,7 @@ export function quotaBudgets({ quotas = [] }: Snapshot, running: readonly Runnin
           rule: 'resource-quota',
           over: 'slot',
           weight: new Map(weights.flatMap((weight, w) => (weight > 0n ? [[w, Number(weight / unit)]] : []))),
-          // Never below what a double holds exactly: weights add up to less than that.
+          // Clamped to the exact range of a double, which the sum of weights never leaves.
           most:
             room < 0n
               ? 0
@@ -44,7 +44,7 @@ export function quotaBudgets({ quotas = [] }: Snapshot, running: readonly Runnin
 interface Taken {
   /** The amount of one replacement. */
   request: bigint;
-  /** Whether its old copy has gone when it comes. */
+  /** Whether the original stops before the replacement starts. */
   isReplaced: boolean;
   /** The amount of all replicas now, and its growth once they have restarted. */
   now: bigint;
@@ -60,7 +60,7 @@ function takenBy(workload: Workload, key: string): Taken {
   const isReplaced = workload.mode === 'recreate';
   const { replicas } = workload;
   if (isOnLimits(key) || !Array.isArray(replicas)) {
-    // Limits are the workload's: no replica has others, so none grows.
+    // All replicas of a workload have the same limits, so these never grow.
     const request = isOnLimits(key)
       ? requestUnits({ requests: workload.limits ?? {} }, resource)
       : unitsOf(workload, resource);

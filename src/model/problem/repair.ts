@@ -22,8 +22,8 @@ export interface JudgedNode extends SelectedNode {
 }
 
 /**
- * The first rule that keeps a replica from arriving on a node by what the two of them say.
- * @param reached of each volume that not all nodes reach, the alternatives
+ * The first rule that forbids a replica on a node, regardless of other replicas.
+ * @param reached the node selector terms of each volume that only some nodes reach
  */
 export function refusing(
   { nodeSelector = {}, affinity, tolerations = [], spot }: Workload,
@@ -42,7 +42,7 @@ export function judged({ name, labels = {}, taints = [], capacityType }: Node): 
   return { name, isSpot: capacityType === 'spot', labels: new Map(Object.entries(labels)), taints };
 }
 
-/** @returns undefined where nothing is broken */
+/** @returns undefined if there is nothing to repair */
 export function repairOf(
   nodes: readonly Node[],
   running: readonly RunningWorkload[],

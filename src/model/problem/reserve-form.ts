@@ -5,7 +5,7 @@
 export interface Reserve {
   /** Allocatable, without headroom; infinite for peaks and where there is no limit, [node * resources + resource]. */
   readonly capacity: Float64Array;
-  /** 1 where a new pod may run as far as it and the node decide, [group][node]. Equal rows are one object. */
+  /** 1 where a new pod may run, ignoring capacity and other pods, [group][node]. Equal rows are one object. */
   readonly allowed: readonly Uint8Array[];
   /** The same for a pod without volumes of its own, [workload][node]. */
   readonly allowedTemplate: readonly Uint8Array[];

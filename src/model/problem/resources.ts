@@ -12,13 +12,13 @@ import type { Groups, RunningWorkload } from './groups.ts';
 import { peakName, peakResources } from './observed-peaks.ts';
 import { PODS, requestUnits } from './request-units.ts';
 
-/** Requests of replicas that arrive, and of those that run with others: each list of them once. */
+/** The distinct requests of workloads, and of replicas that have their own. */
 function requestLists(running: readonly RunningWorkload[], variants: readonly (Variant | undefined)[]) {
   const own = variants.flatMap((variant) => (variant?.requests ? [{ requests: variant.requests }] : []));
   return [...running.map(({ workload: { requests } }) => ({ requests })), ...own];
 }
 
-/** Resources that can ever be short: a replica requests them, and for `pods` a node limits them. Sorted by name. */
+/** The resources that can bind, sorted by name: those that replicas request, and `pods` only if a node limits it. */
 function scarceResources(nodes: readonly Node[], lists: readonly Pick<Workload, 'requests'>[]): string[] {
   const requested = new Set([PODS]);
   for (const { requests } of lists) for (const resource of Object.keys(requests)) requested.add(resource);

@@ -31,12 +31,12 @@ export function sideRulesOf(
   };
 }
 
-/** Whether a slot may hold fewer moves than there is room for, so that more slots let more move. */
+/** Whether a budget limits the moves per slot, so that more slots allow more moves. */
 export function hasSlotBudgets({ budgets, sourcesPerSlot }: SideRules): boolean {
   return budgets.some(({ over }) => over === 'slot') || sourcesPerSlot < Number.POSITIVE_INFINITY;
 }
 
-/** Whether anything is asked of more than one replica and one node. */
+/** Whether any side rule applies, which is one that involves several replicas or nodes. */
 export function hasSideRules({ domainRules, budgets, floors, sourcesPerSlot }: SideRules): boolean {
   return domainRules.length + budgets.length + floors.length > 0 || sourcesPerSlot < Number.POSITIVE_INFINITY;
 }

@@ -2,8 +2,8 @@ import type { Problem } from '../problem.ts';
 import type { Snapshot } from '../snapshot.ts';
 
 /**
- * Mbit/s from one node to another: the least of what is given for the pair, for what the one may send and for what the other may
- * receive. Where nothing is given it counts as the most that is given anywhere, and as 1 where that is nothing.
+ * The bandwidth between two nodes, in Mbit/s: the lowest of the pair's, the sender's and the receiver's. If none
+ * is stated, it is the highest stated anywhere, or else 1.
  */
 export function speedsOf({ bandwidth }: Snapshot, nodeNames: readonly string[]): Problem['speed'] {
   const { pairs = [], uplinks = [] } = bandwidth ?? {};

@@ -3,7 +3,7 @@ import type { Node } from '../snapshot.ts';
 import type { AtMost } from './forms.ts';
 import type { RunningWorkload } from './groups.ts';
 
-/** Rule spot-share, of the workloads whose share of spot nodes is limited: all of these nodes are one domain. */
+/** Rule spot-share, for workloads with a limited share. All spot nodes form one domain. */
 export function spotShares(nodes: readonly Node[], running: readonly RunningWorkload[]): AtMost[] {
   const domainOf = Int32Array.from(nodes, ({ capacityType }) => (capacityType === 'spot' ? 0 : -1));
   if (!domainOf.includes(0)) return [];

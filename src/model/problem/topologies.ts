@@ -12,7 +12,7 @@ interface PlacedNode {
   readonly labels: ReadonlyMap<string, string>;
 }
 
-/** The maps of one problem: those that are equal are one object, as a large deployment has many rules and few maps. */
+/** Interns the domain maps of one problem, because a large cluster has many rules and few distinct maps. */
 export class Topologies {
   readonly nodes: readonly PlacedNode[];
   readonly #known = new Map<string, Topology>();
@@ -27,17 +27,17 @@ export class Topologies {
     return this.of(`key ${key}`, (node) => topologyValue(node, key));
   }
 
-  /** Each node by itself. */
+  /** Each node is its own domain. */
   ofNodes(): Topology {
     return this.of('nodes', ({ name }) => name);
   }
 
-  /** Zones, the nodes that name none being one together: no label has a space in it. */
+  /** Nodes without a zone form one zone. Names with a space cannot collide with labels. */
   ofZones(): Topology {
     return this.of('zones', ({ labels }) => labels.get(ZONE) ?? 'no zone');
   }
 
-  /** @param name that no other map has */
+  /** @param name a unique cache key */
   of(name: string, valueOf: (node: PlacedNode, index: number) => string | undefined): Topology {
     const known = this.#known.get(name);
     if (known) return known;

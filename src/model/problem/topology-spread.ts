@@ -7,46 +7,49 @@ import type { DomainFacts } from './domain-facts.ts';
 import type { Even, Skew } from './forms.ts';
 import type { Topology } from './topologies.ts';
 
-/** A constraint DoNotSchedule of a workload, with what it counts. */
-interface Asked {
+/** A workload's DoNotSchedule constraint, with the workloads and domains that it counts. */
+interface HardConstraint {
   readonly w: number;
   readonly topology: Topology;
   readonly maxSkew: number;
-  /** There are fewer domains than it wants. */
+  /** Whether there are fewer domains than `minDomains`. */
   readonly isLow: boolean;
   /** The same list for equal selectors. */
   readonly counted: readonly number[];
 }
 
 /**
- * Rule topology-spread: for each constraint DoNotSchedule a form for arrivals, and one for what a slot leaves behind. That a node must
- * have the keys is in `arrivals.ts`.
+ * Rule topology-spread: each DoNotSchedule constraint gives one form for arrivals, and one for the placement after
+ * a slot. `arrivals.ts` checks that a node has the keys.
  */
 export function topologySpreadRules(facts: DomainFacts): (Skew | Even)[] {
-  const asked = [...facts.demands.keys()].flatMap((w) => constraintsOf(w, facts));
+  const constraints = [...facts.demands.keys()].flatMap((w) => constraintsOf(w, facts));
   const mayMove = new Set(facts.movable([...facts.demands.keys()]));
-  return [...arriving(asked.filter(({ w }) => mayMove.has(w))), ...leftBehind(asked, mayMove, facts)];
+  return [
+    ...arrivalForms(constraints.filter(({ w }) => mayMove.has(w))),
+    ...afterSlotForms(constraints, mayMove, facts),
+  ];
 }
 
-function constraintsOf(w: number, facts: DomainFacts): Asked[] {
+function constraintsOf(w: number, facts: DomainFacts): HardConstraint[] {
   const { constraints } = facts.demands[w];
   const demands = constraints.length > 0 ? JSON.stringify(demandsOnNodes(facts.running[w].workload)) : '';
   return constraints
     .toSorted((a, b) => byName(a.topologyKey, b.topologyKey))
-    .flatMap((constraint): Asked[] => {
+    .flatMap((constraint): HardConstraint[] => {
       const topology = countedNodes(w, constraint, constraints, demands, facts);
       const { maxSkew, minDomains = 1 } = constraint;
       const counted = facts.select(selectorOfSpread(constraint, facts.namespaces[w]));
       const isLow = topology.domains < minDomains;
-      // Against a single domain nothing is asked.
+      // A single domain has no skew.
       if (counted.length === 0 || (topology.domains < 2 && !isLow)) return [];
       return [{ w, topology, maxSkew, isLow, counted }];
     });
 }
 
-/** One form for those that count the same replicas on the same nodes and allow the same. */
-function arriving(asked: readonly Asked[]): Skew[] {
-  const equal = groupedBy(asked, ({ maxSkew, isLow }) => `${maxSkew} ${isLow}`);
+/** The forms for arrivals. Constraints with the same counted workloads, domains and limit share one. */
+function arrivalForms(constraints: readonly HardConstraint[]): Skew[] {
+  const equal = groupedBy(constraints, ({ maxSkew, isLow }) => `${maxSkew} ${isLow}`);
   return equal.map((same) => {
     const [{ topology, counted, maxSkew, isLow }] = same;
     const subjects = [...new Set(same.map(({ w }) => w))];
@@ -55,11 +58,15 @@ function arriving(asked: readonly Asked[]): Skew[] {
 }
 
 /**
- * One form for those that count the same replicas on the same nodes, as strict as the strictest of them. Only for constraints that count the
- * replicas of their own workload, as others say where to start, not how to stay.
+ * The forms for the placement after a slot. Constraints with the same counted workloads and domains share the
+ * strictest. Constraints that do not count their own workload restrict only arrivals, and are omitted.
  */
-function leftBehind(asked: readonly Asked[], mayMove: ReadonlySet<number>, { groups }: DomainFacts): Even[] {
-  const own = asked.filter(
+function afterSlotForms(
+  constraints: readonly HardConstraint[],
+  mayMove: ReadonlySet<number>,
+  { groups }: DomainFacts,
+): Even[] {
+  const own = constraints.filter(
     ({ w, counted }) => counted.includes(w) && counted.some((one) => mayMove.has(one)),
   );
   return groupedBy(own, ({ isLow }) => String(isLow)).flatMap((same): Even[] => {
@@ -73,7 +80,7 @@ function leftBehind(asked: readonly Asked[], mayMove: ReadonlySet<number>, { gro
   });
 }
 
-/** At the start, [domain]. */
+/** The initial replica counts, [domain]. */
 function replicasIn(
   { domainOf, domains }: Topology,
   counted: readonly number[],
@@ -89,19 +96,22 @@ function replicasIn(
   return replicas;
 }
 
-/** Those with the same nodes, the same counted replicas and the same key. */
-function groupedBy(asked: readonly Asked[], keyOf: (asked: Asked) => string): Asked[][] {
-  const split = (some: readonly Asked[], by: (asked: Asked) => unknown) => [
+/** Groups constraints with the same domains, counted workloads and key. */
+function groupedBy(
+  constraints: readonly HardConstraint[],
+  keyOf: (constraint: HardConstraint) => string,
+): HardConstraint[][] {
+  const split = (some: readonly HardConstraint[], by: (constraint: HardConstraint) => unknown) => [
     ...Map.groupBy(some, by).values(),
   ];
-  return split(asked, ({ topology }) => topology)
+  return split(constraints, ({ topology }) => topology)
     .flatMap((some) => split(some, ({ counted }) => counted))
     .flatMap((some) => split(some, keyOf));
 }
 
 /**
- * Nodes that have the keys of all constraints of the workload, and that the policies of this one let count.
- * @param demands equal only for workloads with the same keys, node selector, affinity and tolerations
+ * The nodes that have the keys of all the workload's constraints, and pass this one's inclusion policies.
+ * @param demands a cache key, equal only for workloads with the same keys, node selector, affinity and tolerations
  */
 export function countedNodes(
   w: number,

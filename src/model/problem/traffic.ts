@@ -1,7 +1,7 @@
 import { resourceUnits } from '../quantity.ts';
 import { refKey, type Snapshot } from '../snapshot.ts';
 
-/** A call between two workloads that both have replicas, and of which bytes are known to flow. */
+/** A call with traffic whose workloads both have replicas. */
 export interface Traffic {
   /** The calling workload, and the called one. */
   readonly from: number;

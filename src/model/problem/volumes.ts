@@ -16,8 +16,8 @@ export function volumeTerms(volumes: readonly Volume[]): (readonly NodeSelectorT
 }
 
 /**
- * Rule volume-restrictions: whether a volume keeps a replica where it is. One of a single user lets old and new copy not
- * coexist; one whose claim several replicas name would need them all to go at once.
+ * Rule volume-restrictions: whether a single-node volume pins a replica. Old and new copy cannot both mount it,
+ * and replicas that share it would all have to move at once.
  */
 export function volumeHolds({ workloads }: Pick<Snapshot, 'workloads'>) {
   const users = new Map<string, number>();

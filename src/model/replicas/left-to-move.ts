@@ -1,5 +1,5 @@
 /** Replicas of a workload that are still to go from one node to another. */
-export interface Errand<Node> {
+export interface PendingMove<Node> {
   readonly from: Node;
   readonly to: Node;
   readonly count: number;
@@ -14,20 +14,23 @@ export function leftToMove<Node>(
   nodes: Iterable<Node>,
   placed: ReadonlyMap<Node, number>,
   wanted: ReadonlyMap<Node, number>,
-): Errand<Node>[] {
+): PendingMove<Node>[] {
   const list = [...nodes].map((node) => ({ node, over: (placed.get(node) ?? 0) - (wanted.get(node) ?? 0) }));
   const leaving = list.filter(({ over }) => over > 0);
-  const errands: Errand<Node>[] = [];
+  const moves: PendingMove<Node>[] = [];
   let next = 0;
   for (const { node: to, over } of list) {
     for (let lacking = -over; lacking > 0 && next < leaving.length; ) {
       const source = leaving[next];
       const count = Math.min(lacking, source.over);
-      errands.push({ from: source.node, to, count });
+      moves.push({ from: source.node, to, count });
       lacking -= count;
       source.over -= count;
       if (source.over === 0) next += 1;
     }
   }
-  return errands;
+  return moves;
 }
+
+/** Released name. */
+export type { PendingMove as Errand };

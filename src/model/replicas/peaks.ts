@@ -7,7 +7,7 @@ import { byName, countReplicas, sortedRecord } from './placement.ts';
 
 type Owner = { peak?: ObservedPeak | undefined };
 
-/** In the resource's own unit; undefined where the owner does not say. */
+/** The peak in the resource's unit. Undefined if none is stated. */
 export function peakUnits({ peak = {} }: Owner, resource: string): bigint | undefined {
   return peak[resource] === undefined ? undefined : resourceUnits(resource, peak[resource]);
 }
@@ -30,7 +30,7 @@ export function peakedResources(workloads: readonly Workload[]): string[] {
   return [...names].sort(byName);
 }
 
-/** The normal form of what a replica says otherwise than its workload; undefined where that is nothing. */
+/** The normal form of the peaks in which a replica differs from its workload. Undefined if there are none. */
 export function ownPeak(workload: Workload, { peak = {} }: PlacedReplica): ObservedPeak | undefined {
   const own = Object.keys(peak).filter(
     (resource) => peakUnits({ peak }, resource) !== (peakUnits(workload, resource) ?? 0n),

@@ -30,7 +30,7 @@ export function countReplicas(workload: Workload): number {
   return total;
 }
 
-/** How many of them may move by what the workload and the replicas themselves say. */
+/** The number of replicas on each node that their own and their workload's `movable` fields allow to move. */
 export function movableCountsOf(
   workload: Workload,
   counts: ReadonlyMap<string, number> = countsOf(workload),
@@ -49,7 +49,10 @@ export interface MayMove {
   allowRecreate: boolean;
 }
 
-/** Replicas that may move, and how many of them would be down once: rules movable, surge, node-not-ready and excluded. */
+/**
+ * Counts the movable replicas, and those among them that need downtime (rules movable, surge, node-not-ready and
+ * excluded).
+ */
 export function countMovable(
   { nodes, workloads }: Snapshot,
   { exclude, allowRecreate }: MayMove,
@@ -71,7 +74,7 @@ export function countMovable(
   return { movable, down };
 }
 
-/** Whether the replicas have names of their own. All have or none has (`read-snapshot.ts`). */
+/** Whether the replicas are named. `read-snapshot.ts` ensures that all are or none is. */
 export function hasNames(workload: Workload): boolean {
   return Array.isArray(workload.replicas) && workload.replicas.some((replica) => replica.name !== undefined);
 }

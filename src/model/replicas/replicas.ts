@@ -8,16 +8,16 @@ export interface Replica {
   node: string;
   /** false only when the replica itself, or its workload, says so. */
   movable: boolean;
-  /** Why it may not move, where that is said. */
+  /** Why it is pinned, if the snapshot says. */
   movableReason?: string;
   /** Its own requests, peaks and volumes, in canonical form. */
   variant?: Variant;
 }
 
 /**
- * Every replica with its name, sorted by node and then by name or index. Replicas without names of
- * their own are called `<workload>-<i>`, i counting through the sorted nodes, on each node those that may move first, then
- * those without anything of their own.
+ * Every replica with its name, sorted by node and then by name or index. Unnamed replicas are called
+ * `<workload>-<i>`, numbered through the sorted nodes. On each node, movable replicas come first, then those
+ * without a variant.
  */
 export function replicasOf(workload: Workload): Replica[] {
   if (hasNames(workload)) {
@@ -70,7 +70,7 @@ function reasonOf(workload: Workload, { movableReason }: PlacedReplica): string 
   return movableReason ?? (workload.movable === false ? workload.movableReason : undefined);
 }
 
-/** Whether any replica that may not move says why in other words than its workload. */
+/** Whether any pinned replica states a different reason than its workload. */
 export function hasOwnReasons(workload: Workload): boolean {
   const { replicas, movable, movableReason } = workload;
   const common = movable === false ? movableReason : undefined;

@@ -7,7 +7,7 @@ import { sortedRecord } from './placement.ts';
 /** The fields in which a replica may differ from its workload. */
 export type Variant = Pick<PlacedReplica, 'requests' | 'peak' | 'volumes'>;
 
-/** The normal form of what a replica has of its own; undefined where that is nothing. */
+/** The normal form of the fields in which a replica differs from its workload. Undefined if there are none. */
 export function variantOf(workload: Workload, replica: PlacedReplica): Variant | undefined {
   const { requests, volumes = [] } = replica;
   const own = requests && canonicalRequests(requests);
@@ -22,13 +22,13 @@ export function variantOf(workload: Workload, replica: PlacedReplica): Variant |
   };
 }
 
-/** Whether any replica of the workload has something of its own. */
+/** Whether any replica differs from the workload. */
 export function hasVariants(workload: Workload): boolean {
   const { replicas } = workload;
   return Array.isArray(replicas) && replicas.some((replica) => variantOf(workload, replica) !== undefined);
 }
 
-/** In the order of their JSON, those without one first. */
+/** A sort key: the variant's JSON. Replicas without a variant sort first. */
 export function variantText(variant: Variant | undefined): string {
   return variant === undefined ? '' : JSON.stringify(variant);
 }

@@ -1,9 +1,12 @@
 import type { HostPort } from './node-scheduling.ts';
 
-/** Every address of the node: what a host port without an address takes (kube-scheduler, framework/types.go, HostPortInfo). */
+/**
+ * The default address of a host port, which covers all of the node's (kube-scheduler, framework/types.go,
+ * HostPortInfo).
+ */
 export const ANY_ADDRESS = '0.0.0.0';
 
-/** A host port with what is left out filled in. */
+/** A host port with defaults filled in. */
 export interface TakenPort {
   readonly hostPort: number;
   readonly protocol: string;

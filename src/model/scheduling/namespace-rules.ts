@@ -5,7 +5,7 @@ import { PlainName, WorkloadRef } from '../values/names.ts';
 
 /** The schemas of quotas and disruption budgets. */
 
-/** Keys of a quota that plans can change, and the resource that each sums up. Numbers of objects are not among them. */
+/** The quota keys that plans can affect, which excludes object counts. */
 const QUOTA_KEY =
   /^((limits\.)?(cpu|memory|ephemeral-storage)|pods|count\/pods|requests\.[A-Za-z0-9]([A-Za-z0-9._/-]*[A-Za-z0-9])?)$/;
 const QuotaAmounts = z
@@ -81,7 +81,7 @@ export const DisruptionBudget = z
   });
 export type DisruptionBudget = z.infer<typeof DisruptionBudget>;
 
-/** The resource whose requests, or limits, a key of a quota sums up. */
+/** The resource whose requests or limits a quota key counts. */
 export function quotaResource(key: string): string {
   if (key === 'count/pods') return 'pods';
   return key.replace(/^(requests|limits)\./, '');
@@ -93,8 +93,8 @@ export function isOnLimits(key: string): boolean {
 }
 
 /**
- * Replicas that must stay healthy of so many wanted, by the arithmetic of the disruption controller
- * (pkg/controller/disruption/disruption.go, getExpectedPodCount): percentages are rounded up.
+ * The number of replicas that must stay healthy. Percentages are rounded up, as in the disruption controller
+ * (pkg/controller/disruption/disruption.go, getExpectedPodCount).
  */
 export function desiredHealthy(
   { minAvailable, maxUnavailable }: Pick<DisruptionBudget, 'minAvailable' | 'maxUnavailable'>,

@@ -4,9 +4,8 @@ import { LabelKey, LabelValue } from './labels.ts';
 import { PodAffinity } from './pod-scheduling.ts';
 
 /**
- * Where a replica may run, in the words and shapes of Kubernetes' PodSpec and NodeSpec (core/v1), so that they can be
- * copied as they are. What the shapes alone do not say (which operator takes which values) is checked in
- * `input/scheduling.ts`; what they mean stands in `node-selection.ts`.
+ * The schemas of node constraints. They match Kubernetes' PodSpec and NodeSpec (core/v1), so fields can be copied
+ * unchanged. `input/selection.ts` validates them further, and `node-selection.ts` has their semantics.
  */
 
 export const TAINT_EFFECTS = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'] as const;

@@ -33,7 +33,7 @@ export function preferredTerms({ affinity }: Pick<Workload, 'affinity'>): readon
   );
 }
 
-/** Weight of a preference that has none of its own (`PreferNoSchedule`, `ScheduleAnyway`): the most that one can have. */
+/** The weight of `PreferNoSchedule` and `ScheduleAnyway`, which state none. It is the highest allowed. */
 export const FULL_WEIGHT = 100;
 
 /** Terms are alternatives; no term at all, and a term without requirements, match nothing. */
@@ -88,20 +88,20 @@ export function untolerated(taints: readonly Taint[], tolerations: readonly Tole
 }
 
 /**
- * Without those by which Kubernetes itself says how a node is (cordoned, not ready, short of memory): there are rules of their own for
- * that, and who runs there is not in the wrong place.
+ * Omits the taints that Kubernetes derives from node state (cordoned, not ready, memory pressure). Other rules
+ * cover those, and they do not make a running pod misplaced.
  */
 export function taintsByChoice(taints: readonly Taint[]): readonly Taint[] {
   return taints.filter(({ key }) => !key.startsWith('node.kubernetes.io/'));
 }
 
-/** How many taints `PreferNoSchedule` a replica does not tolerate. */
+/** Counts the `PreferNoSchedule` taints that a replica does not tolerate. */
 export function unwelcoming(taints: readonly Taint[], tolerations: readonly Toleration[]): number {
-  const wishes = taints.filter(
+  const softTaints = taints.filter(
     (taint) =>
       taint.effect === 'PreferNoSchedule' && !tolerations.some((toleration) => tolerates(toleration, taint)),
   );
-  return new Set(wishes.map(({ key, value = '' }) => `${key}=${value}`)).size;
+  return new Set(softTaints.map(({ key, value = '' }) => `${key}=${value}`)).size;
 }
 
 function tolerates({ key, operator = 'Equal', value = '', effect }: Toleration, taint: Taint): boolean {

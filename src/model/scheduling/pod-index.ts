@@ -1,6 +1,6 @@
 import { type Labelled, type PodSelector, selects } from './pod-selection.ts';
 
-/** Finds the workloads that a selector selects, by position. Selectors are many, and most name a label that few workloads have. */
+/** An inverted index from labels to workload indices. There are many selectors, and most name a rare label. */
 export class PodIndex {
   readonly #workloads: readonly Labelled[];
   readonly #all: readonly number[];
@@ -21,7 +21,7 @@ export class PodIndex {
     return this.candidates(selector).filter((w) => selects(selector, this.#workloads[w]));
   }
 
-  /** Those that must be looked at. */
+  /** A superset of the matching workloads. */
   candidates({ namespaces, requirements }: PodSelector): readonly number[] {
     if (requirements === undefined) return [];
     let fewest = this.#all;

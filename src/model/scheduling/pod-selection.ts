@@ -10,7 +10,7 @@ import type { LabelSelector, PodAffinityTerm, TopologySpreadConstraint } from '.
  * `framework/types.go` (AffinityTerm).
  */
 
-/** As a selector sees a workload. */
+/** The fields of a workload that selectors read. */
 export interface Labelled {
   readonly namespace: string;
   readonly labels: ReadonlyMap<string, string>;
@@ -23,12 +23,12 @@ export function labelled({
   return { namespace, labels: new Map(Object.entries(labels)) };
 }
 
-/** A selector of workloads with what is left out filled in. Equal selectors have equal keys. */
+/** A workload selector with defaults filled in. Equal selectors have equal keys. */
 export interface PodSelector {
   readonly key: string;
-  /** Sorted; undefined: every one. */
+  /** Sorted. Undefined means all namespaces. */
   readonly namespaces: readonly string[] | undefined;
-  /** All of them hold; undefined: nothing is selected. */
+  /** All must hold. Undefined selects nothing. */
   readonly requirements: readonly NodeSelectorRequirement[] | undefined;
 }
 
@@ -92,7 +92,7 @@ export function topologyValue(
   { name, labels }: { readonly name: string; readonly labels: ReadonlyMap<string, string> },
   key: string,
 ): string | undefined {
-  // A node without a name is none: pending replicas come from there.
+  // The unnamed node that pending replicas start from is in no domain.
   return labels.get(key) ?? (key === HOSTNAME && name !== '' ? name : undefined);
 }
 

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { percentOf, Share } from '../options/share.ts';
 
-/** Nodes that the cloud may take back at short notice, and who may run there. */
+/** Spot nodes, and the workloads that may run on them. */
 
 export const CAPACITY_TYPES = ['on-demand', 'spot', 'reserved'] as const;
 

@@ -33,7 +33,7 @@ export const Volume = z
   .meta({ id: 'Volume', description: 'A volume that a replica keeps when it moves.' });
 export type Volume = z.infer<typeof Volume>;
 
-/** Whether copies on several nodes can have it at once. */
+/** Whether several nodes can mount the volume at once. */
 export function isShared({ accessModes = [] }: Pick<Volume, 'accessModes'>): boolean {
   if (accessModes.includes('ReadWriteMany')) return true;
   return accessModes.length > 0 && accessModes.every((mode) => mode === 'ReadOnlyMany');

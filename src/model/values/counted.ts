@@ -1,6 +1,6 @@
 /**
- * A number of things in a message: `1 move`, `2 moves`.
- * @param things more than one of them; a name that is no plain word, such as that of a resource, stays as it is
+ * A count with its noun: `1 move`, `2 moves`.
+ * @param things the plural. A name that is not a plain word, such as a resource's, is left unchanged.
  */
 export function counted(count: number | bigint | string, things: string): string {
   const isOne = String(count) === '1' && /^[a-z ]+s$/.test(things);

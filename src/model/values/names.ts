@@ -12,7 +12,10 @@ export const LocationName = name(
   /^[A-Za-z0-9]([A-Za-z0-9._:/-]*[A-Za-z0-9])?$/,
 );
 export const PlainName = name(PLAIN, /^[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?$/);
-/** Words such as `constructor` are no resource in Kubernetes, and refused so that reading a record by name is always safe. */
+/**
+ * Words such as `constructor` are refused, so that records can be indexed by resource name. Kubernetes has no such
+ * resources.
+ */
 export const ResourceName = name(
   PLAIN.replace(' and', ', "/" and'),
   /^[A-Za-z0-9]([A-Za-z0-9._/-]*[A-Za-z0-9])?$/,

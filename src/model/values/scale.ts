@@ -1,13 +1,13 @@
 import { gcd } from '../decimal.ts';
 
 /**
- * Whole amounts divided by what they all are multiples of, so that sums fit a double exactly. `read-question.ts`
- * refuses what does not fit, `to-problem.ts` relies on it: both ask here.
+ * Amounts are divided by their greatest common divisor, so that sums are exact in a double. `read-question.ts` and
+ * `to-problem.ts` share this code, so that every accepted input fits.
  */
 export interface Scale {
   /** The greatest common divisor; 1 when every amount is 0. */
   unit: bigint;
-  /** The largest sum that can come up, in whole `unit`s. */
+  /** The largest possible sum, in `unit`s. */
   total: bigint;
 }
 
@@ -21,12 +21,12 @@ export interface CostScale {
 }
 
 /**
- * Money: the price of every node, α for every move and slot that the options allow, and what else can cost something. What
- * is demanded and not met costs in addition a `surcharge` above all of these together, so that no money makes up for it.
- * @param prices units of 10⁻¹² of the currency
+ * The scale of money: all node prices, α for every allowed move and slot, and the other cost terms. Each unmet
+ * demand costs a `surcharge` above their total, so that no saving outweighs it.
+ * @param prices in 10⁻¹² of the currency
  * @param alpha in the same unit; 0n for the lexicographic objective
- * @param demands nodes to be drained, and what is to be repaired
- * @returns the surcharge in whole `unit`s, 0n where nothing is demanded
+ * @param demands the number of nodes to drain and faults to repair
+ * @returns the surcharge in `unit`s, 0n without demands
  */
 export function moneyScale(
   prices: readonly bigint[],

@@ -3,7 +3,7 @@ import { resourceUnits } from '../quantity.ts';
 import { byName, countReplicas } from '../replicas/placement.ts';
 import { refKey, type Snapshot, workloadKey } from '../snapshot.ts';
 
-/** Names that a message gives. */
+/** The number of names that a message lists. */
 const NAMED = 3;
 
 /**

@@ -5,7 +5,7 @@ import { resourceUnits } from '../quantity.ts';
 import { countReplicas } from '../replicas/placement.ts';
 import { type Call, refKey, type Snapshot, workloadKey } from '../snapshot.ts';
 
-/** Strategies that go by the traffic of calls. */
+/** Strategies that optimize for traffic. */
 const BY_TRAFFIC: ReadonlySet<string> = new Set([
   'call-graph-aware',
   'latency-aware',
@@ -23,7 +23,7 @@ export function hasTraffic(snapshot: Snapshot): boolean {
   return runningCalls(snapshot).some(({ stress = 0 }) => resourceUnits('stress', stress) > 0n);
 }
 
-/** Choices that change nothing, as no call is known to have traffic. */
+/** Warns of options that have no effect because no call has traffic. */
 export function stressWarnings(
   given: Snapshot,
   { strategy, communicationPrice, ignorePriorityBelow }: ResolvedOptions,
@@ -31,7 +31,7 @@ export function stressWarnings(
   const snapshot = withoutPlaceholders(given, ignorePriorityBelow);
   const isLimited = () =>
     runningCalls(snapshot).some(({ maxLatencyMicroseconds }) => maxLatencyMicroseconds !== undefined);
-  // This one brings callers near to what they call within a limit, too, whatever they send.
+  // This strategy also acts on calls that have a latency limit but no traffic.
   const isIdle = BY_TRAFFIC.has(strategy) && !(strategy === 'latency-aware' && isLimited());
   if ((!isIdle && communicationPrice === undefined) || hasTraffic(snapshot)) return [];
   const why = 'No call between running workloads has any stress, so';

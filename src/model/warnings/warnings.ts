@@ -79,7 +79,7 @@ function bestEffort(snapshot: Snapshot): Warning[] {
     }));
 }
 
-/** A daemon on every node, written as a pinned workload, looks right and quietly rules every saving out. */
+/** A daemon written as a pinned workload on every node looks right, but silently prevents any saving. */
 function allPinned(snapshot: Snapshot): Warning[] {
   const pins = new Map<string, string>();
   for (const workload of snapshot.workloads) {
@@ -116,14 +116,14 @@ function tinyMemory(snapshot: Snapshot): Warning[] {
 }
 
 /**
- * Locations of latency pairs where no node is: a misspelt name, or a matrix of more places than there are. One warning for
- * all, as such matrices are large.
+ * Warns of latency locations without a node, which may be misspelt. There is one warning for all, because latency
+ * matrices are large.
  */
 function unusedLocations(snapshot: Snapshot): Warning[] {
   const inUse = new Set(snapshot.nodes.map(locationOf));
   const unused = new Set<string>();
   for (const { from, to, microseconds } of snapshot.latency?.pairs ?? []) {
-    // Known without being given: the normal form of a snapshot has no such pair.
+    // This pair is implied, so the normal form omits it.
     if (from === to && microseconds === 0) continue;
     for (const name of [from, to]) if (!inUse.has(name)) unused.add(name);
   }
@@ -151,7 +151,7 @@ function unusedPaths(snapshot: Snapshot): Warning[] {
   });
 }
 
-/** Rules that change something, but not for any resource that a replica requests. */
+/** Warns of resource rules for resources that no replica requests. */
 function unusedResources(snapshot: Snapshot): Warning[] {
   const running = snapshot.workloads.filter((workload) => countReplicas(workload) > 0);
   return Object.entries(snapshot.resources ?? {})
@@ -182,7 +182,7 @@ function assumedLatencies(snapshot: Snapshot): Warning[] {
   ];
 }
 
-/** Pairs of locations, or locations, that a message names. */
+/** The number of locations or pairs that a message lists. */
 const NAMED = 3;
 
 function unknownLatencies(snapshot: Snapshot): Warning[] {
@@ -207,7 +207,7 @@ function unknownLatencies(snapshot: Snapshot): Warning[] {
   }));
 }
 
-/** Ordered pairs of different locations where nodes are whose latency is not given: the first few by name, and how many. */
+/** The ordered pairs of locations with nodes whose latency is unknown: the first few by name, and their number. */
 function unknownPairs(snapshot: Snapshot): { first: string[]; total: number } {
   const locations = [...new Set(snapshot.nodes.map(locationOf))].sort(byName);
   const inUse = new Set(locations);
