@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** `kubectl restow`: kubectl runs what is called so on the PATH. */
+/** The entry point of `kubectl restow`. kubectl finds a plugin on the PATH by this name. */
 import { runCommand } from './commands/command.ts';
 import { network } from './network/command.ts';
 import { sanitized } from './terminal/sanitize.ts';

@@ -49,7 +49,7 @@ import { webhookDeliveries } from './api/webhooks/deliveries.ts';
 import { webhookEndpoints } from './api/webhooks/endpoints.ts';
 import { webhooks } from './api/webhooks/receive.ts';
 
-/** The API on what it is given: it imports neither the runtime nor the solver's WebAssembly. */
+/** Creates the API from its dependencies. It imports neither a runtime nor the solver's WebAssembly. */
 export function createApp(service: Service): OpenAPIHono<AppEnv> {
   const app = new OpenAPIHono<AppEnv>({ strict: false });
   app.use(observe(service));
@@ -61,7 +61,7 @@ export function createApp(service: Service): OpenAPIHono<AppEnv> {
       contentSecurityPolicy: { defaultSrc: ["'none'"], frameAncestors: ["'none'"] },
       xFrameOptions: 'DENY',
       strictTransportSecurity: 'max-age=15552000',
-      // For browsers that are gone.
+      // Headers that this API does not need.
       originAgentCluster: false,
       xDnsPrefetchControl: false,
       xDownloadOptions: false,

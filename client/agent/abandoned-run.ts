@@ -28,7 +28,7 @@ import type { Group } from '../execute/plan/group.ts';
 import { SLOTS_TAKEN_BACK } from '../metrics/counters.ts';
 
 export const ABANDON_AFTER_S = 90;
-/** For a ReplicaSet to notice a deletion cost. */
+/** The time that a ReplicaSet needs to notice a deletion cost. */
 const COST_DELAY_MS = 2_000;
 export const ABANDONED = 'its client is gone, and the sweeper has undone the moves under way';
 
@@ -46,7 +46,7 @@ export function needsClient({ stage, paused, waits, epoch, sweptIn }: Progress):
   return stage !== undefined || (paused === undefined && waits?.for !== 'commit');
 }
 
-/** Undoes what a run without a client has under way, and leaves it paused for `resume`, `rollback` or `abort`. */
+/** Undoes the unfinished work of a run without a client, and leaves it paused for `resume`, `rollback` or `abort`. */
 export async function cleanUpAbandoned(
   reader: Kube,
   { connection, after, command }: Cleanup,
@@ -165,7 +165,7 @@ async function setCost(kube: Kube, group: Group, pod: Pod, isCheap: boolean): Pr
   await kube.patch(podPath(pod), deletionCostPatch(group, pod, isCheap)).catch(throwUnlessOutdated);
 }
 
-/** Every replica may do this: the run's lease lets one through. */
+/** Runs on every replica, because the run's lease admits only one at a time. */
 export async function keepCleaningUp(
   kube: Kube,
   cleanup: Cleanup,

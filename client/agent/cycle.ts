@@ -18,7 +18,7 @@ import { Ledger } from './ledger.ts';
 import { type Figures, figuresOf, publish } from './published.ts';
 import { isStopped, STOPPED } from './stop-switch.ts';
 
-/** A cycle asks for at most so many plans, and an unchanged cluster asks for the same ones again. */
+/** The most plans that one cycle requests. An unchanged cluster requests the same ones again. */
 const CACHED_PLANS = 4;
 /** A report takes several searches. It is renewed only after this multiple of the time that the last one took. */
 const REPORT_REST = 20;

@@ -156,7 +156,7 @@ export class Orders {
     const run = randomBytes(4).toString('hex');
     const order = { ...source, run, places: validated.places };
     await this.#ledger.begin(order, validated.moves, billOf(snapshot));
-    // Also here, because a person may abort the run.
+    // Cool down at the start too, because a user may abort the run.
     await this.#coolDown(validated.commission);
     this.#terminal.say(`Plan ${order.plan} started as run ${run}`);
     const begin = (kube: Kube, { epoch }: Lease) =>

@@ -1,5 +1,5 @@
 import type { NameKind } from './pseudonyms.ts';
-/** Ways to copy a value with other names in it. */
+/** Combinators that copy a value and replace the names in it. */
 export type Copy<T> = (value: T) => T;
 
 export const same = <T>(value: T): T => value;
@@ -8,15 +8,12 @@ export function list<T>(each: Copy<T>): Copy<T[]> {
   return (values) => values.map(each);
 }
 
-/** A map whose keys are no names. */
+/** Copies a map and keeps its keys. */
 export function record(each: Copy<string>): Copy<Record<string, string>> {
   return (values) => Object.fromEntries(Object.entries(values).map(([key, value]) => [key, each(value)]));
 }
 
-/**
- * An object, field by field. All fields of the type must be there, so that one that the format gets later can't leave this place as it is
- * without anybody having thought of it.
- */
+/** Copies an object field by field. Every field needs a copier, so that a field added later cannot leak unreviewed. */
 export function fields<T extends object>(
   copies: {
     readonly [Field in keyof T]-?: Copy<Exclude<T[Field], undefined>>;

@@ -9,11 +9,11 @@ import { keepPseudonyms, revealed } from './pseudonyms.ts';
 import { labels } from './scheduling.ts';
 import { anonymized, nodeCopy, renamedWorkload } from './snapshot.ts';
 
-/** Options that name nodes or workloads, as the command line has them. */
+/** The options that name nodes or workloads. */
 const CHOICES = ['include', 'exclude', 'keep', 'drain', 'reserve'] as const;
 type Choice = { readonly nodes?: readonly string[]; readonly workloads?: readonly string[] };
 
-/** A planner that sees pseudonyms alone. What it answers has the names again, in messages, too. */
+/** Wraps a planner so that it sees only pseudonyms. Real names are restored in its answers and messages. */
 export function anonymous(planner: Planner): Planner {
   const ask = async <PlanRequest extends Pick<RequestBody, 'snapshot'>, Answer>(
     question: PlanRequest,
@@ -94,7 +94,7 @@ function optionsOf<Options extends object>(options: Options, rename: Rename): Op
   };
 }
 
-/** The moves and the options: what else a plan claims is not body about. */
+/** Keeps only a plan's moves and options. */
 function planOf({ slots, options }: PlanClaim, rename: Rename): PlanClaim {
   const pools = new Set(options?.openable?.map(({ name }) => name));
   const target = (name: string): string => {

@@ -7,10 +7,13 @@ import { byName } from '../../src/model/replicas/placement.ts';
 export const NAME_KINDS = ['namespace', 'workload', 'pod', 'node', 'place', 'label', 'object'] as const;
 export type NameKind = (typeof NAME_KINDS)[number];
 
-/** Such as `anon-node-000012`: nothing else looks like it, so it is found in messages, too. */
+/** Matches pseudonyms such as `anon-node-000012`. The form is distinctive, so they can be found in messages too. */
 const PSEUDONYM = new RegExp(`anon-(${NAME_KINDS.join('|')})-\\d{6}`, 'g');
 
-/** Pseudonyms, and the names that they stand for. Once given, a pseudonym stays, so that plans of different days can be compared. */
+/**
+ * A two-way map between names and pseudonyms. Pseudonyms are stable, so that plans of different days can be
+ * compared.
+ */
 export class Pseudonyms {
   readonly #of = new Map<string, string>();
   readonly #names = new Map<string, string>();
@@ -24,12 +27,9 @@ export class Pseudonyms {
     return Object.fromEntries(this.#names);
   }
 
-  /**
-   * Gives pseudonyms to names that have none, in the order of the names: where solvers choose by name among what is equal, they choose
-   * the same as with the names themselves.
-   */
+  /** Assigns pseudonyms to new names in sorted order, so that solvers break ties as they would with the real names. */
   learn(kind: NameKind, names: Iterable<string>): void {
-    // Names of namespaces are compared with what follows them, as in `shop/web`.
+    // A namespace sorts with its trailing slash, as in `shop/web`.
     const compared = (name: string) => (kind === 'namespace' ? `${name}/` : name);
     const all = [...new Set(names)].filter((name) => !this.#of.has(`${kind} ${name}`));
     const used = [...this.#names.keys()].filter((pseudonym) => pseudonym.startsWith(`anon-${kind}-`)).length;
@@ -37,14 +37,14 @@ export class Pseudonyms {
       this.#add(`anon-${kind}-${String(used + i + 1).padStart(6, '0')}`, name);
   }
 
-  /** An empty name stays empty. One that was never learned gets its pseudonym now. */
+  /** The pseudonym of a name, assigned now if it is new. An empty name stays empty. */
   of(kind: NameKind, name: string): string {
     if (name === '') return '';
     if (!this.#of.has(`${kind} ${name}`)) this.learn(kind, [name]);
     return this.#of.get(`${kind} ${name}`) as string;
   }
 
-  /** A text, or whatever JSON can say, with the names again. */
+  /** Restores the real names in a text or a JSON value. */
   reveal<T>(answer: T): T {
     const text = JSON.stringify(answer).replace(PSEUDONYM, (pseudonym) =>
       JSON.stringify(this.#names.get(pseudonym) ?? pseudonym).slice(1, -1),
@@ -59,7 +59,7 @@ export class Pseudonyms {
   }
 }
 
-/** Where the names are kept: they never leave this machine. */
+/** The path of the pseudonym file, which never leaves this machine. */
 export function namesFile(): string {
   return process.env['RESTOW_NAMES'] ?? join(homedir(), '.kube', 'restow-names.json');
 }
@@ -79,8 +79,8 @@ function pseudonymsIn(text: string): Pseudonyms {
 }
 
 /**
- * Gives pseudonyms, and keeps them before anybody can answer with one.
- * @param work done again when another process has given some meanwhile: the same one must not stand for two names
+ * Assigns pseudonyms, and saves them before they are used.
+ * @param work repeated if another process changed the file meanwhile, so that no pseudonym stands for two names
  */
 export function keepPseudonyms<Result>(work: (pseudonyms: Pseudonyms) => Result): Result {
   for (;;) {
@@ -93,7 +93,7 @@ export function keepPseudonyms<Result>(work: (pseudonyms: Pseudonyms) => Result)
   }
 }
 
-/** In one piece, or not at all. */
+/** Writes the file atomically. */
 function write(text: string): void {
   const file = namesFile();
   const next = `${file}.${process.pid}`;

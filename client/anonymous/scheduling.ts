@@ -22,13 +22,13 @@ export function labelOf(rename: Rename, key: string | undefined, value: string):
   return rename(key === HOSTNAME ? 'node' : 'label', value);
 }
 
-/** Labels keep their keys: what they are about is public, as `topology.kubernetes.io/zone` is. */
+/** Label keys, such as `topology.kubernetes.io/zone`, are kept. Only values are replaced. */
 export function labels(rename: Rename) {
   return (values: Record<string, string>) =>
     Object.fromEntries(Object.entries(values).map(([key, value]) => [key, labelOf(rename, key, value)]));
 }
 
-/** Taints, and tolerations of them, whose keys say what values are about. */
+/** Copies a taint or toleration. Its key is kept, as for labels. */
 export function keyed<T extends Taint | Toleration>(rename: Rename) {
   return (value: T): T =>
     value.value === undefined ? value : { ...value, value: labelOf(rename, value.key, value.value) };

@@ -21,8 +21,8 @@ import { affinity, keyed, labels, nodeTerms, spread } from './scheduling.ts';
 export type { Rename };
 
 /**
- * A snapshot with pseudonyms in place of all names that somebody in the cluster has chosen, and of the values of labels. Amounts, prices, keys
- * of labels and names of resources stay.
+ * Replaces all user-chosen names and label values by pseudonyms. Amounts, prices, label keys and resource names
+ * are kept.
  */
 export function anonymized(snapshot: Snapshot, pseudonyms: Pseudonyms): Snapshot {
   const numbers = comparedAsNumbers(snapshot);
@@ -38,7 +38,7 @@ export function anonymized(snapshot: Snapshot, pseudonyms: Pseudonyms): Snapshot
   return renamed(snapshot, numbers, (kind, name) => pseudonyms.of(kind, name));
 }
 
-/** `web` is `default/web`, and stays so when `default` has another name. */
+/** A bare `web` means `default/web`, so its namespace must be written out before `default` is renamed. */
 export function renamedWorkload(rename: Rename, ref: string, namespace?: string): string {
   const [first, name] = refKey(ref, namespace).split('/');
   return `${rename('namespace', first)}/${rename('workload', name)}`;
@@ -46,7 +46,7 @@ export function renamedWorkload(rename: Rename, ref: string, namespace?: string)
 
 function renamed(snapshot: Snapshot, numbers: ReadonlySet<string>, given: Rename): Snapshot {
   const rename = sparingCommitments(snapshot, given);
-  // Values that `Gt` and `Lt` compare are numbers, and say nothing else.
+  // Numbers that `Gt` and `Lt` compare must stay numbers.
   const renameLabel: Rename = (kind, name) =>
     kind === 'label' && numbers.has(name) ? name : rename(kind, name);
   const node = (name: string) => rename('node', name);
@@ -54,7 +54,7 @@ function renamed(snapshot: Snapshot, numbers: ReadonlySet<string>, given: Rename
   return fields<Snapshot>({
     currency: same,
     assumptions: same,
-    // Their texts name objects.
+    // Warnings are dropped, because they name objects.
     warnings: () => [],
     defaults: fields<Defaults>({
       pools: list((pool) => ({
@@ -101,7 +101,7 @@ function renamed(snapshot: Snapshot, numbers: ReadonlySet<string>, given: Rename
   })(snapshot);
 }
 
-/** Latency is between places, and a node without one is its own. */
+/** Renames a location. A node without one is its own location. */
 function place({ nodes }: Snapshot, rename: Rename, name: string): string {
   const isNode = nodes.some((node) => node.name === name && node.location === undefined);
   return rename(isNode ? 'node' : 'place', name);
@@ -201,7 +201,7 @@ function budgetCopy(rename: Rename): Copy<DisruptionBudget> {
 
 const CODES: ReadonlySet<string> = new Set(REASON_CODES);
 
-/** Reasons are a code each, and mostly an object: the code is enough. */
+/** Keeps the code of each reason, and drops the object that it names. */
 function withoutObjects(reason: string): string {
   const codes = reason.split(', ').map((each) => each.split(' ')[0]);
   return codes.filter((code) => CODES.has(code)).join(', ') || 'redacted';

@@ -1,21 +1,21 @@
-/** For `catch`: lets answers of these statuses pass, as what was wanted is so already, or can't be. */
+/** A `catch` handler that ignores errors of these HTTP statuses. */
 export function throwUnless(...statuses: readonly number[]): (error: unknown) => undefined {
   return (error) => {
     if (!(error instanceof ApiError) || !statuses.includes(error.status)) throw error;
   };
 }
 
-/** For `catch`: what was written on is not as it was, and the next look decides anew. */
+/** A `catch` handler that ignores a write to an outdated object. The next reconciliation decides again. */
 export function throwUnlessOutdated(error: unknown): undefined {
   if (!(error instanceof ApiError) || !error.isOutdated) throw error;
 }
 
-/** An answer of the API server that is none of success, or no answer at all. */
+/** An error response of the API server, or a missing response. */
 export class ApiError extends Error {
   override name = 'ApiError';
-  /** HTTP status; 0: there was no answer, and a write may or may not have been made. */
+  /** The HTTP status, or 0 without a response. A write may then have taken effect or not. */
   readonly status: number;
-  /** As `metav1.Status` has it: `Conflict`, `Expired`, … */
+  /** The reason in `metav1.Status`: `Conflict`, `Expired`, … */
   readonly reason: string;
   /** The messages in the Status's `details.causes`. For a refused eviction, they name the budget. */
   readonly causes: readonly string[];
@@ -45,7 +45,7 @@ export class ApiError extends Error {
     return this.status === 500 && this.message.includes('failed calling webhook');
   }
 
-  /** Worth another try as it is: no answer, too many requests, or a server that is not well. */
+  /** Whether the error is transient, so that a retry may succeed: no response, throttling or a server error. */
   get isPassing(): boolean {
     return this.status === 0 || this.status === 429 || this.status >= 500;
   }

@@ -13,10 +13,10 @@ interface List<T> {
   items: T[];
 }
 
-/** Reading a large cluster and judging a plan on it takes as long. */
+/** Listing a large cluster and validating a plan takes about this long. */
 const FRESH_MS = 10_000;
 
-/** All objects that a snapshot needs, as `kubectl get … -A -o json` prints them, one list a kind. */
+/** All objects that a snapshot needs, in one list per kind. */
 export class Collected {
   readonly #taken = performance.now();
   readonly #lists: ReadonlyMap<Kind, { items: readonly Item[]; resourceVersion: string }>;
@@ -34,7 +34,7 @@ export class Collected {
     return (this.#lists.get(kind)?.items ?? []) as readonly Kinds[K][];
   }
 
-  /** From where a watch of the kind goes on without a gap. */
+  /** The resource version from which a watch continues the list without a gap. */
   versionOf(kind: Kind): string {
     return this.#lists.get(kind)?.resourceVersion ?? '0';
   }
@@ -45,8 +45,8 @@ export class Collected {
 }
 
 /**
- * Lists every kind once. Each list is consistent by itself (no resource version is asked for, so none is stale); together they are of
- * nearly the same moment, and pods on nodes that are younger than the list of nodes make it be read again.
+ * Lists every kind once, without a resource version, so that no list is stale. The lists are not one consistent
+ * view, so nodes are listed again if a pod is on an unknown one.
  */
 export async function collect(kube: Kube): Promise<Collected> {
   const kinds = Object.keys(KINDS) as Kind[];
@@ -62,14 +62,14 @@ export async function collect(kube: Kube): Promise<Collected> {
 
 async function list(kube: Kube, kind: Kind): Promise<{ items: Item[]; resourceVersion: string }> {
   const { apiVersion, metadata, items } = await kube.get<List<Item>>(listPath(kind));
-  // The items of a list do not say what they are.
+  // The items of a list have no `kind` or `apiVersion`.
   return {
     items: items.map((item) => ({ ...item, apiVersion, kind })),
     resourceVersion: metadata.resourceVersion,
   };
 }
 
-/** A dump that was taken before, from a file. */
+/** The same from the objects of a saved dump. */
 export function collectedFrom(items: readonly Item[]): Collected {
   const known = items.filter(
     ({ apiVersion = '', kind = '' }) => KINDS[kind as Kind]?.group === groupOf(apiVersion),

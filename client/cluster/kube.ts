@@ -7,7 +7,7 @@ import { KubeConfig } from '@kubernetes/client-node';
 import { API_REQUESTS } from '../metrics/counters.ts';
 import { ApiError } from './api-error.ts';
 
-/** Which cluster, as kubectl is told. */
+/** Selects a cluster, like kubectl's flags. */
 export interface Connection {
   readonly kubeconfig?: string | undefined;
   readonly context?: string | undefined;
@@ -23,26 +23,26 @@ export interface WatchEvent {
   readonly object: unknown;
 }
 
-/** How requests are sent. */
+/** Options for sending requests. */
 export interface Manner {
-  /** Asked at the very moment at which a write leaves. What it throws ends the request, and nothing has been sent. */
+  /** Called just before each write is sent. If it throws, nothing is sent. */
   readonly fence?: () => void;
-  /** Milliseconds within which an answer must have come; 30 seconds. */
+  /** The response timeout in milliseconds. Default: 30 seconds. */
   readonly timeout?: number;
-  /** Whether the server only says what it would do: all its checks are made, and nothing is kept. */
+  /** Whether writes are server-side dry runs: validated, but not stored. */
   readonly isDryRun?: boolean;
 }
 
 const TIMEOUT_MS = 30_000;
 const SOCKETS = 16;
-/** An API server that has too much to do says when to come again, in seconds. */
+/** The longest `Retry-After` that is honoured, in seconds. */
 const LONGEST_RETRY_S = 5;
 const RETRIES = 5;
 const WATCH_S = 240;
 
 /**
- * The API server. Credentials of every kind are client-node's; objects are plain JSON, as the server prints them, because that is what
- * snapshots are made of.
+ * A client for the API server. client-node supplies the credentials. Objects stay plain JSON, which is what
+ * snapshots are converted from.
  */
 export class Kube {
   readonly #config: KubeConfig;
@@ -88,12 +88,12 @@ export class Kube {
     return server.replace(/\/$/, '');
   }
 
-  /** Where requests go, to be shown before anything is changed. */
+  /** Names the cluster, to be shown before anything is changed. */
   get title(): string {
     return `${this.#config.getCurrentContext()} (${this.#server})`;
   }
 
-  /** The namespace of the context, as kubectl takes it. */
+  /** The namespace of the kubeconfig's context. */
   get namespace(): string {
     return this.#config.getContextObject(this.#config.getCurrentContext())?.namespace ?? 'default';
   }
@@ -115,7 +115,7 @@ export class Kube {
     return this.#json('PUT', path, body);
   }
 
-  /** The API server puts a change on top of others that are made at the same time, and gives up after some tries (409): then it is asked again. */
+  /** Retries on 409, which the server returns when it cannot apply the patch among concurrent writes. */
   async patch<T>(path: string, operations: readonly PatchOperation[]): Promise<T> {
     for (let tries = 1; ; tries++)
       try {
@@ -125,7 +125,7 @@ export class Kube {
       }
   }
 
-  /** Server-side apply: makes or changes the object, and takes over the fields that it names. */
+  /** Server-side apply: creates or updates the object, and takes ownership of the given fields. */
   apply<T>(path: string, body: object): Promise<T> {
     const query = `fieldManager=kubectl-restow&force=true`;
     return this.#json(
@@ -141,8 +141,8 @@ export class Kube {
   }
 
   /**
-   * Events from a resource version on, for some minutes at most: the server is asked to end the stream, and a connection that died without a
-   * word is given up soon after. The signal ends it sooner.
+   * Streams events from a resource version on, for a few minutes or until the signal. The server is asked to end
+   * the stream, and a silently dropped connection times out soon after.
    */
   async *watch(path: string, resourceVersion: string, signal: AbortSignal): AsyncGenerator<WatchEvent> {
     const query = `watch=true&allowWatchBookmarks=true&timeoutSeconds=${WATCH_S}&resourceVersion=${resourceVersion}`;
@@ -236,7 +236,7 @@ function retryAfter({ statusCode, headers }: IncomingMessage): number {
   return statusCode === 429 && seconds > 0 ? seconds : Number.POSITIVE_INFINITY;
 }
 
-/** @throws ApiError with what the server says, unless it is a success */
+/** @throws ApiError with the server's message, unless the response is a success */
 async function refuse(response: IncomingMessage): Promise<void> {
   const { statusCode = 0 } = response;
   if (statusCode >= 200 && statusCode < 300) return;

@@ -36,13 +36,13 @@ export class Mirror<T extends Stored> {
     return this.#objects.get(uid);
   }
 
-  /** @param listener called with what was made, changed or deleted @returns what ends it */
+  /** @param listener called with each created, changed or deleted object @returns a function that unsubscribes */
   onChange(listener: (object: T) => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
   }
 
-  /** Resource versions of a kind grow (KEP-5504): what is older than what is known is passed over. */
+  /** Ignores an object older than the cached one. Resource versions of a kind increase (KEP-5504). */
   put(object: T): void {
     if (this.#deleted.has(uidOf(object))) return;
     const known = this.#objects.get(uidOf(object));
@@ -51,7 +51,7 @@ export class Mirror<T extends Stored> {
     this.#tell(object);
   }
 
-  /** Watches until the signal aborts it. Streams end every few minutes, and go on where they were. */
+  /** Watches until the signal. A stream ends every few minutes, and is resumed at its last version. */
   async follow(kube: Kube, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       try {
@@ -72,7 +72,7 @@ export class Mirror<T extends Stored> {
     else if (type !== 'BOOKMARK') this.put(object as T);
   }
 
-  /** 410 Gone: the server has forgotten what came after our version. */
+  /** Lists again after 410 Gone, when the server no longer has the events since our version. */
   async #relist(kube: Kube): Promise<void> {
     const { metadata, items } = await kube.get<{ metadata: { resourceVersion: string }; items: T[] }>(
       this.#path,

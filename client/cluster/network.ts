@@ -23,7 +23,7 @@ export type Network = Pick<Snapshot, 'latency' | 'calls' | 'paths' | 'bandwidth'
 const { latency, calls, paths, bandwidth } = Snapshot.shape;
 const check = structureOf(z.strictObject({ latency, calls, paths, bandwidth }), AMOUNT_RULES);
 
-/** @param value what is in the file @throws Failure with all that is wrong there */
+/** @param value the file's parsed contents @throws Failure that lists all errors */
 export function readNetwork(value: unknown, file: string): Network {
   const errors = new ErrorList();
   check(value, [], errors);
@@ -105,7 +105,7 @@ async function measuredCalls(fetchAll: Fetch, snapshot: Snapshot, warn: Warn): P
   return calls.length > 0 ? { calls } : {};
 }
 
-/** Holds a cluster to the same as a plan was: workloads and nodes that are gone since are held to nothing. */
+/** Adds a plan's network data to a later snapshot, without the entries of workloads and nodes that are gone. */
 export function withNetwork(snapshot: Snapshot, { calls, paths, bandwidth, latency }: Network): Snapshot {
   const workloads = new Set(snapshot.workloads.map(workloadKey));
   const nodes = new Set(snapshot.nodes.map(({ name }) => name));
@@ -125,7 +125,7 @@ export function withNetwork(snapshot: Snapshot, { calls, paths, bandwidth, laten
   };
 }
 
-/** Gives a latency to each pair of places that has none, either way. */
+/** Gives this latency to each pair of locations that has none in either direction. */
 export function withZoneLatency(snapshot: Snapshot, microseconds: number): Snapshot {
   const { latency = { pairs: [] }, nodes } = snapshot;
   const known = new Set(latency.pairs.flatMap(({ from, to }) => [`${from} ${to}`, `${to} ${from}`]));
@@ -136,7 +136,7 @@ export function withZoneLatency(snapshot: Snapshot, microseconds: number): Snaps
   return { ...snapshot, latency: { ...latency, pairs: [...latency.pairs, ...pairs] } };
 }
 
-/** A node without a zone is a place of its own, as in a snapshot. */
+/** A node without a zone is its own location, as in a snapshot. */
 function placedNodes({ nodes }: Snapshot, collected: Collected) {
   const addresses = new Map(
     collected

@@ -7,7 +7,7 @@ import { query, textAt, withoutCredentials } from './prometheus.ts';
 /** Gauge of OpenCost and Kubecost: what a node costs per hour. @see https://opencost.io/docs/integrations/metrics */
 const GAUGE = 'node_total_hourly_cost';
 
-/** As OpenCost itself has it now, in the text format of Prometheus. */
+/** The current node costs from OpenCost's own metrics endpoint. */
 export async function costsOfOpenCost(url: string): Promise<CostSample[]> {
   const samples = costsInText(await textAt(url, '/metrics'));
   if (samples.length === 0)

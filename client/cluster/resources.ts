@@ -1,7 +1,7 @@
 import type { Kind, Kinds } from '../../src/kubernetes/input/kinds.ts';
 import type { Kube } from './kube.ts';
 
-/** Where the API server has the kinds that a snapshot is made of. */
+/** The API path of each kind that a snapshot needs. */
 export const RESOURCES: Readonly<Record<Kind, { readonly api: string; readonly plural: string }>> = {
   CSINode: { api: '/apis/storage.k8s.io/v1', plural: 'csinodes' },
   DaemonSet: { api: '/apis/apps/v1', plural: 'daemonsets' },
@@ -29,7 +29,7 @@ export function listPath(kind: Kind): string {
   return `${api}/${plural}`;
 }
 
-/** @param namespace empty for what has none */
+/** @param namespace empty for a cluster-scoped object */
 export function objectPath(kind: Kind, namespace: string, name: string): string {
   const { api, plural } = RESOURCES[kind];
   const scope = namespace === '' ? '' : `/namespaces/${namespace}`;

@@ -40,7 +40,7 @@ ${EXECUTION_HELP}`,
   },
 };
 
-/** @throws Failure when there is nothing of a run at all */
+/** @throws Failure if no run has left anything behind */
 async function tidyUp(kube: Kube, isForced: boolean, terminal: Terminal): Promise<0> {
   const remnants = remnantsOf(await collect(kube));
   const titles = titlesOf(remnants);

@@ -56,7 +56,7 @@ ${TERMS_HELP}
 ${EXECUTION_HELP}`,
   flags: FLAGS,
   async run(argv, terminal) {
-    // As kubectl has it: alone it is =client.
+    // As in kubectl, a bare `--dry-run` means `--dry-run=client`.
     const args = argv.map((arg) => (arg === '--dry-run' ? '--dry-run=client' : arg));
     const { values, positionals } = readFlags(args, FLAGS);
     const dryRun = dryRunOf(positionals, values['dry-run']);
@@ -66,7 +66,7 @@ ${EXECUTION_HELP}`,
     const prices = { ...pricesFrom(values.prices), ...assumedBy(plan) };
     const extraMoves = wholeNumber('--extra-moves', values['extra-moves']);
     const { kubeconfig, context } = values;
-    // Prometheus is asked about health here, and not what nodes cost.
+    // Here `--prometheus` serves the health query, not node prices.
     const asked = { kubeconfig, context, prices: values.prices };
     const cluster = await seen(asked, assumedBy(plan));
     const { snapshot, collected } = cluster;
@@ -109,7 +109,7 @@ ${EXECUTION_HELP}`,
       (kube, { epoch }) => Journal.begin(kube, runSpec, { run, epoch, slot: 0 }),
       async (run, context) => {
         const lists = known;
-        // Once: after an API server was away, they are of another time.
+        // The lists are used only once, because they are stale after an API outage.
         known = undefined;
         await run.carryOut(lists);
         await endRun(context);

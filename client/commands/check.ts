@@ -69,7 +69,10 @@ function warnOfOtherBill(document: unknown, { recomputed }: CheckAnswer, warn: (
     warn(`The plan states a bill of ${stated} per hour, but its moves lead to ${actual}.`);
 }
 
-/** The moves, and the options resolved for today's snapshot. The plan's figures were for another one. */
+/**
+ * The plan's moves, with its options resolved for the current snapshot. Its figures are dropped, since they were
+ * for another.
+ */
 function claimed({ slots, options, reserve }: PlanClaim, snapshot: Snapshot): PlanClaim {
   const given = Options.safeParse(options).data;
   if (!options || !given) return { slots, ...(options && { options }) };

@@ -13,7 +13,7 @@ export interface Command {
   /** Flags that shells complete. */
   readonly flags: Readonly<Record<string, { readonly type: 'string' | 'boolean'; readonly short?: string }>>;
   /**
-   * @returns the exit code: 0 done, 1 not (a broken rule, a run that paused)
+   * @returns the exit code: 0 for success, 1 for a violated rule or a paused run
    * @throws UsageError, Failure or ApiError, which are printed without a stack
    */
   run(argv: readonly string[], terminal: Terminal): Promise<0 | 1>;

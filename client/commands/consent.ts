@@ -8,7 +8,7 @@ import type { Terminal } from '../terminal/terminal.ts';
 
 export const CONSENT_FLAGS = { yes: { type: 'boolean', short: 'y' } } as const;
 
-/** @throws Failure unless somebody agrees, now or by `--yes` */
+/** @throws Failure unless the user confirms, at the prompt or with `--yes` */
 export async function requireYes(
   question: string,
   isGiven: boolean | undefined,

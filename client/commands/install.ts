@@ -91,7 +91,7 @@ ${HELP}`,
   async run(argv, terminal) {
     const { values } = readFlags(argv, FLAGS);
     const kube = new Kube(values);
-    // Bindings have no subjects that would matter when they go.
+    // Bindings are deleted by name, so their subjects do not matter.
     const objects = [
       ...manifests({
         ...(await policySupport(kube)),
@@ -117,7 +117,7 @@ ${HELP}`,
   },
 };
 
-/** An agent whose roles are all that one may have. */
+/** An agent configuration that needs every role. */
 const EVERY_RIGHT = {
   config: { policy: { namespaces: [], adopt: true }, terms: { emptied: 'karpenter' as const } },
   text: '',

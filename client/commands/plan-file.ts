@@ -16,7 +16,7 @@ export function onePlan([file, ...more]: readonly string[]): string {
   return file;
 }
 
-/** A plan that may be carried out, from a file, or from standard input as `-`. @throws Failure */
+/** Reads an applicable plan from a file, or from standard input for `-`. @throws Failure */
 export function planFrom(file: string): Plan {
   const read = Plan.safeParse(planDocument(file));
   if (!read.success) throw noPlan(file);

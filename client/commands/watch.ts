@@ -11,8 +11,8 @@ import { readFlags } from '../terminal/flags.ts';
 import type { Command } from './command.ts';
 
 const ALIVE_MS = 10_000;
-/** Many pods change at once. */
-const CALM_MS = 500;
+/** Debounces updates, because many pods change at once. */
+const DEBOUNCE_MS = 500;
 
 export const watch: Command = {
   summary: 'Follow a run until it ends',
@@ -45,7 +45,7 @@ Prints a line per change. Exit code 0 when the run succeeds or awaits commit, ot
       timer ??= setTimeout(() => {
         timer = undefined;
         show();
-      }, CALM_MS);
+      }, DEBOUNCE_MS);
     });
     const alive = setInterval(async () => {
       if (!(await Lease.isTaken(kube).catch(() => true))) stop.abort();

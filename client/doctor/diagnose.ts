@@ -20,9 +20,9 @@ const OF_CLUSTER: readonly ((cluster: ClusterState) => Finding[])[] = [
 ];
 
 /**
- * All that would get in the way, the worst first.
- * @param server undefined: there is a dump alone
- * @param cluster undefined: its objects may not be listed
+ * All findings, the most severe first.
+ * @param server undefined for a dump
+ * @param cluster undefined without permission to list its objects
  */
 export function diagnose(server: Server | undefined, cluster: ClusterState | undefined): Finding[] {
   const found = [

@@ -15,7 +15,7 @@ import { deniedRights, isAllowed, type Right } from './rights.ts';
 import type { Server } from './server.ts';
 import type { ConfiguredWebhook, Webhook } from './webhooks.ts';
 
-/** Looks at all that the user may see, and at nothing else: no request is made that would be forbidden. */
+/** Reads whatever the user has permission for, and makes no request that would be forbidden. */
 export async function examine(
   kube: Kube,
   prices: GivenPrices,
@@ -91,7 +91,7 @@ async function webhooksOf(kube: Kube, cluster: ClusterState): Promise<Configured
   ];
 }
 
-/** Whether its selector takes a namespace with pods that may move. */
+/** Whether a webhook's selector matches a namespace with movable pods. */
 function isConcerned(
   { name, namespaceSelector = {} }: Webhook,
   { snapshot, collected }: ClusterState,

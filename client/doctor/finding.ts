@@ -5,7 +5,7 @@
  */
 export const SEVERITIES = ['error', 'warning', 'info'] as const;
 
-/** Something that gets in the way of plans or of their execution. */
+/** A problem for planning or for applying plans. */
 export interface Finding {
   readonly severity: (typeof SEVERITIES)[number];
   /** Stable, for programs. */

@@ -4,7 +4,7 @@ import type { Finding } from './finding.ts';
 
 type Cluster = Pick<ClusterState, 'collected'>;
 
-/** Names of objects whose pods run an image of that name, whatever registry it is from. */
+/** The names of objects whose pods run this image, from any registry. */
 function running({ collected }: Cluster, image: RegExp): string[] {
   const has = (spec: PodSpec | undefined) =>
     spec?.containers.some((container) => image.test(container.image ?? '')) ?? false;

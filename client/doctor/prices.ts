@@ -1,7 +1,7 @@
 import type { ClusterState } from '../cluster/source.ts';
 import type { Finding } from './finding.ts';
 
-/** Plans gain nothing by emptying a node without a price, and never start to use an empty one. */
+/** Nodes without a price. Plans save nothing by emptying them, and never fill an empty one. */
 export function nodesWithoutPrice({ snapshot: { nodes } }: Pick<ClusterState, 'snapshot'>): Finding[] {
   const unknown = nodes.filter(({ pricePerHour }) => pricePerHour === undefined);
   if (unknown.length === 0) return [];

@@ -4,7 +4,7 @@ import { workloadKey } from '../../src/model/snapshot.ts';
 import type { ClusterState } from '../cluster/source.ts';
 import type { Finding } from './finding.ts';
 
-/** Quotas that have no room for a new copy beside the old one, by what the checker holds plans to. */
+/** Quotas without room for a surge pod, by the checker's rule. */
 export function fullQuotas({ snapshot }: Pick<ClusterState, 'snapshot'>): Finding[] {
   const { workloads } = snapshot;
   return namespaceFacts(snapshot, workloads).quotas.flatMap(

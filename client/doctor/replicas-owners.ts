@@ -31,7 +31,7 @@ export function ownedReplicas({ collected }: Pick<ClusterState, 'collected'>): F
       : [{ owner, object: `Deployment ${object.metadata?.namespace}/${object.metadata?.name}` }];
   });
   const groups = Map.groupBy(owned, ({ owner: { code, title } }) =>
-    // Each autoscaler is for one workload; what applies is there once for many.
+    // Autoscalers are grouped by kind, since each scales one workload. A GitOps tool is listed by name.
     code === 'applier' ? title : code === 'autoscaler' ? 'An autoscaler' : `The operator of ${title}`,
   );
   return [...groups].map(([who, all]) => {

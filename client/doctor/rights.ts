@@ -3,7 +3,7 @@ import type { Kube } from '../cluster/kube.ts';
 import { isPerNamespace, type Manifest, manifests } from '../install/manifests.ts';
 import type { Finding } from './finding.ts';
 
-/** One verb on one resource that a role of ours gives. */
+/** One permission of Restow's roles: a verb on a resource. */
 export interface Right {
   readonly role: string;
   readonly group: string;
@@ -12,7 +12,7 @@ export interface Right {
   readonly verb: string;
   /** The only object that it covers. */
   readonly name?: string | undefined;
-  /** Undefined: in all of them. */
+  /** Undefined for all namespaces. */
   readonly namespace?: string;
 }
 
@@ -21,7 +21,7 @@ type Role = Manifest & {
 };
 type Binding = Manifest & { roleRef: { name: string } };
 
-/** All that `install --user` gives: what somebody needs who plans and carries plans out. */
+/** The permissions that `install --user` grants, for planning and applying. */
 export function rights(): Right[] {
   const objects = manifests({ hasPolicies: false, subjects: [{ kind: 'User', name: '-' }] });
   const roles = new Map(
@@ -48,7 +48,10 @@ export function rights(): Right[] {
 
 export { isAllowed };
 
-/** Those that the user does not have. Asked one by one, as a list of rules may be incomplete. @param namespaces that the installation covers */
+/**
+ * The permissions that the user lacks. Each is checked separately, because a rules review may be incomplete.
+ * @param namespaces those that the installation covers
+ */
 export async function deniedRights(kube: Kube, namespaces: readonly string[] = ['*']): Promise<Right[]> {
   const needed = rights().flatMap((right) =>
     !namespaces.includes('*') && right.namespace === undefined && isPerNamespace(right.resource, right.verb)
@@ -71,7 +74,7 @@ const WITHOUT: Readonly<Record<string, readonly [Finding['severity'], string]>> 
   'restow-follower': ['info', '`watch` cannot follow runs'],
 };
 
-/** By role, as a role is what can be given. */
+/** Findings are grouped by role, because roles are what an administrator grants. */
 export function missingRights(denied: readonly Right[]): Finding[] {
   return [...Map.groupBy(denied, ({ role }) => role)].map(([role, missing]) => {
     const [severity, consequence] = WITHOUT[role] ?? ['error', 'you cannot apply plans'];

@@ -14,7 +14,7 @@ export interface Server {
   readonly isSweeperAlive: boolean | undefined;
   /** Id of a run that is not finished. */
   readonly run: string | undefined;
-  /** Those that act on what runs write. */
+  /** The webhooks that intercept a run's writes. */
   readonly webhooks: readonly ConfiguredWebhook[] | undefined;
 }
 
@@ -31,7 +31,7 @@ export function findingsOfServer(server: Server): Finding[] {
   ];
 }
 
-/** The first with scheduling gates on by default. Planning works from 1.23. */
+/** The first minor version with scheduling gates on by default. Planning works from 1.23. */
 const OLDEST = 27;
 
 export function oldVersion({ version }: Pick<Server, 'version'>): Finding[] {

@@ -28,11 +28,11 @@ export interface ConfiguredWebhook {
   readonly webhook: Webhook;
   /** Whether its service has an endpoint that is ready; undefined where it is called by a URL. */
   readonly isServed: boolean | undefined;
-  /** Whether it is asked about any namespace with pods that may move. */
+  /** Whether it applies to any namespace with movable pods. */
   readonly isConcerned: boolean;
 }
 
-/** Without an answer of it, the API server refuses what such a webhook is asked about. */
+/** Webhooks that are down, and make the API server refuse the writes that they intercept. */
 export function deadWebhooks(webhooks: readonly ConfiguredWebhook[]): Finding[] {
   return webhooks.flatMap(({ configuration, webhook, isServed, isConcerned }): Finding[] => {
     const { name, failurePolicy = 'Fail', rules = [], clientConfig } = webhook;

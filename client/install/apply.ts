@@ -50,12 +50,12 @@ export async function staleBindings(
   return found.filter((each) => !kept.has(pathOf(each)));
 }
 
-/** Server-side apply: what is there already becomes as it is stated, and again changes nothing. */
+/** Installs by server-side apply, which is idempotent. */
 export async function install(kube: Kube, objects: readonly Manifest[]): Promise<void> {
   for (const object of objects) await kube.apply(pathOf(object), object);
 }
 
-/** @returns what was there */
+/** @returns the objects that existed */
 export async function uninstall(kube: Kube, objects: readonly Manifest[]): Promise<Manifest[]> {
   const gone: Manifest[] = [];
   for (const object of objects.toReversed()) {

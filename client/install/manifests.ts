@@ -27,7 +27,7 @@ interface Rule {
 
 const RBAC = 'rbac.authorization.k8s.io';
 
-/** Reads all that a snapshot is made of, and changes nothing. */
+/** Read-only access to the objects of a snapshot. */
 const PLANNER: Rule[] = [...Map.groupBy(Object.entries(KINDS), ([, { group }]) => group)].map(
   ([group, kinds]) => ({
     apiGroups: [group],
@@ -87,14 +87,14 @@ const ADOPTER: Rule[] = [
   { apiGroups: ['apps'], resources: ['replicasets'], verbs: ['get'] },
 ];
 
-/** For our own namespace alone. Pods are never made there: they are how one sees that the policy is in force. */
+/** For Restow's namespace only. Pods are created there only as dry runs, to test that the policy is in force. */
 const KEEPER: Rule[] = [
   { apiGroups: [''], resources: ['configmaps'], verbs: ['create', 'get', 'patch', 'delete'] },
   { apiGroups: [''], resources: ['pods'], verbs: ['create'] },
   { apiGroups: ['coordination.k8s.io'], resources: ['leases'], verbs: ['create', 'get', 'update', 'delete'] },
 ];
 
-/** Only for `doctor`: whether something that is down would make the API server refuse what a run writes. */
+/** Only for `doctor`, which looks for dead webhooks that would block a run's writes. */
 const DOCTOR: Rule[] = [
   {
     apiGroups: ['admissionregistration.k8s.io'],
@@ -104,7 +104,7 @@ const DOCTOR: Rule[] = [
   { apiGroups: ['discovery.k8s.io'], resources: ['endpointslices'], verbs: ['list'] },
 ];
 
-/** Only for `apply --emptied karpenter`: to delete a Node is to end its machine. */
+/** Only for `apply --emptied karpenter`, because deleting a Node terminates its machine. */
 const REMOVER: Rule[] = [{ apiGroups: [''], resources: ['nodes'], verbs: ['delete'] }];
 
 /** Only for `apply --open karpenter`. */
@@ -142,7 +142,7 @@ const MONITOR: Rule[] = [
 /** For our own namespace, only for `watch`. */
 const FOLLOWER: Rule[] = [{ apiGroups: [''], resources: ['configmaps'], verbs: ['watch'] }];
 
-/** For our own namespace: who sweeps, and whether there is a run. */
+/** For Restow's namespace only: the sweeper's election, and reading the run. */
 const ELECTOR: Rule[] = [
   { apiGroups: [''], resources: ['configmaps'], verbs: ['get'] },
   { apiGroups: [''], resources: ['configmaps'], resourceNames: ['restow-run'], verbs: ['patch'] },
@@ -158,7 +158,7 @@ const POLICY_MANIFEST: Manifest = {
   kind: 'MutatingAdmissionPolicy',
   metadata: { name: POLICY },
   spec: {
-    // Without a binding it does nothing; if it can't be evaluated, pods are made as if it were not there.
+    // The policy does nothing without a binding. If it fails, pods are created ungated.
     failurePolicy: 'Ignore',
     reinvocationPolicy: 'Never',
     matchConstraints: {
@@ -223,7 +223,7 @@ const EXECUTING: readonly RoleName[] = [
   'follower',
 ];
 
-/** In the order in which they are made. */
+/** In creation order. */
 export function manifests({
   hasPolicies,
   subjects,
@@ -259,7 +259,7 @@ export interface Subject {
   readonly namespace?: string;
 }
 
-/** @param owner whose they are: `restow-agent-planner` */
+/** @param owner the prefix of their names, as in `restow-agent-planner` */
 export function bindings(
   owner: string,
   names: readonly RoleName[],

@@ -14,7 +14,7 @@ const TOKEN_SECRET = { name: 'restow-extender', key: 'token' };
 
 /** Node alone takes some 110 MB. Cleaning up lists all pods. */
 const SWEEPING = { requests: { cpu: '20m', memory: '128Mi' }, limits: { memory: '1Gi' } };
-/** With all objects of a large cluster. */
+/** The agent holds all objects of a large cluster in memory. */
 const EXECUTING = { requests: { cpu: '50m', memory: '512Mi' }, limits: { memory: '2Gi' } };
 
 interface Running {
@@ -71,7 +71,7 @@ export function workloads({ image, agent, mayOpenNodes }: Running): Manifest[] {
   ];
 }
 
-/** Two pods under an account of their own, as the Pod Security Standard "restricted" wants them. */
+/** Two pods with their own service account, compliant with the Pod Security Standard "restricted". */
 function program(
   name: string,
   image: string,
@@ -115,7 +115,7 @@ function program(
     serviceAccountName: name,
     securityContext: { runAsNonRoot: true, runAsUser: 65532, seccompProfile: { type: 'RuntimeDefault' } },
     containers: [container],
-    // One node that is lost takes only one of them.
+    // Spread the two pods, so that one survives a node loss.
     topologySpreadConstraints: [
       {
         maxSkew: 1,
@@ -128,7 +128,7 @@ function program(
       volumes: [{ name: 'config', configMap: { name: 'restow-agent-config' } }],
     }),
   };
-  // Another config makes other pods.
+  // The digest restarts the pods when the configuration changes.
   const digest = createHash('sha256')
     .update(config ?? '')
     .digest('hex');

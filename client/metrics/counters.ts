@@ -22,14 +22,14 @@ export const PLANS = new Counter(
   'Number of plans that the agent finished, by result.',
   ['applied', 'failed', 'refused'].map((result) => ({ result })),
 );
-/** When the service took a snapshot last. */
+/** The time of the last snapshot that the service accepted. */
 export const SNAPSHOT_SENT = new Gauge(
   'restow_last_snapshot_timestamp_seconds',
   'Unix time of the last snapshot upload, or 0 before the first. Only the agent replica that uploads snapshots reports it.',
 );
 export const COUNTED = [API_REQUESTS, MOVE_SECONDS, SLOTS_TAKEN_BACK, PLANS, SNAPSHOT_SENT];
 
-/** @param copies new ones that are Ready, by the clock of the cluster */
+/** @param copies the Ready replacements, whose timestamps give the durations */
 export function countMoves(copies: Iterable<Pod>): void {
   for (const { metadata, status } of copies) {
     const ready = status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime;

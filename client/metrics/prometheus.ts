@@ -7,7 +7,7 @@ export class Counter implements Metric {
   readonly help: string;
   readonly #counts = new Map<string, readonly [Labels, number]>();
 
-  /** @param known labels that are told from the beginning, as 0: or Prometheus misses the first time */
+  /** @param known label sets that start at 0, so that Prometheus sees their first increase */
   constructor(name: string, help: string, known: readonly Labels[] = []) {
     this.name = name;
     this.help = help;
@@ -57,7 +57,7 @@ export class Histogram implements Metric {
   }
 }
 
-/** A value that is what it was set to last; nothing before. */
+/** A gauge. It has no sample until it is set. */
 export class Gauge implements Metric {
   readonly type = 'gauge';
   readonly name: string;

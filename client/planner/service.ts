@@ -12,7 +12,7 @@ interface Problem {
   errors?: { pointer: string; message: string }[];
 }
 
-/** A service that runs elsewhere. It gets the snapshot, never the objects of the cluster. */
+/** A remote planner. It receives the snapshot, never the cluster's objects. */
 export function service(url: string, key: string | undefined): Planner {
   const ask = async <T>(path: string, body: object): Promise<T> => {
     const target = new URL(path, url.endsWith('/') ? url : `${url}/`);

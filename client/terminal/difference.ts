@@ -13,7 +13,7 @@ export function difference(
   { slots, cost, bill, warnings, options }: Plan,
   remaining: readonly Slot[] = slots,
 ): string {
-  const moves = whole(remaining.flatMap((slot) => slot.moves));
+  const moves = netMoves(remaining.flatMap((slot) => slot.moves));
   if (moves.length === 0) return 'No pods move\n';
   const rows = [...Map.groupBy(moves, ({ workload, from, to }) => `${workload} ${from} ${to}`).values()].map(
     (some) => {
@@ -43,8 +43,8 @@ export function disruptionOf(slots: readonly Slot[]): string {
   return disruption({ objective: { moves: moves.length, slots: slots.length }, downtime });
 }
 
-/** Each replica once, from where it is to where it ends; not at all when it comes back. */
-function whole(moves: readonly Move[]): Move[] {
+/** The net move of each replica. One that returns to its node is omitted. */
+function netMoves(moves: readonly Move[]): Move[] {
   const byReplica = Map.groupBy(moves, ({ workload, replica }) => `${workload} ${replica}`);
   return [...byReplica.values()]
     .map((own) => ({

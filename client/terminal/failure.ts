@@ -1,7 +1,7 @@
 /** An expected error that ends a command. It is printed without a stack trace. */
 export class Failure extends Error {
   override name = 'Failure';
-  /** 1: it could not be done; 2: what was given is wrong. */
+  /** 1 if the operation failed, 2 for invalid input. */
   readonly exitCode: 1 | 2;
 
   constructor(message: string, exitCode: 1 | 2 = 1) {
@@ -10,7 +10,7 @@ export class Failure extends Error {
   }
 }
 
-/** @param error of `fetch`: its cause says more, but for a host with several addresses only by a code */
+/** @param error from `fetch`. Its cause has the details, but only a code if the host has several addresses. */
 export function unreachable(host: string, { message, cause }: Error): Failure {
   const { message: why, code } = (cause ?? {}) as { message?: string; code?: string };
   return new Failure(`cannot reach ${host}: ${why || code || message}`);

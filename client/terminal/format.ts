@@ -6,7 +6,7 @@ export const OUTPUT_FLAGS = {
 } as const;
 export const OUTPUT_HELP = flagHelp(OUTPUT_FLAGS);
 
-/** An answer as text; `table` makes what a person reads. */
+/** Formats a result. `table` renders the human-readable form. */
 export type Format = (answer: object, table: () => string) => string;
 
 const FORMATS: ReadonlyMap<string, Format> = new Map<string, Format>([
@@ -18,7 +18,7 @@ const FORMATS: ReadonlyMap<string, Format> = new Map<string, Format>([
 
 export const FORMAT_NAMES = [...FORMATS.keys()];
 
-/** To be called before the work: a wrong format should not cost it. @throws UsageError */
+/** Call it before the work, so that an invalid format fails early. @throws UsageError */
 export function formatOf({ output = 'table' }: { readonly output?: string | undefined }): Format {
   const format = FORMATS.get(output);
   if (format === undefined)

@@ -4,7 +4,7 @@ import { counted } from '../../src/model/values/counted.ts';
 import { details, hourly, percent } from '../../src/planning/report/wording.ts';
 import { textTable } from './text-table.ts';
 
-/** A plan as a person reads it: what is saved, how sure that is, what moves when, what else there is to know. */
+/** A plan as text: the saving, the gap, the moves by slot, and remarks. */
 export function planTable(plan: Plan): string {
   return paragraphs([summary(plan), slots(plan), ...remarks(plan, LISTED)]);
 }
@@ -189,5 +189,5 @@ function listed(title: string, entries: readonly { message: string }[]): string[
   return entries.length === 0 ? [] : [`${title}:`, ...entries.map(({ message }) => `  ${message}`)];
 }
 
-/** Lines of a list that a person still reads. */
+/** Longer lists are cut. */
 const LISTED = 20;

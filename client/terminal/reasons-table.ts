@@ -1,7 +1,7 @@
 import { counted } from '../../src/model/values/counted.ts';
 import type { Explanation, Reason } from '../../src/reasons/explanation.ts';
 
-/** Reasons as a person reads them: what is kept and stays, each with what stands in its way. */
+/** Reasons as text: each node and workload that stays, with its obstacles. */
 export function reasonsTable({ nodes, workloads, demand, relaxations, untried, work }: Explanation): string {
   const kept = nodes.flatMap((one) => entry(one.node, one));
   const staying = workloads.flatMap((one) => entry(one.workload, one));

@@ -1,7 +1,7 @@
 import { createInterface } from 'node:readline/promises';
 import { styleText } from 'node:util';
 
-/** Where a command reads and writes. Answers go to `out`, all that is said on the way to `say`. */
+/** A command's input and output. Results go to `out`, progress and warnings to `say`. */
 export interface Terminal {
   out(text: string): void;
   /** A line on standard error. */
@@ -48,7 +48,7 @@ export const TERMINAL: Terminal = {
   env: process.env,
 };
 
-/** In colour where standard error is a terminal that has some (NO_COLOR and FORCE_COLOR are heeded). */
+/** Colours text if standard error supports it. NO_COLOR and FORCE_COLOR are respected. */
 export function colour(style: 'green' | 'red' | 'yellow' | 'bold', text: string): string {
   return styleText(style, text, { stream: process.stderr });
 }

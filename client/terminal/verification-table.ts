@@ -54,7 +54,7 @@ function table(heading: readonly string[], rows: readonly (readonly string[])[])
   return rows.length === 0 ? [] : ['', ...textTable([heading, ...rows])];
 }
 
-/** Replicas on nodes beyond those that `others` has there. */
+/** The replicas on each node in excess of those in `others`. */
 function beyond(nodes: Readonly<Record<string, number>>, others: Readonly<Record<string, number>>): string {
   return Object.entries(nodes)
     .map(([node, count]) => [node, count - (others[node] ?? 0)] as const)

@@ -15,7 +15,10 @@ import { replicasByNode } from '../cluster/replicas-by-node.ts';
 
 /** How the cluster compares with an applied plan. */
 export interface Verification {
-  /** `achieved`: all nodes that it emptied are gone, and the cluster costs no more than it said. `unknown`: prices are missing. */
+  /**
+   * `achieved`: all emptied nodes are gone, and the cluster costs no more than planned. `unknown`: prices are
+   * missing.
+   */
   readonly outcome: 'achieved' | 'missed' | 'unknown';
   readonly emptied: readonly EmptiedNode[];
   /** Per hour, in decimals of the currency. */
@@ -36,11 +39,11 @@ export interface Verification {
    * planned, since its volume changes by itself. `now` is absent if the plan had commitments and the prices lack them.
    */
   readonly bill?: { readonly before: string; readonly promised: string; readonly now?: string };
-  /** Nodes that came since: an emptied one may have been replaced. */
+  /** Nodes added since the plan. They may have replaced an emptied one. */
   readonly added: readonly string[];
   /** Replicas of all workloads. */
   readonly replicas: { readonly planned: number; readonly now: number };
-  /** Those of which replicas were to move. Numbers of replicas by node. */
+  /** The workloads that the plan moves, with their replicas by node. */
   readonly workloads: readonly {
     readonly workload: string;
     readonly planned: Readonly<Record<string, number>>;
@@ -51,11 +54,11 @@ export interface Verification {
 export interface EmptiedNode {
   readonly node: string;
   readonly state: 'gone' | 'empty' | 'in-use';
-  /** That run there now. */
+  /** The replicas on it now. */
   readonly replicas: number;
 }
 
-/** Compares a plan that was carried out with the cluster as it is now. @param snapshot with prices from where the plan had them */
+/** Compares an applied plan with the current cluster. @param snapshot priced from the same source as the plan */
 export function verify(plan: Plan, snapshot: Snapshot): Verification {
   const running = replicasByNode(snapshot);
   const existing = new Set(snapshot.nodes.map(({ name }) => name));
@@ -128,7 +131,7 @@ function costNow(plan: Plan, snapshot: Snapshot): Verification['cost'] {
   };
 }
 
-/** All that the cluster had when the plan was made: what hosted something, and what was empty. */
+/** The nodes that existed when the plan was made, in use or empty. */
 function nodesOf({ placement, slots, returnable }: Plan): Set<string> {
   return new Set([
     ...placement.flatMap(({ nodes }) => Object.keys(nodes)),

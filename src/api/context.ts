@@ -25,14 +25,14 @@ export interface Variables {
   /** Authorizes the caller or throws. Sets `actor`, `store` and `rateLimit`. */
   admit(scope: Scope): Promise<void>;
   actor: Actor;
-  /** The rows of the sender's tenant; undefined where no database is bound. */
+  /** The caller's tenant store. Undefined without a database. */
   store?: TenantStore;
   rateLimit?: RateLimit;
   /** Answers a request that has an `Idempotency-Key` once. */
   once: Once;
   /** The ID, without dashes, for the resource that the request creates. */
   madeId?: string;
-  /** Whether the plan came out of the database. */
+  /** Whether the plan came from the cache. */
   cache?: 'hit' | 'miss' | 'bypass' | 'unavailable';
   /** Work units spent on this request. */
   work?: number;

@@ -3,7 +3,7 @@ import { PROBLEM_CODES, problemKind } from './http/problem.ts';
 import type { AppEnv } from './openapi/operation.ts';
 import type { Service } from './service.ts';
 
-/** Nothing from elsewhere, and nothing in line. Swagger UI has `data:` pictures in its style sheet. */
+/** Forbids external and inline resources. Swagger UI's style sheet needs `data:` images. */
 const CONTENT_SECURITY_POLICY = [
   "default-src 'none'",
   "script-src 'self'",

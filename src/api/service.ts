@@ -9,13 +9,13 @@ import type { ReasonsRequest } from '../reasons/explanation.ts';
 export interface Service {
   /** Undefined where no database is bound: every plan is solved, none is stored. */
   db: D1Database | undefined;
-  /** Whether requests need a key. `off` is for one's own machine: no other is answered then. */
+  /** Whether requests need a key. With `off`, only local requests are accepted. */
   keys: 'on' | 'off';
-  /** Counts a request of the key, and says what is left. Without it there are no limits. */
+  /** Counts a request against the key's rate limit. Without it there is no limit. */
   limit?: (key: string) => Promise<RateLimit>;
-  /** Knows how many questions of a key are being solved while somebody waits. Without it there may be any number. */
+  /** Limits a key's concurrent synchronous solves. Without it there is no limit. */
   solving?: {
-    /** Whether one more may be. */
+    /** Whether another solve may start. */
     begin(key: string, request: string): Promise<boolean>;
     end(key: string, request: string): Promise<void>;
   };
@@ -27,19 +27,19 @@ export interface Service {
   maxReplicas?: number;
   /** Bytes of heap for the objects of one Kubernetes dump. */
   maxDumpMemory?: number;
-  /** The solver on an engine of this runtime; `rejected` are plans that the exit check did not let through. */
+  /** Solves with this runtime's engine. `rejected` lists plans that failed the exit check. */
   solve(snapshot: Snapshot, options: Options): Promise<{ plan: Plan; rejected: readonly unknown[] }>;
   /** The same, with reasons why a plan does not do more. */
   explain(question: PlanRequest, reasons: ReasonsRequest): Promise<Explained>;
-  /** Tells the dispatcher that there may be steps of jobs to send. */
+  /** Tells the dispatcher that job steps may be due. */
   wakeJobs(): Promise<void>;
-  /** Has events sent that are waiting. It never fails: whatever happens, they are sent later. */
+  /** Triggers the delivery of pending events. It never fails, because missed events are sent later. */
   wakeEvents(): Promise<void>;
-  /** Version of everything a plan depends on but the question. Part of the cache's key. */
+  /** The version of everything that a plan depends on, except the request. It is part of the cache key. */
   solverVersion: string;
   /** Swagger UI's files, under /swagger-ui/. */
   assets: { fetch(request: Request): Promise<Response> };
-  /** The network, for what alert sources sign with. */
+  /** Fetches the signing keys and certificates of alert sources. */
   fetch(url: string, init: RequestInit): Promise<Response>;
   /** Takes one line of structured log. */
   log(line: LogLine): void;
@@ -49,16 +49,16 @@ export interface Service {
   newId(): string;
 }
 
-/** How many requests a key has left until its count starts anew. */
+/** The requests that a key has left in the current window. */
 export interface RateLimit {
   limit: number;
   windowSeconds: number;
-  /** Below 0 when this request was one too many. */
+  /** Negative if this request exceeded the limit. */
   remaining: number;
   resetSeconds: number;
 }
 
-/** One line of log: what happened, never what was sent. */
+/** One log line. It never holds the contents of a request. */
 export interface LogLine {
   level: 'info' | 'warn' | 'error';
   request: string;

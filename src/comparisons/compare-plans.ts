@@ -9,8 +9,8 @@ import type { PlanComparison } from './comparison.ts';
 import { ruleDifferences } from './rules.ts';
 
 /**
- * Two plans for one snapshot, side by side: by their moves, and by what the checker recomputes.
- * @param secondOptions that the second is held to, where they are not those of the first
+ * Compares two plans for one snapshot by their moves and recomputed figures.
+ * @param secondOptions the second plan's options, if they differ
  */
 export function comparePlans(
   snapshot: Snapshot,

@@ -8,7 +8,7 @@ import type { SnapshotComparison } from './comparison.ts';
 import { fieldDifferences } from './fields.ts';
 import { ruleDifferences } from './rules.ts';
 
-/** Two snapshots side by side, in normal form: what is spelled differently is not different. */
+/** Compares two snapshots in normal form, so that spelling makes no difference. */
 export async function compareSnapshots(first: Snapshot, second: Snapshot): Promise<SnapshotComparison> {
   const [a, b] = [canonicalSnapshot(first), canonicalSnapshot(second)];
   const [one, other] = [await sideOf(a), await sideOf(b)];
@@ -62,7 +62,7 @@ function byKey<Thing>(list: readonly Thing[], key: (thing: Thing) => string): Ma
   return new Map(list.map((thing) => [key(thing), thing]));
 }
 
-/** Workloads without where their replicas run, but with the names of those that may not move. */
+/** Workloads without their placement, but with the names of their pinned replicas. */
 function described({ workloads }: Snapshot): Map<string, unknown> {
   return new Map(
     workloads.map((workload) => {

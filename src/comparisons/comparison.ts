@@ -5,7 +5,7 @@ import { Plan, PlanClaim } from '../model/plan.ts';
 import { Snapshot } from '../model/snapshot.ts';
 import { Violation } from '../model/violation.ts';
 
-/** The public format of comparisons: what is asked, and the answer. `second − first` wherever a difference is a number. */
+/** The request and response formats of comparisons. Numeric differences are `second − first`. */
 
 export const PlansToCompare = z
   .strictObject({

@@ -65,7 +65,7 @@ function withEchoedOptions(body: unknown): unknown {
   return echoed.success ? { ...(body as object), options: echoed.data } : body;
 }
 
-/** The options that a plan echoes, if they are options for this snapshot, which has no errors. */
+/** The options that a plan echoes, if they are valid for this snapshot. */
 function echoedBy(plan: PlanClaim, snapshot: Snapshot): Options | undefined {
   const options = Options.safeParse(plan.options);
   if (!options.success) return undefined;

@@ -4,14 +4,14 @@ import type { Receiver } from '../store/due-events.ts';
 import { databaseFault } from '../store/fault.ts';
 
 /** Milliseconds until the next try when the database fails. */
-const BROKEN = 10_000;
+const FAULT_DELAY_MS = 10_000;
 
 /**
  * Sends the events of one subscription, so that a slow receiver delays no other. Pending deliveries are in the
  * database, and the alarm survives restarts. Cloudflare stores the class name, so it cannot change.
  */
 export class Courier extends DurableObject<Env> {
-  /** To be called when there is something to send. */
+  /** Call when a delivery is due. */
   async wake(receiver: Receiver): Promise<void> {
     await this.ctx.storage.put('receiver', receiver);
     await this.ctx.storage.setAlarm(Date.now());
@@ -28,13 +28,13 @@ export class Courier extends DurableObject<Env> {
         allowsLoopback: String(this.env.KEYS) === 'off',
       };
       const next = await sendDue(sender, receiver);
-      // Woken in the meantime, it has an alarm already.
+      // A concurrent `wake` may have set an alarm already.
       if (next !== null && (await this.ctx.storage.getAlarm()) === null)
         await this.ctx.storage.setAlarm(Math.max(next, Date.now()));
     } catch (error) {
       const fault = `courier: ${databaseFault(error) ?? 'unknown'}`;
       console.error(JSON.stringify({ level: 'error', fault }));
-      await this.ctx.storage.setAlarm(Date.now() + BROKEN);
+      await this.ctx.storage.setAlarm(Date.now() + FAULT_DELAY_MS);
     }
   }
 }

@@ -1,7 +1,7 @@
 /** Host names that resolve only in a private network. `svc` is the suffix of Kubernetes Services. */
 const PRIVATE =
   /(^|\.)(localhost|local|localdomain|internal|intranet|lan|home|corp|private|svc|arpa|alt|onion|test|example|invalid)$/;
-/** As public names are: what a resolver would take for something else is none. */
+/** The syntax of a public host name. */
 const NAME = /^([a-z0-9_]([a-z0-9_-]*[a-z0-9_])?\.)+[a-z0-9-]+$/;
 
 const OWN = 'the address of this service';

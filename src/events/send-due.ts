@@ -21,7 +21,7 @@ export interface Sender {
   now(): number;
   allowsLoopback: boolean;
   eventHosts?: readonly string[];
-  /** Milliseconds that a receiver has to answer. */
+  /** The response timeout, in milliseconds. */
   patience?: number;
 }
 
@@ -29,7 +29,7 @@ const SECOND = 1_000;
 const MINUTE = 60 * SECOND;
 const HOUR = 60 * MINUTE;
 
-/** Until the next attempt, after each that failed: the schedule of Standard Webhooks. After the last there is none. */
+/** The delay after each failed attempt, as in Standard Webhooks. After the last, the delivery is given up. */
 export const PAUSES = [
   5 * SECOND,
   5 * MINUTE,
@@ -42,18 +42,19 @@ export const PAUSES = [
   24 * HOUR,
 ];
 
-const PATIENCE = 20 * SECOND;
+const TIMEOUT_MS = 20 * SECOND;
 /** Workers have six connections at a time. */
-const AT_ONCE = 5;
+const MAX_CONCURRENT = 5;
 
 /**
- * Sends a subscription some of what is due now: as much as can be sent at once, because a receiver that hangs takes its time.
- * @returns when there is something to send again, which may be now; null: never
+ * Sends one concurrent batch of a subscription's due events. One batch bounds the time that a hanging receiver can
+ * take.
+ * @returns when the next delivery is due, which may be now, or null
  */
 export async function sendDue(sender: Sender, receiver: Receiver): Promise<number | null> {
-  const { db, now, patience = PATIENCE } = sender;
+  const { db, now, patience = TIMEOUT_MS } = sender;
   // A sender that is killed records nothing, so the event is sent again. Receivers deduplicate by its ID.
-  const times = { now: now(), again: now() + 2 * patience, limit: AT_ONCE };
+  const times = { now: now(), again: now() + 2 * patience, limit: MAX_CONCURRENT };
   const due = await takeDeliveries(db, receiver, times);
   if (due.length === 0) return nextDelivery(db, receiver);
   const attempts = new Map(due.map((each) => [each.event, each.attempts]));
@@ -67,7 +68,7 @@ export async function sendDue(sender: Sender, receiver: Receiver): Promise<numbe
   return null;
 }
 
-/** @returns whether the receiver wants to hear no more */
+/** @returns whether the receiver is permanently gone */
 async function attempt(
   sender: Sender,
   receiver: Receiver,
@@ -88,11 +89,11 @@ async function attempt(
 
 /** @returns the status of the answer, or why there was none */
 async function send(
-  { fetch, now, allowsLoopback, eventHosts, patience = PATIENCE }: Sender,
+  { fetch, now, allowsLoopback, eventHosts, patience = TIMEOUT_MS }: Sender,
   target: StoredSubscription,
   { id, type, createdAt, data }: StoredEvent,
 ): Promise<string> {
-  // It was looked at when it was set; but perhaps elsewhere, or by rules that were others then.
+  // Validate the URL again, because it may have been stored on another platform or under other rules.
   if (receiverFault(target.url, { allowsLoopback, eventHosts }) !== null) return 'refused';
   const timestamp = new Date(createdAt).toISOString();
   const about = JSON.parse(data);

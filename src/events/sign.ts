@@ -2,7 +2,7 @@ import { Webhook } from 'standardwebhooks';
 import { goodSecrets } from '../store/former-secrets.ts';
 import type { StoredSubscription } from '../store/subscriptions.ts';
 
-/** A secret as Standard Webhooks writes them, of 256 random bits. */
+/** A secret of 256 random bits, in the format of Standard Webhooks. */
 export function drawSecret(): string {
   const bytes = crypto.getRandomValues(new Uint8Array(32));
   return `whsec_${btoa(String.fromCharCode(...bytes))}`;

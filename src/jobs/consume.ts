@@ -4,8 +4,8 @@ import { delaySeconds } from './backoff.ts';
 import { runStep } from './run-step.ts';
 import type { Runner } from './runner.ts';
 
-/** Seconds until a step comes again that could not be begun. */
-const BUSY = 1;
+/** The retry delay in seconds for a step that could not start. */
+const BUSY_DELAY_SECONDS = 1;
 
 /**
  * An isolate has 128 MB in total, so it runs one step at a time. The turn expires, because Cloudflare
@@ -13,7 +13,7 @@ const BUSY = 1;
  */
 let busyUntil = 0;
 
-/** The queue's messages are hints: what is lost here, the dispatcher sends again. */
+/** Handles a batch of queue messages. Losing one is harmless, because the dispatcher sends it again. */
 export async function consume(
   runner: Runner,
   queue: Queue<StepMessage>,
@@ -21,7 +21,7 @@ export async function consume(
 ): Promise<void> {
   for (const message of messages) {
     if (runner.now() < busyUntil) {
-      message.retry({ delaySeconds: BUSY });
+      message.retry({ delaySeconds: BUSY_DELAY_SECONDS });
       continue;
     }
     const until = runner.now() + LEASE;

@@ -4,9 +4,9 @@ import type { Statement, TenantStore } from '../store/tenant-store.ts';
 import type { Progress } from './progress.ts';
 
 /**
- * Statements that make a job, for one batch with whatever must not be without it. When they are stored, the dispatcher is to
- * be woken; where that fails, the job starts later.
- * @param question that has been read without errors
+ * Statements that create a job, for the caller's batch. Wake the dispatcher afterwards; if that fails, the job
+ * only starts later.
+ * @param question a validated request
  */
 export function createJob(
   store: TenantStore,

@@ -14,9 +14,9 @@ import type { Statement, TenantStore } from '../store/tenant-store.ts';
 import { bestOf, isBetter, type Progress } from './progress.ts';
 import type { Runner } from './runner.ts';
 
-/** Attempts at a whole step, and then at its first atom alone: there may be too little memory or time for more. */
-const WHOLE = 2;
-const ALONE = 2;
+/** Attempts at a whole step, and then at a single iteration, in case memory or time ran out. */
+const WHOLE_STEP_ATTEMPTS = 2;
+const SINGLE_ITERATION_ATTEMPTS = 2;
 
 /** The result of a step, and the statements to store with it. */
 interface Done {
@@ -24,7 +24,7 @@ interface Done {
   others: Statement[];
 }
 
-/** @param search state of the search, by this version of the solver; undefined: it is still to be begun */
+/** @param search the state that this solver version saved, or undefined to start the search */
 export async function nextStep(
   runner: Runner,
   store: TenantStore,
@@ -34,17 +34,18 @@ export async function nextStep(
 ): Promise<Done> {
   const before: Progress = JSON.parse(job.progress);
   const isCareful = job.carefulUntil > before.work;
-  if (job.attempts > (isCareful ? 0 : WHOLE) + ALONE) return giveUp(runner, job, before);
+  if (job.attempts > (isCareful ? 0 : WHOLE_STEP_ATTEMPTS) + SINGLE_ITERATION_ATTEMPTS)
+    return giveUp(runner, job, before);
   const known = search ? null : await knownAnswer(runner, store, question);
   if (known) return answered(runner, store, job, known);
 
-  const isAlone = isCareful || job.attempts > WHOLE;
-  const solved = await runner.solveStep(question, search, isAlone ? 1 : undefined);
-  const carefulUntil = isAlone && !isCareful ? before.work + STEP : job.carefulUntil;
+  const isSingleIteration = isCareful || job.attempts > WHOLE_STEP_ATTEMPTS;
+  const solved = await runner.solveStep(question, search, isSingleIteration ? 1 : undefined);
+  const carefulUntil = isSingleIteration && !isCareful ? before.work + STEP : job.carefulUntil;
   return toStore(runner, store, { ...job, carefulUntil }, question, before, solved);
 }
 
-/** Nothing more can be done. The best plan stays, if there is one. */
+/** Ends a job whose step keeps failing. Its best plan is kept. */
 function giveUp({ solverVersion }: Runner, { carefulUntil }: StoredJob, before: Progress): Done {
   const state = before.best ? 'stopped' : 'failed';
   const done = { state, search: undefined, plan: undefined, solverVersion, carefulUntil } as const;
@@ -58,7 +59,7 @@ interface Known {
   json: string;
 }
 
-/** The answer, when the question has been asked before. */
+/** The cached plan for this request, if there is one. */
 async function knownAnswer(
   { solverVersion }: Runner,
   store: TenantStore,
@@ -107,7 +108,7 @@ async function toStore(
     solverVersion,
     carefulUntil,
   };
-  // Atom by atom, the work that a plan states may be another.
+  // A search that ran by single iterations may report other work, so its plan is not cached.
   const isAnswer = isOver && isNews && isRepeatable(solution) && carefulUntil === 0;
   if (!isAnswer || !plan || !done.plan) return { done, others: [] };
   const answers = plan.questionDigest;
@@ -118,8 +119,8 @@ async function toStore(
 }
 
 /**
- * Whether a plan takes the place of the best so far. The answer to the question does, whatever came before, unless another
- * version of the solver knew a better plan which still holds.
+ * Whether a plan replaces the job's best. The final plan always does, unless another solver version found a better
+ * one that is still valid.
  */
 async function takesOver(
   { solverVersion }: Runner,
@@ -134,7 +135,7 @@ async function takesOver(
   return isOver && (best.solverVersion === solverVersion || !(await stillHolds(store, id, question)));
 }
 
-/** Whether the plan that is stored with the job breaks no rule as they are read now. */
+/** Whether the job's stored plan passes the current checker. */
 async function stillHolds(
   store: TenantStore,
   id: string,

@@ -5,7 +5,7 @@ import type { StoredJob } from '../store/jobs.ts';
 /** A running job's progress, stored in the form that the API returns. */
 export interface Progress {
   state: StoredJob['state'];
-  /** The strategy that was at work last. */
+  /** The strategy that ran last. */
   strategy?: string;
   /** Work units of the search so far. */
   work: number;
@@ -19,7 +19,7 @@ export function bestOf({ status, strategy, cost, bill, objective, solverVersion 
   return { status, strategy, cost, ...(bill && { bill }), objective, solverVersion };
 }
 
-/** Whether `a` is strictly better than `b`, another plan for the same question: lower in the first level that differs. */
+/** Whether `a` is strictly better than `b`, comparing the objective's levels in order. */
 export function isBetter(a: Best, b: Best): boolean {
   const [left, right] = [a, b].map(({ objective: { levels, moves, slots } }) => [
     ...levels.map(({ value }) => parseAmount(value) ?? 0n),

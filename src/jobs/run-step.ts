@@ -9,9 +9,9 @@ import { nextStep } from './next-step.ts';
 import type { Runner } from './runner.ts';
 
 /**
- * Does the step that a message names, if it is still to be done. The first step of a job is short, the heuristic's, and the
- * second follows it at once.
- * @returns the step that is to be sent now
+ * Runs the step that a message names, unless it is done. A job's first step is the short heuristic, so the second
+ * follows at once.
+ * @returns the next step to enqueue
  */
 export async function runStep(runner: Runner, message: StepMessage): Promise<StepMessage | undefined> {
   const store = openStore(runner.db, message.tenant);
@@ -22,7 +22,7 @@ export async function runStep(runner: Runner, message: StepMessage): Promise<Ste
     job = await claimStep(store, message.job, message.step, claimedAt[0]);
     if (!job) return undefined;
     const input = await jobText(store, job.id, 'input');
-    // Erased since.
+    // The job was deleted meanwhile.
     if (input === null) return undefined;
     const question: PlanRequest = JSON.parse(input);
     let search = job.solverVersion === runner.solverVersion ? await searchState(store, job.id) : undefined;

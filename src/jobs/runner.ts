@@ -11,6 +11,6 @@ export interface Runner {
   now(): number;
   /** A random UUID. */
   newId(): string;
-  /** Is told what went wrong in a step. */
+  /** Receives the error of a failed step. */
   onFault(message: StepMessage, error: unknown): void;
 }

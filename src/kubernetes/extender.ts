@@ -1,8 +1,8 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 
 /**
- * The protocol by which kube-scheduler asks an HTTP extender (`k8s.io/kube-scheduler/extender/v1`). Its Go types have no JSON tags, so
- * fields are called as in Go; older ones had tags in lower case. Go reads both.
+ * kube-scheduler's HTTP extender protocol (`k8s.io/kube-scheduler/extender/v1`). Its Go types have no JSON tags,
+ * so fields have their Go names. Older versions used lower case, and Go reads both.
  */
 
 /** `nodes` or `names`, depending on `nodeCacheCapable` in the scheduler's configuration. */
@@ -25,7 +25,7 @@ export interface HostPriority {
 }
 
 /** `MaxExtenderPriority` of the scheduler. */
-const TOP = 10;
+const MAX_PRIORITY = 10;
 
 /** Reads a scheduler's request. Malformed fields are left out. */
 export function readExtenderArgs(body: unknown): ExtenderArgs {
@@ -40,7 +40,7 @@ export function readExtenderArgs(body: unknown): ExtenderArgs {
   };
 }
 
-/** The uid of a pod, and what its workload may be called in a snapshot: after the Deployment, or after its controller. */
+/** A pod's UID, and the names that its workload may have in a snapshot: its Deployment's or its controller's. */
 export function identify(pod: Pod | undefined): { uid: string; workloads: string[] } | undefined {
   const { uid, namespace, labels, ownerReferences } = isRecord(pod?.metadata) ? pod.metadata : {};
   const owner = Array.isArray(ownerReferences)
@@ -60,7 +60,7 @@ export function hasNode(args: ExtenderArgs, node: string): boolean {
   return args.names ? args.names.includes(node) : namesOf(args).includes(node);
 }
 
-/** @param node the only one that will do; undefined: all that were sent */
+/** @param node the only node to pass; undefined passes all */
 export function filtered({ nodes, names }: ExtenderArgs, node: string | undefined): FilterResult {
   const left =
     node === undefined
@@ -75,9 +75,9 @@ export function filtered({ nodes, names }: ExtenderArgs, node: string | undefine
   };
 }
 
-/** @param node the one to be preferred; undefined: none */
+/** @param node the node to prefer, if any */
 export function prioritized(args: ExtenderArgs, node: string | undefined): HostPriority[] {
-  return namesOf(args).map((name) => ({ Host: name, Score: name === node ? TOP : 0 }));
+  return namesOf(args).map((name) => ({ Host: name, Score: name === node ? MAX_PRIORITY : 0 }));
 }
 
 function namesOf({ nodes, names }: ExtenderArgs): readonly string[] {

@@ -34,7 +34,7 @@ export interface PriceSources {
   sustainedUse?: boolean | undefined;
 }
 
-/** Prices of nodes, from the most particular source that has one: by name, by annotation, by type, by OpenCost. */
+/** Node prices from the most specific source: by name, by annotation, by type, then from OpenCost. */
 export class Prices {
   readonly #byName: ReadonlyMap<string, string | number>;
   readonly #rows: ReadonlyMap<string, readonly PriceRow[]>;
@@ -90,7 +90,7 @@ export class Prices {
     }
   }
 
-  /** Canonical money; undefined, and a warning, when there is none. */
+  /** The price as a canonical decimal. Warns and returns undefined if there is none. */
   of(node: ClusterNode): string | undefined {
     const named = this.#byName.get(node.name);
     if (named !== undefined) return this.#read([String(named)], node, 'nodePrices');
@@ -128,7 +128,7 @@ export class Prices {
     );
   }
 
-  /** Prices of the rows that fit the node and say the most about it. */
+  /** The prices of the most specific rows that match the node. */
   #row(node: ClusterNode): string[] {
     const rows = this.#rows.get(folded(node.instanceType ?? '')) ?? [];
     return matchingRows(rows, node).map(({ pricePerHour }) => String(pricePerHour));
@@ -150,7 +150,7 @@ export class Prices {
   }
 }
 
-/** A gauge is a double: what is beyond 15 digits is noise of its arithmetic, and money has 12 decimals. */
+/** Rounds a gauge to 15 significant digits, dropping floating-point noise, and to the 12 decimals of money. */
 function rounded(value: string): string | null {
   const number = /^[+-]?[\d.]+(e[+-]?\d+)?$/i.test(value) ? Number(value) : Number.NaN;
   const text = decimalOfNumber(Number(number.toPrecision(12)));

@@ -32,13 +32,13 @@ import { type SnapshotWarning, Warnings } from './warnings.ts';
 import { Owners } from './workloads/owners.ts';
 import { type PlacedWorkload, toWorkloads } from './workloads/workloads.ts';
 
-/** A snapshot of a cluster, and what one should know of it. */
+/** A cluster's snapshot, with the conversion's warnings and findings. */
 export interface ClusterSnapshot {
   snapshot: Snapshot;
   warnings: SnapshotWarning[];
   /** Why replicas stay, by workload. */
   immovable: Immovable[];
-  /** Pods that run nowhere yet, `namespace/name`. They hold no plan back. */
+  /** Pending pods, as `namespace/name`. They do not block a plan. */
   pending: string[];
 }
 
@@ -53,9 +53,9 @@ export interface Given extends PriceSources {
 }
 
 /**
- * The snapshot of a dump of Kubernetes objects (`kubectl get … -o json`). What can't be read for sure is an error that names its object;
- * what is not modelled does not move.
- * @param errors gets all faults, with paths from `objects` on; with any there, the answer means nothing
+ * Converts a dump of Kubernetes objects (`kubectl get … -o json`) to a snapshot. An unreadable value is an error
+ * that names its object. A pod with a rule that is not modelled is pinned.
+ * @param errors collects all errors, with paths from `objects`. If there are any, the result is invalid.
  */
 export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): ClusterSnapshot {
   const { commitments = [], trafficPrices = [] } = given;
@@ -154,14 +154,14 @@ function nodePoolsIn(objects: readonly JsonRecord[]): Map<unknown, JsonRecord> {
   return new Map(pools.map((pool) => [recordAt(pool, 'metadata')['name'] ?? '', pool]));
 }
 
-/** A pending pod holds nothing back: where the format does not take one of them, none is said. */
+/** Adds the pending workloads, or none if one of them is invalid, so that pending pods never block a plan. */
 function withPending(snapshot: Snapshot, waiting: readonly PlacedWorkload[]): Snapshot {
   if (waiting.length === 0) return snapshot;
   const all = { ...snapshot, workloads: [...snapshot.workloads, ...waiting.map(({ workload }) => workload)] };
   return hasErrors(snapshotErrors(all, []).lists) ? snapshot : all;
 }
 
-/** Which pods are replicas, which only take room, and which run nowhere. */
+/** Classifies pods as replicas, overhead or pending. */
 function placement(
   pods: readonly ClusterPod[],
   nodes: ReadonlyMap<string, ClusterNode>,

@@ -54,15 +54,15 @@ export interface SnapshotWarning {
   message: string;
 }
 
-/** Subjects that are listed per code, and objects that a message names. */
+/** Limits on the subjects listed per code, and on the objects that a message names. */
 const MAX_SUBJECTS = 100;
 const NAMED = 3;
 
-/** Warnings while they are found, grouped by code and subject. */
+/** Collects warnings, grouped by code and subject. */
 export class Warnings {
   readonly #groups = new Map<SnapshotWarningCode, Map<string, { named: string[]; count: number }>>();
 
-  /** @param object that it concerns, when the subject is what it has in common with others */
+  /** @param object the affected object, if the subject is shared by several */
   add(code: SnapshotWarningCode, subject: string, object?: string): void {
     const subjects = this.#groups.get(code) ?? new Map<string, { named: string[]; count: number }>();
     this.#groups.set(code, subjects);

@@ -12,11 +12,11 @@ import { type GraphWarning, type GraphWarningCode, graphWarnings } from './warni
 
 /** The input of a call graph. */
 export interface TrafficQuestion {
-  /** Answers of Prometheus with counters as they were scraped, by their own names. */
+  /** Prometheus responses with raw counter samples. */
   readonly counters: readonly unknown[];
   /** Answers with vectors of bytes per second, both directions added. */
   readonly bytesPerSecond: readonly unknown[];
-  /** Values of the label `reporter`; of a pair, the first one counts that has its traffic. */
+  /** Values of the label `reporter`, in order of preference. Each call uses the first that has its traffic. */
   readonly reporters: readonly string[];
   /** The namespace of workloads whose series have none. */
   readonly namespace: string;
@@ -29,7 +29,7 @@ export interface CallGraph {
   window?: { from: number; to: number };
   /** By caller, then callee. */
   edges: CallEdge[];
-  /** As a snapshot takes them. */
+  /** The calls in the snapshot's format. */
   calls: SnapshotCall[];
   warnings: GraphWarning[];
 }
@@ -57,7 +57,7 @@ export function callGraph(question: TrafficQuestion, errors: ErrorList): CallGra
 interface Found {
   readonly pairs: Pairs;
   readonly seen: SeenPods;
-  /** Series that were left out, by why. */
+  /** The number of skipped series, by reason. */
   readonly left: Map<GraphWarningCode, number>;
 }
 
@@ -89,7 +89,7 @@ function addCounters(
   const window = windowOf(traffic.map(({ counted }) => counted));
   if (window === undefined) return undefined;
   for (const { counter, family, series, counted, ends } of traffic) {
-    // The connector has none, and who summed it away has chosen one.
+    // The connector's series and aggregated ones have no reporter, and count as the preferred one.
     const reporter = series.labels['reporter'] ?? reporters[0];
     const pod = podOf(series, reporter, ends);
     if (pod !== undefined) found.seen.add(ends[SIDES[reporter as keyof typeof SIDES]], pod);
@@ -99,7 +99,7 @@ function addCounters(
 }
 
 function addRates({ bytesPerSecond, namespace }: TrafficQuestion, errors: ErrorList, found: Found): void {
-  // Each answer is of another counter, though their series look the same.
+  // Each response is for a different counter, although their labels are the same.
   const rates = bytesPerSecond.flatMap((answer, index) =>
     readAnswer(answer, ['bytesPerSecond', index], errors),
   );
@@ -133,7 +133,7 @@ function splitOverReplicas(edges: readonly CallEdge[], { pairs, seen }: Found, e
 class Pairs {
   readonly #byCaller = new Map<string, Map<string, Pair>>();
 
-  /** Made when it is new. */
+  /** Creates the pair on first use. */
   of({ from, to }: Ends): Pair {
     const byCallee = this.#byCaller.get(from) ?? new Map<string, Pair>();
     this.#byCaller.set(from, byCallee);
@@ -157,7 +157,7 @@ export interface SnapshotCall {
   stress?: string;
 }
 
-/** The calls of a graph that a snapshot can have: between two workloads, by names that Kubernetes takes. */
+/** The calls that a snapshot accepts: those between two workloads with valid Kubernetes names. */
 export function snapshotCalls(edges: readonly CallEdge[]): SnapshotCall[] {
   const known = new Map<string, boolean>();
   const isWorkload = (name: string) => {

@@ -5,7 +5,10 @@ import { hasErrors } from '../model/input/snapshot-errors.ts';
 import type { InputErrors } from '../model/input-error.ts';
 import { refKey, type Snapshot, type Workload, workloadKey } from '../model/snapshot.ts';
 
-/** Where some workloads may go when a plan is made for the sake of response times. All that is given of names and labels must fit. */
+/**
+ * Limits where workloads may go in plans for response time targets. A workload must match all given names and
+ * labels.
+ */
 export interface ComplianceRule {
   readonly workloads?: readonly string[] | undefined;
   readonly matchLabels?: Readonly<Record<string, string>> | undefined;
@@ -17,7 +20,7 @@ export interface ComplianceRule {
 const ALLOWED = 'compliance.restow.dev/rule-';
 const REASON = 'a compliance rule of the targets';
 
-/** A rule about a workload of another name would keep nothing where it is. @returns undefined where all that are named exist */
+/** Reports unknown workload names, because a misspelt rule would protect nothing. @returns undefined if all exist */
 export function unknownToCompliance(
   { workloads }: Snapshot,
   compliance: readonly ComplianceRule[],
@@ -31,11 +34,11 @@ export function unknownToCompliance(
   return hasErrors([errors]) ? inDocumentOrder({ compliance }, '', [errors]) : undefined;
 }
 
-/** The snapshot with the rules as its own: every strategy and the checker keep to what they know. */
+/** Encodes the rules in the snapshot, so that every strategy and the checker respect them. */
 export function withCompliance(snapshot: Snapshot, rules: readonly ComplianceRule[]): Snapshot {
   const numbered = rules.map((rule, i) => ({ rule, label: `${ALLOWED}${i}` }));
   const nodes = snapshot.nodes.map((node) => {
-    // A node without a location is one of its own.
+    // A node without a location is its own location.
     const location = node.location ?? node.name;
     const marks = numbered.filter(({ rule }) => rule.locations?.includes(location));
     if (marks.length === 0) return node;

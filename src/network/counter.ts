@@ -6,11 +6,11 @@ export interface Counted {
   readonly from: number;
   readonly to: number;
   readonly increase: bigint;
-  /** The first value: what was counted before anybody looked. */
+  /** The first sample's value. */
   readonly first: bigint;
   /** Shortest time between two samples; 0 when there is one sample. */
   readonly interval: number;
-  /** The fastest that it grew between two samples, per millisecond; undefined where it never did. */
+  /** The highest rate between two samples, per millisecond. Undefined if the counter never grew. */
   readonly peak: number | undefined;
   readonly resets: number;
   /**
@@ -24,9 +24,9 @@ export interface Counted {
 const MOST = 9e18;
 
 /**
- * Adds up a counter that may start again at zero, as with its process: a value below the one before is counted from zero.
- * Exact, as only the first and the last value and those before resets are added: they are decimals, not doubles.
- * @returns undefined without a sample that is a count
+ * The increase of a counter with resets: a value below the previous one counts from zero. The sum is exact,
+ * because only the first value, the last and those before resets are added, as decimals.
+ * @returns undefined without a valid sample
  */
 export function countUp(samples: readonly Sample[]): Counted | undefined {
   const resets: { time: number; after: number }[] = [];
@@ -67,7 +67,7 @@ function hiddenBy(resets: readonly { time: number; after: number }[], peak?: num
   return resets.reduce((sum, { time, after }) => sum + upTo((peak * time - after) * 1e9), 0n);
 }
 
-/** A bound that was computed in doubles, as a whole number: never less, and never below zero. */
+/** Rounds a floating-point bound up to a non-negative integer. */
 export function upTo(bound: number): bigint {
   return bound <= 0 ? 0n : BigInt(Math.ceil(bound * (1 + 1e-12)));
 }

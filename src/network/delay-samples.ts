@@ -15,8 +15,8 @@ export interface MeasuredPair {
 }
 
 /**
- * Measured latencies between up to 2,000 places, a million of them in 8 MB: a sample is a 64-bit number, the pair above,
- * the microseconds below, so that sorting the numbers puts the samples of a pair in order, side by side.
+ * Latency samples between up to 2,000 locations, at 8 bytes each. A sample packs the pair into its high word and
+ * the microseconds into its low word, so one numeric sort groups and orders them.
  */
 export class DelaySamples {
   /** Two words a sample, the low one first: JavaScript runs on little-endian machines alone. */
@@ -53,7 +53,7 @@ export class DelaySamples {
       yield {
         from,
         to,
-        // A half goes up.
+        // Halves round up.
         microseconds: Math.ceil((low + high) / 2),
         samples: end - start,
         newestSeconds: this.#newest[from]?.[to] || undefined,

@@ -19,9 +19,9 @@ interface Columns {
 }
 
 /**
- * Reads a table of latencies (CSV, RFC 4180 without line breaks in fields) as it arrives, piece by piece. Its first line names the columns
- * `from`, `to`, one of `microseconds`, `milliseconds` and `seconds`, and perhaps `time` (Unix seconds or ISO 8601), in any order; others are
- * passed over. An empty latency is unknown.
+ * A streaming reader for a latency table (CSV, RFC 4180 without line breaks in fields). The header names the
+ * columns in any order: `from`, `to`, one of `microseconds`, `milliseconds` and `seconds`, and optionally `time`
+ * (Unix seconds or ISO 8601). Other columns are ignored, and an empty latency is unknown.
  */
 export class DelayTable {
   readonly #measurements: Measurements;
@@ -53,7 +53,7 @@ export class DelayTable {
     this.#rest += text.slice(start);
   }
 
-  /** The last line may lack its end. */
+  /** The last line may lack a line break. */
   end(): void {
     if (this.#rest !== '') this.#readLine(this.#rest);
     this.#rest = '';
@@ -108,7 +108,7 @@ export class DelayTable {
   }
 }
 
-/** The fields of a line; one in quotes may hold commas, and quotes twice. */
+/** Splits a line into fields. A quoted field may hold delimiters and doubled quotes. */
 function fieldsOf(line: string, delimiter: string): string[] {
   if (!line.includes('"')) return line.split(delimiter);
   const fields: string[] = [];

@@ -2,7 +2,7 @@ import { type DrawnEdge, oneLine } from './drawing.ts';
 
 const COLOURS = { new: '#b45309', more: '#b45309', less: '#1d4ed8', gone: '#1d4ed8', unknown: '#6b7280' };
 
-/** A graph in the language of Graphviz. Nodes have numbers, as names may be anything. */
+/** The graph in Graphviz's DOT language. Nodes are numbered, because names may hold any text. */
 export function toDot(edges: readonly DrawnEdge[]): string {
   const names = [...new Set(edges.flatMap(({ from, to }) => [from, to]))];
   const idOf = new Map(names.map((name, index) => [name, `n${index}`]));

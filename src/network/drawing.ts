@@ -2,7 +2,7 @@ import { byName } from '../model/replicas/placement.ts';
 import type { CallChange } from './difference.ts';
 import type { CallEdge } from './edge.ts';
 
-/** How a call is drawn: by its stress, or by what became of it. */
+/** The style of a call, by its stress or by how it changed. */
 export interface DrawnEdge {
   readonly from: string;
   readonly to: string;
@@ -53,7 +53,7 @@ export function withPrefix(amount: number): string {
   return `${text} ${PREFIXES[prefix]}`;
 }
 
-/** A name that may be anything, as one short line. */
+/** Shortens untrusted text to one line. */
 export function oneLine(name: string, most: number): string {
   const plain = name.slice(0, 4 * most).replaceAll(/[\p{Cc}\u2028\u2029\ufffe\uffff]+/gu, ' ');
   const letters = [...plain.toWellFormed()];

@@ -6,7 +6,7 @@ import { BOTH_DIRECTIONS, type Ends, type Family } from './traffic-series.ts';
 
 type Share = 'counted' | 'even' | 'unknown';
 
-/** The stress of a call by pairs of replicas. No mesh says which two talked: a pair has the product of both shares. */
+/** A call's stress by replica pair. Meshes do not report pairs, so each gets the product of its replicas' shares. */
 export interface ReplicaStress {
   from: Share;
   to: Share;
@@ -28,15 +28,15 @@ export interface CallEdge {
   requestsPerSecond?: string;
   /** Counters that have no series. The stress leaves out their direction. */
   missing?: string[];
-  /** Counters that started again, with their pod or without. `hidden`: stress that they may hide at most. */
+  /** Counter resets and pod replacements. `hidden` bounds the stress that they may have lost. */
   restarts?: { count: number; hidden?: string };
-  /** Where it was asked for. */
+  /** Present only on request. */
   replicas?: ReplicaStress;
 }
 
-/** All that was measured of the calls of one workload to another. */
+/** All measurements of the calls from one workload to another. */
 export class Pair {
-  /** Bytes per second that came as such, in 10⁻¹⁵. */
+  /** Bytes per second that were given as rates, in 10⁻¹⁵. */
   given: bigint | undefined;
   readonly #series: Record<Family, Map<string, CountedSeries[]>> = {
     tcp: new Map(),
@@ -50,7 +50,7 @@ export class Pair {
     else known.push(series);
   }
 
-  /** Both proxies of a call count it: of each family the first reporter counts that has two samples of anything. */
+  /** Both proxies count a call, so each family uses only the first reporter with two samples of some series. */
   chosen(family: Family, reporters: readonly string[]): readonly CountedSeries[] {
     const choices = reporters.map((reporter) => this.#series[family].get(reporter) ?? []);
     return choices.find((all) => all.some(({ counted }) => counted.to > counted.from)) ?? [];

@@ -1,4 +1,4 @@
-/** Any number from low to below high, the next of a seeded source. */
+/** Draws a seeded random number in [low, high). */
 export type Uniform = (low: number, high: number) => number;
 
 /** The parameters of iDynamics' Algorithm 2, in whole milliseconds. */
@@ -31,14 +31,14 @@ export function generateDelays(
 /** The range of link bandwidths, in whole Mbit/s. */
 export interface BandwidthRange {
   baseMegabitsPerSecond: number;
-  /** Most that distance takes away; at most the base. */
+  /** The largest reduction by distance, which is at most the base. */
   reductionMegabitsPerSecond: number;
 }
 
 /**
- * Bandwidth in the manner of Algorithm 2, which the paper has no algorithm for: distance takes some away, congestion
- * multiplies. From node i to node j it is max(1, ⌊(base − U(0, reduction) · |i−j| / N) · U(0.5, 1.5)⌋).
- * @returns N × N whole Mbit/s, row by row; 0 from a node to itself, which uses no network
+ * Bandwidths by analogy with Algorithm 2, since the paper gives no algorithm for them. From node i to node j it is
+ * max(1, ⌊(base − U(0, reduction) · |i−j| / N) · U(0.5, 1.5)⌋).
+ * @returns N × N whole Mbit/s, row by row; 0 from a node to itself
  */
 export function generateBandwidths(
   uniform: Uniform,

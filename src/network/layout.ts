@@ -28,8 +28,8 @@ export interface Laid extends Size {
 const PORT = 8;
 
 /**
- * Places callers left of whom they call, with few crossings (Sugiyama's method, by dagre). Equal input, equal output.
- * @param sizeOf what a name takes; a box is as high as its lines need
+ * A deterministic layered layout with callers left of callees (Sugiyama's method, by dagre).
+ * @param sizeOf the size of a name. A box grows in height to fit its lines.
  */
 export function layOut(
   edges: readonly DrawnEdge[],
@@ -70,7 +70,7 @@ function countBy(edges: readonly DrawnEdge[], end: 'from' | 'to'): Map<string, n
   return new Map([...Map.groupBy(edges, (edge) => edge[end])].map(([name, group]) => [name, group.length]));
 }
 
-/** dagre lets lines end where they meet a box: here they leave to the right and arrive from the left, side by side. */
+/** Moves line ends from where dagre puts them to evenly spaced ports: outgoing on the right, incoming on the left. */
 function atPorts(
   edges: readonly DrawnEdge[],
   lines: readonly Line[],
@@ -86,7 +86,7 @@ function atPorts(
       points.splice(0, points.length, { x: caller.x + 12, y }, { x: caller.x - 12, y });
       return [];
     }
-    // One of a cycle runs back.
+    // An edge of a cycle may run from right to left.
     const side = caller.x <= callee.x ? 1 : -1;
     const last = points.length - 1;
     return [

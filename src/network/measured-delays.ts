@@ -2,11 +2,11 @@ import type { Snapshot } from '../model/snapshot.ts';
 import { DelaySamples, MOST_MICROSECONDS } from './delay-samples.ts';
 import type { Places } from './places.ts';
 
-/** Measurements that say nothing of the latency between two places, by why. */
+/** The number of unusable samples, by reason. */
 export interface LeftOut {
-  /** No number, as that of a ping that was never answered. */
+  /** Samples without a number, such as unanswered pings. */
   withoutValue: number;
-  /** From or to what is no node of the list. */
+  /** Samples from or to an unlisted node. */
   unknownNode: number;
   /** Samples from a node to itself. */
   sameNode: number;
@@ -14,7 +14,7 @@ export interface LeftOut {
   otherMetric: number;
 }
 
-/** How much a latency is to be trusted. */
+/** The evidence behind a latency. */
 export interface Measurement {
   from: string;
   to: string;
@@ -26,7 +26,7 @@ export interface Measurement {
 export interface MeasuredDelays {
   latency: NonNullable<Snapshot['latency']>;
   measurements: Measurement[];
-  /** Pairs of places without a latency, each way on its own: unknown, never 0. */
+  /** Ordered pairs of locations whose latency is unknown. */
   unknownPairs: number;
   /** Measured pairs that were left out, as their latest sample is too old. */
   stalePairs: number;
@@ -37,7 +37,7 @@ export interface MeasuredDelays {
 
 const SHOWN_NAMES = 20;
 
-/** Measured latencies on their way to a matrix. They can come one by one, and in any order. */
+/** Collects latency samples, in any order, into a matrix. */
 export class Measurements {
   readonly #places: Places;
   readonly #samples = new DelaySamples();

@@ -11,7 +11,7 @@ import { milliseconds, type Series } from './prometheus.ts';
 const FROM = ['goldpinger_instance', 'source_node_name', 'node', 'kubernetes_node', 'nodename', 'instance'];
 const TO = ['host_ip', 'target_node_name', 'target', 'ip', 'pod_ip'];
 
-/** Adds the latencies of what Prometheus answered. Every sample of a range counts. */
+/** Adds every sample of Prometheus series as a latency measurement. */
 export function addPings(series: readonly Series[], measurements: Measurements): void {
   for (const { labels, samples } of series) {
     const unit = unitOf(labels);
@@ -27,8 +27,8 @@ export function addPings(series: readonly Series[], measurements: Measurements):
 }
 
 /**
- * Microseconds in one unit of a series; undefined when it is no latency, as a bucket, a count, a loss or a deviation. A quantile or
- * an average has lost its name and is in seconds, as Prometheus wants it.
+ * The microseconds in one unit of a series. Undefined for a bucket, count, loss or deviation. A quantile or
+ * average has no metric name, and is in seconds by Prometheus' convention.
  */
 function unitOf(labels: Series['labels']): number | undefined {
   const name = labels['__name__'];

@@ -26,7 +26,7 @@ export class Places {
   readonly #places = new Map<string, number>();
   readonly #isOpen: boolean;
 
-  /** @param nodes each with the zone or region that is asked for; undefined: whatever is named is a node */
+  /** @param nodes each with the requested zone or region. If undefined, every name counts as a node. */
   constructor(nodes: readonly PlacedNode[] | undefined, by: PlaceKind) {
     this.#isOpen = nodes === undefined;
     for (const node of nodes ?? []) {

@@ -14,7 +14,7 @@ export interface Series {
   readonly labels: Readonly<Record<string, string>>;
   /** Oldest first. */
   readonly samples: readonly Sample[];
-  /** Where it stands in the input. */
+  /** Its path in the input. */
   readonly path: Path;
 }
 
@@ -23,10 +23,10 @@ const VALUE = /^(?:[+-]?(?:\d+(?:\.\d*)?(?:[eE][+-]?\d+)?|Inf)|NaN)$/;
 const LAST_SECOND = 253_402_300_799;
 
 /**
- * The series of what `GET /api/v1/query` answered: a vector (one sample each), or the matrix of a range selector, which has
- * the samples as they were scraped. Other fields and the Prometheus that wrote them do not matter.
- * @param path where the answer stands in the input
- * @param errors gets all that can't be read; then the result is not whole
+ * Reads the series of a `GET /api/v1/query` response: a vector, or the matrix of a range selector. Other fields
+ * are ignored.
+ * @param path the response's path in the input
+ * @param errors collects all errors. If there are any, the result is incomplete.
  * @see https://prometheus.io/docs/prometheus/latest/querying/api/
  */
 export function readAnswer(answer: unknown, path: Path, errors: ErrorList): Series[] {
@@ -104,8 +104,8 @@ function isSample(sample: unknown): sample is Sample {
 }
 
 /**
- * The series of several answers. One that is in more than one, as when a long time was asked for in parts, becomes one; of
- * samples of the same time the first counts.
+ * Reads several responses, and merges series that occur in more than one. Of samples with equal times, the first
+ * counts.
  */
 export function readAnswers(answers: readonly unknown[], path: Path, errors: ErrorList): Series[] {
   const series = answers.flatMap((answer, index) => readAnswer(answer, [...path, index], errors));

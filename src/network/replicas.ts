@@ -9,15 +9,15 @@ type Share = (typeof SHARES)[number];
 
 export type { ReplicaStress };
 
-/** Pairs of replicas that an answer may have. */
+/** The limit on replica pairs in a response. */
 export const MOST_PAIRS = 100_000;
 
 /** The side of a call that a reporter is on: only that proxy's pod is known. */
 export const SIDES = { source: 'from', destination: 'to' } as const;
 
 /**
- * The replica whose proxy scraped a series. The pod of a ztunnel or a waypoint is none: a replica is called as its workload,
- * and something more. Kubernetes cuts long names.
+ * The replica whose proxy reported a series. Its name must extend its workload's, which excludes ztunnel and
+ * waypoint pods. Kubernetes truncates long names.
  */
 export function podOf({ labels }: Series, reporter: string, ends: Ends): string | undefined {
   if (!Object.hasOwn(SIDES, reporter)) return undefined;
@@ -26,7 +26,7 @@ export function podOf({ labels }: Series, reporter: string, ends: Ends): string 
   return pod?.startsWith(`${workload}-`.slice(0, 40)) ? pod : undefined;
 }
 
-/** Replicas of workloads, wherever they were seen. */
+/** The replicas of each workload, collected from all series. */
 export class SeenPods {
   readonly #pods = new Map<string, Set<string>>();
 
@@ -55,11 +55,7 @@ function sharesOf(counted: ReadonlyMap<string, bigint>, seen: readonly string[])
   return { share: 'even', replicas: seen.toSorted(byName).map((name) => ({ name, weight: 1n })) };
 }
 
-/**
- * @param stress of the call, a whole number
- * @param most pairs that there may be
- * @returns undefined when there are more
- */
+/** @param stress the call's, as an integer @param most the limit on pairs @returns undefined above the limit */
 export function replicaStress(
   { from, to }: Ends,
   pair: Pair,

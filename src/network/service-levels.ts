@@ -1,6 +1,6 @@
 /**
- * When response times call for a new plan: the trigger of iDynamics (section IV), with what keeps it from firing for ever. Times are whole
- * microseconds, moments are milliseconds since 1970.
+ * Decides when response times trigger a new plan (iDynamics, section IV), with hysteresis and a cool-down.
+ * Latencies are whole microseconds, and timestamps milliseconds since 1970.
  */
 
 /** A latency target for a service or a path, on its average or a quantile. */
@@ -24,29 +24,29 @@ export interface Observation {
 
 export interface TriggerRules {
   readonly targets: readonly ServiceLevel[];
-  /** A target that was missed is kept again only when it is kept by so many percent. */
+  /** A missed target recovers only once it is met by this margin. */
   readonly hysteresisPercent: number;
   readonly coolDownSeconds: number;
 }
 
 /** The state that is kept between observations. */
 export interface Watch {
-  /** Missed targets, each by its name and quantile, that a plan has been asked for, and that have not been kept since. */
+  /** Missed targets, by name and quantile, that have triggered a plan and not recovered since. */
   readonly answered: readonly string[];
-  /** When a plan was asked for last, and of which snapshot. */
+  /** The time and snapshot of the last triggered plan. */
   readonly askedAt: number | null;
   readonly askedFor: string | null;
 }
 
 export const NOTHING_YET: Watch = { answered: [], askedAt: null, askedFor: null };
 
-/** `unknown`: nothing was observed of it. `near`: kept, but not by enough to end a miss. */
+/** `unknown`: not observed. `near`: met, but within the hysteresis margin. */
 export type Kept = 'missed' | 'near' | 'kept' | 'unknown';
 export const KEPT: readonly [Kept, ...Kept[]] = ['missed', 'near', 'kept', 'unknown'];
 
 /**
- * `kept`: no target is missed. `ask`: a plan is to be asked for. `cool-down`: one was asked for too short a time ago. `answered`: one was asked
- * for since the target was missed first, and the deployment has not changed since: it would be the same.
+ * `kept`: no target is missed. `ask`: request a plan. `cool-down`: the last request is too recent. `answered`:
+ * this miss has already triggered a plan, and the deployment has not changed since.
  */
 export type Verdict = 'kept' | 'ask' | 'cool-down' | 'answered';
 
@@ -71,9 +71,9 @@ export function judgeServiceLevels(
   { now, snapshot }: { now: number; snapshot: string },
 ): Judgement {
   const byName = Map.groupBy(observations, ({ name }) => name);
-  const judged = targets.map((target) => judge(target, hysteresisPercent, byName.get(target.name)));
+  const results = targets.map((target) => evaluateTarget(target, hysteresisPercent, byName.get(target.name)));
   const those = (kept: Kept) =>
-    judged
+    results
       .filter((each) => each.kept === kept)
       .map(({ name, quantile = 'average' }) => `${quantile} ${name}`);
   const [missed, recovered] = [those('missed'), new Set(those('kept'))];
@@ -81,14 +81,14 @@ export function judgeServiceLevels(
   const after = { ...before, answered };
   const isNew = missed.some((target) => !answered.includes(target)) || snapshot !== before.askedFor;
   const isCool = before.askedAt === null || now - before.askedAt >= coolDownSeconds * 1_000;
-  if (missed.length === 0) return { targets: judged, verdict: 'kept', after };
-  if (!isNew) return { targets: judged, verdict: 'answered', after };
-  if (!isCool) return { targets: judged, verdict: 'cool-down', after };
+  if (missed.length === 0) return { targets: results, verdict: 'kept', after };
+  if (!isNew) return { targets: results, verdict: 'answered', after };
+  if (!isCool) return { targets: results, verdict: 'cool-down', after };
   const all = [...new Set([...answered, ...missed])];
-  return { targets: judged, verdict: 'ask', after: { answered: all, askedAt: now, askedFor: snapshot } };
+  return { targets: results, verdict: 'ask', after: { answered: all, askedAt: now, askedFor: snapshot } };
 }
 
-function judge(
+function evaluateTarget(
   { name, maxMicroseconds, quantile }: ServiceLevel,
   hysteresisPercent: number,
   observations: readonly Observation[] = [],
@@ -103,7 +103,7 @@ function judge(
   return { ...target, kept: isWellKept ? 'kept' : 'near', microseconds };
 }
 
-/** No requests have no average: then `of` is 0. */
+/** Without requests there is no average, and `of` is 0. */
 function averageOf(observations: readonly Observation[]) {
   let [sum, of] = [0n, 0n];
   for (const { sumMicroseconds, count } of observations) {

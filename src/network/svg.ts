@@ -1,7 +1,7 @@
 import { type DrawnEdge, oneLine, REQUESTS } from './drawing.ts';
 import { type Box, type Line, layOut } from './layout.ts';
 
-/** Calls that a picture has: more are a ball of wool. */
+/** The limit on drawn calls. More would be unreadable. */
 export const MOST_DRAWN = 150;
 
 const INK = '#1e293b';
@@ -88,7 +88,7 @@ function lineOf(edge: DrawnEdge, line: Line): string {
   return `<g><title>${title}</title><path d="${path}" fill="none" stroke="${colour}" stroke-width="${n(width)}"${dashes}/><path d="${head}" fill="${colour}"/></g>`;
 }
 
-/** The line, level wherever it bends, and the head that it ends at. */
+/** The path of a line, horizontal at each bend, and its arrowhead. */
 function arrowOf({ points }: Line, width: number): { path: string; head: string } {
   const [tip] = points.slice(-1);
   const neck = { x: tip.x - Math.sign(tip.x - points[0].x) * (6 + 1.5 * width), y: tip.y };

@@ -18,18 +18,18 @@ const FAMILIES = {
   traces_service_graph_request_total: 'requests',
 } as const satisfies Record<string, Family>;
 
-/** Selects them in Prometheus, but for requests of Istio: those are many series, one for each status. */
+/** The selector for these counters. It omits Istio's requests, which have a series for each status. */
 export const COUNTERS =
   '{__name__=~"istio_tcp_(sent|received)_bytes_total|istio_(request|response)_bytes_sum|(.+_)?traces_service_graph_request_total"}';
 
-/** The counters that only together are all bytes. */
+/** The counters that together cover both directions. */
 export const BOTH_DIRECTIONS: Record<Family, readonly string[]> = {
   tcp: ['istio_tcp_received_bytes_total', 'istio_tcp_sent_bytes_total'],
   http: ['istio_request_bytes_sum', 'istio_response_bytes_sum'],
   requests: [],
 };
 
-/** How a workload is called that the mesh could not name: no real one is, as all others have a namespace. */
+/** The name of a workload that the mesh could not identify. Real names have a namespace, so none collides. */
 export const UNKNOWN = 'unknown';
 
 export interface Ends {

@@ -1,6 +1,6 @@
 import { type Counted, upTo } from './counter.ts';
 
-/** The time that all series are in, in Unix milliseconds, and how often they were scraped. */
+/** The time span of all series, in Unix milliseconds, and their scrape interval. */
 export interface Window {
   readonly from: number;
   readonly to: number;
@@ -26,7 +26,7 @@ export const RATE_SCALE = 15;
 /** Billionths per millisecond. */
 const RATE = 10n ** BigInt(RATE_SCALE - 9 + 3);
 
-/** A series of a call, and the replica that told it. */
+/** A series of a call, and the replica that reported it. */
 export interface CountedSeries {
   readonly counter: string;
   readonly counted: Counted;
@@ -48,11 +48,11 @@ export interface Traffic {
  * double the traffic.
  */
 export function trafficOf(series: readonly CountedSeries[], { from, to, interval }: Window): Traffic {
-  // A scrape that failed at an end is no news; but of two in all, each is an end.
+  // Tolerate a missed scrape at either end, but never as much as half the window.
   const slack = Math.min(2 * interval, (to - from) / 2);
   const isFirst = ({ counted }: CountedSeries) => counted.from - from < slack;
   const isLast = ({ counted }: CountedSeries) => to - counted.to < slack;
-  // Up to a scrape at both ends is not theirs.
+  // Use the span that the series cover, which may be a scrape shorter at each end.
   const start = series.filter(isFirst).reduce((all, { counted }) => Math.min(all, counted.from), to);
   const end = series.filter(isLast).reduce((all, { counted }) => Math.max(all, counted.to), from);
   const whole = (end > from ? end : to) - (start < to ? start : from);
@@ -71,7 +71,7 @@ export function trafficOf(series: readonly CountedSeries[], { from, to, interval
   return traffic;
 }
 
-/** At most what resets hide, what a new pod had counted when it was first seen, and an old one after it was last seen. */
+/** An upper bound on uncounted traffic: at resets, before a new pod's first scrape, and after an old pod's last. */
 function hiddenOf(
   { hidden, first, peak }: Counted,
   isLate: boolean,
@@ -83,8 +83,8 @@ function hiddenOf(
 }
 
 /**
- * A rate in units of 10⁻ᵈᵉᶜⁱᵐᵃˡˢ, to the nearest, but at least one where there is any. A half goes up, also one that divisions left
- * a billionth short.
+ * Rounds a rate to 10⁻ᵈᵉᶜⁱᵐᵃˡˢ, and a non-zero one to at least 1. Halves round up, even if a division left them a
+ * billionth short.
  */
 export function roundedRate(rate: bigint, decimals: number): bigint {
   if (rate === 0n) return 0n;

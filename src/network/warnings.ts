@@ -23,7 +23,7 @@ export interface GraphWarning {
   message: string;
 }
 
-/** @param left series that were left out, by why */
+/** @param left the number of skipped series, by reason */
 export function graphWarnings(
   edges: readonly CallEdge[],
   calls: number,

@@ -1,4 +1,7 @@
-/** A greedy heuristic that answers most what-if questions without a solver. */
+/**
+ * A greedy heuristic that answers most what-if questions without a solver. A question's `Demand` is to empty some
+ * nodes, or to move one replica of a workload.
+ */
 import type { Problem, Schedule } from '../model/problem.ts';
 import { firstSlot } from '../solver/search/fit.ts';
 import { ScheduleState } from '../solver/state/schedule-state.ts';

@@ -5,7 +5,7 @@ import type { Statement, TenantStore } from './tenant-store.ts';
 
 export type AuditEntry = Omit<InferSelectModel<typeof auditEntries>, 'tenant'>;
 
-/** For the batch of what was done, so that neither is without the other. */
+/** A statement for the batch of the audited change, so that both are written atomically. */
 export function audit({ db, tenant }: TenantStore, entry: AuditEntry): Statement {
   return db.insert(auditEntries).values({ tenant, ...entry });
 }

@@ -26,7 +26,7 @@ export type PlanState = StoredDeploymentPlan['state'];
 export type StoredDeploymentPlan = InferSelectModel<typeof deploymentPlans>;
 export const PLAN_STATES = deploymentPlans.state.enumValues;
 
-/** For the batch that makes its job. */
+/** A statement for the batch that creates the plan's job. */
 export function addPlan(
   { db, tenant }: TenantStore,
   plan: Pick<StoredDeploymentPlan, 'id' | 'deployment' | 'createdAt' | 'snapshot' | 'job'> &
@@ -99,8 +99,8 @@ export async function listPlans(
 }
 
 /**
- * @param id of a plan, or `latest`: the newest that was found
- * @param claim a number whose plan goes before newer ones, which come while it is carried out
+ * @param id a plan's ID, or `latest` for the newest plan with a result
+ * @param claim a claim number. Its plan takes precedence over plans made while it is being applied.
  */
 export async function deploymentPlan(
   { db, tenant }: TenantStore,
@@ -114,7 +114,7 @@ export async function deploymentPlan(
   return (await newestWhere({ db, tenant }, deployment, conditions)).flat()[0];
 }
 
-/** All that were carried out, oldest first. */
+/** All applied plans, oldest first. */
 export function appliedPlans({ db, tenant }: TenantStore, deployment: string) {
   return db
     .select({
@@ -134,9 +134,9 @@ export function appliedPlans({ db, tenant }: TenantStore, deployment: string) {
 }
 
 /**
- * Changes a plan.
- * @param others statements that belong to it
- * @returns false when the plan, or the snapshot or the last claim of its deployment, is another by now
+ * Updates a plan with optimistic locking.
+ * @param others further statements for the same batch
+ * @returns false if the plan, or its deployment's snapshot or latest claim, has changed
  */
 export function changePlan(
   store: TenantStore,
@@ -162,7 +162,7 @@ export function changePlan(
   ]);
 }
 
-/** The plan by which a deployment is to change: the one that is carried out, or else the newest that may be. */
+/** The active plan of a deployment: the one being applied, or else the newest approved one. */
 export async function planInForce(
   { db, tenant }: TenantStore,
   deployment: StoredDeployment,
@@ -173,7 +173,7 @@ export async function planInForce(
   return claimed ?? approved.flat().sort(byNewest)[0];
 }
 
-/** The plan of a deployment that somebody carries out now. */
+/** The deployment's plan that is being applied now. */
 export async function claimedPlan(
   store: TenantStore,
   deployment: StoredDeployment,
@@ -183,7 +183,7 @@ export async function claimedPlan(
   return claimed;
 }
 
-/** A plan of the deployment that was carried out, or partly, since a time: what was known of the deployment then is no more. */
+/** A plan that was fully or partly applied since a time, so that snapshots from that time are outdated. */
 export async function carriedOutSince(
   { db, tenant }: TenantStore,
   deployment: string,
@@ -206,7 +206,7 @@ export async function carriedOutSince(
   return plan;
 }
 
-/** For the batch of a claim: its number is taken. */
+/** A statement that increments the deployment's claim number. */
 export function countClaim({ db, tenant }: TenantStore, { id, claims }: StoredDeployment): Statement {
   return db
     .update(deployments)
@@ -214,7 +214,7 @@ export function countClaim({ db, tenant }: TenantStore, { id, claims }: StoredDe
     .where(and(eq(deployments.tenant, tenant), eq(deployments.id, id)));
 }
 
-/** For the batch of a new snapshot: these plans are approved for it too. */
+/** A statement that extends these plans' approvals to a new snapshot. */
 export function extendApprovals(
   { db, tenant }: TenantStore,
   ids: readonly string[],

@@ -35,9 +35,9 @@ export function setTargets(
 }
 
 /**
- * Remembers what was seen.
- * @param others statements that belong to it
- * @returns false when somebody else has seen something since, or the targets are others
+ * Stores the observed state.
+ * @param others further statements for the same batch
+ * @returns false if the state or the targets were changed concurrently
  */
 export function rememberWatch(
   store: TenantStore,
@@ -63,7 +63,7 @@ export function rememberWatch(
   ]);
 }
 
-/** For the batch that makes its plan. */
+/** A statement for the batch that creates the decision's plan. */
 export function addDecision({ db, tenant }: TenantStore, row: Omit<StoredDecision, 'tenant'>): Statement {
   return db.insert(deploymentDecisions).values({ tenant, ...row });
 }

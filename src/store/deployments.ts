@@ -9,7 +9,7 @@ import { cachedPlanText, insertText, readTexts } from './texts.ts';
 export type StoredDeployment = InferSelectModel<typeof deployments>;
 export type StoredSnapshot = Omit<InferSelectModel<typeof deploymentSnapshots>, 'held'>;
 
-/** A deployment with what is known of its latest snapshot. */
+/** A deployment with the metadata of its latest snapshot. */
 export interface KnownDeployment {
   deployment: StoredDeployment;
   snapshot: StoredSnapshot;
@@ -94,10 +94,7 @@ export async function deploymentText(
 
 export type NewSnapshot = Omit<StoredSnapshot, 'tenant' | 'deployment' | 'confirmedAt' | 'staleAt'>;
 
-/**
- * Makes a deployment of its first snapshot.
- * @returns false when there is one of the name by now
- */
+/** Creates a deployment with its first snapshot. @returns false if the name was taken concurrently */
 export function createDeployment(
   store: TenantStore,
   { id, name, json }: { id: string; name: string; json: string },
@@ -116,10 +113,10 @@ export function createDeployment(
 }
 
 /**
- * Gives a deployment its next snapshot.
- * @param before the deployment as it was when the caller looked
- * @param others statements that belong to it
- * @returns false when it has got another one since
+ * Replaces a deployment's latest snapshot.
+ * @param before the deployment as the caller read it
+ * @param others further statements for the same batch
+ * @returns false if another snapshot was stored since
  */
 export function replaceSnapshot(
   store: TenantStore,
@@ -155,7 +152,7 @@ export async function confirmSnapshot({ db, tenant }: TenantStore, id: string, n
     .where(and(eq(deploymentSnapshots.tenant, tenant), eq(deploymentSnapshots.id, id)));
 }
 
-/** Whether the latest snapshot of a deployment and its last claim are still what they were. */
+/** Whether a deployment's latest snapshot and claim are unchanged. */
 export function isUnchanged({ db, tenant }: TenantStore, { id, snapshot, claims }: StoredDeployment): SQL {
   return exists(
     db
@@ -202,7 +199,7 @@ export function setOptions(
   ];
 }
 
-/** With all that belongs to it, and the jobs for it: they have its snapshots. */
+/** Deletes a deployment with all its rows, and its jobs, which hold its snapshots. */
 export function eraseDeployment(
   { db, tenant }: TenantStore,
   { id, name }: StoredDeployment,

@@ -27,7 +27,7 @@ export function dueReceivers(db: D1Database, now: number, limit: number): Promis
 const isOf = ({ tenant, subscription }: Receiver) =>
   and(eq(eventDeliveries.tenant, tenant), eq(eventDeliveries.subscription, subscription));
 
-/** Begins deliveries, those due first. If nothing is heard of an attempt until `again`, there is another. */
+/** Leases due deliveries, the earliest first. An attempt without a result by `again` is retried. */
 export function takeDeliveries(
   db: D1Database,
   receiver: Receiver,
@@ -81,7 +81,7 @@ export async function saveOutcome(
     .where(and(isOf(receiver), eq(eventDeliveries.event, event)));
 }
 
-/** The receiver wants to hear no more. What is waiting is not sent. */
+/** Disables a subscription whose receiver is gone. Pending deliveries are not sent. */
 export async function disable(db: D1Database, receiver: Receiver, now: number): Promise<void> {
   const store = drizzle(db);
   const { tenant, subscription } = receiver;

@@ -5,7 +5,7 @@ import { jobs } from './schema/jobs.ts';
 
 /** The dispatcher's queries over all tenants' jobs. They return IDs, never contents. */
 
-/** One message of the queue: a step that may be begun. */
+/** A queue message: a step that is ready to run. */
 export interface StepMessage {
   tenant: string;
   job: string;
@@ -14,7 +14,7 @@ export interface StepMessage {
   faults?: number;
 }
 
-/** Most waits are 32 times the first. */
+/** Caps the exponential backoff at 32 times the first delay. */
 const MOST_DOUBLINGS = 5;
 
 /** Takes the steps that no worker holds, oldest first, and postpones each with a growing delay. */

@@ -16,7 +16,7 @@ export interface NewEvent {
   data: EventData;
 }
 
-/** Statements for the batch of what happened: the event, and its delivery to everybody who wants to know. */
+/** Statements that store an event and schedule its deliveries, for the batch of the change itself. */
 export function emit(store: TenantStore, event: NewEvent): [Statement, ...Statement[]] {
   return [insertEvent(store, event), deliver(store, eq(events.id, event.id), event.createdAt)];
 }
@@ -34,7 +34,7 @@ export function deliver(store: TenantStore, which: SQL, now: number): Statement 
     .onConflictDoNothing();
 }
 
-/** Has all events since a time delivered to one subscription, also those that were delivered before. */
+/** Redelivers all events since a time to one subscription. */
 export async function replay(
   store: TenantStore,
   subscription: string,
@@ -54,7 +54,7 @@ export async function replay(
   return sent.length;
 }
 
-/** Rows of deliveries: events with the subscriptions that take their types. */
+/** Joins events with the subscriptions to their types. */
 function wanted({ db, tenant }: TenantStore, which: SQL | undefined, now: number) {
   return db
     .select({
@@ -75,7 +75,7 @@ function wanted({ db, tenant }: TenantStore, which: SQL | undefined, now: number
     );
 }
 
-/** A delivery that its type does not bring about. */
+/** Schedules a delivery regardless of the subscription's event types. */
 export function deliverTo({ db, tenant }: TenantStore, subscription: string, event: NewEvent): Statement {
   const { id, createdAt } = event;
   const row = { tenant, subscription, event: id, createdAt, state: 'pending' as const, attempts: 0 };

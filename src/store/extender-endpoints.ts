@@ -6,7 +6,7 @@ import type { Statement, TenantStore } from './tenant-store.ts';
 
 export type StoredExtender = InferSelectModel<typeof extenderEndpoints>;
 
-/** Whose address it is: a scheduler asks before its tenant is known. */
+/** Looks up an endpoint across tenants, because a scheduler's request has only the address. */
 export async function extenderByAddress(
   db: D1Database,
   addressHash: string,

@@ -2,18 +2,18 @@ import { and, eq, inArray, isNull, sql } from 'drizzle-orm';
 import { extenderPlaces as places } from './schema/extenders.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
 
-/** Rows that one statement makes: their JSON is one parameter, of 2 MB at most. */
-const MOST = 2_000;
+/** The limit on rows per statement. Their JSON is one parameter, which may have 2 MB. */
+const MAX_ROWS = 2_000;
 
 /** A place of a workload in a plan: its number, from 0, and its node. */
 export type Place = readonly [workload: string, position: number, node: string];
 
-/** Stores the places of a plan, unless somebody else has. */
+/** Stores a plan's places, unless a concurrent request has. */
 export async function storePlaces(store: TenantStore, plan: string, all: readonly Place[]): Promise<void> {
   const { db, tenant } = store;
   const statements: Statement[] = [];
-  for (let i = 0; i < all.length; i += MOST) {
-    const rows = JSON.stringify(all.slice(i, i + MOST));
+  for (let i = 0; i < all.length; i += MAX_ROWS) {
+    const rows = JSON.stringify(all.slice(i, i + MAX_ROWS));
     statements.push(
       db
         .insert(places)

@@ -5,8 +5,8 @@ import type { TenantStore } from './tenant-store.ts';
 export type Claim = Omit<InferSelectModel<typeof idempotencyKeys>, 'tenant'>;
 
 /**
- * Claims a key for a request, or says who has it: the row that is there in the end. A lease that ran out is taken over, with the
- * resource that was drawn for it: whether that was made, the caller must look.
+ * Claims a key, and returns the row of whichever request holds it. An expired lease is taken over with its
+ * resource ID, and the caller must check whether that resource exists.
  * @param now milliseconds since 1970
  */
 export async function claim({ db, tenant }: TenantStore, wanted: Claim, now: number): Promise<Claim> {
@@ -35,12 +35,12 @@ export async function settle({ db, tenant }: TenantStore, held: Claim, status: n
   await db.update(idempotencyKeys).set({ status }).where(rowOf(tenant, held));
 }
 
-/** It may be made or not: the next try takes over at once, and looks. */
+/** Ends the lease when the resource may or may not exist. The next retry takes over at once and checks. */
 export async function abandon({ db, tenant }: TenantStore, held: Claim): Promise<void> {
   await db.update(idempotencyKeys).set({ leaseUntil: 0 }).where(rowOf(tenant, held));
 }
 
-/** Nothing was made: the key is free for another request. */
+/** Frees the key of a request that created nothing. */
 export async function release({ db, tenant }: TenantStore, held: Claim): Promise<void> {
   await db.delete(idempotencyKeys).where(rowOf(tenant, held));
 }

@@ -2,7 +2,7 @@ import { and, eq, inArray, min } from 'drizzle-orm';
 import { jobCounts, jobs } from './schema/jobs.ts';
 import type { TenantStore } from './tenant-store.ts';
 
-/** Jobs of the tenant in each state that has any, and since when the one that waits longest has waited. */
+/** The tenant's job counts by state, and the creation time of its oldest unfinished job. */
 export async function countJobs({ db, tenant }: TenantStore) {
   const [states, [oldest]] = await db.batch([
     db

@@ -14,7 +14,7 @@ export function afterEnd({ db, tenant }: TenantStore, job: string, now: number):
   const store = { db, tenant };
   const hasEnded = and(eq(jobs.tenant, tenant), eq(jobs.id, job), isNotNull(jobs.endedAt));
   const best = sql`json_extract(${jobs.progress}, '$.best')`;
-  // Each has at most one event of this kind, so their ids can be made of each other.
+  // Each has at most one event of this kind, so the event's ID is derived from its own.
   const eventOf = (id: SQL.Aliased | SQL) => sql`'evt_' || substr(${id}, 5)`;
   const planned = db
     .select({ id: deploymentPlans.id })
@@ -32,7 +32,7 @@ export function afterEnd({ db, tenant }: TenantStore, job: string, now: number):
           id: eventOf(sql`${jobs.id}`).as('id'),
           createdAt: sql`${now}`.as('created_at'),
           type: sql`'job.' || ${jobs.state}`.as('type'),
-          // A patch leaves out what is null.
+          // `json_patch` drops null fields.
           data: sql`json_patch('{}', json_object('job', ${jobs.id}, 'deployment', ${jobs.deployment}))`.as(
             'data',
           ),

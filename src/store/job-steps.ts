@@ -8,8 +8,8 @@ import type { Statement, TenantStore } from './tenant-store.ts';
 import { deleteText, insertText } from './texts.ts';
 
 /**
- * The steps of a job. Each is begun by `claimStep` and ends in `saveStep`, one batch that changes everything or, when
- * the job is no longer where it was, nothing.
+ * The steps of a job. `claimStep` starts one, and `saveStep` ends it in an atomic batch that does nothing if the
+ * job has changed meanwhile.
  */
 
 /** A step takes seconds. After this time, its worker is assumed dead. */
@@ -20,7 +20,7 @@ export const RESEND = 10_000;
 /** Bytes in one piece: D1 holds values up to 2 MB. */
 const PIECE = 900_000;
 
-/** Begins a step unless it is done, or somebody is at it. That it was begun is stored before anything else happens. */
+/** Leases a step, unless it is done or already leased. The attempt is stored before any work starts. */
 export async function claimStep(
   { db, tenant }: TenantStore,
   id: string,
@@ -48,7 +48,7 @@ function begun<Attempts>(attempts: Attempts, now: number) {
   return { attempts, startedAt, leaseUntil: now + LEASE, wakeAt: now + LEASE, state: 'running' as const };
 }
 
-/** The step was begun and could not be done: the next attempt need not wait. */
+/** Releases the lease of a failed step, so that the next attempt need not wait. */
 export async function releaseStep({ db, tenant }: TenantStore, job: StoredJob): Promise<void> {
   await db
     .update(jobs)
@@ -83,7 +83,7 @@ export async function refundAttempt(
     );
 }
 
-/** Where the search stands; undefined before it has begun. */
+/** The saved search state. Undefined before the first step. */
 export async function searchState({ db, tenant }: TenantStore, id: string): Promise<Uint8Array | undefined> {
   const pieces = await db
     .select({ bytes: jobStates.bytes })
@@ -110,17 +110,15 @@ export interface DoneStep {
   solverVersion: string;
   carefulUntil: number;
   reason?: NonNullable<StoredJob['reason']>;
-  /** PlanRequest that the plan is the whole answer to, where it stands among all plans. */
+  /** The request digest under which a final plan is cached. */
   answers?: string | undefined;
 }
 
 /**
- * Stores what a step came to, unless the job has gone on without it: stopped, erased, or another attempt was faster,
- * which had the same result.
- *
- * @param goesOn whether the next step is begun at once
- * @param others statements that belong to it
- * @returns the job as it stands now; undefined when nothing was stored
+ * Stores a step's result, unless the job was stopped or deleted, or another attempt stored the same result first.
+ * @param goesOn whether the next step starts at once
+ * @param others further statements for the same batch
+ * @returns the updated job, or undefined if nothing was stored
  */
 export async function saveStep(
   { db, tenant }: TenantStore,
@@ -132,7 +130,7 @@ export async function saveStep(
 ): Promise<StoredJob | undefined> {
   const ofJob = and(eq(jobs.tenant, tenant), eq(jobs.id, id));
   const isOver = search === undefined;
-  // No step comes after one that is not the job's last: the column is then null, which it must not be, and nothing is stored.
+  // If the job is no longer at this step, the subquery is null. That violates NOT NULL and aborts the batch.
   const next = sql<number>`(SELECT ${jobs.step} + 1 FROM ${jobs} WHERE ${and(ofJob, eq(jobs.step, step), isNotNull(jobs.wakeAt))})`;
   const waiting = { attempts: 0, leaseUntil: 0, wakeAt: isOver ? null : now + RESEND };
   const update = db

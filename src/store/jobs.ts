@@ -6,7 +6,7 @@ import { jobEvents, jobs } from './schema/jobs.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
 import { cachedPlanText, insertText, readTexts } from './texts.ts';
 
-/** Jobs as their owners see them; how they are worked on is in `job-steps.ts`. */
+/** The queries behind the job routes. `job-steps.ts` has those of the workers. */
 
 export const JOB_STATES = jobs.state.enumValues;
 export const JOB_REASONS = jobs.reason.enumValues;
@@ -15,7 +15,7 @@ export type StoredJob = InferSelectModel<typeof jobs>;
 export interface NewJob {
   id: string;
   createdAt: number;
-  /** The question as JSON, which has been checked. */
+  /** The validated request, as JSON. */
   input: string;
   progress: string;
   solverVersion: string;
@@ -25,7 +25,7 @@ export interface NewJob {
   snapshotDigest?: string | undefined;
 }
 
-/** For one batch, with whatever else must not be without the job. The dispatcher then has to be woken. */
+/** Statements that create a job, for the caller's batch. The caller must then wake the dispatcher. */
 export function newJob({ db, tenant }: TenantStore, { input, ...job }: NewJob): [Statement, ...Statement[]] {
   const { id, createdAt, progress } = job;
   const row = { ...job, tenant, state: 'queued' as const, step: 0, attempts: 0, leaseUntil: 0 };
@@ -69,7 +69,7 @@ export function listJobs(
     .limit(page.limit);
 }
 
-/** The question or the best plan, as JSON; null where there is none. */
+/** The job's request or best plan, as JSON. Null if there is none. */
 export async function jobText(
   { db, tenant }: TenantStore,
   id: string,
@@ -104,9 +104,9 @@ export function eventsAfter(
 }
 
 /**
- * Ends a job that has not ended, whatever is being done for it. Its best plan stays.
- * @param others statements that belong to it
- * @returns false when it had ended before, or is not there
+ * Stops an unfinished job, even during a step. Its best plan is kept.
+ * @param others further statements for the same batch
+ * @returns false if the job has ended or does not exist
  */
 export async function stopJob(
   { db, tenant }: TenantStore,
@@ -146,7 +146,7 @@ export async function stopJob(
   return stopped.length > 0;
 }
 
-/** With all that belongs to it. For a batch. */
+/** Deletes a job with all its rows, in the caller's batch. */
 export function eraseJob({ db, tenant }: TenantStore, id: string): Statement {
   return db.delete(jobs).where(and(eq(jobs.tenant, tenant), eq(jobs.id, id)));
 }

@@ -8,7 +8,7 @@ import type { Statement, TenantStore } from './tenant-store.ts';
 export type StoredKey = InferSelectModel<typeof apiKeys>;
 export type NewKey = Pick<StoredKey, 'id' | 'name' | 'secretHash' | 'scopes' | 'createdAt' | 'expiresAt'>;
 
-/** The only question that comes before a tenant is known. */
+/** Looks up a key across tenants, because the key determines the tenant. */
 export async function findKey(db: D1Database, id: string): Promise<StoredKey | undefined> {
   const [key] = await drizzle(db).select().from(apiKeys).where(eq(apiKeys.id, id));
   return key;
@@ -42,7 +42,7 @@ export function revokeKey({ db, tenant }: TenantStore, id: string, at: number): 
     .where(and(eq(apiKeys.tenant, tenant), eq(apiKeys.id, id), isNull(apiKeys.revokedAt)));
 }
 
-/** A new secret; the one before stays good for a day. */
+/** Sets a new secret. The previous one stays valid for a day. */
 export function rotateKey({ db, tenant }: TenantStore, id: string, next: string, now: number): Statement {
   return db
     .update(apiKeys)

@@ -1,22 +1,22 @@
 import { and, desc, lt, lte, or, type SQL } from 'drizzle-orm';
 import type { SQLiteColumn } from 'drizzle-orm/sqlite-core';
 
-/** Where a row stands in a list: newest first, then by id. */
+/** A row's position in a list, which is sorted newest first, then by ID. */
 export interface Position {
   createdAt: number;
   id: string;
 }
 
-/** Part of a list. */
+/** One page of a list. */
 export interface Page {
   limit: number;
-  /** The last row of the part before this one. */
+  /** The last row of the previous page. */
   after?: Position | undefined;
 }
 
 type Listed = { createdAt: SQLiteColumn; id: SQLiteColumn };
 
-/** The condition on rows of a table that a page starts with; undefined: none. */
+/** The condition for rows after the cursor. Undefined for the first page. */
 export function from({ createdAt, id }: Listed, { after }: Page): SQL | undefined {
   if (!after) return undefined;
   // The first term lets SQLite seek in the index.

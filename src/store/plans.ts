@@ -3,15 +3,12 @@ import { askedBodies, plans } from './schema/plans.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
 import { insertText, selectChunks } from './texts.ts';
 
-/**
- * Plans in D1. Every function is one round trip and throws what D1 throws; the caller decides what a broken
- * database costs.
- */
+/** The plan cache in D1. Each function is one round trip, and leaves database errors to its caller. */
 
-/** Pieces of a plan that are stored at most, 30 million characters: D1 answers at most 50 MB. */
+/** The limit on a plan's chunks: 30 million characters, because a D1 response holds at most 50 MB. */
 export const MAX_CHUNKS = 100;
 
-/** A stored plan: its JSON is the pieces, one after the other. */
+/** A stored plan. Its JSON is the concatenation of its chunks. */
 export interface StoredPlan {
   id: string;
   questionDigest: string;
@@ -102,7 +99,7 @@ export async function savePlan(
   return stored[0]?.id ?? null;
 }
 
-/** Remembers that a request body asks a question whose plan is stored. */
+/** Maps a request body to its cached plan. */
 export async function saveBody(
   { db, tenant }: TenantStore,
   body: { bodyDigest: string; solverVersion: string; questionDigest: string },

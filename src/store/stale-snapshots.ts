@@ -7,8 +7,8 @@ import { deploymentSnapshots, deployments } from './schema/deployments.ts';
 import { openStore } from './tenant-store.ts';
 
 /** A deployment without a snapshot for a day has probably lost its agent. */
-const PATIENCE = 24 * 3600 * 1000;
-/** Deployments of one round; others are told of in the next. */
+const STALE_AFTER_MS = 24 * 3600 * 1000;
+/** The limit on deployments per run. The next run handles the rest. */
 const LIMIT = 100;
 
 /** Emits one event for each deployment, of any tenant, whose snapshot is stale. */
@@ -18,7 +18,7 @@ export async function tellOfStale(db: D1Database, now: number, newId: () => stri
     .select({ tenant, id, confirmedAt, name: deployments.name })
     .from(deployments)
     .innerJoin(deploymentSnapshots, and(eq(tenant, deployments.tenant), eq(id, deployments.snapshot)))
-    .where(and(lt(confirmedAt, now - PATIENCE), isNull(staleAt)))
+    .where(and(lt(confirmedAt, now - STALE_AFTER_MS), isNull(staleAt)))
     .limit(LIMIT);
   for (const each of stale) {
     const store = openStore(db, each.tenant);

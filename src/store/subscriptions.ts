@@ -44,7 +44,7 @@ export function changeSubscription(
     .where(and(eq(subscriptions.tenant, tenant), eq(subscriptions.id, id)));
 }
 
-/** A new secret; for a day events are signed with the one before as well. */
+/** Sets a new secret. For a day, events are also signed with the previous one. */
 export function rotateSubscription(store: TenantStore, id: string, secret: string, now: number): Statement {
   const formerSecrets = formerOnce(subscriptions.secret, subscriptions.formerSecrets, now);
   return store.db
@@ -53,7 +53,7 @@ export function rotateSubscription(store: TenantStore, id: string, secret: strin
     .where(and(eq(subscriptions.tenant, store.tenant), eq(subscriptions.id, id)));
 }
 
-/** With its deliveries. */
+/** Deletes a subscription and its deliveries. */
 export function eraseSubscription({ db, tenant }: TenantStore, id: string): Statement {
   return db.delete(subscriptions).where(and(eq(subscriptions.tenant, tenant), eq(subscriptions.id, id)));
 }

@@ -9,7 +9,7 @@ import * as keys from './schema/keys.ts';
 import * as plans from './schema/plans.ts';
 import * as webhooks from './schema/webhooks.ts';
 
-/** Every table: each has the tenant whose rows they are. */
+/** All tables. Each has a `tenant` column. */
 export const TABLES = [deployments, events, extenders, idempotency, jobs, keys, plans, webhooks].flatMap(
   (schema) =>
     Object.values(schema)

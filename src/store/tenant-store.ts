@@ -13,5 +13,5 @@ export function openStore(db: D1Database, tenant: string): TenantStore {
   return { db: drizzle(db), tenant };
 }
 
-/** A statement for `store.db.batch`: what belongs together is written in one batch, which is atomic. */
+/** A statement for `store.db.batch`, which is atomic. */
 export type Statement = Parameters<DrizzleD1Database['batch']>[0][number];

@@ -80,9 +80,9 @@ export async function knownTo(
 }
 
 /**
- * A delivery with its outcome, for one batch. The batch fails as a whole ({@link isOvertaken}) when another delivery was
- * faster to tell of an incident or to ask for a job.
- * @param forgotten incidents as old as this are told anew
+ * Statements that store a delivery and its outcome. The batch fails ({@link isOvertaken}) if a concurrent delivery
+ * recorded an incident or started a job first.
+ * @param forgotten incidents older than this count as new
  */
 export function addDelivery(
   { db, tenant }: TenantStore,
@@ -98,7 +98,7 @@ export function addDelivery(
     db
       .delete(webhookIncidents)
       .where(and(these(tenant, endpoint, incidents), lte(webhookIncidents.createdAt, forgotten))),
-    // One parameter for all: a statement takes 100.
+    // All identities go in one parameter, because a statement takes at most 100.
     db
       .insert(webhookIncidents)
       .select(
@@ -107,7 +107,7 @@ export function addDelivery(
   ];
 }
 
-/** Whether a batch failed because another delivery had come in between. */
+/** Whether a batch failed because of a concurrent delivery. */
 export function isOvertaken(error: unknown): boolean {
   return /UNIQUE constraint failed: webhook_(deliveries|incidents)/.test(databaseFault(error) ?? '');
 }

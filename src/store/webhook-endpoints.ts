@@ -13,7 +13,7 @@ export type EndpointRules = Pick<
   'deployment' | 'threshold' | 'coolDownSeconds' | 'maxSnapshotAgeSeconds'
 >;
 
-/** Whose address it is: a delivery comes before its tenant is known. */
+/** Looks up an endpoint across tenants, because a delivery has only the address. */
 export async function endpointByAddress(
   db: D1Database,
   addressHash: string,
@@ -57,7 +57,7 @@ export function changeEndpoint(
     .returning();
 }
 
-/** A new secret; the one before stays good for a day. */
+/** Sets a new secret. The previous one stays valid for a day. */
 export function rotateSecret(store: TenantStore, id: string, next: string, now: number): Statement {
   return store.db
     .update(webhookEndpoints)
@@ -68,7 +68,7 @@ export function rotateSecret(store: TenantStore, id: string, next: string, now: 
     .where(itself(store, id));
 }
 
-/** With its deliveries. */
+/** Deletes an endpoint and its deliveries. */
 export function removeEndpoint(store: TenantStore, id: string): Statement {
   return store.db.delete(webhookEndpoints).where(itself(store, id));
 }

@@ -5,7 +5,7 @@ export interface Alert {
   state: 'firing' | 'resolved' | 'below-threshold';
   /** The source's IDs of the incidents in this delivery. A delivery with only known IDs is a duplicate. */
   identities: string[];
-  /** For people: one line. */
+  /** A one-line, human-readable summary. */
   summary: string;
   /** When it happened by the clock of the source, in milliseconds since 1970. */
   at: number | null;
@@ -15,7 +15,7 @@ export interface Alert {
 
 const MAX_SUMMARY = 300;
 
-/** The first text that says something, as one line. */
+/** The first non-empty text, as one line. */
 export function summaryOf(...texts: (string | null | undefined)[]): string {
   const lines = texts.map((text) => (text ?? '').slice(0, 2 * MAX_SUMMARY).replace(/\s+/g, ' '));
   const line = lines.find((each) => each.trim() !== '') ?? '';
@@ -25,7 +25,7 @@ export function summaryOf(...texts: (string | null | undefined)[]): string {
 /** The year 10000, which RFC 3339 cannot write. */
 const END_OF_TIME = 253_402_300_800_000;
 
-/** A time in RFC 3339; null for none and for what is not one. */
+/** Parses an RFC 3339 time. Null if it is absent or invalid. */
 export function timeOf(text: string | null | undefined): number | null {
   const time = Date.parse(text ?? '');
   return time > 0 && time < END_OF_TIME ? time : null;
@@ -36,7 +36,7 @@ const AMOUNT = /^\p{Sc}?\s*(\d{1,3}(?:,\d{3})+|\d+)(\.\d{1,12})?\d*$/u;
 
 type Amount = string | number | null | undefined;
 
-/** Whole percent, rounded down; null when an amount is missing, not understood or a budget of nothing. */
+/** A whole percentage, rounded down. Null if an amount is missing or malformed, or the budget is zero. */
 export function percentOf(spent: Amount, budget: Amount): number | null {
   const [part, whole] = [unitsOf(spent), unitsOf(budget)];
   if (part === null || whole === null || whole === 0n) return null;
@@ -45,7 +45,7 @@ export function percentOf(spent: Amount, budget: Amount): number | null {
 }
 
 function unitsOf(amount: Amount): bigint | null {
-  // Six decimals are what remains of a double after sums of money.
+  // Rounding to six decimals removes floating-point noise.
   const text = typeof amount === 'number' ? amount.toFixed(6) : (amount ?? '').trim().slice(0, 60);
   const [, digits, fraction = ''] = AMOUNT.exec(text) ?? [];
   return digits === undefined ? null : parseMoney(digits.replaceAll(',', '') + fraction);

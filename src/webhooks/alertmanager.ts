@@ -31,7 +31,7 @@ export const alertmanager: Source = {
     const summary = summaryOf(annotations?.['summary'], annotations?.['description'], labels['alertname']);
     return {
       state: firing.length > 0 ? 'firing' : 'resolved',
-      // Without the group: an alert that two routes bring to this endpoint is one alert.
+      // The group key is left out, so that an alert that arrives by two routes counts once.
       identities: told.map((alert) => `${alert.fingerprint} ${alert.startsAt}`),
       summary: told.length > 1 ? `${summary} (and ${told.length - 1} more)` : summary,
       at: timeOf(startsAt),

@@ -2,7 +2,7 @@ import { percentOf, summaryOf, timeOf } from './alert.ts';
 import { checkSignature, onHostOf, SnsMessage } from './sns.ts';
 import { readAs, type Source, Untrusted } from './source.ts';
 
-/** Lines of the letter that AWS Budgets writes: `Budgeted Amount: $0.20`. */
+/** Matches the lines of an AWS Budgets message, such as `Budgeted Amount: $0.20`. */
 const LINE = /^(Budget Name|Budgeted Amount|ACTUAL Amount|FORECASTED Amount): (.*)$/gm;
 
 export const awsBudgets: Source = {

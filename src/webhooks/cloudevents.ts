@@ -4,7 +4,7 @@ import { readAs, type Source } from './source.ts';
 
 const Amount = z.union([z.string(), z.number()]).nullish().catch(null);
 
-/** A CloudEvent in JSON, for every sender that has no source of its own here. `data` may say more than "look here". */
+/** A CloudEvent in JSON, for senders without their own source. `data` may add details. */
 const Payload = z.object({
   specversion: z.literal('1.0'),
   id: z.string().min(1),

@@ -52,7 +52,7 @@ export const gcpBudgets: Source = {
     const currency = budget.currencyCode ?? '';
     return {
       state: exceeded.length === 0 ? 'below-threshold' : 'firing',
-      // Not the message's id: the same threshold in the same month is told again every few hours.
+      // The message ID would not do, because the same threshold is reported again every few hours.
       identities: (exceeded.length > 0 ? exceeded : [[]]).map((threshold) =>
         JSON.stringify([...period, ...threshold]),
       ),

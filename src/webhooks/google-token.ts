@@ -13,10 +13,7 @@ const TOKEN_FAULTS = [
   errors.JOSENotSupported,
 ];
 
-/**
- * The token by which Google says who pushes: signed by Google, meant for this endpoint, of the service account that the
- * subscription was given.
- */
+/** Verifies a Pub/Sub push token: Google's signature, this endpoint's audience, and the expected service account. */
 export async function checkGoogleToken(
   authorization: string | null,
   { audience, email }: Expected,

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { summaryOf } from './alert.ts';
 import { readAs, type Source } from './source.ts';
 
-/** Kubecost alerts by the incoming webhooks of Slack and Microsoft Teams: text for people, and nothing to count with. */
+/** Kubecost sends alerts in the webhook formats of Slack and Microsoft Teams, which hold only prose. */
 const Message = z.object({
   text: z.string().nullish(),
   title: z.string().nullish(),
@@ -28,7 +28,7 @@ export const kubecost: Source = {
     const message = readAs(Payload, payload);
     return {
       state: 'firing',
-      // The message has no id: the same words are the same alert.
+      // The message has no ID, so its text identifies the alert.
       identities: [JSON.stringify(payload)],
       summary: textOf(message),
       at: null,

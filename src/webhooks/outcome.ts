@@ -20,7 +20,7 @@ export interface Outcome {
   duplicateOf?: string;
 }
 
-/** An incident that was told of before. */
+/** An incident that was reported before. */
 export interface Told {
   delivery: string;
   outcome: OutcomeName;
@@ -28,25 +28,25 @@ export interface Told {
 
 /** An endpoint's state when an alert arrives. */
 export interface Known {
-  /** For each identity of the alert that is not new, who told it. */
+  /** The earlier report of each of the alert's identities that has one. */
   incidents: ReadonlyMap<string, Told>;
-  /** The last job that an alert has asked for, unless it failed. */
+  /** The last job that an alert started, unless it failed. */
   lastJob: { id: string; createdAt: number } | null;
   /** When the deployment's snapshot was taken; null: there is none. */
   snapshotAt: number | null;
 }
 
 export interface Rules {
-  /** Percent of the budget from which on an alert matters. */
+  /** Budget alerts below this percentage are ignored. */
   threshold: number;
   coolDownSeconds: number;
   maxSnapshotAgeSeconds: number;
 }
 
-/** An alert asks for a plan, unless it says nothing new or a plan would not answer it. */
+/** Decides an alert's outcome. It starts a job unless it is a duplicate or a new plan would not help. */
 export function decide(alert: Alert, rules: Rules, known: Known, now: number): Outcome {
   const { state, percentOfBudget, identities } = alert;
-  // A share that is unknown is not a small one.
+  // An unknown percentage does not count as below the threshold.
   if (state === 'below-threshold' || (percentOfBudget !== null && percentOfBudget < rules.threshold))
     return { outcome: 'below-threshold' };
   if (state === 'resolved') return { outcome: 'resolved' };
@@ -54,7 +54,7 @@ export function decide(alert: Alert, rules: Rules, known: Known, now: number): O
   const told = identities.map((identity) => known.incidents.get(identity));
   if (told.every((each) => each !== undefined)) {
     const first = told.find(({ outcome }) => outcome !== 'resolved');
-    // Only the news of its end came before it: deliveries may overtake each other.
+    // Deliveries may be reordered, so only the incident's resolution may have arrived before.
     return first ? { outcome: 'duplicate', duplicateOf: first.delivery } : { outcome: 'resolved' };
   }
   const { lastJob, snapshotAt } = known;

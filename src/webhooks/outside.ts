@@ -5,13 +5,13 @@ type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 
 const GOOGLE_KEYS = new URL('https://www.googleapis.com/oauth2/v3/certs');
 
-/** Sources give a delivery five seconds or more, and there is more to do in them. */
+/** Leaves time for the rest of a delivery, which sources allow at least five seconds. */
 const TIMEOUT = 3000;
 
-/** Certificates that are kept. Amazon has one a region, and changes it about once a year. */
+/** The size of the certificate cache. Amazon has one per region, and changes it about once a year. */
 const MAX_CERTIFICATES = 50;
 
-/** The network, for `Source`s. Keys and certificates are fetched once and kept. */
+/** Network access for alert sources, with cached keys and certificates. */
 export function openOutside(fetch: Fetch, now: () => number): Outside {
   const certificates = new Map<string, string>();
 

@@ -1,8 +1,8 @@
 import { sha256 } from '../model/canonical.ts';
 
 /**
- * The secret that a delivery brings: a bearer token, or the password of basic authentication. Sources that can't send
- * either have it in the address, as `?secret=…`.
+ * A delivery's secret: a bearer token, a basic authentication password, or `?secret=…` for sources that can send
+ * neither.
  */
 export function secretOf(authorization: string | null, inAddress: string | null): string {
   if (inAddress !== null) return inAddress;
@@ -21,7 +21,7 @@ function decode(base64: string): string {
   }
 }
 
-/** Whether a secret has one of these SHA-256 digests, in a time that depends on neither. */
+/** Whether a secret has one of these SHA-256 digests, in constant time. */
 export async function isOneOf(secret: string, hashes: readonly string[]): Promise<boolean> {
   const hash = await sha256(secret);
   let found = false;

@@ -21,7 +21,7 @@ export type SnsMessage = z.infer<typeof SnsMessage>;
 /** ARN of a topic: partition, region, account, name. */
 export const TOPIC_ARN = /^arn:(aws|aws-cn|aws-us-gov):sns:([a-z0-9-]{1,30}):\d{12}:[\w-]{1,256}(?:\.fifo)?$/;
 
-/** Signatures are good for as long as deliveries are remembered: a message older than that could be a replay. */
+/** Older messages are refused, because deliveries are remembered only this long and a replay would go unnoticed. */
 const MAX_AGE = 14 * 24 * 3600 * 1000;
 
 const HASHES: Record<string, string> = { '1': 'SHA-1', '2': 'SHA-256' };
@@ -43,7 +43,7 @@ export async function checkSignature(message: SnsMessage, topic: string, outside
     throw new Untrusted('the message is too old and may be a replay');
 }
 
-/** An address on the host that serves the topic's region; null for every other. */
+/** Parses a URL. Null unless it is on the SNS host of the topic's region. */
 export function onHostOf(topic: string, address: string): URL | null {
   const [, partition, region] = TOPIC_ARN.exec(topic) ?? [];
   const origin = `https://sns.${region}.amazonaws.com${partition === 'aws-cn' ? '.cn' : ''}`;

@@ -12,9 +12,9 @@ export interface Source {
   needs: readonly (keyof Expected)[];
   /** Builds the payload of a delivery that is not one JSON body. Returns undefined for one that is. */
   unwrap?(headers: Headers, body: Uint8Array): unknown;
-  /** Proves by the source's own means, beside the endpoint's secret, who has sent this. */
+  /** Verifies the sender by the source's own mechanism, in addition to the endpoint's secret. */
   authenticate?(delivery: Delivery, expected: Expected, outside: Outside): Promise<void>;
-  /** Answers what is no alert, such as the request to confirm a subscription, and says whether it was that. */
+  /** Handles a handshake, such as a subscription confirmation. @returns whether the payload was one */
   greet?(payload: unknown, expected: Expected, outside: Outside): Promise<boolean>;
   /** Parses a payload. Unknown fields are ignored. */
   read(payload: unknown): Alert;
@@ -28,7 +28,7 @@ export interface Delivery {
   authorization: string | null;
 }
 
-/** Whom an endpoint expects. */
+/** The sender that an endpoint expects. */
 export interface Expected {
   /** ARN of the SNS topic. */
   topic?: string | undefined;
@@ -49,12 +49,12 @@ export interface Outside {
   visit(url: string): Promise<void>;
 }
 
-/** Not from whom it should be. */
+/** The delivery failed authentication. */
 export class Untrusted extends Error {
   override readonly name = 'Untrusted';
 }
 
-/** Not what the source sends. */
+/** The payload is not in the source's format. */
 export class Unreadable extends Error {
   override readonly name = 'Unreadable';
   readonly input: InputErrors;
@@ -65,10 +65,7 @@ export class Unreadable extends Error {
   }
 }
 
-/**
- * A payload by its schema.
- * @throws Unreadable with all that is wrong
- */
+/** Validates a payload. @throws Unreadable that lists all errors */
 export function readAs<Schema extends z.ZodType>(schema: Schema, payload: unknown): z.infer<Schema> {
   const read = schema.safeParse(payload);
   if (read.success) return read.data;

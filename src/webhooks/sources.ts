@@ -6,7 +6,7 @@ import { gcpBudgets } from './gcp-budgets.ts';
 import { kubecost } from './kubecost.ts';
 import type { Source } from './source.ts';
 
-/** Everybody who may send alerts. */
+/** The supported alert sources. */
 export const SOURCE_NAMES = [
   'alertmanager',
   'kubecost',

@@ -11,13 +11,13 @@ import { fullRequest, type Resolved, resolveRequest } from './resolve.ts';
 
 export interface DrawnWorkload {
   snapshot: Snapshot;
-  /** The request with everything that it left open. */
+  /** The request with its defaults filled in. */
   parameters: WorkloadRequest;
   /** For `planted`: a placement with this hourly price exists. */
   plantedCost?: string;
 }
 
-/** The deployment that a request asks for, or all that is wrong with it. Equal requests give equal answers. */
+/** Generates the requested deployment deterministically, or returns all input errors. */
 export function drawWorkload(input: unknown): DrawnWorkload | InputErrors {
   const lists = requestErrors(input);
   if (hasErrors(lists)) return inDocumentOrder(input, '', lists);

@@ -113,7 +113,7 @@ function drawTrees(
   return calls;
 }
 
-/** A limit drawn again until the call keeps it at the start. */
+/** Draws a latency limit that the initial placement meets, unless the start may break limits. */
 function drawLimit(draw: Random, { limitMicroseconds, start }: WorkloadParameters, worst: number): number {
   const [low, high] = limitMicroseconds;
   if (start === 'latency-breaking') return draw.int(low, high);

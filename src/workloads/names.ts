@@ -1,4 +1,4 @@
-/** The number of one of so many things, as wide as the number of the last. */
+/** An index, zero-padded to the width of the last one. */
 export function digits(i: number, count: number): string {
   return String(i).padStart(String(Math.max(0, count - 1)).length, '0');
 }

@@ -1,4 +1,4 @@
-/** No deployment of these parameters was drawn, and probably there is none. */
+/** The generator found no deployment for these parameters, and there probably is none. */
 export class NoDraw extends RangeError {
   override name = 'NoDraw';
   /** The parameter to change first. */
@@ -10,12 +10,12 @@ export class NoDraw extends RangeError {
   }
 }
 
-/** Most times that a draw is made again. */
+/** The limit on attempts at one draw. */
 const ATTEMPTS = 2000;
-/** Steps of all attempts together, each some nanoseconds: a second or so in all. */
+/** The limit on the steps of all attempts together, which take about a second. */
 const STEPS = 50_000_000;
 
-/** How often something is drawn, when one draw takes so many steps: large deployments are drawn less often. */
+/** The attempts allowed for a draw of this many steps. */
 export function attemptsOf(steps: number): number {
   return Math.max(1, Math.min(ATTEMPTS, Math.floor(STEPS / Math.max(1, steps))));
 }

@@ -11,7 +11,7 @@ export interface PlannedNode {
   readonly pricePerHour: string;
 }
 
-/** Locations in turn; once round all of them, the next kind of node. So every kind is in every location. */
+/** Assigns locations round robin, with the next kind of node in each round, so that every location has every kind. */
 export function planNodes(parameters: WorkloadParameters): PlannedNode[] {
   const { nodes, locations, sizes, pricing, instanceTypes } = parameters;
   return Array.from({ length: nodes }, (_, i): PlannedNode => {

@@ -11,7 +11,7 @@ export interface NodeSize {
   priceFactor: number;
 }
 
-/** How a workload starts, beside the paper's way. */
+/** The kind of initial placement. The paper has only `feasible`. */
 export type Start = 'feasible' | 'overcommitted' | 'latency-breaking';
 
 /**

@@ -26,9 +26,9 @@ const CPU_MILLI = 8000;
 const MEMORY_MI = 16_384;
 
 /**
- * Kept nodes are cut exactly into replicas (cpu and memory), then every replica is put on a random node with room.
- * `cost` is the price of the kept nodes: a placement of that price exists. Whether slots can reach it is open; that
- * no cheaper one exists is certain only where equal prices make the number of nodes decide.
+ * Generates an instance with a planted solution. The CPU and memory of the kept nodes are cut exactly into
+ * replicas, which are then scattered at random. `cost` is the price of the kept nodes. That placement may be
+ * unreachable within the slots, and is known to be optimal only if all prices are equal.
  * @throws NoDraw when the replicas cannot be scattered
  */
 export function generatePlanted(parameters: PlantedParameters): { snapshot: Snapshot; cost: number } {
@@ -38,7 +38,7 @@ export function generatePlanted(parameters: PlantedParameters): { snapshot: Snap
     n < parameters.kept ? draw.int(1, low) : draw.int(low, high),
   );
   const cost = prices.slice(0, parameters.kept).reduce((sum, price) => sum + price, 0);
-  // Names tell nothing: neither which nodes are kept nor what was cut from the same one.
+  // Shuffled, so that names do not reveal the planted solution.
   const replicas = draw.shuffled(cutNodes(draw, parameters));
   const hosts = scatter(draw, replicas, parameters.nodes);
   const width = String(parameters.nodes).length;
@@ -71,7 +71,7 @@ function cutNodes(draw: Random, { kept, replicasPerNode }: PlantedParameters): C
   }).flat();
 }
 
-/** A whole cut at random into parts of at least a tenth of it. */
+/** Cuts an amount at random into parts of at least a tenth each. */
 function cut(draw: Random, whole: number, parts: number): number[] {
   const least = Math.floor(whole / 10);
   const free = whole - least * parts;

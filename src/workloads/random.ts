@@ -1,8 +1,8 @@
-/** A seeded source of draws: the same seed gives the same draws on every machine. */
+/** A seeded random number generator, with the same results on every machine. */
 export interface Random {
   /** A whole number from low to high, both included. */
   int(low: number, high: number): number;
-  /** Any number from low to below high. */
+  /** A number in [low, high). */
   uniform(low: number, high: number): number;
   /** True with the given probability. */
   chance(probability: number): boolean;

@@ -17,7 +17,7 @@ export function requestErrors(input: unknown): ErrorList[] {
   const broken = new Set<string | number | undefined>(found.map(({ path }) => path[0]));
   if (total > found.length || broken.has(undefined) || broken.has('kind')) return [structure];
   const request = readablePart(input as WorkloadRequest, broken);
-  const sense = new Sense(request, broken);
+  const sense = new CrossFieldChecks(request, broken);
   const resolved = resolveRequest(request);
   sense.ranges();
   if (resolved.kind === 'applications') applicationsErrors(sense, resolved.parameters);
@@ -25,18 +25,18 @@ export function requestErrors(input: unknown): ErrorList[] {
   return [structure, sense.errors];
 }
 
-/** The request without its broken fields, so that a fault in one does not hide those of others. */
+/** The request without its invalid fields, so that one error does not hide others. */
 function readablePart(input: WorkloadRequest, broken: ReadonlySet<unknown>): WorkloadRequest {
   return Object.fromEntries(Object.entries(input).filter(([key]) => !broken.has(key))) as WorkloadRequest;
 }
 
-/** Faults of fields that depend on each other. */
-class Sense {
+/** Checks fields that depend on each other. */
+class CrossFieldChecks {
   readonly errors = new ErrorList();
   readonly #request: object;
   readonly #broken: ReadonlySet<unknown>;
 
-  /** @param broken fields that are left out of the request, as they are no use */
+  /** @param broken the invalid fields, which are left out of the request */
   constructor(request: object, broken: ReadonlySet<unknown>) {
     this.#request = request;
     this.#broken = broken;
@@ -67,7 +67,7 @@ class Sense {
   }
 }
 
-function applicationsErrors(sense: Sense, parameters: WorkloadParameters): void {
+function applicationsErrors(sense: CrossFieldChecks, parameters: WorkloadParameters): void {
   const { applications, microservices, nodes, locations, replicas } = parameters;
   const all = applications * microservices;
   sense.tooMany(['microservices', 'applications'], all, MOST.microservices, 'microservices in total');
@@ -86,7 +86,7 @@ function applicationsErrors(sense: Sense, parameters: WorkloadParameters): void 
   }
 }
 
-function plantedErrors(sense: Sense, { nodes, kept, replicasPerNode }: PlantedParameters): void {
+function plantedErrors(sense: CrossFieldChecks, { nodes, kept, replicasPerNode }: PlantedParameters): void {
   sense.tooMany(['kept', 'nodes'], kept, nodes, 'kept nodes');
   const replicas = kept * replicasPerNode[1];
   sense.tooMany(['replicasPerNode', 'kept'], replicas, MOST.microservices, 'replicas in total');

@@ -4,7 +4,7 @@ import { INSTANCE_TYPE_NAMES } from './instance-types.ts';
 /** The generator's limits. The largest snapshot takes seconds to generate, and fits the body of `POST /v1/plans`. */
 export const MOST = {
   nodes: 1_000,
-  /** Regions or the like; every two have a delay. */
+  /** Every pair of locations has a delay, so their number is limited. */
   locations: 100,
   microservices: 10_000,
   replicas: 30_000,

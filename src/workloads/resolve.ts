@@ -16,7 +16,7 @@ export function resolveRequest(request: WorkloadRequest): Resolved {
   return { kind, parameters: { ...PAPER_PARAMETERS, ...givenOf(given) } };
 }
 
-/** A field that is there with the value `undefined` is not given. */
+/** Drops fields whose value is `undefined`. */
 function givenOf<Fields extends object>(
   fields: Fields,
 ): { [Key in keyof Fields]: Exclude<Fields[Key], undefined> } {
@@ -24,7 +24,7 @@ function givenOf<Fields extends object>(
   return Object.fromEntries(given) as { [Key in keyof Fields]: Exclude<Fields[Key], undefined> };
 }
 
-/** The request that says everything: asked again, it gives the same deployment whatever the defaults are. */
+/** The request with every field stated, which reproduces the deployment even if defaults change. */
 export function fullRequest(resolved: Resolved): WorkloadRequest {
   const { kind, parameters } = resolved;
   if (kind === 'planted') {

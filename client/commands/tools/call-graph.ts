@@ -43,10 +43,7 @@ export interface PrintedGraph {
   stderr: string;
 }
 
-/**
- * @param read the text of a file; `-` is standard input
- * @param ask the text that an address answers
- */
+/** @param read reads a file; `-` is standard input @param ask fetches a URL */
 export async function callGraphCommand(
   argv: readonly string[],
   read: (file: string) => string,
@@ -79,7 +76,7 @@ export async function callGraphCommand(
   } catch (error) {
     if (error instanceof Failure)
       return { exitCode: error.exitCode, stdout: '', stderr: `${error.message}\n` };
-    // Node's own errors about arguments and files say what is wrong, too.
+    // Node's errors about arguments and files have usable messages too.
     if (!(error instanceof UsageError) && !(error instanceof Error && 'code' in error)) throw error;
     return refused(`${error.message}\nTry --help.`);
   }

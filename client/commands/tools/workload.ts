@@ -40,7 +40,7 @@ Exit code: 0 success; 2 invalid options, or no random sample satisfies them.`;
 
 type Field = Exclude<keyof ApplicationsRequest | keyof PlantedRequest, 'kind'>;
 
-/** How the text of each option is read. What cannot be read stays text, and is then refused like any wrong value. */
+/** The parser of each option. An unparsable value stays a string, which validation then rejects. */
 const READERS: Record<Field, (text: string) => unknown> = {
   seed: wholeNumber,
   applications: wholeNumber,

@@ -23,7 +23,7 @@ export async function withOutageRetries(
     try {
       return await work(tries > 0);
     } catch (error) {
-      // A write conflict is temporary too.
+      // `Away` means that the lease was not renewed in time. A write conflict (409) is temporary too.
       const isTemporary =
         error instanceof Away || (error instanceof ApiError && (error.isPassing || error.status === 409));
       if (!isTemporary || tries >= MAX_TRIES) throw error;

@@ -12,7 +12,7 @@ export type { Actor, Scope };
 
 export const SCOPES = ['read', 'plan', 'approve', 'execute', 'admin'] as const satisfies readonly Scope[];
 
-/** Everybody on this machine, where keys are off (`npm start`). */
+/** The caller in local mode, where authentication is off (`npm start`). */
 export const LOCAL: Actor = { id: 'local', tenant: 'local', scopes: ['admin'], expiresAt: null };
 
 /** A proxy that rewrites `Host` would make every caller look local. */
@@ -65,33 +65,36 @@ async function actorOf(request: Request, { db, keys, now, corsOrigins = [] }: Se
       'API keys cannot be verified because the database is unavailable.',
     );
   const key = await findKey(db, given.id);
-  if (!key || !isGood(key, given.hash, now())) throw unauthorized();
-  // `scopes` is written by us alone.
+  if (!key || !isValid(key, given.hash, now())) throw unauthorized();
+  // Only the server writes `scopes`, so the cast is safe.
   const scopes = key.scopes.split(' ') as Scope[];
   return { id: key.id, tenant: key.tenant, scopes, expiresAt: key.expiresAt };
 }
 
-/** One answer for all reasons: it says nothing about which keys there are. */
+/** The same response for every cause, so that it does not reveal which keys exist. */
 function unauthorized(): RequestProblem {
   const detail =
     'The API key is missing, unknown, expired or revoked. Send it as Authorization: Bearer rsk_…';
   return new RequestProblem('unauthorized', detail, { headers: { 'WWW-Authenticate': 'Bearer' } });
 }
 
-/** Hashes of 256 random bits are compared: how long that takes says nothing about the secret. */
-function isGood(key: StoredKey, hash: string, now: number): boolean {
+/** Comparing hashes of 256 random bits needs no constant time: the timing reveals nothing about the secret. */
+function isValid(key: StoredKey, hash: string, now: number): boolean {
   const { revokedAt, expiresAt, secretHash, formerSecrets } = key;
   if (revokedAt !== null || (expiresAt !== null && expiresAt <= now)) return false;
   return goodSecrets(secretHash, formerSecrets, now).includes(hash);
 }
 
-/** Any page can have the browser on this machine send requests. It may not read the answers, but they would do something. */
+/**
+ * Guards against cross-site requests. Any page can make a local browser send one, which would take effect although
+ * the page cannot read the response.
+ */
 function isForeignPage(origin: string | null, allowed: readonly string[]): boolean {
   if (origin === null || allowed.includes(origin)) return false;
   return !URL.canParse(origin) || !isLoopback(new URL(origin).hostname);
 }
 
-/** The rows of the sender's tenant, for an operation that is nothing without them. */
+/** The caller's tenant store, for an operation that requires a database. */
 export function storeOf(context: Context<AppEnv>): TenantStore {
   const store = context.get('store');
   if (!store) throw new RequestProblem('database-unavailable', 'No database is bound.');

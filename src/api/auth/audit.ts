@@ -22,7 +22,7 @@ const Entry = z
   })
   .meta({ id: 'AuditEntry', description: 'Who changed what, and when.' });
 
-/** The entry of what a request does now. */
+/** The audit entry for the current request. */
 export function auditEntry(
   context: Context<AppEnv>,
   { now, newId }: Pick<Service, 'now' | 'newId'>,

@@ -1,6 +1,6 @@
 import { sha256 } from '../../model/canonical.ts';
 
-/** A bearer key, as it is made once: `rsk_<id>_<secret>` with 128 and 256 random bits. */
+/** A newly generated bearer key: `rsk_<id>_<secret>`, with 128 and 256 random bits. */
 export interface DrawnKey {
   id: string;
   key: string;
@@ -8,7 +8,7 @@ export interface DrawnKey {
   hash: string;
 }
 
-/** A new key, or with an id that key with a new secret. */
+/** Generates a key. Given an ID, it generates a new secret for that key. */
 export async function drawKey(id = `key_${randomHex(16)}`): Promise<DrawnKey> {
   const secret = randomHex(32);
   return { id, key: `rsk_${id.slice(4)}_${secret}`, hash: await sha256(secret) };
@@ -16,7 +16,7 @@ export async function drawKey(id = `key_${randomHex(16)}`): Promise<DrawnKey> {
 
 const KEY = /^rsk_([0-9a-f]{32})_([0-9a-f]{64})$/;
 
-/** Id and hashed secret of what looks like a key. */
+/** Parses a key into its ID and hashed secret. */
 export async function readKey(text: string): Promise<{ id: string; hash: string } | null> {
   const [, id, secret] = KEY.exec(text) ?? [];
   return id === undefined || secret === undefined ? null : { id: `key_${id}`, hash: await sha256(secret) };

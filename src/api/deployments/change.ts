@@ -17,7 +17,7 @@ import type { AppEnv } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { findPlan, planShown } from './plan-format.ts';
 
-/** A plan as it is found, and what it is now. */
+/** A stored plan with its current state. */
 export interface Found extends KnownDeployment {
   plan: StoredDeploymentPlan;
   state: PlanState;
@@ -28,13 +28,13 @@ export interface Change {
   plan: Partial<StoredDeploymentPlan>;
   /** The event to send to subscribers. */
   event?: EventType;
-  /** Statements that belong to it. */
+  /** Further statements for the same atomic batch. */
   others?: Statement[];
 }
 
 /**
- * Changes the plan that a request names, and says in the log who did.
- * @param decide what is to change in the plan as it is; asked again when somebody else was faster
+ * Updates the plan that a request names, and writes an audit entry.
+ * @param decide computes the change; called again after a concurrent update
  */
 export async function answerChange(
   context: Context<AppEnv>,

@@ -79,7 +79,7 @@ export function planClaims(app: OpenAPIHono<AppEnv>, service: Service): void {
             claimedUntil: now + seconds * 1_000,
             ...(reason !== undefined && { reason }),
           },
-          // They are for a deployment that is about to change.
+          // Other approvals lapse, because the deployment is about to change.
           others: [countClaim(store, deployment), ...lapseApprovals(store, deployment, now)],
         };
       };
@@ -130,7 +130,7 @@ export function planClaims(app: OpenAPIHono<AppEnv>, service: Service): void {
       const { result, reason = null } = readInput(await readBody(context.req.raw), readEnd);
       return answerChange(context, service, 'endClaim', (found) => {
         requireClaim(context, found);
-        // Whether it may be claimed again is up to the deployment: see `stateNow`. Who has let go can't go on with the claim.
+        // A release ends the claim. `stateNow` decides whether the plan can be claimed again.
         if (result === 'released') return { plan: { claimant: null, claimedUntil: found.now, reason } };
         const others = lapseApprovals(storeOf(context), found.deployment, found.now);
         return { plan: { state: result, reason }, event: `plan.${result}`, others };
@@ -139,7 +139,10 @@ export function planClaims(app: OpenAPIHono<AppEnv>, service: Service): void {
   );
 }
 
-/** @throws RequestProblem `conflict` unless the request names the last claim of the deployment, and is its holder's */
+/**
+ * @throws RequestProblem `conflict` unless the request names the deployment's latest claim and comes from its
+ * holder
+ */
 function requireClaim(context: Context<AppEnv>, { deployment, plan }: Found): void {
   const number = context.req.param('number') ?? '';
   const isHis =

@@ -20,7 +20,7 @@ const Decision = z
 
 const readDecision = fieldsOf(Decision);
 
-/** Whether a plan is carried out: POST …/plans/{id}/approve and …/reject. */
+/** POST …/plans/{id}/approve and …/reject. */
 export function planDecisions(app: OpenAPIHono<AppEnv>, service: Service): void {
   const common = {
     method: 'post' as const,
@@ -86,7 +86,7 @@ export function planDecisions(app: OpenAPIHono<AppEnv>, service: Service): void 
   );
 }
 
-/** @throws RequestProblem `conflict` while moves are made or have been made that the latest snapshot does not know of */
+/** @throws RequestProblem `conflict` if a plan is being applied, or was applied after the latest snapshot */
 async function requireKnown(store: TenantStore, { deployment, snapshot, now }: Found): Promise<void> {
   const claimed = await claimedPlan(store, deployment, now);
   if (claimed) throw new RequestProblem('conflict', `The plan ${claimed.id} is being applied.`);

@@ -14,7 +14,7 @@ import {
   findDeployment,
 } from './format.ts';
 
-/** GET /v1/deployments, GET and DELETE /v1/deployments/{name}. Their first snapshot makes them. */
+/** GET /v1/deployments, GET and DELETE /v1/deployments/{name}. The first snapshot creates a deployment. */
 export function deployments(app: OpenAPIHono<AppEnv>, service: Service): void {
   operation(
     app,

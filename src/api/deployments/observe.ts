@@ -12,7 +12,10 @@ import type { Service } from '../service.ts';
 import { findDeployment } from './format.ts';
 import type { Judged, Targets } from './targets-format.ts';
 
-/** Judges what was observed, and asks for a plan when it is time: of many observations at once, one does. */
+/**
+ * Compares observations with the targets, and requests a plan if one is due. Of concurrent observations, only one
+ * does.
+ */
 export async function observe(
   context: Context<AppEnv>,
   service: Service,

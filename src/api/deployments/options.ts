@@ -70,7 +70,7 @@ export function deploymentOptions(app: OpenAPIHono<AppEnv>, service: Service): v
   );
 }
 
-/** Options that also fit a snapshot, which has no errors itself: names that it lacks are mistakes. */
+/** Validates options against a valid snapshot. Names that the snapshot lacks are errors. */
 function readOptionsFor(snapshot: Snapshot, value: unknown): { options: Options } | InputErrors {
   const read = readOptions(value);
   if ('errors' in read) return read;

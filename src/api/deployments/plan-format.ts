@@ -97,7 +97,7 @@ export function planShown(
     snapshot,
     isCurrent: snapshot === deployment.snapshot,
     job,
-    // Written by ourselves.
+    // The server wrote this JSON, so it needs no validation.
     ...(summary !== null && { best: JSON.parse(summary) }),
     ...(claim !== null &&
       claimant !== null &&

@@ -154,7 +154,7 @@ async function postPlan(context: Context<AppEnv>, service: Service): Promise<Res
   return context.json(planShown(plan, known.deployment, service.now()), ended?.endedAt ? 200 : 202);
 }
 
-/** Perhaps nothing is wrong with the request, and the options were set for an earlier snapshot. */
+/** The problem for options that do not fit the snapshot. They may have been stored for an earlier one. */
 export function misfit(input: InputErrors): RequestProblem {
   const detail = `The options do not match the latest snapshot: ${input.errors[0]?.message}`;
   return new RequestProblem('invalid-input', detail, { input });

@@ -153,7 +153,7 @@ interface AppliedPlan {
 /** @param plans oldest first */
 function savingOf(currency: string, plans: readonly AppliedPlan[], now: number): z.infer<typeof Saving> {
   let [perHour, total, last] = [0n, 0n, plans[0]?.changedAt ?? now];
-  // In 10⁻¹² of the currency × milliseconds, so that nothing is lost on the way.
+  // In 10⁻¹² of the currency × milliseconds, to avoid rounding.
   const passTo = (at: number) => {
     total += perHour * BigInt(Math.max(0, at - last));
     last = at;

@@ -197,7 +197,7 @@ async function putSnapshot(context: Context<AppEnv>, service: Service): Promise<
   const answer = (stored: Omit<StoredSnapshot, 'tenant' | 'deployment' | 'staleAt'>, status: 200 | 201) =>
     context.json(snapshotShown(stored), status, { ETag: `"${stored.digest}"` });
 
-  // Another round only when another snapshot came in between: then whether this one may follow is to be asked anew.
+  // Retries after a concurrent upload, because the preconditions must be checked again.
   for (;;) {
     const before = await deploymentByName(store, name);
     requireConditions(context, before);
@@ -221,7 +221,7 @@ async function putSnapshot(context: Context<AppEnv>, service: Service): Promise<
   }
 }
 
-/** Statements for what a new snapshot means for approvals and savings. */
+/** Statements that update approvals and savings for a new snapshot. */
 async function consequences(
   store: TenantStore,
   before: KnownDeployment,

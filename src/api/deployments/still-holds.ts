@@ -18,7 +18,7 @@ const MAX_SURVIVORS = 5;
 export function stillHolds(snapshot: Snapshot, { slots, options }: Plan): CheckAnswer | InputErrors {
   const workloads = new Set(snapshot.workloads.map(workloadKey));
   const nodes = new Set(snapshot.nodes.map(({ name }) => name));
-  // Leaving alone what no longer exists takes no effort.
+  // Drop exclusions of nodes and workloads that no longer exist.
   const exclude = {
     workloads: options.exclude.workloads.filter((ref) => workloads.has(refKey(ref))),
     nodes: options.exclude.nodes.filter((name) => nodes.has(name)),
@@ -27,7 +27,7 @@ export function stillHolds(snapshot: Snapshot, { slots, options }: Plan): CheckA
   const question = readQuestion({ snapshot, options: { ...options, exclude, ...(keep && { keep }) } });
   if ('errors' in question) return question;
   const bound = rebind(slots, snapshot);
-  // A plan that matches no replica was applied already, or is for another cluster: the checker says so.
+  // A plan that matches no replica was applied already, or is for another cluster. The checker then rejects it.
   const checked = (bound.length > 0 ? bound : slots).map(({ moves }) => ({ moves: [...moves] }));
   return answerCheck(snapshot, question.options, { slots: checked });
 }
@@ -57,7 +57,7 @@ export async function survivingApprovals(
   return surviving;
 }
 
-/** The nodes that a plan empties or fills, with what decides its saving. */
+/** The nodes that a plan empties or fills, with the fields that decide its saving. */
 function termsOf(plan: Plan, { nodes, currency }: Snapshot): string {
   const named = new Set(
     plan.slots.flatMap(({ moves, emptied }) => [...emptied, ...moves.map(({ to }) => to)]),

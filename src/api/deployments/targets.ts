@@ -116,9 +116,9 @@ export function deploymentTargets(app: OpenAPIHono<AppEnv>, service: Service): v
     },
     async (context) => {
       const { observations } = readInput(await readBody(context.req.raw), readObservations);
-      const judged = await observe(context, service, observations);
-      if (judged.outcome === 'asked') await wakeJobs(context, service);
-      return context.json(judged);
+      const observed = await observe(context, service, observations);
+      if (observed.outcome === 'asked') await wakeJobs(context, service);
+      return context.json(observed);
     },
   );
 

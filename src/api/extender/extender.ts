@@ -132,7 +132,7 @@ export function extender(app: OpenAPIHono<AppEnv>, service: Service): void {
   );
 }
 
-/** A scheduler that is refused schedules nothing, so whatever is wrong on our side only means that no plan is followed. */
+/** An error response would block scheduling, so any fault on our side only means that no plan is followed. */
 async function ask(
   context: Context<AppEnv>,
   { db, now, log }: Service,

@@ -6,7 +6,7 @@ import { extenderByAddress, type StoredExtender } from '../../store/extender-end
 import { hasFreePlace, hasPlaces, type Place, storePlaces, takePlace } from '../../store/extender-places.ts';
 import { openStore, type TenantStore } from '../../store/tenant-store.ts';
 
-/** Whether a pod is led to a node, or why not. */
+/** Whether a pod is steered to a node, or why not. */
 export const FOLLOWED = [
   'followed',
   'unknown-address',
@@ -18,11 +18,11 @@ export const FOLLOWED = [
 
 export interface Followed {
   outcome: (typeof FOLLOWED)[number];
-  /** Only of `followed`. */
+  /** Set only for `followed`. */
   node?: string;
 }
 
-/** Where the plan that is in force wants the pod that a scheduler asks about. */
+/** The node that the active plan assigns to a pod that a scheduler asks about. */
 export async function follow(
   db: D1Database,
   addressHash: string,
@@ -61,7 +61,7 @@ async function placeOf(
 ): Promise<string | undefined> {
   const taken = await takePlace(store, id, workloads, uid, offered);
   if (taken !== undefined || (await hasPlaces(store, id))) return taken;
-  // The first pod since the plan is in force.
+  // This is the first pod under this plan, so its places are not stored yet.
   const json = await deploymentText(store, deployment, id);
   if (json === null) return undefined;
   await storePlaces(store, id, placesOf(JSON.parse(json)));
@@ -69,8 +69,8 @@ async function placeOf(
 }
 
 /**
- * Replicas are interchangeable, so a workload has places and not pods: first those that its moves lead to, in their order, then those where
- * the others stay, for when all of them are started anew. Workloads that do not move have none.
+ * Lists places for each workload that moves, since its replicas are interchangeable. The targets of its moves come
+ * first, in order. The nodes of replicas that stay follow, in case all are restarted.
  */
 export function placesOf({ slots, placement }: Pick<Plan, 'slots' | 'placement'>): Place[] {
   const targets = Map.groupBy(

@@ -5,7 +5,7 @@ import type { InputErrors } from '../../model/input-error.ts';
 import { parseJson } from '../../model/json-text.ts';
 import { RequestProblem } from './problem.ts';
 
-/** Bytes that a request body may have: 8 MiB. */
+/** The size limit of a request body: 8 MiB. */
 export const MAX_BODY_BYTES = 8 * 1024 * 1024;
 
 const SIZE_ADVICE = 'Remove whitespace, give replicas as counts per node, or run "restow plan" locally.';
@@ -19,7 +19,7 @@ export function readBody(request: Request): Promise<Uint8Array<ArrayBuffer>> {
   return readBytes(request);
 }
 
-/** The same where a request may have no body: it then says as much as `{}`. */
+/** Like `readBody`, but a missing body reads as `{}`. */
 export async function readOptionalBody(request: Request): Promise<Uint8Array> {
   const body = await readBytes(request);
   if (body.byteLength === 0) return new TextEncoder().encode('{}');
@@ -28,8 +28,8 @@ export async function readOptionalBody(request: Request): Promise<Uint8Array> {
 }
 
 /**
- * JSON that others define: numbers may be longer than we would take them, and keys may come twice.
- * @param what the body is, in words
+ * Parses JSON of a third-party format, which may have long numbers and duplicate keys.
+ * @param what names the body in the error
  * @throws RequestProblem `malformed-json`
  */
 export function parseForeign(body: Uint8Array, what: string): unknown {
@@ -41,9 +41,10 @@ export function parseForeign(body: Uint8Array, what: string): unknown {
 }
 
 /**
- * The bytes of a request body, inflated where it is sent as gzip.
- * @throws RequestProblem `unsupported-media-type` for another coding, `malformed-json` for what is no gzip, or `body-too-large` as soon
- * as more bytes are announced or have arrived than allowed. Chunked and deflated bodies announce nothing, so both are looked at.
+ * The bytes of a request body, decompressed if it is gzip. The limit applies to the announced length and to the
+ * bytes read, because chunked and compressed bodies announce no final size.
+ * @throws RequestProblem `unsupported-media-type` for another encoding, `malformed-json` for invalid gzip, or
+ * `body-too-large`
  */
 export async function readBytes(
   request: Request,
@@ -102,7 +103,7 @@ export function requireJson(headers: Headers): void {
   }
 }
 
-/** RFC 9110 §15.5.16: the answer says which types and codings would do. */
+/** RFC 9110 §15.5.16: the response lists the accepted types and encodings. */
 function unsupported(detail: string): RequestProblem {
   return new RequestProblem('unsupported-media-type', detail, {
     headers: { Accept: 'application/json', 'Accept-Encoding': 'gzip, identity' },

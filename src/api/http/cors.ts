@@ -2,7 +2,7 @@ import type { MiddlewareHandler } from 'hono';
 import { cors as honoCors } from 'hono/cors';
 import type { AppEnv } from '../openapi/operation.ts';
 
-/** Lets pages of these origins read the API from a browser. Without any it says nothing of origins, so none may. */
+/** Lets pages of these origins call the API from a browser. With an empty list, no origin is allowed. */
 export function cors(origins: readonly string[]): MiddlewareHandler<AppEnv> {
   if (origins.length === 0) return (_context, next) => next();
   return honoCors({

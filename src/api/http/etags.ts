@@ -1,6 +1,6 @@
 /**
- * Whether `If-None-Match` or `If-Match` names a tag (RFC 9110 §13.1). The comparison is weak for both: a proxy that compresses the
- * answer weakens its tag, and ours are digests of what is meant, which no spelling changes.
+ * Whether `If-None-Match` or `If-Match` names a tag (RFC 9110 §13.1). Both compare weakly, because a compressing
+ * proxy weakens the tag, and our tags are digests of the normal form anyway.
  */
 export function matches(condition: string | undefined, tag: string): boolean {
   if (condition === undefined) return false;
@@ -8,8 +8,8 @@ export function matches(condition: string | undefined, tag: string): boolean {
 }
 
 /**
- * Whether the conditions of a request hold for what exists and has no tag: then none can be the one that the sender has seen, and
- * nothing may be written (RFC 9110 §13.1.1).
+ * Whether a request's preconditions hold for an existing resource without an ETag, which no specific tag can match
+ * (RFC 9110 §13.1.1).
  */
 export function holdWithoutTag(headers: Headers): boolean {
   return (headers.get('If-Match') ?? '*').trim() === '*' && headers.get('If-None-Match')?.trim() !== '*';

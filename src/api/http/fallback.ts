@@ -6,10 +6,7 @@ import type { Service } from '../service.ts';
 import { faultOf } from './observe.ts';
 import { problemBody, problemKind, problemResponse, RequestProblem } from './problem.ts';
 
-/**
- * Answers what no operation answers: other methods of a known address, unknown addresses, errors. To be called when
- * all operations are in place.
- */
+/** Handles wrong methods, unknown paths and errors. Call it after all operations are registered. */
 export function answerTheRest(app: OpenAPIHono<AppEnv>, { log }: Pick<Service, 'log'>): void {
   for (const [path, allow] of allowedMethods(app)) {
     app.all(path, (context) => {
@@ -26,7 +23,7 @@ export function answerTheRest(app: OpenAPIHono<AppEnv>, { log }: Pick<Service, '
     if (error instanceof RequestProblem) {
       if (error.cause) log({ level: 'error', request: context.get('requestId'), ...faultOf(error.cause) });
       const body = problemBody(error.code, error.detail, error.input);
-      return problemResponse(body, { ...(body.status === 503 && COME_AGAIN), ...error.headers });
+      return problemResponse(body, { ...(body.status === 503 && RETRY_AFTER), ...error.headers });
     }
     if (databaseFault(error) !== null) return databaseUnavailable(error, context, log);
     return internalError(error, context, log);
@@ -34,13 +31,13 @@ export function answerTheRest(app: OpenAPIHono<AppEnv>, { log }: Pick<Service, '
 }
 
 /** The default retry delay of a 503. */
-const COME_AGAIN = { 'Retry-After': '5' };
+const RETRY_AFTER = { 'Retry-After': '5' };
 
 /** A database fault is temporary, so the response asks for a retry. */
 function databaseUnavailable(error: Error, context: Context<AppEnv>, log: Service['log']): Response {
   log({ level: 'error', request: context.get('requestId'), ...faultOf(error) });
   const { example } = problemKind('database-unavailable');
-  return problemResponse(problemBody('database-unavailable', example), COME_AGAIN);
+  return problemResponse(problemBody('database-unavailable', example), RETRY_AFTER);
 }
 
 /** Logs the details of an unexpected error, and keeps them out of the response. */
@@ -54,7 +51,7 @@ function internalError(error: Error, context: Context<AppEnv>, log: Service['log
   return problemResponse({ ...body, instance: `urn:uuid:${request}` });
 }
 
-/** For each address the value of its `Allow` header. Hono answers HEAD wherever there is a GET. */
+/** The `Allow` header of each path. Hono serves HEAD wherever there is a GET. */
 function allowedMethods(app: OpenAPIHono<AppEnv>): Map<string, string> {
   const methods = new Map<string, Set<string>>();
   for (const { path, method } of app.routes) {

@@ -6,7 +6,7 @@ import { hasErrors } from '../../model/input/snapshot-errors.ts';
 import { structureOf } from '../../model/input/structure.ts';
 import type { InputErrors } from '../../model/input-error.ts';
 
-/** Reads bodies that a schema says all about, for `readInput`: the fields, or all that is wrong with them. */
+/** A reader for `readInput` that validates a body by its schema alone. It returns the fields or all errors. */
 export function fieldsOf<Schema extends z.ZodObject | z.ZodDiscriminatedUnion>(
   schema: Schema,
 ): (value: unknown) => z.infer<Schema> | InputErrors {

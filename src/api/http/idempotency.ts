@@ -9,11 +9,11 @@ import { readBytes } from './body.ts';
 import { problemKind, RequestProblem } from './problem.ts';
 
 /**
- * `Idempotency-Key`: a request that is sent again, because its answer was lost, makes nothing twice. Kept is where the answer's
- * resource is, not the answer: who sends the key again gets the resource as it is then.
+ * `Idempotency-Key`: a retried request creates nothing twice. Only the resource's ID is stored, not the response,
+ * so a retry gets the resource in its current state.
  */
 
-/** Milliseconds after which a request that was not answered is taken to be dead. */
+/** Milliseconds after which an unanswered request is presumed dead. */
 const LEASE = 60_000;
 
 export const IdempotencyHeader = z.object({
@@ -77,7 +77,7 @@ async function once(
       'The first request with this Idempotency-Key is still in progress.',
       { headers: { 'Retry-After': '2' } },
     );
-  // Taken over from a request that died: it may have made the resource before that.
+  // The key was taken over from a dead request, which may have created the resource.
   const left = found.resource === wanted.resource ? undefined : await read(path);
   if (left?.ok) {
     await settle(store, found, left.status);
@@ -89,12 +89,12 @@ async function once(
     await (isRefused ? release(store, found) : abandon(store, found));
     throw error;
   });
-  // Where this fails, the next try finds what was made.
+  // If this write fails, the next retry still finds the resource.
   await (response.ok ? settle(store, found, response.status) : release(store, found));
   return response;
 }
 
-/** @throws RequestProblem `conflict` when what was made is no more: to make it anew is not what was asked for. */
+/** @throws RequestProblem `conflict` if the resource has been deleted, since a retry must not create it again */
 function again(resource: Response, status: number, path: string): Response {
   if (resource.status === 404)
     throw new RequestProblem(

@@ -1,6 +1,6 @@
 import { z } from '@hono/zod-openapi';
 
-/** A moment in our answers: RFC 3339, UTC. */
+/** A timestamp in a response: RFC 3339, UTC. */
 export const Moment = z.iso.datetime().describe('RFC 3339, UTC.');
 
 /** @param time milliseconds since 1970 */

@@ -4,7 +4,7 @@ import { databaseFault } from '../../store/fault.ts';
 import type { AppEnv } from '../openapi/operation.ts';
 import type { RateLimit, Service } from '../service.ts';
 
-/** Gives every request an id and writes one line of log when it is answered. */
+/** Gives every request an ID, and logs one line for each response. */
 export function observe({ log, newId }: Pick<Service, 'log' | 'newId'>): MiddlewareHandler<AppEnv> {
   return async (context, next) => {
     const request = newId();

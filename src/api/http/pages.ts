@@ -3,10 +3,10 @@ import type { Context } from 'hono';
 import type { Page, Position } from '../../store/page.ts';
 import { type AppEnv, readQuery } from '../openapi/operation.ts';
 
-/** Lists come in parts, newest first: `?limit=50`, then `&cursor=` with the `next` of the part before. */
+/** Cursor pagination, newest first: `?limit=50`, then `&cursor=` with the previous page's `next`. */
 
 const DEFAULT_LIMIT = 50;
-/** Where a row stands: its time and its id. */
+/** A cursor holds a row's time and ID. */
 const CURSOR = /^(\d{1,16})\.(\w{1,100})$/;
 
 /** Query parameters of every list; one with filters extends it. */
@@ -26,13 +26,13 @@ export const PageQuery = z.strictObject({
     }),
 });
 
-/** The schema of a part of a list. */
+/** The schema of one page. */
 export function listOf<Item extends z.ZodType>(item: Item, name: string) {
   const next = z.string().optional().describe('Cursor of the next page. Omitted on the last page.');
   return z.strictObject({ items: z.array(item), next }).meta({ id: name });
 }
 
-/** The part that a request asks for. One row more is read, to know whether there is another part. */
+/** The page that a request asks for. One extra row is read, to know whether another page follows. */
 export function readPage<Schema extends typeof PageQuery>(
   context: Context<AppEnv>,
   schema: Schema,
@@ -43,7 +43,7 @@ export function readPage<Schema extends typeof PageQuery>(
   return { page: { limit: Number(limit ?? DEFAULT_LIMIT) + 1, after }, query };
 }
 
-/** The answer of a list, from rows that were read for the page. */
+/** Builds a list response from the rows read for a page. */
 export function toList<Row extends Position, Item>(
   rows: readonly Row[],
   { limit }: Page,

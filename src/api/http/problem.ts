@@ -34,7 +34,7 @@ interface ProblemKind {
   status: 400 | 401 | 403 | 404 | 405 | 409 | 412 | 413 | 415 | 422 | 429 | 500 | 503;
   title: string;
   about: string;
-  /** A `detail` as it may read, for the API's description. */
+  /** A sample `detail` for the OpenAPI document. */
   example: string;
 }
 
@@ -236,7 +236,7 @@ export function problemBody(code: ProblemCode, detail: string, input?: InputErro
   return input ? { ...problem, errors: input.errors, total: input.total } : problem;
 }
 
-/** A problem as it may look, for the API's description. */
+/** A sample problem for the OpenAPI document. */
 export function problemExample(code: ProblemCode): Problem {
   const body = problemBody(code, problemKind(code).example);
   if (code === 'internal-error')

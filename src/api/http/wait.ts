@@ -2,8 +2,8 @@ import { z } from '@hono/zod-openapi';
 import { jobById, type StoredJob } from '../../store/jobs.ts';
 import type { TenantStore } from '../../store/tenant-store.ts';
 
-/** Seconds that a request may wait: less than an `Idempotency-Key` is held for one that does not answer. */
-const MOST = 50;
+/** The longest wait in seconds. It must be shorter than the lease of an `Idempotency-Key`. */
+const MAX_WAIT_SECONDS = 50;
 
 export const PreferHeader = z.object({
   Prefer: z
@@ -16,13 +16,13 @@ export const PreferHeader = z.object({
     }),
 });
 
-/** The seconds of `Prefer: wait=…` (RFC 7240 §4.3) that are granted; undefined when it is not there. */
+/** The granted seconds of `Prefer: wait=…` (RFC 7240 §4.3). Undefined without that preference. */
 export function preferredWait(prefer: string | undefined): number | undefined {
   const [, seconds] = /(?:^|[,;])\s*wait\s*=\s*"?(\d{1,9})"?\s*(?:$|[,;])/i.exec(prefer ?? '') ?? [];
-  return seconds === undefined ? undefined : Math.min(MOST, Number(seconds));
+  return seconds === undefined ? undefined : Math.min(MAX_WAIT_SECONDS, Number(seconds));
 }
 
-/** Looks often at first and then less: most jobs are over soon. */
+/** Polling delays that grow, because most jobs end soon. */
 export function* pauses(): Generator<number, never> {
   for (let pause = 50; ; pause = Math.min(1_000, pause * 1.5)) yield pause;
 }
@@ -31,7 +31,7 @@ export function sleep(milliseconds: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, milliseconds));
 }
 
-/** The job when it has ended, or when the seconds are over. */
+/** Polls a job until it ends or the time is up. */
 export async function waitForEnd(
   store: TenantStore,
   id: string,

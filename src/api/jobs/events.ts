@@ -24,7 +24,7 @@ const Ticket = z
   })
   .meta({ id: 'Ticket' });
 
-/** OpenAPI 3.1 has no word for a stream of events: readers take the schema to be that of each. */
+/** OpenAPI 3.1 cannot describe an event stream, so this is the schema of one event. */
 const JobEvent = z
   .strictObject({
     id: z.string().describe('For `Last-Event-ID`.'),
@@ -83,7 +83,7 @@ export function jobEvents(app: OpenAPIHono<AppEnv>, service: Service): void {
       return context.body(eventStream(storeOf(context), job.id, seen), 200, {
         'Content-Type': 'text/event-stream',
         'Cache-Control': 'no-store',
-        // Proxies of the nginx kind would keep events until there are many.
+        // Stops nginx and similar proxies from buffering events.
         'X-Accel-Buffering': 'no',
       });
     },
@@ -133,31 +133,34 @@ async function admitTicket(context: Context<AppEnv>, { db, now }: Service, ticke
   return true;
 }
 
-/** Looks at the database that an invocation may have. */
-const MOST_LOOKS = 900;
-/** Looks without an event after which a comment shows that the connection is alive. */
-const QUIET_LOOKS = 15;
+/** The limit on database polls in one invocation. */
+const MAX_POLLS = 900;
+/** After this many polls without an event, a comment keeps the connection alive. */
+const KEEP_ALIVE_POLLS = 15;
 
-/** Every event after `seen` until the last one. It ends early when there were many looks: browsers then come again. */
+/**
+ * Streams the events after `seen` until the last one. It ends early at the poll limit, and browsers then
+ * reconnect.
+ */
 function eventStream(store: TenantStore, id: string, seen: number): ReadableStream<Uint8Array> {
   const encoder = new TextEncoder();
   let last = seen;
-  let looks = 0;
+  let polls = 0;
   return new ReadableStream({
     async pull(controller) {
       for (const pause of pauses()) {
         const events = await eventsAfter(store, id, last);
-        looks++;
+        polls++;
         const text = events.map(({ step, progress }) => {
           last = step;
           return `id: ${step}\nevent: ${isLast(progress) ? 'end' : 'progress'}\ndata: ${progress}\n\n`;
         });
         if (text.length > 0) controller.enqueue(encoder.encode(text.join('')));
-        const isOver = events.some(({ progress }) => isLast(progress)) || looks >= MOST_LOOKS;
+        const isOver = events.some(({ progress }) => isLast(progress)) || polls >= MAX_POLLS;
         if (isOver) return controller.close();
         if (text.length > 0) return;
-        if (looks % QUIET_LOOKS === 0) {
-          // Erased.
+        if (polls % KEEP_ALIVE_POLLS === 0) {
+          // The job was deleted.
           if (!(await jobById(store, id))) return controller.close();
           return controller.enqueue(encoder.encode(': \n\n'));
         }

@@ -53,7 +53,7 @@ export const Job = z
 
 export function metadataOf(job: StoredJob): z.infer<typeof JobMetadata> {
   const { id, createdAt, startedAt, endedAt, reason, planId, deployment, retryOf } = job;
-  // Written by ourselves.
+  // The server wrote this JSON, so it needs no validation.
   const progress: Progress = JSON.parse(job.progress);
   return {
     id,
@@ -61,7 +61,7 @@ export function metadataOf(job: StoredJob): z.infer<typeof JobMetadata> {
     ...(startedAt !== null && { startedAt: moment(startedAt) }),
     ...(endedAt !== null && { endedAt: moment(endedAt) }),
     ...progress,
-    // Before the first step has ended, only the row knows that there is somebody at it.
+    // Until the first step ends, only the row shows that the job is running.
     state: job.state,
     ...(reason !== null && { reason }),
     ...(planId !== null && { planId }),

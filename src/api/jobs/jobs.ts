@@ -136,7 +136,7 @@ async function answerNew(
   return context.json(metadataOf(job), 202);
 }
 
-/** The job is stored: whether the dispatcher hears of it now or later is no matter of the request. */
+/** The job is already stored, so a failure to wake the dispatcher only delays it. */
 export async function wakeJobs(context: Context<AppEnv>, { wakeJobs, log }: Service): Promise<void> {
   await wakeJobs().catch((error) =>
     log({ level: 'warn', request: context.get('requestId'), ...faultOf(error) }),

@@ -20,7 +20,7 @@ const JobQuery = PageQuery.extend({
     .openapi({ param: { name: 'deployment', in: 'query' }, description: 'Name of a deployment.' }),
 });
 
-/** GET /v1/jobs, and a job with its plan, without it, and its question. */
+/** GET /v1/jobs, a job with or without its plan, and a job's request. */
 export function jobReads(app: OpenAPIHono<AppEnv>, service: Service): void {
   const common = { method: 'get' as const, tags: ['jobs'], scope: 'read' as const };
   operation(

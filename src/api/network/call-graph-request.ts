@@ -16,7 +16,7 @@ import { CallEdge } from './call-graph-format.ts';
 
 /** The request format of `POST /v1/call-graphs`, and its validation. */
 
-/** Answers of one question: a long time may be asked for in parts. */
+/** The limit on responses per query. A long period may be queried in parts. */
 const MOST_ANSWERS = 100;
 
 const PrometheusAnswer = z
@@ -78,7 +78,7 @@ export const CallGraphRequest = z
       "Traffic between workloads: Istio's TCP, HTTP and request counters, or request counters of the OpenTelemetry service graph connector.",
   });
 
-/** The answers are read by `network/`: here only that there are some. */
+/** `network/` validates the responses. This only checks their number. */
 const some = z.array(z.literal(true)).meta({ maxItems: MOST_ANSWERS });
 const checkBody = structureOf(
   z.strictObject({ counters: some, bytesPerSecond: some.optional(), ...others }),
@@ -122,7 +122,7 @@ export function readCallGraphRequest(body: unknown): DrawnGraph | InputErrors {
   };
 }
 
-/** A list of anything as a list of `true`. */
+/** Replaces each element of a list by `true`, so that the schema checks only the list. */
 function cover(part: Record<string, unknown>): Record<string, unknown> {
   return Object.fromEntries(
     Object.entries(part).flatMap(([key, value]) =>

@@ -46,7 +46,7 @@ export const DelayMatricesRequest = z
   .discriminatedUnion('kind', [GeneratedDelaysRequest, MeasuredDelaysRequest])
   .meta({ id: 'DelayMatricesRequest' });
 
-/** The delays that a request asks for, or all that is wrong with it. */
+/** The requested delays, or all input errors. */
 export function readDelayRequest(body: unknown): GeneratedDelays | MeasuredDelays | InputErrors {
   const kind = field(body, 'kind');
   if (kind === 'generated' || kindOf(body) !== 'object') return readGeneratedDelays(body);

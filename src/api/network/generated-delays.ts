@@ -11,7 +11,7 @@ import { NodeName } from '../../model/values/names.ts';
 import { drawScenario } from '../../network/scenario.ts';
 import { random } from '../../workloads/random.ts';
 
-/** Pairs of all phases: as many as fit into the body of a request with a snapshot. */
+/** The limit on pairs over all phases, so that they fit into a request body with a snapshot. */
 const MOST_PAIRS = 100_000;
 const DAY = 86_400;
 
@@ -101,7 +101,7 @@ export type GeneratedDelays = z.infer<typeof GeneratedDelays>;
 
 const checkGenerated = structureOf(GeneratedDelaysRequest, new Map());
 
-/** The matrices that a request asks for, or all that is wrong with it. */
+/** The requested matrices, or all input errors. */
 export function readGeneratedDelays(body: unknown): GeneratedDelays | InputErrors {
   const structure = new ErrorList();
   checkGenerated(body, [], structure);

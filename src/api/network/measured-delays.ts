@@ -117,10 +117,10 @@ export type MeasuredDelays = z.infer<typeof MeasuredDelays>;
 
 type Given = Partial<z.infer<typeof MeasuredDelaysRequest>>;
 
-/** `answers` are read by `network/`: here only that there are some. */
+/** `network/` validates `answers`. This only checks that they are present. */
 const checkBody = structureOf(z.strictObject({ ...others, answers: z.literal(true).optional() }), new Map());
 
-/** The matrix of what was measured, or all that is wrong with the request. */
+/** The measured matrix, or all input errors. */
 export function readMeasuredDelays(body: unknown): MeasuredDelays | InputErrors {
   const structure = new ErrorList();
   const answers = field(body, 'answers');

@@ -28,7 +28,7 @@ export function describeExactApi(app: OpenAPIHono<AppEnv>): OpenApiDocument {
       description: DESCRIPTION,
       license: { name: 'Apache-2.0', url: 'https://www.apache.org/licenses/LICENSE-2.0' },
     },
-    // Wherever this document was fetched from.
+    // Relative to the document's own URL.
     servers: [{ url: '/' }],
     tags: [
       { name: 'reports', description: 'Post a dump, and get the saving and what else could be saved.' },
@@ -108,8 +108,8 @@ export function openapi(app: OpenAPIHono<AppEnv>): void {
 export type OpenApiDocument = ReturnType<OpenAPIHono['getOpenAPI31Document']>;
 
 /**
- * A component with a description of its own where it is used (`Money.describe(…)`) is written out there, without its
- * name. OpenAPI 3.1 allows a description beside a reference, so the name can stay.
+ * Restores references. zod-openapi inlines a component that has its own description at the place of use
+ * (`Money.describe(…)`), but OpenAPI 3.1 allows a description beside a `$ref`.
  */
 export function keepNames(document: OpenApiDocument): OpenApiDocument {
   const components = Object.entries(document.components?.schemas ?? {});

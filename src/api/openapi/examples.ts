@@ -4,7 +4,7 @@ import reasons from '../../../examples/hand/reasons.json' with { type: 'json' };
 import scores from '../../../examples/hand/scores.json' with { type: 'json' };
 import snapshot from '../../../examples/hand/snapshot.json' with { type: 'json' };
 
-/** The bodies that the API's description shows: the example that can be worked out by hand. */
+/** The example bodies of the OpenAPI document, small enough to check by hand. */
 export const example = {
   snapshot,
   plan,
@@ -15,8 +15,8 @@ export const example = {
   explanation: { plan, ...reasons },
 };
 
-/** An id as plans have them. */
+/** A sample plan ID. */
 export const EXAMPLE_ID = 'pln_5b0f2c6e9d3a4187b2c4d6e8f0a1b3c5';
 
-/** A solver version as plans state it. */
+/** A sample solver version. */
 export const EXAMPLE_VERSION = plan.solverVersion;

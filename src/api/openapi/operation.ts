@@ -27,11 +27,11 @@ export interface Operation extends Omit<RouteConfig, 'responses' | 'request'> {
   request?: Omit<NonNullable<RouteConfig['request']>, 'query' | 'headers'> & { headers?: z.ZodObject };
   /** Query parameters: a strict object of text. */
   query?: z.ZodObject;
-  /** Answers that are no problem. */
+  /** The successful responses. */
   responses: RouteConfig['responses'];
-  /** Problems that the operation can end in, beside those that all can. */
+  /** The operation's own problems, beside the common ones. */
   problems?: readonly ProblemCode[];
-  /** Where to read what the operation makes, by its id without dashes: then it takes an `Idempotency-Key`. */
+  /** The path of the created resource, given its ID without dashes. Setting it enables `Idempotency-Key`. */
   made?: (id: string, context: Context<AppEnv>) => string;
 }
 
@@ -84,18 +84,21 @@ export function operation(
     const Authorization = headers.get('Authorization');
     const read = (path: string) =>
       app.request(new Request(new URL(path, url), { headers: { ...(Authorization && { Authorization }) } }));
-    // The same key at another address, for another deployment say, is another request.
+    // The same key on another path, such as another deployment's, is a different request.
     const operation = [route.operationId, ...Object.values(context.req.param())].join(' ');
     return context.get('once')({ operation, at: (id) => made(id, context), read }, answer);
   });
 }
 
-/** The id of what a request makes, without its prefix: the same again when the request is sent again with its `Idempotency-Key`. */
+/**
+ * The ID, without prefix, of the resource that a request creates. A retry with the same `Idempotency-Key` gets the
+ * same ID.
+ */
 export function madeId(context: Context<AppEnv>, { newId }: Pick<Service, 'newId'>): string {
   return context.get('madeId') ?? newId().replaceAll('-', '');
 }
 
-/** A misplaced option must not go unnoticed: `?strategy=ilp` would be answered by something else. */
+/** Rejects unknown parameters, so that a misplaced option such as `?strategy=ilp` is not silently ignored. */
 function refuseParameters(url: string, known: ReadonlySet<string>): void {
   const unknown = [...new URL(url).searchParams.keys()].find((name) => !known.has(name));
   if (unknown === undefined) return;
@@ -126,7 +129,7 @@ export function readQuery<Schema extends z.ZodObject>(
   throw new RequestProblem('invalid-parameter', faults.join('; '));
 }
 
-/** A JSON answer, by example. */
+/** A JSON response with an example. */
 export function jsonContent(schema: z.ZodType, example: unknown) {
   return { 'application/json': { schema, example } };
 }
@@ -158,7 +161,7 @@ function problemResponses(...codes: ProblemCode[]): RouteConfig['responses'] {
   );
 }
 
-/** A header of text in a response. */
+/** A string header of a response. */
 export function textHeader(description: string, values?: string[]) {
   return { description, schema: { type: 'string' as const, ...(values && { enum: values }) } };
 }

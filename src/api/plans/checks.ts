@@ -95,7 +95,7 @@ export function checks(app: OpenAPIHono<AppEnv>): void {
   );
 }
 
-/** A request without options asks for those that the plan echoes, if it echoes any. */
+/** A request without options uses those that its plan echoes. */
 function withEchoedOptions(body: unknown): unknown {
   if (!isObject(body) || body['options'] !== undefined || !isObject(body['plan'])) return body;
   const echoed = Options.safeParse(body['plan']['options']);

@@ -26,7 +26,7 @@ import { type AppEnv, BODY_PROBLEMS, jsonContent, operation, textHeader } from '
 import type { Service } from '../service.ts';
 import { requireCapacity, whileSolving } from './solving.ts';
 
-/** A question: what is, and what is wanted. */
+/** A snapshot and options. */
 export const PlanRequest = z
   .strictObject({ snapshot: Snapshot, options: Options.optional() })
   .meta({ id: 'PlanRequest' });
@@ -168,9 +168,9 @@ function planAnswer(
 
 const PLAN_ID = /^pln_[0-9a-f]{32}$/;
 
-/** The database as a cache: what breaks in it costs the cache and never the answer. */
+/** The plan cache. A database fault disables it, but never fails the request. */
 export interface Cache {
-  /** Whether the database is bound and has answered all that it was asked in this request. */
+  /** Whether the database is bound and has had no fault in this request. */
   readonly isUp: boolean;
   /** Runs a query. After a database fault it returns null, and skips all later queries of this request. */
   ask<T>(query: (store: TenantStore) => Promise<T>): Promise<T | null>;

@@ -47,7 +47,7 @@ export function readScoreRequest(
   const isReadable = errors.total === 0;
   const refs = isReadable ? (workloads as string[] | undefined) : undefined;
   unknownWorkloads(field(body, 'snapshot'), refs ?? [], errors);
-  // Options open nodes and ignore replicas, so what there is to move is known only of a question without errors.
+  // Options add nodes and remove replicas, so the plan can be validated only against a valid request.
   if (isReadable && plan !== undefined && !hasErrors(lists))
     unknownInMoves(question, plan as PlanClaim, errors);
   lists.push(errors);

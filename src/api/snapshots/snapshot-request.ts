@@ -56,7 +56,7 @@ export const SnapshotRequest = z
       'Cluster objects and node prices. Price sources in order of precedence: `nodePrices`, the node annotation or label `restow.dev/price-per-hour`, `prices`, `nodeTotalHourlyCost`. Without any, the price is unknown, not zero.',
   });
 
-/** The objects are read by `kubernetes/`: here only that there are some. */
+/** `kubernetes/` validates the objects. This only checks that they are present. */
 const checkBody = structureOf(z.strictObject({ objects: z.literal(true), ...others }), AMOUNT_RULES);
 
 export function readSnapshotRequest(body: unknown): ClusterSnapshot | InputErrors {

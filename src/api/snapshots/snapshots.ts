@@ -43,7 +43,7 @@ const ClusterSnapshotSchema = z
     description: 'A snapshot for `POST /v1/plans`, with details of the conversion.',
   });
 
-/** One node and one pod that nothing would start again: small enough to be read. */
+/** A minimal example: one node and one pod without a controller. */
 const EXAMPLE = {
   objects: {
     apiVersion: 'v1',

@@ -7,7 +7,7 @@ import { EXAMPLE_JOB_ID } from '../jobs/format.ts';
 import { type AppEnv, jsonContent } from '../openapi/operation.ts';
 import { EXAMPLE_SUBSCRIPTION } from './format.ts';
 
-/** The bodies of events: what happened to what, and nothing that would not bear being read by others. */
+/** Event payloads. They name what happened to which resource, and hold nothing confidential. */
 
 const id = z.string();
 const deployment = z.string().describe('Name of the deployment.');

@@ -195,7 +195,7 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
 
 const readFields = fieldsOf(SubscriptionRequest);
 
-/** Where events may be sent, and which, as it is stored. */
+/** Validates a subscription's URL and event types, and returns their stored form. */
 async function readTarget(context: Context<AppEnv>, { keys, eventHosts }: Service) {
   const rules = { own: new URL(context.req.url), allowsLoopback: keys === 'off', eventHosts };
   const read = (value: unknown): z.infer<typeof SubscriptionRequest> | InputErrors => {

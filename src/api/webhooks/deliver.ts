@@ -12,10 +12,10 @@ import { decide, OUTCOMES, type Outcome } from '../../webhooks/outcome.ts';
 import { RequestProblem } from '../http/problem.ts';
 import type { Service } from '../service.ts';
 
-/** How long an incident is remembered: told again within that time, it is a duplicate. */
-const MEMORY = 14 * 24 * 3600 * 1000;
+/** An incident that is reported again within this time is a duplicate. */
+const DUPLICATE_WINDOW_MS = 14 * 24 * 3600 * 1000;
 
-/** How often others may come in between until the source is asked to come again. */
+/** The limit on retries after concurrent deliveries. Then the source is asked to retry. */
 const MAX_ATTEMPTS = 10;
 
 export const OUTCOME = z
@@ -24,7 +24,7 @@ export const OUTCOME = z
     '`job`: a plan was requested. `duplicate`: the alert was already received. `joined`: a recent job covers it. `resolved`: the incident is over. `below-threshold`: spending is under the threshold. `snapshot-too-old`: the snapshot is missing or stale. `options-unfit`: the options refer to objects missing from the latest snapshot.',
   );
 
-/** An alert with its identities hashed, each once: one of them may be as long as a body. */
+/** Hashes and deduplicates an alert's identities, because one may be as long as the body. */
 export async function hashed(alert: Alert): Promise<Alert> {
   return { ...alert, identities: await Promise.all([...new Set(alert.identities)].map(sha256)) };
 }
@@ -35,7 +35,7 @@ export async function foresee(
   endpoint: StoredEndpoint,
   alert: Alert,
   now: number,
-  since = now - MEMORY,
+  since = now - DUPLICATE_WINDOW_MS,
 ): Promise<{ outcome: Outcome; asked: JobRequest | null; news: string[]; turn: number }> {
   const { incidents, last } = await knownTo(store, endpoint.id, alert.identities, since);
   const deployment = await deploymentByName(store, endpoint.deployment);
@@ -59,7 +59,7 @@ interface JobRequest {
 }
 
 /**
- * Stores a delivery with what comes of it, and with the job if it is one: all or nothing. The dispatcher is then to be woken.
+ * Stores a delivery, its outcome and any job atomically. The caller must then wake the dispatcher.
  * @param again an earlier delivery that is repeated on purpose, and so is no duplicate
  */
 export async function deliver(
@@ -72,7 +72,7 @@ export async function deliver(
   const newId = (prefix: string) => drawId(prefix, service);
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
     const createdAt = service.now();
-    const since = again === null ? createdAt - MEMORY : createdAt;
+    const since = again === null ? createdAt - DUPLICATE_WINDOW_MS : createdAt;
     const { outcome, asked, news, turn } = await foresee(store, endpoint, alert, createdAt, since);
     const made = { plan: newId('dpl'), job: newId('job'), createdAt, solverVersion: service.solverVersion };
     const delivery: StoredDelivery = {
@@ -102,7 +102,7 @@ export async function deliver(
   throw postponed('Too many concurrent deliveries.', 5);
 }
 
-/** Sources come again after a 503. Some of them give up after a 429. */
+/** Alert sources retry after a 503, but some give up after a 429. */
 export function postponed(detail: string, seconds: number, cause?: unknown): RequestProblem {
   return new RequestProblem('delivery-postponed', detail, {
     headers: { 'Retry-After': String(seconds) },

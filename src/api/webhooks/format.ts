@@ -127,7 +127,7 @@ export const endpointParams = z.object({
   id: z.string().openapi({ param: { name: 'id', in: 'path' }, example: EXAMPLE_ENDPOINT.id }),
 });
 
-/** The endpoint that the address names. */
+/** The endpoint that the request's path names. */
 export async function namedEndpoint(context: Context<AppEnv>): Promise<StoredEndpoint> {
   const id = context.req.param('id') ?? '';
   const endpoint = await endpointById(storeOf(context), id);

@@ -18,7 +18,7 @@ import { type AppEnv, jsonContent, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { deliver, hashed, OUTCOME, postponed } from './deliver.ts';
 
-/** Bytes that a delivery may have: 256 KiB. */
+/** The size limit of a delivery: 256 KiB. */
 const MAX_BYTES = 256 * 1024;
 
 const ADDRESS = /^wha_[0-9a-f]{32}$/;

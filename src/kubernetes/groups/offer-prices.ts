@@ -75,7 +75,7 @@ export class OfferPrices {
     if ('missing' in found)
       return listed || rows.length > 0 ? found : { amount: running, isEstimated: false };
     if (!found.isEstimated && Number(found.amount) >= Number(running)) return found;
-    // One type has one price. Otherwise a node would be replaced by its like.
+    // A type must have a single price, or a node would be replaced by an identical one.
     if (!found.isEstimated)
       this.#warn(
         `The catalog prices ${type.name} at ${found.amount}, but a running node of that type costs ${running}. The higher price is used.`,

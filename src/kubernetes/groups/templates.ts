@@ -103,7 +103,7 @@ export function archOf({ labels }: ClusterNode): string {
   return labels.get('kubernetes.io/arch') ?? 'amd64';
 }
 
-/** How a further node like this one is paid for. A reservation has no known room for it. */
+/** The purchase option of a further node like this one. A reservation is not assumed to have spare capacity. */
 export function purchaseOption({ capacityType }: ClusterNode): 'spot' | 'on-demand' {
   return capacityType === 'spot' ? 'spot' : 'on-demand';
 }

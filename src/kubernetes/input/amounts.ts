@@ -2,19 +2,19 @@ import { maxBigint } from '../../model/decimal.ts';
 import { parseQuantity } from '../../model/quantity.ts';
 import type { Unvalidated } from './unvalidated.ts';
 
-/** Amounts by resource in billionths: exact until they are summed. */
+/** Amounts by resource, in billionths. */
 export type Amounts = ReadonlyMap<string, bigint>;
 
 export const NO_AMOUNTS: Amounts = new Map();
 
-/** One of anything. */
+/** The quantity 1, in billionths. */
 export const ONE = 1_000_000_000n;
 const MILLI = ONE / 1000n;
 
 /**
- * A ResourceList. A quantity that can't be read, or is negative, is a fault; it never counts as zero. Each is rounded up to
- * thousandths, as the API server does before it stores it (pkg/apis/core/v1/defaults.go, SetDefaults_ResourceList).
- * @param step to whose multiples amounts are rounded up; 1 for what must not be more than it says
+ * Reads a ResourceList. A malformed or negative quantity is an error, never zero. Amounts are rounded up to
+ * thousandths, as the API server does (pkg/apis/core/v1/defaults.go, SetDefaults_ResourceList).
+ * @param step the rounding step; 1 for amounts that must not be rounded up
  */
 export function readAmounts(list: Unvalidated<Record<string, string | number>>, step = MILLI): Amounts {
   const amounts = new Map<string, bigint>();
@@ -37,7 +37,7 @@ export function larger(a: Amounts, b: Amounts): Amounts {
   return merged(a, b, maxBigint);
 }
 
-/** `Math.max` takes no bigint. */
+/** Merges two sets of amounts, resource by resource. */
 function merged(a: Amounts, b: Amounts, merge: (x: bigint, y: bigint) => bigint): Amounts {
   if (b.size === 0) return a;
   if (a.size === 0) return b;

@@ -24,7 +24,7 @@ export class Dump {
   /** Titles by uid. */
   readonly #uids = new Map<string, string>();
 
-  /** All objects of a kind, sorted by key: nothing may depend on the order of the dump. */
+  /** All objects of a kind, sorted by key so that the dump's order has no effect. */
   all<K extends Kind>(kind: K): Known<Kinds[K]>[] {
     const objects = [...(this.#kinds.get(kind)?.values() ?? [])];
     return objects.sort((a, b) => byName(a.key, b.key)) as Known<Kinds[K]>[];
@@ -39,7 +39,7 @@ export class Dump {
     return (this.#kinds.get(kind)?.size ?? 0) > 0;
   }
 
-  /** An object whose name or uid another has already is a fault: it can't be told which of them is true. */
+  /** A duplicate name or UID is an error, because either object could be the current one. */
   add(object: Known<unknown>): void {
     const { kind, key, uid, claimed } = object;
     const ofKind = this.#kinds.get(kind) ?? new Map<string, Known<unknown>>();
@@ -56,7 +56,7 @@ export class Dump {
   }
 }
 
-/** The objects of a List, as `kubectl get … -o json` prints it. Kinds that are not known are left out with a warning. */
+/** Reads the objects of a List, as `kubectl get … -o json` prints it. Unknown kinds are skipped with a warning. */
 export function readDump(input: unknown, errors: ErrorList, warnings: Warnings): Dump {
   const dump = new Dump();
   const origin = (title: string): Origin => ({ title, errors, faulty: new Set() });
@@ -83,7 +83,7 @@ export function readDump(input: unknown, errors: ErrorList, warnings: Warnings):
   return dump;
 }
 
-/** @returns undefined for what is no object, and for kinds that are not known */
+/** @returns undefined for a value that is not an object of a known kind */
 function readItem(item: Unvalidated<Item>, warnings: Warnings): Omit<Known<unknown>, 'claimed'> | undefined {
   if (kindOf(item.raw) !== 'object')
     return item.fault('type', `expected an object, found ${kindOf(item.raw ?? null)}`);
@@ -103,7 +103,7 @@ function readItem(item: Unvalidated<Item>, warnings: Warnings): Omit<Known<unkno
   return { kind, namespace, name, key, uid: meta.at('uid').text() };
 }
 
-/** The longest `namespace/name` that is one. */
+/** The length of the longest valid `namespace/name`. */
 const MAX_KEY = 507;
 
 function cut(text: string): string {

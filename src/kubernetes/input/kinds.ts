@@ -39,7 +39,10 @@ export interface Kinds {
 }
 export type Kind = keyof Kinds;
 
-/** API group and scope; `warnWhenAbsent`: a dump without any of it may have been taken without asking for it, and rules would be missed. */
+/**
+ * Each kind's API group and scope. `warnWhenAbsent` marks kinds whose absence suggests an incomplete dump, which
+ * would hide rules.
+ */
 export const KINDS: Readonly<
   Record<Kind, { group: string; isNamespaced: boolean; warnWhenAbsent?: boolean }>
 > = {
@@ -63,10 +66,10 @@ export const KINDS: Readonly<
   VolumeAttachment: { group: 'storage.k8s.io', isNamespaced: false },
 };
 
-/** An object with what every object has. */
+/** An object of a known kind, with its common metadata. */
 export interface Known<T> {
   readonly kind: Kind;
-  /** Empty for what has none. */
+  /** Empty for a cluster-scoped object. */
   readonly namespace: string;
   readonly name: string;
   /** `shop/web-1`, or `n1` alone: the subject of warnings. */
@@ -85,7 +88,7 @@ export function groupOf(apiVersion: string): string {
   return slash < 0 ? '' : apiVersion.slice(0, slash);
 }
 
-/** The kind of a group and kind, if it is known: a `Deployment` of another group is another thing. */
+/** The known kind with this API group and name. A `Deployment` of another group is a different kind. */
 export function kindNamed(apiVersion: string, kind: string): Kind | undefined {
   if (!Object.hasOwn(KINDS, kind)) return undefined;
   return KINDS[kind as Kind].group === groupOf(apiVersion) ? (kind as Kind) : undefined;

@@ -15,8 +15,8 @@ import type { Warnings } from '../warnings.ts';
 import type { Unvalidated } from './unvalidated.ts';
 
 /**
- * The fields that are known of what decides where a pod may run: those of the types (the compiler keeps the lists complete), and those
- * that Kubernetes has got since. A field beyond them may be a rule that is not known here.
+ * The known fields of the types that affect scheduling. The compiler keeps the lists complete, and newer
+ * Kubernetes fields are added by hand. Any other field may be an unknown scheduling rule.
  */
 export type Fields<T> = Readonly<Record<keyof T, 1>>;
 
@@ -140,7 +140,7 @@ const BUDGET_SPEC: Fields<PodDisruptionBudgetSpec> = {
   unhealthyPodEvictionPolicy: 1,
 };
 
-/** Whether there are fields beyond those known; each is warned of. */
+/** Warns of each unknown field. @returns whether there is one */
 export function hasOthers(
   value: Unvalidated<unknown>,
   known: object,
@@ -156,7 +156,7 @@ export function hasOthers(
   return any;
 }
 
-/** Whether it is a text that is none of those known. It is warned of, but not repeated: it may be anything. */
+/** Warns of an unknown enum value without quoting it, since it may be a secret. @returns whether it is unknown */
 export function hasOtherValue(
   value: Unvalidated<string>,
   known: readonly string[],
@@ -173,7 +173,7 @@ export function isKnownToleration(toleration: Unvalidated<Toleration>, warnings:
   return !hasOthers(toleration, TOLERATION, 'Toleration', warnings);
 }
 
-/** Whether a pod's spec says something that may be a rule and is not known; each such field is warned of. */
+/** Warns of each unknown field of a pod spec that may be a scheduling rule. @returns whether there is one */
 export function hasUnknownFields(spec: Unvalidated<PodSpec>, warnings: Warnings): boolean {
   const found: boolean[] = [];
   const look = (value: Unvalidated<unknown>, known: object, what: string) =>

@@ -7,7 +7,7 @@ import type { Kind } from './kinds.ts';
 import { type Fields, hasOthers, hasOtherValue } from './known-fields.ts';
 import type { Unvalidated } from './unvalidated.ts';
 
-/** The fields and values that are known of what is no pod. */
+/** The known fields and values of objects other than pods. */
 
 const META: Fields<ObjectMeta> = {
   annotations: 1,
@@ -68,7 +68,7 @@ export function warnOfMeta(meta: Unvalidated<ObjectMeta>, kind: Kind, warnings: 
       warnings.add('unknown-value', `annotation ${key.slice(0, 317)}`, meta.origin.title);
 }
 
-/** Whether the spec of a workload says something that may be a rule about its pods, and is not known. */
+/** Whether a Deployment's spec has an unknown field, which may be a rule about its pods. */
 export function hasUnknownDeploymentFields(spec: Unvalidated<DeploymentSpec>, warnings: Warnings): boolean {
   const type = spec.at('strategy').at('type');
   const isOther = hasOtherValue(

@@ -3,12 +3,12 @@ import type { InputErrorCode } from '../../model/input-error.ts';
 
 type Step = string | number;
 
-/** One object of a dump: what its faults are called after, and where they go. */
+/** The object that a value belongs to, and where its errors are collected. */
 export interface Origin {
-  /** `Pod shop/web-1`: no fault says less. */
+  /** The prefix of every error, such as `Pod shop/web-1`. */
   readonly title: string;
   readonly errors: ErrorList;
-  /** Places already found faulty: each is said once, however often it is read. */
+  /** Paths that already have an error, so that each is reported once. */
   readonly faulty: Set<string>;
 }
 
@@ -57,7 +57,7 @@ export class Unvalidated<T> {
     return new Unvalidated(this.#record()?.[key], this.origin, this as Unvalidated<unknown>, key);
   }
 
-  /** Like `at`, and a fault when the field is absent. */
+  /** Like `at`, but an absent field is an error. */
   needed<K extends keyof T & string>(key: K): Unvalidated<NonNullable<T[K]>> {
     const field = this.at(key);
     if (!field.isGiven && this.#record() !== undefined) this.fault('required', `"${key}" is missing`);
@@ -80,7 +80,7 @@ export class Unvalidated<T> {
     return this.keys().map((key) => [key, this.at(key as keyof T & string) as Unvalidated<T[keyof T]>]);
   }
 
-  /** The entries of a map of texts. */
+  /** The entries of a string map. */
   texts(): Map<string, string> {
     const texts = new Map<string, string>();
     for (const [key, value] of this.entries()) {

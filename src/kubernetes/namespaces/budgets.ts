@@ -25,7 +25,7 @@ export interface CoveringBudget {
   readonly rule: BudgetRule;
   readonly count: BudgetCount;
   readonly pods: readonly ClusterPod[];
-  /** Whether it lets one pod go whose new copy is Ready. */
+  /** Whether it allows one eviction once the replacement is Ready. */
   readonly allows: boolean;
 }
 
@@ -68,7 +68,10 @@ function reasonsOf(budgets: readonly CoveringBudget[]): Reason[] {
   return budgets[0].allows ? [] : [{ code: 'disruption-budget', object: titles[0] }];
 }
 
-/** The budgets that plans must keep in every slot: those of workloads that may move. A workload that one covers in part counts whole. */
+/**
+ * The budgets of movable workloads, which plans must respect in every slot. A partly covered workload counts as
+ * fully covered.
+ */
 export function disruptionBudgetsOf(
   budgets: readonly CoveringBudget[],
   workloads: readonly PlacedWorkload[],
@@ -95,7 +98,7 @@ export function disruptionBudgetsOf(
   });
 }
 
-/** More than all is all: a budget that allows something asks for no more than that. */
+/** Clamps a share to the range of the snapshot format. */
 function shareOf(share: Share): NonNullable<DisruptionBudget['minAvailable']> {
   return 'pods' in share ? Math.min(share.pods, LIMITS.replicas) : `${Math.min(share.percent, 100)}%`;
 }

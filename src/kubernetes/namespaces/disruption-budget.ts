@@ -11,13 +11,13 @@ export interface BudgetCount {
   /** Ready and not terminating. */
   readonly healthy: number;
   readonly pods: number;
-  /** Wanted replicas of all their controllers; undefined when one of them has no scale. */
+  /** The desired replicas of all their controllers. Undefined if one has no scale subresource. */
   readonly scale: number | undefined;
 }
 
 /**
- * Evictions that the budget allows now, by the arithmetic of the disruption controller (pkg/controller/disruption/disruption.go,
- * getExpectedPodCount and updatePdbStatus): percentages are rounded up, of the scale.
+ * The evictions that the budget allows now. Percentages of the scale are rounded up, as in the disruption
+ * controller (pkg/controller/disruption/disruption.go, getExpectedPodCount and updatePdbStatus).
  */
 export function disruptionsAllowed({ minAvailable, maxUnavailable }: BudgetRule, count: BudgetCount): number {
   const { healthy, pods, scale } = count;
@@ -40,7 +40,7 @@ export function disruptionsAllowed({ minAvailable, maxUnavailable }: BudgetRule,
   return expected <= 0 ? 0 : Math.max(0, healthy - desired);
 }
 
-/** The same with one more copy, scaled up and Ready: what a surge move meets when it evicts the old pod. */
+/** The same with one more desired and Ready replica, as when a surge move evicts its original. */
 export function disruptionsAllowedWithSurge(rule: BudgetRule, { healthy, pods, scale }: BudgetCount): number {
   return disruptionsAllowed(rule, {
     healthy: healthy + 1,
@@ -49,7 +49,7 @@ export function disruptionsAllowedWithSurge(rule: BudgetRule, { healthy, pods, s
   });
 }
 
-/** In whole numbers: per cent of at most 9 digits of replicas that fit an int32 stay exact. */
+/** Resolves a share to a number of pods, rounding percentages up. */
 function of(share: Share, total: number): number {
   return 'pods' in share ? share.pods : Math.ceil((share.percent * total) / 100);
 }

@@ -24,7 +24,7 @@ interface Bounds {
 
 const NONE: ContainerDefaults = { requests: NO_AMOUNTS, limits: NO_AMOUNTS };
 
-/** The LimitRanges of all namespaces: they concern new pods alone, so one that runs may break them. */
+/** The LimitRanges of all namespaces. They apply only to new pods, so a running pod may violate them. */
 export class LimitRanges {
   readonly #defaults = new Map<string, ContainerDefaults>();
   readonly #bounds = new Map<string, Bounds[]>();

@@ -5,13 +5,13 @@ import { matches, type Selector } from '../scheduling/label-selector.ts';
 import type { PodTerm } from '../scheduling/pod-terms.ts';
 
 export interface Meant {
-  /** Namespaces with pods that a term means, or may mean. */
+  /** The namespaces with pods that a term selects or may select. */
   readonly names: readonly string[];
-  /** False: one of them is not among the objects, and may have any labels. */
+  /** False if one of them is missing from the dump, so that its labels are unknown. */
   readonly isSure: boolean;
 }
 
-/** The namespaces that pods are in, as a term between pods means them. */
+/** Resolves the namespaces of pod affinity terms. */
 export class Namespaces {
   readonly #byLabels: PodsByLabels;
   readonly #labels: ReadonlyMap<string, ReadonlyMap<string, string> | undefined>;

@@ -4,12 +4,12 @@ import { hasUnknownQuotaFields } from '../input/known-objects.ts';
 import type { ClusterPod } from '../pods/pod.ts';
 import type { Warnings } from '../warnings.ts';
 
-/** Whether a pod is in one scope; undefined where that is not told for sure. */
+/** Whether a pod is in a scope. Undefined if that is unknown. */
 type InScope = (pod: ClusterPod) => boolean | undefined;
 
 /**
- * Which pods a quota is about: those in all of its scopes (pkg/quota/v1/evaluator/core/pods.go, podMatchesScopeFunc). Undefined, for a pod,
- * where a scope or a field of the quota is not known here.
+ * Tests whether a pod is in all scopes of a quota (pkg/quota/v1/evaluator/core/pods.go, podMatchesScopeFunc). The
+ * result is undefined if a scope or a field of the quota is unknown.
  */
 export function inScopesOf(quota: Known<ResourceQuota>, warnings: Warnings): InScope {
   const spec = quota.claimed.at('spec');
@@ -51,7 +51,7 @@ function scopeOf(name: string | undefined, operator: string | undefined, values:
   }
 }
 
-/** A scope's selector is one of labels: a pod without a class has no such label, so `NotIn` selects it. */
+/** Scope selectors work like label selectors, so `NotIn` selects a pod without a priority class. */
 function hasClass(
   { object }: ClusterPod,
   operator: string | undefined,

@@ -15,20 +15,20 @@ import type { ClusterPod } from '../pods/pod.ts';
 import type { Warnings } from '../warnings.ts';
 import { inScopesOf } from './quota-scopes.ts';
 
-/** Quotas on what is no pod. */
+/** Quota keys for objects other than pods. */
 const OTHER_OBJECTS = [
   /^(configmaps|persistentvolumeclaims|replicationcontrollers|resourcequotas|secrets|services)(\.[a-z]+)?$/,
   /^count\/(?!pods$)/,
   /^requests\.storage$/,
   /\.storageclass\.storage\.k8s\.io\//,
 ];
-/** Keys of quotas that a snapshot takes. */
-const STATED = /^((limits\.)?(cpu|memory|ephemeral-storage)|pods|count\/pods|requests\..+)$/;
+/** The quota keys that a snapshot supports. */
+const SUPPORTED_KEY = /^((limits\.)?(cpu|memory|ephemeral-storage)|pods|count\/pods|requests\..+)$/;
 /**
  * If a quota has one of these keys, every container must state that amount (pkg/quota/v1/evaluator/core/pods.go,
  * Constraints).
  */
-const NAMED: ReadonlySet<string> = new Set([
+const REQUIRING_KEYS: ReadonlySet<string> = new Set([
   'cpu',
   'memory',
   'requests.cpu',
@@ -42,16 +42,16 @@ type NewAmounts = Pick<PlacedPod, 'requests' | 'limits'>;
 
 /** The effect of quotas on moves. */
 export interface QuotaRules {
-  /** Those of namespaces with pods that may move. */
+  /** The quotas of namespaces with movable pods. */
   readonly quotas: readonly Quota[];
-  /** Pods that stay because of one that a snapshot can't say. */
+  /** Pods pinned by a quota that a snapshot cannot express. */
   readonly reasons: ReadonlyMap<ClusterPod, Reason>;
 }
 
 /**
- * Quotas for the snapshot. One that is about some pods of its namespace and not about others can't be said there, nor one that does not
- * state its use: the pods that it is about stay, unless there is room for the new copies of all of them at once.
- * @param movable pods that nothing else keeps, and what the new copy of each takes
+ * Converts quotas for the snapshot. It cannot express a quota that covers only some pods of its namespace, or
+ * whose use is unknown. Such a quota pins its pods, unless it has room for all their replacements at once.
+ * @param movable the pods without another pin, and the amounts of their replacements
  */
 export function readQuotas(
   dump: Dump,
@@ -95,16 +95,18 @@ function readQuota(
   const keys = [...hard.keys()]
     .filter((key) => !OTHER_OBJECTS.some((pattern) => pattern.test(key)))
     .sort(byName);
-  const kept = new Set(about.filter((pod) => keys.some((key) => NAMED.has(key) && !isNamed(pod, key))));
+  const kept = new Set(
+    about.filter((pod) => keys.some((key) => REQUIRING_KEYS.has(key) && !isNamed(pod, key))),
+  );
   for (const key of keys) {
     const most = stricterLimit(hard.get(key) as bigint, inForce.get(key));
     const resource = quotaResource(key);
     const takes = (pod: ClusterPod) => takenBy(movable.get(pod), key);
-    const isKnown = STATED.test(key);
+    const isKnown = SUPPORTED_KEY.test(key);
     const now = isKnown ? used.get(key) : undefined;
     const takers = isKnown ? about.filter((pod) => takes(pod) > 0n) : about;
     if (isWhole && now !== undefined && takers.length > 0) {
-      // Room is never rounded up.
+      // A quota's limit is never rounded up.
       stated.hard[key] = formatUnits(resource, most / (resource === 'cpu' ? ONE / 1000n : ONE));
       const grown = isOnLimits(key) ? growthOf(about, takes, resource) : 0n;
       stated.used[key] = formatUnits(resource, unitsOf(resource, now + grown));
@@ -114,7 +116,7 @@ function readQuota(
   return { stated: { namespace: quota.namespace, name: quota.name, ...stated }, kept };
 }
 
-/** For the new copies of all of them at once. */
+/** Whether the quota has room for the replacements of all these pods at once. */
 function hasRoom(
   most: bigint,
   now: bigint | undefined,
@@ -139,7 +141,7 @@ function growthOf(pods: readonly ClusterPod[], takes: (pod: ClusterPod) => bigin
   }, 0n);
 }
 
-/** Whether a copy made now would pass: resources of the pod as a whole are enough, too. */
+/** Whether a replacement would state the amount that a quota requires. Pod-level resources count too. */
 function isNamed({ object }: ClusterPod, key: string): boolean {
   const resource = quotaResource(key);
   const spec = object.claimed.at('spec') as Unvalidated<PodSpec & SincePodSpec>;

@@ -4,11 +4,11 @@ import type { PodRules } from '../scheduling/pod-rules.ts';
 import type { ClusterNode } from './node.ts';
 
 /**
- * Spread constraints that count the nodes that the scheduler counts: those that the pod itself demands (podtopologyspread,
- * `nodeAffinityPolicy: Honor`), even where its volumes or its image keep it from them, which the workload's affinity says as well.
- * @param own what the pod demands
- * @param terms with what volumes and images demand, as the workload has them
- * @returns undefined where a snapshot can't say it
+ * Adjusts spread constraints to count the same nodes as the scheduler. Under `nodeAffinityPolicy: Honor` it uses
+ * only the pod's own affinity, but the snapshot's affinity also includes the limits of volumes and images.
+ * @param own the pod's own constraints
+ * @param terms the workload's terms, including those of volumes and images
+ * @returns undefined if a snapshot cannot express the result
  */
 export function countingNodes(
   spread: PodRules['spread'],

@@ -26,7 +26,7 @@ export interface ClusterNode {
   readonly region: string | undefined;
   readonly zone: string | undefined;
   readonly capacityType: string;
-  /** As an annotation or label states it, unread. */
+  /** The raw value of the price annotation or label. */
   readonly statedPrice: string | undefined;
 }
 

@@ -6,10 +6,10 @@ import type { ClusterPod } from '../pods/pod.ts';
 import type { Warnings } from '../warnings.ts';
 import type { ClusterNode } from './node.ts';
 
-/** Pods that take room and keep no node: of DaemonSets, static ones, those about to end, and pending ones that room is kept for. */
+/** Pods that use capacity but do not block node removal: daemon, static, terminating and nominated pods. */
 export class Overhead {
   readonly #byNode = new Map<string, { requests: Amounts; pods: bigint }>();
-  /** Different ports only: daemons have the same ones on every node. */
+  /** Deduplicated, because daemons use the same ports on every node. */
   readonly #ports = new Map<string, TakenPort>();
 
   /** @param attached volumes of drivers that limit them */
@@ -25,7 +25,7 @@ export class Overhead {
     }
   }
 
-  /** Whether a port of the pod is taken on some node: on which is not asked. */
+  /** Whether one of the pod's host ports is taken on any node. */
   takesPortOf(pod: ClusterPod): boolean {
     if (pod.hostPorts.length === 0) return false;
     const own = pod.hostPorts.map(takenPort);

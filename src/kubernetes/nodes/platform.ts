@@ -8,8 +8,8 @@ import type { ClusterNode } from './node.ts';
 const LABELS = ['kubernetes.io/arch', 'kubernetes.io/os'] as const;
 
 /**
- * The scheduler lets a pod onto any architecture and system, where its image may not start. So where nodes differ, replicas go only where
- * replicas of their owner run already, unless their own demands speak of it.
+ * The scheduler ignores whether an image runs on a node's architecture and OS. So in a mixed cluster, replicas
+ * move only to platforms where their owner already runs, unless they select a platform themselves.
  */
 export class Platforms {
   readonly #nodes: ReadonlyMap<string, ClusterNode>;

@@ -104,7 +104,10 @@ export function isSpot({ capacityType }: ClusterNode): boolean {
   return capacityType === 'spot';
 }
 
-/** Labels by which workloads choose nodes or prefer them, and the zone, over which `keepSpread` spreads: no other leaves this place. */
+/**
+ * The node labels that workloads select or prefer, and the zone for `keepSpread`. A snapshot gets no others, for
+ * privacy.
+ */
 export function labelsAskedFor(workloads: readonly Workload[]): string[] {
   const keys = new Set<string>([ZONE]);
   for (const workload of workloads) {

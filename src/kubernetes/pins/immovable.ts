@@ -9,12 +9,12 @@ export interface Immovable {
   reason: ReasonCode;
   /** The object that causes the pin, unless it is the pod itself. */
   object?: string;
-  /** The replicas that it keeps; absent when it keeps all of the workload. */
+  /** The pinned replicas. Absent if the whole workload is pinned. */
   replicas?: string[];
   message: string;
 }
 
-/** Every reason there is, not only the first: all must go before the workload can. By workload, reason, object. */
+/** Lists all pins, because a workload moves only once all are lifted. Sorted by workload, reason and object. */
 export function immovableOf(workloads: readonly PlacedWorkload[]): Immovable[] {
   return workloads.flatMap((all) => {
     const kept = new Map<string, { reason: ReasonCode; object: string | undefined; replicas: string[] }>();

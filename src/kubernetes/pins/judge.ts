@@ -19,7 +19,7 @@ import type { Owner } from '../workloads/owners.ts';
 import { type EmptyDirPolicy, keepsEmptyDirs } from './empty-dirs.ts';
 import { isPolicy, type Reason, type ReasonCode } from './reasons.ts';
 
-/** A dump as far as it has been read. */
+/** The parsed parts of a dump. */
 export interface Cluster {
   readonly dump: Dump;
   readonly nodes: ReadonlyMap<string, ClusterNode>;
@@ -28,7 +28,7 @@ export interface Cluster {
   readonly budgets: readonly CoveringBudget[];
   readonly overhead: Overhead;
   readonly volumes: PersistentVolumes;
-  /** Pods on the nodes that are no replicas. */
+  /** Unmanaged pods: those on the nodes that do not become replicas. */
   readonly strangers: readonly ClusterPod[];
   readonly platforms: Platforms;
   readonly emptyDirs: EmptyDirPolicy | undefined;
@@ -62,7 +62,7 @@ export function judge(
     ),
     warnings,
   );
-  const judged = hosted.map(({ pod, node }): PlacedPod => {
+  const classified = hosted.map(({ pod, node }): PlacedPod => {
     const owner = owners.get(pod) as Owner;
     const copy = templates.copyOf(pod, owner);
     const inVolumes = volumes.demandsOf(pod, node.name);
@@ -110,7 +110,7 @@ export function judge(
       ].filter((reason) => !(isPolicy(reason) && lifted.includes(reason.code))),
     };
   });
-  return { ...withQuotas(judged, dump, warnings), localData: bound };
+  return { ...withQuotas(classified, dump, warnings), localData: bound };
 }
 
 /** An annotation or a disruption budget shows that the pod's owner expects evictions. */
@@ -119,7 +119,7 @@ function consentOf({ isSafeToEvict }: ClusterPod, hasBudget: boolean): PolicyPin
   return hasBudget ? ['owner-operated'] : [];
 }
 
-/** Whose claims these are. */
+/** The pods that use each volume claim. */
 function claimsOf(pods: readonly ClusterPod[]): Map<string, ClusterPod> {
   return new Map(
     pods.flatMap((pod) =>
@@ -130,14 +130,18 @@ function claimsOf(pods: readonly ClusterPod[]): Map<string, ClusterPod> {
   );
 }
 
-/** Quotas come last: they ask what else could move. */
-function withQuotas(judged: readonly PlacedPod[], dump: Dump, warnings: Warnings): Omit<Judged, 'localData'> {
-  const movable = judged.filter(({ reasons }) => reasons.length === 0);
+/** Quotas are applied last, because they depend on which other pods can move. */
+function withQuotas(
+  classified: readonly PlacedPod[],
+  dump: Dump,
+  warnings: Warnings,
+): Omit<Judged, 'localData'> {
+  const movable = classified.filter(({ reasons }) => reasons.length === 0);
   const { quotas, reasons } = readQuotas(dump, new Map(movable.map((one) => [one.pod, one])), warnings);
   const keys = new Set(
     quotas.flatMap(({ namespace, hard }) => Object.keys(hard).map((key) => `${namespace}/${key}`)),
   );
-  const placed = judged.map((one): PlacedPod => {
+  const placed = classified.map((one): PlacedPod => {
     const reason = reasons.get(one.pod);
     const summed = [...one.limits].filter(([resource]) =>
       keys.has(`${one.pod.namespace}/limits.${resource}`),

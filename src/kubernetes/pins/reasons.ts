@@ -148,7 +148,7 @@ export interface Reason {
   readonly code: ReasonCode;
   /** The object that causes the pin, such as `PodDisruptionBudget shop/web`, unless it is the pod itself. */
   readonly object?: string;
-  /** A fact that `unpin` cannot override, although its code usually stands for a policy. */
+  /** True if `unpin` cannot override this pin, although it can override others of the same code. */
   readonly isFixed?: boolean;
 }
 

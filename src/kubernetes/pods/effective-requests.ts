@@ -11,7 +11,7 @@ export interface RequestParts {
 
 export interface InitRequest {
   readonly requests: Amounts;
-  /** `restartPolicy: Always`: it goes on running beside what comes after it. */
+  /** `restartPolicy: Always`: it keeps running beside later containers. */
   readonly isSidecar: boolean;
 }
 

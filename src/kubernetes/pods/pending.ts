@@ -10,13 +10,17 @@ import type { ClusterPod } from './pod.ts';
 import { PodsByLabels } from './pods-by-labels.ts';
 
 /** Scheduling rules that a snapshot cannot express. */
-const UNSAID: ReadonlySet<ReasonCode> = new Set(['other-scheduler', 'resource-claims', 'unknown-field']);
+const INEXPRESSIBLE: ReadonlySet<ReasonCode> = new Set([
+  'other-scheduler',
+  'resource-claims',
+  'unknown-field',
+]);
 
 /**
- * Pods that run nowhere yet, as workloads without replicas: a plan may say that there is room for them. Those are left out about whose
- * place something decides that the snapshot does not say. Nothing of them changes what is said of the others.
- * @param pods all that have not ended
- * @param running the workloads that have the first choice of names
+ * Converts pending pods to workloads without replicas, so that a plan can report whether they would fit. Pods with
+ * rules that a snapshot cannot express are omitted. Running workloads are not affected.
+ * @param pods all unfinished pods
+ * @param running the workloads whose names are taken
  */
 export function pendingWorkloads(
   pods: readonly ClusterPod[],
@@ -73,7 +77,7 @@ function isWaiting(pod: ClusterPod, { nodes, overhead }: Cluster): boolean {
     !nodes.has(pod.nominatedNode ?? '') &&
     !pod.isTerminating &&
     pod.object.claimed.at('spec').at('schedulingGates').list().length === 0 &&
-    !pod.reasons.some(({ code }) => UNSAID.has(code)) &&
+    !pod.reasons.some(({ code }) => INEXPRESSIBLE.has(code)) &&
     !overhead.takesPortOf(pod)
   );
 }

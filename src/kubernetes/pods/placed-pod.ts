@@ -6,7 +6,7 @@ import type { PodRules, PreferencesBetweenPods } from '../scheduling/pod-rules.t
 import type { Owner } from '../workloads/owners.ts';
 import type { ClusterPod } from './pod.ts';
 
-/** A pod that is a replica of a workload: where it is, what it takes, and what keeps it. */
+/** A pod that becomes a replica, with its node, requests and pins. */
 export interface PlacedPod {
   readonly pod: ClusterPod;
   readonly node: string;
@@ -19,12 +19,12 @@ export interface PlacedPod {
   readonly limits: Amounts;
   /** The replacement's own node selector, affinity and tolerations. */
   readonly own: NodeDemands;
-  /** With what its volumes demand. */
+  /** The same, narrowed by its volumes. */
   readonly demands: NodeDemands;
   readonly rules: PodRules;
   readonly preferences: PreferencesBetweenPods;
-  /** Volumes that one node can have at a time. */
+  /** Its single-node volumes. */
   readonly volumes: readonly Volume[];
-  /** None: it may move. */
+  /** Empty for a movable pod. */
   readonly reasons: readonly Reason[];
 }

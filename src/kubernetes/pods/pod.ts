@@ -17,7 +17,7 @@ import { runningRequests } from './container-requests.ts';
 import { isDaemonPod } from './daemons.ts';
 import { isDoNotDisrupt } from './do-not-disrupt.ts';
 
-/** The controller that an object names as its own. */
+/** An object's controlling owner reference. */
 export interface Controller {
   readonly apiVersion: string;
   readonly kind: string;
@@ -38,7 +38,7 @@ export interface ClusterPod {
   readonly isReady: boolean;
   readonly isMirror: boolean;
   readonly isSafeToEvict: boolean;
-  /** On spot nodes; undefined: it does not say. */
+  /** Whether it may run on spot nodes. Undefined without the annotation. */
   readonly mayUseSpot: boolean | undefined;
   readonly controllers: readonly Controller[];
   readonly requests: Amounts;
@@ -57,7 +57,7 @@ export interface ClusterPod {
   readonly reasons: readonly Reason[];
 }
 
-/** @returns undefined for a pod that has ended: it uses nothing */
+/** @returns undefined for a finished pod, which uses no resources */
 export function readPod(object: Known<Pod>, warnings: Warnings, nowMs = 0): ClusterPod | undefined {
   const status = object.claimed.at('status');
   const phase = status.at('phase').text();
@@ -153,7 +153,7 @@ export function readHostPorts(spec: Unvalidated<PodSpec>): HostPort[] {
       .at('ports')
       .list()
       .flatMap((port): HostPort[] => {
-        // On the node's network a port of the container is one of the node.
+        // With `hostNetwork`, every container port is a host port.
         const hostPort = port.at('hostPort').count() || (onHost ? port.at('containerPort').count() : 0);
         if (!hostPort) return [];
         const named = port.at('protocol').text() || 'TCP';

@@ -1,10 +1,13 @@
 import { matches, type Selector } from '../scheduling/label-selector.ts';
 import type { ClusterPod } from './pod.ts';
 
-/** Comparisons of a selector with labels, and pods found, that are worth the time: beyond them the dump is refused. */
+/** The limit on selector comparisons and matches. A dump that needs more is refused. */
 const MAX_WORK = 20_000_000;
 
-/** Pods by namespace and labels: pods of a workload have most of their labels in common, and selectors are many. */
+/**
+ * An index of pods by namespace and labels. Pods with equal labels are matched once, because there are many
+ * selectors.
+ */
 export class PodsByLabels {
   readonly #groups = new Map<string, Map<string, ClusterPod[]>>();
   /** Groups by namespace, label and value. */
@@ -36,7 +39,7 @@ export class PodsByLabels {
     return [...this.#groups.keys()];
   }
 
-  /** Whether so much was asked that answers are incomplete. */
+  /** Whether the work limit was exceeded, so that results are incomplete. */
   get isTooMuch(): boolean {
     return this.#work > MAX_WORK;
   }
@@ -57,7 +60,7 @@ export class PodsByLabels {
     return found;
   }
 
-  /** @returns whether that much more is worth doing */
+  /** @returns whether the work is within the limit */
   spend(work: number): boolean {
     this.#work += work;
     return !this.isTooMuch;

@@ -23,14 +23,14 @@ export interface NewCopy {
 interface Demanded {
   readonly demands: NodeDemands;
   readonly reasons: readonly Reason[];
-  /** By the labels of the pod. */
+  /** Cached by the pod's labels. */
   readonly others: Map<string, Others>;
 }
 
 /**
- * New copies are made of the template, and admission adds to it what it added to the pods that run: tolerations, labels, sidecars, amounts. So
- * what both demand is demanded, and tolerated what both tolerate. Where the template demands of other pods, ports or volumes what its
- * pod does not, the new copy would be another pod than the one that runs: it stays.
+ * Predicts a pod's replacement: the template, plus the tolerations, labels, sidecars and amounts that admission
+ * added to the running pod. It has the constraints of either, and only the tolerations of both. If the template
+ * has pod rules, ports or volumes that the running pod lacks, the pod is pinned.
  */
 export class Templates {
   readonly #ranges: LimitRanges;
@@ -111,7 +111,7 @@ function strictest(pod: NodeDemands, template: NodeDemands, requests: Amounts): 
   return {
     nodeSelector: new Map([...template.nodeSelector, ...pod.nodeSelector]),
     terms: isSame ? pod.terms : both(pod.terms, template.terms),
-    // Admission lets every pod tolerate the troubles of nodes, and those that ask for devices the taints of these.
+    // Admission adds tolerations for node conditions, and for the taints of requested devices.
     tolerations: pod.tolerations.filter(
       (toleration) =>
         kept.has(JSON.stringify(toleration)) ||
@@ -153,9 +153,19 @@ function isOther(pod: ClusterPod, { nodeSelector, texts }: Others): boolean {
   return texts.some((wanted, i) => !wanted.isSubsetOf(there[i]));
 }
 
-type Asked = Pick<ClusterPod, 'labels' | 'affinity' | 'antiAffinity' | 'spread' | 'hostPorts' | 'volumes'>;
+type ComparedFields = Pick<
+  ClusterPod,
+  'labels' | 'affinity' | 'antiAffinity' | 'spread' | 'hostPorts' | 'volumes'
+>;
 
-function textsOf({ labels, affinity, antiAffinity, spread, hostPorts, volumes }: Asked): Set<string>[] {
+function textsOf({
+  labels,
+  affinity,
+  antiAffinity,
+  spread,
+  hostPorts,
+  volumes,
+}: ComparedFields): Set<string>[] {
   const texts = (values: Iterable<unknown>) => new Set(Array.from(values, (value) => JSON.stringify(value)));
   const keys = (terms: ClusterPod['affinity']) => new Set(terms.map(({ key }) => key));
   return [texts(labels), keys(affinity), keys(antiAffinity), texts(spread), texts(hostPorts), texts(volumes)];

@@ -4,12 +4,15 @@ import { meets } from '../../model/scheduling/node-selection.ts';
 import { isLabelKey, isLabelValue } from '../input/label-syntax.ts';
 import type { Unvalidated } from '../input/unvalidated.ts';
 
-/** All of them hold. No requirement at all matches everything. */
+/** All requirements must hold. An empty list matches everything. */
 export type Selector = readonly NodeSelectorRequirement[];
 
 const OPERATORS = ['In', 'NotIn', 'Exists', 'DoesNotExist'] as const;
 
-/** @returns undefined for a selector that is absent: it matches nothing. Faults are those of `metav1.LabelSelectorAsSelector`. */
+/**
+ * Reports the same errors as `metav1.LabelSelectorAsSelector`.
+ * @returns undefined for an absent selector, which matches nothing
+ */
 export function readSelector(selector: Unvalidated<LabelSelector>): Selector | undefined {
   if (!selector.isGiven) return undefined;
   const requirements: NodeSelectorRequirement[] = [];

@@ -16,7 +16,7 @@ import type { Warnings } from '../warnings.ts';
 /** A pod's own node selector, node affinity and tolerations. */
 export interface NodeDemands {
   readonly nodeSelector: ReadonlyMap<string, string>;
-  /** Alternatives; undefined when any node will do, empty when none will. */
+  /** Alternative terms. Undefined allows every node, and an empty list none. */
   readonly terms: readonly NodeSelectorTerm[] | undefined;
   readonly tolerations: readonly Toleration[];
 }
@@ -34,8 +34,8 @@ export function readDemands(spec: Unvalidated<PodSpec>, warnings: Warnings): Nod
 }
 
 /**
- * Terms that can match. One without requirements, that compares with what is no number, or that has a value which no label has, even
- * with NotIn, matches nothing and is left out (component-helpers, nodeSelectorRequirementsAsSelector).
+ * Reads node selector terms, and drops those that match nothing: empty ones, comparisons with a non-number, and
+ * those with an invalid label value, even under NotIn (component-helpers, nodeSelectorRequirementsAsSelector).
  */
 export function readTerms(selector: Unvalidated<NodeSelector>): NodeSelectorTerm[] {
   return selector
@@ -49,14 +49,14 @@ export function readTerm(term: Unvalidated<Term>): NodeSelectorTerm | undefined 
   const matchExpressions = term.at('matchExpressions').list().flatMap(readRequirement);
   const matchFields = term.at('matchFields').list().flatMap(readRequirement);
   if (matchExpressions.length + matchFields.length === 0) return undefined;
-  if (matchExpressions.some(isHopeless)) return undefined;
+  if (matchExpressions.some(matchesNothing)) return undefined;
   return {
     ...(matchExpressions.length > 0 && { matchExpressions }),
     ...(matchFields.length > 0 && { matchFields }),
   };
 }
 
-function isHopeless({ operator, values = [] }: NodeSelectorRequirement): boolean {
+function matchesNothing({ operator, values = [] }: NodeSelectorRequirement): boolean {
   if (!values.every(isLabelValue)) return true;
   return (operator === 'Gt' || operator === 'Lt') && integer(values[0]) === undefined;
 }
@@ -73,7 +73,7 @@ export function readRequirement(
   return [{ key, operator, ...(values.length > 0 && { values }) }];
 }
 
-/** Leaving one out makes a pod less tolerant, never more. */
+/** Dropping a toleration is safe, because it only makes a pod less tolerant. */
 function readTolerations(spec: Unvalidated<PodSpec>, warnings: Warnings): Toleration[] {
   return spec
     .at('tolerations')
@@ -101,10 +101,10 @@ function readTolerations(spec: Unvalidated<PodSpec>, warnings: Warnings): Tolera
     });
 }
 
-/** More alternatives than this keep a pod where it is, whatever they are. */
+/** A pod with this many alternatives is pinned. */
 const MOST_TERMS = LIMITS.selectorTerms + 1;
 
-/** The terms of which each matches where one of `a` and one of `b` does; no more than are needed to see that they are too many. */
+/** The conjunction of two lists of alternative terms, truncated at `MOST_TERMS`. */
 export function both(
   a: readonly NodeSelectorTerm[] | undefined,
   b: readonly NodeSelectorTerm[] | undefined,

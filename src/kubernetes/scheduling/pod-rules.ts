@@ -19,7 +19,7 @@ import type { PreferredTerm } from './preferences.ts';
 
 /** A replica's labels and required pod rules, in the snapshot's format. */
 export interface PodRules {
-  /** Those that a selector of the dump asks for: no other label leaves this place. */
+  /** Only the labels that some selector uses. A snapshot gets no others, for privacy. */
   readonly labels: Readonly<Record<string, string>>;
   readonly near: readonly PodAffinityTerm[];
   readonly apart: readonly PodAffinityTerm[];
@@ -34,9 +34,9 @@ export interface PreferencesBetweenPods {
 }
 
 /**
- * The required terms between pods, and the spread constraints, of all pods of a dump. A snapshot has only replicas: where a pod that is none
- * (one of a DaemonSet, a static one, one that ends) has a part in a term, or where a term is nothing that a snapshot can say, those that it
- * concerns stay.
+ * The required pod affinity terms and spread constraints of a dump. A snapshot holds only replicas, so a term pins
+ * the pods it concerns if it involves an unmanaged pod (daemon, static or terminating), or if a snapshot cannot
+ * express it.
  */
 export class RulesBetweenPods {
   readonly #present: ReadonlySet<ClusterPod>;
@@ -46,7 +46,7 @@ export class RulesBetweenPods {
   readonly #reasons = new Map<ClusterPod, Map<ReasonCode, Reason>>();
   readonly #closed: ClosedDomains;
   readonly #asked = new Set<string>();
-  /** Terms by their key, and whether each can be said. */
+  /** Terms by key. Undefined for one that a snapshot cannot express. */
   readonly #terms = new Map<string, PodAffinityTerm | undefined>();
 
   /**
@@ -76,7 +76,7 @@ export class RulesBetweenPods {
     return [...(this.#reasons.get(pod)?.values() ?? [])];
   }
 
-  /** Whether the labels that its terms and constraints ask for are said of all others. */
+  /** Whether the snapshot has all labels that the pod's terms and constraints use. */
   isAboutKnownLabels({ affinity, antiAffinity, spread }: ClusterPod): boolean {
     return [...affinity, ...antiAffinity, ...spread].every(({ selector = [] }) =>
       selector.every(({ key }) => this.#asked.has(key)),
@@ -212,7 +212,7 @@ export class RulesBetweenPods {
     const { names, isSure } = this.#namespaces.of(term);
     if (!isSure || isTooMuch(term.selector)) return undefined;
     const isAll = term.namespaceSelector?.length === 0;
-    // None of the namespaces that pods are in: the term keeps one that it names, as a list of none means the pod's own.
+    // If no selected namespace has pods, the term keeps one anyway, because an empty list means the pod's own.
     const named = names.length > 0 ? names.toSorted() : [...term.namespaces].slice(0, 1);
     if (!isAll && named.length > LIMITS.selectorTerms) return undefined;
     return {
@@ -223,7 +223,7 @@ export class RulesBetweenPods {
   }
 }
 
-/** Each term once, with those that have it. */
+/** Each distinct term, with the pods that have it. */
 function holdersOf(
   pods: readonly ClusterPod[],
   field: 'affinity' | 'antiAffinity',

@@ -23,7 +23,7 @@ type Since = Constraint & {
   matchLabelKeys?: string[];
 };
 
-/** @param kind the rules, or what is only preferred */
+/** @param kind whether to read the hard or the soft constraints */
 export function readSpread(
   spec: Unvalidated<PodSpec>,
   holder: Holder,

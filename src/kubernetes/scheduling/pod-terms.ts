@@ -5,7 +5,7 @@ import { readSelector, type Selector } from './label-selector.ts';
 
 /** A required term of a pod's affinity or anti-affinity. */
 export interface PodTerm {
-  /** Equal texts are equal terms: pods of a workload have them in common. */
+  /** Equal terms have equal keys. */
   readonly key: string;
   readonly selector: Selector | undefined;
   readonly namespaces: ReadonlySet<string>;
@@ -14,7 +14,7 @@ export interface PodTerm {
   readonly topologyKey: string;
 }
 
-/** Whose term or constraint it is: what it leaves out, the pod says. */
+/** The pod that has a term or constraint, and supplies its defaults. */
 export interface Holder {
   readonly namespace: string;
   readonly labels: ReadonlyMap<string, string>;
@@ -47,7 +47,7 @@ export function readPodTerm(term: Unvalidated<PodAffinityTerm>, holder: Holder):
   };
 }
 
-/** @returns an empty text where there is a fault */
+/** @returns an empty string after an error */
 export function readTopologyKey(term: Unvalidated<Pick<PodAffinityTerm, 'topologyKey'>>): string {
   const key = term.needed('topologyKey').text() ?? '';
   if (key !== '' && !isLabelKey(key)) term.fault('selector', 'topologyKey is not a valid label key');
@@ -78,7 +78,7 @@ export function requirementsOf(
   });
 }
 
-/** With one requirement more, unless it is there; what matches nothing goes on matching nothing. */
+/** Adds a requirement unless it is present. A selector that matches nothing stays so. */
 export function added(selector: Selector | undefined, requirement: Selector[number]): Selector | undefined {
   const text = JSON.stringify(requirement);
   if (selector === undefined || selector.some((one) => JSON.stringify(one) === text)) return selector;

@@ -19,8 +19,8 @@ export interface Preferences {
   readonly spread: readonly PodSpread[];
 }
 
-/** Labels that controllers give to single pods, or to those of one template: the new copy has others. */
-const OF_ONE_POD = new Set([
+/** Labels that controllers set per pod or per revision. A replacement may have other values. */
+const PER_POD_LABELS = new Set([
   'pod-template-hash',
   'controller-revision-hash',
   'pod-template-generation',
@@ -43,7 +43,7 @@ export function readPreferences(spec: Unvalidated<PodSpec>, holder: Holder): Pre
     ),
     near: readPreferred(affinity.at('podAffinity'), holder),
     apart: readPreferred(affinity.at('podAntiAffinity'), holder),
-    spread: sayable(readSpread(spec, holder, 'ScheduleAnyway').flatMap(withoutLabelsOfOne)),
+    spread: sayable(readSpread(spec, holder, 'ScheduleAnyway').flatMap(withoutPerPodLabels)),
   };
 }
 
@@ -51,7 +51,7 @@ function readPreferred(affinity: Unvalidated<PodAffinity>, holder: Holder): read
   const terms = affinity.at('preferredDuringSchedulingIgnoredDuringExecution').list();
   return sayable(
     terms.flatMap((preferred) =>
-      withoutLabelsOfOne(readPodTerm(preferred.needed('podAffinityTerm'), holder)).map((term) => ({
+      withoutPerPodLabels(readPodTerm(preferred.needed('podAffinityTerm'), holder)).map((term) => ({
         weight: weightOf(preferred),
         term,
       })),
@@ -64,9 +64,12 @@ function weightOf(preferred: Unvalidated<{ weight: number }>): number {
   return Math.min(100, Math.max(1, preferred.needed('weight').count() ?? 1));
 }
 
-/** @returns none for what is about single pods alone: without its requirements it would be about all pods */
-function withoutLabelsOfOne<Selecting extends Pick<PodTerm, 'selector'>>(selecting: Selecting): Selecting[] {
-  const selector = selecting.selector?.filter(({ key }) => !OF_ONE_POD.has(key));
+/**
+ * Drops requirements on per-pod labels.
+ * @returns nothing if no others remain, since the selector would then match all pods
+ */
+function withoutPerPodLabels<Selecting extends Pick<PodTerm, 'selector'>>(selecting: Selecting): Selecting[] {
+  const selector = selecting.selector?.filter(({ key }) => !PER_POD_LABELS.has(key));
   if (selector?.length === 0 && selecting.selector?.length !== 0) return [];
   return [{ ...selecting, selector }];
 }

@@ -8,14 +8,14 @@ const UNLIMITED = 1_000_000n * ONE;
 const LONGEST_NAME = 63;
 
 /**
- * The drivers of volumes, by node, and how many volumes of theirs a node takes: a resource by name, unless every node has the driver
- * without a limit (kube-scheduler, plugin NodeVolumeLimits, which counts volumes of claims alone).
+ * The CSI drivers of each node, and their attach limits. A driver becomes a resource, unless every node has it
+ * without a limit (kube-scheduler, plugin NodeVolumeLimits, which counts only volumes of claims).
  */
 export class CsiDrivers {
   /** Limits, [node][driver]. */
   readonly #nodes = new Map<string, ReadonlyMap<string, bigint>>();
   readonly #everywhere: ReadonlySet<string>;
-  /** Everywhere without a limit. */
+  /** Drivers that every node has without a limit. */
   readonly #unlimited: ReadonlySet<string>;
 
   constructor(dump: Dump) {
@@ -47,7 +47,7 @@ export class CsiDrivers {
     return this.#nodes.get(node)?.has(driver) === true;
   }
 
-  /** The resource that a volume of a claim takes one of; undefined where nothing is limited. */
+  /** The resource that one attachment uses. Undefined for an unlimited driver. */
   resourceOf(driver: string): string | undefined {
     return this.#unlimited.has(driver) ? undefined : nameOf(driver);
   }
@@ -73,7 +73,7 @@ export function readDriverName(name: Unvalidated<string>): string | undefined {
   return name.fault('range', `the driver name is longer than ${LONGEST_NAME} characters`);
 }
 
-/** One of each, as often as it is named. */
+/** Counts the occurrences of each resource. */
 export function attachments(resources: readonly string[]): Amounts {
   const counts = new Map<string, bigint>();
   for (const resource of resources) counts.set(resource, (counts.get(resource) ?? 0n) + ONE);

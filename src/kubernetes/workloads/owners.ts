@@ -19,19 +19,19 @@ import type { Warnings } from '../warnings.ts';
 export interface Owner {
   readonly kind: string;
   readonly name: string;
-  /** It comes and goes with its node. */
+  /** Whether its pods belong to their nodes. */
   readonly isDaemon: boolean;
   readonly reasons: readonly Reason[];
-  /** It lets old and new pods not run together. */
+  /** Whether old and new pods may not run together. */
   readonly isRecreated?: boolean;
-  /** On spot nodes, as its annotation says; undefined: it does not say. */
+  /** Whether its pods may run on spot nodes. Undefined without the annotation. */
   readonly mayUseSpot?: boolean | undefined;
-  /** Wanted replicas of its scale, by which the disruption controller counts; undefined when it has none that is known. */
+  /** The desired replicas of its scale subresource, which the disruption controller uses. Undefined if unknown. */
   readonly scale?: { readonly key: string; readonly replicas: number };
   readonly template?: Unvalidated<PodTemplateSpec>;
 }
 
-/** Follows pods to their owners: ReplicaSet to Deployment, and what needs no following. */
+/** Resolves each pod's top-level owner, such as a ReplicaSet's Deployment. */
 export class Owners {
   readonly #dump: Dump;
   readonly #warnings: Warnings;
@@ -162,7 +162,7 @@ export class Owners {
     };
   }
 
-  /** Only said: whatever is in a cycle has no owner that is known. */
+  /** A cycle only needs a warning, because its members have no known owner anyway. */
   #warnOfCycle(set: Known<ReplicaSet>, above: Controller): void {
     const seen = new Set([`ReplicaSet ${set.name}`]);
     for (let next: Controller | undefined = above; next; ) {
@@ -181,8 +181,8 @@ export class Owners {
 }
 
 /**
- * An evicted pod comes back under its name, at the revision that is meant for it: with another than it has now, under OnDelete or a partition,
- * the move would be an update.
+ * An evicted pod returns under its name at its intended revision. If that differs from its current one, as it can
+ * under OnDelete or a partition, the move would be an update.
  */
 function ofStatefulSet(set: Known<StatefulSet>, warnings: Warnings): Owner {
   const meta = metaOf(set);
@@ -243,7 +243,7 @@ function custom({ apiVersion, kind, name }: Controller): Owner {
   return { kind, name, isDaemon: false, isRecreated: true, reasons };
 }
 
-/** An object of the name that has another uid is another object, made since. */
+/** An object with the same name but another UID was recreated. */
 function isSame(a: string | undefined, b: string | undefined): boolean {
   return a === undefined || b === undefined || a === b;
 }

@@ -4,9 +4,9 @@ import { ADDON_MODE } from '../pins/annotations.ts';
 
 /** A controller that resets a workload's `spec.replicas`. */
 export interface ReplicasOwner {
-  /** `applier`: what applies a manifest again and again, from Git or on its own. */
+  /** `applier` is a tool that reapplies a manifest continuously, such as a GitOps controller. */
   readonly code: 'operator' | 'autoscaler' | 'applier';
-  /** As people know it: `Kafka events`, `HorizontalPodAutoscaler web`, `Argo CD`. */
+  /** A display name: `Kafka events`, `HorizontalPodAutoscaler web`, `Argo CD`. */
   readonly title: string;
 }
 
@@ -59,7 +59,7 @@ const MANAGERS = [
   [/^argocd-/, 'Argo CD'],
   [/^(kustomize|helm)-controller$/, 'Flux'],
 ] as const;
-/** Field managers that apply when a person wants it, and not again by themselves. */
+/** Field managers that apply only when a person runs them. */
 const BY_HAND = /^(kubectl|helm$|terraform|hashicorp|pulumi)/i;
 /** This annotation pauses Flux for an object. */
 const FLUX_PAUSE = 'kustomize.toolkit.fluxcd.io/reconcile';

@@ -5,17 +5,17 @@ type Owned = Pick<PlacedPod, 'pod' | 'owner'> & { readonly classes: number };
 
 /** If owners share a name, these kinds get it first, and then the others alphabetically. */
 const FIRST = ['Deployment', 'StatefulSet', 'ReplicaSet'];
-/** Room for what is put behind a name of at most 253 characters. */
+/** Leaves room for a suffix within 253 characters. */
 const MAX_NAME = 230;
 
 /**
- * Names of workloads: the name of the owner; `web.statefulset` when an owner of another kind has that name already; `web.2`, `web.3`, …
- * for further classes of pods of one owner. A name that is taken, as an owner may be called `web.2`, is passed over.
+ * Assigns unique workload names: the owner's name, `web.statefulset` if another kind has taken it, and `web.2`,
+ * `web.3`, … for further classes of one owner's pods. Names in use are skipped.
  */
 export class Names {
   readonly #names: string[][];
 
-  /** @param others `namespace/name` that are not free */
+  /** @param others reserved names, as `namespace/name` */
   constructor(owners: readonly Owned[], others: ReadonlySet<string>) {
     const taken = new Set(others);
     this.#names = owners.map(() => []);
@@ -34,7 +34,7 @@ export class Names {
       for (let k = 1; k < owners[i].classes; k++) give(i, numbered(this.#names[i][0], k + 1));
   }
 
-  /** @param i place of the owner @param k place of the class of its pods */
+  /** @param i the owner's index @param k the index of the class of its pods */
   of(i: number, k: number): string {
     return this.#names[i][k];
   }

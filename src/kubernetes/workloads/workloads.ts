@@ -37,8 +37,9 @@ export interface NodesOfCluster {
 }
 
 /**
- * One workload for all pods of an owner that request and demand the same, so that its replicas are interchangeable.
- * @param taken names that others have, `namespace/name`
+ * Makes one workload of an owner's pods with equal requests and constraints, so that its replicas are
+ * interchangeable.
+ * @param taken reserved names, as `namespace/name`
  */
 export function toWorkloads(
   placed: readonly PlacedPod[],
@@ -74,7 +75,7 @@ export function keyOf({ workload }: PlacedWorkload): string {
   return `${workload.namespace}/${workload.name}`;
 }
 
-/** Most replicas first; of equal ones what they demand decides, which moving them does not change. */
+/** The largest class comes first. Ties are broken by constraints, which moves do not change. */
 function classesOf(pods: readonly PlacedPod[], taints: readonly Taint[]): Class[] {
   const mayMove = pods.some(({ reasons }) => reasons.length === 0);
   const classes = Map.groupBy(pods, (placed) => classKey(placed, mayMove, taints));
@@ -83,7 +84,7 @@ function classesOf(pods: readonly PlacedPod[], taints: readonly Taint[]): Class[
     .sort((a, b) => b.pods.length - a.pods.length || byName(a.key, b.key));
 }
 
-/** Where none of an owner's pods may go anywhere, it doesn't matter where they could: volumes of stateful sets differ. */
+/** If no pod of the owner may move, node constraints are ignored: they differ with each volume of a StatefulSet. */
 function classKey(
   { pod, requests, own, demands, rules }: PlacedPod,
   mayMove: boolean,
@@ -95,7 +96,7 @@ function classKey(
     pod.hostPorts,
     pod.priority,
     rules,
-    // Which nodes a constraint counts is up to the pod's own demands.
+    // The pod's own constraints decide which nodes a spread constraint counts.
     mayMove && rules.spread.length > 0 && (own.terms ?? null),
     mayMove && [sorted(demands.nodeSelector), demands.terms ?? null],
     usefulTolerations(demands.tolerations, taints),
@@ -160,7 +161,7 @@ function placedWorkload(
       movable > 0 ? { terms, preferred: pod.preferences.nodes } : { terms: undefined, preferred: [] },
     ),
     ...(constraints.length > 0 && { topologySpreadConstraints: constraints }),
-    // Also of what stays: without them it would be taken to be in the wrong place (option `repair`).
+    // Pinned pods keep their tolerations too, or `repair` would see them as misplaced.
     ...(tolerations.length > 0 && { tolerations }),
     ...(spot && { spot }),
     ...(pod.hostPorts.length > 0 && { hostPorts: [...pod.hostPorts] }),
@@ -168,7 +169,7 @@ function placedWorkload(
   return { workload, pods, reasons };
 }
 
-/** Where old and new copy can't be there together. */
+/** Whether an original must stop before its replacement starts. */
 function isRecreated(pods: readonly PlacedPod[]): boolean {
   return pods.some(({ owner, volumes }) => owner.isRecreated || volumes.length > 0);
 }
@@ -193,14 +194,14 @@ function ownRequests(
 
 const LONGEST_REASON = 200;
 
-/** Each reason by its code, with what stands in the way; none for what may move. */
+/** The `movableReason` text: each reason's code and the object that causes it. */
 function movableReasonOf(reasons: readonly Reason[]): string {
   const all = reasons.map(({ code, object }) => (object === undefined ? code : `${code} ${object}`));
   const text = [...new Set(all)].sort(byName).join(', ');
   return text.length > LONGEST_REASON ? `${text.slice(0, LONGEST_REASON - 1)}…` : text;
 }
 
-/** Where no term can match, one that never matches says so: a list of none is no list. */
+/** If no term can match, writes one that never does, because an empty list of terms is invalid. */
 function affinityOf(
   { near, apart, preferred }: PodRules & { preferred: PlacedPod['preferences'] },
   nodes: { terms: PlacedPod['demands']['terms']; preferred: PlacedPod['pod']['preferences']['nodes'] },
@@ -233,8 +234,8 @@ function warnOfLosses(all: PlacedWorkload, warnings: Warnings): void {
 }
 
 /**
- * Whether replicas may arrive on spot nodes: as the annotation `restow.dev/spot` of all their pods, or of their workload, says, else as many as run there now. Nobody who
- * pays for nodes that stay is led to cheap ones that may go.
+ * The workload's `spot` field. It follows the annotation `restow.dev/spot` of all pods or of their owner. By
+ * default, only as many replicas may run on spot nodes as do now, so that no workload is moved to spot unasked.
  */
 export function spotOf(pods: readonly PlacedPod[], spotNodes: ReadonlySet<string>): Spot | undefined {
   const said = new Set(pods.map(({ pod, owner }) => pod.mayUseSpot ?? owner.mayUseSpot));

@@ -1,6 +1,9 @@
 /**
- * Lifting `node-capacity` for a resource in a location gives each node there enough for all replicas. Lifting
- * `transient-capacity` for a resource lets originals free it at once.
+ * Relaxes ("lifts") the capacity rules in a request, to test whether they are what blocks a plan.
+ *
+ * `node-capacity` is lifted per subject, a location and a resource such as `zone-a cpu`: each node there gets enough
+ * for all replicas. Its `degrees` let the caller search for the smallest increase that suffices.
+ * `transient-capacity` is lifted per resource: an original then frees it as soon as its move starts.
  */
 import { gcd, maxBigint } from '../../model/decimal.ts';
 import { locationOf } from '../../model/network/latency-table.ts';
@@ -98,6 +101,7 @@ export const nodeCapacity: LiftRule = {
   lift: (request, subjects) => addCapacity(request, subjects),
   words: (_, subject) => `insufficient ${resourceIn(subject)} in ${locationIn(subject)}`,
   degrees: {
+    // The candidate increases are 1 to `most` times the step size.
     most(request, subject) {
       const resource = resourceIn(subject);
       return Number((totalRequests(request).get(resource) ?? 0n) / stepSizeOf(request, resource));
@@ -108,6 +112,7 @@ export const nodeCapacity: LiftRule = {
       value: formatUnits(resourceIn(subject), amount),
       unit: resourceIn(subject),
     }),
+    // The increase that a plan really uses, and the nodes that need it.
     needed(request, subject, plan) {
       const resource = resourceIn(subject);
       // The capacity must cover both requests and observed peaks.

@@ -10,13 +10,13 @@ import {
 } from 'drizzle-orm/sqlite-core';
 import { held } from './held.ts';
 
-/** Named deployments: what they are like, from snapshot to snapshot. */
+/** Named deployments and their snapshot history. */
 
 export const deployments = sqliteTable(
   'deployments',
   {
     tenant: text().notNull(),
-    /** Another one when a name is used again after its deployment was erased. */
+    /** A deployment that is recreated under the same name gets a new ID. */
     id: text().notNull(),
     name: text().notNull(),
     createdAt: integer('created_at').notNull(),
@@ -38,7 +38,7 @@ export const deployments = sqliteTable(
   ],
 );
 
-/** One row whenever the deployment was no longer as it was. */
+/** One row for each upload that differed from the previous snapshot. */
 export const deploymentSnapshots = sqliteTable(
   'deployment_snapshots',
   {
@@ -48,7 +48,7 @@ export const deploymentSnapshots = sqliteTable(
     createdAt: integer('created_at').notNull(),
     /** When this snapshot was last uploaded. */
     confirmedAt: integer('confirmed_at').notNull(),
-    /** When somebody was told that it has not been sent for long. */
+    /** When the event for a stale snapshot was emitted. */
     staleAt: integer('stale_at'),
     /** The digest of its canonical form, which is also its key among the deployment's texts. */
     digest: text().notNull(),
@@ -69,13 +69,16 @@ export const deploymentSnapshots = sqliteTable(
   ],
 );
 
-/** Snapshots, options and plans as JSON in pieces, because a D1 value ends at 2 MB. What has a digest is stored once. */
+/**
+ * Snapshots, options and plans as chunked JSON, because a D1 value holds at most 2 MB. Texts with a digest are
+ * stored once.
+ */
 export const deploymentTexts = sqliteTable(
   'deployment_texts',
   {
     tenant: text().notNull(),
     deployment: text().notNull(),
-    /** Digest of the text; of a plan its id. */
+    /** The text's digest, or a plan's ID. */
     key: text().notNull(),
     position: integer().notNull(),
     json: text().notNull(),
@@ -89,7 +92,7 @@ export const deploymentTexts = sqliteTable(
   ],
 );
 
-/** Plans for a deployment, from the question to what became of them. Their JSON is a text of the deployment. */
+/** The lifecycle of each deployment plan. Its JSON is stored as a text. */
 export const deploymentPlans = sqliteTable(
   'deployment_plans',
   {
@@ -105,15 +108,15 @@ export const deploymentPlans = sqliteTable(
     version: integer().notNull().default(0),
     /** The reason that was given for the last change of state. */
     reason: text(),
-    /** The snapshot that it answers. */
+    /** The snapshot that it was planned for. */
     snapshot: text().notNull(),
     /** The snapshot that it was approved for. */
     approvedFor: text('approved_for'),
-    /** The job that looks for it, which may be erased before the plan. */
+    /** The job that solves it, which may be deleted before the plan. */
     job: text().notNull(),
     /** The plan's summary, as `best` in the job's progress. Null until there is one. */
     summary: text(),
-    /** Number of the last claim, who has it and until when. */
+    /** The latest claim's number, holder and expiry. */
     claim: integer(),
     claimant: text(),
     claimedUntil: integer('claimed_until'),
@@ -145,13 +148,13 @@ export const deploymentPlans = sqliteTable(
   ],
 );
 
-/** Response times that a deployment is to keep, and what was seen of them. */
+/** A deployment's response time targets, and their observed state. */
 export const deploymentTargets = sqliteTable(
   'deployment_targets',
   {
     tenant: text().notNull(),
     deployment: text().notNull(),
-    /** As they were set, as JSON. */
+    /** The targets, as JSON. */
     targets: text().notNull(),
     /** The state between observations, as JSON (`network/service-levels.ts`). */
     watch: text().notNull(),

@@ -42,13 +42,13 @@ export const subscriptions = sqliteTable(
     id: text().notNull(),
     createdAt: integer('created_at').notNull(),
     url: text().notNull(),
-    /** Separated by spaces, with one at both ends; of what else happens it is not told. */
+    /** The subscribed event types, separated by spaces, with a space at each end. */
     types: text().notNull(),
-    /** Signatures are made with it, so it is stored as it is. */
+    /** Stored unhashed, because it signs deliveries. */
     secret: text().notNull(),
-    /** The secrets before, which sign as well. */
+    /** Rotated secrets, which also sign until they expire. */
     formerSecrets: formerSecrets(),
-    /** When the receiver said that it is gone for good. */
+    /** When the receiver answered that it is permanently gone. */
     disabledAt: integer('disabled_at'),
   },
   (table) => [
@@ -57,7 +57,7 @@ export const subscriptions = sqliteTable(
   ],
 );
 
-/** One row for every event that a subscription is to be told. */
+/** One row per event and subscription. */
 export const eventDeliveries = sqliteTable(
   'event_deliveries',
   {
@@ -67,7 +67,7 @@ export const eventDeliveries = sqliteTable(
     createdAt: integer('created_at').notNull(),
     state: text({ enum: ['pending', 'delivered', 'failed'] }).notNull(),
     attempts: integer().notNull(),
-    /** When it is sent next; null when it is not. */
+    /** The time of the next attempt, or null if there is none. */
     dueAt: integer('due_at'),
     attemptedAt: integer('attempted_at'),
     /** The result of the last attempt: the HTTP status, or why there was none. */

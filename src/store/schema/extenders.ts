@@ -10,7 +10,7 @@ import {
 } from 'drizzle-orm/sqlite-core';
 import { deploymentPlans } from './deployments.ts';
 
-/** Addresses that kube-schedulers ask. The address itself is not stored, only the SHA-256 of it. */
+/** Endpoints for kube-scheduler. Only the SHA-256 of each secret address is stored. */
 export const extenderEndpoints = sqliteTable(
   'extender_endpoints',
   {
@@ -23,13 +23,13 @@ export const extenderEndpoints = sqliteTable(
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.id] }),
-    // A scheduler knows nothing but the address.
+    // A scheduler's request has only the address.
     uniqueIndex('extender_endpoints_address').on(table.addressHash),
     index('extender_endpoints_listed').on(table.tenant, table.createdAt),
   ],
 );
 
-/** Where a plan that a scheduler asks about wants replicas, and which pod has got each place. */
+/** The places that a plan assigns to replicas, and the pod that took each. */
 export const extenderPlaces = sqliteTable(
   'extender_places',
   {
@@ -37,10 +37,10 @@ export const extenderPlaces = sqliteTable(
     plan: text().notNull(),
     /** namespace/name */
     workload: text().notNull(),
-    /** In which order the places of a workload are given away. */
+    /** The order in which a workload's places are assigned. */
     position: integer().notNull(),
     node: text().notNull(),
-    /** Uid of the pod; null: none yet. */
+    /** The pod's UID, or null while the place is free. */
     pod: text(),
   },
   (table) => [

@@ -1,6 +1,6 @@
 import { text } from 'drizzle-orm/sqlite-core';
 
-/** A secret, or its hash, that was replaced: it is good until then. */
+/** A rotated secret or its hash, with its expiry. */
 export interface FormerSecret {
   secret: string;
   until: number;

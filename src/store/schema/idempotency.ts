@@ -9,12 +9,12 @@ export const idempotencyKeys = sqliteTable(
     /** SHA-256 of the header. */
     keyDigest: text('key_digest').notNull(),
     bodyDigest: text('body_digest').notNull(),
-    /** The id of what is made, drawn before it is made. */
+    /** The resource's ID, generated before it is created. */
     resource: text().notNull(),
     /** The request that holds the key, and when its lease ends. */
     holder: text().notNull(),
     leaseUntil: integer('lease_until').notNull(),
-    /** Status of the answer once it is made; null: it is not. */
+    /** The response status, or null until the resource is created. */
     status: integer(),
     createdAt: integer('created_at').notNull(),
   },

@@ -9,7 +9,7 @@ import {
   text,
 } from 'drizzle-orm/sqlite-core';
 
-/** Questions that are solved step by step (`docs/design/jobs.md`). */
+/** Plan requests that are solved in steps (`docs/design/jobs.md`). */
 
 export const jobs = sqliteTable(
   'jobs',
@@ -20,26 +20,26 @@ export const jobs = sqliteTable(
     state: text({ enum: ['queued', 'running', 'succeeded', 'failed', 'stopped'] }).notNull(),
     /** The number of the job's last event. It is also the version for optimistic locking. */
     step: integer().notNull(),
-    /** How often the step after that was begun. */
+    /** The attempts at the next step. */
     attempts: integer().notNull(),
-    /** Until then the last attempt is taken for alive. */
+    /** Until this time, the last attempt is presumed alive. */
     leaseUntil: integer('lease_until').notNull(),
     /** When the dispatcher sends the step again; null when the job has ended. */
     wakeAt: integer('wake_at'),
     /** How often it has sent this step. */
     sent: integer().notNull(),
-    /** Up to so many work units the search goes atom by atom, because a whole step has died. */
+    /** Up to this work count, the search runs one iteration at a time, because a whole step crashed. */
     carefulUntil: integer('careful_until').notNull(),
     /** The solver that wrote the stored state. */
     solverVersion: text('solver_version').notNull(),
     /** The job's progress, as JSON (`jobs/progress.ts`). */
     progress: text().notNull(),
     /**
-     * Why it ended before the search did. `asked`: by somebody. `search-died`: a part of the search took more memory or time
-     * than there is, each time.
+     * Why it ended early. `asked`: a caller stopped it. `search-died`: part of the search repeatedly ran out of
+     * memory or time.
      */
     reason: text({ enum: ['asked', 'search-died'] }),
-    /** Where the plan stands among all plans, when it is the whole answer. */
+    /** The ID of the cached plan, if the job's result is final. */
     planId: text('plan_id'),
     /** The named deployment that it is for. */
     deployment: text(),
@@ -62,7 +62,7 @@ export const jobs = sqliteTable(
   ],
 );
 
-/** The question and the best plan, as JSON in pieces. */
+/** The request and the best plan, as chunked JSON. */
 export const jobTexts = sqliteTable(
   'job_texts',
   {
@@ -87,7 +87,7 @@ const bytes = customType<{ data: Uint8Array; driverData: ArrayBuffer | number[] 
   fromDriver: (value) => new Uint8Array(value),
 });
 
-/** Where the search stands, in pieces. */
+/** The saved search state, in chunks. */
 export const jobStates = sqliteTable(
   'job_states',
   {
@@ -112,7 +112,7 @@ export const jobEvents = sqliteTable(
     job: text().notNull(),
     /** 0, 1, 2, … */
     step: integer().notNull(),
-    /** As `progress` of the job was then. */
+    /** The job's `progress` at that step. */
     progress: text().notNull(),
   },
   (table) => [

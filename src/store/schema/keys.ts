@@ -1,7 +1,7 @@
 import { index, integer, sqliteTable, text } from 'drizzle-orm/sqlite-core';
 import { formerSecrets } from './former-secrets.ts';
 
-/** Bearer keys. A key is found by its id before its tenant is known; its secret is nowhere, only the SHA-256 of it. */
+/** Bearer keys, looked up by ID across tenants. Only the SHA-256 of a secret is stored. */
 export const apiKeys = sqliteTable(
   'api_keys',
   {
@@ -9,7 +9,7 @@ export const apiKeys = sqliteTable(
     tenant: text().notNull(),
     name: text().notNull(),
     secretHash: text('secret_hash').notNull(),
-    /** Hashes of the secrets before. */
+    /** The hashes of rotated secrets. */
     formerSecrets: formerSecrets(),
     /** Separated by spaces. */
     scopes: text().notNull(),
@@ -34,7 +34,7 @@ export const auditEntries = sqliteTable(
     actor: text().notNull(),
     /** The operationId. */
     action: text().notNull(),
-    /** Id or name of what it was done to. */
+    /** The ID or name of the affected resource. */
     subject: text().notNull(),
   },
   (table) => [

@@ -10,9 +10,9 @@ import {
 } from 'drizzle-orm/sqlite-core';
 import { held } from './held.ts';
 
-/** Solved plans, so that a question asked again costs a read. Digests are as `model/canonical.ts` writes them. */
+/** The plan cache. Digests come from `model/canonical.ts`. */
 
-/** One row for every question that was answered. The question digest includes the solver's version. */
+/** One row per solved request. The request digest includes the solver version. */
 export const plans = sqliteTable(
   'plans',
   {
@@ -30,8 +30,8 @@ export const plans = sqliteTable(
 );
 
 /**
- * A plan's JSON in pieces, because a D1 value ends at 2 MB. Keyed by the question and not by the plan's id: the
- * same question has the same bytes, so two writers at once write the same rows.
+ * A plan's JSON in chunks, because a D1 value holds at most 2 MB. The key is the request digest, not the plan ID,
+ * so that concurrent writers write identical rows.
  */
 export const planChunks = sqliteTable(
   'plan_chunks',
@@ -51,8 +51,9 @@ export const planChunks = sqliteTable(
 );
 
 /**
- * Request bodies whose question is known, so that the very same bytes need not be parsed again
- * (`docs/design/storage.md`). Another version of the solver may read them otherwise, so it is in the key.
+ * Maps request bodies to cached plans, so that identical bytes need not be parsed again
+ * (`docs/design/storage.md`). The solver version is in the key, because another version may parse them
+ * differently.
  */
 export const askedBodies = sqliteTable(
   'asked_bodies',

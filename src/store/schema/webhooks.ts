@@ -9,7 +9,7 @@ import {
 } from 'drizzle-orm/sqlite-core';
 import { formerSecrets } from './former-secrets.ts';
 
-/** Addresses that alerts are posted to. Neither the address nor its secrets are stored, only the SHA-256 of them. */
+/** Endpoints that receive alerts. Only the SHA-256 of each address and secret is stored. */
 export const webhookEndpoints = sqliteTable(
   'webhook_endpoints',
   {
@@ -17,16 +17,16 @@ export const webhookEndpoints = sqliteTable(
     id: text().notNull(),
     addressHash: text('address_hash').notNull(),
     secretHash: text('secret_hash').notNull(),
-    /** Hashes of the secrets before. */
+    /** The hashes of rotated secrets. */
     formerSecrets: formerSecrets(),
     source: text().notNull(),
     /** Name of the deployment whose snapshot is planned. */
     deployment: text().notNull(),
-    /** Whom the source must prove to be. */
+    /** The identity that the source must prove. */
     topic: text(),
     audience: text(),
     email: text(),
-    /** Percent of a budget from which on it matters. */
+    /** Budget alerts below this percentage are ignored. */
     threshold: integer().notNull(),
     coolDownSeconds: integer('cool_down_seconds').notNull(),
     maxSnapshotAgeSeconds: integer('max_snapshot_age_seconds').notNull(),
@@ -34,7 +34,7 @@ export const webhookEndpoints = sqliteTable(
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.id] }),
-    // A delivery knows nothing but the address.
+    // A delivery has only the address.
     uniqueIndex('webhook_endpoints_address').on(table.addressHash),
   ],
 );
@@ -83,13 +83,16 @@ export const webhookDeliveries = sqliteTable(
   ],
 );
 
-/** Incidents that an endpoint has been told of, and by which delivery. Its key settles which of two at once is first. */
+/**
+ * The incidents that an endpoint has seen, each with its first delivery. The primary key decides between
+ * concurrent deliveries.
+ */
 export const webhookIncidents = sqliteTable(
   'webhook_incidents',
   {
     tenant: text().notNull(),
     endpoint: text().notNull(),
-    /** SHA-256 of what the source knows it by. */
+    /** The SHA-256 of the source's identifier for the incident. */
     identity: text().notNull(),
     delivery: text().notNull(),
     createdAt: integer('created_at').notNull(),

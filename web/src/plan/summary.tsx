@@ -21,8 +21,8 @@ export function Summary({ report }: { report: Report }): JSX.Element {
   const { objective, downtime } = plan;
   const removed = report.nodesToRemove.length;
   const added = cluster.after.nodes - cluster.before.nodes + removed;
-  const isDearer = monthlySaving.startsWith('-');
-  const label = isDearer ? 'Extra cost per month' : 'Saving per month';
+  const costsMore = monthlySaving.startsWith('-');
+  const label = costsMore ? 'Extra cost per month' : 'Saving per month';
   return (
     <section class="card stack" aria-label="Summary">
       <h2 class="headline">{headline}</h2>
