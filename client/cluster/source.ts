@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { JsonRecord } from '../../src/input/record.ts';
 import { readNodes } from '../../src/kubernetes/groups/templates.ts';
 import type { ObjectSet } from '../../src/kubernetes/input/object-set.ts';
+import { describesNodeGroups } from '../../src/kubernetes/input/prune.ts';
 import { SPECIAL_KINDS } from '../../src/kubernetes/machines/machine-type.ts';
 import { EMPTY_DIR_POLICIES } from '../../src/kubernetes/pins/empty-dirs.ts';
 import { type ClusterSnapshot, type Given, toSnapshot } from '../../src/kubernetes/to-snapshot.ts';
@@ -79,6 +80,10 @@ export interface ClusterState extends ClusterSnapshot {
   readonly origin?: 'cluster' | 'dump' | 'snapshot';
   /** The options that a snapshot file holds. */
   readonly options?: Options;
+  /** @deprecated The prices and settings of the conversion. Only `seen` and `read` set it. */
+  readonly given?: GivenPrices;
+  /** @deprecated A dump's NodePools and autoscaler status. Only `seen` sets it. */
+  readonly nodeGroups?: readonly JsonRecord[];
 }
 
 type Warn = (text: string) => void;
@@ -99,7 +104,8 @@ export async function seen(
     const collected = collectedFrom(source.list.items);
     if (collected.all('Node').length === 0)
       throw new Failure(`${title}: the dump has no Nodes. Take a full one:\n  ${DUMP_COMMAND}`, 2);
-    return read(collected, { ...given, partial: [...source.partial] }, title);
+    const cluster = read(collected, { ...given, partial: [...source.partial] }, title);
+    return { ...cluster, nodeGroups: source.list.items.filter(describesNodeGroups) };
   });
 }
 
@@ -250,7 +256,7 @@ export function read(collected: Collected, prices: Given, title: string): Cluste
   const snapshot = toSnapshot(objects, prices, errors);
   if (errors.total > 0)
     throw new Failure(objectErrorText(title, inDocumentOrder({ objects }, '', [errors])), 2);
-  return { ...snapshot, collected };
+  return { ...snapshot, collected, given: prices };
 }
 
 /** JSON or YAML; `-` is standard input. */

@@ -96,7 +96,7 @@ function affinityOf({ apart, near, name }: Service): object | undefined {
         requiredDuringSchedulingIgnoredDuringExecution: [term(name, 'kubernetes.io/hostname')],
       },
     };
-  if (apart === 'preferred')
+  if (apart === 'wish')
     return {
       podAntiAffinity: {
         preferredDuringSchedulingIgnoredDuringExecution: [

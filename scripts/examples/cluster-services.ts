@@ -8,8 +8,8 @@ export interface Service {
   pool?: string;
   tolerates?: string;
   hostPorts?: number[];
-  /** Required anti-affinity to itself, by host name; or a spread constraint over zones. */
-  apart?: 'hosts' | 'zones' | 'preferred';
+  /** Anti-affinity to itself, required (`hosts`) or preferred (`wish`); or a spread constraint over zones. */
+  apart?: 'hosts' | 'zones' | 'wish';
   /** `minDomains` of the spread constraint. */
   minDomains?: number;
   /** Required affinity to pods of this name. */
@@ -38,7 +38,7 @@ export const SERVICES: readonly Service[] = [
     replicas: 2,
     cpu: '100m',
     memory: '70Mi',
-    apart: 'preferred',
+    apart: 'wish',
     budget: { maxUnavailable: 1 },
     priorityClass: 'system-cluster-critical',
   },

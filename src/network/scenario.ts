@@ -74,3 +74,6 @@ function pairsOf<Pair>(
     ),
   );
 }
+
+// Released under this name.
+export type { DelayPhase as Phase };

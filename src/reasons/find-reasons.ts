@@ -48,13 +48,13 @@ export interface Context {
   readonly question: PlanRequest;
   readonly obstacles: readonly Obstacle[];
   readonly hosts: Hosts;
-  readonly solver: WhatIfSolver;
+  readonly asker: WhatIfSolver;
   /** The best plan, if `minimumSaving` withheld it. */
   readonly heldBack?: Best;
 }
 
 export function contextOf(request: PlanRequest, solver: WhatIfSolver): Context {
-  return { question: request, obstacles: obstaclesOf(request), hosts: hostsOf(request), solver };
+  return { question: request, obstacles: obstaclesOf(request), hosts: hostsOf(request), asker: solver };
 }
 
 /** The objective of the best plan, and whether it is proved optimal. */
@@ -68,7 +68,7 @@ const NONE = { isHopeless: false, amounts: [] };
  * without them still does not meet it.
  */
 export async function findReasons(context: Context, demand: Demand, optimum: Optimum): Promise<Reasons> {
-  const { question: request, solver, hosts } = context;
+  const { question: request, asker: solver, hosts } = context;
   const { heldBack } = context;
   if (heldBack && meetsDemand(heldBack.problem, demand, heldBack.schedule))
     return { ...NONE, obstacles: [], isHeldBack: true, proved: heldBack.proved, rulesProved: true };
@@ -103,7 +103,7 @@ export async function findReasons(context: Context, demand: Demand, optimum: Opt
 
 /** The extra cost of meeting the demand once the obstacles are lifted, if there is any. */
 async function extraCostWhenLifted(
-  { question: request, solver }: Context,
+  { question: request, asker: solver }: Context,
   demand: Demand,
   obstacles: readonly Obstacle[],
   optimum: Optimum,
@@ -151,7 +151,7 @@ function liftsOnlyOwnPins(demand: Demand, obstacles: readonly Obstacle[]): boole
 
 /** A minimal set of obstacles, or a certain part of one. `none` means that lifting all of them does not suffice. */
 async function findObstacles(
-  { question: request, solver, obstacles }: Context,
+  { question: request, asker: solver, obstacles }: Context,
   demand: Demand,
   necessary: readonly Obstacle[],
   others: readonly Obstacle[],
@@ -164,7 +164,7 @@ async function findObstacles(
   });
   const { chosen, sure } =
     unsure.length === 0
-      ? await minimalSubset({ question: request, solver }, demand, necessary, needed)
+      ? await minimalSubset({ question: request, asker: solver }, demand, necessary, needed)
       : { chosen: needed, sure: false };
   const all = [...necessary, ...chosen];
   return { obstacles: obstacles.filter((one) => all.some((other) => isSame(one, other))), proved: sure };
@@ -178,7 +178,7 @@ const MAX_EXHAUSTIVE = 4;
  * domains and can forbid a plan, so the deletion filter's result may not be minimal.
  */
 async function minimalSubset(
-  { question: request, solver }: Pick<Context, 'question' | 'solver'>,
+  { question: request, asker: solver }: Pick<Context, 'question' | 'asker'>,
   demand: Demand,
   necessary: readonly Obstacle[],
   chosen: readonly Obstacle[],
@@ -199,7 +199,7 @@ async function minimalSubset(
     const { verdict } = await solver.can(lift(request, [...necessary, ...subset]), demand);
     if (verdict === 'yes')
       return subset.length > MAX_EXHAUSTIVE
-        ? minimalSubset({ question: request, solver }, demand, necessary, subset)
+        ? minimalSubset({ question: request, asker: solver }, demand, necessary, subset)
         : { chosen: subset, sure };
     if (verdict === 'unknown') sure = false;
   }

@@ -18,6 +18,8 @@ export class Watcher {
   readonly #batch: BatchContext;
   readonly #group: Group;
   readonly #pods = new Map<string, Pod>();
+  /** When each pod was first seen, by uid. */
+  readonly #firstSeen = new Map<string, number>();
   readonly #unsubscribers: (() => void)[];
   #wake: () => void = () => undefined;
   /** When the pods or the Deployment last changed, by `performance.now()`. */
@@ -117,6 +119,12 @@ export class Watcher {
     });
   }
 
+  /** @deprecated Milliseconds since the pod was first seen; 0 for an unknown pod. */
+  ageOf(pod: Pod): number {
+    const firstSeen = this.#firstSeen.get(uidOf(pod));
+    return firstSeen === undefined ? 0 : performance.now() - firstSeen;
+  }
+
   end(): void {
     for (const unsubscribe of this.#unsubscribers) unsubscribe();
     this.#wake();
@@ -124,6 +132,7 @@ export class Watcher {
 
   #onPodChange(pod: Pod): void {
     const uid = pod.metadata?.uid ?? '';
+    if (!this.#firstSeen.has(uid)) this.#firstSeen.set(uid, performance.now());
     if (this.#batch.pods.get(uid) === undefined) this.#pods.delete(uid);
     else this.#pods.set(uid, pod);
     this.#notify();

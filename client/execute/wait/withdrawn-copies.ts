@@ -14,7 +14,7 @@ const INTERVAL_MS = 1_000;
  * @returns the cluster after the wait
  */
 export async function awaitWithdrawnCopies(
-  { kube, lease, say }: Pick<RunContext, 'kube' | 'lease' | 'say'>,
+  { kube, lease, say }: Pick<RunContext, 'kube' | 'say'> & Partial<RunContext>,
   known: Collected,
 ): Promise<Collected> {
   const nodes = known.all('Node');
@@ -22,7 +22,7 @@ export async function awaitWithdrawnCopies(
   if (terminating === undefined) return known;
   say(`Waiting for ${terminating.metadata?.namespace}/${terminating.metadata?.name} to terminate`);
   for (const end = performance.now() + TIMEOUT_MS; terminating && performance.now() < end; ) {
-    lease.assert();
+    lease?.assert();
     await sleep(INTERVAL_MS);
     const { items } = await kube.get<{ items: Pod[] }>(listPath('Pod'));
     terminating = terminatingReplacement(items, nodes);

@@ -13,7 +13,7 @@ import type { Reason } from '../pins/reasons.ts';
 import type { ClusterPod } from '../pods/pod.ts';
 import { both, readTerms } from '../scheduling/node-demands.ts';
 import { attachments, type CsiDrivers, readDriverName } from './csi-drivers.ts';
-import { type DiskSupport, diskKindOf } from './disk-kinds.ts';
+import { DiskSupport, diskKindOf } from './disk-kinds.ts';
 import type { VolumeUse } from './volumes.ts';
 
 /** The pins that a pod's volumes cause, and the nodes that reach them. */
@@ -43,7 +43,7 @@ export class PersistentVolumes {
   readonly #disks: DiskSupport;
   readonly #claims = new Map<string, ClaimDemands>();
 
-  constructor(dump: Dump, drivers: CsiDrivers, disks: DiskSupport) {
+  constructor(dump: Dump, drivers: CsiDrivers, disks = new DiskSupport([])) {
     this.#disks = disks;
     this.#dump = dump;
     this.#drivers = drivers;

@@ -226,3 +226,6 @@ export function branchOff(
   }
   return fallback;
 }
+
+// Released under this name.
+export type { Children as Parts };

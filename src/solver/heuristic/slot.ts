@@ -14,10 +14,12 @@ export interface FilledSlot {
   rows: ScheduleRow[];
   /** The nodes and groups evaluated, a measure of work. */
   evaluations: number;
+  /** @deprecated The released name of `evaluations`. */
+  looks: number;
 }
 
 /** A slot while it is filled. */
-interface Filling extends FilledSlot {
+interface Filling extends Omit<FilledSlot, 'looks'> {
   slot: number;
   /**
    * Free capacity in this slot, [node * resources + resource]. Old copies hold their transient resources until it
@@ -66,7 +68,8 @@ export function fillSlot(
         refreshSupply(problem, sources, filling.supply, source);
     }
   }
-  return filling;
+  const { rows, evaluations } = filling;
+  return { rows, evaluations, looks: evaluations };
 }
 
 /**

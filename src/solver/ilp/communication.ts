@@ -30,7 +30,7 @@ export interface CallCosts {
   readonly traffic: Sum;
 }
 
-export function communication(draft: Draft): CallCosts {
+export function callCosts(draft: Draft): CallCosts {
   const { objective, communication: all } = draft.problem;
   const places = placesOf(draft);
   const [delay, billed] = objective === 'weighted' ? [all] : [all?.delay, all?.billed];
@@ -218,4 +218,10 @@ function hasAtLeast(i: number, count: Sum, most: number, program: Draft['program
   const column = program.column(1);
   program.indicate(new Sum().addConstant(1 - i).addSum(count, 1), most - i + 1, column);
   return new Sum().add(column, 1);
+}
+
+/** @deprecated The released form of `callCosts`: both costs in one sum. */
+export function communication(draft: Draft): Sum {
+  const { delay, traffic } = callCosts(draft);
+  return delay.addSum(traffic, 1);
 }

@@ -7,7 +7,7 @@ import type { Mip } from '../mip.ts';
 import { rowsOf, type ScheduleRow, toSchedule } from '../schedule.ts';
 import { bandwidth } from './bandwidth.ts';
 import { nodeCapacity, transientCapacity } from './capacity.ts';
-import { type CallCosts, communication } from './communication.ts';
+import { type CallCosts, callCosts } from './communication.ts';
 import { type Draft, startDraft } from './draft.ts';
 import { latency } from './latency.ts';
 import { contiguous, maxMoves, moved, oneMove, slotUsed } from './move-rules.ts';
@@ -53,7 +53,7 @@ export function slotModel(
   const draft = startDraft(problem, { slots, relaxed: false, nonZeros: spec.nonZeros, among });
   const price = nodeCapacity(draft).addSum(stayPrice(draft), 1).addSum(repair(draft), 1);
   const missed = preferences(draft);
-  const calls = communication(draft);
+  const calls = callCosts(draft);
   transientCapacity(draft);
   latency(draft);
   pathLatency(draft);
@@ -87,7 +87,7 @@ export function relaxedModel(problem: Problem, spec: ModelSpec, relaxation: Rela
   const draft = startDraft(problem, { slots: 1, relaxed: true, nonZeros: spec.nonZeros });
   const price = nodeCapacity(draft).addSum(stayPrice(draft), 1).addSum(repair(draft), 1);
   const missed = preferences(draft);
-  const calls = communication(draft);
+  const calls = callCosts(draft);
   latency(draft);
   pathLatency(draft);
   bandwidth(draft);
@@ -125,7 +125,7 @@ function objectiveOf(
     .addSum(price, phase.price)
     .addSum(missed, phase.preferences)
     .addSum(calls.delay, phase.communication)
-    .addSum(calls.traffic, phase.traffic)
+    .addSum(calls.traffic, phase.traffic ?? phase.communication)
     .addSum(moves, phase.moves)
     .addSum(slots, phase.slots);
 }

@@ -11,7 +11,8 @@ export interface LevelObjective {
   readonly preferences: number;
   /** The weight of delay. */
   readonly communication: number;
-  readonly traffic: number;
+  /** The weight of billed traffic. Default: that of delay. */
+  readonly traffic?: number;
   readonly moves: number;
   readonly slots: number;
   /** Whether the number of slots is raised for as long as that might help (`stop-rule.ts`). */
@@ -74,8 +75,11 @@ export function phaseValue(phase: LevelObjective, score: Score): number {
     phase.price * score.price +
     phase.preferences * score.preferences +
     phase.communication * (score.communication - traffic) +
-    phase.traffic * traffic +
+    (phase.traffic ?? phase.communication) * traffic +
     phase.moves * score.moves +
     phase.slots * score.slots
   );
 }
+
+// Released under this name.
+export type { LevelObjective as Phase };

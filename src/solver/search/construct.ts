@@ -1,7 +1,7 @@
 /** Builds the first plan of the local search by rounding the solution of the relaxation, with best fit decreasing. */
 import type { ScheduleState } from '../state/schedule-state.ts';
 import { BestFitIndex } from './best-fit-index.ts';
-import type { NodeGroups, Search } from './context.ts';
+import { type NodeGroups, type ReleasedSearch, type Search, searchOf } from './context.ts';
 import { repairGreedily } from './repair.ts';
 import type { Weights } from './weights.ts';
 
@@ -11,7 +11,8 @@ import type { Weights } from './weights.ts';
  * for the rest.
  * @returns the number of nodes evaluated
  */
-export function construct(search: Search): number {
+export function construct(given: Search | ReleasedSearch): number {
+  const search = searchOf(given);
   const { draft, weights, groups } = search;
   repairGreedily(search);
   const leaving = nodesToEmpty(search);

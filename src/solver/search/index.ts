@@ -36,7 +36,7 @@ import { evaluateDual, Relaxation } from './lagrangian.ts';
 import { lagrangianBound } from './lagrangian-bound.ts';
 import { tryRelocate } from './relocate.ts';
 import { groupsToRepair, repairGreedily } from './repair.ts';
-import { decodeState, encodeState, STAGE, type State } from './state.ts';
+import { type Checkpoint, decodeCheckpoint, encodeCheckpoint, STAGE } from './state.ts';
 import { improveMultipliers, initialMultipliers, shapesOf } from './subgradient.ts';
 import { Weights } from './weights.ts';
 
@@ -44,7 +44,7 @@ export const search: Strategy = {
   name: 'search',
   summary:
     'Local search for large deployments: empties whole nodes and repacks a few others at a time, guided and bounded by a relaxation.',
-  start: (problem) => encodeState(initialState(problem)),
+  start: (problem) => encodeCheckpoint(initialState(problem)),
   step: (problem, state, work) => Promise.resolve(step(problem, state, work)),
 };
 
@@ -66,7 +66,7 @@ const STALL_ATTEMPTS = 200;
 /** The iterated local search ends after this many restarts in a row without a better plan. */
 const MAX_FAILED_RESTARTS = 40;
 
-function initialState(problem: Problem): State {
+function initialState(problem: Problem): Checkpoint {
   const multipliers = { count: 0, rate: new Float64Array(0), perMove: 0 };
   const rng = seedOf(problem);
   return {
@@ -85,7 +85,7 @@ function initialState(problem: Problem): State {
 /** A checkpoint that starts from a given feasible plan, instead of the heuristic's. */
 export function searchFrom(problem: Problem, best: Schedule): Uint8Array {
   const fits = evaluate(problem, best).slots <= slotLimit(problem);
-  return encodeState({
+  return encodeCheckpoint({
     ...initialState(problem),
     phase: STAGE.relax,
     rival: best,
@@ -97,7 +97,7 @@ function step(problem: Problem, bytes: Uint8Array, work: number): StepResult {
   const cached = liveRuns.get(bytes);
   // The run is about to change, so a second caller with these bytes must rebuild it.
   liveRuns.delete(bytes);
-  const run = cached?.problem === problem ? cached.run : new Run(problem, decodeState(bytes));
+  const run = cached?.problem === problem ? cached.run : new Run(problem, decodeCheckpoint(bytes));
   const { state } = run;
   let spent = 0;
   while (!state.done && spent < work) spent += run.next();
@@ -108,7 +108,7 @@ function step(problem: Problem, bytes: Uint8Array, work: number): StepResult {
   const bounds = relaxationBounds(problem, state.bound + problem.alpha, score);
   const proved = isProved(levelsOf(problem, score), bounds);
   if (proved) state.done = true;
-  const checkpoint = encodeState(state);
+  const checkpoint = encodeCheckpoint(state);
   if (!state.done) liveRuns.set(checkpoint, { problem, run });
   return {
     state: checkpoint,
@@ -124,14 +124,14 @@ function step(problem: Problem, bytes: Uint8Array, work: number): StepResult {
 /** A run in progress: the last checkpoint, and the working structures derived from it. */
 class Run {
   readonly #problem: Problem;
-  readonly state: State;
+  readonly state: Checkpoint;
   /** The cost of a move in the first level of the objective. */
   readonly #alpha: number;
   #incumbent: Schedule;
   #failedRestarts: number;
   #search: Search | undefined;
 
-  constructor(problem: Problem, state: State) {
+  constructor(problem: Problem, state: Checkpoint) {
     this.#problem = problem;
     this.state = state;
     this.#incumbent = state.rival;
@@ -265,7 +265,7 @@ function slotLimit(problem: Problem): number {
   return Math.min(isThrottled ? MAX_THROTTLED_SLOTS : MAX_SLOTS, problem.maxSlots);
 }
 
-function bestPlan(problem: Problem, { rows: working, rival: incumbent }: State): Schedule {
+function bestPlan(problem: Problem, { rows: working, rival: incumbent }: Checkpoint): Schedule {
   return better(problem, evaluate(problem, incumbent), evaluate(problem, working)) ? incumbent : working;
 }
 

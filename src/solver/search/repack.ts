@@ -7,14 +7,15 @@
  */
 import { better } from '../levels.ts';
 import type { ScheduleState } from '../state/schedule-state.ts';
-import type { Search } from './context.ts';
+import { type ReleasedSearch, type Search, searchOf } from './context.ts';
 import { firstSlot, misfit } from './fit.ts';
 
 /**
  * Tries to empty `node` into `targets`. The result is kept only if it improves the plan.
  * @returns whether it did
  */
-export function repack(search: Search, node: number, targets: readonly number[]): boolean {
+export function repack(given: Search | ReleasedSearch, node: number, targets: readonly number[]): boolean {
+  const search = searchOf(given);
   const { draft } = search;
   const before = draft.score();
   const mark = draft.mark();
@@ -164,4 +165,4 @@ function bestFit(
 }
 
 // Released at this path.
-export type { Search };
+export type { ReleasedSearch as Search };

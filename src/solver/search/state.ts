@@ -5,7 +5,7 @@ import type { Multipliers } from './lagrangian.ts';
 /** The stages of a run, in order. The last one repeats until the run is done. */
 export const STAGE = { heuristic: 0, relax: 1, construct: 2, improve: 3 } as const;
 
-export interface State {
+export interface Checkpoint {
   /** The stage that runs next, a value of `STAGE`. */
   phase: number;
   done: boolean;
@@ -27,7 +27,7 @@ export interface State {
 const HEADER_DOUBLES = 10;
 
 /** The layout is a header of doubles, the multipliers' rates as doubles, then both plans as 32-bit integers. */
-export function encodeState({
+export function encodeCheckpoint({
   phase,
   done,
   rng,
@@ -37,7 +37,7 @@ export function encodeState({
   multipliers,
   rows,
   rival,
-}: State): Uint8Array {
+}: Checkpoint): Uint8Array {
   const { count, rate, perMove } = multipliers;
   const head = Float64Array.from([
     phase,
@@ -61,9 +61,9 @@ export function encodeState({
   return bytes;
 }
 
-export function decodeState(state: Uint8Array): State {
+export function decodeCheckpoint(bytes: Uint8Array): Checkpoint {
   // Typed arrays need aligned bytes, and stored bytes may not be aligned, so they are copied.
-  const { buffer } = state.slice();
+  const { buffer } = bytes.slice();
   const [phase, done, rng, idle, shakes, bound, count, rates, perMove, rowWords] = new Float64Array(
     buffer,
     0,
@@ -82,4 +82,21 @@ export function decodeState(state: Uint8Array): State {
     rows: words.slice(0, rowWords),
     rival: words.slice(rowWords),
   };
+}
+
+/** @deprecated `Checkpoint` with the field names of version 0.1. */
+export interface State extends Omit<Checkpoint, 'rng' | 'multipliers'> {
+  draws: number;
+  menus: Multipliers;
+}
+
+/** @deprecated The released form of `encodeCheckpoint`. */
+export function encodeState({ draws, menus, ...rest }: State): Uint8Array {
+  return encodeCheckpoint({ ...rest, rng: draws, multipliers: menus });
+}
+
+/** @deprecated The released form of `decodeCheckpoint`. */
+export function decodeState(bytes: Uint8Array): State {
+  const { rng, multipliers, ...rest } = decodeCheckpoint(bytes);
+  return { ...rest, draws: rng, menus: multipliers };
 }

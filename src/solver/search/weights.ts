@@ -4,7 +4,7 @@
  * No bound depends on the values here.
  */
 import type { Problem } from '../../model/problem.ts';
-import type { DualChoice, Multipliers } from './lagrangian.ts';
+import type { DualChoice, MenuChoice, Multipliers } from './lagrangian.ts';
 
 export class Weights {
   /** Money units per unit of a resource: the mean over all capacity, with a floor of MIN_PRICE_SHARE, [resource]. */
@@ -23,16 +23,12 @@ export class Weights {
   readonly #perMove: number;
   readonly #vectorsFor = new Map<number, number[]>();
 
-  constructor(
-    problem: Problem,
-    multipliers: Multipliers,
-    alpha: number,
-    { vectorOf, cost, loss }: DualChoice,
-  ) {
+  constructor(problem: Problem, multipliers: Multipliers, alpha: number, choice: DualChoice | MenuChoice) {
+    const vectorOf = 'menuOf' in choice ? choice.menuOf : choice.vectorOf;
     this.vectors = multipliers.count;
     this.vectorOf = vectorOf;
-    this.loss = loss;
-    this.#cost = cost;
+    this.loss = choice.loss;
+    this.#cost = choice.cost;
     this.#perMove = alpha + multipliers.perMove;
     this.resource = meanRates(problem, multipliers, vectorOf);
     this.mean = meanRequests(problem, this.resource);
@@ -60,6 +56,21 @@ export class Weights {
     return (
       this.#cost[at + this.vectorOf[node]] - this.#cost[at + this.vectorsFor(workload)[0]] - this.#perMove
     );
+  }
+
+  /** @deprecated The released name of `vectors`. */
+  get menus(): number {
+    return this.vectors;
+  }
+
+  /** @deprecated The released name of `vectorOf`. */
+  get menuOf(): Uint8Array {
+    return this.vectorOf;
+  }
+
+  /** @deprecated The released name of `vectorsFor`. */
+  menusFor(workload: number): readonly number[] {
+    return this.vectorsFor(workload);
   }
 }
 
