@@ -2,7 +2,8 @@
  * The local search under the member names of version 0.1. Only the modules that `npm run forward-modules` writes
  * import this file.
  */
-import type { Problem, ScheduleRow } from '../../model/problem.ts';
+import type { Problem } from '../../model/problem.ts';
+import type { ScheduleRow } from '../schedule.ts';
 import type { LatencyConstraints } from '../state/latency-constraints.ts';
 import { ScheduleState } from '../state/schedule-state.ts';
 import { BestFitIndex } from './best-fit-index.ts';
