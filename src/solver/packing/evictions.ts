@@ -24,21 +24,21 @@ interface Packing {
 
 /** The evictions that a packing allows, and those that `unlock.ts` has fixed. */
 export class Evictions {
-  mode: EvictionMode;
+  readonly mode: EvictionMode;
   /** The fixed moves, with their slots. */
   prefix: Schedule = EMPTY_SCHEDULE;
   /** 1 where a replica's move is in the prefix. */
   readonly fixed: Uint8Array;
   readonly #packing: Packing;
   /** Free capacity after the prefix, [node * resources + resource]. */
-  #free: Float64Array;
+  free: Float64Array;
 
   constructor(packing: Packing, mode: EvictionMode) {
     const { capacity, use } = packing.problem;
     this.#packing = packing;
     this.mode = mode;
     this.fixed = new Uint8Array(packing.replicas.count);
-    this.#free = capacity.map((amount, at) => amount - use[at]);
+    this.free = capacity.map((amount, at) => amount - use[at]);
   }
 
   /** Whether the replica may leave its home, which stays, for the target. */
@@ -47,7 +47,7 @@ export class Evictions {
     if (this.mode !== 'direct') return this.mode === 'chained';
     for (let k = 0; k < problem.resources; k++) {
       const amount = replicas.amounts[replicas.moved[replica] + k];
-      if (amount > 0 && amount + this.#evictedTo(target, k) > this.#free[target * problem.resources + k])
+      if (amount > 0 && amount + this.#evictedTo(target, k) > this.free[target * problem.resources + k])
         return false;
     }
     return true;
@@ -62,25 +62,12 @@ export class Evictions {
       this.fixed[replica] = 1;
       witness.fix(replica);
     }
-    this.#free = problem.capacity.map((amount, at) => amount - problem.use[at]);
+    this.free = problem.capacity.map((amount, at) => amount - problem.use[at]);
     for (const [group, target, , count] of rowsOf(prefix))
       for (let k = 0; k < resources; k++) {
-        this.#free[target * resources + k] -= count * demand[groupWorkload[group] * resources + k];
-        this.#free[groupNode[group] * resources + k] += count * released(problem, group, k);
+        this.free[target * resources + k] -= count * demand[groupWorkload[group] * resources + k];
+        this.free[groupNode[group] * resources + k] += count * released(problem, group, k);
       }
-  }
-
-  /** How many mean replicas could arrive on the open nodes after the prefix. */
-  usableCapacity(): number {
-    const { open, problem, replicas } = this.#packing;
-    let total = 0;
-    for (const node of open.members) {
-      let fitting = Number.MAX_SAFE_INTEGER;
-      for (let k = 0, at = node * problem.resources; k < problem.requested; k++, at++)
-        if (problem.capacity[at] > 0) fitting = Math.min(fitting, this.#free[at] * replicas.weight[k]);
-      total += Math.max(0, fitting);
-    }
-    return total;
   }
 
   #evictedTo(target: number, resource: number): number {

@@ -1,5 +1,5 @@
 import type { Problem } from '../../model/problem.ts';
-import { evaluate, type Score, weighsPlaces } from '../levels.ts';
+import { evaluate, hasPlacementCosts, type Score } from '../levels.ts';
 import { Assignment } from '../locations/assignment.ts';
 import type { Cells } from '../locations/cells.ts';
 import { LocationSearch } from '../locations/location-search.ts';
@@ -55,7 +55,7 @@ function* attempt(context: Context, state: State, scope: Scope): Task<void> {
   const random = new Rng(state.random);
   const alpha = guidingAlpha(problem);
   const before = weigh(scoreOf(problem, state.best), alpha);
-  const isWarm = attempts.isWarm && (state.best.length > 0 || weighsPlaces(problem));
+  const isWarm = attempts.isWarm && (state.best.length > 0 || hasPlacementCosts(problem));
   const target = isWarm ? undefined : yield* chooseTarget(context, state, scope, alpha);
   yield 200 + problem.groups + problem.nodes;
   const slots = target?.at(-1) ?? evaluate(problem, state.best).slots;
@@ -139,13 +139,7 @@ function* fill(
     return !holdback || (yield* holdback.secure(annealing, cutoff + slotCost));
   }
   if (holdback) yield* holdback.estimate(isWarm);
-  if (packing.options.evictions === 'chained')
-    yield* unlock(
-      packing,
-      annealing,
-      0.2 + 0.1 * packing.random.below(5),
-      Math.min(exchanges, 10_000 + 10 * problem.movableReplicas),
-    );
+  if (packing.options.evictions === 'chained') yield* unlock(packing, 0.2 + 0.1 * packing.random.below(5));
   if (!isWarm || packing.random.below(2) === 0) yield* annealing.anneal(exchanges);
   const isRelieved = yield* annealing.relieve(exchanges / 2);
   const chosen = packing.open.members.length;
