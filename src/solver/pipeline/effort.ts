@@ -21,7 +21,7 @@ const SMALLEST_GAP = 0.001;
 /** The budget of a run: about six CPU seconds, and more for very many replicas. */
 const BUDGET = { least: 3_500_000, perReplica: 120, most: 10_000_000 };
 
-export function budgetOf({ movableReplicas }: Problem): number {
+function budgetOf({ movableReplicas }: Problem): number {
   return Math.min(BUDGET.most, Math.max(BUDGET.least, BUDGET.perReplica * movableReplicas));
 }
 

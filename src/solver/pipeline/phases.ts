@@ -2,17 +2,18 @@ import { hasSideRules } from '../../model/problem/side-rules.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { exact } from '../exact/exact.ts';
 import { heuristic } from '../heuristic/heuristic.ts';
-import { isProved, levelsOf, relaxationBounds, weighsPlaces } from '../levels.ts';
+import { hasPlacementCosts, isProved, levelsOf, relaxationBounds } from '../levels.ts';
 import { scoreOf } from '../reserve/acceptance.ts';
 import { rowsOf, type ScheduleRow, toSchedule } from '../schedule.ts';
 import { search, searchFrom } from '../search/index.ts';
 import { selectAmongCases } from '../selection/branch-and-bound.ts';
+import { hasLocations } from '../selection/fleet.ts';
 import { sideCountsOf } from '../side-rules/side-counts.ts';
 import type { Context, PipelinePhase, StageEnd } from './context.ts';
 import { delegate } from './delegate.ts';
 import { afterStage, isWorthMore } from './effort.ts';
 import { packStage } from './pack.ts';
-import { poolBoundStage } from './pool-bound.ts';
+import { poolBoundStage, regionBoundStage } from './program-bounds.ts';
 import { proofOf, proverFor } from './prover.ts';
 import { gapOf, initialState, offer, raiseBounds, type State } from './state.ts';
 import { selectionWork } from './target.ts';
@@ -24,6 +25,8 @@ const FEW_GROUPS = 1000;
 /** The search is a fallback, for tiny problems and for a gap that packing has left this large. */
 const VERY_FEW_GROUPS = 150;
 const LARGE_GAP = 0.05;
+/** Below this gap, the bound by regions is not worth loading HiGHS. */
+const REGIONS_GAP = 0.015;
 /** The longest step that cannot pause. */
 const LONGEST_SLOT = 2_000_000;
 /** A proof is worth as much work as closing this gap. */
@@ -162,11 +165,17 @@ export const PHASES: readonly PipelinePhase[] = [
     stage: poolBoundStage,
   },
   bound(3),
+  {
+    name: 'regions',
+    share: ({ problem }, state) =>
+      problem.surcharge === 0 && hasLocations(problem) && gapOf(problem, state) > REGIONS_GAP ? 0.4 : 0,
+    stage: regionBoundStage,
+  },
   pack(packShare),
   construct(({ problem }, state) => (problem.groups > FEW_GROUPS ? fallbackShare(problem, state, 0.3) : 0)),
   localSearch(true, ({ problem }, state) => {
     if (problem.repair) return ALWAYS;
-    return weighsPlaces(problem) ? fallbackShare(problem, state, 0.1) : 0;
+    return hasPlacementCosts(problem) ? fallbackShare(problem, state, 0.1) : 0;
   }),
   localSearch(false, ({ problem }, state) => fallbackShare(problem, state, 0.1)),
   withoutNewNodes,

@@ -54,7 +54,7 @@ export interface Attempts {
   held: number[];
   /** The capacity that the last attempt held back for the reserve, by resource. */
   heldBack?: number[];
-  /** Nodes of each column to try next, from the integer program of a pool. */
+  /** Nodes of each column to try next, from the integer program of a pool or of the regions. */
   suggested?: number[] | undefined;
 }
 

@@ -1,6 +1,6 @@
 import type { Problem } from '../../model/problem.ts';
 import { evaluate } from '../levels.ts';
-import { carryOut, initialProgress, priceOf } from '../progress.ts';
+import { applyRows, initialProgress, priceOf } from '../progress.ts';
 import { spareNodes } from '../reserve/acceptance.ts';
 import { rowsOf } from '../schedule.ts';
 import { selectAmongCases, selectNodes } from '../selection/branch-and-bound.ts';
@@ -36,7 +36,7 @@ export function selectionWork({ movableReplicas, groupNode }: Problem): number {
 /** What the incumbent spends on the nodes and moves of each pool, in money units. */
 export function poolCosts({ problem, model, pools }: Context, { best }: State): number[] {
   const { hosted, left } = initialProgress(problem);
-  carryOut(problem, { hosted, left, use: problem.use.slice(), moves: 0 }, rowsOf(best));
+  applyRows(problem, { hosted, left, use: problem.use.slice(), moves: 0 }, rowsOf(best));
   return pools.map(({ columns, groups }) => {
     let cost = 0;
     for (const group of groups) cost += problem.alpha * (problem.groupCount[group] - left[group]);
@@ -68,7 +68,7 @@ export function* chooseTarget(
   const { problem, model } = context;
   const { pool, attempts } = scope;
   const end = initialProgress(problem);
-  carryOut(problem, end, rowsOf(state.best));
+  applyRows(problem, end, rowsOf(state.best));
   for (const node of spareNodes(problem, state.best) ?? []) end.hosted[node] = 1;
   const { slots } = evaluate(problem, state.best);
   const cutoff = pool

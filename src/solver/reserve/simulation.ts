@@ -1,5 +1,5 @@
 import type { PodFilter } from '../../model/problem/reserve-form.ts';
-import { carryOut, initialProgress } from '../progress.ts';
+import { applyRows, initialProgress } from '../progress.ts';
 import type { ScheduleRow } from '../schedule.ts';
 import {
   lossOf,
@@ -51,7 +51,7 @@ export class Simulation {
   constructor(problem: ReservedProblem, rows: readonly ScheduleRow[], spare: Iterable<number>) {
     const { reserve } = problem;
     const end = initialProgress(problem);
-    carryOut(problem, end, rows);
+    applyRows(problem, end, rows);
     const staying = new Set(spare);
     this.problem = problem;
     this.residents = residentsAfter(problem, rows);

@@ -56,7 +56,7 @@ const AMPLE_NODES = 8;
 const MOST_LOCATIONS = 32;
 
 /** Whether latency or traffic matters, and there are few enough locations to choose nodes by them. */
-function hasLocations(problem: Problem): boolean {
+export function hasLocations(problem: Problem): boolean {
   const matters = hasLatencyLimits(problem) || problem.communication !== undefined;
   return matters && problem.locations <= Math.min(MOST_LOCATIONS, problem.nodes / 2);
 }

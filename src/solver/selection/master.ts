@@ -6,10 +6,12 @@ import { DualSimplex } from './dual-simplex.ts';
 import { type Fleet, fleetOf } from './fleet.ts';
 import { FlowProgram } from './flow-program.ts';
 import { activity, type Inequality } from './inequality.ts';
+import { lockedColumns } from './locked-nodes.ts';
 import { type NodeClasses, nodeClassesOf, sum } from './node-classes.ts';
 import { type Pool, poolsOf } from './pools.ts';
 import { withReachableLocations } from './reachable.ts';
 import { isLossLikeMoves, type LossCase, lossCases, reserveCuts } from './reserve-cuts.ts';
+import { roundingCuts } from './rounding-cuts.ts';
 import { ruleCuts } from './rule-cuts.ts';
 import { OPERATIONS_PER_UNIT, runSimplex } from './run-simplex.ts';
 import { zonedFleets } from './zoned-fleets.ts';
@@ -28,10 +30,15 @@ export interface SelectionModel {
 
 export function selectionModel(problem: Problem): SelectionModel {
   const fleet = fleetOf(withReachableLocations(problem));
+  for (const c of lockedColumns(fleet)) fleet.columns[c].least = 1;
   const pools = poolsOf(fleet);
-  const fixedCuts = [...pooledCuts(fleet, pools), ...ruleCuts(fleet), ...reserveCuts(fleet)].filter(
-    ({ least }) => least > 0,
-  );
+  const cutsSurviveLoss = isLossLikeMoves(fleet.problem);
+  const fixedCuts = [
+    ...pooledCuts(fleet, pools),
+    ...roundingCuts(fleet).map((cut) => ({ ...cut, survivesLoss: cutsSurviveLoss })),
+    ...ruleCuts(fleet),
+    ...reserveCuts(fleet),
+  ].filter(({ least }) => least > 0);
   const subproblems = [fleet, ...zonedFleets(fleet)].map((one) => ({
     fleet: one,
     classes: nodeClassesOf(one),
@@ -42,7 +49,7 @@ export function selectionModel(problem: Problem): SelectionModel {
     pools,
     fixedCuts,
     lossCases: lossCases(fleet),
-    cutsSurviveLoss: isLossLikeMoves(fleet.problem),
+    cutsSurviveLoss,
   };
 }
 

@@ -1,4 +1,5 @@
 import { mayArrive } from '../../model/problem.ts';
+import { componentsOf } from './components.ts';
 import type { Fleet } from './fleet.ts';
 
 /** Nodes that exchange no replica with any others, such as a tainted node pool. */
@@ -14,19 +15,16 @@ const MOST_POOLS = 24;
 
 /** The connected components of the graph of possible moves that have movable replicas, the smallest first. */
 export function poolsOf({ problem, columns, columnOf }: Fleet): Pool[] {
-  const parent = Int32Array.from(columns.keys());
-  const rootOf = (c: number): number => {
-    let root = c;
-    while (parent[root] !== root) root = parent[root] = parent[parent[root]];
-    return root;
-  };
   const movable = [...problem.groupNode.keys()].filter((group) => problem.groupMovable[group]);
   const homeOf = (group: number): number => columnOf[problem.groupNode[group]];
+  const edges: [number, number][] = [];
   for (const groups of Map.groupBy(movable, (group) => problem.arrivalClass[group]).values()) {
     const targets = [...columns.keys()].filter((c) => mayArrive(problem, groups[0], columns[c].nodes[0]));
     if (targets.length === 0) continue;
-    for (const c of [...targets, ...groups.map(homeOf)]) parent[rootOf(c)] = rootOf(targets[0]);
+    for (const c of new Set([...targets, ...groups.map(homeOf)])) edges.push([c, targets[0]]);
   }
+  const component = componentsOf(columns.length, edges);
+  const rootOf = (c: number): number => component[c];
   const members = Map.groupBy(columns.keys(), rootOf);
   const pools: Pool[] = [...Map.groupBy(movable, (group) => rootOf(homeOf(group)))]
     .map(([root, groups]) => ({
