@@ -25,7 +25,7 @@ const { values } = parseArgs({
 interface Row {
   shape: string;
   instances: number;
-  /** Of each strategy: plans that pass, that no passing plan beats, that are called optimal. */
+  /** Per strategy: the plans that are valid, unbeaten, and called optimal. */
   counts: Record<string, { passing: number; best: number; proved: number }>;
   /** Answers of `exact` that the work limit ended: they may be beaten. */
   cut: number;

@@ -34,7 +34,7 @@ interface Host {
   cores: number;
   /** GiB per core. */
   gib: number;
-  /** What is free. */
+  /** Free capacity. */
   cpu: number;
   memory: number;
   pods: number;
@@ -76,7 +76,7 @@ function drawHost(draw: Random, i: number, regions: number): Host {
   const family = draw.pick(FAMILIES);
   const cores = draw.pick(CORES);
   const price = family.price * cores * draw.pick(GENERATIONS) * [1, 1.07, 1.18][region];
-  // What kubelet and the system keep for themselves.
+  // Less the reservations of the kubelet and the system.
   const cpu = cores * 1000 - 60 - 10 * cores;
   const memory = Math.floor(cores * family.gib * 1024 * 0.94) - 400;
   const pods = PODS.get(cores) ?? 110;
@@ -189,7 +189,7 @@ function place(draw: Random, drawn: Drawn, byRegion: readonly Host[][], named: b
     // Like kube-scheduler's LeastAllocated, among two: large nodes get more.
     const other = draw.pick(hosts);
     if (fits(other) && share(other) > share(host)) host = other;
-    // As in life, what finds no room isn't there.
+    // A replica that fits nowhere is dropped.
     if (!fits(host)) continue;
     host.cpu -= cpu;
     host.memory -= memory;

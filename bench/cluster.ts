@@ -34,7 +34,7 @@ interface Numbers {
   readonly replicas: number;
   readonly moves: number;
   readonly slots: number;
-  /** Of `kubectl restow apply`, from its start to its end. */
+  /** The duration of `kubectl restow apply`. */
   readonly seconds: number;
   readonly requests: number;
   readonly requestsPerMove: number;
@@ -101,7 +101,7 @@ try {
   await cluster.stop();
 }
 
-/** How many pods each workload has on each node: a judge that watches everything is too slow for so much. */
+/** Pod counts by workload and node. The full judge is too slow at this size. */
 async function placesOf({ api }: Cluster): Promise<Map<string, number>> {
   const places = new Map<string, number>();
   for (const { metadata, spec } of (await api.get<List<Pod>>('/api/v1/pods')).items)

@@ -29,7 +29,7 @@ function* table(): Generator<string> {
   yield piece;
 }
 
-// What reading a table needs at all, code included, is there before.
+// The baseline, which already includes the reader's code.
 const before = process.memoryUsage().rss;
 const start = process.cpuUsage();
 const errors = new ErrorList();

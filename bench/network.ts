@@ -33,7 +33,7 @@ const { values } = parseArgs({
 
 interface Row {
   replicas: number;
-  /** Of each node, where they are fewer than they were. */
+  /** Each node's cores, if reduced. */
   cores: string;
   strategy: string;
   before: string;
@@ -43,7 +43,7 @@ interface Row {
   moves: number;
   slots: number;
   status: string;
-  /** What the exit check turned down: none may be. */
+  /** Plans that the exit check rejected. This must be 0. */
   rejected: number;
   seconds: number;
 }

@@ -1,7 +1,7 @@
 import { parse, View } from 'vega';
 import { compile, type TopLevelSpec } from 'vega-lite';
 
-/** What the plots of the benches share. */
+/** Shared helpers for the benchmarks' plots. */
 
 /** Colours that the colour-blind tell apart (Okabe and Ito), and a shape each. */
 export const COLOURS = ['#0072b2', '#009e73', '#d55e00', '#cc79a7'];

@@ -45,7 +45,7 @@ const machines: Machine[] = [...rowsOf('bitbrains-vms.csv')]
   }))
   .filter(({ request }) => request.every((amount, i) => amount <= NODE.size[i]));
 
-/** Of the first 14 days, interpolated as Prometheus does. */
+/** A quantile of the first 14 days, interpolated as Prometheus does. */
 function quantile(series: readonly number[], rank: number): number {
   const sorted = series
     .slice(0, LEARNED_STEPS)

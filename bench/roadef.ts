@@ -31,7 +31,7 @@ const { values } = parseArgs({
 const SEED = 2012;
 const engine = createEngine(loadHighsNode);
 
-/** What was measured of a file and a strategy. */
+/** The measurements of one file and strategy. */
 interface Row {
   file: string;
   machines: number;
@@ -44,7 +44,7 @@ interface Row {
   bound: number;
   moves: number;
   cpuSeconds: number;
-  /** What the challenge's own rules say of the plan. */
+  /** The plan's verdict under the challenge's own rules. */
   verdict: string;
 }
 
@@ -53,7 +53,7 @@ interface Agreement {
   file: string;
   accepted: number;
   refused: number;
-  /** Of the refused: those that would be accepted if nothing was transient. */
+  /** The refused ones that would be accepted without transient resources. */
   forTransient: number;
   different: number;
 }
@@ -74,7 +74,7 @@ for (const instance of instances ?? []) {
   const snapshot = canonicalSnapshot(reassignmentSnapshot(instance));
   const problem = toProblem(snapshot, resolveOptions(snapshot, OPTIONS));
   for (const strategy of values.strategies.split(',') as NonNullable<Options['strategy']>[]) {
-    // Beyond its size the exact strategy hands on what the heuristic says.
+    // Above its size limit, the exact strategy only returns the heuristic's plan.
     if (strategy !== 'exact' || supports(problem)) rows.push(await plan(instance, strategy));
   }
 }

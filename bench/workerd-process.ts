@@ -10,7 +10,7 @@ export function workerd() {
         /\((.*)\) (.*)/.exec(readFileSync(`/proc/${entry}/stat`, 'utf8')) ?? [];
       parents.set(Number(entry), { name, parent: Number(rest.split(' ')[1]) });
     } catch {
-      // It has ended meanwhile.
+      // The process has already ended.
     }
   }
   const isOurs = (pid: number): boolean => {

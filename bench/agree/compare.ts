@@ -18,18 +18,18 @@ export interface Answered {
   proved: boolean;
   /** Whether the work limit ended it: then `exact` is no exact answer. */
   cut: boolean;
-  /** Values of the levels, recomputed by the checker, and what the plan says that none is below, both in 10⁻¹². */
+  /** The levels as the checker recomputes them, and the plan's lower bounds, both in 10⁻¹². */
   values: bigint[];
   bounds: bigint[];
 }
 
 export interface Comparison {
   answers: Answered[];
-  /** What cannot be: in words, empty if all is well. */
+  /** A message for each contradiction. */
   contradictions: string[];
 }
 
-/** Asks every strategy the same question, and compares what they say. */
+/** Solves one request with every strategy, and compares the results. */
 export async function compareStrategies(
   snapshot: Snapshot,
   options: Options,
@@ -60,7 +60,7 @@ function answered(snapshot: Snapshot, options: Options, strategy: Compared, plan
   };
 }
 
-/** What of these answers to one question cannot all be true. */
+/** The contradictions among the results for one request. */
 export function contradictionsOf(answers: readonly Answered[]): string[] {
   const passing = answers.filter(({ passes }) => passes);
   const best = passing.reduce((a, b) => (isBelow(b.values, a.values) ? b : a));

@@ -3,7 +3,7 @@ import type { Scheme } from './policy.ts';
 import type { Interval, Run } from './simulate.ts';
 import type { Group } from './studies.ts';
 
-/** A claim of the paper in our words, and what decides it. Settled before any policy was run. */
+/** A claim of the paper, and its test. The tests were fixed before any policy was run. */
 export interface Claim {
   study: Group['study'];
   text: string;
@@ -11,7 +11,7 @@ export interface Claim {
   difference(group: Group): number[];
 }
 
-/** What a phase comes to once a policy had two minutes to react: the means of its last three rates. */
+/** A phase's result once a policy has had two minutes to react: the means of its last three rates. */
 export function settled(
   run: Run,
   phase: number,
@@ -122,7 +122,7 @@ const LEAST_SEEDS = 10;
 export function judge(claim: Claim, groups: readonly Group[]): Finding {
   const estimates = groups.map((group) => {
     const values = claim.difference(group);
-    // Where no policy was ever asked, all runs are the same.
+    // If no policy was ever triggered, all runs are the same.
     const isTooLittle = values.length < LEAST_SEEDS || values.every((value) => value === 0);
     return { variant: group.variant, difference: isTooLittle ? undefined : estimate(values) };
   });

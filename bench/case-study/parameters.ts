@@ -1,11 +1,11 @@
-/** What the paper states of its testbed and its runs (section VIII). */
+/** The testbed and runs as the paper states them (section VIII). */
 export const GIVEN = {
   coresPerNode: 4,
   memoryPerNode: '32Gi',
   /** Each is held for two minutes in every phase of eight minutes. */
   rates: [30, 10, 50, 70],
   rateSeconds: 120,
-  /** Of the average response time, in ms, by the number of nodes. */
+  /** Targets for the average response time, in ms, by the number of nodes. */
   targets: { 5: 100, 10: 150, 15: 200 },
   /** In the second case study, for every size. */
   delayTarget: 300,
@@ -16,8 +16,9 @@ export type Size = keyof typeof GIVEN.targets;
 export const SIZES = [5, 10, 15] as const satisfies readonly Size[];
 
 /**
- * What the paper does not state, and this simulation assumes. Settled, as the model and the claims were, before any policy was
- * run; only the default scheduler had been. A claim is only called confirmed when it also holds with each of them halved and doubled.
+ * Assumptions where the paper is silent. Like the model and the claims, they were fixed before any policy but the
+ * default scheduler was run. A claim counts as confirmed only if it also holds with each of them halved and
+ * doubled.
  */
 export const PARAMETERS = {
   /**
@@ -31,9 +32,12 @@ export const PARAMETERS = {
   cpuMilliseconds: 1,
   /** Cores that each node uses for other things. */
   backgroundCores: 0.5,
-  /** Of the pages that are read, those with any posts: they begin anywhere in the first hundred, and most timelines are shorter. */
+  /**
+   * The share of read pages that have posts. Pages start anywhere in the first hundred, and most timelines are
+   * shorter.
+   */
   foundShare: 0.2,
-  /** Of the reads that a cache has no answer for. */
+  /** The share of reads that miss a cache. */
   missShare: 0.2,
   /** Size of a message that carries posts, where any other has 1 kB. */
   postKilobytes: 8,

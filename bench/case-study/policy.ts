@@ -6,7 +6,7 @@ import { SOLVER_VERSION } from '../../src/solver/version.ts';
 import { GIVEN, type Parameters } from './parameters.ts';
 import type { Placement } from './scheduler.ts';
 
-/** Who places the pods: nobody after kube-scheduler, or one of the paper's policies. */
+/** The placement schemes: kube-scheduler alone, or one of the paper's policies. */
 export const SCHEMES = {
   default: 'Default scheduler',
   'call-graph-aware': 'Policy 1',
@@ -17,7 +17,7 @@ export type Scheme = keyof typeof SCHEMES;
 const engine = createEngine(loadHighsNode);
 const nameOf = (node: number) => `node-${String(node + 1).padStart(2, '0')}`;
 
-/** What a policy is told. */
+/** A policy's input. */
 export interface Situation {
   placement: Placement;
   /** Milliseconds one way, [from * nodes + to]. */

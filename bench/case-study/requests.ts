@@ -1,6 +1,6 @@
 import type { Parameters } from './parameters.ts';
 
-/** One call and what it leads to: stages one after the other, the calls of a stage at once. */
+/** A call and its subcalls. Stages run in sequence, and the calls of a stage in parallel. */
 export interface Call {
   to: string;
   /** Both directions together. */
@@ -47,7 +47,8 @@ export const SERVICES = [
 export type RequestType = 'read-home-timeline' | 'compose-post' | 'read-user-timeline';
 
 /**
- * Who calls whom for each type of request, as the handlers of DeathStarBench's Social Network do (socialNetwork/src, commit 40d0d6e).
+ * The call tree of each request type, after the handlers of DeathStarBench's Social Network (socialNetwork/src,
+ * commit 40d0d6e).
  */
 export function requestTypes({
   foundShare,
@@ -145,7 +146,7 @@ export const CALL_GRAPHS: readonly Mix[] = [
   { 'read-home-timeline': 0.6, 'read-user-timeline': 0.3, 'compose-post': 0.1 },
 ];
 
-/** What a mix asks of the microservices, for each request of it. */
+/** The load on the microservices per request of a mix. */
 export interface Demand {
   /** Visits to each. */
   visits: Map<string, number>;

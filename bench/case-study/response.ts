@@ -3,28 +3,28 @@ import { GIVEN, type Parameters } from './parameters.ts';
 import type { Call, Demand, Mix, RequestType } from './requests.ts';
 import type { Placement } from './scheduler.ts';
 
-/** What a request meets on its way. */
+/** The conditions that decide a request's response time. */
 export interface Conditions {
   placement: Placement;
   /** Milliseconds one way, [from * nodes + to]. */
   delays: Float64Array;
-  /** Of each node. */
+  /** One queue per node. */
   queues: readonly Queue[];
 }
 
 /**
- * A node as an M/M/c queue: all its pods share its cores, and each visit takes processor time of the same exponential distribution.
- * What comes in beyond what the cores can do piles up (a fluid), and is worked off when there is less.
+ * A node as an M/M/c queue: its pods share its cores, and all visits have the same exponential service time. Load
+ * beyond capacity builds a fluid backlog, which drains when the load falls.
  */
 export interface Queue {
   /** Probability that a visit waits (Erlang's C), and the mean of that wait in ms. */
   waits: number;
   meanWait: number;
-  /** Milliseconds until what has piled up is done. */
+  /** Milliseconds until the backlog is drained. */
   backlog: number;
 }
 
-/** Of a load above this share of its cores a node is as good as full: the steady state is then further away than a phase is long. */
+/** Above this utilization a node counts as full, because reaching the steady state would take longer than a phase. */
 const FULL = 0.98;
 
 /** @param load cores that are asked for */
@@ -70,7 +70,7 @@ export function respond(
   parameters: Parameters,
 ): Float64Array {
   const all = Object.entries(mix) as [RequestType, number][];
-  // Every type has its share of the requests exactly, as what is compared is not the luck of the mix.
+  // Every type gets exactly its share of the requests, to remove sampling noise.
   return Float64Array.from(
     all.flatMap(([type, share]) =>
       Array.from({ length: Math.round(requests * share) }, () =>

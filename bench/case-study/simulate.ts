@@ -9,7 +9,7 @@ import { type Placement, schedule } from './scheduler.ts';
 /** Eight minutes of one call graph, at each rate in turn. */
 export interface SimulatedPhase {
   mix: Mix;
-  /** `mal` of delays drawn anew; undefined: they stay as they are. */
+  /** The `mal` with which delays are drawn again. Undefined keeps them. */
   additionalMilliseconds?: number;
 }
 
@@ -17,7 +17,7 @@ export interface Scenario {
   nodes: number;
   replicas: number;
   phases: readonly SimulatedPhase[];
-  /** Of the average response time, in ms. */
+  /** The target for the average response time, in ms. */
   target: number;
 }
 
@@ -47,7 +47,7 @@ export const STEP = 15;
 /** Requests that stand for all of a step. */
 const SAMPLED = 50;
 
-/** What was seen in one step. */
+/** The observations of one step. */
 interface Seen {
   phase: number;
   requests: number;
@@ -73,7 +73,7 @@ export async function simulate(
   let coming: Placement[] = [];
   let comesAt = 0;
   let askAgainAt = parameters.windowSeconds;
-  /** The phase in which the policy found nothing left to move: what it would be told is the same until the next. */
+  /** The phase in which the policy found nothing to move. Its input stays the same until the next phase. */
   let restsIn = -1;
   let backlogs = Array<number>(nodes).fill(0);
   const run: Run = { intervals: [], steps: [], isAsked: false, plans: 0, moves: 0, fullest: 0 };

@@ -25,7 +25,7 @@ const graphs = (nodes: Size, replicas: number): Setting => ({
 });
 const delays = (nodes: Size, target: number): Setting => ({ study: 'delays', nodes, replicas: 1, target });
 
-/** What claims are judged by, with every variant of the parameters. */
+/** The settings in which claims are tested with every variant of the parameters. */
 const JUDGED: readonly Setting[] = [
   ...SIZES.map((nodes) => graphs(nodes, 1)),
   graphs(15, 5),
@@ -61,7 +61,7 @@ function scenarioOf({ study, nodes, replicas, target }: Setting): Scenario {
   return { nodes, replicas, phases, target };
 }
 
-/** The first is the first 32 bits of SHA-256 of `<commit> <nodes>`, the others follow: nobody chose them. */
+/** Consecutive seeds from the first 32 bits of the SHA-256 of `<commit> <nodes>`, so that they cannot be chosen. */
 export function seedsOf(commit: string, nodes: number, count: number): number[] {
   const first = createHash('sha256').update(`${commit} ${nodes}`).digest().readUInt32BE(0);
   return Array.from({ length: count }, (_, i) => first + i);

@@ -6,7 +6,7 @@ import type { Group } from './studies.ts';
 
 /** Markdown of bench/case-study/results.md. Every number is a mean over seeds with half of its 95 % interval, unless it says otherwise. */
 
-/** Of the phases of each study. */
+/** The names of each study's phases. */
 const NAMES = {
   graphs: ['graph 1', 'graph 2', 'graph 3', 'graph 4'],
   delays: ['low', 'high', 'medium'],

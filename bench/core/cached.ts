@@ -41,7 +41,7 @@ async function compare(
   { name, snapshot, options, runs }: (typeof BODIES)[number],
 ): Promise<Row[]> {
   const asked = JSON.stringify({ snapshot, options });
-  // The same question in other bytes: only the canonical form can tell.
+  // The same request in other bytes, so that only its normal form can hit the cache.
   const reordered = JSON.stringify({ options, snapshot });
   const plan = await post(`${url}/v1/plans`, asked, 'miss');
   await fetch(`${url}/bare`, { method: 'PUT', body: plan });

@@ -30,10 +30,9 @@ export function measureMemory(): Row[] {
 }
 
 /**
- * Megabytes of one question (`memory-run.ts`).
- *
+ * The peak megabytes of one request (`memory-run.ts`).
  * @param heapLimit megabytes of old space
- * @throws where the heap is too small
+ * @throws if the heap is too small
  */
 function peakMemory(args: string[], heapLimit: number): { heap: number; buffers: number; wasm: number } {
   const file = join(import.meta.dirname, 'memory-run.ts');

@@ -1,4 +1,4 @@
-/** One line of the table: a measured amount and what is aimed at. */
+/** One table row: a measurement and its target. */
 export interface Row {
   what: string;
   value: number;
@@ -12,8 +12,8 @@ export interface Row {
 export type Measure = () => Row[] | Promise<Row[]>;
 
 /**
- * Least processor time of several runs in milliseconds, all threads counted. Not time on the wall: that measures what
- * else the machine does.
+ * The least CPU time of several runs in milliseconds, over all threads. Wall time would include other load on the
+ * machine.
  */
 export function leastMilliseconds(runs: number, work: () => void): number {
   let least = Number.POSITIVE_INFINITY;

@@ -4,8 +4,8 @@ import type { Solved } from './solved.ts';
 const EQUAL = 1e-6;
 
 /**
- * What can't be true of several answers to one instance: a bound above a checked value that it speaks of, a plan that
- * breaks a rule, or a claim that the checker does not confirm.
+ * The contradictions among results for one instance: a bound above a checked value that it covers, an invalid
+ * plan, or a claim that the checker does not confirm.
  */
 export function contradictions(answers: readonly Solved[]): string[] {
   const found = answers.flatMap(({ solver, wrong }) => wrong.map((message) => `${solver}: ${message}`));

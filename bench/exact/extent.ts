@@ -2,9 +2,9 @@
 export interface Extent {
   /** Instances; with several numbers of locations, of each. */
   instances: number;
-  /** Of those, the ones that are solved with α = 0 and lexicographic as well. */
+  /** How many of them are also solved with α = 0 and lexicographically. */
   objectives: number;
-  /** Of those, the ones that the other solvers are asked. */
+  /** How many of them the other solvers get. */
   compared: number;
   /** Processor seconds of the other solvers; of ours as well at 100 × 27. */
   seconds: number;
@@ -17,7 +17,7 @@ type Extents = Record<(typeof PARTS)[number], Extent>;
 
 const MINUTE = 60_000_000;
 
-/** As issue and paper ask; `--full` gives every small instance the other objectives as well. */
+/** The paper's extent. `--full` also solves every small instance with the other objectives. */
 export const WHOLE: Extents = {
   scip: { instances: 10, objectives: 0, compared: 10, seconds: 600, work: 0 },
   small: { instances: 100, objectives: 10, compared: 10, seconds: 60, work: MINUTE },

@@ -7,7 +7,7 @@ import { generateWorkload } from '../../src/workloads/generate.ts';
 import { PAPER_PARAMETERS } from '../../src/workloads/parameters.ts';
 import { type Program, toProgram } from '../others/program.ts';
 
-/** A question that every solver is asked. */
+/** A request that every solver gets. */
 export interface Instance {
   name: string;
   seed: number;
@@ -31,7 +31,7 @@ export function paperInstance(size: typeof SMALL, locations: number, seed: numbe
   return { name, seed, snapshot: canonicalSnapshot(snapshot) };
 }
 
-/** The question as the other solvers get it, with the problem that its indices belong to. */
+/** The instance in the other solvers' format, with the problem that its indices refer to. */
 export function asProgram(
   { snapshot }: Instance,
   slots: number,

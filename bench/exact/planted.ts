@@ -19,8 +19,8 @@ const PRICES = [10, 30] as const;
 const LEAST_SECONDS = 1;
 
 /**
- * Nodes cut exactly into replicas, then scattered. No kept node is dearer than another, and no fewer nodes have room:
- * so no plan ends cheaper than the planted cost.
+ * Planted instances. The kept nodes are the cheapest, and no fewer nodes have room, so the planted cost is a lower
+ * bound.
  */
 export async function measurePlanted(commit: string, extent: Extent, progress: Progress): Promise<Part> {
   const kept = new Answers('planted');

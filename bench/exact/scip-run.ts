@@ -4,7 +4,7 @@ import { seedsOf } from './seeds.ts';
 
 /** Numbers of locations that the small instances have. */
 export const SMALL_LOCATIONS = [2, 5];
-/** Processor seconds, and what an instance counts that takes longer. */
+/** The limit in CPU seconds. An instance that exceeds it counts with this time. */
 export const SCIP_SECONDS = 600;
 export const SCIP_SCRIPT = 'scip_paper.py';
 

@@ -87,7 +87,7 @@ function comparable(answers: readonly Solved[]): Solved[] {
   return answers.filter(({ solver }) => solver !== NO_DISRUPTION && solver !== LEXICOGRAPHIC);
 }
 
-/** Total time of two solvers on the instances that both were asked, those that hit the limit at what they took. */
+/** Compares two solvers' total times on the instances that both ran, including those that hit the limit. */
 function ratio(cases: readonly Case[], other: string, own: string, aim: string): string {
   const pairs = cases.flatMap(({ answers }) => {
     const [theirs, mine] = [other, own].map((name) => answers.find(({ solver }) => solver === name));

@@ -10,7 +10,7 @@ import type { Answer, Answers } from '../others/ask.ts';
 import { replicasOf } from '../others/program.ts';
 import { asProgram, type Instance } from './instance.ts';
 
-/** What a solver came to on one instance, as the checker sees it. Money per hour; seconds of processor time. */
+/** A solver's checked result on one instance. Money is per hour, and times are CPU seconds. */
 export interface Solved {
   solver: string;
   /** Most slots that its plans may have: its bound says nothing of longer ones. */
@@ -25,7 +25,7 @@ export interface Solved {
   cpuSeconds: number;
   /** Work units, of our own strategies. */
   work?: number;
-  /** What the checker finds wrong, and claims that differ from what it computes. */
+  /** The checker's violations, including wrong claims. */
   wrong: string[];
 }
 

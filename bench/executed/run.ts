@@ -16,17 +16,17 @@ import { withPreferences } from './scheduler.ts';
 /** A new pod is Ready so long after it was bound, and an old one gone so long after it was told to go. */
 const READY_S = 5;
 const GONE_S = 1;
-/** Nothing more happens after this: what is not Ready now finds no place. */
+/** A pod that is not Ready after this quiet period is unschedulable. */
 const QUIET_MS = 1000 * (READY_S + GONE_S + 10);
 
-/** What came of a scheme on a cluster. */
+/** The result of a scheme on a cluster. */
 export interface Executed {
   /** From the first change of a pod to the last one. */
   readonly seconds: number;
   /** Pods that have come, and got Ready. */
   readonly restarts: number;
   readonly reductionPercent: number;
-  /** Of all latency limits, in the end. */
+  /** The percentage of latency limits that hold in the end. */
   readonly keptPercent: number;
   /** Microservices that had no Ready pod for a while, and budgets that were broken, by the judge. */
   readonly interrupted: number;

@@ -33,7 +33,7 @@ export const PROFILE = {
   ],
 };
 
-/** With what the scheduler goes by: the cheaper a node the better, and partners in calls in one location. */
+/** Adds scheduler preferences for cheaper nodes, and for the locations of call partners. */
 export function withPreferences(snapshot: Snapshot): Snapshot {
   const prices = [...new Set(snapshot.nodes.map(({ pricePerHour }) => String(pricePerHour)))].sort(
     (a, b) => Number(a) - Number(b),

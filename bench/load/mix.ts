@@ -5,7 +5,7 @@ import type { Answer, Caller } from './caller.ts';
 const file = join(import.meta.dirname, '../../examples/hand/snapshot.json');
 const snapshot: { nodes: object[]; workloads: object[] } = JSON.parse(readFileSync(file, 'utf8'));
 
-/** A small question that nobody has asked yet. */
+/** A small request that is not cached yet. */
 export function newQuestion(number: number) {
   const [first, ...others] = snapshot.nodes;
   const pricePerHour = (10 + number / 1_000_000).toFixed(6);

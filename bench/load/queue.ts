@@ -4,7 +4,7 @@ import { newQuestion } from './mix.ts';
 
 const TEN_MINUTES = 600_000;
 
-/** What became of jobs that were queued all at once. */
+/** The results of jobs that were queued at once. */
 export interface Queued {
   /** Jobs by the state in which they ended. */
   ended: Record<string, number>;
@@ -16,7 +16,7 @@ export async function queueAtOnce(caller: Caller, count: number): Promise<Queued
   const start = performance.now();
   const open = await Promise.all(Array.from({ length: count }, (_, i) => queue(caller, 1e6 + i)));
   const ended: Record<string, number> = {};
-  // They are done about in the order in which they came.
+  // Jobs finish roughly in order.
   while (open[0] !== undefined && performance.now() - start < TEN_MINUTES) {
     const { status, text } = await caller.get(`/v1/jobs/${open[0]}/metadata`);
     const state = status === 200 ? (JSON.parse(text) as { state: string }).state : 'running';

@@ -1,12 +1,12 @@
 import type { Answer } from './caller.ts';
 
-/** What came of the requests of one kind. */
+/** The results of one kind of request. */
 export class Tally {
   readonly #times: number[] = [];
   good = 0;
   /** 429 and 503 that say when to come again. */
   putOff = 0;
-  /** Everything else, by what it was. */
+  /** All other responses, by error. */
   readonly errors = new Map<string, number>();
 
   add({ status, retryAfter, milliseconds }: Answer): void {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { OUTSIDE_DATA } from '../outside-data.ts';
 
-/** What the iDynamics authors published of their cluster. */
+/** The cluster data that the iDynamics authors published. */
 interface Published {
   nodes: { name: string; cpu: number; memMi: number }[];
   latency_ms: Record<string, Record<string, number>>;

@@ -4,7 +4,7 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { KEPT, python } from './venv.ts';
 
-/** What a Python program of this folder answers: values in money units, processor time of the solver alone. */
+/** The result of a Python solver of this folder. Values are in money units, and the CPU time is the solver's alone. */
 export interface Answer {
   status: 'optimal' | 'feasible' | 'unknown';
   value: number | null;
@@ -28,7 +28,7 @@ export class Answers {
     }
   }
 
-  /** The answer of an earlier run to the very same question. */
+  /** The cached result of an identical earlier run. */
   known(script: string, program: unknown, seconds: number): Answer | undefined {
     return this.#known.get(keyOf(script, program, seconds));
   }
@@ -45,7 +45,7 @@ export class Answers {
   }
 }
 
-/** An answer holds for its question only: the model, the program and the limit. */
+/** The cache key: the model, the program and the time limit. */
 function keyOf(script: string, program: unknown, seconds: number): string {
   const digest = createHash('sha256').update(JSON.stringify(program)).digest('hex');
   return `${script} ${seconds} ${digest}`;

@@ -3,7 +3,7 @@ import type { Problem } from '../../src/model/problem.ts';
 /** A problem for the other solvers, replica by replica, in the whole numbers of `Problem`. */
 export interface Program {
   slots: number;
-  /** α: what a move, and a slot, costs. */
+  /** α, the cost of a move and of a slot. */
   alpha: number;
   nodes: { price: number; location: number; capacity: number[] }[];
   replicas: { node: number; demand: number[] }[];
@@ -21,8 +21,8 @@ export function replicasOf(problem: Problem): { group: number; i: number }[] {
 }
 
 /**
- * @throws RangeError for what the other solvers' models leave out: they are the paper's, which starts within its limits,
- * prices every node, moves every replica, and counts both copies of every resource
+ * @throws RangeError for a problem outside the paper's model, which starts within its limits, prices every node,
+ * lets every replica move, and counts both copies of every resource
  */
 export function toProgram(problem: Problem, slots: number): Program {
   assertPaperLike(problem);

@@ -39,7 +39,7 @@ const ARC_FLOW = 'HiGHS, arc flow';
 /** Above the rounding errors of HiGHS, far below a whole cost. */
 const ROUNDING = 1e-4;
 
-/** It has no plan: its value is what it claims, a whole cost. */
+/** The flow model gives no plan, so its claimed cost is taken unchecked. */
 function solvedFlow({ status, value, bound, cpuSeconds }: Answer): Solved {
   const claimed = value === null ? undefined : Math.round(value);
   const proved = status === 'optimal';

@@ -6,7 +6,7 @@ import { type Estimate, paired, unpaired } from './statistics.ts';
 
 export type Verdict = 'holds' | 'does not hold' | 'open';
 
-/** What is measured of one claim in one setting: a difference with its interval. */
+/** The measurement of one claim in one setting: a difference with its confidence interval. */
 export interface Finding {
   setting: string;
   verdict: Verdict;
@@ -24,7 +24,7 @@ export interface Claim {
 
 type Metric = Parameters<typeof valuesOf>[1];
 
-/** Settled before looking at the measured commit: what counts as comparable. */
+/** The thresholds for "comparable", fixed before the measured commit was run. */
 const COMPARABLE = { reductionPercent: 2, restartsShare: 0.05 } as const;
 
 const margin = (metric: Metric, size: Size) =>

@@ -14,7 +14,7 @@ export type Size = keyof typeof SIZES;
 export type Pricing = 'unit' | 'capacity';
 
 /**
- * Seeds that nobody chose: the first is the first 32 bits of SHA-256 of `<commit> <size> <R>`, the others follow.
+ * Consecutive seeds from the first 32 bits of the SHA-256 of `<commit> <size> <R>`, so that they cannot be chosen.
  * @param commit 40 hexadecimal digits
  */
 export function seedsOf(commit: string, size: Size, locations: number, count: number): number[] {
@@ -39,7 +39,7 @@ export function breakableCalls(snapshot: Snapshot): number {
   return (snapshot.calls ?? []).filter(canBreak(snapshot)).length;
 }
 
-/** The same deployment without the calls whose limit cannot break: what may be done to it stays the same. */
+/** Drops the calls whose limit cannot be broken, which leaves the valid plans unchanged. */
 export function withBreakableCalls(snapshot: Snapshot): Snapshot {
   return { ...snapshot, calls: (snapshot.calls ?? []).filter(canBreak(snapshot)) };
 }

@@ -11,7 +11,7 @@ import { solve } from '../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../src/solver/version.ts';
 import { breakableCalls, withBreakableCalls } from './configurations.ts';
 
-/** What is compared. */
+/** The compared schemes. */
 export const SCHEMES = {
   optimal: { strategy: 'exact', label: 'Optimal' },
   oneSlot: { strategy: 'exact', maxSlots: 1, label: 'Optimal, one slot' },
@@ -32,7 +32,7 @@ export interface Measured {
   gapPercent: number;
   priceBefore: number;
   priceAfter: number;
-  /** Of the objective: price + α · (moves + slots). */
+  /** The objective: price + α · (moves + slots). */
   value: number;
   reductionPercent: number;
   moves: number;
@@ -42,7 +42,7 @@ export interface Measured {
    */
   restarts: number;
   slots: number;
-  /** Of all latency limits, and of those that some pair of locations breaks. */
+  /** The percentage of latency limits that hold, among all and among the breakable ones. */
   keptPercent: number;
   breakableKeptPercent: number;
   /** Rules broken, but `surge`, and for RC `transient-capacity`: it deletes all before it places any, which no slot promises. */
@@ -99,7 +99,7 @@ function numbersOf(snapshot: Snapshot, options: Options, plan: Plan, scheme: Sch
     restarts: restartsOf(snapshot, options, scheme) ?? objective.moves,
     slots: objective.slots,
     keptPercent: (100 * calls.keptAfter) / calls.limited,
-    // What cannot break is kept.
+    // Unbreakable limits always hold.
     breakableKeptPercent:
       breakable === 0 ? 100 : (100 * (calls.keptAfter - (calls.limited - breakable))) / breakable,
     violations: countRules(broken),

@@ -44,7 +44,7 @@ const OTHER_ALPHAS: readonly Asked[] = ALPHAS.flatMap((alpha): Asked[] => [
   ...(alpha === '0' ? [] : [['capacity', 'optimal', alpha] as const]),
 ]);
 
-/** Every plan, one after the other; what takes long comes last. */
+/** Measures every plan in turn, the slow ones last. */
 export async function* measureAll(extent: Extent): AsyncGenerator<Run> {
   for (let index = 0; index < extent.configurations; index++) {
     for (const [size, locations] of GROUPS) {

@@ -6,7 +6,7 @@ export interface Estimate {
   count: number;
 }
 
-/** Of independent values. One value alone says nothing about its spread: the interval is then infinite. */
+/** The mean of independent values, with its interval. The interval of a single value is infinite. */
 export function estimate(values: readonly number[]): Estimate {
   const { mean, variance } = moments(values);
   return around(mean, Math.sqrt(variance / values.length), values.length - 1, values.length);

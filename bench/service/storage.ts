@@ -45,7 +45,7 @@ const runner: Runner = {
   onFault: (_, error) => {
     throw error;
   },
-  // Storage is what is measured, so one real plan is stored under a new digest each time.
+  // Only storage is measured, so one real plan is stored under a new digest each time.
   solveStep: async () => ({
     state: new Uint8Array(0),
     isOver: true,

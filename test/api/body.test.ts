@@ -84,7 +84,7 @@ describe('the type of a body', () => {
     ['another charset', { 'Content-Type': 'application/json; charset=utf-16' }],
     ['no type', { 'Content-Type': '' }],
     ['another coding', { 'Content-Encoding': 'br' }],
-  ])('%s is refused, and the answer says what would do', async (_name, headers) => {
+  ])('%s is refused, and the response lists the accepted types', async (_name, headers) => {
     const problem = await problemOf(() => readBody(post('{}', headers)));
     expect(problem.code).toBe('unsupported-media-type');
     expect(problem.headers).toMatchObject({ Accept: 'application/json' });
@@ -107,13 +107,13 @@ describe('a body sent as gzip', () => {
     expect((await problemOf(() => readBody(post(bomb, headers)))).code).toBe('body-too-large');
   });
 
-  test('is malformed where it is no gzip, or ends too soon', async () => {
+  test('is malformed if it is not gzip or is truncated', async () => {
     for (const body of [new Uint8Array([1, 2, 3]), gzip(new Uint8Array(5000)).slice(0, 20)])
       expect((await problemOf(() => readBody(post(body, headers)))).code).toBe('malformed-json');
   });
 });
 
-describe('what a body says', () => {
+describe('parsing a body', () => {
   const encoder = new TextEncoder();
   const same = (value: unknown) => ({ value });
 
@@ -121,13 +121,13 @@ describe('what a body says', () => {
     expect(readInput(encoder.encode('\uFEFF[1]'), same)).toEqual({ value: [1] });
   });
 
-  test('bytes that are no UTF-8 are malformed, with the error in the list', async () => {
+  test('invalid UTF-8 is malformed, with a listed error', async () => {
     const problem = await problemOf(() => readInput(new Uint8Array([0x22, 0xff, 0x22]), same));
     expect(problem.code).toBe('malformed-json');
     expect(problem.input).toMatchObject({ errors: [{ pointer: '', code: 'json-syntax' }], total: 1 });
   });
 
-  test('what the grammar refuses is malformed, what the reader refuses is invalid', async () => {
+  test('a syntax error is malformed, and a validation error is invalid', async () => {
     const refuse = () => ({
       errors: [{ pointer: '', code: 'type' as const, message: 'not that' }],
       total: 7,
@@ -143,7 +143,7 @@ describe('what a body says', () => {
     ['/options/drain/nodes/0', 'drain.nodes[0]: no such node', '/options/drain/nodes/0: no such node'],
     ['/requests/a.b~1gpu', 'requests["a.b/gpu"]: too small', '/requests/a.b~1gpu: too small'],
     ['/snapshot', 'the key stands twice', '/snapshot: the key stands twice'],
-  ])('the place is said once: %s', async (pointer, message, detail) => {
+  ])('the place of an error is stated once: %s', async (pointer, message, detail) => {
     const refuse = () => ({ errors: [{ pointer, code: 'format' as const, message }], total: 1 });
     expect((await problemOf(() => readInput(encoder.encode('{}'), refuse))).detail).toBe(detail);
   });

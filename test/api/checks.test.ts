@@ -22,13 +22,13 @@ test('of many violations the first 1,000 are shown, and all are counted', () => 
   expect(answer.total).toBeGreaterThanOrEqual(1_500);
 });
 
-test('a plan of more slots than anybody would run is refused unread', () => {
+test('a plan with too many slots is refused unread', () => {
   const slots = Array.from({ length: 2_001 }, () => ({ moves: [] }));
   const result = readCheck({ snapshot: SNAPSHOT, plan: { slots } });
   expect(result).toMatchObject({ errors: [{ pointer: '/plan/slots', code: 'too-many' }] });
 });
 
-test('a plan that was made for another snapshot says so by its digest', async () => {
+test('the digest reveals a plan for another snapshot', async () => {
   const own = await snapshotDigest(SNAPSHOT);
   const other = await snapshotDigest({ ...SNAPSHOT, currency: 'EUR' });
   const plan = (digest: string) => PlanClaim.parse({ slots: [{ moves: [there] }], snapshotDigest: digest });

@@ -24,7 +24,7 @@ describe('generated delays', () => {
     for (const { microseconds } of latency.pairs) expect(microseconds % 1000).toBe(0);
   });
 
-  test('say everything that was left open: asked again with that, they are the same bytes', () => {
+  test('echo all defaults, and the echoed request gives the same bytes', () => {
     const first = generated({
       nodes,
       seed: 7,

@@ -5,7 +5,7 @@ export const SECRET = 'canary-7f3a';
 const list = <T>(length: number, item: (index: number) => T) =>
   Array.from({ length }, (_, index) => item(index));
 
-/** Adds what an API server and a typical application put into a pod. */
+/** Adds the fields that an API server and a typical application put into a pod. */
 function unstripped(object: object) {
   const copy = JSON.parse(JSON.stringify(object));
   const fieldsV1 = Object.fromEntries(list(60, (i) => [`f:field-number-${i}`, { '.': {} }]));

@@ -77,7 +77,7 @@ describe('goldpinger', () => {
   });
 });
 
-test('ping_exporter: round trips of either unit; deviations and losses are none', () => {
+test('ping_exporter: round trips of either unit are read, deviations and losses are ignored', () => {
   const { latency, leftOut } = measured({
     answers: [
       vector(
@@ -127,7 +127,7 @@ describe('a table', () => {
     '',
   ].join('\r\n');
 
-  test('is read by the names of its columns, and what is old is unknown', () => {
+  test('is read by column names, and stale values are unknown', () => {
     const all = measured({ table, measure: 'one-way' });
     expect(all.latency).toEqual({
       measure: 'one-way',
@@ -143,7 +143,7 @@ describe('a table', () => {
     expect(fresh).toMatchObject({ unknownPairs: 5, stalePairs: 1 });
   });
 
-  test('that is wrong says in which line', () => {
+  test('with an error names the line', () => {
     const wrong = errorsOf(
       readMeasuredDelays({
         kind: 'measured',

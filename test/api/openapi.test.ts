@@ -53,7 +53,7 @@ test('a POST needs a body only where something in it is required', () => {
   }
 });
 
-test('openapi/openapi.json is what the routes say', () => {
+test('openapi/openapi.json matches the routes', () => {
   expect(readFileSync(join(import.meta.dirname, '../../openapi/openapi.json'), 'utf8')).toBe(openapiText());
 });
 
@@ -79,7 +79,7 @@ describe.each(operations.map((operation) => [operation.operationId, operation] a
       }
     });
 
-    test('says how it fails, in problem details', () => {
+    test('documents its errors as problem details', () => {
       const failures = Object.entries(operation.responses).filter(([status]) => Number(status) >= 400);
       expect(failures.map(([status]) => status)).toContain('500');
       for (const [, { content }] of failures)

@@ -6,7 +6,7 @@ const exact: Answered = { ...held, strategy: 'exact', values: [10n], bounds: [10
 const search: Answered = { ...held, strategy: 'search', values: [12n], bounds: [8n] };
 const baseline: Answered = { ...held, strategy: 'recreate', values: [3n], bounds: [0n], passes: false };
 
-test('answers that can all be true contradict nothing; a plan that breaks rules beats nobody', () => {
+test('consistent answers are no contradiction, and invalid plans do not count', () => {
   expect(contradictionsOf([exact, search, baseline])).toEqual([]);
   const cut = { ...exact, values: [13n], bounds: [8n], proved: false, cut: true };
   expect(contradictionsOf([cut, search])).toEqual([]);
@@ -34,7 +34,7 @@ test.each([
     ],
     ['search is better than exact', 'exact: called optimal'],
   ],
-])('what cannot be is said', (answers, expected) => {
+])('contradictions are reported', (answers, expected) => {
   const found = contradictionsOf(answers);
   expect(found.map((text, i) => text.startsWith(expected[i]))).toEqual(expected.map(() => true));
 });

@@ -5,7 +5,7 @@ import { checkAnswer } from '../../bench/exact/solved.ts';
 import type { Answer } from '../../bench/others/ask.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 
-/** A and B may each go where the other is only once there is room; C's node is dear. */
+/** A and B can each take the other's node only once it has room. C's node is expensive. */
 const SNAPSHOT: Snapshot = {
   nodes: [
     { name: 'n1', pricePerHour: 5, allocatable: { cpu: 4 } },
@@ -47,7 +47,7 @@ test("another solver's plan is checked and valued from its moves; a slot without
   });
 });
 
-test('a plan over capacity on the way and a value that is not its own are wrong', () => {
+test('a transient overload and a misstated value are reported', () => {
   const atOnce = inTurn.map((move) => ({ ...move, slot: 1 }));
   expect(checkAnswer('other', instance, 3, answer(atOnce, 23)).wrong).toHaveLength(1);
   expect(checkAnswer('other', instance, 3, answer(inTurn, 23)).wrong).toHaveLength(1);
@@ -65,7 +65,7 @@ test('a program has the limits of the calls and the delays of the deployment', (
   expect(program.delay[0][1]).toBe(program.delay[1][0]);
 });
 
-test('what the models of the other solvers leave out is refused', () => {
+test('rules that the other solvers do not model are refused', () => {
   const [first, ...rest] = SNAPSHOT.workloads;
   const pinned = { ...SNAPSHOT, workloads: [{ ...first, movable: false }, ...rest] };
   expect(() => asProgram({ ...instance, snapshot: pinned }, 3)).toThrow(RangeError);

@@ -59,7 +59,7 @@ test('on one node a request takes its visits, and two nodes add the delays betwe
   expect(mean([0, 3, 4, 0], 1)).toBeCloseTo(7, 6);
 });
 
-test('a node is asked for the visits of its pods', () => {
+test("a node's load is the sum of its pods' visits", () => {
   const placement = new Map(SERVICES.map((service) => [service, [0, 1]]));
   const demand = demandOf(CALL_GRAPHS[1], types);
   const visits = [...demand.visits.values()].reduce((sum, times) => sum + times, 0);

@@ -34,7 +34,7 @@ describe('intervals of the evaluation', () => {
     expect(estimate([7]).high).toBe(Number.POSITIVE_INFINITY);
   });
 
-  test('pairs take out what their configurations have in common', () => {
+  test('pairing removes the variance that configurations share', () => {
     const first = [1, 50, 100];
     const second = [0, 49, 99];
     expect(paired(first, second)).toEqual({ mean: 1, low: 1, high: 1, count: 3 });

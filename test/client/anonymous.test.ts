@@ -25,7 +25,7 @@ const { snapshot } = read(
   'the example',
 );
 
-/** All that the answer is about; digests are of what was asked, and lists in order of pseudonyms are so of names. */
+/** A plan without its digests, which differ because they cover the pseudonyms. */
 function meant({ snapshotDigest: _, questionDigest: __, ...plan }: Plan) {
   return plan;
 }
@@ -50,7 +50,7 @@ test('no name of a cluster is left in its snapshot', () => {
   expect([...names].filter((name) => texts.has(name) && !known.has(name))).toEqual([]);
 });
 
-test('who sees pseudonyms plans the same, and the answer has the names again', async () => {
+test('pseudonyms give the same plan, and the answer has the real names', async () => {
   const asked: RequestBody = {
     snapshot,
     options: { strategy: 'heuristic', exclude: { nodes: ['wide-a-1'], workloads: ['shop/cart'] } },
@@ -73,7 +73,7 @@ test('who sees pseudonyms plans the same, and the answer has the names again', a
   );
 });
 
-test('every rule means the same', async () => {
+test('every rule has the same effect with pseudonyms', async () => {
   for (let seed = 1; seed <= 15; seed++) {
     const snapshot = mixedSnapshot(tinySnapshot(seed), seed);
     const asked = { snapshot, options: { strategy: 'heuristic' } };
@@ -86,7 +86,7 @@ test('every rule means the same', async () => {
   }
 });
 
-test('pseudonyms stay when others come', () => {
+test('existing pseudonyms stay when names are added', () => {
   const first = new Pseudonyms();
   first.learn('node', ['b', 'd']);
   const later = new Pseudonyms(first.entries);
@@ -97,7 +97,7 @@ test('pseudonyms stay when others come', () => {
   expect(later.reveal({ 'anon-node-000002': ['from anon-node-000001.'] })).toEqual({ d: ['from b.'] });
 });
 
-test('two that give pseudonyms at once never give the same one', () => {
+test('concurrent processes never assign the same pseudonym', () => {
   let isFirst = true;
   const given = keepPseudonyms((pseudonyms) => {
     if (isFirst) {
@@ -110,7 +110,7 @@ test('two that give pseudonyms at once never give the same one', () => {
   expect(keepPseudonyms((pseudonyms) => pseudonyms.of('node', 'theirs'))).not.toBe(given);
 });
 
-test('a plan that somebody makes for an anonymous snapshot is taken as it is', async () => {
+test('a plan for an anonymized snapshot is accepted directly', async () => {
   const source = ['--objects', join(example, 'objects.json'), '--prices', join(example, 'prices.json')];
   const restow = async (...argv: string[]) => {
     let out = '';

@@ -14,7 +14,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** A command, and what it prints where. */
+/** Runs a command, and captures its output streams. */
 async function restow(...argv: string[]) {
   const said = { out: '', err: '' };
   const code = await run(argv, {
@@ -39,7 +39,7 @@ function file(name: string, text: string): string {
 const HEURISTIC = ['--strategy', 'heuristic', '--reserve', 'none'];
 
 describe('a dump in place of a cluster', () => {
-  test('gives a plan, which checks, and a changed one that does not', async () => {
+  test('gives a plan that passes the check, unless it is altered', async () => {
     const planned = await restow('plan', ...source, ...HEURISTIC, '-o', 'json');
     expect(planned.code).toBe(0);
     const plan = Plan.parse(JSON.parse(planned.out));
@@ -94,7 +94,7 @@ test('every error of a price file is named at once', async () => {
   expect(err).toMatch(/\/prices\/0.*missing[\s\S]*\/prices\/1\/instanceType[\s\S]*\/prices\/1\/pricePerHour/);
 });
 
-test('every command says what its flags are', async () => {
+test("every command's help lists its flags", async () => {
   const { out } = await restow('--help');
   const names = [...out.matchAll(/^ {2}([a-z]+) {2,}/gm)].map(([, name]) => name);
   expect(names).toContain('plan');

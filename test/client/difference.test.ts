@@ -10,7 +10,7 @@ const move = (replica: string, from: string, to: string, mode: Move['mode'] = 's
   mode,
 });
 
-test('the difference is that between start and end, whatever happens on the way', () => {
+test('the difference shows only the net moves', () => {
   const plan = {
     slots: [
       { moves: [move('a', 'n1', 'n2'), move('b', 'n1', 'n3'), move('c', 'n2', 'n1')], emptied: [] },

@@ -53,7 +53,7 @@ const autoscaler: Json = {
 const of = (image: string) => pod('mover', 'n1', { spec: { containers: [{ name: 'main', image }] } });
 const WEB = deployment('web', ['n1', 'n2']);
 
-/** A finder, a cluster where it finds something, what of, and one that is as near as can be where it does not. */
+/** Each case has a finder, a cluster with the problem, the affected objects, and a similar cluster without it. */
 const OF_CLUSTER: [(seen: ClusterState) => Finding[], ClusterState, string[], ClusterState][] = [
   [nodesWithoutPrice, cluster(node('n3')), ['warning Node n3'], cluster(node('n3', {}, PRICE))],
   [
@@ -166,7 +166,7 @@ describe('a webhook without an endpoint', () => {
       },
     ]);
 
-  test('refuses what it is asked about', () => {
+  test('blocks the writes that it intercepts', () => {
     expect(dead({})).toMatchObject([
       { severity: 'error', reason: expect.stringMatching(/rejects CREATE pods$/) },
     ]);
@@ -185,7 +185,7 @@ describe('a webhook without an endpoint', () => {
   });
 });
 
-test('the worst comes first', () => {
+test('the most severe finding comes first', () => {
   const found = diagnose({ ...SERVER, run: '1a2b' }, cluster(...WEB, autoscaler, node('n3')));
   expect(found.map(({ severity }) => severity)).toEqual(['error', 'warning', 'info']);
 });

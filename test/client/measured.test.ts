@@ -83,7 +83,7 @@ async function snapshotWith(flags: Record<string, string>) {
   return { ...snapshot, prices: snapshot.nodes.map(({ pricePerHour }) => pricePerHour) };
 }
 
-test('OpenCost has prices, and a file counts before it', async () => {
+test('OpenCost supplies prices, and a price file takes precedence', async () => {
   expect(await snapshotWith({ opencost: `${url}/cost` })).toMatchObject({ prices: ['0.192', '0.0384'] });
   const prices = file('prices.json', { nodePrices: { n1: '0.1' } });
   expect(await snapshotWith({ opencost: `${url}/cost/`, prices })).toMatchObject({
@@ -92,7 +92,7 @@ test('OpenCost has prices, and a file counts before it', async () => {
   await expect(snapshotWith({ opencost: `${url}/elsewhere` })).rejects.toThrow('returned 404');
 });
 
-test('Prometheus has prices, latency between zones and traffic between workloads that there are', async () => {
+test('Prometheus supplies prices, zone latency, and traffic between existing workloads', async () => {
   expect(await snapshotWith({ prometheus: url })).toMatchObject({
     prices: ['0.25', undefined],
     latency: { measure: 'round-trip', pairs: [{ from: 'a', to: 'b', microseconds: 800 }] },

@@ -23,7 +23,7 @@ const snapshot: Snapshot = {
 const options = { objective: { kind: 'weighted', alpha: '0.04' }, workLimit: 1_000_000 } as const;
 const plan = await planOf(snapshot, { ...options, strategy: 'ilp' }, createEngine(loadHighsNode));
 
-test('a plan is shown with what it saves, how sure that is, its slots, and what else there is to know', () => {
+test('a plan is shown with its saving, gap, slots and remarks', () => {
   expect(planTable({ ...plan, work: 1234, binding: [] })).toBe(`\
 Cost      12 -> 2 USD per hour, saves 10 (83.33 %)
 Moves     2 moves in 2 slots
@@ -55,7 +55,7 @@ test('pending replicas that would fit are shown', () => {
   expect(planTable({ ...plan, wouldFit: [] })).not.toContain('Pending');
 });
 
-test('what a policy achieves is shown, and what it does not reach with the rule in the way', async () => {
+test("a policy's unreached moves are shown with the rule that blocks them", async () => {
   const calls = [{ from: 'A', to: 'B', stress: 1_000_000 }];
   const latency = { pairs: [{ from: 'n1', to: 'n2', microseconds: 1000 }] };
   const nodes = snapshot.nodes.slice(0, 2);

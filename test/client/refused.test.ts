@@ -36,7 +36,7 @@ async function restow(...argv: string[]) {
   return { code, text: lines.join('\n') };
 }
 
-test('what only the last slot could not do is refused before anything is written', async () => {
+test('a problem in the last slot is refused before anything is written', async () => {
   const planned = await restow(
     'plan',
     '--reserve',

@@ -41,7 +41,8 @@ let failed = 0;
 for (const program of ['openapi-fetch', 'hey-api']) {
   console.log(program);
   const args = [join(programs, `${program}.ts`), server.url, key];
-  // A program that fails says so in what it prints. Nothing may stand still here: the server waits until what it prints is read.
+  // A failing program says so in its output. The call must not block, or the server would stall on its unread
+  // output.
   const { stdout, stderr } = await promisify(execFile)(process.execPath, args).catch((error) => error);
   console.log(`${stdout}${stderr}`);
   const counts = /(\d+) passed, (\d+) failed\n$/.exec(stdout);

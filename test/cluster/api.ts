@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
 import { createInterface } from 'node:readline';
 
-/** What the test bed reads of any object of Kubernetes. */
+/** The common fields of Kubernetes objects that the tests read. */
 export interface KubernetesObject {
   apiVersion?: string;
   kind?: string;
@@ -38,7 +38,7 @@ export interface Access {
 
 const LIMIT_MS = 30_000;
 
-/** An answer of the API server that is no success. */
+/** An error response of the API server. */
 class ApiError extends Error {
   override name = 'ApiError';
   readonly status: number;
@@ -49,8 +49,8 @@ class ApiError extends Error {
 }
 
 /**
- * The API of Kubernetes with nothing in between: the bed and its judge share no code with the client, and see the JSON as it is.
- * Objects are typed by whoever asks.
+ * A minimal Kubernetes client, so that the test bed and its judge share no code with the client under test.
+ * Callers state the types of objects.
  */
 export class Api {
   readonly #access: Access;
@@ -82,7 +82,7 @@ export class Api {
     return this.#ask('DELETE', path, body);
   }
 
-  /** Hands on what changes after `resourceVersion`, until the function it returns is called. A watch that breaks is a fault. */
+  /** Reports changes after `resourceVersion` until the returned function is called. A broken watch fails the test. */
   async watch<Item>(
     path: string,
     resourceVersion: string,
@@ -132,14 +132,14 @@ export class Api {
     const asked = request(`${this.#access.server}${path}`, {
       method,
       ca: this.#access.authority,
-      // A watch would keep its place in the pool for good.
+      // A watch would hold a pooled connection forever.
       agent: pooled ? this.#agent : false,
       headers: {
         authorization: `Bearer ${this.#access.token}`,
         accept: 'application/json',
         ...(text && {
           'content-type': patch ? `application/${patch}+json` : 'application/json',
-          // Node sends the body of a DELETE without it.
+          // Node omits this header for a DELETE.
           'content-length': Buffer.byteLength(text),
         }),
       },

@@ -6,8 +6,8 @@ import { bringToLife, type Customize } from './scene.ts';
 import { type Cluster, type ClusterOptions, startCluster } from './start.ts';
 
 /**
- * A control plane with the client installed, on which scenes are played one after the other: it takes ten seconds of processor time to
- * start, a scene two. If a scene leaves anything behind, the next one gets a control plane of its own.
+ * A control plane with the client installed, reused for scenes in turn because it takes ten CPU seconds to start.
+ * If a scene leaves anything behind, the next one gets a new control plane.
  */
 export class Bed {
   readonly #options: ClusterOptions;

@@ -1,4 +1,4 @@
-/** Cases that are run one after the other on clusters, which take too long for vitest's way. */
+/** A runner for cluster tests, which take too long for vitest. */
 export class Cases {
   #passed = 0;
   #failed = 0;
@@ -8,7 +8,7 @@ export class Cases {
     this.#filter = filter;
   }
 
-  /** @param check throws, or returns what is wrong: nothing when all is well */
+  /** @param check throws or returns its failures, and returns none on success */
   async run(name: string, check: () => Promise<readonly string[]>): Promise<void> {
     if (!this.#filter.test(name)) return;
     const started = Date.now();

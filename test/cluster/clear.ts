@@ -1,7 +1,7 @@
 import type { Api, KubernetesObject, List } from './api.ts';
 import { until } from './scene.ts';
 
-/** What scenes are made of, and what the client has while it is at work: owners before what they own. */
+/** The kinds that scenes and runs create, with owners before their dependents. */
 const KINDS = [
   ...['deployments', 'statefulsets', 'daemonsets', 'replicasets'].map((kind) => `/apis/apps/v1/${kind}`),
   ...['/apis/batch/v1/jobs', '/apis/autoscaling/v2/horizontalpodautoscalers'],
@@ -22,23 +22,23 @@ function inCore(kind: string): string {
   return `/api/v1/${kind}`;
 }
 
-/** What a control plane has from the beginning, and what `kubectl restow install` adds. */
+/** Objects of the control plane and of `kubectl restow install`, which are kept. */
 const KEPT = /^(default|kube-.*|system-.*|restow-system)$/;
-/** A run that did not end. */
+/** The objects of an unfinished run. */
 const RUN = [
   'api/v1/namespaces/restow-system/configmaps',
   'apis/coordination.k8s.io/v1/namespaces/restow-system/leases',
 ];
 
 /**
- * Deletes a scene and whatever has come of it, so that the next one can begin on the same control plane. The client stays installed.
- * @param kept namespaces that the next one needs, too: it takes seconds until one is gone
+ * Deletes a scene, so that the next can use the same control plane. The client stays installed.
+ * @param kept namespaces that the next scene needs too, because deleting one takes seconds
  */
 export async function clear(api: Api, kept: readonly string[] = []): Promise<void> {
   await until('the cluster is empty', async () => {
     const lists = await Promise.all(KINDS.map((path) => pathsOf(api, path)));
     const paths = lists.flat().filter((path) => !kept.some((name) => path === `/api/v1/namespaces/${name}`));
-    // Without grace: what is on a node that is gone would wait for ever.
+    // No grace period, because a pod on a deleted node would never finish terminating.
     const options = { gracePeriodSeconds: 0, propagationPolicy: 'Background' };
     await Promise.all(
       [...paths, ...RUN.map((path) => `/${path}/restow-run`)].map((path) => remove(api, path, options)),
@@ -61,7 +61,7 @@ async function remove(api: Api, path: string, options: object): Promise<void> {
   await api.delete(path, options).catch(ifMissing(undefined));
 }
 
-/** An API server without admission policies does not know their kinds, and what is gone need not be deleted. */
+/** Ignores objects that are already gone, and policy kinds that the API server lacks. */
 function ifMissing<Answer>(answer: Answer): (error: { status?: number }) => Answer {
   return (error) => {
     if (error.status !== 404) throw error;

@@ -5,10 +5,10 @@ import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 
 const ROOT = join(import.meta.dirname, '../..');
-/** What users install, made once: from its sources the client takes five times as long to start. */
+/** The bundled client, built once. From its sources it takes five times as long to start. */
 export const PROGRAM = bundled();
 
-/** Longer than any run takes here: what hangs is killed, and what it said is shown. */
+/** A client that runs longer than this is killed, and its output is shown. */
 const LIMIT_MS = 300_000;
 
 export interface Ended {
@@ -44,7 +44,7 @@ export function startClient(
   return { process: child, ended };
 }
 
-/** @throws when it ends with another code than 0 */
+/** @throws if the exit code is not 0 */
 export async function runClient(kubeconfig: string, ...args: string[]): Promise<string> {
   const { code, stdout, stderr } = await startClient(kubeconfig, args).ended;
   if (code === 0) return stdout;

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Access } from './api.ts';
 
-/** Who may ask the API server: `bed` is the test bed itself, `restricted` may do nothing until a role is bound to it. */
+/** The API server's users: `bed` is the test bed, and `restricted` has no permissions until a role is bound to it. */
 const USERS = {
   bed: ['system:masters'],
   admin: ['system:masters'],
@@ -14,14 +14,14 @@ const USERS = {
 } as const;
 export type User = keyof typeof USERS;
 
-/** Tokens of all users and the key of service accounts, in a folder that only one cluster knows. */
+/** The users' tokens and the service account key, in a folder for one cluster. */
 export class Credentials {
   readonly #folder: string;
   readonly #tokens = new Map<User, string>();
   readonly tokensFile: string;
   readonly privateKeyFile: string;
   readonly publicKeyFile: string;
-  /** The API server makes its certificate itself, and the authority's stands behind it. */
+  /** The API server's self-signed certificate, followed by that of its authority. */
   readonly authorityFile: string;
 
   constructor(folder: string) {
@@ -49,7 +49,7 @@ export class Credentials {
 
   /** The path of a kubeconfig. The authority's certificate need not exist yet. */
   kubeconfig(user: User, server: string): string {
-    // A proxy of tests speaks plain HTTP, which the client's library takes only so.
+    // The test proxy uses plain HTTP, which client-node accepts only with this setting.
     const trust = server.startsWith('https:')
       ? { 'certificate-authority': this.authorityFile }
       : { 'insecure-skip-tls-verify': true };

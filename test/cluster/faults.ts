@@ -3,12 +3,12 @@ import type { Pod } from './pods.ts';
 import { until } from './scene.ts';
 import { ALIVE } from './start.ts';
 
-/** A node falls silent, as when its machine is gone: nothing on it starts, becomes Ready or ends any more. */
+/** Simulates a lost machine: no pod on the node starts, becomes Ready or terminates. */
 export async function loseNode(api: Api, name: string): Promise<void> {
   await api.patch(`/api/v1/nodes/${name}`, { metadata: { labels: { [ALIVE]: null } } });
 }
 
-/** It is back. */
+/** Brings a lost node back. */
 export async function findNode(api: Api, name: string): Promise<void> {
   await api.patch(`/api/v1/nodes/${name}`, { metadata: { labels: { [ALIVE]: 'true' } } });
   await until(`${name} is Ready again`, async () => {
@@ -19,8 +19,8 @@ export async function findNode(api: Api, name: string): Promise<void> {
 }
 
 /**
- * Gives annotations of `stages.ts` to pods that are made from now on, until the function it returns is called: pods that run stay as
- * they are. kwok waits a second before a pod is Ready, which is when the annotation must be there.
+ * Adds fault annotations (`stages.ts`) to new pods until the returned function is called. They arrive in time,
+ * because kwok waits a second before a pod is Ready.
  */
 export async function sabotage(
   api: Api,

@@ -15,7 +15,7 @@ export class Kubectl {
     this.#path = path;
   }
 
-  /** @param folder for what is installed; it must be there */
+  /** @param folder an existing folder to install into */
   static async install(folder: string): Promise<Kubectl> {
     const program = process.env['KUBECTL'] ?? binary('kubectl');
     const packing = [join(ROOT, 'scripts/package-client.ts'), '--from', dirname(PROGRAM), '--to', folder];

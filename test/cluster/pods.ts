@@ -1,6 +1,6 @@
 import type { KubernetesObject } from './api.ts';
 
-/** What the bed and its judge read of a pod. */
+/** The fields of a pod that the tests read. */
 export interface Pod extends KubernetesObject {
   spec: {
     nodeName?: string;
@@ -11,7 +11,7 @@ export interface Pod extends KubernetesObject {
   status?: { phase?: string; conditions?: { type: string; status: string; reason?: string }[] };
 }
 
-/** Whether it serves: one that is told to go no longer counts. */
+/** Whether a pod is Ready and not terminating. */
 export function isReady({ metadata, status }: Pod): boolean {
   const isTrue = status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True');
   return metadata.deletionTimestamp === undefined && isTrue === true;

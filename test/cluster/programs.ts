@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** A program that runs until it is stopped, at the latest when this process ends. What it prints goes into a file. */
+/** A child process that logs to a file, and ends with this process at the latest. */
 export class RunningProgram {
   readonly #child: ChildProcess;
   readonly #log: string;
@@ -28,7 +28,7 @@ export class RunningProgram {
     return this.#child.exitCode !== null || this.#child.signalCode !== null;
   }
 
-  /** Asks until `probe` is true. @throws with the end of its log when the program ends or takes longer than three minutes */
+  /** Polls until `probe` is true. @throws with the end of the log if the program exits or three minutes pass */
   async until(what: string, probe: () => Promise<boolean>): Promise<void> {
     for (const end = Date.now() + 180_000; Date.now() < end && !this.hasEnded; await sleep(100))
       if (await probe().catch(() => false)) return;
@@ -36,7 +36,7 @@ export class RunningProgram {
     throw new Error(`${what} ${this.hasEnded ? 'ended' : 'is not ready'}\n${lines.join('\n')}`);
   }
 
-  /** Asks it to end, and ends it when it does not within five seconds. */
+  /** Stops it gracefully, and kills it after five seconds. */
   async stop(): Promise<void> {
     if (this.hasEnded) return;
     this.#child.kill('SIGTERM');
@@ -45,7 +45,7 @@ export class RunningProgram {
     await this.#exit;
   }
 
-  /** As a crash, or a machine that loses its power. */
+  /** Kills it at once, to simulate a crash. */
   async crash(): Promise<void> {
     this.#kill();
     await this.#exit;

@@ -4,23 +4,23 @@ import { request } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { Access } from './api.ts';
 
-/** When a client dies: before its n-th write reaches the API server, or once it is done and the answer is lost. */
+/** A kill point: before the n-th write reaches the API server, or after it, with the response lost. */
 export interface Death {
   readonly write: number;
   readonly when: 'before' | 'after';
 }
 
-/** What changes nothing, or only says what was done, and the renewals of a lease, whose number is a matter of time. */
-const PASSING = /dryRun=All|selfsubject|\/events$|^PUT .*leases/;
+/** Requests that are not counted: dry runs, reviews, events, and lease renewals, whose number depends on timing. */
+const UNCOUNTED = /dryRun=All|selfsubject|\/events$|^PUT .*leases/;
 
 /**
- * Stands between a client and the API server and counts the writes. At the one that is meant it calls `kill`, and forwards nothing of this
- * client any more: what a dead process had sent last is not made up afterwards.
+ * A proxy that counts a client's writes. At the chosen one it calls `kill`, and forwards nothing more from that
+ * client.
  */
 export class Proxy {
   readonly #server = createServer(async (question, answer) => {
     const line = `${question.method} ${question.url}`;
-    if (question.method !== 'GET' && !PASSING.test(line)) await this.beforeWrite(line);
+    if (question.method !== 'GET' && !UNCOUNTED.test(line)) await this.beforeWrite(line);
     if (!answer.destroyed) this.#forward(question, answer);
   });
   /** Holds a write back, so that a test can act at an exact point of a run. */
@@ -31,7 +31,7 @@ export class Proxy {
   #isDead = false;
   /** Writes so far, as `PATCH /api/v1/…`. */
   readonly writes: string[] = [];
-  /** Says which requests get an error in place of an answer: an HTTP status, or 0 for none at all. */
+  /** Selects the requests that fail. It returns an HTTP status, or 0 for no response. */
   refuse: (method: string, url: string) => number | undefined = () => undefined;
 
   constructor(access: Access, death?: Death, kill: () => void = () => undefined) {
@@ -59,7 +59,7 @@ export class Proxy {
       fail(answer, refused);
       return;
     }
-    const isWrite = method !== 'GET' && !PASSING.test(`${method} ${url}`);
+    const isWrite = method !== 'GET' && !UNCOUNTED.test(`${method} ${url}`);
     if (isWrite && !this.#isDead) this.writes.push(`${method} ${url}`);
     const isLast = isWrite && this.writes.length === this.#death?.write;
     if (isLast && this.#death?.when === 'before') this.#die();
@@ -84,7 +84,8 @@ export class Proxy {
       response.on('error', () => answer.destroy());
     });
     forwarded.on('error', () => answer.destroy());
-    // A write that has left comes to its end. Cut off, an eviction may count against its budget and not delete the pod, for two minutes.
+    // Let a forwarded write finish. An interrupted eviction may count against its budget for two minutes without
+    // deleting the pod.
     answer.on('close', () => {
       if (method === 'GET' || !question.complete) forwarded.destroy();
     });

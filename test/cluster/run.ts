@@ -44,7 +44,7 @@ const parallel = Number(values.parallel);
 /** A part that runs alone gets all control planes. */
 const widthOf = (part: string) => (values.only === part ? parallel : 1);
 
-/** By the names that `--only` takes, those first that take longest. */
+/** The parts by their names for `--only`, the longest first. */
 const PARTS = new Map<string, () => Promise<void>>([
   ['kills', () => testKills(cases, seed, isFull ? 1 : Number(values.kills) / 100, widthOf('kills'))],
   ['churn', () => testChurn(cases, seed + 2, Number(values.churn ?? (isFull ? 50 : 3)), widthOf('churn'))],

@@ -15,9 +15,9 @@ interface WorkloadSpec {
 export type Customize = (spec: WorkloadSpec, name: string) => void;
 
 /**
- * Brings a snapshot to life in a cluster that has no nodes yet: its nodes, a Deployment for each workload (a StatefulSet for one of mode
- * `recreate`) and its budgets, with every pod Ready on the node where the snapshot has it. Of the rest of the snapshot only affinity is made.
- * @param annotations of all pods, for the stages of kwok
+ * Creates a snapshot's nodes, workloads and budgets in an empty cluster, with every pod Ready on its node.
+ * Workloads become Deployments, or StatefulSets for mode `recreate`. Of the other rules, only affinity is created.
+ * @param annotations for all pods, to select kwok's stages
  */
 export async function bringToLife(
   cluster: Cluster,
@@ -41,7 +41,7 @@ export async function bringToLife(
   }
   const makeNodes = () =>
     Promise.all(snapshot.nodes.map((node) => api.post('/api/v1/nodes', nodeObject(node))));
-  // Pods on nodes that are not there are deleted after 40 seconds (podgc): there must be no more than can be bound sooner.
+  // Pods on missing nodes are deleted after 40 seconds (podgc), which is too soon to bind those of a large cluster.
   const isLarge = snapshot.nodes.length > 100;
   if (isLarge) {
     await cluster.stopScheduler();
@@ -49,7 +49,7 @@ export async function bringToLife(
   }
   const total = await bindAll(api, snapshot.workloads);
   if (isLarge) await cluster.startScheduler();
-  // Only now: while there are none, the scheduler leaves the pods to us.
+  // Nodes come last, so that the scheduler cannot bind the pods first.
   else await makeNodes();
   const isAlive = async () => {
     const [pods, nodes] = await Promise.all([
@@ -114,7 +114,7 @@ export function nodeObject({
 async function makeNamespace(api: Api, name: string): Promise<void> {
   if (!['default', 'kube-system'].includes(name))
     await api.post('/api/v1/namespaces', { metadata: { name } });
-  // Until it has one, pods are refused and asked for again ever later.
+  // Pods are refused until the namespace has a service account, and their controllers then back off.
   const account = `/api/v1/namespaces/${name}/serviceaccounts/default`;
   await until(`${name} has a service account`, () => api.get(account).then(() => true));
 }
@@ -176,7 +176,7 @@ async function bindAll(api: Api, workloads: readonly Workload[]): Promise<number
   return total;
 }
 
-/** Asks four times a second, or every few seconds where answers take their time. An error is a no. */
+/** Polls four times a second, or less often if the probe is slow. An error counts as false. */
 export async function until(what: string, probe: () => Promise<boolean>, seconds = 120): Promise<void> {
   let last: unknown;
   for (const end = Date.now() + seconds * 1000; Date.now() < end; ) {

@@ -1,6 +1,7 @@
 /**
- * `npm run cluster`: a Kubernetes to try things on, until it is interrupted. Its 27 nodes run some 100 replicas, `-- --seed 2` draws others;
- * `-- --no-admission-policies` leaves out MutatingAdmissionPolicy. Restow is installed, and somebody sweeps.
+ * `npm run cluster`: a cluster for experiments, with 27 nodes, about 100 replicas, Restow and a sweeper. It runs
+ * until interrupted. `-- --seed 2` generates another, and `-- --no-admission-policies` turns off
+ * MutatingAdmissionPolicy.
  */
 import { readFlags } from '../../client/terminal/flags.ts';
 import { example } from './example.ts';

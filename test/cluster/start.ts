@@ -13,24 +13,24 @@ export interface ClusterOptions {
   readonly version?: KubernetesVersion;
   /** false: the API server knows no MutatingAdmissionPolicy, as before Kubernetes 1.36. */
   readonly admissionPolicies?: boolean;
-  /** Of the scheduler's configuration. */
+  /** The extenders of the scheduler's configuration. */
   readonly extenders?: readonly object[];
   readonly profiles?: readonly object[];
-  /** Seconds after which a node that says nothing counts as gone: 900, as on a busy machine kwok may be late. */
+  /** Seconds after which a silent node counts as lost. Default: 900, because kwok may be late on a busy machine. */
   readonly silence?: number;
 }
 
-// Every program of every control plane has one for the end.
+// Every program of every control plane registers an exit listener.
 process.setMaxListeners(100);
 // A signal ends a process without its exit handlers, and the control plane would outlive it.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.once(signal, () => process.exit(1));
 
-/** Only nodes with this label are kwok's. One that loses it falls silent, as when its machine is gone. */
+/** kwok manages only nodes with this label, so removing it simulates a lost machine. */
 export const ALIVE = 'restow.test/alive';
 
 /**
- * A control plane of Kubernetes on free ports of this machine, with kwok in place of kubelets. Nothing of it is left once `stop` is
- * done: its data are in a folder of its own below the temporary one.
+ * A Kubernetes control plane on free local ports, with kwok in place of kubelets. `stop` removes its temporary
+ * folder.
  */
 export class Cluster {
   readonly folder = mkdtempSync(join(tmpdir(), 'restow-cluster-'));
@@ -58,7 +58,7 @@ export class Cluster {
     return cluster;
   }
 
-  /** As the bed's own user, who may do all. */
+  /** A client with full permissions. */
   get api(): Api {
     if (this.#api === undefined) throw new Error('the API server does not run yet');
     return this.#api;
@@ -68,7 +68,7 @@ export class Cluster {
     return this.#server;
   }
 
-  /** Path of the kubeconfig of one who may do all. */
+  /** The path of a kubeconfig with full permissions. */
   get kubeconfig(): string {
     return this.kubeconfigOf('admin');
   }
@@ -226,7 +226,7 @@ export class Cluster {
     ];
   }
 
-  /** Where a part of the control plane would answer questions about itself. */
+  /** The flags for a component's own health and metrics endpoint. */
   #serving(port: number | undefined, name: string): string[] {
     return ['--bind-address=127.0.0.1', `--secure-port=${port}`, `--cert-dir=${join(this.folder, name)}`];
   }

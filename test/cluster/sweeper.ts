@@ -4,8 +4,8 @@ import { until } from './scene.ts';
 import type { Cluster } from './start.ts';
 
 /**
- * Whoever opens the gates of a client that died: in a real cluster a pod, here a process that ends with the cluster, as kwok's pods run
- * nothing. Returns once clients can see that it is there.
+ * Starts the sweeper as a process that ends with the cluster, because kwok's pods run nothing. Returns once
+ * clients can see it.
  */
 export async function startSweeper(cluster: Cluster): Promise<void> {
   const args = [PROGRAM, 'sweep', '--every', '10', '--kubeconfig', cluster.kubeconfig];

@@ -71,7 +71,7 @@ describe('two snapshots', () => {
     ],
   };
 
-  test('tell what is gone, added and changed, field by field', async () => {
+  test('list removals, additions and changes, field by field', async () => {
     const comparison = await compareSnapshots(before, after);
     expect(comparison).toMatchObject({
       kind: 'snapshots',
@@ -105,7 +105,7 @@ describe('two snapshots', () => {
     expect(Comparison.parse(comparison)).toEqual(comparison);
   });
 
-  test('what is spelled differently is the same', async () => {
+  test('are equal if only their spelling differs', async () => {
     const respelled = { ...before, nodes: before.nodes.toReversed(), currency: 'USD' };
     expect(await compareSnapshots(before, respelled)).toMatchObject({
       same: true,
@@ -120,7 +120,7 @@ describe('two snapshots', () => {
     expect(difference).toEqual({ counts: expect.anything() });
   });
 
-  test('turned round, gone is added and every difference changes its sign', async () => {
+  test('swap additions and removals, and all signs, when their order is reversed', async () => {
     for (let i = 0; i < 40; i++) {
       const [a, b] = [tinySnapshot(i), tinySnapshot(i + 1)];
       const [there, back] = [await compareSnapshots(a, b), await compareSnapshots(b, a)];
@@ -139,7 +139,7 @@ describe('a request', () => {
     return 'errors' in read ? read.errors.map(({ pointer, code }) => `${pointer} ${code}`) : [];
   };
 
-  test('that is good is read, and without options means those of the first plan', () => {
+  test("that is valid is read, and defaults to the first plan's options", () => {
     expect(pointers({ kind: 'plans', snapshot: hand, first: half, second: best })).toEqual([]);
     expect(pointers({ kind: 'snapshots', first: hand, second: hand })).toEqual([]);
     const read = readComparison({ kind: 'plans', snapshot: hand, first: handPlan, second: best });
@@ -159,7 +159,7 @@ describe('a request', () => {
     expect(comparePlans(hand, held, half, second, options as Options).second.valid).toBe(true);
   });
 
-  test('that is wrong is refused with all its errors', () => {
+  test('that is invalid is refused with all its errors', () => {
     expect(pointers({ kind: 'plan', first: half })).toEqual(['/kind format']);
     expect(pointers(3)).toEqual([' type']);
     expect(pointers({ kind: 'plans', snapshot: hand, first: { slots: 1 }, third: 1 })).toEqual([

@@ -3,7 +3,7 @@ import { receiverFault } from '../../src/events/receiver.ts';
 
 const deployed = { own: new URL('https://restow.example.com/v1/subscriptions'), allowsLoopback: false };
 
-describe('where events may be sent', () => {
+describe('allowed event URLs', () => {
   test.each([
     'https://hooks.example.com/restow?token=1',
     'https://hooks.example.com:8443/',
@@ -14,7 +14,7 @@ describe('where events may be sent', () => {
   });
 });
 
-describe('where they may not', () => {
+describe('refused event URLs', () => {
   test.each([
     'hooks.example.com',
     'http://hooks.example.com/',
@@ -46,7 +46,7 @@ describe('where they may not', () => {
   });
 });
 
-test('loopback is for one’s own machine, and there for all its names', () => {
+test('loopback is allowed only in local mode, by any of its names', () => {
   for (const host of ['localhost:1', '127.0.0.1:1', '[::1]:1'])
     expect(receiverFault(`http://${host}/`, { allowsLoopback: true })).toBeNull();
   const own = new URL('http://localhost:8787/v1/subscriptions');

@@ -53,7 +53,7 @@ export async function deliver({ url, secret }: Endpoint, number: number): Promis
   }
 }
 
-/** The jobs that the alerts asked for, and what is wrong: each alert has one job, however often it was sent. */
+/** The jobs that the alerts started, and any failures. Each alert must have one job, however often it was sent. */
 export async function askedBy(server: string, { id }: Endpoint, alerts: number) {
   const found = new Map<string, Delivery[]>();
   for (let cursor: string | undefined = ''; cursor !== undefined; ) {

@@ -7,7 +7,7 @@ export interface Made {
   question: PlanRequest;
 }
 
-/** Sends a question until it is accepted: an answer that was lost on the way must not make two jobs. */
+/** Retries a request until it is accepted. A lost response must not create two jobs. */
 export async function accept(url: string, question: PlanRequest, key: string): Promise<string> {
   for (;;) {
     const response = await fetch(`${url}/v1/jobs`, {
@@ -25,7 +25,7 @@ export async function accept(url: string, question: PlanRequest, key: string): P
   }
 }
 
-/** What is wrong with a job: it must end with this plan, and have one last event. */
+/** Checks that a job ends with this plan and exactly one final event. */
 export async function faultsOf(url: string, id: string, plan: string, until: number): Promise<string[]> {
   const faults: string[] = [];
   const read = async () => {

@@ -142,7 +142,7 @@ export function fleetSnapshot({ machines, services }: TestFleet): Snapshot {
   };
 }
 
-/** So many nodes of every type in every zone. */
+/** A catalog with `count` nodes of every type in every zone. */
 export function catalogOf(types: readonly MachineType[], count: number): OpenablePool[] {
   return types.flatMap((type) =>
     ZONES.map((name, zone) => ({ name: `${type.name}-${name}`, count, ...nodeFields(type, zone) })),

@@ -53,7 +53,7 @@ function drawNodes(draw: Random, locations: readonly string[]): Node[] {
   return nodes;
 }
 
-/** What is free on a node, in half cores, Gi and pods. */
+/** A node's free capacity, in half cores, Gi and pods. */
 interface Room {
   node: Node;
   cpu: number;

@@ -3,7 +3,7 @@ import type { Node, Snapshot, Workload } from '../../src/model/snapshot.ts';
 import { drawTerm } from './node-rules.ts';
 import { type Random, random } from './random.ts';
 
-/** Prices of weight 1 beside which a node, at 1–9, is cheap, dear, or about as dear as a preference. */
+/** Prices of weight 1 at which a preference costs less than, about as much as, or more than a node (1–9). */
 export const PREFERENCE_PRICES = ['0.01', '0.05', '0.3', '1'];
 
 /**

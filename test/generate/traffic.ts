@@ -2,7 +2,7 @@ import type { Call, Snapshot } from '../../src/model/snapshot.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
 import { random } from './random.ts';
 
-/** Prices of a byte beside which a node, at 1–9, is dear, about as dear as its traffic, or cheap. */
+/** Prices of a byte at which traffic costs less than, about as much as, or more than a node (1–9). */
 export const COMMUNICATION_PRICES = ['50', '300', '1000', '5000'];
 
 /**

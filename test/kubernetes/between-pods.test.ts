@@ -7,8 +7,8 @@ import { apart, over, required, withSpec } from './pod-specs.ts';
 type Json = Record<string, unknown>;
 
 /**
- * Dumps, and what kube-scheduler's plugins would refuse of a pod that comes up again on another node while the old one still runs,
- * worked out by hand: node by node what the check says of that arrival in the snapshot of the dump.
+ * Compares the checker, node by node, with the verdict that kube-scheduler's plugins would give for a surge pod.
+ * The expected verdicts are worked out from the plugins' rules.
  */
 
 const ZONE = 'topology.kubernetes.io/zone';
@@ -57,7 +57,7 @@ const APART = 'pod-anti-affinity';
 const NEAR = 'pod-affinity';
 const SPREAD = 'topology-spread';
 
-describe('of a dump the check refuses what the scheduler would', () => {
+describe('the check of a dump refuses the moves that the scheduler would', () => {
   test.each<[string, Json[][], Record<string, string>]>([
     [
       'a host that has what it keeps away from',
@@ -172,7 +172,7 @@ function spreadAt(zone: string): Record<string, string> {
   return zone === 'a' ? { n2: SPREAD, n3: '', n4: '' } : { n2: '', n3: SPREAD, n4: SPREAD };
 }
 
-describe('what a snapshot does not take keeps pods where they are', () => {
+describe('a rule that a snapshot cannot express pins its pods', () => {
   const kept = (spec: Json, on = FOUR, ...more: Json[][]) =>
     reasonsOf(converted(list(on, web(['n1'], spec), ...more)), 'shop/web');
   const terms = (count: number) => ({
@@ -186,7 +186,7 @@ describe('what a snapshot does not take keeps pods where they are', () => {
     },
   });
 
-  test('nodes that the pod demands, and its image does not run on', () => {
+  test('nodes that the pod selects but its image cannot run on', () => {
     const arm = [...FOUR, zoned('n5', 'c', { [ARCH]: 'arm64' })];
     const affinity = (values: string[]) => ({
       ...over(),
@@ -196,7 +196,7 @@ describe('what a snapshot does not take keeps pods where they are', () => {
     expect(kept(affinity(['a', 'b']), arm)).toEqual([]);
   });
 
-  test('more terms or constraints than a hundred', () => {
+  test('more than a hundred terms or constraints', () => {
     expect(kept(terms(101))).toEqual([APART]);
     expect(kept(terms(100))).toEqual([]);
     const [constraint] = over().topologySpreadConstraints;
@@ -207,7 +207,7 @@ describe('what a snapshot does not take keeps pods where they are', () => {
     expect(kept(times(100))).toEqual([]);
   });
 
-  test('whom such a term is about', () => {
+  test('the pods that such a term matches', () => {
     const db = deployment('x7', ['n2']);
     const of = (count: number) => reasonsOf(converted(list(FOUR, web(['n1'], terms(count)), db)), 'shop/x7');
     expect(of(101)).toEqual(['pod-anti-affinity-match']);
@@ -225,7 +225,7 @@ describe('what a snapshot does not take keeps pods where they are', () => {
   });
 });
 
-test('pods that have ended count for nothing, those that end keep what they concern', () => {
+test('finished pods are ignored, and terminating pods pin those that their rules concern', () => {
   const spec = { affinity: { podAntiAffinity: apart('db') } };
   const db = (more: Json) =>
     pod('db-0', 'n2', { labels: { app: 'db' }, metadata: controller('apps/v1', 'DaemonSet', 'db'), ...more });

@@ -4,7 +4,7 @@ import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
 import { budget, converted, deployment, list, node } from './objects.ts';
 
-/** Budgets in every slot, not only for one eviction: what a dump says must reach the plan. */
+/** A dump's disruption budgets must hold in every slot of the plan, not only for one eviction. */
 
 const engine = createEngine(loadHighsNode);
 const selector = { matchLabels: { app: 'web' } };
@@ -45,7 +45,7 @@ describe('three replicas leave three nodes', () => {
     );
   });
 
-  test('a budget of another namespace, or of other pods, is none of theirs', async () => {
+  test('a budget of another namespace, or of other pods, does not apply', async () => {
     const elsewhere = budget('web', { maxUnavailable: 1, selector }, 'other');
     const other = budget('api', { maxUnavailable: 1, selector: { matchLabels: { app: 'api' } } });
     expect((await slotsOf(elsewhere, other)).slots).toEqual([3]);

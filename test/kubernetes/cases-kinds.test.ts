@@ -75,7 +75,7 @@ describe('a StatefulSet', () => {
     }
   });
 
-  test('keeps what it has in an emptyDir, where a Deployment loses it with a warning', async () => {
+  test('is pinned by an emptyDir, while a Deployment moves with a warning', async () => {
     const spec = { volumes: [{ name: 'v', emptyDir: {} }] };
     const { moves: none, answer } = await planned(
       list(nodes, statefulSet('db', ['n1'], { spec })),
@@ -105,11 +105,11 @@ test('a Deployment with strategy Recreate moves where that is allowed', async ()
   expect(await moves(web('RollingUpdate'))).toEqual(['shop/web-0 n1>n3']);
 });
 
-describe('a claim of one user', () => {
+describe('a single-node claim', () => {
   const mounting = { spec: { volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'c' } }] } };
   const zoned = (modes: string[]) => claimed('c', 'a', 'shop', modes);
 
-  test('keeps all of its users, and moves with a single one to where it is', async () => {
+  test("pins its users if shared, and otherwise limits its user to the volume's nodes", async () => {
     const one = [...deployment('web', ['n1'], mounting), ...zoned(['ReadWriteOnce'])];
     expect(await moves(one, ALLOWED)).toEqual(['shop/web-0 n1>n2']);
     const two = [...one, ...deployment('api', ['n1'], mounting)];
@@ -123,7 +123,7 @@ describe('a claim of one user', () => {
     expect((await moves(shared)).toSorted()).toEqual(['shop/api-0 n1>n2', 'shop/web-0 n1>n2']);
   });
 
-  test('stays where a pod that is no replica has it, too', async () => {
+  test('pins a replica that shares it with an unmanaged pod', async () => {
     const agent = (name: string) =>
       pod('agent-x', 'n1', {
         spec: { volumes: [{ name: 'v', persistentVolumeClaim: { claimName: name } }] },
@@ -136,7 +136,7 @@ describe('a claim of one user', () => {
   });
 });
 
-describe('the caller says what an emptyDir on disk keeps', () => {
+describe('the emptyDir setting', () => {
   const on = (medium?: string) => ({
     spec: { volumes: [{ name: 'v', emptyDir: { ...(medium && { medium }) } }] },
   });
@@ -148,21 +148,21 @@ describe('the caller says what an emptyDir on disk keeps', () => {
   const MOVED = [1, 1];
   const KEPT = [0, 0, 'empty-dir'];
 
-  test('nothing said: a StatefulSet keeps it, a Deployment does not', async () => {
+  test('by default pins a StatefulSet, but not a Deployment', async () => {
     for (const policy of [undefined, 'by-owner'] as const) {
       expect(await outcome(deployment('web', ['n1'], on()), policy)).toEqual(MOVED);
       expect(await outcome(statefulSet('db', ['n1'], on()), policy)).toEqual(KEPT);
     }
   });
 
-  test('stay and move are for both', async () => {
+  test('applies to both kinds if it is stay or move', async () => {
     for (const objects of [deployment('web', ['n1'], on()), statefulSet('web', ['n1'], on())]) {
       expect(await outcome(objects, 'move')).toEqual(MOVED);
       expect(await outcome(objects, 'stay')).toEqual(KEPT);
     }
   });
 
-  test('what is in memory never keeps anything', async () => {
+  test('never pins a pod for a volume in memory', async () => {
     for (const medium of ['Memory', 'HugePages', 'HugePages-2Mi'])
       for (const objects of [deployment('web', ['n1'], on(medium)), statefulSet('web', ['n1'], on(medium))])
         expect(await outcome(objects, 'stay')).toEqual([1, 0]);

@@ -3,7 +3,7 @@ import { deployment, list, node, pod, reasonsOf, warningsOf } from './objects.ts
 import { planned } from './planned.ts';
 import { required, terms, withSpec } from './pod-specs.ts';
 
-/** What users of comparable tools complained about, each beside its twin: the same cluster without the cause. */
+/** Problems that users of similar tools reported. Each has a control: the same cluster without the cause. */
 
 const web = (parts: Parameters<typeof deployment>[2] = {}) => deployment('web', ['n1'], parts);
 const MOVED = ['shop/web-0 n1>n2'];
@@ -35,7 +35,7 @@ describe('nodes', () => {
     ]);
   });
 
-  test('taken out of the hands of autoscalers stay as they are', async () => {
+  test('that opt out of autoscaling stay unchanged', async () => {
     for (const key of [
       'karpenter.sh/do-not-disrupt',
       'cluster-autoscaler.kubernetes.io/scale-down-disabled',
@@ -49,14 +49,14 @@ describe('nodes', () => {
     }
   });
 
-  test('hold no more pods than they say, both copies counted', async () => {
+  test('respect their pod limit, counting both copies', async () => {
     const small = (pods: string) => node('n2', { pods });
     const two = [pod('a', 'n2'), pod('b', 'n2')];
     expect((await planned(list(node('n1'), small('2'), two, web()))).moves).toEqual([]);
     expect((await planned(list(node('n1'), small('3'), two, web()))).moves).toEqual(MOVED);
   });
 
-  test('that do not say how many pods they hold get none', async () => {
+  test('without allocatable pods get none', async () => {
     const silent = JSON.parse(JSON.stringify(node('n2', { pods: undefined })));
     const { moves, answer } = await planned(list(node('n1'), silent, web()));
     expect(moves).toEqual([]);
@@ -73,7 +73,7 @@ describe('nodes', () => {
     expect((await planned(list(nodes, web({ spec, template: spec })))).emptied).toEqual([]);
   });
 
-  test('of other architectures are not entered, unless the pod says it may', async () => {
+  test('of other architectures get no pods, unless the pod allows them', async () => {
     const arch = (name: string, arch: string) => node(name, {}, { labels: { 'kubernetes.io/arch': arch } });
     const mixed = [arch('n1', 'amd64'), arch('n2', 'arm64')];
     expect((await planned(list(mixed, web()))).moves).toEqual([]);
@@ -90,7 +90,7 @@ describe('nodes', () => {
   });
 });
 
-describe('demands on nodes', () => {
+describe('node constraints', () => {
   const zoned = [
     node('n1', {}, { labels: { zone: 'a', cores: '4' } }),
     node('n2', {}, { labels: { zone: 'b', cores: '8' } }),
@@ -192,7 +192,7 @@ describe('spot nodes', () => {
     expect(await moves(node('n1'), spot('n2'), two)).toEqual([]);
   });
 
-  test('exchange those that are there already, and no more of them', async () => {
+  test('let workloads keep their number of spot replicas, but not raise it', async () => {
     expect(await moves(spot('n1'), spot('n2'), web(['n1']))).toEqual(['shop/web-0 n1>n2']);
     expect(await moves(spot('n1'), spot('n2'), web(['n1'], 'false'))).toEqual([]);
     expect(await moves(node('n1'), spot('n2'), spot('n3'), web(['n1', 'n2']))).toEqual([]);

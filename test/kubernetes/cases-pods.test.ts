@@ -8,7 +8,7 @@ type Json = Record<string, unknown>;
 /** Rules between pods, from dump to plan, each beside its twin: the same cluster without the cause. */
 
 const ZONE = 'topology.kubernetes.io/zone';
-/** In zones a, a, b, b; n1 is the dear one. */
+/** Nodes in the given zones. n1 is the expensive one. */
 const zoned = (...zones: string[]) =>
   zones.map((zone, i) => node(`n${i + 1}`, {}, { labels: { [ZONE]: zone, rank: `${i + 1}` } }));
 const PRICES = { n1: 10, n2: 3, n3: 2, n4: 1 };
@@ -35,7 +35,7 @@ describe('required anti-affinity', () => {
     expect(await movesOf(nodes, web('no'), pinned('db', ['n2']))).toEqual(['shop/web-0 n1>n2']);
   });
 
-  test('of pods that run there binds it as well', async () => {
+  test('of running pods binds an arriving pod too', async () => {
     const guard = (app: string) => pinned('guard', ['n2'], { affinity: { podAntiAffinity: apart(app) } });
     expect(await movesOf(nodes, deployment('web', ['n1']), guard('web'))).toEqual([]);
     expect(await movesOf(nodes, deployment('web', ['n1']), guard('no'))).toEqual(['shop/web-0 n1>n2']);
@@ -74,7 +74,7 @@ describe('required anti-affinity', () => {
     expect([moves, reasonsOf(answer, 'shop/web')]).toEqual([[], ['pod-anti-affinity-match']]);
   });
 
-  test('of mismatchLabelKeys is about others than its like', async () => {
+  test('with mismatchLabelKeys matches only pods with other values', async () => {
     const term = (keys: Json) => ({ affinity: { podAntiAffinity: apart('web', keys) } });
     const one = (name: string, on: string, keys: Json, tenant: string) =>
       deployment(name, [on], { labels: { app: 'web', tenant }, ...withSpec(term(keys)) });
@@ -108,7 +108,7 @@ describe('required affinity', () => {
     expect(apartFrom.moves).toEqual(['shop/web-0 n1>n3']);
   });
 
-  test('keeps it where its partner is, and its twin goes', async () => {
+  test('keeps a pod beside its partner, while a pod without it moves', async () => {
     const partner = deployment('db', ['n2'], { annotations: { 'restow.dev/movable': 'false' } });
     const web = (spec: Json) => deployment('web', ['n1'], withSpec(spec));
     const apartZones = zoned('a', 'b');
@@ -118,7 +118,7 @@ describe('required affinity', () => {
   });
 });
 
-describe('spread that must be kept', () => {
+describe('hard topology spread', () => {
   const nodes = zoned('a', 'b', 'a', 'b');
   const web = (spec: Json) => deployment('web', ['n1', 'n2', 'n2'], withSpec(spec));
 
@@ -139,14 +139,14 @@ describe('spread that must be kept', () => {
     ]);
   });
 
-  test('holds once the old copies have gone, and its twin with one more allowed does not', async () => {
+  test('holds after the originals stop, and a higher maxSkew allows the move', async () => {
     const pair = (maxSkew: number) => deployment('web', ['n1', 'n2'], withSpec(over({ maxSkew })));
     const emptied = async (maxSkew: number) =>
       (await planned(list(zoned('a', 'b'), pair(maxSkew)), PRICES, { keepSpread: false })).emptied;
     expect([await emptied(1), await emptied(2)]).toEqual([[], ['n1']]);
   });
 
-  test('asks for more domains than there are', async () => {
+  test('with more minDomains than there are domains', async () => {
     const replicas = (spec: Json) => deployment('web', ['n1'], withSpec(spec));
     const single = zoned('a', 'a');
     expect(await movesOf(single, replicas(over({ minDomains: 1 })))).toEqual(['shop/web-0 n1>n2']);
@@ -169,7 +169,7 @@ describe('spread that must be kept', () => {
   });
 });
 
-describe('pods that are no replicas', () => {
+describe('unmanaged pods', () => {
   const nodes = zoned('a', 'b');
   const daemon = (labels: Json, spec: Json = {}) =>
     pod('agent-x', 'n2', { labels, spec, metadata: controller('apps/v1', 'DaemonSet', 'agent') });
@@ -178,7 +178,7 @@ describe('pods that are no replicas', () => {
     ['pod-anti-affinity', { affinity: { podAntiAffinity: apart('agent') } }],
     ['pod-affinity', { affinity: near('agent') }],
     ['topology-spread', over({ labelSelector: { matchLabels: { app: 'agent' } } })],
-  ])('keep those whose rule is about them: %s', async (code, spec) => {
+  ])('pin replicas whose rules match them: %s', async (code, spec) => {
     const kept = await planned(list(nodes, web(spec), daemon({ app: 'agent' })), PRICES);
     expect([kept.moves, reasonsOf(kept.answer, 'shop/web')]).toEqual([[], [code]]);
     expect(kept.answer.immovable[0].object).toBe('Pod shop/agent-x');
@@ -189,20 +189,20 @@ describe('pods that are no replicas', () => {
   test.each<[string, Json]>([
     ['pod-anti-affinity-match', { affinity: { podAntiAffinity: apart('web') } }],
     ['pod-affinity-partner', { affinity: near('web') }],
-  ])('keep those whom they mean: %s', async (code, spec) => {
+  ])('pin replicas that their rules match: %s', async (code, spec) => {
     const kept = await planned(list(nodes, web({}), daemon({}, spec)), PRICES);
     expect([kept.moves, reasonsOf(kept.answer, 'shop/web')]).toEqual([[], [code]]);
     expect((await planned(list(nodes, web({}), daemon({})), PRICES)).moves).toEqual(['shop/web-0 n1>n2']);
   });
 
-  test('a pod that runs nowhere yet has no part in it', async () => {
+  test('have no effect while pending', async () => {
     const spec = { affinity: { podAntiAffinity: apart('agent') } };
     const waiting = pod('late', undefined, { labels: { app: 'agent' } });
     expect(await movesOf(nodes, web(spec), waiting)).toEqual(['shop/web-0 n1>n2']);
   });
 });
 
-test('of labels those leave the dump that a selector asks for, and the zone', async () => {
+test('only selected labels and the zone reach the snapshot', async () => {
   const labels = { app: 'web', secret: 'x' };
   const { answer } = await planned(
     list(zoned('a', 'b'), deployment('web', ['n1'], { labels, ...withSpec(over()) })),

@@ -4,7 +4,7 @@ import { planned } from './planned.ts';
 
 type Json = Record<string, unknown>;
 
-/** What a quota lets move, from dump to plan, each beside its twin: more room, another namespace, or pods that it is not about. */
+/** Quotas from dump to plan. Each case has a control with more room, another namespace, or uncovered pods. */
 
 const two = [node('n1'), node('n2')];
 const web = (parts: PodParts = {}) => deployment('web', ['n1'], parts);
@@ -16,7 +16,7 @@ const quota = (hard: Json, used: Json, spec: Json = {}, namespace = 'shop') => (
   status: { used },
 });
 
-/** Pods that move, and what keeps those of `shop/web`. */
+/** The pods that move, and the pins of `shop/web`. */
 async function outcome(objects: Parameters<typeof list>, options = {}) {
   const { moves, answer, slots } = await planned(list(two, ...objects), undefined, options);
   return {
@@ -69,7 +69,7 @@ describe('a quota on a whole namespace appears in the snapshot', () => {
       ).toEqual({ moves: 1, slots: 1, reasons: [], quotas: undefined });
     });
 
-    test('by what new copies are limited to, which may be more than now', async () => {
+    test('counts the limits of replacements, which may be higher', async () => {
       expect(await outcome([web(limited('1', '2')), full('3', '1')])).toMatchObject({ moves: 0 });
       expect(await outcome([web(limited('1', '1')), full('3', '1')])).toMatchObject({ moves: 1 });
     });
@@ -81,7 +81,7 @@ describe('a quota on a whole namespace appears in the snapshot', () => {
     });
   });
 
-  test('by the smaller of what its spec says and what admission goes by', async () => {
+  test('uses the smaller of the spec and the status', async () => {
     const at = (spec: string, status: string) => ({
       ...quota({ pods: spec }, {}),
       status: { hard: { pods: status }, used: { pods: '1' } },
@@ -96,7 +96,7 @@ describe('a quota on a whole namespace appears in the snapshot', () => {
     expect([await slots('4'), await slots('6')]).toEqual([3, 1]);
   });
 
-  test('what recreates needs no room', async () => {
+  test('a recreate move needs no room', async () => {
     const full = quota({ pods: '1' }, { pods: '1' });
     const options = { allowRecreate: true };
     expect(await outcome([statefulSet('web', ['n1']), full], options)).toMatchObject({ moves: 1 });
@@ -128,7 +128,7 @@ describe('a quota on a whole namespace appears in the snapshot', () => {
   });
 });
 
-describe('a quota that a snapshot can not say keeps what it is about', () => {
+describe('a quota that a snapshot cannot express pins its pods', () => {
   test.each([
     ['limits that no container names', { 'limits.cpu': '99' }, { 'limits.cpu': '1' }],
     ['a use that is not stated', { pods: '99' }, {}],
@@ -138,7 +138,7 @@ describe('a quota that a snapshot can not say keeps what it is about', () => {
     expect(await outcome([web(), quota(hard, used, {}, 'other')])).toMatchObject({ moves: 1, reasons: [] });
   });
 
-  test('containers that do not name what a quota sums up', async () => {
+  test('containers that omit an amount that the quota requires', async () => {
     const bare = { containers: [{ name: 'm' }], nodeName: 'n1' };
     const limited = { containers: [{ name: 'm', resources: { limits: { cpu: '1' } } }], nodeName: 'n1' };
     const pods = { containers: [{ name: 'm' }], nodeName: 'n1', resources: { requests: { cpu: '1' } } };
@@ -183,7 +183,7 @@ describe('scopes', () => {
     );
   });
 
-  test('a quota about some of the pods keeps only those, and none where there is room for all of them', async () => {
+  test('a scoped quota pins only its pods, and none if all replacements fit', async () => {
     const both = [deployment('web', ['n1'], classed('high')), deployment('api', ['n1'], classed('low'))];
     const high = selecting('In', ['high']);
     expect(await outcome([...both, quota({ pods: '1' }, { pods: '1' }, high)])).toMatchObject({
@@ -199,7 +199,7 @@ describe('scopes', () => {
   });
 });
 
-describe('a LimitRange concerns new pods alone', () => {
+describe('a LimitRange applies only to new pods', () => {
   const range = (limit: Json, namespace = 'shop') => ({
     apiVersion: 'v1',
     kind: 'LimitRange',
@@ -221,7 +221,7 @@ describe('a LimitRange concerns new pods alone', () => {
       { max: { memory: '1Gi' }, default: { memory: '1Gi' } },
     ],
     ['a minimum of claims', { min: { cpu: '9' } }, { type: 'PersistentVolumeClaim', min: { cpu: '9' } }],
-  ])('%s that another pod like it would break keeps it', async (_, tight, loose) => {
+  ])('%s that a replacement would violate pins the pod', async (_, tight, loose) => {
     expect(await outcome([web({ spec }), range(tight)])).toMatchObject({
       moves: 0,
       reasons: ['limit-range'],

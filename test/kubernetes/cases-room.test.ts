@@ -14,17 +14,17 @@ import { planned } from './planned.ts';
 
 type Json = Record<string, unknown>;
 
-/** What users of comparable tools complained about, each beside its twin: the same cluster without the cause. */
+/** Problems that users of similar tools reported. Each has a control: the same cluster without the cause. */
 
 const two = [node('n1'), node('n2')];
 const web = (parts: Parameters<typeof deployment>[2] = {}) => deployment('web', ['n1'], parts);
 const MOVED = ['shop/web-0 n1>n2'];
 
-describe('what comes and goes with nodes', () => {
+describe('per-node pods', () => {
   const daemon = (name: string, on: string, parts: Parameters<typeof pod>[2] = {}) =>
     pod(name, on, { ...parts, metadata: controller('apps/v1', 'DaemonSet', 'agent') });
 
-  test('takes room, and keeps no node', async () => {
+  test('use capacity, but do not block node removal', async () => {
     const agents = [daemon('agent-1', 'n1'), daemon('agent-2', 'n2')];
     const { emptied, answer } = await planned(list(two, web(), agents));
     expect(emptied).toEqual(['n1']);
@@ -53,7 +53,7 @@ describe('what comes and goes with nodes', () => {
     expect((await planned(list(two, web(), { ...mirror, metadata: plain }, blocking))).emptied).toEqual([]);
   });
 
-  test('a pod that is about to end takes room and keeps no node', async () => {
+  test('a terminating pod uses capacity, but does not block node removal', async () => {
     const metadata = { deletionTimestamp: '2026-01-01T00:00:00Z' };
     expect((await planned(list(two, web(), pod('old', 'n1', { metadata })))).emptied).toEqual(['n1']);
     expect((await planned(list(two, web(), pod('old', 'n1')))).emptied).toEqual([]);
@@ -65,7 +65,7 @@ describe('what comes and goes with nodes', () => {
     ]);
   });
 
-  test('ports of daemons are theirs', async () => {
+  test('host ports of daemons are taken', async () => {
     const ports = (hostPort: number, more: Json = {}) => ({
       containers: [{ name: 'm', ports: [{ containerPort: hostPort, hostPort, ...more }] }],
     });
@@ -87,7 +87,7 @@ describe('what comes and goes with nodes', () => {
 });
 
 describe('pods that do not run', () => {
-  test('have no room when they have ended', async () => {
+  test('use no capacity once finished', async () => {
     const done = (phase: string) =>
       pod('done', 'n2', {
         spec: { containers: [{ name: 'm', resources: { requests: { cpu: '4' } } }], nodeName: 'n2' },
@@ -124,14 +124,14 @@ describe('pods that do not run', () => {
     );
   });
 
-  test('on nodes that are not there are counted nowhere, and said', async () => {
+  test('on unknown nodes are ignored with a warning', async () => {
     const { moves, answer } = await planned(list(two, web(), pod('lost', 'n9')));
     expect(moves).toEqual(MOVED);
     expect(warningsOf(answer, 'unknown-node')).toEqual([expect.stringContaining('n9 (Pod shop/lost)')]);
   });
 });
 
-test('one pod without requests takes its place among the pods', async () => {
+test('a pod without requests still takes a pod slot', async () => {
   const spec = { containers: [{ name: 'm' }], nodeName: 'n1' };
   const many = deployment('web', Array(12).fill('n1'), { spec, template: spec });
   const fits = (pods: string) => planned(list(node('n1'), node('n2', { pods }), many));
@@ -146,7 +146,7 @@ test('four nodes a fifth full become one, or two where a workload is to stay on 
   expect((await planned(objects)).emptied).toHaveLength(2);
 });
 
-test('a template that has grown needs room for what it asks now', async () => {
+test('a template that has grown needs room for its current requests', async () => {
   const spec = (cpu: string) => ({ containers: [{ name: 'm', resources: { requests: { cpu } } }] });
   const grown = (cpu: string) => web({ spec: { ...spec('1'), nodeName: 'n1' }, template: spec(cpu) });
   const { moves, answer } = await planned(list(two, grown('5')));
@@ -157,7 +157,7 @@ test('a template that has grown needs room for what it asks now', async () => {
   expect((await planned(list(two, grown('2')))).moves).toEqual(MOVED);
 });
 
-test('what leaves is the running pod, what arrives the template, and one workload has pods of both', async () => {
+test("a move frees the running pod's requests and takes the template's, within one workload", async () => {
   const spec = (cpu: string) => ({ containers: [{ name: 'm', resources: { requests: { cpu } } }] });
   const grown = (cpu: string) => web({ spec: { ...spec('1'), nodeName: 'n1' }, template: spec(cpu) });
   // The node is not full: web runs with 1 of 4 there, and beside it another pod has room.
@@ -184,7 +184,7 @@ test('what leaves is the running pod, what arrives the template, and one workloa
   ]);
 });
 
-test('a pod made now gets the defaults of its namespace', async () => {
+test('a replacement gets the defaults of its namespace', async () => {
   const empty = { containers: [{ name: 'm' }], nodeName: 'n1' };
   const range = (cpu: string, namespace: string) => ({
     apiVersion: 'v1',

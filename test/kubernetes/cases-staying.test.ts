@@ -5,7 +5,7 @@ import { withSpec } from './pod-specs.ts';
 
 type Json = Record<string, unknown>;
 
-/** What users of comparable tools complained about, each beside its twin: the same cluster without the cause. */
+/** Problems that users of similar tools reported. Each has a control: the same cluster without the cause. */
 
 const two = [node('n1'), node('n2')];
 const web = (parts: Parameters<typeof deployment>[2] = {}) => deployment('web', ['n1'], parts);
@@ -125,7 +125,7 @@ describe('a pod stays', () => {
     expect(answer.immovable.map((each) => each.reason)).toEqual([reason]);
   });
 
-  test('when its ReplicaSet was made again under the name', async () => {
+  test('when its ReplicaSet was recreated under the same name', async () => {
     const again = web().map((item) =>
       item['kind'] === 'ReplicaSet'
         ? { ...item, metadata: { ...(item['metadata'] as Json), uid: 'new' } }

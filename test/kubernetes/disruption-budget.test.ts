@@ -45,7 +45,7 @@ test.each(table)('%j with %j and a surge copy allows %i', (rule, { healthy, scal
   expect(disruptionsAllowedWithSurge(rule, { healthy, scale, pods: scale })).toBe(allowed);
 });
 
-test('shares of what has no scale allow nothing, numbers do', () => {
+test('without a scale, percentages allow no eviction but counts do', () => {
   const count = { healthy: 3, pods: 3, scale: undefined };
   expect(disruptionsAllowedWithSurge({ minAvailable: { percent: 1 } }, count)).toBe(0);
   expect(disruptionsAllowedWithSurge({ maxUnavailable: { pods: 3 } }, count)).toBe(0);
@@ -85,7 +85,7 @@ describe('a disruption budget', () => {
     expect(keeps(three, budget('b', { maxUnavailable: 0, selector: app }, 'other'))).toEqual([]);
   });
 
-  test('beside another one keeps all; alone it does not', () => {
+  test('pins its pods only if a second budget covers them', () => {
     const one = budget('a', { maxUnavailable: 1, selector: app });
     expect(keeps(three, one, budget('b', { maxUnavailable: 1, selector: {} }))).toEqual([
       'two-disruption-budgets',
@@ -130,7 +130,7 @@ describe('a disruption budget', () => {
       'not a valid label key or value',
     ],
     [{ selector: { matchNames: {} } }, 'a label selector supports only matchLabels and matchExpressions'],
-  ])('that says %j is a fault that names it', (spec, fault) => {
+  ])('with %j is an error that names it', (spec, fault) => {
     const faults = faultsOf(list(node('n1'), three, budget('b', spec)));
     expect(faults).toEqual([expect.stringContaining(`PodDisruptionBudget shop/b: ${fault}`)]);
   });

@@ -6,7 +6,7 @@ import { controller, converted, deployment, faultsOf, list, node, pod, warningsO
 type Json = Record<string, unknown>;
 const n1 = node('n1');
 
-describe('a dump that can not be read for sure is refused, by object', () => {
+describe('an invalid dump is refused, naming the object', () => {
   const at = (value: unknown, ...path: (string | number)[]) => {
     const objects = structuredClone(list(n1, deployment('web', ['n1'])));
     let holder = objects as Record<string | number, unknown>;
@@ -157,7 +157,7 @@ describe('a dump that can not be read for sure is refused, by object', () => {
     expect(faultsOf(objects).join('\n')).toContain(fault);
   });
 
-  test('every fault once, and no more than a hundred', () => {
+  test('each error is reported once, up to a hundred', () => {
     const pods = Array.from({ length: 150 }, (_, i) => pod(`p-${i}`, 'n1', { spec: { containers: 1 } }));
     expect(faultsOf(list(n1, pods))).toHaveLength(MAX_ERRORS);
     expect(faultsOf(list(n1, pods.slice(0, 1)))).toHaveLength(1);
@@ -180,7 +180,7 @@ describe('a dump that can not be read for sure is refused, by object', () => {
   });
 });
 
-test('what is not known is left out and said, in groups', () => {
+test('unknown input is skipped with grouped warnings', () => {
   const widget = (name: string, apiVersion = 'example.com/v1') => ({
     apiVersion,
     kind: 'Widget',
@@ -206,7 +206,7 @@ test('what is not known is left out and said, in groups', () => {
   expect(warned.at(-1)).toContain('200 more with the same warning');
 });
 
-test('kinds of rules that are absent are said', () => {
+test('missing kinds of rules get a warning', () => {
   const subjects = (objects: unknown) =>
     converted(objects).warnings.flatMap(({ code, subject }) => (code === 'absent-kind' ? [subject] : []));
   expect(subjects(list(n1))).toEqual(['LimitRange', 'Pod', 'PodDisruptionBudget', 'ResourceQuota']);
@@ -214,7 +214,7 @@ test('kinds of rules that are absent are said', () => {
 
 const CANARY = 'canary-7f3a91';
 
-test('secrets of a dump are nowhere in the answer, nor in faults', () => {
+test('secrets of a dump appear neither in the result nor in errors', () => {
   const secret = {
     env: [{ name: 'TOKEN', value: CANARY }],
     command: [CANARY],
@@ -261,7 +261,7 @@ test('secrets of a dump are nowhere in the answer, nor in faults', () => {
   const answer = readSnapshotRequest(body);
   expect(answer).toHaveProperty('snapshot');
   expect(JSON.stringify(answer)).not.toContain(CANARY);
-  // Each is wrong where a text was: the fault says where and what kind, not what.
+  // The secret is put where another type belongs. The error names the place and the type, but not the value.
   const broken = structuredClone(objects) as { items: { spec: Json; metadata: Json }[] };
   for (const item of broken.items)
     item.spec = { ...item.spec, containers: CANARY, taints: CANARY, replicas: CANARY, unschedulable: CANARY };
@@ -270,7 +270,7 @@ test('secrets of a dump are nowhere in the answer, nor in faults', () => {
   expect(JSON.stringify(faults)).not.toContain(CANARY);
 });
 
-test('a cycle of owners, and names that objects have from their prototype, end', () => {
+test('owner cycles and names from Object.prototype are handled', () => {
   const odd = ['constructor', 'toString', 'hasOwnProperty', 'valueOf'];
   const pods = odd.map((name) =>
     pod(name.toLowerCase(), 'n1', { metadata: controller('apps/v1', name, name), labels: { [name]: 'x' } }),
@@ -278,7 +278,7 @@ test('a cycle of owners, and names that objects have from their prototype, end',
   expect(converted(list(n1, pods)).snapshot.workloads).toHaveLength(4);
 });
 
-test('alternatives of template and pod that multiply keep the pod, and no more than are needed are made', () => {
+test('too many combined affinity terms pin the pod, and are not all built', () => {
   const among = (key: string, count: number) => ({
     affinity: {
       nodeAffinity: {

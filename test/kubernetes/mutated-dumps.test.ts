@@ -5,7 +5,7 @@ import { readSnapshot } from '../../src/model/read-snapshot.ts';
 import { countReplicas } from '../../src/model/replicas/placement.ts';
 import { type Random, random } from '../generate/random.ts';
 
-/** Every value inside, with what holds it. */
+/** Every nested value, with its container. */
 function placesIn(value: unknown, places: [Record<string | number, unknown>, string | number][] = []) {
   if (typeof value !== 'object' || value === null) return places;
   for (const key of Array.isArray(value) ? value.keys() : Object.keys(value)) {
@@ -80,7 +80,7 @@ interface PodLike {
   status?: { phase?: unknown };
 }
 
-/** By itself what `src/kubernetes/` should take for a replica: runs on a node that is there, and does not come and go with it. */
+/** An independent test of whether a pod is a replica: it runs on a known node, and is not a per-node pod. */
 function isHosted(
   { apiVersion, kind, metadata, spec, status }: PodLike,
   nodes: ReadonlySet<string>,

@@ -196,7 +196,7 @@ export function faultsOf(objects: unknown, given: Given = {}): string[] {
   return errors.found.map(({ message }) => message);
 }
 
-/** Of a workload the codes of what keeps its replicas. */
+/** The codes of a workload's pins. */
 export function reasonsOf(answer: ClusterSnapshot, workload: string): string[] {
   return answer.immovable.filter((each) => each.workload === workload).map(({ reason }) => reason);
 }

@@ -5,7 +5,7 @@ import { apart, withSpec } from './pod-specs.ts';
 
 type Json = Record<string, unknown>;
 
-/** Pods that run nowhere yet: what a plan says of them, each beside its twin. */
+/** How plans report pending pods. Each case has a control. */
 
 const two = [node('n1'), node('n2')];
 const running = deployment('web', ['n1'], withSpec({ containers: requesting('2') }));
@@ -24,21 +24,21 @@ function pending(parts: PodParts = {}, cpu = '2'): Json {
   });
 }
 
-/** Whatever waits, the plan is the same. */
+/** Pending pods never change the plan. */
 async function fits(waiting: Json, ...others: Json[]): Promise<string[] | undefined> {
   const { moves, wouldFit } = await planned(list(two, running, others, waiting));
   expect(moves).toEqual(MOVED);
   return wouldFit;
 }
 
-test('a pod that fits beside what the plan leaves is named, one that does not is not', async () => {
+test('a pod is reported only if it fits after the plan', async () => {
   expect(await fits(pending())).toEqual(['shop/late n2']);
   expect(await fits(pending({}, '2001m'))).toEqual([]);
 });
 
-test('what asks for other labels, volumes or nodes goes by them', async () => {
+test('the labels, volumes and node constraints of a pod apply', async () => {
   const away = { spec: { affinity: { podAntiAffinity: apart('web') } } };
-  // No pod that runs asks for the label, so the snapshot does not say who has it.
+  // No running pod selects the label, so the snapshot omits it.
   expect(await fits(pending(away))).toBe(undefined);
   const asking = deployment('api', ['n2'], withSpec({ ...away.spec, containers: requesting('0') }));
   const { wouldFit } = await planned(list(two, running, asking, pending(away)), { n1: 1, n2: 1 });
@@ -74,11 +74,11 @@ test.each<[string, PodParts]>([
   ['it has a field that is not known', { spec: { placementGroup: 'x' } }],
   ['it is about to end', { metadata: { deletionTimestamp: '2026-01-01T00:00:00Z' } }],
   ['it has claims of devices', { spec: { resourceClaims: [{ name: 'gpu' }] } }],
-])('nothing is said where %s', async (_, parts) => {
+])('nothing is reported where %s', async (_, parts) => {
   expect(await fits(pending(parts))).toBe(undefined);
 });
 
-test('replicas that wait are a workload of their own, called after the owner', async () => {
+test('pending replicas form their own workload, named after the owner', async () => {
   const waiting = ['a', 'b'].map((name) =>
     pod(`web-${name}`, undefined, {
       ...withSpec({ containers: requesting('2') }),
@@ -91,7 +91,7 @@ test('replicas that wait are a workload of their own, called after the owner', a
   expect(wouldFit).toEqual(['shop/web.pending n2']);
 });
 
-test('one that no snapshot can say is left out, and so are the others', async () => {
+test('a pod that a snapshot cannot express is left out, and so are the others', async () => {
   const odd = pending({ spec: { nodeSelector: { pool: 'a b' } } });
   expect(await fits(odd, pod('fine', undefined, { status: { phase: 'Pending', conditions: [] } }))).toBe(
     undefined,

@@ -66,7 +66,7 @@ describe('a quantity in a pod', () => {
     expect(faults[1]).toMatch(/Pod shop\/web-0: (not a Kubernetes quantity|a negative quantity)$/);
   });
 
-  test.each(['500K', '-1', '', null])('%j in allocatable never counts as nothing in silence', (quantity) => {
+  test.each(['500K', '-1', '', null])('%j in allocatable never silently counts as zero', (quantity) => {
     const objects = list(node('n1', { memory: quantity }));
     expect(faultsOf(objects)).toEqual([expect.stringContaining('Node n1: ')]);
   });

@@ -15,7 +15,7 @@ const tainted = node(
 test.each([
   { title: 'one that tolerates it', tolerations: [{ key: 'team', operator: 'Exists' }], expected: [] },
   { title: 'one that does not', tolerations: [], expected: ['taint-toleration'] },
-])('a pod that stays is in the wrong place only where it is: $title', ({ tolerations, expected }) => {
+])('a pinned pod is reported as misplaced only if it is: $title', ({ tolerations, expected }) => {
   const { snapshot } = converted(list(tainted, pod('solo', 'n1', { spec: { tolerations } })), {});
   const { unmet = [] } = checkPlan(snapshot, resolveOptions(snapshot, { repair: true }), {
     slots: [],

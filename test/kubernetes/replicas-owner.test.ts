@@ -32,7 +32,7 @@ test.each([
     'Argo CD',
   ],
   [{ annotations: { ...tracked, [LAST_APPLIED]: '{"spec":{"replicas":2}}' } }, 'Argo CD'],
-])('%j: its replicas are set again by %s', (metadata, title) => {
+])('%j: its replica count is owned by %s', (metadata, title) => {
   const web = { kind: 'Deployment', metadata: { name: 'web', namespace: 'shop', ...metadata } };
   expect(replicasOwner(web, [])?.title).toBe(title);
 });
@@ -47,7 +47,7 @@ test.each([
     labels: { 'kustomize.toolkit.fluxcd.io/name': 'shop' },
     annotations: { 'kustomize.toolkit.fluxcd.io/reconcile': 'disabled' },
   },
-])('%j: nobody is known to', (metadata) => {
+])('%j: its replica count has no known owner', (metadata) => {
   const web = { kind: 'Deployment', metadata: { name: 'web', namespace: 'shop', ...metadata } };
   expect(replicasOwner(web, [autoscaler('api')])).toBeUndefined();
 });

@@ -32,7 +32,7 @@ const TO_N2 = ['shop/web-0 n1>n2'];
 const TO_N3 = ['shop/web-0 n1>n3'];
 const tolerations = [{ key: 'gpu', operator: 'Exists' }];
 
-describe('the new copy goes only where the template lets it', () => {
+describe("a replacement follows the template's node constraints", () => {
   test.each<[string, Json, Json, string[], string[]]>([
     ['node selector', {}, { nodeSelector: { pool: 'a' } }, [], TO_N3],
     [
@@ -48,7 +48,7 @@ describe('the new copy goes only where the template lets it', () => {
     expect(await outcome(web(running, running))).toEqual(same);
   });
 
-  test('what admission adds to the pod goes on counting', async () => {
+  test('additions by admission still count', async () => {
     expect(await outcome(web({ nodeSelector: { pool: 'a' } }, {}))).toEqual([]);
     const device = { key: 'x.io/gpu', operator: 'Exists', effect: 'NoSchedule' };
     const gpus = (name: string) =>
@@ -64,7 +64,7 @@ describe('the new copy goes only where the template lets it', () => {
   });
 });
 
-describe('what would come back as another pod stays', () => {
+describe('a pod whose replacement would differ is pinned', () => {
   const volumes = [{ name: 'v', emptyDir: {} }];
   test.each<[string, Json]>([
     ['anti-affinity', { affinity: { podAntiAffinity: apart('other') } }],
@@ -95,7 +95,7 @@ describe('what would come back as another pod stays', () => {
   });
 });
 
-test('keys that take the value of the pod itself are the same demand', async () => {
+test("keys that take the pod's own label values are the same constraint", async () => {
   const keys = (more: Json) => ({ affinity: { podAntiAffinity: apart('web', more) } });
   const labels = { app: 'web', 'pod-template-hash': 'h1' };
   const hash = [{ key: 'pod-template-hash', operator: 'In', values: ['h1'] }];

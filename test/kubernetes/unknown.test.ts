@@ -14,12 +14,12 @@ import { over, withSpec } from './pod-specs.ts';
 
 type Json = Record<string, unknown>;
 
-/** Fields and values that are not known are said, by object; what may be a rule about a pod keeps it. Each beside its twin. */
+/** Unknown fields and values get a warning, and pin a pod if they may be a rule. Each case has a control. */
 
 const two = [node('n1'), node('n2')];
 const ALLOWED = { allowRecreate: true };
 
-/** Moves, what keeps `shop/web`, and what is said of unknown things. */
+/** The moves, the pins of `shop/web`, and the warnings about unknown input. */
 async function outcome(...objects: Parameters<typeof List>) {
   const { moves, answer } = await planned(list(two, ...objects), undefined, ALLOWED);
   const unknown = answer.warnings.filter(({ code }) => code.startsWith('unknown-'));
@@ -35,7 +35,7 @@ const web = (spec: Json) => deployment('web', ['n1'], { deployment: { spec } });
 const set = (spec: Json) => statefulSet('web', ['n1'], { set: { spec } });
 const main = (more: Json) => withSpec({ containers: [{ name: 'm', ...more }] });
 
-describe('a pod stays where what is not known may be a rule', () => {
+describe('a pod is pinned if an unknown field may be a rule', () => {
   test.each<[string, Json[], Json[], string]>([
     [
       'a field of a Deployment',
@@ -145,7 +145,7 @@ describe('unsupported features get a warning that names the object', () => {
   });
 });
 
-describe('annotations that say nothing', () => {
+describe('annotations without effect', () => {
   const on = (annotations: Json) => deployment('web', ['n1'], { annotations });
   test.each([
     ['restow.dev/spot', 'True', 'true'],
@@ -159,7 +159,7 @@ describe('annotations that say nothing', () => {
     expect((await outcome(on({ [name]: plain }))).said).toEqual([]);
   });
 
-  test('ours that is none, or where it is not looked at', async () => {
+  test('an unknown or misplaced restow.dev annotation', async () => {
     expect((await outcome(on({ 'restow.dev/moveable': 'false' }))).said).toHaveLength(1);
     const priced = (kind: string) => ({
       apiVersion: 'v1',
@@ -173,7 +173,7 @@ describe('annotations that say nothing', () => {
   });
 });
 
-test('a driver of volumes with a longer name than one has is a fault', () => {
+test('an overlong CSI driver name is an error', () => {
   const driver = (name: string) => ({
     apiVersion: 'storage.k8s.io/v1',
     kind: 'CSINode',

@@ -53,7 +53,7 @@ async function outcome(...objects: Parameters<typeof list>) {
 }
 
 describe('a claim', () => {
-  test('of one node at a time moves by recreate alone; one that many may have moves', async () => {
+  test('for a single node moves only by recreate, and a shared one moves freely', async () => {
     for (const mode of ['ReadWriteOnce', 'ReadWriteOncePod']) {
       const objects = list(nodes, web(), claim(mode), volume({ nfs: {} }));
       expect((await planned(objects)).moves).toEqual([]);
@@ -111,12 +111,12 @@ describe('a claim', () => {
     expect(await outcome(...shared, limited(26, 0, 1))).toEqual(['shop/web-0 n1>n3']);
     expect(await outcome(...shared, [driver('n1'), driver('n3')])).toEqual(['shop/web-0 n1>n3']);
     expect(await outcome(...shared, limited(1, 0, 0))).toEqual([]);
-    // It runs where the driver is not said to be.
+    // The pod runs on a node that does not list the driver.
     expect(await outcome(...shared, drivers().slice(1))).toEqual(['volume-driver']);
     expect(await outcome(...shared)).toEqual(['volume-driver']);
   });
 
-  test('of a pod that is no replica takes room of the limit', async () => {
+  test('of an unmanaged pod counts against the attach limit', async () => {
     const agent = (on: string) =>
       pod('agent-x', on, {
         spec: { volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'c' } }] },
@@ -133,7 +133,7 @@ describe('a claim', () => {
   });
 });
 
-test('a node keeps the local volumes that are bound, with a pod or without', async () => {
+test('a bound local volume keeps its node, with or without a pod', async () => {
   const local = { ...volume({ local: { path: '/x' } }, ['a']) };
   const { moves, answer } = await planned(list(nodes, web({ emptyDir: {} }), local));
   expect(moves).toEqual([]);
@@ -142,7 +142,7 @@ test('a node keeps the local volumes that are bound, with a pod or without', asy
   expect(await outcome(web({ emptyDir: {} }), { ...local, status: { phase: 'Released' } })).toHaveLength(1);
 });
 
-test('an emptyDir is lost with a warning; in memory nothing was kept', async () => {
+test('losing an emptyDir gets a warning, unless it is in memory', async () => {
   const warned = async (volume: Json, annotations?: Json) => {
     const [, , pod] = web(volume);
     const metadata = { ...(pod?.['metadata'] as Json), annotations };

@@ -12,7 +12,7 @@ const names = (...objects: Parameters<typeof list>) =>
 const of = (cpu: string): Json => ({ containers: [{ name: 'm', resources: { requests: { cpu } } }] });
 const owned = (kind: string, apiVersion = 'apps/v1') => ({ metadata: controller(apiVersion, kind, 'web') });
 
-describe('workloads are called', () => {
+describe('workloads are named', () => {
   test('after the owner, and another kind of the name after its kind as well', () => {
     const set = pod('web-9', 'n1', owned('StatefulSet'));
     const rollout = pod('web-8', 'n1', owned('Rollout', 'argoproj.io/v1alpha1'));
@@ -31,7 +31,7 @@ describe('workloads are called', () => {
     ]);
   });
 
-  test('by number when pods of an owner differ: most replicas first, names that are taken passed over', () => {
+  test("by number when an owner's pods differ, the largest class first, skipping taken names", () => {
     const three = deployment('web', ['n1', 'n1', 'n2']);
     const large = {
       ...pod('web-9', 'n1', {
@@ -99,7 +99,7 @@ test('two ReplicaSets of a Deployment with pods are a rollout', () => {
   expect(reasons(old.slice(0, 1))).toEqual([]);
 });
 
-test('owners that own each other are said, and own nothing', () => {
+test('an owner cycle gets a warning, and its members own nothing', () => {
   const set = (name: string, above: string) => ({
     apiVersion: 'apps/v1',
     kind: 'ReplicaSet',

@@ -2,12 +2,12 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { RULES } from '../../src/model/violation.ts';
 
-test('docs/reference/rules.md tells of every rule', () => {
+test('docs/reference/rules.md lists every rule', () => {
   const text = readFileSync('docs/reference/rules.md', 'utf8');
   expect(RULES.filter((rule) => !new RegExp(`^\\|.*\`${rule}\``, 'm').test(text))).toEqual([]);
 });
 
-test('docs/reference/rules.md tells of no rule that is gone', () => {
+test('docs/reference/rules.md lists no removed rule', () => {
   const firsts = readFileSync('docs/reference/rules.md', 'utf8').matchAll(/^\| ((?:`[a-z-]+`(?:, )?)+)/gm);
   const named = [...firsts].flatMap(([, cell]) => cell.replaceAll('`', '').split(', '));
   expect(named.length).toBeGreaterThan(RULES.length / 2);

@@ -54,18 +54,18 @@ describe('applyPlan', () => {
   });
 });
 
-test('the inverse of a plan has its slots in reverse and every move turned round', () => {
+test('the inverse of a plan reverses its slots and moves', () => {
   expect(invertPlan(planOf(['a-1 n1>n2'], ['a-2 n3>n1', 'b-0 n1>n2']))).toEqual(
     planOf(['a-2 n1>n3', 'b-0 n2>n1'], ['a-1 n2>n1']),
   );
 });
 
-describe('plans that hold', () => {
+describe('valid plans', () => {
   const cases = Array.from({ length: 330 }, (_, seed) => {
     const draw = random(seed + 5_000);
     const given = seed % 11 < 10 ? tinySnapshot(seed) : largerSnapshot(seed);
     const latencyIn: LatencyMode = draw.pick(['end', 'slots', 'copies']);
-    // What a plan spreads, its inverse gathers.
+    // The inverse of a plan that spreads replicas gathers them.
     const options = resolveOptions(given, { latencyIn, keepSpread: false });
     return { given, options, plan: validMoves(draw, given, options) };
   }).filter(({ plan }) => plan.slots.length > 0);
@@ -91,7 +91,7 @@ describe('plans that hold', () => {
     }
   });
 
-  test('have inverses that hold where nothing is inherited, but open no node of unknown price', () => {
+  test('have valid inverses, apart from inherited violations and nodes of unknown price', () => {
     const found = { holds: 0, closed: 0, inheritedHolds: 0, inheritedBreaks: 0 };
     for (const { given, options, plan } of cases) {
       const back = checkPlan(applyPlan(given, plan), options, invertPlan(plan));

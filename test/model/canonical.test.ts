@@ -77,7 +77,7 @@ const BASE: Snapshot = {
   calls: [{ from: 'web', to: 'a/db', maxLatencyMicroseconds: 0, reach: 'all', stress: '1500m' }],
 };
 
-test('the normal form writes out names and amounts, and leaves out what says nothing', () => {
+test('the normal form writes out names and amounts, and omits fields without effect', () => {
   expect(canonicalSnapshot(BASE)).toEqual({
     currency: 'USD',
     nodes: [
@@ -110,7 +110,7 @@ test('the normal form writes out names and amounts, and leaves out what says not
   });
 });
 
-describe('another meaning has another normal form', () => {
+describe('different snapshots have different normal forms', () => {
   const changes: [string, (snapshot: Snapshot) => void][] = [
     ['currency', (snapshot) => Object.assign(snapshot, { currency: 'EUR' })],
     ['a price', ({ nodes }) => Object.assign(nodes[1], { pricePerHour: '0.193' })],
@@ -188,7 +188,7 @@ describe('digests', () => {
     expect(await snapshotDigest(BASE)).toBe(await sha256(canonicalText(BASE)));
   });
 
-  test('of a question differ with every option and the version of the solver, and with nothing else', async () => {
+  test('of a request depend on every option and the solver version, and on nothing else', async () => {
     const options = resolveOptions(BASE, {});
     const lexicographic = resolveOptions(BASE, { objective: { kind: 'lexicographic' } });
     const questions = [
@@ -217,7 +217,7 @@ describe('digests', () => {
   });
 });
 
-test('preferences are part of what a snapshot means only where they weigh something', () => {
+test('preferences are in the normal form only if they have a price', () => {
   const weigh = { preferencePrice: '0.1' };
   for (let seed = 0; seed < 200; seed++) {
     const plain = tinySnapshot(seed);

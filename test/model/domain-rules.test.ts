@@ -39,7 +39,7 @@ function drawnSchedule(draw: Random, problem: Problem): Schedule {
   return Int32Array.from(dense.sort((a, b) => a[2] - b[2] || a[0] - b[0]).flat());
 }
 
-test('the forms are broken in the slots in which the rules are', { timeout: 120_000 }, () => {
+test("the forms are violated in the same slots as the checker's rules", { timeout: 120_000 }, () => {
   const broken = new Map<string, number>();
   let held = 0;
   for (let seed = 0; seed < SEEDS; seed++) {
@@ -93,7 +93,7 @@ test('a thousand workloads on a thousand nodes share their maps', () => {
   expect(checkPlan(snapshot, resolveOptions(snapshot, OPTIONS), plan).violations).toHaveLength(1);
 });
 
-test('what no move can break is no rule', () => {
+test('a rule that no move can break is omitted', () => {
   const nodes = ['a', 'b', 'c'].map((name) => ({ name, pricePerHour: 1, allocatable: {} }));
   const rulesOf = (workload: Partial<Workload> & Pick<Workload, 'replicas'>, keepSpread = true) => {
     const snapshot: Snapshot = { nodes, workloads: [{ name: 'w', requests: {}, ...workload }] };

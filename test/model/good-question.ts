@@ -1,6 +1,6 @@
 import type { InputErrors } from '../../src/model/input-error.ts';
 
-/** A small question in which everything that can be given is given. */
+/** A small request with every optional field set. */
 export const good = () => ({
   snapshot: {
     currency: 'EUR',
@@ -144,7 +144,7 @@ export const good = () => ({
   },
 });
 
-/** The good question with one value set, or left out when it is undefined. @param place keys with spaces between */
+/** The valid request with one value set, or removed if it is undefined. @param place space-separated keys */
 export function withValue(place: string, value: unknown): Record<string, unknown> {
   const body: Record<string, unknown> = good();
   const path = place.split(' ');

@@ -7,7 +7,7 @@ import { readQuestion } from '../../src/model/read-question.ts';
 import { readSnapshot } from '../../src/model/read-snapshot.ts';
 import { errorsOf, good, many } from './good-question.ts';
 
-/** Codes of what is wrong with a body, as text. */
+/** The error codes of a request body. */
 function codesOf(text: string): string[] {
   const parsed = parseJson(text);
   const result = 'errors' in parsed ? parsed : readQuestion(parsed.value);
@@ -78,7 +78,7 @@ describe('bodies that are refused', () => {
     expect(codesOf(text)).toEqual(codes);
   });
 
-  test('names that objects have are names like any other where they are no trouble', () => {
+  test('names from Object.prototype are accepted where they are harmless', () => {
     const names = '[{"name":"constructor","allocatable":{"cpu":1}}]';
     expect(
       codesOf(question(names, '[{"name":"toString","requests":{"cpu":1},"replicas":{"constructor":1}}]')),
@@ -86,8 +86,8 @@ describe('bodies that are refused', () => {
   });
 });
 
-describe('what an answer about bad input costs', () => {
-  test('of a million errors a hundred are put in words', () => {
+describe('the cost of reporting bad input', () => {
+  test('only a hundred of a million errors get a message', () => {
     const errors = new ErrorList();
     let words = 0;
     for (let i = 0; i < 1_000_000; i++) {
@@ -168,7 +168,7 @@ describe('what an answer about bad input costs', () => {
     expect(twice).toBeLessThan(once * 2.1);
   });
 
-  test('a list that is too long is not looked into', () => {
+  test('the elements of an oversized list are not checked', () => {
     const untouchable = new Proxy(
       many(LIMITS.nodes + 1, () => 0),
       {

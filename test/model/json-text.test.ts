@@ -4,7 +4,7 @@ import { parseJson } from '../../src/model/json-text.ts';
 import { LIMITS } from '../../src/model/limits.ts';
 import { many } from './good-question.ts';
 
-/** Codes and pointers of what is wrong with a text, as `code pointer`. */
+/** The errors of a text, as `code pointer`. */
 function found(text: string): string[] {
   const parsed = parseJson(text);
   return 'errors' in parsed ? parsed.errors.map(({ code, pointer }) => `${code} ${pointer}`) : [];
@@ -15,7 +15,7 @@ function messageOf(text: string): string {
   return 'errors' in parsed ? parsed.errors[0].message : '';
 }
 
-describe('texts that are taken', () => {
+describe('accepted texts', () => {
   test.each([
     '0',
     '-0',
@@ -71,7 +71,7 @@ describe('what JSON.parse hides', () => {
     expect(found(text)).toEqual(expected);
   });
 
-  test('a duplicate is found among few keys and among many, at both sides of the change between', () => {
+  test('a duplicate key is found on both sides of the switch from list to set', () => {
     for (const count of [1, 2, 31, 32, 33, 34, 100]) {
       const keys = Array.from({ length: count }, (_, i) => `"key${i}":${i}`);
       expect(found(`{${keys.join(',')}}`)).toEqual([]);

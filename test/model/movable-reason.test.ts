@@ -26,7 +26,7 @@ describe('the normal form of a reason', () => {
     expect(normal({ replicas: [{ node: 'n1', movableReason: 'x' }, { node: 'n1' }] })).toEqual(normal(plain));
   });
 
-  test('does not repeat what the workload says', () => {
+  test("does not repeat the workload's reason", () => {
     const said = { movable: false, movableReason: 'x' };
     const repeated = normal({ ...said, replicas: [{ node: 'n1', movableReason: 'x' }] });
     expect(repeated).toEqual(normal({ ...said, replicas: { n1: 1 } }));

@@ -48,7 +48,7 @@ interface Place {
   key: string | number;
 }
 
-/** Every value inside a body, with what holds it. */
+/** Every nested value of a body, with its container. */
 function placesIn(value: unknown, places: Place[] = []): Place[] {
   if (typeof value !== 'object' || value === null) return places;
   for (const key of Array.isArray(value) ? value.keys() : Object.keys(value)) {
@@ -101,7 +101,7 @@ function documentOrder(
 
 const RUNS = 1_000;
 
-test('a mutated question is refused at places that are in it, in their order, or every step after reading takes it', () => {
+test('a mutated request is either refused with valid, ordered pointers, or accepted by every later step', () => {
   const draw = random(7);
   const codes = new Map<string, number>();
   let taken = 0;

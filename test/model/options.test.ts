@@ -37,7 +37,7 @@ test('nodes that host nothing are not in the mean', () => {
   expect(defaultAlpha({ ...snapshot, nodes: [...snapshot.nodes, empty] })).toBe('0.04');
 });
 
-test('the options that a plan echoes are options for its snapshot: none of them counts as a mistake', () => {
+test('the options that a plan echoes are valid for its snapshot', () => {
   for (let seed = 0; seed < 400; seed++) {
     const snapshot = mixedSnapshot(tinySnapshot(seed), seed);
     const read = readQuestion({ snapshot, options: resolveOptions(snapshot, mixedOptions(snapshot, seed)) });

@@ -10,7 +10,7 @@ describe('a plan to be checked', () => {
     cost: { currency: 'EUR', before: '1', after: '1', saved: '0', savedPercent: '0', peak: '1' },
   };
 
-  test('is read with its question, however little it claims and wherever its moves lead', () => {
+  test('is read with its request, whatever its claims and moves', () => {
     const body = good();
     expect(readCheck({ ...body, plan })).toEqual({ ...body, plan });
     const empty = { snapshot: body.snapshot, plan: { slots: [] } };

@@ -5,7 +5,7 @@ import { readQuestion } from '../../src/model/read-question.ts';
 import { readSnapshot } from '../../src/model/read-snapshot.ts';
 import { errorsOf, good, many, withValue } from './good-question.ts';
 
-test('a good question is read as it stands, and options may be left out', () => {
+test('a valid request is returned unchanged, and options are optional', () => {
   const body = good();
   const question = readQuestion(body);
   expect(question).toEqual(body);
@@ -366,7 +366,7 @@ describe('one fault gives one error, at its place', () => {
     expect(errors[0].message.length).toBeLessThan(300);
   });
 
-  test('every code of a question is in the table but too-many, which has a table of its own (unknown-replica is of plans, no-draw of generated workloads)', () => {
+  test('the table covers every error code of a request except too-many, which has its own', () => {
     const tried = new Set(FAULTS.map(([, , code]) => code));
     const missing = INPUT_ERROR_CODES.filter((code) => !code.startsWith('json-') && !tried.has(code));
     expect(missing).toEqual(['too-many', 'unknown-replica', 'no-draw']);
@@ -386,7 +386,7 @@ test.each([
 });
 
 describe('many faults', () => {
-  test('stand in the order of the document, whatever kind they are and however its keys are ordered', () => {
+  test('are listed in document order, whatever their kind and the order of keys', () => {
     const body = {
       options: { maxMoves: 1.5, objective: {} },
       snapshot: {

@@ -6,7 +6,7 @@ import type {
 import type { Workload } from '../../src/model/snapshot.ts';
 import type { Random } from '../generate/random.ts';
 
-/** What a workload demands of others, written in another way: wishes added, and what is so by default written out or not. */
+/** An equivalent spelling of a workload's pod rules, with preferences added and defaults written out or omitted. */
 export function respellPods(
   workload: Workload,
   draw: Random,

@@ -20,7 +20,7 @@ test('the example has the scores that the API answers', () => {
   expect(scorePlaces({ snapshot: read('snapshot'), options: {} }, plan)).toEqual(read('scores'));
 });
 
-/** Any two moves, one after the other: what they break does not matter here. */
+/** Any two consecutive moves, valid or not. */
 function someMoves(snapshot: Snapshot, seed: number): { moves: Move[] }[] {
   const draw = random(seed);
   const replicas = snapshot.workloads.flatMap((workload) =>
@@ -38,15 +38,15 @@ function someMoves(snapshot: Snapshot, seed: number): { moves: Move[] }[] {
     }));
 }
 
-/** What one more move breaks besides its new place: the way there, and what limits the plan as a whole. */
+/** The rules that an extra move may break regardless of its target. */
 const OF_THE_WAY: Rule[] = [
-  // Of all nodes in the end; `transient-capacity` speaks of the new place.
+  // This covers all nodes, while `transient-capacity` covers the target.
   'node-capacity',
   ...(['one-move', 'surge', 'nodes-per-slot', 'replicas-per-slot', 'workload-per-slot'] as const),
   ...(['disruption-budget', 'resource-quota', 'max-moves', 'max-downtime', 'minimum-saving'] as const),
 ];
 
-test('a node is excluded by the rules that one more move to it would break, and costs what the plan would then', () => {
+test('a node is excluded by the rules that a move to it would break, and priced by the resulting plan', () => {
   const seen = { feasible: 0, excluded: new Set<Rule>(), moving: 0 };
   for (let seed = 0; seed < 200; seed++) {
     const snapshot = mixedSnapshot(seed % 20 ? tinySnapshot(seed) : largerSnapshot(seed), seed);
@@ -96,7 +96,7 @@ test('a node is excluded by the rules that one more move to it would break, and 
   expect(seen.excluded.size).toBeGreaterThan(10);
 });
 
-test('what costs more scores less, and what has no known price least', () => {
+test('higher costs score lower, and unknown prices lowest', () => {
   const node = (name: string, pricePerHour?: number) => ({
     name,
     allocatable: { cpu: 2 },

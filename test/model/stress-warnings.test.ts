@@ -14,7 +14,7 @@ async function silent(strategy: 'heuristic' | 'latency-aware' | 'hybrid', ...cal
   return warnings.filter(({ code }) => code === 'no-stress').map(({ subject }) => subject);
 }
 
-test('choices that go by traffic say so where no call has any', async () => {
+test('options that depend on traffic get a warning if no call has any', async () => {
   const call = { from: 'a', to: 'b' };
   expect(await silent('heuristic')).toEqual(['communicationPrice']);
   expect(await silent('hybrid', call)).toEqual(['communicationPrice', 'strategy']);

@@ -242,7 +242,7 @@ test('money is exact in the largest unit, and unknown prices are not zero', () =
   expect(unknown).toBeGreaterThan(50);
 });
 
-test('groups, their names, closed nodes and latencies say what the snapshot says', () => {
+test('groups, names, closed nodes and latencies match the snapshot', () => {
   const seen = { named: 0, closed: 0, choosy: 0, unknown: 0, asymmetric: 0 };
   for (const seed of SEEDS) {
     const snapshot = drawn(seed);
@@ -357,7 +357,7 @@ test('replicas of different requests and volumes are groups of their own, named 
   expect(problem.use[0] * Number(problem.resourceUnit[0])).toBe(11_000);
 });
 
-test('quotas and disruption budgets are sums per slot where they bind, and what they never let go stays', () => {
+test('binding quotas and disruption budgets become slot budgets, or pin their workloads', () => {
   const web = { name: 'web', requests: { cpu: 1 }, replicas: { n1: 3 } };
   const db = { name: 'db', requests: { cpu: 2 }, replicas: { n1: 2 }, mode: 'recreate' as const };
   const compiled = (more: Partial<Snapshot>) => {

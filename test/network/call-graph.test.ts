@@ -25,7 +25,7 @@ function graphOf(question: Partial<TrafficQuestion>) {
 }
 const edgesOf = (...result: unknown[]) => graphOf({ counters: [matrix(...result)] }).edges;
 
-test('stress is what both sent, by twice the time, whatever the order of series', () => {
+test('stress is the bytes of both directions over twice the time, in any order of series', () => {
   const all = [
     series(web, [0, 3000, 6000]),
     series({ ...web, metric: RECEIVED }, [50, 350, 650]),
@@ -53,7 +53,7 @@ test('the counters of both proxies are one call, and the callee’s count where 
   expect(graphOf({ counters: [matrix(...same)], reporters: ['source'] }).edges).toEqual([web]);
 });
 
-describe('counters that start again', () => {
+describe('counter resets', () => {
   const received = series({ ...web, metric: RECEIVED }, [0, 0, 0, 0, 0, 0]);
 
   test('are counted from zero, with a bound of what was lost', () => {
@@ -64,7 +64,7 @@ describe('counters that start again', () => {
     expect(Number(edge?.stress) + Number(edge?.restarts?.hidden)).toBeGreaterThanOrEqual(truth);
   });
 
-  test('with their pod: two, one after the other, are not twice the traffic', () => {
+  test('by pod replacement do not double the traffic', () => {
     const values = Array.from({ length: 20 }, (_, index) => 1500 * index);
     const first = series({ ...web, pod: 'web-1' }, values);
     const second = series({ ...web, pod: 'web-2' }, values, START + 300);
@@ -75,7 +75,7 @@ describe('counters that start again', () => {
     expect(Number(edge?.stress) + Number(edge?.restarts?.hidden)).toBeGreaterThanOrEqual(50);
   });
 
-  test('whenever that is: what is seen and what may be hidden hold the truth between them', () => {
+  test('at any time leave the true value within the stated bounds', () => {
     const scrapes = Array.from({ length: 20 }, (_, index) => 15 * index);
     const property = fc.property(
       fc.integer({ min: 1, max: 1_000_000 }),
@@ -107,7 +107,7 @@ describe('counters that start again', () => {
   });
 });
 
-test('what is not known is absent, and never zero', () => {
+test('unknown values are absent, never zero', () => {
   const { edges, calls, warnings } = graphOf({
     counters: [
       matrix(
@@ -133,7 +133,7 @@ test('what is not known is absent, and never zero', () => {
   ]);
 });
 
-test('calls for a snapshot are between two workloads that it can have; edges are as the mesh says', () => {
+test("snapshot calls need two valid workloads, while edges keep the mesh's names", () => {
   const odd = 'shop/"<b>\n';
   const { edges, calls } = graphOf({
     counters: [
@@ -183,7 +183,7 @@ test('two vectors of counters are as good as a matrix, and rates of Prometheus a
   expect(graphOf({ bytesPerSecond: [rates, rates] }).edges).toEqual([{ ...web, stress: '62' }]);
 });
 
-test('of two vectors, too, a pod that is only in one came or went', () => {
+test('with two vectors, a pod in only one of them counts as added or removed', () => {
   const at = (time: number, ...pods: string[]) =>
     vector(...pods.map((pod) => ({ metric: labelsOf({ ...web, pod }), value: [time, '600'] })));
   const edgeOf = (last: unknown) => graphOf({ counters: [at(START, 'web-a', 'web-b'), last] }).edges[0];
@@ -214,7 +214,7 @@ test('pairs of replicas have the product of their shares, and add up', () => {
   expect(even?.replicas).toMatchObject({ from: 'counted', to: 'even', pairs: [{ to: 'cart-z' }, {}] });
 });
 
-test('more than an answer can hold is refused before it is made', () => {
+test('an oversized result is refused before it is built', () => {
   const pods = (reporter: string, name: string) =>
     Array.from({ length: 400 }, (_, index) => series({ ...web, reporter, pod: `${name}-${index}` }, [0, 60]));
   const counters = [matrix(...pods('source', 'web'), ...pods('destination', 'cart'))];

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { difference } from '../../src/network/difference.ts';
 
-test('says what is new, gone, more, less or no longer known, and nothing of the rest', () => {
+test('lists only the calls that are new, gone, higher, lower or no longer known', () => {
   const edge = (to: string, stress?: string) => ({
     from: 'a/a',
     to,

@@ -46,7 +46,7 @@ test.each([
   for (const line of lines) expect(line).toMatch(statement);
 });
 
-test('heavier calls are drawn thicker, in any order of edges the same, and the heaviest of too many', () => {
+test('heavier calls are thicker, edge order has no effect, and only the heaviest are drawn', () => {
   const many = Array.from({ length: 400 }, (_, index) => ({
     from: `a/w${index % 40}`,
     to: `a/w${(index * 7 + 3) % 41}`,
@@ -72,7 +72,7 @@ test('the picture of docs/guides/call-graphs.md is that of the social network', 
   await expect(toSvg(drawnEdges(network))).toMatchFileSnapshot('../../docs/call-graphs.svg');
 });
 
-test('no calls are a picture, too', () => {
+test('an empty graph can be drawn', () => {
   expect(toSvg([])).toMatch(/^<svg .*<\/svg>\n$/s);
 });
 

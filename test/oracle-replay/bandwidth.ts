@@ -70,7 +70,7 @@ export function bandwidthBreaches({ snapshot, options, replicas, slots }: Deploy
   }
 }
 
-/** What links carry too much at the start, pairs of nodes first, by name. */
+/** The links that are overloaded before the plan, node pairs first, by name. */
 export function overloadedAtStart(
   { snapshot, replicas }: Deployed,
   start: ReadonlyMap<Replica, string>,

@@ -1,13 +1,13 @@
 import type { PlanClaim } from '../../src/model/plan.ts';
 
-/** Where a number (or a name that counts as one) of a plan is: the way to it, and its kind, indices left out. */
+/** A claimed value of a plan: its path, and its kind, which is the path without indices. */
 export interface Claim {
   kind: string;
   path: (string | number)[];
   value: string | number;
 }
 
-/** Not judged, or part of the moves. */
+/** Fields that are unchecked, or part of the moves. */
 const SKIPPED =
   /^(slots\/\*\/moves|(inherited|unmet)\/\*\/message|strategy|binding|warnings|work|snapshotDigest|questionDigest|solverVersion)/;
 

@@ -35,7 +35,10 @@ function waits({ snapshot }: Deployed) {
   return { longest, between: (a: string, b: string) => known(a, b) ?? longest };
 }
 
-/** What the objective counts: each pair of replicas by itself, in whole steps, rounded up. In 10⁻¹² of the currency. */
+/**
+ * Communication cost in the objective, in 10⁻¹² of the currency. Each pair of replicas is rounded up to whole
+ * steps.
+ */
 export function communicationMoney(deployed: Deployed, start: Placement, end: Placement) {
   const { communicationPrice } = deployed.options;
   const all = talks(deployed);

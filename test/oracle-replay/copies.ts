@@ -22,7 +22,7 @@ export interface Replica {
   requests: Map<string, bigint>;
   spot: Workload['spot'];
   limits: Map<string, bigint>;
-  /** The same of what runs at the start, until it moves. */
+  /** The same for the original, until it moves. */
   running: Map<string, bigint>;
   /** Observed, in the resource's own unit. */
   peak: Map<string, bigint>;
@@ -36,7 +36,7 @@ export interface Copy {
   replica: Replica;
   node: string;
   kind: 'old' | 'new';
-  /** It has started anew: it, or the replica before the slot, has moved. */
+  /** Whether the replica has moved, in this slot or an earlier one. */
   isStarted: boolean;
   /** Set on old copies of replicas that move in the slot. */
   leaving?: 'surge' | 'recreate';
@@ -78,7 +78,7 @@ export function listReplicas(snapshot: Snapshot): Replica[] {
     placed.sort((a, b) => {
       if (a.node !== b.node) return a.node < b.node ? -1 : 1;
       if (isFixed(a) !== isFixed(b)) return Number(isFixed(a)) - Number(isFixed(b));
-      // Replicas without names are counted in the order of the normal form of what is their own.
+      // Unnamed replicas are numbered in the order of their variants' normal form.
       const [mine, other] = [a, b].map((replica) => variantText(variantOf(workload, replica)));
       return mine < other ? -1 : mine > other ? 1 : 0;
     });

@@ -101,7 +101,7 @@ async function heldPlan(seed: number): Promise<Case> {
   return { draw, snapshot, options, plan };
 }
 
-/** What the checker finds, in the words of the second replay. */
+/** The checker's findings, in the format of the second replay. */
 function found(snapshot: Snapshot, { options, plan }: Subject): Set<string> {
   const { violations } = checkPlan(snapshot, options, plan);
   return new Set(
@@ -188,7 +188,7 @@ describe('the checker and the second replay agree', { timeout: 600_000 }, () => 
     }
   });
 
-  test('on plans without sense', () => {
+  test('on random invalid plans', () => {
     const rules = new Map<string, number>();
     for (let seed = 0; seed < 2 * (TINY + LARGER); seed++) {
       const { draw, snapshot, options: chosen } = question(seed);

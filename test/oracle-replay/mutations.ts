@@ -4,15 +4,15 @@ import type { Snapshot } from '../../src/model/snapshot.ts';
 import type { Random } from '../generate/random.ts';
 import { listReplicas } from './copies.ts';
 
-/** What is mutated: a plan and the limits it is checked against. */
+/** A plan to mutate, and the limits that it is checked against. */
 export interface Subject {
   options: ResolvedOptions;
   plan: PlanClaim;
 }
 
 /**
- * One change of a plan that held. `sides` says what can come of it: `both`, or only one, and then why.
- * A mutation that does not apply gives undefined.
+ * A change to a valid plan. `sides` says whether the result may be valid, invalid or both. A mutation that does
+ * not apply gives undefined.
  */
 export interface Mutation {
   sides: 'both' | 'breaks' | 'holds';
@@ -168,7 +168,7 @@ export const MUTATIONS: Record<string, Mutation> = {
     }),
   },
   'move a replica on': {
-    // Where it goes on from may be right, but it moves twice (rule one-move).
+    // The second move's origin may be right, but it breaks rule one-move.
     sides: 'breaks',
     apply: ofMoves((draw, slots, { nodes }) => {
       if (slots.length === 0) return undefined;

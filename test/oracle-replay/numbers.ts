@@ -33,7 +33,7 @@ function priceOf(nodes: readonly Node[], copies: readonly Copy[], kept: readonly
   return sum;
 }
 
-/** What these copies cost, with the nodes that are kept. */
+/** The price of the nodes that host these copies or are kept. */
 export function paidFor({ snapshot, options }: Deployed, copies: readonly Copy[]): bigint {
   return priceOf(snapshot.nodes, copies, options.keep?.nodes ?? []);
 }

@@ -35,7 +35,7 @@ export function everyOrder(
   const outcome = { refused: false, lets: false };
   const seen = new Set<string>();
   const replay = (done: readonly number[], running: readonly Copy[]): void => {
-    // Where two orders have brought the same copies, they go on in the same ways.
+    // Orders that reach the same state continue alike.
     if (seen.has(done.join())) return;
     seen.add(done.join());
     for (const [i, { move, replica }] of moves.entries()) {

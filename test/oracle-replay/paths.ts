@@ -83,7 +83,7 @@ export function pathBreaches(
   }
 }
 
-/** How far the start is off the plain limit. */
+/** The initial excess over the stated limit. */
 export function plainPathExcess(snapshot: Snapshot, { limit, steps }: LimitedPath): Excess {
   return worst(
     chainsOf(steps.map(origins)).map((chain) => {

@@ -10,7 +10,7 @@ export function observed(replicas: readonly Replica[]): string[] {
   return [...new Set(names.map(([name]) => name))].sort();
 }
 
-/** How much more than is allocatable the copies on a node use at peak; undefined where there is no limit. */
+/** The excess of a node's peak use over allocatable. Undefined without a limit. */
 export function overAtPeak(
   snapshot: Snapshot,
   replicas: readonly Replica[],

@@ -8,7 +8,7 @@ import { constraintPicks, constraintsOf, isCounted, place, required, termPicks }
  * The second replay of `docs/reference/rules.md`, "Topology".
  */
 
-/** What can be somewhere when another arrives: the nodes of its copies at each moment of the slot. */
+/** The possible nodes of a replica's copies at each moment of a slot. */
 interface Wanderer {
   replica: Replica;
   moments: string[][];

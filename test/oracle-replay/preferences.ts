@@ -13,7 +13,7 @@ export function unkept({ snapshot }: Deployed, placement: ReadonlyMap<Replica, s
   return sum + uneven(placed, [...nodes.values()]);
 }
 
-/** What replica and node alone decide. */
+/** The weight that depends only on the replica and its node. */
 function alone({ selection }: Replica, node: Node): number {
   const terms =
     selection.affinity?.nodeAffinity?.preferredDuringSchedulingIgnoredDuringExecution?.filter(

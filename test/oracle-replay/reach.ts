@@ -109,7 +109,7 @@ function pairExcess(snapshot: Snapshot, delay: Delay, limit: number, caller: Cop
   return Math.max(0, now - (before === undefined ? limit : Math.max(limit, before)));
 }
 
-/** How far a placement is off the plain limit, whatever was there at the start. */
+/** A placement's excess over the stated limit, regardless of initial latency. */
 export function plainCallExcess(
   snapshot: Snapshot,
   { call, limit, callers, callees }: LimitedCall,

@@ -20,7 +20,7 @@ type Answer = readonly { readonly disruptionsAllowed: number }[];
 /** A budget in a namespace of its own that covers all pods there. */
 interface Case {
   readonly rule: BudgetRule;
-  /** What is counted of the objects, without the surge copy. */
+  /** Restow's counts from the objects, without the surge copy. */
   readonly count: BudgetCount;
   /** Whether the objects have one more copy, scaled up and Ready. */
   readonly isSurge: boolean;
@@ -36,7 +36,7 @@ interface Objects {
   readonly covered: Json[];
 }
 
-/** One question: the controller works on a cluster that has all the budgets. */
+/** A single query, in which the controller works on a cluster with all the budgets. */
 export function* budgetQuestions(seed: number, budgets: number, report: Report): Generator<Asked<Answer>> {
   const draw = random(seed);
   const objects: Objects = { budgets: [], deployments: [], replicaSets: [], statefulSets: [], covered: [] };

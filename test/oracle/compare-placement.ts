@@ -30,14 +30,14 @@ export const MODELLED = Object.keys(PLUGINS) as ModelledRule[];
 
 type Check = ReturnType<typeof prepareCheck>;
 
-/** What the program says of one moment: the plugin that the framework names, and all that refuse, each asked alone. */
+/** The oracle's verdict on one moment: the plugin that the framework names, and all that refuse when run alone. */
 interface Verdict {
   readonly first: string;
   readonly all: readonly string[];
   readonly messages: readonly string[];
 }
 
-/** A slot of a plan and what was carried out before it. */
+/** A slot of a plan, and the slots before it. */
 interface DrawnSlot {
   readonly prefix: readonly Mover[];
   readonly movers: readonly Mover[];

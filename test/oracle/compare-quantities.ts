@@ -3,7 +3,7 @@ import { type Random, random } from '../generate/random.ts';
 import type { Asked } from './program.ts';
 import type { Report } from './report.ts';
 
-/** What `resource.ParseQuantity` makes of a text. */
+/** The result of `resource.ParseQuantity`. */
 interface Answer {
   readonly error?: string;
   /** A plain decimal. */
@@ -44,7 +44,7 @@ function compareOne(text: string, theirs: Answer, report: Report): void {
       return;
     }
   }
-  // Only what is below zero is rounded the other way; nothing requests it.
+  // Only negative amounts are rounded differently, and no request is negative.
   const isSame = nano === exact || (nano !== null && exact !== null && nano <= 0n && nano - exact === 1n);
   const fits = nano !== null && exact !== null && exact >= 0n && nano <= MAX_UNITS * (NANO / 1000n);
   const counts = fits ? { value: unitsOf('memory', nano), milli: unitsOf('cpu', nano) } : undefined;

@@ -9,7 +9,7 @@ import type { Report } from './report.ts';
 
 type Json = Record<string, unknown>;
 
-/** What PodRequests says that a running pod requests, as the scheduler asks it, in milli-cores and whole units. */
+/** The scheduler's PodRequests for a running pod, in millicores and whole units. */
 interface Answer {
   readonly requests: Record<string, number>;
 }
@@ -42,7 +42,7 @@ function requestsOf(pod: Json): Record<string, number> {
   return Object.fromEntries([...amounts].map(([name, nano]) => [name, Number(unitsOf(name, nano))]));
 }
 
-/** Sorted, without what is zero. */
+/** Sorted, without zeros. */
 function textOf(requests: Record<string, number>): string {
   const given = Object.entries(requests).filter(([, amount]) => amount !== 0);
   return JSON.stringify(given.sort(([a], [b]) => (a < b ? -1 : 1)));
@@ -115,7 +115,7 @@ function drawPod(draw: Random, report: Report): Json {
   return { metadata: { name: 'p', namespace: 'default' }, spec, status };
 }
 
-/** Huge pages can't be overcommitted: what is requested is the limit. Those of containers are the pod's, too, where it has its own. */
+/** Huge pages cannot be overcommitted, so request and limit are equal. Pod-level amounts include the containers'. */
 function drawHugePages(draw: Random): Record<string, string> {
   return draw.chance(0.15) ? { 'hugepages-2Mi': draw.pick(['2Mi', '4Mi']) } : {};
 }

@@ -6,7 +6,7 @@ import { type Random, random } from '../generate/random.ts';
 import type { Asked } from './program.ts';
 import type { Report } from './report.ts';
 
-/** What `metav1.LabelSelectorAsSelector` makes of a selector. */
+/** The result of `metav1.LabelSelectorAsSelector`. */
 interface Answer {
   readonly error?: string;
   /** One per label set. */

@@ -32,7 +32,7 @@ const FIRST_OF_ITS_KIND: Difference = {
   applies: isOneOfSeveralOutside,
 };
 
-/** Where Restow means to differ from Kubernetes. Everything else has to be equal. */
+/** Restow's intentional differences from Kubernetes. Everything else must be equal. */
 const DIFFERENCES: readonly Difference[] = [
   FIRST_OF_ITS_KIND,
   {
@@ -60,8 +60,8 @@ const DIFFERENCES: readonly Difference[] = [
 ];
 
 /**
- * What Restow must say where the plugins say `theirs`.
- * @returns the plugins whose rules it must name, and the differences that make them others than `theirs`
+ * Restow's expected verdict, given the plugins' (`theirs`).
+ * @returns the plugins whose rules it must name, and the intentional differences that apply
  */
 export function expectedPlugins(arrival: Arrival, theirs: readonly string[], ours: ReadonlySet<string>) {
   const plugins = new Set(theirs);

@@ -7,14 +7,14 @@ import type { Node, PlacedReplica, Snapshot, Workload } from '../../src/model/sn
 import type { Random } from '../generate/random.ts';
 import { drawConstraints, drawLabels, drawTerms, NAMESPACES } from './draw-pod-rules.ts';
 
-/** What may be drawn of a cluster: a snapshot has few of these at a time, or everything would be refused by several plugins. */
+/** The features of a random cluster. A snapshot gets only a few, or several plugins would refuse every move. */
 const THEMES = ['cordons', 'taints', 'affinity', 'ports', 'room', 'near', 'apart', 'spread'] as const;
 type Theme = (typeof THEMES)[number];
 
 /** The taint of cordoned nodes, which DaemonSets tolerate (k8s.io/api/core/v1, well_known_taints.go). */
 export const UNSCHEDULABLE = 'node.kubernetes.io/unschedulable';
 
-/** How many there are, from and to. */
+/** The ranges of a cluster's sizes. */
 interface Size {
   readonly nodes: readonly [number, number];
   readonly workloads: readonly [number, number];
@@ -124,7 +124,7 @@ function drawWorkload(
   return workload;
 }
 
-/** With names or without; those with names may request something else than new ones do. */
+/** Named or unnamed replicas. Named ones may have their own requests. */
 function drawReplicas(
   draw: Random,
   name: string,

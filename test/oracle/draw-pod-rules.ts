@@ -28,7 +28,7 @@ export function drawTerms(draw: Random, own: Record<string, string>): PodAffinit
   });
 }
 
-/** Of one key, seldom of two, with every policy; some are wishes. */
+/** Spread constraints on one key, or rarely two, with every policy. Some are soft. */
 export function drawConstraints(draw: Random, own: Record<string, string>): TopologySpreadConstraint[] {
   const keys = draw.shuffled([...new Set(KEYS)]).slice(0, draw.chance(0.8) ? 1 : 2);
   return keys.map((topologyKey): TopologySpreadConstraint => {

@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 
 const BINARY = join(import.meta.dirname, '.tmp/oracle');
 
-/** Builds the Go program. What is missing is said, and is a failure: nothing is skipped in silence. */
+/** Builds the Go program. A missing tool fails the run, so that nothing is silently skipped. */
 export function build(): void {
   if (spawnSync('go', ['version']).error)
     throw new Error('Go is missing: the oracle is a Go program (go.dev/dl, version 1.26 or later)');
@@ -19,13 +19,13 @@ export function build(): void {
   if (status !== 0) throw new Error('the oracle does not build');
 }
 
-/** A question for the program, and what is to be done with its answer. */
+/** A query for the program, and the handler of its result. */
 export interface Asked<Answer> {
   readonly question: object;
   compare(answer: Answer): void;
 }
 
-/** Asks one question after the other; each is made when there is room for it, and forgotten once it is answered. */
+/** Streams queries to the program. Each is generated on demand, and dropped once it is answered. */
 export async function ask<Answer>(questions: Iterable<Asked<Answer>>): Promise<void> {
   const program = spawn(BINARY, { stdio: ['pipe', 'pipe', 'inherit'] });
   const ended = once(program, 'close');

@@ -1,11 +1,11 @@
 const PRINTED_FAILURES = 5;
 
-/** What a part of the comparison found. */
+/** The results of one part of the comparison. */
 export class Report {
   readonly title: string;
   passed = 0;
   failed = 0;
-  /** How often something was drawn that the comparison needs to mean anything. */
+  /** How often each case that the comparison must cover was generated. */
   readonly counts = new Map<string, number>();
   readonly #meant = new Map<string, number>();
 

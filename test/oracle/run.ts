@@ -7,8 +7,8 @@ import { ask, build } from './program.ts';
 import { Report } from './report.ts';
 
 /**
- * Holds our reading of Kubernetes' rules against Kubernetes' own code: `npm run test:oracle [-- SEED]`. What is compared, and what
- * is not, stands in README.md. The last line is `N passed, N failed`, counted in comparisons.
+ * `npm run test:oracle [-- SEED]` compares Restow's rules with Kubernetes' own code. README.md lists what is
+ * compared. The last line is `N passed, N failed`, counted in comparisons.
  */
 
 const CLUSTERS = 1100;

@@ -5,7 +5,7 @@ import type { Workload } from '../../src/model/snapshot.ts';
 export interface Copy {
   readonly workload: number;
   readonly node: number;
-  /** What it requests where it is other than what its workload says: it runs since the template was another one. */
+  /** Its requests, if it came from an older template. */
   readonly own?: Workload['requests'] | undefined;
 }
 
@@ -15,7 +15,7 @@ export interface Mover {
   readonly from: number;
   readonly to: number;
   readonly move: Move;
-  /** Of the old copy. */
+  /** The original's own requests. */
   readonly own?: Workload['requests'] | undefined;
 }
 

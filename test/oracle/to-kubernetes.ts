@@ -38,7 +38,7 @@ function podOf(workload: Workload): Pod {
   const { namespace = 'default', name, labels = {}, requests, hostPorts = [] } = workload;
   const { nodeSelector, affinity, tolerations, topologySpreadConstraints } = workload;
   const asked = texts(requests);
-  // Of devices the API server wants a limit, too, and no other one.
+  // The API server requires a device's limit to equal its request.
   const devices = Object.entries(asked).filter(([resource]) => resource.includes('/'));
   const container: Container = {
     name: 'main',

@@ -1,4 +1,4 @@
-/** A cluster in which `web` fits beside `base` once it requests less, and what may recommend that. */
+/** A cluster in which `web` fits beside `base` once it requests less, and the sources of such a recommendation. */
 import { priced } from '../client/cli/harness.ts';
 import { deployment } from '../kubernetes/objects.ts';
 

@@ -6,9 +6,9 @@ import { exposition } from '../../client/agent/observe.ts';
 import { MOVE_SECONDS, SLOTS_TAKEN_BACK } from '../../client/metrics/counters.ts';
 
 /**
- * What an agent tells Prometheus, and the alerts on it, by promtool.
- * @param folder for files
- * @returns what was looked at, and whether it is good
+ * Checks the agent's metrics and alerts with promtool.
+ * @param folder for temporary files
+ * @returns each check and whether it passed
  */
 export function checkAgent(promtool: string, folder: string): [string, boolean][] {
   const run = (args: readonly string[], input = '') => {

@@ -11,7 +11,7 @@ const WINDOW = 600;
 const SCRAPE = 15;
 const SWELL = 45;
 
-/** What befalls the counters of a call: a scrape that fails now and then, a proxy that starts again, a pod that is replaced. */
+/** The disturbances of a call's counters: missed scrapes, a proxy restart, a pod replacement. */
 const FATES = ['steady', 'gaps', 'reset', 'replaced'] as const;
 export type Fate = (typeof FATES)[number];
 
@@ -61,7 +61,7 @@ function samplesOf(call: Told, index: number, rate: number, { from, to }: Proxy)
   return samples;
 }
 
-/** What both proxies of a call tell; whoever is unknown has none. */
+/** The series of both proxies of each call. An unknown workload has no proxy. */
 export function openMetrics(): string {
   const metrics = new Map<string, string[]>();
   for (const [index, call] of TOLD.entries()) {

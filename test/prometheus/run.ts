@@ -118,7 +118,7 @@ async function answersHealth(): Promise<boolean> {
   return well === undefined && reasons.every(Boolean);
 }
 
-/** Runs the shell lines of the page as they stand there, but for the ports and the time, and asks for a plan of what comes out. */
+/** Runs the guide's shell commands, changing only ports and time, and plans with their output. */
 async function followDocs(): Promise<boolean> {
   const page = readFileSync(join(import.meta.dirname, '../../docs/guides/call-graphs.md'), 'utf8');
   const blocks = [...page.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, lines]) => lines);

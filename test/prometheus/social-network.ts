@@ -1,6 +1,6 @@
 /**
- * Traffic of DeathStarBench's social network, 27 services: who calls whom, with bytes per second of requests and of answers.
- * The numbers are ours, whole and odd enough to tell calls apart.
+ * The calls among the 27 services of DeathStarBench's social network, with bytes per second of requests and
+ * responses. The rates are made up, and distinct so that calls can be told apart.
  */
 export interface Traffic {
   from: string;

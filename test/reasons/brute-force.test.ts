@@ -11,7 +11,7 @@ import { levels } from '../solver/brute-force-compare.ts';
 import { type Claim, claimsOf, fixedQuestion } from './demanded.ts';
 import { drawnQuestion } from './drawn-question.ts';
 
-/** What reasons say of feasibility and of amounts, against all plans that the checker lets through. */
+/** Compares the feasibility and amounts that reasons claim with all valid plans. */
 
 const LONG = process.env['RESTOW_LONG'] !== undefined;
 const engine = createEngine(loadHighsNode);
@@ -86,7 +86,7 @@ test('brute force agrees on what is possible without the reasons, and on what it
           `${context}, with ${obstacle.message}`,
         ).toBe(false);
       }
-      // Levels of brute force know no bill of kept nodes, and money comes after what is demanded.
+      // Brute force ignores the bill of kept nodes, and ranks money after unmet demands.
       const { keep, drain, repair } = question.options;
       if (saving && !keep && !drain && !repair)
         expect(savingIs(saving, lift(fixed, obstacles), claim, free), context).toBe(true);

@@ -7,8 +7,9 @@ import { explain } from '../../src/reasons/explain.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 
 /**
- * On a cluster of realistic size half of the default limit says what keeps every node and every workload, but for the edge: three
- * gateways with anti-affinity and host ports on three nodes, of which a proof takes more than each question's share.
+ * On a realistic cluster, half the default work limit explains every node and workload. The exception is the edge:
+ * three gateways with anti-affinity and host ports on three nodes, whose proof exceeds one question's share of the
+ * work.
  */
 
 const file = (name: string): unknown =>

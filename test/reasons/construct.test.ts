@@ -13,7 +13,7 @@ import { evaluate } from '../../src/solver/levels.ts';
 import { runStrategy } from '../../src/solver/run-strategy.ts';
 import { drawnQuestion } from './drawn-question.ts';
 
-/** Plans that are built do what is demanded, and what is called impossible is: against the integer program. */
+/** Checks that greedy plans meet their demand, and that infeasibility claims agree with the integer program. */
 
 const engine = createEngine(loadHighsNode);
 const LONG = process.env['RESTOW_LONG'] !== undefined;

@@ -5,7 +5,7 @@ import type { PlanRequest } from '../../src/model/read-question.ts';
 import type { Explanation, Reason } from '../../src/reasons/explanation.ts';
 import { lift } from '../../src/reasons/lift-rules.ts';
 
-/** What an explanation claims, one by one. */
+/** One claim of an explanation. */
 export interface Claim {
   kind: 'empty' | 'move';
   /** The node, or the workload as namespace/name. */
@@ -31,7 +31,7 @@ export function claimsOf({ nodes, workloads }: Explanation): Claim[] {
 /** Dearer than any deployment of the tests. */
 const SURCHARGE = 100_000;
 
-/** The question without some of the reasons. To lift `saving` is to make keeping the node dearer than all else. */
+/** The request with some reasons lifted. Lifting `saving` makes keeping the node cost more than everything else. */
 export function without(
   question: PlanRequest,
   { kind, name }: Claim,
@@ -55,7 +55,7 @@ export function properSubsets(reasons: readonly Reason[]): Reason[][] {
   return Array.from({ length: count }, (_, mask) => reasons.filter((__, i) => mask & (1 << i)));
 }
 
-/** The question with α as it is in force, and with nodes that may be opened as nodes. */
+/** The request with its effective α, and with openable nodes as ordinary nodes. */
 export function fixedQuestion({ snapshot, options }: PlanRequest, plan: Plan): PlanRequest {
   const { openable: _, ...rest } = options;
   const { objective, openable } = plan.options;

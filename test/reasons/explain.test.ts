@@ -13,7 +13,7 @@ async function ask(snapshot: Snapshot, options: Options = {}, request: ReasonsRe
   return explanation;
 }
 
-/** A dear node n1 with `a`, and a cheap n2 with room for it, both in zone z. */
+/** An expensive node n1 with `a`, and a cheap n2 with room for it, both in zone z. */
 function deployment(a: Partial<Workload> = {}, n2: Partial<Snapshot['nodes'][number]> = {}): Snapshot {
   return {
     nodes: [
@@ -27,7 +27,7 @@ function deployment(a: Partial<Workload> = {}, n2: Partial<Snapshot['nodes'][num
   };
 }
 
-/** Over nodes, at most one more on any than on another of what has this app. */
+/** A spread constraint over nodes, with a skew of 1, on this app's replicas. */
 function spread(app: string): Pick<Workload, 'labels' | 'topologySpreadConstraints'> {
   const [topologyKey, labelSelector] = ['kubernetes.io/hostname', { matchLabels: { app } }];
   const constraint = { maxSkew: 1, topologyKey, whenUnsatisfiable: 'DoNotSchedule' as const, labelSelector };
@@ -431,7 +431,7 @@ test('without work, only the necessary obstacles are listed, and nothing is prov
   expect([work, untried]).toEqual([0, 1]);
 });
 
-test('the same question gets the same bytes, whatever the order of its arrays', async () => {
+test('the same request gives the same bytes, whatever the order of its arrays', async () => {
   const snapshot = deployment({ nodeSelector: { disk: 'ssd' } });
   const turned = { nodes: snapshot.nodes.toReversed(), workloads: snapshot.workloads.toReversed() };
   expect(JSON.stringify(await ask(turned))).toBe(JSON.stringify(await ask(snapshot)));

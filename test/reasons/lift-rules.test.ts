@@ -4,7 +4,7 @@ import { RULES } from '../../src/model/violation.ts';
 import { LIFT_RULES, lift, obstaclesOf } from '../../src/reasons/lift-rules.ts';
 import { drawnQuestion } from './drawn-question.ts';
 
-/** Rules that say what a plan is, and one that chooses no other plan: nothing of them stands in the way. */
+/** Rules that define a plan's form, or that block no plan, need no lifting. */
 const NOT_LIFTED = ['moved', 'one-move', 'contiguous', 'minimum-saving', 'claims', 'saving-curve'];
 
 test('every rule that can stand in the way can be lifted', () => {

@@ -12,12 +12,12 @@ import { solve } from '../../src/solver/solve.ts';
 import { type Claim, claimsOf, fixedQuestion, properSubsets, without } from './demanded.ts';
 import { drawnQuestion } from './drawn-question.ts';
 
-/** The reasons are minimal: the best plan does what was not done when all are lifted, and never when some are not. */
+/** Reasons are minimal: the best plan meets the demand if all are lifted, and never if one remains. */
 
 const LONG = process.env['RESTOW_LONG'] !== undefined;
 const engine = createEngine(loadHighsNode);
 
-/** Whether the best plan of a question empties the node, or moves the workload. */
+/** Whether the best plan of a request empties the node, or moves the workload. */
 async function isDone({ snapshot, options }: PlanRequest, { kind, name }: Claim): Promise<boolean> {
   const limited = { ...options, workLimit: 100_000_000 };
   let { plan, rejected } = await solve(snapshot, limited, engine, 'test');
@@ -67,7 +67,7 @@ test('lifting all reasons makes the best plan do it, lifting some never does', a
       claims++;
       several += claim.reasons.length > 1 ? 1 : 0;
       expect(claim.reasons.length, context).toBeGreaterThan(0);
-      // To want a workload moved, or a node emptied before what is demanded, has no place in the public format.
+      // The public format cannot demand a workload's move, or rank an emptied node above other demands.
       const isInside =
         claim.kind === 'move' || question.options.drain !== undefined || question.options.repair;
       const pays = isInside && claim.reasons.some(({ rule }) => rule === 'saving');

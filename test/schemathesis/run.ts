@@ -31,7 +31,7 @@ writeFileSync(join(state, 'openapi.json'), openapiText('exact'));
 
 const answersFile = join(state, 'answers.json');
 const amount = isLong ? ['--max-examples', '100'] : ['--max-examples', '4', '--phases', 'examples,fuzzing'];
-// Nothing may stand still here: who prints to a pipe that nobody reads waits for ever, and the server does.
+// The call must not block, or the server would stall on its unread output.
 const run = spawn(
   schemathesis,
   [
@@ -68,7 +68,7 @@ const rows = Object.entries(answers).map(([operation, statuses]) => {
   const all = Object.values(statuses).reduce((sum, count) => sum + count, 0);
   const good = Object.entries(statuses).reduce((sum, [code, count]) => sum + (code < '400' ? count : 0), 0);
   const isEnough = good >= LEAST_ACCEPTED * all;
-  // Of a few requests chance decides too much.
+  // The short run has too few requests for a stable share.
   if (!isEnough && isLong) failed++;
   const others = Object.entries(statuses).map(([code, count]) => `${code}: ${count}`);
   return [

@@ -47,7 +47,7 @@ test.each([
 });
 
 test.each(['localhost', '127.0.0.1'])(
-  'a Prometheus on %s that is not there is said in one line',
+  'an unreachable Prometheus on %s is reported in one line',
   async (host) => {
     const server = createServer().listen(0);
     await once(server, 'listening');

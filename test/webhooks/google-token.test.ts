@@ -12,7 +12,7 @@ beforeAll(async () => {
 const expected = { audience: AUDIENCE, email: EMAIL };
 const check = (token: string) => checkGoogleToken(`Bearer ${token}`, expected, senders.outside);
 
-test('a token of Google for this endpoint is good', async () => {
+test('a Google token for this endpoint is accepted', async () => {
   await check(await senders.token());
   await check(await senders.token({ iss: 'accounts.google.com' }));
 });
@@ -26,7 +26,7 @@ test.each([
   ['that has expired', { exp: seconds - 1 }],
   ['that never expires', { exp: undefined }],
   ['that is not good yet', { nbf: seconds + 600 }],
-])('a token %s is none', async (_, claims) => {
+])('a token %s is rejected', async (_, claims) => {
   await expect(check(await senders.token(claims))).rejects.toThrow(Untrusted);
 });
 
@@ -44,7 +44,7 @@ test('a token with a foreign signature, or without one, is rejected', async () =
   await expect(checkGoogleToken(null, expected, senders.outside)).rejects.toThrow(Untrusted);
 });
 
-test("when Google's keys cannot be had, the token is not to blame", async () => {
+test("a failure to fetch Google's keys is not blamed on the token", async () => {
   const down = { ...senders.outside, googleKeys: () => Promise.reject(new TypeError('fetch failed')) };
   await expect(checkGoogleToken(`Bearer ${await senders.token()}`, expected, down)).rejects.toThrow(
     TypeError,

@@ -13,13 +13,13 @@ function authenticate(payload: unknown, topic = TOPIC): Promise<void> | undefine
   return awsBudgets.authenticate?.({ payload, authorization: null }, { topic }, senders.outside);
 }
 
-test("the tests' certificate is one", async () => {
+test('the test certificate is valid', async () => {
   const certificate = new X509Certificate(await senders.outside.certificate(''));
   expect(certificate.subject).toBe('CN=sns.amazonaws.com');
   expect(certificate.verify(certificate.publicKey)).toBe(true);
 });
 
-describe('a message is taken', () => {
+describe('a message is accepted', () => {
   test.each(['1', '2'] as const)('with a signature of version %s', async (version) => {
     await authenticate(await senders.sns({}, version));
   });
@@ -37,7 +37,7 @@ describe('a message is taken', () => {
   });
 });
 
-describe('a message is turned down', () => {
+describe('a message is rejected', () => {
   test('when a word of it was changed', async () => {
     const message = await senders.sns();
     await expect(authenticate({ ...message, Message: 'Budget Name: other' })).rejects.toThrow(
@@ -78,7 +78,7 @@ describe('a message is turned down', () => {
     'https://169.254.169.254/SimpleNotificationService-ab12.pem',
     'file:///etc/passwd',
     'certificate',
-  ])('whose certificate is at %s, which is never asked for', async (SigningCertURL) => {
+  ])('whose certificate is at %s, which is never fetched', async (SigningCertURL) => {
     const before = senders.asked.length;
     await expect(authenticate(await senders.sns({ SigningCertURL }))).rejects.toThrow("topic's region");
     expect(senders.asked).toHaveLength(before);

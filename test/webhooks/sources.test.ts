@@ -18,7 +18,7 @@ function changed(example: unknown, changes: Fields): unknown {
   return copy;
 }
 
-describe('what a source sends is read', () => {
+describe('payloads are parsed', () => {
   test('of Alertmanager: firing before resolved, each alert by its fingerprint and start', () => {
     const { read, example } = SOURCES.alertmanager;
     expect(read(example)).toEqual({
@@ -84,7 +84,7 @@ describe('what a source sends is read', () => {
     expect(read({ blocks }).summary).toBe('*Budget*');
   });
 
-  test("of AWS Budgets: the lines of its letter, and by the message's id", () => {
+  test('of AWS Budgets: the lines of its text, identified by message ID', () => {
     const { read, example } = SOURCES['aws-budgets'];
     expect(read(example)).toEqual({
       state: 'firing',
@@ -164,7 +164,7 @@ describe.each(SOURCE_NAMES)('%s', (name) => {
   });
 
   test.each([null, 7, 'text', [], {}, { alerts: [] }, { alerts: 'none', version: '4' }])(
-    'turns %j down',
+    'rejects %j',
     (garbage) => {
       expect(() => read(garbage)).toThrow(Unreadable);
     },

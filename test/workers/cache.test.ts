@@ -40,8 +40,8 @@ beforeAll(async () => {
   hand = await (await start({ db: undefined }).post({ snapshot })).text();
 });
 
-describe('a database that fails costs the cache, never the answer', () => {
-  /** A question that is new, one that is stored under other bytes, and one that is stored under its bytes. */
+describe('a database fault disables the cache, but never fails the request', () => {
+  /** A new request, one cached under other bytes, and one cached under its own. */
   const cases = [
     { name: 'a new question', prepare: [], statements: 3 },
     { name: 'a question known in other words', prepare: [{ options: {}, snapshot }], statements: 3 },
@@ -86,7 +86,7 @@ describe('a database that fails costs the cache, never the answer', () => {
     expect(await response.text()).toBe(hand);
   });
 
-  test('reading a stored plan is then a 503 that says when to come again', async () => {
+  test('reading a stored plan then gives a 503 with Retry-After', async () => {
     for (const db of [undefined, failingAt(0, 'before').db]) {
       const response = await start({ db }).app.request(`/v1/plans/pln_${'0'.repeat(32)}`);
       expect([response.status, response.headers.get('Retry-After')]).toEqual([503, '5']);
@@ -94,7 +94,7 @@ describe('a database that fails costs the cache, never the answer', () => {
     }
   });
 
-  test('tables that are not there', async () => {
+  test('missing tables', async () => {
     await env.DB.exec('DROP TABLE asked_bodies; DROP TABLE plan_chunks; DROP TABLE plans;');
     const { post, log } = start();
     const response = await post({ snapshot });
@@ -107,7 +107,7 @@ describe('what is stored', () => {
   const count = async (table: string) =>
     (await env.DB.prepare(`SELECT count(*) AS n FROM ${table}`).first<{ n: number }>())?.n;
 
-  test('two posts of a question at once make one row and have one address', async () => {
+  test('two concurrent posts of a request make one row with one address', async () => {
     const { post } = start();
     const bodies = [
       { snapshot },
@@ -215,7 +215,7 @@ describe('the log', () => {
     expect(JSON.stringify(log)).not.toMatch(/secret|n1/);
   });
 
-  test('says of a bug where it was; the answer says only how to report it', async () => {
+  test('has the location of a bug, while the response only says how to report it', async () => {
     const { post, log } = start({
       solve: async () => {
         throw new TypeError('the body says n1');
@@ -231,7 +231,7 @@ describe('the log', () => {
   });
 });
 
-test('one question is solved at a time: nothing comes between the steps of a solve', async () => {
+test('requests are solved one at a time, without interleaving', async () => {
   const steps: number[] = [];
   let started = 0;
   const { post } = start({

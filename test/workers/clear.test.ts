@@ -21,7 +21,7 @@ async function rows(tenant: string): Promise<Map<string, number>> {
   return found;
 }
 
-test('every table that there is has tenants, and is known', async () => {
+test('every table is listed and has a tenant column', async () => {
   const { results } = await env.DB.prepare(
     "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite_%' AND name NOT LIKE 'd1_%' AND name NOT LIKE '_cf_%'",
   ).all<{ name: string }>();
@@ -56,7 +56,7 @@ test('a tenant is erased completely, and other tenants are untouched', async () 
   expect((await acme('GET', '/v1/me')).status).toBe(401);
 });
 
-test('rows go when their time is over, and not before', async () => {
+test('rows are deleted when they expire, and not before', async () => {
   await settle('acme');
   await env.DB.exec("UPDATE jobs SET ended_at = created_at, wake_at = NULL, state = 'stopped'");
   const all = await rows('acme');

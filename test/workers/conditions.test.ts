@@ -14,12 +14,12 @@ async function statusesWith(header: Record<string, string>, besides?: string): P
   return statuses;
 }
 
-test('nothing is overwritten or erased when the request names another state of it', async () => {
+test('nothing is overwritten or deleted if a precondition fails', async () => {
   expect(await statusesWith({ 'If-Match': '"seen before"' })).toEqual(new Set([412]));
   // A snapshot may be the first.
   expect(await statusesWith({ 'If-None-Match': '*' }, 'putSnapshot')).toEqual(new Set([412]));
 });
 
-test('what need only exist may be changed', async () => {
+test('a precondition that only requires existence allows the change', async () => {
   expect(await statusesWith({ 'If-Match': '*' }, 'putSnapshot')).not.toContain(412);
 });

@@ -20,7 +20,7 @@ interface Described {
   responses: Record<string, { headers?: Record<string, unknown> }>;
 }
 
-test('from a browser every operation can be asked, and all that it answers can be read', async () => {
+test('a browser can call every operation and read every response', async () => {
   const { app } = startApp({ corsOrigins: ['https://a.example'] });
   const { paths } = await (await app.request('/openapi.json')).json<{
     paths: Record<string, Record<string, Described>>;

@@ -19,7 +19,7 @@ async function ask(method: string, path: string, body?: unknown) {
   return { status: response.status, body: text === '' ? undefined : JSON.parse(text) };
 }
 
-/** What comes of requests that took so long on average. */
+/** Posts an observation with this average response time. */
 async function observe(microseconds: number): Promise<{ outcome: string; plan?: string }> {
   const observations = [{ name: 'compose', sumMicroseconds: 3 * microseconds, count: 3 }];
   return (await ask('POST', '/observations', { observations })).body;
@@ -46,7 +46,7 @@ test('32 minutes around the target start one plan in each cool-down, however man
   expect((await env.DB.prepare('SELECT count(*) AS jobs FROM jobs').first())?.['jobs']).toBe(4);
 });
 
-test('a decision waits for somebody, who rejects or accepts its plan with a reason', async () => {
+test("a decision's plan waits to be approved or rejected with a reason", async () => {
   await start();
   const { plan } = await observe(170_000);
   const decisions = async () => (await ask('GET', '/decisions')).body.items;
@@ -68,7 +68,7 @@ test('a filtered workload does not move, whatever the options say', async () => 
   expect(JSON.stringify(body.plan.slots)).not.toContain('default/A');
 });
 
-test('new targets are no way round a cool-down, and options must fit', async () => {
+test('new targets cannot skip a cool-down, and options are validated', async () => {
   await start();
   expect(await observe(170_000)).toMatchObject({ outcome: 'asked' });
   await start({ targets: [{ name: 'compose', maxMicroseconds: 1 }] });
@@ -78,7 +78,7 @@ test('new targets are no way round a cool-down, and options must fit', async () 
   expect(misfit).toMatchObject({ status: 422, body: { errors: [{ pointer: '/options/keep/nodes/0' }] } });
 });
 
-test('a compliance rule about a workload that does not exist is no rule: refused, and no plan once it has gone', async () => {
+test('a compliance rule for an unknown workload is refused, and blocks plans once its workload is gone', async () => {
   await start({ compliance: [{ workloads: ['A'] }] });
   const rules = { targets: [], compliance: [{ locations: [] }, { workloads: ['A', 'shop/A'] }] };
   expect(await ask('PUT', '/targets', rules)).toMatchObject({

@@ -9,7 +9,7 @@ import { startApp } from './start-app.ts';
 const snapshot: Snapshot = hand;
 /** Another node: no plan for the snapshot minds. */
 const grown: Snapshot = { ...snapshot, nodes: [...snapshot.nodes, { name: 'new', allocatable: { cpu: 1 } }] };
-/** Without a node that plans for the snapshot move something to. */
+/** The snapshot with too little CPU on n2, a target node of its plans. */
 const shrunk: Snapshot = {
   ...snapshot,
   nodes: snapshot.nodes.map((node) => (node.name === 'n2' ? { ...node, allocatable: { cpu: 2 } } : node)),
@@ -74,7 +74,7 @@ async function start() {
   return { app, clock, agent, other, ask, plan, events, audited };
 }
 
-test('a plan goes from the question to what it has saved', async () => {
+test('a plan goes from its request to its recorded saving', async () => {
   const { clock, agent, ask, plan, events } = await start();
   const proposed = await plan();
   expect(proposed).toMatchObject({ state: 'proposed', isCurrent: true, best: { cost: { saved: '10' } } });
@@ -223,7 +223,7 @@ test('only one of many concurrent agents applies a plan', async () => {
   expect(claims.map(({ status }) => status).sort()).toEqual([201, ...Array(11).fill(409)]);
 });
 
-test('a claim that has run out is for others, with a larger number, and the first holder hears of it', async () => {
+test('an expired claim can be taken with a higher number, and its first holder is told', async () => {
   const { clock, agent, other, ask, plan } = await start();
   const { id } = await plan();
   await ask('POST', `/plans/${id}/approve`, {});
@@ -276,7 +276,7 @@ test('other approvals lapse when a plan is applied, until a new snapshot arrives
   expect((await events()).filter((type) => type === 'plan.lapsed')).toHaveLength(1);
 });
 
-test('who has released a plan can neither go on with it nor end it', async () => {
+test('a holder that has released a plan can neither renew nor end it', async () => {
   const { agent, ask, plan } = await start();
   const { id } = await plan();
   expect((await ask('POST', `/plans/${id}/approve`)).status).toBe(200);
@@ -304,7 +304,7 @@ test('a plan that is being applied can be withdrawn, and its holder learns of it
   expect(await approve()).toBe(200);
 });
 
-test('options that no longer fit are said to be the reason', async () => {
+test('a failure names the stored options that no longer fit', async () => {
   const { ask } = await start();
   await ask('PUT', '/snapshot', grown);
   await ask('PUT', '/options', { keep: { nodes: ['new'] } });
@@ -354,7 +354,7 @@ test('a plan whose job is stopped or erased before there is one has failed', asy
   expect((await events()).sort()).toEqual(['job.stopped', 'job.stopped', 'plan.failed', 'plan.failed']);
 });
 
-test('a plan that was found in the meantime is not in the way of a claim', async () => {
+test('a plan made in the meantime does not block a claim', async () => {
   const { agent, ask, plan } = await start();
   const { id } = await plan();
   await ask('POST', `/plans/${id}/approve`, {});

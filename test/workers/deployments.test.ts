@@ -49,7 +49,7 @@ test('a deployment is made by its first snapshot, which is read in normal form',
   });
 });
 
-test('what means the same is stored once, and the history knows every change', async () => {
+test('equivalent snapshots are stored once, and the history lists every change', async () => {
   const ask = start();
   const first = await (await ask('PUT', '/shop/snapshot', snapshot)).json<Shown>();
   const same = { ...snapshot, nodes: snapshot.nodes.toReversed() };
@@ -85,7 +85,7 @@ test('a large snapshot comes back whole', async () => {
   expect(longest).toBeLessThan(1_000_000);
 });
 
-test('conditions keep writers from undoing what they have not seen', async () => {
+test('preconditions prevent lost updates', async () => {
   const ask = start();
   const put = async (body: unknown, headers: Record<string, string>) =>
     (await ask('PUT', '/shop/snapshot', body, headers)).status;
@@ -97,7 +97,7 @@ test('conditions keep writers from undoing what they have not seen', async () =>
   expect(await put(snapshot, { 'If-Match': tag })).toBe(412);
 });
 
-test('of many writers at once with the same condition one succeeds, and no half of another is left', async () => {
+test('of concurrent writers with the same precondition one succeeds, and the others write nothing', async () => {
   const ask = start();
   await ask('PUT', '/shop/snapshot', snapshot);
   const headers = { 'If-Match': `"${await snapshotDigest(snapshot)}"` };
@@ -138,7 +138,7 @@ test('an erased deployment leaves nothing, and its name is free', async () => {
   expect((await ask('PUT', '/shop/snapshot', snapshot)).status).toBe(201);
 });
 
-test('names that no address could have are refused', async () => {
+test('names that are invalid in a URL are refused', async () => {
   const answer = await start()('PUT', '/a%20b/snapshot', snapshot);
   expect(answer.status).toBe(400);
 });

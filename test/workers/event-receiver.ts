@@ -11,7 +11,7 @@ declare module 'vitest' {
   }
 }
 
-/** What came in at an address. */
+/** A request that the receiver got. */
 export interface Received {
   headers: Record<string, string>;
   body: string;

@@ -86,7 +86,7 @@ test('subscribers receive signed events in the documented format', async () => {
   ).toThrow();
 });
 
-test('what fails is sent again by the schedule, with the same id, and given up after ten attempts', async () => {
+test('a failed delivery is retried on schedule with the same ID, for ten attempts', async () => {
   const { clock, subscribe, send, deliveries, tell } = start();
   const url = addressFor('500');
   const subscription = await subscribe(url);
@@ -106,7 +106,7 @@ test('what fails is sent again by the schedule, with the same id, and given up a
   expect(await deliveries(subscription)).toMatchObject([{ state: 'failed', result: '500', attempts: 10 }]);
 });
 
-test('a redirect is a failure and not followed, and a receiver that hangs is left', async () => {
+test('a redirect is not followed and fails, and a hanging receiver times out', async () => {
   const { subscribe, send, deliveries, tell } = start();
   const [redirecting, hanging] = [addressFor('302'), addressFor('hang')];
   const subscriptions = [await subscribe(redirecting), await subscribe(hanging)];
@@ -135,7 +135,7 @@ test('a receiver that is gone gets no more events until its subscription is put 
   expect(await receivedAt(url)).toHaveLength(1);
 });
 
-test('for a day after a rotation the secrets before fit, too', async () => {
+test('previous secrets stay valid for a day after a rotation', async () => {
   const { clock, ask, subscribe, send, tell } = start();
   const url = addressFor('200');
   const old = await subscribe(url);
@@ -158,7 +158,7 @@ test('for a day after a rotation the secrets before fit, too', async () => {
   expect([await fits(old), await fits(between), await fits(fresh)]).toEqual([false, false, true]);
 });
 
-test('events are sent again from a moment on', async () => {
+test('events can be replayed from a given time', async () => {
   const { clock, ask, subscribe, send, tell } = start();
   const url = addressFor('200');
   const subscription = await subscribe(url, ['plan.ready']);
@@ -175,7 +175,7 @@ test('events are sent again from a moment on', async () => {
   expect([ids.length, ids.filter((each) => each === id).length]).toEqual([3, 2]);
 });
 
-test('a courier carries a test event by itself', async () => {
+test('the event sender delivers a test event on its own', async () => {
   const { ask, subscribe } = start();
   const url = addressFor('200');
   const { id } = await subscribe(url, ['job.failed']);
@@ -185,7 +185,7 @@ test('a courier carries a test event by itself', async () => {
   expect(JSON.parse((await receivedAt(url))[0]?.body ?? '{}')).toMatchObject({ type: 'subscription.test' });
 });
 
-test('addresses within a network are refused', async () => {
+test('private addresses are refused', async () => {
   const answer = await start().ask('POST', '', { url: 'https://10.0.0.1/' });
   expect([answer.status, await answer.json()]).toMatchObject([422, { errors: [{ pointer: '/url' }] }]);
 });

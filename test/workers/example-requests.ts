@@ -5,14 +5,14 @@ import { type ApiDocument, type ExampleRequest, exampleRequests } from '../api/e
 import { startApp } from './start-app.ts';
 
 /**
- * Every operation of openapi/openapi.json by its example, with ids of things that there are: what holds for all operations is
- * tested on these, and a new route is among them from its first day.
+ * The example request of every operation in openapi/openapi.json, with real IDs. Tests of all operations use
+ * these, so a new route is covered automatically.
  */
 
 const document = openapi as unknown as ApiDocument;
 const operations = Object.values(document.paths).flatMap((methods) => Object.values(methods));
 
-/** What a key must be good for; undefined: the operation is open to anybody. */
+/** The scope that each operation needs. Undefined for a public one. */
 export const scopeOf = new Map(
   operations.map(({ operationId, security = [] }) => [
     operationId,
@@ -22,7 +22,7 @@ export const scopeOf = new Map(
 
 const requests = exampleRequests(document);
 export const open = requests.filter(({ operationId }) => scopeOf.get(operationId) === undefined);
-/** What deletes comes last. */
+/** Deletions come last. */
 export const guarded = requests
   .filter((request) => !open.includes(request))
   .toSorted((a, b) => Number(a.method === 'DELETE') - Number(b.method === 'DELETE'));
@@ -39,12 +39,12 @@ export interface Answer {
   text: string;
 }
 
-/** In place of a stream that breaks: whoever watches comes again by himself. */
+/** Stands for a stream that was cut off, after which a client reconnects. */
 export const CUT_OFF = '(cut off)';
 
 export type Ask = (request: ExampleRequest, key?: string, things?: Things) => Promise<Answer>;
 
-/** The service with keys, and a way to ask it what an example asks. */
+/** Starts the service with keys, and returns a way to send example requests. */
 export function startAsking(replaced: Partial<Service> = {}): Ask {
   const { app } = startApp({ keys: 'on', now: () => 1000, ...replaced });
   return async ({ method, path, parameters, body }, key, things = new Map()) => {

@@ -13,7 +13,7 @@ const node = (name: string, pricePerHour: number, cpu: number) => ({
   pricePerHour,
   allocatable: { cpu },
 });
-/** Two replicas on a dear node, and two cheap nodes with room for one each. */
+/** Two replicas on an expensive node, and two cheap nodes with room for one each. */
 const snapshot: Snapshot = {
   nodes: [node('n1', 10, 8), node('n2', 1, 3), node('n3', 1, 3)],
   workloads: [
@@ -31,7 +31,7 @@ async function call(method: string, path: string, body?: unknown) {
   return app.request(path, sent);
 }
 
-/** What a scheduler gets, and why. */
+/** The extender's response, and its reason. */
 async function ask(verb: 'filter' | 'prioritize', args: unknown, from = app) {
   const response = await from.request(`${address}/${verb}`, { method: 'POST', body: JSON.stringify(args) });
   expect(response.status).toBe(200);
@@ -56,7 +56,7 @@ beforeEach(async () => {
 
 const approve = () => call('POST', '/v1/deployments/shop/plans/latest/approve', {});
 
-test('a pod is led to the node of the plan, by names and by nodes, and again to the same', async () => {
+test('a pod is steered to its planned node, in both request forms and repeatably', async () => {
   expect((await approve()).status).toBe(200);
   const first = await ask('filter', byName);
   expect(first).toEqual({ why: 'followed', answer: { ...unchanged, NodeNames: ['n2'] } });
@@ -92,7 +92,7 @@ test('replicas are interchangeable: of many pods at once each place gets one', a
   expect(nodes.slice(0, 4).sort()).toEqual(['n2', 'n3', 'unknown-pod', 'unknown-pod']);
 });
 
-test('without a plan in force, for a pod that it does not know, or when anything fails, nothing changes', async () => {
+test('nothing changes without an active plan, for an unknown pod, or after a fault', async () => {
   const nothing = async (why: string, args: unknown = byName, from = () => app) => {
     expect(await ask('filter', args, from())).toEqual({ why, answer: unchanged });
     expect(await ask('prioritize', args, from())).toEqual({ why, answer: zeros });
@@ -115,7 +115,7 @@ test('without a plan in force, for a pod that it does not know, or when anything
   await nothing('unknown-address');
 });
 
-test('the address is nowhere but in the answer that made it', async () => {
+test('the secret address appears only in the response that creates it', async () => {
   const { results } = await env.DB.prepare('SELECT * FROM extender_endpoints').all();
   const listed = await (await call('GET', '/v1/extender-endpoints')).text();
   const capability = address.split('/').at(-1);

@@ -19,10 +19,10 @@ interface World {
   key: string;
 }
 
-/** After these nothing can be done with what they are about. */
+/** These operations put their resource into a final state. */
 const LAST = ['rejectPlan', 'endClaim'];
 
-/** What there is before each operation that makes or changes something, and for the others when all that has been done. */
+/** The state before each mutating operation, and the final state for the others. */
 let worlds: Promise<Map<string, World>> | undefined;
 
 async function makeWorlds(): Promise<Map<string, World>> {
@@ -49,7 +49,7 @@ const sampled = guarded.filter(
 );
 
 test.each(sampled.map((request) => [request.operationId, request] as const))(
-  '%s says when to come again, and then does once what it was asked',
+  '%s asks for a retry, which then takes effect once',
   async (operationId, request) => {
     worlds ??= makeWorlds();
     const world = (await worlds).get(operationId);
@@ -73,7 +73,7 @@ test.each(sampled.map((request) => [request.operationId, request] as const))(
         if (n > 0 && CACHED.includes(operationId)) expect([place, status]).toEqual([place, 200]);
         else expect([place, status, headers.get('Retry-After')]).toEqual([place, 503, '5']);
 
-        // What took effect is done again, unless the request can be told from another.
+        // A write that took effect is repeated, unless the retry can be recognized.
         if (when === 'after' && sent === request) continue;
         const again = await startAsking({ now: () => HOUR })(sent, key, things);
         expect([place, again.status < 300]).toEqual([place, true]);

@@ -57,7 +57,7 @@ function notes() {
   return { made, state, post };
 }
 
-test('a request sent again makes nothing new and gets what was made', async () => {
+test('a retried request returns the first resource and creates no other', async () => {
   const { made, post } = notes();
   const first = await post('a');
   const again = await post('a');
@@ -72,7 +72,7 @@ test('a request sent again makes nothing new and gets what was made', async () =
   expect(made.size).toBe(3);
 });
 
-test('what was made and erased is not made again', async () => {
+test('a deleted resource is not created again', async () => {
   const { made, post } = notes();
   await post('a');
   made.clear();
@@ -94,7 +94,7 @@ test('the same key at another address is another request', async () => {
   expect(made.size).toBe(2);
 });
 
-test('two at once make one', async () => {
+test('two concurrent requests create one resource', async () => {
   const { made, state, post } = notes();
   const { promise, resolve } = Promise.withResolvers<void>();
   state.wait = promise;
@@ -107,7 +107,7 @@ test('two at once make one', async () => {
 });
 
 test.each(['before', 'after'] as const)(
-  'a database that fails %s the write costs no second one',
+  'a database that fails %s the write causes no duplicate',
   async (when) => {
     const { made, state, post } = notes();
     state.fail = when;
@@ -119,7 +119,7 @@ test.each(['before', 'after'] as const)(
   },
 );
 
-test('a refused request leaves its key free for a better one', async () => {
+test('a refused request frees its key', async () => {
   const { made, state, post } = notes();
   state.fail = 'refuse';
   expect((await post('a')).status).toBe(422);

@@ -23,19 +23,19 @@ const snapshot = boutique as Snapshot;
 const question: PlanRequest = { snapshot, options: {} };
 const first: StepMessage = { tenant: 'acme', job: 'job_1', step: 0 };
 
-/** The answer to the question, without jobs. */
+/** The plan that a synchronous solve gives. */
 let answer = '';
 beforeAll(async () => {
   answer = JSON.stringify((await solve(snapshot, question.options, engine, 'v1')).plan);
 });
 
-/** Makes the job, and somebody who works on it by a clock of his own. */
+/** Creates the job, and a runner with its own clock. */
 async function start(replaced: Partial<Runner> = {}, asked: PlanRequest = question) {
   const clock = { now: 1_000_000 };
   const faults: unknown[] = [];
   const runner: Runner = {
     db: env.DB,
-    // So little work a step that there are several.
+    // Steps are so short that the job needs several.
     solveStep: (asked, before, units) => solveStep(asked, engine, 'v1', before, units ?? 10_000),
     solverVersion: 'v1',
     now: () => clock.now,
@@ -53,7 +53,7 @@ async function finish(runner: Runner, message: StepMessage | undefined = first):
   for (let next: StepMessage | undefined = message; next; ) next = await runStep(runner, next);
 }
 
-/** What the dispatcher would send, time and again, until the job has ended. */
+/** Plays the dispatcher until the job has ended. */
 async function dispatch(runner: Runner, clock: { now: number }): Promise<void> {
   for (let round = 0; round < 100; round++) {
     clock.now += LEASE;
@@ -90,7 +90,7 @@ describe('a job', () => {
     await expectOneEnd('succeeded');
   });
 
-  test('ends in the bytes of the whole search, and these are the answer to the question', async () => {
+  test('ends with the same bytes as an uninterrupted search, which are cached', async () => {
     const { runner } = await start({
       solveStep: (asked, before, units) => solveStep(asked, engine, 'v1', before, units),
     });
@@ -112,7 +112,7 @@ describe('a job', () => {
     await expectOneEnd('succeeded');
   });
 
-  test('counts the attempt that is done first, also when it was taken for dead', async () => {
+  test('keeps the attempt that finishes first, even if it was presumed dead', async () => {
     let release = () => {};
     const held = new Promise<void>((resolve) => {
       release = resolve;
@@ -152,7 +152,7 @@ describe('a job', () => {
   });
 });
 
-describe('steps that die', () => {
+describe('steps that crash', () => {
   /** An attempt of which nothing is heard again. */
   async function die(clock: { now: number }, step: number): Promise<void> {
     expect(await claimStep(store, 'job_1', step, clock.now)).toBeDefined();
@@ -210,7 +210,7 @@ describe('steps that die', () => {
 describe('a new version of the solver', () => {
   const next = { solverVersion: 'v2' };
 
-  test('begins anew, shows the best plan meanwhile, and answers as it would have', async () => {
+  test('restarts the search, shows the best plan meanwhile, and gives its own result', async () => {
     const { runner } = await start();
     const second = await runStep(runner, first);
     const before = await jobText(store, 'job_1', 'plan');
@@ -249,13 +249,13 @@ describe('a new version of the solver', () => {
 });
 
 describe('a database that fails at any moment', () => {
-  // Small, and with a step for every atom.
+  // A small request, with one step per iteration.
   const asked: PlanRequest = { snapshot: hand, options: { strategy: 'exact' } };
   const steps: Partial<Runner> = {
     solveStep: (question, before) => solveStep(question, engine, 'v1', before, 1),
   };
 
-  test('costs time, never the job nor its answer', async () => {
+  test('delays the job, but never loses it or its result', async () => {
     const counted = failingAt(-1, 'before');
     await finish((await start({ ...steps, db: counted.db }, asked)).runner);
     const expected = await jobText(store, 'job_1', 'plan');

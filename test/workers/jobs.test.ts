@@ -41,7 +41,7 @@ describe('a job', () => {
     }
   });
 
-  test('is accepted at once, and a question that is wrong is not', async () => {
+  test('is accepted at once, unless its request is invalid', async () => {
     const wrong = await request('POST', '/v1/jobs', { snapshot, options: { maxMoves: -1 } });
     expect(wrong.status).toBe(422);
     expect(await wrong.json()).toMatchObject({ errors: [{ pointer: '/options/maxMoves' }] });
@@ -149,7 +149,7 @@ describe('the events of a job', () => {
     expect((await from(last)).status).toBe(204);
   });
 
-  test('are open to a ticket: for one job, for a minute, and to nothing else', async () => {
+  test('are open to a ticket, for one job and one minute only', async () => {
     let now = 1_000_000;
     const { app } = startApp({ keys: 'on', now: () => now });
     const { key } = await keyOf('acme', ['plan']);

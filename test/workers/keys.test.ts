@@ -23,8 +23,8 @@ function start(replaced: Parameters<typeof startApp>[0] = {}) {
 
 const post = (body: unknown): RequestInit => ({ method: 'POST', body: JSON.stringify(body) });
 
-describe('who may do what', () => {
-  test('without a good key nothing is answered, and always the same', async () => {
+describe('authorization', () => {
+  test('every invalid key gets the same refusal', async () => {
     const ask = start({ now: () => HOUR });
     const good = await keyOf('acme', ['read']);
     const expired = await keyOf('acme', ['admin'], HOUR);
@@ -62,7 +62,7 @@ describe('who may do what', () => {
 });
 
 describe('keys', () => {
-  test('are made, listed in parts, rotated and revoked, and the log says so', async () => {
+  test('are created, paged, rotated and revoked, with audit entries', async () => {
     let now = 1_000_000;
     const ask = start({ now: () => now++ });
     const { key: admin } = await keyOf('acme', ['admin']);
@@ -100,7 +100,7 @@ describe('keys', () => {
     ]);
   });
 
-  test('that are rotated several times at once are all good', async () => {
+  test('that are rotated concurrently all stay valid', async () => {
     const ask = start();
     const { key: admin } = await keyOf('acme', ['admin']);
     const { id, key } = await keyOf('acme', ['plan']);
@@ -126,7 +126,7 @@ describe('keys', () => {
     expect(list.detail).toBe('limit: "0" is not a whole number from 1 to 100');
   });
 
-  test('that cannot be read are a 503 that says when to come again', async () => {
+  test('that cannot be read give a 503 with Retry-After', async () => {
     const { key } = await keyOf('acme', ['admin']);
     await env.DB.exec('DROP TABLE api_keys');
     const answer = await start()('/v1/me', key);
@@ -143,13 +143,13 @@ test('a key over its rate limit learns when to retry', async () => {
   expect([over.status, over.headers.get('Retry-After')]).toEqual([429, '7']);
 });
 
-test('without keys only the own machine is answered', async () => {
+test('in local mode only local requests are accepted', async () => {
   const { app } = startApp();
   expect((await app.request('http://127.0.0.1:8787/v1/me')).status).toBe(200);
   expect((await app.request('https://restow.example/v1/me')).status).toBe(403);
 });
 
-test('without keys a page from elsewhere has nothing done, though its requests come from this machine', async () => {
+test('in local mode a cross-site request from the local browser has no effect', async () => {
   const { app } = startApp({ corsOrigins: ['https://ours.example'] });
   const sendFrom = async (origin?: string) => {
     const headers = { ...(origin !== undefined && { Origin: origin }) };

@@ -4,7 +4,7 @@ import snapshot from '../../examples/hand/snapshot.json';
 import { keyOf } from './key-of.ts';
 import { startApp } from './start-app.ts';
 
-test('a key has so many requests in a minute, and another key has its own', async () => {
+test('each key has its own limit of requests per minute', async () => {
   const [a, b] = [env.LIMITER.getByName('a'), env.LIMITER.getByName('b')];
   const left = [(await a.take(2)).remaining, (await a.take(2)).remaining, (await a.take(2)).remaining];
   // A new minute may begin in between.
@@ -12,7 +12,7 @@ test('a key has so many requests in a minute, and another key has its own', asyn
   expect((await a.take(2)).resetSeconds).toBeGreaterThan(0);
 });
 
-test('a key waits for so many answers at a time', async () => {
+test("a key's concurrent solves are limited", async () => {
   const limiter = env.LIMITER.getByName('c');
   expect([await limiter.begin('1', 2), await limiter.begin('2', 2), await limiter.begin('3', 2)]).toEqual([
     true,

@@ -31,7 +31,7 @@ function insertion(table: string, row: Record<string, unknown>): D1PreparedState
   return env.DB.prepare(`INSERT INTO ${table} (${Object.keys(row)}) VALUES (${marks})`).bind(...values);
 }
 
-/** How many rows each table has more, or less, where that is not the same. */
+/** The change in the row count of each table that changed. */
 export function added(before: Rows, after: Rows): Record<string, number> {
   const counts = Object.entries(after).map(([name, { length }]) => [
     name,

@@ -27,7 +27,7 @@ test('all errors of a request are reported at once', async () => {
   ]);
 });
 
-test('moves of what there is not are refused, all at once', async () => {
+test('moves of unknown replicas or nodes are refused, all at once', async () => {
   const move = { workload: 'default/A', replica: 'A-0', from: 'n1', to: 'n2', mode: 'surge' };
   const moves = [{ ...move, workload: 'A' }, { ...move, replica: 'A-1', to: 'n9' }, move];
   const plan = { slots: [{ moves: [move] }, { moves }] };

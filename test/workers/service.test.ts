@@ -74,7 +74,7 @@ describe('a plan', () => {
     });
   });
 
-  test('is read again, byte for byte, where the answer said it is', async () => {
+  test('can be read again at its location, byte for byte', async () => {
     const first = await post('/v1/plans', { snapshot });
     const location = first.headers.get('Location') ?? '';
     expect(location).toMatch(/^\/v1\/plans\/pln_[0-9a-f]{32}$/);
@@ -127,7 +127,7 @@ describe('a plan', () => {
     }
   });
 
-  test('of another question is another plan', async () => {
+  test('differs for another request', async () => {
     await post('/v1/plans', { snapshot });
     const response = await post('/v1/plans', { snapshot, options: { maxSlots: 1 } });
     expect(response.headers.get('Restow-Cache')).toBe('miss');

@@ -56,7 +56,7 @@ function withCanary(): unknown {
   return copy;
 }
 
-test('nothing of a dump is answered, logged or stored that is not needed', async () => {
+test('unneeded parts of a dump are never returned, logged or stored', async () => {
   const lines: string[] = [];
   for (const method of ['log', 'info', 'warn', 'error', 'debug'] as const)
     vi.spyOn(console, method).mockImplementation((...parts: unknown[]) => {

@@ -7,13 +7,13 @@ import type { ExampleRequest } from '../api/example-requests.ts';
 import { type Answer, guarded, makeThings, open, scopeOf, startAsking } from './example-requests.ts';
 import { keyOf } from './key-of.ts';
 
-/** Who gets in, for every operation. */
+/** Authorization of every operation. */
 
-/** All that an answer shows but the number of the request. */
+/** A response without its request ID. */
 const shown = ({ status, headers, text }: Answer) =>
   JSON.stringify([status, text, [...headers].filter(([name]) => name !== 'restow-request-id')]);
 
-test('what is open to anybody is listed here', () => {
+test('only the listed operations are public', () => {
   expect(open.map(({ operationId }) => operationId).sort()).toEqual([
     'filterNodes',
     'getHealth',
@@ -24,7 +24,7 @@ test('what is open to anybody is listed here', () => {
   ]);
 });
 
-test('no operation answers without a good key, and none says why', async () => {
+test('every other operation refuses an invalid key without saying why', async () => {
   const ask = startAsking();
   const expired = await keyOf('acme', ['admin'], 1000);
   const revoked = await keyOf('acme', ['admin']);
@@ -71,7 +71,7 @@ test('no operation reveals or changes the data of another tenant', async () => {
   const hidden = [...things.values(), acme.id, 'acme'];
   for (const request of guarded) {
     const theirs = await ask(request, other.key, things);
-    // Whoever has sent the same requests, but never an id of somebody else.
+    // A control tenant sends the same requests, but without another tenant's IDs.
     const nobodys = await ask(request, third.key);
     expect([request.operationId, theirs.status]).toEqual([request.operationId, nobodys.status]);
     expect(hidden.filter((id) => theirs.text.includes(id) && !isNamed(request, theirs, id))).toEqual([]);
@@ -79,7 +79,7 @@ test('no operation reveals or changes the data of another tenant', async () => {
   }
 
   expect(await readAll()).toEqual(before);
-  // They were refused what there is, not what is gone.
+  // The refused resources really existed.
   for (const request of guarded)
     expect([request.operationId, (await ask(request, acme.key, things)).status]).not.toContain(404);
 });

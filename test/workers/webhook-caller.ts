@@ -64,7 +64,7 @@ export async function connect(source: SourceName, rules: Fields = {}) {
     own,
     path,
     secret,
-    /** @returns what came of it, or the status of a refusal */
+    /** @returns the delivery's outcome, or the status of a refusal */
     async post(payload: unknown, { token, with: given = secret }: { token?: string; with?: string } = {}) {
       const bearer =
         token ?? (source === 'gcp-budgets' ? await senders.token({ exp: clock.now / 1000 + 60 }) : undefined);

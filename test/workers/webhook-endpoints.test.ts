@@ -7,7 +7,7 @@ import { call, clock, connect, DAY, type Fields, incident, startAnew } from './w
 beforeEach(startAnew);
 
 describe('an endpoint', () => {
-  test('says what would come of an alert, and stores nothing', async () => {
+  test('simulates an alert without storing anything', async () => {
     const { own, post, deliveries } = await connect('azure-budgets');
     const { example } = SOURCES['azure-budgets'];
     const simulate = async (payload: unknown) => (await call('POST', `${own}/simulate`, payload)).json();
@@ -19,7 +19,7 @@ describe('an endpoint', () => {
     expect(await simulate({ schemaId: 'other' })).toMatchObject({ status: 422 });
   });
 
-  test('gets other secrets, and those before are good for a day', async () => {
+  test('rotates its secret, and previous ones stay valid for a day', async () => {
     const { own, post, secret } = await connect('kubecost');
     const rotate = async () => (await (await call('POST', `${own}/rotate`)).json()) as { secret: string };
     await rotate();
@@ -47,7 +47,7 @@ describe('an endpoint', () => {
     expect(await (await call('PATCH', own, {})).json()).toMatchObject(changes);
   });
 
-  test('keeps neither its address nor its secret, and takes nothing when it is gone', async () => {
+  test('stores neither its address nor its secret, and accepts nothing once deleted', async () => {
     const { own, path, post, secret } = await connect('kubecost');
     const shown = await (await call('GET', own)).text();
     const { results } = await env.DB.prepare('SELECT * FROM webhook_endpoints').all();

@@ -71,7 +71,7 @@ async function jobs(): Promise<unknown[]> {
   return items.map(({ id }) => id);
 }
 
-describe('a source proves itself', () => {
+describe('a source authenticates', () => {
   test('Amazon by signature, topic and the host of its certificate', async () => {
     const { post } = await connect('aws-budgets');
     const good = await senders.sns();
@@ -117,7 +117,7 @@ describe('a source proves itself', () => {
     ]);
   });
 
-  test('and when its proof cannot be had just now, it is to come again', async () => {
+  test('and is asked to retry if its keys cannot be fetched', async () => {
     const { path, secret } = await connect('aws-budgets');
     const { app } = startApp({ now: () => clock.now });
     const body = JSON.stringify(await senders.sns());
@@ -144,7 +144,7 @@ describe('an alert is ignored', () => {
     ]).toEqual(['job', 'resolved', 'duplicate', 'resolved', 'resolved', 'job']);
   });
 
-  test('when less of the budget is spent than matters', async () => {
+  test('when the budget is below the threshold', async () => {
     const { post, own } = await connect('cloudevents', { threshold: 90 });
     const event = async (id: number, spent: string) => ({
       ...(await incident('cloudevents', id)),
@@ -154,7 +154,7 @@ describe('an alert is ignored', () => {
     expect(await post(await event(1, '90'))).toBe('job');
     expect((await call('PATCH', own, { threshold: 120, coolDownSeconds: 0 })).status).toBe(200);
     expect(await post(await event(2, '119'))).toBe('below-threshold');
-    // Nobody has said how much: that is not little.
+    // An unknown percentage does not count as below the threshold.
     expect(await post({ ...(await incident('cloudevents', 2)), data: null })).toBe('job');
   });
 
@@ -171,7 +171,7 @@ describe('an alert is ignored', () => {
   });
 });
 
-test('an alert does not ask what the options make no sense of', async () => {
+test('an alert starts no job if the stored options are invalid', async () => {
   const { post } = await connect('kubecost');
   const node = { name: 'n9', pricePerHour: 1, allocatable: { cpu: 4 } };
   await call('PUT', '/v1/deployments/production/snapshot', { nodes: [node], workloads: [] });
@@ -184,11 +184,11 @@ test('an alert does not ask what the options make no sense of', async () => {
   expect(await post(await incident('kubecost', 1))).toBe('job');
 });
 
-describe('deliveries at once', () => {
+describe('concurrent deliveries', () => {
   const count = (outcomes: unknown[]) =>
     Object.fromEntries([...Map.groupBy(outcomes, String)].map(([outcome, all]) => [outcome, all.length]));
 
-  test('of one incident ask for one job', async () => {
+  test('of one incident start one job', async () => {
     const { post } = await connect('cloudevents', { coolDownSeconds: 0 });
     const event = await incident('cloudevents', 1);
     const outcomes = await Promise.all(Array.from({ length: 20 }, () => post(event)));
@@ -196,14 +196,14 @@ describe('deliveries at once', () => {
     expect(await jobs()).toHaveLength(1);
   });
 
-  test('of many incidents ask for one job in a cool-down', async () => {
+  test('of many incidents start one job per cool-down', async () => {
     const { post } = await connect('cloudevents');
     const events = await Promise.all(Array.from({ length: 20 }, (_, id) => incident('cloudevents', id)));
     expect(count(await Promise.all(events.map((event) => post(event))))).toEqual({ job: 1, joined: 19 });
     expect(await jobs()).toHaveLength(1);
   });
 
-  test('beyond the limit are to come again, and never told 429', async () => {
+  test('beyond the limit are asked to retry, but never with a 429', async () => {
     const { path, secret } = await connect('alertmanager');
     const limits = { limit: 1, windowSeconds: 60, remaining: -1, resetSeconds: 42 };
     const { app } = startApp({ now: () => clock.now, limit: async () => limits });
@@ -213,7 +213,7 @@ describe('deliveries at once', () => {
   });
 });
 
-test('whatever fails on the way, an alert that comes again has asked for one job', async () => {
+test('after any fault, a retried alert has started exactly one job', async () => {
   const { path, secret } = await connect('cloudevents', { coolDownSeconds: 0 });
   const send = async (event: Fields, db: D1Database) => {
     const { app } = startApp({ now: () => clock.now, db });

@@ -45,7 +45,7 @@ describe.each(Object.entries(SHAPES))('%s', (_, shape) => {
     }
   });
 
-  test('says everything that was left open: asked again with that, it gives the same bytes', () => {
+  test('echoes all defaults, and the echoed request gives the same bytes', () => {
     const first = drawnOf({ ...shape, seed: 7 });
     expect(JSON.stringify(drawnOf(first.parameters))).toBe(JSON.stringify(first));
     expect(first.parameters).toMatchObject({ ...shape, seed: 7 });
@@ -119,7 +119,7 @@ describe('all errors are reported at once, with their places', () => {
     expect(errorsOf(drawWorkload(request)).errors[0].message).toMatch(message);
   });
 
-  test('what can only fail is given up after a bounded number of draws', () => {
+  test('impossible parameters fail after a bounded number of draws', () => {
     const hopeless = { kind: 'applications', applications: 2500, nodes: 1000, occupancyPercent: [0, 0] };
     const before = process.cpuUsage().user;
     expect(wrong(hopeless)).toEqual(['/occupancyPercent no-draw']);

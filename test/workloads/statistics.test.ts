@@ -5,7 +5,7 @@ import { generateWorkload } from '../../src/workloads/generate.ts';
 import { PAPER_PARAMETERS, type WorkloadParameters } from '../../src/workloads/parameters.ts';
 import { generatePlanted, PLANTED_PARAMETERS } from '../../src/workloads/planted.ts';
 
-/** Whether draws have the distribution that they claim: counts in bins against what is expected of them. */
+/** Goodness-of-fit tests of the generator's distributions. */
 
 const seeds = Array.from({ length: 100 }, (_, i) => 1000 + i);
 
@@ -48,7 +48,7 @@ function uniformMisfit(values: readonly number[], low: number, high: number): nu
 const amount = (quantity: unknown) => Number.parseInt(String(quantity), 10);
 
 describe('draws are as the parameters say', () => {
-  test('what would not be uniform is noticed', () => {
+  test('the uniformity test detects a skewed sample', () => {
     const squares = Array.from({ length: 3_000 }, (_, i) => Math.floor(((i % 100) / 100) ** 1.15 * 100));
     expect(uniformMisfit(squares, 0, 99)).toBeGreaterThan(MOST);
   });

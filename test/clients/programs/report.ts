@@ -1,4 +1,4 @@
-/** Counts what goes as it should. The last line is `N passed, N failed`. */
+/** Counts passed and failed checks. The last line is `N passed, N failed`. */
 export class Report {
   #passed = 0;
   #failed = 0;

@@ -13,7 +13,7 @@ import { Service } from './service.ts';
 
 const FINALIZER = 'karpenter.sh/termination';
 const requests = { cpu: '1', memory: '256Mi' };
-/** Two of the five nodes hold everything, with a reserve. `fixed` is not Karpenter's. */
+/** Two of the five nodes can hold everything, with a reserve. Karpenter does not manage `fixed`. */
 const QUIET: Snapshot = {
   nodes: [node('a', '4'), node('b', '3'), node('c', '1'), node('fixed', '5'), node('idle', '2')],
   workloads: [

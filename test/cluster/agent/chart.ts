@@ -118,7 +118,7 @@ export async function testChart(cases: Cases, version: KubernetesVersion): Promi
           (await templateOf(cluster, 'statefulsets/restow-server')).containers[0].args,
         );
         const token = await dataOf(cluster, 'secrets/restow-extender');
-        // kwok's pods run nothing, and would be in the way of the plans.
+        // kwok's pods run nothing, and would only disturb the plans.
         await upgrade(
           `agent.replicas=0,sweeper.replicas=0,agent.config.service.url=${service.url},agent.config.policy.movesPerSlot=1`,
         );

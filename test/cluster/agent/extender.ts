@@ -15,7 +15,7 @@ import { InCluster } from './in-cluster.ts';
 
 const CHEAP = Array.from({ length: 5 }, (_, i) => `cheap-${i}`);
 const REPLICAS = 50;
-/** Where the plan wants five replicas of each workload: ten on each cheap node. */
+/** The planned placement: five replicas of each workload, ten pods on each cheap node. */
 const TARGET = Array.from({ length: REPLICAS / 5 }, (_, i) => ({
   workload: `default/web-${i}`,
   nodes: Object.fromEntries([2, 2, 1].map((count, j) => [CHEAP[(i + j) % CHEAP.length], count])),
@@ -24,7 +24,7 @@ const TARGET = Array.from({ length: REPLICAS / 5 }, (_, i) => ({
 const node = (name: string, pricePerHour: string, cpu: string) => ({
   ...{ name, pricePerHour, allocatable: { cpu, memory: '64Gi' } },
 });
-/** All run on two dear nodes, which are large enough for the scheduler to put most of them there again. */
+/** All pods start on two expensive nodes, which are so large that the scheduler would put most of them there again. */
 const SCENE: Snapshot = {
   nodes: [
     ...['dear-1', 'dear-2'].map((name) => node(name, '9', '64')),
@@ -37,7 +37,7 @@ const SCENE: Snapshot = {
   })),
 };
 
-/** The real scheduler asks an agent that has the rights of `restow-sweeper` alone. */
+/** Runs the real scheduler against an agent with only the permissions of `restow-sweeper`. */
 export async function testExtender(cases: Cases): Promise<void> {
   const port = await freePort();
   const extender = {
@@ -99,7 +99,7 @@ export async function testExtender(cases: Cases): Promise<void> {
   }
 }
 
-/** Deletes all pods at once, and waits for those that come for them. */
+/** Deletes all pods at once, and waits for their replacements. */
 async function startAnew(api: Api): Promise<void> {
   const path = '/api/v1/namespaces/default/pods';
   const before = new Set((await api.get<List<Pod>>(path)).items.map(({ metadata }) => metadata.uid));
@@ -127,7 +127,7 @@ function sorted(nodes: Readonly<Record<string, number>> = {}): string {
 
 const WAITING = '/api/v1/namespaces/default/pods/waiting';
 
-/** A pod behind a gate that nobody keeps, and the binding of the policy that would have made it so. */
+/** Creates a gated pod that no client will release, and the policy binding that would have gated it. */
 async function makeWaiting(api: Api): Promise<void> {
   await api.post<KubernetesObject>('/apis/admissionregistration.k8s.io/v1/mutatingadmissionpolicybindings', {
     metadata: { name: 'restow-gate-dead' },

@@ -10,7 +10,7 @@ import type { Cluster } from '../start.ts';
 const SYSTEM = 'restow-system';
 const RBAC = '/apis/rbac.authorization.k8s.io/v1';
 
-/** `kubectl restow agent` as a process with the token that a pod of the account would have: kwok's pods run nothing. */
+/** Runs `kubectl restow agent` as a process with a service account's token, because kwok's pods run nothing. */
 export class InCluster {
   readonly #cluster: Cluster;
   readonly #account: string;
@@ -22,7 +22,7 @@ export class InCluster {
     this.kubeconfig = kubeconfig;
   }
 
-  /** @param account that `install --image` has made */
+  /** @param account a service account that `install --image` created */
   static async as(cluster: Cluster, account: string): Promise<InCluster> {
     const path = `/api/v1/namespaces/${SYSTEM}/serviceaccounts/${account}/token`;
     const { status } = await cluster.api.post<{ status: { token: string } }>(path, {
@@ -37,7 +37,7 @@ export class InCluster {
     return new InCluster(cluster, account, file);
   }
 
-  /** Once it is ready. @param port where it answers */
+  /** Starts the agent and waits until it is ready. @param port the port that it serves */
   async start(
     args: readonly string[] = [],
     port?: number,
@@ -50,7 +50,7 @@ export class InCluster {
     return agent;
   }
 
-  /** What all its processes have said. */
+  /** The output of all its processes. */
   get said(): string {
     return readFileSync(this.#log, 'utf8');
   }
@@ -59,7 +59,7 @@ export class InCluster {
     return join(this.#cluster.folder, `${this.#account}.log`);
   }
 
-  /** What the account was refused, and what it was given and never used. */
+  /** The account's forbidden requests and unused permissions. */
   async misfits(): Promise<string[]> {
     type Binding = KubernetesObject & { roleRef: { name: string }; subjects?: { name: string }[] };
     type Role = KubernetesObject & { rules: PolicyRule[] };

@@ -14,8 +14,8 @@ import { Service } from './service.ts';
 const SYSTEM = 'restow-system';
 
 /**
- * An agent as it runs in a cluster, with the rights that `install` gives it, and a service that a person approves plans in.
- * @param isFull with what takes a minute of waiting
+ * Tests an agent with its installed permissions against a service in which plans are approved.
+ * @param isFull include the cases that wait for a minute
  */
 export async function testAgent(cases: Cases, isFull: boolean): Promise<void> {
   const cluster = await startCluster();
@@ -36,7 +36,7 @@ export async function testAgent(cases: Cases, isFull: boolean): Promise<void> {
         const { items } = await cluster.api.get<List<Pod>>(pods);
         return items.filter(isReady).length === 4;
       });
-      // They run nothing here, and would be in the way of the plan.
+      // Their pods run nothing here, and would disturb the plan.
       for (const name of ['restow-agent', 'restow-sweeper'])
         await cluster.api.delete(`/apis/apps/v1/namespaces/${SYSTEM}/deployments/${name}`);
       await until('they are gone', async () => (await cluster.api.get<List<Pod>>(pods)).items.length === 0);
@@ -99,7 +99,7 @@ export async function testAgent(cases: Cases, isFull: boolean): Promise<void> {
         });
         await agent.stop();
         const { items } = await service.ask<{ items: { perHour: string }[] }>('GET', '/savings');
-        // The agent's own memory stays.
+        // The agent's ledger is meant to remain.
         const others = faults.filter(
           (fault) => !/^configmaps restow-system\/restow-(agent|report) /.test(fault),
         );

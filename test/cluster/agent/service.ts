@@ -14,7 +14,7 @@ export interface ShownPlan {
   readonly plan?: Plan;
 }
 
-/** The service of this repository, with the keys of a person and of the agent. */
+/** A Restow service with one key for an approver and one for the agent. */
 export class Service {
   readonly url: string;
   readonly #key: string;
@@ -51,7 +51,7 @@ export class Service {
     return this.#send(method, `${DEPLOYMENT}${path}`, body);
   }
 
-  /** A plan for the cluster as the agent has told it. */
+  /** Requests a plan for the agent's latest snapshot. */
   async propose(): Promise<ShownPlan> {
     await until('the service knows the cluster', () => this.ask('GET', '').then(() => true));
     const options = { allowRecreate: true, reserve: 'none' };
@@ -60,12 +60,12 @@ export class Service {
     return this.plan(id);
   }
 
-  /** As a person does. */
+  /** Approves a plan, as a user would. */
   async decide(id: string): Promise<void> {
     await this.ask('POST', `/plans/${id}/approve`, {});
   }
 
-  /** @returns the plan once it has come to an end */
+  /** @returns the plan once it has reached a final state */
   async end(id: string): Promise<ShownPlan> {
     await until('the plan ends', async () => ['applied', 'failed'].includes((await this.plan(id)).state));
     return this.plan(id);

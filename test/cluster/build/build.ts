@@ -9,7 +9,10 @@ const BUILT_VERSION = { gitVersion: 'v1.36.3', gitMajor: '1', gitMinor: '36' };
 const CONDA_PACKAGES = ['kubernetes-server=1.34.3', 'kubernetes-client=1.34.3', 'kubernetes-helm=4.2.0'];
 const SERVERS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
 
-/** What conda-forge lacks, or has only in old versions. Separate modules, because their requirements conflict. */
+/**
+ * The programs that conda-forge lacks, or has only in old versions. The modules are separate because their
+ * requirements conflict.
+ */
 const MODULES = {
   etcd: ['go.etcd.io/etcd/server/v3'],
   kwok: ['sigs.k8s.io/kwok/cmd/kwok'],

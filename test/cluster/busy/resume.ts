@@ -4,7 +4,7 @@ import { node } from '../runs/scenes.ts';
 import { until } from '../scene.ts';
 import { assertExit, type Scenario, twoNodes } from './scenario.ts';
 
-/** What a second command makes of a run. */
+/** A second command meets an existing run. */
 export const RESUME: readonly Scenario[] = [
   {
     name: 'resume keeps --adopt',

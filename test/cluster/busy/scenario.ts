@@ -40,7 +40,7 @@ export interface Interference {
   readonly act: (kill: () => void) => unknown;
 }
 
-/** What a scenario does to a cluster, and asks of it. */
+/** The actions and assertions of a scenario. */
 export class Driver {
   readonly cluster: Cluster;
   readonly api: Api;
@@ -154,7 +154,7 @@ export class Driver {
     });
   }
 
-  /** Whatever `change` makes start, starts on `a`. */
+  /** Makes the pods that `change` creates start on `a`. */
   async onA(change: () => Promise<unknown>): Promise<void> {
     const before = (await this.names()).join();
     await this.api.patch('/api/v1/nodes/b', { spec: { taints: [{ key: 'closed', effect: 'NoSchedule' }] } });
@@ -190,7 +190,7 @@ export class Driver {
       });
   }
 
-  /** As if the crashed client had last been heard of that long ago. */
+  /** Backdates the lease, as if the client had crashed that long ago. */
   ageLease(seconds: number): Promise<unknown> {
     const renewTime = new Date(Date.now() - seconds * 1000).toISOString().replace('Z', '000Z');
     return this.api.patch('/apis/coordination.k8s.io/v1/namespaces/restow-system/leases/restow-run', {

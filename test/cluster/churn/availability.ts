@@ -8,7 +8,7 @@ const IN_FLIGHT_MS = 2_000;
 /** Watches every pod, and notes each removal by Restow that leaves a workload with fewer Ready pods than its owner wants. */
 export class AvailabilityMonitor {
   readonly faults: string[] = [];
-  /** Removals by Restow that were judged. */
+  /** The number of removals by Restow that were checked. */
   removals = 0;
   /** Workloads whose own controller has removed pods, for a rollout. */
   readonly rolled = new Set<string>();
@@ -16,7 +16,7 @@ export class AvailabilityMonitor {
   readonly #wanted = new Map<string, { replicas: number; at: number }[]>();
   readonly #lost = new Map<string | undefined, number>();
 
-  /** @returns what stops it */
+  /** @returns a function that stops watching */
   async watch(api: Api): Promise<() => void> {
     const { items, metadata } = await api.get<List<Pod>>(DEFAULT_PODS);
     for (const pod of items) this.#pods.set(pod.metadata.uid, pod);

@@ -17,7 +17,7 @@ import { AvailabilityMonitor } from './availability.ts';
 
 interface ChurnResult {
   readonly faults: string[];
-  /** Of the promised saving, without anybody's help. Undefined when a node was lost. */
+  /** The share of the promised saving that was reached unaided. Undefined if a node was lost. */
   readonly share: number | undefined;
 }
 
@@ -179,7 +179,7 @@ async function audit(
   return { saved, faults };
 }
 
-/** @param width control planes side by side */
+/** @param width the number of parallel control planes */
 export async function testChurn(cases: Cases, first: number, runs: number, width: number): Promise<void> {
   const seeds = Array.from({ length: runs }, (_, i) => first + i).values();
   const shares: number[] = [];

@@ -1,7 +1,10 @@
 import { annotate } from '../../../client/execute/act/annotate.ts';
 import type { Api, KubernetesObject } from '../api.ts';
 
-/** The client gives annotations to an object that it saw before others did: theirs stay, or it is refused and looks again. */
+/**
+ * Annotating a stale object either keeps the annotations that others added, or fails so that the client reads it
+ * again.
+ */
 export async function annotateLate(api: Api): Promise<string[]> {
   const path = '/api/v1/namespaces/default/configmaps';
   const seen = await api.post(path, { metadata: { name: 'annotated' } });

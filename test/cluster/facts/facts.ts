@@ -6,7 +6,7 @@ import { record } from '../judge/recording.ts';
 import { bringToLife } from '../scene.ts';
 import type { Cluster } from '../start.ts';
 import { annotateLate } from './annotations.ts';
-import { type Asked, adoptSurge, restartSurge, scaleSurge } from './moves.ts';
+import { adoptSurge, restartSurge, scaleSurge, type TestMove } from './moves.ts';
 
 const NODES = ['n1', 'n2', 'n3', 'n4'];
 const requests = { cpu: '100m', memory: '64Mi' };
@@ -26,10 +26,10 @@ const SNAPSHOT: Snapshot = {
   })),
 };
 
-/** What the client relies on in Kubernetes, tried without the client. */
+/** Tests the Kubernetes behaviour that the client relies on, without the client. */
 export async function testFacts(cases: Cases, cluster: Cluster, admissionPolicies: boolean): Promise<void> {
   await bringToLife(cluster, SNAPSHOT);
-  const asked = (name: string): Asked => ({
+  const moveOf = (name: string): TestMove => ({
     api: cluster.api,
     namespace: 'default',
     name,
@@ -48,17 +48,17 @@ export async function testFacts(cases: Cases, cluster: Cluster, admissionPolicie
     return [...left, ...faults.map(({ fault, message }) => `${fault}: ${message}`)];
   };
   await cases.run('a pod is adopted once it is Ready', () =>
-    check(one('adopted'), () => adoptSurge(asked('adopted'))),
+    check(one('adopted'), () => adoptSurge(moveOf('adopted'))),
   );
   if (!admissionPolicies) return;
   await cases.run('an annotation leaves those that others made', () => annotateLate(cluster.api));
   await cases.run('a gated pod is steered, and the old one evicted', () =>
-    check(one('scaled'), () => scaleSurge(asked('scaled'))),
+    check(one('scaled'), () => scaleSurge(moveOf('scaled'))),
   );
   const both = [...one('restarted'), { ...one('restarted')[0], from: 'n2', to: 'n4' }] as ReturnType<
     typeof one
   >;
   await cases.run('a rollout brings gated pods, which are steered one by one', () =>
-    check(both, () => restartSurge(asked('restarted'), ['n3', 'n4'])),
+    check(both, () => restartSurge(moveOf('restarted'), ['n3', 'n4'])),
   );
 }

@@ -4,10 +4,10 @@ import { until } from '../scene.ts';
 import { GATE, gatePods } from './gate.ts';
 
 /**
- * One replica of the Deployment `name` moves to a node, in each of the ways the client has, by hand and without its code: what
- * must be true of Kubernetes for it to work.
+ * A move of one replica of the Deployment `name`. This file performs each move method without the client's code,
+ * to test what it assumes of Kubernetes.
  */
-export interface Asked {
+export interface TestMove {
   readonly api: Api;
   readonly namespace: string;
   readonly name: string;
@@ -19,10 +19,13 @@ interface ReplicaSet extends KubernetesObject {
   spec: { replicas: number; template: { metadata: { labels: Record<string, string> }; spec: object } };
 }
 
-/** Scaled up by a pod that is gated, steered and Ready before the old one is evicted; what replaces that one never starts. */
-export async function scaleSurge(asked: Asked): Promise<void> {
-  const { api, namespace, name, from, to } = asked;
-  const victim = (await podsOf(asked)).find(({ spec }) => spec.nodeName === from) as Pod;
+/**
+ * Scales up, steers the gated pod, and evicts the original once it is Ready. The evicted pod's successor never
+ * starts.
+ */
+export async function scaleSurge(move: TestMove): Promise<void> {
+  const { api, namespace, name, from, to } = move;
+  const victim = (await podsOf(move)).find(({ spec }) => spec.nodeName === from) as Pod;
   const open = await gatePods(api, namespace, {
     'pod-template-hash': victim.metadata.labels?.['pod-template-hash'],
   });
@@ -35,23 +38,26 @@ export async function scaleSurge(asked: Asked): Promise<void> {
     const made = await api.post<Pod>(`/api/v1/namespaces/${namespace}/pods?dryRun=All`, { ...probe, spec });
     return made.spec.schedulingGates?.[0]?.name === GATE;
   });
-  const replicas = (await podsOf(asked)).length;
-  await scale(asked, replicas, replicas + 1);
-  const surge = await appears(asked, isGated);
+  const replicas = (await podsOf(move)).length;
+  await scale(move, replicas, replicas + 1);
+  const surge = await appears(move, isGated);
   await steer(api, surge, to);
   await until('the new copy is Ready', async () => isReady(await api.get<Pod>(pathOf(surge))));
   await evict(api, victim);
-  const replacement = await appears(asked, isGated);
-  await scale(asked, replicas + 1, replicas);
+  const replacement = await appears(move, isGated);
+  await scale(move, replicas + 1, replicas);
   await until('the gated replacement is gone', () => isGone(api, replacement));
   await open();
   await until('the old copy is gone', () => isGone(api, victim));
 }
 
-/** The new copy is ours until it is Ready, and then the ReplicaSet's, which has one too many and deletes the cheapest. */
-export async function adoptSurge(asked: Asked): Promise<void> {
-  const { api, namespace, from, to } = asked;
-  const victim = (await podsOf(asked)).find(({ spec }) => spec.nodeName === from) as Pod;
+/**
+ * Creates a copy, and lets the ReplicaSet adopt it once it is Ready. The ReplicaSet then deletes the pod with the
+ * lowest deletion cost.
+ */
+export async function adoptSurge(move: TestMove): Promise<void> {
+  const { api, namespace, from, to } = move;
+  const victim = (await podsOf(move)).find(({ spec }) => spec.nodeName === from) as Pod;
   const cost = { 'controller.kubernetes.io/pod-deletion-cost': '-2147483647' };
   await api.patch(pathOf(victim), { metadata: { annotations: cost } });
   const owner = victim.metadata.ownerReferences?.[0]?.name as string;
@@ -71,11 +77,14 @@ export async function adoptSurge(asked: Asked): Promise<void> {
 }
 
 /** All replicas move: a rollout whose new pods are gated and steered, one after the other. */
-export async function restartSurge(asked: Omit<Asked, 'from' | 'to'>, to: readonly string[]): Promise<void> {
-  const { api, namespace, name } = asked;
-  const old = new Set((await podsOf(asked)).map(({ metadata }) => metadata.uid));
+export async function restartSurge(
+  move: Omit<TestMove, 'from' | 'to'>,
+  to: readonly string[],
+): Promise<void> {
+  const { api, namespace, name } = move;
+  const old = new Set((await podsOf(move)).map(({ metadata }) => metadata.uid));
   const open = await gatePods(api, namespace, { app: name });
-  // Nothing tells when an API server has seen a policy but a pod that is gated.
+  // A gated pod is the only sign that the API server has loaded the policy.
   await until('pods are gated', async () => {
     const spec = { containers: [{ name: 'probe', image: 'none' }] };
     const probe = { metadata: { name: 'probe', labels: { app: name } }, spec };
@@ -88,33 +97,33 @@ export async function restartSurge(asked: Omit<Asked, 'from' | 'to'>, to: readon
   const strategy = { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } };
   await api.patch(path, { spec: { strategy, template: { metadata: { annotations } } } });
   for (const node of to) {
-    const surge = await appears(asked, isGated);
+    const surge = await appears(move, isGated);
     await steer(api, surge, node);
     await until('the new copy is Ready', async () => isReady(await api.get<Pod>(pathOf(surge))));
   }
   await until('the old copies are gone', async () =>
-    (await podsOf(asked)).every(({ metadata }) => !old.has(metadata.uid)),
+    (await podsOf(move)).every(({ metadata }) => !old.has(metadata.uid)),
   );
   await api.patch(path, { spec: { strategy: spec.strategy } });
   await open();
 }
 
-async function podsOf({ api, namespace, name }: Omit<Asked, 'from' | 'to'>): Promise<Pod[]> {
+async function podsOf({ api, namespace, name }: Omit<TestMove, 'from' | 'to'>): Promise<Pod[]> {
   return (await api.get<List<Pod>>(`/api/v1/namespaces/${namespace}/pods?labelSelector=app%3D${name}`)).items;
 }
 
-/** Replicas are changed only from what they were known to be. */
-async function scale({ api, namespace, name }: Asked, from: number, to: number): Promise<void> {
+/** Changes the replica count only if it still has the expected value. */
+async function scale({ api, namespace, name }: TestMove, from: number, to: number): Promise<void> {
   await api.patch(`/apis/apps/v1/namespaces/${namespace}/deployments/${name}`, [
     { op: 'test', path: '/spec/replicas', value: from },
     { op: 'replace', path: '/spec/replicas', value: to },
   ]);
 }
 
-async function appears(asked: Omit<Asked, 'from' | 'to'>, isMeant: (pod: Pod) => boolean): Promise<Pod> {
+async function appears(move: Omit<TestMove, 'from' | 'to'>, isMeant: (pod: Pod) => boolean): Promise<Pod> {
   let found: Pod | undefined;
   await until('a gated pod appears', async () => {
-    found = (await podsOf(asked)).find(isMeant);
+    found = (await podsOf(move)).find(isMeant);
     return found !== undefined;
   });
   return found as Pod;

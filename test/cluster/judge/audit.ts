@@ -1,4 +1,4 @@
-/** What is read of an event of the audit log (audit.k8s.io/v1), whose text has one a line. */
+/** The fields of an audit event (audit.k8s.io/v1) that the tests read. The log has one event per line. */
 interface Event {
   verb: string;
   user: { username: string };
@@ -22,7 +22,7 @@ export interface PolicyRule {
   verbs: string[];
 }
 
-/** Every request of a user, with how often it was made and answered so: `patch apps/deployments 200`. */
+/** Counts a user's requests by verb, resource and status, such as `patch apps/deployments 200`. */
 export function requests(auditLog: string, user: string): Map<string, number> {
   const counts = new Map<string, number>();
   for (const event of eventsOf(auditLog, user)) {
@@ -32,7 +32,7 @@ export function requests(auditLog: string, user: string): Map<string, number> {
   return counts;
 }
 
-/** What a user has changed since a moment, in milliseconds of the epoch. */
+/** A user's writes since a time, in milliseconds since 1970. */
 export function changesBy(auditLog: string, user: string, since: number): string[] {
   return eventsOf(auditLog, user)
     .filter(

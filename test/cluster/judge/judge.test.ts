@@ -3,7 +3,7 @@ import type { KubernetesObject } from '../api.ts';
 import { judge, type Promised } from './judge.ts';
 import type { Change, Recording, WatchedKind } from './recording.ts';
 
-/** A run of hand-made changes of the Deployment `default/web` and whatever else is made. */
+/** Builds a recording by hand, for the Deployment `default/web` and other objects. */
 class Story implements Recording {
   readonly start: Change[] = [];
   readonly changes: Change[] = [];
@@ -85,18 +85,18 @@ const PROMISED: Promised = { slots: [{ moves: [move('a', 'b')], emptied: ['a'] }
 const web = () => new Story().deployment('web', 2).ready('web-1', 'a').ready('web-2', 'c');
 const faults = (story: Story, promised = PROMISED) => judge(story, promised).map(({ fault }) => fault);
 
-describe('a run is judged', () => {
-  test('and is right when the new copy is Ready before the old one leaves', () => {
+describe('the judge', () => {
+  test('accepts a replacement that is Ready before its original stops', () => {
     const story = web().budget({ minAvailable: 2 }).begins().ready('web-3', 'b').leaves('web-1', 'a');
     expect(judge(story, PROMISED)).toEqual([]);
   });
 
-  test('and has too few replicas when the old copy leaves first, which breaks its budget, too', () => {
+  test('reports a missing replica and a broken budget if the original stops first', () => {
     const story = web().budget({ minAvailable: '100%' }).begins().leaves('web-1', 'a').ready('web-3', 'b');
     expect(faults(story)).toEqual(['too-few-ready', 'budget-broken', 'left-too-early']);
   });
 
-  test('and may have one fewer where that was declared', () => {
+  test('allows declared downtime', () => {
     const slots = [{ moves: [move('a', 'b', 'default/web', 'recreate')] }];
     const story = web().budget({ maxUnavailable: 1 }).begins().leaves('web-1', 'a').ready('web-3', 'b');
     expect(faults(story, { slots, downtime: { 'default/web': 1 } })).toEqual([]);
@@ -110,7 +110,7 @@ describe('a run is judged', () => {
     expect(faults(both, { slots, downtime: { 'default/web': 1 } })).toContain('too-few-ready');
   });
 
-  test('and is wrong when a replica breaks, though nobody deletes it', () => {
+  test('reports a replica that fails without being deleted', () => {
     const story = web()
       .begins()
       .ready('web-3', 'b')
@@ -120,17 +120,17 @@ describe('a run is judged', () => {
     expect(faults(story)).toEqual(['too-few-ready']);
   });
 
-  test('and is wrong when the new copy is Ready elsewhere', () => {
+  test('reports a replacement on the wrong node', () => {
     const story = web().begins().ready('web-3', 'd').leaves('web-1', 'a');
     expect(faults(story)).toEqual(['left-too-early', 'misplaced', 'misplaced']);
   });
 
-  test('and is wrong when another replica goes instead', () => {
+  test('reports the removal of the wrong replica', () => {
     const story = web().begins().ready('web-3', 'b').leaves('web-2', 'c');
     expect(faults(story)).toEqual(['unplanned-departure', 'misplaced', 'misplaced', 'not-empty']);
   });
 
-  test('and is wrong when a slot is left before all of it has arrived', () => {
+  test('reports a removal before all replacements of the slot are Ready', () => {
     const slots = [{ moves: [move('a', 'b'), move('a', 'b', 'default/shop')] }];
     const both = () => web().deployment('shop', 1).ready('shop-1', 'a').begins().ready('web-3', 'b');
     expect(faults(both().leaves('web-1', 'a').ready('shop-2', 'b').leaves('shop-1', 'a'), { slots })).toEqual(
@@ -141,7 +141,7 @@ describe('a run is judged', () => {
     );
   });
 
-  test('and is wrong when anything else is left on an emptied node', () => {
+  test('reports a pod that remains on an emptied node', () => {
     const story = web()
       .deployment('shop', 1)
       .ready('shop-1', 'a')
@@ -151,7 +151,7 @@ describe('a run is judged', () => {
     expect(faults(story)).toEqual(['not-empty']);
   });
 
-  test('and may end as it began when it was taken back', () => {
+  test('accepts the initial placement after a rollback', () => {
     const back = web().begins().ready('web-3', 'b').leaves('web-3', 'b');
     expect(faults(back, { ...PROMISED, end: 'start' })).toEqual([]);
     const forth = web().begins().ready('web-3', 'b').leaves('web-1', 'a');
@@ -159,7 +159,7 @@ describe('a run is judged', () => {
     expect(faults(forth, { ...PROMISED, end: 'anywhere' })).toEqual([]);
   });
 
-  test('with budgets that are counted as the disruption controller counts them', () => {
+  test('counts budgets as the disruption controller does', () => {
     const run = (budget: object) =>
       faults(web().budget(budget).begins().leaves('web-1', 'a').ready('web-3', 'b'), {
         ...PROMISED,

@@ -8,12 +8,12 @@ type Slots = readonly {
   readonly emptied?: readonly string[];
 }[];
 
-/** What a run was to do. */
+/** The expected behaviour of a run. */
 export interface Promised {
   readonly slots: Slots;
-  /** Where all pods are in the end: as planned, as they were, or wherever a run stopped. Default `planned`. */
+  /** The final placement: as planned (the default), as at the start, or any. */
   readonly end?: 'planned' | 'start' | 'anywhere';
-  /** How many replicas of a workload may be missing at once, by `namespace/name`. Of others none. */
+  /** The replicas that may be missing at once, by `namespace/name`. Default: none. */
   readonly downtime?: Readonly<Record<string, number>>;
 }
 
@@ -28,12 +28,15 @@ const FAULTS = [
 ] as const;
 export interface Fault {
   readonly fault: (typeof FAULTS)[number];
-  /** When, or that it was so in the end. */
+  /** The resource version at which it happened, or a marker for the final state. */
   readonly resourceVersion: string;
   readonly message: string;
 }
 
-/** Looks at every moment of a run, in the order of the changes. An empty list: the run did what it was to do, and nothing else. */
+/**
+ * Replays a recording, and checks every intermediate state.
+ * @returns the faults; none if the run did exactly what was expected
+ */
 export function judge({ start, changes }: Recording, promised: Promised): Fault[] {
   const run = new Run(promised);
   for (const change of start) run.state.apply(change);
@@ -61,9 +64,9 @@ class Run {
   readonly #ready = new Map<string, number>();
   /** Pods that were there at the start, by uid. */
   readonly #old = new Set<string | undefined>();
-  /** Uids of the pods that have come since and been Ready, by place. */
+  /** The UIDs of new pods that have been Ready, by place. */
   readonly #arrived = new Map<string, Set<string | undefined>>();
-  /** Pods by place, as they are to be in the end. */
+  /** The expected final pod counts, by place. */
   readonly #expected = new Map<string, number>();
   readonly #departed = new Map<string, number>();
   readonly #open: (Plan['slots'][number]['moves'][number] & { slot: number })[];
@@ -124,8 +127,8 @@ class Run {
   }
 
   /**
-   * An old copy goes. As many new ones of its workload must have been Ready where the plan has them, and so must all others of its
-   * slot; only where every replica of a workload moves, and a rollout does it, the Deployment decides when each of them goes.
+   * Checks the removal of an original. Its replacement, and all others of its slot, must have been Ready on their
+   * planned nodes. The exception is a move by rollout, where the Deployment decides the order.
    */
   #depart(pod: Pod, owner: Owner): void {
     const workload = keyOf(owner);

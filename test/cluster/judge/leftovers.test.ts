@@ -19,7 +19,7 @@ function serving(objects: Record<string, object[]>): Pick<Api, 'get'> {
 
 const node = (more: object, metadata: object = {}) => ({ metadata: { name: 'a', ...metadata }, ...more });
 
-test('what a run leaves behind is found, and what changes by itself is not', async () => {
+test('leftovers of a run are found, and volatile changes are ignored', async () => {
   const before = await inventory(
     serving({
       nodes: [node({ status: { phase: 'Running' } }, { resourceVersion: '1', annotations: {} })],

@@ -1,16 +1,16 @@
 import type { Api, KubernetesObject, List } from '../api.ts';
 
 /**
- * What may differ after a run that left nothing behind: pods and what only mirrors them, what the control plane writes for itself, and
- * events, which are there to stay a while.
+ * Resources that may differ after a clean run: pods and their mirrors, the control plane's own objects, and
+ * events.
  */
-const PASSING = new Set(['pods', 'events', 'endpoints', 'endpointslices', 'leases', 'controllerrevisions']);
+const VOLATILE = new Set(['pods', 'events', 'endpoints', 'endpointslices', 'leases', 'controllerrevisions']);
 
 interface ResourceList {
   resources: { name: string; verbs: string[] }[];
 }
 
-/** The text of every object but pods, without what changes by itself. By `resource namespace/name`. */
+/** The text of every object but pods, without volatile fields, by `resource namespace/name`. */
 export async function inventory(api: Pick<Api, 'get'>): Promise<Map<string, string>> {
   const { groups } = await api.get<{ groups: { preferredVersion: { groupVersion: string } }[] }>('/apis');
   const paths = [
@@ -21,7 +21,7 @@ export async function inventory(api: Pick<Api, 'get'>): Promise<Map<string, stri
   for (const path of paths) {
     const { resources } = await api.get<ResourceList>(path);
     for (const { name, verbs } of resources) {
-      if (!verbs.includes('list') || name.includes('/') || PASSING.has(name)) continue;
+      if (!verbs.includes('list') || name.includes('/') || VOLATILE.has(name)) continue;
       const { items } = await api.get<List<KubernetesObject>>(`${path}/${name}`);
       for (const item of items) {
         if (isRevision(item)) continue;
@@ -30,7 +30,7 @@ export async function inventory(api: Pick<Api, 'get'>): Promise<Map<string, stri
       }
     }
   }
-  // Leases that are no node's: a run has one.
+  // Leases other than those of nodes, because a run has one.
   const { items } = await api.get<List<KubernetesObject>>('/apis/coordination.k8s.io/v1/leases');
   for (const { metadata } of items)
     if (!['kube-node-lease', 'kube-system'].includes(metadata.namespace ?? ''))
@@ -38,7 +38,7 @@ export async function inventory(api: Pick<Api, 'get'>): Promise<Map<string, stri
   return found;
 }
 
-/** What is new, gone or another, one line each. */
+/** One line for each added, removed or changed object. */
 export function leftovers(before: ReadonlyMap<string, string>, after: ReadonlyMap<string, string>): string[] {
   const names = [...new Set([...before.keys(), ...after.keys()])].sort();
   return names.flatMap((name) => {
@@ -50,13 +50,13 @@ export function leftovers(before: ReadonlyMap<string, string>, after: ReadonlyMa
   });
 }
 
-/** Its ReplicaSets say again what a Deployment says, and a restart makes a new one. */
+/** A Deployment's ReplicaSets only repeat its spec, and a restart creates a new one. */
 function isRevision({ metadata }: KubernetesObject): boolean {
   return metadata.ownerReferences?.some(({ kind }) => kind === 'Deployment') ?? false;
 }
 
-/** A restart can't be taken back without another one: its annotation and the names it gives stay. */
-const OF_ROLLOUTS = new Set([
+/** The traces of a restart, which only another restart could remove. */
+const RESTART_TRACES = new Set([
   'kubectl.kubernetes.io/restartedAt',
   'deployment.kubernetes.io/revision',
   'pod-template-hash',
@@ -67,11 +67,11 @@ function settled({ metadata, ...object }: KubernetesObject & { status?: unknown 
   return JSON.stringify(pruned({ ...object, status: undefined, metadata: kept }));
 }
 
-/** Without what is empty: the last annotation may leave an empty map behind. */
+/** Drops empty values, because removing the last annotation may leave an empty map. */
 function pruned(value: unknown): unknown {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
   const kept = Object.entries(value)
-    .filter(([key]) => !OF_ROLLOUTS.has(key))
+    .filter(([key]) => !RESTART_TRACES.has(key))
     .map(([key, each]) => [key, pruned(each)] as const)
     .filter(([, each]) => each !== undefined);
   return kept.length === 0 ? undefined : Object.fromEntries(kept);

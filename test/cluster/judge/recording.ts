@@ -16,7 +16,7 @@ export interface Change {
   readonly object: KubernetesObject;
 }
 
-/** What was there, and everything that changed afterwards, in the order in which it did. */
+/** The initial objects, and every later change in order. */
 export interface Recording {
   readonly start: readonly Change[];
   readonly changes: readonly Change[];
@@ -27,7 +27,7 @@ export async function record(api: Api): Promise<() => Promise<Recording>> {
   const start: Change[] = [];
   const changes: Change[] = [];
   const stops: (() => void)[] = [];
-  // All lists are of one instant: that of the first.
+  // All lists use the resource version of the first, so that they are consistent.
   let instant: string | undefined;
   for (const kind of Object.keys(WATCHED) as WatchedKind[]) {
     const query = instant === undefined ? '' : `?resourceVersion=${instant}&resourceVersionMatch=Exact`;
@@ -39,10 +39,10 @@ export async function record(api: Api): Promise<() => Promise<Recording>> {
     );
   }
   return async () => {
-    // Whatever happened before now has arrived once this has.
+    // Once the marker has arrived, so have all earlier changes.
     await seesMarker(api, changes);
     for (const stop of stops) stop();
-    // etcd counts the changes of all kinds together.
+    // etcd's revisions order the changes of all kinds.
     const sorted = changes.toSorted((a, b) => versionOf(a) - versionOf(b));
     return { start, changes: sorted.filter(({ object }) => object.metadata.name !== MARKER) };
   };
@@ -50,7 +50,7 @@ export async function record(api: Api): Promise<() => Promise<Recording>> {
 
 const MARKER = 'restow-end-of-recording';
 
-/** Each kind has a watch of its own, so each gets an object that comes and goes last. */
+/** Each kind has its own watch, so each gets a marker object that is created and deleted last. */
 async function seesMarker(api: Api, changes: readonly Change[]): Promise<void> {
   const metadata = { name: MARKER };
   const labels = { app: MARKER };

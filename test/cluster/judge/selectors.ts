@@ -5,7 +5,10 @@ export interface Selector {
   matchExpressions?: { key: string; operator: string; values?: string[] }[];
 }
 
-/** Whether a selector of `owner` means `pod`. The judge reads selectors itself: it must not share a misreading with the client. */
+/**
+ * Whether a selector of `owner` matches `pod`. The judge has its own implementation, so that it shares no bug with
+ * the client.
+ */
 export function selects(
   owner: KubernetesObject & { spec: { selector: Selector } },
   pod: KubernetesObject,

@@ -33,7 +33,7 @@ export class State {
     return [...this.#of('Deployment'), ...this.#of('StatefulSet')] as Owner[];
   }
 
-  /** By the labels, as a Service would: a pod that no ReplicaSet has adopted yet serves, too. */
+  /** Matches by labels, as a Service does, because an unadopted copy serves traffic too. */
   ownerOf(pod: Pod): Owner | undefined {
     return this.owners.find((owner) => selects(owner, pod));
   }
@@ -42,7 +42,7 @@ export class State {
     return this.pods.filter((pod) => selects(owner, pod));
   }
 
-  /** Budgets of a pod that fewer pods keep now than they ask for. */
+  /** The pod's disruption budgets that have fewer healthy pods than they require. */
   brokenBudgets(pod: Pod): { name: string; healthy: number; desired: number }[] {
     const budgets = (this.#of('PodDisruptionBudget') as Budget[]).filter((budget) => selects(budget, pod));
     return budgets

@@ -10,9 +10,9 @@ const DEPLOYMENT = '/apis/apps/v1/namespaces/default/deployments/scaled';
 const PODS = '/api/v1/namespaces/default/pods';
 
 /**
- * `apply` dies while new pods of a workload wait behind its gate, and nobody comes back to it. What is made of that workload afterwards is
- * Ready all the same, within two minutes: for somebody who scales it up, and in place of a replica that died.
- * @param writes of a run that nothing disturbs
+ * `apply` is killed while pods are gated, and is never resumed. The workload's later pods, from a scale-up or as a
+ * replacement, must still be Ready within two minutes.
+ * @param writes those of an undisturbed run
  */
 export async function abandon(cases: Cases, bed: Bed, writes: readonly string[]): Promise<void> {
   await cases.run('killed while the gate is shut, and never resumed', () =>

@@ -30,7 +30,7 @@ const TWO_SLOTS: Snapshot = {
   disruptionBudgets: [{ name: 'first', workloads: ['first'], minAvailable: 2 }],
 };
 
-/** What happens between slots and around a run. */
+/** Tests the gates between slots, and the steps before and after a run. */
 export async function testBetween(cases: Cases): Promise<void> {
   const bed = new Bed();
   const play = (name: string, end: 'start' | 'planned', act: (scene: Scene) => Promise<unknown>) =>
@@ -38,7 +38,7 @@ export async function testBetween(cases: Cases): Promise<void> {
       bed.play(TWO_SLOTS, async (cluster) => {
         const { plan, file } = await planFor(cluster, '--nodes-per-slot', '1');
         const faults = await judged(cluster, { slots: plan.slots, end }, () => act(new Scene(cluster, file)));
-        // Where a node was given to somebody who takes it away.
+        // The node was handed to its remover, so it is expected to change.
         return faults.filter((fault) => !/^nodes \/dear-\d is gone$/.test(fault));
       }),
     );
@@ -91,7 +91,7 @@ class Scene {
   }
 }
 
-/** @throws unless a command ended so, and said why */
+/** @throws unless the command ended with this exit code and message */
 function assertEnded({ code, stderr, stdout }: Ended, expected: number, why: string | RegExp): void {
   const said = `${stderr}${stdout}`;
   const isSaid = typeof why === 'string' ? said.includes(why) : why.test(said);
@@ -128,7 +128,7 @@ async function closed(scene: Scene): Promise<void> {
   assertEnded(await scene.start('status'), 0, /waiting for the maintenance window.* left/);
   await scene.run('pause');
   assertEnded(await applied, 1, 'a pause was requested');
-  // Whoever can't wait says so.
+  // A new `--window` overrides the stored one.
   assertEnded(
     await scene.start('resume', '--window', '00:00-24:00 UTC', '--slots', '1'),
     1,
@@ -140,7 +140,7 @@ async function closed(scene: Scene): Promise<void> {
 async function ill(scene: Scene): Promise<void> {
   const health = 'echo seen after $RESTOW_SLOTS_DONE; test $RESTOW_SLOTS_DONE -lt 1';
   assertEnded(await scene.start(...scene.command, '--health', health), 1, 'seen after 1');
-  // Whoever goes on must agree to commands that the journal brings along.
+  // Resuming needs consent to the commands that the journal holds.
   assertEnded(await scene.start('resume'), 1, 'pass --yes to run them');
   assertEnded(await scene.start('resume', '--yes'), 1, 'seen after 1');
   await scene.run('rollback');
@@ -163,7 +163,7 @@ async function uncommitted(scene: Scene): Promise<void> {
   await scene.run('rollback');
 }
 
-/** Each commit dies one write later than the one before, and after it, until one has nothing left to do. */
+/** Kills each `commit` one write later than the one before, until one finishes. */
 async function hook(scene: Scene): Promise<void> {
   const log = join(scene.cluster.folder, `called-${Date.now()}`);
   const command = `echo $RESTOW_NODE >> ${log}`;
@@ -203,7 +203,7 @@ async function karpenter(scene: Scene): Promise<void> {
   if (forbidden.length > 0) throw new Error(`forbidden: ${forbidden.join(', ')}`);
 }
 
-/** A rule of the cluster that no snapshot knows. */
+/** A cluster rule that no snapshot shows. */
 async function refused(scene: Scene): Promise<void> {
   const { api } = scene.cluster;
   const [path, name] = ['/apis/admissionregistration.k8s.io/v1/validatingadmissionpolic', 'few-replicas'];

@@ -6,11 +6,11 @@ import { savePlan } from './run.ts';
 
 export type Ending = 'resume' | 'rollback';
 
-/** The plan for `ALL_KINDS`, and how it is carried out. */
+/** The plan for `ALL_KINDS`, and the command that applies it. */
 export async function runWith(
   cluster: Cluster,
 ): Promise<{ readonly slots: Plan['slots']; readonly apply: readonly string[] }> {
-  // Who scales it decides about its replicas, so that copies of it are adopted.
+  // An autoscaler owns its replica count, so it moves by adoption.
   await cluster.api.post('/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers', {
     metadata: { name: 'adopted' },
     spec: {
@@ -25,15 +25,15 @@ export async function runWith(
 }
 
 interface CarriedOut {
-  /** Until it died. */
+  /** Its writes until it ended or was killed. */
   readonly writes: readonly string[];
   /** It was about to end the run, or has. */
   readonly hasEnded: boolean;
 }
 
 /**
- * Runs the client until it ends or dies. It need not have come to the write at which it was to die.
- * @throws when it fails otherwise than because there is no run: whoever died had ended it, or not begun
+ * Runs the client until it ends or is killed. It may end before its kill point.
+ * @throws on any failure but a missing run, which an earlier killed client may have ended or never started
  */
 export async function carryOut(
   cluster: Cluster,
@@ -47,13 +47,13 @@ export async function carryOut(
   proxy.stop();
   if (code && !stderr.includes('no run in progress'))
     throw new Error(`${command[0]} ended with ${code}\n${stderr}`);
-  // Nothing has changed but by us, so that all can be undone.
+  // Only the run changed the cluster, so everything must be undoable.
   if (stderr.includes('Not undone')) throw new Error(stderr);
   const { writes } = proxy;
   return { writes, hasEnded: writes.some((write) => /^DELETE .*configmaps\/restow-run$/.test(write)) };
 }
 
-/** Writes of a run that nothing disturbs, in order. */
+/** The writes of an undisturbed run, in order. */
 export async function writesOf(cluster: Cluster): Promise<readonly string[]> {
   const { apply } = await runWith(cluster);
   return (await carryOut(cluster, apply)).writes;

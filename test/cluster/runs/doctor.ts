@@ -42,7 +42,7 @@ const HOOK = {
     },
   ],
 };
-/** All that runs once `from-git` has one replica. */
+/** A quota that is exactly full once `from-git` has one replica. */
 const QUOTA = {
   apiVersion: 'v1',
   kind: 'ResourceQuota',
@@ -65,7 +65,7 @@ const EXPECTED = [
   'warning two-disruption-budgets Workload ill/covered',
 ];
 
-/** Makes the cluster ill in all ways that the API server has a part in, and asks what is wrong. */
+/** Creates every problem that involves the API server, and runs `doctor`. */
 export async function diagnosed(kubectl: Kubectl, cluster: Cluster): Promise<string[]> {
   const admin = async (...args: string[]) => {
     const { code, stderr } = await kubectl.run(cluster.kubeconfig, ...args);
@@ -81,7 +81,7 @@ export async function diagnosed(kubectl: Kubectl, cluster: Cluster): Promise<str
   const binding = 'restow-executor';
   const troubles = [
     await admin('apply', ...asArgo, '-f', file(FROM_GIT)),
-    // Takes the field over from what applies it, until that comes by again.
+    // Scaling takes over the field from the GitOps tool until its next sync.
     await admin('scale', ...deployment, '--replicas=1'),
     await admin('apply', '-f', file(HOOK)),
     await admin('apply', '-f', file(QUOTA)),
@@ -97,7 +97,7 @@ export async function diagnosed(kubectl: Kubectl, cluster: Cluster): Promise<str
         .sort();
       return found.join() === EXPECTED.join();
     }).catch(() => troubles.push(`found instead:\n${found.join('\n')}`));
-    // What it says of the webhook is so.
+    // Confirm that the webhook really blocks pods.
     const refused = await admin('run', 'probe', '-n', namespace, '--image=none', '--dry-run=server');
     if (!refused.includes('dead.restow.test')) troubles.push(`the webhook refuses nothing: ${refused}`);
   } finally {

@@ -23,7 +23,7 @@ export async function testExample(cases: Cases, seed: number): Promise<void> {
       await bringToLife(cluster, example(seed), kind === WITHOUT ? { [FAULT.readyAfter]: '3s' } : {});
       await install(cluster);
       await cases.run(`27 nodes, ${kind}`, async () => {
-        // Ends with 1 where something would get in the way.
+        // `doctor` exits with 1 if anything would block the run.
         await runClient(cluster.restrictedKubeconfig, 'doctor');
         const { plan, file } = await planFor(cluster, '--allow-recreate', '--work-limit', '2000000');
         assert.equal(plan.options.budgets?.nodesPerSlot, 3);
@@ -33,7 +33,7 @@ export async function testExample(cases: Cases, seed: number): Promise<void> {
         for (const { workload, mode } of moves) if (mode === 'recreate') downtime[workload] = 1;
         const started = Date.now();
         const faults = await judged(cluster, { slots: plan.slots, downtime }, async () => {
-          // Only what is adopted is deleted by the client itself, which is a right of its own.
+          // Only adoption makes the client delete pods, which needs its own permission.
           if (kind === WITHOUT) await takeBack(cluster, file);
           const applied = runClient(cluster.restrictedKubeconfig, 'apply', file, '--yes');
           await Promise.all([applied, kind === WITH && followed(cluster)]);
@@ -57,7 +57,7 @@ export async function testExample(cases: Cases, seed: number): Promise<void> {
   });
 }
 
-/** New copies that take longer than is waited for go again, and the plan can be carried out as if nothing had been. */
+/** Replacements that time out are removed, and the plan can then be applied again. */
 async function takeBack(cluster: Cluster, file: string): Promise<void> {
   const hasty = ['apply', file, '--yes', '--ready-timeout', '1'];
   const { code, stderr } = await startClient(cluster.restrictedKubeconfig, hasty).ended;
@@ -65,7 +65,7 @@ async function takeBack(cluster: Cluster, file: string): Promise<void> {
   await runClient(cluster.restrictedKubeconfig, 'abort');
 }
 
-/** Somebody else sees the run end. */
+/** Follows the run from a second client until it ends. */
 async function followed(cluster: Cluster): Promise<void> {
   const journal = '/api/v1/namespaces/restow-system/configmaps/restow-run';
   await until('there is a run', () => cluster.api.get(journal).then(() => true));
@@ -75,7 +75,7 @@ async function followed(cluster: Cluster): Promise<void> {
 
 const RBAC = '/apis/rbac.authorization.k8s.io/v1';
 
-/** Of all roles that the client has bound to its user. */
+/** The rules of all roles that `install` bound to the user. */
 async function rulesOf(api: { get<Answer>(path: string): Promise<Answer> }): Promise<PolicyRule[]> {
   type Binding = KubernetesObject & { roleRef: { name: string }; subjects?: { name: string }[] };
   type Role = KubernetesObject & { rules: PolicyRule[] };

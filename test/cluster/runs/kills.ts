@@ -7,20 +7,20 @@ import { carryOut, type Ending, runWith, writesOf } from './carry-out.ts';
 import { judged } from './run.ts';
 import { ALL_KINDS } from './scenes.ts';
 
-/** `apply` dies, whoever ends its run may die, too, and is begun again. */
-interface Story {
+/** A crash scenario: `apply` is killed, and the command that ends its run may be killed and repeated too. */
+interface CrashScenario {
   readonly deaths: readonly Death[];
   readonly ending: Ending;
 }
 
 const ENDINGS: readonly Ending[] = ['resume', 'rollback'];
-/** One in so many of those that end a run is killed, too. */
+/** One in this many recovery commands is killed too. */
 const TWICE = 8;
 
 /**
- * `apply` is killed before its n-th write and after it, and then the run is finished, or taken back.
- * @param share of all kills, drawn by the seed, and then one of the two; 1: every one, and both
- * @param width control planes, side by side
+ * Kills `apply` before and after each write, then resumes or rolls back the run.
+ * @param share the seeded share of kill points to test, each with one ending; 1 tests all, with both
+ * @param width the number of parallel control planes
  */
 export async function testKills(cases: Cases, seed: number, share: number, width: number): Promise<void> {
   const beds = Array.from({ length: width }, () => new Bed());
@@ -31,7 +31,7 @@ export async function testKills(cases: Cases, seed: number, share: number, width
     await Promise.all(
       beds.map(async (bed) => {
         for (let story = open.shift(); story !== undefined; story = open.shift())
-          await tell(cases, bed, story);
+          await play(cases, bed, story);
       }),
     );
     await abandon(cases, beds[0], writes);
@@ -40,26 +40,26 @@ export async function testKills(cases: Cases, seed: number, share: number, width
   }
 }
 
-function storiesOf(writes: number, seed: number, share: number): Story[] {
+function storiesOf(writes: number, seed: number, share: number): CrashScenario[] {
   const { shuffled, int, pick } = random(seed);
   const all = Array.from({ length: writes }, (_, i) => i + 1).flatMap((write): Death[] => [
     { write, when: 'before' },
     { write, when: 'after' },
   ]);
   const drawn = shuffled(all).slice(0, Math.round(all.length * share));
-  const once = drawn.flatMap((death): Story[] => {
+  const once = drawn.flatMap((death): CrashScenario[] => {
     const endings = share === 1 ? ENDINGS : [pick(ENDINGS)];
     return endings.map((ending) => ({ deaths: [death], ending }));
   });
-  const twice = once.slice(-Math.ceil(once.length / TWICE)).map(({ deaths, ending }): Story => {
+  const twice = once.slice(-Math.ceil(once.length / TWICE)).map(({ deaths, ending }): CrashScenario => {
     const second = { write: int(1, Math.ceil(writes / 2)), when: 'after' as const };
     return { deaths: [...deaths, second], ending };
   });
   return [...once, ...twice];
 }
 
-/** In the end all is as planned, or as it was at the start, and no replica was missing in between. */
-async function tell(cases: Cases, bed: Bed, { deaths, ending }: Story): Promise<void> {
+/** Plays a scenario. The cluster must end as planned or as it started, and never lack a replica. */
+async function play(cases: Cases, bed: Bed, { deaths, ending }: CrashScenario): Promise<void> {
   const told = deaths.map(
     ({ when, write }, i) => `${i === 0 ? 'apply' : ending} dies ${when} write ${write}`,
   );

@@ -11,7 +11,7 @@ import { diagnosed, ILL } from './doctor.ts';
 import { NO_RESERVE } from './run.ts';
 import { ALL_KINDS } from './scenes.ts';
 
-/** What a user does, by kubectl and with the package as it is published. */
+/** Runs a user's commands with kubectl and the packed package. */
 export async function testKubectl(cases: Cases): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'restow-kubectl-'));
   const bed = new Bed();
@@ -67,7 +67,7 @@ function told(args: string, { code, stdout, stderr }: Ended): string {
   return `kubectl ${args} ended with ${code}: ${(stderr + stdout).slice(0, 500)}`;
 }
 
-/** What the first slot of the plan would make worse. */
+/** Limits that the plan's first slot would violate. */
 const LIMITS = {
   latency: {
     pairs: [
@@ -101,7 +101,7 @@ async function fromPlanToVerify(kubectl: Kubectl, cluster: Cluster): Promise<str
       1,
       /slot 1: default.scaled -> default.adopted exceeds its latency limit by 900 µs/,
     ],
-    // Nobody is there to be asked.
+    // There is no terminal to confirm on.
     [`restow apply ${file}`, 1, /not confirmed; pass --yes/],
     [`restow apply ${file} --yes`, 0, /Done/],
     ['restow status', 0, /No run in progress/],

@@ -3,7 +3,7 @@ import type { Cluster } from '../start.ts';
 import { judged, planFor } from './run.ts';
 import { type Deployment, onReplicas, WEB } from './web.ts';
 
-/** A client dies while `web` is larger than it should be, and somebody deletes all that is known of its run. Uninstalling would have been as bad. */
+/** A client is killed while `web` is scaled up, and its journal is then deleted, as an uninstall would. */
 export async function loseJournal(cluster: Cluster): Promise<string[]> {
   const { api, restrictedKubeconfig } = cluster;
   const { plan, file } = await planFor(cluster);

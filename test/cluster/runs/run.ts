@@ -9,7 +9,7 @@ import { record } from '../judge/recording.ts';
 import type { Cluster } from '../start.ts';
 import { startSweeper } from '../sweeper.ts';
 
-/** As an administrator would, for the user that the client runs as in tests, and with somebody who opens the gates of clients that die. */
+/** Installs Restow for the tests' restricted user, and starts a sweeper. */
 export async function install(cluster: Cluster, ...flags: string[]): Promise<void> {
   await runClient(cluster.kubeconfig, 'install', '--user', 'restricted', '--yes', ...flags);
   await startSweeper(cluster);
@@ -40,7 +40,7 @@ export async function savePlan(cluster: Cluster, ...args: string[]): Promise<{ p
   return { plan: JSON.parse(printed.join('')) as Plan, file };
 }
 
-/** What is wrong with what `act` does to the cluster, and with what it leaves behind. */
+/** Runs `act`, and returns the judge's faults and any leftovers. */
 export async function judged(
   cluster: Cluster,
   promised: Promised,
@@ -53,7 +53,7 @@ export async function judged(
   const left = leftovers(before, await inventory(cluster.api));
   for (const { fault, message, resourceVersion } of judge(await stop(), promised))
     faults.push(`${fault}: ${message} (at ${resourceVersion})`);
-  // Emptied nodes stay cordoned until they are given back.
+  // Emptied nodes stay cordoned until they are removed.
   const emptied = promised.slots.flatMap((slot) => slot.emptied ?? []);
   const isMeant = (line: string) =>
     promised.end !== 'start' &&

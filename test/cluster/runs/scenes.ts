@@ -8,8 +8,9 @@ export const node = (name: string, pricePerHour: string) => ({
 const requests = { cpu: '500m', memory: '256Mi' };
 
 /**
- * A small cluster whose cheapest plan, one node a slot, has two slots and moves of every kind. In the first two replicas of `scaled` move at
- * once, with one of `adopted` and one of `stateful`, which goes before its next copy comes; in the second the last of `scaled` and `adopted`.
+ * A small cluster whose cheapest plan, at one node per slot, has two slots and every move method. The first moves
+ * two replicas of `scaled`, one of `adopted` and one of `stateful`, which is recreated. The second moves the rest
+ * of `scaled` and `adopted`.
  */
 export const ALL_KINDS: Snapshot = {
   nodes: [node('dear', '4'), node('less-dear', '2'), node('cheap', '1'), node('cheap-too', '0.5')],

@@ -9,7 +9,7 @@ import { until } from '../scene.ts';
 import { planFor } from './run.ts';
 import { ALL_KINDS } from './scenes.ts';
 
-/** What may happen between a plan and its `apply`, so that it no longer fits. Each is taken back where it can be. */
+/** Changes between planning and `apply` that outdate the plan. Each is undone where possible. */
 const CHANGES: Record<string, (api: Api, node: string) => Promise<() => Promise<unknown>>> = {
   'a planned node is cordoned': async (api, node) => {
     await api.patch(`/api/v1/nodes/${node}`, { spec: { unschedulable: true } });
@@ -28,12 +28,12 @@ const CHANGES: Record<string, (api: Api, node: string) => Promise<() => Promise<
   },
 };
 
-/** Where the client knows more than that the plan does not fit. */
-const SAID: Partial<Record<string, string>> = {
+/** The changes for which the client gives a specific message. */
+const MESSAGES: Partial<Record<string, string>> = {
   'a second disruption budget covers it': 'Two disruption budgets cover it',
 };
 
-/** With `--strict`, a plan that does not fit the cluster any more is refused, and nothing has been written by then. */
+/** With `--strict`, an outdated plan is refused before anything is written. */
 export async function testStale(cases: Cases, bed: Bed): Promise<void> {
   await bed.play(ALL_KINDS, async (cluster) => {
     const { plan, file } = await planFor(cluster);
@@ -50,7 +50,7 @@ export async function testStale(cases: Cases, bed: Bed): Promise<void> {
         ]).ended;
         const written = changesBy(readFileSync(cluster.auditLog, 'utf8'), 'restricted', since);
         await undo();
-        const isSaid = stderr.includes(SAID[title] ?? 'does not fit the cluster');
+        const isSaid = stderr.includes(MESSAGES[title] ?? 'does not fit the cluster');
         return [...(code === 1 && isSaid ? [] : [`it ended with ${code}: ${stderr}`]), ...written];
       });
     // The scene is to be cleared as a whole.

@@ -18,13 +18,13 @@ import { type Deployment, onReplicas, WEB } from './web.ts';
 const requests = { cpu: '500m', memory: '256Mi' };
 /** Holds one replica, so that the workload stays spread over two nodes. */
 const TINY = { ...node('tiny', '0.1'), allocatable: { cpu: '500m', memory: '1Gi' } };
-/** All three replicas on the dear node go to the cheap one, in one slot. */
+/** All three replicas move from the expensive node to the cheap one in one slot. */
 const THREE: Snapshot = {
   nodes: [node('dear', '3'), node('cheap', '1'), TINY],
   workloads: [{ name: 'web', requests, replicas: { dear: 3, tiny: 1 } }],
 };
 
-/** How replicas move, where it is not like in `example.ts`. */
+/** Tests the move methods that `example.ts` does not cover. */
 export async function testWays(cases: Cases): Promise<void> {
   const bed = new Bed();
   try {
@@ -47,7 +47,7 @@ export async function testWays(cases: Cases): Promise<void> {
   }
 }
 
-/** A plan would not ask for it: the budget comes when the slot is under way. */
+/** The budget is created during the slot, since no plan would violate it. */
 async function oneByOne(cluster: Cluster): Promise<string[]> {
   const { api } = cluster;
   const { plan, file } = await planFor(cluster);
@@ -65,7 +65,7 @@ async function oneByOne(cluster: Cluster): Promise<string[]> {
   });
 }
 
-/** An operator would put back the number of replicas, and any template. */
+/** An operator would revert any change to the replica count or the template. */
 async function adoptAll(cluster: Cluster): Promise<string[]> {
   const { api } = cluster;
   const operator = '/api/v1/namespaces/default/configmaps';
@@ -116,7 +116,7 @@ const STATEFUL: Snapshot = {
   workloads: [{ name: 'db', requests, replicas: { dear: 1, tiny: 1 }, mode: 'recreate' }],
 };
 
-/** Its image can't be had where it was to go, and can again later. */
+/** The image cannot be pulled on the target node for a while. */
 async function goBack(cluster: Cluster): Promise<string[]> {
   const { plan, file } = await planFor(cluster, '--allow-recreate');
   return judged(cluster, { slots: plan.slots, end: 'start', downtime: { 'default/db': 1 } }, async () => {

@@ -6,7 +6,7 @@ const DEPLOYMENTS = '/apis/apps/v1/namespaces/default/deployments';
 export const WEB = `${DEPLOYMENTS}/web`;
 export type Deployment = KubernetesObject & { spec: { replicas: number } };
 
-/** Calls back whenever it changes and has so many replicas. @returns what ends it */
+/** Calls back whenever it changes and has this many replicas. @returns a function that stops watching */
 export async function onReplicas(api: Api, replicas: number, then: () => void): Promise<() => void> {
   const { metadata } = await api.get<List<Deployment>>(DEPLOYMENTS);
   return api.watch<Deployment>(DEPLOYMENTS, metadata.resourceVersion, ({ object }) => {

@@ -14,20 +14,20 @@ import type { Report } from '../../oracle/report.ts';
 import { isOnArrival } from '../../oracle-replay/on-arrival.ts';
 import { DRIVER } from './draw-volume.ts';
 
-/** Where waiting pods come from: a node without a name is in no domain, and no snapshot has one. */
+/** The origin of pending pods. No real node has an empty name, and such a node is in no domain. */
 const NOWHERE = '';
 export const WAITING = 'waiting';
 
-/** Whether a replica may be down is nothing that the scheduler is asked. */
-const NEVER_ASKED: ReadonlySet<Rule> = new Set(['surge', 'max-downtime']);
+/** Rules about downtime, which the scheduler does not check. */
+const DOWNTIME_RULES: ReadonlySet<Rule> = new Set(['surge', 'max-downtime']);
 
-/** What the checker allows in one state of the cluster, beside what the scheduler does. */
+/** Compares the nodes that the checker allows with those that the scheduler does, in one cluster state. */
 export class Judge {
   readonly #snapshot: Snapshot;
   readonly #check: ReturnType<typeof prepareCheck>;
   readonly #report: Report;
   readonly #title: string;
-  /** By what has made their pods, `namespace/name`. */
+  /** By the `namespace/name` of their pods' owner. */
   readonly #workloads: ReadonlyMap<string, Workload>;
 
   readonly #sharing: ReadonlySet<string>;
@@ -36,7 +36,7 @@ export class Judge {
   constructor(snapshot: Snapshot, sharing: ReadonlySet<string>, report: Report, title: string) {
     this.#snapshot = snapshot;
     this.#sharing = sharing;
-    // What the scheduler does not know of is allowed.
+    // Turn off the rules that the scheduler does not have.
     const options = resolveOptions(snapshot, { keepSpread: false, allowRecreate: true });
     this.#check = prepareCheck(snapshot, options);
     this.#report = report;
@@ -52,13 +52,13 @@ export class Judge {
   }
 
   /**
-   * All nodes but those that every replica would come from.
+   * Compares all nodes except those that every replica would come from.
    * @param passed the nodes that are feasible for the scheduler
-   * @param replica the one that has gone; undefined: any, as all are there
+   * @param replica the deleted replica, or undefined for a surge pod
    */
   compare(key: string, mode: Move['mode'], passed: ReadonlySet<string>, replica?: string): void {
     const workload = this.#workloads.get(key);
-    // A waiting pod about whose place something decides that a snapshot does not say.
+    // A pending pod with a rule that a snapshot cannot express.
     if (workload === undefined) {
       this.#report.count('pods that are left out');
       return;
@@ -92,11 +92,11 @@ export class Judge {
   #broken(move: Move): Violation[] {
     const plan = { slots: [{ moves: [move] }] };
     return this.#check(plan).violations.filter(
-      (violation) => !NEVER_ASKED.has(violation.rule) && isOnArrival(violation, plan),
+      (violation) => !DOWNTIME_RULES.has(violation.rule) && isOnArrival(violation, plan),
     );
   }
 
-  /** Whether the checker means to refuse what the scheduler does not: `test/oracle/differences.ts`, and volumes. */
+  /** Whether the checker is stricter than the scheduler on purpose: see `test/oracle/differences.ts`, and volumes. */
   #isMeant(workload: Workload, node: number, { replica, mode }: Move, all: readonly Violation[]): boolean {
     const others = all.filter(({ subject }) => !this.#isAboutVolumes(subject, workload, node));
     const rules = new Set(others.map(({ rule }) => rule));
@@ -131,7 +131,7 @@ function pluginsOf(rules: readonly Rule[]): Set<string> {
   return new Set(rules.map((rule) => (PLUGINS as Partial<Record<Rule, string>>)[rule] ?? rule));
 }
 
-/** The snapshot with one replica of everything that waits, as `wouldFit` judges it (`src/model/check/would-fit.ts`). */
+/** The snapshot with one replica of each pending workload, as in `src/model/check/would-fit.ts`. */
 export function withWaiting(snapshot: Snapshot): Snapshot {
   return {
     ...snapshot,

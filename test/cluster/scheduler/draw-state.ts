@@ -7,35 +7,35 @@ import { drawCluster } from '../../oracle/draw-cluster.ts';
 import { toKubernetes } from '../../oracle/to-kubernetes.ts';
 import { type DrawnVolume, drawVolume } from './draw-volume.ts';
 
-/** Label of pods that are alike, which no others have. */
+/** A label that identifies one set of identical pods. */
 export const UNIT = 'unit';
 const NODES = 20;
-/** How many of the workloads are Deployments, which are much work for the control plane, and how many run at all. */
+/** The number of workloads that are Deployments, which load the control plane, and the number that run at all. */
 const [DEPLOYED, RUNNING] = [10, 24];
 
-/** Pods that are alike. */
+/** A set of identical pods. */
 export interface DrawnPods {
   readonly namespace: string;
   readonly name: string;
   readonly template: { readonly metadata: object; readonly spec: PodSpec };
-  /** Where they run; none: there is one, which waits for a place. */
+  /** Their nodes. Empty for a single pending pod. */
   readonly nodes: readonly string[];
-  /** Of the Deployment that has made them; undefined: they are nobody's. */
+  /** Their Deployment's strategy. Undefined for bare pods. */
   readonly strategy: 'RollingUpdate' | 'Recreate' | undefined;
   readonly volume: DrawnVolume | undefined;
 }
 
 export interface DrawnState {
   readonly nodes: readonly { readonly metadata: { readonly name: string; readonly labels: object } }[];
-  /** How many volumes a node takes, by its name; of others nothing is said. */
+  /** The attach limit of each node that has one. */
   readonly limits: ReadonlyMap<string, number>;
   readonly pods: readonly DrawnPods[];
   readonly hasDaemons: boolean;
 }
 
 /**
- * A cluster as the oracle draws them, with what only objects of Kubernetes can say: `matchLabelKeys`, selectors of namespaces, init
- * containers and sidecars, volumes with their zones and limits, and daemons that take room.
+ * A random cluster from the oracle's generator, plus what only Kubernetes objects can express: `matchLabelKeys`,
+ * namespace selectors, init containers, sidecars, volumes with zones and limits, and daemons.
  */
 export function drawState(draw: Random): DrawnState {
   const snapshot = drawCluster(draw, { nodes: [NODES, NODES], workloads: [130, 150] });
@@ -78,7 +78,7 @@ export function sharingNodes({ pods }: DrawnState): Set<string> {
 
 type Labels = Record<string, string>;
 
-/** By which volumes choose nodes. */
+/** Adds the zone label that volumes select. */
 function withZone<Node extends { metadata: { labels: Labels } }>(node: Node): Node {
   const { zone } = node.metadata.labels;
   if (zone === undefined) return node;
@@ -86,7 +86,7 @@ function withZone<Node extends { metadata: { labels: Labels } }>(node: Node): No
   return { ...node, metadata: { ...node.metadata, labels } };
 }
 
-/** Kubernetes lets no pod stay where a taint `NoExecute` is that it does not tolerate. */
+/** Kubernetes evicts pods that do not tolerate a `NoExecute` taint. */
 function placesOf(workload: Workload, { nodes }: Snapshot): string[] {
   const taints = new Map(nodes.map(({ name, taints = [] }) => [name, taints]));
   const allowed = replicasOf(workload)
@@ -95,7 +95,7 @@ function placesOf(workload: Workload, { nodes }: Snapshot): string[] {
       const evicting = taints.get(node)?.filter(({ effect }) => effect === 'NoExecute') ?? [];
       return untolerated(evicting, workload.tolerations ?? []) === undefined;
     });
-  // Many workloads say more than many replicas, and each replica is work for the control plane.
+  // More workloads test more than more replicas do, and each replica loads the control plane.
   return allowed.slice(0, 2);
 }
 
@@ -118,7 +118,7 @@ function drawTemplate(
   };
 }
 
-/** Ends before the others begin, or runs beside them. */
+/** An init container or a sidecar. */
 function drawFirst(draw: Random): Container {
   const requests = { cpu: draw.pick(['250m', '1500m']), memory: '300Mi' };
   const first = { name: 'first', image: 'none', resources: { requests } };
@@ -127,7 +127,7 @@ function drawFirst(draw: Random): Container {
 
 type Narrowed = { labelSelector?: object; matchLabelKeys?: string[] };
 
-/** Some terms and constraints are about pods that are alike alone, or about namespaces by their labels. */
+/** Narrows some terms and constraints to identical pods, or to namespaces by label. */
 function narrowed(draw: Random, spec: PodSpec): PodSpec {
   const narrow = (one: Narrowed): Narrowed =>
     one.labelSelector && draw.chance(0.15) ? { ...one, matchLabelKeys: [UNIT] } : one;

@@ -6,14 +6,14 @@ export interface DrawnVolume {
   /** Whether pods on several nodes can have it. */
   readonly isShared: boolean;
   readonly accessModes: readonly string[];
-  /** Labels by which old provisioners say where a volume is. */
+  /** The topology labels of old provisioners. */
   readonly labels: Readonly<Record<string, string>>;
-  /** Of the PersistentVolume: what it is, and from where it can be reached. */
+  /** The PersistentVolume's source and node affinity. */
   readonly spec: object;
 }
 
 const ZONE = 'topology.kubernetes.io/zone';
-/** Its volumes are limited by node; others are network file systems. */
+/** A driver with attach limits. All other volumes are network file systems. */
 export const DRIVER = 'disk.example.com';
 
 export function drawVolume(draw: Random, name: string): DrawnVolume {

@@ -24,7 +24,7 @@ export async function makeNamespaces(api: Api): Promise<void> {
   }
 }
 
-/** Makes a drawn state real: every pod Ready where it was drawn, whatever the scheduler thinks of it. */
+/** Creates a generated state, with every pod Ready on its node, bypassing the scheduler. */
 export async function raise(api: Api, { nodes, limits, pods, hasDaemons }: DrawnState): Promise<void> {
   await Promise.all(nodes.map((node) => makeNode(api, node, limits)));
   await Promise.all(pods.map((drawn) => makeVolume(api, drawn)));
@@ -45,14 +45,14 @@ export async function raise(api: Api, { nodes, limits, pods, hasDaemons }: Drawn
   await until('the state is there', isThere, PATIENCE_S);
 }
 
-/** Pods that wait for a place. @returns how many */
+/** Creates the pending pods. @returns their number */
 export async function addWaiting(api: Api, { pods }: DrawnState): Promise<number> {
   const drawn = pods.filter(({ nodes }) => nodes.length === 0);
   await Promise.all(drawn.map((each) => makePod(api, each, each.name)));
   return drawn.length;
 }
 
-/** @param node on which it is from the beginning: the scheduler has no part in it then */
+/** @param node if given, the pod is bound at creation and bypasses the scheduler */
 async function makePod(api: Api, { namespace, template }: DrawnPods, name: string, node?: string) {
   const metadata = { ...template.metadata, name, annotations: AT_ONCE };
   const spec = { ...template.spec, ...(node && { nodeName: node }) };

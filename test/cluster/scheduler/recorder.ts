@@ -5,22 +5,22 @@ import { json } from 'node:stream/consumers';
 import { readExtenderArgs } from '../../../src/kubernetes/extender.ts';
 
 /**
- * A scheduler extender that notes which nodes have passed all filters of the scheduler for a pod, and lets none through: so nothing is ever
- * bound but by whoever runs the test. The scheduler does not ask about pods for which no node has passed.
+ * A scheduler extender that records each pod's feasible nodes and then rejects them all, so that only the test
+ * binds pods. The scheduler does not call it for a pod without a feasible node.
  */
 export class Recorder {
   readonly #server = createServer(async (request, response) => {
     const args = readExtenderArgs(await json(request));
     const names = args.names ?? [];
     this.#passed.set(args.pod?.metadata?.uid ?? '', new Set(names));
-    // "Unresolvable", or the scheduler would look for pods to be preempted.
+    // "Unresolvable" keeps the scheduler from trying preemption.
     const refused = Object.fromEntries(names.map((name) => [name, 'only recorded']));
     response.setHeader('content-type', 'application/json');
     response.end(JSON.stringify({ NodeNames: [], FailedAndUnresolvableNodes: refused }));
   });
   readonly #passed = new Map<string, ReadonlySet<string>>();
 
-  /** @returns what the scheduler's configuration says of it */
+  /** @returns its entry for the scheduler's configuration */
   async start(): Promise<object> {
     this.#server.listen(0, '127.0.0.1');
     await once(this.#server, 'listening');

@@ -18,13 +18,13 @@ import { drawState, sharingNodes, UNIT } from './draw-state.ts';
 import { addWaiting, bind, makeNamespaces, PATIENCE_S, podsOf, raise } from './live-state.ts';
 import { Recorder } from './recorder.ts';
 
-/** Replicas of these go first, one after the other, which takes its time. */
+/** The number of workloads whose pods are recreated, which is slow. */
 const RECREATED = 4;
 
 /**
- * The nodes that the running scheduler finds feasible for new pods, held against those that the checker allows them: from objects to a snapshot
- * to a verdict. In each drawn state there are pods that wait for a place, new copies of Deployments beside their old ones, and recreated pods.
- * @param pods at least so many are compared, on 20 nodes each
+ * Compares the real scheduler's feasible nodes with those that the converter and checker allow. Each random state
+ * has pending pods, surge pods and recreated pods.
+ * @param pods the minimum number of pods to compare, on 20 nodes each
  */
 export async function testScheduler(cases: Cases, seed: number, pods: number): Promise<void> {
   const recorder = new Recorder();
@@ -36,7 +36,7 @@ export async function testScheduler(cases: Cases, seed: number, pods: number): P
     for (let i = seed; (report.counts.get('pods') ?? 0) < pods; i++) {
       const state = drawState(random(i));
       await raise(cluster.api, state);
-      // The scheduler hears of volumes and nodes by watches of its own.
+      // Let the scheduler's watches catch up with volumes and nodes.
       await sleep(1000);
       const added = await refused(cluster.api, await addWaiting(cluster.api, state));
       const snapshot = await snapshotOf(kube);
@@ -63,7 +63,7 @@ async function snapshotOf(kube: Kube): Promise<Snapshot> {
   return snapshot;
 }
 
-/** One replica more for every Deployment that could move one: what comes is what a plan's new copy would be, and the old ones are there. */
+/** Scales up each movable Deployment by one, which gives the same pod as a plan's surge move. */
 async function surgeAll(api: Api, judge: Judge, recorder: Recorder): Promise<void> {
   const names = judge.movable('surge');
   const known = await waiting(api);
@@ -78,7 +78,7 @@ async function surgeAll(api: Api, judge: Judge, recorder: Recorder): Promise<voi
     judge.compare(keyOf(pod), 'surge', passed(pod, recorder));
 }
 
-/** The old pod first; what comes for it goes to the same place in the end. */
+/** Deletes a pod first, and finally binds its successor to the same node. */
 async function recreate(api: Api, key: string, judge: Judge, recorder: Recorder): Promise<void> {
   const old = (await podsOf(api)).find((pod) => keyOf(pod) === key && pod.spec.nodeName !== undefined);
   if (old === undefined) throw new Error(`${key} has no pod`);
@@ -107,7 +107,7 @@ function passed({ metadata }: Pod, recorder: Recorder): ReadonlySet<string> {
   return recorder.passed(metadata.uid ?? '');
 }
 
-/** Pods that the scheduler has looked for a place for. */
+/** Pods that the scheduler has tried to place. */
 async function refused(api: Api, count: number): Promise<Pod[]> {
   let pods: Pod[] = [];
   const areThere = async () => {

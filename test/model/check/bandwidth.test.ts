@@ -25,7 +25,7 @@ describe('bandwidth', () => {
   const apart = planOf(['b-0 n1>n2']);
   const together = { n1: 1 };
 
-  test('traffic between two nodes fits, or is a bit per second more; both directions carry it', () => {
+  test('traffic in both directions may reach the limit, but not exceed it by one bit per second', () => {
     const fits = deployment(together, together, between('n1', 'n2', 12));
     expect(broken('bandwidth', fits, apart)).toEqual([]);
     const calls = [{ from: 'a', to: 'b', stress: 12 * MEGABIT + 1 }];
@@ -52,7 +52,7 @@ describe('bandwidth', () => {
     expect(broken('bandwidth', snapshot, planOf(['b-1 n2>n3'], ['b-0 n1>n2']))).toEqual([]);
   });
 
-  test('what is too much at the start is listed, and may stay but not grow', () => {
+  test('an initial overload is listed, and may stay but not grow', () => {
     const snapshot = deployment({ n1: 2 }, { n1: 1, n2: 2 }, between('n1', 'n2', 1));
     const { inherited, violations } = prepareCheck(snapshot, resolveOptions(snapshot, {}))({ slots: [] });
     expect(violations).toEqual([]);
@@ -62,7 +62,7 @@ describe('bandwidth', () => {
   });
 });
 
-test('uplink-bandwidth: all that a node sends to others fits, or is more', () => {
+test("uplink-bandwidth limits a node's total traffic", () => {
   // 6 Mbit/s for each of the two b, wherever they are but on n1.
   const snapshot = (megabitsPerSecond: number) =>
     deployment({ n1: 1 }, { n1: 2 }, { uplinks: [{ node: 'n1', megabitsPerSecond }] });

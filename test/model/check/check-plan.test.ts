@@ -134,7 +134,7 @@ describe('hostile plans', () => {
     ]);
   });
 
-  test('names that every JavaScript object knows are no names of the snapshot', () => {
+  test('names from Object.prototype are not found in the snapshot', () => {
     const moves = odd.map(
       (name): Move => ({ workload: `default/${name}`, replica: name, from: name, to: name, mode: 'surge' }),
     );
@@ -151,7 +151,7 @@ describe('hostile plans', () => {
     expect(violations(snapshot, plan).filter(({ rule }) => rule === 'moved')).toHaveLength(5);
   });
 
-  test('names that every JavaScript object knows may be names of the snapshot', () => {
+  test('names from Object.prototype may be used in the snapshot', () => {
     const nodes = nodesOf({ constructor: { constructor: 2, toString: 1 }, valueOf: { cpu: 1 } });
     const given = { nodes, workloads: [workloadOf('toString', { constructor: 1 }, { constructor: 1 })] };
     const move: Move = {

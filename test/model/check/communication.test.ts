@@ -33,7 +33,7 @@ test('a round trip counts from caller to callee, and nothing within a node', () 
   expect(costs(one, planOf(['a-0 n1>n3']))).toEqual({ before: '0.5', after: '0.001' });
 });
 
-test('of ways that are measured one by one both count', () => {
+test('one-way latencies count in both directions', () => {
   expect(costs(withLatency({ ...one.latency, measure: 'one-way', pairs: one.latency?.pairs ?? [] }))).toEqual(
     {
       before: '1.2',
@@ -72,7 +72,7 @@ describe('an unknown latency', () => {
   });
 });
 
-test('nothing is stated where nothing flows', () => {
+test('no cost is stated without traffic', () => {
   expect(costs({ ...one, calls: [{ from: 'a', to: 'b' }] })).toBeUndefined();
   expect(costs({ ...one, calls: [{ from: 'a', to: 'b', stress: 0 }] })).toBeUndefined();
   expect(costs({ ...one, workloads: [one.workloads[0], workloadOf('b', {}, {})] })).toBeUndefined();
@@ -106,7 +106,7 @@ describe('with a price', () => {
     expect(objective.communication?.before).toBe('1.0002');
   });
 
-  test('it weighs nothing where there is none, or without a price', () => {
+  test('it adds nothing without traffic or without a price', () => {
     const unpriced = checkPlan(one, resolveOptions(one, { communicationPrice: 0 }), planOf()).recomputed;
     expect(unpriced.objective.communication).toBeUndefined();
     const silent = { ...one, calls: [] };

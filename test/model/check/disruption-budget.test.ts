@@ -21,7 +21,7 @@ test.each([
   { budget: { minAvailable: 3 }, moves: surge(3), excess: 0 },
   { budget: { minAvailable: 4 }, moves: surge(1), excess: 1 },
   { budget: { minAvailable: 3, healthy: 2 }, moves: surge(1), excess: 1 },
-  // Of what is unavailable, surge gives no more: 3 + 1 wanted, 4 − 1 must stay.
+  // Under maxUnavailable, surge allows no more: 3 + 1 are desired, so 4 − 1 must stay.
   { budget: { maxUnavailable: 1 }, moves: surge(1), excess: 0 },
   { budget: { maxUnavailable: 1 }, moves: surge(2), excess: 1 },
   { budget: { maxUnavailable: 0 }, moves: surge(1), excess: 1 },

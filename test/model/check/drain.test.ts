@@ -24,7 +24,7 @@ describe('drain', () => {
     expect(broken('drain', snapshot, plan, { drain: { nodes } })).toEqual(expected);
   });
 
-  test('what is left on the nodes in the end is no breach: it is listed, and is the first level', () => {
+  test('remaining replicas are no violation, but are listed and form the first level', () => {
     const options: Options = {
       drain: { nodes: ['n2', 'n1', 'n3'] },
       objective: { kind: 'weighted', alpha: 0 },
@@ -47,7 +47,7 @@ describe('drain', () => {
     expect(numbersOf(planOf(), {})).not.toHaveProperty('unmet');
   });
 
-  test('a wrong list of what is left is a wrong claim', () => {
+  test('a wrong list of remaining replicas is a wrong claim', () => {
     const options = { drain: { nodes: ['n2'] } };
     const { unmet } = numbersOf(planOf(), options);
     expect(broken('claims', snapshot, { slots: [], unmet }, options)).toEqual([]);

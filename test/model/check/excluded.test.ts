@@ -47,12 +47,12 @@ test.each([
     include: { nodes: [] },
     expected: ['1: n1 by 1', '1: n3 by 1', '2: n2 by 1', '2: n3 by 1'],
   },
-])('only who is included takes part: $title', ({ include, exclude = {}, expected }) => {
+])('only included nodes and workloads take part: $title', ({ include, exclude = {}, expected }) => {
   const plan = planOf(['a-0 n1>n3', 'a-1 n1>n3'], ['a-2 n2>n3']);
   expect(broken('excluded', snapshot, plan, { include, exclude })).toEqual(expected);
 });
 
-test('who is not included is echoed as excluded, so both ways to say it are one question', () => {
+test('anything not included is echoed as excluded, so both forms are one request', () => {
   const resolved = resolveOptions(snapshot, { include: { nodes: ['n3', 'n1'], workloads: ['b'] } });
   expect(resolved).toEqual(resolveOptions(snapshot, { exclude: { nodes: ['n2'], workloads: ['a'] } }));
   expect(resolved.maxMoves).toBe(1);
@@ -67,7 +67,7 @@ test('nodes that may be opened take part whichever other nodes do', () => {
   ]);
 });
 
-test('what is excluded counts for no default, and is echoed by full name, sorted, once', () => {
+test('exclusions do not count for defaults, and are echoed sorted, once, by full name', () => {
   const exclude = { nodes: ['n2', 'n1', 'n2'], workloads: ['b', 'default/b'] };
   expect(resolveOptions(snapshot, { exclude })).toMatchObject({
     maxMoves: 0,

@@ -26,14 +26,14 @@ describe('headroom', () => {
     expect(broken('headroom', snapshot, two, { headroom })).toEqual(expected);
   });
 
-  test('who requests nothing of it may arrive, and who is full already may stay', () => {
+  test('a replica that does not request the resource may arrive, and a full node may stay full', () => {
     expect(broken('headroom', snapshot, planOf(['c-0 n1>n2']), { headroom: { cpu: 4 } })).toEqual([]);
     expect(broken('headroom', snapshot, planOf(['b-0 n2>n3']), { headroom: { cpu: '70%' } })).toEqual([
       '1: n3 cpu by 1m',
     ]);
   });
 
-  test('is echoed by resource, as percentages and amounts, without what keeps nothing free', () => {
+  test('is echoed by resource, as percentages and amounts, without zeros', () => {
     const headroom = { memory: '1Ki', cpu: '010%', pods: 0, disk: '0%' };
     expect(() => resolveOptions(snapshot, { headroom })).toThrow();
     expect(resolveOptions(snapshot, { headroom: { ...headroom, cpu: '09%' } }).headroom).toEqual({

@@ -329,7 +329,7 @@ test.each([
   { title: 'without a limit', call: { from: 'a', to: 'b' } },
   { title: 'of a workload without replicas', call: { from: 'a', to: 'none', maxLatencyMicroseconds: 0 } },
   { title: 'by a workload without replicas', call: { from: 'none', to: 'a', maxLatencyMicroseconds: 0 } },
-])('a call $title is not judged', ({ call }) => {
+])('a call $title is not checked', ({ call }) => {
   const snapshot = deployment({ x1: 1 }, { x1: 1 });
   snapshot.workloads.push(workloadOf('none', {}, { x1: 0 }));
   expect(broken('latency', { ...snapshot, calls: [call] }, planOf(['a-0 x1>w1']))).toEqual([]);

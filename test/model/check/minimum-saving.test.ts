@@ -20,7 +20,7 @@ test.each([
   expect(broken('minimum-saving', snapshot, plan, { minimumSaving })).toEqual(expected);
 });
 
-test('to stay needs no saving; a percentage is of what is paid, kept nodes included', () => {
+test('an empty plan needs no saving, and a percentage includes the kept nodes', () => {
   expect(broken('minimum-saving', snapshot, planOf(), { minimumSaving: { plan: 5 } })).toEqual([]);
   const options = { minimumSaving: { plan: '50%' }, keep: { nodes: ['n3', 'n1'] } };
   expect(resolveOptions(snapshot, options).minimumSaving).toEqual({ plan: '1.5' });

@@ -107,7 +107,7 @@ describe('node-affinity', () => {
     expect(refused(demands)).toEqual(expected);
   });
 
-  test('a replica stays where it would not be let in', () => {
+  test('a running replica may stay on a node that it could not move to', () => {
     const nodes = nodesOf({ n0: {}, n1: {} });
     const workloads = [{ ...workloadOf('a', {}, { n0: 1 }), nodeSelector: { disk: 'ssd' } }];
     expect(broken('node-affinity', { nodes, workloads }, planOf())).toEqual([]);

@@ -17,7 +17,7 @@ test.each([
   expect(broken('node-not-ready', { nodes, workloads }, plan)).toEqual([]);
 });
 
-test('its replicas are no movable ones: they count for no default', () => {
+test('its replicas do not count as movable in defaults', () => {
   const nodes = nodesOf({ n1: {}, n2: {} });
   nodes[0].ready = false;
   expect(resolveOptions({ nodes, workloads }, {})).toMatchObject({ maxSlots: 1, maxMoves: 1 });

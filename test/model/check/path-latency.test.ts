@@ -53,7 +53,7 @@ describe('the worst chain', () => {
     expect(inherited).toMatchObject([{ rule: 'path-latency', slot: 0, excess: '11' }]);
   });
 
-  test('of unknown latency may only be one that was there at the start', () => {
+  test('may have an unknown latency only if it existed before the plan', () => {
     const snapshot = deployment(50, { x1: 1 }, { w1: 1 }, { x1: 1 });
     expect(broken('path-latency', snapshot, planOf(['a-0 x1>x2', 'b-0 w1>w2']))).toEqual([]);
     expect(broken('path-latency', snapshot, planOf(['b-0 w1>y1']))).toEqual([]);
@@ -63,7 +63,7 @@ describe('the worst chain', () => {
   });
 });
 
-test('partners that can not be apart cross together, but for all copies; a path without one of its workloads asks nothing', () => {
+test('inseparable workloads move together except in mode copies, and a path with an empty workload is ignored', () => {
   const snapshot = deployment(5, { x1: 1 }, { x1: 1 }, { x1: 1 });
   const together = planOf(['a-0 x1>z1', 'b-0 x1>z1', 'c-0 x1>z2']);
   expect(broken('path-latency', snapshot, together)).toEqual([]);

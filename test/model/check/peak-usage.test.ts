@@ -44,7 +44,7 @@ describe('peak-usage', () => {
     expect(broken('peak-usage', atOnce, swap)).toEqual([]);
   });
 
-  test('what arrives counts as the highest peak of its workload, what stays as its own', () => {
+  test("an arrival counts with its workload's highest peak, and a running replica with its own", () => {
     const snapshot: Snapshot = {
       nodes: nodesOf({ n1: { memory: 10 }, n2: { memory: 4 } }),
       workloads: [
@@ -71,7 +71,7 @@ describe('peak-usage', () => {
       ],
     };
     expect(broken('peak-usage', { ...snapshot, workloads: [lower] }, planOf(['a-0 n1>n2']))).toEqual([]);
-    // Back where it was, it is another copy: 4 again, not what ran there.
+    // A replica that returns is a new copy, so it counts as 4, not as its original.
     const back = planOf(['a-2 n2>n1'], ['a-2 n1>n2', 'a-1 n1>n2']);
     expect(broken('peak-usage', snapshot, back)).toContain('2: n2 memory by 4');
   });
@@ -85,7 +85,7 @@ describe('peak-usage', () => {
     expect(broken('peak-usage', snapshot, planOf(['a-0 n1>n3']))).toEqual([]);
   });
 
-  test('a node that starts above it is inherited, and only who adds to it is in breach', () => {
+  test('an initial overload is inherited, and only adding to it is a violation', () => {
     const snapshot: Snapshot = {
       nodes: nodesOf({ n1: { memory: 3 }, n2: { memory: 9 } }),
       workloads: [

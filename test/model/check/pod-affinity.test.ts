@@ -24,7 +24,7 @@ const labelled = (name: string, replicas: Record<string, number>): Workload => (
   labels: { app: name },
 });
 
-/** What `web`, on n4, may not do beside `db` on n1. */
+/** The refused moves of `web` from n4, with `db` on n1. */
 function refused(demands: Pick<Workload, 'affinity'>, slots: string[][], others: Workload[] = []): string[] {
   const workloads = [{ ...labelled('web', { n4: 2 }), ...demands }, labelled('db', { n1: 1 }), ...others];
   return broken('pod-affinity', { nodes, workloads }, planOf(...slots));
@@ -102,7 +102,7 @@ describe('pod-affinity', () => {
     ]);
   });
 
-  test('the only one of those that want each other goes anywhere, when its old copy has gone', () => {
+  test('the only pod that matches its own term may go anywhere once its original has stopped', () => {
     const own = (replicas: Record<string, number>) => [
       { ...labelled('web', replicas), ...near(about('web')) },
     ];

@@ -74,7 +74,7 @@ describe('pod-anti-affinity', () => {
     expect(broken('pod-anti-affinity', { nodes, workloads: [wish] }, planOf(['web-0 n1>n3']))).toEqual([]);
   });
 
-  test('what breaks it already stays', () => {
+  test('an existing violation may stay', () => {
     const workloads = [labelled('web', { n1: 2 }, about('web'))];
     expect(broken('pod-anti-affinity', { nodes, workloads }, planOf(['web-0 n1>n3']))).toEqual([]);
   });

@@ -26,7 +26,7 @@ test.each([
   },
 );
 
-test('what is echoed can be kept', () => {
+test('the echoed minimum is achievable', () => {
   const pool = { name: 'pool', selector: { pool: 'a' }, minimum: 9 };
   expect(resolveOptions(snapshot, { pools: [pool] }).pools).toEqual([{ ...pool, minimum: 2 }]);
   expect(resolveOptions(snapshot, { pools: [{ ...pool, minimum: 0 }] })).not.toHaveProperty('pools');

@@ -7,7 +7,7 @@ import type { TopologySpreadConstraint } from '../../../src/model/scheduling/pod
 import type { Snapshot, Workload } from '../../../src/model/snapshot.ts';
 import { nodesOf, planOf, violations, workloadOf } from './shorthand.ts';
 
-/** What preferences cost before and after a plan, at 0.01 for weight 1. */
+/** The cost of preferences before and after a plan, at 0.01 for weight 1. */
 function costs(snapshot: Snapshot, plan: PlanClaim, options: Options = { preferencePrice: '0.01' }) {
   const { objective } = checkPlan(snapshot, resolveOptions(snapshot, options), plan).recomputed;
   return objective.preferences;
@@ -138,7 +138,7 @@ describe('preferred anti-affinity costs each replica with another one in its dom
     expect(costs({ nodes: racks, workloads }, plan)?.after).toBe(expected);
   });
 
-  test('and nobody who only is the other one', () => {
+  test('a replica that is only matched by the term pays nothing', () => {
     const b = { ...workloadOf('b', {}, { n1: 3 }), labels: { app: 'b' } };
     const workloads = [{ ...a, ...among('podAntiAffinity', 'b', 'kubernetes.io/hostname') }, b];
     expect(costs({ nodes: racks, workloads }, planOf())?.after).toBe('0.1');
@@ -149,7 +149,7 @@ test.each([
   { title: 'with one there', plan: planOf(['a-0 n1>n2']), expected: '0' },
   { title: 'with none there', plan: planOf(['a-0 n1>n3']), expected: '0.1' },
   { title: 'in no domain', plan: planOf(['a-0 n1>n4']), expected: '0.1' },
-])('preferred affinity costs each replica without such a one in its domain: $title', ({ plan, expected }) => {
+])('preferred affinity costs each replica without a match in its domain: $title', ({ plan, expected }) => {
   const a = { ...workloadOf('a', {}, { n1: 1 }), ...among('podAffinity', 'b', 'rack') };
   const b = { ...workloadOf('b', {}, { n1: 1 }), labels: { app: 'b' } };
   expect(costs({ nodes: racks, workloads: [a, b] }, plan)?.after).toBe(expected);

@@ -139,7 +139,7 @@ test('nodes that are empty at the start and billed can be returned', () => {
   expect(recomputed(snapshot, planOf(['a-0 n1>n3'])).returnable).toEqual([{ node: 'n4' }]);
 });
 
-test('what is inherited are overcommitted nodes and calls beyond their plain limit', () => {
+test('overcommitted nodes and calls beyond their stated limit are inherited', () => {
   const nodes = nodesOf({ n2: { cpu: '500m' }, n1: { pods: 1, memory: 2 }, n3: { cpu: 9, memory: 9 } });
   const workloads = [
     workloadOf('a', { cpu: 1 }, { n2: 1 }),

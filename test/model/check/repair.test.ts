@@ -27,7 +27,7 @@ const snapshot: Snapshot = {
   ],
 };
 
-/** What is left after a plan, in short, and the value of the first level. */
+/** The faults that remain after a plan, and the value of the first level. */
 function left(plan: PlanClaim, given = snapshot, options = { repair: true }) {
   const { unmet = [], objective } = checkPlan(given, resolveOptions(given, options), plan).recomputed;
   return {
@@ -36,7 +36,7 @@ function left(plan: PlanClaim, given = snapshot, options = { repair: true }) {
   };
 }
 
-test('replicas where they could not arrive, and nodes with too much on them, are listed and counted', () => {
+test('misplaced replicas and overloaded nodes are listed and counted', () => {
   expect(left(planOf())).toEqual({
     unmet: [
       '0: node-affinity default/a n1 by 1',
@@ -49,7 +49,7 @@ test('replicas where they could not arrive, and nodes with too much on them, are
   });
 });
 
-test('what has left is repaired, and so is a node when the rest fits', () => {
+test('a replica is repaired by moving, and a node once its remaining replicas fit', () => {
   const { unmet, level } = left(planOf(['a-0 n1>n2', 'b-0 n1>n2'], ['d-0 spot>n1']));
   expect(unmet).toEqual(['2: taint-toleration default/b n1 by 1', '2: spot-allowed default/c spot by 1']);
   expect(level).toEqual({ name: 'unmet', value: '2' });
@@ -79,7 +79,7 @@ test('observed peaks above what a node has are broken, too', () => {
   });
 });
 
-test('without the option nothing is asked for', () => {
+test('without the option nothing needs repair', () => {
   expect(left(planOf(), snapshot, { repair: false })).toMatchObject({
     unmet: [],
     level: { name: 'weighted' },

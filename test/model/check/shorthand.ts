@@ -21,12 +21,12 @@ function moveOf(text: string): Move {
   };
 }
 
-/** Nodes in shorthand: a name with what is allocatable on it; all cost 1 per hour. */
+/** Nodes from names and allocatable amounts. Each costs 1 per hour. */
 export function nodesOf(nodes: Record<string, Node['allocatable']>): Node[] {
   return Object.entries(nodes).map(([name, allocatable]) => ({ name, pricePerHour: 1, allocatable }));
 }
 
-/** A workload in shorthand: what one replica requests, and how many are on each node. */
+/** A workload from one replica's requests and the replicas per node. */
 export function workloadOf(
   name: string,
   requests: Workload['requests'],
@@ -35,7 +35,7 @@ export function workloadOf(
   return { name, requests, replicas };
 }
 
-/** What a plan breaks of one rule, as `slot: subject by excess`. */
+/** A plan's violations of one rule, as `slot: subject by excess`. */
 export function broken(rule: Rule, snapshot: Snapshot, plan: PlanClaim, options: Options = {}): string[] {
   return violations(snapshot, plan, options).flatMap((violation) =>
     violation.rule === rule ? [`${violation.slot}: ${violation.subject} by ${violation.excess}`] : [],

@@ -13,14 +13,14 @@ const of = (spot: Workload['spot'], counts = { n1: 3, s1: 1 }) => ({
 
 describe('spot-allowed', () => {
   const plan = planOf(['a-0 n1>s1', 'a-1 n1>n2'], ['a-3 s1>s2']);
-  test('without leave nothing arrives on a spot node, wherever it was before', () => {
+  test('without opting in, no replica arrives on a spot node, even from another', () => {
     expect(broken('spot-allowed', of(undefined), plan)).toEqual([
       '1: default/a s1 by 1',
       '2: default/a s2 by 1',
     ]);
     expect(broken('spot-allowed', of(undefined), planOf(['a-3 s1>n1']))).toEqual([]);
   });
-  test('twin: with leave it does', () => {
+  test('a replica that opts in may arrive', () => {
     expect(broken('spot-allowed', of({}), plan)).toEqual([]);
   });
 });
@@ -36,7 +36,7 @@ describe('spot-share', () => {
   ])('%j of 4 replicas, rounded down', (spot, expected) => {
     expect(broken('spot-share', of(spot), plan)).toEqual(expected);
   });
-  test('what is beyond the share already may leave, but not move on to another spot node', () => {
+  test('replicas beyond the share may leave, but not move to another spot node', () => {
     const over = of({ maxShare: 1 }, { n1: 0, s1: 3 });
     expect(broken('spot-share', over, planOf(['a-0 s1>n1']))).toEqual([]);
     expect(broken('spot-share', over, planOf(['a-0 s1>s2']))).toEqual(['1: default/a by 2']);

@@ -35,7 +35,7 @@ describe('taint-toleration', () => {
     expect(isRefused(taints, tolerations)).toBe(expected);
   });
 
-  test('a replica stays where it would not be let in', () => {
+  test('a running replica may stay on a node that it could not move to', () => {
     const nodes = nodesOf({ n0: {} }).map((node) => ({ ...node, taints: [OLD] }));
     expect(
       broken('taint-toleration', { nodes, workloads: [workloadOf('a', {}, { n0: 1 })] }, planOf()),

@@ -136,7 +136,7 @@ describe('topology-spread', () => {
     expect(found(workload, slots)).toEqual(expected);
   });
 
-  test('who has no constraint may not leave others too far apart, unless theirs is not about themselves', () => {
+  test("a workload without a constraint may not skew another's, if that counts its own replicas", () => {
     const plain = { ...web({ a1: 1, b1: 1, c1: 1 }), name: 'plain' };
     const left = (app: string, changed?: Partial<TopologySpreadConstraint>) => {
       const workload = { ...web({ a1: 1, b1: 1, c1: 1 }, constraint(changed)), labels: { app } };

@@ -109,22 +109,22 @@ describe('a pending replica would fit', () => {
     expect([placesOf(kept), placesOf(free)]).toEqual([[], FITS]);
   });
 
-  test('over host names, where nowhere is no domain', () => {
+  test('with hostname topology, where a pending replica is in no domain', () => {
     const nodes = { n3: { unschedulable: true } };
     const all = snapshotOf(spread('kubernetes.io/hostname'), nodes, { replicas: { n1: 1, n2: 1, n3: 1 } });
     expect(placesOf(all)).toEqual(FITS);
   });
 
-  test('whatever constraints of others count it, as only its own say where it starts', () => {
+  test("regardless of other workloads' spread constraints", () => {
     const uneven = { ...spread('kubernetes.io/hostname'), replicas: { n1: 2, n2: 1 } };
     expect(placesOf(snapshotOf({ labels: { app: 'a' }, requests: {} }, {}, uneven))).toEqual(FITS);
   });
 
-  test('with the first of its kind, though it asks for its kind nearby', () => {
+  test('as the first pod that matches its own affinity', () => {
     expect(placesOf(snapshotOf({ ...near('p'), labels: { app: 'p' } }))).toEqual(FITS);
   });
 
-  test('each by itself, beside replicas of its workload that run', () => {
+  test('each tested alone, beside the running replicas of its workload', () => {
     const running = { replicas: { n2: 1 }, pending: 7 };
     expect(placesOf(snapshotOf(running))).toEqual(FITS);
     expect(placesOf(snapshotOf({ ...running, ...away('p'), labels: { app: 'p' } }))).toEqual(FITS);
@@ -133,7 +133,7 @@ describe('a pending replica would fit', () => {
     );
   });
 
-  test('but not where all is to leave, and no placeholder', () => {
+  test('but not on a drained node, and not as a placeholder', () => {
     expect(placesOf(snapshotOf({}), planOf(), { drain: { nodes: ['n1', 'n2'] } })).toEqual([]);
     const low = snapshotOf({ priority: -5 });
     expect([placesOf(low), placesOf(low, planOf(), { ignorePriorityBelow: 0 })]).toEqual([FITS, undefined]);
@@ -148,7 +148,7 @@ test('nothing is reported without pending replicas, and a wrong claim is a viola
   expect(broken('claims', snapshotOf({}), claim('n2'))).toEqual(['0: /wouldFit/0/node by 1']);
 });
 
-test('numbers of a snapshot without any are as they were', () => {
+test('a snapshot without pending replicas keeps its figures', () => {
   const none = snapshotOf({ pending: 0 });
   expect(checkPlan(none, resolveOptions(none, {}), planOf()).recomputed).not.toHaveProperty('wouldFit');
 });

@@ -9,7 +9,7 @@ import { ROLLOUTS } from './rollouts.ts';
 import { SCALING } from './scaling.ts';
 import { type Ending, meet, type Trouble } from './trouble.ts';
 
-/** What happens while all nodes are well. */
+/** The faults in which all nodes stay healthy. */
 const USUAL: readonly Trouble[] = [
   ...SCALING,
   ...ROLLOUTS,
@@ -20,10 +20,10 @@ const USUAL: readonly Trouble[] = [
 ];
 const ENDINGS: readonly Ending[] = ['resume', 'rollback', 'abort'];
 
-/** @param isFull every trouble, with every way to end a run that has paused; otherwise those that are quick, with one */
+/** @param isFull every fault with every ending of a paused run; otherwise the quick faults with one ending each */
 export async function testTrouble(cases: Cases, isFull: boolean): Promise<void> {
   await play(cases, new Bed(), USUAL, isFull);
-  // A node is known to be dead sooner, which a busy machine would take living ones for.
+  // These need a short node timeout, which on a busy machine could also hit healthy nodes.
   if (isFull) await play(cases, new Bed({ silence: 15 }), LOST_NODES, isFull);
 }
 

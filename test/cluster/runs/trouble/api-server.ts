@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Trouble } from './trouble.ts';
 
-/** Every second request that is meant, for as long as the run lasts. */
+/** Fails every second matching request for the rest of the run. */
 function storm(code: number, isMeant: (method: string, url: string) => boolean): Trouble['strike'] {
   return async ({ proxy }) => {
     let asked = 0;
@@ -10,7 +10,7 @@ function storm(code: number, isMeant: (method: string, url: string) => boolean):
   };
 }
 
-/** An API server that is away, or has no time. All of it passes, and the run with it. */
+/** Temporary outages and throttling of the API server. The run must finish anyway. */
 export const API_SERVER: readonly Trouble[] = [
   ...(['arrive', 'leave'] as const).map(
     (at): Trouble => ({

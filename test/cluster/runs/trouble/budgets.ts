@@ -2,7 +2,7 @@ import type { Trouble } from './trouble.ts';
 
 const BUDGETS = '/apis/policy/v1/namespaces/default/poddisruptionbudgets';
 
-/** Budgets that allow nothing any more once new copies are Ready. */
+/** Disruption budgets that stop allowing evictions once the replacements are Ready. */
 export const BUDGET: readonly Trouble[] = [
   {
     name: 'a disruption budget changes to allow nothing',

@@ -10,10 +10,10 @@ import type { Trouble } from './trouble.ts';
 
 /** As when a laptop sleeps. */
 const PAUSE_MS = 60_000;
-/** After which others may take the lease. */
+/** After this time, another client may take the lease. */
 const EXPIRED_MS = 31_000;
 
-/** Two who carry out plans, and one who is not there for a while. */
+/** Two concurrent clients, and a suspended one. */
 export const EXECUTORS: readonly Trouble[] = [
   {
     name: 'a second client applies the same plan',

@@ -3,7 +3,7 @@ import type { Trouble } from './trouble.ts';
 
 const changes = /^nodes \/\w+ is another.*(restow.test\/alive|unreachable|not-ready)/;
 
-/** A machine falls silent. */
+/** A node stops responding. */
 export const LOST_NODES: readonly Trouble[] = [
   {
     name: 'the node dies to which replicas go',

@@ -7,7 +7,7 @@ import { PODS, type Scene, type Trouble } from './trouble.ts';
 const QUOTA = '/api/v1/namespaces/default/resourcequotas';
 const CLASSES = '/apis/scheduling.k8s.io/v1/priorityclasses';
 
-/** Takes all that is left of the node to which `web` goes. */
+/** Fills the free capacity of the target node of `web`. */
 async function fill(api: Api, { moves }: Scene, priority: number): Promise<KubernetesObject> {
   const name = `filler`;
   await api.post(CLASSES, { metadata: { name }, value: priority });
@@ -25,7 +25,7 @@ async function fill(api: Api, { moves }: Scene, priority: number): Promise<Kuber
   return api.post(PODS, pod);
 }
 
-/** New copies that can't be made, do not start, or find no room. */
+/** Replacements that cannot be created, do not start, or do not fit. */
 export const NO_START: readonly Trouble[] = [
   {
     name: 'a quota allows no more pods',

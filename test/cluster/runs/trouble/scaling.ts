@@ -3,7 +3,7 @@ import { FAULT } from '../../stages.ts';
 import { WEB } from '../web.ts';
 import { type Trouble, webIs } from './trouble.ts';
 
-/** Others who say how many replicas there are: their word counts, and not what the run has made of it. */
+/** Others scale the workload during a run, and their replica count must win. */
 export const SCALING: readonly Trouble[] = [
   {
     name: 'an autoscaler wants more replicas',

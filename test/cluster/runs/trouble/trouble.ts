@@ -18,7 +18,7 @@ const node = (name: string, pricePerHour: string) => ({
 });
 const requests = { cpu: '1', memory: '256Mi' };
 
-/** Two replicas of `web` leave the dear node for the room that the others have left. */
+/** Two replicas of `web` move from the expensive node to the free capacity of the others. */
 const SCENE: Snapshot = {
   nodes: [node('dear', '3'), node('cheap', '1'), node('spare', '1')],
   workloads: [
@@ -39,38 +39,38 @@ export interface Scene {
   readonly proxy: Proxy;
 }
 
-/** What others do while `apply` is under way. */
+/** A fault that is injected during `apply`. */
 export interface Trouble {
   readonly name: string;
-  /** When it begins: once new copies are about to start, or old ones to go. */
+  /** When it strikes: as replacements are about to start, or originals to stop. */
   readonly at: 'arrive' | 'leave';
-  /** In every test run, and how a run ends then that has paused. */
+  /** Set for faults of the quick suite: how their paused run is ended. */
   readonly quick?: Ending;
   readonly flags?: readonly string[];
   /** Before the plan is made. */
   readonly prepare?: (api: Api) => Promise<unknown>;
-  /** @returns what ends it */
+  /** @returns a function that removes the fault */
   readonly strike: (scene: Scene) => Promise<(() => Promise<unknown>) | undefined>;
-  /** Part of the reason why `apply` pauses; absent: it finishes. */
+  /** Matches the reason for the pause. Absent if `apply` finishes. */
   readonly reason?: RegExp;
-  /** `apply` ends within so many seconds of the trouble; default 60. */
+  /** The seconds within which `apply` must end after the fault. Default: 60. */
   readonly seconds?: number;
   /** Replicas that the trouble itself takes away, by workload. */
   readonly lost?: Readonly<Record<string, number>>;
-  /** Another has ended the run. */
+  /** Whether another client has ended the run. */
   readonly isOver?: boolean;
-  /** Where pods are in the end is not for the client to say. */
+  /** Whether any final placement is acceptable. */
   readonly isAnywhere?: boolean;
-  /** What the trouble changes for good: lines of `leftovers`. */
+  /** Matches the `leftovers` that the fault itself causes. */
   readonly changes?: RegExp;
-  /** @returns what is wrong in the end, with what the others wanted */
+  /** @returns the failures of further checks on the final state */
   readonly check?: (scene: Scene, ended: Ended) => Promise<readonly string[]>;
 }
 
-/** How a run ends that has paused. Only to go on needs the trouble to be over. */
+/** How a paused run is ended. Only `resume` needs the fault to be removed first. */
 export type Ending = 'resume' | 'rollback' | 'abort';
 
-/** `apply` finishes, or pauses with the true reason and can be ended in every way; the judge watches all of it. */
+/** Injects a fault under the judge. `apply` must finish, or pause with the right reason and allow the given ending. */
 export async function meet(cases: Cases, bed: Bed, trouble: Trouble, ending: Ending): Promise<void> {
   const { name, reason, seconds = 60, lost = {}, isAnywhere, changes } = trouble;
   const title = reason === undefined ? name : `${name}, then ${ending}`;
@@ -96,7 +96,7 @@ export async function meet(cases: Cases, bed: Bed, trouble: Trouble, ending: End
         proxy.stop();
         const took = Math.round((Date.now() - struck) / 1000);
         if (took > seconds) wrong.push(`it took ${took} s until the client said so`);
-        wrong.push(...misled(ended, reason));
+        wrong.push(...endingFaults(ended, reason));
         const isOpen = ended.code !== 0 && !trouble.isOver;
         if (!isOpen || ending === 'resume') await mend?.();
         if (isOpen) await runClient(cluster.restrictedKubeconfig, ending);
@@ -108,13 +108,13 @@ export async function meet(cases: Cases, bed: Bed, trouble: Trouble, ending: End
   );
 }
 
-/** Whether it ended as it should, for the reason that there was. */
-function misled({ code, stderr }: Ended, reason: RegExp | undefined): string[] {
+/** Reports a run that did not end as expected, or gave the wrong reason. */
+function endingFaults({ code, stderr }: Ended, reason: RegExp | undefined): string[] {
   const isRight = reason === undefined ? code === 0 : code === 1 && reason.test(stderr);
   return isRight ? [] : [`apply ended with ${code}, not ${reason ?? 0}:\n${stderr}`];
 }
 
-/** Returns once it watches. @returns `reached` is done when the run comes to the stage */
+/** Returns once its watch has started. @returns `reached`, which resolves when the run gets to the stage */
 async function stageOf(api: Api, stage: Trouble['at']): Promise<{ readonly reached: Promise<void> }> {
   const path = '/api/v1/namespaces/restow-system/configmaps';
   const { metadata } = await api.get<List<KubernetesObject>>(path);
@@ -129,7 +129,7 @@ async function stageOf(api: Api, stage: Trouble['at']): Promise<{ readonly reach
   return { reached: promise.then(stop) };
 }
 
-/** @returns what `web` is to be and is not: so many replicas, all of one image */
+/** @returns how `web` differs from the expected replica count and image */
 export async function webIs(
   { api }: Pick<Scene, 'api'>,
   replicas: number,
