@@ -27,7 +27,7 @@ interface Row {
   instances: number;
   /** Per strategy: the plans that are valid, unbeaten, and called optimal. */
   counts: Record<string, { passing: number; best: number; proved: number }>;
-  /** Answers of `exact` that the work limit ended: they may be beaten. */
+  /** Runs of `exact` that hit the work limit, and so may be beaten. */
   cut: number;
   contradictions: string[];
 }

@@ -57,7 +57,7 @@ try {
   };
   const rows = [
     await measure('filter, with the local database', pathname),
-    // An address that can't be one is answered without the database.
+    // A malformed address is answered without the database.
     await measure('filter, without it', '/v1/extender/none', '≤ 5'),
   ];
   if (process.argv.includes('--json')) console.log(JSON.stringify(rows));

@@ -54,7 +54,7 @@ async function load() {
       );
     }
   };
-  // One client more asks how the service is, to compare with.
+  // One more client polls the service's health, as a baseline.
   await Promise.all([...Array.from({ length: clients }, () => client(kindOf)), client(() => 'healthz')]);
   resident.stop();
   return { tallies, grown: resident.mean(-15, resident.seconds) / resident.mean(15, 30) };
@@ -121,5 +121,5 @@ else {
       `${value <= most ? 'ok    ' : 'FAILED'} ${what}: ${Number(value.toFixed(2))} (at most ${most})`,
     );
 }
-// Not a number is not as it should be either.
+// NaN fails the comparison too.
 if (!checks.every(({ value, most }) => value <= most)) process.exitCode = 1;

@@ -60,11 +60,11 @@ interface Row {
   violations: number | string;
 }
 
-/** Work units a node between two looks at the gap. */
+/** The work units per node between two checks of the gap. */
 const LOOK_PER_NODE = 50;
 
 const rows: Row[] = [];
-// Code that has not run yet is slower: the first row would pay for it.
+// A warm-up, so that the first row does not pay for compilation.
 await measure(500, 1, 500_000);
 for (const [i, nodes] of numbers(values.sizes).entries()) {
   for (const seed of numbers(values.seeds)) {

@@ -16,7 +16,7 @@ export interface Answered {
   /** Whether the plan breaks no rule. */
   passes: boolean;
   proved: boolean;
-  /** Whether the work limit ended it: then `exact` is no exact answer. */
+  /** Whether it hit the work limit, which makes even `exact` inexact. */
   cut: boolean;
   /** The levels as the checker recomputes them, and the plan's lower bounds, both in 10⁻¹². */
   values: bigint[];
@@ -73,7 +73,7 @@ export function contradictionsOf(answers: readonly Answered[]): string[] {
     ...answers
       .filter(({ proved, values }) => proved && isBelow(best.values, values))
       .map(({ strategy }) => `${strategy}: called optimal, but ${best.strategy} is better`),
-    // A later level's bound speaks of plans that are best in the levels before.
+    // A later level's bound covers only plans that are optimal in the earlier levels.
     ...answers
       .filter(({ bounds }) => bounds[0] > best.values[0])
       .map(({ strategy }) => `${strategy}: its bound is above the value of ${best.strategy}`),

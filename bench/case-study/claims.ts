@@ -7,7 +7,7 @@ import type { Group } from './studies.ts';
 export interface Claim {
   study: Group['study'];
   text: string;
-  /** One number for each seed that says something; the claim holds where they are negative. */
+  /** One number for each informative seed. The claim holds where they are negative. */
   difference(group: Group): number[];
 }
 
@@ -115,7 +115,7 @@ export interface Finding {
   fails: string[];
 }
 
-/** Fewer seeds that say something decide nothing. */
+/** A verdict needs at least this many informative seeds. */
 const LEAST_SEEDS = 10;
 
 /** @param groups of one setting: as the parameters are, and all variants */

@@ -27,7 +27,7 @@ export interface Queue {
 /** Above this utilization a node counts as full, because reaching the steady state would take longer than a phase. */
 const FULL = 0.98;
 
-/** @param load cores that are asked for */
+/** @param load the offered load, in cores */
 export function queueOf(load: number, backlog: number, { cpuMilliseconds }: Parameters): Queue {
   const cores = GIVEN.coresPerNode;
   const steady = Math.min(load, FULL * cores);

@@ -11,7 +11,7 @@ const RUNS = 30;
 
 /** From text to a problem, step by step. */
 export function measureReading(): Row[] {
-  // Workers forbid `eval`, so zod can't compile its schemas there: neither here.
+  // Workers forbid `eval`, so zod's schema compilation is turned off here too.
   z.config({ jitless: true });
   const text = flat(JSON.stringify({ snapshot: largeSnapshot() }));
   const body: unknown = JSON.parse(text);
@@ -40,7 +40,7 @@ function read(text: string): unknown {
   return parsed.value;
 }
 
-/** The text as a request body gives it: `JSON.stringify` leaves a rope. */
+/** Flattens the rope that `JSON.stringify` returns, to match a request body. */
 function flat(text: string): string {
   return new TextDecoder().decode(new TextEncoder().encode(text));
 }

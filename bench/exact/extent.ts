@@ -1,6 +1,6 @@
 /** How much of a part runs. */
 export interface Extent {
-  /** Instances; with several numbers of locations, of each. */
+  /** The number of instances for each number of locations. */
   instances: number;
   /** How many of them are also solved with α = 0 and lexicographically. */
   objectives: number;

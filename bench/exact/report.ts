@@ -1,6 +1,6 @@
 import type { Solved } from './solved.ts';
 
-/** One instance and everybody's answer to it. */
+/** One instance and every solver's result. */
 export interface Case {
   instance: string;
   seed: number | string;
@@ -17,7 +17,7 @@ export interface Part {
   cases: Case[];
 }
 
-/** Told of every case when it is done. */
+/** Called after each case. */
 export type Progress = (done: Case) => void;
 
 export const percent = (part: number) => `${(part * 100).toFixed(2)} %`;

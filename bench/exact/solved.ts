@@ -13,7 +13,7 @@ import { asProgram, type Instance } from './instance.ts';
 /** A solver's checked result on one instance. Money is per hour, and times are CPU seconds. */
 export interface Solved {
   solver: string;
-  /** Most slots that its plans may have: its bound says nothing of longer ones. */
+  /** The slot limit of its plans. Its bound does not cover longer ones. */
   maxSlots: number;
   proved: boolean;
   /** Recomputed by the checker; undefined when no plan was found. */
@@ -78,7 +78,7 @@ export function checkAnswer(solver: string, instance: Instance, slots: number, a
     proved: answer.status === 'optimal',
     value: undefined,
     price: undefined,
-    // A bound of whole units is good for the next whole one.
+    // The objective is an integer, so a bound can be rounded up.
     bound: money(Math.max(0, Math.ceil(answer.bound - ROUNDING))),
     moves: 0,
     slots: 0,

@@ -56,7 +56,7 @@ export async function restart(
   );
 }
 
-/** The microservices in the location of the dearest node in use: those that RU rolls. */
+/** The microservices that RU restarts: those in the location of the most expensive node in use. */
 export function inDearestLocation({ nodes, workloads }: Snapshot): string[] {
   const hosts = (workload: Snapshot['workloads'][number]) => Object.keys(workload.replicas);
   const used = new Set(workloads.flatMap(hosts));

@@ -13,7 +13,7 @@ import type { Scheme } from '../paper/measure.ts';
 import { applyPlan, inDearestLocation, restart } from './carry-out.ts';
 import { withPreferences } from './scheduler.ts';
 
-/** A new pod is Ready so long after it was bound, and an old one gone so long after it was told to go. */
+/** The seconds that a pod takes to become Ready after binding, and to terminate. */
 const READY_S = 5;
 const GONE_S = 1;
 /** A pod that is not Ready after this quiet period is unschedulable. */
@@ -35,7 +35,7 @@ export interface Executed {
   readonly lost: number;
 }
 
-/** Brings a configuration to life, carries a scheme out, and clears up. */
+/** Creates a configuration on the cluster, applies a scheme, and cleans up. */
 export async function execute(
   cluster: Cluster,
   snapshot: Snapshot,

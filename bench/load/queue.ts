@@ -29,7 +29,7 @@ export async function queueAtOnce(caller: Caller, count: number): Promise<Queued
   return { ended, seconds: (performance.now() - start) / 1000 };
 }
 
-/** The id of a new job. Who is put off comes again when he may. */
+/** Creates a job, retrying after `Retry-After`. @returns its ID */
 async function queue(caller: Caller, number: number): Promise<string> {
   for (;;) {
     const { status, retryAfter, text } = await caller.post('/v1/jobs', newQuestion(number));

@@ -4,7 +4,7 @@ import type { Answer } from './caller.ts';
 export class Tally {
   readonly #times: number[] = [];
   good = 0;
-  /** 429 and 503 that say when to come again. */
+  /** Responses 429 and 503 with `Retry-After`. */
   putOff = 0;
   /** All other responses, by error. */
   readonly errors = new Map<string, number>();
@@ -29,7 +29,7 @@ export class Tally {
     return this.good + this.putOff + this.failed;
   }
 
-  /** Milliseconds within which this share of the good answers came. */
+  /** A latency quantile of the successful responses, in milliseconds. */
   within(share: number): number {
     const sorted = this.#times.toSorted((a, b) => a - b);
     return sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))] ?? Number.NaN;

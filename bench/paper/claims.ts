@@ -30,7 +30,7 @@ const COMPARABLE = { reductionPercent: 2, restartsShare: 0.05 } as const;
 const margin = (metric: Metric, size: Size) =>
   metric === 'restarts' ? COMPARABLE.restartsShare * Number.parseInt(size, 10) : COMPARABLE.reductionPercent;
 
-/** The interval lies below 0: holds; at or above: does not; else it is open. */
+/** The claim holds if the interval is below 0, fails if it is at or above 0, and is otherwise undecided. */
 const below = ({ low, high }: Estimate): Verdict =>
   high < 0 ? 'holds' : low >= 0 ? 'does not hold' : 'open';
 const above = ({ low, high }: Estimate): Verdict =>

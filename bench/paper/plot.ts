@@ -3,7 +3,7 @@ import { COLOURS, SHAPES, STYLE, svgOf, titled } from '../plot.ts';
 import type { Panel } from './figures.ts';
 import type { Estimate } from './statistics.ts';
 
-/** Between the series at one x, which else would lie on each other; values of x are 1 apart. */
+/** The horizontal offset that keeps series at one x apart. Values of x are 1 apart. */
 const BESIDE = 0.13;
 
 /** The panel as SVG text: means as points, intervals as bars. */

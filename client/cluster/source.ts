@@ -233,13 +233,13 @@ function settingsOf({ unpin, 'empty-dirs': emptyDirs }: ClusterValues): GivenPri
   };
 }
 
-/** Those of the file, and what nodes cost by what watches them. */
+/** The prices from the price file, and from OpenCost or Prometheus. */
 export async function pricesOf(values: ClusterValues, warn?: Warn): Promise<GivenPrices> {
   const { prices, opencost, prometheus } = values;
   const given = { ...settingsOf(values), ...pricesFrom(prices, warn) };
   const samples = [
     ...(opencost === undefined ? [] : await costsOfOpenCost(opencost)),
-    // One of them is enough, and they differ for a minute when a price changes.
+    // Use only one source, because the two differ for a minute after a price change.
     ...(prometheus === undefined || opencost !== undefined ? [] : await costsOfPrometheus(prometheus)),
   ];
   return samples.length === 0 ? given : { ...given, nodeTotalHourlyCost: samples };
@@ -249,7 +249,7 @@ export function pricesFrom(file: string | undefined, warn: Warn = warnOnStderr):
   return file === undefined ? {} : readPriceFile(file, warn);
 }
 
-/** @param title what the objects are of, for errors @throws Failure when something in them can't be read for sure */
+/** @param title names the objects' source in errors @throws Failure if an object is invalid */
 export function read(collected: Collected, prices: Given, title: string): ClusterState {
   const errors = new ErrorList();
   const { objects } = collected;

@@ -34,7 +34,7 @@ export interface ApiDocument {
   paths: Record<string, Record<string, Operation>>;
 }
 
-/** One request of every operation: its first example, with the parameters that it can't do without. */
+/** The first example request of every operation, with its required parameters. */
 export function exampleRequests({ paths }: ApiDocument): ExampleRequest[] {
   return Object.entries(paths).flatMap(([path, operations]) =>
     Object.entries(operations).map(([method, { operationId, parameters = [], requestBody, responses }]) => {

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readExample } from '../../scripts/examples/read.ts';
 
-/** Alerts that are delivered while the service dies, as Alertmanager does: again and again until they are taken. */
+/** Delivers alerts while the service crashes, retrying as Alertmanager does. */
 
 interface Endpoint {
   id: string;
@@ -30,7 +30,7 @@ export async function makeEndpoint(server: string): Promise<Endpoint> {
 
 const nameOf = (number: number) => `Cost${number}`;
 
-/** @returns how often it was sent until it was taken */
+/** @returns the number of attempts until it was accepted */
 export async function deliver({ url, secret }: Endpoint, number: number): Promise<number> {
   const labels = { alertname: nameOf(number) };
   const fingerprint = number.toString(16).padStart(16, '0');

@@ -2,7 +2,7 @@ import { readExample } from '../../scripts/examples/read.ts';
 import type { PlanRequest } from '../../src/model/read-question.ts';
 import { drawWorkload } from '../../src/workloads/draw-workload.ts';
 
-/** Questions that no other job has. Most are done at once; each fourth, unless all are to be tiny, takes several steps. */
+/** A unique request for each job. Every fourth takes several steps, unless all are to be tiny. */
 export function questionOf(number: number, isTiny: boolean): PlanRequest {
   const options = { workLimit: 4_000_000 + number };
   if (isTiny || number % 4 !== 3) return { snapshot: readExample('hand').snapshot, options };

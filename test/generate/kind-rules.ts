@@ -38,7 +38,7 @@ export function withKindRules(snapshot: Snapshot, seed: number): Snapshot {
   return withPeaks(withLimits(changed, seed), seed);
 }
 
-/** Drawn apart, so that all else is as it was without. */
+/** Uses its own random stream, so that the rest of the snapshot is unchanged. */
 function withLimits(snapshot: Snapshot, seed: number): Snapshot {
   const draw = random(seed + 78);
   const workloads = snapshot.workloads.map((workload) =>

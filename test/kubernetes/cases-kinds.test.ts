@@ -15,7 +15,7 @@ import { planned } from './planned.ts';
 
 type Json = Record<string, unknown>;
 
-/** Workloads whose old pod goes before the new one comes, from dump to plan, each beside its twin. */
+/** Workloads that move by recreate, from dump to plan. Each case has a control. */
 
 const ZONE = 'topology.kubernetes.io/zone';
 const nodes = ['a', 'a', 'b'].map((zone, i) => node(`n${i + 1}`, {}, { labels: { [ZONE]: zone } }));

@@ -5,7 +5,7 @@ import { apart, over, withSpec } from './pod-specs.ts';
 
 type Json = Record<string, unknown>;
 
-/** Rules between pods, from dump to plan, each beside its twin: the same cluster without the cause. */
+/** Rules between pods, from dump to plan. Each case has a control: the same cluster without the cause. */
 
 const ZONE = 'topology.kubernetes.io/zone';
 /** Nodes in the given zones. n1 is the expensive one. */
@@ -69,7 +69,7 @@ describe('required anti-affinity', () => {
     expect(await movesOf(nodes, web, guard({ namespaceSelector: {} }))).toEqual([]);
     expect(await movesOf(nodes, web, guard(selector), namespace('a'), other)).toEqual([]);
     expect(await movesOf(nodes, web, guard(selector), namespace('b'), other)).toEqual(moved);
-    // Not among the objects, the namespace may have the label.
+    // The namespace is missing from the dump, so it may have the label.
     const { moves, answer } = await planned(list(nodes, web, guard(selector)), PRICES);
     expect([moves, reasonsOf(answer, 'shop/web')]).toEqual([[], ['pod-anti-affinity-match']]);
   });

@@ -21,7 +21,7 @@ test.each([
   [{ managedFields: [fields('argocd-controller', 'Apply', 'f:replicas')] }, 'Argo CD'],
   [{ managedFields: [fields('reconciler', 'Apply', 'f:replicas')] }, 'reconciler'],
   [{ labels: { 'kustomize.toolkit.fluxcd.io/name': 'shop' } }, 'Flux'],
-  // Scaled by hand since: the tool has the field again when it comes by.
+  // Scaled by hand since. The tool takes the field back at its next sync.
   [
     {
       managedFields: [

@@ -5,7 +5,7 @@ import { apart, over, required } from './pod-specs.ts';
 
 type Json = Record<string, unknown>;
 
-/** New copies are made of the template: where it demands other than the pod that runs, each beside its twin. */
+/** Replacements come from the template, which may differ from the running pod. Each case has a control. */
 
 const ZONE = 'topology.kubernetes.io/zone';
 const taint = { spec: { taints: [{ key: 'gpu', value: 'yes', effect: 'NoSchedule' }] } };

@@ -5,7 +5,7 @@ import type { Call, Node, Snapshot, Workload } from '../../src/model/snapshot.ts
 import { type Random, random } from '../generate/random.ts';
 import { respellPods } from './respelled-pods.ts';
 
-/** The same snapshot written in another way: everything that may differ without a difference in meaning does, by draw. */
+/** An equivalent snapshot, with every possible spelling varied at random. */
 export function respelled(snapshot: Snapshot, seed: number): Snapshot {
   const draw = random(seed);
   const other: Snapshot = {

@@ -31,7 +31,7 @@ import { volumeBreaches } from './volumes.ts';
 /** A broken rule as text: rule, slot, subject and excess; for `claims` the rule and slot alone. */
 export type Breach = string;
 
-/** Which rules a plan breaks, says the second replay. */
+/** The rules that a plan breaks, according to the second replay. */
 export function breaches(given: Snapshot, options: ResolvedOptions, plan: PlanClaim): Set<Breach> {
   const snapshot = opened(given, options);
   const replicas = listReplicas(snapshot);

@@ -3,7 +3,7 @@ import type { Add } from './add.ts';
 import { allocatableOf, type Deployed, milli, standing, useOf } from './copies.ts';
 import { text as money, paidFor, units } from './numbers.ts';
 
-/** The rules that the user's choices make, once more. */
+/** An independent implementation of the rules that options add. */
 
 export function choiceBreaches({ options, replicas, slots }: Deployed, add: Add): void {
   const { drain, budgets = {} } = options;

@@ -5,7 +5,10 @@ import { numbersOf, units } from './numbers.ts';
 
 type Holds = (part: PlanClaim) => boolean;
 
-/** The points of the saving curve that are no plan, state something else than it comes to, or save no more. */
+/**
+ * The points of the saving curve that are invalid plans, misstate their figures, or save no more than the one
+ * before.
+ */
 export function curveBreaches(deployed: Deployed, plan: PlanClaim, holds: Holds): number[] {
   const moves = countMoves(plan);
   const chosen: number[] = [];

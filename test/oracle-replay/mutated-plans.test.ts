@@ -111,7 +111,7 @@ function found(snapshot: Snapshot, { options, plan }: Subject): Set<string> {
   );
 }
 
-/** Asserts that both find the same, and gives it. The assertion itself is slow, so it is made when it fails. */
+/** Asserts that checker and replay agree, and returns the result. `expect` is slow, so it runs only on a mismatch. */
 function agreed(name: string, snapshot: Snapshot, subject: Subject): Set<string> {
   const expected = breaches(snapshot, subject.options, subject.plan);
   const actual = found(snapshot, subject);

@@ -1,7 +1,7 @@
 import type { Node, Workload } from '../../src/model/snapshot.ts';
 import { isSelected, isTolerated } from './selection.ts';
 
-/** Selectors of workloads and topology keys once more, sharing nothing with `src/model`. */
+/** An independent implementation of workload selectors and topology keys, sharing nothing with `src/model`. */
 
 export type Demands = Pick<
   Workload,
@@ -59,7 +59,7 @@ export function constraintsOf({ topologySpreadConstraints = [] }: Demands): Cons
   return topologySpreadConstraints.filter((one) => one.whenUnsatisfiable === 'DoNotSchedule');
 }
 
-/** Nobody by a selector that would pick everybody: kube-scheduler does not count by it. */
+/** An empty selector matches no pod, as in kube-scheduler. */
 export function constraintPicks(constraint: Constraint, holder: Demands, other: Demands): boolean {
   const { matchLabels = {}, matchExpressions = [] } = constraint.labelSelector ?? {};
   if (Object.keys(matchLabels).length + matchExpressions.length === 0) return false;

@@ -11,7 +11,7 @@ export function misplaced(
   const stuck = replicas.flatMap((replica) => {
     const node = snapshot.nodes.find(({ name }) => name === replica.origin);
     if (!node || end.get(replica) !== replica.origin) return [];
-    // Kubernetes' own taints say how a node is, and not whom it is for.
+    // Kubernetes' own taints describe a node's state, so they make no replica misplaced.
     const taints = (node.taints ?? []).filter(({ key }) => !/^node\.kubernetes\.io\//.test(key));
     const reasons = {
       'node-affinity': !isSelected(replica.selection, node),

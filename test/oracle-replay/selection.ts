@@ -1,7 +1,7 @@
 import type { NodeSelectorTerm, Taint } from '../../src/model/scheduling/node-scheduling.ts';
 import type { Node, Workload } from '../../src/model/snapshot.ts';
 
-/** Node selectors and tolerations once more, as sets of labels that would do, sharing nothing with `src/model`. */
+/** An independent implementation of node selectors and tolerations, sharing nothing with `src/model`. */
 
 export function isSelected(
   { nodeSelector, affinity }: Pick<Workload, 'nodeSelector' | 'affinity'>,

@@ -15,7 +15,7 @@ interface Answer {
 
 const KEYS = ['app', 'tier', 'example.com/track', 'app', 'tier'];
 const VALUES = ['web', 'db', '', 'x.y_z-1', 'web', 'db'];
-/** Not of Kubernetes' syntax, or just not. */
+/** Keys that break Kubernetes' syntax, some only narrowly. */
 const ODD_KEYS = [
   '',
   '-app',

@@ -19,7 +19,7 @@ export class Report {
     else if (this.failed++ < PRINTED_FAILURES) console.log(`FAILED ${this.title}: ${JSON.stringify(what())}`);
   }
 
-  /** A difference that is meant: neither passed nor failed. */
+  /** An intentional difference, which neither passes nor fails. */
   means(name: string): void {
     add(this.#meant, name);
   }
@@ -28,7 +28,7 @@ export class Report {
     add(this.counts, what);
   }
 
-  /** One more comparison: whether something was drawn often enough, and not too often. */
+  /** Checks that a case was generated often enough, and not too often. */
   within(what: string, least: number, most = Number.POSITIVE_INFINITY): void {
     const value = this.counts.get(what) ?? 0;
     this.same(value >= least && value <= most, () => `${what}: ${value} is not within ${least} and ${most}`);

@@ -21,7 +21,7 @@ export interface VolumeDemands {
   readonly reasons: readonly Reason[];
   /** The node affinity of volumes that several nodes can mount. */
   readonly terms: readonly NodeSelectorTerm[] | undefined;
-  /** Those that one node can have at a time. */
+  /** The single-node volumes. */
   readonly single: readonly Volume[];
   /** Its volume attachments, by driver. */
   readonly attached: Amounts;
@@ -49,7 +49,7 @@ export class PersistentVolumes {
     this.#drivers = drivers;
   }
 
-  /** @param node that the pod is on; undefined: it is on none */
+  /** @param node the pod's node; undefined for a pending pod */
   demandsOf(pod: ClusterPod, node: string | undefined): VolumeDemands {
     const reasons: Reason[] = [];
     const single: Volume[] = [];
@@ -189,7 +189,7 @@ function isLocal(volume: Known<PersistentVolume>): boolean {
   );
 }
 
-/** Nodes on which a bound volume lies: without the node its data are gone, whether a pod uses them now or not. */
+/** Nodes that hold a bound local volume. Removing one loses the data, even if no pod uses it now. */
 export function nodesOfLocalVolumes(dump: Dump, nodes: readonly ClusterNode[]): Set<string> {
   const found = new Set<string>();
   for (const volume of dump.all('PersistentVolume')) {
@@ -215,14 +215,14 @@ export function termsOfLabels(volume: Known<PersistentVolume>): readonly NodeSel
   let terms: readonly NodeSelectorTerm[] | undefined;
   for (const [now, before] of [LABELS.zone, LABELS.region])
     for (const key of [now, before]) {
-      // In several zones at once it has them all.
+      // A regional volume lists its zones separated by `__`.
       const values = labels.get(key)?.split('__') ?? [];
       if (values.length === 0 || values.includes('')) continue;
       const same = (name: string): NodeSelectorRequirement => ({ key: name, operator: 'In', values });
       const renamed = key === before ? [{ matchExpressions: [without(before), same(now)] }] : [];
       terms = both(terms, [{ matchExpressions: [same(key)] }, ...renamed]);
     }
-  // A node that says nothing of where it is takes every volume.
+  // A node without zone and region labels accepts every volume.
   return terms && [...terms, { matchExpressions: [...LABELS.zone, ...LABELS.region].map(without) }];
 }
 

@@ -3,7 +3,7 @@ export class Report {
   #passed = 0;
   #failed = 0;
 
-  /** An operation, asked by the example of its description: only the thing that it names may be missing. */
+  /** Checks the response to an operation's example request. Only its named resource may be missing. */
   answered(operation: string, response: Response | undefined, error: unknown): void {
     const status = response?.status ?? 0;
     const isMissing = status === 404 && !JSON.stringify(error).includes('No route matches');

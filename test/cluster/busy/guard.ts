@@ -21,7 +21,7 @@ const WAYS = [
   ['adopt', ['--adopt']],
 ] as const;
 
-/** What must hold before an original is removed. */
+/** The conditions for removing an original. */
 export const GUARD: readonly Scenario[] = [
   ...WAYS.flatMap(([way, flags], i): Scenario[] => [
     ...Object.entries(TARGET_FAILURES).map(

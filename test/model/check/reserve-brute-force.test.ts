@@ -197,7 +197,7 @@ function compare(seed: number): { accepted: number; rejected: number; wrong: str
     if (moves.length === 0) continue;
     const used = new Set(after.map(({ on }) => on));
     const spare = idle.filter((machine) => !used.has(machine) && rng.chance(0.5));
-    // Witnesses are the plan's word, so false ones must not help it.
+    // The plan supplies the witnesses, so false ones must not help it.
     const witnesses = [...machines.map(({ name }) => ({ lost: name })), {}].map((scenario) => ({
       ...scenario,
       pods: after.map(({ app }) => ({ workload: `default/${app.name}`, node: rng.pick(machines).name })),
