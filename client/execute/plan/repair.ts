@@ -45,14 +45,16 @@ export async function repair(input: RepairInput): Promise<Repaired> {
       ? ['the limit on extra moves (--extra-moves) is reached']
       : []),
   ];
-  const slots = drift.length === 0 ? plannedSlots : await searchRepair(input);
+  const { slots, reserved } = drift.length === 0 ? { slots: plannedSlots } : await searchRepair(input);
   const inUse = inUseAfter(input, slots);
-  const notFound = {
-    why: `found no way to empty it at a saving within the ${counted(movesLeft, 'moves')} left`,
+  const notEmptied = (node: string): Blocker => ({
+    why: reserved?.has(node)
+      ? "the plan's reserve needs it now"
+      : `found no way to empty it at a saving within the ${counted(movesLeft, 'moves')} left`,
     isTemporary: isSettling,
-  };
+  });
   const skipped = new Map(
-    drain.filter((node) => inUse.has(node)).map((node) => [node, blockers.get(node) ?? notFound]),
+    drain.filter((node) => inUse.has(node)).map((node) => [node, blockers.get(node) ?? notEmptied(node)]),
   );
   const moving = new Set(movesOf(slots).map(podKey));
   const isGoalReached = skipped.size === 0 && input.approval.drain.length > 0;
@@ -77,21 +79,25 @@ export async function repair(input: RepairInput): Promise<Repaired> {
 
 /**
  * Tries the valid part of the plan with further moves, and a new plan. Returns the cheapest result, which may
- * be no moves.
+ * be no moves, and the nodes that could be emptied but for the reserve.
  */
-async function searchRepair(input: RepairInput): Promise<readonly RunSlot[]> {
+async function searchRepair(
+  input: RepairInput,
+): Promise<{ readonly slots: readonly RunSlot[]; readonly reserved?: ReadonlySet<string> }> {
   const { plannedSlots, snapshot, blockers, pinned } = input;
   const { drain, required = [], saving } = input.approval;
   // Moving pods off a node that stays would disrupt them for nothing.
   const kept = withoutPods(plannedSlots, (move) => blockers.has(move.from) || pinned.has(podKey(move)));
   const base = isValid(input, kept) ? kept : await reachablePart(input, kept);
-  if (drain.length === 0) return base;
+  if (drain.length === 0) return { slots: base };
   const candidates = [await withDrain(input, base)];
   if (base.length > 0 && unemptiedNodes(input, candidates[0]).length > 0)
     candidates.push(await withDrain(input, []));
+  const reserved = new Set<string>();
   const safe = candidates.map((candidate) => {
     const slots = withoutUselessMoves(input, candidate);
     const part = withinReserve(input, slots);
+    for (const node of inUseAfter(input, part).difference(inUseAfter(input, slots))) reserved.add(node);
     return part === slots || isValid(input, part) ? part : [];
   });
   const scored = [[], ...safe].map((slots) => {
@@ -104,7 +110,8 @@ async function searchRepair(input: RepairInput): Promise<readonly RunSlot[]> {
     );
     return { slots, unmet, cost };
   });
-  return scored.sort((a, b) => a.unmet - b.unmet || Number(a.cost - b.cost))[0].slots;
+  const [{ slots }] = scored.sort((a, b) => a.unmet - b.unmet || Number(a.cost - b.cost));
+  return { slots, reserved };
 }
 
 /** Slots that reach as much of the given slots' final placement as possible, in any order. */

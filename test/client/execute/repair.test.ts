@@ -84,6 +84,14 @@ test.each([
   expect(skipped.get('a')?.why).toMatch(why);
 });
 
+test('a node that the reserve needs after growth stays, and the repair says so', async () => {
+  const grown = [...WEB, ...deployment('new', ['a']), ...deployment('other', ['spare', 'spare'])];
+  const reserve = { parts: { nodeLoss: true }, spare: [] };
+  expect((await repaired(grown)).skipped.size).toBe(0);
+  const { moves, skipped } = await repaired(grown, { reserve });
+  expect([moves, skipped.get('a')?.why]).toEqual([[], "the plan's reserve needs it now"]);
+});
+
 test("a Job defers its node's moves", async () => {
   const ownerReferences = [{ apiVersion: 'batch/v1', kind: 'Job', name: 'job', controller: true }];
   const { moves, deferred, waitsFor } = await repaired([

@@ -17,7 +17,7 @@ import { AvailabilityMonitor } from './availability.ts';
 
 interface ChurnResult {
   readonly faults: string[];
-  /** The share of the promised saving that was reached unaided. Undefined if a node was lost. */
+  /** The share of the promised saving that was reached unaided. Undefined if a node was lost or the workloads outgrew the plan. */
   readonly share: number | undefined;
 }
 
@@ -125,11 +125,14 @@ async function underChurn(
       (sum, { name, requests }) => sum + (sizes.get(name) ?? 0) * Number.parseInt(`${requests['cpu']}`, 10),
       0,
     );
-    const capacity = 4000 * (scene.nodes.length - plan.slots.flatMap(({ emptied }) => emptied).length);
-    if (demand > capacity)
+    // The reserve takes the capacity of one node.
+    const capacity = 4000 * (scene.nodes.length - plan.slots.flatMap(({ emptied }) => emptied).length - 1);
+    const hasOutgrown = demand > capacity;
+    if (hasOutgrown)
       console.log(`       seed ${seed}: scaled to ${demand}m CPU, beyond the plan's ${capacity}m`);
     if (faults.length > 0 || ended.code !== 0) console.log(ended.stderr.replaceAll(/^/gm, '         '));
-    return { faults, share: losesNode ? undefined : isPaused ? 0 : saved / Number(plan.cost.saved) };
+    const share = isPaused ? 0 : saved / Number(plan.cost.saved);
+    return { faults, share: losesNode || hasOutgrown ? undefined : share };
   } finally {
     stop();
   }
@@ -203,7 +206,7 @@ export async function testChurn(cases: Cases, first: number, runs: number, width
   };
   await Promise.all(Array.from({ length: width }, work));
   const reached = shares.filter((share) => share >= 0.9).length;
-  const summary = `${reached} of ${shares.length} runs without a lost node reach 90 % of the promised saving`;
+  const summary = `${reached} of ${shares.length} runs that keep their nodes and fit their plan reach 90 % of the promised saving`;
   // A handful of runs says nothing about a share.
   if (runs < 20) console.log(`       ${summary}`);
   else await cases.run(summary, async () => (reached >= 0.9 * shares.length ? [] : ['fewer than 90 %']));
