@@ -1,6 +1,9 @@
 /**
  * A greedy heuristic that answers most what-if questions without a solver. A question's `Demand` is to empty some
  * nodes, or to move one replica of a workload.
+ *
+ * The plan grows in a `ScheduleState`: `may` tests one more move against all rules, and `left` counts the replicas of
+ * each group that have not moved. A group is the replicas of one workload on one node.
  */
 import type { Problem, Schedule } from '../model/problem.ts';
 import { firstSlot } from '../solver/search/fit.ts';
@@ -41,6 +44,7 @@ export function construct(
   const state = new ScheduleState(problem, Math.min(problem.maxSlots, Math.max(MAX_SLOTS, lastSlot)));
   replay(state, initialMoves, demand);
   const done = demand.kind === 'empty' ? emptyNodes(state, demand.nodes) : moveOne(state, demand.workload);
+  // The state counts its evaluations, rule queries and updates, which stand in for time.
   const work = Math.ceil(
     state.evaluations + state.asked + state.changes * 3 + problem.groups + problem.nodes,
   );

@@ -5,9 +5,9 @@ import type { Packing } from './packing.ts';
 
 /** In moves: a needless eviction survives with a probability of e^(−1 / temperature). */
 const TEMPERATURE = 0.15;
-/** What overloading a node by one mean replica costs at first, in moves. */
+/** The initial cost of overloading a node by one mean replica, in moves. */
 const FIRST_PENALTY = 0.8;
-/** Penalties are adjusted so many times in one run. */
+/** The number of penalty adjustments in one run. */
 const LEVELS = 200;
 /** At each level all penalties grow by the first factor, and those of overloaded resources by the second too. */
 const GROWTH = 1.013;
@@ -67,7 +67,7 @@ export class Annealing {
     this.#exchange.temperature = TEMPERATURE;
   }
 
-  /** @param focus one exchange in so many starts on an overloaded node; with 1, the run ends when there is none */
+  /** @param focus every `focus`-th exchange starts on an overloaded node; with 1, the run ends when there is none */
   *#run(exchanges: number, focus: number): Task<void> {
     for (let left = Math.ceil(exchanges); left > 0; left -= EXCHANGES_AT_ONCE) {
       this.#batch(Math.min(left, EXCHANGES_AT_ONCE), focus);

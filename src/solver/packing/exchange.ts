@@ -3,7 +3,7 @@ import { EXPONENTIAL } from '../rng.ts';
 import { pick, pickNear } from './index-set.ts';
 import type { Packing } from './packing.ts';
 
-/** Changing the witness is slow, so only one exchange in so many may do it. */
+/** Changing the witness is slow, so only one exchange in this many may do it. */
 const WITNESS_EVERY = 16;
 /** Replicas of a node that are considered for ejection. */
 const MOST_SCANNED = 12;
@@ -20,7 +20,7 @@ export class Exchange {
   readonly #packing: Packing;
   readonly #resources: number;
   readonly #hasPlaceCosts: boolean;
-  /** Free room of the two nodes as the exchange would leave it. */
+  /** Free capacity of the two nodes as the exchange would leave it. */
   readonly #sourceFree: Float64Array;
   readonly #targetFree: Float64Array;
   readonly #ejected = new Int32Array(2 * MOST_SCANNED);

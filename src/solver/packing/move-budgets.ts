@@ -15,7 +15,7 @@ export class MoveBudgets {
       for (const w of weight.keys()) this.#budgetsOf[w] = this.#budgetsOf[w]?.concat(b) ?? [b];
   }
 
-  /** Whether one more replica of the workload may move in a plan of so many slots. */
+  /** Whether one more replica of the workload may move in a plan with this number of slots. */
   allows(workload: number, slots: number): boolean {
     for (const b of this.#budgetsOf[workload] ?? []) {
       const { weight, most, over } = this.#problem.budgets[b];

@@ -9,7 +9,7 @@ import { changeNodes, sendHome } from './open-close.ts';
 import type { Packing } from './packing.ts';
 
 const MOST_REPAIRS = 60;
-/** One node is opened for so many overloaded ones. */
+/** One node is opened for this many overloaded ones. */
 const OVERLOADED_PER_OPENING = 12;
 /** Exchanges to relieve one overloaded node. */
 const EXCHANGES_PER_OVERLOAD = 600;

@@ -109,7 +109,7 @@ export function insert(
   return false;
 }
 
-/** Overload first. Then the node with the most room in what the replica needs, for what it has in its scarcest resource. */
+/** How badly a replica fits a node: its largest share of any free resource, or more than 2 if it overloads the node. */
 function misfit(packing: Packing, replica: number, node: number): number {
   const { amounts, moved, weight } = packing.replicas;
   let overload = 0;

@@ -38,7 +38,7 @@ class ListScheduler {
   readonly moving: readonly number[];
   readonly isWaiting: Uint8Array;
   readonly #packing: Packing;
-  /** Of each workload, the witness slots of its waiting moves, the earliest last: another order could be a dead end. */
+  /** The witness slots of each workload's waiting moves, the earliest last. Another order could be a dead end. */
   readonly #turns = new Map<number, number[]>();
   /** Replicas of the batches that failed in this pass. */
   readonly #refused = new Set<number>();

@@ -28,7 +28,7 @@ export interface PackingOptions {
   readonly focus?: readonly number[] | undefined;
 }
 
-/** Looks at a replica or node in one work unit. */
+/** Evaluations of a replica or node per work unit. */
 const EVALUATIONS_PER_UNIT = 30;
 
 /** A final placement under construction. Nodes may be overloaded; every other rule is kept move by move. */

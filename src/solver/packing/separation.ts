@@ -3,7 +3,7 @@ import type { Problem } from '../../model/problem.ts';
 import type { Replicas } from './replicas.ts';
 
 /**
- * Rules of the form "at most so many in a domain", judged without slots: a replica counts both where it starts and where
+ * Rules of the form "at most n in a domain", checked without slots: a replica counts both where it starts and where
  * it ends. That is stricter than the rule, and in return the moves keep it in any order.
  */
 export class Separation {

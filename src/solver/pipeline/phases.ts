@@ -187,7 +187,7 @@ export const PHASES: readonly PipelinePhase[] = [
   ),
 ];
 
-/** Runs the next stage on the state. `isLast` is said of the whole pipeline. */
+/** Runs the next stage on the state. Here `isLast` means that the whole pipeline is over. */
 export async function* nextStage(context: Context, state: State): AsyncGenerator<number, StageEnd, void> {
   const { problem, phases } = context;
   if (!skipUnwanted(context, state)) return { isLast: true };

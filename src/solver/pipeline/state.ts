@@ -32,7 +32,7 @@ export interface State {
   base?: State | undefined;
 }
 
-/** What packing attempts have learned. */
+/** The parameters of the next packing attempt, adapted to the results of earlier ones. */
 export interface Attempts {
   /** The share of all requests that a choice of nodes must have to spare. */
   margin: number;

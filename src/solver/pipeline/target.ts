@@ -22,7 +22,7 @@ const MOST_FAILURES = 12;
 /** Work units that the next attempt on any scope is taken to cost. */
 const LEAST_WORK = 20_000;
 
-/** What one packing attempt works on: the whole cluster, or one pool with the rest as in the incumbent. */
+/** The subject of one packing attempt: the whole cluster, or one pool with the rest as in the incumbent. */
 export interface Scope {
   readonly pool: Pool | undefined;
   readonly attempts: Attempts;
@@ -33,7 +33,7 @@ export function selectionWork({ movableReplicas, groupNode }: Problem): number {
   return movableReplicas > 4 * new Set(groupNode).size ? 60_000 : Math.min(60_000, 100 * movableReplicas);
 }
 
-/** What the incumbent spends on the nodes and moves of each pool, in money units. */
+/** The incumbent's cost for the nodes and moves of each pool, in money units. */
 export function poolCosts({ problem, model, pools }: Context, { best }: State): number[] {
   const { hosted, left } = initialProgress(problem);
   applyRows(problem, { hosted, left, use: problem.use.slice(), moves: 0 }, rowsOf(best));
@@ -97,7 +97,7 @@ function* solveMaster(
   const start = [...countsOf(model.fleet, (node) => hosted[node] > 0 || problem.price[node] === 0), 0, 0];
   const least = model.fleet.columns.map((column) => column.least);
   for (const c of attempts.held) least[c] = 1;
-  // What is tight at the start, such as a full pool of GPUs, evidently needs no more slack than it has.
+  // A cut that is tight at the start, such as a full pool of GPUs, evidently needs no more slack than it has.
   const margin = (cut: Inequality): number =>
     cut.isCapacity ? Math.max(0, Math.min(attempts.margin * cut.least, activity(cut, start) - cut.least)) : 0;
   const isLarge = problem.groups > SMALL;

@@ -13,7 +13,7 @@ import { Simulation } from './simulation.ts';
 const MOST_ROUNDS = 10;
 const POLISH_PER_REPLICA = 20;
 const REPAIR_ROUNDS = 4;
-/** More room changes where the first pods of a scenario go, so it is repeated. */
+/** Holding back more capacity changes where a scenario's first pods go, so the scenario is repeated. */
 const MOST_REPEATS = 4;
 /** The share of its movable requests that a node may evict to hold capacity back. It must keep some replica to stay. */
 const EVICTED_SHARE = 0.7;

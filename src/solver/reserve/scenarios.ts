@@ -27,7 +27,7 @@ export interface Scenario {
   readonly pods: readonly Pod[];
 }
 
-/** What depends on the problem alone. */
+/** The data of the scenarios that depends on the problem alone. */
 export interface Pods {
   readonly ofGroup: readonly Pod[];
   readonly rollouts: readonly Scenario[];

@@ -25,9 +25,9 @@ export interface Run {
 /** Makes room for a pod by raising `Simulation.free`. Returns the node, or −1. */
 export type MakeRoom = (pod: Pod, allows: (node: number) => boolean) => number;
 
-/** Once a pod has a node, only so many of the emptiest nodes are compared with it. */
+/** Once a pod has a node, only this many of the emptiest nodes are compared with it. */
 const COMPARED = 16;
-/** Looks at a node or pod in one work unit. */
+/** Evaluations of a node or pod per work unit. */
 const EVALUATIONS_PER_UNIT = 50;
 
 /** Schedules the pods of the reserve's scenarios into a final placement. */
@@ -36,7 +36,7 @@ export class Simulation {
   readonly residents: readonly (readonly Pod[])[];
   /** Between runs, [node * resources + resource]. */
   readonly free: Float64Array;
-  /** What the pods of the current run take, [node * resources + resource]. */
+  /** The requests of the pods placed in the current run, [node * resources + resource]. */
   readonly taken: Float64Array;
   /** The nodes that exist, the emptiest first. */
   readonly nodes: number[];

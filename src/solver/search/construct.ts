@@ -1,4 +1,10 @@
-/** Builds the first plan of the local search by rounding the solution of the relaxation, with best fit decreasing. */
+/**
+ * Builds the first plan of the local search by best fit decreasing, guided by the Lagrangian relaxation (`lagrangian.ts`).
+ *
+ * The relaxation gives each node a price per resource, and `weights` holds what follows from that: `loss` is positive for
+ * a node that costs more than its capacity is worth, and `relief` for a replica that would cost less on another node.
+ * `draft` is the plan under construction. Its moves can be rolled back until `settle` makes them final.
+ */
 import type { ScheduleState } from '../state/schedule-state.ts';
 import { BestFitIndex } from './best-fit-index.ts';
 import { type NodeGroups, type ReleasedSearch, type Search, searchOf } from './context.ts';

@@ -36,7 +36,7 @@ export class BillColumns {
       : [];
   }
 
-  /** Money units for so many nodes of each column. */
+  /** Money units for the given number of nodes in each column. */
   priceOf(point: readonly number[]): number {
     return leastBill(this.#linear, this.#counts(point));
   }

@@ -8,7 +8,7 @@ import { complete } from '../pipeline/task.ts';
 import { Master, selectionModel } from './master.ts';
 import { sum } from './node-classes.ts';
 
-/** New nodes up to which all are listed; in a larger catalogue, so many are shared out among all pools. */
+/** New nodes up to which all are listed; in a larger catalogue, this many are shared out among all pools. */
 const LISTED_ANYWAY = 1000;
 
 /**

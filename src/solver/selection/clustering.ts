@@ -13,7 +13,7 @@ interface Cluster {
   readonly mean: number;
 }
 
-/** At most so many clusters, as indices of points: by kind, then by bisecting the widest cluster at its mean. */
+/** A limited number of clusters, as indices of points: by kind, then by bisecting the widest cluster at its mean. */
 export function cluster(points: readonly Point[], most: number): number[][] {
   const weightOf = (members: number[]): number => members.reduce((sum, i) => sum + points[i].weight, 0);
   const kinds = [...Map.groupBy(points.keys(), (i) => points[i].kind).values()]

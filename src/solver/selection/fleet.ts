@@ -5,7 +5,7 @@ import { Relaxation } from '../search/lagrangian.ts';
 /** A node in use, or all empty nodes that are alike: one integer variable of the node selection. */
 export interface Column {
   readonly nodes: number[];
-  /** The first so many nodes are alike; the rest are of types that these dominate. */
+  /** The first `listed` nodes are alike; the rest are of types that these dominate. */
   readonly listed: number;
   /** 1 where the node is paid for in every plan, or costs nothing. */
   least: number;

@@ -8,7 +8,7 @@ import { runSimplex } from './run-simplex.ts';
 /** Moves that a replica without a place counts for, per unit of its size. */
 const UNPLACED = 1000;
 
-/** What the flow program says of a choice of nodes. It only guides: `cuts.ts` is valid for any prices. */
+/** The flow program's solution for a choice of nodes. It only guides: `cuts.ts` is valid for any prices. */
 export interface Flow {
   /** Nodes of each column. */
   readonly counts: readonly number[];

@@ -16,7 +16,7 @@ import { ruleCuts } from './rule-cuts.ts';
 import { OPERATIONS_PER_UNIT, runSimplex } from './run-simplex.ts';
 import { zonedFleets } from './zoned-fleets.ts';
 
-/** What follows from the problem alone. */
+/** The data of node selection that depends on the problem alone. */
 export interface SelectionModel {
   readonly fleet: Fleet;
   /** The fleet itself, then its zoned relaxations. */
@@ -53,7 +53,7 @@ export function selectionModel(problem: Problem): SelectionModel {
   };
 }
 
-/** What to minimise, and within what. Without `restrictions` the program is a relaxation of the problem. */
+/** The objective and the constraints of one master program. Without `restrictions` the program is a relaxation of the problem. */
 export interface Goal {
   /** Money units for a move, and for a slot. */
   readonly alpha: number;
@@ -231,7 +231,7 @@ export class Master {
     return cut.least + this.#lossIn(cut) + (this.#goal.restrictions?.margin(cut) ?? 0);
   }
 
-  /** What the left side loses with the largest node: the least that it may be for a bound, the most for a target. */
+  /** The coefficient of the largest node, which may be lost: its minimum for a bound, its maximum for a target. */
   #lossIn({ nodes, survivesLoss }: Inequality): number {
     const { loss, restrictions } = this.#goal;
     if (!survivesLoss || !loss?.largest.length) return 0;

@@ -9,7 +9,7 @@ import type { TiedGroups } from './tied-groups.ts';
 
 /** Only the largest groups are placed whole. The others fill the gaps about as well as if they were divisible. */
 const MOST_GROUPS = 20;
-/** The coefficients of a cut are rounded up to so many steps. */
+/** The coefficients of a cut are rounded up to this many steps. */
 const CUT_STEPS = 2 ** 16;
 
 /**

@@ -5,7 +5,7 @@ import type { Inequality } from './inequality.ts';
 import { scopeCuts } from './reserve-scopes.ts';
 
 /**
- * What the reserve implies for the choice of nodes. After the loss of any node, the others hold all replicas. So a cut on
+ * One case of node loss in the choice of nodes. After the loss of any node, the others hold all replicas. So a cut on
  * room also holds without the largest node in use, and the master is solved once for each size that this node may have.
  */
 export interface LossCase {
@@ -49,7 +49,7 @@ export function reserveCuts(fleet: Fleet): Inequality[] {
   return [...pooled, ...scopeCuts(fleet, problem, available)];
 }
 
-/** Like `Fleet.room`, without the limits of the plan's options. */
+/** Like `Fleet.available`, without the limits of the plan's options. */
 function schedulerCapacity(problem: ReservedProblem): Float64Array {
   const { resources, use, groupNode, groupCount } = problem;
   const available = problem.reserve.capacity.map((amount, at) => Math.max(amount, use[at]));

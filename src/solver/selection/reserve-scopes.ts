@@ -20,7 +20,7 @@ interface Scope {
 }
 
 /**
- * What the reserve implies within each set of nodes that pods are restricted to. Free capacity elsewhere is of no use to
+ * The reserve's cuts for each set of nodes that pods are restricted to. Free capacity elsewhere is of no use to
  * them, and a workload with one replica per node needs one node more than it has replicas.
  *
  * @param capacity for movable replicas as kube-scheduler sees it, [node * resources + resource]

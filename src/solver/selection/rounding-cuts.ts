@@ -2,7 +2,7 @@ import { released } from '../../model/problem.ts';
 import type { Fleet } from './fleet.ts';
 import type { Inequality } from './inequality.ts';
 
-/** So many of the most common requests are tried as the divisor. */
+/** This many of the most common requests are tried as the divisor. */
 const DIVISORS = 8;
 
 /**

@@ -9,7 +9,7 @@ const FEWEST_CUTS = 8;
 
 const COUNTING = { moves: 0, slots: 0, isCapacity: false } as const;
 
-/** What rules about several replicas imply for the choice of nodes. */
+/** The cuts on the choice of nodes that follow from rules about several replicas. */
 export function ruleCuts(fleet: Fleet): Inequality[] {
   const most = Math.max(FEWEST_CUTS, Math.floor(MOST_CELLS / fleet.columns.length));
   return [
@@ -86,7 +86,7 @@ function staysInDomains(problem: Problem, rule: DomainRule, outside: readonly nu
   );
 }
 
-/** Of workloads that are spread evenly and wholly movable: the replicas that every zone keeps, where that is any. */
+/** The fewest replicas that every zone keeps, for each workload that is spread evenly and wholly movable. */
 export function fewestPerZone({ problem, columns }: Fleet, domainOf: Int32Array): Map<number, number> {
   const outside = columns.map(({ nodes }) => nodes[0]).filter((node) => domainOf[node] < 0);
   const fewest = new Map<number, number>();
@@ -135,7 +135,7 @@ function separations(fleet: Fleet, most: number): Inequality[] {
   const replicasOf = ({ counted }: AtMost): number =>
     counted.reduce((all, w) => all + problem.replicas[w], 0);
   for (const rule of problem.domainRules) {
-    // Only where every arrival is judged does a domain end with at most `most`, or what it started with.
+    // A domain's count is bounded only if the rule applies to every arrival that it counts.
     if (rule.form !== 'at-most' || rule.counted.some((w, i) => rule.subjects[i] !== w)) continue;
     const known = widest.get(rule.domainOf) ?? new Map<string, AtMost>();
     const kind = problem.arrivalClass[problem.groupStart[rule.counted[0]]];

@@ -9,7 +9,7 @@ export interface TiedGroups {
   readonly groups: readonly (readonly number[])[];
 }
 
-/** So many of the distinct latency limits are tried as the size of a region. */
+/** This many of the distinct latency limits are tried as the size of a region. */
 const MOST_LIMITS = 8;
 
 /**

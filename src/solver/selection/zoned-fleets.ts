@@ -8,7 +8,7 @@ const MOST_ZONES = 4;
 
 /**
  * Relaxations that see what zone rules do to the packing, one per zone: evenly spread workloads have some replicas tied
- * to every zone, and those that may not gather have some tied to the outside of this one. Who starts where is left out,
+ * to every zone, and those that may not gather have some tied to the outside of this one. The starting placement is left out,
  * so they only yield cuts on room.
  */
 export function zonedFleets(fleet: Fleet): Fleet[] {
