@@ -22,10 +22,13 @@ export class Bed {
     act: (cluster: Cluster) => Promise<Result>,
     customize?: Customize,
   ): Promise<Result> {
-    this.#made ??= await this.#make();
-    const { cluster } = this.#made;
     try {
-      await bringToLife(cluster, snapshot, {}, customize);
+      // Rarely, a scene's pods never become Ready on a reused control plane. Restow has not run by then.
+      const cluster = await this.#setUp(snapshot, customize).catch(async (error: Error) => {
+        console.log(`       a new control plane, as the scene did not start: ${error.message}`);
+        await this.stop();
+        return this.#setUp(snapshot, customize);
+      });
       return await act(cluster);
     } finally {
       const [left] = await this.#tidy().catch((error: Error) => [error.message]);
@@ -39,6 +42,12 @@ export class Bed {
   async stop(): Promise<void> {
     await this.#made?.cluster.stop();
     this.#made = undefined;
+  }
+
+  async #setUp(snapshot: Snapshot, customize?: Customize): Promise<Cluster> {
+    this.#made ??= await this.#make();
+    await bringToLife(this.#made.cluster, snapshot, {}, customize);
+    return this.#made.cluster;
   }
 
   async #make() {
