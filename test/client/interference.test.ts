@@ -128,3 +128,19 @@ test('the extra replicas are removed only after a rollout has finished', () => {
   expect(steps('leave', 'under-way')).toEqual({ isDone: false, steps: [] });
   expect(steps('leave', 'through')).toEqual({ isDone: false, steps: [{ do: 'scale', extra: 0 }] });
 });
+
+test('a scale-down that the ReplicaSet has yet to act on is not mistaken for a pod that bypassed the gate', () => {
+  const world = new World(drawn(1), ['a', 'b']);
+  const group = groupOf(world, 1, 'scale');
+  const step = () => {
+    for (const each of nextSteps(group, 'arrive', world.observed).steps) world.make(each);
+  };
+  step();
+  world.set(1);
+  // The surge makes the count equal to the number of pods again.
+  step();
+  expect([world.replicas, world.live.length]).toEqual([2, 2]);
+  step();
+  world.control();
+  expect(world.ready).toHaveLength(1);
+});

@@ -58,8 +58,9 @@ export class World {
 
   /** Another actor sets the replica count. */
   set(replicas: number): void {
+    // The client notices a reset only if it loses extra replicas by it.
+    this.#isDisturbed ||= this.extra > 0;
     this.replicas = replicas;
-    this.#isDisturbed = true;
     this.look();
   }
 

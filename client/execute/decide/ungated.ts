@@ -6,9 +6,19 @@ import type { Step } from './step.ts';
 /**
  * Evicts pods that bypassed the gate, because an API server had not loaded the binding yet or a user removed the
  * gate. Their successors are gated and can be steered.
+ *
+ * Callers infer such pods from the replica count, and a ReplicaSet that has yet to act on a scale-down gives the same
+ * count. It would then delete a second pod. So a Ready pod is evicted only once the group is quiet.
  */
-export function evictUngated(podMoves: readonly PodMove[], live: readonly Pod[], count: number): Step[] {
-  return youngestUnsteered(podMoves, live, count).map((pod) => ({ do: 'evict', pod }));
+export function evictUngated(
+  podMoves: readonly PodMove[],
+  live: readonly Pod[],
+  count: number,
+  isQuiet = true,
+): Step[] {
+  return youngestUnsteered(podMoves, live, count)
+    .filter((pod) => isQuiet || !isReady(pod))
+    .map((pod) => ({ do: 'evict', pod }));
 }
 
 /** Pods that are neither originals, replacements nor gated: unready ones first, then the youngest. */

@@ -18,7 +18,7 @@ export function recreate(group: Group, stage: Stage, observed: Observed): Next {
   const isObsolete = (each: PodMove) => isComplete && originalOf(group, each, live) === undefined;
   const podMove = podMovesOf(group).find((each) => !isMoved(each) && !isObsolete(each));
   if (podMove === undefined) return releaseGated(live);
-  return { isDone: false, steps: recreateOne(group, podMove, live, observed.replicas) };
+  return { isDone: false, steps: recreateOne(group, podMove, live, observed) };
 }
 
 /** Releases the gated pods that belong to no move, such as those of a scale-up. */
@@ -32,7 +32,7 @@ function recreateOne(
   group: Group,
   podMove: PodMove,
   live: readonly Pod[],
-  replicas: number | undefined,
+  { replicas, isQuiet }: Observed,
 ): Step[] {
   if (live.some((pod) => moveOf(pod) === podMove.id)) return [];
   const original = originalOf(group, podMove, live);
@@ -43,7 +43,7 @@ function recreateOne(
   // The original is gone and the workload is complete again, so its successor bypassed the gate.
   const isFullyReady = replicas !== undefined && live.length >= replicas && live.every(isReady);
   return isFullyReady && group.controller.kind !== 'StatefulSet'
-    ? evictUngated(podMovesOf(group), live, 1)
+    ? evictUngated(podMovesOf(group), live, 1, isQuiet)
     : [];
 }
 

@@ -14,7 +14,7 @@ import { isGated, isLive, isReady, uidOf } from '../../observe/pods.ts';
 import type { Group, PodMove } from '../../plan/group.ts';
 import { hasLowestCost } from '../adopt/steps.ts';
 import { DONE, type Next, type Observed, type Stage, type Step, WAIT } from '../step.ts';
-import { evictUngated } from '../ungated.ts';
+import { evictUngated, youngestUnsteered } from '../ungated.ts';
 
 export function scale(group: Group, stage: Stage, observed: Observed): Next {
   const { errands: podMoves } = group;
@@ -54,7 +54,7 @@ function markForRemoval(pods: readonly Pod[], toRemove: readonly Pod[]): Step[] 
  */
 function startReplacements(
   podMoves: readonly PodMove[],
-  { replicas = 0, extra, isDisturbed: wasJustReset }: Observed,
+  { replicas = 0, extra, isDisturbed: wasJustReset, isQuiet }: Observed,
   live: readonly Pod[],
   replacements: ReadonlyMap<string, Pod>,
 ): Next {
@@ -72,8 +72,8 @@ function startReplacements(
   if (missing.length > 0 && (wasJustReset || live.length !== replicas)) return WAIT;
   // All pods exist, so the missing replacements bypassed the gate. If the owner has scaled down, there may
   // be no such pod to evict.
-  const evictions = evictUngated(podMoves, live, missing.length);
-  if (evictions.length > 0) return { isDone: false, steps: evictions };
+  if (youngestUnsteered(podMoves, live, missing.length).length > 0)
+    return { isDone: false, steps: evictUngated(podMoves, live, missing.length, isQuiet) };
   return [...replacements.values()].every(isReady) ? DONE : WAIT;
 }
 
@@ -112,7 +112,7 @@ function evictAndScaleDown(
     // place. Evicting it yields a gated one.
     const isStable = live.every((pod) => isReady(pod) || isGated(pod));
     if (allPodsExist && missingSuccessors > 0 && !isBlocked && isStable) {
-      const evictions = evictUngated(podMoves, live, missingSuccessors);
+      const evictions = evictUngated(podMoves, live, missingSuccessors, isQuiet);
       if (evictions.length > 0) return { isDone: false, steps: evictions };
     }
     // A full quota may prevent the successor, so a quiet period also ends the wait.
