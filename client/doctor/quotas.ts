@@ -1,5 +1,5 @@
 import { namespaceFacts } from '../../src/model/check/namespace-facts.ts';
-import { formatUnits } from '../../src/model/quantity.ts';
+import { readableUnits } from '../../src/model/quantity.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
 import type { ClusterState } from '../cluster/source.ts';
 import type { Finding } from './finding.ts';
@@ -11,7 +11,7 @@ export function fullQuotas({ snapshot }: Pick<ClusterState, 'snapshot'>): Findin
     ({ subject, resource, room, taken }): Finding[] => {
       const held = workloads.filter(({ movable }, i) => movable !== false && (taken[i] ?? room) > room);
       if (held.length === 0) return [];
-      const left = room > 0n ? `has room for ${formatUnits(resource, room)}` : 'has no room';
+      const left = room > 0n ? `has room for ${readableUnits(resource, room)}` : 'has no room';
       return [
         {
           severity: 'warning',

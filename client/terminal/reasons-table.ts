@@ -1,14 +1,19 @@
 import { counted } from '../../src/model/values/counted.ts';
 import type { Explanation, Reason } from '../../src/reasons/explanation.ts';
 
+const NO_PROOF = 'The solver found no proof, and the limit was not the cause.';
+
 /** Reasons as text: each node and workload that stays, with its obstacles. */
 export function reasonsTable({ nodes, workloads, demand, relaxations, untried, work }: Explanation): string {
   const kept = nodes.flatMap((one) => entry(one.node, one));
   const staying = workloads.flatMap((one) => entry(one.workload, one));
-  const open = (entries: readonly Known[]): number => entries.filter(({ proved }) => proved === false).length;
-  const unfinished = Object.entries({ nodes: open(nodes), workloads: open(workloads), limits: untried })
-    .filter(([, count]) => count > 0)
-    .map(([things, count]) => counted(count, things));
+  const listed = (isOpen: (known: Known) => boolean, limits = 0): string =>
+    Object.entries({ nodes: nodes.filter(isOpen).length, workloads: workloads.filter(isOpen).length, limits })
+      .filter(([, count]) => count > 0)
+      .map(([things, count]) => counted(count, things))
+      .join(', ');
+  const cutShort = listed(isCutShort, untried);
+  const undecided = listed((known) => known.proved === false && !isCutShort(known));
   const sections = [
     demand ? demanded(demand) : [],
     titled('What would have to change to empty a node', kept),
@@ -18,7 +23,8 @@ export function reasonsTable({ nodes, workloads, demand, relaxations, untried, w
       relaxations.map(({ message, proved }) => `  ${message}${proved ? '' : ', or more'}`),
     ),
     [
-      `The explanation took ${work} work units${unfinished.length > 0 ? `. It did not finish for ${unfinished.join(', ')}; raise --explain-limit.` : ''}`,
+      `The explanation took ${work} work units${cutShort && `. It reached the limit for ${cutShort}; a higher --explain-limit may find more.`}`,
+      ...(undecided ? [`The reasons for ${undecided} may be incomplete. ${NO_PROOF}`] : []),
     ],
   ];
   return `${sections
@@ -34,6 +40,12 @@ function titled(title: string, lines: readonly string[]): string[] {
 interface Known {
   reasons?: readonly Reason[] | undefined;
   proved?: boolean | undefined;
+  limitReached?: boolean | undefined;
+}
+
+/** An older service does not send `limitReached`. */
+function isCutShort({ proved, limitReached = true }: Known): boolean {
+  return proved === false && limitReached;
 }
 
 function entry(name: string, { reasons = [] }: Known): string[] {
@@ -52,6 +64,7 @@ function demanded({ nodes, possible, costs, ...known }: NonNullable<Explanation[
   const price = costs ? `, at ${costs.value} ${costs.unit} more than the plan` : '';
   const title = `${nodes.join(', ')} ${POSSIBLE[possible]}${price}`;
   if (possible === 'yes') return [title];
-  const more = known.proved ? [] : ['  there may be more reasons; raise --explain-limit'];
+  const advice = isCutShort(known) ? '; raise --explain-limit' : '';
+  const more = known.proved ? [] : [`  there may be more reasons${advice}`];
   return [`${title}:`, ...entry('because', known), ...more];
 }

@@ -94,3 +94,24 @@ export function formatUnits(resource: string, units: bigint): string {
   if (resource !== 'cpu') return units.toString();
   return units % 1000n === 0n ? (units / 1000n).toString() : `${units}m`;
 }
+
+/** Resources that are counted in bytes. */
+const IN_BYTES = /^(memory|storage|ephemeral-storage|hugepages-.+)$/;
+const BYTE_SUFFIXES: [suffix: string, bytes: bigint][] = [
+  ...Object.entries(BINARY_SUFFIX),
+  ...['M', 'G', 'T'].map((suffix): [string, bigint] => [suffix, 10n ** BigInt(DECIMAL_SUFFIX[suffix])]),
+];
+
+/** An amount for messages: as `formatUnits`, but bytes take their shortest exact form, such as `2Gi` or `500M`. */
+export function readableUnits(resource: string, units: bigint): string {
+  const plain = formatUnits(resource, units);
+  if (!IN_BYTES.test(resource)) return plain;
+  return BYTE_SUFFIXES.filter(([, bytes]) => units % bytes === 0n)
+    .map(([suffix, bytes]) => `${units / bytes}${suffix}`)
+    .reduce((shortest, text) => (text.length < shortest.length ? text : shortest), plain);
+}
+
+/** As `readableUnits`, for the text of an amount. Any unit other than bytes keeps its text. */
+export function readableAmount(unit: string, amount: string): string {
+  return IN_BYTES.test(unit) ? readableUnits(unit, resourceUnits(unit, amount)) : amount;
+}

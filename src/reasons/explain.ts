@@ -38,12 +38,12 @@ export interface Explained {
 
 /** One demand, the entry of the explanation that it fills, and the reasons found so far. */
 interface Inquiry {
-  readonly entry: Partial<Pick<NodeReasons, 'reasons' | 'proved' | 'rulesProved'>>;
+  readonly entry: Partial<Pick<NodeReasons, 'reasons' | 'proved' | 'rulesProved' | 'limitReached'>>;
   readonly demand: Demand;
   found?: Reasons;
 }
 
-/** The share of the work that is spent by the end of each round. Unproved inquiries share a round equally. */
+/** The share of the work that is spent by the end of each round. Open inquiries share a round equally. */
 const ROUNDS = [0.4, 1];
 
 /** One part in this many of the work is kept for relaxations. */
@@ -121,18 +121,12 @@ async function reasonsFor(
   const all = requested ? [requested, ...unchanged] : unchanged;
   // Rounds make sure that simple inquiries are answered before a hard one uses up the work.
   for (const share of ROUNDS) {
-    const unproved = all.filter(({ entry }) => entry.proved !== true);
+    const open = all.filter(({ entry, found }) => !found || entry.limitReached);
     const end = Math.floor(workForReasons * share);
-    for (const [at, inquiry] of unproved.entries()) {
-      solver.limit = Math.floor((end - solver.spent) / (unproved.length - at));
+    for (const [at, inquiry] of open.entries()) {
+      solver.limit = Math.floor((end - solver.spent) / (open.length - at));
       if (solver.limit <= 0 && inquiry.found) continue;
-      inquiry.found = await findReasons(context, inquiry.demand, optimum);
-      const { proved, rulesProved } = inquiry.found;
-      Object.assign(inquiry.entry, {
-        reasons: inWords(request, inquiry.demand, inquiry.found),
-        proved,
-        rulesProved,
-      });
+      await answer(inquiry, context, optimum);
     }
   }
   const demand = requested && demandReasons(nodesToEmpty, requested);
@@ -149,6 +143,18 @@ async function reasonsFor(
     Math.min(limit - solver.spent, limit - workForReasons),
   );
   return { plan, nodes, workloads, ...(demand && { demand }), ...relaxations, work: solver.spent };
+}
+
+/** Fills the inquiry's entry, within the work that the solver has left. */
+async function answer(inquiry: Inquiry, context: Context, optimum: Optimum): Promise<void> {
+  const { question: request, asker: solver } = context;
+  const { entry, demand } = inquiry;
+  solver.hasSkippedProof = false;
+  inquiry.found = await findReasons(context, demand, optimum);
+  const { proved, rulesProved } = inquiry.found;
+  Object.assign(entry, { reasons: inWords(request, demand, inquiry.found), proved, rulesProved });
+  if (proved) delete entry.limitReached;
+  else entry.limitReached = solver.limit <= 0 || solver.hasSkippedProof;
 }
 
 /** The plan's objective, as the baseline for comparisons. */
@@ -181,7 +187,7 @@ function workloadStates({ slots, placement }: Plan): WorkloadReasons[] {
 
 /** The answer for the nodes that the caller asked to empty together. */
 function demandReasons(nodes: string[], { entry, found }: Inquiry): DemandReasons {
-  const { reasons = [], proved = false, rulesProved = false } = entry;
+  const { reasons = [], proved = false, rulesProved = false, limitReached } = entry;
   const isBlocked = found !== undefined && (found.obstacles.length > 0 || found.isHopeless);
   const saving = found?.saving;
   const possible = isBlocked ? 'no' : saving === undefined ? 'unknown' : 'yes';
@@ -192,5 +198,6 @@ function demandReasons(nodes: string[], { entry, found }: Inquiry): DemandReason
     reasons: reasons.filter(({ rule }) => rule !== SAVING),
     proved,
     rulesProved,
+    ...(limitReached !== undefined && { limitReached }),
   };
 }

@@ -76,11 +76,19 @@ const reasonSet = {
     .describe('A minimal set of blocking reasons. Among several sets, the easiest to change.'),
   proved: z
     .boolean()
-    .describe('False if the work limit was reached: the listed reasons are certain, but there may be more.'),
+    .describe(
+      'False if the search was not conclusive: the listed reasons are certain, but there may be more.',
+    ),
   rulesProved: z
     .boolean()
     .describe(
       'Whether the listed rules are proved minimal and complete. If only `proved` is false, it is unknown whether the move would be worthwhile without them.',
+    ),
+  limitReached: z
+    .boolean()
+    .optional()
+    .describe(
+      'Present if `proved` is false: whether the work limit was reached. If not, more work does not help.',
     ),
 };
 
@@ -92,6 +100,7 @@ export const NodeReasons = z
     reasons: reasonSet.reasons.optional(),
     proved: reasonSet.proved.optional(),
     rulesProved: reasonSet.rulesProved.optional(),
+    limitReached: reasonSet.limitReached,
   })
   .meta({ id: 'NodeReasons', description: 'A node that hosts replicas before or after the plan.' });
 export type NodeReasons = z.infer<typeof NodeReasons>;
@@ -104,6 +113,7 @@ export const WorkloadReasons = z
     reasons: reasonSet.reasons.optional(),
     proved: reasonSet.proved.optional(),
     rulesProved: reasonSet.rulesProved.optional(),
+    limitReached: reasonSet.limitReached,
   })
   .meta({ id: 'WorkloadReasons' });
 export type WorkloadReasons = z.infer<typeof WorkloadReasons>;

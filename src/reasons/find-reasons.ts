@@ -36,7 +36,7 @@ export interface Reasons {
   readonly isHopeless: boolean;
   /** For each obstacle, by how much it must be relaxed. */
   readonly amounts: readonly (FoundAmount | undefined)[];
-  /** Whether the reasons are proved minimal and complete. False if the work ran out. */
+  /** Whether the reasons are proved minimal and complete. */
   readonly proved: boolean;
   /** Whether the obstacles are proved minimal and complete. Only `saving` may still be open. */
   readonly rulesProved: boolean;

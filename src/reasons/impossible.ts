@@ -4,7 +4,8 @@ import type { Demand } from './demand.ts';
 
 /**
  * A quick certificate that no plan meets the demand: a demanded replica is pinned, or fits no node even with all
- * movable replicas gone, or the remaining nodes lack capacity in total. False proves nothing.
+ * movable replicas gone, or no replica can move first, or the remaining nodes lack capacity in total. False proves
+ * nothing.
  */
 export function isImpossible(problem: Problem, demand: Demand): boolean {
   const { groups, groupNode, groupWorkload, groupMovable, groupCount, nodeNames, workloadNames } = problem;
@@ -23,9 +24,23 @@ export function isImpossible(problem: Problem, demand: Demand): boolean {
     canMove ||= canMoveGroup;
     replicas += groupCount[group];
   }
+  if (replicas > 0 && !hasFirstMove(problem)) return true;
   if (demand.kind === 'move') return !canMove || problem.maxMoves < 1 || problem.maxSlots < 1;
   if (replicas > problem.maxMoves || (replicas > 0 && problem.maxSlots === 0)) return true;
   return lacksTotalCapacity(problem, leaving);
+}
+
+/**
+ * Whether any movable replica has room for its replacement at the start. A transient resource is freed only after
+ * a slot, so without such a replica no plan has a first slot.
+ */
+function hasFirstMove(problem: Problem): boolean {
+  const { groups, groupMovable, nodes, use, resources, transient } = problem;
+  const held = use.map((amount, at) => (transient[at % resources] ? amount : 0));
+  const none = new Uint8Array(nodes);
+  for (let group = 0; group < groups; group++)
+    if (groupMovable[group] && hasTarget(problem, group, none, held)) return true;
+  return false;
 }
 
 /** The requests of pinned replicas, [node * resources + resource]. */
@@ -45,8 +60,8 @@ function usedBy({ release, demand, groupWorkload, resources }: Problem, group: n
   return release ? release[group * resources + k] : demand[groupWorkload[group] * resources + k];
 }
 
-/** Whether a replica of the group fits on some remaining node that hosts only its pinned replicas. */
-function hasTarget(problem: Problem, group: number, leaving: Uint8Array, pinned: Float64Array): boolean {
+/** Whether a replica of the group fits on some remaining node beside the use in `held`. */
+function hasTarget(problem: Problem, group: number, leaving: Uint8Array, held: Float64Array): boolean {
   const { nodes, resources, demand, capacity, groupWorkload, groupNode } = problem;
   const row = groupWorkload[group] * resources;
   for (let target = 0; target < nodes; target++) {
@@ -54,7 +69,7 @@ function hasTarget(problem: Problem, group: number, leaving: Uint8Array, pinned:
     let fits = true;
     for (let k = 0; k < resources && fits; k++) {
       const at = target * resources + k;
-      fits = demand[row + k] === 0 || pinned[at] + demand[row + k] <= capacity[at];
+      fits = demand[row + k] === 0 || held[at] + demand[row + k] <= capacity[at];
     }
     if (fits) return true;
   }

@@ -1,3 +1,4 @@
+import { readableAmount } from '../model/quantity.ts';
 import type { PlanRequest } from '../model/read-question.ts';
 import { counted } from '../model/values/counted.ts';
 import type { Demand } from './demand.ts';
@@ -38,7 +39,7 @@ export function inWords(request: PlanRequest, demand: Demand, found: Reasons): R
 
 function shortfallText({ value, unit, least, nodes = [] }: NonNullable<Reason['amount']>): string {
   const where = nodes.length > 0 ? ` on ${nodes.join(', ')}` : '';
-  return `; short by ${least ? '' : 'at most '}${counted(value, unit)}${where}`;
+  return `; short by ${least ? '' : 'at most '}${counted(readableAmount(unit, value), unit)}${where}`;
 }
 
 function savingText({ snapshot }: PlanRequest, demand: Demand, { saving, obstacles }: Reasons): string {

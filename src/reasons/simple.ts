@@ -8,7 +8,7 @@ import { inForce, targetNodes } from '../model/options/in-force.ts';
 import { isInPool } from '../model/options/pools.ts';
 import type { Plan } from '../model/plan.ts';
 import { requestUnits } from '../model/problem/request-units.ts';
-import { formatUnits, resourceUnits } from '../model/quantity.ts';
+import { readableUnits, resourceUnits } from '../model/quantity.ts';
 import { byName } from '../model/replicas/placement.ts';
 import { type Replica, replicasOf } from '../model/replicas/replicas.ts';
 import { matchesAnyTerm, requiredTerms, untolerated } from '../model/scheduling/node-selection.ts';
@@ -194,7 +194,7 @@ class FinalPlacement {
       if (this.#allowedFor(workload).some((other) => other !== node && fits(other))) continue;
       const size = needs
         .filter(({ resource }) => resource !== 'pods')
-        .map(({ resource, amount }) => `${formatUnits(resource, amount)} ${resource}`);
+        .map(({ resource, amount }) => `${readableUnits(resource, amount)} ${resource}`);
       const message = `no other remaining node has room for ${workloadKey(workload)}${size.length > 0 ? ` (${size.join(', ')})` : ''}`;
       return { kind: 'no-room', message };
     }

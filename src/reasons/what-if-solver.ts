@@ -19,7 +19,7 @@ import { isImpossible, lacksRoomForReserve } from './impossible.ts';
 
 export type Verdict = 'yes' | 'no' | 'unknown';
 
-/** Whether some plan meets the demand, and such a plan. `unknown` means that the work ran out. */
+/** Whether some plan meets the demand, and such a plan. `unknown` means that the work ran out or the solver gave up. */
 export type Answer =
   | { readonly verdict: 'yes'; readonly problem: Problem; readonly schedule: Schedule }
   | { readonly verdict: 'no' | 'unknown' };
@@ -76,6 +76,8 @@ export class WhatIfSolver {
   /** Work units left for the question at hand. */
   limit = 0;
   spent = 0;
+  /** Set when a proof is not tried because too little work is left. The caller resets it. */
+  hasSkippedProof = false;
 
   constructor(engine: Engine) {
     this.#engine = engine;
@@ -236,7 +238,9 @@ export class WhatIfSolver {
   /** Whether the work that is left is enough for the first step of a proof. */
   #mayProve(problem: Problem): boolean {
     const { movableReplicas, nodes } = problem;
-    return !isLarge(problem) || this.limit >= movableReplicas * nodes * UNITS_PER_CELL;
+    const mayProve = !isLarge(problem) || this.limit >= movableReplicas * nodes * UNITS_PER_CELL;
+    this.hasSkippedProof ||= !mayProve;
+    return mayProve;
   }
 
   /** A greedy plan that meets the demand, checked against every rule. */

@@ -1,4 +1,4 @@
-import { formatUnits } from '../quantity.ts';
+import { formatUnits, readableUnits } from '../quantity.ts';
 import type { Violation } from '../violation.ts';
 import type { IndexedSnapshot } from './indexed-snapshot.ts';
 
@@ -33,7 +33,7 @@ export function overCapacity(
       slot,
       subject: `${node} ${resource}`,
       excess: formatUnits(resource, use[cell] - limit),
-      message: `node ${node} ${verb} ${formatUnits(resource, use[cell])} ${resource} ${measured} of ${formatUnits(resource, limit)} allocatable`,
+      message: `node ${node} ${verb} ${readableUnits(resource, use[cell])} ${resource} ${measured} of ${readableUnits(resource, limit)} allocatable`,
     });
   }
   return violations;

@@ -1,4 +1,4 @@
-import { formatUnits } from '../quantity.ts';
+import { formatUnits, readableUnits } from '../quantity.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 
@@ -20,7 +20,7 @@ export function resourceQuota({ deployment, replay }: CheckContext): Violation[]
       const message =
         room < 0n
           ? `the replacement replicas of slot ${index + 1} may be rejected: quota ${subject} is already exceeded`
-          : `the replacement replicas of slot ${index + 1} need ${formatUnits(resource, sum)} of quota ${subject}, which has ${formatUnits(resource, room)} available`;
+          : `the replacement replicas of slot ${index + 1} need ${readableUnits(resource, sum)} of quota ${subject}, which has ${readableUnits(resource, room)} available`;
       return [{ rule: 'resource-quota', slot: index + 1, subject, excess, message }];
     }),
   );
