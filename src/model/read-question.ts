@@ -8,7 +8,7 @@ import { type Index, moneyRange } from './input/ranges.ts';
 import { field } from './input/readable.ts';
 import { contradictions, tooSmallPools, unknownResources } from './input/senseless-options.ts';
 import { hasErrors, snapshotErrors } from './input/snapshot-errors.ts';
-import { structureOf } from './input/structure.ts';
+import { structureOf, unknownFieldText } from './input/structure.ts';
 import { impossibleTarget, targetWithStrategy } from './input/target.ts';
 import type { InputErrors } from './input-error.ts';
 import { withDefaults } from './options/defaults.ts';
@@ -115,14 +115,27 @@ export function fieldErrors(
     errors.add([], 'required', () => `"snapshot" is missing: ${PLAN_FILE_ADVICE}`);
     return errors;
   }
+  if (required.includes('snapshot') && isBareSnapshot(body)) {
+    errors.add(
+      [],
+      'required',
+      () => '"snapshot" is missing: this is a bare snapshot. Wrap it as {"snapshot": …}',
+    );
+    return errors;
+  }
   for (const key of required) {
     if (field(body, key) === undefined) errors.add([], 'required', () => `"${key}" is missing`);
   }
   for (const key of Object.keys(body as object)) {
     if (!fields.includes(key))
-      errors.add([key], 'unknown-field', () => `unknown field; valid fields are ${fields.join(', ')}`);
+      errors.add([key], 'unknown-field', () => unknownFieldText(key, fields, body as object));
   }
   return errors;
+}
+
+function isBareSnapshot(body: unknown): boolean {
+  const has = (key: string): boolean => field(body, key) !== undefined;
+  return !has('snapshot') && (has('nodes') || has('workloads')) && !isPlanFile(body);
 }
 
 /** @deprecated The released name of `PlanRequest`. */

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { counted } from '../values/counted.ts';
+import { nearestName } from '../values/similar.ts';
 import { type ErrorList, kindOf, show } from './error-list.ts';
 import type { Check } from './value.ts';
 import { type ValueRules, valueCheck } from './value.ts';
@@ -74,6 +75,15 @@ function isObject(value: unknown): value is Record<string, unknown> {
   return kindOf(value) === 'object';
 }
 
+/** Names the valid fields, and suggests the nearest one that `object` lacks. */
+export function unknownFieldText(key: string, fields: readonly string[], object: object): string {
+  const meant = nearestName(
+    key,
+    fields.filter((name) => !Object.hasOwn(object, name)),
+  );
+  return `unknown field${meant ? ` (did you mean ${meant}?)` : ''}; valid fields are ${fields.join(', ')}`;
+}
+
 function objectCheck(shape: z.core.$ZodShape, rules: ValueRules): Check {
   const fields = new Map(Object.entries(shape).map(([key, field]) => [key, structureOf(field, rules)]));
   const required = Object.keys(shape).filter((key) => shape[key]._zod.optin !== 'optional');
@@ -86,11 +96,7 @@ function objectCheck(shape: z.core.$ZodShape, rules: ValueRules): Check {
       const check = fields.get(key);
       path.push(key);
       if (check === undefined) {
-        errors.add(
-          path,
-          'unknown-field',
-          () => `unknown field; valid fields are ${[...fields.keys()].join(', ')}`,
-        );
+        errors.add(path, 'unknown-field', () => unknownFieldText(key, [...fields.keys()], value));
       } else if (value[key] !== undefined) check(value[key], path, errors);
       path.pop();
     }

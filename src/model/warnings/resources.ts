@@ -1,10 +1,12 @@
 /** Warnings about resource names that look misspelt. Any name is valid, so a typo is not an input error. */
+
 import { place } from '../input/error-list.ts';
 import type { Warning } from '../plan.ts';
 import { resourceUnits } from '../quantity.ts';
 import { byName, countReplicas } from '../replicas/placement.ts';
 import { type Node, type Snapshot, type Workload, workloadKey } from '../snapshot.ts';
 import { counted } from '../values/counted.ts';
+import { isSimilar } from '../values/similar.ts';
 
 const STANDARD = ['cpu', 'memory', 'ephemeral-storage', 'pods'];
 
@@ -83,14 +85,4 @@ function meantName({ resource, siblings }: Mention, candidates: readonly string[
   return candidates.find(
     (name) => isSimilar(resource.toLowerCase(), name.toLowerCase()) && !siblings.includes(name),
   );
-}
-
-/** Whether `given` abbreviates `name`, or differs by one added, missing or changed letter, or by two swapped ones. */
-function isSimilar(given: string, name: string): boolean {
-  if (given.length >= 3 && name.startsWith(given)) return true;
-  let start = 0;
-  while (start < given.length && given[start] === name[start]) start++;
-  const [a, b] = [given.slice(start), name.slice(start)];
-  const isSwap = a[0] === b[1] && a[1] === b[0] && a.slice(2) === b.slice(2);
-  return isSwap || a.slice(1) === b.slice(1) || a.slice(1) === b || a === b.slice(1);
 }
