@@ -5,6 +5,7 @@ import type { Report } from '../../src/planning/report/format.ts';
 import { inputWarnings, reportOn } from '../../src/planning/report/report.ts';
 import { planWithoutReserve } from '../../src/planning/report/resilience.ts';
 import { furtherSteps } from '../../src/planning/report/steps.ts';
+import { isLikelyMistake } from '../../src/planning/report/wording.ts';
 import type { Solve } from '../../src/planning/solve-request.ts';
 import { type Solved, solveWithinLimits } from '../../src/planning/solve-request.ts';
 import type { Explanation } from '../../src/reasons/explanation.ts';
@@ -19,7 +20,7 @@ import { readRequest } from '../planning/request.ts';
 import { reportRenderer } from '../report/formats.ts';
 import { flagHelp, UsageError } from '../terminal/flags.ts';
 import { formatOf } from '../terminal/format.ts';
-import { widthOf } from '../terminal/layout.ts';
+import { warner, widthOf } from '../terminal/layout.ts';
 import { adviceSummary, keptNodes, planNotes, planSummary } from '../terminal/plan-summary.ts';
 import { optionsOf, reasonsOf } from '../terminal/question-arguments.ts';
 import { reasonsTable } from '../terminal/reasons-table.ts';
@@ -98,8 +99,13 @@ async function runPlan(
   } else if (isTable)
     await printSummary(argv, values, terminal, { first: reportOn(solved), report, explain });
   else terminal.out(format(values.explain ? await explain() : answer, () => ''));
+  if (!isTable) sayMistakes(answer, terminal);
   sayWarnings({ warnings: inputWarnings(request) }, terminal, isTable && values.output !== 'wide');
   return 0;
+}
+
+function sayMistakes({ warnings }: Plan, terminal: Terminal): void {
+  for (const { message } of warnings.filter(isLikelyMistake)) warner(terminal)(message);
 }
 
 function explained(
@@ -131,6 +137,7 @@ async function printSummary(
   // With nothing to save, the headline names the step that does, so it waits for the steps.
   const early = values.explain || answers.first.plan.slots.length > 0 ? undefined : await answers.report();
   terminal.out(planSummary(early ?? answers.first, width, isWide));
+  sayMistakes(answers.first.plan, terminal);
   if (values.explain) {
     print(keptNodes(answers.first));
     print(reasonsTable(await answers.explain(TERMINAL_EXPLAIN_LIMIT)));

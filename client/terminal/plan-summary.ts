@@ -11,11 +11,13 @@ import {
   groupChangeText,
   groupTitle,
   hasEstimatedTraffic,
+  isLikelyMistake,
   percent,
   remedyText,
   requestChangeText,
   roughly,
   someOf,
+  statedResources,
   status,
   utilizationColumns,
 } from '../../src/planning/report/wording.ts';
@@ -50,11 +52,14 @@ export function planSummary(report: Report, width: number, isWide: boolean): str
   const controlPlane = nodes.filter(({ isControlPlane }) => isControlPlane).length;
   const idle =
     plan.returnable.length > 0 ? `, not counting ${counted(plan.returnable.length, 'empty nodes')}` : '';
+  const requested = statedResources(report)
+    .map(({ name, field }) => `${name} ${change(cluster, (side) => side[field])} %`)
+    .join(', ');
   const head = render(
     [
       [
         'Cluster',
-        `${counted(before.nodes, 'nodes')}${controlPlane > 0 ? ` (${controlPlane} control plane)` : ''}, ${counted(before.pods, 'pods')}; requested: CPU ${change(cluster, (side) => side.cpuPercent)} %, memory ${change(cluster, (side) => side.memoryPercent)} %`,
+        `${counted(before.nodes, 'nodes')}${controlPlane > 0 ? ` (${controlPlane} control plane)` : ''}, ${counted(before.pods, 'pods')}${requested && `; requested: ${requested}`}`,
       ],
       [isItemized(plan.bill) ? 'Bill' : 'Cost', costLine(plan, unpriced.length, before.nodes) + idle],
       ['Remove', list(nodesToRemove) || 'no nodes'],
@@ -88,8 +93,8 @@ function groupChangesText(changes: readonly GroupChange[] = [], isWide = false):
   return [...shown.map(groupChangeText), ...(rest > 0 ? [`${rest} more with -o wide`] : [])].join('; ');
 }
 
-function groupTable({ cluster, currency }: Report): string {
-  const columns = utilizationColumns(currency);
+function groupTable({ cluster, currency, nodes }: Report): string {
+  const columns = utilizationColumns(currency, statedResources({ nodes }));
   const rows = cluster.groups.map((group) => [
     groupTitle(group),
     ...Object.values(columns).map((cell) => cell(group)),
@@ -159,7 +164,8 @@ function stepsTable({ steps, currency }: Report, width: number, isWide: boolean)
 function blockerText(blocker: Blocker, currency: string, isWide: boolean): string {
   const { cause, nodes, workloads, monthlyCost } = blocker;
   const names = someOf(workloads.length > 0 ? workloads : nodes, isWide ? Number.POSITIVE_INFINITY : 40);
-  return `${names}: ${cause} keeps ${counted(nodes.length, 'nodes')} (${roughly(monthlyCost)} ${currency} a month); ${remedyText(blocker)}`;
+  const kept = `${counted(nodes.length, 'nodes')} (${roughly(monthlyCost)} ${currency} a month) kept${workloads.length > 0 ? ' by' : ':'} ${names}`;
+  return `${kept} (${cause}). To free ${nodes.length === 1 ? 'it' : 'them'}: ${remedyText(blocker)}`;
 }
 
 /** One line for each node that stays. */
@@ -175,7 +181,9 @@ export function planNotes({ plan }: Report, width: number): string {
     entries[0].message + (entries.length > 1 ? ` (and ${entries.length - 1} more)` : '');
   // These have their own lines.
   const warnings = plan.warnings.filter(
-    ({ code }) => !['no-price', 'estimated-prices', 'all-pinned', 'conversion'].includes(code),
+    ({ code }) =>
+      !['no-price', 'estimated-prices', 'all-pinned', 'conversion'].includes(code) &&
+      !isLikelyMistake({ code }),
   );
   return render(
     [

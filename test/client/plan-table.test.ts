@@ -61,7 +61,7 @@ test("a policy's unreached moves are shown with the rule that blocks them", asyn
   const nodes = snapshot.nodes.slice(0, 2);
   const workloads = snapshot.workloads.slice(0, 2);
   const full = planTable(await planOf({ nodes, workloads, calls, latency }, { strategy: 'hybrid' }));
-  expect(full).toContain('Traffic   1000 bytes in flight before, 1000 after\n');
+  expect(full).toContain('Traffic   communication cost (rate × round trip) 1000 before, 1000 after\n');
   const target = [{ workload: 'A', nodes: { n2: 1 } }];
   const table = planTable(await planOf({ nodes, workloads }, { strategy: 'target', target }));
   expect(table).toMatch(
@@ -72,7 +72,7 @@ test("a policy's unreached moves are shown with the rule that blocks them", asyn
   const moved = planTable(
     await planOf({ nodes, workloads: fitting, calls, latency }, { strategy: 'hybrid' }),
   );
-  expect(moved).toContain('Traffic   1000 bytes in flight before, 0 after\n');
+  expect(moved).toContain('Traffic   communication cost (rate × round trip) 1000 before, 0 after\n');
 });
 
 test('a plan without moves says so, and shows no slots', async () => {

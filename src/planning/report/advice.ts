@@ -6,11 +6,19 @@ import type { SimpleReason } from '../../reasons/simple.ts';
 import { RIGHT_SIZED } from '../right-sizing/resized.ts';
 import type { Next, Report } from './format.ts';
 import { isKarpenter } from './step-rules.ts';
-import { downtimeText, percent, roughly } from './wording.ts';
+import { downtimeText, percent, roughly, statedResources } from './wording.ts';
 
 type Figures = Pick<
   Report,
-  'currency' | 'monthlySaving' | 'savedPercent' | 'isEstimated' | 'cluster' | 'plan' | 'warnings' | 'steps'
+  | 'currency'
+  | 'monthlySaving'
+  | 'savedPercent'
+  | 'isEstimated'
+  | 'cluster'
+  | 'nodes'
+  | 'plan'
+  | 'warnings'
+  | 'steps'
 >;
 
 /** Above this gap, an empty plan says more about the search than about the cluster. */
@@ -46,7 +54,7 @@ function outlook({ steps, currency, isEstimated }: Figures): string {
   return `. The step "${title}" saves ${isEstimated ? 'about ' : ''}${roughly(monthlySaving)} ${currency} a month`;
 }
 
-function whyNothing({ plan, warnings, cluster }: Figures, reasons: readonly SimpleReason[]): string {
+function whyNothing({ plan, warnings, cluster, nodes }: Figures, reasons: readonly SimpleReason[]): string {
   if (reasons.length === 0) return 'the snapshot has no billed nodes';
   if (warnings.some(({ code }) => code === 'minimum-saving'))
     return 'the best plan saves less than the minimum saving';
@@ -75,11 +83,16 @@ function whyNothing({ plan, warnings, cluster }: Figures, reasons: readonly Simp
   if (kind === 'commitment') return `commitments already pay for ${some}`;
   if (kind === 'traffic') return `the cost of traffic keeps ${some}`;
   if (kind === 'no-node') return `pods that may run nowhere else keep ${some}`;
-  if (kind === 'no-room')
-    return `no node's pods fit on the others (${cluster.before.cpuPercent} % of CPU and ${cluster.before.memoryPercent} % of memory are requested)`;
+  if (kind === 'no-room') return `no node's pods fit on the others${requestedShares({ cluster, nodes })}`;
   if (plan.options.reserve)
     return `the reserve for rollouts and node loss, or a placement rule, keeps ${some}`;
   return `the placement rules and the cost of moves keep ${some}`;
+}
+
+function requestedShares({ cluster, nodes }: Pick<Report, 'cluster' | 'nodes'>): string {
+  const shares = statedResources({ nodes }).map(({ name, field }) => `${cluster.before[field]} % of ${name}`);
+  if (shares.length === 0) return '';
+  return ` (${shares.join(' and ')} ${shares.length > 1 ? 'are' : 'is'} requested)`;
 }
 
 /** `apply` finds pods by name. A converted cluster names every replica, and a hand-written snapshot seldom does. */

@@ -13,7 +13,7 @@ const REMEDIES: Readonly<Record<string, string>> = {
   'local-data': 'move the local volumes to network storage',
   'node-not-ready': 'repair or delete the nodes',
   'node-kept': 'remove the annotation that protects the node',
-  pinned: 'remove movable: false',
+  pinned: 'set movable to true',
 };
 
 /** `apply` cannot move these pods, or the pin is often a fact, so no flag is suggested. */

@@ -7,12 +7,14 @@ import {
   formatAmount,
   groupChangeText,
   groupTitle,
+  isLikelyMistake,
   percent,
   perMonth,
   remedyText,
   requestChangeText,
   sentence,
   someOf,
+  statedResources,
   utilizationColumns,
 } from './wording.ts';
 
@@ -66,6 +68,7 @@ function stepRow({
 
 export function markdownReport(report: Report): string {
   const { headline, currency, cluster, steps, blockers, next, plan, nodes, facts, caveats, reasons } = report;
+  const quotesInput = new Set(report.warnings.filter(isLikelyMistake).map(({ message }) => message));
   const having = (outcome: ReportNode['outcome']): ReportNode[] =>
     nodes.filter((node) => node.outcome === outcome);
   const nodeTable = (title: string, some: ReportNode[]): string =>
@@ -80,14 +83,14 @@ export function markdownReport(report: Report): string {
       BUDGET.nodes,
       header('Node', 'Zone', 'Group', 'Type', `${currency} per month`),
     );
-  const columns = utilizationColumns(currency);
+  const columns = utilizationColumns(currency, statedResources(report));
   const utilization = (title: string, sides: Pick<Report['cluster'], 'before' | 'after'>): string =>
     row(title, ...Object.values(columns).map((cell) => cell(sides)));
   const searched = new Map(reasons?.nodes.map(({ node, reasons = [] }) => [node, reasons]));
   const blocks = [
     `## ${headline}`,
     [plan.slots.length > 0 ? sentence(disruption(plan)) : 'No pod moves.', ...facts].join(' '),
-    ...caveats.map((text) => `> **Note:** ${text}`),
+    ...caveats.map((text) => `> **Note:** ${quotesInput.has(text) ? code(text) : text}`),
     header('', ...Object.keys(columns)) + utilization('Cluster', cluster),
     steps.length > 1 &&
       `### What else could be saved\n\nEach step includes those above it.\n\n${header('Step', `${currency} per month`, 'Saving', 'Gap', 'Risk', 'Flags')}${steps

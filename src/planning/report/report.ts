@@ -22,12 +22,16 @@ import {
   billToday,
   details,
   hasEstimatedTraffic,
+  isLikelyMistake,
   monthlyAmount,
   sentence,
   signedMoney,
   someOf,
   status,
 } from './wording.ts';
+
+/** `warnings` has all of them. */
+const MISTAKES_IN_CAVEATS = 5;
 
 /** Plans a request and every further step. The same request gives the same report by every route. */
 export async function createReport(request: PlanRequest, solve: Solve): Promise<Report> {
@@ -67,7 +71,7 @@ export function reportOn(
       Boolean(plan.opened?.length && warnings.some(({ message }) => message.startsWith(ESTIMATED_OFFERS))),
   };
   return {
-    headline: headlineOf({ ...saving, cluster, plan, warnings, steps }, [...reasons.values()]),
+    headline: headlineOf({ ...saving, cluster, nodes, plan, warnings, steps }, [...reasons.values()]),
     ...saving,
     cluster,
     resilience,
@@ -147,6 +151,10 @@ function caveatsOf(plan: Plan, unpriced: number, warnings: readonly ReportWarnin
   const missed = unmet.length + unreached.length;
   return [
     violations.length > 0 && `This plan breaks ${counted(violations.length, 'rules')}. Do not apply it.`,
+    ...warnings
+      .filter(isLikelyMistake)
+      .slice(0, MISTAKES_IN_CAVEATS)
+      .map(({ message }) => message),
     missed > 0 && `This plan leaves ${counted(missed, 'demands')} unmet.`,
     warnings.some(({ code }) => code === 'partial-dump') &&
       'The dump looks partial, so do not remove nodes yet. Plan from a full dump or the cluster.',

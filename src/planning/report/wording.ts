@@ -167,10 +167,16 @@ export function details({
     ],
     [
       'Traffic',
-      communication && `${communication.before} bytes in flight before, ${communication.after} after`,
+      communication &&
+        `communication cost (rate × round trip) ${communication.before} before, ${communication.after} after`,
     ],
   ];
   return lines.flatMap(([label, text]) => (text ? [[label, text] as [string, string]] : []));
+}
+
+/** Warnings that the input is valid but probably not what was meant, so the plan may be wrong. */
+export function isLikelyMistake({ code }: { readonly code: string }): boolean {
+  return code === 'unknown-resource' || code === 'tiny-discount';
 }
 
 /** The lists that the views show last, without the empty ones. */
@@ -196,15 +202,32 @@ export function change({ before, after }: Sides, show: (side: Utilization) => st
   return from === to ? String(from) : `${from} → ${to}`;
 }
 
+const RESOURCES = [
+  { key: 'cpu', name: 'CPU', field: 'cpuPercent' },
+  { key: 'memory', name: 'memory', field: 'memoryPercent' },
+] as const;
+type Resource = (typeof RESOURCES)[number];
+
+/** CPU and memory, without one that no node offers: its 0 % would read as idle capacity. */
+export function statedResources({ nodes }: Pick<Report, 'nodes'>): Resource[] {
+  return RESOURCES.filter(({ key }) => nodes.some(({ capacity }) => capacity[key] > 0));
+}
+
+export function requestedTitle({ name }: Resource): string {
+  return `${name[0].toUpperCase()}${name.slice(1)} requested`;
+}
+
 /** The columns of the table of node groups. */
-export function utilizationColumns(currency: string): Record<string, (sides: Sides) => string> {
+export function utilizationColumns(
+  currency: string,
+  resources: readonly Resource[] = RESOURCES,
+): Record<string, (sides: Sides) => string> {
   const share = (field: 'cpuPercent' | 'memoryPercent') => (sides: Sides) =>
     change(sides, (side) => (side.nodes > 0 ? `${side[field]} %` : '-'));
   return {
     Nodes: (sides) => change(sides, ({ nodes }) => nodes),
     Pods: (sides) => change(sides, ({ pods }) => pods),
-    'CPU requested': share('cpuPercent'),
-    'Memory requested': share('memoryPercent'),
+    ...Object.fromEntries(resources.map((resource) => [requestedTitle(resource), share(resource.field)])),
     [`${currency} a month`]: (sides) => change(sides, ({ monthlyCost }) => roughly(monthlyCost)),
   };
 }

@@ -197,7 +197,11 @@ test.each([
     '--unpin',
     'owner-unknown',
   );
-  expect(text).toMatch(new RegExp(`11 -> 10 .* ${pin} keeps 1 node \\(7,300 USD a month\\); [a-z][^(]*Next`));
+  expect(text).toMatch(
+    new RegExp(
+      `11 -> 10 .* 1 node \\(7,300 USD a month\\) kept[^(]*\\(${pin}\\)\\. To free it: [a-z][^(]*Next`,
+    ),
+  );
 });
 
 test('partial dumps are refused or named, with the command for a full one', async () => {

@@ -7,6 +7,7 @@ import {
   remedyText,
   roughly,
   someOf,
+  statedResources,
   utilizationColumns,
 } from '../../../src/planning/report/wording.ts';
 import { Card, List, Table } from '../ui/parts.tsx';
@@ -72,7 +73,7 @@ export function PlanView({
           label="Node groups before and after"
           initial={6}
           rows={cluster.groups}
-          columns={{ Group: groupTitle, ...utilizationColumns(currency) }}
+          columns={{ Group: groupTitle, ...utilizationColumns(currency, statedResources(report)) }}
         />
       </Card>
       <section class="card stack" aria-label="Nodes">

@@ -1,7 +1,13 @@
 import type { JSX } from 'preact';
 import { counted } from '../../../src/model/values/counted.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
-import { change, findingsOf, formatAmount } from '../../../src/planning/report/wording.ts';
+import {
+  change,
+  findingsOf,
+  formatAmount,
+  requestedTitle,
+  statedResources,
+} from '../../../src/planning/report/wording.ts';
 import { gapOf, number } from '../ui/format.ts';
 import { Stat } from '../ui/parts.tsx';
 
@@ -21,6 +27,7 @@ export function Summary({ report }: { report: Report }): JSX.Element {
   const { objective, downtime } = plan;
   const removed = report.nodesToRemove.length;
   const added = cluster.after.nodes - cluster.before.nodes + removed;
+  const [resource, memory] = statedResources(report);
   const costsMore = monthlySaving.startsWith('-');
   const label = costsMore ? 'Extra cost per month' : 'Saving per month';
   return (
@@ -43,9 +50,15 @@ export function Summary({ report }: { report: Report }): JSX.Element {
         <Stat label="Nodes" value={change(cluster, ({ nodes }) => number(nodes))}>
           {removed} removed{added > 0 && `, ${added} added`}
         </Stat>
-        <Stat label="CPU requested" value={change(cluster, ({ cpuPercent }) => cpuPercent)} unit="%">
-          Memory {change(cluster, ({ memoryPercent }) => memoryPercent)} %
-        </Stat>
+        {resource && (
+          <Stat
+            label={requestedTitle(resource)}
+            value={change(cluster, (side) => side[resource.field])}
+            unit="%"
+          >
+            {memory && `Memory ${change(cluster, (side) => side[memory.field])} %`}
+          </Stat>
+        )}
         <Stat label="Moves" value={number(objective.moves)}>
           {counted(objective.slots, 'slots')},{' '}
           {downtime > 0 ? (
