@@ -8,6 +8,8 @@ import type { Problem } from '../../model/problem.ts';
 export interface Effort {
   /** Work units of the whole run. */
   total: number;
+  /** Work units of the last stage, as an estimate of the next. */
+  last: number;
   /** Work units of the current phase, and those of them that its gains have not paid for. */
   spent: number;
   unpaid: number;
@@ -20,27 +22,37 @@ const GAIN_FACTOR = 3;
 const SMALLEST_GAP = 0.001;
 /** The budget of a run: about six CPU seconds, and more for very many replicas. */
 const BUDGET = { least: 3_500_000, perReplica: 120, most: 10_000_000 };
+/** While the gap is above this, the budget is larger by a factor. */
+const OVERTIME = { gap: 0.05, factor: 1.4 };
 
-function budgetOf({ movableReplicas }: Problem): number {
-  return Math.min(BUDGET.most, Math.max(BUDGET.least, BUDGET.perReplica * movableReplicas));
+function budgetOf({ movableReplicas }: Problem, gap: number): number {
+  const budget = Math.min(BUDGET.most, Math.max(BUDGET.least, BUDGET.perReplica * movableReplicas));
+  return gap > OVERTIME.gap ? OVERTIME.factor * budget : budget;
 }
 
 /** @param share of the budget that the phase may use; infinite for a phase that always runs to its end */
 export function isWorthMore(
   problem: Problem,
-  { total, spent, unpaid }: Effort,
+  { total, last, spent, unpaid }: Effort,
   share: number,
   gap: number,
 ): boolean {
   if (share === Number.POSITIVE_INFINITY) return true;
-  const budget = budgetOf(problem);
+  const budget = budgetOf(problem, gap);
   return (
-    total < budget && spent < share * budget && unpaid < share * Math.max(gap, SMALLEST_GAP) * UNITS_PER_GAP
+    total + last / 2 < budget &&
+    spent < share * budget &&
+    unpaid < share * Math.max(gap, SMALLEST_GAP) * UNITS_PER_GAP
   );
 }
 
 /** The effort after a stage. @param gain by how much it lowered the relative gap */
 export function afterStage({ total, spent, unpaid }: Effort, work: number, gain: number): Effort {
   const earned = Math.floor(GAIN_FACTOR * UNITS_PER_GAP * Math.max(0, gain));
-  return { total: total + work, spent: spent + work, unpaid: Math.max(0, unpaid + work - earned) };
+  return {
+    total: total + work,
+    last: work,
+    spent: spent + work,
+    unpaid: Math.max(0, unpaid + work - earned),
+  };
 }

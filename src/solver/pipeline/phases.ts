@@ -225,6 +225,6 @@ function skipUnwanted(context: Context, state: State): boolean {
 }
 
 function endPhase(state: State): void {
-  const effort = { total: state.effort.total, spent: 0, unpaid: 0 };
+  const effort = { ...state.effort, spent: 0, unpaid: 0 };
   Object.assign(state, { phase: state.phase + 1, stages: 0, effort, delegate: undefined, base: undefined });
 }

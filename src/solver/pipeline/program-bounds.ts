@@ -16,7 +16,7 @@ import { poolCosts } from './target.ts';
 const MASTER_WORK = 40_000;
 /** Limits of the two integer programs. Beyond them HiGHS takes seconds and rarely beats the master. */
 const POOL = { nonZeros: 2200, callbacks: 30 };
-const REGIONS = { nonZeros: 4000, callbacks: 80 };
+const REGIONS = { nonZeros: 4000, callbacks: 40 };
 const EXPECTED_WORK = 50_000;
 /** Allows for the tolerances of HiGHS. */
 const ROUNDING = 1e-7;
