@@ -3,7 +3,7 @@ import { formatDecimal } from '../../model/decimal.ts';
 import { BIT_DECIMALS } from '../../model/network/bandwidth.ts';
 import { observedResource } from '../../model/problem/observed-peaks.ts';
 import type { Problem } from '../../model/problem.ts';
-import { formatUnits } from '../../model/quantity.ts';
+import { formatUnits, readableUnits } from '../../model/quantity.ts';
 import type { Violation } from '../../model/violation.ts';
 import { LinkLoads } from '../link-loads.ts';
 import { excessAtStart } from '../path-latency.ts';
@@ -63,7 +63,7 @@ function overfullBy(
           slot,
           subject: `${node} ${resource}`,
           excess: formatUnits(resource, used - limit),
-          message: `node ${node} ${verb} with ${formatUnits(resource, used)} ${resource} ${measured} of ${formatUnits(resource, limit)} allocatable`,
+          message: `node ${node} ${verb} with ${readableUnits(resource, used)} ${resource} ${measured} of ${readableUnits(resource, limit)} allocatable`,
         },
       ];
     });
