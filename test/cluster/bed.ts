@@ -23,7 +23,7 @@ export class Bed {
     customize?: Customize,
   ): Promise<Result> {
     try {
-      // Rarely, a scene's pods never become Ready on a reused control plane. Restow has not run by then.
+      // Rarely, a reused control plane loses a pod of the scene, or never makes it Ready. Restow has not run by then.
       const cluster = await this.#setUp(snapshot, customize).catch(async (error: Error) => {
         console.log(`       a new control plane, as the scene did not start: ${error.message}`);
         await this.stop();

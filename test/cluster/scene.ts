@@ -47,7 +47,8 @@ export async function bringToLife(
     await cluster.stopScheduler();
     await makeNodes();
   }
-  const total = await bindAll(api, snapshot.workloads);
+  const bound = await bindAll(api, snapshot.workloads);
+  const total = bound.size;
   if (isLarge) await cluster.startScheduler();
   // Nodes come last, so that the scheduler cannot bind the pods first.
   else await makeNodes();
@@ -60,6 +61,10 @@ export async function bringToLife(
     return !isNew && pods.items.filter(isReady).length >= total && (await areOwnersSettled(api));
   };
   await until(`${total} pods are Ready`, isAlive, 120 + total);
+  // podgc may still have a node name of the previous scene in its queue, and delete a pod before that node exists again.
+  const { items } = await api.get<List<Pod>>('/api/v1/pods');
+  const lost = bound.difference(new Set(items.map(({ metadata }) => metadata.uid)));
+  if (lost.size > 0) throw new Error(`${lost.size} pods of the scene were deleted`);
 }
 
 /** Until their controllers have caught up, workloads look as if they were being rolled out. */
@@ -152,8 +157,9 @@ function nodesOf({ replicas }: Workload): string[] {
   return Object.entries(replicas).flatMap(([node, count]) => Array<string>(count).fill(node));
 }
 
-/** @returns how many pods there are */
-async function bindAll(api: Api, workloads: readonly Workload[]): Promise<number> {
+/** @returns the uids of the pods */
+async function bindAll(api: Api, workloads: readonly Workload[]): Promise<Set<string | undefined>> {
+  const bound = new Set<string | undefined>();
   const open = new Map(workloads.map((workload) => [workloadKey(workload), nodesOf(workload)]));
   const total = [...open.values()].reduce((sum, nodes) => sum + nodes.length, 0);
   await until(
@@ -162,9 +168,10 @@ async function bindAll(api: Api, workloads: readonly Workload[]): Promise<number
       const { items } = await api.get<List<Pod>>('/api/v1/pods');
       const unbound = items.filter(({ spec }) => spec.nodeName === undefined);
       await Promise.all(
-        unbound.map(async ({ metadata: { namespace, name, labels } }) => {
+        unbound.map(async ({ metadata: { namespace, name, uid, labels } }) => {
           const node = open.get(`${namespace}/${labels?.['app']}`)?.shift();
           if (node === undefined) return;
+          bound.add(uid);
           const binding = { metadata: { name }, target: { kind: 'Node', name: node } };
           await api.post(`/api/v1/namespaces/${namespace}/pods/${name}/binding`, binding);
         }),
@@ -173,7 +180,7 @@ async function bindAll(api: Api, workloads: readonly Workload[]): Promise<number
     },
     120 + total,
   );
-  return total;
+  return bound;
 }
 
 /** Polls four times a second, or less often if the probe is slow. An error counts as false. */
