@@ -70,5 +70,5 @@ export function queryFailure({ data, warnings, isPartial }: Answer): string | un
   return `the health query's result is ${bad.value[1]}${labels.length > 0 ? ` for {${labels.join(', ')}}` : ''}`;
 }
 
-/** Released names. */
+/** The names in an earlier release, kept for compatibility. */
 export { healthFailure as illness, queryFailure as verdict };

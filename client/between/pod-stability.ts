@@ -62,5 +62,5 @@ function reasonOf(pod: Pod): string {
   return why ? `: ${why}` : '';
 }
 
-/** Released name. */
+/** The name in an earlier release, kept for compatibility. */
 export { PodStability as Steadiness };

@@ -165,5 +165,5 @@ function filters(query: string): boolean {
   return /(?:[=!]=|[<>]=?)(?!\s*bool\b)(?![=~])/.test(outside);
 }
 
-/** Released names. */
+/** The names in an earlier release, kept for compatibility. */
 export type { GivenTimeouts as Timeouts, RunPolicy as Terms };

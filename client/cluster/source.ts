@@ -270,5 +270,5 @@ export function assumedBy({ assumptions = {} }: Pick<Plan, 'assumptions'>): Give
   return { ...(estimatedPrices && { estimatePrices: true }), ...(unpin && { unpin }) };
 }
 
-/** Released name. */
+/** The name in an earlier release, kept for compatibility. */
 export type { ClusterState as Seen };

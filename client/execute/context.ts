@@ -53,5 +53,5 @@ export interface BatchContext {
   readonly say: (line: string) => void;
 }
 
-/** Released names. */
+/** The names in an earlier release, kept for compatibility. */
 export type { BatchContext as Hands, RunContext as Tools, Timeouts as Patience };

@@ -275,5 +275,5 @@ function longPending(pods: readonly Pod[], now: number): Pod | undefined {
   );
 }
 
-/** Released name. */
+/** The name in an earlier release, kept for compatibility. */
 export { reconcileGroups as settleAll };

@@ -79,5 +79,5 @@ export function withMovers(problem: Problem, demand: Demand): Problem {
   return { ...problem, groupMovable: movers, movableReplicas };
 }
 
-/** Released name. */
+/** The name in an earlier release, kept for compatibility. */
 export { meetsDemand as does };

@@ -66,5 +66,5 @@ function rejectionMessage(error: unknown): string {
   throw error;
 }
 
-/** Released name. */
+/** The name in an earlier release, kept for compatibility. */
 export { createCopy as make };

@@ -60,5 +60,5 @@ export class Gatekeeper {
   }
 }
 
-/** Released name. */
+/** The name in an earlier release, kept for compatibility. */
 export type { GateOptions as GateWishes };

@@ -39,5 +39,5 @@ function createdAt({ metadata }: Pod): number {
   return Date.parse(metadata?.creationTimestamp ?? '') || 0;
 }
 
-/** Released name. */
+/** The name in an earlier release, kept for compatibility. */
 export { evictUngated as escaped };

@@ -206,7 +206,7 @@ export class Journal {
     return this.#isEnded;
   }
 
-  // Released names.
+  // The names in an earlier release, kept for compatibility.
   static readonly wish = Journal.requestAction;
   readonly isPauseWished = this.isPauseRequested;
 
@@ -255,5 +255,5 @@ function decompress<T>(text: string): T {
   return JSON.parse(gunzipSync(Buffer.from(text, 'base64')).toString());
 }
 
-/** Released name. */
+/** The name in an earlier release, kept for compatibility. */
 export type { RunSpec as Commission };

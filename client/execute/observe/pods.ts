@@ -105,5 +105,5 @@ export function isSpareCopy(pod: Pod): boolean {
   return moveOf(pod) !== undefined && controllerOf(pod) === undefined && !hasHashLabel;
 }
 
-/** Released name. */
+/** The name in an earlier release, kept for compatibility. */
 export { fatalReason as hopeless };

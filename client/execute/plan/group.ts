@@ -149,5 +149,5 @@ function podMoveOf(id: string, pod: Pod, { replica, from, to }: Move): PodMove {
   return { id, name: replica, uid: uidOf(pod), from, to, cost: pod.metadata?.annotations?.[DELETION_COST] };
 }
 
-/** Released names. */
+/** The names in an earlier release, kept for compatibility. */
 export type { MoveMethod as Way, PodMove as Errand };

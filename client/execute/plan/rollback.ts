@@ -67,5 +67,5 @@ function total(counts: readonly number[]): number {
   return counts.reduce((sum, count) => sum + count, 0);
 }
 
-/** Released name. */
+/** The name in an earlier release, kept for compatibility. */
 export { planRollback as wayBack };

@@ -77,5 +77,5 @@ function startupWait({ name, to }: PodMove, replacement: Pod | undefined): Wait[
   return [{ text: `${metadata?.name} ${where}${why ? `: ${why}` : ''}`, since: metadata?.creationTimestamp }];
 }
 
-/** Released names. */
+/** The names in an earlier release, kept for compatibility. */
 export { type WorkloadStatus as Whereabouts, workloadStatuses as whereabouts };

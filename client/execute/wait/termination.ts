@@ -105,5 +105,5 @@ async function ownerWaitReason(batch: BatchContext, group: Group): Promise<WaitR
   return { why, isLasting: known?.isLasting ?? false };
 }
 
-/** Released name. */
+/** The name in an earlier release, kept for compatibility. */
 export { awaitTermination as settled };

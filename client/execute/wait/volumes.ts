@@ -31,5 +31,5 @@ export async function awaitDetachment(
   }
 }
 
-/** Released name. */
+/** The name in an earlier release, kept for compatibility. */
 export { awaitDetachment as detached };

@@ -40,5 +40,5 @@ function terminatingReplacement(pods: readonly Pod[], nodes: readonly Node[]): P
   );
 }
 
-/** Released name. */
+/** The name in an earlier release, kept for compatibility. */
 export { awaitWithdrawnCopies as withoutEnding };

@@ -32,5 +32,5 @@ export function leftToMove<Node>(
   return moves;
 }
 
-/** Released name. */
+/** The name in an earlier release, kept for compatibility. */
 export type { PendingMove as Errand };

@@ -4,7 +4,10 @@ import { workloadKey } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
 import type { LiftRule } from '../lift-rule.ts';
 
-/** Each subject is a path with an end-to-end latency limit. Lifting removes it. */
+/**
+ * Lets an explanation test whether a latency limit on a path, a chain of calls, blocks a plan. `subjects` lists the paths,
+ * `lift` returns the request without some of them, and `words` describes one to the user.
+ */
 export const pathLatency: LiftRule = {
   rule: 'path-latency',
   subjects({ snapshot }) {

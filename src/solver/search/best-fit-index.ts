@@ -3,7 +3,8 @@
  *
  * Nodes are divided into partitions by price vector (`weights.ts`) and location. Within a partition they are in
  * buckets by free capacity, each a doubly linked list. A query starts at the smallest bucket that can hold the
- * replica and compares the first few nodes that are feasible.
+ * replica and compares the first few nodes that are feasible. The best has the least `misfit` (`fit.ts`). A query also
+ * returns the slot of the move: a plan runs in numbered slots, and the moves of one slot run at once.
  */
 import type { Problem } from '../../model/problem.ts';
 import type { ScheduleState } from '../state/schedule-state.ts';
@@ -44,7 +45,10 @@ export class BestFitIndex {
   readonly #unit: number;
   /** Nodes in the order in which they were added. */
   readonly #added: number[] = [];
-  /** By workload and source location: the length of `#added` when a query last failed. Only nodes added since can fit. */
+  /**
+   * By workload and source location: the length of `#added` when a query last failed. Later queries try only the nodes
+   * added since. That may miss a target, but never gives an invalid one.
+   */
   readonly #failedAt = new Map<number, number>();
   /** Nodes evaluated so far, a measure of work. */
   evaluations = 0;

@@ -26,7 +26,8 @@
  *
  *   V_nq = λ_q·C_n + Σ_w c_wn max(0, π_w − λ_q·s_wn)
  *
- * Any q is valid for any node, and the smallest V_nq gives the best bound; call it V_n. The dual function is
+ * π_w makes no arrival profitable at any q, so each node may use any of them as its multiplier. The smallest V_nq gives
+ * the best bound; call it V_n. In the code, s_wn is `released`. The dual function is
  *
  *   L(λ, μ) = Σ_w π_w R_w − μ maxMoves + Σ_n min(0, P_n − V_n)
  *

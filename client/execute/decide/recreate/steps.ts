@@ -119,5 +119,5 @@ export function describeReturnedPods(pods: Iterable<Pod>, groups: readonly Group
   });
 }
 
-/** Released name. */
+/** The name in an earlier release, kept for compatibility. */
 export { returnMove as wayHome };
