@@ -198,6 +198,12 @@ export function released(problem: Problem, group: number, resource: number): num
     : demand[groupWorkload[group] * resources + resource];
 }
 
+/** The least that one replica of the group requests, whether it moves or stays. Bounds count this amount. */
+export function leastRequest(problem: Problem, group: number, resource: number): number {
+  const { demand, resources, groupWorkload } = problem;
+  return Math.min(demand[groupWorkload[group] * resources + resource], released(problem, group, resource));
+}
+
 /**
  * A strategy's result: flat rows of [group, target node, slot from 1, replicas], sorted by slot, group and target.
  * No slot is empty.

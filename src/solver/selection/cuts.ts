@@ -1,4 +1,4 @@
-import { released } from '../../model/problem.ts';
+import { leastRequest } from '../../model/problem.ts';
 import type { Fleet, Resident } from './fleet.ts';
 import type { Flow } from './flow-program.ts';
 import type { Inequality } from './inequality.ts';
@@ -80,7 +80,7 @@ function totalWorth(
 
 /** The nodes in use hold all requests of each resource, also in each pool, and every replica of a removed node moves. */
 export function pooledCuts(
-  { problem, columns, shapes, available }: Fleet,
+  { problem, columns, available }: Fleet,
   pools: readonly Pool[] = [],
 ): Inequality[] {
   const scopes = [[...columns.keys()], ...(pools.length > 1 ? pools.map((pool) => pool.columns) : [])];
@@ -90,8 +90,7 @@ export function pooledCuts(
       let least = 0;
       for (const c of scope) {
         nodes[c] = available[columns[c].nodes[0] * problem.resources + k];
-        for (const { shape, group, count } of columns[c].residents)
-          least += count * Math.min(shapes[shape].demand[k], released(problem, group, k));
+        for (const { group, count } of columns[c].residents) least += count * leastRequest(problem, group, k);
       }
       return { nodes, moves: 0, slots: 0, least, isCapacity: true };
     }),

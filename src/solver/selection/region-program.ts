@@ -1,4 +1,4 @@
-import { mayArrive, released } from '../../model/problem.ts';
+import { leastRequest, mayArrive } from '../../model/problem.ts';
 import { Program } from '../ilp/program.ts';
 import { Sum } from '../ilp/sum.ts';
 import type { Mip } from '../mip.ts';
@@ -98,8 +98,7 @@ export class RegionProgram {
   #requests(groups: readonly number[], k: number): number {
     const { problem } = this.#fleet;
     return groups.reduce((sum, group) => {
-      const demand = problem.demand[problem.groupWorkload[group] * problem.resources + k];
-      const amount = Math.min(demand, released(problem, group, k));
+      const amount = leastRequest(problem, group, k);
       return sum + problem.groupMovable[group] * problem.groupCount[group] * amount;
     }, 0);
   }

@@ -1,4 +1,4 @@
-import { type Problem, released } from '../../model/problem.ts';
+import { leastRequest, type Problem, released } from '../../model/problem.ts';
 import { hasReserve, type ReservedProblem } from '../reserve/scenarios.ts';
 import type { Fleet } from './fleet.ts';
 import type { Inequality } from './inequality.ts';
@@ -20,15 +20,14 @@ const MOST_CASES = 6;
 
 /** Pooled room as kube-scheduler sees it, for all replicas alone and with the pods of a rollout or scale-up. */
 export function reserveCuts(fleet: Fleet): Inequality[] {
-  const { problem, columns, columnOf, shapes } = fleet;
+  const { problem, columns, columnOf } = fleet;
   if (!hasReserve(problem)) return [];
   const { resources, reserve, demand } = problem;
   const available = schedulerCapacity(problem);
   const pooled = problem.resourceNames.slice(0, problem.requested).flatMap((_, k): Inequality[] => {
     let least = 0;
     for (const { residents } of columns)
-      for (const { shape, group, count } of residents)
-        least += count * Math.min(shapes[shape].demand[k], released(problem, group, k));
+      for (const { group, count } of residents) least += count * leastRequest(problem, group, k);
     // Nodes that no move may use can still take new pods.
     for (const [node, column] of columnOf.entries())
       if (column < 0 && (problem.kept[node] || reserve.idle.includes(node)))

@@ -1,4 +1,4 @@
-import { released } from '../../model/problem.ts';
+import { leastRequest } from '../../model/problem.ts';
 import type { Fleet } from './fleet.ts';
 import type { Inequality } from './inequality.ts';
 
@@ -33,11 +33,11 @@ export function roundingCuts(fleet: Fleet): Inequality[] {
 }
 
 /** How many movable replicas request each amount of a resource, whether they move or stay. */
-function requestCounts({ problem, columns, shapes }: Fleet, k: number): Map<number, number> {
+function requestCounts({ problem, columns }: Fleet, k: number): Map<number, number> {
   const counts = new Map<number, number>();
   for (const { residents } of columns)
-    for (const { shape, group, count } of residents) {
-      const amount = Math.min(shapes[shape].demand[k], released(problem, group, k));
+    for (const { group, count } of residents) {
+      const amount = leastRequest(problem, group, k);
       if (amount > 0) counts.set(amount, (counts.get(amount) ?? 0) + count);
     }
   return counts;
