@@ -16,14 +16,14 @@ type Choice = { readonly nodes?: readonly string[]; readonly workloads?: readonl
 /** Wraps a planner so that it sees only pseudonyms. Real names are restored in its answers and messages. */
 export function anonymous(planner: Planner): Planner {
   const ask = async <PlanRequest extends Pick<RequestBody, 'snapshot'>, Answer>(
-    question: PlanRequest,
+    request: PlanRequest,
     rest: (rename: Rename) => Partial<PlanRequest>,
     answer: (body: PlanRequest) => Promise<Answer>,
   ): Promise<Answer> => {
     const body = keepPseudonyms((pseudonyms) => ({
-      ...question,
-      snapshot: anonymized(question.snapshot, pseudonyms),
-      ...rest(sparingCommitments(question.snapshot, (kind, name) => pseudonyms.of(kind, name))),
+      ...request,
+      snapshot: anonymized(request.snapshot, pseudonyms),
+      ...rest(sparingCommitments(request.snapshot, (kind, name) => pseudonyms.of(kind, name))),
     }));
     try {
       return revealed(await answer(body));

@@ -69,7 +69,7 @@ async function list(kube: Kube, kind: Kind): Promise<{ items: Item[]; resourceVe
   };
 }
 
-/** The same from the objects of a saved dump. */
+/** Indexes the objects of a saved dump like those of a live cluster. */
 export function collectedFrom(items: readonly Item[]): Collected {
   const known = items.filter(
     ({ apiVersion = '', kind = '' }) => KINDS[kind as Kind]?.group === groupOf(apiVersion),

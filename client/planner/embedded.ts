@@ -26,10 +26,10 @@ export const embedded: Planner = {
     return accepted(plan, rejected);
   },
   async explain(asked, plan) {
-    const { reasons, ...question } = valid(readExplanationRequest(asked));
+    const { reasons, ...request } = valid(readExplanationRequest(asked));
     const engine = createEngine(loadHighsNode);
     const { explanation, rejected } = await explain(
-      question,
+      request,
       reasons,
       engine,
       SOLVER_VERSION,

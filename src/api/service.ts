@@ -30,7 +30,7 @@ export interface Service {
   /** Solves with this runtime's engine. `rejected` lists plans that failed the exit check. */
   solve(snapshot: Snapshot, options: Options): Promise<{ plan: Plan; rejected: readonly unknown[] }>;
   /** The same, with reasons why a plan does not do more. */
-  explain(question: PlanRequest, reasons: ReasonsRequest): Promise<Explained>;
+  explain(planRequest: PlanRequest, reasons: ReasonsRequest): Promise<Explained>;
   /** Tells the dispatcher that job steps may be due. */
   wakeJobs(): Promise<void>;
   /** Triggers the delivery of pending events. It never fails, because missed events are sent later. */

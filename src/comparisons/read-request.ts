@@ -30,7 +30,7 @@ export function readComparison(body: unknown): Request | InputErrors {
 
 function readPlans(given: unknown): Request | InputErrors {
   const body = withEchoedOptions(given);
-  const { lists, question } = questionErrors(body, ['kind', 'snapshot', ...SIDES], ['options']);
+  const { lists, question: request } = questionErrors(body, ['kind', 'snapshot', ...SIDES], ['options']);
   for (const side of SIDES) {
     const errors = new ErrorList([side]);
     const plan = field(body, side);
@@ -40,8 +40,8 @@ function readPlans(given: unknown): Request | InputErrors {
   if (hasErrors(lists)) return inDocumentOrder(body, '', lists);
   const [first, second] = SIDES.map((side) => field(body, side) as PlanClaim);
   const secondOptions =
-    field(given, 'options') === undefined ? echoedBy(second, question.snapshot) : undefined;
-  return { kind: 'plans', ...question, first, second, secondOptions };
+    field(given, 'options') === undefined ? echoedBy(second, request.snapshot) : undefined;
+  return { kind: 'plans', ...request, first, second, secondOptions };
 }
 
 function readSnapshots(body: unknown): Request | InputErrors {

@@ -6,14 +6,14 @@ import type { Progress } from './progress.ts';
 /**
  * Statements that create a job, for the caller's batch. Wake the dispatcher afterwards; if that fails, the job
  * only starts later.
- * @param question a validated request
+ * @param request a validated request
  */
 export function createJob(
   store: TenantStore,
-  question: PlanRequest,
+  request: PlanRequest,
   job: Omit<NewJob, 'input' | 'progress'>,
 ): [Statement, ...Statement[]] {
   const progress: Progress = { state: 'queued', work: 0 };
-  const input = job.snapshotDigest === undefined ? question : { options: question.options };
+  const input = job.snapshotDigest === undefined ? request : { options: request.options };
   return newJob(store, { ...job, input: JSON.stringify(input), progress: JSON.stringify(progress) });
 }

@@ -29,20 +29,20 @@ export async function nextStep(
   runner: Runner,
   store: TenantStore,
   job: StoredJob,
-  question: PlanRequest,
+  request: PlanRequest,
   search: Uint8Array | undefined,
 ): Promise<Done> {
   const before: Progress = JSON.parse(job.progress);
   const isCareful = job.carefulUntil > before.work;
   if (job.attempts > (isCareful ? 0 : WHOLE_STEP_ATTEMPTS) + SINGLE_ITERATION_ATTEMPTS)
     return giveUp(runner, job, before);
-  const known = search ? null : await knownAnswer(runner, store, question);
+  const known = search ? null : await knownAnswer(runner, store, request);
   if (known) return answered(runner, store, job, known);
 
   const isSingleIteration = isCareful || job.attempts > WHOLE_STEP_ATTEMPTS;
-  const solved = await runner.solveStep(question, search, isSingleIteration ? 1 : undefined);
+  const solved = await runner.solveStep(request, search, isSingleIteration ? 1 : undefined);
   const carefulUntil = isSingleIteration && !isCareful ? before.work + STEP : job.carefulUntil;
-  return toStore(runner, store, { ...job, carefulUntil }, question, before, solved);
+  return toStore(runner, store, { ...job, carefulUntil }, request, before, solved);
 }
 
 /** Ends a job whose step keeps failing. Its best plan is kept. */
@@ -89,13 +89,13 @@ async function toStore(
   runner: Runner,
   store: TenantStore,
   { id, carefulUntil }: StoredJob,
-  question: PlanRequest,
+  request: PlanRequest,
   { best }: Progress,
   solved: SolvedStep,
 ): Promise<Done> {
   const { isOver, strategy, work, solution } = solved;
   const { solverVersion } = runner;
-  const isNews = solution && (await takesOver(runner, store, id, question, best, { isOver, solution }));
+  const isNews = solution && (await takesOver(runner, store, id, request, best, { isOver, solution }));
   const plan = isNews ? solution.plan : undefined;
   const state = isOver ? 'succeeded' : 'running';
   const told = plan ? bestOf(plan) : best;
@@ -126,13 +126,13 @@ async function takesOver(
   { solverVersion }: Runner,
   store: TenantStore,
   id: string,
-  question: PlanRequest,
+  request: PlanRequest,
   best: Progress['best'],
   { isOver, solution }: { isOver: boolean; solution: Solution },
 ): Promise<boolean> {
   if (!isOver && solution.rejected.length > 0) return false;
   if (!best || !isBetter(best, bestOf(solution.plan))) return true;
-  return isOver && (best.solverVersion === solverVersion || !(await stillHolds(store, id, question)));
+  return isOver && (best.solverVersion === solverVersion || !(await stillHolds(store, id, request)));
 }
 
 /** Whether the job's stored plan passes the current checker. */

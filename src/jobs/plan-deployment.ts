@@ -33,7 +33,7 @@ export async function latestQuestion(
 export function planDeployment(
   store: TenantStore,
   { deployment, snapshot }: KnownDeployment,
-  question: PlanRequest,
+  request: PlanRequest,
   {
     plan,
     job,
@@ -48,7 +48,7 @@ export function planDeployment(
     createdAt,
     snapshot: snapshot.id,
     job,
-    allowsRecreate: Number(question.options.allowRecreate ?? false),
+    allowsRecreate: Number(request.options.allowRecreate ?? false),
   };
   const made = {
     id: job,
@@ -57,5 +57,5 @@ export function planDeployment(
     deployment: deployment.name,
     snapshotDigest: sharesSnapshot ? snapshot.digest : undefined,
   };
-  return [...createJob(store, question, made), addPlan(store, row)];
+  return [...createJob(store, request, made), addPlan(store, row)];
 }

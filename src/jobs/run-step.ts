@@ -24,11 +24,11 @@ export async function runStep(runner: Runner, message: StepMessage): Promise<Ste
     const input = await jobText(store, job.id, 'input');
     // The job was deleted meanwhile.
     if (input === null) return undefined;
-    const question: PlanRequest = JSON.parse(input);
+    const request: PlanRequest = JSON.parse(input);
     let search = job.solverVersion === runner.solverVersion ? await searchState(store, job.id) : undefined;
     for (;;) {
       const isFirst = search === undefined;
-      const { done, others } = await nextStep(runner, store, job, question, search);
+      const { done, others } = await nextStep(runner, store, job, request, search);
       const goesOn = isFirst && done.search !== undefined;
       const now = runner.now();
       claimedAt.push(now);

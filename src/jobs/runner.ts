@@ -5,7 +5,7 @@ import type { StepMessage } from '../store/due-jobs.ts';
 /** The dependencies of running jobs. */
 export interface Runner {
   db: D1Database;
-  solveStep(question: PlanRequest, before?: Uint8Array, units?: number): Promise<SolvedStep>;
+  solveStep(request: PlanRequest, before?: Uint8Array, units?: number): Promise<SolvedStep>;
   solverVersion: string;
   /** Milliseconds since 1970. */
   now(): number;

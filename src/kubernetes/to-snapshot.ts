@@ -184,7 +184,7 @@ function placement(
     } else if (pod.isTerminating) {
       overhead.add(node.name, pod, volumes.attachedBy(pod));
       warnings.add('leaving-pods', node.name, pod.object.key);
-    } else if (owners.get(pod)?.isDaemon && !isDisturbed(pod))
+    } else if (owners.get(pod)?.isDaemon && !keepsItsNode(pod))
       overhead.add(node.name, pod, volumes.attachedBy(pod));
     else hosted.push({ pod, node });
   }
@@ -195,7 +195,7 @@ function placement(
  * A DaemonSet's pod with a do-not-disrupt annotation keeps its node. A static pod cannot be evicted anyway, and
  * does not.
  */
-function isDisturbed({ isMirror, reasons }: ClusterPod): boolean {
+function keepsItsNode({ isMirror, reasons }: ClusterPod): boolean {
   return !isMirror && reasons.some(({ code }) => code === 'do-not-disrupt');
 }
 

@@ -29,8 +29,8 @@ const checkPlan = structureOf(PlanClaim, AMOUNT_RULES);
  * body.
  */
 export function readQuestion(body: unknown): PlanRequest | InputErrors {
-  const { lists, question } = questionErrors(body, ['snapshot'], ['options']);
-  return hasErrors(lists) ? inDocumentOrder(body, '', lists) : question;
+  const { lists, question: request } = questionErrors(body, ['snapshot'], ['options']);
+  return hasErrors(lists) ? inDocumentOrder(body, '', lists) : request;
 }
 
 /**
@@ -38,12 +38,12 @@ export function readQuestion(body: unknown): PlanRequest | InputErrors {
  * left to the checker.
  */
 export function readCheck(body: unknown): (PlanRequest & { plan: PlanClaim }) | InputErrors {
-  const { lists, question } = questionErrors(body, ['snapshot', 'plan'], ['options']);
+  const { lists, question: request } = questionErrors(body, ['snapshot', 'plan'], ['options']);
   const plan = field(body, 'plan');
   const errors = new ErrorList(['plan']);
   if (plan !== undefined) checkPlan(plan, [], errors);
   lists.push(errors);
-  return hasErrors(lists) ? inDocumentOrder(body, '', lists) : { ...question, plan: plan as PlanClaim };
+  return hasErrors(lists) ? inDocumentOrder(body, '', lists) : { ...request, plan: plan as PlanClaim };
 }
 
 /** @returns the request, which is valid only if no list has an error */
@@ -58,10 +58,10 @@ export function questionErrors(body: unknown, required: readonly string[], optio
     return { lists, question: { snapshot: { nodes: [], workloads: [] }, options } as PlanRequest };
   const { lists: inSnapshot, part, indexOf } = snapshotErrors(input, ['snapshot']);
   lists.push(...inSnapshot);
-  const question: PlanRequest = { snapshot: part, options: options as Options };
-  if (inOptions.total === 0) lists.push(...choiceErrors(question, input, indexOf));
-  if (!hasErrors(lists)) question.options = withDefaults(part, question.options);
-  return { lists, question };
+  const request: PlanRequest = { snapshot: part, options: options as Options };
+  if (inOptions.total === 0) lists.push(...choiceErrors(request, input, indexOf));
+  if (!hasErrors(lists)) request.options = withDefaults(part, request.options);
+  return { lists, question: request };
 }
 
 /**

@@ -78,11 +78,11 @@ export function scorePlaces(
 ): PlaceScores {
   const resolved = resolveOptions(snapshot, options);
   const given = inForce(snapshot, resolved, targetNodes(plan));
-  const deployment = indexSnapshot(given);
+  const indexed = indexSnapshot(given);
   const slots = plan.slots.map(({ moves }) => ({ moves }));
-  const replayed = replay(deployment, { slots });
+  const replayed = replay(indexed, { slots });
   const nodes = given.nodes.map(({ name }) => name).sort(byName);
-  const all = subjectsOf(deployment, replayed, workloads && new Set(workloads));
+  const all = subjectsOf(indexed, replayed, workloads && new Set(workloads));
   const [moving, staying] = [true, false].map((moves) =>
     all.filter(({ slot }) => (slot !== undefined) === moves),
   );
@@ -90,13 +90,13 @@ export function scorePlaces(
   const left = MAX_PLACES - movers.length * nodes.length;
   const stayers = staying.slice(0, Math.floor(left / Math.max(1, nodes.length + replayed.length)));
   const subjects = [...movers, ...stayers];
-  const tryOn = (some: readonly Subject[]) => brokenBy(deployment, resolved, slots, some, nodes);
+  const tryOn = (some: readonly Subject[]) => brokenBy(indexed, resolved, slots, some, nodes);
   // A replica that stayed may request another amount after a trial move, so each needs its own replay.
   const broken = [...tryOn(movers), ...stayers.flatMap((one) => tryOn([one]))];
-  const margin = marginalBill(deployment, resolved, replayed);
-  const indexOf = (name: string): number => deployment.findNode(name) as number;
+  const margin = marginalBill(indexed, resolved, replayed);
+  const indexOf = (name: string): number => indexed.findNode(name) as number;
   const replicas = subjects.map((subject, i): ReplicaScores => {
-    const costOn = margin(deployment.findWorkload(subject.workload) as number, indexOf(subject.to));
+    const costOn = margin(indexed.findWorkload(subject.workload) as number, indexOf(subject.to));
     const rulesAt = (node: string) => (node === subject.to ? undefined : broken[i]?.get(node));
     const places = nodes
       .filter((node) => !rulesAt(node))
@@ -114,7 +114,7 @@ export function scorePlaces(
 }
 
 function subjectsOf(
-  deployment: IndexedSnapshot,
+  indexed: IndexedSnapshot,
   replayed: Replay,
   workloads: ReadonlySet<string> | undefined,
 ): Subject[] {
@@ -124,15 +124,15 @@ function subjectsOf(
     for (const { move, start, to } of carried) {
       const { workload, replica } = move;
       if (workloads && !workloads.has(workload)) continue;
-      const [from, target] = [deployment.nodes[start].name, deployment.nodes[to].name];
+      const [from, target] = [indexed.nodes[start].name, indexed.nodes[to].name];
       moving.set(idOf(move), { workload, replica, from, to: target, slot: index + 1 });
     }
   }
   const staying = [...(workloads ?? [])].sort(byName).flatMap((workload) => {
-    const index = deployment.findWorkload(workload);
+    const index = indexed.findWorkload(workload);
     if (index === undefined) return [];
-    return [...deployment.replicas(index)]
-      .map(([replica, { node }]) => ({ workload, replica, node: deployment.nodes[node].name }))
+    return [...indexed.replicas(index)]
+      .map(([replica, { node }]) => ({ workload, replica, node: indexed.nodes[node].name }))
       .filter((each) => !moving.has(idOf(each)))
       .map(({ node, ...each }): Subject => ({ ...each, from: node, to: node }));
   });
@@ -145,7 +145,7 @@ function subjectsOf(
  * @returns violations by subject and node; a valid node is absent
  */
 function brokenBy(
-  deployment: IndexedSnapshot,
+  indexed: IndexedSnapshot,
   resolved: ResolvedOptions,
   slots: PlanClaim['slots'],
   subjects: readonly Subject[],
@@ -166,11 +166,11 @@ function brokenBy(
     throw new TypeError('rules of places ask for no other plan');
   };
   const context: CheckContext = {
-    deployment,
+    deployment: indexed,
     // Check each trial placement, since any of them could be final.
     options: { ...resolved, latencyIn: 'slots' },
     plan,
-    replay: replay(deployment, plan),
+    replay: replay(indexed, plan),
     snapshotDigest: undefined,
     recomputed: notAsked,
     violationsOf: notAsked,

@@ -38,12 +38,12 @@ export interface CallGraph {
  * Builds the graph of callers, callees and their traffic.
  * @param errors collects faults in the Prometheus answers; with any, the graph is incomplete
  */
-export function callGraph(question: TrafficQuestion, errors: ErrorList): CallGraph {
+export function callGraph(request: TrafficQuestion, errors: ErrorList): CallGraph {
   const found: Found = { pairs: new Pairs(), seen: new SeenPods(), left: new Map() };
-  const window = addCounters(question, errors, found);
-  addRates(question, errors, found);
-  const edges = found.pairs.sorted().map(([ends, pair]) => edgeOf(ends, pair, question.reporters, window));
-  if (question.replicas) splitOverReplicas(edges, found, errors);
+  const window = addCounters(request, errors, found);
+  addRates(request, errors, found);
+  const edges = found.pairs.sorted().map(([ends, pair]) => edgeOf(ends, pair, request.reporters, window));
+  if (request.replicas) splitOverReplicas(edges, found, errors);
   const calls = snapshotCalls(edges);
   const warnings = graphWarnings(edges, calls.length, found.left);
   return {

@@ -16,8 +16,8 @@ export function createSolver(
 ): Solver {
   return {
     solve: (snapshot, options) => guard(() => solve(snapshot, options, engine, SOLVER_VERSION)),
-    explain: (question, reasons) => guard(() => explain(question, reasons, engine, SOLVER_VERSION)),
-    solveStep: (question, before, units) =>
-      guard(() => solveStep(question, engine, SOLVER_VERSION, before, units)),
+    explain: (request, reasons) => guard(() => explain(request, reasons, engine, SOLVER_VERSION)),
+    solveStep: (request, before, units) =>
+      guard(() => solveStep(request, engine, SOLVER_VERSION, before, units)),
   };
 }

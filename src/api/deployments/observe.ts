@@ -45,11 +45,11 @@ export async function observe(
       if (isNews && !(await remember([]))) continue;
       return { targets, outcome: verdict };
     }
-    const question = await latestQuestion(store, known, rules.options);
+    const request = await latestQuestion(store, known, rules.options);
     const { compliance = [] } = rules;
-    if ('errors' in question || unknownToCompliance(question.snapshot, compliance))
+    if ('errors' in request || unknownToCompliance(request.snapshot, compliance))
       return { targets, outcome: 'options-unfit' };
-    const asked = { ...question, snapshot: withCompliance(question.snapshot, compliance) };
+    const asked = { ...request, snapshot: withCompliance(request.snapshot, compliance) };
     const [plan, job] = [drawId('dpl', service), drawId('job', service)];
     const made = { plan, job, createdAt, solverVersion: service.solverVersion };
     const decision = {

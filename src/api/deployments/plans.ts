@@ -138,13 +138,13 @@ async function postPlan(context: Context<AppEnv>, service: Service): Promise<Res
   const store = storeOf(context);
   const known = await findDeployment(context);
   const { options } = readInput(await readOptionalBody(context.req.raw), readChanges);
-  const question = await latestQuestion(store, known, options);
-  if ('errors' in question) throw misfit(question);
+  const request = await latestQuestion(store, known, options);
+  if ('errors' in request) throw misfit(request);
   const made = madeId(context, service);
   const [id, job] = [`dpl_${made}`, drawId('job', service)];
   const { solverVersion } = service;
   const row = { plan: id, job, createdAt: service.now(), solverVersion };
-  await store.db.batch(planDeployment(store, known, question, row, { sharesSnapshot: true }));
+  await store.db.batch(planDeployment(store, known, request, row, { sharesSnapshot: true }));
   await wakeJobs(context, service);
   context.header('Location', planPath(made, context));
   if (wait !== undefined) context.header('Preference-Applied', `wait=${wait}`);

@@ -24,12 +24,12 @@ export function stillHolds(snapshot: Snapshot, { slots, options }: Plan): CheckA
     nodes: options.exclude.nodes.filter((name) => nodes.has(name)),
   };
   const keep = options.keep && { nodes: options.keep.nodes.filter((name) => nodes.has(name)) };
-  const question = readQuestion({ snapshot, options: { ...options, exclude, ...(keep && { keep }) } });
-  if ('errors' in question) return question;
+  const request = readQuestion({ snapshot, options: { ...options, exclude, ...(keep && { keep }) } });
+  if ('errors' in request) return request;
   const bound = rebind(slots, snapshot);
   // A plan that matches no replica was applied already, or is for another cluster. The checker then rejects it.
   const checked = (bound.length > 0 ? bound : slots).map(({ moves }) => ({ moves: [...moves] }));
-  return answerCheck(snapshot, question.options, { slots: checked });
+  return answerCheck(snapshot, request.options, { slots: checked });
 }
 
 /** IDs of the approved plans that stay approved when `next` replaces the deployment's snapshot. */

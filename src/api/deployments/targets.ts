@@ -77,9 +77,9 @@ export function deploymentTargets(app: OpenAPIHono<AppEnv>, service: Service): v
       const store = storeOf(context);
       const known = await findDeployment(context);
       const targets = readInput(await readBody(context.req.raw), readTargets);
-      const question = await latestQuestion(store, known, targets.options);
-      if ('errors' in question) throw misfit(question);
-      const unknown = unknownToCompliance(question.snapshot, targets.compliance ?? []);
+      const request = await latestQuestion(store, known, targets.options);
+      if ('errors' in request) throw misfit(request);
+      const unknown = unknownToCompliance(request.snapshot, targets.compliance ?? []);
       if (unknown) throw misfit(unknown);
       const row = {
         deployment: known.deployment.id,

@@ -73,8 +73,8 @@ export function jobs(app: OpenAPIHono<AppEnv>, service: Service): void {
       problems: BODY_PROBLEMS,
     },
     async (context) => {
-      const question = readInput(await readBody(context.req.raw), readQuestion);
-      return answerNew(context, service, question);
+      const request = readInput(await readBody(context.req.raw), readQuestion);
+      return answerNew(context, service, request);
     },
   );
 
@@ -103,8 +103,8 @@ export function jobs(app: OpenAPIHono<AppEnv>, service: Service): void {
     async (context) => {
       const { id, deployment } = await findJob(context);
       const old: PlanRequest = JSON.parse((await jobText(storeOf(context), id, 'input')) ?? '{}');
-      const question = readInput(await readOptionalBody(context.req.raw), (body) => readRetry(body, old));
-      return answerNew(context, service, question, {
+      const request = readInput(await readOptionalBody(context.req.raw), (body) => readRetry(body, old));
+      return answerNew(context, service, request, {
         retryOf: id,
         ...(deployment !== null && { deployment }),
       });
@@ -116,16 +116,16 @@ export function jobs(app: OpenAPIHono<AppEnv>, service: Service): void {
 async function answerNew(
   context: Context<AppEnv>,
   service: Service,
-  question: PlanRequest,
+  request: PlanRequest,
   more: { deployment?: string; retryOf?: string } = {},
 ): Promise<Response> {
-  requireCapacity(service, question.snapshot);
+  requireCapacity(service, request.snapshot);
   const wait = preferredWait(context.req.header('Prefer'));
   const store = storeOf(context);
   const made = madeId(context, service);
   const id = `job_${made}`;
   const { solverVersion } = service;
-  await store.db.batch(createJob(store, question, { id, createdAt: service.now(), solverVersion, ...more }));
+  await store.db.batch(createJob(store, request, { id, createdAt: service.now(), solverVersion, ...more }));
   await wakeJobs(context, service);
   context.header('Location', jobPath(made));
   if (wait !== undefined) context.header('Preference-Applied', `wait=${wait}`);

@@ -39,10 +39,10 @@ export function explanations(app: OpenAPIHono<AppEnv>, service: Service): void {
     },
     async (context) => {
       const body = await readBody(context.req.raw);
-      const { reasons, ...question } = readInput(body, readExplanationRequest);
-      requireCapacity(service, question.snapshot);
+      const { reasons, ...request } = readInput(body, readExplanationRequest);
+      requireCapacity(service, request.snapshot);
       const { explanation, rejected } = await whileSolving(context, service, () =>
-        service.explain(question, reasons),
+        service.explain(request, reasons),
       );
       context.set('work', explanation.plan.work + explanation.work);
       context.set('rejected', rejected.length);

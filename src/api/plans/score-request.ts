@@ -36,7 +36,7 @@ const checkOthers = structureOf(z.strictObject(others), AMOUNT_RULES);
 export function readScoreRequest(
   body: unknown,
 ): (PlanRequest & { plan: PlanClaim | undefined; workloads: string[] | undefined }) | InputErrors {
-  const { lists, question } = questionErrors(body, ['snapshot'], ['options', 'plan', 'workloads']);
+  const { lists, question: request } = questionErrors(body, ['snapshot'], ['options', 'plan', 'workloads']);
   const { plan, workloads } = { plan: field(body, 'plan'), workloads: field(body, 'workloads') };
   const errors = new ErrorList();
   checkOthers(
@@ -49,10 +49,10 @@ export function readScoreRequest(
   unknownWorkloads(field(body, 'snapshot'), refs ?? [], errors);
   // Options add nodes and remove replicas, so the plan can be validated only against a valid request.
   if (isReadable && plan !== undefined && !hasErrors(lists))
-    unknownInMoves(question, plan as PlanClaim, errors);
+    unknownInMoves(request, plan as PlanClaim, errors);
   lists.push(errors);
   if (hasErrors(lists)) return inDocumentOrder(body, '', lists);
-  return { ...question, plan: plan as PlanClaim | undefined, workloads: refs?.map((ref) => refKey(ref)) };
+  return { ...request, plan: plan as PlanClaim | undefined, workloads: refs?.map((ref) => refKey(ref)) };
 }
 
 function unknownWorkloads(snapshot: unknown, refs: readonly string[], errors: ErrorList): void {

@@ -83,15 +83,15 @@ export function scores(app: OpenAPIHono<AppEnv>, service: Service): void {
       problems: BODY_PROBLEMS,
     },
     async (context) => {
-      const { plan, workloads, ...question } = readInput(await readBody(context.req.raw), readScoreRequest);
-      if (plan) return context.json<PlaceScores>(scorePlaces(question, plan, workloads));
-      const { snapshot, options } = question;
+      const { plan, workloads, ...request } = readInput(await readBody(context.req.raw), readScoreRequest);
+      if (plan) return context.json<PlaceScores>(scorePlaces(request, plan, workloads));
+      const { snapshot, options } = request;
       requireCapacity(service, snapshot);
       const solved = await whileSolving(context, service, () => service.solve(snapshot, options));
       context.set('work', solved.plan.work);
       context.set('rejected', solved.rejected.length);
       return context.json<z.infer<typeof Scores>>({
-        ...scorePlaces(question, solved.plan, workloads),
+        ...scorePlaces(request, solved.plan, workloads),
         plan: solved.plan,
       });
     },

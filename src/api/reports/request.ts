@@ -104,11 +104,11 @@ export async function readReportRequest(
       readSettings(defined(fields)),
     );
     const permissions: Permissions = { ...given, catalog: catalog !== undefined && catalog !== false };
-    const question =
+    const planRequest =
       set.size > 0 || 'objects' in rest
         ? fromDump(set, defined({ ...rest, catalog, unpin }))
         : fromSnapshot(rest, catalog, permissions);
-    const permitted = withPermissions(question, permissions);
+    const permitted = withPermissions(planRequest, permissions);
     validate(permitted, readQuestion);
     return permitted;
   } catch (error) {

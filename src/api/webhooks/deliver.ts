@@ -47,9 +47,9 @@ export async function foresee(
   const news = alert.identities.filter((identity) => !told.has(identity));
   const turn = (last?.turn ?? 0) + 1;
   if (outcome.outcome !== 'job' || !deployment) return { outcome, asked: null, news, turn };
-  const question = await latestQuestion(store, deployment);
-  if ('errors' in question) return { outcome: { outcome: 'options-unfit' }, asked: null, news, turn };
-  return { outcome, asked: { deployment, question }, news, turn };
+  const request = await latestQuestion(store, deployment);
+  if ('errors' in request) return { outcome: { outcome: 'options-unfit' }, asked: null, news, turn };
+  return { outcome, asked: { deployment, question: request }, news, turn };
 }
 
 /** The request for the job that an alert starts. */

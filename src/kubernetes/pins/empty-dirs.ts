@@ -6,7 +6,7 @@ import type { Owner } from '../workloads/owners.ts';
 export const EMPTY_DIR_POLICIES = ['by-owner', 'move', 'stay'] as const;
 export type EmptyDirPolicy = (typeof EMPTY_DIR_POLICIES)[number];
 
-/** By default, only a StatefulSet is assumed to need that data. */
+/** Whether a pod's emptyDir volumes pin it. By default, only a StatefulSet is assumed to need their data. */
 export function keepsEmptyDirs(
   { emptyDirs, emptyDirNames }: ClusterPod,
   { kind, template }: Owner,

@@ -119,7 +119,7 @@ function consentOf({ isSafeToEvict }: ClusterPod, hasBudget: boolean): PolicyPin
   return hasBudget ? ['owner-operated'] : [];
 }
 
-/** The pods that use each volume claim. */
+/** One pod for each volume claim in use. */
 function claimsOf(pods: readonly ClusterPod[]): Map<string, ClusterPod> {
   return new Map(
     pods.flatMap((pod) =>

@@ -22,17 +22,17 @@ export interface PlacementCharges extends Charges {
  * @param spare empty nodes that are paid for, beside those that the options keep
  */
 export function chargesAfter(
-  deployment: IndexedSnapshot,
+  indexed: IndexedSnapshot,
   { keep }: { keep?: { nodes: readonly string[] } | undefined },
   replay: Replay,
   spare: ReadonlySet<string>,
 ): PlacementCharges {
-  const placed = placedInTheEnd(deployment, replay);
+  const placed = placedInTheEnd(indexed, replay);
   const paid = new Set<number>();
   for (const counts of placed) for (const { node } of counts) paid.add(node);
   const kept = spare.union(new Set(keep?.nodes));
-  for (const [node, { name }] of deployment.nodes.entries()) if (kept.has(name)) paid.add(node);
-  return { ...nodeCharges(deployment, [...paid]), ...trafficCharges(deployment, placed) };
+  for (const [node, { name }] of indexed.nodes.entries()) if (kept.has(name)) paid.add(node);
+  return { ...nodeCharges(indexed, [...paid]), ...trafficCharges(indexed, placed) };
 }
 
 /** The hourly bill of a snapshot as it is, in 10⁻¹² of the currency. @param billed the nodes in use, and the empty ones that are paid for */

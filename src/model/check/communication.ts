@@ -11,10 +11,10 @@ import type { TrafficFacts } from './traffic-facts.ts';
 export { type TrafficFacts, trafficFacts } from './traffic-facts.ts';
 
 /** Communication cost at the start and in the end. */
-export function communication(deployment: IndexedSnapshot, replay: Replay): Communication | undefined {
-  const { traffic } = deployment;
+export function communication(indexed: IndexedSnapshot, replay: Replay): Communication | undefined {
+  const { traffic } = indexed;
   if (!traffic) return undefined;
-  const [before, after] = beforeAndAfter(deployment, replay, ({ from, to, stress }, placed) => {
+  const [before, after] = beforeAndAfter(indexed, replay, ({ from, to, stress }, placed) => {
     const [callers, callees] = [placed[from], placed[to]];
     let roundTrips = 0n;
     for (const [g, count] of callers) {
@@ -29,14 +29,14 @@ export function communication(deployment: IndexedSnapshot, replay: Replay): Comm
 
 /** Communication cost in the objective, in 10⁻¹² of the currency per hour. Undefined if it has no price. */
 export function communicationCosts(
-  deployment: IndexedSnapshot,
+  indexed: IndexedSnapshot,
   options: Pick<ResolvedOptions, 'communicationPrice'>,
   replay: Replay,
 ): { before: bigint; after: bigint } | undefined {
-  const { traffic } = deployment;
+  const { traffic } = indexed;
   if (!traffic || options.communicationPrice === undefined) return undefined;
   const { price, stepsOf } = traffic.scale(options);
-  const [before, after] = beforeAndAfter(deployment, replay, ({ from, to, stress }, placed) => {
+  const [before, after] = beforeAndAfter(indexed, replay, ({ from, to, stress }, placed) => {
     const [callers, callees] = [placed[from], placed[to]];
     const steps = stepsOf(stress, sizeOf(callers) * sizeOf(callees));
     let sum = 0;
@@ -49,16 +49,16 @@ export function communicationCosts(
 
 /** The total over all calls. @param costOf the cost of one call, given each workload's replicas per location */
 function beforeAndAfter(
-  deployment: IndexedSnapshot,
+  indexed: IndexedSnapshot,
   replay: Replay,
   costOf: (call: TrafficFacts['calls'][number], placed: readonly Map<number, number>[]) => bigint,
 ): [before: bigint, after: bigint] {
-  const { traffic, workloads, network } = deployment;
+  const { traffic, workloads, network } = indexed;
   const cost = (counts: readonly Placed[]) => {
     const placed = counts.map((one) => byLocation(network, one));
     return (traffic?.calls ?? []).reduce((sum, call) => sum + costOf(call, placed), 0n);
   };
-  return [cost(workloads.map(({ counts }) => counts)), cost(placedInTheEnd(deployment, replay))];
+  return [cost(workloads.map(({ counts }) => counts)), cost(placedInTheEnd(indexed, replay))];
 }
 
 /** Replicas per location. */

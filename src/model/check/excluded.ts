@@ -5,15 +5,15 @@ import type { CheckContext } from './context.ts';
  * Rule excluded: no replica of a workload that the options exclude moves, and nothing leaves, or arrives on, a node that
  * they exclude. Excess 1 per workload or node, and slot.
  */
-export function excluded({ deployment, options: { exclude }, replay }: CheckContext): Violation[] {
+export function excluded({ deployment: indexed, options: { exclude }, replay }: CheckContext): Violation[] {
   const nodes = new Set(exclude.nodes);
   const workloads = new Set(exclude.workloads);
   return replay.flatMap(({ carried }, index) =>
     carried.flatMap(({ workload, from, to, move: { replica } }) =>
       [
-        { subject: deployment.workloads[workload].key, isOut: workloads },
-        { subject: deployment.nodes[from].name, isOut: nodes },
-        { subject: deployment.nodes[to].name, isOut: nodes },
+        { subject: indexed.workloads[workload].key, isOut: workloads },
+        { subject: indexed.nodes[from].name, isOut: nodes },
+        { subject: indexed.nodes[to].name, isOut: nodes },
       ]
         .filter(({ subject, isOut }) => isOut.has(subject))
         .map(({ subject }): Violation => {

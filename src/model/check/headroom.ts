@@ -9,24 +9,24 @@ import { arrivalCells, walkUse } from './use.ts';
  * applies to each node and resource that an arrival of the slot requests, and implies the same for the final
  * placement. Excess in units of the resource.
  */
-export function headroom({ deployment, options, replay }: CheckContext): Violation[] {
+export function headroom({ deployment: indexed, options, replay }: CheckContext): Violation[] {
   const rooms = new Map(Object.entries(options.headroom ?? {}));
   if (rooms.size === 0) return [];
-  const { resources } = deployment;
-  const allocatable = deployment.allocatable.map((amount, cell) => {
+  const { resources } = indexed;
+  const allocatable = indexed.allocatable.map((amount, cell) => {
     const resource = resources[cell % resources.length];
     const room = rooms.get(resource);
     if (amount === undefined || room === undefined) return amount;
     const left = withoutHeadroom(resource, amount, room);
     return left > 0n ? left : 0n;
   });
-  const walk = walkUse(deployment);
+  const walk = walkUse(indexed);
   return replay.flatMap((slot, index) => {
     walk.enter(slot);
-    const cells = [...arrivalCells(deployment, slot)].filter((cell) =>
+    const cells = [...arrivalCells(indexed, slot)].filter((cell) =>
       rooms.has(resources[cell % resources.length]),
     );
-    const over = overCapacity({ ...deployment, allocatable }, walk.use, cells, {
+    const over = overCapacity({ ...indexed, allocatable }, walk.use, cells, {
       rule: 'headroom',
       slot: index + 1,
       verb: 'has',

@@ -146,20 +146,14 @@ function checkOn(
   snapshotDigest?: string,
 ): (plan: PlanClaim) => CheckResult {
   const isPending = given.workloads.some(({ pending }) => pending);
-  const deployment = indexSnapshot(given);
-  const inherited = inheritedViolations(deployment);
+  const indexed = indexSnapshot(given);
+  const inherited = inheritedViolations(indexed);
   const check = (plan: PlanClaim): CheckResult => {
-    const replayed = replay(deployment, plan);
+    const replayed = replay(indexed, plan);
     let numbers: Recomputed | undefined;
     const recomputed = () => {
       if (numbers) return numbers;
-      const plain = recompute(
-        deployment,
-        options,
-        replayed,
-        inherited,
-        spareNodes(deployment, options, plan),
-      );
+      const plain = recompute(indexed, options, replayed, inherited, spareNodes(indexed, options, plan));
       // Lazy, because no rule needs it.
       numbers = isPending
         ? {
@@ -172,7 +166,7 @@ function checkOn(
       return numbers;
     };
     const context: CheckContext = {
-      deployment,
+      deployment: indexed,
       options,
       plan,
       replay: replayed,

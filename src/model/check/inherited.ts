@@ -11,15 +11,15 @@ import { AT_PEAK } from './peak-usage.ts';
  * Violations before the plan (slot 0): nodes whose requests or peaks exceed allocatable, and calls and paths
  * beyond their stated limit. A plan may keep them, but not make them worse.
  */
-export function inheritedViolations(deployment: IndexedSnapshot): Violation[] {
-  const { network, calls, workloads, use } = deployment;
-  const over = overCapacity(deployment, use, use.keys(), {
+export function inheritedViolations(indexed: IndexedSnapshot): Violation[] {
+  const { network, calls, workloads, use } = indexed;
+  const over = overCapacity(indexed, use, use.keys(), {
     rule: 'node-capacity',
     slot: 0,
     verb: 'starts with',
   });
-  const peaks = deployment.peaks;
-  const overAtPeak = overCapacity({ ...deployment, ...peaks }, peaks.use, peaks.use.keys(), {
+  const peaks = indexed.peaks;
+  const overAtPeak = overCapacity({ ...indexed, ...peaks }, peaks.use, peaks.use.keys(), {
     rule: 'peak-usage',
     slot: 0,
     verb: 'starts with',
@@ -35,8 +35,8 @@ export function inheritedViolations(deployment: IndexedSnapshot): Violation[] {
     ...over.sort(bySubject),
     ...overAtPeak.sort(bySubject),
     ...late,
-    ...latePaths(deployment),
-    ...overloadedAtStart(deployment, 'bandwidth').sort(bySubject),
-    ...overloadedAtStart(deployment, 'uplink-bandwidth').sort(bySubject),
+    ...latePaths(indexed),
+    ...overloadedAtStart(indexed, 'bandwidth').sort(bySubject),
+    ...overloadedAtStart(indexed, 'uplink-bandwidth').sort(bySubject),
   ];
 }

@@ -7,9 +7,9 @@ import { Tallies } from './tally.ts';
  * if they started in several. Nodes without the label `topology.kubernetes.io/zone` form one zone. Excess 1 per
  * workload, kind and slot.
  */
-export function keepSpread({ deployment, options, replay }: CheckContext): Violation[] {
+export function keepSpread({ deployment: indexed, options, replay }: CheckContext): Violation[] {
   if (!options.keepSpread) return [];
-  const { workloads, pods } = deployment;
+  const { workloads, pods } = indexed;
   const kinds = [
     { kind: 'nodes', one: 'node', map: pods.domains.eachNode() },
     { kind: 'zones', one: 'zone', map: pods.domains.zones() },
@@ -17,7 +17,7 @@ export function keepSpread({ deployment, options, replay }: CheckContext): Viola
   const alone = workloads.map((_, w) => new Set([w]));
   const spreadOver = (workload: number) =>
     kinds.filter(({ map }) => new Set(workloads[workload].counts.map(({ node }) => map.of[node])).size > 1);
-  const tallies = new Tallies(deployment);
+  const tallies = new Tallies(indexed);
   return tallies.judge(
     replay,
     (workload) => workloads[workload].counts.length > 1,

@@ -11,9 +11,9 @@ import type { Network } from './network.ts';
  * slot is checked only for the pairs with a replica that moves in it. With reach `nearest`, these are the callers
  * that move, or all callers if a callee moves.
  */
-export function latency({ deployment, options: { latencyIn }, replay }: CheckContext): Violation[] {
-  const { calls, callsOf, network } = deployment;
-  const walk = walkCopies(deployment);
+export function latency({ deployment: indexed, options: { latencyIn }, replay }: CheckContext): Violation[] {
+  const { calls, callsOf, network } = indexed;
+  const walk = walkCopies(indexed);
   const violations: Violation[] = [];
   const checkSlot = (
     slot: number,
@@ -35,7 +35,7 @@ export function latency({ deployment, options: { latencyIn }, replay }: CheckCon
 
   const moved = new Set<number>();
   for (const [index, { carried }] of replay.entries()) {
-    const movers: Movers = moversOf(deployment, carried);
+    const movers: Movers = moversOf(indexed, carried);
     if (latencyIn === 'copies')
       checkSlot(index + 1, movers.keys(), (workload) => walk.during(workload, movers));
     walk.carryOut(movers);

@@ -10,14 +10,17 @@ import { spareNodes } from './reserve-scenarios.ts';
  * Rule minimum-saving: a plan with moves saves at least the given total, and the given amount per move. Excess in
  * money.
  */
-export function minimumSaving({ deployment, options, plan: claim, replay }: CheckContext): Violation[] {
+export function minimumSaving({
+  deployment: indexed,
+  options,
+  plan: claim,
+  replay,
+}: CheckContext): Violation[] {
   const { plan = '0', perMove = '0' } = options.minimumSaving ?? {};
   const moves = replay.reduce((sum, { stated }) => sum + stated.length, 0);
   if (options.minimumSaving === undefined || moves === 0) return [];
-  const spare = spareNodes(deployment, options, claim);
-  const [before, after] = [[], replay].map((slots) =>
-    totalOf(chargesAfter(deployment, options, slots, spare)),
-  );
+  const spare = spareNodes(indexed, options, claim);
+  const [before, after] = [[], replay].map((slots) => totalOf(chargesAfter(indexed, options, slots, spare)));
   const saved = before - after;
   const least = { plan: money(plan), perMove: money(perMove) * BigInt(moves) };
   return (['plan', 'perMove'] as const).flatMap((subject): Violation[] => {

@@ -93,7 +93,7 @@ function quotaFacts(quota: Quota, key: string, workloads: readonly Workload[]): 
   return { subject: `${workloadKey(quota)} ${key}`, resource, room: left - growth, taken };
 }
 
-/** A replica's amount for a quota key, and the replicas that have their own. Limits never differ by replica. */
+/** What a replica counts towards a quota key, with overrides for replicas whose requests differ. */
 function summedUp({ requests, limits = {}, replicas }: Workload, key: string) {
   const resource = quotaResource(key);
   if (isOnLimits(key)) return { request: amountOf(limits, resource), list: [] };

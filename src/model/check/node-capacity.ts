@@ -7,15 +7,15 @@ import { arrivalCells, walkUse } from './use.ts';
  * Rule node-capacity, (3) of the paper: final use is at most allocatable, for each node and resource that an
  * arrival requests. Reported for the last slot. Excess in units of the resource.
  */
-export function nodeCapacity({ deployment, replay }: CheckContext): Violation[] {
-  const walk = walkUse(deployment);
+export function nodeCapacity({ deployment: indexed, replay }: CheckContext): Violation[] {
+  const walk = walkUse(indexed);
   const arrived = new Set<number>();
   for (const slot of replay) {
-    for (const cell of arrivalCells(deployment, slot)) arrived.add(cell);
+    for (const cell of arrivalCells(indexed, slot)) arrived.add(cell);
     walk.enter(slot);
     walk.leave(slot);
   }
-  return overCapacity(deployment, walk.use, arrived, {
+  return overCapacity(indexed, walk.use, arrived, {
     rule: 'node-capacity',
     slot: replay.length,
     verb: 'ends with',

@@ -9,11 +9,11 @@ import { walkHosted } from './hosted.ts';
  * Rule node-ports: a replica arrives only where no other copy, old or new, takes one of its host ports (Kubernetes:
  * plugin NodePorts). Excess: how many copies do, per workload, node and slot.
  */
-export function nodePorts({ deployment, replay }: CheckContext): Violation[] {
-  const { nodes, workloads } = deployment;
+export function nodePorts({ deployment: indexed, replay }: CheckContext): Violation[] {
+  const { nodes, workloads } = indexed;
   const hasPorts = (workload: number) => workloads[workload].hostPorts.length > 0;
   if (!workloads.some((_, w) => hasPorts(w))) return [];
-  const walk = walkHosted(deployment, hasPorts);
+  const walk = walkHosted(indexed, hasPorts);
   return replay.flatMap((slot, index) => {
     walk.enter(slot);
     const found = slot.carried.flatMap(({ workload, to, move: { replica } }): Violation[] => {

@@ -7,13 +7,13 @@ import { hostedInTheEnd } from './unmet.ts';
 
 /** New nodes that host something in the end, sorted by name. */
 export function openedNodes(
-  deployment: IndexedSnapshot,
+  indexed: IndexedSnapshot,
   openable: readonly OpenablePool[],
   replay: Replay,
 ): NonNullable<Plan['opened']> {
   const poolOf = openedIn(openable);
-  const hosted = hostedInTheEnd(deployment, replay);
-  return deployment.nodes.flatMap(({ name, price = 0n }, n) =>
+  const hosted = hostedInTheEnd(indexed, replay);
+  return indexed.nodes.flatMap(({ name, price = 0n }, n) =>
     hosted[n] > 0 && poolOf(name) ? [{ node: name, pricePerHour: formatMoney(price) }] : [],
   );
 }

@@ -11,9 +11,9 @@ export type { Placed };
 /** The cost and counts of the final placement. */
 
 /** Replicas per node and workload in the end: all workloads, sorted by name; nodes without replicas left out. */
-export function finalPlacement(deployment: IndexedSnapshot, replay: Replay): Plan['placement'] {
-  const { nodes, workloads } = deployment;
-  return placedInTheEnd(deployment, replay).map((placed, workload) => ({
+export function finalPlacement(indexed: IndexedSnapshot, replay: Replay): Plan['placement'] {
+  const { nodes, workloads } = indexed;
+  return placedInTheEnd(indexed, replay).map((placed, workload) => ({
     workload: workloads[workload].key,
     nodes: Object.fromEntries(placed.map(({ node, count }) => [nodes[node].name, count])),
   }));
@@ -42,15 +42,15 @@ export function placedInTheEnd({ workloads }: IndexedSnapshot, replay: Replay): 
 
 /** Counts the calls with a latency limit, and those that meet the stated limit before and after the plan. */
 export function callsKept(
-  deployment: IndexedSnapshot,
+  indexed: IndexedSnapshot,
   replay: Replay,
   inherited: readonly Violation[],
 ): Plan['calls'] {
-  const { calls, callsOf, network } = deployment;
-  const walk = walkCopies(deployment);
+  const { calls, callsOf, network } = indexed;
+  const walk = walkCopies(indexed);
   const touched = new Set<number>();
   for (const { carried } of replay) {
-    const movers = moversOf(deployment, carried);
+    const movers = moversOf(indexed, carried);
     walk.carryOut(movers);
     for (const workload of movers.keys()) for (const call of callsOf[workload]) touched.add(call);
   }

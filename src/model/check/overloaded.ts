@@ -11,10 +11,10 @@ const linksOf = ({ links }: IndexedSnapshot, rule: Rule): readonly LimitedLink[]
   links?.links.filter(({ to }) => (to === undefined) === (rule === 'uplink-bandwidth')) ?? [];
 
 /** Links whose load exceeds both their limit and their initial load, reported for the slot that adds the traffic. */
-export function overloaded({ deployment, options, replay }: CheckContext, rule: Rule): Violation[] {
-  const links = linksOf(deployment, rule);
-  if (!deployment.links || links.length === 0) return [];
-  const walk = new LinkLoads(deployment.links, links);
+export function overloaded({ deployment: indexed, options, replay }: CheckContext, rule: Rule): Violation[] {
+  const links = linksOf(indexed, rule);
+  if (!indexed.links || links.length === 0) return [];
+  const walk = new LinkLoads(indexed.links, links);
   const start = [...walk.loads];
   return replay.flatMap(({ carried }, index) => {
     walk.touched.clear();
@@ -31,10 +31,10 @@ export function overloaded({ deployment, options, replay }: CheckContext, rule: 
 }
 
 /** Links that carry more than their bandwidth at the start, by name. */
-export function overloadedAtStart(deployment: IndexedSnapshot, rule: Rule): Violation[] {
-  const links = linksOf(deployment, rule);
-  if (!deployment.links || links.length === 0) return [];
-  const { loads } = new LinkLoads(deployment.links, links);
+export function overloadedAtStart(indexed: IndexedSnapshot, rule: Rule): Violation[] {
+  const links = linksOf(indexed, rule);
+  if (!indexed.links || links.length === 0) return [];
+  const { loads } = new LinkLoads(indexed.links, links);
   return links.flatMap((link, i): Violation[] => {
     const over = loads[i] - roomOn(link.megabitsPerSecond);
     return over > 0n ? [overload(rule, 0, link, over)] : [];

@@ -10,15 +10,19 @@ import { worstChains } from './worst-chain.ts';
  * initial chain if that is more. The option `latencyIn` applies as for rule latency. A slot is checked only for
  * the paths with a workload that moves in it. Excess in microseconds, or `unknown`.
  */
-export function pathLatency({ deployment, options: { latencyIn }, replay }: CheckContext): Violation[] {
-  const { paths } = deployment;
+export function pathLatency({
+  deployment: indexed,
+  options: { latencyIn },
+  replay,
+}: CheckContext): Violation[] {
+  const { paths } = indexed;
   if (paths.length === 0) return [];
-  const places = new Places(deployment);
+  const places = new Places(indexed);
   const violations: Violation[] = [];
   const checkSlot = (slot: number, moved: ReadonlySet<number>) => {
     for (const path of paths) {
       if (!path.workloads.some((workload) => moved.has(workload))) continue;
-      const excess = excessOf(deployment, path, places);
+      const excess = excessOf(indexed, path, places);
       if (excess > 0) violations.push(pathViolation(slot, path.subject, excess));
     }
   };
@@ -48,12 +52,12 @@ function excessOf({ network }: IndexedSnapshot, path: LimitedPath, places: Place
 
 /** Locations with a copy of each workload, slot by slot. */
 class Places {
-  readonly #deployment: IndexedSnapshot;
+  readonly #indexed: IndexedSnapshot;
   /** Copies by location, [workload]. Built lazily. */
   readonly #copies = new Map<number, Map<number, number>>();
 
-  constructor(deployment: IndexedSnapshot) {
-    this.#deployment = deployment;
+  constructor(indexed: IndexedSnapshot) {
+    this.#indexed = indexed;
   }
 
   of(workload: number): ReadonlySet<number> {
@@ -72,7 +76,7 @@ class Places {
 
   #add(workload: number, node: number, count: number): void {
     const copies = this.#copiesOf(workload);
-    const location = this.#deployment.network.of[node];
+    const location = this.#indexed.network.of[node];
     const sum = (copies.get(location) ?? 0) + count;
     if (sum > 0) copies.set(location, sum);
     else copies.delete(location);
@@ -83,7 +87,7 @@ class Places {
     if (!copies) {
       copies = new Map();
       this.#copies.set(workload, copies);
-      for (const { node, count } of this.#deployment.workloads[workload].counts)
+      for (const { node, count } of this.#indexed.workloads[workload].counts)
         this.#add(workload, node, count);
     }
     return copies;

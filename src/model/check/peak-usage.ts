@@ -12,13 +12,13 @@ export const AT_PEAK = 'in use at peak';
  * counts with its request if that is higher. The rule applies to each node and resource with peaks that an arrival
  * of the slot uses, and implies the same for the final placement. Excess in units of the resource.
  */
-export function peakUsage({ deployment, replay }: CheckContext): Violation[] {
-  const { peaks } = deployment;
+export function peakUsage({ deployment: indexed, replay }: CheckContext): Violation[] {
+  const { peaks } = indexed;
   if (peaks.resources.length === 0) return [];
   const walk = walkUse(peaks);
   return atPeak(peaks, replay).flatMap((slot, index) => {
     walk.enter(slot);
-    const over = overCapacity({ ...deployment, ...peaks }, walk.use, arrivalCells(peaks, slot), {
+    const over = overCapacity({ ...indexed, ...peaks }, walk.use, arrivalCells(peaks, slot), {
       rule: 'peak-usage',
       slot: index + 1,
       verb: 'has',

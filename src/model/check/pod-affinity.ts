@@ -10,9 +10,9 @@ import { Tallies } from './tally.ts';
  * of all its required terms. In any order of the slot, each of these domains must hold a replica that matches all
  * terms, unless the arriving replica is the only match. Excess 1 per workload, node and slot.
  */
-export function podAffinity({ deployment, replay }: CheckContext): Violation[] {
-  const { nodes, workloads, pods } = deployment;
-  const tallies = new Tallies(deployment);
+export function podAffinity({ deployment: indexed, replay }: CheckContext): Violation[] {
+  const { nodes, workloads, pods } = indexed;
+  const tallies = new Tallies(indexed);
   const near = (workload: number) => pods.affinity[workload] as Near;
   return tallies.judge(
     replay,
@@ -24,7 +24,7 @@ export function podAffinity({ deployment, replay }: CheckContext): Violation[] {
     (move, slot): Violation[] => {
       const { workload, to } = move;
       const { counted, keys, maps } = near(workload);
-      const isFirst = isOnlyOne(deployment, near(workload), move);
+      const isFirst = isOnlyOne(indexed, near(workload), move);
       const wanting = maps.findIndex(
         (map) => map.of[to] < 0 || !(isFirst || tallies.of(counted, map).fewest(map.of[to]) >= 1),
       );

@@ -7,10 +7,14 @@ import { hostedInTheEnd } from './unmet.ts';
  * Rule pool-minimum: at least the pool's minimum of nodes are in use after the plan. Excess in nodes, for the
  * whole plan.
  */
-export function poolMinimum({ deployment, options: { pools = [] }, replay }: CheckContext): Violation[] {
-  const hosted = hostedInTheEnd(deployment, replay);
+export function poolMinimum({
+  deployment: indexed,
+  options: { pools = [] },
+  replay,
+}: CheckContext): Violation[] {
+  const hosted = hostedInTheEnd(indexed, replay);
   return pools.flatMap(({ name, selector, minimum }): Violation[] => {
-    const inUse = deployment.nodes.filter(
+    const inUse = indexed.nodes.filter(
       ({ labels }, n) =>
         hosted[n] > 0 && Object.entries(selector).every(([key, value]) => labels.get(key) === value),
     ).length;

@@ -11,17 +11,17 @@ import type { Replay } from './replay.ts';
  * price.
  */
 export function preferenceCosts(
-  deployment: IndexedSnapshot,
+  indexed: IndexedSnapshot,
   { preferencePrice }: Pick<ResolvedOptions, 'preferencePrice'>,
   replay: Replay,
 ): { before: bigint; after: bigint } | undefined {
   if (preferencePrice === undefined) return undefined;
   const price = money(preferencePrice);
-  const start = deployment.workloads.map(({ counts }) => counts);
-  const end = placedInTheEnd(deployment, replay);
+  const start = indexed.workloads.map(({ counts }) => counts);
+  const end = placedInTheEnd(indexed, replay);
   return {
-    before: price * BigInt(unkeptWeight(deployment, start)),
-    after: price * BigInt(unkeptWeight(deployment, end)),
+    before: price * BigInt(unkeptWeight(indexed, start)),
+    after: price * BigInt(unkeptWeight(indexed, end)),
   };
 }
 
@@ -29,11 +29,11 @@ export function preferenceCosts(
  * The total weight of missed preferences. Each replica counts once for each that it misses.
  * @param placed [workload]
  */
-function unkeptWeight(deployment: IndexedSnapshot, placed: readonly Placed[]): number {
+function unkeptWeight(indexed: IndexedSnapshot, placed: readonly Placed[]): number {
   return placed.reduce(
     (sum, counts, w) =>
-      sum + counts.reduce((own, { node, count }) => own + count * nodeWeight(deployment, w, node), 0),
-    deployment.unkeptOfPods(placed),
+      sum + counts.reduce((own, { node, count }) => own + count * nodeWeight(indexed, w, node), 0),
+    indexed.unkeptOfPods(placed),
   );
 }
 

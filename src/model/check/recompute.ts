@@ -21,29 +21,29 @@ import { walkUse } from './use.ts';
 export type { Recomputed };
 
 export function recompute(
-  deployment: IndexedSnapshot,
+  indexed: IndexedSnapshot,
   options: ResolvedOptions,
   replay: Replay,
   inherited: Violation[],
   spare: ReadonlySet<string> = new Set(),
 ): Recomputed {
   const { objective, keep } = options;
-  const price = walkPrice(deployment, options, replay, spare);
+  const price = walkPrice(indexed, options, replay, spare);
   const { before, peak } = price;
   const after = price.slots.at(-1)?.after ?? before;
-  const peaks = peakUses(deployment, replay);
+  const peaks = peakUses(indexed, replay);
   const moves = replay.reduce((sum, { stated }) => sum + stated.length, 0);
-  const unmet = unmetDemands(deployment, options, replay);
+  const unmet = unmetDemands(indexed, options, replay);
   const kept = spare.union(new Set(keep?.nodes));
   const filled = new Set(replay.flatMap(({ carried }) => carried.map(({ to }) => to)));
-  const preferences = preferenceCosts(deployment, options, replay);
-  const bytes = communicationCosts(deployment, options, replay);
-  const returnable = deployment.nodes.filter(
+  const preferences = preferenceCosts(indexed, options, replay);
+  const bytes = communicationCosts(indexed, options, replay);
+  const returnable = indexed.nodes.filter(
     (node, n) => node.hosted === 0 && node.billedWhenEmpty && !kept.has(node.name) && !filled.has(n),
   );
-  const [was, is] = [[], replay].map((slots) => chargesAfter(deployment, options, slots, spare));
+  const [was, is] = [[], replay].map((slots) => chargesAfter(indexed, options, slots, spare));
   const withEmpty = (): bigint =>
-    chargesAfter(deployment, options, [], spare.union(new Set(returnable.map(({ name }) => name)))).nodes;
+    chargesAfter(indexed, options, [], spare.union(new Set(returnable.map(({ name }) => name)))).nodes;
   const terms = {
     price: totalOf({ ...is, traffic: is.trafficInSteps }),
     moves,
@@ -53,10 +53,10 @@ export function recompute(
     ...(bytes && { communication: bytes.after }),
   };
   const paid = disruption(objective, terms);
-  const talk = communication(deployment, replay);
+  const talk = communication(indexed, replay);
   return {
     cost: {
-      currency: deployment.currency,
+      currency: indexed.currency,
       before: formatMoney(before),
       after: formatMoney(after),
       saved: formatMoney(before - after),
@@ -88,15 +88,15 @@ export function recompute(
       levels: levelValues(objective, terms),
     },
     downtime: replay.reduce((sum, slot) => sum + downtimeIn(slot), 0),
-    calls: callsKept(deployment, replay, inherited),
+    calls: callsKept(indexed, replay, inherited),
     ...(talk && { communication: talk }),
-    placement: finalPlacement(deployment, replay),
+    placement: finalPlacement(indexed, replay),
     returnable: returnable.map(withPrice),
     ...(options.reserve && {
-      reserve: { nodes: deployment.nodes.filter(({ name }) => spare.has(name)).map(withPrice) },
+      reserve: { nodes: indexed.nodes.filter(({ name }) => spare.has(name)).map(withPrice) },
     }),
     inherited,
-    ...(options.openable && { opened: openedNodes(deployment, options.openable, replay) }),
+    ...(options.openable && { opened: openedNodes(indexed, options.openable, replay) }),
     ...(unmet && { unmet: unmet.list }),
   };
 }
@@ -106,15 +106,15 @@ function withPrice({ name, price }: NodeFacts): Plan['returnable'][number] {
 }
 
 /** The fullest node per resource during every slot. */
-function peakUses(deployment: IndexedSnapshot, replay: Replay): Slot['peakUse'][] {
-  const walk = walkUse(deployment);
-  const watch = watchPeaks(deployment, walk.use);
+function peakUses(indexed: IndexedSnapshot, replay: Replay): Slot['peakUse'][] {
+  const walk = walkUse(indexed);
+  const watch = watchPeaks(indexed, walk.use);
   return replay.map((slot) => {
     const cells = new Set<number>();
     for (const { workload, from, to, released } of slot.carried) {
-      for (const { resource } of released) cells.add(from * deployment.resources.length + resource);
-      for (const { resource } of deployment.workloads[workload].requests)
-        cells.add(to * deployment.resources.length + resource);
+      for (const { resource } of released) cells.add(from * indexed.resources.length + resource);
+      for (const { resource } of indexed.workloads[workload].requests)
+        cells.add(to * indexed.resources.length + resource);
     }
     walk.enter(slot);
     for (const cell of cells) watch.changed(cell);

@@ -40,13 +40,13 @@ interface ReplicaAt {
   readonly volumes: readonly Volume[];
 }
 
-export function replay(deployment: IndexedSnapshot, plan: PlanClaim): Replay {
+export function replay(indexed: IndexedSnapshot, plan: PlanClaim): Replay {
   const moved = new Map<string, number>();
   return plan.slots.map(({ moves }) => {
     const stated = moves.map((move) => ({
       move,
-      replica: findReplica(deployment, moved, move),
-      to: deployment.findNode(move.to),
+      replica: findReplica(indexed, moved, move),
+      to: indexed.findNode(move.to),
     }));
     const carried = carryOut(stated);
     for (const { workload, move, to } of carried) moved.set(replicaId(workload, move), to);
@@ -60,16 +60,16 @@ export function replicaId(workload: number, { replica }: Pick<Move, 'replica'>):
 }
 
 function findReplica(
-  deployment: IndexedSnapshot,
+  indexed: IndexedSnapshot,
   moved: Map<string, number>,
   move: Move,
 ): ReplicaAt | undefined {
-  const workload = deployment.findWorkload(move.workload);
-  const replica = workload === undefined ? undefined : deployment.replicas(workload).get(move.replica);
+  const workload = indexed.findWorkload(move.workload);
+  const replica = workload === undefined ? undefined : indexed.replicas(workload).get(move.replica);
   if (workload === undefined || replica === undefined) return undefined;
   const { node: start, movable, volumes } = replica;
   const at = moved.get(replicaId(workload, move));
-  const requests = at === undefined ? replica.requests : deployment.workloads[workload].requests;
+  const requests = at === undefined ? replica.requests : indexed.workloads[workload].requests;
   return { workload, start, movable, volumes, requests, at: at ?? start };
 }
 

@@ -20,13 +20,13 @@ export interface ReserveDemand {
 }
 
 /** This test defines the rule, so the solver takes its result as input. */
-export function reserveDemand(deployment: IndexedSnapshot, options: ReserveOptions): ReserveDemand {
-  const { nodes, workloads } = deployment;
+export function reserveDemand(indexed: IndexedSnapshot, options: ReserveOptions): ReserveDemand {
+  const { nodes, workloads } = indexed;
   const { rollouts, nodeLoss = false, scaleUp = 0, nodes: scope } = options.reserve ?? {};
   const named = scope && new Set(scope);
   const inScope = nodes.map(({ name }) => named?.has(name) ?? true);
   const isCovered = (workload: number) => workloads[workload].counts.some(({ node }) => inScope[node]);
-  const before = new Scenarios(deployment, options, [], idleNodes(deployment, options));
+  const before = new Scenarios(indexed, options, [], idleNodes(indexed, options));
   const workloadsOf = (pods: readonly NewPod[]) => new Set(pods.map(({ workload }) => workload));
   const growth = before.growth(scaleUp).filter(({ workload }) => isCovered(workload));
   const stuck = workloadsOf(before.pendingAfterGrowth(growth));

@@ -17,38 +17,38 @@ export function idleNodes({ nodes }: IndexedSnapshot, { keep, drain }: ReserveOp
 
 /** The nodes that a plan keeps for its reserve. A plan that does not list them keeps every idle node that it does not use. */
 export function spareNodes(
-  deployment: IndexedSnapshot,
+  indexed: IndexedSnapshot,
   options: ReserveOptions,
   plan: Pick<PlanClaim, 'slots' | 'reserve'>,
 ): Set<string> {
   if (!options.reserve) return new Set();
   if (!plan.reserve) {
     const used = new Set(plan.slots.flatMap(({ moves }) => moves.map(({ to }) => to)));
-    return idleNodes(deployment, options).difference(used);
+    return idleNodes(indexed, options).difference(used);
   }
   const listed = new Set(plan.reserve.nodes.map(({ node }) => node));
-  const billed = deployment.nodes.filter((node) => node.billedWhenEmpty && listed.has(node.name));
+  const billed = indexed.nodes.filter((node) => node.billedWhenEmpty && listed.has(node.name));
   return new Set(billed.map(({ name }) => name));
 }
 
 /** The failure and growth scenarios of the cluster after a plan and the removal of its nodes. */
 export class Scenarios {
-  readonly #deployment: IndexedSnapshot;
+  readonly #indexed: IndexedSnapshot;
   readonly #scheduler: SimulatedScheduler;
   readonly #moved: ReadonlyMap<string, number>;
   readonly #witnesses = new Map<string, Binding[]>();
 
   constructor(
-    deployment: IndexedSnapshot,
+    indexed: IndexedSnapshot,
     { keep, drain }: ReserveOptions,
     replay: Replay,
     spare: ReadonlySet<string>,
     witnesses: NonNullable<PlanClaim['reserve']>['witnesses'] = [],
   ) {
     const staying = spare.union(new Set(keep?.nodes));
-    const staysEmpty = (node: number) => staying.has(deployment.nodes[node].name);
-    this.#deployment = deployment;
-    this.#scheduler = new SimulatedScheduler(deployment, replay, staysEmpty, new Set(drain?.nodes));
+    const staysEmpty = (node: number) => staying.has(indexed.nodes[node].name);
+    this.#indexed = indexed;
+    this.#scheduler = new SimulatedScheduler(indexed, replay, staysEmpty, new Set(drain?.nodes));
     this.#moved = new Map(
       replay.flatMap(({ carried }) =>
         carried.map(({ workload, move, to }) => [replicaId(workload, move), to]),
@@ -56,8 +56,8 @@ export class Scenarios {
     );
     for (const { lost = '', pods } of witnesses) {
       const bindings = pods.map((pod) => ({
-        workload: deployment.findWorkload(pod.workload) ?? -1,
-        node: deployment.findNode(pod.node) ?? -1,
+        workload: indexed.findWorkload(pod.workload) ?? -1,
+        node: indexed.findNode(pod.node) ?? -1,
       }));
       this.#witnesses.set(lost, bindings);
     }
@@ -70,7 +70,7 @@ export class Scenarios {
 
   /** Workloads whose rolling update starts with a surge pod. */
   get rolling(): number[] {
-    return this.#deployment.workloads.flatMap(({ mode, counts, volumes, hasOwnVolumes }, w) => {
+    return this.#indexed.workloads.flatMap(({ mode, counts, volumes, hasOwnVolumes }, w) => {
       const surges = mode === 'surge' && !hasOwnVolumes && volumes.every(isShared);
       return surges && counts.length > 0 && this.isRescheduled(w) ? [w] : [];
     });
@@ -78,7 +78,7 @@ export class Scenarios {
 
   /** The pods that autoscalers add when each grows its workload by a percentage, rounded up. */
   growth(percent: number): NewPod[] {
-    return this.#deployment.workloads.flatMap(({ counts, volumes, maxReplicas = 0 }, workload) => {
+    return this.#indexed.workloads.flatMap(({ counts, volumes, maxReplicas = 0 }, workload) => {
       const replicas = counts.reduce((sum, { count }) => sum + count, 0);
       const length = Math.min(maxReplicas - replicas, Math.ceil((replicas * percent) / 100));
       return length > 0 && this.isRescheduled(workload)
@@ -89,13 +89,13 @@ export class Scenarios {
 
   /** Replicas that share a single-node volume cannot be rescheduled one by one. */
   isRescheduled(workload: number): boolean {
-    const { key, rescheduled, volumes } = this.#deployment.workloads[workload];
-    const users = (claim: string) => this.#deployment.claimUsers(key.split('/')[0], claim);
+    const { key, rescheduled, volumes } = this.#indexed.workloads[workload];
+    const users = (claim: string) => this.#indexed.claimUsers(key.split('/')[0], claim);
     return rescheduled && volumes.every((volume) => isShared(volume) || users(volume.claim ?? '') <= 1);
   }
 
   canSurge(workload: number): boolean {
-    const { volumes } = this.#deployment.workloads[workload];
+    const { volumes } = this.#indexed.workloads[workload];
     return this.#scheduler.pending({ pods: [{ workload, volumes }] }).length === 0;
   }
 
@@ -109,13 +109,13 @@ export class Scenarios {
       this.isRescheduled(workload) && !exempt?.has(workload) ? this.#podsOn(lost, workload, count) : [],
     );
     const scenario: Scenario = { lost, pods };
-    return this.#scheduler.pending(scenario, this.#witnesses.get(this.#deployment.nodes[lost].name));
+    return this.#scheduler.pending(scenario, this.#witnesses.get(this.#indexed.nodes[lost].name));
   }
 
   #podsOn(node: number, workload: number, length: number): NewPod[] {
-    const { volumes, hasOwnVolumes } = this.#deployment.workloads[workload];
+    const { volumes, hasOwnVolumes } = this.#indexed.workloads[workload];
     if (!hasOwnVolumes) return Array.from({ length }, () => ({ workload, volumes }));
-    return [...this.#deployment.replicas(workload)]
+    return [...this.#indexed.replicas(workload)]
       .filter(
         ([replica, start]) => (this.#moved.get(replicaId(workload, { replica })) ?? start.node) === node,
       )

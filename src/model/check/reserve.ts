@@ -13,15 +13,15 @@ const demands = new WeakMap<IndexedSnapshot, ReserveDemand>();
  * Rule reserve: once the plan is applied and its nodes are removed, kube-scheduler can place a surge pod of each workload,
  * the replicas of any one node, and the pods of a scale-up. Excess in Pending pods, for the plan as a whole.
  */
-export function reserve({ deployment, options, plan, replay }: CheckContext): Violation[] {
+export function reserve({ deployment: indexed, options, plan, replay }: CheckContext): Violation[] {
   if (!options.reserve) return [];
-  const spare = spareNodes(deployment, options, plan);
+  const spare = spareNodes(indexed, options, plan);
   const isUnchanged = replay.every(({ carried }) => carried.length === 0);
-  if (isUnchanged && idleNodes(deployment, options).isSubsetOf(spare)) return [];
-  const demand = demands.get(deployment) ?? reserveDemand(deployment, options);
-  demands.set(deployment, demand);
-  const { nodes, workloads } = deployment;
-  const after = new Scenarios(deployment, options, replay, spare, plan.reserve?.witnesses);
+  if (isUnchanged && idleNodes(indexed, options).isSubsetOf(spare)) return [];
+  const demand = demands.get(indexed) ?? reserveDemand(indexed, options);
+  demands.set(indexed, demand);
+  const { nodes, workloads } = indexed;
+  const after = new Scenarios(indexed, options, replay, spare, plan.reserve?.witnesses);
   const pending = (subject: string, event: string, pods: readonly NewPod[]): Violation[] => {
     if (pods.length === 0) return [];
     const message = `after the plan, ${event} would leave ${counted(pods.length, 'pods')} Pending, such as one of ${workloads[pods[0].workload].key}`;

@@ -28,12 +28,12 @@ export function resilienceOf(
   plan: Pick<Plan, 'slots' | 'options' | 'reserve'>,
 ): { before: Resilience; after: Resilience } {
   const { options } = plan;
-  const deployment = indexSnapshot(inForce(snapshot, options, targetNodes(plan)));
+  const indexed = indexSnapshot(inForce(snapshot, options, targetNodes(plan)));
   const percent = options.reserve?.scaleUp ?? 1;
-  const spare = spareNodes(deployment, options, plan);
-  const before = new Scenarios(deployment, options, [], idleNodes(deployment, options));
-  const after = new Scenarios(deployment, options, replay(deployment, plan), spare, plan.reserve?.witnesses);
-  return { before: measure(deployment, before, percent), after: measure(deployment, after, percent) };
+  const spare = spareNodes(indexed, options, plan);
+  const before = new Scenarios(indexed, options, [], idleNodes(indexed, options));
+  const after = new Scenarios(indexed, options, replay(indexed, plan), spare, plan.reserve?.witnesses);
+  return { before: measure(indexed, before, percent), after: measure(indexed, after, percent) };
 }
 
 function measure({ nodes, workloads }: IndexedSnapshot, scenarios: Scenarios, percent: number): Resilience {

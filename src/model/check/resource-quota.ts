@@ -8,8 +8,8 @@ import type { CheckContext } from './context.ts';
  * quota is exceeded, the whole slot must fit, or admission would refuse it after its original has stopped. Excess
  * in units of the resource, per quota, resource and slot.
  */
-export function resourceQuota({ deployment, replay }: CheckContext): Violation[] {
-  const { quotas } = deployment.namespaces;
+export function resourceQuota({ deployment: indexed, replay }: CheckContext): Violation[] {
+  const { quotas } = indexed.namespaces;
   if (quotas.length === 0) return [];
   return replay.flatMap(({ carried }, index) =>
     quotas.flatMap(({ subject, resource, room, taken }): Violation[] => {

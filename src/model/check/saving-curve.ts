@@ -15,18 +15,18 @@ import { spareNodes } from './reserve-scenarios.ts';
  * points, each in its original slot. It must match its stated figures and have a lower bill than the point before.
  * The subject is a JSON pointer to the point; excess 1.
  */
-export function savingCurve({ plan, deployment, options, violationsOf }: CheckContext): Violation[] {
+export function savingCurve({ plan, deployment: indexed, options, violationsOf }: CheckContext): Violation[] {
   const all = plan.slots.flatMap(({ moves }, slot) => moves.map((move) => ({ move, slot })));
   const taken = new Set<number>();
   let bill: bigint | undefined;
   return (plan.savingCurve ?? []).flatMap((point, index): Violation[] => {
     const wrong = point.adds.filter((at) => at >= all.length || taken.size === taken.add(at).size);
     const part = { ...partOf(all, taken), ...(plan.reserve && { reserve: { nodes: plan.reserve.nodes } }) };
-    const spare = spareNodes(deployment, options, part);
-    const replayed = replay(deployment, part);
-    const { slots, before } = walkPrice(deployment, options, replayed, spare);
+    const spare = spareNodes(indexed, options, part);
+    const replayed = replay(indexed, part);
+    const { slots, before } = walkPrice(indexed, options, replayed, spare);
     const previous = bill;
-    bill = totalOf(chargesAfter(deployment, options, replayed, spare));
+    bill = totalOf(chargesAfter(indexed, options, replayed, spare));
     const message =
       wrong.length > 0
         ? `refers to move ${wrong[0]}, which is not in the plan or is already in the curve`

@@ -42,7 +42,7 @@ export class SimulatedScheduler {
   readonly placed: readonly Placed[];
   /** Replicas per workload, [node]. */
   readonly residents: readonly Map<number, number>[];
-  readonly #deployment: IndexedSnapshot;
+  readonly #indexed: IndexedSnapshot;
   readonly #exists: readonly boolean[];
   /** Undefined where there is no limit, [node * resources + resource]. */
   readonly #free: readonly (bigint | undefined)[];
@@ -59,19 +59,19 @@ export class SimulatedScheduler {
    * @param drained nodes that take no pods
    */
   constructor(
-    deployment: IndexedSnapshot,
+    indexed: IndexedSnapshot,
     replay: Replay,
     staysEmpty: (node: number) => boolean,
     drained: ReadonlySet<string>,
   ) {
-    const { nodes, resources, allocatable } = deployment;
-    this.#deployment = deployment;
-    this.placed = placedInTheEnd(deployment, replay);
+    const { nodes, resources, allocatable } = indexed;
+    this.#indexed = indexed;
+    this.placed = placedInTheEnd(indexed, replay);
     this.residents = nodes.map(() => new Map());
     for (const [workload, placed] of this.placed.entries())
       for (const { node, count } of placed) this.residents[node].set(workload, count);
     this.#exists = nodes.map((_, node) => this.residents[node].size > 0 || staysEmpty(node));
-    const walk = walkUse(deployment);
+    const walk = walkUse(indexed);
     for (const slot of replay) {
       walk.enter(slot);
       walk.leave(slot);
@@ -131,7 +131,7 @@ export class SimulatedScheduler {
 
   /** The targets up to the last position at which one may have room. */
   *#candidates({ workload }: NewPod, isFullestFirst: boolean): Generator<number> {
-    const { requests } = this.#deployment.workloads[workload];
+    const { requests } = this.#indexed.workloads[workload];
     let [low, high] = [0, this.#targets.length];
     while (low < high) {
       const middle = (low + high) >> 1;
@@ -143,7 +143,7 @@ export class SimulatedScheduler {
   }
 
   #bind(attempt: Attempt, { workload, volumes }: NewPod, candidates: Iterable<number>): boolean {
-    const { nodes, workloads, resources } = this.#deployment;
+    const { nodes, workloads, resources } = this.#indexed;
     const facts = workloads[workload];
     const { added } = attempt;
     let filters: ((node: number) => boolean)[] | undefined;
@@ -168,7 +168,7 @@ export class SimulatedScheduler {
 
   /** Host ports, pod affinity, pod anti-affinity and topology spread. */
   #podFilters(attempt: Attempt, workload: number): ((node: number) => boolean)[] {
-    const { pods, workloads } = this.#deployment;
+    const { pods, workloads } = this.#indexed;
     const awayFrom = (counted: ReadonlySet<number>, map: DomainMap) => {
       const counts = this.#countsIn(attempt, counted, map);
       return (node: number) => !counts.has(map.of[node]);
@@ -227,7 +227,7 @@ export class SimulatedScheduler {
   }
 
   #rivalsOf(workload: number): ReadonlySet<number> {
-    const { workloads } = this.#deployment;
+    const { workloads } = this.#indexed;
     const own = workloads[workload].hostPorts;
     const conflicts = (w: number) => workloads[w].hostPorts.some((a) => own.some((b) => portsConflict(a, b)));
     const rivals = this.#portRivals.get(workload) ?? new Set([...workloads.keys()].filter(conflicts));
@@ -236,7 +236,7 @@ export class SimulatedScheduler {
   }
 
   #rankOf({ workload }: NewPod): number {
-    const { pods, workloads, resources } = this.#deployment;
+    const { pods, workloads, resources } = this.#indexed;
     const amounts = resources.map(() => 0n);
     for (const { resource, units } of workloads[workload].requests) amounts[resource] = units;
     const isRuled = pods.spread[workload].length + pods.antiAffinity[workload].length > 0;
@@ -247,7 +247,7 @@ export class SimulatedScheduler {
 
   /** The sum of the amounts, each as a share of what all replicas request. It only orders pods and nodes. */
   #sizeOf(amounts: readonly (bigint | undefined)[]): number {
-    const { use, resources } = this.#deployment;
+    const { use, resources } = this.#indexed;
     this.#totals ??= resources.map((_, k) =>
       Number(use.reduce((sum, units, cell) => (cell % resources.length === k ? sum + units : sum), 1n)),
     );

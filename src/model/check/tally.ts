@@ -102,12 +102,12 @@ export function movedWorkloads(replay: Replay): Set<number> {
 
 /** The tallies of one plan. Each is built once, and only if an arrival needs it. */
 export class Tallies {
-  readonly #deployment: IndexedSnapshot;
+  readonly #indexed: IndexedSnapshot;
   readonly #known = new Map<ReadonlySet<number>, Map<DomainMap, Tally>>();
   readonly #of = new Map<number, Tally[]>();
 
-  constructor(deployment: IndexedSnapshot) {
-    this.#deployment = deployment;
+  constructor(indexed: IndexedSnapshot) {
+    this.#indexed = indexed;
   }
 
   /** @param counted compared by identity */
@@ -116,7 +116,7 @@ export class Tallies {
     this.#known.set(counted, maps);
     const known = maps.get(map);
     if (known) return known;
-    const tally = new Tally(this.#deployment, counted, map);
+    const tally = new Tally(this.#indexed, counted, map);
     maps.set(map, tally);
     for (const workload of counted) {
       const list = this.#of.get(workload);

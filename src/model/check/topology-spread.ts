@@ -15,9 +15,9 @@ export function topologySpread(context: CheckContext): Violation[] {
  * that an inclusion policy leaves out break that policy's own rule instead. Excess in replicas, or 1 for a missing
  * key, per workload, node and slot.
  */
-export function spreadOnArrival({ deployment, replay }: CheckContext): Violation[] {
-  const { nodes, workloads, pods } = deployment;
-  const tallies = new Tallies(deployment);
+export function spreadOnArrival({ deployment: indexed, replay }: CheckContext): Violation[] {
+  const { nodes, workloads, pods } = indexed;
+  const tallies = new Tallies(indexed);
   const found = tallies.judge(
     replay,
     (workload) => pods.spread[workload].length > 0,
@@ -69,10 +69,10 @@ function excessOf(
  * applies only to constraints that count their own workload; the others restrict only arrivals. Excess in
  * replicas, per workload, topology key and slot.
  */
-function spreadAfterSlots({ deployment, replay }: CheckContext): Violation[] {
-  const { workloads, pods } = deployment;
+function spreadAfterSlots({ deployment: indexed, replay }: CheckContext): Violation[] {
+  const { workloads, pods } = indexed;
   const moved = movedWorkloads(replay);
-  const tallies = new Tallies(deployment);
+  const tallies = new Tallies(indexed);
   const checks = new Map<Tally, ((slot: number) => Violation[])[]>();
   for (const [w, { key, counts }] of workloads.entries()) {
     for (const { constraint, map, counted } of counts.length > 0 ? pods.spread[w] : []) {

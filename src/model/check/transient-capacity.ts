@@ -8,12 +8,12 @@ import { arrivalCells, walkUse } from './use.ts';
  * allocatable. It applies to each node and resource that an arrival of the slot requests. Excess in units of the
  * resource.
  */
-export function transientCapacity({ deployment, replay }: CheckContext): Violation[] {
-  const walk = walkUse(deployment);
+export function transientCapacity({ deployment: indexed, replay }: CheckContext): Violation[] {
+  const walk = walkUse(indexed);
   return replay.flatMap((slot, index) => {
     walk.enter(slot);
-    const cells = arrivalCells(deployment, slot);
-    const over = overCapacity(deployment, walk.use, cells, {
+    const cells = arrivalCells(indexed, slot);
+    const over = overCapacity(indexed, walk.use, cells, {
       rule: 'transient-capacity',
       slot: index + 1,
       verb: 'has',

@@ -15,21 +15,21 @@ export interface Unmet {
 
 /** Undefined without `drain` and `repair`. */
 export function unmetDemands(
-  deployment: IndexedSnapshot,
+  indexed: IndexedSnapshot,
   { drain, repair }: Pick<ResolvedOptions, 'drain' | 'repair'>,
   replay: Replay,
 ): Unmet | undefined {
   if (!drain && !repair) return undefined;
-  const inUse = drain ? undrained(deployment, drain.nodes, replay) : [];
-  const broken = repair ? unrepaired(deployment, replay) : [];
+  const inUse = drain ? undrained(indexed, drain.nodes, replay) : [];
+  const broken = repair ? unrepaired(indexed, replay) : [];
   return { list: [...inUse, ...broken], count: inUse.length + countUnrepaired(broken) };
 }
 
 /** Nodes to be drained that host something in the end, sorted by name; the excess is how many replicas are left. */
-function undrained(deployment: IndexedSnapshot, nodes: readonly string[], replay: Replay): Violation[] {
-  const hosted = hostedInTheEnd(deployment, replay);
+function undrained(indexed: IndexedSnapshot, nodes: readonly string[], replay: Replay): Violation[] {
+  const hosted = hostedInTheEnd(indexed, replay);
   return nodes.flatMap((name): Violation[] => {
-    const left = hosted[deployment.findNode(name) as number];
+    const left = hosted[indexed.findNode(name) as number];
     if (left === 0) return [];
     const message = `${name} is not fully drained: it still hosts ${counted(left, 'replicas')} after the plan`;
     return [{ rule: 'drain', slot: replay.length, subject: name, excess: String(left), message }];

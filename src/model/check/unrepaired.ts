@@ -15,22 +15,22 @@ import { reachesVolumes } from './volume-node-affinity.ts';
  * The faults that remain despite `repair`: replicas still on a node that excludes them, then nodes above their
  * capacity by requests or by peaks.
  */
-export function unrepaired(deployment: IndexedSnapshot, replay: Replay): Violation[] {
+export function unrepaired(indexed: IndexedSnapshot, replay: Replay): Violation[] {
   const slot = replay.length;
-  const { peaks } = deployment;
-  const over = overCapacity(deployment, useInTheEnd(deployment, replay), deployment.use.keys(), {
+  const { peaks } = indexed;
+  const over = overCapacity(indexed, useInTheEnd(indexed, replay), indexed.use.keys(), {
     rule: 'node-capacity',
     slot,
     verb: 'ends with',
   });
   const overAtPeak = overCapacity(
-    { ...deployment, ...peaks },
+    { ...indexed, ...peaks },
     useInTheEnd(peaks, atPeak(peaks, replay)),
     peaks.use.keys(),
     { rule: 'peak-usage', slot, verb: 'ends with', measured: AT_PEAK },
   );
   const bySubject = (a: Violation, b: Violation) => byName(a.subject, b.subject);
-  return [...misplaced(deployment, replay), ...over.sort(bySubject), ...overAtPeak.sort(bySubject)];
+  return [...misplaced(indexed, replay), ...over.sort(bySubject), ...overAtPeak.sort(bySubject)];
 }
 
 /** Counts the remaining faults: misplaced replicas, and overloaded pairs of node and resource. */

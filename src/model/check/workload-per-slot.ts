@@ -4,7 +4,11 @@ import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 
 /** Rule workload-per-slot: limits the number of a workload's replicas that move in one slot. Excess in replicas. */
-export function workloadPerSlot({ deployment, options: { budgets }, replay }: CheckContext): Violation[] {
+export function workloadPerSlot({
+  deployment: indexed,
+  options: { budgets },
+  replay,
+}: CheckContext): Violation[] {
   const share = budgets?.workloadPerSlot;
   if (share === undefined) return [];
   return replay.flatMap(({ carried }, index) => {
@@ -13,7 +17,7 @@ export function workloadPerSlot({ deployment, options: { budgets }, replay }: Ch
       ({ workload }) => workload,
     );
     return [...moving].flatMap(([workload, { length }]): Violation[] => {
-      const { key, counts } = deployment.workloads[workload];
+      const { key, counts } = indexed.workloads[workload];
       const replicas = counts.reduce((sum, { count }) => sum + count, 0);
       const most = countOfShare(share, replicas);
       if (length <= most) return [];

@@ -56,10 +56,10 @@ export function wouldFit(snapshot: Snapshot, context: CheckContext): Plan['would
     .sort((a, b) => b.priority - a.priority || byName(a.workload, b.workload));
   if (pending.length === 0) return undefined;
   const { options, plan } = context;
-  const deployment = indexSnapshot(withPending(snapshot));
-  const hosted = hostedInTheEnd(deployment, replay(deployment, plan));
+  const indexed = indexSnapshot(withPending(snapshot));
+  const hosted = hostedInTheEnd(indexed, replay(indexed, plan));
   const kept = new Set(options.keep?.nodes);
-  const inUse = deployment.nodes.filter(
+  const inUse = indexed.nodes.filter(
     ({ name }, node) => name !== NOWHERE && (hosted[node] > 0 || kept.has(name)),
   );
   let tries = pending
@@ -67,8 +67,10 @@ export function wouldFit(snapshot: Snapshot, context: CheckContext): Plan['would
     .flatMap(({ workload }) => inUse.map(({ name: node }) => ({ workload, node })));
   for (const rule of RULES) {
     const slots = [...plan.slots, ...tries.flatMap(thereAndBack)];
-    const replayed = replay(deployment, { slots });
-    const broken = new Set(rule({ ...context, deployment, replay: replayed }).map(({ slot }) => slot));
+    const replayed = replay(indexed, { slots });
+    const broken = new Set(
+      rule({ ...context, deployment: indexed, replay: replayed }).map(({ slot }) => slot),
+    );
     tries = tries.filter((_, i) => !broken.has(plan.slots.length + 2 * i + 1));
   }
   const first = new Map(tries.toReversed().map((place) => [place.workload, place]));

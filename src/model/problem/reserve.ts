@@ -60,9 +60,9 @@ function demandOf(
   running: readonly RunningWorkload[],
   options: ResolvedOptions,
 ): Pick<Reserve, 'rollouts' | 'growth' | 'losable' | 'rescheduled' | 'exempt'> {
-  const deployment = indexSnapshot(snapshot);
-  const demand = reserveDemand(deployment, options);
-  const checked = running.map(({ key }) => deployment.findWorkload(key) as number);
+  const indexed = indexSnapshot(snapshot);
+  const demand = reserveDemand(indexed, options);
+  const checked = running.map(({ key }) => indexed.findWorkload(key) as number);
   const own = new Map(checked.map((workload, w) => [workload, w]));
   const indexOf = (workload: number): number => own.get(workload) as number;
   return {
