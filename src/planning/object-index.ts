@@ -39,10 +39,13 @@ export class ObjectIndex {
     return this.usageObjects.filter((object) => object['kind'] === kind);
   }
 
-  /** A movable pod of the workload, then its ReplicaSet and Deployment, as far as they exist. */
-  ancestry(workload: Workload): Owned[] {
+  /**
+   * A movable pod of the workload, then its ReplicaSet and Deployment, as far as they exist.
+   * @param orPinned whether a pinned pod will do
+   */
+  ancestry(workload: Workload, orPinned = false): Owned[] {
     const { namespace } = workload;
-    const name = replicasOf(workload).find(({ movable }) => movable)?.name ?? '';
+    const name = replicasOf(workload).find(({ movable }) => movable || orPinned)?.name ?? '';
     const pod = this.#named(namespace, { kind: 'Pod', name });
     const set = this.#named(namespace, controllerOf(pod));
     return [pod, set, this.#named(namespace, controllerOf(set))].filter((object) => object !== undefined);

@@ -3,7 +3,8 @@
  * HPA.
  */
 import { type JsonRecord, recordAt } from '../input/record.ts';
-import { GROUP_LABELS, NODE_POOL } from '../kubernetes/groups/templates.ts';
+import { isInGroup } from '../kubernetes/groups/minimums.ts';
+import { NODE_POOL } from '../kubernetes/groups/templates.ts';
 import type { ClusterNode } from '../kubernetes/nodes/node.ts';
 import type { Defaults } from '../model/cluster-facts.ts';
 import type { Workload } from '../model/snapshot.ts';
@@ -26,17 +27,13 @@ function isAutoscaled(groups: readonly JsonRecord[]): (node: ClusterNode) => boo
   const staticPools = groups
     .filter((group) => group['kind'] === 'NodePool' && recordAt(group, 'spec')['replicas'] !== undefined)
     .map((pool) => recordAt(pool, 'metadata')['name']);
-  const words = (text: string): string => `-${text.replaceAll(/[./]/g, '-')}-`;
   const names = groups.flatMap((group) =>
-    Array.from(String(recordAt(group, 'data')['status']).matchAll(/\bname: +(\S+)/gi), ([, name]) =>
-      words(name),
-    ),
+    Array.from(String(recordAt(group, 'data')['status']).matchAll(/\bname: +(\S+)/gi), ([, name]) => name),
   );
-  return ({ labels }) => {
-    if (labels.has(NODE_POOL)) return !staticPools.includes(labels.get(NODE_POOL));
-    const values = GROUP_LABELS.flatMap((key) => labels.get(key) || []);
-    return values.some((value) => names.some((name) => name.includes(words(value))));
-  };
+  return (node) =>
+    node.labels.has(NODE_POOL)
+      ? !staticPools.includes(node.labels.get(NODE_POOL))
+      : names.some((name) => isInGroup(node, name));
 }
 
 /** Adds `maxReplicas` to the workloads that a HorizontalPodAutoscaler scales. */
@@ -48,7 +45,7 @@ export function withAutoscalers(workloads: readonly Workload[], index: ObjectInd
     }),
   );
   return workloads.map((workload) => {
-    const maxReplicas = (limits.size > 0 ? index.ancestry(workload) : [])
+    const maxReplicas = (limits.size > 0 ? index.ancestry(workload, workload.rescheduled) : [])
       .map(controllerOf)
       .map((owner) => limits.get(`${workload.namespace ?? 'default'} ${owner?.kind} ${owner?.name}`) ?? -1)
       .find((limit) => Number.isInteger(limit) && limit >= 0 && limit < 2 ** 31);

@@ -76,23 +76,39 @@ function autoscalerGroups(status: string, warn: (text: string) => void): Group[]
   }
 }
 
-/** The status has the cloud's name for a group, and does not list its nodes. */
+/** The clouds' names of groups, each with the value of the nodes' group label as its one capture. */
+const GROUP_NAMES = [
+  /^eks-(.+)-[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/,
+  /^eks-(.+)-[0-9a-f]+$/,
+  /^eksctl-.+?-nodegroup-(.+)-NodeGroup-\w+$/,
+  /^aks-(\w+)-\d+-vmss$/,
+  // AKS on Windows, then kOps.
+  /^aks(\w{1,6})$/,
+  /^([^.]+)\.[^/]+$/,
+];
+
+/** Cluster Autoscaler's status has the cloud's name for a group, and does not list its nodes. */
+export function isInGroup({ name, labels }: Pick<ClusterNode, 'name' | 'labels'>, group: string): boolean {
+  const own = group.replace(/.*\//, '').replace(/^["']|["']$/g, '');
+  // GKE and AKS name nodes after their group.
+  if (/-(grp|vmss)$/.test(own) && name.startsWith(own.replace(/grp$/, ''))) return true;
+  const value = GROUP_NAMES.map((pattern) => pattern.exec(own)?.[1]).find(Boolean);
+  return [...GROUP_LABELS, 'doks.digitalocean.com/node-pool-id'].some(
+    (key) => key !== NODE_POOL && labels.has(key) && [value, own].includes(labels.get(key)),
+  );
+}
+
 function selectorOf(group: string, nodes: readonly ClusterNode[]): Pool['selector'] | undefined {
-  // GKE and AKS name nodes after their group. GKE has one group per zone.
-  const prefix = group.replace(/.*\//, '').replace(/grp$/, '');
-  const named = /(-grp|-vmss)$/.test(group) ? nodes.filter(({ name }) => name.startsWith(prefix)) : [];
-  const common = commonLabels(named);
+  const common = commonLabels(nodes.filter((node) => isInGroup(node, group)));
   const label = common.find(([key]) => GROUP_LABELS.includes(key));
-  if (label)
-    return Object.fromEntries([
-      label,
-      ...common.filter(([key]) => key === LABELS.zone[0] && group.endsWith('-grp')),
-    ]);
-  // EKS and kOps put the label's value into the group's name.
-  const words = (text: string): string => `-${text.replaceAll('.', '-')}-`;
+  // GKE has one group per zone.
+  const zone = common.filter(([key]) => key === LABELS.zone[0] && group.endsWith('-grp'));
+  if (label) return Object.fromEntries([label, ...zone]);
+  // A minimum is safer kept than dropped, so a name of an unknown pattern may contain the label's value.
+  const words = (text: string): string => `-${text.replaceAll(/[./]/g, '-')}-`;
   const [longest] = nodes
     .flatMap(({ labels }) => GROUP_LABELS.map((key) => [key, labels.get(key) ?? '']))
-    .filter(([key, value]) => key !== NODE_POOL && value !== '' && words(prefix).includes(words(value)))
+    .filter(([key, value]) => key !== NODE_POOL && value !== '' && words(group).includes(words(value)))
     .sort((a, b) => b[1].length - a[1].length);
   return longest && Object.fromEntries([longest]);
 }

@@ -77,17 +77,22 @@ export function keyOf({ workload }: PlacedWorkload): string {
 
 /** The largest class comes first. Ties are broken by constraints, which moves do not change. */
 function classesOf(pods: readonly PlacedPod[], taints: readonly Taint[]): Class[] {
-  const mayMove = pods.some(({ reasons }) => reasons.length === 0);
-  const classes = Map.groupBy(pods, (placed) => classKey(placed, mayMove, taints));
+  const isScheduled = pods.some((placed) => placed.reasons.length === 0 || isRescheduled(placed));
+  const classes = Map.groupBy(pods, (placed) => classKey(placed, isScheduled, taints));
   return [...classes]
     .map(([key, members]) => ({ key, pods: members.toSorted((a, b) => byName(a.pod.name, b.pod.name)) }))
     .sort((a, b) => b.pods.length - a.pods.length || byName(a.key, b.key));
 }
 
-/** If no pod of the owner may move, node constraints are ignored: they differ with each volume of a StatefulSet. */
+/** Whether a controller replaces the pod, and leaves the choice of its node to a scheduler. */
+function isRescheduled({ pod, owner, reasons }: PlacedPod): boolean {
+  return pod.controllers.length > 0 && !owner.isDaemon && !reasons.some(({ code }) => code === 'node-name');
+}
+
+/** Node constraints matter only if a new pod of the owner may be scheduled. Those of daemon pods all differ. */
 function classKey(
   { pod, requests, own, demands, rules }: PlacedPod,
-  mayMove: boolean,
+  isScheduled: boolean,
   taints: readonly Taint[],
 ): string {
   const sorted = (map: ReadonlyMap<string, unknown>) => [...map].sort((a, b) => byName(a[0], b[0]));
@@ -97,8 +102,8 @@ function classKey(
     pod.priority,
     rules,
     // The pod's own constraints decide which nodes a spread constraint counts.
-    mayMove && rules.spread.length > 0 && (own.terms ?? null),
-    mayMove && [sorted(demands.nodeSelector), demands.terms ?? null],
+    isScheduled && rules.spread.length > 0 && (own.terms ?? null),
+    isScheduled && [sorted(demands.nodeSelector), demands.terms ?? null],
     usefulTolerations(demands.tolerations, taints),
   ]);
 }
@@ -132,6 +137,8 @@ function placedWorkload(
   ];
   const reasons = pods.map((placed): readonly Reason[] => [...placed.reasons, ...forAll]);
   const movable = reasons.filter((list) => list.length === 0).length;
+  // The reserve needs the node constraints of a pinned workload too.
+  const isScheduled = movable > 0 || (!isTooMuch && pods.every(isRescheduled));
   const texts = reasons.map(movableReasonOf);
   const common = movable === 0 ? texts[0] : undefined;
   const arriving = toRequests(requests);
@@ -150,15 +157,14 @@ function placedWorkload(
       ...(texts[i] !== '' && texts[i] !== common && { movableReason: texts[i] }),
     })),
     ...(isRecreated(pods) && { mode: 'recreate' as const }),
-    ...(movable === 0 && { movable: false }),
-    ...(common !== undefined && { movableReason: common }),
+    ...(common !== undefined && pinned(common, isScheduled)),
     ...(pod.priority !== 0 && { priority: pod.priority }),
-    ...(movable > 0 &&
+    ...(isScheduled &&
       demands.nodeSelector.size > 0 && { nodeSelector: Object.fromEntries(demands.nodeSelector) }),
     ...(Object.keys(rules.labels).length > 0 && { labels: rules.labels }),
     ...affinityOf(
       { ...rules, preferred: preferences },
-      movable > 0 ? { terms, preferred: pod.preferences.nodes } : { terms: undefined, preferred: [] },
+      { terms: isScheduled ? terms : undefined, preferred: movable > 0 ? pod.preferences.nodes : [] },
     ),
     ...(constraints.length > 0 && { topologySpreadConstraints: constraints }),
     // Pinned pods keep their tolerations too, or `repair` would see them as misplaced.
@@ -167,6 +173,10 @@ function placedWorkload(
     ...(pod.hostPorts.length > 0 && { hostPorts: [...pod.hostPorts] }),
   };
   return { workload, pods, reasons };
+}
+
+function pinned(movableReason: string, rescheduled: boolean): Partial<Workload> {
+  return { movable: false, movableReason, ...(rescheduled && { rescheduled }) };
 }
 
 /** Whether an original must stop before its replacement starts. */
