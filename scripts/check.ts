@@ -47,6 +47,7 @@ async function migrations(): Promise<void> {
 
 const checks: Record<string, () => Promise<void>> = {
   'lint and format': () => run('biome', 'ci', '--colors=off', '.'),
+  layers: () => run('node', 'scripts/lint/layers.ts'),
   types,
   migrations,
   'openapi/openapi.json': () => run('node', 'scripts/openapi.ts', '--check'),

@@ -1,11 +1,11 @@
 import type { STRATEGY_CHOICES } from '../model/options.ts';
 import type { Problem } from '../model/problem.ts';
+import { pipeline } from './auto/pipeline.ts';
 import { recreate } from './baselines/recreate.ts';
 import { rollingUpdate } from './baselines/rolling-update.ts';
 import { exact } from './exact/exact.ts';
 import { heuristic } from './heuristic/heuristic.ts';
 import { ilp } from './ilp/index.ts';
-import { pipeline } from './pipeline/pipeline.ts';
 import { bandwidthAware } from './policies/bandwidth-aware.ts';
 import { callGraphAware } from './policies/call-graph-aware.ts';
 import { hybrid } from './policies/hybrid.ts';

@@ -1,7 +1,12 @@
 import type { Move, Plan } from '../model/plan.ts';
 import type { Problem, Schedule } from '../model/problem.ts';
+import type { Errand as PendingMove } from '../model/replicas/left-to-move.ts';
 import type { Engine } from './highs.ts';
-import type { Missing } from './policies/pending-moves.ts';
+
+/** Moves of a workload that a wanted placement needs but the schedule lacks. */
+export interface Missing extends PendingMove<number> {
+  readonly workload: number;
+}
 
 /**
  * A strategy is a pure state machine. `start` gives a state, and `step` runs iterations until it has spent at least `work`

@@ -4,6 +4,7 @@ import { cp, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { importsOf, mayImport } from '../../scripts/lint/layers.ts';
 
 /** Per file: what it may import and what it may not. A lint rule that silently does not fire is worth nothing. */
 const rule: Record<string, { allowed: string[]; forbidden: string[] }> = {
@@ -73,6 +74,22 @@ const rule: Record<string, { allowed: string[]; forbidden: string[] }> = {
       'drizzle-orm',
       'node:fs',
     ],
+  },
+  'src/solver/state/probe.ts': {
+    allowed: ['../levels.ts', '../bill/node-bill.ts'],
+    forbidden: ['../search/index.ts', '../auto/phases.ts', '../solve.ts', '../../model/check/replay.ts'],
+  },
+  'src/solver/exact/probe.ts': {
+    allowed: ['../search/index.ts', '../state/rows.ts'],
+    forbidden: ['../auto/packing/packing.ts', '../../model/check/index.ts'],
+  },
+  'src/model/problem/probe.ts': {
+    allowed: ['../snapshot.ts', './forms.ts'],
+    forbidden: ['../check/replay.ts', '../check/reserve-demand.ts'],
+  },
+  'client/cluster/probe.ts': {
+    allowed: ['../input/files.ts', './kube.ts'],
+    forbidden: ['../execute/run.ts', '../agent/agent.ts', '../commands/plan.ts'],
   },
   'src/solver/highs.ts': {
     allowed: ['highs', './mip.ts'],
@@ -245,24 +262,12 @@ beforeAll(async () => {
   const { vcs: _, ...config } = JSON.parse(await readFile(join(root, 'biome.json'), 'utf8'));
   await write('biome.json', [JSON.stringify(config)]);
   await cp(join(root, 'scripts/lint'), join(folder, 'scripts/lint'), { recursive: true });
-  for (const [path, { allowed, forbidden }] of Object.entries(rule)) {
-    await write(
-      path,
-      [...allowed, ...forbidden].map((name) => `import '${name}';`),
-    );
-  }
   for (const pure of pureFolders) {
     await write(
       `${pure}/impure.ts`,
       impure.map((use, index) => `export const use${index} = ${use};`),
     );
   }
-  await write('src/model/forms.ts', [
-    "import type { A } from '../api/a.ts';",
-    "export type { B } from '../api/b.ts';",
-    "export const c = await import('../api/c.ts');",
-    'export const a: A = 0;',
-  ]);
   const biome = join(root, 'node_modules/@biomejs/biome/bin/biome');
   const args = [biome, 'lint', '--reporter=json', '--max-diagnostics=none', '.'];
   const output = await new Promise<string>((resolve) => {
@@ -275,11 +280,17 @@ afterAll(() => rm(folder, { recursive: true, force: true }));
 
 describe('import rule', () => {
   test.each(Object.entries(rule))('%s', (path, { allowed, forbidden }) => {
-    expect(flagged(path, /noRestrictedImports/)).toEqual(forbidden.map((_, index) => allowed.length + index));
+    expect([...allowed, ...forbidden].filter((name) => mayImport(path, name))).toEqual(allowed);
   });
 
   test('types, re-exports and dynamic imports count too', () => {
-    expect(flagged('src/model/forms.ts', /noRestrictedImports/)).toEqual([0, 1, 2]);
+    const source = [
+      "import type { A } from 'a';",
+      "export type {\n  B,\n} from 'b';",
+      "export const c = await import('c');",
+      "import 'd';",
+    ];
+    expect(importsOf(source.join('\n'))).toEqual(['a', 'b', 'c', 'd']);
   });
 });
 

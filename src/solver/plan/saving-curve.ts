@@ -1,4 +1,4 @@
-/** Converts the saving curve of `search/curve.ts` to the plan's format, with exact bills. */
+/** Converts the saving curve of `state/curve.ts` to the plan's format, with exact bills. */
 import { formatMoney } from '../../model/decimal.ts';
 import { LIMITS } from '../../model/limits.ts';
 import type { ResolvedOptions } from '../../model/options.ts';
@@ -9,7 +9,7 @@ import { isWorthwhile } from '../minimum-saving.ts';
 import { keepsReserve } from '../reserve/acceptance.ts';
 import { hasReserve } from '../reserve/scenarios.ts';
 import { rowsOf, type ScheduleRow, toSchedule } from '../schedule.ts';
-import { savingCurve } from '../search/curve.ts';
+import { savingCurve } from '../state/curve.ts';
 import { billAfter, chargesAfter } from './bill.ts';
 import { billOf, moneyUnits } from './money.ts';
 

@@ -8,9 +8,9 @@ import { byName } from '../../model/replicas/placement.ts';
 import { type Misplacing, misplacedReplicas } from '../../model/scheduling/misplaced.ts';
 import { counted } from '../../model/values/counted.ts';
 import type { Violation } from '../../model/violation.ts';
-import type { Missing } from '../policies/pending-moves.ts';
 import { applyRows, initialProgress } from '../progress.ts';
 import { rowsOf } from '../schedule.ts';
+import type { Missing } from '../strategy.ts';
 import type { Allocatable } from './allocatable.ts';
 import { overfull } from './inherited.ts';
 

@@ -1,5 +1,6 @@
 import type { Problem } from '../../model/problem.ts';
-import { leftToMove, type Errand as PendingMove } from '../../model/replicas/left-to-move.ts';
+import { leftToMove } from '../../model/replicas/left-to-move.ts';
+import type { Missing } from '../strategy.ts';
 
 /**
  * A final placement: workload → node → replicas. Each listed workload keeps its number of replicas, and the others do
@@ -14,10 +15,8 @@ export interface Lacking {
   count: number;
 }
 
-/** Moves of a workload that the placement needs but the schedule lacks. */
-export interface Missing extends PendingMove<number> {
-  readonly workload: number;
-}
+// Released at this path.
+export type { Missing };
 
 /** The difference between the current and the wanted placement: replicas that must leave a node, and nodes that lack one. */
 export class PendingMoves {

@@ -2,7 +2,7 @@ import type { Reserve } from '../../model/problem/reserve-form.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { better, evaluate, type Score, trivialBounds } from '../levels.ts';
 import { EMPTY_SCHEDULE, rowsOf, type ScheduleRow, toSchedule } from '../schedule.ts';
-import { savingCurve } from '../search/curve.ts';
+import { savingCurve } from '../state/curve.ts';
 import type { StepResult } from '../strategy.ts';
 import { hasReserve, lossOf, podsOf, type ReservedProblem, type Scenario } from './scenarios.ts';
 import { type Order, type Run, Simulation } from './simulation.ts';

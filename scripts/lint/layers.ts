@@ -1,0 +1,117 @@
+/** The direction of imports between the layers of the product. `npm run check` runs this file. */
+import { globSync, readFileSync } from 'node:fs';
+import { posix } from 'node:path';
+
+const SOLVER_BASE = ['state', 'side-rules', 'bill', 'reserve', 'plan'].map((name) => `src/solver/${name}`);
+const ENGINES = ['exact', 'ilp', 'search', 'heuristic', 'policies', 'baselines'].map(
+  (name) => `src/solver/${name}`,
+);
+const SOLVER_TOP = ['auto', 'solve.ts', 'solve-step.ts', 'strategies.ts'].map((name) => `src/solver/${name}`);
+const CLIENT_FLOORS = [
+  ['cluster', 'input', 'prices', 'metrics'],
+  ['execute', 'between', 'planner', 'anonymous'],
+  ['agent', 'planning', 'doctor'],
+  ['commands'],
+].map((floor) => floor.map((name) => `client/${name}`));
+
+const not = (paths: readonly string[]): string[] => paths.map((path) => `!${path}`);
+const each = (paths: readonly string[], entries: readonly string[]): Record<string, readonly string[]> =>
+  Object.fromEntries(paths.map((path) => [path, entries]));
+
+/**
+ * What a path may import beside itself. An entry is a folder, file or package, and `!` forbids it. Of the entries that
+ * match an import, the longest decides, and `*` matches all. A path also has the entries of the paths above it,
+ * unless it overrides them.
+ */
+const LAYERS: Record<string, readonly string[]> = {
+  'src/model': ['zod'],
+  // docs/architecture.md lists what the checker and the solver share.
+  'src/model/check': not(['src/model/problem', 'src/model/problem.ts', 'src/model/to-problem.ts']),
+  ...each(['src/model/problem', 'src/model/problem.ts', 'src/model/to-problem.ts'], ['!src/model/check']),
+  'src/model/problem/reserve.ts': [
+    'src/model/check/indexed-snapshot.ts',
+    'src/model/check/reserve-demand.ts',
+  ],
+  'src/solver': ['src/model', '!src/model/check'],
+  'src/solver/solve.ts': ['src/model/check'],
+  'src/solver/plan/unmet.ts': ['src/model/check/missing.ts'],
+  'src/solver/highs.ts': ['highs'],
+  ...each(SOLVER_BASE, not([...ENGINES, ...SOLVER_TOP])),
+  ...each(ENGINES, not(SOLVER_TOP)),
+  ...each(['src/workloads', 'src/comparisons'], ['src/model', 'zod']),
+  'src/input': ['src/model', 'js-yaml', 'pako'],
+  'src/kubernetes': ['src/model', 'src/input', 'kubernetes-types'],
+  'src/kubernetes/input': ['zod'],
+  'src/network': ['src/model'],
+  'src/network/layout.ts': ['@dagrejs/dagre'],
+  'src/reasons': ['src/model', 'src/solver', 'zod'],
+  'src/planning': [
+    ...['model', 'input', 'kubernetes', 'prices', 'network', 'reasons'].map((name) => `src/${name}`),
+    'zod',
+    'kubernetes-types',
+  ],
+  'src/webhooks': ['src/model', 'zod', 'jose'],
+  'src/engine': ['src/solver/highs.ts', 'node_modules/highs/build/highs.wasm'],
+  'src/store': ['src/model', 'drizzle-orm'],
+  'src/jobs': ['src/model', 'src/solver', 'src/store', '!src/store/schema'],
+  'src/events': ['src/store', '!src/store/schema', 'standardwebhooks'],
+  'src/durable': [
+    ...['src/jobs', 'src/events', 'src/store', '!src/store/schema', 'src/api/service.ts'],
+    'cloudflare:workers',
+  ],
+  ...each(
+    ['src/api', 'src/app.ts'],
+    [
+      ...['src', 'examples', 'package.json', 'zod', 'hono', '@hono'],
+      ...not(['src/app.ts', 'src/worker.ts', 'src/engine', 'src/durable', 'src/store/schema']),
+    ],
+  ),
+  client: [
+    '*',
+    ...not(['src', 'hono', '@hono', 'drizzle-orm', 'highs', 'cloudflare:workers']),
+    ...[
+      'input',
+      'planning',
+      'workloads',
+      'model',
+      'kubernetes',
+      'prices',
+      'network',
+      'solver',
+      'reasons',
+    ].map((name) => `src/${name}`),
+    'src/api/network/call-graph-request.ts',
+  ],
+  ...Object.assign(
+    {},
+    ...CLIENT_FLOORS.map((floor, i) => each(floor, not(CLIENT_FLOORS.slice(i + 1).flat()))),
+  ),
+};
+
+const isWithin = (path: string, folder: string): boolean => `${path}/`.startsWith(`${folder}/`);
+
+/** Whether a file may import a module. A file in no layer may import any. */
+export function mayImport(file: string, specifier: string): boolean {
+  const target = specifier.startsWith('.') ? posix.join(posix.dirname(file), specifier) : specifier;
+  const layers = Object.keys(LAYERS).filter((path) => isWithin(file, path));
+  const [deciding] = layers
+    .sort((a, b) => b.length - a.length)
+    .flatMap((path) => [path, ...LAYERS[path]])
+    .map((entry) => ({ path: entry.replace(/^!/, ''), isAllowed: !entry.startsWith('!') }))
+    .filter(({ path }) => path === '*' || isWithin(target, path))
+    .sort((a, b) => b.path.length - a.path.length);
+  return deciding?.isAllowed ?? layers.length === 0;
+}
+
+/** The modules that a source text imports or re-exports, also as types or dynamically. */
+export function importsOf(source: string): string[] {
+  const statements = /^(?:(?:import|export)\b[^;'=]*\bfrom|import) '([^']+)'|\bimport\(\s*'([^']+)'/gm;
+  return Array.from(source.matchAll(statements), ([, declared, dynamic]) => declared ?? dynamic);
+}
+
+if (import.meta.main)
+  for (const file of globSync('{src,client}/**/*.{ts,tsx}').map((path) => path.replaceAll('\\', '/')))
+    for (const specifier of importsOf(readFileSync(file, 'utf8')).filter((one) => !mayImport(file, one))) {
+      console.error(`${file} may not import ${specifier}: see scripts/lint/layers.ts`);
+      process.exitCode = 1;
+    }

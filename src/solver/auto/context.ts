@@ -1,0 +1,73 @@
+import type { Problem } from '../../model/problem.ts';
+import type { Engine } from '../highs.ts';
+import { type Cells, cellsOf } from './locations/cells.ts';
+import { Replicas } from './packing/replicas.ts';
+import { type SelectionModel, selectionModel } from './selection/master.ts';
+import type { Pool } from './selection/pools.ts';
+import type { State } from './state.ts';
+
+/** The problem, and what stages derive from it on demand. None of it is stored between steps. */
+export class Context {
+  readonly problem: Problem;
+  readonly engine: Engine;
+  /** Whether to use up the work limit instead of ending when progress stalls. */
+  readonly isExhaustive: boolean;
+  readonly phases: readonly PipelinePhase[];
+  #model: SelectionModel | undefined;
+  #replicas: Replicas | undefined;
+  #cells: { readonly value: Cells | undefined } | undefined;
+  #base: Context | undefined;
+
+  constructor(problem: Problem, engine: Engine, isExhaustive: boolean, phases: readonly PipelinePhase[]) {
+    this.phases = phases;
+    this.problem = problem;
+    this.engine = engine;
+    this.isExhaustive = isExhaustive;
+  }
+
+  get model(): SelectionModel {
+    this.#model ??= selectionModel(this.problem);
+    return this.#model;
+  }
+
+  get replicas(): Replicas {
+    this.#replicas ??= new Replicas(this.problem);
+    return this.#replicas;
+  }
+
+  get pools(): readonly Pool[] {
+    return this.model.pools;
+  }
+
+  /** Undefined where there is no location search. */
+  get cells(): Cells | undefined {
+    this.#cells ??= { value: cellsOf(this.model.fleet) };
+    return this.#cells.value;
+  }
+
+  /** The same request without new nodes; undefined where it allows none. */
+  get base(): Context | undefined {
+    const { withoutOpenable } = this.problem;
+    this.#base ??= withoutOpenable && new Context(withoutOpenable(), this.engine, false, this.phases);
+    return this.#base;
+  }
+}
+
+export interface StageEnd {
+  /** Whether its phase is over. */
+  readonly isLast: boolean;
+  /** Work units that it has not yielded. */
+  readonly work?: number;
+}
+
+/** One piece of a phase. It changes the state that it is given, and yields work units as it goes. */
+export type Stage = Generator<number, StageEnd, void> | AsyncGenerator<number, StageEnd, void>;
+
+export interface PipelinePhase {
+  readonly name: string;
+  /** The share of the budget that it may use (`effort.ts`); 0 skips it. Asked before each of its stages. */
+  share(context: Context, state: State): number;
+  /** A smaller gap counts as this one. */
+  readonly leastGap?: number;
+  stage(context: Context, state: State): Stage;
+}

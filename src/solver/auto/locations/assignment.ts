@@ -1,0 +1,269 @@
+import type { Problem } from '../../../model/problem.ts';
+import { TrafficCosts } from '../../bill/traffic-costs.ts';
+import type { Packing } from '../packing/packing.ts';
+import type { Replicas } from '../packing/replicas.ts';
+import type { SelectionModel } from '../selection/master.ts';
+import type { CellRule, Cells } from './cells.ts';
+
+/** Even one small replica in a cell forces a node to stay there, so it weighs as much as this many more. */
+const CLOSED_CELL = 8;
+
+/**
+ * A cell for each replica and a set of open nodes, with the capacity of a cell pooled. Changes are journaled, and the
+ * cost and the overload are kept up to date.
+ */
+export class Assignment {
+  readonly problem: Problem;
+  readonly replicas: Replicas;
+  readonly cells: Cells;
+  /** [replica] */
+  readonly cell: Int32Array;
+  /** [node] */
+  readonly isOpen: Uint8Array;
+  /** Requests above the capacity of pools and of the cells in no pool, in mean replicas. */
+  overload = 0;
+  /** The same for the cells of pools. */
+  cellOverload = 0;
+  /** Replicas in cells without an open node, plus `CLOSED_CELL` for each such cell. */
+  homeless = 0;
+  /** Updates so far, which measure work. */
+  steps = 0;
+  /** Money units for open nodes and moves. */
+  #cost = 0;
+  readonly #alpha: number;
+  readonly #communication: TrafficCosts | undefined;
+  /** The scarce resources, and their amounts in mean replicas: requests by workload, capacity by node. */
+  readonly #resources: number;
+  readonly #requests: Float64Array;
+  readonly #capacity: Float64Array;
+  /** Of cells, then pools, [bin * resources + resource]. */
+  readonly #free: Float64Array;
+  /** Replicas that start on the node and are still in its cell, [node]. */
+  readonly #residents: Int32Array;
+  /** With direct evictions: the requests that have left each node, which it does not get back, [node * resources + resource]. */
+  readonly #departed: Float64Array | undefined;
+  /** Replicas and open nodes, [cell]. */
+  readonly #population: Int32Array;
+  readonly #openNodes: Int32Array;
+  /** The capacity of the largest node, [cell * resources + resource]. */
+  readonly #largest: Float64Array;
+  /** Replicas in the domains of the cell rules. */
+  readonly #counts: Int32Array;
+  /** Replica and cell before each change; −1 and the node for a node opened or closed. */
+  readonly #journal: number[] = [];
+
+  /** Starts as the packing is. @param margin the share of capacity to leave unused */
+  constructor(packing: Packing, { fleet, subproblems }: SelectionModel, cells: Cells, margin: number) {
+    const { replicas } = packing;
+    const { problem } = fleet;
+    const { resources, unit } = subproblems[0].classes;
+    const scaled = (amounts: Float64Array, rows: number, share: number): Float64Array =>
+      Float64Array.from({ length: rows * resources.length }, (_, at) => {
+        const r = at % resources.length;
+        return (share * amounts[((at - r) / resources.length) * problem.resources + resources[r]]) / unit[r];
+      });
+    this.problem = problem;
+    this.replicas = replicas;
+    this.cells = cells;
+    this.#alpha = packing.options.alpha;
+    this.#communication = problem.communication && new TrafficCosts(problem, problem.communication);
+    this.#resources = resources.length;
+    this.#requests = scaled(problem.demand, problem.workloads, 1);
+    this.#capacity = scaled(fleet.available, problem.nodes, 1 - margin);
+    this.#free = new Float64Array(2 * cells.count * resources.length);
+    this.#residents = Int32Array.from(replicas.residents, (list) => list.length);
+    this.#counts = new Int32Array(cells.domains);
+    this.cell = replicas.home.map((node) => cells.cellOf[node]);
+    this.isOpen = new Uint8Array(problem.nodes);
+    if (packing.options.evictions !== 'chained') this.#departed = new Float64Array(this.#capacity.length);
+    this.#openNodes = new Int32Array(cells.count);
+    this.#population = new Int32Array(cells.count);
+    for (const cell of this.cell) this.#populate(cell, 1);
+    const whole = scaled(fleet.available, problem.nodes, 1);
+    this.#largest = Float64Array.from({ length: cells.count * resources.length }, (_, at) => {
+      const r = at % resources.length;
+      const nodes = cells.nodes[(at - r) / resources.length];
+      return nodes.reduce((most, node) => Math.max(most, whole[node * resources.length + r]), 0);
+    });
+    this.#cost = this.#alpha * replicas.count;
+    for (const [group, node] of problem.groupNode.entries())
+      this.#count(problem.groupWorkload[group], cells.cellOf[node], problem.groupCount[group], -1);
+    for (const [replica, cell] of this.cell.entries())
+      this.#load(cell, this.#requests, replicas.workload[replica], -1);
+    for (const node of packing.open.members) if (cells.cellOf[node] >= 0) this.toggle(node);
+    for (const [replica, node] of packing.node.entries()) this.shift(replica, cells.cellOf[node]);
+    this.commit();
+  }
+
+  /** The objective without slots and preferences, in money units. */
+  get cost(): number {
+    return this.#cost + (this.#communication?.total ?? 0);
+  }
+
+  locationOf(replica: number): number {
+    return this.cells.location[this.cell[replica]];
+  }
+
+  /** Whether the replica needs no move in the cell. */
+  staysIn(replica: number, cell: number): boolean {
+    const home = this.replicas.home[replica];
+    return this.isOpen[home] === 1 && this.cells.cellOf[home] === cell;
+  }
+
+  /** Whether the replica may go to the cell by its own demands and the rules of cells. Latency is not checked. */
+  allows(replica: number, cell: number): boolean {
+    const { cells, replicas, problem } = this;
+    const home = cells.cellOf[replicas.home[replica]];
+    if (cell !== home && !cells.admits[problem.arrivalClass[replicas.group[replica]] * cells.count + cell])
+      return false;
+    for (
+      let r = 0, row = replicas.workload[replica] * this.#resources;
+      cell !== home && r < this.#resources;
+      r++
+    )
+      if (this.#requests[row + r] > this.#largest[cell * this.#resources + r]) return false;
+    for (const rule of cells.rulesOf[replicas.workload[replica]])
+      if (!this.#keeps(rule, home, this.cell[replica], cell)) return false;
+    return true;
+  }
+
+  /** The free capacity that the replica would leave in the cell's scarcest resource, in mean replicas. */
+  slackFor(replica: number, cell: number): number {
+    const resources = this.#resources;
+    const row = this.replicas.workload[replica] * resources;
+    let slack = Number.POSITIVE_INFINITY;
+    for (let r = 0; r < resources; r++)
+      if (this.#requests[row + r] > 0)
+        slack = Math.min(slack, this.#free[cell * resources + r] - this.#requests[row + r]);
+    return slack;
+  }
+
+  /** Assigns a replica to a cell without checking any rule. */
+  shift(replica: number, cell: number): void {
+    if (cell === this.cell[replica]) return;
+    this.#journal.push(replica, this.cell[replica]);
+    this.#shift(replica, cell);
+  }
+
+  /** Opens a closed node, or closes an open one. */
+  toggle(node: number): void {
+    this.#journal.push(-1, node);
+    this.#toggle(node);
+  }
+
+  /** A point to roll back to. */
+  mark(): number {
+    return this.#journal.length;
+  }
+
+  rollBack(mark: number): void {
+    const journal = this.#journal;
+    while (journal.length > mark) {
+      const before = journal.pop() as number;
+      const replica = journal.pop() as number;
+      if (replica < 0) this.#toggle(before);
+      else this.#shift(replica, before);
+    }
+  }
+
+  commit(): void {
+    this.#journal.length = 0;
+  }
+
+  #keeps({ rule, offset, domainOf }: CellRule, home: number, source: number, target: number): boolean {
+    const from = domainOf[source];
+    const to = domainOf[target];
+    if (from === to) return true;
+    if (rule.form === 'at-most')
+      return to < 0 || to === domainOf[home] || this.#counts[offset + to] < rule.most;
+    let least = rule.isLow ? 0 : Number.POSITIVE_INFINITY;
+    let most = 0;
+    for (let d = 0; d < rule.domains; d++) {
+      const count = this.#counts[offset + d] + Number(d === to) - Number(d === from);
+      least = Math.min(least, count);
+      most = Math.max(most, count);
+    }
+    return most - least <= rule.most;
+  }
+
+  #shift(replica: number, to: number): void {
+    const { cellOf, location } = this.cells;
+    const from = this.cell[replica];
+    const workload = this.replicas.workload[replica];
+    const home = this.replicas.home[replica];
+    const returns = Number(cellOf[home] === to) - Number(cellOf[home] === from);
+    this.#residents[home] += returns;
+    this.#cost -= this.#alpha * returns * this.isOpen[home];
+    this.cell[replica] = to;
+    if (this.#departed && returns !== 0) this.#depart(this.#departed, replica, -returns);
+    this.#populate(from, -1);
+    this.#populate(to, 1);
+    this.#load(from, this.#requests, workload, 1);
+    this.#load(to, this.#requests, workload, -1);
+    this.#count(workload, from, -1, cellOf[home]);
+    this.#count(workload, to, 1, cellOf[home]);
+    this.steps += 1;
+    if (!this.#communication || location[from] === location[to]) return;
+    this.#communication.shift(workload, location[from], location[to], 1);
+    this.steps += 2 * (this.problem.communication?.callsOf[workload].length ?? 0);
+  }
+
+  #toggle(node: number): void {
+    const sign = this.isOpen[node] ? -1 : 1;
+    const cell = this.cells.cellOf[node];
+    this.isOpen[node] += sign;
+    this.#openNodes[cell] += sign;
+    if (this.#openNodes[cell] === (sign > 0 ? 1 : 0)) this.homeless -= sign * this.#weightOf(cell);
+    this.#cost += sign * (this.problem.price[node] - this.#alpha * this.#residents[node]);
+    this.#load(cell, this.#capacity, node, sign);
+    if (this.#departed) this.#load(cell, this.#departed, node, -sign);
+    this.steps += 1;
+  }
+
+  #depart(departed: Float64Array, replica: number, count: number): void {
+    const home = this.replicas.home[replica];
+    const workload = this.replicas.workload[replica];
+    for (let r = 0; r < this.#resources; r++)
+      departed[home * this.#resources + r] += count * this.#requests[workload * this.#resources + r];
+    if (this.isOpen[home]) this.#load(this.cells.cellOf[home], this.#requests, workload, -count);
+  }
+
+  #populate(cell: number, count: number): void {
+    const before = this.#weightOf(cell);
+    this.#population[cell] += count;
+    if (this.#openNodes[cell] === 0) this.homeless += this.#weightOf(cell) - before;
+  }
+
+  #weightOf(cell: number): number {
+    return this.#population[cell] > 0 ? this.#population[cell] + CLOSED_CELL : 0;
+  }
+
+  /** Adds a row of amounts to the free capacity of a cell and its pool. */
+  #load(cell: number, amounts: Float64Array, row: number, sign: number): void {
+    const pool = this.cells.poolOf[cell];
+    if (pool >= 0) this.cellOverload += this.#add(cell, amounts, row, sign);
+    this.overload += this.#add(pool < 0 ? cell : pool, amounts, row, sign);
+  }
+
+  /** @returns the change of the bin's overload */
+  #add(bin: number, amounts: Float64Array, row: number, sign: number): number {
+    const resources = this.#resources;
+    let twice = 0;
+    for (let r = 0; r < resources; r++) {
+      const amount = sign * amounts[row * resources + r];
+      const free = this.#free[bin * resources + r];
+      this.#free[bin * resources + r] = free + amount;
+      // |x| − x is twice the overload.
+      twice += Math.abs(free + amount) - Math.abs(free) - amount;
+    }
+    return twice / 2;
+  }
+
+  /** As in `Separation`, an at-most rule counts a replica where it starts even after it has left. */
+  #count(workload: number, cell: number, count: number, home: number): void {
+    for (const { rule, domainOf, offset } of this.cells.rulesOf[workload]) {
+      const isFixed = rule.form === 'at-most' && home >= 0 && domainOf[cell] === domainOf[home];
+      if (domainOf[cell] >= 0 && !isFixed) this.#counts[offset + domainOf[cell]] += count;
+    }
+  }
+}

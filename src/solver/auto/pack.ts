@@ -1,0 +1,272 @@
+import type { Problem } from '../../model/problem.ts';
+import { evaluate, hasPlacementCosts, type Score } from '../levels.ts';
+import { scoreOf, spareNodes } from '../reserve/acceptance.ts';
+import { hasReserve } from '../reserve/scenarios.ts';
+import { Rng } from '../rng.ts';
+import { EMPTY_SCHEDULE } from '../schedule.ts';
+import { Meter, type Task } from '../task.ts';
+import type { Context, StageEnd } from './context.ts';
+import { Assignment } from './locations/assignment.ts';
+import type { Cells } from './locations/cells.ts';
+import { LocationSearch } from './locations/location-search.ts';
+import { relocate } from './locations/relocate.ts';
+import { Annealing } from './packing/anneal.ts';
+import { Holdback } from './packing/holdback.ts';
+import { improveNodes, keepHome, removeOverload } from './packing/node-search.ts';
+import { changeNodes } from './packing/open-close.ts';
+import { orderMoves } from './packing/order.ts';
+import { Packing, type PackingOptions } from './packing/packing.ts';
+import { unlock } from './packing/unlock.ts';
+import { reserveGuesses } from './selection/guesses.ts';
+import { NodeChoice } from './selection/node-choice.ts';
+import { type Attempts, offer, type State } from './state.ts';
+import { chooseScope, chooseTarget, learn, type Scope, SMALL } from './target.ts';
+
+/** Work units of one location search at most. */
+const MOST_LOCATING = 1_300_000;
+/** Exchanges of one annealing run at most, plus a few per replica. This bounds what a resumed step has to repeat. */
+const MOST_EXCHANGES = 1_200_000;
+/** Exchanges per replica at most beside a location search, where more attempts gain more than longer ones. */
+const LOCATED_EFFORT = 300;
+/** The last two suit cells that are mostly single nodes, which the packing fills better than the location search. */
+const CELL_WEIGHTS = [
+  [1, 1],
+  [0.3, 1],
+  [0.05, 0.1],
+  [0.05, 0.02],
+] as const;
+/** Times that moves without a slot are taken out and the rest packed again. */
+const ORDERING_ROUNDS = 6;
+/** An improvement below this share does not count as progress. */
+const PROGRESS = 0.0003;
+
+/** One attempt: chooses nodes and packs into them, or improves the incumbent's nodes; then orders the moves. */
+export function* packStage(context: Context, state: State): Task<StageEnd> {
+  const scope = chooseScope(context, state);
+  const meter = new Meter();
+  yield* meter.run(attempt(context, state, scope));
+  scope.attempts.idleWork = scope.attempts.idle > 0 ? scope.attempts.idleWork + Math.ceil(meter.spent) : 0;
+  return { isLast: false };
+}
+
+function* attempt(context: Context, state: State, scope: Scope): Task<void> {
+  const { problem } = context;
+  const { attempts, pool } = scope;
+  const random = new Rng(state.random);
+  const alpha = guidingAlpha(problem);
+  const before = weigh(scoreOf(problem, state.best), alpha);
+  const isWarm = attempts.isWarm && (state.best.length > 0 || hasPlacementCosts(problem));
+  const target = isWarm ? undefined : yield* chooseTarget(context, state, scope, alpha);
+  yield 200 + problem.groups + problem.nodes;
+  const slots = target?.at(-1) ?? evaluate(problem, state.best).slots;
+  const focus = pool?.columns.flatMap((c) => context.model.fleet.columns[c].nodes);
+  const options = { alpha, focus, ...freedomFor(context, scope, random, slots) };
+  // Starting over varies a small problem's plans; a large one needs the annealing of earlier stages.
+  const startsOver = problem.groups <= SMALL ? random.below(2) === 0 : attempts.idle % 4 === 3;
+  const start = target && !pool && startsOver ? EMPTY_SCHEDULE : state.best;
+  const packing = new Packing(problem, context.replicas, random, options, start);
+  const cutoff = packing.value + before - weigh(evaluate(problem, start), alpha);
+  const isPromising = yield* setNodes(context, state, scope, packing, target);
+  const exchanges = exchangesFor(context, scope);
+  const isPacked =
+    !isPromising ||
+    (yield* fill(context, state, packing, {
+      isWarm: !target,
+      cutoff,
+      slotCost: alpha * slots,
+      exchanges,
+    }));
+  if (packing.heldBack.size > 0 && !pool) attempts.heldBack = totalHeldBack(packing);
+  if (!isPacked && options.evictions === 'direct') attempts.isTight = true;
+  const gain = before - weigh(scoreOf(problem, state.best), alpha);
+  learn(
+    scope,
+    target,
+    isPacked,
+    gain > PROGRESS * (problem.surcharge > 0 ? before % problem.surcharge : before),
+  );
+  state.random = random.state;
+}
+
+/**
+ * Gives the packing the nodes of the target, or else those of the incumbent. The location search may adjust them.
+ * @returns whether packing them may beat the incumbent
+ */
+function* setNodes(
+  context: Context,
+  state: State,
+  { pool, attempts }: Scope,
+  packing: Packing,
+  target?: number[],
+): Task<boolean> {
+  for (const node of target ? [] : (spareNodes(context.problem, state.best) ?? []))
+    packing.setOpen(node, true);
+  // Some attempts go without it, for the rules that it does not know.
+  const isSkipped = target ? attempts.idle % 6 === 5 : packing.random.below(2) === 0;
+  const cells = !pool && !isSkipped && context.cells;
+  if (cells) return yield* locate(context, cells, state, packing, target);
+  if (target) yield* moveTo(context, attempts, packing, target);
+  return true;
+}
+
+function exchangesFor({ problem, cells }: Context, { pool, attempts }: Scope): number {
+  const replicas = pool?.replicas ?? problem.movableReplicas;
+  const effort = cells && !pool ? Math.min(attempts.effort, LOCATED_EFFORT) : attempts.effort;
+  return Math.min(MOST_EXCHANGES + 12 * replicas, effort * replicas);
+}
+
+interface Filling {
+  readonly isWarm: boolean;
+  /** The value of the packing at which it would match the incumbent without any slot. */
+  readonly cutoff: number;
+  readonly slotCost: number;
+  readonly exchanges: number;
+}
+
+/**
+ * Packs the open nodes, improves on them, and offers the plan if its value is below the cutoff.
+ * @returns whether the nodes were enough
+ */
+function* fill(
+  { problem, model }: Context,
+  state: State,
+  packing: Packing,
+  { isWarm, cutoff, slotCost, exchanges }: Filling,
+): Task<boolean> {
+  const annealing = new Annealing(packing);
+  const holdback = hasReserve(problem) ? new Holdback(problem, packing) : undefined;
+  function* secure(): Task<boolean> {
+    return !holdback || (yield* holdback.secure(annealing, cutoff + slotCost));
+  }
+  if (holdback) yield* holdback.estimate(isWarm);
+  if (packing.options.evictions === 'chained') yield* unlock(packing, 0.2 + 0.1 * packing.random.below(5));
+  if (!isWarm || packing.random.below(2) === 0) yield* annealing.anneal(exchanges);
+  const isRelieved = yield* annealing.relieve(exchanges / 2);
+  const chosen = packing.open.members.length;
+  const isValid = (yield* removeOverload(packing, annealing, cutoff)) && (yield* secure());
+  const isPacked = isRelieved && packing.open.members.length === chosen;
+  if (!isValid) return isPacked && !holdback;
+  yield* improveNodes(
+    packing,
+    annealing,
+    model,
+    [...state.cuts, ...reserveGuesses(model.fleet, totalHeldBack(packing), 0.85)],
+    exchanges / (isWarm ? 4 : 20),
+    holdback && (() => holdback.repair(annealing)),
+  );
+  // Polishing may break the reserve for good, so the plan is offered before it too.
+  if (holdback && packing.value < cutoff) yield* schedule(state, packing, annealing, secure);
+  yield* annealing.polish(exchanges / 4);
+  if (packing.value <= cutoff + slotCost && (yield* secure()))
+    yield* schedule(state, packing, annealing, secure);
+  return isPacked;
+}
+
+/** Chooses locations, and adjusts the nodes to them. @returns whether the result may beat the incumbent */
+function* locate(
+  { model }: Context,
+  cells: Cells,
+  { cuts, best, attempts: [attempts] }: State,
+  packing: Packing,
+  target?: number[],
+): Task<boolean> {
+  const { random, problem, options } = packing;
+  const assignment = new Assignment(packing, model, cells, attempts.margin);
+  const { isOpen } = assignment;
+  for (const [c, count] of (target?.slice(0, -2) ?? []).entries())
+    for (const [i, node] of model.fleet.columns[c].nodes.entries())
+      if (Number(i < count) !== isOpen[node]) assignment.toggle(node);
+  assignment.commit();
+  const nodes = new NodeChoice(model, cuts, (node) => isOpen[node] === 1);
+  yield* new LocationSearch(assignment, nodes, random).anneal({
+    alpha: options.alpha,
+    // Cool runs are best on average. Once they stall, hot ones find other groupings.
+    heat: [0.05, 0.1, 0.2, 0.4, 1, 2, 4][random.below(attempts.idle > 3 ? 7 : 4)],
+    firstPenalty: [0.015, 0.015, 0.1, 0.4][random.below(attempts.idle > 3 ? 4 : 1)],
+    cellWeights: CELL_WEIGHTS[random.below(cells.count * 2 > problem.nodes || attempts.idle > 3 ? 4 : 2)],
+    lastPenalty: [3, 6, 15][random.below(3)],
+    work: Math.min(2000 * problem.movableReplicas, 60_000 + 60 * problem.movableReplicas, MOST_LOCATING),
+  });
+  // Pooled capacity is optimistic, so packing can hardly improve on this cost.
+  if (!problem.commitments && assignment.cost >= weigh(scoreOf(problem, best), options.alpha)) return false;
+  yield* relocate(packing, assignment);
+  return true;
+}
+
+/** The capacity that all nodes together hold back for the reserve, by resource. */
+function totalHeldBack({ problem, heldBack }: Packing): number[] {
+  return problem.resourceNames.map((_, k) =>
+    [...heldBack.values()].reduce((sum, amounts) => sum + amounts[k], 0),
+  );
+}
+
+/** Where moves cost nothing they still break ties: all of them together weigh less than a small share of one node. */
+function guidingAlpha({ alpha, bill, nodes, movableReplicas }: Problem): number {
+  return alpha || (bill.reduce((sum, price) => sum + price, 1) / nodes / movableReplicas) * 0.02;
+}
+
+function weigh({ price, preferences, communication, moves, slots }: Score, alpha: number): number {
+  return price + preferences + communication + alpha * (moves + slots);
+}
+
+/**
+ * How freely replicas may be evicted. In a large cluster the cautious way always leaves enough choice. In a small one a
+ * slot more or less shows in the objective, and a whole node may hang on one tight packing, so attempts vary.
+ */
+function freedomFor(
+  { problem, cells }: Context,
+  { attempts, pool }: Scope,
+  random: Rng,
+  slots: number,
+): Omit<PackingOptions, 'alpha'> {
+  const within = (more: number): number => Math.min(problem.maxSlots, Math.max(2, slots + more));
+  if (problem.maxSlots === 1) return { evictions: 'none', slots: 1, heat: 1 };
+  if (cells) {
+    // Groups that exchange full locations have no order, so some attempts then count on no capacity being freed.
+    const isCautious = attempts.isDeadlocked && random.below(2) === 0;
+    return { evictions: isCautious ? 'direct' : 'chained', slots: within(3), heat: 1 };
+  }
+  if ((pool?.groups.length ?? problem.groups) > SMALL)
+    return {
+      evictions: (attempts.isTight ? attempts.idle % 4 < 3 : attempts.idle % 3 === 2) ? 'chained' : 'direct',
+      slots: within(1),
+      heat: 1,
+    };
+  const draw = attempts.isTight ? random.below(24) : attempts.idle === 0 ? 1 : random.below(8);
+  if (draw === 0) return { evictions: 'none', slots: within(0), heat: 1 };
+  if (draw < 3) return { evictions: 'direct', slots: within(random.below(2)), heat: draw };
+  return { evictions: 'chained', slots: within(random.below(5)), heat: 1 + random.below(4) };
+}
+
+function* moveTo({ model }: Context, attempts: Attempts, packing: Packing, target: number[]): Task<void> {
+  const { columns, columnOf } = model.fleet;
+  const opened = columns
+    .flatMap(({ nodes }, c) => nodes.slice(0, target[c]))
+    .filter((node) => !packing.open.has(node));
+  const closed = columns
+    .flatMap(({ nodes }, c) => nodes.slice(target[c]))
+    .filter((node) => packing.open.has(node));
+  const held = yield* changeNodes(packing, opened, closed);
+  attempts.held = [...attempts.held, ...held.map((node) => columnOf[node])];
+}
+
+function* schedule(
+  state: State,
+  packing: Packing,
+  annealing: Annealing,
+  secure: () => Task<boolean>,
+): Task<void> {
+  for (let round = 0; round < ORDERING_ROUNDS; round++) {
+    const { schedule: ordered, stuck } = yield* orderMoves(packing);
+    offer(packing.problem, state, ordered);
+    if (stuck.length === 0) return;
+    state.attempts[0].isDeadlocked = true;
+    // The others usually wait for the room that a stuck eviction would make.
+    const evictions = stuck.filter((replica) => packing.hosted[packing.replicas.home[replica]] > 0);
+    const undone = evictions.length > 0 ? evictions : stuck;
+    for (const replica of undone) packing.frozen[replica] = 1;
+    yield* keepHome(packing, undone);
+    yield* annealing.relieve(Math.min(MOST_EXCHANGES / 4, 2000 * undone.length));
+    if (!(yield* removeOverload(packing, annealing, Number.POSITIVE_INFINITY)) || !(yield* secure())) return;
+  }
+}

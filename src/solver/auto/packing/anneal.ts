@@ -1,0 +1,107 @@
+import type { Task } from '../../task.ts';
+import { Exchange } from './exchange.ts';
+import { pickNear } from './index-set.ts';
+import type { Packing } from './packing.ts';
+
+/** In moves: a needless eviction survives with a probability of e^(−1 / temperature). */
+const TEMPERATURE = 0.15;
+/** The initial cost of overloading a node by one mean replica, in moves. */
+const FIRST_PENALTY = 0.8;
+/** The number of penalty adjustments in one run. */
+const LEVELS = 200;
+/** At each level all penalties grow by the first factor, and those of overloaded resources by the second too. */
+const GROWTH = 1.013;
+const OVERLOAD_GROWTH = 1.015;
+/** The same two numbers where the last overloads are removed. */
+const RELIEF_PENALTY = 15;
+const RELIEF_GROWTH = 1.1;
+const EXCHANGES_AT_ONCE = 1024;
+
+/** Simulated annealing on the open nodes, which cools by making overload ever more expensive. */
+export class Annealing {
+  readonly #packing: Packing;
+  readonly #exchange: Exchange;
+
+  constructor(packing: Packing) {
+    this.#packing = packing;
+    this.#exchange = new Exchange(packing);
+    this.#exchange.temperature = TEMPERATURE;
+  }
+
+  /** Rearranges all nodes, for few moves and little overload. Commits as it goes. */
+  *anneal(exchanges: number): Task<void> {
+    const packing = this.#packing;
+    const { heat } = packing.options;
+    this.#resetPenalties(FIRST_PENALTY * heat);
+    for (let level = 0; level < LEVELS; level++) {
+      this.#exchange.temperature = TEMPERATURE * (heat - ((heat - 1) * (level + 1)) / LEVELS);
+      yield* this.#run(exchanges / LEVELS, 2);
+      packing.commit();
+      this.#raise(packing.open.members, GROWTH, OVERLOAD_GROWTH);
+    }
+  }
+
+  /** Works on overloaded nodes alone, until there is none. @returns whether that succeeded */
+  *relieve(exchanges: number): Task<boolean> {
+    const { members } = this.#packing.overloaded;
+    this.#resetPenalties(RELIEF_PENALTY);
+    for (let level = 0; level < LEVELS && members.length > 0; level++) {
+      yield* this.#run(exchanges / LEVELS, 1);
+      this.#raise(members, 1, RELIEF_GROWTH);
+    }
+    return members.length === 0;
+  }
+
+  /** Sends replicas home, or to cheaper places, without overloading any node. Commits as it goes. */
+  *polish(exchanges: number): Task<void> {
+    const packing = this.#packing;
+    this.#resetPenalties(1e7);
+    this.#exchange.temperature = 0;
+    packing.commit();
+    for (let left = exchanges; left > 0; left -= 4 * EXCHANGES_AT_ONCE) {
+      yield* this.#run(Math.min(left, 4 * EXCHANGES_AT_ONCE), 2);
+      // An overload of a few bytes can be worth less than a move at any finite penalty.
+      if (packing.overloaded.members.length > 0) packing.rollBack(0);
+      packing.commit();
+    }
+    this.#exchange.temperature = TEMPERATURE;
+  }
+
+  /** @param focus every `focus`-th exchange starts on an overloaded node; with 1, the run ends when there is none */
+  *#run(exchanges: number, focus: number): Task<void> {
+    for (let left = Math.ceil(exchanges); left > 0; left -= EXCHANGES_AT_ONCE) {
+      this.#batch(Math.min(left, EXCHANGES_AT_ONCE), focus);
+      yield 1 + this.#packing.takeWork();
+    }
+  }
+
+  #batch(exchanges: number, focus: number): void {
+    const { random, open, overloaded, active } = this.#packing;
+    if (active.length === 0) return;
+    const sources = random.below(open.members.length);
+    const targets = random.below(open.members.length);
+    for (let n = 0; n < exchanges; n++) {
+      const isOverloaded = overloaded.members.length > 0;
+      if (focus === 1 && !isOverloaded) return;
+      const members = isOverloaded && n % focus === 0 ? overloaded.members : active;
+      this.#exchange.tryFrom(pickNear(random, members, sources), targets);
+    }
+  }
+
+  #resetPenalties(level: number): void {
+    const { replicas, open } = this.#packing;
+    const { weight } = replicas;
+    for (const node of open.members)
+      for (let k = 0; k < weight.length; k++)
+        this.#exchange.penalty[node * weight.length + k] = level * weight[k];
+    this.#packing.evaluations += open.members.length >> 2;
+  }
+
+  #raise(nodes: readonly number[], all: number, overloaded: number): void {
+    const { free, problem } = this.#packing;
+    for (const node of nodes)
+      for (let at = node * problem.resources; at < (node + 1) * problem.resources; at++)
+        this.#exchange.penalty[at] *= free[at] < 0 ? all * overloaded : all;
+    this.#packing.evaluations += nodes.length >> 1;
+  }
+}

@@ -1,0 +1,252 @@
+import { mayArrive } from '../../../model/problem.ts';
+import { ordersFor, successfulRun } from '../../reserve/acceptance.ts';
+import { type Pod, podsOf, type ReservedProblem, type Scenario } from '../../reserve/scenarios.ts';
+import { Simulation } from '../../reserve/simulation.ts';
+import type { ScheduleRow } from '../../schedule.ts';
+import type { Task } from '../../task.ts';
+import type { Annealing } from './anneal.ts';
+import { removeOverload } from './node-search.ts';
+import { changeNodes } from './open-close.ts';
+import type { Packing } from './packing.ts';
+
+/** Times that the reserve is tested and the packing adjusted. */
+const MOST_ROUNDS = 10;
+const POLISH_PER_REPLICA = 20;
+const REPAIR_ROUNDS = 4;
+/** Holding back more capacity changes where a scenario's first pods go, so the scenario is repeated. */
+const MOST_REPEATS = 4;
+/** The share of its movable requests that a node may evict to hold capacity back. It must keep some replica to stay. */
+const EVICTED_SHARE = 0.7;
+const WARM_HOLDERS = 6;
+const EXCHANGES_PER_OVERLOAD = 4000;
+
+/**
+ * Steers a packing towards the reserve. Where a scenario leaves a pod Pending, room for the pod is held back on a node
+ * that may take it, and the annealing treats that room as used. All scenarios share the room, and it gathers on few nodes.
+ */
+export class Holdback {
+  readonly #problem: ReservedProblem;
+  readonly #packing: Packing;
+  /** The room that must be free, [node * resources + resource]. */
+  #needed: Float64Array;
+  readonly #idle: ReadonlySet<number>;
+  /** The nodes with room held back. */
+  #holders = new Set<number>();
+  /** The most capacity that can be held back by evicting replicas, [node * resources + resource]. */
+  readonly #mostEvicting: Float64Array;
+
+  constructor(problem: ReservedProblem, packing: Packing) {
+    this.#problem = problem;
+    this.#packing = packing;
+    this.#needed = new Float64Array(packing.free.length);
+    this.#idle = new Set(problem.reserve.idle);
+    this.#mostEvicting = this.#needed.map((_, at) => this.#limit(at));
+    const { replicas, options } = packing;
+    for (const [replica, home] of options.evictions === 'none' ? [] : replicas.home.entries())
+      for (let k = 0; k < problem.requested; k++)
+        this.#mostEvicting[home * problem.resources + k] +=
+          EVICTED_SHARE * replicas.amounts[replicas.unmoved[replica] + k];
+  }
+
+  /**
+   * Holds back room before the annealing, which will fill all other nodes.
+   * @param isWarm whether the packing keeps the reserve already, with the room on its emptiest nodes
+   */
+  *estimate(isWarm: boolean): Task<void> {
+    const emptiest = isWarm ? WARM_HOLDERS : 0;
+    const simulation = this.#simulate();
+    const { resources } = this.#problem;
+    for (const node of simulation.nodes.slice(0, emptiest)) this.#holders.add(node);
+    for (const node of simulation.nodes.slice(emptiest))
+      if (this.#packing.open.has(node))
+        for (let at = node * resources; at < (node + 1) * resources; at++)
+          if (at % resources < this.#problem.requested) simulation.free[at] = 0;
+    simulation.sortNodes();
+    for (const scenario of simulation.scenarios()) {
+      // A node that holds room back will host less than it does now.
+      if (this.#holders.has(scenario.lost)) continue;
+      this.#makeRoom(simulation, scenario);
+      yield simulation.takeWork();
+    }
+    this.#apply();
+    this.#packing.commit();
+  }
+
+  /** Holds back more room, and opens nodes, until every scenario succeeds. @returns whether they do below the cutoff */
+  *secure(annealing: Annealing, cutoff: number): Task<boolean> {
+    const packing = this.#packing;
+    for (let round = 0; round < MOST_ROUNDS && packing.value < cutoff; round++) {
+      const { isSafe, homeless } = yield* this.#test();
+      if (isSafe) return true;
+      if (homeless && !(yield* this.#openFor(homeless))) return false;
+      this.#apply();
+      packing.commit();
+      yield* annealing.relieve(EXCHANGES_PER_OVERLOAD * packing.overloaded.members.length);
+      if (!(yield* removeOverload(packing, annealing, Number.POSITIVE_INFINITY))) return false;
+      // Removing overload leaves needless moves behind.
+      if (packing.value >= cutoff) yield* annealing.polish(POLISH_PER_REPLICA * packing.replicas.count);
+    }
+    return false;
+  }
+
+  /**
+   * Like `secure`, but opens no node and commits nothing. On failure the capacity held back is as before, and the caller
+   * must roll the packing back.
+   */
+  *repair(annealing: Annealing): Task<boolean> {
+    const packing = this.#packing;
+    const [needed, holders, held] = [this.#needed.slice(), new Set(this.#holders), new Map(packing.heldBack)];
+    for (let round = 0; round < REPAIR_ROUNDS; round++) {
+      const { isSafe, homeless } = yield* this.#test();
+      if (isSafe) return true;
+      if (homeless) break;
+      this.#apply();
+      if (!(yield* annealing.relieve(EXCHANGES_PER_OVERLOAD * packing.overloaded.members.length))) break;
+    }
+    [this.#needed, this.#holders] = [needed, holders];
+    for (const [node, amounts] of [...packing.heldBack])
+      packing.holdBack(node, held.get(node) ?? amounts.map(() => 0));
+    return false;
+  }
+
+  /** `homeless` is a pod for which no open node can make room, and the node that it must avoid. */
+  *#test(): Task<{ isSafe: boolean; homeless?: Homeless | undefined }> {
+    const simulation = this.#simulate();
+    let isSafe = true;
+    for (const scenario of simulation.scenarios()) {
+      const isPassed = successfulRun(simulation, scenario) !== undefined;
+      const pod = isPassed ? undefined : this.#makeRoom(simulation, scenario);
+      isSafe &&= isPassed;
+      yield simulation.takeWork();
+      if (pod) return { isSafe, homeless: { pod, lost: scenario.lost } };
+    }
+    return { isSafe };
+  }
+
+  #simulate(): Simulation {
+    const { node, replicas } = this.#packing;
+    const rows: ScheduleRow[] = [];
+    for (let i = 0; i < node.length; i++)
+      if (node[i] !== replicas.home[i]) rows.push([replicas.group[i], node[i], 1, 1]);
+    const spare = this.#packing.open.members.filter((open) => this.#idle.has(open));
+    return new Simulation(this.#problem, rows, spare);
+  }
+
+  /** @returns a pod that stays Pending all the same */
+  #makeRoom(simulation: Simulation, scenario: Scenario): Pod | undefined {
+    const [order] = ordersFor(this.#problem, scenario);
+    for (let repeat = 0; repeat < MOST_REPEATS; repeat++) {
+      let isWidened = false;
+      const { bound, pending } = simulation.run(scenario, order, (pod, allows) => {
+        isWidened = true;
+        return this.#widen(simulation, pod, allows);
+      });
+      this.#record(bound);
+      if (isWidened) simulation.sortNodes();
+      if (!isWidened || pending.length > 0) return pending.at(-1);
+    }
+    return undefined;
+  }
+
+  /** Prefers a node that already holds room back, then the one that lacks least, then the one that can free most. */
+  #widen({ nodes, free, taken }: Simulation, pod: Pod, allows: (node: number) => boolean): number {
+    const { resources, demand } = this.#problem;
+    const { weight } = podsOf(this.#problem);
+    const row = pod.workload * resources;
+    const costOn = (node: number): number => {
+      let [lack, most] = [0, Number.MAX_SAFE_INTEGER];
+      for (let k = 0, at = node * resources; k < resources; k++, at++) {
+        const wanted = taken[at] + demand[row + k];
+        if (wanted > Math.max(free[at], this.#mostEvicting[at])) return Number.POSITIVE_INFINITY;
+        lack +=
+          weight[k] *
+          (Math.max(0, wanted - free[at]) + Math.max(0, wanted - Math.max(free[at], this.#limit(at))));
+        if (weight[k] * demand[row + k] > 0) most = Math.min(most, this.#limit(at) / demand[row + k]);
+      }
+      return lack + pod.size / (1 + most);
+    };
+    const cheapest = (candidates: Iterable<number>): number => {
+      let [best, least] = [-1, Number.POSITIVE_INFINITY];
+      for (const node of candidates) {
+        const cost = this.#packing.open.has(node) && allows(node) ? costOn(node) : least;
+        if (cost < least) [best, least] = [node, cost];
+        this.#packing.evaluations += 4;
+      }
+      return best;
+    };
+    let node = cheapest(nodes.slice(0, 4 * this.#holders.size).filter((n) => this.#holders.has(n)));
+    if (node < 0) node = cheapest(nodes);
+    if (node < 0) return node;
+    this.#holders.add(node);
+    for (let k = 0, at = node * resources; k < resources; k++, at++)
+      free[at] = Math.max(free[at], taken[at] + demand[row + k]);
+    return node;
+  }
+
+  /** Room that needs no eviction. A new node must also host something, or it is not opened. */
+  #limit(at: number): number {
+    const { reserve, use, resources, requested } = this.#problem;
+    const node = Math.floor(at / resources);
+    const isNew =
+      this.#packing.replicas.residents[node].length === 0 && use[at] === 0 && !this.#idle.has(node);
+    const available = Math.max(0, reserve.capacity[at] - use[at]);
+    return isNew && !this.#problem.kept[node] && at % resources < requested
+      ? Math.floor(0.9 * available)
+      : available;
+  }
+
+  #record(bound: readonly (readonly [Pod, number])[]): void {
+    const { resources, demand } = this.#problem;
+    const held = bound.filter(([, node]) => this.#holders.has(node));
+    for (const [node, pods] of Map.groupBy(held, ([, target]) => target))
+      for (let k = 0, at = node * resources; k < resources; k++, at++) {
+        const taken = pods.reduce((sum, [{ workload }]) => sum + demand[workload * resources + k], 0);
+        this.#needed[at] = Math.max(this.#needed[at], Math.min(taken, this.#mostEvicting[at]));
+      }
+  }
+
+  /** Headroom is free anyway, so only the rest is taken from the packing. */
+  #apply(): void {
+    const { resources, reserve, capacity, use } = this.#problem;
+    for (const node of this.#holders) {
+      const amounts = this.#needed.slice(node * resources, (node + 1) * resources).map((needed, k) => {
+        const at = node * resources + k;
+        return Math.max(0, needed - Math.max(0, reserve.capacity[at] - Math.max(capacity[at], use[at])));
+      });
+      if (amounts.some((amount) => amount > 0)) this.#packing.holdBack(node, amounts);
+    }
+  }
+
+  /** Opens the cheapest node that can take the pod, if possible in the topology domains of the lost node. */
+  *#openFor({ pod, lost }: Homeless): Task<boolean> {
+    const packing = this.#packing;
+    const { resources, demand, price, reserve, closed } = this.#problem;
+    const maps = reserve.filters[pod.workload].flatMap((filter) =>
+      filter.kind === 'spread' && lost >= 0 ? [reserve.tallies[filter.tally].domainOf] : [],
+    );
+    const distance = (node: number) => maps.filter((domainOf) => domainOf[node] !== domainOf[lost]).length;
+    const fits = (node: number) =>
+      demand
+        .subarray(pod.workload * resources, (pod.workload + 1) * resources)
+        .every((amount, k) => amount <= this.#limit(node * resources + k));
+    const noise = price.map((amount) => amount * (1 + packing.random.below(100) / 100));
+    const [node] = [...price.keys()]
+      .filter((n) => !packing.open.has(n) && pod.allowed[n] && (!closed[n] || this.#idle.has(n)) && fits(n))
+      .sort((a, b) => distance(a) - distance(b) || noise[a] - noise[b]);
+    packing.evaluations += 10 * price.length;
+    if (node === undefined) return false;
+    yield* changeNodes(packing, [node], []);
+    if (packing.hosted[node] > 0 || this.#idle.has(node) || this.#problem.kept[node]) return true;
+    const { group } = packing.replicas;
+    return packing.visitors.some((visitors) =>
+      visitors.some(
+        (replica) => mayArrive(this.#problem, group[replica], node) && packing.tryMove(replica, node),
+      ),
+    );
+  }
+}
+
+interface Homeless {
+  readonly pod: Pod;
+  readonly lost: number;
+}

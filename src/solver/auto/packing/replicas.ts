@@ -1,0 +1,82 @@
+import type { Problem } from '../../../model/problem.ts';
+import { Ties } from '../../state/ties.ts';
+
+/** The movable replicas one by one, in the order of their groups. */
+export class Replicas {
+  readonly count: number;
+  /** Replicas of group g are first[g] … first[g + 1] − 1. */
+  readonly first: Int32Array;
+  readonly group: Int32Array;
+  readonly workload: Int32Array;
+  /** The node on which each starts. */
+  readonly home: Int32Array;
+  /** Requests, one row of `resources` numbers per workload and, where running replicas differ, per group. */
+  readonly amounts: Float64Array;
+  /** Where a replica's row starts in `amounts`, after a move and before. */
+  readonly moved: Int32Array;
+  readonly unmoved: Int32Array;
+  /** 1 / the mean request of the replicas that request the resource, [resource]. */
+  readonly weight: Float64Array;
+  /** Weighted requests, [replica]. */
+  readonly size: Float64Array;
+  /** The replicas that start on each node. */
+  readonly residents: readonly number[][];
+  readonly ties: Ties;
+  /** 1 where latency limits or traffic make the location of a replica matter, [workload]. */
+  readonly isLocated: Uint8Array;
+  readonly #groupStart: Int32Array;
+
+  constructor(problem: Problem) {
+    const { resources, demand, release, groupCount, groupMovable } = problem;
+    this.count = problem.movableReplicas;
+    this.first = new Int32Array(problem.groups + 1);
+    this.group = new Int32Array(this.count);
+    for (let g = 0; g < problem.groups; g++) {
+      this.first[g + 1] = this.first[g] + groupMovable[g] * groupCount[g];
+      this.group.fill(g, this.first[g], this.first[g + 1]);
+    }
+    this.workload = this.group.map((g) => problem.groupWorkload[g]);
+    this.ties = new Ties(problem);
+    this.isLocated = Uint8Array.from(problem.replicas, (_, w) =>
+      Number(this.ties.of(w).length + (problem.communication?.callsOf[w].length ?? 0) > 0),
+    );
+    this.#groupStart = problem.groupStart;
+    this.home = this.group.map((g) => problem.groupNode[g]);
+    this.amounts = new Float64Array(demand.length + (release?.length ?? 0));
+    this.amounts.set(demand);
+    this.amounts.set(release ?? [], demand.length);
+    this.moved = this.group.map((g) => problem.groupWorkload[g] * resources);
+    this.unmoved = release ? this.group.map((g) => demand.length + g * resources) : this.moved;
+    this.weight = new Float64Array(resources);
+    this.size = new Float64Array(this.count);
+    for (let k = 0; k < resources; k++) {
+      let [total, requesting] = [0, 0];
+      for (const at of this.moved) {
+        total += demand[at + k];
+        requesting += Math.sign(demand[at + k]);
+      }
+      this.weight[k] = requesting / total || 1;
+      for (let i = 0; i < this.count; i++) this.size[i] += this.weight[k] * demand[this.moved[i] + k];
+    }
+    this.residents = Array.from({ length: problem.nodes }, () => []);
+    for (let i = 0; i < this.count; i++) this.residents[this.home[i]].push(i);
+  }
+
+  /** The replicas of workload w are firstOf(w) … firstOf(w + 1) − 1. */
+  firstOf(workload: number): number {
+    return this.first[this.#groupStart[workload]];
+  }
+
+  /** The replicas of all workloads that latency limits connect to this replica's, the largest first. */
+  tiedTo(replica: number): number[] {
+    const tied: number[] = [];
+    for (const w of this.ties.componentOf(this.workload[replica]))
+      for (let i = this.firstOf(w); i < this.firstOf(w + 1); i++) tied.push(i);
+    return tied.sort((a, b) => this.size[b] - this.size[a]);
+  }
+
+  /** Where the requests of a replica that ends on the node start in `amounts`. */
+  rowOn(replica: number, node: number): number {
+    return node === this.home[replica] ? this.unmoved[replica] : this.moved[replica];
+  }
+}

@@ -1,0 +1,110 @@
+import type { Problem, Schedule } from '../../model/problem.ts';
+import { better, evaluate, levelsOf, trivialBounds } from '../levels.ts';
+import { scoreOf, withinReserve } from '../reserve/acceptance.ts';
+import { seedOf } from '../rng.ts';
+import { EMPTY_SCHEDULE } from '../schedule.ts';
+import type { Effort } from './effort.ts';
+import type { Inequality } from './selection/inequality.ts';
+
+/** Everything that one stage of the pipeline hands to the next. */
+export interface State {
+  /** The position in the list of phases, and the stages of that phase so far. */
+  phase: number;
+  stages: number;
+  effort: Effort;
+  /** The shared incumbent, and the shared bounds by level of the objective. */
+  best: Schedule;
+  bounds: number[];
+  isProverDone?: boolean;
+  /** Set by a prover that succeeded. */
+  binding?: string[];
+  engineFailed?: string;
+  random: number;
+  /** Benders cuts; they hold for every plan. */
+  cuts: Inequality[];
+  /** For the pools bounded so far: the least that their nodes and moves cost, in money units. */
+  pools: readonly { readonly least: number }[];
+  /** On the whole cluster, then on each of these pools. */
+  attempts: Attempts[];
+  /** The strategy that a phase delegates to. */
+  delegate?: Delegate | undefined;
+  /** The pipeline on the problem without new nodes. */
+  base?: State | undefined;
+}
+
+/** The parameters of the next packing attempt, adapted to the results of earlier ones. */
+export interface Attempts {
+  /** The share of all requests that a choice of nodes must have to spare. */
+  margin: number;
+  /** Exchanges of the annealing per replica. */
+  effort: number;
+  /** Stages since the last clear improvement. */
+  idle: number;
+  /** Their work units. */
+  idleWork: number;
+  /** Whether the next stage works on the incumbent instead of a new choice of nodes. */
+  isWarm: boolean;
+  /** Whether packing has failed with only the room that is free at the start for evictions. */
+  isTight: boolean;
+  /** Whether moves have found no slot, because evictions waited for each other. */
+  isDeadlocked?: boolean;
+  /** Choices that could not be packed: each demands a node that it did not have. */
+  failures: Inequality[];
+  /** Columns that rules kept from being emptied. */
+  held: number[];
+  /** The capacity that the last attempt held back for the reserve, by resource. */
+  heldBack?: number[];
+  /** Nodes of each column to try next, from the integer program of a pool or of the regions. */
+  suggested?: number[] | undefined;
+}
+
+export interface Delegate {
+  state: Uint8Array;
+  /** Work units of its largest step. */
+  largest: number;
+  /** Work units paid in advance and not yet used. */
+  credit: number;
+}
+
+export function initialState(problem: Problem): State {
+  return {
+    phase: 0,
+    stages: 0,
+    effort: { total: 0, last: 0, spent: 0, unpaid: 0 },
+    best: EMPTY_SCHEDULE,
+    bounds: trivialBounds(problem),
+    random: seedOf(problem),
+    cuts: [],
+    pools: [],
+    attempts: [initialAttempts(problem)],
+  };
+}
+
+export function initialAttempts({ groupNode, movableReplicas }: Problem): Attempts {
+  // The smaller replicas are beside their nodes, the less slack a packing needs.
+  const margin = Math.min(0.012, (0.15 * new Set(groupNode).size) / Math.max(1, movableReplicas));
+  return { margin, effort: 20, idle: 0, idleWork: 0, isWarm: false, isTight: false, failures: [], held: [] };
+}
+
+/**
+ * Makes a schedule the incumbent if it is better. It must keep every rule but the reserve, to which it is cut down.
+ * @returns whether it is better
+ */
+export function offer(problem: Problem, state: State, schedule: Schedule): boolean {
+  const incumbent = scoreOf(problem, state.best);
+  if (!better(problem, evaluate(problem, schedule), incumbent)) return false;
+  const allowed = withinReserve(problem, schedule);
+  const isBetter = better(problem, scoreOf(problem, allowed), incumbent);
+  if (isBetter) state.best = allowed;
+  return isBetter;
+}
+
+export function raiseBounds(state: State, bounds: readonly number[]): void {
+  state.bounds = state.bounds.map((bound, level) => Math.max(bound, bounds[level]));
+}
+
+/** The relative gap of the first level. Surcharges for unmet demands would dwarf it, so they are not in its base. */
+export function gapOf(problem: Problem, { best, bounds }: State): number {
+  const [value] = levelsOf(problem, scoreOf(problem, best));
+  return (value - bounds[0]) / Math.max(1, problem.surcharge > 0 ? value % problem.surcharge : value);
+}

@@ -1,0 +1,151 @@
+import type { Problem } from '../../model/problem.ts';
+import { evaluate } from '../levels.ts';
+import { applyRows, initialProgress, priceOf } from '../progress.ts';
+import { spareNodes } from '../reserve/acceptance.ts';
+import { rowsOf } from '../schedule.ts';
+import type { Task } from '../task.ts';
+import type { Context } from './context.ts';
+import { selectAmongCases, selectNodes } from './selection/branch-and-bound.ts';
+import { reserveGuesses, zoneGuesses } from './selection/guesses.ts';
+import { activity, type Inequality } from './selection/inequality.ts';
+import { type Goal, Master } from './selection/master.ts';
+import { countsOf } from './selection/node-choice.ts';
+import type { Pool } from './selection/pools.ts';
+import type { Attempts, State } from './state.ts';
+
+/** Groups up to which an attempt is so cheap that many different ones pay. */
+export const SMALL = 400;
+const MOST_EFFORT = 1500;
+const SMALLEST_MARGIN = 0.0004;
+const LARGEST_MARGIN = 0.3;
+const MOST_FAILURES = 12;
+/** Work units that the next attempt on any scope is taken to cost. */
+const LEAST_WORK = 20_000;
+
+/** The subject of one packing attempt: the whole cluster, or one pool with the rest as in the incumbent. */
+export interface Scope {
+  readonly pool: Pool | undefined;
+  readonly attempts: Attempts;
+}
+
+/** Work units for one choice of nodes. With few replicas on each node the choice says little, and gets little. */
+export function selectionWork({ movableReplicas, groupNode }: Problem): number {
+  return movableReplicas > 4 * new Set(groupNode).size ? 60_000 : Math.min(60_000, 100 * movableReplicas);
+}
+
+/** The incumbent's cost for the nodes and moves of each pool, in money units. */
+export function poolCosts({ problem, model, pools }: Context, { best }: State): number[] {
+  const { hosted, left } = initialProgress(problem);
+  applyRows(problem, { hosted, left, use: problem.use.slice(), moves: 0 }, rowsOf(best));
+  return pools.map(({ columns, groups }) => {
+    let cost = 0;
+    for (const group of groups) cost += problem.alpha * (problem.groupCount[group] - left[group]);
+    for (const c of columns)
+      for (const node of model.fleet.columns[c].nodes) if (hosted[node] > 0) cost += problem.price[node];
+    return cost;
+  });
+}
+
+/** The scope with the largest gap, per unit of work spent on it since its last progress. Pools are used once they have bounds. */
+export function chooseScope(context: Context, state: State): Scope {
+  const costs = state.pools.length > 0 ? poolCosts(context, state) : [];
+  const gaps = state.pools.map(({ least }, p) => Math.max(0, costs[p] - least));
+  // An attempt on the whole cluster fails if any pool does, so it gets less than the pools together.
+  const promise = [gaps.reduce((a, b) => a + b, 0) / 4, ...gaps].map(
+    (gap, i) => gap / (state.attempts[i].idleWork + LEAST_WORK),
+  );
+  const best = promise.indexOf(Math.max(...promise));
+  return { pool: context.pools[best - 1], attempts: state.attempts[best] };
+}
+
+/** The cheapest choice of nodes that has the margin to spare and could beat the incumbent: counts, moves and slots. */
+export function* chooseTarget(
+  context: Context,
+  state: State,
+  scope: Scope,
+  alpha: number,
+): Task<number[] | undefined> {
+  const { problem, model } = context;
+  const { pool, attempts } = scope;
+  const end = initialProgress(problem);
+  applyRows(problem, end, rowsOf(state.best));
+  for (const node of spareNodes(problem, state.best) ?? []) end.hosted[node] = 1;
+  const { slots } = evaluate(problem, state.best);
+  const cutoff = pool
+    ? poolCosts(context, state)[context.pools.indexOf(pool)]
+    : priceOf(problem, end.hosted) + alpha * (end.moves + slots);
+  const suggested = attempts.idle % 2 === 0 && attempts.idle < 6 ? attempts.suggested : undefined;
+  const point = suggested ?? (yield* solveMaster(context, state, scope, alpha, cutoff));
+  if (!point || !pool) return point;
+  const target = [
+    ...countsOf(model.fleet, (node) => end.hosted[node] > 0 || problem.price[node] === 0),
+    end.moves,
+    slots,
+  ];
+  for (const c of pool.columns) target[c] = point[c];
+  return target;
+}
+
+function* solveMaster(
+  { problem, model }: Context,
+  state: State,
+  { pool, attempts }: Scope,
+  alpha: number,
+  cutoff: number,
+): Task<number[] | undefined> {
+  const { hosted } = initialProgress(problem);
+  const start = [...countsOf(model.fleet, (node) => hosted[node] > 0 || problem.price[node] === 0), 0, 0];
+  const least = model.fleet.columns.map((column) => column.least);
+  for (const c of attempts.held) least[c] = 1;
+  // A cut that is tight at the start, such as a full pool of GPUs, evidently needs no more slack than it has.
+  const margin = (cut: Inequality): number =>
+    cut.isCapacity ? Math.max(0, Math.min(attempts.margin * cut.least, activity(cut, start) - cut.least)) : 0;
+  const isLarge = problem.groups > SMALL;
+  const isGuessing = isLarge ? attempts.idle % 4 < 3 : state.stages % 3 < 2;
+  let guesses = isGuessing && !pool ? zoneGuesses(model.fleet, isLarge) : [];
+  const share = [0.9, 0.7, 1, 0.5][attempts.idle % 4];
+  if (attempts.heldBack && !pool) guesses.push(...reserveGuesses(model.fleet, attempts.heldBack, share));
+  const work = (selectionWork(problem) * Math.min(4, 1 + attempts.idle)) / (pool ? 4 : 1);
+  for (;;) {
+    const goal: Goal = {
+      alpha,
+      pool,
+      restrictions: { least, margin, cuts: [...attempts.failures, ...guesses] },
+    };
+    const { point, isComplete } = yield* pool
+      ? selectNodes(new Master(model, goal, state.cuts), cutoff, work)
+      : selectAmongCases(model, goal, state.cuts, cutoff, work);
+    if (point || !isComplete) return point;
+    if (guesses.length > 0) guesses = [];
+    else if (attempts.margin === 0) break;
+    else attempts.margin = narrower(attempts.margin);
+  }
+  attempts.failures = [];
+  attempts.held = [];
+  return undefined;
+}
+
+function narrower(margin: number): number {
+  return margin < SMALLEST_MARGIN ? 0 : margin * 0.4;
+}
+
+/** Success asks for less slack; failure for more, and for other nodes. The effort grows either way. */
+export function learn(
+  { pool, attempts }: Scope,
+  target: number[] | undefined,
+  isPacked: boolean,
+  isProgress: boolean,
+): void {
+  if (isProgress && target) attempts.suggested = undefined;
+  attempts.idle = isProgress ? 0 : attempts.idle + 1;
+  attempts.effort = Math.min(MOST_EFFORT, Math.ceil(attempts.effort * (attempts.effort < 150 ? 2 : 1.2)));
+  attempts.isWarm = target ? attempts.idle % 3 === 1 : !attempts.isWarm && isProgress;
+  if (!target) return;
+  if (isPacked) attempts.margin = narrower(attempts.margin);
+  else attempts.margin = Math.min(LARGEST_MARGIN, 1.7 * attempts.margin + 2 * SMALLEST_MARGIN);
+  if (isProgress) return;
+  const nodes = new Float64Array(target.length - 2);
+  for (const c of pool?.columns ?? nodes.keys()) nodes[c] = Number(target[c] === 0);
+  const failure = { nodes, moves: 0, slots: 0, least: 1, isCapacity: false };
+  attempts.failures = [...attempts.failures, failure].slice(-MOST_FAILURES);
+}
