@@ -4,7 +4,6 @@ import {
   eq,
   exists,
   gt,
-  type InferSelectModel,
   inArray,
   isNotNull,
   lte,
@@ -20,17 +19,16 @@ import { deliver } from './events.ts';
 import { from, newestFirst, type Page } from './page.ts';
 import { deploymentPlans, deployments } from './schema/deployments.ts';
 import { events } from './schema/events.ts';
-import type { Statement, TenantStore } from './tenant-store.ts';
+import type { Row, Statement, TenantStore } from './tenant-store.ts';
 
 export type PlanState = StoredDeploymentPlan['state'];
-export type StoredDeploymentPlan = InferSelectModel<typeof deploymentPlans>;
+export type StoredDeploymentPlan = Row<typeof deploymentPlans, 'cachedPlan' | 'pruned' | 'allowsRecreate'>;
 export const PLAN_STATES = deploymentPlans.state.enumValues;
 
 /** A statement for the batch that creates the plan's job. */
 export function addPlan(
   { db, tenant }: TenantStore,
-  plan: Pick<StoredDeploymentPlan, 'id' | 'deployment' | 'createdAt' | 'snapshot' | 'job'> &
-    Partial<Pick<StoredDeploymentPlan, 'allowsRecreate'>>,
+  plan: Pick<StoredDeploymentPlan, 'id' | 'deployment' | 'createdAt' | 'snapshot' | 'job' | 'allowsRecreate'>,
 ): Statement {
   const { createdAt: changedAt } = plan;
   return db.insert(deploymentPlans).values({ tenant, ...plan, changedAt, state: 'planning' });

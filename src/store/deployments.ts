@@ -3,10 +3,10 @@ import { batchIf } from './batch-if.ts';
 import { from, newestFirst, type Page } from './page.ts';
 import { deploymentSnapshots, deployments } from './schema/deployments.ts';
 import { jobs } from './schema/jobs.ts';
-import type { Statement, TenantStore } from './tenant-store.ts';
+import type { Row, Statement, TenantStore } from './tenant-store.ts';
 import { cachedPlanText, insertText, readTexts } from './texts.ts';
 
-export type StoredDeployment = InferSelectModel<typeof deployments>;
+export type StoredDeployment = Row<typeof deployments, 'approvalPolicy' | 'bills'>;
 export type StoredSnapshot = Omit<InferSelectModel<typeof deploymentSnapshots>, 'held'>;
 
 /** A deployment with the metadata of its latest snapshot. */

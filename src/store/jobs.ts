@@ -1,16 +1,16 @@
-import { and, asc, eq, gt, type InferSelectModel, isNotNull, type SQL, sql } from 'drizzle-orm';
+import { and, asc, eq, gt, isNotNull, type SQL, sql } from 'drizzle-orm';
 import { afterEnd } from './job-end.ts';
 import { from, newestFirst, type Page } from './page.ts';
 import { deploymentPlans } from './schema/deployments.ts';
 import { jobEvents, jobs } from './schema/jobs.ts';
-import type { Statement, TenantStore } from './tenant-store.ts';
+import type { Row, Statement, TenantStore } from './tenant-store.ts';
 import { cachedPlanText, insertText, readTexts } from './texts.ts';
 
 /** The queries behind the job routes. `job-steps.ts` has those of the workers. */
 
 export const JOB_STATES = jobs.state.enumValues;
 export const JOB_REASONS = jobs.reason.enumValues;
-export type StoredJob = InferSelectModel<typeof jobs>;
+export type StoredJob = Row<typeof jobs, 'snapshotDigest'>;
 
 export interface NewJob {
   id: string;

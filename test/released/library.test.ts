@@ -1,6 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { check, InvalidInputError, nodesToRemove, plan, readDump, toSnapshot } from '../../client/library.ts';
+import {
+  check,
+  InvalidInputError,
+  nodesToRemove,
+  plan,
+  readDump,
+  report,
+  toSnapshot,
+} from '../../client/library.ts';
 import hand from '../../examples/hand/snapshot.json' with { type: 'json' };
 import { deployment, list, node } from '../kubernetes/objects.ts';
 
@@ -10,6 +18,12 @@ test('a program that uses every export of the released library works', async () 
   const converted = toSnapshot(dump, settings);
   expect(converted).toMatchObject({ snapshot: { currency: 'EUR' }, immovable: [], pending: [] });
   expect(await readDump(JSON.stringify(dump), settings)).toEqual(converted);
+  const permissions = { catalog: false, spot: false, arm: false, allowRecreate: true, rightSize: false };
+  expect(await report(dump, { reserve: 'none' }, { ...settings, ...permissions })).toMatchObject({
+    currency: 'EUR',
+    monthlySaving: '730',
+    nodesToRemove: ['a'],
+  });
   const result = await plan(hand, { maxMoves: 2 });
   expect(result.cost).toMatchObject({ before: '12', after: '2' });
   expect(nodesToRemove(result)).toEqual(['n1']);
@@ -23,6 +37,7 @@ test('a program that uses every export of the released library works', async () 
 test('the released types are still exported', () => {
   const source = readFileSync('client/library.ts', 'utf8');
   const exported = (source.match(/^export type (\{[^}]*\}|\w+)/gm) ?? []).join(' ').split(/\W+/);
-  const released = 'CheckAnswer ClusterSnapshot Input InputError Options Plan PlanClaim Settings Snapshot';
+  const released =
+    'CheckAnswer ClusterSnapshot Input InputError Options Plan PlanClaim Report ReportSettings Settings Snapshot';
   expect(exported).toEqual(expect.arrayContaining(released.split(' ')));
 });

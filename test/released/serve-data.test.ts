@@ -4,16 +4,19 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { startServer } from '../../server/server.ts';
-// The folder that `restow serve` of commit cbf18b4 left when it was killed, and its last responses. Never regenerate them.
-import released from './serve-data/responses.json' with { type: 'json' };
 
-test('a released data folder gives the same responses, and its open plan can be approved', async () => {
+// The folders that `restow serve` left when it was killed, and its last responses. Never regenerate them.
+test.each([
+  ['cbf18b4', 'serve-data'],
+  ['8dbd2fcd', 'serve-data-3'],
+])('the data folder of %s gives the same responses, and its open plan can be approved', async (_, folder) => {
+  const read = (file: string) => readFileSync(join(import.meta.dirname, folder, file));
+  const released: { at: string; key: string; responses: Record<string, object> } = JSON.parse(
+    read('responses.json').toString(),
+  );
   const data = mkdtempSync(join(tmpdir(), 'restow-released-'));
   for (const file of ['restow.sqlite', 'restow.sqlite-wal'])
-    writeFileSync(
-      join(data, file),
-      gunzipSync(readFileSync(join(import.meta.dirname, `serve-data/${file}.gz`))),
-    );
+    writeFileSync(join(data, file), gunzipSync(read(`${file}.gz`)));
   // Retention and the age of plans depend on the date.
   vi.useFakeTimers({ toFake: ['Date'], now: new Date(released.at) });
   const server = await startServer({

@@ -49,9 +49,7 @@ export function approvalPolicy(app: OpenAPIHono<AppEnv>, service: Service): void
     },
     async (context) => {
       const { approvalPolicy: json } = (await findDeployment(context)).deployment;
-      return context.json<z.infer<typeof ApprovalPolicy>>(
-        json === null ? { automatic: false } : JSON.parse(json),
-      );
+      return context.json<z.infer<typeof ApprovalPolicy>>(json ? JSON.parse(json) : { automatic: false });
     },
   );
 

@@ -127,8 +127,9 @@ export async function recordBill(
   if (deployment.claims === 0) return [];
   const previous = async (): Promise<Snapshot> =>
     JSON.parse((await deploymentText(store, deployment.id, snapshot.digest)) ?? '{}');
-  const history: BillHistory =
-    deployment.bills === null ? startHistory(billOf(await previous()), now) : JSON.parse(deployment.bills);
+  const history: BillHistory = deployment.bills
+    ? JSON.parse(deployment.bills)
+    : startHistory(billOf(await previous()), now);
   return [setBills(store, deployment.id, JSON.stringify(withBill(history, billOf(next), now)))];
 }
 
