@@ -1,0 +1,142 @@
+import type { ObjectMeta } from 'kubernetes-types/meta/v1';
+import { ApiError } from '../../client/cluster/api-error.ts';
+import type { Kube, PatchOperation } from '../../client/cluster/kube.ts';
+import { RESOURCES } from '../../client/cluster/resources.ts';
+
+export interface Stored {
+  readonly kind?: string;
+  readonly metadata?: ObjectMeta;
+}
+
+const PLURALS = new Map([
+  ...Object.entries(RESOURCES).map(([kind, { plural }]) => [kind, plural] as const),
+  ...['ConfigMap', 'Event', 'Lease', 'NodePool', 'Service'].map(
+    (kind) => [kind, `${kind.toLowerCase()}s`] as const,
+  ),
+]);
+const PATH = /^\/(?:api\/v1|apis\/([^/]+\/[^/]+))(?:\/namespaces\/([^/]+))?\/([^/]+)(?:\/([^/]+))?$/;
+
+/** An API server's store in memory: lists with simple selectors, and JSON patches. It has no watches or controllers. */
+export class MemoryKube {
+  readonly #objects = new Map([...PLURALS.values()].map((plural) => [plural, new Map<string, Stored>()]));
+  #version = 0;
+  /** Called before each request. It may throw. */
+  intercept: (method: string, path: string) => void = () => undefined;
+  /** Counts the writes to nodes and workloads. */
+  changes = 0;
+
+  constructor(...objects: readonly object[]) {
+    for (const object of objects) this.put(object);
+  }
+
+  get kube(): Kube {
+    return this as unknown as Kube;
+  }
+
+  get now(): number {
+    return Date.now();
+  }
+
+  all<T = Stored>(plural: string): T[] {
+    return [...(this.#objects.get(plural)?.values() ?? [])] as T[];
+  }
+
+  /** Stores an object. Stored objects are never changed in place. */
+  put<T extends Stored>(object: T, plural = PLURALS.get(object.kind ?? '') ?? ''): T {
+    const resourceVersion = String(++this.#version);
+    const stored = {
+      ...object,
+      metadata: { uid: `uid-${resourceVersion}`, ...object.metadata, resourceVersion },
+    };
+    this.#write(plural).set(keyOf(object.metadata), stored);
+    return stored;
+  }
+
+  remove({ kind = '', metadata }: Stored, plural = PLURALS.get(kind) ?? ''): void {
+    this.#write(plural).delete(keyOf(metadata));
+  }
+
+  async get(path: string): Promise<unknown> {
+    const { apiVersion, plural, namespace, name, query } = this.#route('GET', path);
+    if (name !== undefined) return this.#find(plural, namespace, name);
+    const [field, value] = query.get('fieldSelector')?.split('=') ?? [];
+    const label = query.get('labelSelector');
+    const items = this.all(plural).filter(
+      (each) =>
+        (namespace === undefined || each.metadata?.namespace === namespace) &&
+        (field === undefined || (valueAt(each, field.split('.')) ?? '') === value) &&
+        (label === null || each.metadata?.labels?.[label] !== undefined),
+    );
+    return { apiVersion, metadata: { resourceVersion: String(this.#version) }, items };
+  }
+
+  async create(path: string, body: Stored): Promise<unknown> {
+    if (path.endsWith('accessreviews')) return { status: { allowed: false } };
+    const { plural, namespace } = this.#route('POST', path);
+    const metadata = { ...body.metadata, ...(namespace && { namespace }) };
+    if (this.#objects.get(plural)?.has(keyOf(metadata))) throw new ApiError(409, 'AlreadyExists', path);
+    return this.put({ ...body, metadata }, plural);
+  }
+
+  async replace(path: string, body: Stored): Promise<unknown> {
+    return this.put(body, this.#route('PUT', path).plural);
+  }
+
+  async patch(path: string, operations: readonly PatchOperation[]): Promise<unknown> {
+    const { plural, namespace, name } = this.#route('PATCH', path);
+    const object = structuredClone(this.#find(plural, namespace, name));
+    for (const operation of operations) apply(object, operation);
+    return this.put(object, plural);
+  }
+
+  async delete(path: string): Promise<void> {
+    const { plural, namespace, name } = this.#route('DELETE', path);
+    const object = this.#find(plural, namespace, name);
+    if (!object.metadata?.finalizers?.length) return this.remove(object, plural);
+    const deletionTimestamp = new Date().toISOString();
+    this.put({ ...object, metadata: { deletionTimestamp, ...object.metadata } }, plural);
+  }
+
+  #route(method: string, full: string) {
+    this.intercept(method, full);
+    const [path, query] = full.split('?');
+    const [, apiVersion = 'v1', namespace, plural, name] = PATH.exec(path) ?? [];
+    if (!this.#objects.has(plural)) throw new ApiError(404, 'NotFound', path);
+    return { apiVersion, plural, query: new URLSearchParams(query), namespace, name } as const;
+  }
+
+  #find(plural: string, namespace: string | undefined, name = ''): Stored {
+    const found = this.#objects.get(plural)?.get(`${namespace ?? ''}/${name}`);
+    if (found === undefined) throw new ApiError(404, 'NotFound', `${plural} "${name}" not found`);
+    return found;
+  }
+
+  #write(plural: string): Map<string, Stored> {
+    if (!['configmaps', 'events', 'leases'].includes(plural)) this.changes++;
+    return this.#objects.get(plural) as Map<string, Stored>;
+  }
+}
+
+function keyOf({ namespace = '', name }: ObjectMeta = {}): string {
+  return `${namespace}/${name}`;
+}
+
+function valueAt(object: unknown, keys: readonly string[]): unknown {
+  return keys.reduce((parent, key) => (parent as Record<string, unknown> | undefined)?.[key], object);
+}
+
+function apply(object: Stored, operation: PatchOperation): void {
+  const keys = operation.path
+    .split('/')
+    .slice(1)
+    .map((key) => key.replaceAll('~1', '/').replaceAll('~0', '~'));
+  const last = keys.pop() ?? '';
+  const parent = valueAt(object, keys) as Record<string, unknown> | undefined;
+  const isPossible =
+    operation.op === 'test'
+      ? JSON.stringify(parent?.[last] ?? null) === JSON.stringify(operation.value)
+      : parent !== undefined && (operation.op === 'add' || last in parent);
+  if (!isPossible) throw new ApiError(422, 'Invalid', `cannot ${operation.op} ${operation.path}`);
+  if (operation.op === 'remove') delete parent?.[last];
+  else if (parent && operation.op !== 'test') parent[last] = operation.value;
+}
