@@ -28,8 +28,15 @@ export class PodStability {
     if (known !== undefined && restarts > known.restarts)
       return `${title} has restarted${restartCause(pod, known.pod)}`;
     if (known?.wasReady && !isReady(pod)) return `${title} is no longer Ready${reasonOf(pod)}`;
+    if (known?.wasReady && readySince(pod) !== readySince(known.pod))
+      return `${title} was not Ready for a time`;
     this.#pods.set(uidOf(pod), { wasReady: isReady(pod), restarts, pod });
     return undefined;
+  }
+
+  /** Stops tracking a pod whose deletion no watch has shown. */
+  forget(pod: Pod): undefined {
+    this.#pods.delete(uidOf(pod));
   }
 
   /** Describes the first pod that has not become Ready yet. */
@@ -37,6 +44,10 @@ export class PodStability {
     const found = [...this.#pods.values()].find(({ wasReady }) => !wasReady)?.pod;
     return found && `${found.metadata?.namespace}/${found.metadata?.name} is not Ready${reasonOf(found)}`;
   }
+}
+
+function readySince({ status }: Pod): string | undefined {
+  return status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime;
 }
 
 function statusesOf({ status }: Pod) {

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { counted } from '../../src/model/values/counted.ts';
+import { ApiError } from '../cluster/api-error.ts';
 import type { RunContext } from '../execute/context.ts';
 import { slotGroups } from '../execute/journal/journal.ts';
 import { pause } from '../execute/journal/paused.ts';
@@ -36,7 +37,12 @@ export class RunGates {
       say(`Soaking slot ${slot} for ${durationText(milliseconds)}`);
       await this.#wait('soak', milliseconds);
       const groups = slotGroups(journal.underWay);
-      const fault = await soak(kube, groups, (signal) => this.#sleep(milliseconds, signal));
+      const fault = await soak(kube, groups, (signal) => this.#sleep(milliseconds, signal), say).catch(
+        (error: unknown) => {
+          if (!(error instanceof ApiError)) throw error;
+          return `the soak could not read the pods: ${error.message}`;
+        },
+      );
       if (fault !== undefined) await this.#fail(`after slot ${slot}, ${fault}`);
     }
     await this.#assertHealthy();

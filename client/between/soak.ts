@@ -2,7 +2,7 @@ import type { Node, Pod } from 'kubernetes-types/core/v1';
 import type { Kube } from '../cluster/kube.ts';
 import { Mirror } from '../cluster/mirror.ts';
 import { listPath, objectPath } from '../cluster/resources.ts';
-import { controllerOf } from '../execute/observe/pods.ts';
+import { controllerOf, uidOf } from '../execute/observe/pods.ts';
 import type { Group } from '../execute/plan/group.ts';
 import { PodStability } from './pod-stability.ts';
 
@@ -10,15 +10,18 @@ import { PodStability } from './pod-stability.ts';
  * Watches all pods of the controllers that a slot has moved, since the move may also harm those that stayed.
  * @param rest returns when the soak is over or its signal comes
  * @returns the first fault; undefined when there was none
+ * @throws ApiError when the pods cannot be read
  */
 export async function soak(
   kube: Kube,
   groups: readonly Group[],
   rest: (signal: AbortSignal) => Promise<void>,
+  warn?: (line: string) => void,
 ): Promise<string | undefined> {
   const { metadata, items } = await kube.get<{ metadata: { resourceVersion: string }; items: Pod[] }>(
     listPath('Pod'),
   );
+  const pods = new Mirror<Pod>(listPath('Pod'), items, metadata.resourceVersion);
   const owners = new Set(groups.map(({ controller }) => controller.uid));
   const stability = new PodStability();
   const stop = new AbortController();
@@ -26,16 +29,18 @@ export async function soak(
   let node = '';
   const look = (pod: Pod) => {
     if (fault !== undefined || !owners.has(controllerOf(pod)?.uid ?? '')) return;
-    fault = stability.look(pod);
+    fault =
+      pods.get(uidOf(pod)) || pod.metadata?.deletionTimestamp ? stability.look(pod) : stability.forget(pod);
     node = pod.spec?.nodeName ?? '';
     if (fault !== undefined) stop.abort();
   };
   for (const pod of items) look(pod);
-  const pods = new Mirror<Pod>(listPath('Pod'), items, metadata.resourceVersion);
   pods.onChange(look);
-  const following = pods.follow(kube, stop.signal);
+  const following = pods.follow(kube, stop.signal, warn);
   try {
     await rest(stop.signal);
+    // A watch that hangs looks like one without news, so only a list can prove the slot.
+    if (fault === undefined) await pods.relist(kube);
     if (fault === undefined) return stability.unready;
     return (await isDown(kube, node)) ? `${fault}: its node is not Ready` : fault;
   } finally {

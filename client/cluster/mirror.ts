@@ -8,6 +8,9 @@ interface Stored {
 }
 
 const PAUSE_MS = 500;
+const LONGEST_PAUSE_MS = 8_000;
+/** After this many failed watches in a row, lists take their place. */
+const MAX_FAILURES = 3;
 
 /**
  * A cache of one kind, kept current by a watch that starts at a list's resource version. The results of our own
@@ -15,8 +18,9 @@ const PAUSE_MS = 500;
  */
 export class Mirror<T extends Stored> {
   readonly #path: string;
-  #objects = new Map<string, T>();
+  readonly #objects = new Map<string, T>();
   #version: string;
+  #failure: Error | undefined;
   /** The answer to a write can arrive after the watch has reported the object's deletion. */
   readonly #deleted = new Set<string>();
   readonly #listeners = new Set<(object: T) => void>();
@@ -51,16 +55,32 @@ export class Mirror<T extends Stored> {
     this.#tell(object);
   }
 
-  /** Watches until the signal. A stream ends every few minutes, and is resumed at its last version. */
-  async follow(kube: Kube, signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
+  /** Why the cache may be outdated: the error of the last watch, until an event or a list has followed it. */
+  get failure(): Error | undefined {
+    return this.#failure;
+  }
+
+  /**
+   * Watches until the signal. A stream ends every few minutes, and is resumed at its last version.
+   * @param warn called once when watches keep failing
+   */
+  async follow(kube: Kube, signal: AbortSignal, warn?: (line: string) => void): Promise<void> {
+    for (let failures = 0; !signal.aborted; ) {
       try {
-        for await (const event of kube.watch(this.#path, this.#version, signal)) this.#take(event);
+        for await (const event of kube.watch(this.#path, this.#version, signal)) {
+          this.#take(event);
+          [failures, this.#failure] = [0, undefined];
+        }
       } catch (error) {
         if (signal.aborted) return;
-        if (error instanceof ApiError && error.status === 410)
-          await this.#relist(kube).catch(() => undefined);
-        await sleep(PAUSE_MS);
+        this.#failure = error as Error;
+        if (++failures === MAX_FAILURES)
+          warn?.(`Warning: cannot watch ${this.#path}: ${this.#failure.message}`);
+        // After 410 Gone, the server no longer has the events since our version.
+        if (failures >= MAX_FAILURES || (error instanceof ApiError && error.status === 410))
+          await this.relist(kube).catch(() => undefined);
+        const pause = Math.min(PAUSE_MS * 2 ** (failures - 1), LONGEST_PAUSE_MS);
+        await sleep(pause, undefined, { signal }).catch(() => undefined);
       }
     }
   }
@@ -72,15 +92,23 @@ export class Mirror<T extends Stored> {
     else if (type !== 'BOOKMARK') this.put(object as T);
   }
 
-  /** Lists again after 410 Gone, when the server no longer has the events since our version. */
-  async #relist(kube: Kube): Promise<void> {
+  /** Replaces the cache with a new list, and reports what differs. @throws ApiError */
+  async relist(kube: Kube): Promise<void> {
     const { metadata, items } = await kube.get<{ metadata: { resourceVersion: string }; items: T[] }>(
       this.#path,
     );
-    const before = this.#objects;
-    this.#objects = new Map(items.map((item) => [uidOf(item), item]));
-    this.#version = metadata.resourceVersion;
-    for (const object of [...before.values(), ...items]) this.#tell(object);
+    const listed = new Set(items.map(uidOf));
+    // An object that is newer than the list is the result of a write made meanwhile.
+    for (const object of this.#objects.values())
+      if (!listed.has(uidOf(object)) && versionOf(object) <= versionOf({ metadata })) this.#remove(object);
+    for (const item of items) this.refresh(item);
+    [this.#version, this.#failure] = [metadata.resourceVersion, undefined];
+  }
+
+  /** Like `put`, for an object that was read. Listeners hear of it only if it has changed. */
+  refresh(object: T): void {
+    const known = this.#objects.get(uidOf(object));
+    if (known === undefined || versionOf(known) < versionOf(object)) this.put(object);
   }
 
   #remove(object: T): void {

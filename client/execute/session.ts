@@ -38,7 +38,7 @@ export async function withSession(
     ...state,
   };
   const stopWatches = new AbortController();
-  const watches = [pods, deployments, nodes].map((each) => each.follow(kube, stopWatches.signal));
+  const watches = [pods, deployments, nodes].map((each) => each.follow(kube, stopWatches.signal, say));
   const { api } = gatekeeper;
   const gate = isGated && api ? new Gate(kube, api, `${run}-${slot}-${lease.term}`, groups) : undefined;
   try {
