@@ -19,7 +19,7 @@ import { parsePrices } from '../../prices/parse.ts';
 import { MAX_BODY_BYTES, readBytes, streamBytes, validate } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
 import { RequestProblem } from '../http/problem.ts';
-import { DUMP_ADVICE, MAX_DUMP_BYTES, pruneWithin } from '../snapshots/dump-body.ts';
+import { DUMP_ADVICE, MAX_DUMP_BYTES } from '../snapshots/dump-body.ts';
 import { SnapshotRequest } from '../snapshots/snapshot-request.ts';
 
 const { objects, prices: _, ...conversion } = SnapshotRequest.shape;
@@ -94,7 +94,7 @@ export async function readReportRequest(
   maxMemory = 512 * MIB,
 ): Promise<PlanRequest> {
   try {
-    const set = new ObjectSet(pruneWithin(maxMemory));
+    const set = new ObjectSet(maxMemory);
     const body = await readBody(request, set);
     const { catalog, allowRecreate, rightSize, spot, arm, unpin, ...rest } = {
       ...body,

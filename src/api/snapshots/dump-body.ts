@@ -1,11 +1,10 @@
 import { JsonSplitter } from '../../input/json-splitter.ts';
 import { MIB, ReadError, TooLargeError } from '../../input/read-error.ts';
-import { isRecord } from '../../input/record.ts';
-import { prune } from '../../kubernetes/input/prune.ts';
+import { pruneWithin } from '../../kubernetes/input/prune.ts';
 import { decodeUtf8, MAX_BODY_BYTES, notJson, parseBody, requireJson, streamBytes } from '../http/body.ts';
 import { RequestProblem } from '../http/problem.ts';
 
-export const MAX_DUMP_BYTES = 256 * MIB;
+export const MAX_DUMP_BYTES = 2048 * MIB;
 
 /** etcd stores at most 1.5 MiB per object. The rest is room for indentation. */
 const MAX_OBJECT_CHARACTERS = 4 * MIB;
@@ -41,26 +40,4 @@ export async function readDumpBody(request: Request, maxMemory = 512 * MIB): Pro
     throw error instanceof ReadError ? notJson(error.message) : error;
   }
   return size <= MAX_BODY_BYTES ? parseBody(pending.join('')) : documents[0];
-}
-
-/** `prune`, with a limit on what all results take. An object that is passed again counts once. */
-export function pruneWithin(maxMemory: number): (item: unknown) => unknown {
-  let used = 0;
-  const counted = new WeakSet<object>();
-  return (item) => {
-    if (isRecord(item) && counted.has(item)) return item;
-    const kept = prune(item);
-    if (isRecord(kept)) counted.add(kept);
-    used += heapBytes(kept);
-    if (used > maxMemory)
-      throw new TooLargeError('The dump has more objects than fit in the memory of this server');
-    return kept;
-  };
-}
-
-/** An estimate for parsed JSON in V8. */
-function heapBytes(value: unknown): number {
-  if (typeof value === 'string') return 16 + value.length;
-  if (typeof value !== 'object' || value === null) return 8;
-  return Object.entries(value).reduce((sum, [key, child]) => sum + key.length + heapBytes(child), 32);
 }

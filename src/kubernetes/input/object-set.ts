@@ -4,13 +4,16 @@ import { isRecord, type JsonRecord, recordAt } from '../../input/record.ts';
 import { withoutContainerLogs } from './container-logs.ts';
 import { KINDS, type Kind, kindNamed } from './kinds.ts';
 import { withoutTables } from './kubectl-text.ts';
-import { describesNodeGroups, prune } from './prune.ts';
+import { describesNodeGroups, pruneWithin, withoutIdleReplicaSets } from './prune.ts';
 import { isKrrResult, isUsageObject, scansOfKrr } from './usage-objects.ts';
 
 interface TypeMeta {
   readonly kind?: unknown;
   readonly apiVersion?: unknown;
 }
+
+/** A few documents without metadata are usual, such as a kustomization. A file that is full of them is no dump. */
+const MAX_STRAYS = 1_000;
 
 /** Merges Kubernetes objects from any number of files and lists into one List. */
 export class ObjectSet {
@@ -20,11 +23,11 @@ export class ObjectSet {
   /** Warnings about files that planning does not need. */
   readonly notices = new Set<string>();
 
-  readonly #reduce: typeof prune;
+  readonly #reduce: (item: unknown) => unknown;
 
-  /** @param reduce `prune`, or a version of it that limits memory */
-  constructor(reduce: typeof prune = prune) {
-    this.#reduce = reduce;
+  /** @param maxMemory bytes that the pruned objects may take */
+  constructor(maxMemory?: number) {
+    this.#reduce = pruneWithin(maxMemory);
   }
 
   get size(): number {
@@ -35,7 +38,7 @@ export class ObjectSet {
     return {
       apiVersion: 'v1',
       kind: 'List',
-      items: Array.from(this.#objects.values(), ({ object }) => object),
+      items: withoutIdleReplicaSets(Array.from(this.#objects.values(), ({ object }) => object)),
     };
   }
 
@@ -54,12 +57,23 @@ export class ObjectSet {
       this.partial.add('`kubectl cluster-info dump` omits several kinds and, without -A, most namespaces'),
     );
     const others: unknown[] = [];
-    for await (const document of readDocuments(chunks, { mapItem: this.#reduce, maxCharacters }))
-      if (!this.add(document, source) && others.length < 2) others.push(document);
+    let strays = 0;
+    const counted = (value: unknown): unknown => {
+      const isStray =
+        !Array.isArray(value) && !(isRecord(value) && ('metadata' in value || 'items' in value));
+      if (isStray && ++strays > MAX_STRAYS)
+        throw new ReadError(
+          `more than ${MAX_STRAYS} values are not Kubernetes objects: they have no "metadata"`,
+        );
+      return value;
+    };
+    const mapItem = (item: unknown): unknown => this.#reduce(counted(item));
+    for await (const document of readDocuments(chunks, { mapItem, maxCharacters }))
+      if (!this.add(counted(document), source) && others.length < 2) others.push(document);
     return others;
   }
 
-  /** Adds an object, a list or an array, and prunes it in place. @returns false if the value is none of them */
+  /** Adds an object, a list or an array. It must not be used afterwards. @returns false if the value is none of them */
   add(value: unknown, source: string, implied: TypeMeta = { kind: kindOfPath(source) }): boolean {
     if (Array.isArray(value)) {
       const added = value.map((item) => this.add(item, source, implied));
@@ -77,8 +91,7 @@ export class ObjectSet {
     const apiVersion = String(value['apiVersion'] || implied.apiVersion || defaultVersion(kind));
     const object = Object.assign(value, { kind, apiVersion });
     if (kindNamed(apiVersion, kind) || describesNodeGroups(object) || isUsageObject(object))
-      // An item of a typed list has only now got its kind, which decides what is dropped.
-      this.#put(prune(this.#reduce(object)) as JsonRecord, source);
+      this.#put(this.#reduce(object) as JsonRecord, source);
     return true;
   }
 

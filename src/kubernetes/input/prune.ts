@@ -1,23 +1,90 @@
+/** What is dropped from Kubernetes objects while they are read. Any other field stays, since it may be an unknown rule. */
+import { TooLargeError } from '../../input/read-error.ts';
 import { isRecord, type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
+import { SharedValues } from '../../input/shared-values.ts';
 import { KINDS } from './kinds.ts';
 import { isUsageObject } from './usage-objects.ts';
 
-const UNUSED_IN_CONTAINERS = [
-  'args',
-  'command',
-  'env',
-  'envFrom',
-  'lifecycle',
-  'livenessProbe',
-  'readinessProbe',
-  'startupProbe',
-  'securityContext',
-  'volumeMounts',
-  'terminationMessagePath',
-];
-const UNUSED_IN_STATUSES = ['state', 'lastState', 'image', 'imageID', 'containerID', 'volumeMounts', 'user'];
+/** Maps a value to what is kept of it; undefined drops it. It never changes the value, which may be shared. */
+type Filter = (value: unknown) => unknown;
+
+/** Filters the named fields of a record, or of each record in a list. */
+function fields(filters: Record<string, Filter>): Filter {
+  const filter: Filter = (value) => {
+    if (Array.isArray(value)) return value.map((each) => (isRecord(each) ? filter(each) : each));
+    if (!isRecord(value)) return value;
+    const kept = Object.keys(value).map((key) => [
+      key,
+      Object.hasOwn(filters, key) ? filters[key](value[key]) : value[key],
+    ]);
+    return Object.fromEntries(kept.filter(([, child]) => child !== undefined));
+  };
+  return filter;
+}
+
+function dropped(names: string): Record<string, Filter> {
+  return Object.fromEntries(names.split(' ').map((name) => [name, () => undefined]));
+}
+
 const USED_ANNOTATIONS =
   /^(restow\.dev\/|karpenter\.sh\/|cluster-autoscaler\.|kubernetes\.io\/config\.mirror)/;
+
+const usedAnnotations: Filter = (all) =>
+  isRecord(all) ? Object.fromEntries(Object.entries(all).filter(([key]) => USED_ANNOTATIONS.test(key))) : all;
+
+/** Of a manifest and its field managers, only who sets the replica count matters. */
+const OWNER_METADATA = fields({
+  annotations: fields({
+    'kubectl.kubernetes.io/last-applied-configuration': (text) =>
+      typeof text === 'string' ? (/"replicas"\s*:/.exec(text)?.[0] ?? '') : text,
+  }),
+  managedFields: fields({
+    ...dropped('time'),
+    fieldsV1: (managed) =>
+      'f:replicas' in recordAt(managed, 'f:spec') ? { 'f:spec': { 'f:replicas': {} } } : {},
+  }),
+});
+const POD_METADATA = fields({ ...dropped('managedFields'), annotations: usedAnnotations });
+
+const CONTAINER = fields(
+  dropped(
+    'args command env envFrom lifecycle livenessProbe readinessProbe startupProbe securityContext volumeMounts terminationMessagePath',
+  ),
+);
+const POD_SPEC = fields({
+  containers: CONTAINER,
+  initContainers: CONTAINER,
+  volumes: fields({ projected: fields(dropped('sources')) }),
+});
+
+const CONTAINER_STATUS = fields(dropped('state lastState image imageID containerID volumeMounts user'));
+/** Right-sizing needs to know of an OOM kill. */
+const containerStatuses: Filter = (statuses) =>
+  recordsIn(statuses).some(isOomKilled)
+    ? recordsIn(statuses).map((status) => ({
+        ...recordAt(CONTAINER_STATUS(status)),
+        ...(isOomKilled(status) && { lastState: { terminated: { reason: 'OOMKilled' } } }),
+      }))
+    : CONTAINER_STATUS(statuses);
+
+const POD = fields({
+  metadata: POD_METADATA,
+  spec: POD_SPEC,
+  status: fields({
+    ...dropped('hostIPs podIPs'),
+    containerStatuses,
+    initContainerStatuses: containerStatuses,
+    conditions: fields(dropped('lastTransitionTime message')),
+  }),
+});
+const WORKLOAD = fields({ spec: fields({ template: fields({ spec: POD_SPEC }) }) });
+const USAGE = fields({ metadata: POD_METADATA });
+const ANY_OBJECT = fields({ metadata: OWNER_METADATA, status: fields(dropped('images')) });
+const LIVE_POD = fields({ metadata: fields(dropped('managedFields')) });
+const OLD_REVISION = fields({
+  metadata: fields(dropped('managedFields annotations labels')),
+  spec: fields(dropped('selector template')),
+});
 
 /** Objects that describe node groups. Snapshots ignore them; pool minimums and catalogs read them. */
 export function describesNodeGroups(object: JsonRecord): boolean {
@@ -27,64 +94,73 @@ export function describesNodeGroups(object: JsonRecord): boolean {
   );
 }
 
-/**
- * Drops what planning never reads, in place: most of a dump's bytes, and its secrets.
- * Items of typed lists have no `kind` yet, so pods are recognized by their shape.
- */
-export function prune(item: unknown): unknown {
-  if (!isRecord(item) || 'items' in item) return item;
-  const { apiVersion, kind } = item;
-  if (isUsageObject(item)) {
-    pruneMetadata(recordAt(item, 'metadata'));
-    return item;
-  }
-  if (typeof kind === 'string' && !Object.hasOwn(KINDS, kind) && !describesNodeGroups(item))
-    return { apiVersion, kind };
-  const status = recordAt(item, 'status');
-  clear(status, ['images']);
-  if (kind === 'ReplicaSet' || kind === 'Job') {
-    prunePodSpec(recordAt(item, 'spec', 'template', 'spec'));
-    if ('ownerReferences' in recordAt(item, 'metadata')) pruneMetadata(recordAt(item, 'metadata'));
-  } else if ('containers' in recordAt(item, 'spec')) {
-    prunePodSpec(recordAt(item, 'spec'));
-    pruneMetadata(recordAt(item, 'metadata'));
-    for (const key of ['containerStatuses', 'initContainerStatuses'])
-      for (const container of recordsIn(status[key])) pruneContainerStatus(container);
-    for (const condition of recordsIn(status['conditions']))
-      clear(condition, ['lastTransitionTime', 'message']);
-  }
-  return item;
-}
-
 export function isOomKilled(containerStatus: JsonRecord): boolean {
   return ['state', 'lastState'].some(
     (key) => recordAt(containerStatus, key, 'terminated')['reason'] === 'OOMKilled',
   );
 }
 
-/** Right-sizing needs to know of an OOM kill. */
-function pruneContainerStatus(status: JsonRecord): void {
-  const wasKilled = isOomKilled(status);
-  clear(status, UNUSED_IN_STATUSES);
-  if (wasKilled) status['lastState'] = { terminated: { reason: 'OOMKilled' } };
+/** A Deployment's ReplicaSet that neither has nor wants replicas. */
+function isIdleReplicaSet(object: JsonRecord): boolean {
+  return (
+    (object['kind'] || 'ReplicaSet') === 'ReplicaSet' &&
+    recordAt(object, 'spec')['replicas'] === 0 &&
+    !recordAt(object, 'status')['replicas'] &&
+    ownersOf(object).some(({ kind, controller }) => controller && kind === 'Deployment')
+  );
 }
 
-function pruneMetadata(metadata: JsonRecord): void {
-  clear(metadata, ['managedFields']);
-  const { annotations } = metadata;
-  if (isRecord(annotations))
-    metadata['annotations'] = Object.fromEntries(
-      Object.entries(annotations).filter(([key]) => USED_ANNOTATIONS.test(key)),
-    );
+function ownersOf(object: JsonRecord): JsonRecord[] {
+  return recordsIn(recordAt(object, 'metadata')['ownerReferences']);
 }
 
-function prunePodSpec(spec: JsonRecord): void {
-  for (const key of ['containers', 'initContainers'])
-    for (const container of recordsIn(spec[key])) clear(container, UNUSED_IN_CONTAINERS);
-  for (const volume of recordsIn(spec['volumes'])) clear(recordAt(volume, 'projected'), ['sources']);
+/** An idle ReplicaSet stays only while a pod names it, as a terminating one does after a rollout. */
+export function withoutIdleReplicaSets(objects: readonly JsonRecord[]): JsonRecord[] {
+  const named = new Set(objects.flatMap(ownersOf).map(({ name }) => name));
+  return objects.filter(
+    (object) => !isIdleReplicaSet(object) || named.has(recordAt(object, 'metadata')['name']),
+  );
 }
 
-/** `delete` would turn the object into a hash table, which takes several times the memory. */
-function clear(record: JsonRecord, keys: readonly string[]): void {
-  for (const key of keys) if (key in record) record[key] = undefined;
+/** Items of typed lists have no `kind` yet, so pods are recognized by their shape. */
+function isPod(object: JsonRecord): boolean {
+  return 'containers' in recordAt(object, 'spec');
+}
+
+/** Drops what neither planning nor a run reads. */
+export function pruneLive(object: JsonRecord): JsonRecord {
+  return recordAt((isPod(object) ? LIVE_POD : isIdleReplicaSet(object) ? OLD_REVISION : ANY_OBJECT)(object));
+}
+
+/** Drops what planning never reads: most of a dump's bytes, and its secrets. */
+export function prune(object: JsonRecord): JsonRecord {
+  if (isUsageObject(object)) return recordAt(USAGE(object));
+  return recordAt(isPod(object) ? POD(object) : WORKLOAD(pruneLive(object)));
+}
+
+/** The heap that the conversion takes for an object, besides the object itself. */
+const BYTES_TO_CONVERT = 512;
+
+/**
+ * A function that prunes each object and shares its parts with earlier ones. An object may be passed again.
+ * @param maxMemory bytes that all results may take
+ */
+export function pruneWithin(maxMemory = Infinity): (item: unknown) => unknown {
+  const shared = new SharedValues();
+  const done = new WeakSet<object>();
+  return (item) => {
+    if (!isRecord(item) || 'items' in item || done.has(item)) return item;
+    const { apiVersion, kind } = item;
+    const isUnused =
+      typeof kind === 'string' &&
+      !Object.hasOwn(KINDS, kind) &&
+      !describesNodeGroups(item) &&
+      !isUsageObject(item);
+    const kept = shared.shareFields(isUnused ? { apiVersion, kind } : prune(item));
+    done.add(kept);
+    if (!isUnused && !isIdleReplicaSet(kept)) shared.bytes += BYTES_TO_CONVERT;
+    if (shared.bytes > maxMemory)
+      throw new TooLargeError('The dump has more objects than fit in the memory of this server');
+    return kept;
+  };
 }
