@@ -3,6 +3,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { JsonRecord } from '../../src/input/record.ts';
 import { readNodes } from '../../src/kubernetes/groups/templates.ts';
+import { kindNamed } from '../../src/kubernetes/input/kinds.ts';
 import type { ObjectSet } from '../../src/kubernetes/input/object-set.ts';
 import { describesNodeGroups } from '../../src/kubernetes/input/prune.ts';
 import { SPECIAL_KINDS } from '../../src/kubernetes/machines/machine-type.ts';
@@ -32,6 +33,7 @@ import { warner } from '../terminal/layout.ts';
 import { wholeNumber } from '../terminal/question-arguments.ts';
 import { sanitized } from '../terminal/sanitize.ts';
 import { TERMINAL, type Terminal } from '../terminal/terminal.ts';
+import { collectAddOns } from './add-ons.ts';
 import { type Collected, collect, collectedFrom, collectNodeGroups } from './collect.ts';
 import { Kube } from './kube.ts';
 import { measuredNetwork, readNetwork, withZoneLatency } from './network.ts';
@@ -98,13 +100,21 @@ export async function seen(
   return load(values, warn, async (source, prices, title) => {
     const given = { ...assumed, ...prices };
     if (source instanceof Kube) {
-      const cluster = read(await collect(source), given, title);
+      const collected = await collect(source);
+      const cluster = read(
+        collected,
+        given,
+        title,
+        // Planning has warned of kinds that cannot be read.
+        await besides(source, collected, { source: 'none' }, () => {}),
+      );
       return { ...cluster, warnings: cluster.warnings.filter(appliesToLiveCluster) };
     }
     const collected = collectedFrom(source.list.items);
     if (collected.all('Node').length === 0)
       throw new Failure(`${title}: the dump has no Nodes. Take a full one:\n  ${DUMP_COMMAND}`, 2);
-    const cluster = read(collected, { ...given, partial: [...source.partial] }, title);
+    const more = source.list.items.filter(({ apiVersion, kind }) => !kindNamed(`${apiVersion}`, `${kind}`));
+    const cluster = read(collected, { ...given, partial: [...source.partial] }, title, more);
     return { ...cluster, nodeGroups: source.list.items.filter(describesNodeGroups) };
   });
 }
@@ -150,17 +160,27 @@ export async function prepareLive(
   // The history can take minutes, so the objects are listed after it.
   const history = await recentUsageHistory(usage, note);
   const collected = await collect(kube);
-  const more = [
-    ...(await collectNodeGroups(kube, note)),
-    ...(await clusterUsage(kube, usage, note)),
-    ...history,
-  ];
+  const more = [...(await besides(kube, collected, usage, note)), ...history];
   const objects = { ...collected.objects, items: [...collected.objects.items, ...more] };
   const errors = new ErrorList();
   const cluster = prepareCluster(objects, { ...settings, notices, isLive: true }, errors);
   if (errors.total > 0)
     throw new Failure(objectErrorText('the cluster', inDocumentOrder({ objects }, '', [errors])), 2);
   return { ...cluster, collected };
+}
+
+/** The objects of kinds that a cluster may lack. */
+async function besides(
+  kube: Kube,
+  collected: Collected,
+  usage: UsageSettings,
+  warn: Warn,
+): Promise<JsonRecord[]> {
+  return [
+    ...(await collectNodeGroups(kube, warn)),
+    ...(await collectAddOns(kube, collected, warn)),
+    ...(await clusterUsage(kube, usage, warn)),
+  ];
 }
 
 type Convert = (source: Kube | ObjectSet, prices: GivenPrices, title: string) => Promise<ClusterState>;
@@ -249,11 +269,24 @@ export function pricesFrom(file: string | undefined, warn: Warn = warnOnStderr):
   return file === undefined ? {} : readPriceFile(file, warn);
 }
 
-/** @param title names the objects' source in errors @throws Failure if an object is invalid */
-export function read(collected: Collected, prices: Given, title: string): ClusterState {
+/**
+ * @param title names the objects' source in errors
+ * @param addOns NodePools, VPAs and other objects of kinds that are not collected
+ * @throws Failure if an object is invalid
+ */
+export function read(
+  collected: Collected,
+  prices: Given,
+  title: string,
+  addOns: readonly JsonRecord[] = [],
+): ClusterState {
   const errors = new ErrorList();
   const { objects } = collected;
-  const snapshot = toSnapshot(objects, prices, errors);
+  const snapshot = toSnapshot(
+    objects,
+    { ...prices, nodeGroups: [...(prices.nodeGroups ?? []), ...addOns] },
+    errors,
+  );
   if (errors.total > 0)
     throw new Failure(objectErrorText(title, inDocumentOrder({ objects }, '', [errors])), 2);
   return { ...snapshot, collected, given: prices };

@@ -1,5 +1,6 @@
 /** Reads what pods use: one sample and the VPA's recommendations from the cluster, or a history from Prometheus. */
 import { type JsonRecord, recordsIn } from '../../src/input/record.ts';
+import { resizesNewPods } from '../../src/kubernetes/input/usage-objects.ts';
 import { parseDuration } from '../../src/kubernetes/pods/duration.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
 import { readAnswer, type Series } from '../../src/network/prometheus.ts';
@@ -11,6 +12,7 @@ import {
 } from '../../src/planning/usage/prometheus.ts';
 import { Failure } from '../terminal/failure.ts';
 import { type FlagValues, oneOf, UsageError, valueFlag } from '../terminal/flags.ts';
+import { listOptional } from './add-ons.ts';
 import { ApiError } from './api-error.ts';
 import type { Kube } from './kube.ts';
 import { query, withoutCredentials } from './prometheus.ts';
@@ -32,43 +34,40 @@ const DAY_MS = 86_400_000;
 /** KRR's default. */
 const DEFAULT_WINDOW_MS = 14 * DAY_MS;
 
-/** PodMetrics and VerticalPodAutoscalers. Many clusters have neither. */
+/**
+ * PodMetrics and VerticalPodAutoscalers. Many clusters have neither. A VPA that resizes new pods is read whatever
+ * the source.
+ */
 export async function clusterUsage(
   kube: Kube,
   { source = 'auto' }: UsageSettings,
   warn: Warn,
 ): Promise<JsonRecord[]> {
-  if (source === 'none') return [];
-  const list = async (
-    apiVersion: string,
-    plural: string,
-    kind: string,
-    without: string,
-  ): Promise<JsonRecord[]> => {
-    try {
-      const { items } = await kube.get<JsonRecord>(`/apis/${apiVersion}/${plural}`);
-      return recordsIn(items).map((item) => ({ ...item, apiVersion, kind }));
-    } catch (error) {
-      if (!(error instanceof ApiError)) throw error;
-      if (source === 'metrics-api' && kind === 'PodMetrics')
-        throw new Failure(`the metrics API cannot be read: ${error.message}`);
-      const cause = error.status === 403 ? 'no permission to list' : `status ${error.status} from`;
-      if (error.status !== 404) warn(`${without}: ${cause} ${plural}.${apiVersion.split('/')[0]}.`);
-      return [];
-    }
-  };
-  const lists = await Promise.all([
-    source === 'prometheus'
-      ? []
-      : list('metrics.k8s.io/v1beta1', 'pods', 'PodMetrics', 'Current usage is unknown'),
-    list(
-      'autoscaling.k8s.io/v1',
-      'verticalpodautoscalers',
-      'VerticalPodAutoscaler',
+  const [samples, autoscalers] = await Promise.all([
+    source === 'metrics-api'
+      ? requiredMetrics(kube)
+      : source === 'auto'
+        ? listOptional(kube, METRICS, 'Current usage is unknown', warn)
+        : [],
+    listOptional(
+      kube,
+      ['autoscaling.k8s.io/v1', 'VerticalPodAutoscaler'],
       'VPA recommendations are unknown',
+      warn,
     ),
   ]);
-  return lists.flat();
+  return [...samples, ...autoscalers.filter((each) => source !== 'none' || resizesNewPods(each))];
+}
+
+const METRICS = ['metrics.k8s.io/v1beta1', 'PodMetrics'] as const;
+
+/** @throws Failure */
+async function requiredMetrics(kube: Kube): Promise<JsonRecord[]> {
+  const [apiVersion, kind] = METRICS;
+  const { items } = await kube.get<JsonRecord>(`/apis/${apiVersion}/pods`).catch((error) => {
+    throw error instanceof ApiError ? new Failure(`the metrics API cannot be read: ${error.message}`) : error;
+  });
+  return recordsIn(items).map((item) => ({ ...item, apiVersion, kind }));
 }
 
 /** `14d`, or a duration such as `36h`. @returns milliseconds; undefined unless it is from 5 minutes to a year */

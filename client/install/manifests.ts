@@ -39,7 +39,7 @@ const PLANNER: Rule[] = [...Map.groupBy(Object.entries(KINDS), ([, { group }]) =
 /** Selectors tell whether an adopted copy gets traffic. */
 const SERVICES: Rule[] = [{ apiGroups: [''], resources: ['services'], verbs: ['list'] }];
 
-/** Minimum sizes and limits of node groups. */
+/** Sizes, limits and budgets of node groups, and the room that autoscalers and rollouts need. */
 const NODE_GROUPS: Rule[] = [
   {
     apiGroups: [''],
@@ -47,7 +47,10 @@ const NODE_GROUPS: Rule[] = [
     resourceNames: ['cluster-autoscaler-status'],
     verbs: ['get'],
   },
-  { apiGroups: ['karpenter.sh'], resources: ['nodepools'], verbs: ['list'] },
+  { apiGroups: ['karpenter.sh'], resources: ['nodepools', 'nodeclaims'], verbs: ['list'] },
+  { apiGroups: ['autoscaling.x-k8s.io'], resources: ['capacitybuffers'], verbs: ['list'] },
+  { apiGroups: [''], resources: ['podtemplates'], verbs: ['list'] },
+  { apiGroups: ['argoproj.io'], resources: ['rollouts'], verbs: ['list'] },
 ];
 
 /** Permissions to read pod metrics and VPA recommendations. */

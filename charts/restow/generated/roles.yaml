@@ -81,6 +81,25 @@ rules:
       - karpenter.sh
     resources:
       - nodepools
+      - nodeclaims
+    verbs:
+      - list
+  - apiGroups:
+      - autoscaling.x-k8s.io
+    resources:
+      - capacitybuffers
+    verbs:
+      - list
+  - apiGroups:
+      - ""
+    resources:
+      - podtemplates
+    verbs:
+      - list
+  - apiGroups:
+      - argoproj.io
+    resources:
+      - rollouts
     verbs:
       - list
 ---

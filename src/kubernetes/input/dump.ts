@@ -3,6 +3,7 @@ import type { ErrorList } from '../../model/input/error-list.ts';
 import { kindOf } from '../../model/input/error-list.ts';
 import { byName } from '../../model/replicas/placement.ts';
 import type { Warnings } from '../warnings.ts';
+import { isAddOn } from './add-ons.ts';
 import { KINDS, type Kind, type Kinds, type Known, kindNamed } from './kinds.ts';
 import { warnOfMeta } from './known-objects.ts';
 import { type Origin, Unvalidated } from './unvalidated.ts';
@@ -92,7 +93,8 @@ function readItem(item: Unvalidated<Item>, warnings: Warnings): Omit<Known<unkno
   if (apiVersion === undefined || named === undefined) return undefined;
   const kind = kindNamed(apiVersion, named);
   if (kind === undefined) {
-    warnings.add('unknown-kind', `${cut(named)} (${cut(apiVersion)})`);
+    if (!isAddOn({ apiVersion, kind: named }))
+      warnings.add('unknown-kind', `${cut(named)} (${cut(apiVersion)})`);
     return undefined;
   }
   const meta = item.needed('metadata');

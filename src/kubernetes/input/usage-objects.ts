@@ -8,6 +8,12 @@ export function isUsageObject({ kind }: JsonRecord): boolean {
   return USAGE_KINDS.includes(kind as UsageKind);
 }
 
+/** In every mode but `Off`, a VPA's webhook gives each new pod its current target. */
+export function resizesNewPods(autoscaler: JsonRecord): boolean {
+  // YAML 1.1 reads an unquoted Off as false.
+  return !['Off', false].includes(recordAt(autoscaler, 'spec', 'updatePolicy')['updateMode'] as string);
+}
+
 export function isKrrResult(document: JsonRecord): boolean {
   return Array.isArray(document['scans']) && !('kind' in document);
 }

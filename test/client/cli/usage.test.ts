@@ -72,7 +72,9 @@ const kubeconfig = served(({ url = '' }, response) => {
     response.end(JSON.stringify({ apiVersion: resource.api.replace(/^\/apis?\//, ''), metadata: {}, items }));
   else if (path === '/apis/metrics.k8s.io/v1beta1/pods')
     response.writeHead(metricsStatus).end(JSON.stringify(metrics(sample(busy, '3500m'))));
-  else response.writeHead(404).end('{}');
+  else if (path === '/apis/metrics.k8s.io/v1beta1') response.end('{"resources":[{"name":"pods"}]}');
+  // A role from before VPAs were read, in a cluster without any.
+  else response.writeHead(path.endsWith('/verticalpodautoscalers') ? 403 : 404).end('{}');
 });
 
 test.each([
@@ -85,7 +87,7 @@ test.each([
   metricsStatus = status;
   const { nodesToRemove, warnings } = await report('--kubeconfig', kubeconfig, ...flags);
   expect(nodesToRemove).toEqual(removed);
-  expect(warnings.map(({ message }) => message).filter((text) => /usage/i.test(text))).toEqual(
+  expect(warnings.map(({ message }) => message).filter((text) => /usage|VPA/i.test(text))).toEqual(
     warning ? [expect.stringMatching(warning)] : [],
   );
 });

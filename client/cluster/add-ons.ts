@@ -1,0 +1,65 @@
+import { type JsonRecord, recordAt, recordsIn } from '../../src/input/record.ts';
+import { NODE_POOL } from '../../src/kubernetes/groups/node-pool.ts';
+import { ApiError } from './api-error.ts';
+import type { Collected } from './collect.ts';
+import type { Kube } from './kube.ts';
+
+type Warn = (text: string) => void;
+
+/**
+ * Lists a kind that the cluster may lack, or that an older role may not read.
+ * @param without what is lost if the cluster has the kind and it cannot be read
+ */
+export async function listOptional(
+  kube: Kube,
+  [apiVersion, kind]: readonly [apiVersion: string, kind: string],
+  without: string,
+  warn: Warn,
+): Promise<JsonRecord[]> {
+  const api = apiVersion === 'v1' ? '/api/v1' : `/apis/${apiVersion}`;
+  const plural = kind === 'PodMetrics' ? 'pods' : `${kind.toLowerCase()}s`;
+  try {
+    const { items } = await kube.get<JsonRecord>(`${api}/${plural}`);
+    return recordsIn(items).map((item) => ({ ...item, apiVersion, kind }));
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    // Authorization comes first, so a kind that the cluster lacks is forbidden too. Anyone may read discovery.
+    const isAbsent =
+      error.status === 404 ||
+      (error.status === 403 &&
+        (await kube.get<JsonRecord>(api).then(
+          ({ resources }) => !recordsIn(resources).some(({ name }) => name === plural),
+          ({ status }: ApiError) => status === 404,
+        )));
+    const cause = error.status === 403 ? 'no permission to list' : `status ${error.status} from`;
+    if (!isAbsent) warn(`${without}: ${cause} ${[plural, ...apiVersion.split('/').slice(0, -1)].join('.')}.`);
+    return [];
+  }
+}
+
+/** NodeClaims, Argo Rollouts, and CapacityBuffers with their templates. */
+export async function collectAddOns(kube: Kube, collected: Collected, warn: Warn): Promise<JsonRecord[]> {
+  const listIf = (isUsed: boolean, apiVersion: string, kind: string, without: string) =>
+    isUsed ? listOptional(kube, [apiVersion, kind], without, warn) : [];
+  const hasKarpenter = collected.all('Node').some(({ metadata }) => metadata?.labels?.[NODE_POOL]);
+  const hasRollouts = collected
+    .all('ReplicaSet')
+    .some(({ metadata }) => metadata?.ownerReferences?.some(({ kind }) => kind === 'Rollout'));
+  const NO_BUFFERS = 'Capacity buffers are unknown';
+  const [claims, rollouts, current] = await Promise.all([
+    listIf(hasKarpenter, 'karpenter.sh/v1', 'NodeClaim', 'Drifted nodes are unknown'),
+    listIf(hasRollouts, 'argoproj.io/v1alpha1', 'Rollout', 'Rollout strategies are unknown'),
+    listIf(true, 'autoscaling.x-k8s.io/v1beta1', 'CapacityBuffer', NO_BUFFERS),
+  ]);
+  const buffers = [
+    ...current,
+    ...(await listIf(current.length === 0, 'autoscaling.x-k8s.io/v1alpha1', 'CapacityBuffer', NO_BUFFERS)),
+  ];
+  const hasTemplates = buffers.some((buffer) => 'podTemplateRef' in recordAt(buffer, 'spec'));
+  return [
+    ...claims,
+    ...rollouts,
+    ...buffers,
+    ...(await listIf(hasTemplates, 'v1', 'PodTemplate', NO_BUFFERS)),
+  ];
+}

@@ -1,0 +1,51 @@
+/** Objects outside `KINDS` that say what a controller will do next. Most clusters lack most of them. */
+import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
+import { groupOf } from './kinds.ts';
+
+/** The API group of each kind. Other groups have kinds of the same names. */
+const ADD_ONS = {
+  CapacityBuffer: 'autoscaling.x-k8s.io',
+  NodeClaim: 'karpenter.sh',
+  PodTemplate: '',
+  Rollout: 'argoproj.io',
+} as const;
+
+/** Pod annotations of webhooks that resize pods, and of systems that queue or group them. */
+export const ADMISSION_MARKS =
+  /^(vpaUpdates|vpaObservedContainers|scheduling\.k8s\.io\/group-name|(autoscaling\.(cast\.ai|datadoghq\.com|x-k8s\.io)|stormforge\.io|scaleops\.sh|leaderworkerset\.sigs\.k8s\.io)\/)/;
+
+export function isAddOn({ apiVersion, kind }: JsonRecord): boolean {
+  return ADD_ONS[kind as keyof typeof ADD_ONS] === groupOf(String(apiVersion));
+}
+
+/** The objects of a List that the `Dump` does not hold, read without validation. */
+export class AddOns {
+  readonly #byKind: ReadonlyMap<unknown, JsonRecord[]>;
+  readonly #byName = new Map<string, JsonRecord>();
+
+  /** @param more objects from outside the List */
+  constructor(list: unknown, more: readonly JsonRecord[] = []) {
+    const objects = [...recordsIn(recordAt(list)['items']), ...more].filter(
+      (object) =>
+        isAddOn(object) || object['kind'] === 'NodePool' || object['kind'] === 'VerticalPodAutoscaler',
+    );
+    for (const object of objects) {
+      const { namespace = '', name } = recordAt(object, 'metadata');
+      this.#byName.set(`${object['kind']} ${namespace}/${name}`, object);
+    }
+    const sorted = [...this.#byName.keys()].sort().map((key) => this.#byName.get(key) as JsonRecord);
+    this.#byKind = Map.groupBy(sorted, ({ kind }) => kind);
+  }
+
+  /** Sorted by namespace and name. */
+  all(kind: AddOnKind): readonly JsonRecord[] {
+    return this.#byKind.get(kind) ?? [];
+  }
+
+  /** @param namespace empty for a cluster-scoped object */
+  find(kind: AddOnKind, namespace: string, name: unknown): JsonRecord | undefined {
+    return this.#byName.get(`${kind} ${namespace}/${name}`);
+  }
+}
+
+type AddOnKind = keyof typeof ADD_ONS | 'NodePool' | 'VerticalPodAutoscaler';
