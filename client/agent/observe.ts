@@ -1,6 +1,7 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import { metricsText } from '../../src/network/metrics-text.ts';
 import type { Kube } from '../cluster/kube.ts';
+import { WATCH_FAILURES } from '../cluster/watch-cache.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { Lease } from '../execute/journal/lease.ts';
 import { isSweeperAlive } from '../execute/journal/sweeper-lease.ts';
@@ -61,6 +62,7 @@ export function exposition({ journal, pods, isSwept, isWorkedOn, figures }: Obse
       Number(isSwept),
     ),
     ...COUNTED,
+    WATCH_FAILURES,
     ...(figures ? reportMetrics(figures, now) : []),
   ]);
 }

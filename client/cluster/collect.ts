@@ -1,17 +1,10 @@
 import type { Pod } from 'kubernetes-types/core/v1';
-import type { ObjectMeta } from 'kubernetes-types/meta/v1';
 import { type JsonRecord, recordsIn } from '../../src/input/record.ts';
 import { groupOf, KINDS, type Kind, type Kinds } from '../../src/kubernetes/input/kinds.ts';
 import { ApiError, throwUnless } from './api-error.ts';
 import type { Kube } from './kube.ts';
-import { listPath } from './resources.ts';
-
-type Item = { apiVersion?: string; kind?: string; metadata?: ObjectMeta };
-interface List<T> {
-  apiVersion: string;
-  metadata: { resourceVersion: string };
-  items: T[];
-}
+import type { Item, Listed } from './resources.ts';
+import { currentObjects } from './watch-cache.ts';
 
 /** Listing a large cluster and validating a plan takes about this long. */
 const FRESH_MS = 10_000;
@@ -19,9 +12,9 @@ const FRESH_MS = 10_000;
 /** All objects that a snapshot needs, in one list per kind. */
 export class Collected {
   readonly #taken = performance.now();
-  readonly #lists: ReadonlyMap<Kind, { items: readonly Item[]; resourceVersion: string }>;
+  readonly #lists: ReadonlyMap<Kind, Listed>;
 
-  constructor(lists: ReadonlyMap<Kind, { items: readonly Item[]; resourceVersion: string }>) {
+  constructor(lists: ReadonlyMap<Kind, Listed>) {
     this.#lists = lists;
   }
 
@@ -45,28 +38,18 @@ export class Collected {
 }
 
 /**
- * Lists every kind once, without a resource version, so that no list is stale. The lists are not one consistent
- * view, so nodes are listed again if a pod is on an unknown one.
+ * The current objects of every kind. The lists are not one consistent view, so nodes are read again if a pod is on an unknown one.
  */
 export async function collect(kube: Kube): Promise<Collected> {
   const kinds = Object.keys(KINDS) as Kind[];
   const lists = new Map(
-    await Promise.all(kinds.map(async (kind) => [kind, await list(kube, kind)] as const)),
+    await Promise.all(kinds.map(async (kind) => [kind, await currentObjects(kube, kind)] as const)),
   );
   const nodes = new Set(lists.get('Node')?.items.map(({ metadata }) => metadata?.name));
   const pods = (lists.get('Pod')?.items ?? []) as readonly Pod[];
   if (pods.some(({ spec }) => spec?.nodeName !== undefined && !nodes.has(spec.nodeName)))
-    lists.set('Node', await list(kube, 'Node'));
+    lists.set('Node', await currentObjects(kube, 'Node'));
   return new Collected(lists);
-}
-
-async function list(kube: Kube, kind: Kind): Promise<{ items: Item[]; resourceVersion: string }> {
-  const { apiVersion, metadata, items } = await kube.get<List<Item>>(listPath(kind));
-  // The items of a list have no `kind` or `apiVersion`.
-  return {
-    items: items.map((item) => ({ ...item, apiVersion, kind })),
-    resourceVersion: metadata.resourceVersion,
-  };
 }
 
 /** Indexes the objects of a saved dump like those of a live cluster. */

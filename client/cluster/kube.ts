@@ -1,8 +1,10 @@
 import { Agent as HttpAgent, type IncomingMessage, request as requestHttp } from 'node:http';
 import { Agent, type RequestOptions, request as requestHttps } from 'node:https';
-import { text } from 'node:stream/consumers';
+import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TLSSocket } from 'node:tls';
+import { promisify } from 'node:util';
+import { gunzip } from 'node:zlib';
 import { KubeConfig } from '@kubernetes/client-node';
 import { API_REQUESTS } from '../metrics/counters.ts';
 import { ApiError } from './api-error.ts';
@@ -143,14 +145,22 @@ export class Kube {
   /**
    * Streams events from a resource version on, for a few minutes or until the signal. The server is asked to end
    * the stream, and a silently dropped connection times out soon after.
+   * @param onOpen called when the server has accepted the watch
    */
-  async *watch(path: string, resourceVersion: string, signal: AbortSignal): AsyncGenerator<WatchEvent> {
+  async *watch(
+    path: string,
+    resourceVersion: string,
+    signal: AbortSignal,
+    onOpen?: () => void,
+  ): AsyncGenerator<WatchEvent> {
     const query = `watch=true&allowWatchBookmarks=true&timeoutSeconds=${WATCH_S}&resourceVersion=${resourceVersion}`;
     const limit = AbortSignal.timeout(WATCH_S * 1000 + TIMEOUT_MS);
     const response = await this.#open('GET', `${path}?${query}`, {
       signal: AbortSignal.any([signal, limit]),
+      isWatch: true,
     });
     await refuse(response);
+    onOpen?.();
     let rest = '';
     for await (const chunk of response.setEncoding('utf8')) {
       const lines = `${rest}${chunk}`.split('\n');
@@ -182,17 +192,20 @@ export class Kube {
   async #open(
     method: string,
     path: string,
-    { signal, body, type }: { signal: AbortSignal; body?: string; type?: string },
+    { signal, body, type, isWatch }: { signal: AbortSignal; body?: string; type?: string; isWatch?: boolean },
   ): Promise<IncomingMessage> {
     const headers = {
       Accept: 'application/json',
+      ...(method === 'GET' && !isWatch && { 'Accept-Encoding': 'gzip' }),
       'User-Agent': 'kubectl-restow',
       ...(body !== undefined && { 'Content-Type': type, 'Content-Length': Buffer.byteLength(body) }),
     };
     const options: RequestOptions = { method, headers, signal };
     await this.#config.applyToHTTPSOptions(options);
     // client-node's own agent opens a connection for each request; only a proxy needs it.
-    if (this.#config.getCurrentCluster()?.proxyUrl === undefined) options.agent = this.#agent;
+    // A watch holds its connection, and many would leave the pool none for requests.
+    if (this.#config.getCurrentCluster()?.proxyUrl === undefined)
+      options.agent = isWatch ? false : this.#agent;
     const url = new URL(this.#server + path);
     if (this.#isDryRun && method !== 'GET') url.searchParams.set('dryRun', 'All');
     const send = url.protocol === 'http:' ? requestHttp : requestHttps;
@@ -228,6 +241,11 @@ export class Kube {
       });
     });
   }
+}
+
+async function text(response: IncomingMessage): Promise<string> {
+  const body = await buffer(response);
+  return (response.headers['content-encoding'] === 'gzip' ? await promisify(gunzip)(body) : body).toString();
 }
 
 /** @returns seconds; infinite when the server does not ask for another try */

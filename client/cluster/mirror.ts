@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ObjectMeta } from 'kubernetes-types/meta/v1';
 import { ApiError } from './api-error.ts';
 import type { Kube, WatchEvent } from './kube.ts';
+import { listPages } from './resources.ts';
 
 interface Stored {
   readonly metadata?: ObjectMeta;
@@ -86,7 +87,7 @@ export class Mirror<T extends Stored> {
   }
 
   #take({ type, object }: WatchEvent): void {
-    if (type === 'ERROR') throw expired(object);
+    if (type === 'ERROR') throw watchError(object);
     this.#version = (object as T).metadata?.resourceVersion ?? this.#version;
     if (type === 'DELETED') this.#remove(object as T);
     else if (type !== 'BOOKMARK') this.put(object as T);
@@ -94,9 +95,12 @@ export class Mirror<T extends Stored> {
 
   /** Replaces the cache with a new list, and reports what differs. @throws ApiError */
   async relist(kube: Kube): Promise<void> {
-    const { metadata, items } = await kube.get<{ metadata: { resourceVersion: string }; items: T[] }>(
-      this.#path,
-    );
+    // A cached object that has not changed is not held twice.
+    const { items, resourceVersion } = await listPages<T>(kube, this.#path, (item) => {
+      const known = this.#objects.get(uidOf(item));
+      return known && versionOf(known) === versionOf(item) ? known : item;
+    });
+    const metadata = { resourceVersion };
     const listed = new Set(items.map(uidOf));
     // An object that is newer than the list is the result of a write made meanwhile.
     for (const object of this.#objects.values())
@@ -130,7 +134,8 @@ function versionOf({ metadata }: Stored): bigint {
   return BigInt(metadata?.resourceVersion ?? 0);
 }
 
-function expired(status: unknown): ApiError {
+/** The error of a watch's ERROR event. */
+export function watchError(status: unknown): ApiError {
   const {
     code = 0,
     reason = '',

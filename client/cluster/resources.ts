@@ -1,4 +1,7 @@
+import type { ObjectMeta } from 'kubernetes-types/meta/v1';
+import { SharedValues } from '../../src/input/shared-values.ts';
 import type { Kind, Kinds } from '../../src/kubernetes/input/kinds.ts';
+import { pruneLive } from '../../src/kubernetes/input/prune.ts';
 import type { Kube } from './kube.ts';
 
 /** The API path of each kind that a snapshot needs. */
@@ -36,11 +39,48 @@ export function objectPath(kind: Kind, namespace: string, name: string): string 
   return `${api}${scope}/${plural}/${name}`;
 }
 
+export type Item = { apiVersion?: string; kind?: string; metadata?: ObjectMeta };
+
+export interface Listed<T = Item> {
+  readonly items: readonly T[];
+  readonly resourceVersion: string;
+}
+
+/** As kubectl's. */
+const PAGE_SIZE = 500;
+const shared = new SharedValues();
+
+/** What is kept of a live object. It shares its parts with others, so it must not be changed. */
+export function kept(object: Item, kind: Kind): Item {
+  // The items of a list have no `kind` or `apiVersion`.
+  const apiVersion = RESOURCES[kind].api.replace(/^\/apis?\//, '');
+  return shared.shareFields(pruneLive({ ...object, apiVersion, kind }));
+}
+
+/** One consistent list, in pages. @param keep applied to each object before the next page is read */
+export async function listPages<T>(kube: Kube, path: string, keep: (object: T) => T): Promise<Listed<T>> {
+  const items: T[] = [];
+  for (let next = ''; ; ) {
+    const { metadata, ...page } = await kube.get<{
+      metadata: { resourceVersion: string; continue?: string };
+      items: T[];
+    }>(`${path}?limit=${PAGE_SIZE}${next}`);
+    for (const item of page.items) items.push(keep(item));
+    if (!metadata?.continue) return { items, resourceVersion: metadata?.resourceVersion };
+    next = `&continue=${encodeURIComponent(metadata.continue)}`;
+  }
+}
+
+export function listKind(kube: Kube, kind: Kind): Promise<Listed> {
+  return listPages<Item>(kube, listPath(kind), (item) => kept(item, kind));
+}
+
 export async function listAll<K extends Kind>(
   kube: Kube,
   kind: K,
   fieldSelector?: string,
 ): Promise<Kinds[K][]> {
-  const query = fieldSelector === undefined ? '' : `?fieldSelector=${encodeURIComponent(fieldSelector)}`;
+  if (fieldSelector === undefined) return (await listKind(kube, kind)).items as Kinds[K][];
+  const query = `?fieldSelector=${encodeURIComponent(fieldSelector)}`;
   return (await kube.get<{ items: Kinds[K][] }>(`${listPath(kind)}${query}`)).items;
 }

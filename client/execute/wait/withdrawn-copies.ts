@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { type Collected, collect } from '../../cluster/collect.ts';
-import { listPath } from '../../cluster/resources.ts';
+import { currentObjects } from '../../cluster/watch-cache.ts';
 import type { RunContext } from '../context.ts';
 import { outageOfNamed } from '../observe/nodes.ts';
 import { moveOf } from '../observe/pods.ts';
@@ -24,8 +24,8 @@ export async function awaitWithdrawnCopies(
   for (const end = performance.now() + TIMEOUT_MS; terminating && performance.now() < end; ) {
     lease?.assert();
     await sleep(INTERVAL_MS);
-    const { items } = await kube.get<{ items: Pod[] }>(listPath('Pod'));
-    terminating = terminatingReplacement(items, nodes);
+    const { items } = await currentObjects(kube, 'Pod');
+    terminating = terminatingReplacement(items as readonly Pod[], nodes);
   }
   return collect(kube);
 }

@@ -32,17 +32,16 @@ const USED_ANNOTATIONS =
 const usedAnnotations: Filter = (all) =>
   isRecord(all) ? Object.fromEntries(Object.entries(all).filter(([key]) => USED_ANNOTATIONS.test(key))) : all;
 
-/** Of a manifest and its field managers, only who sets the replica count matters. */
-const OWNER_METADATA = fields({
-  annotations: fields({
-    'kubectl.kubernetes.io/last-applied-configuration': (text) =>
-      typeof text === 'string' ? (/"replicas"\s*:/.exec(text)?.[0] ?? '') : text,
-  }),
-  managedFields: fields({
-    ...dropped('time'),
-    fieldsV1: (managed) =>
-      'f:replicas' in recordAt(managed, 'f:spec') ? { 'f:spec': { 'f:replicas': {} } } : {},
-  }),
+/** Of field managers, only who sets the replica count matters. */
+const MANAGERS = fields({
+  ...dropped('time'),
+  fieldsV1: (managed) =>
+    'f:replicas' in recordAt(managed, 'f:spec') ? { 'f:spec': { 'f:replicas': {} } } : {},
+});
+/** Of the last applied manifest, which may hold secrets, only whether it states that count. */
+const WITHOUT_MANIFEST = fields({
+  'kubectl.kubernetes.io/last-applied-configuration': (text) =>
+    typeof text === 'string' ? (/"replicas"\s*:/.exec(text)?.[0] ?? '') : text,
 });
 const POD_METADATA = fields({ ...dropped('managedFields'), annotations: usedAnnotations });
 
@@ -77,9 +76,15 @@ const POD = fields({
     conditions: fields(dropped('lastTransitionTime message')),
   }),
 });
-const WORKLOAD = fields({ spec: fields({ template: fields({ spec: POD_SPEC }) }) });
+const WORKLOAD = fields({
+  metadata: fields({ annotations: WITHOUT_MANIFEST }),
+  spec: fields({ template: fields({ spec: POD_SPEC }) }),
+});
 const USAGE = fields({ metadata: POD_METADATA });
-const ANY_OBJECT = fields({ metadata: OWNER_METADATA, status: fields(dropped('images')) });
+const ANY_OBJECT = fields({
+  metadata: fields({ managedFields: MANAGERS }),
+  status: fields(dropped('images')),
+});
 const LIVE_POD = fields({ metadata: fields(dropped('managedFields')) });
 const OLD_REVISION = fields({
   metadata: fields(dropped('managedFields annotations labels')),
