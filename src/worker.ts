@@ -2,7 +2,7 @@ import { env } from 'cloudflare:workers';
 import { engine } from './engine/workers.ts';
 import { consume } from './jobs/consume.ts';
 import { createRuntime } from './platform/platform.ts';
-import { readSettings } from './platform/settings.ts';
+import { readSettings, WORKER_LIMITS } from './platform/settings.ts';
 import { createSolver } from './platform/solver.ts';
 import { solverLock } from './platform/solver-lock.ts';
 import { inTurn } from './solver/solve.ts';
@@ -21,9 +21,7 @@ const runtime = createRuntime(
   {
     db: env.DB,
     solver: createSolver(engine, lock),
-    // A solve and its response take about 19 MB plus 400 bytes per replica, of an isolate's 128 MB.
-    maxReplicas: 200_000,
-    maxDumpMemory: 30 * 2 ** 20,
+    ...WORKER_LIMITS,
     limiter: (key) => env.LIMITER.getByName(key),
     wakeJobs: () => env.DISPATCHER.getByName('all').wake(),
     wakeReceiver: (receiver) =>

@@ -7,10 +7,12 @@ const BIN = process.env['RESTOW_BIN'] ?? join(import.meta.dirname, '../../client
 
 /** `restow serve` as a child process that can be killed and restarted on the same data. */
 export async function startServeProcess({ port, state }: { port: number; state: string }) {
+  let pid: number | undefined;
   async function launch() {
     const child = spawn(process.execPath, [BIN, 'serve', '--port', String(port), '--data', state], {
       stdio: ['ignore', 'ignore', 'pipe'],
     });
+    pid = child.pid;
     const kill = () => child.kill('SIGKILL');
     process.once('exit', kill);
     const exited = once(child, 'close').then(() => process.off('exit', kill));
@@ -30,6 +32,7 @@ export async function startServeProcess({ port, state }: { port: number; state: 
   let end = await launch();
   return {
     url: `http://127.0.0.1:${port}`,
+    pid: () => pid,
     stop: () => end('SIGTERM'),
     async crash() {
       await end('SIGKILL');
