@@ -20,7 +20,12 @@ export async function bundle(folder: string, entries: Record<string, string> = {
       emptyOutDir: true,
       license: { fileName: 'THIRD-PARTY-LICENSES.md' },
       rolldownOptions: {
-        input: { main: 'client/kubectl-restow.ts', 'solver-thread': 'server/solver-thread.ts', ...entries },
+        input: {
+          main: 'client/kubectl-restow.ts',
+          'solver-thread': 'server/solver-thread.ts',
+          'request-thread': 'server/request-thread.ts',
+          ...entries,
+        },
         output: { entryFileNames: '[name].mjs', chunkFileNames: '[name]-[hash].mjs' },
       },
     },

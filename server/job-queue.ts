@@ -3,8 +3,11 @@ import { runStep } from '../src/jobs/run-step.ts';
 import type { Runtime } from '../src/platform/platform.ts';
 import { type StepMessage, scheduleStep, takeDue } from '../src/store/due-jobs.ts';
 
+const MAX_SMALL_BYTES = 200_000;
+
 /**
  * Runs job steps with the database as the queue. A job goes to the back after each step, so jobs share the threads.
+ * One more consumer takes only small jobs, which thus never wait for the long step of a large one.
  * @returns a function that starts due steps while there is capacity
  */
 export function jobQueue(
@@ -14,7 +17,7 @@ export function jobQueue(
 ): () => void {
   const running = new Set<string>();
   const faults = new Map<string, number>();
-  let consumers = 0;
+  const consumers = { any: 0, small: 0 };
 
   async function run(message: StepMessage): Promise<void> {
     // A slow step outlives its lease and becomes due again.
@@ -31,11 +34,11 @@ export function jobQueue(
     }
   }
 
-  async function consume(): Promise<void> {
+  async function consume(maxBytes?: number): Promise<void> {
     for (;;) {
       // SQLite is synchronous, so let waiting requests in between steps.
       await new Promise((resolve) => setImmediate(resolve));
-      const [message] = await takeDue(runner.db, runner.now(), 1);
+      const [message] = await takeDue(runner.db, runner.now(), 1, maxBytes);
       if (!message) return;
       wake();
       await run(message);
@@ -43,11 +46,12 @@ export function jobQueue(
   }
 
   function wake(): void {
-    if (consumers >= concurrency) return;
-    consumers++;
-    consume()
+    const kind = consumers.any < concurrency ? 'any' : 'small';
+    if (kind === 'small' && consumers.small > 0) return;
+    consumers[kind]++;
+    consume(kind === 'small' ? MAX_SMALL_BYTES : undefined)
       .catch(onFault)
-      .finally(() => consumers--);
+      .finally(() => consumers[kind]--);
   }
 
   return wake;

@@ -113,7 +113,7 @@ function couriers(sender: Sender, onFault: (error: unknown) => void): Platform['
 }
 
 /** Serves `public/` like the Worker's assets binding: with ETags, and `index.html` for a folder. */
-function staticAssets(root = resourcePath('public')): Service['assets'] {
+export function staticAssets(root = resourcePath('public')): Service['assets'] {
   const files = new Hono().use(
     etag(),
     (context, next) => {

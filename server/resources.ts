@@ -9,3 +9,8 @@ export function resourcePath(name: string): string {
     if (isPackageRoot || existsSync(path)) return path;
   }
 }
+
+/** The entry point of a thread, as source or bundled. */
+export function threadPath(name: string): string {
+  return resourcePath(`${name}.${import.meta.url.endsWith('.ts') ? 'ts' : 'mjs'}`);
+}

@@ -7,6 +7,7 @@ import { readSettings, type Settings } from '../src/platform/settings.ts';
 import { recoverJobs } from '../src/store/due-jobs.ts';
 import { defaultRetention, lockFolder, openDatabase } from './database.ts';
 import { createNodeRuntime, type NodeOptions } from './platform.ts';
+import { createRequestThreads } from './request-threads.ts';
 import { asD1 } from './sqlite-d1.ts';
 
 export interface ServerOptions extends Pick<NodeOptions, 'threads' | 'log' | 'fetch'> {
@@ -51,7 +52,9 @@ export async function startServer({
     await recoverJobs(db, Date.now());
     const runtime = createNodeRuntime({ ...options, db, settings });
     opened.push(runtime);
-    const listener = getRequestListener((request) => runtime.fetch(withForwardedScheme(request)), {
+    const api = createRequestThreads(runtime.fetch, runtime.platform, { data, settings });
+    opened.push(api);
+    const listener = getRequestListener((request) => api.fetch(withForwardedScheme(request)), {
       overrideGlobalObjects: false,
     });
     const http = createServer(

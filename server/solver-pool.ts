@@ -1,25 +1,42 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
+import { replicasIn } from '../src/api/plans/solving.ts';
+import type { Snapshot } from '../src/model/snapshot.ts';
 import type { Solver } from '../src/platform/solver.ts';
-import { resourcePath } from './resources.ts';
+import { threadPath } from './resources.ts';
 
 export interface SolverPool extends Solver {
   /** Ends all threads. Running calls never settle, as if the process had been killed. */
   close(): Promise<void>;
 }
 
-/** Solves on up to `size` threads, which start on demand. Further calls wait in order. */
+const MAX_SMALL_REPLICAS = 1_000;
+
+/**
+ * Solves on up to `size` threads, which start on demand. Further calls wait in order, but a small snapshot may take
+ * one more thread, so that it never waits for large ones.
+ */
 export function createSolverPool(size: number): SolverPool {
-  const entry = resourcePath(import.meta.url.endsWith('.ts') ? 'solver-thread.ts' : 'solver-thread.mjs');
   const threads = new Set<Worker>();
   const idle = new Set<Worker>();
-  const waiting: (() => void)[] = [];
-  let free = size;
+  const waiting = new Set<{ isSmall: boolean; start: () => void }>();
+  const solving = new Map<string, ReturnType<Solver['solve']>>();
+  const running = { all: 0, small: 0 };
+
+  function startWaiting(): void {
+    for (const next of waiting) {
+      if (running.all >= size + Number(next.isSmall && running.small < size)) continue;
+      running.all++;
+      running.small += Number(next.isSmall);
+      waiting.delete(next);
+      next.start();
+    }
+  }
 
   function takeThread(): Worker {
     const [ready] = idle;
     if (idle.delete(ready)) return ready;
-    const thread = new Worker(entry, { execArgv: [] });
+    const thread = new Worker(threadPath('solver-thread'), { execArgv: [] });
     threads.add(thread);
     return thread.on('error', () => {
       threads.delete(thread);
@@ -27,9 +44,12 @@ export function createSolverPool(size: number): SolverPool {
     });
   }
 
-  async function call<Result>(method: keyof Solver, args: unknown[]): Promise<Result> {
-    if (free > 0) free--;
-    else await new Promise<void>((resolve) => waiting.push(resolve));
+  async function call<Result>(method: keyof Solver, snapshot: Snapshot, args: unknown[]): Promise<Result> {
+    const isSmall = replicasIn(snapshot) <= MAX_SMALL_REPLICAS;
+    await new Promise<void>((start) => {
+      waiting.add({ isSmall, start });
+      startWaiting();
+    });
     try {
       const thread = takeThread();
       thread.postMessage({ method, args });
@@ -38,19 +58,26 @@ export function createSolverPool(size: number): SolverPool {
       idle.add(thread);
       return result;
     } finally {
-      const next = waiting.shift();
-      if (next) next();
-      else free++;
+      running.all--;
+      running.small -= Number(isSmall);
+      startWaiting();
     }
   }
 
   return {
-    solve: (...args) => call('solve', args),
-    explain: (...args) => call('explain', args),
-    solveStep: (...args) => call('solveStep', args),
+    solve(snapshot, options, digest = crypto.randomUUID()) {
+      const solution =
+        solving.get(digest) ??
+        call<Awaited<ReturnType<Solver['solve']>>>('solve', snapshot, [snapshot, options]).finally(() =>
+          solving.delete(digest),
+        );
+      solving.set(digest, solution);
+      return solution;
+    },
+    explain: (...args) => call('explain', args[0].snapshot, args),
+    solveStep: (...args) => call('solveStep', args[0].snapshot, args),
     async close() {
-      free = -Infinity;
-      waiting.length = 0;
+      running.all = Infinity;
       await Promise.all([...threads].map((thread) => thread.terminate()));
     },
   };

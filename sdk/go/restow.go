@@ -119,7 +119,15 @@ func (r *Restow) Report(ctx context.Context, dump []byte, params *CreateReportPa
 
 // WaitForReport polls until the report on a job's plan is ready.
 func (r *Restow) WaitForReport(ctx context.Context, id string) (*Report, error) {
+	return r.FollowReport(ctx, id, nil)
+}
+
+// FollowReport is WaitForReport with a callback for the progress and the steps so far. onProgress may be nil.
+func (r *Restow) FollowReport(ctx context.Context, id string, onProgress func(PendingReport)) (*Report, error) {
 	wait := "wait=20"
+	if onProgress != nil {
+		wait = "respond-async, wait=1"
+	}
 	for {
 		response, err := poll(ctx, r, id, func() (*GetJobReportResponse, error) {
 			return r.GetJobReportWithResponse(ctx, id, &GetJobReportParams{Prefer: &wait})
@@ -131,6 +139,8 @@ func (r *Restow) WaitForReport(ctx context.Context, id string) (*Report, error) 
 			return response.JSON200, nil
 		case response.JSON202 == nil:
 			return nil, errNotJSON
+		case onProgress != nil:
+			onProgress(*response.JSON202)
 		}
 		if err := sleep(ctx, 200*time.Millisecond); err != nil {
 			return nil, err

@@ -27,8 +27,15 @@ export interface Service {
   maxReplicas?: number;
   /** Bytes of heap for the objects of one Kubernetes dump. */
   maxDumpMemory?: number;
-  /** Solves with this runtime's engine. `rejected` lists plans that failed the exit check. */
-  solve(snapshot: Snapshot, options: Options): Promise<{ plan: Plan; rejected: readonly unknown[] }>;
+  /**
+   * Solves with this runtime's engine. `rejected` lists plans that failed the exit check.
+   * @param digest of the question. Calls with the same one may share a solve.
+   */
+  solve(
+    snapshot: Snapshot,
+    options: Options,
+    digest?: string,
+  ): Promise<{ plan: Plan; rejected: readonly unknown[] }>;
   /** The same, with reasons why a plan does not do more. */
   explain(planRequest: PlanRequest, reasons: ReasonsRequest): Promise<Explained>;
   /** Tells the dispatcher that job steps may be due. */

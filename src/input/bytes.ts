@@ -7,20 +7,29 @@ export type Bytes = AsyncIterable<Uint8Array>;
 /** The first `length` bytes or more (fewer if the input ends), and the whole input again. */
 export async function peek(input: Bytes, length: number): Promise<[head: Uint8Array, all: Bytes]> {
   const iterator = input[Symbol.asyncIterator]();
-  let head = new Uint8Array(0);
-  while (head.length < length) {
+  const chunks: Uint8Array[] = [];
+  for (let read = 0; read < length; ) {
     const next = await iterator.next();
     if (next.done) break;
-    const longer = new Uint8Array(head.length + next.value.length);
-    longer.set(head);
-    longer.set(next.value, head.length);
-    head = longer;
+    chunks.push(next.value);
+    read += next.value.length;
   }
+  const head = joined(chunks);
   async function* all(): Bytes {
     yield head;
     yield* { [Symbol.asyncIterator]: () => iterator };
   }
   return [head, all()];
+}
+
+export function joined(chunks: readonly Uint8Array[]): Uint8Array<ArrayBuffer> {
+  const all = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0));
+  let end = 0;
+  for (const chunk of chunks) {
+    all.set(chunk, end);
+    end += chunk.length;
+  }
+  return all;
 }
 
 /** Counts bytes over all files of one input. */
@@ -50,7 +59,11 @@ export class ByteBudget {
 /** Decompresses gzip and passes anything else through. */
 export async function* decompressed(input: Bytes): Bytes {
   const [head, all] = await peek(input, 2);
-  yield* head[0] === 0x1f && head[1] === 0x8b ? gunzip(all) : all;
+  yield* isGzip(head) ? gunzip(all) : all;
+}
+
+export function isGzip(head: Uint8Array): boolean {
+  return head[0] === 0x1f && head[1] === 0x8b;
 }
 
 /** Input that is inflated in one call. Deflate expands it a thousand times at most. */

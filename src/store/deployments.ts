@@ -1,4 +1,4 @@
-import { and, eq, exists, type InferSelectModel, not, type SQL, sql } from 'drizzle-orm';
+import { and, eq, exists, not, type SQL, sql } from 'drizzle-orm';
 import { batchIf } from './batch-if.ts';
 import { from, newestFirst, type Page } from './page.ts';
 import { deploymentSnapshots, deployments } from './schema/deployments.ts';
@@ -7,7 +7,7 @@ import type { Row, Statement, TenantStore } from './tenant-store.ts';
 import { cachedPlanText, insertText, readTexts } from './texts.ts';
 
 export type StoredDeployment = Row<typeof deployments, 'approvalPolicy' | 'bills'>;
-export type StoredSnapshot = Omit<InferSelectModel<typeof deploymentSnapshots>, 'held'>;
+export type StoredSnapshot = Omit<Row<typeof deploymentSnapshots, 'bill'>, 'held'>;
 
 /** A deployment with the metadata of its latest snapshot. */
 export interface KnownDeployment {
@@ -99,6 +99,7 @@ export function createDeployment(
   store: TenantStore,
   { id, name, json }: { id: string; name: string; json: string },
   snapshot: NewSnapshot,
+  others: readonly Statement[] = [],
 ): Promise<boolean> {
   const { db, tenant } = store;
   const { createdAt } = snapshot;
@@ -109,6 +110,7 @@ export function createDeployment(
   return batchIf(store, not(exists(taken)), [
     db.insert(deployments).values({ tenant, id, name, createdAt, snapshot: snapshot.id }),
     ...insertSnapshot(store, id, snapshot, json),
+    ...others,
   ]);
 }
 
@@ -145,11 +147,17 @@ export function setBills({ db, tenant }: TenantStore, deployment: string, json: 
 }
 
 /** The same snapshot was sent again. */
-export async function confirmSnapshot({ db, tenant }: TenantStore, id: string, now: number): Promise<void> {
-  await db
+export async function confirmSnapshot(
+  { db, tenant }: TenantStore,
+  id: string,
+  now: number,
+  others: readonly Statement[] = [],
+): Promise<void> {
+  const confirm = db
     .update(deploymentSnapshots)
     .set({ confirmedAt: now, staleAt: null })
     .where(and(eq(deploymentSnapshots.tenant, tenant), eq(deploymentSnapshots.id, id)));
+  await db.batch([confirm, ...others]);
 }
 
 /** Whether a deployment's latest snapshot and claim are unchanged. */

@@ -17,13 +17,29 @@ export interface StepMessage {
 /** Caps the exponential backoff at 32 times the first delay. */
 const MOST_DOUBLINGS = 5;
 
-/** Takes the steps that no worker holds, oldest first, and postpones each with a growing delay. */
-export function takeDue(db: D1Database, now: number, limit: number): Promise<StepMessage[]> {
+/** The size of a job's request, whose snapshot may be a text of its deployment. */
+const REQUEST_BYTES = sql`
+  (SELECT total(octet_length(json)) FROM job_texts WHERE tenant = jobs.tenant AND job = jobs.id AND kind = 'input') +
+  (SELECT total(octet_length(json)) FROM deployment_texts WHERE tenant = jobs.tenant AND key = jobs.snapshot_digest
+    AND deployment = (SELECT id FROM deployments WHERE tenant = jobs.tenant AND name = jobs.deployment))`;
+
+/**
+ * Takes the steps that no worker holds, oldest first, and postpones each with a growing delay.
+ * @param maxBytes skips the jobs with a larger request
+ */
+export function takeDue(
+  db: D1Database,
+  now: number,
+  limit: number,
+  maxBytes?: number,
+): Promise<StepMessage[]> {
   const store = drizzle(db);
   const due = store
     .select({ row: sql`rowid` })
     .from(jobs)
-    .where(and(isNotNull(jobs.wakeAt), lte(jobs.wakeAt, now)))
+    .where(
+      and(isNotNull(jobs.wakeAt), lte(jobs.wakeAt, now), maxBytes ? lte(REQUEST_BYTES, maxBytes) : undefined),
+    )
     .orderBy(jobs.wakeAt)
     .limit(limit);
   return store

@@ -12,7 +12,7 @@ import type { Statement, TenantStore } from './tenant-store.ts';
 
 /** Where a text is stored. When reading, a part of the address may be a subquery. */
 export type TextAddress<Key = string | SQL> =
-  | { job: Key; kind: 'input' | 'plan' }
+  | { job: Key; kind: (typeof jobTexts.kind.enumValues)[number] }
   | { deployment: Key; key: Key }
   | { questionDigest: Key };
 

@@ -4,12 +4,14 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { beforeEach, expect, onTestFinished, test } from 'vitest';
 import { firstKey } from '../../client/commands/first-key.ts';
 import { serve } from '../../client/commands/serve.ts';
 import { TERMINAL } from '../../client/terminal/terminal.ts';
 import { readExample } from '../../scripts/examples/read.ts';
 import { openDatabase } from '../../server/database.ts';
+import { createAdminKey } from '../../server/first-key.ts';
 import { isPublicAddress, postEvent } from '../../server/post-event.ts';
 import { keysFor, startServer } from '../../server/server.ts';
 import { createSolverPool } from '../../server/solver-pool.ts';
@@ -141,8 +143,41 @@ test.each([
 test('a solver thread that dies fails only its own call', async () => {
   const pool = createSolverPool(1);
   onTestFinished(pool.close);
-  const results = await Promise.allSettled([pool.solve(null as never, {}), pool.solve(snapshot, {})]);
+  const results = await Promise.allSettled([
+    pool.solve({ workloads: [] } as never, {}),
+    pool.solve(snapshot, {}),
+  ]);
   expect(results).toMatchObject([{ status: 'rejected' }, { value: { plan: { cost: { after: '2' } } } }]);
+});
+
+test('equal requests share a solve, and a small one has a thread beside the large', async () => {
+  const pool = createSolverPool(1);
+  onTestFinished(pool.close);
+  const pinned = { name: 'many', requests: {}, movable: false, replicas: { n1: 5_000 } };
+  const large = { ...snapshot, workloads: [...snapshot.workloads, pinned] };
+  const ended: string[] = [];
+  const solves = Array.from({ length: 1_000 }, (_, i) =>
+    pool.solve(large, {}, `${i}`).then(() => ended.push('large')),
+  );
+  const [first, second] = await Promise.all([pool.solve(snapshot, {}, 'a'), pool.solve(snapshot, {}, 'a')]);
+  expect(first).toBe(second);
+  expect(ended.length).toBeLessThan(solves.length);
+});
+
+test('a large request gets the same answers, keys and limits from its own thread', async () => {
+  const { url, send } = await start({ KEYS: 'on', REQUESTS_PER_MINUTE: '100' });
+  const headers = { Authorization: `Bearer ${await createAdminKey(data, 'acme')}` };
+  const padded = JSON.stringify(snapshot) + ' '.repeat(300_000);
+  const post = (body: string | Buffer, sent = {}) =>
+    fetch(`${url}/v1/reports`, { method: 'POST', body, headers: sent });
+  expect((await post(padded)).status).toBe(401);
+  const large = await post(padded, headers);
+  const small = await send('POST', 'reports', snapshot, headers);
+  expect([large, small].map((each) => each.headers.get('Restow-Cache'))).toEqual(['miss', 'hit']);
+  expect(await large.json()).toEqual(await small.json());
+  expect(large.headers.get('RateLimit')).toMatch(/r=99/);
+  const refused = await post(gzipSync('{"kind":"X"}'.repeat(1_000_000)), headers);
+  expect(await refused.json()).toMatchObject({ status: 422, detail: expect.stringContaining('"metadata"') });
 });
 
 test('a long query gets an answer from the API, not from Node', async () => {

@@ -50,7 +50,8 @@ export const approvals: Cases = {
     const path = await alert('production', MARKUP);
     await page.goto(`${team.url}/#/deployments`);
     await signIn(page, adminKey);
-    await see(page.getByRole('row'), /production.*Awaiting approval/);
+    await see(page.getByRole('row'), /production.*Awaiting approval.*8,760 USD.*7,300 USD/);
+    await see(region(page, 'Totals in USD'), /Possible saving.*Planned: /s);
     await audit(page, 'deployments');
     await page.getByRole('link', { name: 'production' }).click();
     await see(region(page, 'Waiting for a decision'), MARKUP);

@@ -2,8 +2,10 @@ import { env, exports } from 'cloudflare:workers';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import hand from '../../examples/hand/snapshot.json';
+import type { PendingReport } from '../../src/api/reports/job-report.ts';
 import { Report } from '../../src/planning/report/format.ts';
 import { deployment, list, node, statefulSet } from '../kubernetes/objects.ts';
+import { endJobs } from './end-jobs.ts';
 import { startApp } from './start-app.ts';
 
 const TYPE = 'node.kubernetes.io/instance-type';
@@ -77,7 +79,7 @@ test("a step's options make it the plan, and prices come as text, rows or a form
   ];
   const form = new FormData();
   form.set('dump', new Blob([await gzip(stringify(dump))]), 'dump.yaml.gz');
-  form.set('prices', new Blob([prices]), 'prices.csv');
+  form.set('prices', new Blob([await gzip(prices)]), 'prices.csv.gz');
   for (const body of [JSON.stringify({ objects: dump, prices: rows }), form])
     expect(await reportOf(post(body, '?reserve=none'))).toEqual(report);
 });
@@ -200,4 +202,64 @@ test.each(['plans', 'reports'])('a plan sent to /v1/%s is recognized', async (ro
     status: 422,
     detail: expect.stringContaining('POST /v1/checks'),
   });
+});
+
+test('a poll has the results so far, and equal requests share their jobs and the stored report', async () => {
+  const { app } = startApp({ solve: () => Promise.reject(new Error('a poll solves nothing')) });
+  const headers = { Prefer: 'respond-async' };
+  const body = JSON.stringify({ objects: dump, prices, options });
+  const ask = async () => app.request('/v1/reports', { method: 'POST', body, headers });
+  const [first, second] = await Promise.all(
+    [ask(), ask()].map(async (each) => (await each).json<PendingReport>()),
+  );
+  expect(first).toMatchObject({ job: second.job, steps: [], progress: { state: 'queued' } });
+  const poll = () => app.request(first.reportUrl, { headers });
+
+  await endJobs();
+  const planned = await (await poll()).json<PendingReport>();
+  expect(planned).toMatchObject({ best: { cost: { before: '4' } }, progress: { state: 'queued' } });
+  expect(planned.steps?.[0]).toMatchObject({ id: 'consolidate', monthlySaving: '0' });
+  expect(await env.DB.prepare('SELECT count(*) AS n FROM jobs').first('n')).toBe(2);
+
+  let last = planned;
+  for (let next = planned; next.job; next = await (await poll()).json()) {
+    last = next;
+    await endJobs();
+  }
+  expect(last.steps?.length).toBeGreaterThan(1);
+  expect(last.steps?.filter(({ plan }) => plan)).toEqual([]);
+  await env.DB.exec("DELETE FROM job_texts WHERE kind = 'input'");
+  expect(await reportOf(ask())).toEqual(await reportOf(post(body)));
+});
+
+test('a request whose job was stopped gets a new one', async () => {
+  const { app } = startApp();
+  const init = { method: 'POST', body: JSON.stringify(hand), headers: { Prefer: 'respond-async' } };
+  const ask = async () => (await (await app.request('/v1/reports', init)).json<PendingReport>()).job;
+  const stopped = await ask();
+  await app.request(`/v1/jobs/${stopped}/stop`, { method: 'POST' });
+  expect(await ask()).not.toBe(stopped);
+});
+
+test.each([
+  [
+    'usage',
+    'NAME   CPU(cores)   CPU%   MEMORY(bytes)   MEMORY%\na   1m   1%   1Mi   1%\n',
+    /kubectl top pods/,
+  ],
+  ['usage', 'Namespace,Name,Pods\nshop,web,1\n', /krr simple/],
+  [
+    'usage',
+    'NAME   MODE   CPU   MEM   PROVIDED   AGE\nweb    Off    1m    1Mi   True       1d\n',
+    /VerticalPod/,
+  ],
+  ['options', '{"a": ', /line 1/],
+  ['prices', '\0\0\0', /is not text/],
+])('an unreadable part %s is named: %j', async (name, text, cause) => {
+  const form = new FormData();
+  form.set('dump', JSON.stringify(dump));
+  form.set(name, new Blob([text]));
+  const { detail } = await (await post(form)).json<{ detail: string }>();
+  expect(detail).toContain(`the part "${name}"`);
+  expect(detail).toMatch(cause);
 });

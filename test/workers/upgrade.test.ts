@@ -23,8 +23,16 @@ beforeEach(async () => {
 
 test('a released database gives the same responses, and its running job finishes', async () => {
   await clearOld(env.DB, 29 * DAY);
+  const { totals, items } = JSON.parse(await get('/v1/deployments'));
+  expect(totals).toMatchObject([
+    { currency: 'CHF', deployments: 1, monthlyBill: items[0].overview.monthlyBill },
+  ]);
+  // Responses may gain fields.
+  const withoutOverview = JSON.stringify({
+    items: items.map((item: object) => ({ ...item, overview: undefined })),
+  });
   for (const [path, digest] of Object.entries(released.responses))
-    expect(await sha256(await get(path)), path).toBe(digest);
+    expect(await sha256(path === '/v1/deployments' ? withoutOverview : await get(path)), path).toBe(digest);
   expect(await get('/metrics')).toContain('{state="running"} 1\n');
   await endJobs();
   expect(await get('/metrics')).toMatch(/"running"} 0\n.*"succeeded"} 3\n.*restow_database_bytes 10000000/s);

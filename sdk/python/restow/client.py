@@ -9,7 +9,7 @@ import httpx
 from .errors import JobFailedError, RestowError
 from .generated.api.jobs import get_job, get_job_metadata
 from .generated.client import AuthenticatedClient
-from .generated.models import Job, JobMetadata, Options, Plan, Problem, Report, Snapshot
+from .generated.models import Job, JobMetadata, Options, PendingReport, Plan, Problem, Report, Snapshot
 from .generated.types import Response, Unset
 from .transport import RetryingClient
 
@@ -95,23 +95,34 @@ class Restow:
             raise JobFailedError(job)
         return job.plan
 
-    def report(self, dump: bytes | str | Mapping[str, Any], **query: bool | str) -> Report:
+    def report(
+        self,
+        dump: bytes | str | Mapping[str, Any],
+        on_progress: Callable[[PendingReport], None] | None = None,
+        **query: bool | str,
+    ) -> Report:
         """Report on a dump or snapshot as it was saved, or on a request: `report(data, catalog=True)`."""
+        headers = {"Prefer": "respond-async"} if on_progress else {}
         if isinstance(dump, Mapping):
-            response = self._http.post("/v1/reports", json=dict(dump), params=query)
+            response = self._http.post("/v1/reports", json=dict(dump), params=query, headers=headers)
         else:
-            response = self._http.post("/v1/reports", content=dump, params=query)
+            response = self._http.post("/v1/reports", content=dump, params=query, headers=headers)
         if response.status_code == 202:
-            return self.wait_for_report(response.json()["job"])
+            return self.wait_for_report(response.json()["job"], on_progress)
         return Report.from_dict(response.json())
 
-    def wait_for_report(self, job_id: str) -> Report:
-        """Poll until the report on a job's plan is ready."""
+    def wait_for_report(
+        self, job_id: str, on_progress: Callable[[PendingReport], None] | None = None
+    ) -> Report:
+        """Poll until the report on a job's plan is ready. `on_progress` gets the steps so far."""
         path = f"/v1/jobs/{quote(job_id, safe='')}/report"
+        headers = {"Prefer": "respond-async, wait=1" if on_progress else "wait=20"}
         while True:
-            response = self._poll(job_id, lambda: self._http.get(path, headers={"Prefer": "wait=20"}))
+            response = self._poll(job_id, lambda: self._http.get(path, headers=headers))
             if response.status_code != 202:
                 return Report.from_dict(response.json())
+            if on_progress:
+                on_progress(PendingReport.from_dict(response.json()))
             time.sleep(0.2)
 
     def _poll(self, job_id: str, request: Callable[[], T]) -> T:

@@ -5,6 +5,7 @@ import type {
   CreateReportData,
   Job,
   JobMetadata,
+  PendingReport,
   Plan,
   PlanRequest,
   Report,
@@ -31,6 +32,8 @@ export interface WaitOptions {
 export interface ReportOptions extends Omit<WaitOptions, 'onProgress'> {
   /** What the plan may use, such as `{ catalog: 'true' }`. */
   query?: CreateReportData['query'];
+  /** Called with the progress and the steps so far. The report then runs as jobs, whatever its size. */
+  onProgress?: (pending: PendingReport) => void;
 }
 
 /** The Restow API, with one method per `operationId`. Failures throw `RestowError` or `ConnectionError`. */
@@ -58,18 +61,27 @@ export class Restow extends Operations {
       body: input as ReportRequest,
       query,
       signal: options.signal ?? null,
-      ...(isFile && { bodySerializer: null, headers: { 'Content-Type': 'application/octet-stream' } }),
+      headers: {
+        ...(options.onProgress && { Prefer: 'respond-async' }),
+        ...(isFile && { 'Content-Type': 'application/octet-stream' }),
+      },
+      ...(isFile && { bodySerializer: null }),
     });
     return 'job' in data ? this.waitForReport(data.job, options) : data;
   }
 
   /** Polls until the report on a job's plan is ready. */
-  async waitForReport(id: string, options: Omit<WaitOptions, 'onProgress'> = {}): Promise<Report> {
+  async waitForReport(
+    id: string,
+    { onProgress, ...options }: Omit<ReportOptions, 'query'> = {},
+  ): Promise<Report> {
     const { signal = null } = options;
+    const Prefer = onProgress ? 'respond-async, wait=1' : 'wait=20';
     for (;;) {
-      const poll = () => this.getJobReport({ path: { id }, headers: { Prefer: 'wait=20' }, signal });
+      const poll = () => this.getJobReport({ path: { id }, headers: { Prefer }, signal });
       const { data } = await throughOutage(id, poll, options);
       if (!('job' in data)) return data;
+      onProgress?.(data);
       await sleep(200, signal);
     }
   }

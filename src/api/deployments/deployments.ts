@@ -1,4 +1,4 @@
-import type { OpenAPIHono } from '@hono/zod-openapi';
+import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import { audit } from '../../store/audit.ts';
 import { eraseDeployment, listDeployments } from '../../store/deployments.ts';
 import { storeOf } from '../auth/access.ts';
@@ -13,6 +13,14 @@ import {
   EXAMPLE_DEPLOYMENT,
   findDeployment,
 } from './format.ts';
+import { DeploymentTotal, overviews, totalsOf } from './overview.ts';
+
+const DeploymentList = z
+  .strictObject({
+    ...listOf(Deployment, 'DeploymentPage').shape,
+    totals: z.array(DeploymentTotal).optional().describe('Of all pages, for each currency.'),
+  })
+  .meta({ id: 'DeploymentList' });
 
 /** GET /v1/deployments, GET and DELETE /v1/deployments/{name}. The first snapshot creates a deployment. */
 export function deployments(app: OpenAPIHono<AppEnv>, service: Service): void {
@@ -29,7 +37,7 @@ export function deployments(app: OpenAPIHono<AppEnv>, service: Service): void {
       responses: {
         200: {
           description: 'Newest first.',
-          content: jsonContent(listOf(Deployment, 'DeploymentList'), { items: [EXAMPLE_DEPLOYMENT] }),
+          content: jsonContent(DeploymentList, { items: [EXAMPLE_DEPLOYMENT] }),
         },
       },
     },
@@ -39,7 +47,12 @@ export function deployments(app: OpenAPIHono<AppEnv>, service: Service): void {
         ...known.deployment,
         known,
       }));
-      return context.json(toList(rows, page, ({ known }) => deploymentShown(known)));
+      const figures = await overviews(storeOf(context), service.now());
+      const list = toList(rows, page, ({ id, known }) => ({
+        ...deploymentShown(known),
+        overview: figures.get(id),
+      }));
+      return context.json({ ...list, totals: totalsOf(figures.values()) });
     },
   );
 

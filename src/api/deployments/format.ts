@@ -6,6 +6,7 @@ import { storeOf } from '../auth/access.ts';
 import { Moment, moment } from '../http/moments.ts';
 import { RequestProblem } from '../http/problem.ts';
 import type { AppEnv } from '../openapi/operation.ts';
+import { DeploymentOverview } from './overview.ts';
 
 /** Named deployments as the API shows them. */
 
@@ -22,7 +23,12 @@ export const DeploymentSnapshot = z
   .meta({ id: 'DeploymentSnapshot', description: 'Metadata of a stored snapshot.' });
 
 export const Deployment = z
-  .strictObject({ name: PlainName, createdAt: Moment, snapshot: DeploymentSnapshot })
+  .strictObject({
+    name: PlainName,
+    createdAt: Moment,
+    snapshot: DeploymentSnapshot,
+    overview: DeploymentOverview.optional(),
+  })
   .meta({ id: 'Deployment', description: 'A deployment with its latest snapshot.' });
 
 export const EXAMPLE_SNAPSHOT = {

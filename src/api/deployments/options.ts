@@ -1,4 +1,5 @@
 import type { OpenAPIHono } from '@hono/zod-openapi';
+import type { Context } from 'hono';
 import { sha256 } from '../../model/canonical.ts';
 import type { InputErrors } from '../../model/input-error.ts';
 import { Options } from '../../model/options.ts';
@@ -7,6 +8,7 @@ import { readQuestion } from '../../model/read-question.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { audit } from '../../store/audit.ts';
 import { deploymentText, setOptions } from '../../store/deployments.ts';
+import type { Statement } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
 import { auditEntry } from '../auth/audit.ts';
 import { readBody, readInput } from '../http/body.ts';
@@ -60,14 +62,33 @@ export function deploymentOptions(app: OpenAPIHono<AppEnv>, service: Service): v
       const body = await readBody(context.req.raw);
       const latest = JSON.parse((await deploymentText(store, deployment.id, snapshot.digest)) ?? '{}');
       const { options } = readInput(body, (value) => readOptionsFor(latest, value));
-      const json = JSON.stringify(options);
-      await store.db.batch([
-        ...setOptions(store, deployment.id, { key: await sha256(json), json }),
-        audit(store, auditEntry(context, service, 'putOptions', deployment.name)),
-      ]);
+      const [first, ...others] = await saveOptions(
+        context,
+        service,
+        { ...deployment, options: null },
+        options,
+      );
+      await store.db.batch([first, ...others]);
       return context.body(null, 204);
     },
   );
+}
+
+/** Statements that set a deployment's options and audit that. None if it already has these. */
+export async function saveOptions(
+  context: Context<AppEnv>,
+  service: Service,
+  deployment: { id: string; name: string; options?: string | null },
+  options: Options,
+): Promise<Statement[]> {
+  const store = storeOf(context);
+  const json = JSON.stringify(options);
+  const key = await sha256(json);
+  if (key === deployment.options) return [];
+  return [
+    ...setOptions(store, deployment.id, { key, json }),
+    audit(store, auditEntry(context, service, 'putOptions', deployment.name)),
+  ];
 }
 
 /** Validates options against a valid snapshot. Names that the snapshot lacks are errors. */

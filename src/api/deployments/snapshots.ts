@@ -2,10 +2,9 @@ import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import { canonicalSnapshot, sha256 } from '../../model/canonical.ts';
 import { issueWords } from '../../model/input/issue-words.ts';
-import { readSnapshot } from '../../model/read-snapshot.ts';
-import { countReplicas } from '../../model/replicas/placement.ts';
 import { Snapshot } from '../../model/snapshot.ts';
 import { PlainName } from '../../model/values/names.ts';
+import { billOf } from '../../planning/realized-saving.ts';
 import { extendApprovals, lapseApprovals } from '../../store/deployment-plans.ts';
 import {
   confirmSnapshot,
@@ -22,13 +21,20 @@ import {
 import { drawId } from '../../store/draw-id.ts';
 import type { Statement, TenantStore } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
-import { readBody, readInput } from '../http/body.ts';
 import { matches } from '../http/etags.ts';
 import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
 import { RequestProblem } from '../http/problem.ts';
 import { example } from '../openapi/examples.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, operation, textHeader } from '../openapi/operation.ts';
-import { requireCapacity } from '../plans/solving.ts';
+import {
+  type AppEnv,
+  BODY_PROBLEMS,
+  jsonContent,
+  operation,
+  readQuery,
+  textHeader,
+} from '../openapi/operation.ts';
+import { replicasIn, requireCapacity } from '../plans/solving.ts';
+import { ReportQuery, readUpload } from '../reports/request.ts';
 import type { Service } from '../service.ts';
 import {
   DeploymentSnapshot,
@@ -38,6 +44,7 @@ import {
   nameOf,
   snapshotShown,
 } from './format.ts';
+import { saveOptions } from './options.ts';
 import { recordBill } from './savings.ts';
 import { survivingApprovals } from './still-holds.ts';
 
@@ -64,7 +71,8 @@ export function deploymentSnapshots(app: OpenAPIHono<AppEnv>, service: Service):
       scope: 'plan',
       summary: "Upload a deployment's snapshot",
       description:
-        "The first upload creates the deployment. An equivalent snapshot only updates `confirmedAt`. An approval survives a different one if the plan's moves are still valid, whatever the pods are now called, and its nodes have the same prices.",
+        "It takes the same bodies and parameters as `POST /v1/reports`, so also a dump. Options among them replace the deployment's. The first upload creates the deployment. An equivalent snapshot only updates `confirmedAt`. An approval survives a different one if the plan's moves are still valid, whatever the pods are now called, and its nodes have the same prices.",
+      query: ReportQuery,
       request: {
         params: deploymentParams,
         headers: z.object({
@@ -180,7 +188,8 @@ async function putSnapshot(context: Context<AppEnv>, service: Service): Promise<
   const name = nameOf(context);
   const fault = PlainName.safeParse(name).error?.issues[0];
   if (fault) throw new RequestProblem('invalid-parameter', `name: ${issueWords(fault, name)}`);
-  const { snapshot } = readInput(await readBody(context.req.raw), (body) => readSnapshot(body));
+  const query = readQuery(context, ReportQuery);
+  const { snapshot, options } = await readUpload(context.req.raw, query, service.maxDumpMemory);
   requireCapacity(service, snapshot);
   const canonical = canonicalSnapshot(snapshot);
   const digest = await sha256(JSON.stringify(canonical));
@@ -192,7 +201,8 @@ async function putSnapshot(context: Context<AppEnv>, service: Service): Promise<
     digest,
     nodes: snapshot.nodes.length,
     workloads: snapshot.workloads.length,
-    replicas: snapshot.workloads.reduce((sum, workload) => sum + countReplicas(workload), 0),
+    replicas: replicasIn(snapshot),
+    bill: JSON.stringify(billOf(canonical)),
   };
   const answer = (stored: Omit<StoredSnapshot, 'tenant' | 'deployment' | 'staleAt'>, status: 200 | 201) =>
     context.json(snapshotShown(stored), status, { ETag: `"${stored.digest}"` });
@@ -201,20 +211,21 @@ async function putSnapshot(context: Context<AppEnv>, service: Service): Promise<
   for (;;) {
     const before = await deploymentByName(store, name);
     requireConditions(context, before);
+    const id = before?.deployment.id ?? `dep_${row.id.slice(4)}`;
+    const saving =
+      Object.keys(options).length > 0
+        ? await saveOptions(context, service, { ...before?.deployment, id, name }, options)
+        : [];
     if (before?.snapshot.digest === digest) {
-      await confirmSnapshot(store, before.snapshot.id, row.createdAt);
+      await confirmSnapshot(store, before.snapshot.id, row.createdAt, saving);
       return answer({ ...before.snapshot, confirmedAt: row.createdAt }, 200);
     }
-    const id = `dep_${row.id.slice(4)}`;
     const isStored = before
-      ? await replaceSnapshot(
-          store,
-          before.deployment,
-          row,
-          json,
-          await consequences(store, before, row, json),
-        )
-      : await createDeployment(store, { id, name, json }, row);
+      ? await replaceSnapshot(store, before.deployment, row, json, [
+          ...(await consequences(store, before, row, json)),
+          ...saving,
+        ])
+      : await createDeployment(store, { id, name, json }, row, saving);
     if (!isStored) continue;
     await service.wakeEvents();
     return answer({ ...row, confirmedAt: row.createdAt }, before ? 200 : 201);

@@ -1,4 +1,4 @@
-import { gunzip } from '../../input/bytes.ts';
+import { type Bytes, gunzip, joined } from '../../input/bytes.ts';
 import { ReadError, TooLargeError } from '../../input/read-error.ts';
 import { errorLine } from '../../model/input/error-list.ts';
 import type { InputErrors } from '../../model/input-error.ts';
@@ -51,11 +51,7 @@ export async function readBytes(
   limit = MAX_BODY_BYTES,
   advice = SIZE_ADVICE,
 ): Promise<Uint8Array<ArrayBuffer>> {
-  const pieces = await Array.fromAsync(streamBytes(request, limit, advice));
-  return joined(
-    pieces,
-    pieces.reduce((sum, piece) => sum + piece.byteLength, 0),
-  );
+  return joined(await Array.fromAsync(streamBytes(request, limit, advice)));
 }
 
 /**
@@ -114,14 +110,20 @@ function tooLarge(limit: number, advice: string): RequestProblem {
   return new RequestProblem('body-too-large', `The request body exceeds ${limit} bytes. ${advice}`);
 }
 
-function joined(pieces: Uint8Array[], length: number): Uint8Array<ArrayBuffer> {
-  const all = new Uint8Array(length);
-  let end = 0;
-  for (const piece of pieces) {
-    all.set(piece, end);
-    end += piece.byteLength;
-  }
-  return all;
+const BYTES_PER_TURN = 256 * 1024;
+
+/** Passes bytes on in pieces, and lets other requests run in between. Bytes that have arrived would otherwise never yield. */
+export async function* inTurns(bytes: Bytes): Bytes {
+  let sinceTurn = 0;
+  for await (const chunk of bytes)
+    for (let at = 0; at < chunk.length; at += BYTES_PER_TURN) {
+      const piece = chunk.subarray(at, at + BYTES_PER_TURN);
+      yield piece;
+      sinceTurn += piece.length;
+      if (sinceTurn < BYTES_PER_TURN) continue;
+      sinceTurn = 0;
+      await new Promise((resolve) => setTimeout(resolve));
+    }
 }
 
 /**

@@ -22,6 +22,10 @@ export function preferredWait(prefer: string | undefined): number | undefined {
   return seconds === undefined ? undefined : Math.min(MAX_WAIT_SECONDS, Number(seconds));
 }
 
+export function prefersAsync(prefer = ''): boolean {
+  return /\brespond-async\b/i.test(prefer);
+}
+
 /** Polling delays that grow, because most jobs end soon. */
 export function* pauses(): Generator<number, never> {
   for (let pause = 50; ; pause = Math.min(1_000, pause * 1.5)) yield pause;

@@ -116,7 +116,7 @@ async function answerQuestion(context: Context<AppEnv>, service: Service): Promi
     return storedAnswer(context, known);
   }
 
-  const solution = await whileSolving(context, service, () => service.solve(snapshot, options));
+  const solution = await whileSolving(context, service, () => service.solve(snapshot, options, digest));
   const { plan, rejected } = solution;
   context.set('work', plan.work);
   context.set('rejected', rejected.length);

@@ -32,12 +32,16 @@ export async function whileSolving<T>(
 /** @throws RequestProblem `body-too-large` if planning the snapshot would exceed the platform's memory */
 export function requireCapacity(
   { maxReplicas = Infinity }: Pick<Service, 'maxReplicas'>,
-  { workloads }: Snapshot,
+  snapshot: Snapshot,
 ): void {
-  const replicas = workloads.reduce((sum, workload) => sum + countReplicas(workload), 0);
+  const replicas = replicasIn(snapshot);
   if (replicas > maxReplicas)
     throw new RequestProblem(
       'body-too-large',
       `The snapshot has ${replicas} replicas, and this server has memory for ${maxReplicas}. Use "restow plan" or "restow serve", or plan one node pool at a time.`,
     );
+}
+
+export function replicasIn({ workloads }: Snapshot): number {
+  return workloads.reduce((sum, workload) => sum + countReplicas(workload), 0);
 }

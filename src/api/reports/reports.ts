@@ -1,38 +1,26 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import { accepts } from 'hono/accepts';
-import { createJob } from '../../jobs/create-job.ts';
-import { withDefaults } from '../../model/options/defaults.ts';
 import type { Plan } from '../../model/plan.ts';
-import type { PlanRequest } from '../../model/read-question.ts';
 import { Report } from '../../planning/report/format.ts';
 import { htmlReport } from '../../planning/report/html.ts';
 import { markdownReport } from '../../planning/report/markdown.ts';
 import { createReport, reportOn } from '../../planning/report/report.ts';
 import { deploymentText, snapshotById } from '../../store/deployments.ts';
-import { jobById, jobText } from '../../store/jobs.ts';
+import { jobById } from '../../store/jobs.ts';
 import { storeOf } from '../auth/access.ts';
 import { findPlan, planParams } from '../deployments/plan-format.ts';
 import { RequestProblem } from '../http/problem.ts';
-import { PreferHeader, preferredWait, waitForEnd } from '../http/wait.ts';
+import { PreferHeader, prefersAsync } from '../http/wait.ts';
 import { findJob, jobParams } from '../jobs/answer.ts';
 import { EXAMPLE_JOB_ID } from '../jobs/format.ts';
-import { wakeJobs } from '../jobs/jobs.ts';
 import { example } from '../openapi/examples.ts';
 import { type AppEnv, jsonContent, madeId, operation, readQuery, textHeader } from '../openapi/operation.ts';
 import { requireCapacity } from '../plans/solving.ts';
 import type { Service } from '../service.ts';
+import { jobReport, PendingReport, reportPath, saveCheckpoint } from './job-report.ts';
 import { ReportQuery, ReportRequest, readReportRequest } from './request.ts';
-import { needsJob, ReportSolver } from './solver.ts';
-
-const PendingReport = z
-  .strictObject({
-    job: z.string().describe("ID of the job that solves the report's plan."),
-    reportUrl: z.string().describe('Path of the report. Poll it until it answers 200.'),
-  })
-  .meta({ id: 'PendingReport' });
-
-const reportPath = (job: string): string => `/v1/jobs/${job}/report`;
+import { derivedJobId, needsJob, ReportSolver, startJob } from './solver.ts';
 
 const exampleReport = reportOn({
   request: { snapshot: example.snapshot, options: {} },
@@ -78,7 +66,7 @@ export function reports(app: OpenAPIHono<AppEnv>, service: Service): void {
       scope: 'plan',
       summary: 'Create a report',
       description:
-        'The body is a dump exactly as `kubectl get` saved it (JSON or YAML, gzipped or not, with any `Content-Type`, up to 256 MiB), a snapshot, or a request with one of them. A multipart form of up to 8 MiB may hold the files `dump`, `usage`, `prices`, `catalog` and `options`. Plans are cached; the dump is never stored. With more than 5,000 replicas, a raised `workLimit` or `Prefer: respond-async`, the report runs as jobs and the answer is 202.',
+        'The body is a dump exactly as `kubectl get` saved it (JSON or YAML, gzipped or not, with any `Content-Type`, up to 2 GiB), a snapshot, or a request with one of them. A multipart form of up to 8 MiB may hold the files `dump`, `usage`, `prices`, `catalog` and `options`. Plans are cached; the dump is never stored. With more than 5,000 replicas, a raised `workLimit` or `Prefer: respond-async`, the report runs as jobs and the answer is 202. Equal requests share these jobs.',
       query: ReportQuery,
       request: {
         headers: PreferHeader,
@@ -102,7 +90,7 @@ export function reports(app: OpenAPIHono<AppEnv>, service: Service): void {
       operationId: 'getJobReport',
       summary: "Get the report on a job's plan",
       description:
-        'The first call solves the further steps. For a large snapshot, they run as jobs of their own.',
+        'The first call solves the further steps. For a large snapshot, or with `Prefer: respond-async`, they run as jobs, one after another, and the answer is 202 with the results so far.',
       request: { params: jobParams, headers: PreferHeader },
       problems,
     },
@@ -130,48 +118,26 @@ async function answerRequest(context: Context<AppEnv>, service: Service): Promis
     service.maxDumpMemory,
   );
   requireCapacity(service, request.snapshot);
-  const solver = new ReportSolver(context, service);
   const store = context.get('store');
-  const isAsync = /\brespond-async\b/i.test(context.req.header('Prefer') ?? '');
-  if (!store || !(isAsync || needsJob(request)))
-    return answerReport(context, service, await createReport(request, solver.solve), solver);
-  const { snapshot, options } = request;
-  const job = {
-    id: `job_${madeId(context, service)}`,
-    createdAt: service.now(),
-    solverVersion: service.solverVersion,
-  };
-  await store.db.batch(createJob(store, { snapshot, options: withDefaults(snapshot, options) }, job));
-  await wakeJobs(context, service);
-  return answerJob(context, service, job.id);
+  if (!store || !(prefersAsync(context.req.header('Prefer')) || needsJob(request))) {
+    const solver = new ReportSolver(context, service);
+    const json = JSON.stringify(await createReport(request, solver.solve));
+    return answerReport(context, service, json, solver.cacheState);
+  }
+  const { solverVersion } = service;
+  const shared = await derivedJobId(`${store.tenant} ${solverVersion} ${JSON.stringify(request)}`);
+  const { state } = (await jobById(store, shared)) ?? {};
+  if (state && state !== 'stopped' && state !== 'failed') return answerJob(context, service, shared);
+  const id = state ? `job_${madeId(context, service)}` : shared;
+  const checkpoint = saveCheckpoint(store, id, { solverVersion, waitsFor: id, steps: [] });
+  await startJob(context, service, id, request, checkpoint);
+  return answerJob(context, service, id);
 }
 
 async function answerJob(context: Context<AppEnv>, service: Service, id: string): Promise<Response> {
-  const store = storeOf(context);
-  const deadline = service.now() + 1_000 * (preferredWait(context.req.header('Prefer')) ?? 0);
-  const haveEnded = async (jobs: readonly string[]): Promise<boolean> => {
-    for (const job of jobs) {
-      const seconds = Math.max(0, deadline - service.now()) / 1_000;
-      if (!(await waitForEnd(store, job, seconds))?.endedAt) return false;
-    }
-    return true;
-  };
-  for (let pending: readonly string[] = [id]; await haveEnded(pending); ) {
-    const [input, plan] = await Promise.all([jobText(store, id, 'input'), jobText(store, id, 'plan')]);
-    if (input === null || plan === null)
-      throw new RequestProblem('conflict', `The job ${id} ended without a plan.`);
-    const solver = new ReportSolver(context, service);
-    const report = await createReport(
-      JSON.parse(input) as PlanRequest,
-      solver.following(id, JSON.parse(plan)),
-    );
-    if (solver.pending.length === 0) return answerReport(context, service, report, solver);
-    pending = solver.pending;
-  }
-  return context.json({ job: id, reportUrl: reportPath(id) }, 202, {
-    Location: reportPath(id),
-    'Retry-After': '2',
-  });
+  const found = await jobReport(context, service, id);
+  if ('json' in found) return answerReport(context, service, found.json, found.cacheState);
+  return context.json<PendingReport>(found, 202, { Location: found.reportUrl, 'Retry-After': '2' });
 }
 
 async function answerDeploymentPlan(context: Context<AppEnv>, service: Service): Promise<Response> {
@@ -186,21 +152,21 @@ async function answerDeploymentPlan(context: Context<AppEnv>, service: Service):
     throw new RequestProblem('conflict', `The plan ${record.id} is ${record.state} and has no stored moves.`);
   const plan: Plan = JSON.parse(json);
   const report = reportOn({ request: { snapshot: JSON.parse(snapshot), options: plan.options }, plan });
-  return answerReport(context, service, report, { cacheState: 'hit' });
+  return answerReport(context, service, JSON.stringify(report), 'hit');
 }
 
 async function answerReport(
   context: Context<AppEnv>,
   { assets }: Service,
-  report: Report,
-  { cacheState }: Pick<ReportSolver, 'cacheState'>,
+  json: string,
+  cacheState: ReportSolver['cacheState'],
 ): Promise<Response> {
   const supports = ['application/json', 'text/markdown', 'text/html'];
   const type = accepts(context, { header: 'Accept', supports, default: 'application/json' });
   context.set('cache', cacheState);
   const headers = { 'Restow-Cache': cacheState, 'Cache-Control': 'no-store', Vary: 'Accept' };
-  if (type === 'application/json')
-    return context.body(JSON.stringify(report), 200, { ...headers, 'Content-Type': type });
+  if (type === 'application/json') return context.body(json, 200, { ...headers, 'Content-Type': type });
+  const report: Report = JSON.parse(json);
   const asText = { ...headers, 'Content-Type': `${type}; charset=utf-8` };
   if (type === 'text/markdown') return context.body(markdownReport(report), 200, asText);
   const asset = await assets.fetch(new Request(new URL('/web/report.txt', context.req.url)));

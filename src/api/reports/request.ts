@@ -1,6 +1,15 @@
 /** Reads the body and query of `POST /v1/reports`: a dump as it was saved, a request around one, or a snapshot. */
 import { z } from '@hono/zod-openapi';
-import { ByteBudget, type Bytes, decode, decodeStream, decompressed } from '../../input/bytes.ts';
+import {
+  ByteBudget,
+  type Bytes,
+  decode,
+  decodeStream,
+  decompressed,
+  isGzip,
+  joined,
+  peek,
+} from '../../input/bytes.ts';
 import { parseDocument } from '../../input/documents.ts';
 import { MIB, ReadError, TooLargeError } from '../../input/read-error.ts';
 import { isRecord, type JsonRecord } from '../../input/record.ts';
@@ -10,13 +19,14 @@ import { inDocumentOrder } from '../../model/input/document-order.ts';
 import { optionsErrors } from '../../model/input/options-errors.ts';
 import { Options } from '../../model/options.ts';
 import { isPlanFile, PLAN_FILE_ADVICE, type PlanRequest, readQuestion } from '../../model/read-question.ts';
+import { readSnapshot } from '../../model/read-snapshot.ts';
 import { Snapshot } from '../../model/snapshot.ts';
 import { POLICY_PINS } from '../../model/warnings/assumptions.ts';
 import { holdsSnapshot, prepareDump, readSavedRequest } from '../../planning/input.ts';
 import type { Settings } from '../../planning/prepare.ts';
 import { type Permissions, withPermissions } from '../../planning/solve-request.ts';
 import { parsePrices } from '../../prices/parse.ts';
-import { MAX_BODY_BYTES, readBytes, streamBytes, validate } from '../http/body.ts';
+import { inTurns, MAX_BODY_BYTES, readBytes, readInput, streamBytes, validate } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
 import { RequestProblem } from '../http/problem.ts';
 import { DUMP_ADVICE, MAX_DUMP_BYTES } from '../snapshots/dump-body.ts';
@@ -85,6 +95,7 @@ const readSettings = fieldsOf(z.strictObject({ ...conversion, ...PERMISSIONS }))
 
 /**
  * @param maxMemory bytes that the reduced objects may take
+ * @param bytes the body, if it is already being read
  * @returns a valid request, without the snapshot's defaults
  * @throws RequestProblem
  */
@@ -92,10 +103,13 @@ export async function readReportRequest(
   request: Request,
   query: Query,
   maxMemory = 512 * MIB,
+  bytes?: Bytes,
 ): Promise<PlanRequest> {
   try {
     const set = new ObjectSet(maxMemory);
-    const body = await readBody(request, set);
+    const body = isForm(request)
+      ? await readForm(request, set)
+      : await readFile(bytes ?? streamBytes(request, MAX_DUMP_BYTES, DUMP_ADVICE), set, 'the dump');
     const { catalog, allowRecreate, rightSize, spot, arm, unpin, ...rest } = {
       ...body,
       ...fromQuery(query, body),
@@ -118,18 +132,46 @@ export async function readReportRequest(
   }
 }
 
-/** Objects go into the set. @returns the other fields of the request */
-async function readBody(request: Request, set: ObjectSet): Promise<JsonRecord> {
-  if (/^multipart\/form-data/i.test(request.headers.get('Content-Type') ?? '')) return readForm(request, set);
-  return readFile(streamBytes(request, MAX_DUMP_BYTES, DUMP_ADVICE), set, 'the dump');
+/** Like `readReportRequest`. A bare snapshot in JSON gets the strict parser, whose errors point into it. */
+export async function readUpload(request: Request, query: Query, maxMemory?: number): Promise<PlanRequest> {
+  const isJson = /^application\/json/i.test(request.headers.get('Content-Type') ?? '');
+  if (!isJson || Object.keys(query).length > 0) return readReportRequest(request, query, maxMemory);
+  const [head, all] = await peek(streamBytes(request, MAX_DUMP_BYTES, DUMP_ADVICE), MAX_BODY_BYTES + 1);
+  if (head.length > MAX_BODY_BYTES || isGzip(head) || !isBare(new TextDecoder().decode(head)))
+    return readReportRequest(request, query, maxMemory, all);
+  return { snapshot: readInput(head, (body) => readSnapshot(body)).snapshot, options: {} };
 }
 
+function isBare(text: string): boolean {
+  try {
+    const fields = Object.keys(JSON.parse(text));
+    return !['snapshot', 'objects', 'items', 'kind', '0'].some((key) => fields.includes(key));
+  } catch {
+    // YAML, UTF-16 and several documents are dumps that were sent as JSON.
+    return !/apiVersion|^(nodes|snapshot):/m.test(text.replaceAll('\0', ''));
+  }
+}
+
+function isForm({ headers }: Request): boolean {
+  return /^multipart\/form-data/i.test(headers.get('Content-Type') ?? '');
+}
+
+/** Objects go into the set. @returns the documents that are none */
+function readObjects(bytes: Bytes, set: ObjectSet, name: string): Promise<unknown[]> {
+  const text = decodeStream(inTurns(new ByteBudget(MAX_DUMP_BYTES).count(decompressed(bytes))));
+  return set.read(text, name, MAX_BODY_BYTES);
+}
+
+/** Objects go into the set. @returns the other fields of the request */
 async function readFile(bytes: Bytes, set: ObjectSet, name: string): Promise<JsonRecord> {
-  const text = decodeStream(new ByteBudget(MAX_DUMP_BYTES).count(decompressed(bytes)));
-  const [body, ...more] = await set.read(text, name, MAX_BODY_BYTES);
+  const [body, ...more] = await readObjects(bytes, set, name);
   if (body === undefined && set.size > 0) return {};
   if (more.length > 0 || set.size > 0)
-    throw new ReadError('a snapshot or request cannot be combined with other documents');
+    throw new ReadError(
+      [body, ...more].some((each) => holdsSnapshot(each) || 'objects' in Object(each))
+        ? 'a snapshot or request cannot be combined with other documents'
+        : 'a document is not a Kubernetes object: it needs "kind" and "metadata"',
+    );
   if (isRecord(body) && 'objects' in body) {
     if (!set.add(body['objects'], 'objects'))
       throw invalid('expected a List of Kubernetes objects', '/objects');
@@ -141,6 +183,10 @@ async function readFile(bytes: Bytes, set: ObjectSet, name: string): Promise<Jso
   return 'snapshot' in body ? body : { snapshot: body };
 }
 
+const PARTS = ['dump', 'usage', 'prices', 'catalog', 'options'];
+const USAGE_FORMS =
+  'It takes the table of `kubectl top pods -A --containers`, PodMetrics or VerticalPodAutoscalers as JSON or YAML, or the output of `krr simple -q -f json`';
+
 /** The form of `curl -F dump=@dump.json -F prices=@prices.csv`. It is buffered, so the usual size limit holds. */
 async function readForm(request: Request, set: ObjectSet): Promise<JsonRecord> {
   const bytes = await readBytes(request, MAX_BODY_BYTES, 'Gzip the dump, or send it as the whole body.');
@@ -151,15 +197,31 @@ async function readForm(request: Request, set: ObjectSet): Promise<JsonRecord> {
   const body: JsonRecord = {};
   for (const [name, value] of form) {
     const content = new Uint8Array(await new Blob([value]).arrayBuffer());
-    if (name === 'dump' || name === 'usage') Object.assign(body, await readFile(once(content), set, name));
-    else if (name === 'prices' || name === 'catalog') body[name] = decode(content);
-    else if (name === 'options') body[name] = parseDocument(decode(content));
-    else
-      throw new ReadError(
-        `the form takes dump, usage, prices, catalog and options, not ${name.slice(0, 100)}`,
-      );
+    if (!PARTS.includes(name))
+      throw new ReadError(`the form takes ${PARTS.join(', ')}, not ${name.slice(0, 100)}`);
+    const fields = await readPart(name, once(content), set).catch((error) => {
+      if (error instanceof ReadError) error.message = `the part "${name}": ${error.message}`;
+      throw error;
+    });
+    Object.assign(body, fields);
   }
   return body['catalog'] === 'true' ? { ...body, catalog: true } : body;
+}
+
+async function readPart(name: string, bytes: Bytes, set: ObjectSet): Promise<JsonRecord> {
+  if (name === 'dump') return readFile(bytes, set, name);
+  if (name === 'usage') {
+    const others = await readObjects(bytes, set, name).catch((error) => {
+      if (error instanceof ReadError) error.message += `. ${USAGE_FORMS}`;
+      throw error;
+    });
+    if (others.length > 0) throw new ReadError(`found no usage. ${USAGE_FORMS}`);
+    return {};
+  }
+  const text = decode(
+    joined(await Array.fromAsync(new ByteBudget(MAX_BODY_BYTES).count(decompressed(bytes)))),
+  );
+  return { [name]: name === 'options' ? parseDocument(text) : text };
 }
 
 async function* once(bytes: Uint8Array): Bytes {

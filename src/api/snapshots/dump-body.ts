@@ -1,7 +1,15 @@
 import { JsonSplitter } from '../../input/json-splitter.ts';
 import { MIB, ReadError, TooLargeError } from '../../input/read-error.ts';
 import { pruneWithin } from '../../kubernetes/input/prune.ts';
-import { decodeUtf8, MAX_BODY_BYTES, notJson, parseBody, requireJson, streamBytes } from '../http/body.ts';
+import {
+  decodeUtf8,
+  inTurns,
+  MAX_BODY_BYTES,
+  notJson,
+  parseBody,
+  requireJson,
+  streamBytes,
+} from '../http/body.ts';
 import { RequestProblem } from '../http/problem.ts';
 
 export const MAX_DUMP_BYTES = 2048 * MIB;
@@ -25,7 +33,7 @@ export async function readDumpBody(request: Request, maxMemory = 512 * MIB): Pro
   const documents: unknown[] = [];
   let size = 0;
   try {
-    for await (const bytes of streamBytes(request, MAX_DUMP_BYTES, DUMP_ADVICE)) {
+    for await (const bytes of inTurns(streamBytes(request, MAX_DUMP_BYTES, DUMP_ADVICE))) {
       size += bytes.byteLength;
       pending.push(decode(bytes, true));
       if (size <= MAX_BODY_BYTES) continue;

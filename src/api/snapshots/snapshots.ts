@@ -94,7 +94,7 @@ export function snapshots(
       scope: 'plan',
       summary: 'Convert Kubernetes objects to a snapshot',
       description:
-        'Accepts the output of `kubectl get … -A -o json`, up to 256 MiB. Unused fields are dropped while reading, and nothing is stored or logged. Pods with unsupported constraints are pinned and listed in `immovable`.',
+        'Accepts the output of `kubectl get … -A -o json`, up to 2 GiB. Unused fields are dropped while reading, and nothing is stored or logged. Pods with unsupported constraints are pinned and listed in `immovable`.',
       request: { body: { required: true, content: jsonContent(SnapshotRequest, EXAMPLE) } },
       responses: {
         200: {

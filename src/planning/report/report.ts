@@ -33,10 +33,18 @@ import {
 /** `warnings` has all of them. */
 const MISTAKES_IN_CAVEATS = 5;
 
-/** Plans a request and every further step. The same request gives the same report by every route. */
-export async function createReport(request: PlanRequest, solve: Solve): Promise<Report> {
+/**
+ * Plans a request and every further step. The same request gives the same report by every route.
+ * @param onStep called with each finished step, in order
+ */
+export async function createReport(
+  request: PlanRequest,
+  solve: Solve,
+  onStep?: (step: Step) => void,
+): Promise<Report> {
   const solved = { request, plan: (await solveWithinLimits(request, solve)).plan };
-  return reportOn(solved, await furtherSteps(solved, solve), await planWithoutReserve(solved, solve));
+  onStep?.(firstStep(solved));
+  return reportOn(solved, await furtherSteps(solved, solve, onStep), await planWithoutReserve(solved, solve));
 }
 
 /** The report on a plan that is already solved. @param unreserved the plan against which the reserve is priced */

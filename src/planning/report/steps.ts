@@ -46,7 +46,11 @@ interface Reached {
 }
 
 /** The steps that follow the first. A strategy that does not minimize the price has none. */
-export async function furtherSteps(first: Solved, solve: Solve): Promise<Step[]> {
+export async function furtherSteps(
+  first: Solved,
+  solve: Solve,
+  onStep?: (step: Step) => void,
+): Promise<Step[]> {
   const { plan } = first;
   if (!OPTIMIZING.includes(plan.options.strategy)) return [];
   let reached: Reached = {
@@ -59,6 +63,7 @@ export async function furtherSteps(first: Solved, solve: Solve): Promise<Step[]>
   for (const rule of STEPS) {
     const [step, next] = await tryStep(rule, reached, first, solve);
     steps.push(step);
+    onStep?.(step);
     reached = next;
   }
   return steps;

@@ -55,6 +55,8 @@ export const deploymentSnapshots = sqliteTable(
     nodes: integer().notNull(),
     workloads: integer().notNull(),
     replicas: integer().notNull(),
+    /** A `Bill` as JSON. Null in the rows of earlier releases, until it is first needed. */
+    bill: text(),
     held: held(),
   },
   (table) => [

@@ -62,13 +62,13 @@ export const jobs = sqliteTable(
   ],
 );
 
-/** The request and the best plan, as chunked JSON. */
+/** The request, the best plan, and the report on it with its checkpoint, as chunked JSON. */
 export const jobTexts = sqliteTable(
   'job_texts',
   {
     tenant: text().notNull(),
     job: text().notNull(),
-    kind: text({ enum: ['input', 'plan'] }).notNull(),
+    kind: text({ enum: ['input', 'plan', 'checkpoint', 'report'] }).notNull(),
     position: integer().notNull(),
     json: text().notNull(),
   },

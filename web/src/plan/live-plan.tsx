@@ -1,6 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import type { PlanRequest } from '../../../sdk/typescript/src/index.ts';
+import type { PendingReport, PlanRequest } from '../../../sdk/typescript/src/index.ts';
 import { MAX_WORK_LIMIT } from '../../../src/model/options.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
 import { htmlReport } from '../../../src/planning/report/html.ts';
@@ -32,7 +32,13 @@ function OnMount({ run }: { run: () => void }): null {
 
 /** A plan with a server behind it. Further steps load at once; reasons are computed when the first node is opened. */
 export function LivePlan({ report: first, job, request, onStep, actions, children }: Props): JSX.Element {
-  const whole = useQuery(async () => (await api().waitForReport(job, { maxOutageMs: 0 })) as Report, [job]);
+  const [pending, setPending] = useState<PendingReport>();
+  const whole = useQuery(
+    async () => (await api().waitForReport(job, { maxOutageMs: 0, onProgress: setPending })) as Report,
+    [job],
+  );
+  const soFar =
+    pending?.job === job && pending.steps?.length ? (pending.steps as Report['steps']) : first.steps;
   const given = whole.data ?? first;
   const { plan } = given;
   const [workLimit, setWorkLimit] = useState(0);
@@ -89,7 +95,12 @@ export function LivePlan({ report: first, job, request, onStep, actions, childre
       report={report}
       explain={explain}
       actions={actions}
-      steps={{ onPlan: onStep, status: <Problem {...whole} />, isLoading: whole.isLoading }}
+      steps={{
+        onPlan: onStep,
+        status: <Problem {...whole} />,
+        isLoading: whole.isLoading,
+        ...(!whole.data && { soFar }),
+      }}
     >
       <div class="row downloads">
         <span class="muted">Download</span>

@@ -7,6 +7,8 @@ import { Card } from '../ui/parts.tsx';
 export interface StepsProps {
   onPlan?: (step: Step) => void;
   isLoading?: boolean;
+  /** The finished steps, while the report lacks the further ones. */
+  soFar?: Step[];
   status?: ComponentChildren;
 }
 
@@ -15,10 +17,11 @@ export function Steps({
   report,
   onPlan,
   isLoading,
+  soFar,
   status,
 }: StepsProps & { report: Report }): JSX.Element | null {
   const { steps, currency, monthlyBill } = report;
-  const [first, ...further] = steps;
+  const [first, ...further] = soFar ?? steps;
   if (further.length === 0 && !status) return null;
   const today = Number(monthlyBill.before);
   const idle = further.filter((step) => step.status === 'no-saving').map(({ title }) => title);

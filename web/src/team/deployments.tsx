@@ -1,10 +1,12 @@
 import type { JSX } from 'preact';
-import { paginate } from '../../../sdk/typescript/src/index.ts';
+import { useState } from 'preact/hooks';
+import { type DeploymentTotal, paginate } from '../../../sdk/typescript/src/index.ts';
+import { roughly } from '../../../src/planning/report/wording.ts';
 import { Status } from '../api/problem.tsx';
 import { api } from '../api/session.ts';
 import { useQuery } from '../api/use-query.ts';
-import { dateTime, number } from '../ui/format.ts';
-import { Card, Table } from '../ui/parts.tsx';
+import { age, dateTime, number } from '../ui/format.ts';
+import { Card, Stat, Table } from '../ui/parts.tsx';
 import { StateBadge } from './state.tsx';
 
 const POLL_MS = 30_000;
@@ -26,16 +28,52 @@ function LatestPlan({ name }: { name: string }): JSX.Element {
   );
 }
 
-export function Deployments(): JSX.Element {
-  const list = useQuery(
-    () => Array.fromAsync(paginate((query) => api().listDeployments({ query }))),
-    [],
-    POLL_MS,
+function Total({ total }: { total: DeploymentTotal }): JSX.Element {
+  const { currency, deployments, planned, unpricedNodes } = total;
+  const monthly = (label: string, amount: string | undefined, note: string): JSX.Element => (
+    <Stat
+      label={label}
+      value={amount === undefined ? 'Unknown' : roughly(amount)}
+      unit={amount === undefined ? '' : currency}
+    >
+      {note}
+    </Stat>
   );
+  return (
+    <section class="card" aria-label={`Totals in ${currency}`}>
+      <dl class="stats">
+        {monthly(
+          'Bill per month',
+          total.monthlyBill,
+          unpricedNodes > 0 ? `Nodes without a price: ${unpricedNodes}` : '',
+        )}
+        {monthly('Possible saving', total.possibleMonthlySaving, `Planned: ${planned} of ${deployments}`)}
+        {monthly('Realized saving', total.realizedMonthlySaving, '')}
+        <Stat label="Waiting approvals" value={number(total.waitingApprovals)} />
+      </dl>
+    </section>
+  );
+}
+
+function money(amount: string | undefined, currency = ''): string {
+  return amount === undefined ? '–' : `${roughly(amount)} ${currency}`;
+}
+
+export function Deployments(): JSX.Element {
+  const [totals, setTotals] = useState<DeploymentTotal[]>([]);
+  const page = async (query: { cursor?: string }) => {
+    const answer = await api().listDeployments({ query });
+    setTotals(answer.data.totals ?? []);
+    return answer;
+  };
+  const list = useQuery(() => Array.fromAsync(paginate(page)), [], POLL_MS);
   return (
     <>
       <h1>Deployments</h1>
       <Status of={[list]} />
+      {totals.map((total) => (
+        <Total key={total.currency} total={total} />
+      ))}
       {list.data?.length === 0 && (
         <Card title="No deployments yet">
           <p class="muted">
@@ -48,14 +86,20 @@ export function Deployments(): JSX.Element {
         <div class="card">
           <Table
             label="Deployments"
-            initial={20}
+            initial={50}
             rows={list.data}
             columns={{
               Name: ({ name }) => <a href={`#/deployments/${name}`}>{name}</a>,
               'Latest plan': ({ name }) => <LatestPlan key={name} name={name} />,
               Nodes: ({ snapshot }) => number(snapshot.nodes),
               Pods: ({ snapshot }) => number(snapshot.replicas),
-              'Last report': ({ snapshot }) => dateTime(snapshot.confirmedAt),
+              'Bill per month': ({ overview }) => money(overview?.monthlyBill, overview?.currency),
+              'Possible saving': ({ overview }) => money(overview?.possibleMonthlySaving, overview?.currency),
+              'Realized saving': ({ overview }) => money(overview?.realizedMonthlySaving, overview?.currency),
+              Waiting: ({ overview }) => number(overview?.waitingApprovals ?? 0),
+              'Age of data': ({ snapshot, overview }) => (
+                <span title={dateTime(snapshot.confirmedAt)}>{overview && age(overview.ageSeconds)}</span>
+              ),
             }}
           />
         </div>

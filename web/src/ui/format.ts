@@ -13,6 +13,11 @@ export function dateTime(time: string | number): string {
   });
 }
 
+export function age(seconds: number): string {
+  if (seconds < 7_200) return `${Math.floor(seconds / 60)} min`;
+  return seconds < 172_800 ? `${Math.floor(seconds / 3_600)} h` : `${Math.floor(seconds / 86_400)} days`;
+}
+
 /** The gap of the first objective that is not proved. */
 export function gapOf({ status, objective }: Pick<Plan, 'status' | 'objective'>): string {
   if (status === 'infeasible' || status === 'unknown') return status;

@@ -1,0 +1,1 @@
+ALTER TABLE `deployment_snapshots` ADD `bill` text;

@@ -1,0 +1,42 @@
+/** The entry point of a request thread. It opens the database itself; solvers, limits and queues are the main thread's. */
+import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
+import { createRuntime } from '../src/platform/platform.ts';
+import { openDatabase } from './database.ts';
+import { staticAssets } from './platform.ts';
+import type { RequestThreadData } from './request-threads.ts';
+import { asD1 } from './sqlite-d1.ts';
+import { connectThreads } from './thread-calls.ts';
+
+const { data, settings }: RequestThreadData = workerData;
+
+const call = connectThreads(parentPort as MessagePort, {
+  async fetch(url: string, init: RequestInit, body: ReadableStream | null) {
+    const response = await runtime.fetch(new Request(url, { ...init, body, duplex: 'half' } as RequestInit));
+    // A refused body is unread, and its stream would stay open in both threads.
+    if (!body?.locked) body?.cancel().catch(() => undefined);
+    const { status, headers } = response;
+    return [response.body && (await response.arrayBuffer()), { status, headers: [...headers] }];
+  },
+});
+
+const runtime = createRuntime(
+  {
+    db: asD1(openDatabase(data)),
+    solver: {
+      solve: (...args) => call('solve', ...args),
+      explain: (...args) => call('explain', ...args),
+      solveStep: (...args) => call('solveStep', ...args),
+    },
+    limiter: (key) => ({
+      take: (limit) => call('take', key, limit),
+      begin: (request, most) => call('begin', key, request, most),
+      end: (request) => call('end', key, request),
+    }),
+    log: (line) => void call('log', line),
+    wakeJobs: () => call('wakeJobs'),
+    wakeReceiver: (receiver) => call('wakeReceiver', receiver),
+    assets: staticAssets(),
+    fetch,
+  },
+  settings,
+);

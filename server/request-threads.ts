@@ -1,0 +1,85 @@
+/** Large requests run on further threads, each with its own copy of the API, because reading and validating them takes seconds. */
+import { Worker } from 'node:worker_threads';
+import type { Platform } from '../src/platform/platform.ts';
+import type { Settings } from '../src/platform/settings.ts';
+import { threadPath } from './resources.ts';
+import { type Call, connectThreads } from './thread-calls.ts';
+
+export interface RequestThreadData {
+  /** The data folder. */
+  data: string;
+  settings: Settings;
+}
+
+export interface RequestThreads {
+  fetch(request: Request): Promise<Response>;
+  close(): Promise<void>;
+}
+
+/** The routes that take a cluster. They keep no state outside the database. */
+const TAKES_CLUSTER =
+  /^\/v1\/(reports|snapshots|plans|jobs|checks|comparisons|explanations|scores|call-graphs|delay-matrices|deployments\/[^/]+\/snapshot)\/?$/;
+const MAX_SMALL_BYTES = 256 * 1024;
+/** Gzip expands a dump twenty times, and padding a thousand times. */
+const MAX_SMALL_GZIP_BYTES = 2 * 1024;
+const GZIP = Buffer.of(0x1f, 0x8b, 8);
+const MAX_THREADS = 3;
+/** An idle thread is ended, which returns the memory of its largest request. */
+const IDLE_MS = 300_000;
+
+/** @param serve answers the small requests on this thread */
+export function createRequestThreads(
+  serve: (request: Request) => Response | Promise<Response>,
+  { solver, limiter, log, wakeJobs, wakeReceiver }: Platform,
+  workerData: RequestThreadData,
+): RequestThreads {
+  const threads = new Set<{ worker: Worker; call: Call; requests: number; idle?: NodeJS.Timeout }>();
+  const shared = {
+    ...solver,
+    log,
+    wakeJobs,
+    wakeReceiver,
+    take: (key: string, limit: number) => limiter(key).take(limit),
+    begin: (key: string, request: string, most: number) => limiter(key).begin(request, most),
+    end: (key: string, request: string) => limiter(key).end(request),
+  };
+
+  function leastBusy() {
+    const [least] = [...threads].sort((a, b) => a.requests - b.requests);
+    if (least && (least.requests === 0 || threads.size >= MAX_THREADS)) return least;
+    const worker = new Worker(threadPath('request-thread'), { execArgv: [], workerData });
+    const thread = { worker, call: connectThreads(worker, shared), requests: 0 };
+    worker.on('error', () => threads.delete(thread));
+    threads.add(thread);
+    return thread as typeof least;
+  }
+
+  async function forward({ url, method, headers, body }: Request): Promise<Response> {
+    const thread = leastBusy();
+    clearTimeout(thread.idle);
+    thread.requests++;
+    try {
+      const init = { method, headers: [...headers] };
+      return new Response(
+        ...(await thread.call<[ArrayBuffer | null, ResponseInit]>('fetch', url, init, body)),
+      );
+    } finally {
+      if (--thread.requests === 0)
+        thread.idle = setTimeout(() => threads.delete(thread) && thread.worker.terminate(), IDLE_MS).unref();
+    }
+  }
+
+  return {
+    fetch: async (request) => ((await isLarge(request)) ? forward(request) : serve(request)),
+    close: async () => void (await Promise.all([...threads].map(({ worker }) => worker.terminate()))),
+  };
+}
+
+async function isLarge(request: Request): Promise<boolean> {
+  const { pathname } = new URL(request.url);
+  if (request.method === 'GET') return /\/report\/?$/.test(pathname);
+  if (!/^(POST|PUT)$/.test(request.method) || !TAKES_CLUSTER.test(pathname)) return false;
+  const length = Number(request.headers.get('Content-Length') ?? Infinity);
+  if (length > MAX_SMALL_BYTES) return true;
+  return length > MAX_SMALL_GZIP_BYTES && Buffer.from(await request.clone().arrayBuffer()).includes(GZIP);
+}

@@ -1,0 +1,101 @@
+/** The figures of all deployments at a glance. */
+import { z } from '@hono/zod-openapi';
+import type { Best } from '../../jobs/progress.ts';
+import { formatMoney } from '../../model/decimal.ts';
+import type { Snapshot } from '../../model/snapshot.ts';
+import { Amount } from '../../model/values/amounts.ts';
+import { type Bill, type BillHistory, billOf, realizedSaving } from '../../planning/realized-saving.ts';
+import { monthlyAmount, signedMoney } from '../../planning/report/wording.ts';
+import { listOverviews, type OverviewRow, setSnapshotBill } from '../../store/deployment-overview.ts';
+import { deploymentText } from '../../store/deployments.ts';
+import type { TenantStore } from '../../store/tenant-store.ts';
+
+const FIGURES = {
+  currency: z.string(),
+  monthlyBill: Amount.describe('For all nodes of the latest snapshot that have a price.'),
+  unpricedNodes: z.int().describe('Nodes that the bill leaves out.'),
+  possibleMonthlySaving: Amount.optional().describe(
+    'What the newest plan saves. Absent without one, and once it has been applied or has failed.',
+  ),
+  realizedMonthlySaving: Amount.optional().describe('The fall of the bill since the first claimed plan.'),
+  waitingApprovals: z.int().describe('Proposed plans with moves, unless a later snapshot has been planned.'),
+  ageSeconds: z.int().describe('Time since the last upload.'),
+};
+
+export const DeploymentOverview = z
+  .strictObject(FIGURES)
+  .meta({ id: 'DeploymentOverview', description: "A deployment's figures. Only the list has them." });
+type Overview = z.infer<typeof DeploymentOverview>;
+
+export const DeploymentTotal = z
+  .strictObject({
+    ...FIGURES,
+    deployments: z.int(),
+    planned: z.int().describe('Deployments whose possible saving is known.'),
+  })
+  .meta({
+    id: 'DeploymentTotal',
+    description: 'The sum of the known figures in one currency, and the greatest age.',
+  });
+
+/** The overview of each of the tenant's deployments, by ID. */
+export async function overviews(store: TenantStore, now: number): Promise<Map<string, Overview>> {
+  const found = new Map<string, Overview>();
+  for (const row of await listOverviews(store)) {
+    const bill = row.bill ?? (await addBill(store, row));
+    if (bill) found.set(row.id, overviewOf(row, JSON.parse(bill), now));
+  }
+  return found;
+}
+
+/** An earlier release stored no bill with a snapshot. @returns undefined if the deployment was deleted meanwhile */
+async function addBill(
+  store: TenantStore,
+  { id, snapshot, digest }: OverviewRow,
+): Promise<string | undefined> {
+  const json = await deploymentText(store, id, digest);
+  if (json === null) return undefined;
+  const bill = JSON.stringify(billOf(JSON.parse(json) as Snapshot));
+  await store.db.batch([setSnapshotBill(store, snapshot, bill)]);
+  return bill;
+}
+
+function overviewOf(row: OverviewRow, { currency, perHour, unpriced }: Bill, now: number): Overview {
+  const isOver = row.planState === 'applied' || row.planState === 'failed';
+  const { cost, bill }: Partial<Best> = isOver ? {} : JSON.parse(row.planSummary ?? '{}');
+  const history: BillHistory | null = JSON.parse(row.bills ?? 'null');
+  const realized = history && realizedSaving(history, now).perHour;
+  return {
+    currency,
+    monthlyBill: monthlyAmount(perHour),
+    unpricedNodes: unpriced,
+    ...(cost?.currency === currency && { possibleMonthlySaving: monthlyAmount((bill ?? cost).saved) }),
+    ...(realized && { realizedMonthlySaving: monthlyAmount(realized) }),
+    waitingApprovals: row.waiting,
+    ageSeconds: Math.max(0, Math.floor((now - row.confirmedAt) / 1000)),
+  };
+}
+
+export function totalsOf(all: Iterable<Overview>): z.infer<typeof DeploymentTotal>[] {
+  const byCurrency = [...Map.groupBy(all, ({ currency }) => currency)].sort(([a], [b]) => (a < b ? -1 : 1));
+  return byCurrency.map(([currency, some]) => {
+    const [possible, realized] = (['possibleMonthlySaving', 'realizedMonthlySaving'] as const).map((key) =>
+      some.flatMap((each) => each[key] ?? []),
+    );
+    return {
+      currency,
+      deployments: some.length,
+      planned: possible.length,
+      monthlyBill: sumOf(some.map(({ monthlyBill }) => monthlyBill)),
+      unpricedNodes: some.reduce((sum, { unpricedNodes }) => sum + unpricedNodes, 0),
+      ...(possible.length > 0 && { possibleMonthlySaving: sumOf(possible) }),
+      ...(realized.length > 0 && { realizedMonthlySaving: sumOf(realized) }),
+      waitingApprovals: some.reduce((sum, { waitingApprovals }) => sum + waitingApprovals, 0),
+      ageSeconds: some.reduce((oldest, { ageSeconds }) => Math.max(oldest, ageSeconds), 0),
+    };
+  });
+}
+
+function sumOf(amounts: readonly string[]): string {
+  return formatMoney(amounts.reduce((sum, amount) => sum + signedMoney(amount), 0n));
+}

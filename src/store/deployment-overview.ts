@@ -1,0 +1,49 @@
+import { and, eq, sql } from 'drizzle-orm';
+import { deploymentSnapshots, deployments } from './schema/deployments.ts';
+import type { Statement, TenantStore } from './tenant-store.ts';
+
+export type OverviewRow = Awaited<ReturnType<typeof listOverviews>>[number];
+
+/** Waiting approvals are counted among this many of the newest proposed plans. */
+const MAX_WAITING = 20;
+
+/** For every deployment of the tenant: its bill, its newest solved plan, and how many plans wait for approval. */
+export function listOverviews({ db, tenant }: TenantStore) {
+  const plans = sql`FROM deployment_plans WHERE tenant = ${tenant} AND deployment = deployments.id`;
+  const newest = (column: string) =>
+    sql<
+      string | null
+    >`(SELECT ${sql.raw(column)} ${plans} AND summary IS NOT NULL ORDER BY created_at DESC LIMIT 1)`;
+  const proposed = sql`SELECT snapshot, summary ${plans} AND state = 'proposed' ORDER BY created_at DESC LIMIT ${MAX_WAITING}`;
+  return db
+    .select({
+      id: deployments.id,
+      bills: deployments.bills,
+      snapshot: deployments.snapshot,
+      digest: deploymentSnapshots.digest,
+      confirmedAt: deploymentSnapshots.confirmedAt,
+      bill: deploymentSnapshots.bill,
+      planSummary: newest('summary'),
+      planState: newest('state'),
+      // A plan for a later snapshot supersedes the earlier ones.
+      waiting: sql<number>`(SELECT count(*) FROM (${proposed}) AS proposed
+        WHERE proposed.snapshot = ${newest('snapshot')} AND json_extract(proposed.summary, '$.objective.moves') > 0)`,
+    })
+    .from(deployments)
+    .innerJoin(
+      deploymentSnapshots,
+      and(
+        eq(deploymentSnapshots.tenant, deployments.tenant),
+        eq(deploymentSnapshots.id, deployments.snapshot),
+      ),
+    )
+    .where(eq(deployments.tenant, tenant));
+}
+
+/** @param bill a `Bill` as JSON */
+export function setSnapshotBill({ db, tenant }: TenantStore, id: string, bill: string): Statement {
+  return db
+    .update(deploymentSnapshots)
+    .set({ bill })
+    .where(and(eq(deploymentSnapshots.tenant, tenant), eq(deploymentSnapshots.id, id)));
+}
