@@ -142,6 +142,7 @@ function workloadCopy(rename: Rename): Copy<Workload> {
     movable: same,
     movableReason: withoutObjects,
     rescheduled: same,
+    rolloutPods: same,
     maxReplicas: same,
     mode: same,
     priority: same,

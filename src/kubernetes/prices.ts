@@ -7,6 +7,7 @@ import type { PriceRow as PriceRowSchema } from './input/settings.ts';
 import { regionCode } from './machines/regions.ts';
 import { normalizeCapacityType } from './nodes/capacity-type.ts';
 import { estimatePrice } from './nodes/estimate.ts';
+import { gpuCards } from './nodes/gpu-sharing.ts';
 import { type ClusterNode, locationOf } from './nodes/node.ts';
 import { retentionOf } from './nodes/retention.ts';
 import type { Warnings } from './warnings.ts';
@@ -103,7 +104,7 @@ export class Prices {
     // Virtual nodes advertise capacity that is not billed.
     const estimate =
       this.#mayEstimate && retentionOf(node.object.claimed.raw as Node) !== 'virtual'
-        ? estimatePrice(node.capacity, node.capacityType, node.os, node.instanceType)
+        ? estimatePrice(node.capacity, node.capacityType, node.os, node.instanceType, gpuCards(node))
         : undefined;
     this.#isEstimated ||= estimate !== undefined;
     if (estimate === undefined || this.#hasSources)

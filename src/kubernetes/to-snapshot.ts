@@ -1,16 +1,19 @@
-import { type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
+import { type JsonRecord, recordAt } from '../input/record.ts';
 import { commitmentRules, duplicateTrafficPrices } from '../model/input/bill.ts';
 import type { ErrorList } from '../model/input/error-list.ts';
 import { hasErrors, snapshotErrors } from '../model/input/snapshot-errors.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import { assumptionsField, type PolicyPin } from '../model/warnings/assumptions.ts';
-import { isFrozen, NODE_POOL } from './groups/node-pool.ts';
+import { featureLabels } from './admission/node-features.ts';
+import { AddOns } from './input/add-ons.ts';
 import { plus } from './input/amounts.ts';
 import { signsOfPartialDump } from './input/completeness.ts';
 import { readDump } from './input/dump.ts';
 import type { Unvalidated } from './input/unvalidated.ts';
 import { cloudOfType } from './machines/names.ts';
 import { disruptionBudgetsOf, readBudgets } from './namespaces/budgets.ts';
+import { holdBuffers } from './nodes/capacity-buffers.ts';
+import { underKarpenter } from './nodes/karpenter-nodes.ts';
 import { type ClusterNode, readNode } from './nodes/node.ts';
 import { Overhead } from './nodes/overhead.ts';
 import { Platforms } from './nodes/platform.ts';
@@ -43,7 +46,7 @@ export interface ClusterSnapshot {
 }
 
 export interface Given extends PriceSources {
-  /** Karpenter's NodePools, where they are not among the objects. */
+  /** NodePools, VPAs and other add-on objects, where they are not among the objects. */
   nodeGroups?: readonly JsonRecord[] | undefined;
   emptyDirs?: EmptyDirPolicy | undefined;
   unpin?: readonly PolicyPin[] | undefined;
@@ -64,27 +67,34 @@ export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): C
   const warnings = new Warnings();
   const dump = readDump(objects, errors, warnings);
   const drivers = new CsiDrivers(dump);
-  const pools = nodePoolsIn([...recordsIn(recordAt(objects)['items']), ...(given.nodeGroups ?? [])]);
-  const nodes = new Map(
-    dump.all('Node').map((object) => {
-      const node = readNode(object, warnings);
-      const pool = node.labels.get(NODE_POOL);
-      const isInFrozenPool = isFrozen(pools.get(pool) ?? {}) && !given.unpin?.includes('node-kept');
-      if (isInFrozenPool) warnings.add('pool-frozen', `${pool}`, node.name);
-      const allocatable = plus(node.allocatable, drivers.allocatableOf(object.name));
-      return [object.name, { ...node, allocatable, isKept: node.isKept || isInFrozenPool }];
-    }),
+  const addOns = new AddOns(objects, given.nodeGroups);
+  const pools = new Map(
+    addOns.all('NodePool').map((pool) => [recordAt(pool, 'metadata')['name'] ?? '', pool]),
   );
   const now = latestTime(
     dump.all('Node').map(({ claimed }) => claimed.raw),
     dump.all('Pod').map(({ claimed }) => claimed.raw),
+  );
+  const read = dump.all('Node').map((object): ClusterNode => {
+    const node = readNode(object, warnings);
+    const allocatable = plus(node.allocatable, drivers.allocatableOf(object.name));
+    const features = featureLabels(node);
+    return {
+      ...node,
+      allocatable,
+      ...(features.length > 0 && { labels: new Map([...node.labels, ...features]) }),
+    };
+  });
+  const mayUnfreeze = given.unpin?.includes('node-kept') === true;
+  const nodes = new Map(
+    underKarpenter(read, addOns, { now, mayUnfreeze }, warnings).map((node) => [node.name, node]),
   );
   const pods = dump.all('Pod').flatMap((object) => readPod(object, warnings, now) ?? []);
   for (const sign of [...(given.partial ?? []), ...signsOfPartialDump(dump, pods)])
     warnings.add('partial-dump', sign);
   const { emptyDirs } = given;
   const unpin = [...(given.unpin ?? []), ...(emptyDirs === 'move' ? ['empty-dir' as const] : [])];
-  const following = new Owners(dump, pods, warnings);
+  const following = new Owners(dump, pods, warnings, addOns);
   const owners = new Map(pods.map((pod) => [pod, following.of(pod)]));
   const byLabels = new PodsByLabels(pods);
   const overhead = new Overhead();
@@ -108,6 +118,7 @@ export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): C
     strangers,
     emptyDirs,
     unpin,
+    addOns,
   };
   const { placed, quotas, localData } = judge(hosted, cluster, warnings);
   const spotNodes = new Set([...nodes.values()].filter(isSpot).map(({ name }) => name));
@@ -118,7 +129,9 @@ export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): C
   const all = [...nodes.values()];
   const prices = new Prices(given, warnings, all);
   const starting = startingNodes(all, pods, pools, now);
-  const retained = retainedNodes(all, pods, { localData, starting }, unpin, warnings);
+  const occupied = new Set(hosted.map(({ node }) => node.name));
+  const buffers = holdBuffers({ dump, addOns, nodes: all, pods, occupied }, overhead, warnings);
+  const retained = retainedNodes(all, pods, { localData, starting, buffers }, unpin, warnings);
   const priced = nodesOf(
     all,
     [...workloads, ...waiting],
@@ -147,11 +160,6 @@ export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): C
   };
   if (errors.total === 0 && answer.snapshot === snapshot) refuse(snapshot, workloads, nodes, errors);
   return answer;
-}
-
-function nodePoolsIn(objects: readonly JsonRecord[]): Map<unknown, JsonRecord> {
-  const pools = objects.filter(({ kind }) => kind === 'NodePool');
-  return new Map(pools.map((pool) => [recordAt(pool, 'metadata')['name'] ?? '', pool]));
 }
 
 /** Adds the pending workloads, or none if one of them is invalid, so that pending pods never block a plan. */

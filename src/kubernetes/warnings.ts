@@ -4,12 +4,17 @@ export const DUMP_COMMAND =
   'kubectl get no,ns,po,deploy,rs,sts,ds,pdb,hpa,pv,pvc,sc,csinodes,quota,limits -A -o json';
 /** A command of its own, because kubectl fails as a whole on a kind that the cluster lacks. */
 export const NODE_POOLS_COMMAND = 'kubectl get nodepools.karpenter.sh -o json >> dump.json';
+/** Asks for one kind at a time, for the same reason. */
+export const ADD_ONS_COMMAND =
+  'for kind in vpa rollouts.argoproj.io nodepools.karpenter.sh nodeclaims.karpenter.sh capacitybuffers podtemplates pc; do kubectl get $kind -A -o json 2>/dev/null || true; done >> dump.json';
 
 /** Stable codes of warnings, each with what it means. `subject` is what they are grouped by. */
 const MEANING = {
   'absent-kind': 'The dump has no objects of this kind, so none are assumed to exist.',
   'billed-per-pod': 'It is billed by what its pods request, not as a node, so removing it saves nothing.',
   'bound-volume': 'The node holds a local volume, so it cannot be removed and its pods stay.',
+  'buffer-unknown': `Its pod template is not in the dump, so a plan may take its room and the autoscaler would start a node. Add it with: ${ADD_ONS_COMMAND}`,
+  'capacity-buffer': 'These nodes hold its room and stay, because the autoscaler would replace them.',
   'empty-dir': 'Its pods may move, which loses the data in their emptyDir volumes.',
   'leaving-pods': 'Terminating pods still use capacity, but do not block node removal.',
   'no-architecture':
@@ -18,6 +23,9 @@ const MEANING = {
     'No price was found: emptying the node saves nothing, and no pod moves to it while it is empty.',
   'no-resource':
     'The resource is missing from status.allocatable, so pods that request it cannot move to the node.',
+  'node-replaced': 'Karpenter is about to replace these nodes, so no pod moves to them.',
+  'node-setup':
+    'Its pods need an unsafe sysctl or a local security profile. A kubelet that lacks it refuses the replacement.',
   'node-reserved': 'Its capacity is paid for whether used or not, so the node stays and is filled first.',
   'node-starting': 'The node is still starting, or its pods have not arrived yet, so it stays.',
   'node-not-ready': 'The node is not Ready, so no pod moves to or from it.',
@@ -25,6 +33,8 @@ const MEANING = {
   'overhead-too-large': 'Daemon and terminating pods request more than the node has.',
   'owner-cycle': 'Its ownerReferences form a cycle.',
   'partial-dump': `The dump looks partial. Take a full one before you remove any node: ${DUMP_COMMAND}`,
+  'pool-budget':
+    'At the time of the dump, a scheduled budget of this NodePool allows no disruption. Apply the plan outside that window.',
   'pool-frozen':
     'This NodePool has a disruption budget of 0, so its nodes and their pods stay. Override that with --unpin node-kept.',
   'price-ambiguous': 'The prices conflict, so the price is treated as unknown.',
@@ -32,6 +42,9 @@ const MEANING = {
   'price-zero': 'The price is 0, so these nodes count as free. If it is only unknown, leave it blank.',
   'price-unreadable': 'The price is not a non-negative plain decimal, and is ignored.',
   'price-unused': 'This name in nodePrices matches no node.',
+  'resized-by-webhook':
+    'A webhook sets the requests of its new pods. Replacements are assumed to be as large as its largest pod.',
+  'rollout-unknown': `It is not in the dump, so the reserve has room for one pod. A blue-green rollout needs more. Add it with: ${ADD_ONS_COMMAND}`,
   'split-workload': 'Its pods differ in requests or constraints, so it is split into several workloads.',
   'system-pool': 'AKS needs a node in each system pool, so this one stays.',
   'template-requests':
@@ -40,6 +53,8 @@ const MEANING = {
   'unknown-kind': 'Unknown kind, ignored.',
   'unknown-node': 'The node is not in the dump, so its pods are ignored.',
   'unknown-value': 'Unknown value, ignored.',
+  'vpa-missing': `A VPA sets the requests of its new pods, but is not in the dump, so replacements may be larger than planned. Add it with: ${ADD_ONS_COMMAND}`,
+  'vpa-requests': 'Its VPA gives new pods more than these request, so replacements count with the target.',
   'unknown-toleration': 'Unknown operator, so the toleration is ignored.',
 } as const;
 export type SnapshotWarningCode = keyof typeof MEANING;

@@ -139,6 +139,7 @@ function canonicalWorkload(workload: Workload, amounts: AmountTexts): Workload {
     ...(workload.movable === false &&
       workload.movableReason !== undefined && { movableReason: workload.movableReason }),
     ...(workload.rescheduled === (workload.movable === false) && { rescheduled: workload.rescheduled }),
+    ...((workload.rolloutPods ?? 1) !== 1 && { rolloutPods: workload.rolloutPods }),
     ...(workload.maxReplicas !== undefined && { maxReplicas: workload.maxReplicas }),
     ...(workload.mode === 'recreate' && { mode: workload.mode }),
     ...(workload.priority && { priority: workload.priority }),

@@ -57,7 +57,16 @@ export const Node = z
         'If false, the node stays and is billed even when empty, as with the option `keep`. Default true.',
       ),
     removableReason: z
-      .enum(['control-plane', 'virtual', 'annotation', 'local-data', 'reserved', 'starting', 'system-pool'])
+      .enum([
+        'control-plane',
+        'virtual',
+        'annotation',
+        'local-data',
+        'reserved',
+        'starting',
+        'system-pool',
+        'capacity-buffer',
+      ])
       .optional()
       .describe('Why the node is not removable. For display only.'),
     capacityType: z
@@ -151,6 +160,9 @@ export const Workload = z
       .describe(
         'Whether a controller replaces its replicas on other nodes, so that the option `reserve` covers it. Default: the value of `movable`.',
       ),
+    rolloutPods: ReplicaCount.optional().describe(
+      'New pods that a rollout needs at once, before an old one stops: 0 if an old pod may stop first, all replicas for blue-green. For the option `reserve`. Default 1.',
+    ),
     maxReplicas: z
       .int()
       .min(0)

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { resourceUnits } from '../../src/model/quantity.ts';
 import {
   AWS,
   disk,
@@ -240,5 +241,53 @@ describe('the price of a new node', () => {
     expect(Number(byType['c6i.large'].allocatable['memory'])).toBeLessThan(4 * 2 ** 30);
     expect(notes).toContain('more memory than it has');
     expect(() => offered(nodes, `${header}big,2,4Gi,1\nbig,4,4Gi,2`)).toThrow(/big.*cpu/);
+  });
+});
+
+test('EKS Auto Mode launches no type with one vCPU, and no small size', () => {
+  const types = priced('c7a.medium', 't3.small', 'c7a.large');
+  expect(
+    offered([inPool('m5.large', { 'eks.amazonaws.com/compute-type': 'auto' }), nodePool(), web], types).types,
+  ).toEqual(['c7a.large']);
+  expect(offered([inPool('m5.large'), nodePool(), web], types).types).toHaveLength(3);
+});
+
+test.each([
+  ['the old tiers', 3_350, 1_950, 2_322],
+  ['the current formula', 750, 2_700, 3_100],
+])('a new AKS node reserves memory by %s if its peer does', (_, reserved, least, most) => {
+  const peer = machine('n1', 'Standard_D4s_v5', {}, { pods: 30 });
+  Object.assign((peer['status'] as { allocatable: object }).allocatable, {
+    memory: `${15_680 - reserved}Mi`,
+  });
+  const { byType } = offered([peer, web], priced('Standard_D2ls_v5'));
+  const memory = Number(resourceUnits('memory', byType['Standard_D2ls_v5'].allocatable['memory'])) / 2 ** 20;
+  expect(memory).toBeGreaterThan(least);
+  expect(memory).toBeLessThan(most);
+});
+
+test('z1d runs on Nitro', () => {
+  const pool = nodePool([is(`${AWS}hypervisor`, 'In', 'nitro')]);
+  expect(offered([inPool(), pool, web], priced('z1d.large', 'm4.large')).types).toEqual(['z1d.large']);
+});
+
+describe('a GPU type is offered only where its GPUs would be set up', () => {
+  const GROUP = 'eks.amazonaws.com/nodegroup';
+  const gpuNode = (labels: object) => machine('g', 'g5.4xlarge', { ...labels }, { 'nvidia.com/gpu': 1 });
+  const plugin = (spec: object) =>
+    pod('plugin-g', 'g', { metadata: controller('apps/v1', 'DaemonSet', 'plugin'), spec: { ...spec } });
+  const groupsOffering = (...items: Record<string, unknown>[]) =>
+    offered([...items, web], priced('g5.xlarge')).pools.map(({ name }) => name.split('-')[0]);
+
+  test('in a fixed group that has GPUs', () => {
+    expect(
+      groupsOffering(machine('n1', 'm5.large', { [GROUP]: 'apps' }), gpuNode({ [GROUP]: 'gpu' })),
+    ).toEqual(['gpu']);
+  });
+
+  test('in a NodePool where the GPU daemons would run', () => {
+    const cluster = [inPool(), nodePool(), gpuNode({ [GROUP]: 'gpu' })];
+    expect(groupsOffering(...cluster, plugin({ nodeSelector: { [GROUP]: 'gpu' } }))).toEqual([]);
+    expect(groupsOffering(...cluster, plugin({}))).toEqual(['main']);
   });
 });

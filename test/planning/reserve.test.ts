@@ -68,3 +68,48 @@ test.each([
   expect(reserveUnder(own)).toBeUndefined();
   expect(reserveUnder(other)).toEqual({ rollouts: true, nodeLoss: true });
 });
+
+const rolling = (rollingUpdate: object) => ({ deployment: { spec: { strategy: { rollingUpdate } } } });
+
+test.each([
+  [4, {}, ['n1']],
+  [4, rolling({ maxUnavailable: 0 }), []],
+  [2, {}, []],
+  [2, rolling({ maxUnavailable: 1 }), ['n1']],
+])('a rolling update of %i replicas with %j frees %j', async (replicas, parts, removed) => {
+  const on = Array.from({ length: replicas }, () => 'n2');
+  const dump = list(
+    node('n1', { cpu: '1' }),
+    node('n2', { cpu: `${replicas}` }),
+    deployment('api', on, parts),
+  );
+  expect((await advised(dump, ROLLOUTS, { nodePrices: { n1: 1, n2: 1 } })).removed).toEqual(removed);
+});
+
+const routed = { trafficRouting: { nginx: {} } };
+
+test.each([
+  [{ blueGreen: {} }, 0, []],
+  [{ canary: routed }, 0, []],
+  [{ canary: { ...routed, dynamicStableScale: true, steps: [{ setWeight: 50 }] } }, 1, []],
+  [{ canary: {} }, 2, []],
+  [undefined, 2, ['rollout-unknown']],
+])('an Argo Rollout with the strategy %j frees %i nodes', async (strategy, count, codes) => {
+  const [, set, ...pods] = deployment('api', new Array(6).fill('n1'), {
+    labels: { 'rollouts-pod-template-hash': '1' },
+  });
+  Object.assign(set['metadata'] as object, controller('argoproj.io/v1alpha1', 'Rollout', 'api'));
+  const rollout = {
+    apiVersion: 'argoproj.io/v1alpha1',
+    kind: 'Rollout',
+    metadata: { name: 'api', namespace: 'shop' },
+    spec: { strategy },
+  };
+  const spares = ['n2', 'n3', 'n4'].map((name) => node(name, { cpu: '2' }));
+  const answer = await advised(
+    list(node('n1', { cpu: '6' }), spares, set, pods, strategy ? [rollout] : []),
+    ROLLOUTS,
+  );
+  expect(answer.removed).toHaveLength(count);
+  expect(answer.codes).toEqual(codes);
+});

@@ -143,11 +143,20 @@ function afterReservations(
     const isConfigured = peerPods !== builtInType(peer.instanceType)?.maxPods;
     const pods = Math.max(Number(podLimit / ONE), isConfigured ? peerPods : (type.builtIn?.maxPods ?? 0));
     const isSharedCore = resource === 'cpu' && cloud === 'google' && type.kind === 'burstable';
-    const standard = isSharedCore ? 1060 : standardReservation(resource, cloud, nominal, pods);
-    const extra = Math.max(0, reserved - standardReservation(resource, cloud, total, peerPods));
+    const isTiered =
+      resource === 'memory' && cloud === 'azure' && reserved >= 0.95 * oldAksReservation(total);
+    const reservation = (size: number, count: number): number =>
+      isTiered ? oldAksReservation(size) : standardReservation(resource, cloud, size, count);
+    const standard = isSharedCore ? 1060 : reservation(nominal, pods);
+    const extra = Math.max(0, reserved - reservation(total, peerPods));
     return real - standard - extra * Math.max(1, real / total);
   });
   return BigInt(Math.max(0, Math.floor(Math.min(...left)))) * BigInt(unit);
+}
+
+/** AKS before 1.29, and self-hosted Karpenter for Azure, reserve memory by GKE's tiers, with a threshold of 750 MiB. */
+function oldAksReservation(size: number): number {
+  return standardReservation('memory', 'google', size, 0) + 650;
 }
 
 /** Millicores or MiB that EKS, AKS and GKE reserve by default, with the eviction threshold. */

@@ -1,6 +1,7 @@
 /** The new nodes that one node group can launch. */
 import { LIMITS } from '../../model/limits.ts';
 import { formatUnits } from '../../model/quantity.ts';
+import { untolerated } from '../../model/scheduling/node-selection.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { type Amounts, ONE } from '../input/amounts.ts';
 import { isLabelValue } from '../input/label-syntax.ts';
@@ -11,7 +12,7 @@ import { type ClusterNode, locationOf } from '../nodes/node.ts';
 import { allocatableOf, oneOfEachSize, type Surroundings } from './allocatable.ts';
 import { type Daemon, daemonOverhead } from './daemon-overhead.ts';
 import { describeRequirement, Exclusions } from './exclusions.ts';
-import { type InstanceType, isCurrent } from './instance-types.ts';
+import { GPU, type InstanceType, isCurrent } from './instance-types.ts';
 import { fittingCount, type Offer } from './limits.ts';
 import type { OfferPrices } from './offer-prices.ts';
 import { type Candidate, type Load, type Loads, nodesFor, shortlist } from './shortlist.ts';
@@ -217,8 +218,29 @@ export class GroupOffers {
     const isListedHere = type.rows.some(({ zone }) => zone === undefined || zone === site.zone);
     if (!isListedHere && type.rows.length > 0 && this.#context.listedZones.has(site.zone))
       return 'the catalog lists them for other zones';
+    const isTiny = type.cpu < 2 || /\.(nano|micro|small)$/.test(type.name);
+    if (isTiny && labels('eks.amazonaws.com/compute-type') === 'auto')
+      return 'EKS Auto Mode does not launch them';
+    if (type.capacity.get(GPU) && !this.#offersGpus(labels)) return 'the group would not set up their GPUs';
     if (site.os === 'windows' && type.cpu < 2) return 'they are too small for Windows';
     return fittingCount(1, type.capacity, headroom) === 0 ? "they exceed the NodePool's limits" : undefined;
+  }
+
+  /** A GPU needs its driver and device plugin. Only Karpenter picks a node's image by its type. */
+  #offersGpus(labels: NewLabels): boolean {
+    const { gpuNodes, daemons } = this.#context;
+    const { members, isKarpenter, taints } = this.#template;
+    const names = new Set(gpuNodes.map(({ name }) => name));
+    if (names.size === 0 || members.some(({ name }) => names.has(name))) return true;
+    return (
+      isKarpenter &&
+      daemons
+        .filter(({ requestsOn }) => requestsOn.size > 0 && names.isSupersetOf(requestsOn))
+        .every(
+          ({ terms, tolerations }) =>
+            verdictOfTerms(terms, labels) !== false && !untolerated(taints, tolerations),
+        )
+    );
   }
 
   #allocatableOf(type: InstanceType, os: string): Amounts {

@@ -12,6 +12,9 @@ export type LabelValue = string | undefined | typeof UNKNOWN;
 const TYPE_LABEL =
   /^(karpenter\.[^/]+\/(instance|sku)-|eks\.amazonaws\.com\/instance-|kubernetes\.azure\.com\/sku-|cloud\.google\.com\/(machine-family|gke-cpu-scaling-level|gke-memory-gb-scaling-level|gke-ephemeral-storage|gke-local-|gke-accelerator|gke-gpu|gke-tpu)|disk-type\.gke\.io\/|feature\.node\.kubernetes\.io\/|(nvidia|amd)\.com\/|([^/]+\/)?accelerator$)/;
 
+/** Families on Nitro whose generation is below the fifth. */
+const EARLY_NITRO = /^(a1|z1d|x2\w+|i3en|i[ms]?4\w+|d3\w*|p3dn|p4\w+|(inf|trn|dl|vt)\d\w*|f2)$/;
+
 export const GPU_LABEL = /gpu|accelerator|nvidia|tpu/;
 
 /** The prefix that a type-dependent label shares with the others of its source; undefined for any other label. */
@@ -44,7 +47,10 @@ export function derivedLabel(key: string, prefix: string, type: TypeFacts): Labe
 function awsLabels({ name, builtIn }: TypeFacts): Record<string, LabelValue> {
   const [, family, category, generation, attributes, size] = AWS_NAME.exec(name) ?? [];
   if (!family) return {};
-  const isNitro = category === 't' ? Number(generation) >= 3 : Number(generation) >= 5 || category === 'g';
+  const isNitro =
+    category === 't'
+      ? Number(generation) >= 3
+      : Number(generation) >= 5 || category === 'g' || EARLY_NITRO.test(family);
   const maker = attributes.startsWith('g') ? 'aws' : attributes.startsWith('a') ? 'amd' : undefined;
   // Letters mean the same in all families since the fifth generation.
   const isRegular = builtIn !== undefined || Number(generation) >= 5;

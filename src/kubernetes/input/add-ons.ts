@@ -10,9 +10,11 @@ const ADD_ONS = {
   Rollout: 'argoproj.io',
 } as const;
 
-/** Pod annotations of webhooks that resize pods, and of systems that queue or group them. */
-export const ADMISSION_MARKS =
-  /^(vpaUpdates|vpaObservedContainers|scheduling\.k8s\.io\/group-name|(autoscaling\.(cast\.ai|datadoghq\.com|x-k8s\.io)|stormforge\.io|scaleops\.sh|leaderworkerset\.sigs\.k8s\.io)\/)/;
+/** Pod annotations of the webhooks that resize pods: the VPA, CAST AI, Datadog and Kube Startup CPU Boost. */
+export const RESIZER_MARKS =
+  /^(vpaUpdates|vpaObservedContainers|autoscaling\.(cast\.ai\/|datadoghq\.com\/rec-id|x-k8s\.io\/startup-cpu-boost))/;
+/** Pod annotations for a share of a GPU, and for the size of a group that restarts together. */
+export const PLACEMENT_MARKS = /^(gpu-fraction|gpu-memory|leaderworkerset\.sigs\.k8s\.io\/size)$/;
 
 export function isAddOn({ apiVersion, kind }: JsonRecord): boolean {
   return ADD_ONS[kind as keyof typeof ADD_ONS] === groupOf(String(apiVersion));

@@ -1,6 +1,7 @@
 import { readDocuments } from '../../input/documents.ts';
 import { INPUT_LIMITS, ReadError, TooLargeError } from '../../input/read-error.ts';
 import { isRecord, type JsonRecord, recordAt } from '../../input/record.ts';
+import { isAddOn } from './add-ons.ts';
 import { withoutContainerLogs } from './container-logs.ts';
 import { KINDS, type Kind, kindNamed } from './kinds.ts';
 import { withoutTables } from './kubectl-text.ts';
@@ -90,7 +91,12 @@ export class ObjectSet {
     if (typeof kind !== 'string') return false;
     const apiVersion = String(value['apiVersion'] || implied.apiVersion || defaultVersion(kind));
     const object = Object.assign(value, { kind, apiVersion });
-    if (kindNamed(apiVersion, kind) || describesNodeGroups(object) || isUsageObject(object))
+    if (
+      kindNamed(apiVersion, kind) ||
+      describesNodeGroups(object) ||
+      isUsageObject(object) ||
+      isAddOn(object)
+    )
       this.#put(this.#reduce(object) as JsonRecord, source);
     return true;
   }

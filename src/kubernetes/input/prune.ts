@@ -2,6 +2,8 @@
 import { TooLargeError } from '../../input/read-error.ts';
 import { isRecord, type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
 import { SharedValues } from '../../input/shared-values.ts';
+import { isAddOn, PLACEMENT_MARKS, RESIZER_MARKS } from './add-ons.ts';
+import { memorySettings } from './declared-memory.ts';
 import { KINDS } from './kinds.ts';
 import { isUsageObject } from './usage-objects.ts';
 
@@ -30,7 +32,13 @@ const USED_ANNOTATIONS =
   /^(restow\.dev\/|karpenter\.sh\/|cluster-autoscaler\.|kubernetes\.io\/config\.mirror)/;
 
 const usedAnnotations: Filter = (all) =>
-  isRecord(all) ? Object.fromEntries(Object.entries(all).filter(([key]) => USED_ANNOTATIONS.test(key))) : all;
+  isRecord(all)
+    ? Object.fromEntries(
+        Object.entries(all).filter(([key]) =>
+          [USED_ANNOTATIONS, RESIZER_MARKS, PLACEMENT_MARKS].some((used) => used.test(key)),
+        ),
+      )
+    : all;
 
 /** Of field managers, only who sets the replica count matters. */
 const MANAGERS = fields({
@@ -47,13 +55,14 @@ const POD_METADATA = fields({ ...dropped('managedFields'), annotations: usedAnno
 
 const CONTAINER = fields(
   dropped(
-    'args command env envFrom lifecycle livenessProbe readinessProbe startupProbe securityContext volumeMounts terminationMessagePath',
+    'args command env envFrom lifecycle livenessProbe readinessProbe startupProbe volumeMounts terminationMessagePath',
   ),
 );
+const VOLUMES = fields({ projected: fields(dropped('sources')) });
 const POD_SPEC = fields({
   containers: CONTAINER,
   initContainers: CONTAINER,
-  volumes: fields({ projected: fields(dropped('sources')) }),
+  volumes: VOLUMES,
 });
 
 const CONTAINER_STATUS = fields(dropped('state lastState image imageID containerID volumeMounts user'));
@@ -66,9 +75,22 @@ const containerStatuses: Filter = (statuses) =>
       }))
     : CONTAINER_STATUS(statuses);
 
+/** Right-sizing needs the memory settings in a pod's commands and environment. */
+const withMemorySettings: Filter = (containers) =>
+  Array.isArray(containers)
+    ? containers.map((each) => {
+        const args = memorySettings(recordAt(each));
+        return args.length > 0
+          ? { ...recordAt(CONTAINER(each)), args }
+          : isRecord(each)
+            ? CONTAINER(each)
+            : each;
+      })
+    : containers;
+
 const POD = fields({
   metadata: POD_METADATA,
-  spec: POD_SPEC,
+  spec: fields({ containers: withMemorySettings, initContainers: withMemorySettings, volumes: VOLUMES }),
   status: fields({
     ...dropped('hostIPs podIPs'),
     containerStatuses,
@@ -76,9 +98,11 @@ const POD = fields({
     conditions: fields(dropped('lastTransitionTime message')),
   }),
 });
+const TEMPLATE = fields({ spec: POD_SPEC });
 const WORKLOAD = fields({
   metadata: fields({ annotations: WITHOUT_MANIFEST }),
-  spec: fields({ template: fields({ spec: POD_SPEC }) }),
+  spec: fields({ template: TEMPLATE }),
+  template: TEMPLATE,
 });
 const USAGE = fields({ metadata: POD_METADATA });
 const ANY_OBJECT = fields({
@@ -160,7 +184,8 @@ export function pruneWithin(maxMemory = Infinity): (item: unknown) => unknown {
       typeof kind === 'string' &&
       !Object.hasOwn(KINDS, kind) &&
       !describesNodeGroups(item) &&
-      !isUsageObject(item);
+      !isUsageObject(item) &&
+      !isAddOn(item);
     const kept = shared.shareFields(isUnused ? { apiVersion, kind } : prune(item));
     done.add(kept);
     if (!isUnused && !isIdleReplicaSet(kept)) shared.bytes += BYTES_TO_CONVERT;

@@ -15,6 +15,7 @@ import { keyOf, type PlacedWorkload } from '../workloads/workloads.ts';
 import {
   type BudgetCount,
   type BudgetRule,
+  disruptionsAllowed,
   disruptionsAllowedWithSurge,
   type Share,
 } from './disruption-budget.ts';
@@ -27,6 +28,8 @@ export interface CoveringBudget {
   readonly pods: readonly ClusterPod[];
   /** Whether it allows one eviction once the replacement is Ready. */
   readonly allows: boolean;
+  /** Whether a pod that is not Ready may be evicted whatever the budget has left. */
+  readonly freesUnready?: boolean;
 }
 
 export function readBudgets(
@@ -45,7 +48,12 @@ export function readBudgets(
     };
     const count = countOf(pods, owners);
     const allows = !hasUnknown && disruptionsAllowedWithSurge(rule, count) >= 1;
-    return { budget, rule, count, pods, allows };
+    // By default, that holds while the budget has its healthy pods (pkg/registry/core/pod/storage/eviction.go).
+    const isMet =
+      count.healthy > 0 && disruptionsAllowed(rule, { ...count, healthy: count.healthy + 1 }) >= 1;
+    const freesUnready =
+      !hasUnknown && (spec.at('unhealthyPodEvictionPolicy').text() === 'AlwaysAllow' || isMet);
+    return { budget, rule, count, pods, allows, freesUnready };
   });
 }
 
@@ -59,13 +67,14 @@ export function budgetReasons(budgets: readonly CoveringBudget[]): Map<ClusterPo
       else covering.set(pod, [budget]);
     }
   }
-  return new Map([...covering].map(([pod, list]) => [pod, reasonsOf(list)]));
+  return new Map([...covering].map(([pod, list]) => [pod, reasonsOf(pod, list)]));
 }
 
-function reasonsOf(budgets: readonly CoveringBudget[]): Reason[] {
+function reasonsOf({ isReady }: ClusterPod, budgets: readonly CoveringBudget[]): Reason[] {
   const titles = budgets.slice(0, 2).map(({ budget }) => `PodDisruptionBudget ${budget.key}`);
   if (budgets.length > 1) return [{ code: 'two-disruption-budgets', object: titles.join(' and ') }];
-  return budgets[0].allows ? [] : [{ code: 'disruption-budget', object: titles[0] }];
+  const [{ allows, freesUnready }] = budgets;
+  return allows || (freesUnready && !isReady) ? [] : [{ code: 'disruption-budget', object: titles[0] }];
 }
 
 /**
@@ -78,8 +87,9 @@ export function disruptionBudgetsOf(
 ): DisruptionBudget[] {
   const movable = workloads.filter(({ workload }) => workload.movable !== false);
   const indexOf = new Map(movable.flatMap(({ pods }, i) => pods.map(({ pod }) => [pod, i] as const)));
-  return budgets.flatMap(({ budget, rule, count, pods, allows }): DisruptionBudget[] => {
-    const covered = new Set(pods.flatMap((pod) => indexOf.get(pod) ?? []));
+  return budgets.flatMap(({ budget, rule, count, pods, allows, freesUnready }): DisruptionBudget[] => {
+    const counted = pods.filter(({ isReady }) => isReady || !freesUnready);
+    const covered = new Set(counted.flatMap((pod) => indexOf.get(pod) ?? []));
     const keys = [...covered].sort((a, b) => a - b).map((i) => keyOf(movable[i]));
     if (!allows || keys.length === 0) return [];
     const { minAvailable, maxUnavailable } = rule;

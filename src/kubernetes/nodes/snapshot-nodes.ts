@@ -21,7 +21,13 @@ type Retained = ReadonlyMap<string, Node['removableReason']>;
 export function retainedNodes(
   nodes: readonly ClusterNode[],
   pods: readonly ClusterPod[],
-  { localData, starting }: Readonly<Record<'localData' | 'starting', ReadonlySet<string>>>,
+  {
+    localData,
+    starting,
+    buffers,
+  }: Readonly<Record<'localData' | 'starting', ReadonlySet<string>>> & {
+    readonly buffers?: ReadonlySet<string>;
+  },
   unpin: readonly PolicyPin[],
   warnings: Warnings,
 ): Retained {
@@ -37,6 +43,7 @@ export function retainedNodes(
     return isKept && !unpin.includes('node-kept') ? 'annotation' : undefined;
   };
   const laterReasonOf = ({ name }: ClusterNode): Node['removableReason'] => {
+    if (buffers?.has(name)) return 'capacity-buffer';
     if (!starting.has(name) && !system.has(name)) return undefined;
     warnings.add(starting.has(name) ? 'node-starting' : 'system-pool', name);
     return starting.has(name) ? 'starting' : 'system-pool';

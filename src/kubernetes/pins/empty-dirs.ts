@@ -19,7 +19,7 @@ export function keepsEmptyDirs(
   return (
     !template?.isGiven ||
     readVolumes(template.at('spec')).some(
-      (volume) => volume.kind === 'empty-dir' && emptyDirNames.includes(volume.name),
+      (volume) => volume.kind === 'empty-dir' && (emptyDirNames?.includes(volume.name) ?? true),
     )
   );
 }

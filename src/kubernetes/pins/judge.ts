@@ -1,16 +1,22 @@
+import type { JsonRecord } from '../../input/record.ts';
 import type { Quota } from '../../model/scheduling/namespace-rules.ts';
 import type { PolicyPin } from '../../model/warnings/assumptions.ts';
-import { plus } from '../input/amounts.ts';
+import { featureTerms } from '../admission/node-features.ts';
+import { Refusals, warnOfUnseen } from '../admission/refusals.ts';
+import { admittedBy, VerticalAutoscalers } from '../admission/vpa.ts';
+import type { AddOns } from '../input/add-ons.ts';
+import { type Amounts, larger, plus } from '../input/amounts.ts';
 import type { Dump } from '../input/dump.ts';
 import { budgetReasons, type CoveringBudget } from '../namespaces/budgets.ts';
 import { LimitRanges } from '../namespaces/limit-ranges.ts';
 import { readQuotas } from '../namespaces/quotas.ts';
+import { isGpuReservation, sharesGpu, withoutUnlistedShares } from '../nodes/gpu-sharing.ts';
 import type { ClusterNode } from '../nodes/node.ts';
 import type { Overhead } from '../nodes/overhead.ts';
 import type { Platforms } from '../nodes/platform.ts';
 import type { PlacedPod } from '../pods/placed-pod.ts';
 import type { ClusterPod } from '../pods/pod.ts';
-import { Templates } from '../pods/template.ts';
+import { type NewCopy, Templates } from '../pods/template.ts';
 import { both } from '../scheduling/node-demands.ts';
 import type { RulesBetweenPods } from '../scheduling/pod-rules.ts';
 import { nodesOfLocalVolumes, type PersistentVolumes } from '../volumes/persistent-volumes.ts';
@@ -33,6 +39,7 @@ export interface Cluster {
   readonly platforms: Platforms;
   readonly emptyDirs: EmptyDirPolicy | undefined;
   readonly unpin?: readonly PolicyPin[];
+  readonly addOns?: AddOns;
 }
 
 export interface Judged {
@@ -62,15 +69,18 @@ export function judge(
     ),
     warnings,
   );
+  const autoscalers = new VerticalAutoscalers(cluster.addOns?.all('VerticalPodAutoscaler') ?? []);
+  const refusals = new Refusals(dump);
   const classified = hosted.map(({ pod, node }): PlacedPod => {
     const owner = owners.get(pod) as Owner;
-    const copy = templates.copyOf(pod, owner);
+    const vpas = autoscalers.of(pod.namespace, owner);
+    const copy = replacementOf(pod, owner, templates.copyOf(pod, owner), vpas, warnings);
     const inVolumes = volumes.demandsOf(pod, node.name);
     const sharing = inVolumes.single.map(({ claim }) => taken.get(`${pod.namespace}/${claim}`)).find(Boolean);
-    if ([...copy.requests].some(([resource, amount]) => amount > (pod.requests.get(resource) ?? 0n)))
-      warnings.add('template-requests', `${owner.kind} ${pod.namespace}/${owner.name}`, pod.object.key);
     const lifted: ReasonCode[] = [...(cluster.unpin ?? []), ...consentOf(pod, budgets.has(pod))];
     const others: (Reason | false)[] = [
+      ...refusals.of(pod, owner),
+      sharesGpu(pod, node) && { code: 'shared-gpu' },
       owner.isDaemon && { code: 'daemon-kept' },
       keepsEmptyDirs(pod, owner, cluster.emptyDirs) && { code: 'empty-dir' },
 
@@ -88,8 +98,8 @@ export function judge(
       pod,
       node: node.name,
       owner,
-      running: plus(pod.requests, inVolumes.attached),
-      requests: plus(copy.requests, inVolumes.attached),
+      running: plus(withoutUnlistedShares(pod.requests, node), inVolumes.attached),
+      requests: plus(withoutUnlistedShares(copy.requests, node), inVolumes.attached),
       rules: between.of(pod),
       preferences: between.preferencesOf(pod),
       volumes: inVolumes.single,
@@ -97,10 +107,13 @@ export function judge(
       own: copy.demands,
       demands: {
         ...copy.demands,
-        terms: both(both(copy.demands.terms, inVolumes.terms), between.openDomainsOf(pod)),
+        terms: [inVolumes.terms, between.openDomainsOf(pod), featureTerms(pod, node)].reduce(
+          both,
+          copy.demands.terms,
+        ),
       },
       reasons: [
-        ...owner.reasons,
+        ...(isGpuReservation(pod) ? [] : owner.reasons),
         ...pod.reasons,
         ...copy.reasons,
         ...inVolumes.reasons,
@@ -110,7 +123,32 @@ export function judge(
       ].filter((reason) => !(isPolicy(reason) && lifted.includes(reason.code))),
     };
   });
+  for (const { pod, owner, reasons } of classified)
+    if (reasons.length === 0)
+      warnOfUnseen(pod, owner, autoscalers.of(pod.namespace, owner).length > 0, warnings);
   return { ...withQuotas(classified, dump, warnings), localData: bound };
+}
+
+/** Raises a replacement to the targets of its VPAs. A lower target does not count, since a failed webhook admits the template. */
+function replacementOf(
+  pod: ClusterPod,
+  owner: Owner,
+  copy: NewCopy,
+  vpas: readonly JsonRecord[],
+  warnings: Warnings,
+): NewCopy {
+  const title = `${owner.kind} ${pod.namespace}/${owner.name}`;
+  const exceeds = (amounts: Amounts, other: Amounts): boolean =>
+    [...amounts].some(([resource, amount]) => amount > (other.get(resource) ?? 0n));
+  if (exceeds(copy.requests, pod.requests)) warnings.add('template-requests', title, pod.object.key);
+  const admitted = vpas.map((vpa) => admittedBy(vpa, pod));
+  const resized = {
+    ...copy,
+    requests: admitted.map(({ requests }) => requests).reduce(larger, copy.requests),
+    limits: admitted.map(({ limits }) => limits).reduce(larger, copy.limits),
+  };
+  if (exceeds(resized.requests, copy.requests)) warnings.add('vpa-requests', title, pod.object.key);
+  return resized;
 }
 
 /** An annotation or a disruption budget shows that the pod's owner expects evictions. */

@@ -131,6 +131,30 @@ const REASONS = {
     about: 'Its spread constraint counts daemon pods or nodes it cannot use, or is too large.',
     remedy: 'narrow the spread constraint',
   },
+  'creation-refused': {
+    about: 'Its namespace is being deleted, or its PriorityClass is gone, so no replacement can be created.',
+    remedy: 'restore the PriorityClass, or wait for the deletion',
+  },
+  'pod-security': {
+    about: "It violates its namespace's Pod Security level, so its replacement would be refused.",
+    remedy: 'fit the pods to the level',
+  },
+  queued: {
+    about: 'Kueue or a scheduling gate would hold its replacement for an unknown time.',
+    remedy: 'make sure that the queue has room for one more pod',
+  },
+  gang: {
+    about: 'It is in a LeaderWorkerSet group, which restarts as a whole when one pod stops.',
+    remedy: 'move the group by hand',
+  },
+  'kubelet-refusal': {
+    about: 'A kubelet has refused a pod like it, by a rule that the scheduler does not know.',
+    remedy: 'find out why the kubelet refused, and delete the failed pod',
+  },
+  'shared-gpu': {
+    about: 'It holds part of a GPU. Restow does not model what each card has left.',
+    remedy: "use the sharing scheduler's own consolidation",
+  },
   'too-many-terms': {
     about: 'Its node affinity has more than 100 alternatives.',
     remedy: 'simplify the node affinity',

@@ -51,7 +51,7 @@ export interface ClusterPod {
   readonly volumes: readonly VolumeUse[];
   readonly emptyDirs: number;
   /** Volumes on disk whose contents a move loses, unless an annotation allows that. */
-  readonly emptyDirNames: readonly string[];
+  readonly emptyDirNames?: readonly string[];
   readonly priority: number;
   /** Pins that come from the pod itself. */
   readonly reasons: readonly Reason[];

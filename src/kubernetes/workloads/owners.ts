@@ -1,8 +1,9 @@
 import type { ReplicaSet, StatefulSet } from 'kubernetes-types/apps/v1';
 import type { Pod, PodTemplateSpec } from 'kubernetes-types/core/v1';
 import type { ObjectMeta } from 'kubernetes-types/meta/v1';
+import type { AddOns } from '../input/add-ons.ts';
 import type { Dump } from '../input/dump.ts';
-import { type Known, kindNamed, metaOf } from '../input/kinds.ts';
+import { groupOf, type Known, kindNamed, metaOf } from '../input/kinds.ts';
 import {
   hasUnknownDeploymentFields,
   hasUnknownReplicaSetFields,
@@ -14,6 +15,7 @@ import type { Reason, ReasonCode } from '../pins/reasons.ts';
 import { isDaemonPod } from '../pods/daemons.ts';
 import { type ClusterPod, type Controller, controllersOf } from '../pods/pod.ts';
 import type { Warnings } from '../warnings.ts';
+import { roomOfArgoRollout, roomOfRollingUpdate } from './rollout-strategy.ts';
 
 /** A pod's top-level owner, after which its workload is named. */
 export interface Owner {
@@ -24,6 +26,8 @@ export interface Owner {
   readonly reasons: readonly Reason[];
   /** Whether old and new pods may not run together. */
   readonly isRecreated?: boolean;
+  /** The room that a rollout needs, in per cent of the replicas. Undefined for one pod. */
+  readonly rolloutRoom?: number | undefined;
   /** Whether its pods may run on spot nodes. Undefined without the annotation. */
   readonly mayUseSpot?: boolean | undefined;
   /** The desired replicas of its scale subresource, which the disruption controller uses. Undefined if unknown. */
@@ -35,12 +39,14 @@ export interface Owner {
 export class Owners {
   readonly #dump: Dump;
   readonly #warnings: Warnings;
+  readonly #addOns: AddOns | undefined;
   readonly #known = new Map<string, Owner>();
   /** Owners by kind and key, and the ReplicaSets of each that have pods. */
   readonly #active = new Map<string, Set<string>>();
 
-  constructor(dump: Dump, pods: readonly ClusterPod[], warnings: Warnings) {
+  constructor(dump: Dump, pods: readonly ClusterPod[], warnings: Warnings, addOns?: AddOns) {
     this.#dump = dump;
+    this.#addOns = addOns;
     this.#warnings = warnings;
     for (const { namespace, controllers, isTerminating } of pods) {
       const set = controllers.length === 1 ? this.#replicaSet(controllers[0], namespace) : undefined;
@@ -114,7 +120,11 @@ export class Owners {
     const active = above && this.#active.get(`${above.kind} ${set.namespace}/${above.name}`);
     const isSettled =
       (set.claimed.at('status').at('replicas').count() ?? 0) === replicas && (active?.size ?? 0) <= 1;
+    const isArgo = above?.kind === 'Rollout' && groupOf(above.apiVersion) === 'argoproj.io';
+    const rollout = isArgo ? this.#addOns?.find('Rollout', set.namespace, above.name) : undefined;
+    if (isArgo && !rollout) this.#warnings.add('rollout-unknown', `Rollout ${set.namespace}/${above.name}`);
     return {
+      rolloutRoom: rollout && roomOfArgoRollout(rollout),
       kind: above?.kind ?? 'ReplicaSet',
       name: above?.name ?? set.name,
       isDaemon: false,
@@ -136,7 +146,8 @@ export class Owners {
     const spec = deployment.claimed.at('spec');
     const status = deployment.claimed.at('status');
     const replicas = spec.at('replicas').count() ?? 1;
-    const maxSurge = spec.at('strategy').at('rollingUpdate').at('maxSurge').raw;
+    const rolling = spec.at('strategy').at('rollingUpdate');
+    const maxSurge = rolling.at('maxSurge').raw;
     const generation = meta.at('generation').count() ?? 0;
     const isSettled =
       (status.at('observedGeneration').count() ?? 0) >= generation &&
@@ -157,6 +168,7 @@ export class Owners {
       mayUseSpot: spotSaid(meta.at('annotations').texts()),
       isRecreated:
         spec.at('strategy').at('type').text() === 'Recreate' || maxSurge === 0 || maxSurge === '0%',
+      rolloutRoom: roomOfRollingUpdate(rolling.at('maxUnavailable').raw, replicas),
       scale: { key: `Deployment ${deployment.key}`, replicas },
       template: spec.at('template'),
     };

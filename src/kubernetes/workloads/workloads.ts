@@ -156,7 +156,7 @@ function placedWorkload(
       ...(movable > 0 && reasons[i].length > 0 && { movable: false }),
       ...(texts[i] !== '' && texts[i] !== common && { movableReason: texts[i] }),
     })),
-    ...(isRecreated(pods) && { mode: 'recreate' as const }),
+    ...(isRecreated(pods) ? { mode: 'recreate' as const } : rolloutOf(pods)),
     ...(common !== undefined && pinned(common, isScheduled)),
     ...(pod.priority !== 0 && { priority: pod.priority }),
     ...(isScheduled &&
@@ -177,6 +177,18 @@ function placedWorkload(
 
 function pinned(movableReason: string, rescheduled: boolean): Partial<Workload> {
   return { movable: false, movableReason, ...(rescheduled && { rescheduled }) };
+}
+
+function rolloutOf(pods: readonly PlacedPod[]): Pick<Workload, 'rolloutPods'> {
+  const [{ owner }] = pods;
+  // The place of an old pod is too small for a larger replacement.
+  const grows = pods.some(({ requests, running }) =>
+    [...requests].some(([resource, amount]) => amount > (running.get(resource) ?? 0n)),
+  );
+  const count =
+    owner.rolloutRoom === undefined ? 1 : Math.ceil((Math.min(owner.rolloutRoom, 100) * pods.length) / 100);
+  const rolloutPods = Math.max(count, Number(grows));
+  return rolloutPods === 1 ? {} : { rolloutPods };
 }
 
 /** Whether an original must stop before its replacement starts. */

@@ -46,6 +46,8 @@ export interface WorkloadFacts {
   readonly hasOwnVolumes: boolean;
   /** Whether a controller replaces its replicas on other nodes. */
   readonly rescheduled: boolean;
+  /** New pods that a rollout needs at once. Default 1. */
+  readonly rolloutPods?: number | undefined;
   /** Undefined without an autoscaler. */
   readonly maxReplicas: number | undefined;
   /** One replica's non-zero requests, each in its resource's unit. */

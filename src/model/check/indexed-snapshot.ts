@@ -206,11 +206,12 @@ function nodeFacts(node: Snapshot['nodes'][number], hosted: number): NodeFacts {
   };
 }
 
-function replacementOf({ volumes = [], replicas, rescheduled, movable, maxReplicas }: Workload) {
+function replacementOf({ volumes = [], replicas, rescheduled, movable, rolloutPods, maxReplicas }: Workload) {
   return {
     volumes,
     hasOwnVolumes: Array.isArray(replicas) && replicas.some((replica) => replica.volumes?.length),
     rescheduled: rescheduled ?? movable !== false,
+    rolloutPods,
     maxReplicas,
   };
 }

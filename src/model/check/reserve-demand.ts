@@ -9,6 +9,8 @@ import type { NewPod } from './simulated-scheduler.ts';
 export interface ReserveDemand {
   /** Workloads that need room for a surge pod. */
   readonly rollouts: readonly number[];
+  /** How many surge pods each of them needs at once. Default 1. */
+  readonly rolloutPods?: ReadonlyMap<number, number>;
   /** Pods that need room together. */
   readonly growth: readonly NewPod[];
   /** Whether the replicas on a node need room elsewhere, [node]. */
@@ -36,6 +38,7 @@ export function reserveDemand(indexed: IndexedSnapshot, options: ReserveOptions)
     .map((node) => [node, workloadsOf(before.pendingAfterLoss(node))] as const);
   return {
     rollouts: rollouts ? before.rolling.filter((w) => isCovered(w) && before.canSurge(w)) : [],
+    rolloutPods: new Map(before.rolling.map((w) => [w, before.surgePods(w).length])),
     growth: growth.filter(({ workload }) => !stuck.has(workload)),
     losable,
     rescheduled: workloads.map((_, w) => before.isRescheduled(w)),

@@ -36,7 +36,8 @@ export class Scenarios {
   readonly #indexed: IndexedSnapshot;
   readonly #scheduler: SimulatedScheduler;
   readonly #moved: ReadonlyMap<string, number>;
-  readonly #witnesses = new Map<string, Binding[]>();
+  /** By the lost node. Those of rollouts and the scale-up have none. */
+  readonly #witnesses = new Map<string, Binding[][]>();
 
   constructor(
     indexed: IndexedSnapshot,
@@ -59,7 +60,7 @@ export class Scenarios {
         workload: indexed.findWorkload(pod.workload) ?? -1,
         node: indexed.findNode(pod.node) ?? -1,
       }));
-      this.#witnesses.set(lost, bindings);
+      this.#witnesses.set(lost, [...(this.#witnesses.get(lost) ?? []), bindings]);
     }
   }
 
@@ -68,10 +69,10 @@ export class Scenarios {
     return this.#scheduler.residents.flatMap(({ size }, node) => (size > 0 ? [node] : []));
   }
 
-  /** Workloads whose rolling update starts with a surge pod. */
+  /** Workloads whose rolling update starts with surge pods. */
   get rolling(): number[] {
-    return this.#indexed.workloads.flatMap(({ mode, counts, volumes, hasOwnVolumes }, w) => {
-      const surges = mode === 'surge' && !hasOwnVolumes && volumes.every(isShared);
+    return this.#indexed.workloads.flatMap(({ mode, counts, volumes, hasOwnVolumes, rolloutPods }, w) => {
+      const surges = mode === 'surge' && rolloutPods !== 0 && !hasOwnVolumes && volumes.every(isShared);
       return surges && counts.length > 0 && this.isRescheduled(w) ? [w] : [];
     });
   }
@@ -94,13 +95,19 @@ export class Scenarios {
     return rescheduled && volumes.every((volume) => isShared(volume) || users(volume.claim ?? '') <= 1);
   }
 
+  /** The new pods of a rollout. More than the workload has replicas are never needed. */
+  surgePods(workload: number): NewPod[] {
+    const { volumes, counts, rolloutPods = 1 } = this.#indexed.workloads[workload];
+    const replicas = counts.reduce((sum, { count }) => sum + count, 0);
+    return Array.from({ length: Math.min(rolloutPods, replicas) }, () => ({ workload, volumes }));
+  }
+
   canSurge(workload: number): boolean {
-    const { volumes } = this.#indexed.workloads[workload];
-    return this.#scheduler.pending({ pods: [{ workload, volumes }] }).length === 0;
+    return this.#pending({ pods: this.surgePods(workload) }, '').length === 0;
   }
 
   pendingAfterGrowth(pods: readonly NewPod[]): readonly NewPod[] {
-    return this.#scheduler.pending({ pods }, this.#witnesses.get(''));
+    return this.#pending({ pods }, '');
   }
 
   /** @param exempt workloads whose pods need no place */
@@ -109,7 +116,16 @@ export class Scenarios {
       this.isRescheduled(workload) && !exempt?.has(workload) ? this.#podsOn(lost, workload, count) : [],
     );
     const scenario: Scenario = { lost, pods };
-    return this.#scheduler.pending(scenario, this.#witnesses.get(this.#indexed.nodes[lost].name));
+    return this.#pending(scenario, this.#indexed.nodes[lost].name);
+  }
+
+  #pending(scenario: Scenario, lost: string): readonly NewPod[] {
+    const own = (this.#witnesses.get(lost) ?? []).filter(([first]) =>
+      scenario.pods.some(({ workload }) => workload === first?.workload),
+    );
+    return [[], ...own]
+      .map((witness) => this.#scheduler.pending(scenario, witness))
+      .reduce((fewest, pods) => (pods.length < fewest.length ? pods : fewest));
   }
 
   #podsOn(node: number, workload: number, length: number): NewPod[] {

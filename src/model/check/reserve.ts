@@ -32,7 +32,8 @@ export function reserve({ deployment: indexed, options, plan, replay }: CheckCon
       .filter((workload) => !after.canSurge(workload))
       .map((workload): Violation => {
         const { key } = workloads[workload];
-        const message = `after the plan, no node has room for a surge pod of ${key}`;
+        const { length } = after.surgePods(workload);
+        const message = `after the plan, ${length > 1 ? `there is no room for ${length} surge pods` : 'no node has room for a surge pod'} of ${key}`;
         return { rule: 'reserve', slot: 0, subject: `rollout ${key}`, excess: '1', message };
       }),
     ...after.nodesInUse

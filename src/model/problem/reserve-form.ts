@@ -12,7 +12,7 @@ export interface Reserve {
   /** Rules about other pods, [workload]. */
   readonly filters: readonly (readonly PodFilter[])[];
   readonly tallies: readonly Tally[];
-  /** Workloads that need room for a surge pod. */
+  /** The workload of each surge pod. The pods of one workload need room together. */
   readonly rollouts: readonly number[];
   /** The workload of each pod of the scale-up. */
   readonly growth: readonly number[];

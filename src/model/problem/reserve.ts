@@ -66,7 +66,9 @@ function demandOf(
   const own = new Map(checked.map((workload, w) => [workload, w]));
   const indexOf = (workload: number): number => own.get(workload) as number;
   return {
-    rollouts: demand.rollouts.map(indexOf),
+    rollouts: demand.rollouts.flatMap((w) =>
+      new Array<number>(demand.rolloutPods?.get(w) ?? 1).fill(indexOf(w)),
+    ),
     growth: demand.growth.map(({ workload }) => indexOf(workload)),
     losable: Uint8Array.from(demand.losable, Number),
     rescheduled: Uint8Array.from(checked, (workload) => Number(demand.rescheduled[workload])),

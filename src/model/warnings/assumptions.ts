@@ -6,6 +6,7 @@ export const POLICY_PINS = [
   'do-not-disrupt',
   'empty-dir',
   'job',
+  'kubelet-refusal',
   'local-volume',
   'node-kept',
   'not-ready',
@@ -14,6 +15,8 @@ export const POLICY_PINS = [
   'other-scheduler',
   'owner-operated',
   'owner-unknown',
+  'pod-security',
+  'queued',
   'volume-other',
 ] as const;
 export type PolicyPin = (typeof POLICY_PINS)[number];

@@ -27,8 +27,11 @@ export function withResizes(snapshot: Snapshot, resizes: readonly Resize[]): Sna
       byWorkload.get(key)?.map(({ resize }) => [resize.resource, resize.request]) ?? [],
     );
     const requests = { ...workload.requests, ...lowered };
-    const above = Object.entries(peaks.get(key) ?? {}).filter(
-      ([resource, peak]) => resourceUnits(resource, peak) > resourceUnits(resource, requests[resource] ?? 0),
+    // A replica that a VPA has yet to resize requests less than its workload.
+    const own = Array.isArray(workload.replicas) ? workload.replicas : [];
+    const lists = [requests, ...own.map((each) => each.requests ?? requests)];
+    const above = Object.entries(peaks.get(key) ?? {}).filter(([resource, peak]) =>
+      lists.some((list) => resourceUnits(resource, peak) > resourceUnits(resource, list[resource] ?? 0)),
     );
     if (!byWorkload.has(key) && above.length === 0) return workload;
     const replicas = Array.isArray(workload.replicas)

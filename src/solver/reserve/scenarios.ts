@@ -62,9 +62,13 @@ export function podsOf(problem: ReservedProblem): Pods {
       const template = templates[problem.groupWorkload[group]];
       return allowed === template.allowed ? template : { ...template, allowed };
     }),
-    rollouts: bySize(reserve.rollouts.map((w) => templates[w]))
-      .reverse()
-      .map((pod) => ({ lost: -1, pods: [pod] })),
+    rollouts: Array.from(
+      Map.groupBy(
+        bySize(reserve.rollouts.map((w) => templates[w])).reverse(),
+        (pod) => pod.workload,
+      ).values(),
+      (surge) => ({ lost: -1, pods: surge }),
+    ),
     growth: { lost: -1, pods: bySize(reserve.growth.map((w) => templates[w])) },
     talliesOf,
     weight,

@@ -1,0 +1,122 @@
+/** Room that an autoscaler keeps free for a CapacityBuffer. If a plan took it, the autoscaler would start a node. */
+import type { Pod } from 'kubernetes-types/core/v1';
+import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
+import { matchesAnyTerm, untolerated } from '../../model/scheduling/node-selection.ts';
+import { claimed } from '../groups/node-pool.ts';
+import type { AddOns } from '../input/add-ons.ts';
+import { NO_AMOUNTS, ONE } from '../input/amounts.ts';
+import type { Dump } from '../input/dump.ts';
+import { type ClusterPod, readPod } from '../pods/pod.ts';
+import { Warnings } from '../warnings.ts';
+import type { ClusterNode } from './node.ts';
+import type { Overhead } from './overhead.ts';
+
+interface Sources {
+  readonly dump: Dump;
+  readonly addOns: AddOns;
+  readonly nodes: readonly ClusterNode[];
+  /** The pods that are bound to a node. */
+  readonly pods: readonly ClusterPod[];
+  /** Names of the nodes that host a replica. */
+  readonly occupied: ReadonlySet<string>;
+}
+
+/**
+ * Adds each buffer's pods to the overhead of few nodes: first those in use, and of those the roomiest.
+ * @returns the names of these nodes, which must stay
+ */
+export function holdBuffers(sources: Sources, overhead: Overhead, warnings: Warnings): Set<string> {
+  const { addOns, nodes, occupied } = sources;
+  const holders = new Set<string>();
+  const buffers = addOns.all('CapacityBuffer').filter(isActive);
+  if (buffers.length === 0) return holders;
+  const hosted = Map.groupBy([...sources.pods], ({ nodeName }) => nodeName);
+  for (const buffer of buffers) {
+    const { namespace = 'default', name } = recordAt(buffer, 'metadata');
+    const { pod, count } = chunksOf(buffer, String(namespace), sources);
+    const title = `CapacityBuffer ${namespace}/${name}`.slice(0, 300);
+    if (pod === undefined) warnings.add('buffer-unknown', title);
+    if (pod === undefined) continue;
+    const places = nodes
+      .map((node) => ({ name: node.name, room: roomFor(pod, node, hosted.get(node.name) ?? []) }))
+      .sort((a, b) => Number(occupied.has(b.name)) - Number(occupied.has(a.name)) || b.room - a.room);
+    let left = count;
+    for (const { name: node, room } of places) {
+      const taken = Array.from({ length: Math.min(left, room) }, () => pod);
+      if (taken.length === 0) continue;
+      left -= taken.length;
+      hosted.set(node, [...(hosted.get(node) ?? []), ...taken]);
+      for (const each of taken) overhead.add(node, each, NO_AMOUNTS);
+      holders.add(node);
+      warnings.add('capacity-buffer', title, node);
+    }
+  }
+  return holders;
+}
+
+function isActive(buffer: JsonRecord): boolean {
+  return (
+    /active-capacity$|^undefined$/.test(String(recordAt(buffer, 'spec')['provisioningStrategy'])) &&
+    !recordsIn(recordAt(buffer, 'status')['conditions']).some(
+      ({ type, status }) => type === 'ReadyForProvisioning' && status === 'False',
+    )
+  );
+}
+
+/** The pod that a buffer holds room for, if its template is known, and how many of it. */
+function chunksOf(
+  buffer: JsonRecord,
+  namespace: string,
+  { dump, addOns }: Sources,
+): { pod?: ClusterPod; count: number } {
+  const spec = recordAt(buffer, 'spec');
+  const { kind, name } = recordAt(spec, 'scalableRef');
+  const scaled = (['Deployment', 'ReplicaSet', 'StatefulSet', 'Job'] as const).find((each) => each === kind);
+  const target = recordAt(
+    scaled
+      ? dump.find(scaled, namespace, String(name))?.claimed.raw
+      : addOns.find('Rollout', namespace, name),
+    'spec',
+  );
+  const holder = addOns.find('PodTemplate', namespace, recordAt(spec, 'podTemplateRef')['name']) ?? target;
+  const share = Math.ceil((Number(spec['percentage'] ?? 0) * Number(target['replicas'] ?? 1)) / 100);
+  const count = Number(
+    recordAt(buffer, 'status')['replicas'] ?? Math.max(Number(spec['replicas'] ?? 0), share),
+  );
+  const template = { spec: recordAt(holder, 'template', 'spec') };
+  if (!('containers' in template.spec)) return { count };
+  const object = {
+    kind: 'Pod',
+    namespace,
+    name: '',
+    key: '',
+    uid: undefined,
+    claimed: claimed<Pod>(template, ''),
+  } as const;
+  return { pod: { ...(readPod(object, new Warnings()) as ClusterPod), hostPorts: [] }, count: count || 0 };
+}
+
+/** More than any kubelet admits. */
+const MAX_PODS = 1_000n;
+
+function roomFor(
+  { demands, requests }: ClusterPod,
+  node: ClusterNode,
+  hosted: readonly ClusterPod[],
+): number {
+  const accepts =
+    node.ready &&
+    !node.unschedulable &&
+    untolerated(node.taints, demands.tolerations) === undefined &&
+    [...demands.nodeSelector].every(([key, value]) => node.labels.get(key) === value) &&
+    (demands.terms === undefined || matchesAnyTerm(demands.terms, node));
+  if (!accepts) return 0;
+  const counts = [...requests]
+    .filter(([, amount]) => amount > 0n)
+    .map(([resource, amount]) => {
+      const used = hosted.reduce((sum, pod) => sum + (pod.requests.get(resource) ?? 0n), 0n);
+      return ((node.allocatable.get(resource) ?? 0n) - used) / amount;
+    });
+  const slots = (node.allocatable.get('pods') ?? 0n) / ONE - BigInt(hosted.length);
+  return Math.max(0, Math.min(...[...counts, slots, MAX_PODS].map(Number)));
+}

@@ -1,0 +1,19 @@
+/** The room that a rollout needs before any old pod stops, in per cent of the replicas. Undefined means one pod. */
+import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
+
+/** A rolling update that may stop an old pod first needs no room. Percentages round down (`ResolveFenceposts`). */
+export function roomOfRollingUpdate(maxUnavailable: unknown = '25%', replicas: number): 0 | undefined {
+  const [, count = 0, percent] = /^(\d+)(%?)$/.exec(String(maxUnavailable)) ?? [];
+  return Number(count) * (percent ? replicas / 100 : 1) >= 1 ? 0 : undefined;
+}
+
+/** An Argo Rollout keeps its stable pods beside a blue-green set, or beside a canary that a router weights. */
+export function roomOfArgoRollout(rollout: JsonRecord): number | undefined {
+  const { blueGreen, canary } = recordAt(rollout, 'spec', 'strategy');
+  if (blueGreen) return 100;
+  const { trafficRouting, dynamicStableScale, steps } = recordAt(canary);
+  if (!trafficRouting) return undefined;
+  if (!dynamicStableScale) return 100;
+  const weights = [0, ...recordsIn(steps).flatMap(({ setWeight }) => Number(setWeight) || []), 100];
+  return weights.slice(1).reduce((most, weight, i) => Math.max(most, weight - weights[i]), 0);
+}
