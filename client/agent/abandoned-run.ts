@@ -14,6 +14,7 @@ import { cordonedBy, uncordon } from '../execute/nodes/cordon.ts';
 import { removeUnused } from '../execute/nodes/remove-nodes.ts';
 import { reopenNeededNodes } from '../execute/nodes/reopen.ts';
 import { unshield } from '../execute/nodes/shield.ts';
+import { failedReplacements } from '../execute/observe/copies.ts';
 import {
   controllerOf,
   isGated,
@@ -91,7 +92,10 @@ export async function cleanUpAbandoned(
 
 /** @returns false while a Deployment has to keep its extra replicas */
 async function withdraw(kube: Kube, groups: readonly Group[]): Promise<boolean> {
-  const pods = (await listAll(kube, 'Pod')).filter(isLive);
+  const all = await listAll(kube, 'Pod');
+  for (const pod of failedReplacements(groups, all))
+    await kube.delete(podPath(pod), { preconditions: { uid: uidOf(pod) } }).catch(throwUnlessOutdated);
+  const pods = all.filter(isLive);
   const byUid = new Map(pods.map((pod) => [uidOf(pod), pod]));
   const surged = await listAll(kube, 'Deployment');
   for (const group of groups) {

@@ -56,6 +56,7 @@ export class RunGates {
     const { moves } = journal.runSpec.slots[slot];
     if (ask !== undefined && !(await ask(`Start slot ${slot + 1} with ${counted(moves.length, 'moves')}?`)))
       await pause(journal, `slot ${slot + 1} was not confirmed`);
+    await this.#assertNoHold();
     await this.#windowOpens();
     if (!this.#isHealthy) await this.#assertHealthy();
     this.#isHealthy = false;
@@ -73,6 +74,13 @@ export class RunGates {
     );
     await this.#wait('window', left);
     await this.#sleep(left);
+    await this.#assertNoHold();
+  }
+
+  async #assertNoHold(): Promise<void> {
+    const { journal, hold } = this.#context;
+    const why = await hold?.(this.#context);
+    if (why !== undefined) await pause(journal, why);
   }
 
   async #assertHealthy(): Promise<void> {

@@ -125,10 +125,7 @@ function faultsOfQuery(query: string | undefined, prometheus: string | undefined
     errors.push(
       `--prometheus must be a URL such as http://localhost:9090, not ${withoutCredentials(prometheus)}`,
     );
-  if (query !== undefined && filters(query))
-    errors.push(
-      '--health-query: a comparison without `bool` drops failing series, which then look like missing data; add `bool`, as in `< bool`',
-    );
+  if (query !== undefined && filters(query)) errors.push(`--health-query: ${FILTERING}`);
   return errors;
 }
 
@@ -155,8 +152,11 @@ export function commandsOf({ health, emptied, open }: RunPolicy): string[] {
   ];
 }
 
+export const FILTERING =
+  'a comparison without `bool` drops failing series, which then look like missing data; add `bool`, as in `< bool`';
+
 /** Whether the query has a top-level comparison without `bool`, which filters series. */
-function filters(query: string): boolean {
+export function filters(query: string): boolean {
   let outside = query.replaceAll(/"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`/g, '');
   for (let before = ''; before !== outside; ) {
     before = outside;

@@ -6,6 +6,7 @@ import { serve } from '../agent/server.ts';
 import { keepSweeping } from '../agent/sweep.ts';
 import { Kube } from '../cluster/kube.ts';
 import { Election } from '../execute/journal/election.ts';
+import { keepReopening } from '../execute/nodes/emptied.ts';
 import { readFlags } from '../terminal/flags.ts';
 import { wholeNumber } from '../terminal/question-arguments.ts';
 import { untilStopped } from '../terminal/stopped.ts';
@@ -20,7 +21,7 @@ export const agent: Command = {
   summary: 'Run the in-cluster sweeper, or the agent that plans and applies continuously',
   help: `kubectl restow agent [options]
 
-Serves /report, /metrics, /healthz, /readyz and the scheduler extender at /extender/$RESTOW_EXTENDER_TOKEN.
+Serves /status, /report, /metrics, /healthz, /readyz and the scheduler extender at /extender/$RESTOW_EXTENDER_TOKEN.
 
   --config FILE        mode and policy; a service's key is in RESTOW_API_KEY. Without a file, only the sweeper runs
   --port N             the port to listen on (${PORT})
@@ -40,7 +41,10 @@ ${SWEEPER_HELP}`,
     await once(server, 'listening');
     const namespaces = values.namespaces?.split(',') ?? config?.policy.namespaces;
     // In report mode the agent has no permission to release pods.
-    const duties = config?.mode === 'report' ? [] : [keepSweeping(kube, SWEEP_MS, stopped, say, namespaces)];
+    const duties =
+      config?.mode === 'report'
+        ? []
+        : [keepSweeping(kube, SWEEP_MS, stopped, say, namespaces), keepReopening(kube, stopped, say)];
     if (config === undefined) duties.push(keepCleaningUp(kube, cleanup, SWEEP_MS, stopped, say));
     else {
       say(`Mode: ${config.mode}`);

@@ -3,6 +3,7 @@ import { keepSweeping, sweep as sweepOnce } from '../agent/sweep.ts';
 import { removalCommand, termsOf } from '../between/run-policy.ts';
 import { Kube } from '../cluster/kube.ts';
 import { CONNECTION_FLAGS } from '../cluster/source.ts';
+import { keepReopening, reopenEmptied } from '../execute/nodes/emptied.ts';
 import { readFlags, UsageError } from '../terminal/flags.ts';
 import { wholeNumber } from '../terminal/question-arguments.ts';
 import { untilStopped } from '../terminal/stopped.ts';
@@ -52,12 +53,14 @@ ${SWEEPER_HELP}`,
       const pods = await sweepOnce(kube, namespaces);
       if (pods.length > 0) terminal.say(`Released: ${pods.join(', ')}`);
       await cleanUpAbandoned(kube, cleanup, terminal.say);
+      await reopenEmptied(kube, terminal.say);
       return 0;
     }
     const stopped = untilStopped();
     await Promise.all([
       keepSweeping(kube, every * 1000, stopped, terminal.say, namespaces),
       keepCleaningUp(kube, cleanup, every * 1000, stopped, terminal.say),
+      keepReopening(kube, stopped, terminal.say),
     ]);
     return 0;
   },

@@ -1,4 +1,6 @@
+import { throwUnlessOutdated } from '../cluster/api-error.ts';
 import { SLOTS_TAKEN_BACK } from '../metrics/counters.ts';
+import { evict } from './act/act.ts';
 import type { BatchContext, RunContext } from './context.ts';
 import { reconcileGroups } from './control-loop.ts';
 import { describeReturnedPods } from './decide/recreate/steps.ts';
@@ -8,6 +10,7 @@ import { assertReplacements } from './guard/removal.ts';
 import type { Journal, UnderWay } from './journal/journal.ts';
 import { pause } from './journal/paused.ts';
 import { cordon, uncordon } from './nodes/cordon.ts';
+import { failedReplacements } from './observe/copies.ts';
 import { isLive } from './observe/pods.ts';
 import { movesOf } from './plan/approval.ts';
 import { nodeEvents, recordEvents, workloadEvents } from './status/events.ts';
@@ -92,6 +95,9 @@ async function undo(
     if (!(error instanceof Stuck)) throw error;
     return pause(journal, `the slot cannot be undone yet: ${error.message}`);
   }
+  // Nothing else deletes the pods that a kubelet has failed. An eviction needs no further permission.
+  for (const pod of failedReplacements(groups, batch.pods.all))
+    await evict(kube, pod).catch(throwUnlessOutdated);
   for (const line of describeReturnedPods(batch.pods.all, groups)) say(line);
   await journal.write({ stage: undefined }, { ...underWay, groups: [] });
   SLOTS_TAKEN_BACK.add();

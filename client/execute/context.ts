@@ -32,6 +32,8 @@ export interface RunContext {
   readonly say: (line: string) => void;
   /** Asks for confirmation before each slot, with `--step`. */
   readonly ask?: ((question: string) => Promise<boolean>) | undefined;
+  /** The agent's check before each slot. A reason pauses the run. */
+  readonly hold?: ((context: RunContext) => Promise<string | undefined>) | undefined;
 }
 
 /** The state of one batch of moves: watch caches, and writes that the caches may not show yet. */

@@ -11,13 +11,21 @@ import { overdueReleases } from './act/release-gated.ts';
 import type { BatchContext, Timeouts } from './context.ts';
 import { nextSteps } from './decide/next-steps.ts';
 import type { Observed, Stage, Step } from './decide/step.ts';
-import { Conflict, Overruled, Stuck, Unsafe } from './errors.ts';
+import { Conflict, Overruled, Rejected, Stuck, Unsafe } from './errors.ts';
 import { placementObstacle } from './guard/placement.ts';
 import { assertReplacements, guardRemovals } from './guard/removal.ts';
 import { copiesOf } from './observe/copies.ts';
 import { nodeNamed, outageOfNamed, unfitReason } from './observe/nodes.ts';
 import { podsOfDeployment } from './observe/owners.ts';
-import { fatalReason, isInGracePeriod, isLive, isReady, nameOf, unschedulable } from './observe/pods.ts';
+import {
+  fatalReason,
+  isInGracePeriod,
+  isLive,
+  isReady,
+  nameOf,
+  rejectionOf,
+  unschedulable,
+} from './observe/pods.ts';
 import { Stall } from './observe/stall.ts';
 import { Watcher } from './observe/watcher.ts';
 import { type Group, podMovesOf } from './plan/group.ts';
@@ -59,10 +67,16 @@ export async function reconcileGroups(
       reconcileGroup(batch, group, stage, timeouts, barrier).catch((error: unknown) => {
         if (stage === 'arrive' || !(error instanceof Stuck)) barrier.stop.abort();
         markDone(barrier, group);
-        throw error;
+        throw error instanceof Stuck ? error.blaming({ group, node: slowTarget(batch, group) }) : error;
       }),
     ),
   );
+}
+
+/** The node of a replacement that is not Ready. */
+function slowTarget({ pods }: BatchContext, group: Group): string | undefined {
+  return [...copiesOf(group, [...pods.all].filter(isLive)).values()].find((pod) => !isReady(pod))?.spec
+    ?.nodeName;
 }
 
 function markDone({ unfinished, stop }: Barrier, group: Group): void {
@@ -210,9 +224,8 @@ async function attempt(batch: BatchContext, group: Group, stage: Stage, step: St
  * unhealthy one pauses the run.
  */
 function placementError({ nodes }: BatchContext, target: string, message: string): Unsafe {
-  return unfitReason(nodeNamed(nodes.all, target)) === undefined
-    ? new Conflict(message)
-    : new Unsafe(message);
+  const isFit = unfitReason(nodeNamed(nodes.all, target)) === undefined;
+  return new (isFit ? Conflict : Unsafe)(message).blaming({ node: target, isNodeAtFault: true });
 }
 
 /** Classifies a failed write. @throws Stuck when a retry would fail in the same way */
@@ -240,6 +253,12 @@ function assertProgress(
   watcher: Watcher,
 ): void {
   if (stage === 'undo') return;
+  const { rejected } = watcher;
+  if (rejected !== undefined) {
+    const node = rejected.spec?.nodeName;
+    const message = `the kubelet of ${node} did not run ${nameOf(rejected)}: ${rejectionOf(rejected)}`;
+    throw new Rejected(message).blaming({ node, isNodeAtFault: true });
+  }
   // Cordons may be what keeps a pod unschedulable. The Conflict undoes the batch, which uncordons its source
   // nodes.
   const pending = longPending(

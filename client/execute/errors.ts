@@ -6,9 +6,25 @@ import type { Deployment } from 'kubernetes-types/apps/v1';
 import { replicasOwner } from '../../src/kubernetes/workloads/replicas-owner.ts';
 import type { Group } from './plan/group.ts';
 
+/** What an error is attributed to. */
+export interface Blame {
+  readonly group?: Group;
+  /** The target node. */
+  readonly node?: string | undefined;
+  /** Whether the node is the likelier cause. */
+  readonly isNodeAtFault?: boolean;
+}
+
 /** A group cannot complete its stage. The message gives the known cause. */
 export class Stuck extends Error {
   override name = 'Stuck';
+  blame: Blame = {};
+
+  /** Adds to the blame what it does not say yet. */
+  blaming(more: Blame): this {
+    this.blame = { ...more, ...this.blame };
+    return this;
+  }
 }
 
 /** Removing the originals would do harm: the batch is undone, whatever its stage. */
@@ -26,10 +42,16 @@ export class Irreplaceable extends Conflict {
   override name = 'Irreplaceable';
   readonly controller: string;
 
-  constructor({ title, controller }: Group, why: string) {
-    super(`${title}: ${why}`);
-    this.controller = controller.uid;
+  constructor(group: Group, why: string) {
+    super(`${group.title}: ${why}`);
+    this.controller = group.controller.uid;
+    this.blame = { group };
   }
+}
+
+/** A kubelet has refused or stopped a replacement pod, so the rest of the run avoids its node. */
+export class Rejected extends Conflict {
+  override name = 'Rejected';
 }
 
 /** Another controller keeps resetting the replica count of a Deployment that the run has scaled up. */

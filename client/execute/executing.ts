@@ -41,6 +41,8 @@ export interface ExecutionValues extends GateOptions, TimeoutValues {
   readonly context?: string | undefined;
   readonly slots?: string | undefined;
   readonly step?: boolean | undefined;
+  /** Set by the agent, which resolves its own pauses. */
+  readonly hold?: RunContext['hold'];
   readonly 'take-over'?: boolean | undefined;
 }
 
@@ -87,7 +89,7 @@ export async function execute(
       // The last write may have succeeded without a response, so the journal is read again.
       journal = isRetry ? await Journal.read(kube) : firstJournal;
       if (journal === undefined) return say('The run has ended');
-      const context = { kube, lease, journal, gatekeeper, patience: timeouts, say, ask };
+      const context = { kube, lease, journal, gatekeeper, patience: timeouts, say, ask, hold: values.hold };
       await work(new Run(context, slots), context);
       shortfall = journal.progress.shortfall;
     });
@@ -95,9 +97,8 @@ export async function execute(
   } catch (error) {
     if (error instanceof LeaseLost) throw new Failure(error.message);
     if (!(error instanceof Paused || error instanceof Interrupted)) throw error;
-    terminal.say(
-      `${colour('yellow', 'Paused')}: ${error.message}\nNext: kubectl restow resume, rollback or abort`,
-    );
+    const advice = values.hold ? '' : '\nNext: kubectl restow resume, rollback or abort';
+    terminal.say(`${colour('yellow', 'Paused')}: ${error.message}${advice}`);
     return 1;
   } finally {
     for (const signal of SIGNALS) process.off(signal, interrupt);

@@ -3,6 +3,7 @@ import { deleteAllBindings } from './act/gate.ts';
 import type { RunContext } from './context.ts';
 import { CommandLog } from './nodes/command-log.ts';
 import { cordonedBy, uncordon } from './nodes/cordon.ts';
+import { markEmptied } from './nodes/emptied.ts';
 import { occupiedReason } from './nodes/retention.ts';
 import { unshield } from './nodes/shield.ts';
 
@@ -21,6 +22,8 @@ export async function finish({ kube, journal }: RunContext, emptied?: readonly s
   // Once the nodes lose their annotation, only the journal tells a rollback which cordons were ours.
   if (staying.some((name) => !unmarked.includes(name)))
     await journal.write({ unmarked: [...new Set([...unmarked, ...staying])] });
+  // Nodes that a removal command has seen may be shutting down.
+  if (journal.runSpec.approval?.byAgent && claims === '') await markEmptied(kube, staying);
   await uncordon(kube, run, staying, 'stay');
   await uncordon(
     kube,

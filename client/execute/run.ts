@@ -3,13 +3,14 @@ import { RunGates } from '../between/run-gates.ts';
 import type { Collected } from '../cluster/collect.ts';
 import { moveBatch } from './batch.ts';
 import type { RunContext } from './context.ts';
-import { Conflict, Irreplaceable, Overruled, Stuck } from './errors.ts';
+import { Conflict, Irreplaceable, Overruled, Rejected, Stuck } from './errors.ts';
 import { slotGroups } from './journal/journal.ts';
 import { pause } from './journal/paused.ts';
 import { openNodes } from './nodes/open-nodes.ts';
 import { whileReopening } from './nodes/reopen.ts';
 import { poolsOf, shield } from './nodes/shield.ts';
-import { movesOf } from './plan/approval.ts';
+import { podKey } from './observe/lookup.ts';
+import { approvalOf, movesOf } from './plan/approval.ts';
 import { groupsOf } from './plan/group.ts';
 import { type Batch, Reconciler } from './reconcile.ts';
 import { withSession } from './session.ts';
@@ -17,6 +18,7 @@ import { recordEvents, workloadEvents } from './status/events.ts';
 
 /** Batches that may be undone in a row before the run pauses. */
 const MAX_CONFLICTS = 5;
+const MAX_CULPRITS = 20;
 
 /** Applies a plan from where its journal stands: reconcile, open nodes, move one batch, repeat. */
 export class Run {
@@ -76,9 +78,11 @@ export class Run {
     const { underWay, progress } = journal;
     if (underWay === undefined || progress.stage === undefined) return;
     const stage = isUndone ? 'undo' : progress.stage;
-    const risk = underWay.isGated
-      ? await gatekeeper.riskOf(underWay.groups.map(({ namespace }) => namespace))
-      : undefined;
+    // An undo only removes what the run has added, so it needs no sweeper.
+    const risk =
+      underWay.isGated && stage !== 'undo'
+        ? await gatekeeper.riskOf(underWay.groups.map(({ namespace }) => namespace))
+        : undefined;
     if (risk !== undefined)
       return this.#pause(`slot ${progress.slot + 1} gates pods and cannot continue ${risk}`);
     try {
@@ -88,10 +92,31 @@ export class Run {
       this.#conflicts = 0;
     } catch (error) {
       if (!(error instanceof Stuck)) throw error;
+      await this.#recordCulprit(error);
       if (error instanceof Conflict && this.#shouldRetry(error)) return;
       await recordEvents(this.#context, workloadEvents(underWay.groups, 'Paused', error.message));
       return this.#pause(error.message);
     }
+  }
+
+  /** The agent plans around the culprits of a failed run. */
+  async #recordCulprit(error: Stuck): Promise<void> {
+    const { journal } = this.#context;
+    const { group, node, isNodeAtFault } = error.blame;
+    // Other conflicts are routine, and say nothing about the next run.
+    const isRoutine =
+      error instanceof Conflict && !(error instanceof Rejected || error instanceof Irreplaceable);
+    if (isRoutine || (group ?? node) === undefined) return;
+    const pod = `${group?.namespace}/${group?.errands[0]?.name}`;
+    const workload = movesOf(journal.runSpec.slots).find((move) => podKey(move) === pod)?.workload;
+    const culprit = { workload, node, isNodeAtFault, why: error.message.slice(0, 300) };
+    const approval = approvalOf(journal.runSpec);
+    await journal.revise(
+      error instanceof Rejected && node
+        ? { approval: { ...approval, avoid: [...(approval.avoid ?? []), node] } }
+        : {},
+      { culprits: [...(journal.progress.culprits ?? []), culprit].slice(-MAX_CULPRITS) },
+    );
   }
 
   /** Journals the batch before its first write to a workload, and then applies it. */

@@ -1,6 +1,6 @@
 import type { ObjectMeta } from 'kubernetes-types/meta/v1';
 import { ApiError } from '../../client/cluster/api-error.ts';
-import type { Kube, PatchOperation } from '../../client/cluster/kube.ts';
+import type { Kube, PatchOperation, WatchEvent } from '../../client/cluster/kube.ts';
 import { RESOURCES } from '../../client/cluster/resources.ts';
 
 export interface Stored {
@@ -16,9 +16,11 @@ const PLURALS = new Map([
 ]);
 const PATH = /^\/(?:api\/v1|apis\/([^/]+\/[^/]+))(?:\/namespaces\/([^/]+))?\/([^/]+)(?:\/([^/]+))?$/;
 
-/** An API server's store in memory: lists with simple selectors, and JSON patches. It has no watches or controllers. */
+/** An API server's store in memory: lists with simple selectors, watches and JSON patches. It has no controllers. */
 export class MemoryKube {
   readonly #objects = new Map([...PLURALS.values()].map((plural) => [plural, new Map<string, Stored>()]));
+  readonly #events: (WatchEvent & { plural: string; version: number })[] = [];
+  readonly #wakers = new Set<() => void>();
   #version = 0;
   /** Called before each request. It may throw. */
   intercept: (method: string, path: string) => void = () => undefined;
@@ -48,12 +50,38 @@ export class MemoryKube {
       ...object,
       metadata: { uid: `uid-${resourceVersion}`, ...object.metadata, resourceVersion },
     };
-    this.#write(plural).set(keyOf(object.metadata), stored);
+    this.#objects.get(plural)?.set(keyOf(object.metadata), stored);
+    this.#tell('MODIFIED', plural, stored);
     return stored;
   }
 
-  remove({ kind = '', metadata }: Stored, plural = PLURALS.get(kind) ?? ''): void {
-    this.#write(plural).delete(keyOf(metadata));
+  remove(object: Stored, plural = PLURALS.get(object.kind ?? '') ?? ''): void {
+    const known = this.#objects.get(plural)?.get(keyOf(object.metadata));
+    this.#objects.get(plural)?.delete(keyOf(object.metadata));
+    this.#tell('DELETED', plural, {
+      ...known,
+      metadata: { ...known?.metadata, resourceVersion: String(++this.#version) },
+    });
+  }
+
+  async *watch(path: string, from: string, signal: AbortSignal): AsyncGenerator<WatchEvent> {
+    const { plural } = this.#route('WATCH', path);
+    let wake = () => {};
+    const waker = () => wake();
+    this.#wakers.add(waker);
+    signal.addEventListener('abort', waker, { once: true });
+    for (let seen = Number(from); !signal.aborted; ) {
+      const news = this.#events.filter((event) => event.version > seen && event.plural === plural);
+      seen = this.#version;
+      if (news.length > 0) yield* news;
+      else await new Promise<void>((resolve) => (wake = resolve));
+    }
+    this.#wakers.delete(waker);
+  }
+
+  /** Leaves all open watches hanging, as the death of their process does. */
+  dropWatches(): void {
+    this.#wakers.clear();
   }
 
   async get(path: string): Promise<unknown> {
@@ -72,10 +100,19 @@ export class MemoryKube {
 
   async create(path: string, body: Stored): Promise<unknown> {
     if (path.endsWith('accessreviews')) return { status: { allowed: false } };
-    const { plural, namespace } = this.#route('POST', path);
-    const metadata = { ...body.metadata, ...(namespace && { namespace }) };
+    if (path.endsWith('/eviction')) return this.delete(path.replace(/\/eviction$/, ''));
+    const { plural, namespace, query } = this.#route('POST', path);
+    if (query.has('dryRun')) return body;
+    const metadata = {
+      creationTimestamp: new Date().toISOString(),
+      ...body.metadata,
+      ...(namespace && { namespace }),
+    };
     if (this.#objects.get(plural)?.has(keyOf(metadata))) throw new ApiError(409, 'AlreadyExists', path);
-    return this.put({ ...body, metadata }, plural);
+    return this.put(
+      { ...(plural === 'pods' && { kind: 'Pod', status: { phase: 'Pending' } }), ...body, metadata },
+      plural,
+    );
   }
 
   async replace(path: string, body: Stored): Promise<unknown> {
@@ -83,7 +120,7 @@ export class MemoryKube {
   }
 
   async patch(path: string, operations: readonly PatchOperation[]): Promise<unknown> {
-    const { plural, namespace, name } = this.#route('PATCH', path);
+    const { plural, namespace, name } = this.#route('PATCH', path.replace(/\/status$/, ''));
     const object = structuredClone(this.#find(plural, namespace, name));
     for (const operation of operations) apply(object, operation);
     return this.put(object, plural);
@@ -111,9 +148,12 @@ export class MemoryKube {
     return found;
   }
 
-  #write(plural: string): Map<string, Stored> {
-    if (!['configmaps', 'events', 'leases'].includes(plural)) this.changes++;
-    return this.#objects.get(plural) as Map<string, Stored>;
+  #tell(type: WatchEvent['type'], plural: string, object: Stored): void {
+    if (['configmaps', 'events', 'leases'].includes(plural)) return;
+    this.changes++;
+    if (this.#events.push({ type, object, plural, version: this.#version }) > 2000)
+      this.#events.splice(0, 1000);
+    for (const wake of this.#wakers) wake();
   }
 }
 
@@ -137,6 +177,7 @@ function apply(object: Stored, operation: PatchOperation): void {
       ? JSON.stringify(parent?.[last] ?? null) === JSON.stringify(operation.value)
       : parent !== undefined && (operation.op === 'add' || last in parent);
   if (!isPossible) throw new ApiError(422, 'Invalid', `cannot ${operation.op} ${operation.path}`);
-  if (operation.op === 'remove') delete parent?.[last];
+  if (operation.op === 'remove' && Array.isArray(parent)) parent.splice(Number(last), 1);
+  else if (operation.op === 'remove') delete parent?.[last];
   else if (parent && operation.op !== 'test') parent[last] = operation.value;
 }

@@ -21,7 +21,9 @@ const { items: objects } = JSON.parse(readFileSync(join(example, 'objects.json')
 /** Lists the example, and knows no admission policies. */
 const kubeconfig = served(({ method, url = '' }, answer) => {
   if (method !== 'GET') writes.push(`${method} ${url}`);
-  const kind = Object.entries(RESOURCES).find(([, { api, plural }]) => url === `${api}/${plural}`)?.[0];
+  const kind = Object.entries(RESOURCES).find(
+    ([, { api, plural }]) => url.split('?')[0] === `${api}/${plural}`,
+  )?.[0];
   answer.writeHead(method === 'GET' && kind ? 200 : 404);
   const items = objects.filter((object) => object.kind === kind);
   const apiVersion = items[0]?.apiVersion;

@@ -2,6 +2,7 @@
  * What kwok does in place of kubelets. A pod starts at once and is Ready a second later; annotations of the pod change that:
  * `restow.test/ready-after` and `restow.test/gone-after` are delays such as `30s`, and `restow.test/waiting` is the reason, such as
  * `ImagePullBackOff` or `CrashLoopBackOff`, why its containers never run. `restow.test/unready` lets them run and never be Ready.
+ * `restow.test/refused-on` names a node whose kubelet refuses the pod.
  */
 export const FAULT = {
   readyAfter: 'restow.test/ready-after',
@@ -9,6 +10,7 @@ export const FAULT = {
   doneAfter: 'restow.test/done-after',
   waiting: 'restow.test/waiting',
   unready: 'restow.test/unready',
+  refusedOn: 'restow.test/refused-on',
 } as const;
 
 /** Annotations of pods that start and end without the usual second. */
@@ -20,6 +22,8 @@ const isMissing = (key: string) => ({ key, operator: 'DoesNotExist' });
 const isOneOf = (key: string, ...values: string[]) => ({ key, operator: 'In', values });
 const isNone = (key: string, ...values: string[]) => ({ key, operator: 'NotIn', values });
 const condition = (type: string) => `.status.conditions.[] | select( .type == "${type}" ) | .status`;
+
+const IS_REFUSED = `${annotation(FAULT.refusedOn)} == .spec.nodeName | tostring`;
 
 /** Conditions, as a template writes them. */
 const conditions = (status: string, types: readonly string[]) =>
@@ -68,6 +72,18 @@ phase: Running`,
   }),
   stage(
     'Pod',
+    'pod-refused',
+    [
+      isMissing('.metadata.deletionTimestamp'),
+      isOneOf(IS_REFUSED, 'true'),
+      isNone('.status.phase', 'Failed'),
+    ],
+    {
+      statusTemplate: 'phase: Failed\nreason: SysctlForbidden\nmessage: "Pod was rejected: forbidden sysctl"',
+    },
+  ),
+  stage(
+    'Pod',
     'pod-waits',
     [
       isMissing('.metadata.deletionTimestamp'),
@@ -89,6 +105,7 @@ ${containers(`ready: false, restartCount: 5, state: {waiting: {reason: {{ index 
     [
       isMissing('.metadata.deletionTimestamp'),
       isMissing(annotation(FAULT.waiting)),
+      isOneOf(IS_REFUSED, 'false'),
       isMissing('.status.podIP'),
     ],
     {

@@ -6,6 +6,7 @@ import { objectPath } from '../../cluster/resources.ts';
 import type { BatchContext } from '../context.ts';
 import { copyCandidates, differingFields, readsLabel, replicaOf } from '../decide/adopt/copy.ts';
 import { Irreplaceable } from '../errors.ts';
+import { moveOf, nameOf } from '../observe/pods.ts';
 import { type Group, hashLabelOf, type PodMove } from '../plan/group.ts';
 
 /**
@@ -25,8 +26,7 @@ export async function createCopy(
   const path = `/api/v1/namespaces/${namespace}/pods`;
   const admit = (pod: Pod) => kube.create<Pod>(`${path}?dryRun=All`, pod);
   const replicaSet = await kube.get<ReplicaSet>(objectPath('ReplicaSet', namespace, controller.name));
-  const suffix = createHash('sha256').update(`${podMove.id} ${earlierCopies}`).digest('hex').slice(0, 8);
-  const requested = replicaOf(replicaSet, `${controller.name}-${suffix}`, podMove.id);
+  const requested = replicaOf(replicaSet, copyName(group, podMove, earlierCopies, pods.all), podMove.id);
   const reference = await admit(requested);
   // With the other methods the controller creates the real pod. Only `apply --dry-run=server` gets here.
   if (group.way !== 'adopt') return;
@@ -52,6 +52,30 @@ export async function createCopy(
     group,
     `admission treats a replacement pod differently from the ReplicaSet's pods: ${why}`,
   );
+}
+
+/** The characters and lengths of the names that the API server generates, which fit a host name's 63 characters. */
+const ALPHABET = 'bcdfghjklmnpqrstvwxz2456789';
+const PREFIX_LENGTH = 58;
+const SUFFIX_LENGTH = 5;
+
+/** A name like those of the ReplicaSet's own pods, which no pod of another move has. */
+export function copyName(
+  { namespace, controller }: Group,
+  { id }: PodMove,
+  earlierCopies: number,
+  pods: Iterable<Pod>,
+): string {
+  const taken = new Set([...pods].filter((pod) => moveOf(pod) !== id).map(nameOf));
+  for (let salt = 0; ; salt++) {
+    const bytes = createHash('sha256')
+      .update(`${id} ${earlierCopies} ${salt}`)
+      .digest()
+      .subarray(0, SUFFIX_LENGTH);
+    const suffix = Array.from(bytes, (byte) => ALPHABET[byte % ALPHABET.length]).join('');
+    const name = `${controller.name}-`.slice(0, PREFIX_LENGTH) + suffix;
+    if (!taken.has(`${namespace}/${name}`)) return name;
+  }
 }
 
 /** The message of a rejection by admission. Any other error is rethrown. */

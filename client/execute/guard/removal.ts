@@ -50,6 +50,7 @@ export async function guardRemovals(
     (group.controller.kind === 'StatefulSet' && !(await isOfOneVersion(kube, group)))
   )
     return allowed.filter((step) => !isRemoval(step));
+  if (!(await isCacheCurrent(batch, group, live))) return allowed.filter((step) => !isRemoval(step));
   if (group.way === 'adopt') await assertBudgetsAllow(kube, group, victims);
   if (group.way === 'recreate') await assertSuccessors(kube, group, victims);
   // The target nodes are read last, and from the API server, because a watch may lag.
@@ -61,6 +62,25 @@ export async function guardRemovals(
   for (const name of names) assertTarget(group, nodes, name);
   assertReplacements(group, live, nodes);
   return allowed;
+}
+
+/** A watch may fail or hang, so the replacements are read from the API server. Newer ones go into the cache. */
+async function isCacheCurrent(
+  { kube, pods }: BatchContext,
+  group: Group,
+  live: readonly Pod[],
+): Promise<boolean> {
+  const path = `/api/v1/namespaces/${group.namespace}/pods?fieldSelector=metadata.name%3D`;
+  const areSame = await Promise.all(
+    [...copiesOf(group, live).values()].map(async ({ metadata }) => {
+      const [current] = (await kube.get<{ items: Pod[] }>(`${path}${metadata?.name}`)).items;
+      if (current !== undefined) pods.refresh(current);
+      return current?.metadata?.resourceVersion === metadata?.resourceVersion;
+    }),
+  );
+  if (pods.failure === undefined) return areSame.every(Boolean);
+  await pods.relist(kube);
+  return false;
 }
 
 /**
@@ -111,7 +131,11 @@ function assertDisruptable(pod: Pod, now: number, unpin: readonly string[] = [])
 
 function assertTarget({ title }: Group, nodes: readonly Node[], name: string): void {
   const why = unfitReason(nodeNamed(nodes, name));
-  if (why !== undefined) throw new Unsafe(`${title} cannot move to ${name}, which ${why}`);
+  if (why !== undefined)
+    throw new Unsafe(`${title} cannot move to ${name}, which ${why}`).blaming({
+      node: name,
+      isNodeAtFault: true,
+    });
 }
 
 /**

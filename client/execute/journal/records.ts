@@ -44,6 +44,8 @@ export interface Progress {
   readonly opened?: Readonly<Record<string, string>>;
   /** Why nodes are not being emptied, by name. */
   readonly skipped?: Readonly<Record<string, string>>;
+  /** The latest failures of batches. */
+  readonly culprits?: readonly Culprit[];
   /** The epoch in which the sweeper cleaned the run up. */
   readonly sweptIn?: number;
   /** A description of what the run has not achieved. Set just before an incomplete run ends. */
@@ -71,6 +73,15 @@ export interface Progress {
   readonly openClaims?: string | undefined;
   /** When the new nodes were requested, in milliseconds by the API server's clock. */
   readonly requestedAt?: number;
+}
+
+/** The workload and the target node of a failed move. */
+export interface Culprit {
+  readonly workload?: string | undefined;
+  readonly node?: string | undefined;
+  /** Whether the node is the likelier cause. */
+  readonly isNodeAtFault?: boolean | undefined;
+  readonly why: string;
 }
 
 /** The current or last batch, with all that is needed to finish or undo it. */

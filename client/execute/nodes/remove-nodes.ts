@@ -14,8 +14,10 @@ import { isInGracePeriod } from '../observe/pods.ts';
 import { approvalOf, type RunSlot } from '../plan/approval.ts';
 import { commandLogOf, runForNode } from './command.ts';
 import { cordon, uncordon } from './cordon.ts';
+import { unmarkEmptied } from './emptied.ts';
 import { claimName, NODE_CLAIMS } from './karpenter.ts';
 import { findOpened } from './open-nodes.ts';
+import { awaitBudgets } from './pool-budgets.ts';
 import { isKarpenterNode } from './removers.ts';
 import {
   currentMinimums,
@@ -62,7 +64,8 @@ export async function removeNodes(context: Context, names: readonly string[]): P
     lease.assert();
     const { name = '' } = node.metadata ?? {};
     const pods = podsByNode.get(name) ?? [];
-    const isLeftCordoned = emptied === 'none' || emptied === 'cluster-autoscaler' || retained.has(name);
+    const isDeleted = emptied !== 'none' && emptied !== 'cluster-autoscaler' && !retained.has(name);
+    const isLeftCordoned = !isDeleted || (await isOverBudget(context, name, pods));
     const why =
       occupiedReason(journal, pods) ??
       // A node drained for maintenance stays cordoned, even if it can never be removed.
@@ -78,6 +81,15 @@ export async function removeNodes(context: Context, names: readonly string[]): P
     }
   }
   return removal;
+}
+
+/** Deleting a Node bypasses Karpenter's budgets, so the agent waits for them itself. */
+async function isOverBudget(context: Context, name: string, pods: readonly Pod[]): Promise<boolean> {
+  const { idle = [], byAgent } = approvalOf(context.journal.runSpec);
+  if (!byAgent || occupiedReason(context.journal, pods) !== undefined) return false;
+  const excess = await awaitBudgets(context, [name], idle.includes(name) ? 'Empty' : 'Underutilized');
+  if (excess) context.say(`${name} is not deleted yet: ${excess.why}`);
+  return excess !== undefined;
 }
 
 /**
@@ -154,6 +166,7 @@ async function remove(
     await kube.delete(objectPath('Node', '', name), { preconditions: { uid } }).catch(throwUnless(404));
     return undefined;
   }
+  await unmarkEmptied(kube, node);
   // Karpenter waits for terminating pods by itself; a command may not.
   for (; (await podsOn(kube, name)).some((pod) => isInGracePeriod(pod, kube.now)); await sleep(1000))
     lease.assert();

@@ -1,13 +1,15 @@
 /** Uncordons nodes during a run when other pods are Pending for lack of capacity. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Pod } from 'kubernetes-types/core/v1';
 import { CORDONED } from '../../../src/kubernetes/pins/annotations.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { listAll } from '../../cluster/resources.ts';
 import type { Journal } from '../journal/journal.ts';
-import { moveOf, podsWithoutNode } from '../observe/pods.ts';
+import { controllerOf } from '../observe/pods.ts';
 import { approvalOf } from '../plan/approval.ts';
 import { uncordon } from './cordon.ts';
-import { isStarved, pendingPodsReason } from './retention.ts';
+import { starvedPods } from './emptied.ts';
+import { pendingPodsReason } from './retention.ts';
 
 const INTERVAL_MS = 2_000;
 
@@ -21,10 +23,7 @@ export async function reopenNeededNodes(
   // Once a removal command has run, its nodes may be shutting down.
   if (claims !== undefined) return;
   const { at = 0 } = approvalOf(journal.runSpec);
-  // A replacement without a node makes its batch fail, which has its own undo.
-  const starved = new Set(
-    (await podsWithoutNode(kube)).filter((pod) => isStarved(pod, at) && moveOf(pod) === undefined),
-  );
+  const starved = await starvedPods(kube, at);
   if (starved.size === 0) return;
   const nodes = await listAll(kube, 'Node');
   // The scheduler may not have retried yet on the nodes that were just uncordoned, so they count first.
@@ -38,12 +37,25 @@ export async function reopenNeededNodes(
   const pods = Map.groupBy(await listAll(kube, 'Pod'), ({ spec }) => spec?.nodeName);
   for (const node of [...reopened, ...cordoned]) {
     const { name = '' } = node.metadata ?? {};
+    // The successor of a pod that the run has evicted must not bring it back to the same node.
+    const evicted = [...starved].filter((pod) => isEvictedFrom(journal, name, pod) && starved.delete(pod));
     const why = pendingPodsReason(starved, node, pods.get(name) ?? []);
+    for (const pod of evicted) starved.add(pod);
     if (why === undefined || reopened.includes(node)) continue;
     await uncordon(kube, run, [name]);
     await journal.noteReopened(name, why);
     say(`Uncordoned ${name}: ${why}`);
   }
+}
+
+function isEvictedFrom({ progress, underWay }: Journal, node: string, pod: Pod): boolean {
+  const groups = progress.stage === 'leave' ? (underWay?.groups ?? []) : [];
+  return groups.some(
+    ({ way: method, controller, errands: podMoves }) =>
+      method === 'recreate' &&
+      controller.uid === controllerOf(pod)?.uid &&
+      podMoves.some(({ from }) => from === node),
+  );
 }
 
 /** Runs `work`, and calls `reopenNeededNodes` periodically until it ends. */

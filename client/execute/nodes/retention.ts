@@ -52,6 +52,7 @@ export function isStarved(pod: Pod, since: number): boolean {
  * Names a Pending pod that would fit on the node if it were uncordoned. Removes all such pods from `starved`.
  */
 export function pendingPodsReason(starved: Set<Pod>, node: Node, pods: readonly Pod[]): string | undefined {
+  if (node.metadata?.deletionTimestamp) return undefined;
   const taints = node.spec?.taints?.filter(({ key }) => key !== 'node.kubernetes.io/unschedulable') ?? [];
   const uncordoned = { ...node, spec: { ...node.spec, unschedulable: false, taints } };
   const placed: Pod[] = [];

@@ -1,6 +1,6 @@
 import type { Pod } from 'kubernetes-types/core/v1';
 import type { Group } from '../plan/group.ts';
-import { moveOf, uidOf } from './pods.ts';
+import { isLive, moveOf, uidOf } from './pods.ts';
 
 /** Replacement pods by move id. If a move has two, the one with the lower uid counts. */
 export function copiesOf({ errands: podMoves }: Group, live: readonly Pod[]): Map<string, Pod> {
@@ -11,4 +11,12 @@ export function copiesOf({ errands: podMoves }: Group, live: readonly Pod[]): Ma
     if (id !== undefined && (known === undefined || uidOf(pod) < uidOf(known))) copies.set(id, pod);
   }
   return new Map(podMoves.flatMap(({ id }) => (copies.has(id) ? [[id, copies.get(id) as Pod]] : [])));
+}
+
+/** The replacements that have ended, and that nobody has deleted. */
+export function failedReplacements(groups: readonly Group[], pods: Iterable<Pod>): Pod[] {
+  const ids = new Set(groups.flatMap(({ errands: podMoves }) => podMoves.map(({ id }) => id)));
+  return [...pods].filter(
+    (pod) => ids.has(moveOf(pod) ?? '') && !isLive(pod) && !pod.metadata?.deletionTimestamp,
+  );
 }

@@ -51,6 +51,7 @@ export function controllerOf({ metadata }: Pod) {
 const FATAL_REASONS = new Set([
   'ImagePullBackOff',
   'ErrImagePull',
+  'ErrImageNeverPull',
   'InvalidImageName',
   'CreateContainerConfigError',
   'CreateContainerError',
@@ -59,12 +60,26 @@ const RESTARTS = 3;
 
 /** Why the pod will never become Ready, if its status shows that. */
 export function fatalReason({ status }: Pod): string | undefined {
-  for (const { name, state, restartCount } of status?.containerStatuses ?? []) {
+  for (const { name, state, restartCount } of [
+    ...(status?.initContainerStatuses ?? []),
+    ...(status?.containerStatuses ?? []),
+  ]) {
     const { reason = '', message } = state?.waiting ?? {};
     if (FATAL_REASONS.has(reason) || (reason === 'CrashLoopBackOff' && restartCount >= RESTARTS))
       return `container ${name}: ${reason}${message ? `, ${message}` : ''}`;
   }
   return undefined;
+}
+
+/**
+ * Why the kubelet does not run the pod: it refused it (`OutOfcpu`, `SysctlForbidden`), or stopped it under node
+ * pressure, for a critical pod or at shutdown. Older kubelets leave a pod that AppArmor blocks Pending.
+ */
+export function rejectionOf(pod: Pod): string | undefined {
+  const { phase, reason, message } = pod.status ?? {};
+  if (pod.metadata?.deletionTimestamp !== undefined) return undefined;
+  if (isLive(pod) && !(phase === 'Pending' && reason === 'AppArmor')) return undefined;
+  return `${reason ?? phase}${message ? `, ${message}` : ''}`;
 }
 
 /** The scheduler's message, if it finds no node for the pod. */

@@ -8,7 +8,7 @@ import type { Observed, Stage } from '../decide/step.ts';
 import { type Group, podMovesOf, revisionOf } from '../plan/group.ts';
 import { outageOf } from './nodes.ts';
 import { isSettled } from './owners.ts';
-import { controllerOf, isAvailable, moveOf, uidOf } from './pods.ts';
+import { controllerOf, isAvailable, moveOf, rejectionOf, uidOf } from './pods.ts';
 
 /** A ReplicaSet reacts to a new replica count within this time. */
 const RESET_REACTION_MS = 3_000;
@@ -26,6 +26,8 @@ export class Watcher {
   changed = performance.now();
   /** How often the replica count was reset while the run had extra replicas. */
   overruled = 0;
+  /** A replacement that its kubelet has refused or stopped. It is kept, because a StatefulSet deletes it at once. */
+  rejected: Pod | undefined;
   #resetAt = Number.NEGATIVE_INFINITY;
   #extra = 0;
   #controllerReplicas: number | undefined;
@@ -133,6 +135,8 @@ export class Watcher {
   #onPodChange(pod: Pod): void {
     const uid = pod.metadata?.uid ?? '';
     if (!this.#firstSeen.has(uid)) this.#firstSeen.set(uid, performance.now());
+    if (rejectionOf(pod) !== undefined && podMovesOf(this.#group).some(({ id }) => id === moveOf(pod)))
+      this.rejected ??= pod;
     if (this.#batch.pods.get(uid) === undefined) this.#pods.delete(uid);
     else this.#pods.set(uid, pod);
     this.#notify();

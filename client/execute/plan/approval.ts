@@ -27,6 +27,8 @@ export interface Approval {
   readonly idle?: readonly string[];
   /** Nodes that receive pods. No other empty node may be used. */
   readonly targets: readonly string[];
+  /** Nodes on which replacement pods have failed. They receive none. */
+  readonly avoid?: readonly string[];
   /** Targets that do not exist yet. */
   readonly open?: readonly Node[];
   /** Offers to try in order when a new node's launch fails, by its planned name. */
@@ -43,6 +45,8 @@ export interface Approval {
   readonly batchSize?: number | undefined;
   /** Refuse or pause instead of repairing. */
   readonly isStrict?: boolean | undefined;
+  /** Whether the agent started the run. */
+  readonly byAgent?: boolean;
   readonly saving?: Saving;
   /** When the plan was accepted, in milliseconds by the API server's clock. */
   readonly at?: number;
@@ -104,7 +108,10 @@ export function approve(plan: Plan, snapshot: Snapshot, extraMoves?: number): Ap
     ({ name }) => implied.targets.includes(name) && !existing.has(name),
   );
   // A new node that hosts pods only temporarily is left to `removeUnused`.
-  const removable = new Set(nodesToRemove(plan)).difference(new Set(open.map(({ name }) => name)));
+  const spare = plan.reserve?.nodes.map(({ node }) => node) ?? [];
+  const removable = new Set(nodesToRemove(plan)).difference(
+    new Set([...spare, ...open.map(({ name }) => name)]),
+  );
   const drain = implied.drain.filter((name) => removable.has(name) || required?.nodes.includes(name));
   return {
     ...implied,
@@ -115,7 +122,7 @@ export function approve(plan: Plan, snapshot: Snapshot, extraMoves?: number): Ap
     fallbacks: fallbackTypes(plan, open, snapshot),
     limits: { budgets, exclude, pools, keep },
     ...(plan.options.reserve && {
-      reserve: { parts: plan.options.reserve, spare: plan.reserve?.nodes.map(({ node }) => node) ?? [] },
+      reserve: { parts: plan.options.reserve, spare },
     }),
     // A plan that excludes workloads does not approve moves in other namespaces.
     namespaces: exclude.workloads.length > 0 ? implied.namespaces : undefined,

@@ -174,12 +174,12 @@ function nodeBlockers(
  */
 function usableNodes(
   snapshot: Snapshot,
-  { open = [], targets, limits, saving }: Approval,
+  { open = [], targets, avoid = [], limits, saving }: Approval,
   realName: (node: string) => string,
 ): Node[] {
   const usable = occupiedNodes(snapshot)
     .union(new Set(targets.map(realName)))
-    .difference(new Set(limits?.exclude?.nodes));
+    .difference(new Set([...(limits?.exclude?.nodes ?? []), ...avoid]));
   const prices = new Map(open.map(({ name, pricePerHour }) => [realName(name), pricePerHour]));
   const existing = new Set(snapshot.nodes.map(({ name }) => name));
   const future = open.filter(({ name }) => realName(name) === name && !existing.has(name));

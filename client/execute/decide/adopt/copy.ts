@@ -53,11 +53,23 @@ export function containersOf({ spec }: Pod): Container[] {
 }
 
 /**
- * Whether a container reads the label into an environment variable, which is fixed when the container starts.
+ * Whether a container would miss a label that the pod gets only after its start. Environment variables and `subPath`
+ * mounts are never updated, and a file that holds only this label may be read just once.
  */
 export function readsLabel(pod: Pod, label: string): boolean {
-  return containersOf(pod).some(({ env = [] }) =>
-    env.some(({ valueFrom }) => valueFrom?.fieldRef?.fieldPath === `metadata.labels['${label}']`),
+  const field = `metadata.labels['${label}']`;
+  const shows = (volume: string, path: string) =>
+    pod.spec?.volumes
+      ?.filter(({ name }) => name === volume)
+      .flatMap((each) => [each, ...(each.projected?.sources ?? [])])
+      .some(({ downwardAPI }) => downwardAPI?.items?.some(({ fieldRef }) => fieldRef?.fieldPath === path));
+  return containersOf(pod).some(
+    ({ env = [], volumeMounts = [] }) =>
+      env.some(({ valueFrom }) => valueFrom?.fieldRef?.fieldPath === field) ||
+      volumeMounts.some(
+        ({ name, subPath, subPathExpr }) =>
+          shows(name, field) || ((subPath || subPathExpr) && shows(name, 'metadata.labels')),
+      ),
   );
 }
 

@@ -1,0 +1,84 @@
+/** The disruption budgets of Karpenter's NodePools, which limit the agent's drains and deletions. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Node } from 'kubernetes-types/core/v1';
+import { type JsonRecord, recordAt } from '../../../src/input/record.ts';
+import { activeBudget, type DisruptionReason } from '../../../src/kubernetes/groups/disruption.ts';
+import { NODE_POOL } from '../../../src/kubernetes/groups/node-pool.ts';
+import { counted } from '../../../src/model/values/counted.ts';
+import { throwUnless } from '../../cluster/api-error.ts';
+import type { Kube } from '../../cluster/kube.ts';
+import { currentObjects } from '../../cluster/watch-cache.ts';
+import type { RunContext } from '../context.ts';
+
+const POLL_MS = 2_000;
+/** How long a run waits for other disruptions to end. */
+const WAIT_MS = 300_000;
+
+/** A budget that allows fewer disruptions than are wanted. */
+export interface Excess {
+  readonly allowed: number;
+  /** Whether the budget is zero, so that waiting for other disruptions is futile. */
+  readonly isFrozen: boolean;
+  readonly why: string;
+}
+
+export class PoolBudgets {
+  readonly #pools: readonly JsonRecord[];
+  readonly #nodes: readonly Node[];
+  readonly #now: number;
+
+  private constructor(pools: readonly JsonRecord[], nodes: readonly Node[], now: number) {
+    this.#pools = pools;
+    this.#nodes = nodes;
+    this.#now = now;
+  }
+
+  /** @throws ApiError if there are NodePools that cannot be read */
+  static async read(kube: Kube, nodes: readonly Node[]): Promise<PoolBudgets> {
+    const list = nodes.some(({ metadata }) => metadata?.labels?.[NODE_POOL])
+      ? await kube.get<{ items: JsonRecord[] }>('/apis/karpenter.sh/v1/nodepools').catch(throwUnless(404))
+      : undefined;
+    return new PoolBudgets(list?.items ?? [], nodes, kube.now);
+  }
+
+  /** By node: the budgets that disrupting these nodes at once would exceed. */
+  excesses(names: Iterable<string>, reason: DisruptionReason): Map<string, Excess> {
+    const wanted = new Set(names);
+    return new Map(
+      this.#pools.flatMap((pool) => {
+        const { name } = recordAt(pool, 'metadata');
+        const { limit, allowed, disrupting, schedule } = activeBudget(pool, this.#nodes, reason, this.#now);
+        const own = this.#nodes
+          .flatMap(({ metadata }) => (metadata?.labels?.[NODE_POOL] === name ? (metadata?.name ?? []) : []))
+          .filter((node) => wanted.has(node) && (limit === 0 || !disrupting.includes(node)));
+        const when = schedule === undefined ? '' : ` (schedule "${schedule}")`;
+        const used =
+          limit > 0 && disrupting.length > 0
+            ? `, and ${counted(disrupting.length, 'nodes')} count already`
+            : '';
+        const why = `the budget of the NodePool ${name}${when} lets ${counted(limit, 'nodes')} be disrupted${used}`;
+        return own.length > allowed
+          ? own.map((node) => [node, { allowed, isFrozen: limit === 0, why }] as const)
+          : [];
+      }),
+    );
+  }
+}
+
+/** Waits until the budgets allow disrupting these nodes at once. @returns the budget that still does not */
+export async function awaitBudgets(
+  { kube, lease, say }: Pick<RunContext, 'kube' | 'lease' | 'say'>,
+  names: readonly string[],
+  reason: DisruptionReason,
+): Promise<Excess | undefined> {
+  const end = performance.now() + WAIT_MS;
+  for (let isFirst = true; ; isFirst = false) {
+    lease.assert();
+    const [excess] = (await PoolBudgets.read(kube, (await currentObjects(kube, 'Node')).items as Node[]))
+      .excesses(names, reason)
+      .values();
+    if (excess === undefined || excess.isFrozen || performance.now() > end) return excess;
+    if (isFirst) say(`Waiting: ${excess.why}`);
+    await sleep(POLL_MS);
+  }
+}

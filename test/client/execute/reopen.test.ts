@@ -1,0 +1,85 @@
+import type { Node } from 'kubernetes-types/core/v1';
+import { expect, test } from 'vitest';
+import type { Journal } from '../../../client/execute/journal/journal.ts';
+import { reopenEmptied } from '../../../client/execute/nodes/emptied.ts';
+import { reopenNeededNodes } from '../../../client/execute/nodes/reopen.ts';
+import { controller, node, pod } from '../../kubernetes/objects.ts';
+import { MemoryKube } from '../memory-kube.ts';
+
+const LABEL = 'restow.dev/emptied';
+const conditions = [
+  { type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message: 'Insufficient cpu' },
+];
+const pending = (name: string, owner = 'set') =>
+  pod(name, undefined, {
+    metadata: {
+      creationTimestamp: '2026-01-01T00:00:00Z',
+      ...controller('apps/v1', 'StatefulSet', owner, owner),
+    },
+    status: { phase: 'Pending', conditions },
+  });
+const emptied = (name: string, metadata = {}, spec = {}) => ({
+  ...node(name, { cpu: '2' }),
+  metadata: { name, labels: { [LABEL]: 'true' }, ...metadata },
+  spec: { unschedulable: true, ...spec },
+});
+const open = (store: MemoryKube) =>
+  store.all<Node>('nodes').flatMap(({ metadata, spec }) => (spec?.unschedulable ? [] : metadata?.name));
+const quiet = () => undefined;
+
+test('as many nodes are reopened as the pods need, also by two processes', async () => {
+  const store = new MemoryKube(
+    ...[...'abc'].map((name) => emptied(name)),
+    ...[...'123'].map((name) => pending(name)),
+  );
+  await Promise.all([reopenEmptied(store.kube, quiet), reopenEmptied(store.kube, quiet)]);
+  await reopenEmptied(store.kube, quiet);
+  expect(open(store)).toEqual(['a', 'b']);
+});
+
+test('a pod that the scheduler still refuses gets the next node', async () => {
+  const earlier = emptied('a', { labels: { [LABEL]: `${Date.now() - 60_000}` } }, { unschedulable: false });
+  const store = new MemoryKube(earlier, emptied('b'), pending('1'));
+  await reopenEmptied(store.kube, quiet);
+  expect(open(store)).toEqual(['a', 'b']);
+  expect(store.all('nodes')[0].metadata?.labels).toEqual({});
+});
+
+test.each([
+  ['a person cordoned', emptied('a', { labels: {} })],
+  [
+    'a person cordoned again',
+    emptied('a', {
+      managedFields: [{ manager: 'kubectl', fieldsV1: { 'f:spec': { 'f:unschedulable': {} } } }],
+    }),
+  ],
+  ['is being deleted', emptied('a', { deletionTimestamp: '2026-01-01T00:00:00Z' })],
+  [
+    'an autoscaler is removing',
+    emptied('a', {}, { taints: [{ key: 'ToBeDeletedByClusterAutoscaler', effect: 'NoSchedule' }] }),
+  ],
+  ['does not take the pod', emptied('a', {}, { taints: [{ key: 'gpu', effect: 'NoSchedule' }] })],
+])('a node that %s stays closed', async (_, closed) => {
+  const store = new MemoryKube(closed, emptied('b'), pending('1'));
+  await reopenEmptied(store.kube, quiet);
+  expect(open(store)).toEqual(['b']);
+});
+
+test.each([
+  ['set', []],
+  ['other', ['a']],
+])('while a run restarts a pod of set, a Pending pod of %s reopens %j', async (owner, expected) => {
+  const source = emptied('a', { labels: {}, annotations: { 'restow.dev/cordoned-by': 'run' } });
+  const store = new MemoryKube(source, pending('1', owner));
+  const journal = {
+    ...{
+      progress: { run: 'run', stage: 'leave' },
+      runSpec: { slots: [] },
+      reopened: {},
+      noteReopened: quiet,
+    },
+    underWay: { groups: [{ way: 'recreate', controller: { uid: 'set' }, errands: [{ from: 'a' }] }] },
+  };
+  await reopenNeededNodes(store.kube, journal as unknown as Journal, quiet);
+  expect(open(store)).toEqual(expected);
+});
