@@ -49,6 +49,7 @@ export function karpenterTool(metricsUrl: string, meter: Meter): Tool {
 
 interface Ledger extends History {
   readonly order?: object;
+  readonly backOffs?: readonly { readonly until: number }[];
   readonly moved?: readonly { readonly at: string }[];
 }
 
@@ -99,12 +100,18 @@ export async function restowTool(cluster: Cluster, meter: Meter, settings?: stri
     async idleHours() {
       if (isHeld) return Date.now() - meter.changedAt > QUIET_MS ? interval / HOUR_MS : 0;
       const { at = 0, surplusNodes } = await stored<Figures>(api, 'restow-report', 'figures');
-      const { order, movedAt = {}, moved = [] } = await stored<Ledger>(api, 'restow-agent', 'ledger');
+      const {
+        order,
+        movedAt = {},
+        moved = [],
+        backOffs = [],
+      } = await stored<Ledger>(api, 'restow-agent', 'ledger');
       if (order !== undefined || at <= Math.max(meter.changedAt, agedAt)) return 0;
       if (surplusNodes) return interval / HOUR_MS;
       // The end of a cooldown, or moves that leave the day's count, may allow a new plan.
       const ends = [
         Math.max(0, ...Object.values(movedAt)) + cooldown,
+        ...backOffs.map(({ until }) => until),
         ...moved.map((run) => Date.parse(run.at) + 24 * HOUR_MS),
       ];
       return (Math.min(...ends.filter((end) => end > at)) - at + interval) / HOUR_MS;
@@ -125,11 +132,12 @@ async function stored<T>(api: Api, name: string, key: string): Promise<Partial<T
 /** Moves the ledger's times back by so many milliseconds. */
 async function ageLedger(api: Api, milliseconds: number): Promise<void> {
   const ledger = await stored<Ledger>(api, 'restow-agent', 'ledger');
-  const { surplus, movedAt = {}, moved = [] } = ledger;
-  if (surplus === undefined && moved.length === 0) return;
+  const { surplus, movedAt = {}, moved = [], backOffs = [] } = ledger;
+  if (surplus === undefined && moved.length + backOffs.length === 0) return;
   const back = (time: number) => Math.round(time - milliseconds);
   const aged = {
     ...ledger,
+    backOffs: backOffs.map((each) => ({ ...each, until: back(each.until) })),
     surplus: surplus && { ...surplus, since: back(surplus.since) },
     movedAt: Object.fromEntries(Object.entries(movedAt).map(([key, at]) => [key, back(at)])),
     moved: moved.map((run) => ({ ...run, at: new Date(back(Date.parse(run.at))).toISOString() })),

@@ -38,6 +38,8 @@ agent:
   replicas: 2
   # With a service: a Secret whose `api-key` has the scopes plan and execute.
   existingSecret: restow-service
+  # A Secret whose `headers` has "Name: value" lines for Prometheus, such as Authorization or X-Scope-OrgID.
+  prometheusSecret: ''
   # The text of a price file: --set-file agent.prices=prices.csv. Without it, prices are estimated.
   prices: ''
   # The agent's configuration file. policy.namespaces comes from `namespaces`.
@@ -54,6 +56,8 @@ agent:
       surplusFor: 10m
       # A workload that has moved stays in place for this long.
       cooldown: 1h
+      # The agent holds while a larger share of the nodes is not Ready.
+      maxUnreadyNodes: 20%
       allowRecreate: false
       # Whether the agent may create pods. Needed before Kubernetes 1.36, and for HPA and GitOps workloads.
       # The default is true in automatic mode and false in approve mode.
@@ -91,7 +95,9 @@ server:
     requests: { cpu: 500m, memory: 512Mi }
     limits: { memory: 2Gi }
 
-# A ServiceMonitor and a PrometheusRule for the Prometheus Operator.
+# A ServiceMonitor and a PrometheusRule for the Prometheus Operator, and a Grafana dashboard.
 monitoring:
   enabled: false
   labels: {}
+  # The labels by which Grafana's sidecar finds the dashboard's ConfigMap.
+  dashboardLabels: { grafana_dashboard: '1' }

@@ -22,18 +22,32 @@ const CONFIRM_MS = 3_600_000;
 /** One step of a loop. @returns milliseconds until the next */
 type Step = () => Promise<number>;
 
+/** The parts that a simulation replaces. */
+export interface AgentParts {
+  readonly viewCluster: typeof viewCluster;
+  readonly reports: boolean;
+}
+
 /** The active agent of a cluster. It plans at each interval, uploads snapshots if there is a service, and applies what its mode allows. */
 export class Agent {
   readonly #kube: Kube;
   readonly #config: AgentConfig;
   readonly #service: Service | undefined;
   readonly #orders: Orders;
+  readonly #parts: AgentParts;
   readonly #say: (line: string) => void;
   readonly #network: NetworkMonitor | undefined;
   #sent: { digest: string; at: number } | undefined;
   #requested: string | undefined;
 
-  constructor(kube: Kube, connection: Connection, config: AgentConfig, terminal: Terminal) {
+  constructor(
+    kube: Kube,
+    connection: Connection,
+    config: AgentConfig,
+    terminal: Terminal,
+    parts: AgentParts = { viewCluster, reports: true },
+  ) {
+    this.#parts = parts;
     this.#kube = kube;
     this.#config = config;
     this.#say = terminal.say;
@@ -72,22 +86,36 @@ export class Agent {
   }
 
   #planningStep(planning: Planning, signal: AbortSignal): Step {
-    const cycle = new PlanningCycle(this.#kube, this.#config, planning, this.#say);
+    const cycle = new PlanningCycle(this.#kube, this.#config, planning, this.#say, this.#parts.reports);
     const isAutomatic = this.#config.mode === 'automatic';
     return async () => {
       if (isAutomatic && (await this.#orders.isUnderWay())) return this.#advance(signal);
-      if ((await Journal.read(this.#kube)) !== undefined) return Math.min(planning.interval, PAUSE_MS);
+      const journal = await Journal.read(this.#kube);
+      if (journal !== undefined) {
+        const code = journal.runSpec.approval?.byAgent ? 'Running' : 'OtherRun';
+        await cycle.status.set({ code, detail: `the run ${journal.progress.run} is open` });
+        return Math.min(planning.interval, PAUSE_MS);
+      }
       const at = Date.now();
-      const view = await this.#view();
-      const due = await cycle.run(view, at, signal);
-      if (due && isAutomatic && (await this.#orders.start(due, view.seen))) return 0;
+      const blind = async (error: Error): Promise<never> => {
+        const detail = `cannot read or plan the cluster: ${error.message}`;
+        if (!signal.aborted) await cycle.status.set({ code: 'StaleView', detail }).catch(() => undefined);
+        throw error;
+      };
+      const view = await this.#view().catch(blind);
+      const due = await cycle.run(view, at, signal).catch(blind);
+      // After a refusal, the next cycle plans around its cause.
+      if (due && isAutomatic)
+        return (await this.#orders.start(due, view.seen)) ? 0 : Math.min(planning.interval, PAUSE_MS);
       if (due && !isAutomatic) await this.#request(due);
       return planning.interval;
     };
   }
 
   async #view(): Promise<ClusterView> {
-    const view = await viewCluster(this.#kube, this.#config, (text) => this.#say(`Warning: ${text}`));
+    const view = await this.#parts.viewCluster(this.#kube, this.#config, (text) =>
+      this.#say(`Warning: ${text}`),
+    );
     return { ...view, snapshot: (await this.#network?.addTo(view.snapshot)) ?? view.snapshot };
   }
 

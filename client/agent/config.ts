@@ -9,7 +9,7 @@ import { Budgets } from '../../src/model/options/budgets.ts';
 import { MinimumSaving } from '../../src/model/options/minimum-saving.ts';
 import { Options } from '../../src/model/options.ts';
 import { PlainName } from '../../src/model/values/names.ts';
-import type { RunPolicy } from '../between/run-policy.ts';
+import { FILTERING, filters, type RunPolicy } from '../between/run-policy.ts';
 import { parseWindow } from '../between/window.ts';
 import { type GivenPrices, Prices } from '../cluster/prices-file.ts';
 import { pricesFrom, readFile } from '../cluster/source.ts';
@@ -69,6 +69,11 @@ const Config = z.strictObject({
       .string()
       .refine((text) => (parseDuration(text) ?? 0) >= 1_000, 'expected a duration of at least 1s, such as 5m')
       .optional(),
+    maxUnreadyNodes: z
+      .string()
+      .refine((text) => /^(100|\d\d?)%$/.test(text), 'expected a percentage such as 20%')
+      .optional(),
+    healthQuery: z.string().min(1).optional(),
     surplusFor: DurationText.optional(),
     cooldown: DurationText.optional(),
     minimumSaving: MinimumSaving.shape.plan,
@@ -103,6 +108,8 @@ export interface AgentConfig {
   /** If set, snapshots include the probes' measurements. */
   readonly network?: MonitorConfig;
   readonly policy: Policy;
+  /** When the cluster counts as unwell. */
+  readonly health?: Pick<RunPolicy, 'healthQuery'> & { readonly maxUnreadyNodes?: string | undefined };
   /** Without it, the agent only uploads snapshots and applies approved plans. */
   readonly planning?: Planning;
   /** The run policy of all the agent's runs. */
@@ -116,6 +123,7 @@ export const DEFAULT_POLICY = {
   surplusFor: '10m',
   cooldown: '1h',
   minimumSaving: '1%',
+  maxUnreadyNodes: '20%',
   workLimit: 5_000_000,
 } as const;
 
@@ -149,6 +157,8 @@ export function agentConfig(file: string): AgentConfig {
     nodesPerSlot,
     reserve,
     workLimit,
+    maxUnreadyNodes,
+    healthQuery: query,
     ...limits
   } = {
     ...DEFAULT_POLICY,
@@ -167,6 +177,7 @@ export function agentConfig(file: string): AgentConfig {
     ...(network && { network }),
     // Most clusters need adoption: all before Kubernetes 1.36, and any with an autoscaled or GitOps workload.
     policy: { ...limits, adopt: limits.adopt ?? mode !== 'approve' },
+    health: { maxUnreadyNodes, ...(query && prometheus && { healthQuery: { prometheus, query } }) },
     planning: {
       interval: milliseconds(interval),
       surplusFor: milliseconds(surplusFor),
@@ -189,11 +200,13 @@ export function agentConfig(file: string): AgentConfig {
   };
 }
 
-function conflictsOf({ mode, service, catalog, open, emptied, usage, prometheus }: Config): string[] {
+function conflictsOf({ mode, service, catalog, open, emptied, usage, prometheus, policy }: Config): string[] {
   const acts = mode !== 'report';
   return [
     mode === 'approve' && !service && 'mode: approve needs a service, where plans are approved',
     usage?.source === 'prometheus' && !prometheus && 'usage.source: prometheus needs the URL in prometheus',
+    policy.healthQuery && !prometheus && 'policy.healthQuery needs the URL in prometheus',
+    policy.healthQuery && filters(policy.healthQuery) && `policy.healthQuery: ${FILTERING}`,
     acts && catalog && !open && 'catalog needs open: karpenter, to launch the new nodes',
     acts && catalog && !emptied && 'catalog needs emptied, or replaced nodes would stay on the bill',
   ].filter((line) => typeof line === 'string');

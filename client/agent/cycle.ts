@@ -9,17 +9,23 @@ import { type Decision, decide } from '../../src/planning/damping.ts';
 import { billOf } from '../../src/planning/realized-saving.ts';
 import { createReport } from '../../src/planning/report/report.ts';
 import { type Solved, withPermissions } from '../../src/planning/solve-request.ts';
-import { nextOpening, parseWindow, type Window } from '../between/window.ts';
 import type { Kube } from '../cluster/kube.ts';
+import { PoolBudgets } from '../execute/nodes/pool-budgets.ts';
 import { embedded } from '../planner/embedded.ts';
+import { around } from './back-off.ts';
+import { blockedNodes, withinBudgets, withoutNodes } from './budgets.ts';
 import type { ClusterView } from './cluster-view.ts';
 import type { AgentConfig, Planning } from './config.ts';
-import { Ledger } from './ledger.ts';
+import { explainIdle, NOTHING_TO_SAVE } from './explain-idle.ts';
+import { holdOf, windowHold } from './holds.ts';
+import { type Entries, Ledger } from './ledger.ts';
+import { withCounts, withPeakReserve } from './peaks.ts';
 import { type Figures, figuresOf, publish } from './published.ts';
-import { isStopped, STOPPED } from './stop-switch.ts';
+import { type Reason, someOf } from './reasons.ts';
+import { StatusWriter } from './status.ts';
 
 /** The most plans that one cycle requests. An unchanged cluster requests the same ones again. */
-const CACHED_PLANS = 4;
+const CACHED_PLANS = 8;
 /** A report takes several searches. It is renewed only after this multiple of the time that the last one took. */
 const REPORT_REST = 20;
 /** Lets a very small cluster be consolidated within a day. */
@@ -32,7 +38,9 @@ export interface DuePlan extends Solved {
 
 /** Plans the cluster at each interval, and publishes the report. */
 export class PlanningCycle {
+  readonly status: StatusWriter;
   readonly #kube: Kube;
+  readonly #reports: boolean;
   readonly #config: AgentConfig;
   readonly #planning: Planning;
   readonly #ledger: Ledger;
@@ -41,61 +49,120 @@ export class PlanningCycle {
   #report: { digest: string; next: number; figures: NonNullable<Figures['report']> } | undefined;
   #said = new Set<string>();
 
-  constructor(kube: Kube, config: AgentConfig, planning: Planning, say: (line: string) => void) {
+  /** @param reports whether to make reports, and to explain a cycle without surplus nodes */
+  constructor(
+    kube: Kube,
+    config: AgentConfig,
+    planning: Planning,
+    say: (line: string) => void,
+    reports = true,
+  ) {
     this.#kube = kube;
     this.#config = config;
     this.#planning = planning;
     this.#ledger = new Ledger(kube);
     this.#say = say;
+    this.#reports = reports;
+    this.status = new StatusWriter(kube, config, say);
   }
 
   /** @param at when the cluster was read */
   async run(view: ClusterView, at: number, signal: AbortSignal): Promise<DuePlan | undefined> {
-    const { mode = 'approve', policy, terms: runPolicy } = this.#config;
-    const { options, catalog, surplusFor, cooldown } = this.#planning;
+    const { mode = 'approve', policy } = this.#config;
+    const { options, catalog } = this.#planning;
     const { snapshot } = view;
-    const request = withPermissions({ snapshot, options }, { catalog });
+    const history = await this.#ledger.history();
+    // A service checks its plans against the uploaded snapshot, so there the deployment's options set the reserve.
+    const peaks = mode === 'approve' ? {} : withCounts(history.peaks ?? {}, snapshot, at);
+    const request = withPeakReserve(withPermissions({ snapshot, options }, { catalog }), peaks);
     const movesToday = await this.#ledger.movedToday();
     const movesPerDay =
       policy.movesPerDay ?? (mode === 'automatic' ? defaultMovesPerDay(snapshot) : undefined);
-    const damping = {
-      surplusFor,
-      cooldown,
-      movesLeft: (movesPerDay ?? Infinity) - movesToday,
-      // A service's plan never removes nodes that were empty already.
-      removesIdle: mode === 'automatic' && runPolicy.emptied !== undefined,
-    };
-    const isPaused = await isStopped(this.#kube);
-    const { surplus, due }: Decision =
-      mode === 'report' || isPaused
-        ? {}
-        : await decide(request, damping, await this.#ledger.history(), at, (each) =>
-            this.#cached(each, signal),
-          );
+    const movesLeft = (movesPerDay ?? Infinity) - movesToday;
+    const { surplus, due, reason } = await this.#decide(request, view, history, movesLeft, at, signal);
     const bill = billOf(snapshot);
-    const bills = mode === 'report' ? undefined : await this.#ledger.observe(bill, surplus, at);
-    // An approved plan waits for its window by itself.
-    const isWaiting = mode === 'automatic' && !isInWindow(runPolicy.windows);
-    this.#sayOnce([
-      ...unsupportedLines(view),
-      ...(isPaused ? [`Stopped: ${STOPPED}`] : []),
-      ...(surplus ? [`Surplus: ${surplus.nodes.join(', ')}`] : []),
-      ...(due && isWaiting ? ['Waiting for the maintenance window'] : []),
-    ]);
+    const bills = await this.#ledger.observe(bill, surplus, at, peaks);
+    this.#sayOnce([...unsupportedLines(view), ...(surplus ? [`Surplus: ${surplus.nodes.join(', ')}`] : [])]);
+    await this.status.set(reason);
     const figures = {
       mode,
       at,
-      isStopped: isPaused,
+      isStopped: reason.code === 'Stopped',
       currency: bill.currency,
       billPerHour: bill.perHour,
       nodes: snapshot.nodes.length,
       surplusNodes: surplus?.nodes.length ?? 0,
       movesToday,
-      bills,
+      bills: mode === 'report' ? undefined : bills,
     };
     // A run would outdate the report at once, and should start from a fresh reading.
-    await this.#publish(figures, mode === 'automatic' && due && !isWaiting ? undefined : request, signal);
-    return due && !isWaiting ? { ...due, movesPerDay } : undefined;
+    await this.#publish(figures, this.#reports && reason.code !== 'Running' ? request : undefined, signal);
+    return due && { ...due, movesPerDay };
+  }
+
+  /** What to do now, and why. A hold forgets the surplus nodes, so they must prove themselves again after it. */
+  async #decide(
+    request: PlanRequest,
+    { seen }: ClusterView,
+    history: Entries,
+    movesLeft: number,
+    now: number,
+    signal: AbortSignal,
+  ): Promise<Decision & { readonly reason: Reason }> {
+    const { mode = 'approve', terms: runPolicy } = this.#config;
+    const { surplusFor, cooldown } = this.#planning;
+    if (mode === 'report') return { reason: { code: 'ReportMode', detail: 'the agent only reports' } };
+    const hold = await holdOf(this.#kube, this.#config, seen.collected.all('Node'));
+    if (hold !== undefined) return { reason: hold };
+    const backOffs = (history.backOffs ?? []).filter(({ until }) => until > now);
+    const failure = backOffs.find(({ kind }) => kind === 'plan');
+    if (failure)
+      return {
+        reason: { code: 'BackOff', detail: `the last plan failed: ${failure.why}`, until: failure.until },
+      };
+    const isAutomatic = mode === 'automatic';
+    // A service's plan never removes nodes that were empty already.
+    const damping = {
+      surplusFor,
+      cooldown,
+      movesLeft,
+      removesIdle: isAutomatic && runPolicy.emptied !== undefined,
+    };
+    const cached = (each: PlanRequest) => this.#cached(each, signal);
+    const budgets = await PoolBudgets.read(this.#kube, seen.collected.all('Node'));
+    const blocked = blockedNodes(request.snapshot, budgets);
+    const allowed = withoutNodes(around(request, backOffs), [...blocked.keys()]);
+    const { surplus, due } = await decide(allowed, damping, history, now, cached);
+    if (surplus === undefined) {
+      const idle = {
+        request,
+        unpinned: seen.snapshot,
+        damping,
+        movedAt: history.movedAt ?? {},
+        backOffs,
+        blocked,
+        now,
+      };
+      return { reason: this.#reports ? await explainIdle(idle, cached) : NOTHING_TO_SAVE };
+    }
+    const detail = `${someOf(surplus.nodes)} can be removed`;
+    // An approved plan waits for its window by itself.
+    const window = isAutomatic ? windowHold(this.#config) : undefined;
+    if (window) return { surplus, reason: { ...window, detail: `${detail}, but ${window.detail}` } };
+    if (due)
+      return {
+        surplus,
+        due: await withinBudgets(due, budgets, cached),
+        reason: { code: isAutomatic ? 'Running' : 'AwaitingApproval', detail },
+      };
+    return {
+      surplus,
+      reason: {
+        code: 'SurplusWait',
+        detail: `${detail} if nothing needs the room meanwhile`,
+        until: surplus.since + surplusFor,
+      },
+    };
   }
 
   async #publish(figures: Figures, request: PlanRequest | undefined, signal: AbortSignal): Promise<void> {
@@ -145,17 +212,6 @@ function digestOf(request: PlanRequest): string {
 /** Allows one repacking after the daily peak begins, and one after it ends. */
 function defaultMovesPerDay({ workloads }: Snapshot): number {
   return Math.max(LEAST_MOVES_PER_DAY, 2 * workloads.reduce((sum, each) => sum + countReplicas(each), 0));
-}
-
-function isInWindow(windows: readonly string[] = []): boolean {
-  const now = Date.now();
-  return (
-    windows.length === 0 ||
-    nextOpening(
-      windows.map((text) => parseWindow(text, 'UTC') as Window),
-      now,
-    ) <= now
-  );
 }
 
 function unsupportedLines({ unsupported }: ClusterView): string[] {

@@ -4,7 +4,11 @@ import { type Bill, type BillHistory, startHistory, withBill } from '../../src/p
 import { ownerKey } from '../../src/planning/rebind.ts';
 import { ApiError, throwUnless } from '../cluster/api-error.ts';
 import type { Kube } from '../cluster/kube.ts';
+import type { Culprit } from '../execute/journal/records.ts';
 import { NAMESPACE } from '../execute/names.ts';
+import { type BackOff, withFailures, withSuccess } from './back-off.ts';
+import type { Peaks } from './peaks.ts';
+import type { ReasonCode } from './reasons.ts';
 import type { Result } from './service.ts';
 
 const PATH = `/api/v1/namespaces/${NAMESPACE}/configmaps`;
@@ -23,9 +27,22 @@ export interface Order {
   /** Set when the run has ended and the service has yet to be told. */
   readonly result?: Result;
   readonly reason?: string | undefined;
+  /** Set if a hold has ended the run, which is no fault of the plan. */
+  readonly hold?: ReasonCode | undefined;
+  readonly culprits?: readonly Culprit[] | undefined;
 }
 
-interface Entries extends History {
+export interface LastPlan {
+  /** In milliseconds since 1970. */
+  readonly at: number;
+  readonly result: Result | 'refused';
+  readonly reason?: string | undefined;
+}
+
+export interface Entries extends History {
+  readonly last?: LastPlan | undefined;
+  readonly backOffs?: readonly BackOff[] | undefined;
+  readonly peaks?: Peaks | undefined;
   /** From the first run on. */
   readonly bills?: BillHistory | undefined;
   readonly order?: Order | undefined;
@@ -50,7 +67,7 @@ export class Ledger {
     return recent(read(await this.#text())).reduce((sum, { moves }) => sum + moves, 0);
   }
 
-  async history(): Promise<History> {
+  async history(): Promise<Entries> {
     return read(await this.#text());
   }
 
@@ -70,40 +87,63 @@ export class Ledger {
   }
 
   /** Records the result of a run's order. @param moves that it began, which replace the planned number */
-  settle(run: string, result: Result, reason?: string, moves?: number): Promise<void> {
+  settle(
+    run: string,
+    result: Result,
+    reason?: string,
+    moves?: number,
+    cause?: Pick<Order, 'hold' | 'culprits'>,
+  ): Promise<void> {
     return this.#write(({ order, ...entries }) => ({
       ...entries,
       moved: entries.moved?.map((each, i, all) =>
         i === all.length - 1 ? { ...each, moves: moves ?? each.moves } : each,
       ),
-      order: order?.run === run ? { ...order, result, reason } : order,
+      order: order?.run === run ? { ...order, result, reason, ...cause } : order,
     }));
   }
 
-  /** Starts the cooldown of workloads, and forgets those whose cooldown is over. */
-  coolDown(workloads: readonly string[], cooldown: number): Promise<void> {
+  /** Starts the cooldown of workloads, and forgets those whose cooldown is over. @param spared have not moved after all */
+  coolDown(workloads: readonly string[], cooldown: number, spared: readonly string[] = []): Promise<void> {
     const now = Date.now();
     return this.#write(({ movedAt = {}, ...entries }) => ({
       ...entries,
       movedAt: Object.fromEntries([
-        ...Object.entries(movedAt).filter(([, at]) => now - at < cooldown),
+        ...Object.entries(movedAt).filter(
+          ([owner, at]) => now - at < cooldown && !spared.map(ownerKey).includes(owner),
+        ),
         ...workloads.map((workload) => [ownerKey(workload), now]),
       ]),
     }));
   }
 
   /** Records what a planning cycle saw. @returns the bills since the first run */
-  async observe(bill: Bill, surplus: Surplus | undefined, now: number): Promise<BillHistory | undefined> {
+  async observe(
+    bill: Bill,
+    surplus: Surplus | undefined,
+    now: number,
+    peaks?: Peaks,
+  ): Promise<BillHistory | undefined> {
     let latest: BillHistory | undefined;
     await this.#write(({ bills, ...entries }) => {
       latest = bills && !isDeepStrictEqual(bills.latest, bill) ? withBill(bills, bill, now) : bills;
-      return { ...entries, surplus, bills: latest };
+      return { ...entries, surplus, bills: latest, peaks };
     });
     return latest;
   }
 
-  end(): Promise<void> {
-    return this.#write(({ order: _, ...entries }) => entries);
+  /** Forgets the order. Its result and back-offs go into the same write, so that no crash counts them twice. */
+  end(result?: LastPlan['result'], reason?: string, culprits?: readonly Culprit[]): Promise<void> {
+    return this.#write(({ order, ...entries }) => {
+      if (result === undefined) return entries;
+      const { backOffs = [] } = entries;
+      const at = Date.now();
+      const known = result === 'applied' ? withSuccess(backOffs, Object.keys(order?.places ?? {})) : backOffs;
+      const named = culprits ?? order?.culprits ?? [];
+      const isUnexplained = result !== 'applied' && named.length === 0 && order?.hold === undefined;
+      const failures = isUnexplained ? [{ why: reason ?? result }] : named;
+      return { ...entries, last: { at, result, reason }, backOffs: withFailures(known, failures, at) };
+    });
   }
 
   async #text(): Promise<string | undefined> {

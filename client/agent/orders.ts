@@ -1,4 +1,5 @@
 import { randomBytes } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import { countsOf } from '../../src/model/replicas/placement.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
 import { billOf } from '../../src/planning/realized-saving.ts';
@@ -11,18 +12,23 @@ import { execute, takeOverJournal } from '../execute/executing.ts';
 import { finish } from '../execute/finish.ts';
 import { Journal, type RunSpec } from '../execute/journal/journal.ts';
 import type { Lease } from '../execute/journal/lease.ts';
-import { removeUnused } from '../execute/nodes/remove-nodes.ts';
+import { pause } from '../execute/journal/paused.ts';
+import type { Culprit } from '../execute/journal/records.ts';
+import { removeNodes, removeUnused } from '../execute/nodes/remove-nodes.ts';
 import { approvalOf, approve, movesOf } from '../execute/plan/approval.ts';
 import { SuccessorsRefused } from '../execute/plan/preflight.ts';
 import type { Run } from '../execute/run.ts';
 import { headline, reportOf } from '../execute/status/report.ts';
 import { PLANS } from '../metrics/counters.ts';
 import type { Terminal } from '../terminal/terminal.ts';
+import { namesOf } from './back-off.ts';
 import type { AgentConfig } from './config.ts';
 import type { DuePlan } from './cycle.ts';
-import { Ledger, type Order } from './ledger.ts';
+import { holdInRun, holdOf } from './holds.ts';
+import { type LastPlan, Ledger, type Order } from './ledger.ts';
 import { preflightFailure } from './preflight.ts';
 import { ClaimLost, type Service } from './service.ts';
+import { recordAgentEvent } from './status.ts';
 import { isStopped, STOPPED } from './stop-switch.ts';
 import { type ValidatedPlan, validatePlan } from './validate-plan.ts';
 
@@ -30,6 +36,12 @@ const CLAIM_S = 300;
 const RENEW_MS = 30_000;
 
 const STOP_CHECK_MS = 2_000;
+const EVENT_REASONS = { applied: 'PlanApplied', failed: 'PlanFailed', refused: 'PlanRefused' };
+
+interface Refusal {
+  readonly why: string;
+  readonly culprits?: readonly Culprit[];
+}
 
 /** Applies plans one after the other: those that the service has approved, or in automatic mode the agent's own. */
 export class Orders {
@@ -69,10 +81,15 @@ export class Orders {
     if (paused === undefined)
       return this.#work(order, takeOverJournal, async (run, context) => {
         await run.carryOut();
+        const hold = await this.#hold(order, context);
+        if (hold !== undefined) await pause(context.journal, hold);
         const moves = await this.#coolDown(context.journal.runSpec);
+        const { culprits } = context.journal.progress;
         // The service books the whole promised saving for an applied plan, so a shortfall is a failure.
         await endRun(context, (shortfall) =>
-          this.#ledger.settle(order.run, shortfall === undefined ? 'applied' : 'failed', shortfall, moves),
+          this.#ledger.settle(order.run, shortfall === undefined ? 'applied' : 'failed', shortfall, moves, {
+            culprits,
+          }),
         );
       });
     if (order.result === undefined && (await journal.isPauseRequested())) {
@@ -82,15 +99,29 @@ export class Orders {
     // No user is present to resolve a pause, so the run ends. The next cycle plans from the resulting cluster.
     return this.#work(order, takeOverJournal, async (run, context) => {
       await run.finishSlot(true);
-      const { slot } = context.journal.progress;
-      const done = `ended after ${slot} of ${journal.runSpec.slots.length} slots: ${paused}`;
-      await this.#coolDown(journal.runSpec);
+      const { progress, runSpec } = context.journal;
+      const { slot, culprits } = progress;
+      const done = `ended after ${slot} of ${runSpec.slots.length} slots: ${paused}`;
+      await this.#coolDownMoved(order, context.journal);
       // The slots that never began must not use up the day's moves.
-      const begun = movesOf(journal.runSpec.slots.slice(0, slot + 1)).length;
-      await this.#ledger.settle(order.run, 'failed', order.reason ?? done, begun);
+      const begun = movesOf(runSpec.slots.slice(0, order.hold ? slot : slot + 1)).length;
+      await this.#ledger.settle(order.run, 'failed', order.reason ?? done, begun, { culprits });
       await removeUnused(context, undefined);
+      // A closed window says nothing against the slots that are done, so their saving is taken.
+      const emptied =
+        order.hold === 'Window' ? runSpec.slots.slice(0, slot).flatMap((each) => each.emptied) : [];
+      const { given } = await removeNodes(context, emptied);
+      if (given.length > 0) context.say(`Removed: ${given.join(', ')}`);
       await finish(context);
     });
+  }
+
+  /** Checked before each slot, and before nodes are removed. @returns why the run must end */
+  async #hold({ run, claim }: Order, context: RunContext): Promise<string | undefined> {
+    const hold = await holdInRun(context, this.#config, claim > 0);
+    if (hold !== undefined)
+      await this.#ledger.settle(run, 'failed', hold.detail, undefined, { hold: hold.code });
+    return hold?.detail;
   }
 
   async isUnderWay(): Promise<boolean> {
@@ -101,9 +132,8 @@ export class Orders {
   async start({ plan, movesPerDay }: DuePlan, state: ClusterState): Promise<boolean> {
     const config = { ...this.#config, policy: { ...this.#config.policy, movesPerDay } };
     const validated = await this.#accept(plan, state, config);
-    if (typeof validated === 'string') {
-      this.#terminal.say(`Plan refused: ${validated}`);
-      PLANS.add({ result: 'refused' });
+    if (!('commission' in validated)) {
+      await this.#close('automatic', 'refused', validated.why, validated.culprits);
       return false;
     }
     // Unlike a service, the agent trusts its own list of empty nodes.
@@ -117,28 +147,57 @@ export class Orders {
   async #take(signal: AbortSignal): Promise<'begun' | 'ended' | 'waiting'> {
     const service = this.#service;
     const listed = await service?.approved(signal);
-    if (service === undefined || (await isStopped(this.#kube))) return 'waiting';
+    if (service === undefined || (listed && (await holdOf(this.#kube, this.#config)))) return 'waiting';
     const claim = listed && (await service.claim(listed.id, CLAIM_S));
     if (listed === undefined || claim === undefined) return 'begun';
     const plan = await service.plan(listed.id);
     const state = read(await collect(this.#kube), this.#config.prices, 'the cluster');
     const validated = await this.#accept(plan, state, this.#config);
-    if (typeof validated !== 'string') return this.#begin({ plan: listed.id, claim }, validated, state);
-    this.#terminal.say(`Plan ${listed.id} refused: ${validated}`);
-    await service.end(listed.id, claim, 'failed', validated);
-    PLANS.add({ result: 'refused' });
+    if ('commission' in validated) return this.#begin({ plan: listed.id, claim }, validated, state);
+    await service.end(listed.id, claim, 'failed', validated.why);
+    await this.#close(listed.id, 'refused', validated.why, validated.culprits);
     return 'ended';
   }
 
-  /** Checks a plan against the policy and the cluster. @returns why it is refused, if it is */
-  async #accept(plan: unknown, state: ClusterState, config: AgentConfig): Promise<ValidatedPlan | string> {
+  /** Checks a plan against the policy and the cluster. */
+  async #accept(plan: unknown, state: ClusterState, config: AgentConfig): Promise<ValidatedPlan | Refusal> {
     const validated = validatePlan(plan, state, config, await this.#ledger.movedToday());
-    if (typeof validated === 'string') return validated;
+    if (typeof validated === 'string') return { why: validated };
     const failure = await preflightFailure(this.#kube, validated.commission, state.collected, config.policy);
-    // Otherwise one such workload would block every later plan.
-    if (failure instanceof SuccessorsRefused)
-      await this.#ledger.coolDown(failure.workloads, config.planning?.cooldown ?? 0);
-    return failure?.message ?? validated;
+    if (failure === undefined) return validated;
+    const workloads = failure instanceof SuccessorsRefused ? failure.workloads : [];
+    return {
+      why: failure.message,
+      culprits: workloads.map((workload) => ({ workload, why: failure.message })),
+    };
+  }
+
+  /** Records the end of a plan in the ledger, the metrics, the log and an Event. */
+  async #close(
+    plan: string,
+    result: LastPlan['result'],
+    reason?: string,
+    culprits?: readonly Culprit[],
+  ): Promise<void> {
+    const { say } = this.#terminal;
+    const line = `Plan ${plan} ${result}${reason ? `: ${reason}` : ''}`;
+    await this.#ledger.end(result, reason, culprits);
+    PLANS.add({ result });
+    say(line);
+    await recordAgentEvent(this.#kube, EVENT_REASONS[result], line, result !== 'applied', say);
+  }
+
+  /** After a run that ended early, only the workloads that have moved wait. An undone batch may have moved some. */
+  async #coolDownMoved({ places }: Order, { progress, runSpec }: Journal): Promise<void> {
+    const { slots, start } = runSpec;
+    const { slot, moved = 0 } = progress;
+    const done = [...movesOf(slots.slice(0, slot)), ...(slots[slot]?.moves.slice(0, moved) ?? [])];
+    const current = await this.#placement();
+    const changed = start.filter(
+      ({ workload, nodes }) => !isDeepStrictEqual(new Map(Object.entries(nodes)), current.get(workload)),
+    );
+    const workloads = [...done, ...changed].map(({ workload }) => workload);
+    await this.#ledger.coolDown(workloads, this.#config.planning?.cooldown ?? 0, Object.keys(places));
   }
 
   /** @returns the number of moves */
@@ -159,10 +218,18 @@ export class Orders {
     // Cool down at the start too, because a user may abort the run.
     await this.#coolDown(validated.commission);
     this.#terminal.say(`Plan ${order.plan} started as run ${run}`);
+    const { backOffs = [] } = await this.#ledger.history();
+    const avoid = namesOf(
+      backOffs.filter(({ until }) => until > Date.now()),
+      'node',
+    );
     const begin = (kube: Kube, { epoch }: Lease) =>
       Journal.begin(
         kube,
-        { ...validated.commission, approval: { ...approvalOf(validated.commission), at: kube.now } },
+        {
+          ...validated.commission,
+          approval: { ...approvalOf(validated.commission), at: kube.now, avoid, byAgent: true },
+        },
         { run, epoch, slot: 0 },
       );
     return this.#work(order, begin, () => Promise.resolve());
@@ -185,7 +252,8 @@ export class Orders {
       if (await isStopped(this.#kube).catch(() => false)) await this.#cancel(order, STOPPED);
     }, STOP_CHECK_MS);
     try {
-      await execute(this.#connection, this.#terminal, begin, work);
+      const hold = (context: RunContext) => this.#hold(order, context);
+      await execute({ ...this.#connection, hold }, this.#terminal, begin, work);
       return 'begun';
     } finally {
       clearInterval(renewing);
@@ -209,7 +277,7 @@ export class Orders {
 
   /** Ends the run before its next slot. If a write fails, the caller's next check repeats it. */
   async #cancel({ run }: Order, reason: string): Promise<void> {
-    await this.#ledger.settle(run, 'failed', reason).catch(() => undefined);
+    await this.#ledger.settle(run, 'failed', reason, undefined, { hold: 'Stopped' }).catch(() => undefined);
     await Journal.requestAction(this.#kube, 'pause').catch(() => undefined);
   }
 
@@ -225,18 +293,20 @@ export class Orders {
       if (!(error instanceof ClaimLost)) throw error;
       this.#terminal.say(`Warning: ${error.message}`);
     }
-    await this.#ledger.end();
-    PLANS.add({ result });
-    this.#terminal.say(`Plan ${plan} ${result}${said ? `: ${said}` : ''}`);
+    await this.#close(plan, result, said);
     return 'ended';
   }
 
   /** Whether the replicas are where the plan wants them, as when a user has finished the run. */
   async #isApplied({ places }: Order): Promise<boolean> {
-    const { snapshot } = read(await collect(this.#kube), this.#config.prices, 'the cluster');
-    const now = new Map(snapshot.workloads.map((workload) => [workloadKey(workload), countsOf(workload)]));
+    const now = await this.#placement();
     return Object.entries(places).every(([workload, nodes]) =>
       Object.entries(nodes).every(([node, count]) => now.get(workload)?.get(node) === count),
     );
+  }
+
+  async #placement(): Promise<Map<string, ReadonlyMap<string, number>>> {
+    const { snapshot } = read(await collect(this.#kube), this.#config.prices, 'the cluster');
+    return new Map(snapshot.workloads.map((workload) => [workloadKey(workload), countsOf(workload)]));
   }
 }

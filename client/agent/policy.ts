@@ -57,10 +57,15 @@ export function withPolicy(
   const workloads = snapshot.workloads.map((workload) => {
     const { namespace = 'default', mode, movable } = workload;
     const isAllowed = namespaces.includes('*') || namespaces.includes(namespace);
-    const reason = isAllowed ? reasons.get(workloadKey(workload)) : undefined;
-    if (reason !== undefined) return { ...workload, movable: false, movableReason: reason };
-    if (movable === false || (isAllowed && (mode !== 'recreate' || allowRecreate))) return workload;
-    return { ...workload, movable: false, movableReason: "the agent's policy does not allow moving it" };
+    const reason =
+      (isAllowed ? undefined : `policy.namespaces does not include ${namespace}`) ??
+      reasons.get(workloadKey(workload)) ??
+      (mode === 'recreate' && !allowRecreate
+        ? 'it would restart, and policy.allowRecreate is false'
+        : undefined);
+    if (movable === false || reason === undefined) return workload;
+    // Its controller still replaces its pods, so the reserve must cover it.
+    return { ...workload, movable: false, movableReason: reason, rescheduled: workload.rescheduled ?? true };
   });
   return { ...snapshot, workloads };
 }

@@ -12,6 +12,12 @@ const NAME = 'restow-report';
 /** A ConfigMap holds 1 MiB. */
 const MAX_LENGTH = 1_000_000;
 
+interface Data {
+  readonly figures?: string;
+  readonly report?: string;
+  readonly status?: string;
+}
+
 /** The result of a planning cycle. */
 export interface Figures {
   readonly mode: Mode;
@@ -28,11 +34,18 @@ export interface Figures {
     readonly removableNodes: number;
     readonly steps: Readonly<Record<string, string>>;
     readonly blockers: Readonly<Record<string, string>>;
+    /** By part of the reserve: the rollouts, node losses and scale-ups for which there is no room now. */
+    readonly shortfalls?: Readonly<Record<string, number>>;
   };
 }
 
 export function figuresOf(report: Report): NonNullable<Figures['report']> {
-  const { monthlySaving, isEstimated, nodesToRemove, steps, blockers } = report;
+  const { monthlySaving, isEstimated, nodesToRemove, steps, blockers, resilience, plan } = report;
+  const { reserve } = plan.options;
+  // Where some nodes have an autoscaler, pods without room get a new node.
+  const parts = (['rollouts', 'nodeLoss', 'scaleUp'] as const).filter(
+    (part) => reserve?.[part] && !reserve.nodes,
+  );
   return {
     monthlySaving,
     isEstimated,
@@ -41,6 +54,7 @@ export function figuresOf(report: Report): NonNullable<Figures['report']> {
       steps.flatMap((step) => (step.monthlySaving ? [[step.id, step.monthlySaving]] : [])),
     ),
     blockers: Object.fromEntries(blockers.map(({ cause, monthlyCost }) => [cause, monthlyCost])),
+    shortfalls: Object.fromEntries(parts.map((part) => [part, resilience[part].before])),
   };
 }
 
@@ -54,6 +68,12 @@ export async function publish(kube: Kube, figures: Figures, report?: Report): Pr
     figures: JSON.stringify(figures),
     ...(packed !== undefined && { report: packed.length <= MAX_LENGTH ? packed : '' }),
   };
+  await publishData(kube, data);
+  return isWhole;
+}
+
+/** Sets these keys, and keeps the others. */
+export async function publishData(kube: Kube, data: Data): Promise<void> {
   const patch = Object.entries(data).map(([key, value]) => ({
     op: 'add' as const,
     path: `/data/${key}`,
@@ -61,7 +81,6 @@ export async function publish(kube: Kube, figures: Figures, report?: Report): Pr
   }));
   const patched = await kube.patch(`${PATH}/${NAME}`, patch).catch(throwUnless(404));
   if (patched === undefined) await kube.create(PATH, { metadata: { name: NAME }, data });
-  return isWhole;
 }
 
 function abridged(report: Report): Report {
@@ -73,16 +92,16 @@ function abridged(report: Report): Report {
   };
 }
 
-async function dataOf(kube: Kube): Promise<{ figures?: string; report?: string }> {
+export async function publishedData(kube: Kube): Promise<Data> {
   return (await kube.get<{ data?: object }>(`${PATH}/${NAME}`).catch(throwUnless(404)))?.data ?? {};
 }
 
 export async function publishedFigures(kube: Kube): Promise<Figures | undefined> {
-  const { figures } = await dataOf(kube);
+  const { figures } = await publishedData(kube);
   return figures ? JSON.parse(figures) : undefined;
 }
 
 export async function publishedReport(kube: Kube): Promise<Report | undefined> {
-  const { report } = await dataOf(kube);
+  const { report } = await publishedData(kube);
   return report ? JSON.parse(gunzipSync(Buffer.from(report, 'base64')).toString()) : undefined;
 }

@@ -1,6 +1,10 @@
 import type { Metric } from '../../src/network/metrics-text.ts';
 import { realizedSaving } from '../../src/planning/realized-saving.ts';
+import type { Kube } from '../cluster/kube.ts';
+import { starvedPods } from '../execute/nodes/emptied.ts';
+import { namesOf } from './back-off.ts';
 import type { Figures } from './published.ts';
+import { agentStatus } from './status.ts';
 
 type Sample = readonly [labels: Record<string, string>, value: number | string | boolean | undefined];
 
@@ -46,6 +50,11 @@ export function reportMetrics(figures: Figures, now: number): Metric[] {
       'Price of the nodes that each cause keeps in use.',
       ...by('cause', report?.blockers),
     ),
+    gauge(
+      'reserve_shortfalls',
+      'Number of rollouts, node losses and scale-ups that the reserve should cover, and that have no room now.',
+      ...Object.entries(report?.shortfalls ?? {}).map(([part, count]): Sample => [{ part }, count]),
+    ),
     gauge('surplus_nodes', 'Number of nodes that the agent removes if they stay surplus.', [
       {},
       surplusNodes,
@@ -56,5 +65,28 @@ export function reportMetrics(figures: Figures, now: number): Metric[] {
       realized?.perHour,
     ]),
     gauge('realized_saving', 'The realized saving, summed over time.', [money, realized?.total]),
+  ];
+}
+
+/** The agent's status. There are no samples before an agent has reported. */
+export async function statusMetrics(kube: Kube): Promise<Metric[]> {
+  const status = await agentStatus(kube);
+  if (status === undefined) return [];
+  const { reason, backOffs, cordoned } = status;
+  const pending = cordoned.length > 0 ? (await starvedPods(kube)).size : 0;
+  return [
+    gauge('agent_reason', 'Why the agent acts or waits, as a label.', [{ reason: reason.code }, 1]),
+    gauge(
+      'backed_off',
+      'Number of workloads, target nodes and plans that wait after a failure.',
+      ...(['workload', 'node', 'plan'] as const).map(
+        (kind): Sample => [{ kind }, namesOf(backOffs, kind).length],
+      ),
+    ),
+    gauge('cordoned_nodes', 'Number of empty nodes that the agent has left cordoned.', [{}, cordoned.length]),
+    gauge('pending_pods_beside_cordons', 'Number of unschedulable pods while the agent has cordoned nodes.', [
+      {},
+      pending,
+    ]),
   ];
 }

@@ -2,13 +2,15 @@ import { createHash, timingSafeEqual } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { filtered, prioritized, readExtenderArgs } from '../../src/kubernetes/extender.ts';
-import { METRICS_TYPE } from '../../src/network/metrics-text.ts';
+import { METRICS_TYPE, metricsText } from '../../src/network/metrics-text.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { isSweeperAlive } from '../execute/journal/sweeper-lease.ts';
 import { reportRenderer } from '../report/formats.ts';
 import { Extender } from './extender.ts';
 import { observe } from './observe.ts';
 import { publishedReport } from './published.ts';
+import { statusMetrics } from './report-metrics.ts';
+import { agentStatus, statusText } from './status.ts';
 
 interface Answer {
   readonly status: number;
@@ -17,7 +19,7 @@ interface Answer {
 }
 
 /**
- * The agent's HTTP server: probes, `/metrics`, `/report` and the scheduler extender.
+ * The agent's HTTP server: probes, `/metrics`, `/status`, `/report` and the scheduler extender.
  * @param token required as `/extender/TOKEN/VERB`, because kube-scheduler cannot send headers
  */
 export function serve(kube: Kube, port: number, say: (line: string) => void, token?: string): Server {
@@ -58,9 +60,23 @@ async function answer(
       await isSweeperAlive(kube);
       return { status: 200, body: 'ok' };
     case 'GET /metrics':
-      return { status: 200, type: METRICS_TYPE, body: await observe(kube) };
-    case 'GET /report':
-      return reportAnswer(kube, 'html', 'text/html');
+      return {
+        status: 200,
+        type: METRICS_TYPE,
+        body: (await observe(kube)) + metricsText(await statusMetrics(kube)).trimStart(),
+      };
+    case 'GET /':
+    case 'GET /status':
+      return { status: 200, type: 'text/plain; charset=utf-8', body: await statusOf(kube) };
+    case 'GET /report': {
+      const [page, text] = [await reportAnswer(kube, 'html', 'text/html'), await statusOf(kube)];
+      if (page.status !== 200) return { ...page, body: `${page.body}${text}` };
+      const lines = text.replace(/[&<>]/g, (sign) => `&#${sign.charCodeAt(0)};`).replaceAll('\n', '<br>');
+      return {
+        ...page,
+        body: page.body?.replace('<body>', () => `<body><main><p>${lines}</p></main>`) ?? '',
+      };
+    }
     case 'GET /report.md':
       return reportAnswer(kube, 'markdown', 'text/markdown');
     case 'GET /report.json':
@@ -68,6 +84,11 @@ async function answer(
     default:
       return { status: 404 };
   }
+}
+
+async function statusOf(kube: Kube): Promise<string> {
+  const status = await agentStatus(kube);
+  return status ? statusText(status, Date.now()) : 'No agent has reported yet\n';
 }
 
 async function reportAnswer(kube: Kube, format: string, type: string): Promise<Answer> {

@@ -1,4 +1,5 @@
 import type { Pod } from 'kubernetes-types/core/v1';
+import { agentStatus, statusText } from '../agent/status.ts';
 import { Kube } from '../cluster/kube.ts';
 import { listPath } from '../cluster/resources.ts';
 import { CONNECTION_FLAGS } from '../cluster/source.ts';
@@ -12,7 +13,7 @@ import type { Command } from './command.ts';
 const FLAGS = { ...CONNECTION_FLAGS, ...OUTPUT_FLAGS } as const;
 
 export const status: Command = {
-  summary: 'Show the progress of the run',
+  summary: 'Show the progress of the run, and why the agent acts or waits',
   help: `kubectl restow status [--kubeconfig FILE] [--context NAME] [options]
 
 ${OUTPUT_HELP}`,
@@ -22,14 +23,18 @@ ${OUTPUT_HELP}`,
     const format = formatOf(values);
     const kube = new Kube(values);
     const journal = await Journal.read(kube);
+    const agent = await agentStatus(kube);
+    const agentText = agent ? `\n${statusText(agent, Date.now())}` : '';
     if (journal === undefined) {
-      terminal.out(format({}, () => 'No run in progress\n'));
+      terminal.out(format({ ...(agent && { agent }) }, () => `No run in progress\n${agentText}`));
       return 0;
     }
     const isWorkedOn = await Lease.isTaken(kube);
     const pods = journal.progress.stage && (await kube.get<{ items: Pod[] }>(listPath('Pod'))).items;
     const report = reportOf(journal, isWorkedOn, pods);
-    terminal.out(format(report, () => reportText(report, Date.now())));
+    terminal.out(
+      format({ ...report, ...(agent && { agent }) }, () => reportText(report, Date.now()) + agentText),
+    );
     return 0;
   },
 };

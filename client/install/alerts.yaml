@@ -57,3 +57,25 @@ spec:
           annotations:
             summary: The agent has not planned the cluster for six hours
             description: Check the agent's log.
+        - alert: RestowPodsPendingBesideCordons
+          expr: max(restow_pending_pods_beside_cordons) > 0
+          for: 5m
+          labels: { severity: warning }
+          annotations:
+            summary: Pods are unschedulable while Restow keeps empty nodes cordoned
+            description: "Restow reopens a node for a pod that fits there. List the nodes with `kubectl get nodes -l restow.dev/emptied`."
+        - alert: RestowReserveLost
+          # Some workloads never have room, such as one that is tied to a node, so only an increase counts.
+          expr: max by (part) (restow_reserve_shortfalls) > min by (part) (min_over_time(restow_reserve_shortfalls[7d]))
+          for: 1h
+          labels: { severity: warning }
+          annotations:
+            summary: The cluster has lost its reserve for {{ $labels.part }}
+            description: A rollout, a lost node or a scale-up would leave pods Pending. Add a node, or uncordon one.
+        - alert: RestowHolding
+          expr: max(restow_agent_reason{reason=~"UnreadyNodes|HealthQuery|StaleView|BackOff|Culprit"}) == 1
+          for: 2h
+          labels: { severity: warning }
+          annotations:
+            summary: The agent has been held back for two hours
+            description: "Run `kubectl restow status` for the reason, and what to change."

@@ -92,7 +92,13 @@ function program(
         : ['--config', `${CONFIG}/${CONFIG_FILE}`]),
     ],
     ports: [{ name: 'http', containerPort: PORT }],
-    livenessProbe: { httpGet: { path: '/healthz', port: 'http' }, initialDelaySeconds: 10 },
+    startupProbe: {
+      httpGet: { path: '/healthz', port: 'http' },
+      periodSeconds: 5,
+      timeoutSeconds: 5,
+      failureThreshold: 60,
+    },
+    livenessProbe: { httpGet: { path: '/healthz', port: 'http' }, timeoutSeconds: 10 },
     readinessProbe: { httpGet: { path: '/readyz', port: 'http' }, timeoutSeconds: 5 },
     resources: config === undefined ? SWEEPING : EXECUTING,
     securityContext: {
@@ -115,6 +121,7 @@ function program(
     serviceAccountName: name,
     securityContext: { runAsNonRoot: true, runAsUser: 65532, seccompProfile: { type: 'RuntimeDefault' } },
     containers: [container],
+    nodeSelector: { 'kubernetes.io/os': 'linux' },
     // Spread the two pods, so that one survives a node loss.
     topologySpreadConstraints: [
       {

@@ -6,10 +6,12 @@ import { testChart } from './agent/chart.ts';
 import { testExtender } from './agent/extender.ts';
 import { testGuide } from './agent/guide.ts';
 import { testAgent } from './agent/plans.ts';
+import { testUnattended } from './agent/unattended.ts';
 import { ADMISSION } from './busy/admission.ts';
 import { dayAfter } from './busy/day-after.ts';
 import { DRIFT } from './busy/drift.ts';
 import { GUARD } from './busy/guard.ts';
+import { KUBELET } from './busy/kubelet.ts';
 import { NEW_NODES, testKarpenter } from './busy/new-nodes.ts';
 import { OWNERS, OWNERS_CLUSTER } from './busy/owners.ts';
 import { RESUME } from './busy/resume.ts';
@@ -52,7 +54,8 @@ const PARTS = new Map<string, () => Promise<void>>([
   ['drift', () => playScenarios(cases, [...DRIFT, ...NEW_NODES, ...UPGRADE], isFull)],
   ['reserve', () => playScenarios(cases, dayAfter(seed), isFull)],
   ['waits', () => playScenarios(cases, WAITS, isFull)],
-  ['resume', () => playScenarios(cases, RESUME, isFull)],
+  ['resume', () => playScenarios(cases, [...RESUME, ...KUBELET], isFull)],
+  ['unattended', () => testUnattended(cases)],
   ['trouble', () => testTrouble(cases, isFull)],
   ['example', () => testExample(cases, seed)],
   ['agent', () => testAgent(cases, isFull)],

@@ -50,3 +50,36 @@ tests:
             exp_annotations:
               summary: The service has received no recent snapshot of this cluster
               description: Plans are based on a stale snapshot. Check the agent's log.
+  - interval: 1m
+    input_series:
+      - { series: restow_pending_pods_beside_cordons, values: "0 3 0 3x20" }
+      - { series: 'restow_reserve_shortfalls{part="rollouts"}', values: "0x9 4x200" }
+      - { series: 'restow_reserve_shortfalls{part="nodeLoss"}', values: "1x200" }
+      - { series: 'restow_agent_reason{reason="Window"}', values: "1x29 stale" }
+      - { series: 'restow_agent_reason{reason="UnreadyNodes"}', values: "_x30 1x59 stale" }
+      - { series: 'restow_agent_reason{reason="StaleView"}', values: "_x90 1x100" }
+    alert_rule_test:
+      - { eval_time: 7m, alertname: RestowPodsPendingBesideCordons, exp_alerts: [] }
+      - eval_time: 8m
+        alertname: RestowPodsPendingBesideCordons
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: Pods are unschedulable while Restow keeps empty nodes cordoned
+              description: "Restow reopens a node for a pod that fits there. List the nodes with `kubectl get nodes -l restow.dev/emptied`."
+      - { eval_time: 69m, alertname: RestowReserveLost, exp_alerts: [] }
+      - eval_time: 70m
+        alertname: RestowReserveLost
+        exp_alerts:
+          - exp_labels: { severity: warning, part: rollouts }
+            exp_annotations:
+              summary: The cluster has lost its reserve for rollouts
+              description: A rollout, a lost node or a scale-up would leave pods Pending. Add a node, or uncordon one.
+      - { eval_time: 149m, alertname: RestowHolding, exp_alerts: [] }
+      - eval_time: 150m
+        alertname: RestowHolding
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: The agent has been held back for two hours
+              description: "Run `kubectl restow status` for the reason, and what to change."

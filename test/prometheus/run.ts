@@ -57,7 +57,7 @@ server.stderr.on('data', (text) => {
   log += text;
 });
 
-const results = checkAgent(promtool, folder);
+const results = await checkAgent(promtool, folder);
 try {
   for (let attempt = 0; !(await fetch(`${url}/-/ready`).catch(() => null))?.ok; attempt++) {
     if (attempt === 150 || server.exitCode !== null) throw new Error(`Prometheus is not ready\n${log}`);

@@ -10,7 +10,7 @@ securityContext:
   fsGroup: 65532
   seccompProfile: { type: RuntimeDefault }
 imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
-nodeSelector: {{ toJson .Values.nodeSelector }}
+nodeSelector: {{ toJson (merge (dict) (.Values.nodeSelector | default dict) (dict "kubernetes.io/os" "linux")) }}
 tolerations: {{ toJson .Values.tolerations }}
 {{- end }}
 
@@ -21,9 +21,13 @@ securityContext:
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
   capabilities: { drop: [ALL] }
+startupProbe:
+  httpGet: { path: /healthz, port: http }
+  periodSeconds: 5
+  timeoutSeconds: 5
+  failureThreshold: 60
 livenessProbe:
   httpGet: { path: /healthz, port: http }
-  initialDelaySeconds: 10
   timeoutSeconds: 10
 readinessProbe:
   httpGet: { path: /readyz, port: http }

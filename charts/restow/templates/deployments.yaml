@@ -46,9 +46,20 @@ spec:
             {{- if $.Values.probe.enabled }}
             - {{ include "restow.probeToken" $ }}
             {{- end }}
+            {{- if $values.prometheusSecret }}
+            - { name: RESTOW_PROMETHEUS_HEADERS_FILE, value: /etc/restow-prometheus/headers }
+            {{- end }}
           args: [agent, --config, /etc/restow/agent.yaml]
-          volumeMounts: [{ name: config, mountPath: /etc/restow, readOnly: true }]
-      volumes: [{ name: config, configMap: { name: restow-agent-config } }]
+          volumeMounts:
+            - { name: config, mountPath: /etc/restow, readOnly: true }
+            {{- if $values.prometheusSecret }}
+            - { name: prometheus, mountPath: /etc/restow-prometheus, readOnly: true }
+            {{- end }}
+      volumes:
+        - { name: config, configMap: { name: restow-agent-config } }
+            {{- with $values.prometheusSecret }}
+        - { name: prometheus, secret: { secretName: {{ quote . }}, items: [{ key: headers, path: headers }] } }
+            {{- end }}
           {{- else }}
           args: [agent, --namespaces, {{ join "," $.Values.namespaces | quote }}, --abandon-after, {{ int $values.abandonAfter | quote }}]
           {{- end }}

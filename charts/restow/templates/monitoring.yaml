@@ -13,4 +13,13 @@ spec:
   selector:
     matchLabels: { app.kubernetes.io/part-of: restow }
   endpoints: [{ port: http }]
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: restow-dashboard
+  namespace: {{ .Release.Namespace }}
+  labels: {{ toJson (.Values.monitoring.dashboardLabels | default (dict "grafana_dashboard" "1")) }}
+data:
+  restow.json: {{ .Files.Get "dashboard.json" | toJson }}
 {{- end }}

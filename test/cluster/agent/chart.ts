@@ -31,8 +31,9 @@ interface PodTemplate {
   serviceAccountName: string;
   containers: {
     args: string[];
-    env?: { name: string; valueFrom: { secretKeyRef: { name: string; key: string } } }[];
+    env?: { name: string; value?: string; valueFrom?: { secretKeyRef: { name: string; key: string } } }[];
   }[];
+  volumes?: { secret?: { secretName: string } }[];
 }
 
 /** @returns what it prints */
@@ -62,14 +63,19 @@ export async function runContainer(
   const {
     serviceAccountName,
     containers: [{ args, env = [] }],
+    volumes = [],
   } = await templateOf(cluster, `deployments/${name}`);
   const account = await InCluster.as(cluster, serviceAccountName);
   const variables: Record<string, string> = { KUBECONFIG: account.kubeconfig };
-  for (const {
-    name,
-    valueFrom: { secretKeyRef },
-  } of env)
-    variables[name] = atob((await dataOf(cluster, `secrets/${secretKeyRef.name}`))[secretKeyRef.key]);
+  for (const { name, value = '', valueFrom: { secretKeyRef: secret } = {} } of env)
+    variables[name] = secret
+      ? atob((await dataOf(cluster, `secrets/${secret.name}`))[secret.key])
+      : value.replace(/^\/etc\/[\w-]+/, cluster.folder);
+  for (const { secret } of volumes)
+    for (const [file, text] of Object.entries(
+      secret ? await dataOf(cluster, `secrets/${secret.secretName}`) : {},
+    ))
+      writeFileSync(join(cluster.folder, file), atob(text));
   for (const [file, text] of Object.entries(await dataOf(cluster, 'configmaps/restow-agent-config')))
     writeFileSync(join(cluster.folder, file), text);
   const [runtime, ...entry]: string[] = JSON.parse(
@@ -112,6 +118,11 @@ export async function testChart(cases: Cases, version: KubernetesVersion): Promi
           metadata: { name: 'restow-system', labels: { 'pod-security.kubernetes.io/enforce': 'restricted' } },
         });
         await upgrade('server.enabled=true');
+        for (const path of ['deployments/restow-agent', 'deployments/restow-sweeper'])
+          assert.match(
+            JSON.stringify(await templateOf(cluster, path)),
+            /"startupProbe".*"nodeSelector":\{"kubernetes.io\/os":"linux"/,
+          );
         await podCount(5);
         service = await Service.start(
           cluster,

@@ -108,7 +108,12 @@ export async function testAgent(cases: Cases, isFull: boolean): Promise<void> {
       },
     );
 
-    await cases.run('the agent has the rights that it needs, and no others', () => account.misfits());
+    await cases.run('the agent has the rights that it needs, and no others', async () =>
+      // Add-ons are listed only in clusters that have them.
+      (await account.misfits()).filter(
+        (line) => !/^never used: .*(rollouts|nodeclaims|podtemplates)$/.test(line),
+      ),
+    );
   } finally {
     await cluster.stop();
   }

@@ -1,0 +1,87 @@
+/** The conditions under which the agent begins neither a run nor a slot. */
+import type { Node } from 'kubernetes-types/core/v1';
+import { healthFailure } from '../between/health.ts';
+import { nextOpening, parseWindow, type Window } from '../between/window.ts';
+import { ApiError } from '../cluster/api-error.ts';
+import type { Kube } from '../cluster/kube.ts';
+import { currentObjects } from '../cluster/watch-cache.ts';
+import type { RunContext } from '../execute/context.ts';
+import { awaitBudgets } from '../execute/nodes/pool-budgets.ts';
+import { type AgentConfig, DEFAULT_POLICY } from './config.ts';
+import { type Reason, someOf } from './reasons.ts';
+import { isStopped, STOPPED } from './stop-switch.ts';
+
+/** The Cluster Autoscaler's `max-node-startup-time`. */
+const STARTUP_MS = 15 * 60_000;
+
+/**
+ * Whether the agent is stopped, or the cluster unwell.
+ * @param nodes listed if absent
+ * @throws ApiError when it cannot tell
+ */
+export async function holdOf(
+  kube: Kube,
+  { health = {} }: AgentConfig,
+  nodes?: readonly Node[],
+): Promise<Reason | undefined> {
+  if (await isStopped(kube)) return { code: 'Stopped', detail: STOPPED };
+  const { maxUnreadyNodes = DEFAULT_POLICY.maxUnreadyNodes, healthQuery } = health;
+  const expected = (nodes ?? ((await currentObjects(kube, 'Node')).items as Node[])).filter((node) =>
+    isExpected(node, kube.now),
+  );
+  const unready = expected
+    .filter((node) => readinessOf(node) !== 'True')
+    .map(({ metadata }) => metadata?.name ?? '');
+  if (100 * unready.length > Number.parseFloat(maxUnreadyNodes) * expected.length) {
+    const detail = `${unready.length} of ${expected.length} nodes are not Ready, more than ${maxUnreadyNodes}: ${someOf(unready)}`;
+    return { code: 'UnreadyNodes', detail };
+  }
+  const detail = healthQuery && (await healthFailure({ healthQuery }, {}));
+  return detail === undefined ? undefined : { code: 'HealthQuery', detail };
+}
+
+function readinessOf({ status }: Node): string | undefined {
+  return status?.conditions?.find(({ type }) => type === 'Ready')?.status;
+}
+
+/** Nodes that are starting or being deleted need not be Ready. `Unknown` means that a kubelet has gone silent. */
+function isExpected(node: Node, now: number): boolean {
+  const { creationTimestamp = '', deletionTimestamp } = node.metadata ?? {};
+  const isStarting =
+    now - Date.parse(creationTimestamp) < STARTUP_MS && (readinessOf(node) ?? 'False') === 'False';
+  return deletionTimestamp === undefined && !isStarting;
+}
+
+export function windowHold({ terms: { windows = [] } }: AgentConfig): Reason | undefined {
+  const now = Date.now();
+  const until = nextOpening(
+    windows.map((text) => parseWindow(text, 'UTC') as Window),
+    now,
+  );
+  if (windows.length === 0 || until <= now) return undefined;
+  return { code: 'Window', detail: `the maintenance window is closed (${windows.join('; ')})`, until };
+}
+
+/**
+ * Why a run must end before its next slot, or before it removes nodes.
+ * @param isApproved whether a service made the plan
+ * @throws ApiError during an outage, after which the run asks again
+ */
+export async function holdInRun(
+  context: RunContext,
+  config: AgentConfig,
+  isApproved: boolean,
+): Promise<Reason | undefined> {
+  const { progress, runSpec } = context.journal;
+  const sources = [...new Set(runSpec.slots[progress.slot]?.moves.map(({ from }) => from))];
+  // An approved plan waits for its first window, because it holds no node until then.
+  const mayWait = sources.length === 0 || (isApproved && progress.batches === undefined);
+  try {
+    const excess = sources.length > 0 ? await awaitBudgets(context, sources, 'Underutilized') : undefined;
+    if (excess) return { code: 'DisruptionBudget', detail: excess.why };
+    return (await holdOf(context.kube, config)) ?? (mayWait ? undefined : windowHold(config));
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.isPassing) throw error;
+    return { code: 'StaleView', detail: error.message };
+  }
+}

@@ -1,0 +1,48 @@
+/** Why the agent does what it does. One code serves `status`, the page, Events and the metric. */
+
+/** What a user can change, by code. */
+export const REMEDIES = {
+  ReportMode: 'set mode: automatic to apply plans',
+  Running: undefined,
+  AwaitingApproval: 'approve the plan in the service',
+  OtherRun: 'end that run with kubectl restow resume, rollback or abort',
+  Stopped: 'kubectl annotate namespace restow-system restow.dev/paused-',
+  UnreadyNodes: 'repair or delete these nodes, or raise policy.maxUnreadyNodes',
+  HealthQuery: 'find the cause, or correct policy.healthQuery',
+  StaleView: "check the API server, Prometheus and the agent's permissions",
+  Window: 'widen policy.windows',
+  DisruptionBudget: "raise the NodePool's spec.disruption.budgets",
+  BackOff: 'remove the cause of the failure',
+  SurplusWait: 'shorten policy.surplusFor',
+  Culprit: 'remove the cause of the failure',
+  Cooldown: 'shorten policy.cooldown',
+  MovesPerDay: 'raise policy.movesPerDay',
+  NoRemover: "remove them yourself, or set emptied in the agent's configuration",
+  MinimumSaving: 'lower policy.minimumSaving',
+  Policy: 'allow these moves',
+  Reserve: 'choose a smaller policy.reserve',
+  NothingToSave: 'see what keeps each node with restow plan, or at /report',
+} as const;
+
+export type ReasonCode = keyof typeof REMEDIES;
+
+export interface Reason {
+  readonly code: ReasonCode;
+  readonly detail: string;
+  /** When it ends by itself, in milliseconds since 1970. */
+  readonly until?: number | undefined;
+}
+
+/** The reasons that need a person's attention if they last. */
+export const TROUBLES: readonly ReasonCode[] = [
+  'UnreadyNodes',
+  'HealthQuery',
+  'StaleView',
+  'BackOff',
+  'Culprit',
+];
+
+/** Lists the first few names. */
+export function someOf(names: readonly string[]): string {
+  return names.slice(0, 3).join(', ') + (names.length > 3 ? ` and ${names.length - 3} more` : '');
+}

@@ -1,0 +1,125 @@
+/** The agent's account of itself. It is stored in the cluster, so that every replica and `restow status` can give it. */
+import { hostname } from 'node:os';
+import { counted } from '../../src/model/values/counted.ts';
+import { durationText } from '../between/duration-text.ts';
+import type { Kube } from '../cluster/kube.ts';
+import { microTime } from '../execute/journal/lease-object.ts';
+import { NAMESPACE } from '../execute/names.ts';
+import { emptiedNodes } from '../execute/nodes/emptied.ts';
+import type { BackOff } from './back-off.ts';
+import type { AgentConfig, Mode } from './config.ts';
+import { type LastPlan, Ledger } from './ledger.ts';
+import { publishData, publishedData } from './published.ts';
+import { REMEDIES, type Reason, someOf, TROUBLES } from './reasons.ts';
+
+/** Times are milliseconds since 1970. */
+interface Stored {
+  readonly mode: Mode;
+  readonly at: number;
+  /** Milliseconds between planning cycles. */
+  readonly interval: number;
+  readonly reason: Reason;
+}
+
+export interface AgentStatus extends Stored {
+  readonly remedy?: string | undefined;
+  readonly last?: LastPlan | undefined;
+  readonly backOffs: readonly BackOff[];
+  /** The nodes that the agent has left cordoned. */
+  readonly cordoned: readonly string[];
+}
+
+/** Publishes the agent's reason. A new one is also logged, and recorded as an Event. */
+export class StatusWriter {
+  readonly #kube: Kube;
+  readonly #config: AgentConfig;
+  readonly #say: (line: string) => void;
+  #code: string | undefined;
+
+  constructor(kube: Kube, config: AgentConfig, say: (line: string) => void) {
+    this.#kube = kube;
+    this.#config = config;
+    this.#say = say;
+  }
+
+  async set(reason: Reason): Promise<void> {
+    const { mode = 'approve', planning } = this.#config;
+    const { code, detail } = reason;
+    const isNew = code !== this.#code;
+    this.#code = code;
+    if (isNew) this.#say(`${code}: ${detail}`);
+    const stored: Stored = { mode, at: Date.now(), interval: planning?.interval ?? 0, reason };
+    await publishData(this.#kube, { status: JSON.stringify(stored) });
+    // In report mode the agent has no permission to create Events.
+    if (isNew && mode !== 'report')
+      await recordAgentEvent(this.#kube, code, detail, TROUBLES.includes(code), this.#say);
+  }
+}
+
+/** A failure is only logged. */
+export async function recordAgentEvent(
+  kube: Kube,
+  reason: string,
+  note: string,
+  isWarning: boolean,
+  say: (line: string) => void,
+): Promise<void> {
+  const name = 'restow-agent';
+  await kube
+    .create(`/apis/events.k8s.io/v1/namespaces/${NAMESPACE}/events`, {
+      metadata: { name: `${name}.${reason.toLowerCase()}-${Date.now()}` },
+      eventTime: microTime(),
+      reportingController: 'restow.dev/agent',
+      reportingInstance: hostname(),
+      action: 'Consolidate',
+      type: isWarning ? 'Warning' : 'Normal',
+      reason,
+      regarding: { apiVersion: 'apps/v1', kind: 'Deployment', namespace: NAMESPACE, name },
+      note: note.slice(0, 1000),
+    })
+    .catch((error: Error) => say(`Warning: cannot create an Event: ${error.message}`));
+}
+
+/** @returns undefined if no agent has reported */
+export async function agentStatus(kube: Kube): Promise<AgentStatus | undefined> {
+  const { status } = await publishedData(kube);
+  if (!status) return undefined;
+  const stored: Stored = JSON.parse(status);
+  const { last, backOffs = [] } = await new Ledger(kube).history();
+  return {
+    ...stored,
+    remedy: REMEDIES[stored.reason.code],
+    last,
+    backOffs: backOffs.filter(({ until }) => until > Date.now()),
+    cordoned: (await emptiedNodes(kube)).map(({ metadata }) => metadata?.name ?? ''),
+  };
+}
+
+/** A cycle with a report takes minutes in a large cluster. */
+const OVERDUE_MS = 10 * 60_000;
+
+export function statusText(
+  { mode, at, interval, reason, remedy, last, backOffs, cordoned }: AgentStatus,
+  now: number,
+): string {
+  const next = `plans again in ${durationText(at + interval - now)}`;
+  const end = reason.until === undefined ? '' : `; the wait ends in ${durationText(reason.until - now)}`;
+  const isOverdue = now - at > interval + OVERDUE_MS;
+  const lines = [
+    `Agent: ${mode} mode, as of ${durationText(now - at)} ago`,
+    `Reason: ${reason.code}: ${reason.detail}`,
+    reason.code !== 'Running' &&
+      (isOverdue
+        ? 'Next: the agent is overdue; see kubectl -n restow-system logs deployment/restow-agent'
+        : `Next: ${next}${end}`),
+    remedy && `To change it: ${remedy}`,
+    last &&
+      `Last plan: ${last.result} ${durationText(now - last.at)} ago${last.reason ? `: ${last.reason}` : ''}`,
+    ...backOffs.map(
+      ({ kind, name, failures, until, why }) =>
+        `Backing off: ${kind === 'plan' ? 'all plans' : `${kind} ${name}`} for ${durationText(until - now)}, after ${counted(failures, 'failures')}: ${why}`,
+    ),
+    cordoned.length > 0 && `Empty, cordoned and billed: ${someOf(cordoned)}`,
+  ];
+  return `${lines.filter(Boolean).join('\n')}\n`;
+}

@@ -1,0 +1,173 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { viewCluster } from '../../../client/agent/cluster-view.ts';
+import { agentConfig, type Planning } from '../../../client/agent/config.ts';
+import { PlanningCycle } from '../../../client/agent/cycle.ts';
+import { publishedFigures } from '../../../client/agent/published.ts';
+import { agentStatus, statusText } from '../../../client/agent/status.ts';
+import { deployment, node, statefulSet } from '../../kubernetes/objects.ts';
+import { MemoryKube } from '../memory-kube.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'restow-cycle-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+const HOUR = 3_600_000;
+const today = () => Math.floor(Date.now() / (24 * HOUR));
+
+const nodes = (more = {}) =>
+  Object.entries({ a: '3', b: '1', c: '1' }).map(([name, price]) =>
+    node(name, {}, { annotations: { 'restow.dev/price-per-hour': price }, ...more }),
+  );
+/** `a` can go, once `web` has left it. */
+const SHOP = [...nodes(), ...deployment('web', ['a']), ...deployment('api', ['b', 'c'])];
+const HPA = {
+  kind: 'HorizontalPodAutoscaler',
+  metadata: { name: 'api', namespace: 'shop' },
+  spec: { maxReplicas: 50, scaleTargetRef: { kind: 'Deployment', name: 'api' } },
+};
+const pool = (...budgets: object[]) => ({
+  kind: 'NodePool',
+  metadata: { name: 'default' },
+  spec: { disruption: { budgets } },
+});
+const IN_POOL = { labels: { 'karpenter.sh/nodepool': 'default', 'karpenter.sh/initialized': 'true' } };
+const backOff = (kind: string, name: string) => ({
+  backOffs: [{ kind, name, failures: 2, until: Date.now() + HOUR, why: 'no image' }],
+});
+
+/** Runs one cycle. */
+async function cycle(objects: object[], policy = {}, ledger = {}, mode = 'automatic') {
+  const file = join(folder, 'agent.json');
+  writeFileSync(file, JSON.stringify({ mode, policy: { namespaces: ['*'], workLimit: 20_000, ...policy } }));
+  const config = agentConfig(file);
+  const metadata = { name: 'restow-agent', namespace: 'restow-system' };
+  const store = new MemoryKube(...objects, {
+    kind: 'ConfigMap',
+    metadata,
+    data: { ledger: JSON.stringify(ledger) },
+  });
+  const quiet = () => undefined;
+  const due = await new PlanningCycle(store.kube, config, config.planning as Planning, quiet).run(
+    await viewCluster(store.kube, config, quiet),
+    Date.now(),
+    new AbortController().signal,
+  );
+  const status = await agentStatus(store.kube);
+  return { due, store, text: status ? statusText(status, status.at) : '' };
+}
+
+describe('the status says why nothing happens, and what to change', () => {
+  const moved = [{ at: new Date().toISOString(), moves: 20 }];
+  test.each([
+    [/ReportMode[\s\S]*set mode: automatic/, SHOP, {}, {}, 'report'],
+    [/SurplusWait: a can be removed[\s\S]*plans again in 5m; the wait ends in (10m|9m)/, SHOP, {}, {}],
+    [
+      /MinimumSaving: removing a saves 3 USD an hour, less than the minimum of 70%[\s\S]*lower policy/,
+      SHOP,
+      { minimumSaving: '70%' },
+      {},
+    ],
+    [
+      /Cooldown: a saving needs to move shop\/web again[\s\S]*ends in [^\n]*\n.*policy.cooldown/,
+      SHOP,
+      {},
+      { movedAt: { 'shop/web': Date.now(), 'shop/api': Date.now() } },
+    ],
+    [/MovesPerDay: a saving needs 1 move, and the day's limit leaves 0/, SHOP, {}, { moved }],
+    [
+      /Policy: a could go if shop\/web could move: policy.namespaces does not include shop/,
+      SHOP,
+      { namespaces: ['other'] },
+      {},
+    ],
+    [/BackOff: the last plan failed: no image[\s\S]*Backing off: all plans/, SHOP, {}, backOff('plan', '')],
+    [
+      /Culprit: a saving needs the workload shop\/web/,
+      SHOP,
+      { minimumSaving: '2' },
+      backOff('workload', 'shop/web'),
+    ],
+    [/NoRemover: nothing removes the empty nodes a/, [...nodes(), ...deployment('api', ['b', 'c'])], {}, {}],
+    [
+      /Reserve: the room on a is reserved/,
+      [...nodes(), ...deployment('api', ['a', 'a', 'b', 'b', 'c', 'c'])],
+      {},
+      {},
+    ],
+    [/NothingToSave/, [nodes()[0], ...deployment('web', ['a'])], {}, {}],
+    [
+      /DisruptionBudget: .*NodePool default .*lets 0 nodes/,
+      [...SHOP, ...nodes(IN_POOL), pool({ nodes: '0', schedule: '@hourly', duration: '1h' })],
+      {},
+      {},
+    ],
+  ])('%s', async (expected, objects, policy, ledger, mode?: string) => {
+    const { text, due, store } = await cycle(objects, policy, ledger, mode);
+    expect(text).toMatch(expected);
+    expect(due).toBeUndefined();
+    const events = store.all<{ reason: string }>('events').map(({ reason }) => reason);
+    expect(events).toEqual(mode ? [] : [/Reason: (\w+)/.exec(text)?.[1]]);
+  });
+});
+
+const NOW = { surplusFor: '0s' };
+const emptied = async (...args: Parameters<typeof cycle>) =>
+  (await cycle(...args)).due?.plan.slots.flatMap((slot) => slot.emptied);
+
+test('a target that has failed receives no pod', async () => {
+  const targets = async (ledger = {}) =>
+    (await cycle(SHOP, { ...NOW, reserve: 'none' }, ledger)).due?.plan.slots.flatMap(({ moves }) =>
+      moves.map(({ to }) => to),
+    );
+  const [first = ''] = (await targets()) ?? [];
+  expect(await targets(backOff('node', first))).toEqual([first === 'b' ? 'c' : 'b']);
+});
+
+test('without an autoscaler, the reserve covers the peak of the last week', async () => {
+  const peak = (replicas: number, age: number) => ({ peaks: { 'shop/api': [[replicas, today() - age]] } });
+  expect(await emptied([...SHOP, HPA], NOW, peak(7, 1))).toEqual(['a']);
+  expect(await emptied([...SHOP, HPA], NOW, peak(8, 7))).toBeUndefined();
+  expect(await emptied([...SHOP, HPA], NOW, peak(8, 9))).toEqual(['a']);
+  expect(await emptied([...SHOP, HPA], { ...NOW, reserve: 'none' }, peak(8, 1))).toEqual(['a']);
+  expect(await emptied([...SHOP, HPA, ...nodes(IN_POOL)], NOW, peak(8, 1))).toEqual(['a']);
+  const { store } = await cycle([...SHOP, HPA], {}, peak(8, 1), 'report');
+  const [{ data }] = store.all<{ data: { ledger: string } }>('configmaps');
+  expect(JSON.parse(data.ledger).peaks).toEqual({
+    'shop/api': [
+      [8, today() - 1],
+      [2, today()],
+    ],
+  });
+});
+
+test.each([
+  ['outside its namespaces', deployment('db', ['b', 'b', 'c', 'c'], { namespace: 'other' })],
+  ['that would restart', statefulSet('db', ['b', 'b', 'c', 'c'])],
+])('the reserve covers a workload %s', async (_, pinned) => {
+  const objects = [...nodes(), ...deployment('web', ['a']), ...pinned];
+  expect(await emptied(objects, { ...NOW, namespaces: ['shop'] })).toBeUndefined();
+  expect(await emptied(objects, { ...NOW, namespaces: ['shop'], reserve: 'none' })).toEqual(['a']);
+});
+
+test('the figures count what the reserve no longer covers', async () => {
+  const { store } = await cycle([...nodes(), ...deployment('api', [...'aaaabbbbccc'])]);
+  expect((await publishedFigures(store.kube))?.report?.shortfalls).toEqual({ rollouts: 0, nodeLoss: 3 });
+});
+
+test("slots drain no more nodes than their NodePool's budget allows", async () => {
+  const objects = [...nodes(IN_POOL), ...[...'abc'].flatMap((name) => deployment(name, [name]))];
+  const slots = async (budget: string) =>
+    (await cycle([...objects, pool({ nodes: budget })], { ...NOW, nodesPerSlot: 5 })).due?.plan.slots.length;
+  expect([await slots('2'), await slots('1')]).toEqual([1, 2]);
+});
+
+test.each([
+  ['Unknown', 0, 'UnreadyNodes'],
+  ['False', HOUR, 'UnreadyNodes'],
+  ['False', 0, 'Running'],
+])('beside a node that is Ready=%s at the age of %i ms, the reason is %s', async (status, age, code) => {
+  const sick = node('d', {}, { status: { conditions: [{ type: 'Ready', status }] } });
+  const metadata = { name: 'd', creationTimestamp: new Date(Date.now() - age).toISOString() };
+  expect((await cycle([...SHOP, { ...sick, metadata }], NOW)).text).toContain(`Reason: ${code}`);
+});
