@@ -17,8 +17,9 @@ import { AvailabilityMonitor } from './availability.ts';
 
 interface ChurnResult {
   readonly faults: string[];
-  /** The share of the promised saving that was reached unaided. Undefined if a node was lost or the workloads outgrew the plan. */
-  readonly share: number | undefined;
+  /** The share of the promised saving that was reached unaided. `excuse` says why the run need not reach it. */
+  readonly share: number;
+  excuse: string | undefined;
 }
 
 const EVENTS = 6;
@@ -132,7 +133,11 @@ async function underChurn(
       console.log(`       seed ${seed}: scaled to ${demand}m CPU, beyond the plan's ${capacity}m`);
     if (faults.length > 0 || ended.code !== 0) console.log(ended.stderr.replaceAll(/^/gm, '         '));
     const share = isPaused ? 0 : saved / Number(plan.cost.saved);
-    return { faults, share: losesNode || hasOutgrown ? undefined : share };
+    return {
+      faults,
+      share,
+      excuse: (losesNode && 'lost a node') || (hasOutgrown && 'outgrew its plan') || undefined,
+    };
   } finally {
     stop();
   }
@@ -185,29 +190,40 @@ async function audit(
 /** @param width the number of parallel control planes */
 export async function testChurn(cases: Cases, first: number, runs: number, width: number): Promise<void> {
   const seeds = Array.from({ length: runs }, (_, i) => first + i).values();
-  const shares: number[] = [];
+  const results: { isReached: boolean; excuse: string | undefined }[] = [];
   const work = async () => {
     const bed = new Bed();
     for (const seed of seeds)
       await cases.run(`churn, seed ${seed}`, async () => {
         const draws = random(seed);
         const scene = drawScene(draws);
-        const { faults, share } = await bed.play(
+        const { faults, share, excuse } = await bed.play(
           scene,
           (cluster) => underChurn(new Driver(cluster), scene, seed, draws),
           (spec) => {
             if (spec['strategy']) spec['strategy'] = { rollingUpdate: { maxUnavailable: 0 } };
           },
         );
-        if (share !== undefined) shares.push(share);
-        return faults;
+        const isReached = share >= 0.9;
+        results.push({ isReached, excuse });
+        // A handful of runs says nothing about a share, so each of them must reach the saving.
+        const isMiss = runs < 20 && !isReached && excuse === undefined;
+        return isMiss ? [...faults, 'less than 90 % of the promised saving'] : faults;
       });
     await bed.stop();
   };
   await Promise.all(Array.from({ length: width }, work));
-  const reached = shares.filter((share) => share >= 0.9).length;
-  const summary = `${reached} of ${shares.length} runs that keep their nodes and fit their plan reach 90 % of the promised saving`;
-  // A handful of runs says nothing about a share.
-  if (runs < 20) console.log(`       ${summary}`);
-  else await cases.run(summary, async () => (reached >= 0.9 * shares.length ? [] : ['fewer than 90 %']));
+  const count = (excuse?: string) => results.filter((each) => each.excuse === excuse).length;
+  const reached = (some: typeof results) => some.filter(({ isReached }) => isReached).length;
+  const fitting = results.filter(({ excuse }) => excuse === undefined);
+  const outgrown = count('outgrew its plan');
+  await cases.run(
+    `churn: ${reached(fitting)} of ${fitting.length} runs that fit reach 90 % of the promised saving, and ${reached(results)} of all ${results.length}; left out: ${count('lost a node')} lost a node, ${outgrown} outgrew the plan`,
+    async () =>
+      [
+        fitting.length === 0 && 'no run fits its plan',
+        reached(fitting) < 0.9 * fitting.length && 'fewer than 90 %',
+        runs >= 20 && outgrown > runs / 4 && 'more than a quarter of the runs outgrew the plan',
+      ].filter((fault) => fault !== false),
+  );
 }
