@@ -29,6 +29,7 @@ const SUITES: Record<string, readonly string[]> = {
   'test:fuzz': [],
   'test:rules': [],
   'test:oracle': [],
+  'suite weeks': [],
   'test:cluster': ['--full'],
 };
 /** Scripts without a count of their own: each is one test. */

@@ -1,0 +1,46 @@
+/** `npm run suite -- weeks`: the agent through simulated weeks. The last line is `N passed, N failed`. */
+import { readFlags } from '../../client/terminal/flags.ts';
+import type { Check } from './judge.ts';
+import { playWeek } from './week.ts';
+
+const isLong = Boolean(process.env['RESTOW_LONG']);
+const { values } = readFlags(process.argv.slice(2), {
+  seed: { type: 'string', default: '101' },
+  seeds: { type: 'string', default: isLong ? '30' : '2' },
+  days: { type: 'string', default: '7' },
+  without: { type: 'string' },
+  verbose: { type: 'boolean' },
+});
+const log = values.verbose ? console.log : () => undefined;
+const seeds = Array.from({ length: Number(values.seeds) }, (_, i) => Number(values.seed) + i);
+const CHECKS: readonly Check[] = ['pending', 'cooldown', 'back-off', 'saving', 'unwell', 'window'];
+const results: boolean[] = [];
+
+function tell(isOk: boolean, text: string): void {
+  results.push(isOk);
+  console.log(
+    `${isOk ? 'ok    ' : 'FAILED'} ${text} (${Math.round(process.cpuUsage().user / 1e6)} CPU s so far)`,
+  );
+}
+
+for (const seed of values.without ? [] : seeds) {
+  const { faults, counts } = await playWeek(seed, Number(values.days), log);
+  tell(
+    faults.size === 0 && counts.moves > 0,
+    [`seed ${seed}: ${JSON.stringify(counts)}`, ...faults.values()].join('\n         '),
+  );
+}
+// A check that cannot fail proves nothing.
+for (const check of CHECKS.filter((each) => values.without?.split(',').includes(each) ?? isLong)) {
+  let fault: string | undefined;
+  for (const seed of seeds) {
+    fault = (await playWeek(seed, Number(values.days), log, check)).faults.get(check);
+    if (fault === undefined) continue;
+    fault = `seed ${seed}, ${fault}`;
+    break;
+  }
+  tell(fault !== undefined, `without its mechanism, the check ${check} fails: ${fault}`);
+}
+const failed = results.filter((isOk) => !isOk).length;
+console.log(`${results.length - failed} passed, ${failed} failed`);
+process.exitCode = failed > 0 ? 1 : 0;
