@@ -1,19 +1,21 @@
 import { delaySeconds } from '../src/jobs/backoff.ts';
 import { runStep } from '../src/jobs/run-step.ts';
 import type { Runtime } from '../src/platform/platform.ts';
-import { type StepMessage, scheduleStep, takeDue } from '../src/store/due-jobs.ts';
+import { requestBytes, type StepMessage, scheduleStep, takeDue } from '../src/store/due-jobs.ts';
 
 const MAX_SMALL_BYTES = 200_000;
 
 /**
  * Runs job steps with the database as the queue. A job goes to the back after each step, so jobs share the threads.
  * One more consumer takes only small jobs, which thus never wait for the long step of a large one.
+ * @param runLarge runs the steps of large jobs elsewhere
  * @returns a function that starts due steps while there is capacity
  */
 export function jobQueue(
   { runner, wakeEvents }: Runtime,
   concurrency: number,
   onFault: (error: unknown) => void,
+  runLarge?: (message: StepMessage) => Promise<StepMessage | undefined>,
 ): () => void {
   const running = new Set<string>();
   const faults = new Map<string, number>();
@@ -24,7 +26,9 @@ export function jobQueue(
     if (running.has(message.job)) return;
     running.add(message.job);
     try {
-      const next = await runStep(runner, { ...message, faults: faults.get(message.job) ?? 0 });
+      const step = { ...message, faults: faults.get(message.job) ?? 0 };
+      const isLarge = runLarge && (await requestBytes(runner.db, message)) > MAX_SMALL_BYTES;
+      const next = await (isLarge ? runLarge(step) : runStep(runner, step));
       if (next?.faults) faults.set(message.job, next.faults);
       else faults.delete(message.job);
       if (next) await scheduleStep(runner.db, next, runner.now() + 1_000 * delaySeconds(next));

@@ -11,12 +11,15 @@ import type { Settings } from '../src/platform/settings.ts';
 import type { Receiver } from '../src/store/due-events.ts';
 import { jobQueue } from './job-queue.ts';
 import { postEvent } from './post-event.ts';
+import { createRequestThreads } from './request-threads.ts';
 import { resourcePath } from './resources.ts';
 import { createSolverPool } from './solver-pool.ts';
 
 export interface NodeOptions extends Pick<Platform, 'db' | 'log'> {
   settings: Settings;
   threads: number;
+  /** The folder of the database. With it, large requests and jobs leave the main thread. */
+  data?: string;
   /** Replaces all outgoing requests. */
   fetch?: Platform['fetch'];
 }
@@ -32,7 +35,14 @@ const POLL_MS = 1_000;
 const SCHEDULE_MS = 60_000;
 
 /** The service in one Node process. */
-export function createNodeRuntime({ db, log, settings, threads, fetch: outgoing }: NodeOptions): NodeRuntime {
+export function createNodeRuntime({
+  db,
+  data,
+  log,
+  settings,
+  threads,
+  fetch: outgoing,
+}: NodeOptions): NodeRuntime {
   const timers: ReturnType<typeof setInterval>[] = [];
   let isClosed = false;
   const report = (request: string) => (error: unknown) => {
@@ -53,11 +63,16 @@ export function createNodeRuntime({ db, log, settings, threads, fetch: outgoing 
     fetch: outgoing ?? fetch,
   };
   const runtime = createRuntime(platform, settings);
+  const others =
+    data === undefined
+      ? undefined
+      : createRequestThreads(runtime.fetch, platform, solver.relay, { data, settings });
   // One thread stays free for synchronous requests.
-  const wakeJobs = jobQueue(runtime, Math.max(1, threads - 1), report('jobs'));
+  const wakeJobs = jobQueue(runtime, Math.max(1, threads - 1), report('jobs'), others?.runStep);
   const scheduled = () => void runtime.scheduled().catch(report('scheduled'));
   return {
     ...runtime,
+    fetch: others?.fetch ?? runtime.fetch,
     platform,
     start() {
       timers.push(
@@ -67,10 +82,10 @@ export function createNodeRuntime({ db, log, settings, threads, fetch: outgoing 
       );
       scheduled();
     },
-    close() {
+    async close() {
       isClosed = true;
       for (const timer of timers) clearInterval(timer);
-      return solver.close();
+      await Promise.all([solver.close(), others?.close()]);
     },
   };
 }

@@ -1,15 +1,19 @@
 /** The entry point of a request thread. It opens the database itself; solvers, limits and queues are the main thread's. */
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
+import { runStep } from '../src/jobs/run-step.ts';
 import { createRuntime } from '../src/platform/platform.ts';
+import type { StepMessage } from '../src/store/due-jobs.ts';
 import { openDatabase } from './database.ts';
 import { staticAssets } from './platform.ts';
 import type { RequestThreadData } from './request-threads.ts';
+import { solverOver } from './solver-pool.ts';
 import { asD1 } from './sqlite-d1.ts';
 import { connectThreads } from './thread-calls.ts';
 
 const { data, settings }: RequestThreadData = workerData;
 
 const call = connectThreads(parentPort as MessagePort, {
+  runStep: (message: StepMessage): Promise<unknown> => runStep(runtime.runner, message),
   async fetch(url: string, init: RequestInit, body: ReadableStream | null) {
     const response = await runtime.fetch(new Request(url, { ...init, body, duplex: 'half' } as RequestInit));
     // A refused body is unread, and its stream would stay open in both threads.
@@ -22,11 +26,7 @@ const call = connectThreads(parentPort as MessagePort, {
 const runtime = createRuntime(
   {
     db: asD1(openDatabase(data)),
-    solver: {
-      solve: (...args) => call('solve', ...args),
-      explain: (...args) => call('explain', ...args),
-      solveStep: (...args) => call('solveStep', ...args),
-    },
+    solver: solverOver((...args) => call('relay', ...args)),
     limiter: (key) => ({
       take: (limit) => call('take', key, limit),
       begin: (request, most) => call('begin', key, request, most),

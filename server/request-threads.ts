@@ -1,8 +1,10 @@
-/** Large requests run on further threads, each with its own copy of the API, because reading and validating them takes seconds. */
+/** Large requests and the steps of large jobs run on further threads, each with its own copy of the API, because reading and validating them takes seconds. */
 import { Worker } from 'node:worker_threads';
 import type { Platform } from '../src/platform/platform.ts';
 import type { Settings } from '../src/platform/settings.ts';
+import type { StepMessage } from '../src/store/due-jobs.ts';
 import { threadPath } from './resources.ts';
+import type { Relay } from './solver-pool.ts';
 import { type Call, connectThreads } from './thread-calls.ts';
 
 export interface RequestThreadData {
@@ -13,6 +15,7 @@ export interface RequestThreadData {
 
 export interface RequestThreads {
   fetch(request: Request): Promise<Response>;
+  runStep(message: StepMessage): Promise<StepMessage | undefined>;
   close(): Promise<void>;
 }
 
@@ -30,12 +33,13 @@ const IDLE_MS = 300_000;
 /** @param serve answers the small requests on this thread */
 export function createRequestThreads(
   serve: (request: Request) => Response | Promise<Response>,
-  { solver, limiter, log, wakeJobs, wakeReceiver }: Platform,
+  { limiter, log, wakeJobs, wakeReceiver }: Platform,
+  relay: Relay,
   workerData: RequestThreadData,
 ): RequestThreads {
   const threads = new Set<{ worker: Worker; call: Call; requests: number; idle?: NodeJS.Timeout }>();
   const shared = {
-    ...solver,
+    relay,
     log,
     wakeJobs,
     wakeReceiver,
@@ -54,22 +58,25 @@ export function createRequestThreads(
     return thread as typeof least;
   }
 
-  async function forward({ url, method, headers, body }: Request): Promise<Response> {
+  async function call<Result>(method: string, ...args: unknown[]): Promise<Result> {
     const thread = leastBusy();
     clearTimeout(thread.idle);
     thread.requests++;
     try {
-      const init = { method, headers: [...headers] };
-      return new Response(
-        ...(await thread.call<[ArrayBuffer | null, ResponseInit]>('fetch', url, init, body)),
-      );
+      return await thread.call(method, ...args);
     } finally {
       if (--thread.requests === 0)
         thread.idle = setTimeout(() => threads.delete(thread) && thread.worker.terminate(), IDLE_MS).unref();
     }
   }
 
+  async function forward({ url, method, headers, body }: Request): Promise<Response> {
+    const init = { method, headers: [...headers] };
+    return new Response(...(await call<[ArrayBuffer | null, ResponseInit]>('fetch', url, init, body)));
+  }
+
   return {
+    runStep: (message) => call('runStep', message),
     fetch: async (request) => ((await isLarge(request)) ? forward(request) : serve(request)),
     close: async () => void (await Promise.all([...threads].map(({ worker }) => worker.terminate()))),
   };

@@ -7,7 +7,6 @@ import { readSettings, type Settings } from '../src/platform/settings.ts';
 import { recoverJobs } from '../src/store/due-jobs.ts';
 import { defaultRetention, lockFolder, openDatabase } from './database.ts';
 import { createNodeRuntime, type NodeOptions } from './platform.ts';
-import { createRequestThreads } from './request-threads.ts';
 import { asD1 } from './sqlite-d1.ts';
 
 export interface ServerOptions extends Pick<NodeOptions, 'threads' | 'log' | 'fetch'> {
@@ -50,11 +49,9 @@ export async function startServer({
     const settings = readSettings({ ...env, KEYS }, defaultRetention(sqlite));
     const db = asD1(sqlite);
     await recoverJobs(db, Date.now());
-    const runtime = createNodeRuntime({ ...options, db, settings });
+    const runtime = createNodeRuntime({ ...options, db, data, settings });
     opened.push(runtime);
-    const api = createRequestThreads(runtime.fetch, runtime.platform, { data, settings });
-    opened.push(api);
-    const listener = getRequestListener((request) => api.fetch(withForwardedScheme(request)), {
+    const listener = getRequestListener((request) => runtime.fetch(withForwardedScheme(request)), {
       overrideGlobalObjects: false,
     });
     const http = createServer(

@@ -1,11 +1,32 @@
 import { once } from 'node:events';
+import { deserialize, serialize } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import { replicasIn } from '../src/api/plans/solving.ts';
 import type { Snapshot } from '../src/model/snapshot.ts';
 import type { Solver } from '../src/platform/solver.ts';
 import { threadPath } from './resources.ts';
 
+/** Calls a solver thread. Arguments and result stay serialized, so that the main thread only passes them on. */
+export type Relay = (
+  method: keyof Solver,
+  args: Uint8Array,
+  replicas: number,
+  digest?: string,
+) => Promise<Uint8Array>;
+
+export function solverOver(relay: Relay): Solver {
+  const call = async (method: keyof Solver, snapshot: Snapshot, args: unknown[], digest?: string) =>
+    deserialize(await relay(method, serialize(args), replicasIn(snapshot), digest));
+  return {
+    solve: (snapshot, options, digest) => call('solve', snapshot, [snapshot, options], digest),
+    explain: (...args) => call('explain', args[0].snapshot, args),
+    solveStep: (...args) => call('solveStep', args[0].snapshot, args),
+  };
+}
+
 export interface SolverPool extends Solver {
+  /** Calls with the same digest share one result. */
+  relay: Relay;
   /** Ends all threads. Running calls never settle, as if the process had been killed. */
   close(): Promise<void>;
 }
@@ -20,7 +41,7 @@ export function createSolverPool(size: number): SolverPool {
   const threads = new Set<Worker>();
   const idle = new Set<Worker>();
   const waiting = new Set<{ isSmall: boolean; start: () => void }>();
-  const solving = new Map<string, ReturnType<Solver['solve']>>();
+  const solving = new Map<string, Promise<Uint8Array>>();
   const running = { all: 0, small: 0 };
 
   function startWaiting(): void {
@@ -44,8 +65,8 @@ export function createSolverPool(size: number): SolverPool {
     });
   }
 
-  async function call<Result>(method: keyof Solver, snapshot: Snapshot, args: unknown[]): Promise<Result> {
-    const isSmall = replicasIn(snapshot) <= MAX_SMALL_REPLICAS;
+  async function call(method: keyof Solver, args: Uint8Array, replicas: number): Promise<Uint8Array> {
+    const isSmall = replicas <= MAX_SMALL_REPLICAS;
     await new Promise<void>((start) => {
       waiting.add({ isSmall, start });
       startWaiting();
@@ -64,18 +85,15 @@ export function createSolverPool(size: number): SolverPool {
     }
   }
 
+  const relay: Relay = (method, args, replicas, digest = crypto.randomUUID()) => {
+    const result = solving.get(digest) ?? call(method, args, replicas).finally(() => solving.delete(digest));
+    solving.set(digest, result);
+    return result;
+  };
+
   return {
-    solve(snapshot, options, digest = crypto.randomUUID()) {
-      const solution =
-        solving.get(digest) ??
-        call<Awaited<ReturnType<Solver['solve']>>>('solve', snapshot, [snapshot, options]).finally(() =>
-          solving.delete(digest),
-        );
-      solving.set(digest, solution);
-      return solution;
-    },
-    explain: (...args) => call('explain', args[0].snapshot, args),
-    solveStep: (...args) => call('solveStep', args[0].snapshot, args),
+    ...solverOver(relay),
+    relay,
     async close() {
       running.all = Infinity;
       await Promise.all([...threads].map((thread) => thread.terminate()));

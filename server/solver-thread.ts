@@ -1,10 +1,11 @@
 /** The entry point of a solver thread. An error ends the thread, and the pool starts another. */
+import { deserialize, serialize } from 'node:v8';
 import { parentPort } from 'node:worker_threads';
 import { createSolver, type Solver } from '../src/platform/solver.ts';
 import { createEngine, loadHighsNode } from '../src/solver/highs.ts';
 
 const solver = createSolver(createEngine(loadHighsNode));
 
-parentPort?.on('message', async ({ method, args }: { method: keyof Solver; args: unknown[] }) => {
-  parentPort?.postMessage(await Reflect.apply(solver[method], solver, args));
+parentPort?.on('message', async ({ method, args }: { method: keyof Solver; args: Uint8Array }) => {
+  parentPort?.postMessage(serialize(await Reflect.apply(solver[method], solver, deserialize(args))));
 });

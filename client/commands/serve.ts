@@ -15,7 +15,7 @@ const flags = {
   data: DATA_FLAG,
   keys: valueFlag('on|off', 'Require API keys (default: off on loopback, always on elsewhere)'),
   threads: {
-    ...valueFlag('N', 'Solver threads (default: one per core, from 2 to 4)'),
+    ...valueFlag('N', 'Solver threads (default: one per core, from 2 to 4). One more takes small requests'),
     default: String(Math.min(4, Math.max(2, availableParallelism()))),
   },
 } as const;

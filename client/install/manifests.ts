@@ -32,7 +32,7 @@ const PLANNER: Rule[] = [...Map.groupBy(Object.entries(KINDS), ([, { group }]) =
   ([group, kinds]) => ({
     apiGroups: [group],
     resources: kinds.map(([kind]) => RESOURCES[kind as keyof typeof KINDS].plural),
-    verbs: ['list'],
+    verbs: ['list', 'watch'],
   }),
 );
 

@@ -18,10 +18,18 @@ export interface StepMessage {
 const MOST_DOUBLINGS = 5;
 
 /** The size of a job's request, whose snapshot may be a text of its deployment. */
-const REQUEST_BYTES = sql`
+const REQUEST_BYTES = sql<number>`
   (SELECT total(octet_length(json)) FROM job_texts WHERE tenant = jobs.tenant AND job = jobs.id AND kind = 'input') +
   (SELECT total(octet_length(json)) FROM deployment_texts WHERE tenant = jobs.tenant AND key = jobs.snapshot_digest
     AND deployment = (SELECT id FROM deployments WHERE tenant = jobs.tenant AND name = jobs.deployment))`;
+
+export async function requestBytes(db: D1Database, { tenant, job }: StepMessage): Promise<number> {
+  const [found] = await drizzle(db)
+    .select({ bytes: REQUEST_BYTES })
+    .from(jobs)
+    .where(and(eq(jobs.tenant, tenant), eq(jobs.id, job)));
+  return found?.bytes ?? 0;
+}
 
 /**
  * Takes the steps that no worker holds, oldest first, and postpones each with a growing delay.

@@ -159,8 +159,11 @@ test('equal requests share a solve, and a small one has a thread beside the larg
   const solves = Array.from({ length: 1_000 }, (_, i) =>
     pool.solve(large, {}, `${i}`).then(() => ended.push('large')),
   );
-  const [first, second] = await Promise.all([pool.solve(snapshot, {}, 'a'), pool.solve(snapshot, {}, 'a')]);
-  expect(first).toBe(second);
+  // Only the digest makes these two equal.
+  const [first, second] = await Promise.all(
+    [{}, { maxMoves: 0 }].map((options) => pool.solve(snapshot, options, 'a')),
+  );
+  expect(second.plan).toEqual(first.plan);
   expect(ended.length).toBeLessThan(solves.length);
 });
 
@@ -178,6 +181,16 @@ test('a large request gets the same answers, keys and limits from its own thread
   expect(large.headers.get('RateLimit')).toMatch(/r=99/);
   const refused = await post(gzipSync('{"kind":"X"}'.repeat(1_000_000)), headers);
   expect(await refused.json()).toMatchObject({ status: 422, detail: expect.stringContaining('"metadata"') });
+});
+
+test('a large job runs outside the main thread, and ends with the plan of a request', async () => {
+  const { send } = await start();
+  const pinned = { requests: {}, movable: false, replicas: { n1: 1 } };
+  const more = Array.from({ length: 1_000 }, (_, i) => ({ ...pinned, name: `${'long-'.repeat(40)}${i}` }));
+  const request = { snapshot: { ...snapshot, workloads: [...snapshot.workloads, ...more] } };
+  const job = await (await send('POST', 'jobs', request, { Prefer: 'wait=50' })).json<{ plan: object }>();
+  const cached = await send('POST', 'plans', request);
+  expect([cached.headers.get('Restow-Cache'), await cached.json()]).toEqual(['hit', job.plan]);
 });
 
 test('a long query gets an answer from the API, not from Node', async () => {
