@@ -11,7 +11,7 @@ import {
   peek,
 } from '../../input/bytes.ts';
 import { parseDocument } from '../../input/documents.ts';
-import { MIB, ReadError, TooLargeError } from '../../input/read-error.ts';
+import { ReadError, TooLargeError } from '../../input/read-error.ts';
 import { isRecord, type JsonRecord } from '../../input/record.ts';
 import { ObjectSet } from '../../kubernetes/input/object-set.ts';
 import { DUMP_COMMAND } from '../../kubernetes/warnings.ts';
@@ -29,7 +29,7 @@ import { parsePrices } from '../../prices/parse.ts';
 import { inTurns, MAX_BODY_BYTES, readBytes, readInput, streamBytes, validate } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
 import { RequestProblem } from '../http/problem.ts';
-import { DUMP_ADVICE, MAX_DUMP_BYTES } from '../snapshots/dump-body.ts';
+import { DUMP_ADVICE, MAX_DUMP_BYTES, MAX_DUMP_MEMORY } from '../snapshots/dump-body.ts';
 import { SnapshotRequest } from '../snapshots/snapshot-request.ts';
 
 const { objects, prices: _, ...conversion } = SnapshotRequest.shape;
@@ -102,7 +102,7 @@ const readSettings = fieldsOf(z.strictObject({ ...conversion, ...PERMISSIONS }))
 export async function readReportRequest(
   request: Request,
   query: Query,
-  maxMemory = 512 * MIB,
+  maxMemory = MAX_DUMP_MEMORY,
   bytes?: Bytes,
 ): Promise<PlanRequest> {
   try {

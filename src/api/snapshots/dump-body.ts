@@ -13,6 +13,8 @@ import {
 import { RequestProblem } from '../http/problem.ts';
 
 export const MAX_DUMP_BYTES = 2048 * MIB;
+/** Node's heap is 1 GiB in a container of 2 GiB, the chart's limit. */
+export const MAX_DUMP_MEMORY = 768 * MIB;
 
 /** etcd stores at most 1.5 MiB per object. The rest is room for indentation. */
 const MAX_OBJECT_CHARACTERS = 4 * MIB;
@@ -25,7 +27,7 @@ export const DUMP_ADVICE =
  * A larger one is parsed as it arrives, and each object is reduced to the fields that planning uses.
  * @param maxMemory bytes that the reduced objects may take
  */
-export async function readDumpBody(request: Request, maxMemory = 512 * MIB): Promise<unknown> {
+export async function readDumpBody(request: Request, maxMemory = MAX_DUMP_MEMORY): Promise<unknown> {
   requireJson(request.headers);
   const splitter = new JsonSplitter(pruneWithin(maxMemory), MAX_OBJECT_CHARACTERS);
   const decode = decodeUtf8();

@@ -167,8 +167,8 @@ export function prune(object: JsonRecord): JsonRecord {
   return recordAt(isPod(object) ? POD(object) : WORKLOAD(pruneLive(object)));
 }
 
-/** The heap that the conversion takes for an object, besides the object itself. */
-const BYTES_TO_CONVERT = 512;
+/** The heap that the conversion takes for an object or a usage sample, besides the value itself. */
+const BYTES_TO_CONVERT = { object: 3_000, usage: 500 };
 
 /**
  * A function that prunes each object and shares its parts with earlier ones. An object may be passed again.
@@ -188,7 +188,8 @@ export function pruneWithin(maxMemory = Infinity): (item: unknown) => unknown {
       !isAddOn(item);
     const kept = shared.shareFields(isUnused ? { apiVersion, kind } : prune(item));
     done.add(kept);
-    if (!isUnused && !isIdleReplicaSet(kept)) shared.bytes += BYTES_TO_CONVERT;
+    if (!isUnused && !isIdleReplicaSet(kept))
+      shared.bytes += BYTES_TO_CONVERT[isUsageObject(kept) ? 'usage' : 'object'];
     if (shared.bytes > maxMemory)
       throw new TooLargeError('The dump has more objects than fit in the memory of this server');
     return kept;

@@ -28,7 +28,23 @@ export function readPodTerms(affinity: Unvalidated<PodAffinity>, holder: Holder)
     .map((term) => readPodTerm(term, holder));
 }
 
-export function readPodTerm(term: Unvalidated<PodAffinityTerm>, holder: Holder): PodTerm {
+/** For each conversion, by its errors: the terms that were read. The reader gives replicas one copy of a term. */
+const readTerms = new WeakMap<object, Map<unknown, { namespace: string; term: PodTerm }>>();
+
+export function readPodTerm(claimed: Unvalidated<PodAffinityTerm>, holder: Holder): PodTerm {
+  const { errors } = claimed.origin;
+  const read = readTerms.get(errors) ?? new Map();
+  readTerms.set(errors, read);
+  const known = read.get(claimed.raw);
+  if (known?.namespace === holder.namespace) return known.term;
+  const term = parsePodTerm(claimed, holder);
+  // A fault is reported for every pod, and label keys take each pod's own values.
+  if (errors.total === 0 && Object.values(keysOf(claimed as Unvalidated<Narrowed>)).flat().length === 0)
+    read.set(claimed.raw, { namespace: holder.namespace, term });
+  return term;
+}
+
+function parsePodTerm(term: Unvalidated<PodAffinityTerm>, holder: Holder): PodTerm {
   const { matchLabelKeys, mismatchLabelKeys } = keysOf(term as Unvalidated<Narrowed>);
   const selector = [
     ...requirementsOf(matchLabelKeys, 'In', holder),
