@@ -5,6 +5,7 @@ import { agentConfig } from '../agent/config.ts';
 import { serve } from '../agent/server.ts';
 import { keepSweeping } from '../agent/sweep.ts';
 import { Kube } from '../cluster/kube.ts';
+import { watchCluster } from '../cluster/watch-cache.ts';
 import { Election } from '../execute/journal/election.ts';
 import { keepReopening } from '../execute/nodes/emptied.ts';
 import { readFlags } from '../terminal/flags.ts';
@@ -53,7 +54,11 @@ ${SWEEPER_HELP}`,
           'Warning: emptied is not set, so empty nodes stay cordoned and billed until something removes them',
         );
       const one = new Agent(kube, values, config, terminal);
-      duties.push(new Election(kube, 'restow-agent').serve(stopped, say, (term) => one.work(term)));
+      const lead = (term: AbortSignal): Promise<void> => {
+        watchCluster(kube, term, (text) => say(`Warning: ${text}`));
+        return one.work(term);
+      };
+      duties.push(new Election(kube, 'restow-agent').serve(stopped, say, lead));
     }
     await Promise.all(duties);
     server.close();

@@ -32,7 +32,7 @@ const PLANNER: Rule[] = [...Map.groupBy(Object.entries(KINDS), ([, { group }]) =
   ([group, kinds]) => ({
     apiGroups: [group],
     resources: kinds.map(([kind]) => RESOURCES[kind as keyof typeof KINDS].plural),
-    verbs: ['list', 'watch'],
+    verbs: ['list'],
   }),
 );
 
@@ -183,6 +183,10 @@ const POLICY_MANIFEST: Manifest = {
 
 const ROLES = {
   planner: role('restow-planner', [...PLANNER, ...SERVICES]),
+  watcher: role(
+    'restow-watcher',
+    PLANNER.map((rule) => ({ ...rule, verbs: ['watch'] })),
+  ),
   'node-groups': role('restow-node-groups', NODE_GROUPS),
   usage: role('restow-usage', USAGE),
   executor: role('restow-executor', [...COORDINATOR, ...MOVER]),

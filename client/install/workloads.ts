@@ -53,6 +53,7 @@ export function workloads({ image, agent, mayOpenNodes }: Running): Manifest[] {
   ];
   const roles: RoleName[] = [
     'planner',
+    'watcher',
     'node-groups',
     'usage',
     'keeper',

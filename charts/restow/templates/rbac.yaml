@@ -19,7 +19,7 @@
 {{- if include "restow.hasAgent" . }}
 {{- $agent := list (dict "kind" "ServiceAccount" "name" "restow-agent" "namespace" .Release.Namespace) }}
 {{- if eq (include "restow.mode" .) "report" }}
-{{ include "restow.bindings" (list "restow-agent" $agent (list "planner" "node-groups" "usage") $all) }}
+{{ include "restow.bindings" (list "restow-agent" $agent (list "planner" "watcher" "node-groups" "usage") $all) }}
 {{- else }}
 {{ include "restow.bindings" (list "restow-agent" $agent $running $all) }}
 {{ include "restow.bindings" (list "restow-agent" $agent (ternary (list "mover") (list "mover" "adopter") (empty (include "restow.adopts" .))) $scoped) }}
