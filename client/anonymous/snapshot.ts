@@ -113,6 +113,7 @@ export function nodeCopy(rename: Rename): Copy<Node> {
     location: (name) => rename('place', name),
     pricePerHour: same,
     listPricePerHour: same,
+    licencePerHour: same,
     currency: same,
     allocatable: same,
     billedWhenEmpty: same,

@@ -64,11 +64,19 @@ export async function regionCatalog(
       const path = `${encodeURIComponent(AWS_REGIONS[region])}/${os === 'windows' ? 'Windows' : 'Linux'}/index.json`;
       rows.push(...(await load(`${address('awsOnDemand')}/${path}`)));
     }
-    if (rows.length > 0) rows.push(...(await load(address('awsSpot'))));
+    if (rows.length > 0) rows.push(...(await load(address('awsSpot'))).map(inAverageZone));
   } else warn(`The AWS region ${region} is unknown.`);
   const catalog = joined(rows, place);
   if (rows.length > 0 && catalog.length === 0) warn(`The price list has nothing for ${cloud} ${region}.`);
   return catalog;
+}
+
+/**
+ * AWS's feed has the price of the region's cheapest zone. In a sample of SkyPilot's catalog, which has every zone,
+ * the average zone cost 9 % more.
+ */
+function inAverageZone(row: Row): Row {
+  return { ...row, pricePerHour: formatMoney((money(row.pricePerHour ?? 0) * 109n) / 100n) };
 }
 
 function priceList(url: string): Promise<Row[]> {

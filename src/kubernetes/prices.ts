@@ -1,12 +1,14 @@
 import type { Node } from 'kubernetes-types/core/v1';
 import type { Commitment, TrafficPrice } from '../model/bill/format.ts';
 import { regionOfZone } from '../model/bill/instances.ts';
-import { decimalOfNumber, formatMoney, parseMoney } from '../model/decimal.ts';
+import { decimalOfNumber, formatMoney, maxBigint, minBigint, money, parseMoney } from '../model/decimal.ts';
 import { DEFAULT_CURRENCY } from '../model/snapshot.ts';
+import { ONE } from './input/amounts.ts';
 import type { PriceRow as PriceRowSchema } from './input/settings.ts';
+import { cloudOfType } from './machines/names.ts';
 import { regionCode } from './machines/regions.ts';
 import { normalizeCapacityType } from './nodes/capacity-type.ts';
-import { estimatePrice } from './nodes/estimate.ts';
+import { estimatePrice, RATES } from './nodes/estimate.ts';
 import { gpuCards } from './nodes/gpu-sharing.ts';
 import { type ClusterNode, locationOf } from './nodes/node.ts';
 import { retentionOf } from './nodes/retention.ts';
@@ -43,6 +45,7 @@ export class Prices {
   readonly #warnings: Warnings;
 
   readonly #hasSources: boolean;
+  readonly #isInDollars: boolean;
   readonly #mayEstimate: boolean;
   #isEstimated = false;
   /** Whether Google's sustained-use discount applies. All prices share one basis, so that they can be compared. */
@@ -77,8 +80,8 @@ export class Prices {
     // Estimates are in USD, and cannot join prices in another currency.
     const hasAmounts = this.#hasSources || commitments.length + trafficPrices.length > 0;
     this.areListPrices = sustainedUse ?? (estimatePrices && !this.#hasSources);
-    this.#mayEstimate =
-      estimatePrices && (!hasAmounts || (currency ?? DEFAULT_CURRENCY) === DEFAULT_CURRENCY);
+    this.#isInDollars = !hasAmounts || (currency ?? DEFAULT_CURRENCY) === DEFAULT_CURRENCY;
+    this.#mayEstimate = estimatePrices && this.#isInDollars;
     const names = nodes && new Set(nodes.map(({ name }) => name));
     for (const name of this.#byName.keys())
       if (names?.has(name) === false) warnings.add('price-unused', name);
@@ -114,6 +117,22 @@ export class Prices {
         node.name,
       );
     return estimate;
+  }
+
+  /**
+   * The Windows licence in a node's price, where commitments do not cover it: the difference to the Linux price, or
+   * else an estimate. AWS's commitments include it.
+   */
+  licenceOf(node: ClusterNode, price: string): string | undefined {
+    const cloud = cloudOfType(node.instanceType);
+    if (node.os !== 'windows' || (cloud !== 'azure' && cloud !== 'google')) return undefined;
+    const [linux] = this.#row({ ...node, os: 'linux' }).map((each) => parseMoney(each));
+    if (linux) return formatMoney(maxBigint(money(price) - linux, 0n));
+    if (!this.#isInDollars) return undefined;
+    if (this.#hasSources)
+      this.#warnings.add('price-estimated', `The Windows licence of ${node.instanceType}`, node.name);
+    const cpus = ((node.capacity.get('cpu') ?? 0n) + ONE - 1n) / ONE;
+    return formatMoney(minBigint(cpus * money(RATES.windowsCpu), money(price)));
   }
 
   /**

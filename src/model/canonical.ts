@@ -108,6 +108,7 @@ function canonicalNode(node: Snapshot['nodes'][number], amounts: AmountTexts): S
     ...(node.listPricePerHour !== undefined && {
       listPricePerHour: formatMoney(money(node.listPricePerHour)),
     }),
+    ...(node.licencePerHour !== undefined && { licencePerHour: formatMoney(money(node.licencePerHour)) }),
     // `pods: 0` is a limit, so it is kept. A node without `pods` has no limit.
     allocatable: amounts.record(node.allocatable, (resource, text) => text === '0' && resource !== 'pods'),
     ...(node.billedWhenEmpty === false && { billedWhenEmpty: false }),

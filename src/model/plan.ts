@@ -42,6 +42,8 @@ export const WARNING_CODES = [
   'unoptimized-cost',
   'unknown-resource',
   'tiny-discount',
+  'implausible-amount',
+  'uncertain-coverage',
 ] as const;
 export const Warning = z
   .strictObject({ code: z.enum(WARNING_CODES), subject: z.string(), message: z.string() })

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { Commitments, ListPrice, TrafficPrices } from './bill/format.ts';
+import { Commitments, Licence, ListPrice, TrafficPrices } from './bill/format.ts';
 import { Alternatives, Defaults } from './cluster-facts.ts';
 import { LIMITS } from './limits.ts';
 import { Bandwidth } from './network/bandwidth.ts';
@@ -34,6 +34,7 @@ export const Node = z
       'Hourly price of the whole node, regardless of utilization. If omitted, the price is unknown, not zero: emptying the node saves nothing, and no replica moves to it while it is empty.',
     ),
     listPricePerHour: ListPrice.optional(),
+    licencePerHour: Licence.optional(),
     currency: z
       .string()
       .optional()

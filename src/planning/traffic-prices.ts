@@ -10,7 +10,7 @@ import { DEFAULT_CURRENCY, type Snapshot } from '../model/snapshot.ts';
 /** USD per GB sent. AWS charges 0.01 at each end of a transfer between zones. */
 const USUAL_RATES: Readonly<Record<Cloud, Record<'zone' | 'region' | 'far' | 'internet', string>>> = {
   aws: { zone: '0.02', region: '0.02', far: '0.09', internet: '0.09' },
-  azure: { zone: '0', region: '0.02', far: '0.02', internet: '0.087' },
+  azure: { zone: '0', region: '0.02', far: '0.05', internet: '0.087' },
   google: { zone: '0.01', region: '0.02', far: '0.08', internet: '0.12' },
 };
 
@@ -65,12 +65,29 @@ function sitesOf({ nodes, alternatives }: Snapshot): Site[] {
   return sites.sort((a, b) => byName(a.location, b.location));
 }
 
+/** Azure's regions by continent. Those of Asia, Oceania, the Middle East and Africa match none. */
+const AZURE_CONTINENTS = {
+  southAmerica: /^(brazil|chile)/,
+  northAmerica: /us\d?(euap|stage)?$|^(canada|mexico|usgov|usdod)/,
+  europe:
+    /europe$|^(uk|france|germany|switzerland|norway|sweden|poland|italy|spain|austria|belgium|denmark|finland|greece)/,
+};
+
+/** The sender's continent sets the rate. Only North America and Europe have a lower one within themselves. */
+function azureRate(from: string, to: string): string {
+  const own = Object.values(AZURE_CONTINENTS).find((continent) => continent.test(from));
+  if (own === undefined) return '0.08';
+  if (own === AZURE_CONTINENTS.southAmerica) return '0.16';
+  return USUAL_RATES.azure[own.test(to) ? 'region' : 'far'];
+}
+
 /** Undefined where the sender's cloud is unknown. */
 function usualRate(from: Site, to: Site): string | undefined {
   if (from.cloud === undefined) return undefined;
   const rates = USUAL_RATES[from.cloud];
   if (from.region === to.region && (to.cloud ?? from.cloud) === from.cloud) return rates.zone;
   if (from.cloud !== to.cloud) return rates.internet;
+  if (from.cloud === 'azure') return azureRate(from.region, to.region);
   const area = ({ region }: Site): string => region.split('-')[0].replace(/^(ca|northamerica)$/, 'us');
   // AWS's low rate depends on the sender alone. Google's holds within North America and within Europe.
   const isNear = /^(us|eu|europe)$/.test(area(from)) && (from.cloud === 'aws' || area(from) === area(to));

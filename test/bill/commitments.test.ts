@@ -74,6 +74,12 @@ describe('reservations', () => {
   test.each([
     ['AWS, by normalized units', 'm5.xlarge', 'm5.4xlarge', {}, '3'],
     ['Azure, by vCPUs', 'Standard_D4s_v5', 'Standard_D8s_v5', {}, '2'],
+    ['AWS, for metal', 'm5.12xlarge', 'm5.metal', {}, '2'],
+    ['Azure DSv2, by size', 'Standard_DS3_v2', 'Standard_DS4_v2', {}, '2'],
+    ['Azure DSv2, with high memory', 'Standard_DS11_v2', 'Standard_DS13-4_v2', {}, '3'],
+    ['not across the two groups of DSv2', 'Standard_DS3_v2', 'Standard_DS12_v2', {}, '4'],
+    ['Azure B, by memory', 'Standard_B1ms', 'Standard_B2ms', {}, '3'],
+    ['Azure Lsv3', 'Standard_L8s_v3', 'Standard_L16s_v3', { sizeFlexible: true }, '2'],
     ['Google, within a shape', 'n2-standard-4', 'n2-standard-16', {}, '3'],
     ['not across families', 'm5.xlarge', 'm5d.4xlarge', {}, '4'],
     ['not for most GPU families', 'g5.xlarge', 'g5.4xlarge', {}, '4'],

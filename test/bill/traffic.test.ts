@@ -107,7 +107,7 @@ describe('charges', () => {
 
   test('are unknown between locations without a price', async () => {
     const { warnings } = await planOf(zones({ c: 1 }), { maxMoves: 0 });
-    expect(warnings).toMatchObject([
+    expect(warnings.filter(({ code }) => code !== 'implausible-amount')).toMatchObject([
       { code: 'unknown-traffic-cost', message: expect.stringContaining('a <-> c') },
     ]);
   });
@@ -139,6 +139,12 @@ describe('estimates', () => {
     'us-east4-b': 'e2-standard-2',
     'eastus/1': 'Standard_D2s_v5',
     'eastus/2': 'Standard_D2s_v5',
+    ...Object.fromEntries(
+      ['westus2', 'uksouth', 'japaneast', 'australiaeast', 'brazilsouth'].map((region) => [
+        `${region}/1`,
+        'Standard_D2s_v5',
+      ]),
+    ),
     cellar: 'own',
   };
   const quiet = cluster(Object.entries(sites).map(([location, type]) => instance(type, 1, { location })));
@@ -152,6 +158,10 @@ describe('estimates', () => {
     ['us-east-1a', 'us-east4-a', '0.09'],
     ['us-east4-a', 'us-east4-b', '0.01'],
     ['eastus/1', 'eastus/2', '0'],
+    ['eastus/1', 'westus2/1', '0.02'],
+    ['uksouth/1', 'eastus/1', '0.05'],
+    ['australiaeast/1', 'japaneast/1', '0.08'],
+    ['brazilsouth/1', 'eastus/1', '0.16'],
   ])('from %s to %s', (from, to, pricePerGB) => {
     expect(priceIn(busy, from, to)).toEqual({ from, to, pricePerGB, estimated: true });
   });

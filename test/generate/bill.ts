@@ -36,6 +36,7 @@ export function withTrafficPrices(given: Snapshot, seed: number): Snapshot {
  */
 export function withCommitments(snapshot: Snapshot, seed: number, isRegular: boolean): Snapshot {
   const draw = random(seed + 14_000_029);
+  const licensed = random(seed + 14_000_041);
   const nodes = snapshot.nodes.map((node): Node => {
     const type = draw.pick(TYPES);
     const price = node.pricePerHour;
@@ -45,6 +46,7 @@ export function withCommitments(snapshot: Snapshot, seed: number, isRegular: boo
       ...(isRegular && price !== undefined && { pricePerHour: PRICES[type] }),
       ...(!isRegular && price !== undefined && draw.chance(0.2) && { listPricePerHour: Number(price) + 1 }),
       ...(draw.chance(0.1) && { capacityType: 'spot' as const }),
+      ...(!isRegular && licensed.chance(0.3) && { licencePerHour: licensed.pick([0.25, 0.5, 1]) }),
     };
   });
   const size = Math.ceil(nodes.length / 4);

@@ -154,7 +154,7 @@ test('memory requests below a kibibyte are named: a suffix is missing', () => {
   });
   expect(named(asking('256m'))).toEqual(['tiny-request default/x memory']);
   expect(named(asking('1023'))).toEqual(['tiny-request default/x memory']);
-  expect(named(asking('1Ki'))).toEqual([]);
+  expect(named(asking('1Mi'))).toEqual([]);
 });
 
 test('warnings are the same however a snapshot is written', () => {

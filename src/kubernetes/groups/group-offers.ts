@@ -1,4 +1,5 @@
 /** The new nodes that one node group can launch. */
+import { formatMoney, money } from '../../model/decimal.ts';
 import { LIMITS } from '../../model/limits.ts';
 import { formatUnits } from '../../model/quantity.ts';
 import { untolerated } from '../../model/scheduling/node-selection.ts';
@@ -256,6 +257,15 @@ export class GroupOffers {
     return allocatable;
   }
 
+  /** Licences are billed by vCPU, so a running node gives the rate. */
+  #licenceOf({ cpu }: InstanceType): { licencePerHour?: string } {
+    const { snapshot, workers } = this.#context;
+    const { name, licencePerHour = 0 } =
+      snapshot.nodes.find((node) => node.licencePerHour !== undefined) ?? {};
+    const cpus = workers.find((node) => node.name === name)?.capacity.get('cpu');
+    return cpus ? { licencePerHour: formatMoney((money(licencePerHour) * BigInt(cpu) * ONE) / cpus) } : {};
+  }
+
   #offer(
     { type, labels, amount, isEstimated, left, allocatable }: Option,
     site: Site,
@@ -278,6 +288,7 @@ export class GroupOffers {
       ...(template.taints.length > 0 && { taints: [...template.taints] }),
       count,
       pricePerHour: amount,
+      ...(site.os === 'windows' && this.#licenceOf(type)),
       allocatable: Object.fromEntries(
         [...allocatable.keys()]
           .filter((name) => resources.has(name))

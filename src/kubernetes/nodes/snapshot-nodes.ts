@@ -88,6 +88,8 @@ export function nodesOf(
   return nodes.map((node): Node => {
     const location = locationOf(node);
     const pricePerHour = prices.of(node);
+    const licencePerHour =
+      isCommitted && pricePerHour && !isSpot(node) ? prices.licenceOf(node, pricePerHour) : undefined;
     const removableReason = retained.get(node.name);
     const left = overhead.leftOn(node, resources, warnings);
     const own = [...labels].filter((key) => node.labels.has(key)).map((key) => [key, node.labels.get(key)]);
@@ -95,6 +97,7 @@ export function nodesOf(
       name: node.name,
       ...(location !== undefined && { location }),
       ...(pricePerHour !== undefined && { pricePerHour }),
+      ...(licencePerHour !== undefined && { licencePerHour }),
       allocatable: Object.fromEntries([...left].map(([name, units]) => [name, formatUnits(name, units)])),
       ...(removableReason && { removable: false, removableReason }),
       ...(own.length > 0 && { labels: Object.fromEntries(own) }),

@@ -2,7 +2,7 @@
  * The terms of commitments: which nodes each may cover, at what rate, and in which order they apply. The
  * solver and the checker each compute the bill from these terms on their own.
  */
-import { MONEY_SCALE, money } from '../decimal.ts';
+import { MONEY_SCALE, maxBigint, money } from '../decimal.ts';
 import { byName } from '../replicas/placement.ts';
 import type { Node } from '../snapshot.ts';
 import { canonicalCommitment } from './canonical.ts';
@@ -12,8 +12,10 @@ import { familyKey, type InstanceType, labelOf, parseInstanceType, regionOf } fr
 
 /** A priced node that is not spot. Amounts are in 10⁻¹² of the currency per hour. */
 export interface Instance {
+  /** Both prices are without the licence. */
   readonly price: bigint;
   readonly listPrice: bigint;
+  readonly licence?: bigint;
   readonly typeName: string | undefined;
   readonly type: InstanceType | undefined;
   readonly region: string | undefined;
@@ -42,16 +44,21 @@ export interface Coverage {
 export const MILLIONTH = 10n ** BigInt(MONEY_SCALE - 6);
 export const HUNDRED_PERCENT = 100n * 10n ** BigInt(MONEY_SCALE);
 
-type Billed = Pick<Node, 'pricePerHour' | 'listPricePerHour' | 'capacityType' | 'labels' | 'location'>;
+type Billed = Pick<
+  Node,
+  'pricePerHour' | 'listPricePerHour' | 'licencePerHour' | 'capacityType' | 'labels' | 'location'
+>;
 
 /** Undefined for a node that no commitment covers: spot, free, or of unknown price. */
 export function instanceOf(node: Billed): Instance | undefined {
-  const price = money(node.pricePerHour ?? 0);
-  if (price === 0n || node.capacityType === 'spot') return undefined;
+  const licence = money(node.licencePerHour ?? 0);
+  const price = money(node.pricePerHour ?? 0) - licence;
+  if (price <= 0n || node.capacityType === 'spot') return undefined;
   const typeName = labelOf(node, 'instanceType');
   return {
     price,
-    listPrice: money(node.listPricePerHour ?? 0) || price,
+    listPrice: maxBigint(money(node.listPricePerHour ?? 0) - licence, 0n) || price,
+    licence,
     typeName,
     type: typeName === undefined ? undefined : parseInstanceType(typeName),
     region: regionOf(node),

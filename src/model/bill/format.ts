@@ -65,6 +65,10 @@ export const ListPrice = Money.describe(
   'The price that the discounts of spend commitments refer to, if `pricePerHour` is already discounted.',
 );
 
+export const Licence = Money.describe(
+  'The part of `pricePerHour` that no commitment covers, such as a Windows licence on Azure or Google Cloud. Default 0.',
+);
+
 export const BeforeAndAfter = z
   .strictObject({ before: Amount, after: Amount })
   .meta({ id: 'BeforeAndAfter', description: 'Money per hour before and after a plan.' });

@@ -49,21 +49,67 @@ export interface InstanceType {
 const AWS_SIZES = new Map(Object.entries({ nano: 1, micro: 2, small: 4, medium: 8, large: 16, xlarge: 32 }));
 const AWS_INFLEXIBLE = /^(g4ad|g4dn|g5g?|g6[ef]?|gr6f?|hpc7a|p5|inf[12]|u7i.*)$/;
 
+/** A metal size counts as its family's largest, in xlarges. Newer families name it: `metal-24xl`. */
+const AWS_METAL: readonly (readonly [family: RegExp, xlarges: number])[] = [
+  [/^a1$/, 4],
+  [/^(z1d|m5zn|x2iezn)$/, 12],
+  [/^c5n$/, 18],
+  [/^(i3|[cmr][67]g\w*|x2gd)$/, 16],
+  [/^([cmr]5\w*|i3en)$/, 24],
+  [/^([cmr]6i\w*|i4i|x2i\w+)$/, 32],
+  [/^[cmr]6a$/, 48],
+];
+
+function awsUnits(family: string, size: string): number {
+  const xlarges =
+    size === 'metal'
+      ? AWS_METAL.find(([name]) => name.test(family))?.[1]
+      : /^metal-(\d{1,3})xl$/.exec(size)?.[1];
+  return AWS_SIZES.get(size) ?? 32 * Number(xlarges ?? 0);
+}
+
+/** In D and DS up to v2, the number in the name is a size, and those from 11 on are a group of their own. Their vCPUs: */
+const AZURE_EARLY_SIZES: Readonly<Record<string, number>> = {
+  1: 1,
+  2: 2,
+  3: 4,
+  4: 8,
+  5: 16,
+  11: 2,
+  12: 4,
+  13: 8,
+  14: 16,
+  15: 20,
+};
+/** The first B series has two groups, whose ratios follow memory. */
+const AZURE_SMALL_B: Readonly<Record<string, number>> = { '1ls': 1, '1s': 2, '2s': 8 };
+
+function azureFlexibility(series: string, size: number, rest: string): Pick<InstanceType, 'flexibility'> {
+  const key = familyKey(series + rest);
+  if (/^ds?$/.test(series) && /^(_v2)?$/.test(rest))
+    return flexible(`${key}${size > 10 ? '-high' : ''}`, AZURE_EARLY_SIZES[size] ?? 0);
+  if (series === 'b' && rest === 'ms') return flexible(key, size === 1 ? 1 : 2 * size);
+  if (series === 'b' && !rest.includes('_')) return flexible('bs', AZURE_SMALL_B[size + rest] ?? 0);
+  // In these series the number in the name is the vCPU count, which Azure's ratios follow.
+  const isByCores =
+    /^([bdefl]|[de]c)$/.test(series) || /^(a m?_v2|nc s_v[23]|nc ads_a100_v4)$/.test(`${series} ${rest}`);
+  return flexible(key, isByCores && !rest.endsWith('_promo') ? size : 0);
+}
+
 /** Reads the name of an instance type, in lower case, by its cloud's naming rules. */
 export function parseInstanceType(name: string): InstanceType {
   const [, family, times, size] = /^([a-z]+\d[\w-]*|u-\w+)\.(\d{0,4})([a-z][\w-]*)$/.exec(name) ?? [];
   if (family !== undefined) {
-    const units = AWS_INFLEXIBLE.test(family) ? 0 : (AWS_SIZES.get(size) ?? 0) * Number(times || 1);
+    const units = AWS_INFLEXIBLE.test(family) ? 0 : awsUnits(family, size) * Number(times || 1);
     return { cloud: 'aws', family: familyKey(family), ...flexible(family, units) };
   }
   const [, series, cores, rest] = /^standard_([a-z]+)(\d{1,4})(?:-\d+)?(.*)$/.exec(name) ?? [];
-  if (series !== undefined) {
-    // In these series the number in the name is the vCPU count, which Azure's ratios follow.
-    const units =
-      /^[def]$/.test(series) && !/^(_v2.*)?$/.test(series === 'd' ? rest : '-') ? Number(cores) : 0;
-    const key = familyKey(series + rest);
-    return { cloud: 'azure', family: key, ...flexible(key, units) };
-  }
+  if (series !== undefined)
+    return {
+      cloud: 'azure',
+      family: familyKey(series + rest),
+      ...azureFlexibility(series, Number(cores), rest),
+    };
   const [, generation, shape, cpus] = /^([acefghmntxz][1-5][a-z]?)-([a-z]+)(?:-(\d{1,4})$)?/.exec(name) ?? [];
   if (generation === undefined) return { cloud: undefined, family: familyKey(name.split(/[._-]/)[0]) };
   // Google commits to vCPUs and memory, which types of one shape have in the same proportion.

@@ -31,8 +31,8 @@ export function billFacts(
   const known = new Map<string, Instance>();
   const instances = (coverages.length > 0 ? nodes : []).map(instanceOf).map((instance) => {
     if (!instance) return undefined;
-    const { price, listPrice, typeName, region, zone, location, isWindows } = instance;
-    const key = [price, listPrice, typeName, region, zone, location, isWindows].join(' ');
+    const { price, listPrice, licence, typeName, region, zone, location, isWindows } = instance;
+    const key = [price, listPrice, licence, typeName, region, zone, location, isWindows].join(' ');
     if (!known.has(key)) known.set(key, instance);
     return known.get(key);
   });

@@ -21,6 +21,7 @@ const AMOUNTS = new Set([
   'peak',
   'returnable',
   'listPricePerHour',
+  'licencePerHour',
   'price',
   'disruption',
   'plan',

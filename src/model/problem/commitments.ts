@@ -24,6 +24,8 @@ export interface Commitments {
   /** Nodes of one class are covered alike, in proportion to their prices; −1 where none covers, [node]. */
   readonly classOf: Int32Array;
   readonly classes: number;
+  /** The part of a node's price that is never covered, [class]. Default 0. */
+  readonly licences?: readonly bigint[];
   /** In the order in which they apply. */
   readonly terms: readonly CommitmentTerms[];
   readonly fees: bigint;
@@ -38,7 +40,7 @@ export function commitmentsOf({ commitments }: Snapshot, nodes: readonly Node[])
   const coverages = coveragesOf(commitments);
   if (coverages.length === 0) return undefined;
   const instances = nodes.map(instanceOf);
-  const classes = new Map<string, { index: number; rates: (Rate | undefined)[] }>();
+  const classes = new Map<string, { index: number; licence: bigint; rates: (Rate | undefined)[] }>();
   const classOf = Int32Array.from(instances, (instance) => {
     if (!instance) return -1;
     const rates = coverages.map(({ rate, capacity }): Rate | undefined => {
@@ -46,8 +48,9 @@ export function commitmentsOf({ commitments }: Snapshot, nodes: readonly Node[])
       return found && { rank: found.rank, weight: found.weight.over(new Fraction(instance.price)) };
     });
     if (!rates.some(Boolean)) return -1;
-    const key = rates.map((rate) => rate && `${rate.rank} ${rate.weight}`).join();
-    const found = classes.get(key) ?? { index: classes.size, rates };
+    const { licence = 0n } = instance;
+    const key = [licence, ...rates.map((rate) => rate && `${rate.rank} ${rate.weight}`)].join();
+    const found = classes.get(key) ?? { index: classes.size, licence, rates };
     classes.set(key, found);
     return found.index;
   });
@@ -61,6 +64,7 @@ export function commitmentsOf({ commitments }: Snapshot, nodes: readonly Node[])
   return {
     classOf,
     classes: classes.size,
+    licences: Array.from(classes.values(), ({ licence }) => licence),
     terms,
     fees: terms.reduce((sum, { fee }) => sum + fee, 0n),
     mostCovered: Fraction.sum(terms.map(mostCoveredBy)).floor(step),

@@ -1,6 +1,6 @@
 /** Groups of nodes, as both options and snapshots describe them. */
 import { z } from 'zod';
-import { ListPrice } from '../bill/format.ts';
+import { Licence, ListPrice } from '../bill/format.ts';
 import { LIMITS } from '../limits.ts';
 import { Labels } from '../scheduling/labels.ts';
 import { Taint } from '../scheduling/node-scheduling.ts';
@@ -31,6 +31,7 @@ export const OpenablePool = z
     count: z.int().min(1).max(LIMITS.nodes).describe('Maximum number of nodes to add.'),
     pricePerHour: Money,
     listPricePerHour: ListPrice.optional(),
+    licencePerHour: Licence.optional(),
     allocatable: z
       .record(ResourceName, Quantity)
       .meta({ maxProperties: LIMITS.resources })

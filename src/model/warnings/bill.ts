@@ -1,7 +1,7 @@
 /** Warnings about parts of the bill that are unknown, estimated, of no effect, or not optimized. */
 import { canonicalCommitment } from '../bill/canonical.ts';
 import { coverageOf, instanceOf } from '../bill/coverage.ts';
-import { labelOf, regionOfLocation } from '../bill/instances.ts';
+import { labelOf, parseInstanceType, regionOfLocation } from '../bill/instances.ts';
 import { tariffOf } from '../bill/tariff.ts';
 import { formatMoney, money } from '../decimal.ts';
 import { locationOf } from '../network/latency-table.ts';
@@ -11,6 +11,7 @@ import { resourceUnits } from '../quantity.ts';
 import { byName, countsOf } from '../replicas/placement.ts';
 import { type Call, type Node, refKey, type Snapshot, workloadKey } from '../snapshot.ts';
 import { counted } from '../values/counted.ts';
+import { implausibleAmounts } from './units.ts';
 
 type Planned = Pick<Plan, 'options' | 'slots' | 'placement' | 'objective'>;
 
@@ -26,7 +27,9 @@ export function billWarnings(given: Snapshot, plan: Planned): Warning[] {
     ...unlistedPairs(snapshot, plan),
     ...unusedPrices(snapshot),
     ...unmatchedCommitments(snapshot),
+    ...uncertainCoverage(snapshot),
     ...tinyDiscounts(snapshot),
+    ...implausibleAmounts(given, plan.options),
     ...unoptimized(snapshot, plan),
   ];
 }
@@ -132,6 +135,41 @@ function unmatchedCommitments({ nodes, commitments = [] }: Snapshot): Warning[] 
     const message = `The commitment (${subject}) matches no priced on-demand node, so its fee covers nothing.${hint}`;
     return [{ code: 'unmatched-commitment', subject, message }];
   });
+}
+
+/** Nodes that a cloud may cover more or less than the bill assumes. */
+function uncertainCoverage({ nodes, commitments = [] }: Snapshot): Warning[] {
+  const covered =
+    commitments.length > 0
+      ? nodes.flatMap((node) => [instanceOf(node) ?? []].flat().map((instance) => ({ node, ...instance })))
+      : [];
+  const licensed = covered.filter(
+    ({ node, isWindows, type }) =>
+      isWindows && node.licencePerHour === undefined && (type?.cloud === 'azure' || type?.cloud === 'google'),
+  );
+  const rigid = commitments.map(canonicalCommitment).flatMap(({ instanceType = '', sizeFlexible, zone }) => {
+    const { cloud, family, flexibility } = parseInstanceType(instanceType);
+    const hasOtherSize = covered.some(
+      ({ type, typeName }) => type?.family === family && typeName !== instanceType,
+    );
+    return cloud === 'azure' && !flexibility && sizeFlexible === undefined && !zone && hasOtherSize
+      ? [instanceType]
+      : [];
+  });
+  const warning = (subject: string, names: readonly string[], text: string): Warning[] =>
+    names.length > 0 ? [{ code: 'uncertain-coverage', subject, message: `${some(names)}: ${text}` }] : [];
+  return [
+    ...warning(
+      'licencePerHour',
+      licensed.map(({ node }) => node.name),
+      'commitments do not cover the Windows licence, but its part of the price is unknown. State licencePerHour, or the Linux price of the type.',
+    ),
+    ...warning(
+      'sizeFlexible',
+      rigid,
+      "Azure's size ratios for this series are unknown, so the reservation covers no other size here, and the saving may be too high. State it as a reservation of the size that runs.",
+    ),
+  ];
 }
 
 /** A discount below 1 % was probably written as a fraction. */

@@ -4,14 +4,13 @@ import { longestRoundTrip } from '../network/longest-round-trip.ts';
 import { isPlaceholder, withoutPlaceholders } from '../options/placeholders.ts';
 import type { Warning } from '../plan.ts';
 import { requestUnits } from '../problem/request-units.ts';
-import { isDivisible } from '../quantity.ts';
 import { peakedResources } from '../replicas/peaks.ts';
 import { byName, countReplicas, countsOf, occupiedNodes } from '../replicas/placement.ts';
 import { refKey, type Snapshot, workloadKey } from '../snapshot.ts';
-import { counted } from '../values/counted.ts';
 import { bandwidthWarnings } from './bandwidth.ts';
 import { resourceWarnings } from './resources.ts';
 import { hasTraffic } from './stress.ts';
+import { tinyMemory } from './units.ts';
 
 /**
  * Warns of what a snapshot leaves unknown, sorted by code and subject. Nothing is guessed: an unknown price saves
@@ -96,23 +95,6 @@ function allPinned(snapshot: Snapshot): Warning[] {
       message: `Every node in use hosts a pinned replica (${pins.get(node)} on ${node}), so no node can be emptied and nothing is saved. Subtract per-node pods, such as those of a DaemonSet, from allocatable instead of listing them as workloads.`,
     },
   ];
-}
-
-/** `256m` of memory is 256 thousandths of a byte. */
-function tinyMemory(snapshot: Snapshot): Warning[] {
-  return snapshot.workloads.flatMap((workload) =>
-    Object.keys(workload.requests)
-      .filter((name) => name !== 'cpu' && isDivisible(name))
-      .filter((name) => {
-        const bytes = requestUnits(workload, name);
-        return bytes > 0n && bytes < 1024n;
-      })
-      .map((name) => ({
-        code: 'tiny-request' as const,
-        subject: `${workloadKey(workload)} ${name}`,
-        message: `${workloadKey(workload)} requests ${counted(requestUnits(workload, name), 'bytes')} of ${name}. Is a suffix such as Mi missing? (m means thousandths.)`,
-      })),
-  );
 }
 
 /**

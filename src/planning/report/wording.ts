@@ -176,7 +176,7 @@ export function details({
 
 /** Warnings that the input is valid but probably not what was meant, so the plan may be wrong. */
 export function isLikelyMistake({ code }: { readonly code: string }): boolean {
-  return code === 'unknown-resource' || code === 'tiny-discount';
+  return ['unknown-resource', 'tiny-discount', 'tiny-request', 'implausible-amount'].includes(code);
 }
 
 /** The lists that the views show last, without the empty ones. */

@@ -1,6 +1,7 @@
 import { MILLIONTH } from '../../model/bill/coverage.ts';
 import { Fraction } from '../../model/bill/fraction.ts';
 import type { Commitments } from '../../model/problem/commitments.ts';
+import type { Problem } from '../../model/problem.ts';
 
 /** In 10⁻¹² of the currency per hour. */
 export interface Cover {
@@ -28,4 +29,11 @@ export function coverOf({ terms, step }: Commitments, usage: readonly bigint[]):
   }
   const total = new Fraction(usage.reduce((sum, amount) => sum + amount, 0n));
   return { covered: total.minus(Fraction.sum(uncovered)).floor(step), unused: unused.floor(MILLIONTH) };
+}
+
+/** The part of a node's price that commitments may cover, in money units. */
+export function coverable({ bill, commitments, moneyUnit }: Problem, node: number): number {
+  const licence = commitments?.licences?.[commitments.classOf[node]];
+  // The unit divides the price and its coverable part, and so their difference.
+  return licence ? bill[node] - Number(licence / moneyUnit) : bill[node];
 }

@@ -13,6 +13,7 @@
 import { Fraction } from '../../model/bill/fraction.ts';
 import type { Commitments, CommitmentTerms } from '../../model/problem/commitments.ts';
 import type { Problem } from '../../model/problem.ts';
+import { coverable } from './cover.ts';
 
 /** overflow ≥ constant + Σ weightOf(node in use) + Σ overflows of `inputs`, in money units. */
 export interface OverflowRow {
@@ -39,7 +40,7 @@ export interface LinearBill {
 const MAX_ROWS = 8;
 
 export function linearBill(problem: Problem): LinearBill {
-  const { commitments, price, bill, kept, moneyUnit } = problem;
+  const { commitments, price, kept, moneyUnit } = problem;
   if (!commitments) return { constant: 0, priceOf: (node) => price[node], overflows: [] };
   const { classOf } = commitments;
   const overflows: Overflow[] = [];
@@ -54,13 +55,14 @@ export function linearBill(problem: Problem): LinearBill {
     const rows = breakpoints(terms).map((rate) => rowOf(problem, commitments, terms, before, rate));
     overflows.push({ rows, isPaid: true });
   }
-  const keptUsage = bill.reduce(
-    (sum, amount, node) => (kept[node] && classOf[node] >= 0 ? sum + amount : sum),
+  const keptUsage = classOf.reduce(
+    (sum, k, node) => (kept[node] && k >= 0 ? sum + coverable(problem, node) : sum),
     0,
   );
   return {
     constant: Number(commitments.mostCovered / moneyUnit) - keptUsage,
-    priceOf: (node) => (classOf[node] < 0 || kept[node] ? price[node] : price[node] - bill[node]),
+    priceOf: (node) =>
+      classOf[node] < 0 || kept[node] ? price[node] : price[node] - coverable(problem, node),
     overflows,
   };
 }
@@ -75,20 +77,21 @@ function breakpoints({ rates }: CommitmentTerms): Fraction[] {
 
 /** @param owner the earlier overflow that each class ends in, or −1 */
 function rowOf(
-  { bill, kept, moneyUnit }: Problem,
+  problem: Problem,
   { classOf }: Commitments,
   { rates, capacity }: CommitmentTerms,
   owner: Int32Array,
   breakpoint: Fraction,
 ): OverflowRow {
+  const { kept, moneyUnit } = problem;
   const inputs = new Set([...rates.keys()].map((k) => owner[k]).filter((input) => input >= 0));
   // An overflow has no fractional coefficient: it is dropped where a part of it would count less than in full.
   for (const [k, rate] of rates) if (rate.compare(breakpoint) < 0) inputs.delete(owner[k]);
   const weight = (node: number): number => {
     const rate = rates.get(classOf[node]);
     if (!rate || owner[classOf[node]] >= 0) return 0;
-    if (rate.compare(breakpoint) >= 0) return bill[node];
-    return Number(new Fraction(BigInt(bill[node])).times(rate).over(breakpoint).floor());
+    if (rate.compare(breakpoint) >= 0) return coverable(problem, node);
+    return Number(new Fraction(BigInt(coverable(problem, node))).times(rate).over(breakpoint).floor());
   };
   const allowance = Number(capacity.over(breakpoint).ceil(moneyUnit) / moneyUnit);
   return {

@@ -1,6 +1,6 @@
 import type { Commitments } from '../../model/problem/commitments.ts';
 import type { Problem } from '../../model/problem.ts';
-import { type Cover, coverOf } from './cover.ts';
+import { type Cover, coverable, coverOf } from './cover.ts';
 
 /** Searches revisit few sets of nodes, and exact fractions are slow. Shortfalls by the usage of each class. */
 const shortfalls = new WeakMap<Commitments, Map<string, number>>();
@@ -22,13 +22,13 @@ export class NodeBill {
 
   /** @param hosted replicas by node; a node that hosts any is in use */
   constructor(problem: Problem, hosted: ArrayLike<number>) {
-    const { commitments, kept, bill } = problem;
+    const { commitments, kept } = problem;
     this.#problem = problem;
     this.#usage = new Float64Array(commitments?.classes ?? 0);
     for (let node = 0; node < problem.nodes; node++) {
       if (hosted[node] > 0) this.open(node);
       if (commitments && kept[node] && commitments.classOf[node] >= 0)
-        this.#usage[commitments.classOf[node]] += bill[node];
+        this.#usage[commitments.classOf[node]] += coverable(problem, node);
     }
   }
 
@@ -62,10 +62,10 @@ export class NodeBill {
   }
 
   #count(node: number, sign: 1 | -1): void {
-    const { price, bill, kept, commitments } = this.#problem;
+    const { price, kept, commitments } = this.#problem;
     this.#sum += sign * price[node];
     if (!commitments || kept[node] || commitments.classOf[node] < 0) return;
-    this.#usage[commitments.classOf[node]] += sign * bill[node];
+    this.#usage[commitments.classOf[node]] += sign * coverable(this.#problem, node);
     this.#shortfall = undefined;
   }
 

@@ -188,7 +188,7 @@ n2-standard-4,east,linux,on-demand,,0.194236
     const { out } = await prices(base, mixed, '--catalog', '-o', 'csv');
     expect(out).toBe(`instanceType,region,os,capacityType,cpu,memory,gpu,pricePerHour,offer
 m6a.large,eu-west-1,linux,on-demand,2,8Gi,,0.0963,
-m6a.large,eu-west-1,linux,spot,2,8Gi,,0.04,on-request
+m6a.large,eu-west-1,linux,spot,2,8Gi,,0.0436,on-request
 t3.large,eu-west-1,linux,on-demand,2,8Gi,,0.0912,on-request
 Standard_D2_v5,east,linux,on-demand,2,8Gi,,0.11,
 Standard_D2_v5,east,linux,spot,2,8Gi,,0.02,on-request

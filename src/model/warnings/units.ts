@@ -1,0 +1,167 @@
+/** Warnings about amounts that are valid, but can only be meant in another unit. */
+import { instanceOf } from '../bill/coverage.ts';
+import type { Commitment } from '../bill/format.ts';
+import { parseInstanceType } from '../bill/instances.ts';
+import type { Plan, Warning } from '../plan.ts';
+import { formatUnits, isDivisible, resourceUnits } from '../quantity.ts';
+import { DEFAULT_CURRENCY, type Node, type Snapshot, type Workload, workloadKey } from '../snapshot.ts';
+import { counted } from '../values/counted.ts';
+
+const MIB = 2n ** 20n;
+/** Currencies in which an hour of one vCPU costs far less than `MONTHLY_PER_CPU`, and a month of one more. */
+const LIKE_DOLLARS = ['USD', 'EUR', 'GBP', 'CHF', 'CAD', 'AUD'];
+const MONTHLY_PER_CPU = 8;
+/** No accelerator costs more per hour, and none less per month. */
+const MONTHLY_PER_DEVICE = 50;
+
+/** A workload's requests, with those of its replicas. */
+function requestsOf({ requests, replicas }: Workload): [resource: string, units: bigint][] {
+  return [requests, ...(Array.isArray(replicas) ? replicas.map((each) => each.requests ?? {}) : [])]
+    .flatMap((list) => Object.entries(list))
+    .map(([resource, amount]) => [resource, resourceUnits(resource, amount)]);
+}
+
+function isFewBytes(resource: string, units: bigint, least: bigint): boolean {
+  return resource !== 'cpu' && isDivisible(resource) && units > 0n && units < least;
+}
+
+/** Nomad and ECS count memory in bare MiB, and `256m` is 256 thousandths of a byte. */
+export function tinyMemory({ workloads }: Snapshot): Warning[] {
+  return workloads.flatMap((workload) =>
+    Array.from(
+      new Map(requestsOf(workload).filter(([name, bytes]) => isFewBytes(name, bytes, MIB))),
+      ([name, bytes]) => ({
+        code: 'tiny-request' as const,
+        subject: `${workloadKey(workload)} ${name}`,
+        message: `${workloadKey(workload)} requests ${counted(bytes, 'bytes')} of ${name}. Is a suffix such as Mi missing? (m means thousandths.)`,
+      }),
+    ),
+  );
+}
+
+/** A field, and a sentence for each of its values that cannot be meant. */
+type Finding = readonly [field: string, messages: readonly string[]];
+
+/** One warning for each field, with its first value. */
+export function implausibleAmounts(snapshot: Snapshot, options: Plan['options']): Warning[] {
+  const findings: Finding[] = [...sizeFindings(snapshot, options), ...priceFindings(snapshot)];
+  return findings
+    .filter(([, messages]) => messages.length > 0)
+    .map(([subject, [first, ...others]]) => ({
+      code: 'implausible-amount',
+      subject,
+      message: others.length > 0 ? `${first} The same holds for ${others.length} more.` : first,
+    }));
+}
+
+function allocatable(node: Node, resource: string): bigint {
+  return resourceUnits(resource, node.allocatable[resource] ?? 0);
+}
+
+function sizeFindings({ nodes, workloads }: Snapshot, { headroom = {} }: Plan['options']): Finding[] {
+  const tooLarge = (resource: string, hint: string): Finding => {
+    const [largest] = nodes.toSorted((a, b) => Number(allocatable(b, resource) - allocatable(a, resource)));
+    const most = largest ? allocatable(largest, resource) : 0n;
+    const messages = workloads.flatMap((workload) => {
+      const [, units] =
+        requestsOf(workload).find(([name, each]) => name === resource && each >= 10n * most) ?? [];
+      // Bare bytes on the nodes have their own warning.
+      if (!units || most === 0n || isFewBytes(resource, most, 4n * MIB)) return [];
+      const [wanted, offered] = [units, most].map((each) => formatUnits(resource, each));
+      return `${workloadKey(workload)}: requests.${resource} is ${wanted}, but the largest node, ${largest.name}, has ${offered}. ${hint}`;
+    });
+    return [`requests.${resource}`, messages];
+  };
+  const ofNodes = (resource: string, isOff: (units: bigint) => boolean, hint: string): Finding => [
+    `allocatable.${resource}`,
+    nodes
+      .filter((node) => isOff(allocatable(node, resource)))
+      .map((node) => `Node ${node.name}: allocatable.${resource} is ${node.allocatable[resource]}. ${hint}`),
+  ];
+  const CORES = 'A bare number means whole cores; for thousandths, add m.';
+  const BYTES = 'A bare number means bytes. Is a suffix such as Mi missing?';
+  return [
+    tooLarge('cpu', CORES),
+    tooLarge('memory', 'Is its suffix too large, such as Gi for Mi?'),
+    ofNodes('cpu', (millicores) => millicores >= 2_000_000n, CORES),
+    ofNodes('memory', (bytes) => isFewBytes('memory', bytes, 4n * MIB), BYTES),
+    [
+      'headroom',
+      Object.entries(headroom)
+        .filter(
+          ([name, room]) => !String(room).endsWith('%') && isFewBytes(name, resourceUnits(name, room), MIB),
+        )
+        .map(
+          ([name, room]) =>
+            `headroom.${name} is ${counted(Number(room), 'bytes')}. For a share, write a percentage such as 10%.`,
+        ),
+    ],
+  ];
+}
+
+function priceFindings({
+  nodes,
+  commitments = [],
+  trafficPrices = [],
+  currency = DEFAULT_CURRENCY,
+}: Snapshot): Finding[] {
+  const isLikeDollars = LIKE_DOLLARS.includes(currency);
+  const total = nodes.reduce((sum, { pricePerHour = 0 }) => sum + Number(pricePerHour), 0);
+  const isMonthly = (node: Node): boolean => {
+    const cpus = Number(allocatable(node, 'cpu')) / 1_000;
+    const devices = Object.keys(node.allocatable).filter((name) => /gpu|tpu|neuron|mig-/.test(name));
+    const allowed = devices.reduce(
+      (sum, name) => sum + MONTHLY_PER_DEVICE * Number(allocatable(node, name)),
+      0,
+    );
+    return isLikeDollars && cpus >= 1 && Number(node.pricePerHour) > MONTHLY_PER_CPU * cpus + allowed;
+  };
+  return [
+    [
+      'pricePerHour',
+      nodes
+        .filter(isMonthly)
+        .map(
+          ({ name, pricePerHour }) =>
+            `Node ${name}: pricePerHour is ${pricePerHour} ${currency}. Is that the price of a month? Divide it by 730.`,
+        ),
+    ],
+    [
+      'spendPerHour',
+      commitments
+        .filter(({ spendPerHour = 0 }) => total > 0 && Number(spendPerHour) >= 10 * total)
+        .map(
+          ({ spendPerHour }) =>
+            `A commitment's spendPerHour is ${spendPerHour}, or ${Math.round(Number(spendPerHour) / total)} times the prices of all nodes. Is that the fee of a month, or of more than this cluster?`,
+        ),
+    ],
+    ['commitments.pricePerHour', commitments.flatMap((commitment) => dearReservation(commitment, nodes))],
+    [
+      'pricePerGB',
+      trafficPrices
+        .filter(({ pricePerGB }) => isLikeDollars && Number(pricePerGB) >= 1)
+        .map(
+          ({ from, to, pricePerGB }) =>
+            `Traffic from ${from} to ${to}: pricePerGB is ${pricePerGB} ${currency}. Is that in cents, or for a TB?`,
+        ),
+    ],
+  ];
+}
+
+function dearReservation(
+  { instanceType = '', pricePerHour = 0 }: Commitment,
+  nodes: readonly Node[],
+): string[] {
+  const own = parseInstanceType(instanceType.toLowerCase()).flexibility;
+  const prices = nodes.flatMap((node) => {
+    const { typeName, type } = instanceOf(node) ?? {};
+    const price = Number(node.listPricePerHour ?? node.pricePerHour);
+    if (typeName === instanceType.toLowerCase()) return price;
+    return own && type?.flexibility?.group === own.group ? (price * own.units) / type.flexibility.units : [];
+  });
+  const most = prices.reduce((a, b) => Math.max(a, b), 0);
+  if (most === 0 || Number(pricePerHour) <= most * 1.001) return [];
+  return [
+    `The reservation of ${instanceType} has a pricePerHour of ${pricePerHour}, more than the ${Number(most.toPrecision(4))} of on demand. State the fee of one instance for one hour.`,
+  ];
+}
