@@ -109,6 +109,7 @@ function objectsOf(placement: ReadonlyMap<string, string>): unknown[] {
       cpuP95: `${quantile(cpu, 0.95)}m`,
       cpuP99: `${quantile(cpu, 0.99)}m`,
       memoryMax: `${quantile(memory, 1)}Mi`,
+      oomKilled: false,
       from: 0,
       to: LEARNED_STEPS * STEP_MINUTES * 60,
     };

@@ -24,6 +24,7 @@ const SUITES: Record<string, readonly string[]> = {
   'test:api': ['--long'],
   'test:alertmanager': [],
   'test:prometheus': [],
+  'suite patches': [],
   'test:faults': ['--kills', '50', '--jobs', '200'],
   'test:brute': [],
   'test:fuzz': [],

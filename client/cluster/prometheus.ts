@@ -109,7 +109,9 @@ function parseHeaders(text: string, source: string): Record<string, string> {
 
 /** The response to an instant query, not yet validated. */
 export async function query(prometheus: string, expression: string): Promise<unknown> {
-  const text = await textAt(prometheus, '/api/v1/query', { query: expression }, configuredHeaders());
+  // By default, Thanos and VictoriaMetrics answer from the stores that they reach.
+  const parameters = { query: expression, partial_response: 'false', deny_partial_response: '1' };
+  const text = await textAt(prometheus, '/api/v1/query', parameters, configuredHeaders());
   try {
     return JSON.parse(text);
   } catch {

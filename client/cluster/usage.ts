@@ -3,7 +3,7 @@ import { type JsonRecord, recordsIn } from '../../src/input/record.ts';
 import { resizesNewPods } from '../../src/kubernetes/input/usage-objects.ts';
 import { parseDuration } from '../../src/kubernetes/pods/duration.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
-import { readAnswer, type Series } from '../../src/network/prometheus.ts';
+import { isPartialAnswer, readAnswer, type Series } from '../../src/network/prometheus.ts';
 import {
   containersQuery,
   type Field,
@@ -103,50 +103,57 @@ export async function usageHistory(settings: UsageSettings, warn: Warn): Promise
       warn(`${what} is unknown: ${error.message}`);
       return [];
     };
-  const containers = await seriesOf(prometheus, containersQuery(matchers)).catch(orWarn('The usage history'));
+  let isPartial = false;
+  const ask = async (expression: string): Promise<Series[]> => {
+    const answer = await query(prometheus, expression);
+    isPartial ||= isPartialAnswer(answer);
+    return seriesIn(answer, prometheus);
+  };
+  const containers = await ask(containersQuery(matchers)).catch(orWarn('The usage history'));
   if (containers.length === 0 && source === 'prometheus')
     throw new Failure(
       `${withoutCredentials(prometheus)} has no container_memory_working_set_bytes with pod and container labels`,
     );
-  const objects: JsonRecord[][] = [];
+  const read: [namespace: string, answers: [Field, Series[]][]][] = [];
   for (const [namespace, own] of Map.groupBy(containers, ({ labels }) => labels['namespace'])) {
     if (!namespace) continue;
     const range = { namespace, seconds: Math.ceil(windowMs / 1_000) };
     const names = own.map(({ labels }) => labels['container']);
     const answers = await answersFor(
-      prometheus,
+      ask,
       (only) => historyQueries(range, [...matchers, ...only]),
       names,
     ).catch(orWarn(`The usage history of ${namespace}`));
-    objects.push(podUsageOf(namespace, answers));
+    read.push([namespace, answers]);
   }
-  return objects.flat();
+  if (isPartial)
+    warn(
+      `${withoutCredentials(prometheus)} answered from a part of its data, so no request is lowered. Plan again when all its stores are up.`,
+    );
+  return read.flatMap(([namespace, answers]) => podUsageOf(namespace, answers, isPartial));
 }
 
 /** Prometheus limits the samples of one query. A namespace beyond that is read one container name at a time. */
 async function answersFor(
-  prometheus: string,
+  ask: (expression: string) => Promise<Series[]>,
   queriesOf: (only: readonly string[]) => Record<Field, string>,
   containers: readonly string[],
 ): Promise<[Field, Series[]][]> {
   const answers: [Field, Series[]][] = [];
   for (const [field, whole] of Object.entries(queriesOf([])) as [Field, string][])
     try {
-      answers.push([field, await seriesOf(prometheus, whole)]);
+      answers.push([field, await ask(whole)]);
     } catch (error) {
       if (!(error instanceof Failure) || !/ returned (422|503)/.test(error.message)) throw error;
       for (const name of containers)
-        answers.push([
-          field,
-          await seriesOf(prometheus, queriesOf([`container=${JSON.stringify(name)}`])[field]),
-        ]);
+        answers.push([field, await ask(queriesOf([`container=${JSON.stringify(name)}`])[field])]);
     }
   return answers;
 }
 
-async function seriesOf(prometheus: string, expression: string): Promise<Series[]> {
+function seriesIn(answer: unknown, prometheus: string): Series[] {
   const errors = new ErrorList();
-  const series = readAnswer(await query(prometheus, expression), [], errors);
+  const series = readAnswer(answer, [], errors);
   if (errors.total > 0) throw new Failure(`${withoutCredentials(prometheus)}: ${errors.found[0].message}`);
   return series;
 }

@@ -19,10 +19,15 @@ export function reportRenderer(output: string | undefined): ((report: Report) =>
   return (report) => htmlReport(template, report);
 }
 
-function patchesOf({ steps }: Report): string {
+/** The patches, after comments on what their evidence lacks. */
+function patchesOf({ steps, warnings }: Report): string {
   const { changes = [], requires, notes = [] } = steps.find(({ id }) => id === 'right-size') ?? {};
-  if (changes.length > 0) return changes.map(({ patch }) => patch).join('');
-  return [requires ?? 'No lower request saves a node.', ...notes]
-    .map((line) => `# ${oneLine(line, 2_000)}\n`)
-    .join('');
+  const comments = [
+    ...(changes.length > 0 ? [] : [requires ?? 'No lower request saves a node.', ...notes]),
+    ...warnings.filter(({ code }) => code.startsWith('usage-')).map(({ message }) => message),
+  ];
+  return [
+    ...comments.map((line) => `# ${oneLine(line, 2_000)}\n`),
+    ...changes.map(({ patch }) => patch),
+  ].join('');
 }

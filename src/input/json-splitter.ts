@@ -135,7 +135,8 @@ function withLists(text: string, line: number, lists: readonly unknown[][]): unk
     throw new ReadError(`invalid JSON before or after the items of the list that starts at line ${line}`);
   const value = parse(text, line);
   // Snapshots are often edited by hand, so duplicate keys and lossy numbers are errors there.
-  if (lists.length === 0) return 'metadata' in recordAt(value) ? value : parseStrictly(text, line);
+  const isOfOtherTool = ['metadata', 'scans'].some((key) => key in recordAt(value));
+  if (lists.length === 0) return isOfOtherTool ? value : parseStrictly(text, line);
   const restored = (slot: unknown): unknown => lists[Number(recordAt(slot)[PLACEHOLDER])] ?? slot;
   for (const holder of [value, ...Object.values(recordAt(value))])
     if (isRecord(holder) && 'items' in holder) holder['items'] = restored(holder['items']);

@@ -13,6 +13,7 @@ const ContainerResize = z
   .strictObject({
     name: Name,
     isSidecar: z.boolean().optional().describe('Whether it is listed in `initContainers`.'),
+    after: z.array(Name).meta({ maxItems: 100 }).optional().describe('The containers before it in its list.'),
     from: Quantity,
     to: Quantity,
     source: z.enum(RESIZE_SOURCES).describe('Where the recommendation came from.'),

@@ -52,6 +52,18 @@ export function readAnswer(answer: unknown, path: Path, errors: ErrorList): Seri
   return result.flatMap((series, index) => readSeries(series, type, [...at, index], errors) ?? []);
 }
 
+/**
+ * Whether a successful response lacks data: Thanos and Mimir warn of a store that failed, and VictoriaMetrics sets
+ * `isPartial`. Prometheus' own remarks on a query start with "PromQL".
+ */
+export function isPartialAnswer(answer: unknown): boolean {
+  const warnings = field(answer, 'warnings');
+  return (
+    field(answer, 'isPartial') === true ||
+    (Array.isArray(warnings) && warnings.some((text) => !String(text).startsWith('PromQL ')))
+  );
+}
+
 function readSeries(
   series: unknown,
   type: 'vector' | 'matrix',

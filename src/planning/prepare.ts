@@ -76,10 +76,14 @@ export function prepareCluster(objects: unknown, settings: Settings, errors: Err
     ...defaultReserve(groups, nodes),
     ...(settings.isLive && { nodesPerSlot: LIVE_NODES_PER_SLOT }),
   };
-  const { workloads, evidence, rightSizing } = measured(cluster.snapshot, index);
+  const ofUsage: Warning[] = [];
+  const { workloads, evidence, rightSizing } = measured(cluster.snapshot, index, (subject, message) =>
+    ofUsage.push({ code: `usage-${subject}`, subject, message }),
+  );
   const calls = knownCalls(settings.calls ?? [], cluster.snapshot, (text) => notices.push(text));
   const carried = boundedWarnings([
     ...(evidence ? [{ code: 'usage', subject: 'usage', message: evidence }] : []),
+    ...ofUsage,
     ...manual,
     // File readers drop unknown kinds early, so this warning would differ by route.
     ...warnings.filter(({ code }) => code !== 'unknown-kind'),
@@ -108,13 +112,14 @@ function knownCalls(calls: readonly Call[], { workloads }: Snapshot, note: (text
 function measured(
   snapshot: Snapshot,
   index: ObjectIndex,
+  warn: (subject: string, message: string) => void,
 ): Pick<Snapshot, 'workloads'> & { evidence?: string; rightSizing?: RightSizing | undefined } {
   if (index.usageObjects.length === 0) return snapshot;
   const readings = readingsIn(index);
   const usage = new UsageByOwner(index, readings);
   return {
     ...(readings.length > 0 ? withUsage(snapshot, usage) : snapshot),
-    rightSizing: rightSizingOf(snapshot, index, usage),
+    rightSizing: rightSizingOf(snapshot, index, usage, warn),
   };
 }
 

@@ -167,3 +167,75 @@ describe('an HPA scales at the same load', () => {
     expect(lowered(web, operated, vpa('web'))).toEqual({ memory: '250Mi' });
   });
 });
+
+const usageWarnings = (...objects: object[]) =>
+  toSnapshot([nodes, base, ...objects])
+    .snapshot.warnings?.filter(({ code }) => code.startsWith('usage-'))
+    .map(({ message }) => message);
+
+describe('evidence', () => {
+  test.each([
+    ['KRR without --use-oomkill-data', krr('web', { seesOomKills: false })],
+    ['a history without kube-state-metrics', history('web-0', { oomKilled: undefined })],
+  ])('%s lowers no memory, and says how to get the data', (_, source) => {
+    expect(lowered(web, source)).toEqual({ cpu: '500m' });
+    expect(usageWarnings(web, source)?.[0]).toMatch(/No memory is lowered for shop\/web.*--use-oomkill-data/);
+  });
+
+  test('a partial history blocks every source', () => {
+    expect(sizing(web, vpa('web'), history('web-0', { partial: true }))).toMatchObject({
+      resizes: [],
+      notes: [expect.stringContaining('partial answer')],
+    });
+  });
+
+  test('a history of unknown length gets a warning, and a whole one none', () => {
+    expect(usageWarnings(web, krr('web'))).toEqual([
+      expect.stringMatching(/length of the history.*shop\/web is unknown/),
+    ]);
+    expect(usageWarnings(web, history('web-0'))).toEqual([]);
+    expect(
+      usageWarnings(web, vpa('web', {}, { metadata: { creationTimestamp: '2026-01-01T00:00:00Z' } })),
+    ).toEqual([]);
+  });
+
+  test('a recommendation for another container or Deployment is reported', () => {
+    expect(usageWarnings(web, vpa('web', { containerName: 'app' }), krr('gone'))).toEqual([
+      expect.stringContaining('Deployment shop/gone, container app of Deployment shop/web'),
+    ]);
+  });
+
+  test("KRR's doubles are read as the decimals that they stand for", () => {
+    expect(lowered(web, krr('web', { cpu: 0.7000000000000001 }))).toMatchObject({ cpu: '700m' });
+  });
+
+  test('no request falls below the target of a VPA that resizes new pods', () => {
+    expect(lowered(web, history('web-0'), vpa('web', { target: { cpu: '2' } }))).toMatchObject({ cpu: '2' });
+  });
+});
+
+const env = (name: string, value: string) => ({ env: [{ name, value }] });
+const downward = (name: string, resource: string) => ({
+  env: [{ name, valueFrom: { resourceFieldRef: { resource } } }],
+});
+
+test.each([
+  [{ command: ['java', '-Xms256m', '-Xmx2g', '-jar', 'app.jar'] }, '2356Mi'],
+  [env('JAVA_TOOL_OPTIONS', '-XX:MaxRAMPercentage=50.0'), '4711Mi'],
+  [env('NODE_OPTIONS', '--max-old-space-size=1000'), '1150Mi'],
+  [env('GOMEMLIMIT', '1000MiB'), '1150Mi'],
+  [{ args: ['--maxmemory', '1000mb'] }, '1150Mi'],
+  [{ args: ['-c', 'shared_buffers=1000MB'] }, '1150Mi'],
+  [{ command: ['memcached', '-v', '-m', '1000'] }, '1150Mi'],
+  [{ args: ['-Xmx6g'] }, undefined],
+  [downward('GOMEMLIMIT', 'limits.memory'), undefined],
+  [downward('CACHE_BYTES', 'requests.memory'), undefined],
+  [{ args: ['-Xmx64m', '-Xss1g'] }, '230Mi'],
+  [downward('LIMIT', 'limits.memory'), '230Mi'],
+])('with the settings %j, memory goes to %s', (settings, memory) => {
+  const containers = [{ ...main('3', '6Gi', { limits: { memory: '8Gi' } }), ...settings }];
+  expect(lowered(deployment('web', ['b'], { spec: { containers } }), history('web-0'))).toEqual({
+    cpu: '500m',
+    memory,
+  });
+});

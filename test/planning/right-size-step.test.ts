@@ -136,3 +136,18 @@ test.each([
   );
   expect(again.warnings?.at(-1)?.message).toMatch(/^3 more warnings/);
 });
+
+test('every view says that data matches nothing, and the patches what their evidence lacks', async () => {
+  // KRR computes 700m as 700 × 0.001.
+  const scans = JSON.stringify(krr('web')).replace(
+    '"container"',
+    '"allocations":{"cpu":0.7000000000000001},"container"',
+  );
+  const inputs = [file(list(nodes, base, web)), file(scans), file(vpa('base', { containerName: 'app' }))];
+  for (const output of ['table', 'markdown', 'report', 'patches']) {
+    const { out, err } = await restow('plan', ...inputs, '-o', output);
+    expect((output === 'table' ? err : out).replaceAll(/\s+/g, ' '), output).toMatch(
+      /container app of Deployment shop\/base.*length of the history/,
+    );
+  }
+});

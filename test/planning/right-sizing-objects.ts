@@ -13,7 +13,9 @@ export const history = (pod: string, facts = {}, name = 'main') => ({
   apiVersion: 'restow.dev/v1',
   kind: 'PodUsage',
   metadata: { namespace: 'shop', name: pod },
-  containers: [{ name, cpuP95: '500m', memoryMax: '200Mi', from: 0, to: 14 * DAY, ...facts }],
+  containers: [
+    { name, cpuP95: '500m', memoryMax: '200Mi', oomKilled: false, from: 0, to: 14 * DAY, ...facts },
+  ],
 });
 export const vpa = (name: string, recommendation = {}, { status = {}, metadata = {} } = {}) => ({
   apiVersion: 'autoscaling.k8s.io/v1',
@@ -31,7 +33,7 @@ export const vpa = (name: string, recommendation = {}, { status = {}, metadata =
 });
 export const krr = (
   name: string,
-  { cpu = 0.5 as unknown, info = {}, hours = 336, errors = [] as object[] } = {},
+  { cpu = 0.5 as unknown, info = {}, hours = 336, seesOomKills = true, errors = [] as object[] } = {},
 ) => ({
   scans: [
     {
@@ -39,7 +41,7 @@ export const krr = (
       recommended: { requests: { cpu: { value: cpu }, memory: { value: 262_144_000 } }, info },
     },
   ],
-  strategy: { settings: { history_duration: hours } },
+  strategy: { settings: { history_duration: hours, use_oomkill_data: seesOomKills } },
   errors,
 });
 export const hpa = (metrics: object[] | undefined, metadata = {}) => ({

@@ -41,8 +41,9 @@ const CONTAINERS: readonly Container[] = [
     mebibytes: (second) => (second === 3 * DAY + 120 ? 800 : 400),
   },
   { pod: 'killed-0' },
+  { pod: 'unwatched-0' },
 ];
-const NAMES = ['twice', 'restarted', 'gaps', 'hole', 'young', 'replaced', 'spiky', 'killed'];
+const NAMES = ['twice', 'restarted', 'gaps', 'hole', 'young', 'replaced', 'spiky', 'killed', 'unwatched'];
 
 /** In OpenMetrics, with scrapes a minute apart. @param end Unix seconds */
 export function usageHistory(end: number): string {
@@ -72,7 +73,14 @@ export function usageHistory(end: number): string {
   const labels =
     'namespace="monitoring",exported_namespace="shop",exported_pod="killed-0",exported_container="main"';
   const kill = `kube_pod_container_status_last_terminated_reason{${labels},reason="OOMKilled"} 1 ${start + DAY}\n`;
-  return `${cpu.join('')}${memory.join('')}${kill}# EOF\n`;
+  // Without these series, nothing shows that a container was not killed.
+  const restarts = CONTAINERS.map(({ pod }) => pod)
+    .filter((pod, i, all) => all.indexOf(pod) === i && pod !== 'unwatched-0')
+    .map(
+      (pod) =>
+        `kube_pod_container_status_restarts_total{namespace="shop",pod="${pod}",container="main"} 0 ${start + DAY}\n`,
+    );
+  return `${cpu.join('')}${memory.join('')}${kill}${restarts.join('')}# EOF\n`;
 }
 
 /** @param dumpFile where the cluster's objects may be written */
@@ -125,8 +133,12 @@ export async function checkUsage(url: string, dumpFile: string): Promise<[string
     ],
     ['an OOM kill lowers nothing', requests('killed') && isNoted(/OOM kill: shop\/killed/)],
     [
+      'no memory is lowered without data on OOM kills',
+      requests('unwatched', '200m') && isNoted(/OOM kills.*: shop\/unwatched/),
+    ],
+    [
       'the evidence is named',
-      evidence(snapshot) === 'Usage is known for 8 of 8 pods, from peaks over up to 8 days.',
+      evidence(snapshot) === 'Usage is known for 9 of 9 pods, from peaks over up to 8 days.',
     ],
     [
       'a short window lowers nothing',
@@ -134,7 +146,7 @@ export async function checkUsage(url: string, dumpFile: string): Promise<[string
     ],
     [
       'a selector narrows the history',
-      /for 1 of 8/.test(evidence(await snapshotWith('--usage-selector', 'job="cadvisor"'))),
+      /for 1 of 9/.test(evidence(await snapshotWith('--usage-selector', 'job="cadvisor"'))),
     ],
   ];
 }

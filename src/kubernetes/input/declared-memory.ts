@@ -1,7 +1,9 @@
 /** Settings in a container's command line or environment that say how much memory its program will take. */
-import { type JsonRecord, recordsIn } from '../../input/record.ts';
+import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
 
 const MIB = 2 ** 20;
+/** More than any request. */
+const UNBOUNDED = 2n ** 60n;
 
 /** Each pattern captures a number and its unit. The second entry is the bytes of a number without a unit. */
 const SETTINGS: readonly (readonly [RegExp, number])[] = [
@@ -24,12 +26,12 @@ const SETTINGS: readonly (readonly [RegExp, number])[] = [
 /** These take a share of the container's memory limit. */
 const OF_LIMIT = /-XX:(?:Max|Initial)RAMPercentage=(\d{1,3}(?:\.\d{1,6})?)/g;
 
+/** Variables that the downward API fills. Go takes its whole limit, and a program that reads its request sizes itself by it. */
+const FROM_RESOURCES = /\bGOMEMLIMIT=limits\.memory|=requests\.memory/g;
+
 function textOf({ command, args, env }: JsonRecord): string {
-  const variables = recordsIn(env).map(({ name, value, valueFrom }) =>
-    // The downward API hands Go the whole limit.
-    name === 'GOMEMLIMIT' && JSON.stringify(valueFrom ?? '').includes('limits.memory')
-      ? '-XX:MaxRAMPercentage=100'
-      : `${name}=${value}`,
+  const variables = recordsIn(env).map(
+    ({ name, value, valueFrom }) => `${name}=${value ?? recordAt(valueFrom, 'resourceFieldRef')['resource']}`,
   );
   return [command, args, variables].flat().join(' ');
 }
@@ -37,7 +39,9 @@ function textOf({ command, args, env }: JsonRecord): string {
 /** The settings alone, to keep as a container's `args`. The rest of its command and environment may hold secrets. */
 export function memorySettings(container: JsonRecord): string[] {
   const text = textOf(container);
-  return [...SETTINGS.map(([pattern]) => pattern), OF_LIMIT].flatMap((pattern) => text.match(pattern) ?? []);
+  return [...SETTINGS.map(([pattern]) => pattern), OF_LIMIT, FROM_RESOURCES].flatMap(
+    (pattern) => text.match(pattern) ?? [],
+  );
 }
 
 /**
@@ -54,8 +58,9 @@ export function declaredMemory(container: object, limit: bigint | undefined): bi
     ),
     // Without a limit, the share is of the node's memory, which no request covers.
     ...Array.from(text.matchAll(OF_LIMIT), ([, percent]) =>
-      Math.ceil((Number(limit ?? 2n ** 60n) * Number(percent)) / 100),
+      Math.ceil((Number(limit ?? UNBOUNDED) * Number(percent)) / 100),
     ),
+    ...(text.match(FROM_RESOURCES) ? [Number(UNBOUNDED)] : []),
   ];
   return BigInt(amounts.reduce((a, b) => Math.max(a, b), 0));
 }

@@ -1,11 +1,23 @@
 import { MIB, ReadError, TooLargeError } from '../../input/read-error.ts';
 import { DUMP_COMMAND } from '../warnings.ts';
-import { metricsOfTop, TOP_HEADER } from './pod-metrics.ts';
+import { isTopOutput, metricsOfTop } from './pod-metrics.ts';
 
 /** How output of `kubectl` that is meant for people starts. */
 const FORMS: readonly (readonly [start: RegExp, command: string])[] = [
   [/^Name: {2,}\S+\r?\n(Namespace|Roles|Labels|Priority):/, 'kubectl describe'],
   [/^(NAMESPACE {2,})?NAME {2,}(STATUS|READY|DESIRED|AGE)\b/, 'kubectl get, as a table'],
+];
+/** Usage in forms that lack what planning needs. */
+const OTHER_USAGE: readonly (readonly [start: RegExp, message: string])[] = [
+  [/^NAME\s+CPU\(cores\)\s+CPU\(?%/, 'this is the usage of nodes, not of pods. Use: kubectl top pods -A'],
+  [
+    /^(NAMESPACE\s+)?NAME\s+MODE\s+CPU\b/,
+    'this table of VPAs lacks their targets and containers. Use: kubectl get vpa -A -o json',
+  ],
+  [
+    /^(Cluster,)?Namespace,Name,Pods,/,
+    "this is KRR's CSV, which lacks its settings. Use: krr simple -q --use-oomkill-data -f json",
+  ],
 ];
 /** KRR prints this line after its logo, unless it runs with `-q` (robusta_krr/core/runner.py). */
 export const KRR_BANNER = /^Running Robusta's KRR /m;
@@ -36,10 +48,12 @@ export async function* withoutTables(
 function formOf(head: string): 'objects' | 'usage' {
   // Pasted output often starts with its prompt and command.
   const start = head.slice(0, HEAD_LENGTH).replace(/^\s*(.*\bkubectl .*\r?\n)?/, '');
-  if (TOP_HEADER.test(start)) return 'usage';
+  if (isTopOutput(head.slice(0, HEAD_LENGTH))) return 'usage';
+  const [, instead] = OTHER_USAGE.find(([form]) => form.test(start)) ?? [];
+  if (instead) throw new ReadError(instead);
   if (KRR_BANNER.test(start) && !start.startsWith('{'))
     throw new ReadError(
-      "KRR's banner and log come before its JSON. Run it quietly: krr simple -q -f json > krr.json",
+      "KRR's banner and log come before its JSON. Run it quietly: krr simple -q --use-oomkill-data -f json > krr.json",
     );
   const [, command] = FORMS.find(([form]) => form.test(start)) ?? [];
   if (command === undefined) return 'objects';

@@ -21,15 +21,20 @@ export function isKrrResult(document: JsonRecord): boolean {
 /** Turns the output of `krr simple -f json` into one object for each container. */
 export function scansOfKrr(result: JsonRecord): JsonRecord[] {
   const isYoung = recordsIn(result['errors']).some(({ name }) => name === 'NotEnoughHistoryAvailable');
-  const historyHours = isYoung ? 0 : recordAt(result, 'strategy', 'settings')['history_duration'];
+  const settings = recordAt(result, 'strategy', 'settings');
+  // This is the window that KRR asked for. It does not say how much it found.
+  const historyHours = isYoung ? 0 : settings['history_duration'];
   return recordsIn(result['scans']).map((scan) => {
-    const { namespace, name, kind = 'Deployment', container } = recordAt(scan, 'object');
+    const { namespace, name, kind = 'Deployment', container, warnings } = recordAt(scan, 'object');
+    // KRR finds both past pods and OOM kills through kube-state-metrics.
+    const seesOomKills =
+      settings['use_oomkill_data'] === true && !String(warnings).includes('NoPrometheusPods');
     const { requests, info } = recordAt(scan, 'recommended');
     return {
       apiVersion: 'restow.dev/v1',
       kind: 'KrrScan',
       metadata: { namespace, name },
-      scan: { kind, container, requests, info, historyHours },
+      scan: { kind, container, requests, info, historyHours, seesOomKills },
     };
   });
 }

@@ -119,6 +119,11 @@ export function markdownReport(report: Report): string {
       steps.flatMap(({ changes = [] }) => changes.map((change) => `- ${code(requestChangeText(change))}`)),
       BUDGET.text,
     ),
+    section(
+      'Requests that stay',
+      steps.flatMap(({ notes = [] }) => notes.map((note) => `- ${code(note)}`)),
+      BUDGET.text / 2,
+    ),
     nodeTable('Nodes to remove', having('removed')),
     nodeTable('Nodes to add', having('added')),
     section(

@@ -73,16 +73,23 @@ function ownerPatch(own: readonly Resize[]): JsonRecord {
   );
   const lists = Array.from(
     Map.groupBy(changes, ({ isSidecar }) => (isSidecar ? 'initContainers' : 'containers')),
-    ([list, some]) => [
-      list,
-      Array.from(
-        Map.groupBy(some, (each) => each.name),
-        ([container, same]) => ({
+    ([list, some]) => {
+      // Kustomize moves the containers that a patch names to the front, so it names all that precede them too.
+      const names = some
+        .map(({ after = [], name: container }) => [...after, container])
+        .sort((a, b) => b.length - a.length)
+        .flat();
+      const entries = Array.from(new Set(names), (container) => {
+        const requests = some
+          .filter((each) => each.name === container)
+          .map(({ resource, to }) => [resource, `${to}`]);
+        return {
           name: container,
-          resources: { requests: Object.fromEntries(same.map(({ resource, to }) => [resource, `${to}`])) },
-        }),
-      ),
-    ],
+          ...(requests.length > 0 && { resources: { requests: Object.fromEntries(requests) } }),
+        };
+      });
+      return [list, entries];
+    },
   );
   const spec = { template: { spec: Object.fromEntries(lists) } };
   return { apiVersion: 'apps/v1', kind, metadata: { name, namespace }, spec };

@@ -4,11 +4,12 @@
  */
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
 import { isOomKilled } from '../../kubernetes/input/prune.ts';
+import { resizesNewPods } from '../../kubernetes/input/usage-objects.ts';
 import { latestTime } from '../../kubernetes/pods/do-not-disrupt.ts';
 import type { ResizeSource } from '../../model/resizes.ts';
 import { parseTimestamp } from '../../model/values/timestamp.ts';
 import type { ObjectIndex } from '../object-index.ts';
-import type { Owner, UsageByOwner } from '../usage/by-owner.ts';
+import { type Owner, runningContainers, type UsageByOwner } from '../usage/by-owner.ts';
 import { SECONDS_PER_DAY } from '../usage/peaks.ts';
 import {
   type ContainerHistory,
@@ -25,7 +26,13 @@ export interface Recommendation {
   /** The highest usage that the recommender expects. */
   readonly peak: Usage;
   /** Why the recommendation may lower no request. */
-  readonly obstacle?: 'short-history' | 'oom-kill' | undefined;
+  readonly obstacle?: 'short-history' | 'oom-kill' | 'partial-history' | undefined;
+  /** Whether the source would know of an OOM kill. */
+  readonly seesOomKills: boolean;
+  /** Whether the source says how much history it had. */
+  readonly isSpanKnown: boolean;
+  /** What a VPA gives new pods, whatever their template requests. */
+  readonly imposed?: Usage;
 }
 
 /** A week includes the busy weekdays and the weekend's batch jobs. */
@@ -41,6 +48,8 @@ const KRR = { memoryPercent: 115n, floor: { cpu: 10n, memory: 100n * MIB } };
 export class Recommendations {
   /** The targets of VPAs and scans that are no Deployment or StatefulSet of the dump. */
   readonly unmatched = new Set<string>();
+  /** Those of them, and containers, that suggest a mistake. KRR also scans DaemonSets and Jobs. */
+  readonly strays = new Set<string>();
   readonly #usage: UsageByOwner;
   /** When the dump was taken, or 0 if it does not say. */
   readonly #time: number;
@@ -54,7 +63,7 @@ export class Recommendations {
     for (const autoscaler of index.usage('VerticalPodAutoscaler')) this.#addAutoscaler(autoscaler);
   }
 
-  /** The first source with enough history wins. An OOM kill that any source knows of blocks all. */
+  /** The first source with enough history wins. An OOM kill that any source knows of, or a partial history, blocks all. */
   of(owner: Owner, container: string): Recommendation | undefined {
     const histories = this.#usage
       .ofOwner(owner)
@@ -66,19 +75,27 @@ export class Recommendations {
       ...(this.#given.get(owner)?.get(container) ?? []),
     ];
     const best =
-      all.find(({ obstacle }) => obstacle === 'oom-kill') ?? all.find(({ obstacle }) => !obstacle) ?? all[0];
+      all.find(({ obstacle }) => obstacle && obstacle !== 'short-history') ??
+      all.find(({ obstacle }) => !obstacle) ??
+      all[0];
     if (!best) return undefined;
     // Two scans of one container may be of different clusters, so the higher one counts.
     const requests = highest(all.filter(({ source }) => source === best.source).map((each) => each.requests));
-    return { ...best, requests, ...(wasOomKilled(owner, container) && { obstacle: 'oom-kill' }) };
+    const imposed = highest(all.map((each) => each.imposed ?? {}));
+    return { ...best, requests, imposed, ...(wasOomKilled(owner, container) && { obstacle: 'oom-kill' }) };
   }
 
   #add({ kind, namespace, name }: JsonRecord, container: unknown, recommendation: Recommendation): void {
     const owner = this.#usage.find(kind, namespace, name);
+    const title = `${kind} ${namespace}/${name}`.slice(0, 100);
     if (!owner) {
-      this.unmatched.add(`${kind} ${namespace}/${name}`.slice(0, 100));
+      this.unmatched.add(title);
+      if (kind === 'Deployment' || kind === 'StatefulSet') this.strays.add(title);
       return;
     }
+    const [pod] = owner.pods;
+    if (pod && !runningContainers(pod.spec).some((each) => each.name === container))
+      this.strays.add(`container ${String(container).slice(0, 63)} of ${title}`);
     const known = this.#given.get(owner) ?? new Map<string, Recommendation[]>();
     const isNew = this.#isYoung(owner.object.metadata?.creationTimestamp);
     const obstacle = recommendation.obstacle ?? (isNew ? 'short-history' : undefined);
@@ -88,7 +105,7 @@ export class Recommendations {
 
   #addScan(object: JsonRecord): void {
     const { namespace, name } = recordAt(object, 'metadata');
-    const { kind, container, requests, info, historyHours } = recordAt(object, 'scan');
+    const { kind, container, requests, info, historyHours, seesOomKills } = recordAt(object, 'scan');
     const recommended = usageOf(
       (resource) => {
         const { value } = recordAt(requests, resource);
@@ -103,6 +120,8 @@ export class Recommendations {
       source: 'krr',
       requests: recommended,
       peak: {},
+      seesOomKills: seesOomKills === true,
+      isSpanKnown: false,
       obstacle: isKilled ? 'oom-kill' : isShort ? 'short-history' : undefined,
     });
   }
@@ -126,6 +145,9 @@ export class Recommendations {
         requests,
         // The memory target is a percentile of daily peaks, so some days exceed it.
         peak: upper.memory === undefined ? {} : { memory: upper.memory },
+        seesOomKills: true,
+        isSpanKnown: this.#time > 0 && parseTimestamp(creationTimestamp) > 0,
+        ...(resizesNewPods(object) && { imposed: requests }),
         obstacle: isUnsure || isWide || this.#isYoung(creationTimestamp) ? 'short-history' : undefined,
       });
     }
@@ -144,7 +166,6 @@ function fromHistory(histories: readonly ContainerHistory[]): Recommendation {
       usageOf((resource) => (resource === 'cpu' ? cpuP95 : memoryMax), ''),
     ),
   );
-  const isShort = observedSeconds(histories) < MIN_HISTORY_SECONDS;
   return {
     source: 'history',
     requests: {
@@ -153,12 +174,16 @@ function fromHistory(histories: readonly ContainerHistory[]): Recommendation {
         highest([{ memory: (memory * KRR.memoryPercent + 99n) / 100n }, { memory: KRR.floor.memory }])),
     },
     peak: {},
-    obstacle: histories.some(({ oomKilled }) => oomKilled)
-      ? 'oom-kill'
-      : isShort
-        ? 'short-history'
-        : undefined,
+    seesOomKills: histories.some(({ oomKilled }) => oomKilled !== undefined),
+    isSpanKnown: true,
+    obstacle: obstacleOf(histories),
   };
+}
+
+function obstacleOf(histories: readonly ContainerHistory[]): Recommendation['obstacle'] {
+  if (histories.some(({ oomKilled }) => oomKilled)) return 'oom-kill';
+  if (histories.some(({ partial }) => partial)) return 'partial-history';
+  return observedSeconds(histories) < MIN_HISTORY_SECONDS ? 'short-history' : undefined;
 }
 
 /** The time for which some pod has samples. Replicas that ran side by side count once. */

@@ -2,6 +2,7 @@
 import type { HorizontalPodAutoscaler } from 'kubernetes-types/autoscaling/v2';
 import type { Container, PodSpec } from 'kubernetes-types/core/v1';
 import { recordAt, recordsIn } from '../../input/record.ts';
+import { declaredMemory } from '../../kubernetes/input/declared-memory.ts';
 import { effectiveRequests } from '../../kubernetes/pods/effective-requests.ts';
 import { maxBigint, minBigint } from '../../model/decimal.ts';
 import { formatUnits, parseQuantity, resourceUnits, unitsOf } from '../../model/quantity.ts';
@@ -17,6 +18,9 @@ import { keepScalePoint, type Requests } from './scale-point.ts';
 const OBSTACLES = {
   'short-history': `less than ${MIN_HISTORY_DAYS} days of history`,
   'oom-kill': 'an OOM kill',
+  'partial-history': 'a partial answer from the metrics store',
+  'no-oom-data': 'no data on OOM kills (memory only)',
+  declared: 'a memory setting such as -Xmx that needs the request',
   guaranteed: 'the QoS class Guaranteed, which needs requests equal to limits',
   operated: 'an operator that would undo a patch',
   'pod-level': 'pod-level resources',
@@ -40,23 +44,48 @@ interface Candidate {
   readonly autoscalers: readonly HorizontalPodAutoscaler[];
 }
 
-/** @returns undefined without any recommendation or history @throws ReadError */
+/**
+ * @param warn gets what the evidence lacks, and data that matches nothing
+ * @returns undefined without any recommendation or history
+ * @throws ReadError
+ */
 export function rightSizingOf(
   snapshot: Snapshot,
   index: ObjectIndex,
   usage: UsageByOwner,
+  warn: (subject: string, message: string) => void = () => {},
 ): RightSizing | undefined {
   const recommendations = new Recommendations(index, usage);
-  const { unmatched } = recommendations;
+  const { unmatched, strays } = recommendations;
+  const list = (names: Iterable<string>): string => someOf([...new Set(names)].sort(), 100);
+  if (strays.size > 0)
+    warn('unmatched', `Recommendations match nothing in this cluster, and are ignored: ${list(strays)}.`);
   const candidates = candidatesOf(snapshot, index, usage, recommendations);
   if (candidates.length + unmatched.size === 0) return undefined;
   const blocked = new Map<Obstacle, Set<string>>(unmatched.size > 0 ? [['unmatched', unmatched]] : []);
+  const unsure: string[] = [];
   const resizes = candidates.flatMap((candidate) => {
     const { namespace, name } = candidate.owner;
     const block = (obstacle: Obstacle): void =>
       void blocked.set(obstacle, (blocked.get(obstacle) ?? new Set<string>()).add(`${namespace}/${name}`));
-    return RESOURCES.flatMap((resource) => resizeOf(candidate, resource, index, block) ?? []);
+    const own = RESOURCES.flatMap((resource) => resizeOf(candidate, resource, index, block) ?? []);
+    const sources = own.flatMap(({ containers }) =>
+      containers.map((each) => candidate.recommended.get(each.name)),
+    );
+    if (sources.some((each) => !each?.isSpanKnown)) unsure.push(`${namespace}/${name}`);
+    return own;
   });
+  const unseen = blocked.get('no-oom-data');
+  if (unseen)
+    warn(
+      'oom-kills',
+      `No memory is lowered for ${list(unseen)}, because nothing shows whether they were OOM-killed. Run KRR with --use-oomkill-data, or let Prometheus scrape kube-state-metrics.`,
+    );
+  if (unsure.length > 0)
+    warn(
+      'history',
+      `The length of the history behind the lower requests of ${list(unsure)} is unknown. KRR recommends from as little as three hours. Check that it covers ${MIN_HISTORY_DAYS} days, or plan with --prometheus URL.`,
+    );
   return {
     resizes,
     peaks: candidates.flatMap((candidate) => {
@@ -72,8 +101,7 @@ export function rightSizingOf(
     }),
     notes: Array.from(
       blocked,
-      ([obstacle, names]) =>
-        `Left as they are because of ${OBSTACLES[obstacle]}: ${someOf([...names].sort(), 100)}.`,
+      ([obstacle, names]) => `Left as they are because of ${OBSTACLES[obstacle]}: ${list(names)}.`,
     ).sort(),
   };
 }
@@ -145,9 +173,13 @@ function resizeOf(
   for (const container of containers.filter(({ name }) => inTemplate.has(name))) {
     const lower = lowerRequest(candidate, container, resource, index);
     if (lower === undefined) continue;
-    const obstacle = recommended.get(container.name)?.obstacle ?? obstacleOf(candidate, resource, before);
+    const least = resource === 'memory' ? maxBigint(lower, declaredFloor(container)) : lower;
+    const { obstacle: ofSource, seesOomKills } = recommended.get(container.name) ?? {};
+    const obstacle = ofSource ?? obstacleOf(candidate, resource, before);
     if (obstacle) block(obstacle);
-    else wanted.set(container.name, lower);
+    else if (least >= requestOf(container, resource)) block('declared');
+    else if (resource === 'memory' && !seesOomKills) block('no-oom-data');
+    else wanted.set(container.name, least);
   }
   if (podRequest(spec, resource, wanted) === before) return undefined;
   const scaled = keepScalePoint(autoscalers, resource, current, wanted);
@@ -166,12 +198,32 @@ function resizeOf(
       const { name } = container;
       const [from, to] = [current, requests].map((each) => quantityText(resource, each.get(name) ?? 0n));
       const source = from === to ? undefined : recommended.get(name)?.source;
-      return source
-        ? [{ name, ...(!spec.containers.includes(container) && { isSidecar: true }), from, to, source }]
-        : [];
+      return source ? [{ name, ...positionOf(container, candidate), from, to, source }] : [];
     }),
     ...(autoscaler && { autoscaler }),
   };
+}
+
+/** The container's list in the template, and the names before it there. */
+function positionOf(
+  container: Container,
+  { owner, spec }: Candidate,
+): { isSidecar?: boolean; after?: string[] } {
+  const isSidecar = !spec.containers.includes(container);
+  const names = (owner.object.spec?.template?.spec?.[isSidecar ? 'initContainers' : 'containers'] ?? []).map(
+    ({ name }) => name,
+  );
+  const after = names.slice(0, Math.max(0, names.indexOf(container.name)));
+  return { ...(isSidecar && { isSidecar }), ...(after.length > 0 && { after }) };
+}
+
+/** A process takes more than its heap or cache, so the setting gets KRR's margin. */
+function declaredFloor(container: Container): bigint {
+  return roundedUp((declaredMemory(container, unitsIn(container.resources?.limits, 'memory')) * 115n) / 100n);
+}
+
+function roundedUp(bytes: bigint): bigint {
+  return ((bytes + MIB - 1n) / MIB) * MIB;
 }
 
 /** The recommended request, if it is below the current one after every floor. */
@@ -181,12 +233,19 @@ function lowerRequest(
   resource: Resource,
   index: ObjectIndex,
 ): bigint | undefined {
-  const wanted = recommended.get(container.name)?.requests[resource];
+  const { requests, imposed } = recommended.get(container.name) ?? {};
+  const wanted = requests?.[resource];
   if (wanted === undefined) return undefined;
   const used = resource === 'memory' ? (observed.get(container.name)?.memory ?? 0n) : 0n;
   // A request of zero could make the pod BestEffort.
-  const least = [wanted, used, 1n, ...admittedMinimums(owner, container, resource, index)].reduce(maxBigint);
-  const rounded = resource === 'memory' ? ((least + MIB - 1n) / MIB) * MIB : least;
+  const least = [
+    wanted,
+    used,
+    imposed?.[resource] ?? 0n,
+    1n,
+    ...admittedMinimums(owner, container, resource, index),
+  ].reduce(maxBigint);
+  const rounded = resource === 'memory' ? roundedUp(least) : least;
   return rounded < requestOf(container, resource) ? rounded : undefined;
 }
 

@@ -3,7 +3,7 @@ import type { JsonRecord } from '../../input/record.ts';
 import type { Series } from '../../network/prometheus.ts';
 import type { ContainerHistory } from './readings.ts';
 
-export type Field = Exclude<keyof ContainerHistory, 'name'>;
+export type Field = Exclude<keyof ContainerHistory, 'name' | 'partial'>;
 
 /** Seconds between the points at which a container's presence is counted. */
 const PRESENCE_STEP = 300;
@@ -36,13 +36,18 @@ export function historyQueries(
   const cpu = ['75s', '5m'].map((window) => each(`rate(${CPU}${selector}[${window}])`)).join(' or ');
   const present = `${each(MEMORY + selector)} and ${each(CPU + selector)}`;
   const steps = `[${seconds}s:${PRESENCE_STEP}s]`;
-  const lastReason = (label: string): string =>
-    `max_over_time(kube_pod_container_status_last_terminated_reason{reason="OOMKilled",${label}}[${seconds}s]) > 0`;
-  // Without honor_labels, the labels of kube-state-metrics get the prefix `exported_`.
-  const relabelled = ['pod', 'container'].reduce(
-    (series, label) => `label_replace(${series}, "${label}", "$1", "exported_${label}", "(.+)")`,
-    `max by (exported_pod, exported_container) (${lastReason(`exported_${own}`)})`,
-  );
+  const ofStateMetrics = (metric: string, ...more: string[]): string[] => {
+    const over = (prefix: string): string => {
+      const matchers = [own, ...only].map((each) => each.replace(/^(?=(namespace|container)=)/, prefix));
+      return `max_over_time(kube_pod_container_status_${metric}{${[...more, ...matchers].join(',')}}[${seconds}s])`;
+    };
+    // Without honor_labels, the labels of kube-state-metrics get the prefix `exported_`.
+    const relabelled = ['pod', 'container'].reduce(
+      (series, label) => `label_replace(${series}, "${label}", "$1", "exported_${label}", "(.+)")`,
+      `max by (exported_pod, exported_container) (${over('exported_')})`,
+    );
+    return [over(''), relabelled];
+  };
   return {
     cpuP95: `quantile_over_time(0.95, (${cpu})[${seconds}s:75s])`,
     cpuP99: `quantile_over_time(0.99, (${cpu})[${seconds}s:75s])`,
@@ -52,19 +57,24 @@ export function historyQueries(
     to: `max_over_time(timestamp(${present})${steps})`,
     observedSeconds: `count_over_time((${present})${steps}) * ${PRESENCE_STEP}`,
     oomKilled: [
-      lastReason(own),
-      relabelled,
+      ...ofStateMetrics('last_terminated_reason', 'reason="OOMKilled"').map((series) => `${series} > 0`),
       `increase(container_oom_events_total${selector}[${seconds}s]) > 0`,
+      // cAdvisor's counter often vanishes with the killed container, so only kube-state-metrics shows that there was no kill.
+      ...ofStateMetrics('restarts_total').map((series) => `${series} * 0`),
     ]
       .map(each)
       .join(' or '),
   };
 }
 
-/** PodUsage objects from the answers to `historyQueries`. */
+/**
+ * PodUsage objects from the answers to `historyQueries`.
+ * @param partial whether the store left data out of any answer
+ */
 export function podUsageOf(
   namespace: string,
   answers: readonly (readonly [Field, readonly Series[]])[],
+  partial = false,
 ): JsonRecord[] {
   const pods = new Map<string, Map<string, JsonRecord>>();
   for (const [field, series] of answers)
@@ -73,7 +83,16 @@ export function podUsageOf(
       const value = Number(samples[0]?.[1]);
       if (!pod || !name || !Number.isFinite(value) || value < 0) continue;
       const ofPod = pods.get(pod) ?? new Map<string, JsonRecord>();
-      pods.set(pod, ofPod.set(name, { name, ...ofPod.get(name), [field]: fieldValue(field, value) }));
+      if (field === 'oomKilled' && value === 0 && !ofPod.has(name)) continue;
+      pods.set(
+        pod,
+        ofPod.set(name, {
+          name,
+          ...(partial && { partial }),
+          ...ofPod.get(name),
+          [field]: fieldValue(field, value),
+        }),
+      );
     }
   return Array.from(pods, ([name, ofPod]) => ({
     apiVersion: 'restow.dev/v1',
@@ -84,7 +103,7 @@ export function podUsageOf(
 }
 
 function fieldValue(field: Field, value: number): string | number | boolean {
-  if (field === 'oomKilled') return true;
+  if (field === 'oomKilled') return value > 0;
   // Rounding to microcores first keeps a rate of 0.2000000001 at 200m.
   if (field === 'cpuP95' || field === 'cpuP99') return `${Math.ceil(Math.round(value * 1e6) / 1e3)}m`;
   return field === 'memoryMax' ? String(Math.ceil(value)) : Math.round(value);

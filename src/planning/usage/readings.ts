@@ -11,16 +11,26 @@ export type Resource = (typeof RESOURCES)[number];
 /** Millicores and bytes. A resource that is absent is unknown. */
 export type Usage = Partial<Record<Resource, bigint>>;
 
+/** Other tools compute in doubles, and write 0.7 as 0.7000000000000001. */
+function nanosOf(amount: string | number): bigint | null {
+  return parseQuantity(
+    typeof amount === 'number' && !Number.isInteger(amount) ? Number(amount.toPrecision(14)) : amount,
+  );
+}
+
 const Amount = z
   .union([z.string(), z.number()])
-  .refine((value) => (parseQuantity(value) ?? -1n) >= 0n, 'not a quantity');
+  .refine((value) => (nanosOf(value) ?? -1n) >= 0n, 'not a quantity');
 
 const ContainerHistory = z.strictObject({
   name: z.string(),
   cpuP95: Amount.optional(),
   cpuP99: Amount.optional(),
   memoryMax: Amount.optional(),
+  /** Absent where OOM kills are not recorded. */
   oomKilled: z.boolean().optional(),
+  /** Whether the store answered from a part of its data. */
+  partial: z.boolean().optional(),
   /** Unix seconds of the first and last sample. */
   from: z.number().optional(),
   to: z.number().optional(),
@@ -83,7 +93,7 @@ export function usageOf(amountOf: (resource: Resource) => unknown, place: string
   for (const resource of RESOURCES) {
     const amount = amountOf(resource);
     if (amount === undefined) continue;
-    const nanos = typeof amount === 'string' || typeof amount === 'number' ? parseQuantity(amount) : null;
+    const nanos = typeof amount === 'string' || typeof amount === 'number' ? nanosOf(amount) : null;
     if (nanos === null || nanos < 0n) throw new ReadError(`${place}.${resource} is not a quantity`);
     usage[resource] = unitsOf(resource, nanos);
   }

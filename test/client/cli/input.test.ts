@@ -86,7 +86,7 @@ test.each([
   ['neither Kubernetes objects', 'NAME STATUS\nbig Ready'],
   ['Apply it with `restow apply`', clean],
   ['this is a plan', { headline: 'a report', nodes: [], plan: clean }],
-  ['krr simple -q -f json', krrWithBanner],
+  ['krr simple -q --use-oomkill-data -f json', krrWithBanner],
   ['/nodes/0/name: expected', { nodes: [{ name: 1, allocatable: {} }], workloads: [] }],
   ['item 1 is not a Kubernetes object', [big, 7]],
   ['Node big differs', [...items, priced('big', 3)]],
