@@ -5,6 +5,8 @@ import type { Node, Snapshot } from '../../src/model/snapshot.ts';
 import { REGION, TYPE } from '../generate/bill.ts';
 
 const typeOf = (node: Node) => node.labels?.[TYPE] ?? '';
+const computeOf = (node: Node, price = node.pricePerHour) =>
+  Number(price ?? 0) - Number(node.licencePerHour ?? 0);
 const familyOf = (type: string) => type.split('.')[0];
 const unitsOf = (type: string) => (type.endsWith('.large') ? 4 : 8 * Number(/\.(\d+)x/.exec(type)?.[1] ?? 1));
 
@@ -37,7 +39,10 @@ function nodeCharges(nodes: Node[], commitments: Commitment[]): number {
       room = Math.max(0, room - needed);
     }
   }
-  return nodes.reduce((sum, node) => sum + (left.get(node) ?? 0) * Number(node.pricePerHour ?? 0), fees);
+  return nodes.reduce(
+    (sum, node) => sum + Number(node.pricePerHour ?? 0) - (1 - (left.get(node) ?? 0)) * computeOf(node),
+    fees,
+  );
 }
 
 function read({
@@ -59,7 +64,7 @@ function read({
     const percent = Number(own?.discountPercent ?? discountPercent);
     return {
       rank: -percent,
-      takes: Number(node.listPricePerHour ?? node.pricePerHour) * (1 - percent / 100),
+      takes: computeOf(node, node.listPricePerHour) * (1 - percent / 100),
     };
   };
   return { fee: Number(spendPerHour), capacity: Number(spendPerHour), termsOf };
@@ -67,7 +72,7 @@ function read({
 
 function isInScope({ instanceType, sizeFlexible, family, region }: Commitment, node: Node): boolean {
   const type = typeOf(node);
-  if (node.capacityType === 'spot' || !Number(node.pricePerHour)) return false;
+  if (node.capacityType === 'spot' || computeOf(node) <= 0) return false;
   if ((family && family !== familyOf(type)) || (region && region !== node.labels?.[REGION])) return false;
   if (!instanceType) return true;
   return sizeFlexible === false ? type === instanceType : familyOf(type) === familyOf(instanceType);
