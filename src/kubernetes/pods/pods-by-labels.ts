@@ -1,3 +1,4 @@
+import { LabelIndex } from '../../model/scheduling/label-index.ts';
 import { matches, type Selector } from '../scheduling/label-selector.ts';
 import type { ClusterPod } from './pod.ts';
 
@@ -9,30 +10,14 @@ const MAX_WORK = 20_000_000;
  * selectors.
  */
 export class PodsByLabels {
-  readonly #groups = new Map<string, Map<string, ClusterPod[]>>();
-  /** Groups by namespace, label and value. */
-  readonly #index = new Map<string, ClusterPod[][]>();
+  readonly #groups = new Map<string, { groups: ClusterPod[][]; index: LabelIndex }>();
   #work = 0;
 
   constructor(pods: readonly ClusterPod[]) {
-    for (const pod of pods) {
-      const groups = this.#groups.get(pod.namespace) ?? new Map<string, ClusterPod[]>();
-      this.#groups.set(pod.namespace, groups);
-      const key = JSON.stringify([...pod.labels].sort());
-      const group = groups.get(key);
-      if (group) group.push(pod);
-      else groups.set(key, this.#indexed([pod]));
+    for (const [namespace, own] of Map.groupBy(pods, (pod) => pod.namespace)) {
+      const groups = [...Map.groupBy(own, (pod) => JSON.stringify([...pod.labels].sort())).values()];
+      this.#groups.set(namespace, { groups, index: new LabelIndex(groups.map(([pod]) => pod.labels)) });
     }
-  }
-
-  #indexed(group: ClusterPod[]): ClusterPod[] {
-    for (const label of group[0].labels) {
-      const key = JSON.stringify([group[0].namespace, ...label]);
-      const groups = this.#index.get(key) ?? [];
-      groups.push(group);
-      this.#index.set(key, groups);
-    }
-    return group;
   }
 
   get namespaces(): string[] {
@@ -45,17 +30,14 @@ export class PodsByLabels {
   }
 
   matching(selector: Selector | undefined, namespace: string): ClusterPod[] {
-    const groups = this.#groups.get(namespace);
-    if (groups === undefined || selector === undefined) return [];
-    // Only the groups that have the selector's rarest required label can match.
-    const [rarest] = selector
-      .filter(({ operator, values }) => operator === 'In' && values?.length === 1)
-      .map(({ key, values = [] }) => this.#index.get(JSON.stringify([namespace, key, values[0]])) ?? [])
-      .sort((a, b) => a.length - b.length);
-    if (!this.spend((rarest ? rarest.length + 1 : groups.size) * costOf(selector))) return [];
-    const found: ClusterPod[] = [];
-    for (const group of rarest ?? groups.values())
-      if (matches(selector, group[0].labels)) for (const pod of group) found.push(pod);
+    const known = this.#groups.get(namespace);
+    if (known === undefined || selector === undefined || this.isTooMuch) return [];
+    const { candidates, rest } = known.index.narrow(selector);
+    if (!this.spend(costOf(selector) + candidates.length * costOf(rest))) return [];
+    const found = candidates
+      .map((at) => known.groups[at])
+      .filter(([pod]) => matches(rest, pod.labels))
+      .flat();
     this.spend(found.length);
     return found;
   }
