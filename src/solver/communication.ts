@@ -28,15 +28,21 @@ export class CommunicationCosts {
   readonly #communication: Communication;
   /** Pairs of a location and the replicas there, flat and without zeros, [workload]. */
   readonly #placed: readonly number[][];
+  /** The calls that have a price per pair, [workload]. */
+  readonly #callsOf: Communication['callsOf'];
   total = 0;
+  evaluations = 0;
 
   constructor(problem: Problem, communication: Communication, schedule = EMPTY_SCHEDULE) {
     this.#problem = problem;
     this.#communication = communication;
     const placed = placedBy(problem, schedule);
     this.#placed = placed.map((counts) => [...counts].flat());
+    const { callsOf, routed, delay } = communication;
+    const isPriced = (call: number): boolean => delay !== undefined || !routed?.calls[call];
+    this.#callsOf = routed ? callsOf.map((calls) => calls.filter(isPriced)) : callsOf;
     for (const [call, { from, to }] of problem.traffic.entries())
-      for (const [g, callers] of placed[from])
+      for (const [g, callers] of isPriced(call) ? placed[from] : [])
         for (const [h, callees] of placed[to])
           this.total += callers * callees * communication.price(call, g, h);
   }
@@ -57,13 +63,14 @@ export class CommunicationCosts {
 
   /** The change in cost if one replica of a workload moves between two locations. */
   difference(workload: number, from: number, to: number): number {
-    const { price, callsOf } = this.#communication;
-    const calls = callsOf[workload];
+    const { price } = this.#communication;
+    const calls = this.#callsOf[workload];
     let sum = 0;
     for (let i = 0; i < calls.length; i++) {
       const call = calls[i];
       const { from: caller, to: callee } = this.#problem.traffic[call];
       const partners = this.#placed[caller === workload ? callee : caller];
+      this.evaluations += 1 + partners.length / 4;
       for (let at = 0; at < partners.length; at += 2) {
         const other = partners[at];
         const each =

@@ -49,11 +49,10 @@ export function pairCosts(
   if (cells * traffic.length > MOST_CACHED) return { price: priceOf, callsOf, most };
   const known = traffic.map(() => new Float64Array(0));
   const price = (call: number, g: number, h: number): number => {
-    if (known[call].length === 0)
-      known[call] = Float64Array.from({ length: cells }, (_, at) =>
-        priceOf(call, Math.floor(at / locations), at % locations),
-      );
-    return known[call][g * locations + h];
+    if (known[call].length === 0) known[call] = new Float64Array(cells).fill(-1);
+    const at = g * locations + h;
+    if (known[call][at] < 0) known[call][at] = priceOf(call, g, h);
+    return known[call][at];
   };
   return { price, callsOf, most };
 }

@@ -12,6 +12,7 @@ type Network = Pick<
 
 /** Pairs of locations up to which prices are cached. */
 const MOST_CACHED = 1_000_000;
+const MOST_RANKED = 500;
 
 /** The price of one GB each way, by location index. Undefined without traffic prices. */
 export function indexedTariff(snapshot: Snapshot, names: readonly string[]): Problem['tariff'] {
@@ -44,18 +45,36 @@ export function trafficChargesOf(
   const routed: RoutedCalls = {
     calls: Uint8Array.from(traffic, ({ isRouted }) => (isRouted ? 1 : 0)),
     price: pairCosts(network, charge, most).price,
-    isNearer: (g, h, other) => isNearer(network, g, h, other),
+    isNearer: nearerIn(network),
   };
   return { ...pairs, routed };
+}
+
+/** Searches ask this millions of times, so a caller's order of the locations is cached where they are few. */
+function nearerIn(network: Network): RoutedCalls['isNearer'] {
+  if (network.locations > MOST_RANKED) return (g, h, other) => isNearer(network, g, h, other);
+  const all = Array.from({ length: network.locations }, (_, h) => h);
+  const ranks = all.map((g) => {
+    const rank = new Int32Array(all.length);
+    for (const [at, h] of all.toSorted((a, b) => (isNearer(network, g, a, b) ? -1 : 1)).entries())
+      rank[h] = at;
+    return rank;
+  });
+  return (g, h, other) => ranks[g][h] < ranks[g][other];
 }
 
 /** Whether a caller in g prefers h to another location: its own, then by round trip, then by price. */
 export function isNearer(network: Network, g: number, h: number, other: number): boolean {
   if (h === g || other === g) return other !== g;
-  const { roundTrip, longestRoundTrip, tariff = () => 0n } = network;
-  const [time, otherTime] = [h, other].map((to) =>
-    roundTrip(g, to) < 0 ? longestRoundTrip : roundTrip(g, to),
-  );
+  const time = timeOf(network, g, h);
+  const otherTime = timeOf(network, g, other);
   if (time !== otherTime) return time < otherTime;
-  return tariff(g, h) === tariff(g, other) ? h < other : tariff(g, h) < tariff(g, other);
+  const price = network.tariff?.(g, h) ?? 0n;
+  const otherPrice = network.tariff?.(g, other) ?? 0n;
+  return price === otherPrice ? h < other : price < otherPrice;
+}
+
+function timeOf({ roundTrip, longestRoundTrip }: Network, g: number, h: number): number {
+  const time = roundTrip(g, h);
+  return time < 0 ? longestRoundTrip : time;
 }

@@ -23,6 +23,14 @@ export class TrafficCosts {
     return this.#pairs.total + (this.#routed?.total ?? 0);
   }
 
+  /** The prices looked up since the last call, which measure work. */
+  takeEvaluations(): number {
+    const evaluations = this.#pairs.evaluations + (this.#routed?.evaluations ?? 0);
+    this.#pairs.evaluations = 0;
+    if (this.#routed) this.#routed.evaluations = 0;
+    return evaluations;
+  }
+
   /** The terms of a `Score`. */
   get terms(): { communication: number; traffic?: number } {
     if (!this.#billed) return { communication: this.total };
@@ -55,6 +63,9 @@ export function nearestOf(isNearer: RoutedCalls['isNearer'], g: number, places: 
   return nearest;
 }
 
+/** No location. */
+const NONE = -1;
+
 /** Charges of calls with zone-local routing. They depend on which locations have a callee, not on how many. */
 class RoutedCosts {
   readonly #traffic: Problem['traffic'];
@@ -62,48 +73,78 @@ class RoutedCosts {
   readonly #callsOf: readonly (readonly number[])[];
   /** Replicas per location, without zeros, [workload]. */
   readonly #placed: readonly Map<number, number>[];
-  readonly #costs: Float64Array;
+  /** The callee's location for each caller's location that was asked for, [workload]. */
+  readonly #nearest: Map<number, number>[] = [];
   total = 0;
+  evaluations = 0;
 
   constructor(problem: Problem, routed: RoutedCalls, callsOf: Communication['callsOf'], schedule: Schedule) {
     this.#traffic = problem.traffic;
     this.#routed = routed;
     this.#callsOf = callsOf.map((calls) => calls.filter((call) => routed.calls[call]));
     this.#placed = placedBy(problem, schedule);
-    this.#costs = new Float64Array(problem.traffic.length);
-    for (const call of this.#costs.keys()) if (routed.calls[call]) this.#update(call);
+    for (const [call, { from, to }] of problem.traffic.entries())
+      for (const [g, callers] of routed.calls[call] ? this.#placed[from] : [])
+        this.total += callers * routed.price(call, g, this.#nearestTo(to, g));
   }
 
   move(workload: number, from: number, to: number, count: number): void {
-    if (from === to || this.#callsOf[workload].length === 0) return;
-    this.#shift(workload, from, -count);
-    this.#shift(workload, to, count);
-    for (const call of this.#callsOf[workload]) this.#update(call);
+    if (count < 0) this.move(workload, to, from, -count);
+    if (count <= 0 || from === to || this.#callsOf[workload].length === 0) return;
+    this.total += this.difference(workload, from, to, count);
+    const placed = this.#placed[workload];
+    const left = (placed.get(from) as number) - count;
+    const there = placed.get(to) ?? 0;
+    const nearest = this.#nearest[workload];
+    if (nearest && (left === 0 || there === 0))
+      for (const [g, h] of nearest)
+        nearest.set(g, this.#nearestAfter(workload, g, h, left === 0 ? from : NONE, to));
+    if (left === 0) placed.delete(from);
+    else placed.set(from, left);
+    placed.set(to, there + count);
   }
 
-  difference(workload: number, from: number, to: number): number {
-    const before = this.total;
-    this.move(workload, from, to, 1);
-    const after = this.total;
-    this.move(workload, from, to, -1);
-    return after - before;
+  difference(workload: number, from: number, to: number, count = 1): number {
+    if (from === to) return 0;
+    const { price } = this.#routed;
+    const gone = this.#placed[workload].get(from) === count ? from : NONE;
+    const isRerouted = gone !== NONE || !this.#placed[workload].has(to);
+    let sum = 0;
+    for (const call of this.#callsOf[workload]) {
+      const { from: caller, to: callee } = this.#traffic[call];
+      this.evaluations += 3;
+      if (caller === workload)
+        sum +=
+          count *
+          (price(call, to, this.#nearestTo(callee, to)) - price(call, from, this.#nearestTo(callee, from)));
+      else if (isRerouted)
+        for (const [g, callers] of this.#placed[caller]) {
+          const before = this.#nearestTo(workload, g);
+          const after = this.#nearestAfter(workload, g, before, gone, to);
+          if (after !== before) sum += callers * (price(call, g, after) - price(call, g, before));
+        }
+    }
+    return sum;
   }
 
-  #shift(workload: number, place: number, count: number): void {
-    const counts = this.#placed[workload];
-    const left = (counts.get(place) ?? 0) + count;
-    if (left === 0) counts.delete(place);
-    else counts.set(place, left);
+  #nearestTo(callee: number, g: number): number {
+    this.#nearest[callee] ??= new Map();
+    let nearest = this.#nearest[callee].get(g);
+    if (nearest === undefined) {
+      nearest = nearestOf(this.#routed.isNearer, g, this.#placed[callee].keys());
+      this.#nearest[callee].set(g, nearest);
+    }
+    return nearest;
   }
 
-  #update(call: number): void {
-    const { from, to } = this.#traffic[call];
-    const { price, isNearer } = this.#routed;
-    const callees = this.#placed[to];
-    let cost = 0;
-    for (const [g, callers] of this.#placed[from])
-      cost += callers * price(call, g, callees.has(g) ? g : nearestOf(isNearer, g, callees.keys()));
-    this.total += cost - this.#costs[call];
-    this.#costs[call] = cost;
+  /** The nearest location once the callee has left `gone` altogether, and is in `added`. */
+  #nearestAfter(callee: number, g: number, before: number, gone: number, added: number): number {
+    const { isNearer } = this.#routed;
+    this.evaluations += 2;
+    if (before !== gone) return isNearer(g, added, before) ? added : before;
+    let nearest = added;
+    for (const h of this.#placed[callee].keys()) if (h !== gone && isNearer(g, h, nearest)) nearest = h;
+    this.evaluations += this.#placed[callee].size;
+    return nearest;
   }
 }

@@ -205,7 +205,7 @@ export class Assignment {
     this.steps += 1;
     if (!this.#communication || location[from] === location[to]) return;
     this.#communication.shift(workload, location[from], location[to], 1);
-    this.steps += 2 * (this.problem.communication?.callsOf[workload].length ?? 0);
+    this.steps += this.#communication.takeEvaluations() / 2;
   }
 
   #toggle(node: number): void {

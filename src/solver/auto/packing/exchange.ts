@@ -153,7 +153,7 @@ export class Exchange {
     const { communication, problem, replicas, options } = this.#packing;
     const { location } = problem;
     if (!communication || location[from] === location[to]) return 0;
-    this.#packing.evaluations += 12;
+    this.#packing.evaluations += 4;
     return communication.difference(replicas.workload[replica], location[from], location[to]) / options.alpha;
   }
 
