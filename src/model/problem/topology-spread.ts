@@ -4,7 +4,7 @@ import { matchesAnyTerm, requiredTerms, untolerated } from '../scheduling/node-s
 import type { TopologySpreadConstraint } from '../scheduling/pod-scheduling.ts';
 import { selectorOfSpread, topologyValue } from '../scheduling/pod-selection.ts';
 import type { DomainFacts } from './domain-facts.ts';
-import type { Even, Skew } from './forms.ts';
+import type { AtMost, Even, Skew } from './forms.ts';
 import type { Topology } from './topologies.ts';
 
 /** A workload's DoNotSchedule constraint, with the workloads and domains that it counts. */
@@ -22,13 +22,23 @@ interface HardConstraint {
  * Rule topology-spread: each DoNotSchedule constraint gives one form for arrivals, and one for the placement after
  * a slot. `arrivals.ts` checks that a node has the keys.
  */
-export function topologySpreadRules(facts: DomainFacts): (Skew | Even)[] {
+export function topologySpreadRules(facts: DomainFacts): (Skew | Even | AtMost)[] {
   const constraints = [...facts.demands.keys()].flatMap((w) => constraintsOf(w, facts));
   const mayMove = new Set(facts.movable([...facts.demands.keys()]));
   return [
     ...arrivalForms(constraints.filter(({ w }) => mayMove.has(w))),
     ...afterSlotForms(constraints, mayMove, facts),
-  ];
+  ].map((form) => simplified(form, facts));
+}
+
+/** With more domains than replicas, as with a spread over hosts, some domain is always empty. The skew is then a count. */
+function simplified(form: Skew | Even, { groups, movable }: DomainFacts): Skew | Even | AtMost {
+  const { rule, domainOf, domains, counted, subjects } = form;
+  if (domains <= 1 + counted.reduce((sum, w) => sum + groups.replicas[w], 0)) return form;
+  const common = { rule, form: 'at-most', domainOf, domains, counted } as const;
+  return form.form === 'skew'
+    ? { ...common, when: 'during', most: form.maxSkew, subjects }
+    : { ...common, when: 'after', most: form.most, subjects: movable(counted) };
 }
 
 function constraintsOf(w: number, facts: DomainFacts): HardConstraint[] {
