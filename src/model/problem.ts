@@ -78,8 +78,6 @@ export interface Problem extends SideRules, Links {
   readonly unlisted?: Int32Array;
   /** With `unlisted`: the pools, each with the count that is listed. */
   readonly openable?: OpenablePool[];
-  /** The same request without the option `openable`; its groups have the same indices. */
-  readonly withoutOpenable?: () => Problem;
   /** Location of each node, [node]. */
   readonly location: Int32Array;
   readonly locations: number;

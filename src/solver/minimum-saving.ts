@@ -5,9 +5,9 @@ import type { Warning } from '../model/plan.ts';
 import type { Problem } from '../model/problem.ts';
 import { counted } from '../model/values/counted.ts';
 import { evaluate, hasPlacementCosts, isProved, levelsOf } from './levels.ts';
+import { scoreOf, spareNodes, withSpareKept } from './objective.ts';
 import { billAfter } from './plan/bill.ts';
 import { billOf, moneyUnits } from './plan/money.ts';
-import { scoreOf, spareNodes, withSpareKept } from './reserve/acceptance.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import type { Outcome } from './strategy.ts';
 

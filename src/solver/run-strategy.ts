@@ -2,7 +2,7 @@
 import type { Problem } from '../model/problem.ts';
 import type { Engine } from './highs.ts';
 import { better, evaluate, isProved, levelsOf, trivialBounds } from './levels.ts';
-import { boundsWithReserve, scoreOf, withinReserve } from './reserve/acceptance.ts';
+import { boundsWithFinalRules, scoreOf, withinFinalRules } from './objective.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import type { Outcome, StepResult, Strategy } from './strategy.ts';
 
@@ -68,11 +68,11 @@ export async function nextStep(
 /** Cuts the plan of a strategy that ignores the reserve down to a part that keeps it. */
 function underReserve(problem: Problem, step: StepResult, before?: Run): StepResult {
   if (!problem.reserve) return step;
-  const part = withinReserve(problem, step.best);
+  const { schedule: part } = withinFinalRules(problem, step.best);
   const isWorse =
     part !== step.best && before && better(problem, scoreOf(problem, before.best), scoreOf(problem, part));
   const best = isWorse ? before.best : part;
-  const bounds = boundsWithReserve(problem, step);
+  const bounds = boundsWithFinalRules(problem, step);
   const proved = isProved(levelsOf(problem, scoreOf(problem, best)), bounds);
   return { ...step, best, bounds, proved };
 }

@@ -19,10 +19,10 @@ import { catalogProblem } from './auto/selection/catalog.ts';
 import type { Engine } from './highs.ts';
 import { isProved, levelsOf, trivialBounds } from './levels.ts';
 import { worthwhile } from './minimum-saving.ts';
+import { scoreOf, spareNodes, withSpareKept } from './objective.ts';
 import { oneAtATime } from './one-at-a-time.ts';
 import { billAfter, chargesAfter } from './plan/bill.ts';
 import { levelClaims } from './plan/level-claims.ts';
-import { scoreOf, spareNodes, withSpareKept } from './reserve/acceptance.ts';
 import { type Ended, type Run, runStrategy } from './run-strategy.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import { strategyFor } from './strategies.ts';
@@ -214,8 +214,10 @@ function withNeededWitnesses(
   const bare = { ...drafted, reserve: { nodes } };
   const result = check(bare);
   const failed = new Set(result.violations.map(({ subject }) => subject));
+  const subjectsOf = ({ lost, pods }: (typeof all)[number]): string[] =>
+    lost === undefined ? ['scale-up', `rollout ${pods[0].workload}`] : [`node-loss ${lost}`];
   const witnesses = all.filter(
-    ({ lost, pods }) => pods.length > 0 && failed.has(lost === undefined ? 'scale-up' : `node-loss ${lost}`),
+    (one) => one.pods.length > 0 && subjectsOf(one).some((subject) => failed.has(subject)),
   );
   if (witnesses.length === 0) return { plan: bare, result };
   const plan = { ...drafted, reserve: { nodes, witnesses } };

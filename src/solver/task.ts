@@ -22,3 +22,9 @@ export function complete<Result>(task: Task<Result>): Result {
     if (next.done) return next.value;
   }
 }
+
+/** A task that takes no work. */
+export function* done<Result>(result: Result): Task<Result> {
+  yield 0;
+  return result;
+}

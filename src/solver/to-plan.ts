@@ -11,6 +11,7 @@ import { movableCountsOf } from '../model/replicas/placement.ts';
 import { savedPercent } from '../model/score.ts';
 import { DEFAULT_CURRENCY, type Snapshot } from '../model/snapshot.ts';
 import { evaluate, isProved, levelsOf, type Score, trivialBounds } from './levels.ts';
+import { spareNodes, withSpareKept } from './objective.ts';
 import { allocatableOf } from './plan/allocatable.ts';
 import { planBill } from './plan/bill.ts';
 import { callsKept, communicationOf } from './plan/calls.ts';
@@ -22,7 +23,6 @@ import { planReserve } from './plan/reserve.ts';
 import { savingCurvePoints } from './plan/saving-curve.ts';
 import { replay } from './plan/slots.ts';
 import { undrained, unreached, unrepaired } from './plan/unmet.ts';
-import { spareNodes, withSpareKept } from './reserve/acceptance.ts';
 import { hasReserve } from './reserve/scenarios.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import type { Outcome } from './strategy.ts';
@@ -53,6 +53,8 @@ export function toPlan(
     schedule,
     outcome.mode,
   );
+  const spareNames = new Set(spare.map((node) => problem.nodeNames[node]));
+  for (const slot of slots) slot.emptied = slot.emptied.filter((node) => !spareNames.has(node));
   const communication = communicationOf(problem, schedule);
   const levels = levelClaims(problem, score, outcome.bounds);
   const placement = finalPlacement(problem, snapshot, schedule);

@@ -36,3 +36,10 @@ export function mixedOptions(snapshot: Snapshot, seed: number): Options {
     savingCurve: seed % 10 < 2,
   };
 }
+
+/** Mostly the default of a dump, and sometimes one part of it, a scale-up or a scope. */
+export function drawnReserve({ nodes }: Snapshot, seed: number): NonNullable<Options['reserve']> {
+  const scope = nodes.filter((_, n) => n % 2 === 0).map(({ name }) => name);
+  const parts = [{}, {}, { rollouts: false }, { nodeLoss: false }, { scaleUp: 50 }, { nodes: scope }];
+  return { rollouts: true, nodeLoss: true, ...parts[(seed >> 1) % parts.length] };
+}

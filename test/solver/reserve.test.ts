@@ -7,6 +7,8 @@ import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
+import { largerSnapshot } from '../generate/larger-snapshot.ts';
+import { drawnReserve, mixedOptions, mixedSnapshot } from '../generate/mixed-question.ts';
 import { withPodRules } from '../generate/pod-rules.ts';
 import { reachable } from './brute-force.ts';
 import { bestReached, instance, levels, objectives, valuesOf } from './brute-force-compare.ts';
@@ -124,11 +126,49 @@ function subsets<T>(items: T[]): T[][] {
   return items.reduce((all, item) => all.flatMap((some) => [some, [...some, item]]), [[]] as T[][]);
 }
 
-test('no bound is above the optimum, and the checker accepts every plan', { timeout: 600_000 }, async () => {
-  for (let seed = 0; seed < Number(process.env['RESERVE_SEEDS'] ?? 16); seed++) {
+test('a node that the plan empties can stay as the spare', async () => {
+  const node = (name: string, pricePerHour: number, gib: number) => ({
+    name,
+    pricePerHour,
+    allocatable: { memory: `${gib}Gi` },
+  });
+  const workload = (name: string, gib: number, replicas: Record<string, number>) => ({
+    name,
+    requests: { memory: `${gib}Gi` },
+    replicas,
+  });
+  const snapshot = {
+    nodes: [
+      node('a', 0.085, 4),
+      node('b', 0.17, 8),
+      node('c', 0.126, 16),
+      node('d', 0.384, 32),
+      node('e', 0.096, 8),
+    ],
+    workloads: [
+      workload('w', 1, { a: 1, e: 1 }),
+      workload('x', 3, { b: 1 }),
+      workload('v', 6, { c: 1 }),
+      workload('z', 1, { b: 1 }),
+    ],
+  };
+  const plan = await planOf(snapshot, { reserve: { nodeLoss: true }, workLimit: 20_000_000 });
+  expect(plan).toMatchObject({ status: 'optimal', cost: { after: '0.307' } });
+  const drained = await planOf(cluster([2, 2, 2, 2], { requests: { cpu: 1 } }), { reserve, workLimit: 1 });
+  expect(drained.reserve?.nodes).toHaveLength(1);
+  expect(nodesToRemove(drained)).toHaveLength(1);
+  expect(nodesToRemove(drained)).not.toContain(drained.reserve?.nodes[0].node);
+});
+
+test('up to six pods are solved exactly, and no bound is above the optimum', {
+  timeout: 600_000,
+}, async () => {
+  const seeds = Number(process.env['RESERVE_SEEDS'] ?? (process.env['RESTOW_LONG'] ? 300 : 16));
+  let exact = 0;
+  for (let seed = 0; seed < seeds; seed++) {
     const snapshot = seed % 2 ? withPodRules(instance(seed), seed) : instance(seed);
     const options = { ...objectives(seed)[(seed >> 1) % 2], reserve, savingCurve: true };
-    const plan = await planOf(snapshot, options);
+    const plan = await planOf(snapshot, { ...options, workLimit: 20_000_000 });
     const check = prepareCheck(snapshot, resolveOptions(snapshot, options));
     const reached = reachable(snapshot, 'slots').flatMap((one) =>
       subsets(snapshot.nodes.filter(({ name }) => !one.used.has(name))).flatMap((spare) => {
@@ -140,5 +180,22 @@ test('no bound is above the optimum, and the checker accepts every plan', { time
     );
     const [optimum] = levels(snapshot, options, bestReached(snapshot, options, reached));
     expect(valuesOf(plan, 'bound')[0], `seed ${seed}`).toBeLessThanOrEqual(optimum);
+    if (valuesOf(plan, 'value')[0] <= optimum) exact += 1;
   }
+  // The optimum of the rule may need a scheduling order that the solver does not count on.
+  expect(exact).toBeGreaterThanOrEqual(0.95 * seeds);
+});
+
+test('plans with a drawn reserve and mixed rules pass the checker', { timeout: 600_000 }, async () => {
+  let moving = 0;
+  for (let seed = 0; seed < (process.env['RESTOW_LONG'] ? 600 : 24); seed++) {
+    const snapshot = mixedSnapshot(largerSnapshot(seed), seed);
+    const options = {
+      ...mixedOptions(snapshot, seed),
+      reserve: drawnReserve(snapshot, seed),
+      workLimit: 40_000,
+    };
+    moving += Math.sign((await planOf(snapshot, options)).slots.length);
+  }
+  expect(moving).toBeGreaterThan(8);
 });

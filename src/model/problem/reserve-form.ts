@@ -22,7 +22,9 @@ export interface Reserve {
   readonly rescheduled: Uint8Array;
   /** By node: workloads that need no room when it is lost. */
   readonly exempt: ReadonlyMap<number, ReadonlySet<number>>;
-  /** Empty nodes that a plan may keep for the reserve, at their price. */
+  /** 1 where a plan may keep the node for the reserve although it ends empty, at its price, [node]. */
+  readonly spareable: Uint8Array;
+  /** Those of them that are empty at the start. */
   readonly idle: readonly number[];
 }
 

@@ -32,10 +32,11 @@ export function reserveOf(
   );
   const allowedFor = allowedNodes(nodes, takesPods);
   const allowedTemplate = running.map(({ workload }) => allowedFor(workload, undefined));
-  const others = new Set([
-    ...(options.keep?.nodes ?? []),
-    ...running.flatMap(({ counts }) => [...counts.keys()]),
-  ]);
+  const kept = new Set(options.keep?.nodes);
+  const occupied = new Set(running.flatMap(({ counts }) => [...counts.keys()]));
+  const spareable = Uint8Array.from(nodes, ({ name, billedWhenEmpty }, n) =>
+    Number(takesPods[n] && billedWhenEmpty !== false && !kept.has(name)),
+  );
   const demands = running.map(({ workload }) => podDemands(workload));
   return {
     capacity: capacityOf(nodes, resources),
@@ -45,9 +46,8 @@ export function reserveOf(
     allowedTemplate,
     ...filtersOf(domainFacts(nodes, running, groups, new Uint8Array(running.length), demands)),
     ...demandOf(snapshot, running, options),
-    idle: [...nodes.keys()].filter(
-      (n) => takesPods[n] && nodes[n].billedWhenEmpty !== false && !others.has(nodes[n].name),
-    ),
+    spareable,
+    idle: [...nodes.keys()].filter((n) => spareable[n] && !occupied.has(nodes[n].name)),
   };
 }
 

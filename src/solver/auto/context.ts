@@ -1,8 +1,9 @@
 import type { Problem } from '../../model/problem.ts';
 import type { Engine } from '../highs.ts';
+import { withoutFinalRules } from '../objective.ts';
 import { type Cells, cellsOf } from './locations/cells.ts';
-import { Replicas } from './packing/replicas.ts';
-import { type SelectionModel, selectionModel } from './selection/master.ts';
+import { type Replicas, replicasOf } from './packing/replicas.ts';
+import { relaxedModel, type SelectionModel, selectionModel } from './selection/master.ts';
 import type { Pool } from './selection/pools.ts';
 import type { State } from './state.ts';
 
@@ -13,10 +14,11 @@ export class Context {
   /** Whether to use up the work limit instead of ending when progress stalls. */
   readonly isExhaustive: boolean;
   readonly phases: readonly PipelinePhase[];
+  /** Whether `relaxed` made it. */
+  isRelaxation = false;
   #model: SelectionModel | undefined;
   #replicas: Replicas | undefined;
   #cells: { readonly value: Cells | undefined } | undefined;
-  #base: Context | undefined;
 
   constructor(problem: Problem, engine: Engine, isExhaustive: boolean, phases: readonly PipelinePhase[]) {
     this.phases = phases;
@@ -31,8 +33,7 @@ export class Context {
   }
 
   get replicas(): Replicas {
-    this.#replicas ??= new Replicas(this.problem);
-    return this.#replicas;
+    return this.#replicas ?? replicasOf(this.problem);
   }
 
   get pools(): readonly Pool[] {
@@ -45,11 +46,14 @@ export class Context {
     return this.#cells.value;
   }
 
-  /** The same request without new nodes; undefined where it allows none. */
-  get base(): Context | undefined {
-    const { withoutOpenable } = this.problem;
-    this.#base ??= withoutOpenable && new Context(withoutOpenable(), this.engine, false, this.phases);
-    return this.#base;
+  /** The same request without the final rules. @param lossCase keeps it from choosing nodes that are too large for them */
+  relaxed(lossCase: number | undefined): Context {
+    const relaxed = new Context(withoutFinalRules(this.problem), this.engine, false, this.phases);
+    relaxed.#model = relaxedModel(this.model, lossCase);
+    relaxed.#replicas = this.replicas;
+    relaxed.#cells = { value: this.cells };
+    relaxed.isRelaxation = true;
+    return relaxed;
   }
 }
 

@@ -1,4 +1,4 @@
-import { boundsWithReserve } from '../reserve/acceptance.ts';
+import { boundsWithFinalRules } from '../objective.ts';
 import type { Strategy } from '../strategy.ts';
 import type { Context, StageEnd } from './context.ts';
 import { offer, raiseBounds, type State } from './state.ts';
@@ -34,9 +34,9 @@ export async function* delegate(
   const paid = Math.max(before.credit, slice + before.largest);
   yield paid - before.credit;
   const result = await strategy.step(problem, before.state, slice, engine);
-  offer(problem, state, result.best);
+  yield* offer(problem, state, result.best);
   // Named strategies know only the listed nodes, so their bounds say nothing about the rest of a catalogue.
-  if (!problem.unlisted) raiseBounds(state, boundsWithReserve(problem, result));
+  if (!problem.unlisted) raiseBounds(state, boundsWithFinalRules(problem, result));
   if (isProver) state.isProverDone = result.done;
   if (isProver && result.proved) state.binding = result.binding;
   if (result.engineFailed !== undefined) state.engineFailed ??= result.engineFailed;

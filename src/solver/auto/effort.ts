@@ -1,4 +1,6 @@
-import type { Problem } from '../../model/problem.ts';
+import { hasLatencyLimits, type Problem } from '../../model/problem.ts';
+import { hasFinalRules } from '../objective.ts';
+import { BUDGET, GAIN_FACTOR, OVERTIME, SMALLEST_GAP, UNITS_PER_GAP } from './tuning.ts';
 
 /**
  * The one rule for spending work at the default limit. Closing 1% of the objective is worth `UNITS_PER_GAP / 100` work
@@ -15,19 +17,12 @@ export interface Effort {
   unpaid: number;
 }
 
-const UNITS_PER_GAP = 2e8;
-/** Gains earn more than the open gap is worth, because a phase that has just gained is likely to gain again. */
-const GAIN_FACTOR = 3;
-/** A smaller gap counts as this one, since later levels of the objective may still be open. */
-const SMALLEST_GAP = 0.001;
-/** The budget of a run: about six CPU seconds, and more for very many replicas. */
-const BUDGET = { least: 3_500_000, perReplica: 120, most: 10_000_000 };
-/** While the gap is above this, the budget is larger by a factor. */
-const OVERTIME = { gap: 0.05, factor: 1.4 };
-
-function budgetOf({ movableReplicas }: Problem, gap: number): number {
-  const budget = Math.min(BUDGET.most, Math.max(BUDGET.least, BUDGET.perReplica * movableReplicas));
-  return gap > OVERTIME.gap ? OVERTIME.factor * budget : budget;
+function budgetOf(problem: Problem, gap: number): number {
+  // One search for locations costs as much as the smaller budget.
+  const isPlain = !hasFinalRules(problem) || hasLatencyLimits(problem) || problem.communication !== undefined;
+  const { least, base, perReplica } = isPlain ? BUDGET.plain : BUDGET.finalRules;
+  const budget = Math.min(BUDGET.most, Math.max(least, base + perReplica * problem.movableReplicas));
+  return isPlain && gap > OVERTIME.gap ? OVERTIME.factor * budget : budget;
 }
 
 /** @param share of the budget that the phase may use; infinite for a phase that always runs to its end */

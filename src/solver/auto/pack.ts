@@ -1,7 +1,5 @@
-import type { Problem } from '../../model/problem.ts';
 import { evaluate, hasPlacementCosts, type Score } from '../levels.ts';
-import { scoreOf, spareNodes } from '../reserve/acceptance.ts';
-import { hasReserve } from '../reserve/scenarios.ts';
+import { scoreOf, spareNodes } from '../objective.ts';
 import { Rng } from '../rng.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import { Meter, type Task } from '../task.ts';
@@ -11,7 +9,6 @@ import type { Cells } from './locations/cells.ts';
 import { LocationSearch } from './locations/location-search.ts';
 import { relocate } from './locations/relocate.ts';
 import { Annealing } from './packing/anneal.ts';
-import { Holdback } from './packing/holdback.ts';
 import { improveNodes, keepHome, removeOverload } from './packing/node-search.ts';
 import { changeNodes } from './packing/open-close.ts';
 import { orderMoves } from './packing/order.ts';
@@ -19,8 +16,10 @@ import { Packing, type PackingOptions } from './packing/packing.ts';
 import { unlock } from './packing/unlock.ts';
 import { reserveGuesses } from './selection/guesses.ts';
 import { NodeChoice } from './selection/node-choice.ts';
-import { type Attempts, offer, type State } from './state.ts';
-import { chooseScope, chooseTarget, learn, type Scope, SMALL } from './target.ts';
+import { type Attempts, guidingAlpha, offer, type State } from './state.ts';
+import { steeringFor } from './steering.ts';
+import { chooseScope, chooseTarget, learn, type Scope } from './target.ts';
+import { inTurn, ORDERING_ROUNDS, SMALL, VARIATION } from './tuning.ts';
 
 /** Work units of one location search at most. */
 const MOST_LOCATING = 1_300_000;
@@ -35,8 +34,6 @@ const CELL_WEIGHTS = [
   [0.05, 0.1],
   [0.05, 0.02],
 ] as const;
-/** Times that moves without a slot are taken out and the rest packed again. */
-const ORDERING_ROUNDS = 6;
 /** An improvement below this share does not count as progress. */
 const PROGRESS = 0.0003;
 
@@ -62,8 +59,11 @@ function* attempt(context: Context, state: State, scope: Scope): Task<void> {
   const focus = pool?.columns.flatMap((c) => context.model.fleet.columns[c].nodes);
   const options = { alpha, focus, ...freedomFor(context, scope, random, slots) };
   // Starting over varies a small problem's plans; a large one needs the annealing of earlier stages.
-  const startsOver = problem.groups <= SMALL ? random.below(2) === 0 : attempts.idle % 4 === 3;
-  const start = target && !pool && startsOver ? EMPTY_SCHEDULE : state.best;
+  const startsOver =
+    problem.groups <= SMALL ? random.below(2) === 0 : inTurn(VARIATION.startsOver, attempts.idle);
+  // The greedy plan packs each location by itself, which is a poor start for regrouping services.
+  const isFirstLocating = context.cells && state.stages === 0 && attempts.idle === 0;
+  const start = target && !pool && (startsOver || isFirstLocating) ? EMPTY_SCHEDULE : state.best;
   const packing = new Packing(problem, context.replicas, random, options, start);
   const cutoff = packing.value + before - weigh(evaluate(problem, start), alpha);
   const isPromising = yield* setNodes(context, state, scope, packing, target);
@@ -102,9 +102,15 @@ function* setNodes(
   for (const node of target ? [] : (spareNodes(context.problem, state.best) ?? []))
     packing.setOpen(node, true);
   // Some attempts go without it, for the rules that it does not know.
-  const isSkipped = target ? attempts.idle % 6 === 5 : packing.random.below(2) === 0;
-  const cells = !pool && !isSkipped && context.cells;
-  if (cells) return yield* locate(context, cells, state, packing, target);
+  const isSkipped = target ? inTurn(VARIATION.skipsLocating, attempts.idle) : packing.random.below(2) === 0;
+  const cells = !pool && !isSkipped && !attempts.isLocatingVain && context.cells;
+  if (cells) {
+    const isPromising = yield* locate(context, cells, state, packing, target);
+    // Where the cells are mostly single nodes, the packing does the same job.
+    attempts.isLocatingVain =
+      !isPromising && cells.count * 2 > context.problem.nodes && context.problem.groups > SMALL;
+    return isPromising;
+  }
   if (target) yield* moveTo(context, attempts, packing, target);
   return true;
 }
@@ -128,34 +134,32 @@ interface Filling {
  * @returns whether the nodes were enough
  */
 function* fill(
-  { problem, model }: Context,
+  { model }: Context,
   state: State,
   packing: Packing,
   { isWarm, cutoff, slotCost, exchanges }: Filling,
 ): Task<boolean> {
   const annealing = new Annealing(packing);
-  const holdback = hasReserve(problem) ? new Holdback(problem, packing) : undefined;
-  function* secure(): Task<boolean> {
-    return !holdback || (yield* holdback.secure(annealing, cutoff + slotCost));
-  }
-  if (holdback) yield* holdback.estimate(isWarm);
+  const steering = steeringFor(packing);
+  const secure = (): Task<boolean> => steering.secure(annealing, cutoff + slotCost);
+  yield* steering.estimate(isWarm);
   if (packing.options.evictions === 'chained') yield* unlock(packing, 0.2 + 0.1 * packing.random.below(5));
   if (!isWarm || packing.random.below(2) === 0) yield* annealing.anneal(exchanges);
   const isRelieved = yield* annealing.relieve(exchanges / 2);
   const chosen = packing.open.members.length;
   const isValid = (yield* removeOverload(packing, annealing, cutoff)) && (yield* secure());
   const isPacked = isRelieved && packing.open.members.length === chosen;
-  if (!isValid) return isPacked && !holdback;
+  if (!isValid) return isPacked && !steering.isStrict;
   yield* improveNodes(
     packing,
     annealing,
     model,
     [...state.cuts, ...reserveGuesses(model.fleet, totalHeldBack(packing), 0.85)],
     exchanges / (isWarm ? 4 : 20),
-    holdback && (() => holdback.repair(annealing)),
+    () => steering.repair(annealing),
   );
-  // Polishing may break the reserve for good, so the plan is offered before it too.
-  if (holdback && packing.value < cutoff) yield* schedule(state, packing, annealing, secure);
+  // Polishing may break the final rules for good, so the plan is offered before it too.
+  if (steering.isStrict && packing.value < cutoff) yield* schedule(state, packing, annealing, secure);
   yield* annealing.polish(exchanges / 4);
   if (packing.value <= cutoff + slotCost && (yield* secure()))
     yield* schedule(state, packing, annealing, secure);
@@ -200,11 +204,6 @@ function totalHeldBack({ problem, heldBack }: Packing): number[] {
   );
 }
 
-/** Where moves cost nothing they still break ties: all of them together weigh less than a small share of one node. */
-function guidingAlpha({ alpha, bill, nodes, movableReplicas }: Problem): number {
-  return alpha || (bill.reduce((sum, price) => sum + price, 1) / nodes / movableReplicas) * 0.02;
-}
-
 function weigh({ price, preferences, communication, moves, slots }: Score, alpha: number): number {
   return price + preferences + communication + alpha * (moves + slots);
 }
@@ -228,7 +227,9 @@ function freedomFor(
   }
   if ((pool?.groups.length ?? problem.groups) > SMALL)
     return {
-      evictions: (attempts.isTight ? attempts.idle % 4 < 3 : attempts.idle % 3 === 2) ? 'chained' : 'direct',
+      evictions: inTurn(attempts.isTight ? VARIATION.chainsIfTight : VARIATION.chains, attempts.idle)
+        ? 'chained'
+        : 'direct',
       slots: within(1),
       heat: 1,
     };
@@ -258,7 +259,7 @@ function* schedule(
 ): Task<void> {
   for (let round = 0; round < ORDERING_ROUNDS; round++) {
     const { schedule: ordered, stuck } = yield* orderMoves(packing);
-    offer(packing.problem, state, ordered);
+    yield* offer(packing.problem, state, ordered);
     if (stuck.length === 0) return;
     state.attempts[0].isDeadlocked = true;
     // The others usually wait for the room that a stuck eviction would make.

@@ -1,22 +1,26 @@
 import { hasSideRules } from '../../model/problem/side-rules.ts';
-import type { Problem, Schedule } from '../../model/problem.ts';
+import type { Problem } from '../../model/problem.ts';
 import { exact } from '../exact/exact.ts';
 import { heuristic } from '../heuristic/heuristic.ts';
 import { hasPlacementCosts, isProved, levelsOf, relaxationBounds } from '../levels.ts';
-import { scoreOf } from '../reserve/acceptance.ts';
-import { rowsOf, type ScheduleRow, toSchedule } from '../schedule.ts';
+import { hasFinalRules, scoreOf } from '../objective.ts';
+import { EMPTY_SCHEDULE } from '../schedule.ts';
 import { search, searchFrom } from '../search/index.ts';
-import { sideCountsOf } from '../side-rules/side-counts.ts';
+import { complete, Meter } from '../task.ts';
 import type { Context, PipelinePhase, StageEnd } from './context.ts';
 import { delegate } from './delegate.ts';
 import { afterStage, isWorthMore } from './effort.ts';
+import { enumerateStage } from './enumerate.ts';
+import { defragmentStage, greedyPlan } from './greedy.ts';
 import { packStage } from './pack.ts';
 import { poolBoundStage, regionBoundStage } from './program-bounds.ts';
 import { proofOf, proverFor } from './prover.ts';
+import { relaxStage } from './relax.ts';
 import { selectAmongCases } from './selection/branch-and-bound.ts';
 import { hasLocations } from './selection/fleet.ts';
-import { gapOf, initialState, offer, raiseBounds, type State } from './state.ts';
+import { gapOf, initialState, raiseBounds, type State } from './state.ts';
 import { selectionWork } from './target.ts';
+import { DEFRAGMENT, ENUMERATION, FINAL_RULES, SMALL } from './tuning.ts';
 
 /** The share of a phase that is not subject to `effort.ts`. */
 const ALWAYS = Number.POSITIVE_INFINITY;
@@ -34,8 +38,15 @@ const PROOF_WORTH = 0.02;
 
 /** Proofs finish where nodes hold few replicas: with many, too many packings are about equally good. */
 function isProvable(problem: Problem): boolean {
-  const most = Math.max(32, problem.reserve ? 0 : 4 * new Set(problem.groupNode).size);
+  const most = Math.max(32, hasFinalRules(problem) ? 0 : 4 * new Set(problem.groupNode).size);
   return problem.movableReplicas <= most && !problem.unlisted && proverFor(problem) !== undefined;
+}
+
+/** Whether replicas are large beside their nodes, and the first plan has gained less than is still open. */
+function isFragmented(problem: Problem, state: State): boolean {
+  if (problem.movableReplicas > DEFRAGMENT.replicasPerNode * new Set(problem.groupNode).size) return false;
+  const [gap, atStart] = [state.best, EMPTY_SCHEDULE].map((best) => gapOf(problem, { ...state, best }));
+  return gap > DEFRAGMENT.gap && 2 * gap > atStart;
 }
 
 /** Work units of one slot of the heuristic, which offers every group to every node and cannot pause. */
@@ -46,7 +57,7 @@ function slotWork({ groups, groupNode }: Problem): number {
 /** The share of a strategy that ignores the reserve, and takes long steps on large problems. */
 function fallbackShare(problem: Problem, state: State, share: number): number {
   const hasFailed = state.best.length === 0;
-  if (slotWork(problem) >= LONGEST_SLOT || (problem.reserve && !hasFailed)) return 0;
+  if (slotWork(problem) >= LONGEST_SLOT || (hasFinalRules(problem) && !hasFailed)) return 0;
   return problem.groups <= VERY_FEW_GROUPS || gapOf(problem, state) > LARGE_GAP ? share : 0;
 }
 
@@ -61,17 +72,18 @@ const construct = (share: PipelinePhase['share']): PipelinePhase => ({
     }),
 });
 
-const bound = (effort: number): PipelinePhase => ({
+const bound = (effort: number, share: PipelinePhase['share']): PipelinePhase => ({
   name: 'bound',
-  share: () => ALWAYS,
+  share,
   *stage(context, state) {
     const { problem } = context;
     yield 100 + 2 * problem.groups + 10 * problem.nodes;
     const score = scoreOf(problem, state.best);
     const [cutoff] = levelsOf(problem, score);
-    const work = effort * selectionWork(problem);
+    const work = effort * selectionWork(problem) * (hasFinalRules(problem) ? FINAL_RULES.boundWork : 1);
     const found = yield* selectAmongCases(context.model, { alpha: problem.alpha }, state.cuts, cutoff, work);
     raiseBounds(state, relaxationBounds(problem, Math.ceil(found.bound), score));
+    state.prospects = found.prospects;
     return { isLast: true };
   },
 });
@@ -91,63 +103,36 @@ const localSearch = (isWarm: boolean, share: PipelinePhase['share']): PipelinePh
   },
 });
 
-/** Runs the very pipeline that the request without new nodes would get, until its bound shows that it cannot win. */
-const withoutNewNodes: PipelinePhase = {
-  name: 'without-new-nodes',
-  share: ({ problem }) => (problem.withoutOpenable ? ALWAYS : 0),
-  async *stage(context, state) {
-    const { problem } = context;
-    if (!state.base) yield 10 * problem.groups;
-    const base = context.base as Context;
-    state.base ??= initialState(base.problem);
-    const before = state.base.best;
-    const { isLast, work = 0 } = yield* nextStage(base, state.base);
-    const schedule = state.base.best !== before && translate(base.problem, problem, state.base.best);
-    if (schedule) offer(problem, state, schedule);
-    if (state.base.engineFailed !== undefined) state.engineFailed ??= state.base.engineFailed;
-    const value = levelsOf(problem, scoreOf(problem, state.best))[0] * Number(problem.moneyUnit);
-    const isBeaten = problem.surcharge === 0 && value < state.base.bounds[0] * Number(base.problem.moneyUnit);
-    return { isLast: isLast || isBeaten, work };
-  },
-};
-
-/** Undefined where new nodes add topology domains that the schedule would leave too empty. */
-function translate(from: Problem, to: Problem, schedule: Schedule): Schedule | undefined {
-  const indexOf = new Map(to.nodeNames.map((name, node) => [name, node]));
-  const rows = Array.from(
-    rowsOf(schedule),
-    ([group, target, slot, count]): ScheduleRow => [
-      group,
-      indexOf.get(from.nodeNames[target]) as number,
-      slot,
-      count,
-    ],
-  );
-  const sides = sideCountsOf(to);
-  for (const row of rows) sides?.change(...row);
-  return rows.every(([group, target, slot]) => sides?.holds(group, target, slot) ?? true)
-    ? toSchedule(rows)
-    : undefined;
-}
-
 const prove = (share: PipelinePhase['share']): PipelinePhase => ({
   name: 'prove',
   leastGap: PROOF_WORTH,
-  share: (context, state) =>
-    state.isProverDone || context.problem.unlisted || !proverFor(context.problem) ? 0 : share(context, state),
+  share(context, state) {
+    const wanted = state.isProverDone || context.problem.unlisted ? 0 : share(context, state);
+    return wanted > 0 && proverFor(context.problem) ? wanted : 0;
+  },
   stage: (context, state) => delegate(context, state, proofOf(context.problem, state)),
 });
 
 /** Branch and price usually finishes where its patterns hold every rule, but it gains nothing until it does. */
 function proofShare({ problem }: Context): number {
-  const isExact = proverFor(problem) === exact;
-  if (!isProvable(problem)) return isExact && !problem.reserve && problem.movableReplicas <= 70 ? 0.3 : 0;
-  return (isExact && !hasSideRules(problem)) || problem.movableReplicas <= 12 ? ALWAYS : 0.3;
+  const isExact = (): boolean => proverFor(problem) === exact;
+  if (!isProvable(problem))
+    return !hasFinalRules(problem) && problem.movableReplicas <= 70 && isExact() ? 0.3 : 0;
+  return (isExact() && !hasSideRules(problem)) || problem.movableReplicas <= 12 ? ALWAYS : 0.3;
 }
 
-function packShare(context: Context): number {
+function relaxShare({ problem }: Context): number {
+  return hasFinalRules(problem) ? FINAL_RULES.relaxShare[problem.groups > SMALL ? 'large' : 'small'] : 0;
+}
+
+function isCloseEnough(problem: Problem, state: State): boolean {
+  return hasFinalRules(problem) && problem.groups > SMALL && gapOf(problem, state) < FINAL_RULES.enoughGap;
+}
+
+function packShare(context: Context, state: State): number {
   const { problem } = context;
-  if (!isProvable(problem)) return problem.withoutOpenable ? 0.45 : 0.6;
+  if (isCloseEnough(problem, state)) return 0;
+  if (!isProvable(problem)) return 0.6;
   // A small proof finds the best plan sooner than more packing would.
   return problem.movableReplicas <= 32 && proofShare(context) === ALWAYS ? 0.02 : 0.25;
 }
@@ -157,14 +142,21 @@ export const PHASES: readonly PipelinePhase[] = [
   construct(({ problem }) => (problem.groups <= FEW_GROUPS ? ALWAYS : 0)),
   // A tiny problem is proved in less time than the other phases take to start.
   prove(({ problem }) => (problem.movableReplicas <= 12 ? 0.03 : 0)),
-  bound(1),
-  pack(({ problem }) => (isProvable(problem) ? 0.03 : 0.1)),
+  bound(1, () => ALWAYS),
+  {
+    name: 'defragment',
+    share: ({ problem }, state) => (isFragmented(problem, state) ? 0.5 : 0),
+    stage: defragmentStage,
+  },
+  { name: 'relax', share: relaxShare, stage: relaxStage },
+  pack(({ problem }, state) => (isCloseEnough(problem, state) ? 0 : isProvable(problem) ? 0.03 : 0.1)),
   {
     name: 'pools',
     share: ({ problem, pools }) => (problem.surcharge === 0 && pools.length > 1 ? 0.4 : 0),
     stage: poolBoundStage,
   },
-  bound(3),
+  // Only new cuts from the pools make a second bound worth its time under final rules.
+  bound(3, ({ problem }, state) => (hasFinalRules(problem) && state.pools.length === 0 ? 0 : ALWAYS)),
   {
     name: 'regions',
     share: ({ problem }, state) =>
@@ -172,24 +164,40 @@ export const PHASES: readonly PipelinePhase[] = [
     stage: regionBoundStage,
   },
   pack(packShare),
-  construct(({ problem }, state) => (problem.groups > FEW_GROUPS ? fallbackShare(problem, state, 0.3) : 0)),
   localSearch(true, ({ problem }, state) => {
     if (problem.repair) return ALWAYS;
     return hasPlacementCosts(problem) ? fallbackShare(problem, state, 0.1) : 0;
   }),
   localSearch(false, ({ problem }, state) => fallbackShare(problem, state, 0.1)),
-  withoutNewNodes,
+  {
+    name: 'enumerate',
+    share: ({ problem }) =>
+      hasFinalRules(problem) && problem.movableReplicas <= ENUMERATION.replicas && !problem.unlisted
+        ? ALWAYS
+        : 0,
+    stage: enumerateStage,
+  },
   prove(proofShare),
-  pack(({ problem }) => (problem.reserve ? 0 : 0.5)),
+  pack(({ problem }) => (hasFinalRules(problem) ? 0 : 0.5)),
   prove(({ isExhaustive }) => (isExhaustive ? ALWAYS : 0)),
   pack(({ problem, isExhaustive }, state) =>
     isExhaustive && state.attempts[0].idle < 100 && gapOf(problem, state) > 0 ? ALWAYS : 0,
   ),
 ];
 
+/** The state with the greedy plan. No work limit may stop before that plan, so its work is charged afterwards. */
+export function startState(problem: Problem): State {
+  const state = initialState(problem);
+  const meter = new Meter();
+  complete(meter.run(greedyPlan(problem, state)));
+  return { ...state, owed: Math.ceil(meter.spent) };
+}
+
 /** Runs the next stage on the state. Here `isLast` means that the whole pipeline is over. */
 export async function* nextStage(context: Context, state: State): AsyncGenerator<number, StageEnd, void> {
   const { problem, phases } = context;
+  yield state.owed;
+  state.owed = 0;
   if (!skipUnwanted(context, state)) return { isLast: true };
   const before = gapOf(problem, state);
   const stage = phases[state.phase].stage(context, state);
@@ -226,5 +234,11 @@ function skipUnwanted(context: Context, state: State): boolean {
 
 function endPhase(state: State): void {
   const effort = { ...state.effort, spent: 0, unpaid: 0 };
-  Object.assign(state, { phase: state.phase + 1, stages: 0, effort, delegate: undefined, base: undefined });
+  Object.assign(state, {
+    phase: state.phase + 1,
+    stages: 0,
+    effort,
+    delegate: undefined,
+    relaxed: undefined,
+  });
 }

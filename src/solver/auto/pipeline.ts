@@ -5,12 +5,12 @@ import { toIncumbent } from '../exact/incumbent.ts';
 import { weightsOf } from '../exact/instance.ts';
 import type { Engine } from '../highs.ts';
 import { isProved, levelsOf } from '../levels.ts';
-import { scoreOf } from '../reserve/acceptance.ts';
+import { scoreOf } from '../objective.ts';
 import type { StepResult, Strategy } from '../strategy.ts';
 import { decode, encode } from './codec.ts';
 import { Context, type PipelinePhase, type StageEnd } from './context.ts';
-import { nextStage, PHASES } from './phases.ts';
-import { initialState, type State } from './state.ts';
+import { nextStage, PHASES, startState } from './phases.ts';
+import type { State } from './state.ts';
 
 /**
  * The default strategy: the phases of `phases.ts` around one incumbent and one bound.
@@ -28,7 +28,7 @@ export function pipelineOf(phases: readonly PipelinePhase[]): Strategy {
       'The default: selects nodes with a small integer program, packs them by local search, then tries to prove optimality.',
     pausesAnywhere: true,
     keepsReserve: true,
-    start: (problem) => encode({ state: initialState(problem), paid: 0, done: false } satisfies Checkpoint),
+    start: (problem) => encode({ state: startState(problem), paid: 0, done: false } satisfies Checkpoint),
     step: (...args) => step(phases, ...args),
   };
 }
@@ -120,6 +120,6 @@ function copy(state: State): State {
     ...state,
     cuts: [...state.cuts],
     attempts: state.attempts.map((attempts) => ({ ...attempts })),
-    base: state.base && copy(state.base),
+    relaxed: state.relaxed && copy(state.relaxed),
   };
 }

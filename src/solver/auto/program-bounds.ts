@@ -3,7 +3,7 @@
 import { unlessTooLarge } from '../ilp/attempt.ts';
 import { limitsOf, workOf } from '../ilp/work.ts';
 import { levelsOf, relaxationBounds } from '../levels.ts';
-import { scoreOf } from '../reserve/acceptance.ts';
+import { scoreOf } from '../objective.ts';
 import type { Context, StageEnd } from './context.ts';
 import { selectNodes } from './selection/branch-and-bound.ts';
 import { Master } from './selection/master.ts';
@@ -12,6 +12,7 @@ import { RegionProgram } from './selection/region-program.ts';
 import { tiedGroupsOf } from './selection/tied-groups.ts';
 import { initialAttempts, raiseBounds, type State } from './state.ts';
 import { poolCosts } from './target.ts';
+import { EFFORT } from './tuning.ts';
 
 const MASTER_WORK = 40_000;
 /** Limits of the two integer programs. Beyond them HiGHS takes seconds and rarely beats the master. */
@@ -41,7 +42,12 @@ export async function* poolBoundStage(
     relaxed < 0.99 * cost ? yield* solveProgram(context, state, build, cost, POOL.callbacks) : undefined;
   const least = Math.max(0, relaxed, whole?.least ?? 0);
   state.pools = [...state.pools, { least }];
-  state.attempts.push({ ...initialAttempts(problem), effort: 300, suggested: whole?.counts });
+  state.attempts.push({
+    ...initialAttempts(problem),
+    effort: 300,
+    mostEffort: EFFORT.most,
+    suggested: whole?.counts,
+  });
   state.cuts.push(poolCut(model.fleet, new Set(pool.columns), least));
   // The cuts of single pools would each claim the same moves, so their sum is a cut of its own.
   const total = state.pools.reduce((sum, one) => sum + one.least, 0);

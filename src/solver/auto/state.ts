@@ -1,10 +1,13 @@
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { better, evaluate, levelsOf, trivialBounds } from '../levels.ts';
-import { scoreOf, withinReserve } from '../reserve/acceptance.ts';
+import { hasFinalRules, scoreOf, withinFinalRules } from '../objective.ts';
 import { seedOf } from '../rng.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
+import type { Task } from '../task.ts';
 import type { Effort } from './effort.ts';
+import type { Prospect } from './selection/branch-and-bound.ts';
 import type { Inequality } from './selection/inequality.ts';
+import { BOLD_START, EFFORT, FINAL_RULES, MARGIN, SMALL } from './tuning.ts';
 
 /** Everything that one stage of the pipeline hands to the next. */
 export interface State {
@@ -12,6 +15,8 @@ export interface State {
   phase: number;
   stages: number;
   effort: Effort;
+  /** Work units that were spent before the first stage. */
+  owed: number;
   /** The shared incumbent, and the shared bounds by level of the objective. */
   best: Schedule;
   bounds: number[];
@@ -28,8 +33,10 @@ export interface State {
   attempts: Attempts[];
   /** The strategy that a phase delegates to. */
   delegate?: Delegate | undefined;
-  /** The pipeline on the problem without new nodes. */
-  base?: State | undefined;
+  /** From the last bound. */
+  prospects?: readonly Prospect[] | undefined;
+  /** The pipeline on the problem without its final rules. */
+  relaxed?: State | undefined;
 }
 
 /** The parameters of the next packing attempt, adapted to the results of earlier ones. */
@@ -38,6 +45,7 @@ export interface Attempts {
   margin: number;
   /** Exchanges of the annealing per replica. */
   effort: number;
+  mostEffort: number;
   /** Stages since the last clear improvement. */
   idle: number;
   /** Their work units. */
@@ -48,6 +56,8 @@ export interface Attempts {
   isTight: boolean;
   /** Whether moves have found no slot, because evictions waited for each other. */
   isDeadlocked?: boolean;
+  /** Whether the location search has failed where it is of little use. */
+  isLocatingVain?: boolean;
   /** Choices that could not be packed: each demands a node that it did not have. */
   failures: Inequality[];
   /** Columns that rules kept from being emptied. */
@@ -70,6 +80,7 @@ export function initialState(problem: Problem): State {
   return {
     phase: 0,
     stages: 0,
+    owed: 0,
     effort: { total: 0, last: 0, spent: 0, unpaid: 0 },
     best: EMPTY_SCHEDULE,
     bounds: trivialBounds(problem),
@@ -80,23 +91,24 @@ export function initialState(problem: Problem): State {
   };
 }
 
-export function initialAttempts({ groupNode, movableReplicas }: Problem): Attempts {
+export function initialAttempts(problem: Problem, isBold = problem.groups > SMALL): Attempts {
   // The smaller replicas are beside their nodes, the less slack a packing needs.
-  const margin = Math.min(0.012, (0.15 * new Set(groupNode).size) / Math.max(1, movableReplicas));
-  return { margin, effort: 20, idle: 0, idleWork: 0, isWarm: false, isTight: false, failures: [], held: [] };
+  const margin = Math.min(
+    MARGIN.first,
+    (0.15 * new Set(problem.groupNode).size) / Math.max(1, problem.movableReplicas),
+  );
+  const cautious = { margin, effort: EFFORT.first, mostEffort: EFFORT.most, isTight: false, isWarm: false };
+  const start = hasFinalRules(problem) ? FINAL_RULES.attempts : isBold && BOLD_START;
+  return { ...cautious, ...start, idle: 0, idleWork: 0, failures: [], held: [] };
 }
 
-/**
- * Makes a schedule the incumbent if it is better. It must keep every rule but the reserve, to which it is cut down.
- * @returns whether it is better
- */
-export function offer(problem: Problem, state: State, schedule: Schedule): boolean {
+/** Makes a schedule the incumbent if it is better. It must keep every rule but the final ones, to which it is cut down. */
+export function* offer(problem: Problem, state: State, schedule: Schedule): Task<void> {
   const incumbent = scoreOf(problem, state.best);
-  if (!better(problem, evaluate(problem, schedule), incumbent)) return false;
-  const allowed = withinReserve(problem, schedule);
-  const isBetter = better(problem, scoreOf(problem, allowed), incumbent);
-  if (isBetter) state.best = allowed;
-  return isBetter;
+  if (!better(problem, evaluate(problem, schedule), incumbent)) return;
+  const { schedule: allowed, work } = withinFinalRules(problem, schedule);
+  yield work;
+  if (better(problem, scoreOf(problem, allowed), incumbent)) state.best = allowed;
 }
 
 export function raiseBounds(state: State, bounds: readonly number[]): void {
@@ -107,4 +119,9 @@ export function raiseBounds(state: State, bounds: readonly number[]): void {
 export function gapOf(problem: Problem, { best, bounds }: State): number {
   const [value] = levelsOf(problem, scoreOf(problem, best));
   return (value - bounds[0]) / Math.max(1, problem.surcharge > 0 ? value % problem.surcharge : value);
+}
+
+/** Where moves cost nothing they still break ties: all of them together weigh less than a small share of one node. */
+export function guidingAlpha({ alpha, bill, nodes, movableReplicas }: Problem): number {
+  return alpha || (bill.reduce((sum, price) => sum + price, 1) / nodes / movableReplicas) * 0.02;
 }

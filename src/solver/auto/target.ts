@@ -1,7 +1,7 @@
 import type { Problem } from '../../model/problem.ts';
 import { evaluate } from '../levels.ts';
+import { hasFinalRules, spareNodes } from '../objective.ts';
 import { applyRows, initialProgress, priceOf } from '../progress.ts';
-import { spareNodes } from '../reserve/acceptance.ts';
 import { rowsOf } from '../schedule.ts';
 import type { Task } from '../task.ts';
 import type { Context } from './context.ts';
@@ -12,12 +12,8 @@ import { type Goal, Master } from './selection/master.ts';
 import { countsOf } from './selection/node-choice.ts';
 import type { Pool } from './selection/pools.ts';
 import type { Attempts, State } from './state.ts';
+import { EFFORT, FINAL_RULES, inTurn, MARGIN, SMALL, VARIATION } from './tuning.ts';
 
-/** Groups up to which an attempt is so cheap that many different ones pay. */
-export const SMALL = 400;
-const MOST_EFFORT = 1500;
-const SMALLEST_MARGIN = 0.0004;
-const LARGEST_MARGIN = 0.3;
 const MOST_FAILURES = 12;
 /** Work units that the next attempt on any scope is taken to cost. */
 const LEAST_WORK = 20_000;
@@ -87,7 +83,7 @@ export function* chooseTarget(
 }
 
 function* solveMaster(
-  { problem, model }: Context,
+  { problem, model, isRelaxation }: Context,
   state: State,
   { pool, attempts }: Scope,
   alpha: number,
@@ -101,16 +97,18 @@ function* solveMaster(
   const margin = (cut: Inequality): number =>
     cut.isCapacity ? Math.max(0, Math.min(attempts.margin * cut.least, activity(cut, start) - cut.least)) : 0;
   const isLarge = problem.groups > SMALL;
-  const isGuessing = isLarge ? attempts.idle % 4 < 3 : state.stages % 3 < 2;
+  const isGuessing = isLarge ? inTurn(VARIATION.guessesZones, attempts.idle) : state.stages % 3 < 2;
   let guesses = isGuessing && !pool ? zoneGuesses(model.fleet, isLarge) : [];
-  const share = [0.9, 0.7, 1, 0.5][attempts.idle % 4];
+  const share = inTurn(VARIATION.heldBackShare, attempts.idle);
   if (attempts.heldBack && !pool) guesses.push(...reserveGuesses(model.fleet, attempts.heldBack, share));
-  const work = (selectionWork(problem) * Math.min(4, 1 + attempts.idle)) / (pool ? 4 : 1);
+  const isBrief = hasFinalRules(problem) || isRelaxation;
+  const factor = isBrief ? FINAL_RULES.selectionWork : Math.min(4, 1 + attempts.idle);
+  const work = (selectionWork(problem) * factor) / (pool ? 4 : 1);
   for (;;) {
     const goal: Goal = {
       alpha,
       pool,
-      restrictions: { least, margin, cuts: [...attempts.failures, ...guesses] },
+      restrictions: { least, margin, cuts: [...attempts.failures, ...guesses], learnsCuts: !isBrief },
     };
     const { point, isComplete } = yield* pool
       ? selectNodes(new Master(model, goal, state.cuts), cutoff, work)
@@ -126,7 +124,7 @@ function* solveMaster(
 }
 
 function narrower(margin: number): number {
-  return margin < SMALLEST_MARGIN ? 0 : margin * 0.4;
+  return margin < MARGIN.least ? 0 : margin * MARGIN.narrowing;
 }
 
 /** Success asks for less slack; failure for more, and for other nodes. The effort grows either way. */
@@ -138,11 +136,12 @@ export function learn(
 ): void {
   if (isProgress && target) attempts.suggested = undefined;
   attempts.idle = isProgress ? 0 : attempts.idle + 1;
-  attempts.effort = Math.min(MOST_EFFORT, Math.ceil(attempts.effort * (attempts.effort < 150 ? 2 : 1.2)));
-  attempts.isWarm = target ? attempts.idle % 3 === 1 : !attempts.isWarm && isProgress;
+  const growth = attempts.effort < EFFORT.doublingUpTo ? 2 : EFFORT.growth;
+  attempts.effort = Math.min(attempts.mostEffort, Math.ceil(attempts.effort * growth));
+  attempts.isWarm = target ? inTurn(VARIATION.isWarmNext, attempts.idle) : !attempts.isWarm && isProgress;
   if (!target) return;
   if (isPacked) attempts.margin = narrower(attempts.margin);
-  else attempts.margin = Math.min(LARGEST_MARGIN, 1.7 * attempts.margin + 2 * SMALLEST_MARGIN);
+  else attempts.margin = Math.min(MARGIN.most, MARGIN.widening * attempts.margin + 2 * MARGIN.least);
   if (isProgress) return;
   const nodes = new Float64Array(target.length - 2);
   for (const c of pool?.columns ?? nodes.keys()) nodes[c] = Number(target[c] === 0);

@@ -27,6 +27,8 @@ export type MakeRoom = (pod: Pod, allows: (node: number) => boolean) => number;
 
 /** Once a pod has a node, only this many of the emptiest nodes are compared with it. */
 const COMPARED = 16;
+/** Evaluations after which an exhaustive search for a binding gives up. */
+const MOST_EXHAUSTIVE = 200_000;
 /** Evaluations of a node or pod per work unit. */
 const EVALUATIONS_PER_UNIT = 50;
 
@@ -40,6 +42,7 @@ export class Simulation {
   readonly taken: Float64Array;
   /** The nodes that exist, the emptiest first. */
   readonly nodes: number[];
+  #spare: readonly number[] = [];
   #evaluations: number;
   /** Pods per domain, without zeros, [tally]. */
   readonly #counts: Map<number, number>[];
@@ -52,17 +55,31 @@ export class Simulation {
     const { reserve } = problem;
     const end = initialProgress(problem);
     applyRows(problem, end, rows);
-    const staying = new Set(spare);
     this.problem = problem;
     this.residents = residentsAfter(problem, rows);
     this.free = reserve.capacity.map((amount, at) => Math.max(0, amount - end.use[at]));
     this.taken = new Float64Array(this.free.length);
-    this.nodes = [...end.hosted.keys()].filter((n) => end.hosted[n] > 0 || problem.kept[n] || staying.has(n));
+    this.nodes = [...end.hosted.keys()].filter((n) => end.hosted[n] > 0 || problem.kept[n]);
     ({ talliesOf: this.#talliesOf, weight: this.#weight } = podsOf(problem));
     this.#counts = reserve.tallies.map(() => new Map());
     this.#evaluations = 20 * problem.groups + 10 * problem.nodes;
     for (const node of this.nodes) for (const pod of this.residents[node]) this.#count(pod, node, 1);
     this.sortNodes();
+    this.setSpare([...spare].filter((node) => end.hosted[node] === 0 && !problem.kept[node]));
+  }
+
+  /** Replaces the empty nodes that stay. */
+  setSpare(spare: readonly number[]): void {
+    const { nodes } = this;
+    for (const node of this.#spare) nodes.splice(nodes.indexOf(node), 1);
+    for (const node of spare) {
+      const available = this.replicasFitting(node);
+      const at = nodes.findIndex((other) => (this.replicasFitting(other) - available || node - other) < 0);
+      nodes.splice(at < 0 ? nodes.length : at, 0, node);
+    }
+    this.#spare = spare;
+    this.#domains.clear();
+    this.#evaluations += 20 * spare.length;
   }
 
   /** Every scenario that the reserve demands: node losses, the fullest node first, then the scale-up and rollouts. */
@@ -116,6 +133,37 @@ export class Simulation {
     for (const [pod, node] of bound) this.#take(pod, node, -1);
     for (const pod of this.residents[lost] ?? []) this.#count(pod, lost, 1);
     return { bound, pending };
+  }
+
+  /** False only if no order and no choice of nodes binds all pods. A search that takes too long says yes. */
+  mayBind({ lost, pods }: Scenario): boolean {
+    const { resources, demand, reserve } = this.problem;
+    const limit = this.#evaluations + MOST_EXHAUSTIVE;
+    const fits = ({ workload }: Pod, node: number): boolean =>
+      demand
+        .subarray(workload * resources, (workload + 1) * resources)
+        .every((amount, k) => amount <= this.free[node * resources + k] - this.taken[node * resources + k]);
+    // The order matters only to rules about other pods.
+    const isOrdered = pods.some(({ workload }) => reserve.filters[workload].length > 0);
+    const bind = (waiting: readonly Pod[]): boolean =>
+      waiting.length === 0 ||
+      this.#evaluations > limit ||
+      [...new Set(isOrdered ? waiting : waiting.slice(-1))].some((pod) => {
+        const allows = this.#filterOf(pod, lost);
+        this.#evaluations += 50 + 10 * this.nodes.length;
+        return this.nodes
+          .filter((node) => fits(pod, node) && allows(node))
+          .some((node) => {
+            this.#take(pod, node, 1);
+            const isBound = bind(waiting.toSpliced(waiting.lastIndexOf(pod), 1));
+            this.#take(pod, node, -1);
+            return isBound;
+          });
+      });
+    for (const pod of this.residents[lost] ?? []) this.#count(pod, lost, -1);
+    const isPossible = bind(pods);
+    for (const pod of this.residents[lost] ?? []) this.#count(pod, lost, 1);
+    return isPossible;
   }
 
   /** The work units since the last call. */
@@ -177,6 +225,7 @@ export class Simulation {
   #domainsIn(domainOf: Int32Array): number {
     const domains =
       this.#domains.get(domainOf) ?? new Set(this.nodes.map((n) => domainOf[n]).filter((d) => d >= 0)).size;
+    if (!this.#domains.has(domainOf)) this.#evaluations += 2 * this.nodes.length;
     this.#domains.set(domainOf, domains);
     return domains;
   }

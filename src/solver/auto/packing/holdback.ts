@@ -25,11 +25,11 @@ const EXCHANGES_PER_OVERLOAD = 4000;
  * that may take it, and the annealing treats that room as used. All scenarios share the room, and it gathers on few nodes.
  */
 export class Holdback {
+  readonly isStrict = true;
   readonly #problem: ReservedProblem;
   readonly #packing: Packing;
   /** The room that must be free, [node * resources + resource]. */
   #needed: Float64Array;
-  readonly #idle: ReadonlySet<number>;
   /** The nodes with room held back. */
   #holders = new Set<number>();
   /** The most capacity that can be held back by evicting replicas, [node * resources + resource]. */
@@ -39,7 +39,6 @@ export class Holdback {
     this.#problem = problem;
     this.#packing = packing;
     this.#needed = new Float64Array(packing.free.length);
-    this.#idle = new Set(problem.reserve.idle);
     this.#mostEvicting = this.#needed.map((_, at) => this.#limit(at));
     const { replicas, options } = packing;
     for (const [replica, home] of options.evictions === 'none' ? [] : replicas.home.entries())
@@ -128,7 +127,7 @@ export class Holdback {
     const rows: ScheduleRow[] = [];
     for (let i = 0; i < node.length; i++)
       if (node[i] !== replicas.home[i]) rows.push([replicas.group[i], node[i], 1, 1]);
-    const spare = this.#packing.open.members.filter((open) => this.#idle.has(open));
+    const spare = this.#packing.open.members.filter((open) => this.#problem.reserve.spareable[open]);
     return new Simulation(this.#problem, rows, spare);
   }
 
@@ -188,7 +187,7 @@ export class Holdback {
     const { reserve, use, resources, requested } = this.#problem;
     const node = Math.floor(at / resources);
     const isNew =
-      this.#packing.replicas.residents[node].length === 0 && use[at] === 0 && !this.#idle.has(node);
+      this.#packing.replicas.residents[node].length === 0 && use[at] === 0 && !reserve.spareable[node];
     const available = Math.max(0, reserve.capacity[at] - use[at]);
     return isNew && !this.#problem.kept[node] && at % resources < requested
       ? Math.floor(0.9 * available)
@@ -231,12 +230,14 @@ export class Holdback {
         .every((amount, k) => amount <= this.#limit(node * resources + k));
     const noise = price.map((amount) => amount * (1 + packing.random.below(100) / 100));
     const [node] = [...price.keys()]
-      .filter((n) => !packing.open.has(n) && pod.allowed[n] && (!closed[n] || this.#idle.has(n)) && fits(n))
+      .filter(
+        (n) => !packing.open.has(n) && pod.allowed[n] && (!closed[n] || reserve.spareable[n]) && fits(n),
+      )
       .sort((a, b) => distance(a) - distance(b) || noise[a] - noise[b]);
     packing.evaluations += 10 * price.length;
     if (node === undefined) return false;
     yield* changeNodes(packing, [node], []);
-    if (packing.hosted[node] > 0 || this.#idle.has(node) || this.#problem.kept[node]) return true;
+    if (packing.hosted[node] > 0 || reserve.spareable[node] || this.#problem.kept[node]) return true;
     const { group } = packing.replicas;
     return packing.visitors.some((visitors) =>
       visitors.some(

@@ -89,7 +89,7 @@ export function* improveNodes(
   model: SelectionModel,
   cuts: readonly Inequality[],
   work: number,
-  confirm?: () => Task<boolean>,
+  confirm: () => Task<boolean>,
 ): Task<void> {
   for (const node of [...packing.open.members])
     packing.setOpen(
@@ -143,7 +143,7 @@ function* tryChange(
   packing: Packing,
   annealing: Annealing,
   { opened, closed }: NodeChange,
-  confirm?: () => Task<boolean>,
+  confirm: () => Task<boolean>,
 ): Task<boolean> {
   const before = packing.value;
   packing.commit();
@@ -151,8 +151,7 @@ function* tryChange(
   const isPacked =
     held.length === 0 &&
     (yield* annealing.relieve(EXCHANGES_PER_OVERLOAD * packing.overloaded.members.length));
-  const isBetter =
-    isPacked && packing.value < before && (!confirm || ((yield* confirm()) && packing.value < before));
+  const isBetter = isPacked && packing.value < before && (yield* confirm()) && packing.value < before;
   if (!isBetter) packing.rollBack(0);
   yield 5 + packing.takeWork();
   return isBetter;

@@ -44,10 +44,9 @@ class ListScheduler {
   readonly #refused = new Set<number>();
 
   constructor(packing: Packing) {
-    const { problem, witness, evictions } = packing;
-    const domainRules = problem.domainRules.filter(
-      (rule) => rule.form !== 'at-most' || !packing.separation.holdsInAnyOrder(rule),
-    );
+    const { problem, witness, evictions, node, replicas } = packing;
+    const moved = [...node.keys()].filter((replica) => node[replica] !== replicas.home[replica]);
+    const domainRules = [...witness.draft.problem.domainRules, ...packing.separation.rulesAtRisk(moved)];
     const slots = Math.min(problem.maxSlots, LIMITS.slots);
     this.draft = scheduleStateOf({ ...rulesOnly(problem), domainRules }, rowsOf(evictions.prefix), slots);
     this.#packing = packing;

@@ -87,12 +87,7 @@ export class Packing {
     this.frozen = new Uint8Array(replicas.count);
     this.startSlot = new Int32Array(replicas.count);
     this.witness = new Witness(problem, replicas);
-    this.separation = new Separation(
-      problem,
-      replicas,
-      this.node,
-      new Set(this.witness.draft.problem.domainRules),
-    );
+    this.separation = new Separation(problem, replicas, this.node, this.visitors);
     this.evictions = new Evictions(this, options.evictions);
     this.targets = new Targets(problem, this.open);
     this.budgets = new MoveBudgets(problem);
@@ -137,7 +132,8 @@ export class Packing {
     const evaluations =
       this.evaluations * Math.max(1, this.problem.resources / 4) +
       this.separation.evaluations / 2 +
-      this.targets.evaluations;
+      this.targets.evaluations +
+      (this.communication?.takeEvaluations() ?? 0);
     const work = evaluations / EVALUATIONS_PER_UNIT + draft.asked + draft.changes;
     this.evaluations =
       this.targets.evaluations =
@@ -157,6 +153,12 @@ export class Packing {
     if (isOpen === this.open.has(node)) return;
     this.#journal.push(-1, node, Number(!isOpen), 0);
     this.#setOpen(node, isOpen);
+  }
+
+  /** A quick test of the rules that do not depend on slots or budgets. */
+  admits(replica: number, target: number): boolean {
+    const group = this.replicas.group[replica];
+    return mayArrive(this.problem, group, target) && this.separation.allows(replica, target);
   }
 
   /** Ends the replica on another node if every rule but the node's capacity allows it. */
@@ -234,7 +236,14 @@ export class Packing {
 
   #setOpen(node: number, isOpen: boolean): void {
     this.open.set(node, isOpen);
+    if (this.hosted[node] === 0 && this.problem.reserve?.spareable[node])
+      this.#bill[isOpen ? 'open' : 'close'](node);
     this.targets.reset();
+  }
+
+  /** An open node that is billed when empty serves the reserve, and is paid for. */
+  #isSpareIfEmpty(node: number): boolean {
+    return this.problem.reserve?.spareable[node] === 1 && this.open.has(node);
   }
 
   #mayArrive(replica: number, target: number, slots: number): boolean {
@@ -262,7 +271,7 @@ export class Packing {
     this.node[replica] = target;
     this.#count(replica, source, -1);
     this.#count(replica, target, 1);
-    this.evaluations += this.#pods || this.communication ? 40 : 5;
+    this.evaluations += this.#pods ? 40 : this.communication ? 15 : 5;
   }
 
   #count(replica: number, node: number, count: 1 | -1): void {
@@ -275,8 +284,8 @@ export class Packing {
     }
     this.overloaded.set(node, isOverloaded);
     this.hosted[node] += count;
-    if (count > 0 && this.hosted[node] === 1) this.#bill.open(node);
-    else if (this.hosted[node] === 0) this.#bill.close(node);
+    if (this.hosted[node] === (count > 0 ? 1 : 0) && !this.#isSpareIfEmpty(node))
+      this.#bill[count > 0 ? 'open' : 'close'](node);
     const group = replicas.group[replica];
     if (node === replicas.home[replica]) this.budgets.add(problem.groupWorkload[group], -count);
     else {

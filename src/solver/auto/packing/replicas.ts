@@ -1,5 +1,6 @@
 import type { Problem } from '../../../model/problem.ts';
 import { Ties } from '../../state/ties.ts';
+import { SeparationIndex } from './separation.ts';
 
 /** The movable replicas one by one, in the order of their groups. */
 export class Replicas {
@@ -19,6 +20,11 @@ export class Replicas {
   readonly weight: Float64Array;
   /** Weighted requests, [replica]. */
   readonly size: Float64Array;
+  /** The worth of one unit of each resource. The fuller the cluster is in it, the more. */
+  readonly scarcity: Float64Array;
+  /** Requests weighted by scarcity, [replica]. */
+  readonly load: Float64Array;
+  readonly separation: SeparationIndex;
   /** The replicas that start on each node. */
   readonly residents: readonly number[][];
   readonly ties: Ties;
@@ -58,6 +64,11 @@ export class Replicas {
       this.weight[k] = requesting / total || 1;
       for (let i = 0; i < this.count; i++) this.size[i] += this.weight[k] * demand[this.moved[i] + k];
     }
+    this.scarcity = scarcityOf(problem);
+    this.load = Float64Array.from(this.moved, (at) =>
+      this.scarcity.reduce((sum, each, k) => sum + each * demand[at + k], 0),
+    );
+    this.separation = new SeparationIndex(problem);
     this.residents = Array.from({ length: problem.nodes }, () => []);
     for (let i = 0; i < this.count; i++) this.residents[this.home[i]].push(i);
   }
@@ -79,4 +90,22 @@ export class Replicas {
   rowOn(replica: number, node: number): number {
     return node === this.home[replica] ? this.unmoved[replica] : this.moved[replica];
   }
+}
+
+function scarcityOf({ resources, groupNode, use, capacity }: Problem): Float64Array {
+  const inUse = [...new Set(groupNode)];
+  return Float64Array.from({ length: resources }, (_, k) => {
+    const total = (amounts: Float64Array): number =>
+      inUse.reduce((sum, n) => sum + amounts[n * resources + k], 0);
+    const all = Math.max(1, total(capacity));
+    return ((total(use) / all) * (total(use) / all)) / all;
+  });
+}
+
+const known = new WeakMap<Problem, Replicas>();
+
+export function replicasOf(problem: Problem): Replicas {
+  const replicas = known.get(problem) ?? new Replicas(problem);
+  known.set(problem, replicas);
+  return replicas;
 }

@@ -1,6 +1,81 @@
 import type { AtMost, DomainRule } from '../../../model/problem/side-rules.ts';
 import type { Problem } from '../../../model/problem.ts';
-import type { Replicas } from './replicas.ts';
+
+/** The parts of `Replicas` that the tests read. */
+interface Replicas {
+  readonly first: Int32Array;
+  readonly workload: Int32Array;
+  readonly separation: SeparationIndex;
+}
+
+/** The rules of one subject, in the form that is fastest to test. */
+interface Limits {
+  /** Workloads that may not share a node with it. This merges all such rules. */
+  readonly avoided: WorkloadSet;
+  /** The rules that `avoided` stands for. */
+  readonly merged: readonly AtMost[];
+  /** Other rules whose domains are single nodes. They are tested by looking at the node. */
+  readonly onNode: readonly { readonly rule: AtMost; readonly counted: WorkloadSet }[];
+  /** Rules about larger domains. They are tested by looking at the counted workloads. */
+  readonly wide: readonly AtMost[];
+}
+
+/** The rules of the form "at most n in a domain" by subject. It depends on the problem alone. */
+export class SeparationIndex {
+  /** The workload and the count of each group that starts on a node, flat, [node]. */
+  readonly startsOn: readonly number[][];
+  readonly #problem: Problem;
+  readonly #rulesOf: AtMost[][] = [];
+  readonly #limits: Limits[] = [];
+  readonly #sets = new Map<readonly number[], WorkloadSet>();
+  readonly #sizes = new Map<Int32Array, number>();
+
+  constructor(problem: Problem) {
+    const except = new Set(orderedRules(problem));
+    this.#problem = problem;
+    this.startsOn = problem.nodeNames.map(() => []);
+    for (const [group, node] of problem.groupNode.entries())
+      this.startsOn[node].push(problem.groupWorkload[group], problem.groupCount[group]);
+    for (const rule of problem.domainRules)
+      if (rule.form === 'at-most' && !except.has(rule))
+        for (const w of rule.subjects) {
+          this.#rulesOf[w] ??= [];
+          this.#rulesOf[w].push(rule);
+        }
+  }
+
+  /** Undefined for a workload without such rules. */
+  limitsOf(workload: number): Limits | undefined {
+    if (!this.#rulesOf[workload]) return undefined;
+    this.#limits[workload] ??= this.#compile(workload);
+    return this.#limits[workload];
+  }
+
+  #compile(workload: number): Limits {
+    const {
+      merged = [],
+      onNode = [],
+      wide = [],
+    } = Object.groupBy(this.#rulesOf[workload], ({ domains, domainOf, most, counted }) => {
+      if (domains === this.#problem.nodes && most === Number(counted.includes(workload))) return 'merged';
+      return domains === this.#nodesIn(domainOf) ? 'onNode' : 'wide';
+    });
+    const avoided = new WorkloadSet(merged.flatMap(({ counted }) => counted));
+    return { avoided, merged, onNode: onNode.map((rule) => ({ rule, counted: this.#setOf(rule) })), wide };
+  }
+
+  #setOf({ counted }: AtMost): WorkloadSet {
+    const set = this.#sets.get(counted) ?? new WorkloadSet(counted);
+    this.#sets.set(counted, set);
+    return set;
+  }
+
+  #nodesIn(domainOf: Int32Array): number {
+    const nodes = this.#sizes.get(domainOf) ?? domainOf.filter((domain) => domain >= 0).length;
+    this.#sizes.set(domainOf, nodes);
+    return nodes;
+  }
+}
 
 /**
  * Rules of the form "at most n in a domain", checked without slots: a replica counts both where it starts and where
@@ -12,43 +87,65 @@ export class Separation {
   readonly #problem: Problem;
   readonly #replicas: Replicas;
   readonly #node: Int32Array;
-  readonly #rulesOf: (AtMost[] | undefined)[];
+  readonly #visitors: readonly (readonly number[])[];
 
-  /** @param node where each replica ends; read as it changes */
-  constructor(problem: Problem, replicas: Replicas, node: Int32Array, except: ReadonlySet<DomainRule>) {
+  /** `node` and `visitors` are those of a packing, and are read as they change. */
+  constructor(problem: Problem, replicas: Replicas, node: Int32Array, visitors: readonly number[][]) {
     this.#problem = problem;
     this.#replicas = replicas;
     this.#node = node;
-    this.#rulesOf = new Array(problem.workloads).fill(undefined);
-    for (const rule of problem.domainRules) {
-      if (rule.form !== 'at-most' || except.has(rule)) continue;
-      for (const w of rule.subjects) this.#rulesOf[w] = this.#rulesOf[w]?.concat(rule) ?? [rule];
-    }
+    this.#visitors = visitors;
   }
 
+  /** Whether the replica may arrive on a node other than its home. */
   allows(replica: number, target: number): boolean {
-    const rules = this.#rulesOf[this.#problem.groupWorkload[this.#replicas.group[replica]]];
-    if (!rules) return true;
+    const limits = this.#replicas.separation.limitsOf(this.#replicas.workload[replica]);
+    if (!limits) return true;
+    if (limits.merged.length > 0 && this.#othersOn(target, limits.avoided, replica) > 0) return false;
+    for (const { rule, counted } of limits.onNode) {
+      const own = counted.has(this.#replicas.workload[replica]) ? 1 : 0;
+      if (rule.domainOf[target] >= 0 && own + this.#othersOn(target, counted, replica) > rule.most)
+        return false;
+    }
+    for (const rule of limits.wide) if (!this.#holdsIn(rule, replica, target)) return false;
+    return true;
+  }
+
+  /** The rules that some order of these moves could break. */
+  rulesAtRisk(moving: readonly number[]): Set<AtMost> {
+    const rules = new Set<AtMost>();
+    for (const replica of moving) {
+      const target = this.#node[replica];
+      const limits = this.#replicas.separation.limitsOf(this.#replicas.workload[replica]);
+      if (!limits || this.allows(replica, target)) continue;
+      for (const rule of [...limits.merged, ...limits.onNode.map((one) => one.rule), ...limits.wide])
+        if (!this.#holdsIn(rule, replica, target)) rules.add(rule);
+    }
+    return rules;
+  }
+
+  /** The replicas of some workloads that start or end on a node, but for one. */
+  #othersOn(node: number, workloads: WorkloadSet, except: number): number {
+    const { workload, separation } = this.#replicas;
+    const starting = separation.startsOn[node];
+    const visitors = this.#visitors[node];
+    let copies = 0;
+    for (let at = 0; at < starting.length; at += 2)
+      if (workloads.has(starting[at])) copies += starting[at + 1];
+    for (const visitor of visitors) if (visitor !== except && workloads.has(workload[visitor])) copies += 1;
+    this.evaluations += 4 + (starting.length >> 3) + (visitors.length >> 1);
+    return copies;
+  }
+
+  #holdsIn(rule: AtMost, replica: number, target: number): boolean {
     const now = this.#node[replica];
     this.#node[replica] = target;
-    let holds = true;
-    for (let i = 0; holds && i < rules.length; i++)
-      holds = this.#holdsIn(rules[i], rules[i].domainOf[target]);
+    const holds = this.#isWithin(rule, rule.domainOf[target]);
     this.#node[replica] = now;
     return holds;
   }
 
-  /** Whether the moves keep the rule whatever their slots are. */
-  holdsInAnyOrder(rule: AtMost): boolean {
-    const { groupStart } = this.#problem;
-    const { first, home } = this.#replicas;
-    for (const w of rule.subjects)
-      for (let i = first[groupStart[w]]; i < first[groupStart[w + 1]]; i++)
-        if (this.#node[i] !== home[i] && !this.#holdsIn(rule, rule.domainOf[this.#node[i]])) return false;
-    return true;
-  }
-
-  #holdsIn(rule: AtMost, domain: number): boolean {
+  #isWithin(rule: AtMost, domain: number): boolean {
     if (domain < 0) return true;
     const { groupStart, groupCount, replicas, recreate } = this.#problem;
     const each = rule.when === 'during' ? 2 : 1;
@@ -76,4 +173,40 @@ export class Separation {
       if (this.#node[i] !== home && domainOf[this.#node[i]] === domain) copies += 1;
     return copies;
   }
+}
+
+/** A hash set with open addressing. Nearly all lookups miss, and then read one cell. */
+class WorkloadSet {
+  /** Workloads plus 1. */
+  readonly #table: Int32Array;
+
+  constructor(workloads: readonly number[]) {
+    this.#table = new Int32Array(4 << (32 - Math.clz32(workloads.length)));
+    for (const workload of workloads) this.#table[this.#find(workload)] = workload + 1;
+  }
+
+  has(workload: number): boolean {
+    return this.#table[this.#find(workload)] !== 0;
+  }
+
+  #find(workload: number): number {
+    const table = this.#table;
+    const mask = table.length - 1;
+    let at = (Math.imul(workload, 0x9e3779b1) >>> 8) & mask;
+    while (table[at] !== 0 && table[at] !== workload + 1) at = (at + 1) & mask;
+    return at;
+  }
+}
+
+/** Domains up to which replicas that keep apart have to take each other's places. */
+const FEW_DOMAINS = 8;
+
+/** The domain rules for which `Separation` is no substitute, or too strict a one. */
+export function orderedRules({ domainRules, nodes }: Problem): DomainRule[] {
+  const spread = new Set(domainRules.flatMap(({ form, subjects }) => (form === 'skew' ? subjects : [])));
+  return domainRules.filter((rule) => {
+    if (rule.form !== 'at-most') return true;
+    if (rule.domains > FEW_DOMAINS || rule.domains === nodes) return false;
+    return rule.when === 'during' || rule.subjects.some((w) => spread.has(w));
+  });
 }

@@ -2,8 +2,10 @@ import type { Task } from '../../task.ts';
 import { changeNodes } from './open-close.ts';
 import { fixEvictions } from './order.ts';
 import type { Packing } from './packing.ts';
+import { type Usable, usableByCombination, usableByMean } from './usable.ts';
 
 const MOST_ROUNDS = 30;
+const MOST_DEFRAGMENTING_ROUNDS = 60;
 /** Rounds without any eviction after which the cluster is taken to be locked. */
 const MOST_IDLE_ROUNDS = 3;
 /** Replicas that are compared for one target. */
@@ -20,40 +22,50 @@ const EPSILON = 1e-9;
 export function* unlock(packing: Packing, share: number): Task<void> {
   const { evictions, replicas, open, startSlot, problem } = packing;
   const wanted = share * replicas.home.filter((node) => !open.has(node)).length;
-  const isLocked = (): boolean =>
-    open.members.reduce((sum, node) => sum + usableOn(packing, evictions.free, node), 0) < wanted;
+  const usable = usableByMean(problem, replicas);
+  const { resources } = problem;
+  const usableOn = (node: number): number =>
+    usable.of(evictions.free.subarray(node * resources, (node + 1) * resources), node);
+  const isLocked = (): boolean => open.members.reduce((sum, node) => sum + usableOn(node), 0) < wanted;
   // The plan that the packing started from may have unlocked the cluster already.
   const last = startSlot.reduce((a, b) => Math.max(a, b), 0);
   for (let slot = 1; slot <= last && isLocked(); slot++)
     yield* fixEvictions(packing, (replica) => startSlot[replica] > 0 && startSlot[replica] <= slot);
   const rounds = Math.min(MOST_ROUNDS, problem.maxSlots - 1);
   for (let round = 0, idle = 0; round < rounds && idle < MOST_IDLE_ROUNDS && isLocked(); round++) {
-    const evicted = yield* chooseEvictions(packing);
+    const evicted = yield* chooseEvictions(packing, usable);
     const fixed = yield* fixEvictions(packing, (replica) => evicted.has(replica));
     idle = fixed > 0 ? 0 : idle + 1;
   }
 }
 
-/** How many mean replicas fit into the free capacity of a node, after `count` copies of a replica have arrived. */
-function usableOn(
-  { problem, replicas }: Packing,
-  free: Float64Array,
-  node: number,
-  replica = 0,
-  count = 0,
-): number {
-  const row = replicas.rowOn(replica, node);
-  let fitting = Number.MAX_SAFE_INTEGER;
-  for (let k = 0, at = node * problem.resources; k < problem.requested; k++, at++)
-    if (problem.capacity[at] > 0)
-      fitting = Math.min(fitting, (free[at] - count * replicas.amounts[row + k]) * replicas.weight[k]);
-  return Math.max(0, fitting);
+/**
+ * The same rounds for large replicas, on all nodes, while they pay. An eviction fills a gap exactly, and leaves a larger
+ * gap on a node that had capacity stranded. The next round fills that one.
+ *
+ * @param leastGain the usable capacity, in mean replicas, that an eviction must gain
+ * @param work units after which no further gap is filled
+ */
+export function* defragment(packing: Packing, leastGain: number, work: number): Task<void> {
+  let left = work;
+  const { problem, replicas, open } = packing;
+  const usable = usableByCombination(problem, replicas);
+  for (let slot = 1; slot < Math.min(problem.maxSlots, MOST_DEFRAGMENTING_ROUNDS); slot++) {
+    const round = new Round(packing, usable);
+    for (const target of open.members) {
+      if (left > 0 && round.usableOn(target) > 0) round.fill(target, leastGain);
+      const spent = packing.takeWork();
+      left -= spent;
+      yield spent;
+    }
+    if ((yield* fixEvictions(packing, (replica) => round.evicted.has(replica))) === 0) return;
+  }
 }
 
 /** Moves the replicas of one round in the packing, and returns them. */
-function* chooseEvictions(packing: Packing): Task<ReadonlySet<number>> {
+function* chooseEvictions(packing: Packing, usable: Usable): Task<ReadonlySet<number>> {
   const { open, problem, random, replicas } = packing;
-  const round = new Round(packing);
+  const round = new Round(packing, usable);
   for (const target of open.members) {
     round.fill(target, EPSILON);
     yield packing.takeWork();
@@ -77,9 +89,13 @@ class Round {
   /** Free capacity during the slot and after it, [node * resources + resource]. */
   readonly #during: Float64Array;
   readonly #after: Float64Array;
+  readonly #usable: Usable;
+  readonly #scratch: Float64Array;
 
-  constructor(packing: Packing) {
+  constructor(packing: Packing, usable: Usable) {
     this.#packing = packing;
+    this.#usable = usable;
+    this.#scratch = new Float64Array(packing.problem.resources);
     this.#during = packing.evictions.free.slice();
     this.#after = this.#during.slice();
   }
@@ -91,7 +107,6 @@ class Round {
   fill(target: number, leastGain: number): void {
     const packing = this.#packing;
     for (let candidates = this.#candidatesFor(target); ; ) {
-      packing.evaluations += 4 * candidates.length;
       candidates = candidates
         .map((replica) => ({ replica, gain: this.#gainOf(replica, target) }))
         .filter(({ gain }) => gain > leastGain)
@@ -102,6 +117,19 @@ class Round {
       this.#add(candidates[at], target);
       candidates = candidates.slice(at + 1).filter((replica) => this.#fits(replica, target));
     }
+  }
+
+  /** The usable capacity of a node after the slot, and after `count` more copies of a replica have arrived. */
+  usableOn(node: number, replica = 0, count = 0): number {
+    const { replicas } = this.#packing;
+    const free = this.#scratch;
+    const row = replicas.rowOn(replica, node);
+    for (let k = 0; k < free.length; k++)
+      free[k] = Math.max(0, this.#after[node * free.length + k] - count * replicas.amounts[row + k]);
+    const usable = this.#usable.of(free, node);
+    this.#packing.evaluations += 1 + this.#usable.evaluations;
+    this.#usable.evaluations = 0;
+    return usable;
   }
 
   #candidatesFor(target: number): number[] {
@@ -130,7 +158,7 @@ class Round {
   #gainOf(replica: number, target: number): number {
     const packing = this.#packing;
     const change = (node: number, count: number): number =>
-      usableOn(packing, this.#after, node, replica, count) - usableOn(packing, this.#after, node);
+      this.usableOn(node, replica, count) - this.usableOn(node);
     return change(packing.replicas.home[replica], -1) + change(target, 1);
   }
 

@@ -1,7 +1,7 @@
-import type { DomainRule } from '../../../model/problem/side-rules.ts';
 import type { Problem } from '../../../model/problem.ts';
 import { ScheduleState } from '../../state/schedule-state.ts';
 import type { Replicas } from './replicas.ts';
+import { orderedRules } from './separation.ts';
 
 /**
  * Some rules depend on the order of moves: topology spread, pod affinity, latency and bandwidth. For the workloads that
@@ -157,19 +157,6 @@ export class Witness {
       if (isCoupled) this.#coupled[w] = 1;
     }
   }
-}
-
-/** Domains up to which replicas that keep apart have to take each other's places. */
-const FEW_DOMAINS = 8;
-
-/** The domain rules for which `Separation` is no substitute, or too strict a one. */
-function orderedRules({ domainRules, nodes }: Problem): DomainRule[] {
-  const spread = new Set(domainRules.flatMap(({ form, subjects }) => (form === 'skew' ? subjects : [])));
-  return domainRules.filter((rule) => {
-    if (rule.form !== 'at-most') return true;
-    if (rule.domains > FEW_DOMAINS || rule.domains === nodes) return false;
-    return rule.when === 'during' || rule.subjects.some((w) => spread.has(w));
-  });
 }
 
 /** Without the objective terms that a draft schedule would otherwise keep up to date. */

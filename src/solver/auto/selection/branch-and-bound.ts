@@ -1,4 +1,6 @@
 import { Meter, type Task } from '../../task.ts';
+import { FINAL_RULES } from '../tuning.ts';
+import type { FlowProgram } from './flow-program.ts';
 import type { Inequality } from './inequality.ts';
 import { type Goal, Master, type SelectionModel } from './master.ts';
 
@@ -10,6 +12,13 @@ export interface Selection {
   readonly bound: number;
   /** Whether more work would change nothing. */
   readonly isComplete: boolean;
+  /** The loss cases with the value that their best plans are expected to have, the lowest first. */
+  readonly prospects?: readonly Prospect[];
+}
+
+export interface Prospect {
+  readonly index: number;
+  readonly expected: number;
 }
 
 /** A range for one variable, on top of those of the parent. */
@@ -48,23 +57,47 @@ export function* selectAmongCases(
   work: number,
 ): Task<Selection> {
   if (model.lossCases.length === 0) return yield* selectNodes(new Master(model, goal, learned), cutoff, work);
-  const cases: { master: Master; bound: number }[] = [];
-  for (const loss of model.lossCases) {
-    const master = new Master(model, { ...goal, loss }, learned);
-    const isSolved = yield* master.relax();
-    const bound = master.simplex.bound() * master.scale;
-    if (isSolved || !goal.restrictions) cases.push({ master, bound });
-  }
+  const cases = yield* relaxedCases(model, goal, learned);
   const all = { point: undefined as number[] | undefined, bound: Number.POSITIVE_INFINITY, isComplete: true };
   let best = cutoff;
   for (const { master, bound } of cases.sort((a, b) => a.bound - b.bound)) {
     const found =
-      bound < best ? yield* selectNodes(master, best, work) : { point: undefined, bound, isComplete: true };
+      bound < (goal.restrictions ? best : Math.min(best, all.bound))
+        ? yield* selectNodes(master, best, work)
+        : { point: undefined, bound, isComplete: true };
     if (found.point) [all.point, best] = [found.point, master.priceOf(found.point)];
     all.bound = Math.min(all.bound, Math.max(bound, found.bound));
     all.isComplete &&= found.isComplete;
   }
-  return all;
+  const prospects = cases
+    .filter(({ expected }) => Number.isFinite(expected))
+    .map(({ index, expected }) => ({ index, expected }))
+    .sort((a, b) => a.expected - b.expected);
+  return { ...all, prospects };
+}
+
+interface RelaxedCase extends Prospect {
+  readonly master: Master;
+  readonly bound: number;
+}
+
+function* relaxedCases(model: SelectionModel, goal: Goal, learned: Inequality[]): Task<RelaxedCase[]> {
+  const { columns, problem } = model.fleet;
+  const flows: FlowProgram[] = [];
+  const cases: RelaxedCase[] = [];
+  for (const [index, loss] of model.lossCases.entries()) {
+    const master = new Master(model, { ...goal, loss }, learned, flows);
+    // Cuts are costly, and a case that is already above another cannot decide the bound.
+    const isOpen = (): boolean => cases.every(({ bound }) => master.simplex.bound() * master.scale < bound);
+    let isSolved = yield* master.solve();
+    while (isSolved && isOpen() && (yield* master.separate())) isSolved = yield* master.solve();
+    const bound = master.simplex.bound() * master.scale;
+    const prices = loss.largest.map((c) => problem.price[columns[c].nodes[0]]);
+    const extra = prices.length > 0 ? FINAL_RULES.furtherSpares * Math.min(...prices) : 0;
+    if (isSolved || !goal.restrictions)
+      cases.push({ master, bound, index, expected: isSolved ? bound + extra : Number.POSITIVE_INFINITY });
+  }
+  return cases;
 }
 
 class Tree {

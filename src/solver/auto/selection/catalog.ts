@@ -16,18 +16,17 @@ const LISTED_ANYWAY = 1000;
  * that the relaxation would open. Bounds still count every node (`Problem.unlisted`).
  */
 export function catalogProblem(snapshot: Snapshot, options: ResolvedOptions): Problem {
-  const { openable, ...rest } = options;
+  const { openable } = options;
   if (!openable || options.strategy !== 'auto') return toProblem(snapshot, options);
-  const withoutOpenable = (): Problem => toProblem(snapshot, rest);
   // The surcharge for an unmet demand is meant to exceed the price of all nodes.
   const needsAll = (options.drain || options.repair) && !isCatalog(openable);
   if (needsAll || sum(openable.map(({ count }) => count)) <= LISTED_ANYWAY)
-    return { ...toProblem(snapshot, options), withoutOpenable };
+    return toProblem(snapshot, options);
   const wanted = wantedCounts(
     listing(snapshot, options, openable, () => 1),
     openable,
   );
-  return { ...listing(snapshot, options, openable, (pool) => wanted.get(pool) ?? 1), withoutOpenable };
+  return listing(snapshot, options, openable, (pool) => wanted.get(pool) ?? 1);
 }
 
 function listing(

@@ -23,6 +23,8 @@ export interface SelectionModel {
   readonly subproblems: readonly { readonly fleet: Fleet; readonly classes: NodeClasses }[];
   readonly pools: readonly Pool[];
   readonly fixedCuts: readonly Inequality[];
+  /** Those of them that hold without the final rules. */
+  readonly ordinaryCuts: readonly Inequality[];
   readonly lossCases: readonly LossCase[];
   /** Whether Benders cuts on the room of the fleet survive the loss of a node. */
   readonly cutsSurviveLoss: boolean;
@@ -33,11 +35,10 @@ export function selectionModel(problem: Problem): SelectionModel {
   for (const c of lockedColumns(fleet)) fleet.columns[c].least = 1;
   const pools = poolsOf(fleet);
   const cutsSurviveLoss = isLossLikeMoves(fleet.problem);
-  const fixedCuts = [
+  const ordinaryCuts = [
     ...pooledCuts(fleet, pools),
     ...roundingCuts(fleet).map((cut) => ({ ...cut, survivesLoss: cutsSurviveLoss })),
     ...ruleCuts(fleet),
-    ...reserveCuts(fleet),
   ].filter(({ least }) => least > 0);
   const subproblems = [fleet, ...zonedFleets(fleet)].map((one) => ({
     fleet: one,
@@ -47,10 +48,17 @@ export function selectionModel(problem: Problem): SelectionModel {
     fleet,
     subproblems,
     pools,
-    fixedCuts,
+    fixedCuts: [...ordinaryCuts, ...reserveCuts(fleet).filter(({ least }) => least > 0)],
+    ordinaryCuts,
     lossCases: lossCases(fleet),
     cutsSurviveLoss,
   };
+}
+
+/** The model without the final rules. @param lossCase whose limit on the size of nodes stays */
+export function relaxedModel(model: SelectionModel, lossCase: number | undefined): SelectionModel {
+  const lossCases = lossCase === undefined ? [] : [{ largest: [], unused: model.lossCases[lossCase].unused }];
+  return { ...model, fixedCuts: model.ordinaryCuts, lossCases, cutsSurviveLoss: false };
 }
 
 /** The objective and the constraints of one master program. Without `restrictions` the program is a relaxation of the problem. */
@@ -68,6 +76,8 @@ export interface Goal {
     margin(cut: Inequality): number;
     /** Guesses that need not hold for every plan. */
     readonly cuts: readonly Inequality[];
+    /** Whether to look for further Benders cuts, which takes most of the time. Default: yes. */
+    readonly learnsCuts?: boolean;
   };
 }
 
@@ -98,17 +108,20 @@ export class Master {
   readonly #bill: BillColumns;
   readonly #upper: readonly number[];
   #waiting: Waiting[];
-  readonly #flows: FlowProgram[] = [];
-  #flowAfterLoss: FlowProgram | undefined;
+  readonly #flows: FlowProgram[];
 
-  /** @param learned Benders cuts found so far; new ones are added to it */
-  constructor(model: SelectionModel, goal: Goal, learned: Inequality[]) {
+  /**
+   * @param learned Benders cuts found so far; new ones are added to it
+   * @param flows the subproblems of an earlier master of the model, whose solutions are warm starts
+   */
+  constructor(model: SelectionModel, goal: Goal, learned: Inequality[], flows: FlowProgram[] = []) {
     const { problem, columns } = model.fleet;
     const { alpha, restrictions, loss, pool } = goal;
     this.fleet = model.fleet;
     this.#model = model;
     this.#goal = goal;
     this.#learned = learned;
+    this.#flows = flows;
     const prices = columns.map(({ nodes }) => problem.price[nodes[0]]);
     this.scale = sum(prices) / prices.length || 1;
     const most = columns.map((column) => (restrictions ? column.listed : column.most));
@@ -157,6 +170,7 @@ export class Master {
 
   /** Looks for a Benders cut that the solution violates. @returns whether one was added */
   *separate(): Task<boolean> {
+    if (this.#goal.restrictions?.learnsCuts === false) return false;
     if (this.#learned.length >= Math.min(MOST_CUTS, MOST_CELLS / this.fleet.columns.length)) return false;
     for (const index of this.#model.subproblems.keys()) if (yield* this.#separateBy(index)) return true;
     return this.#model.cutsSurviveLoss && (yield* this.#separateAfterLoss());
@@ -170,8 +184,9 @@ export class Master {
     const point = this.simplex.value.slice();
     for (const c of largest) point[c] *= Math.max(0, 1 - 1 / inUse);
     const { fleet, classes } = this.#model.subproblems[0];
-    this.#flowAfterLoss ??= new FlowProgram(fleet, classes);
-    const flow = yield* this.#flowAfterLoss.solve(point);
+    const last = this.#model.subproblems.length;
+    this.#flows[last] ??= new FlowProgram(fleet, classes);
+    const flow = yield* this.#flows[last].solve(point);
     if (flow.isFeasible) return false;
     yield cutWork(fleet, classes);
     const cut = { ...bendersCut(fleet, classes, flow, 0), survivesLoss: true };

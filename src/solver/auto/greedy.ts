@@ -1,0 +1,60 @@
+import type { Problem } from '../../model/problem.ts';
+import { priceOf } from '../progress.ts';
+import { Rng } from '../rng.ts';
+import { EMPTY_SCHEDULE } from '../schedule.ts';
+import type { Task } from '../task.ts';
+import type { Context, StageEnd } from './context.ts';
+import { drain } from './packing/drain.ts';
+import { sendHome } from './packing/open-close.ts';
+import { orderMoves } from './packing/order.ts';
+import { Packing } from './packing/packing.ts';
+import { replicasOf } from './packing/replicas.ts';
+import { defragment } from './packing/unlock.ts';
+import { guidingAlpha, offer, type State } from './state.ts';
+import { DEFRAGMENT, ORDERING_ROUNDS } from './tuning.ts';
+
+/** Offers the plan of the greedy drain. */
+export function* greedyPlan(problem: Problem, state: State): Task<void> {
+  const packing = new Packing(
+    problem,
+    replicasOf(problem),
+    new Rng(state.random),
+    optionsFor(problem),
+    EMPTY_SCHEDULE,
+  );
+  yield 50 + problem.groups + problem.nodes;
+  yield* drain(packing);
+  yield* offerDrained(packing, state);
+}
+
+/** Frees the capacity that large replicas strand, and then drains. It starts over, because the greedy plan uses up the gaps. */
+export function* defragmentStage({ problem, replicas }: Context, state: State): Task<StageEnd> {
+  const random = new Rng(state.random);
+  const options = { ...optionsFor(problem), evictions: 'chained' } as const;
+  const packing = new Packing(problem, replicas, random, options, EMPTY_SCHEDULE);
+  yield 50 + problem.groups + problem.nodes;
+  const replicaPrice = priceOf(problem, packing.hosted) / replicas.count;
+  yield* defragment(packing, (DEFRAGMENT.leastGain * options.alpha) / replicaPrice, DEFRAGMENT.work);
+  yield* drain(packing);
+  yield* offerDrained(packing, state);
+  state.random = random.state;
+  return { isLast: true };
+}
+
+function optionsFor(problem: Problem): Packing['options'] {
+  return { alpha: guidingAlpha(problem), evictions: 'none', slots: problem.maxSlots, heat: 1 };
+}
+
+/** A node with a move that finds no slot keeps all its replicas. That needs no room, because nothing arrives there. */
+function* offerDrained(packing: Packing, state: State): Task<void> {
+  const { home, residents } = packing.replicas;
+  for (let round = 0; round < ORDERING_ROUNDS; round++) {
+    const { schedule, stuck } = yield* orderMoves(packing);
+    yield* offer(packing.problem, state, schedule);
+    if (stuck.length === 0) return;
+    for (const node of new Set(stuck.map((replica) => home[replica]))) {
+      packing.setOpen(node, true);
+      for (const replica of residents[node]) sendHome(packing, replica);
+    }
+  }
+}

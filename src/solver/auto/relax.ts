@@ -1,0 +1,61 @@
+/** The phase `relax`: packs as if there were no final rules, which is faster and tighter, and adds spare nodes for them. */
+import { mayArrive, type Schedule } from '../../model/problem.ts';
+import { evaluate, levelsOf } from '../levels.ts';
+import { scoreOf, spareWithNewNodes } from '../objective.ts';
+import { Rng } from '../rng.ts';
+import type { Task } from '../task.ts';
+import type { Context, StageEnd } from './context.ts';
+import { packStage } from './pack.ts';
+import { orderMoves } from './packing/order.ts';
+import { Packing } from './packing/packing.ts';
+import { gapOf, guidingAlpha, initialAttempts, initialState, offer, type State } from './state.ts';
+import { FINAL_RULES, inTurn, SMALL } from './tuning.ts';
+
+export function* relaxStage(context: Context, state: State): Task<StageEnd> {
+  const { problem } = context;
+  const { prospects = [], stages, random } = state;
+  // A cheap attempt can afford to start over with another size of nodes. A long one builds on the last.
+  const isFresh = problem.groups <= SMALL || !state.relaxed;
+  const [value] = levelsOf(problem, scoreOf(problem, state.best));
+  const promising = prospects.filter(({ expected }, i) => i === 0 || (isFresh && expected < value));
+  const relaxed = context.relaxed(promising.length > 0 ? inTurn(promising, stages).index : undefined);
+  const fresh = { ...initialState(relaxed.problem), attempts: [initialAttempts(relaxed.problem, true)] };
+  const last = state.relaxed ?? { ...fresh, best: state.best };
+  // Benders cuts hold with and without the final rules.
+  const own = { ...(isFresh && stages > 0 ? fresh : last), cuts: state.cuts, stages, random };
+  const [before, gap] = [own.best, gapOf(problem, state)];
+  yield* packStage(relaxed, own);
+  Object.assign(state, { random: own.random, relaxed: { ...own, cuts: [] } });
+  if (own.best !== before) {
+    yield* offer(problem, state, own.best);
+    yield* offerWithNewSpares(context, state, own.best);
+  }
+  const isIdle = gap - gapOf(problem, state) < FINAL_RULES.leastGain;
+  return { isLast: isIdle && stages >= (isFresh ? FINAL_RULES.freshAttempts : 1) };
+}
+
+/** A new node is opened only for a replica, so each that serves as a spare gets the smallest one that may go there. */
+function* offerWithNewSpares({ problem, replicas }: Context, state: State, schedule: Schedule): Task<void> {
+  const { newNodes, work } = spareWithNewNodes(problem, schedule);
+  yield work;
+  if (newNodes.length === 0) return;
+  const options = {
+    alpha: guidingAlpha(problem),
+    evictions: 'direct',
+    slots: evaluate(problem, schedule).slots,
+    heat: 1,
+  } as const;
+  const packing = new Packing(problem, replicas, new Rng(state.random), options, schedule);
+  yield 200 + problem.groups + problem.nodes;
+  const smallest = packing.visitors.flat().sort((a, b) => replicas.size[a] - replicas.size[b] || a - b);
+  for (const node of newNodes) {
+    packing.setOpen(node, true);
+    smallest.some(
+      (replica) =>
+        packing.hosted[packing.node[replica]] > 1 &&
+        mayArrive(problem, replicas.group[replica], node) &&
+        packing.tryMove(replica, node),
+    );
+  }
+  yield* offer(problem, state, (yield* orderMoves(packing)).schedule);
+}

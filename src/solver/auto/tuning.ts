@@ -1,0 +1,71 @@
+/** The constants that trade the time of `auto` against the quality of its plans. None of them affects a rule or a bound. */
+
+/** The work units of a run. */
+export const BUDGET = {
+  plain: { least: 3_500_000, base: 0, perReplica: 120 },
+  /** The gap under final rules is mostly the bound's, so more work finds little. */
+  finalRules: { least: 0, base: 550_000, perReplica: 130 },
+  most: 10_000_000,
+};
+/** While the gap is above this, the plain budget is larger by a factor. */
+export const OVERTIME = { gap: 0.05, factor: 1.4 };
+/** The work units that closing the whole gap is worth. */
+export const UNITS_PER_GAP = 2e8;
+/** Gains earn more than the open gap is worth, because a phase that has just gained is likely to gain again. */
+export const GAIN_FACTOR = 3;
+/** A smaller gap counts as this one, since later levels of the objective may still be open. */
+export const SMALLEST_GAP = 0.001;
+
+/** Groups up to which an attempt is so cheap that many different ones pay. */
+export const SMALL = 400;
+/** Times that moves without a slot are taken out and the rest ordered again. */
+export const ORDERING_ROUNDS = 6;
+
+/** Exchanges of the annealing per replica. They double from attempt to attempt, and later grow slowly. */
+export const EFFORT = { first: 20, doublingUpTo: 150, growth: 1.2, most: 1500 };
+/** The share of all requests that a choice of nodes must have to spare. It narrows on success and widens on failure. */
+export const MARGIN = { first: 0.012, least: 0.0004, most: 0.3, narrowing: 0.4, widening: 1.7 };
+/** The first attempt on a problem that is not small, and of the phase `relax`. */
+export const BOLD_START = { margin: 0.005, effort: 50, isTight: true };
+
+/** How attempts vary, by their number since the last progress: each pattern repeats. */
+export const VARIATION = {
+  startsOver: [false, false, false, true],
+  skipsLocating: [false, false, false, false, false, true],
+  guessesZones: [true, true, true, false],
+  isWarmNext: [false, true, false],
+  chainsIfTight: [true, true, true, false],
+  chains: [false, false, true],
+  /** Of the capacity that the last attempt held back, the share that the next choice of nodes allows for. */
+  heldBackShare: [0.9, 0.7, 1, 0.5],
+};
+
+export function inTurn<Value>(pattern: readonly Value[], turn: number): Value {
+  return pattern[turn % pattern.length];
+}
+
+/**
+ * The phase `defragment` runs with at most this many replicas per node, above this gap. An eviction must free capacity
+ * worth `leastGain` moves, because further moves are needed to use it.
+ */
+export const DEFRAGMENT = { replicasPerNode: 6, gap: 0.01, leastGain: 4, work: 1_000_000 };
+
+/** Under final rules, many short attempts gain more than a few long ones. */
+export const FINAL_RULES = {
+  /** The phase `relax` ends at an attempt that closes less of the gap than this, or at its share of the budget. */
+  leastGain: 0.002,
+  /** On a small problem, it makes at least this many more. */
+  freshAttempts: 5,
+  relaxShare: { small: 0.3, large: 0.9 },
+  /** Below this gap, holding back room gains nothing on a problem that is not small. */
+  enoughGap: 0.035,
+  attempts: { effort: 40, mostEffort: 120, isTight: true, isWarm: true },
+  /** The share of the usual work that a bound and a choice of nodes get. */
+  boundWork: 0.3,
+  selectionWork: 0.1,
+  /** A reserve for node loss takes about this many of the largest nodes more than the one that the master counts. */
+  furtherSpares: 1.2,
+};
+
+/** The phase `enumerate` runs up to this many movable replicas, and gives up after this much work. */
+export const ENUMERATION = { replicas: 7, work: 1_500_000 };

@@ -1,0 +1,209 @@
+/** Chooses the empty nodes that a schedule keeps for its reserve. Any billed node can be one, also one that it empties. */
+import type { Reserve } from '../../model/problem/reserve-form.ts';
+import type { Schedule } from '../../model/problem.ts';
+import { rowsOf } from '../schedule.ts';
+import { isUnchanged, ordersFor, successfulRun } from './acceptance.ts';
+import type { ReservedProblem, Scenario } from './scenarios.ts';
+import { Simulation } from './simulation.ts';
+
+export interface Verdict {
+  /** Sorted. Undefined if the schedule breaks the reserve whichever nodes stay. */
+  readonly spare: readonly number[] | undefined;
+  /** The work units that finding out took. */
+  readonly work: number;
+}
+
+/** Candidates up to which every subset is tried. */
+const FEW_CANDIDATES = 6;
+/** Kinds of nodes that are compared for one pod. */
+const MOST_KINDS = 36;
+const MOST_ZONES = 8;
+/** Work units for finding cheaper spare nodes, as a multiple of a test of all scenarios, and at least. */
+const SHRINKING = { tests: 8, least: 5000 };
+
+const verdicts = new WeakMap<Reserve, WeakMap<Schedule, Verdict>>();
+
+export function verdictOn(problem: ReservedProblem, schedule: Schedule): Verdict {
+  const known = verdicts.get(problem.reserve) ?? new WeakMap<Schedule, Verdict>();
+  verdicts.set(problem.reserve, known);
+  if (!known.has(schedule)) {
+    const search = new SpareSearch(problem, schedule, (node) => problem.reserve.spareable[node] === 1);
+    const spare = search.cheapest()?.sort((a, b) => a - b);
+    known.set(schedule, { spare, work: search.work });
+  }
+  return known.get(schedule) as Verdict;
+}
+
+/** The cheapest spares if the pods of a scenario may be bound in any way. Too many candidates are taken to be free. */
+export function lenientVerdictOn(problem: ReservedProblem, schedule: Schedule): Verdict {
+  const simulation = new Simulation(problem, [...rowsOf(schedule)], []);
+  const scenarios = simulation.scenarios();
+  const candidates = [...problem.price.keys()].filter(
+    (node) => problem.reserve.spareable[node] && !simulation.nodes.includes(node),
+  );
+  if (candidates.length > FEW_CANDIDATES) return { spare: [], work: simulation.takeWork() };
+  const spare = subsetsOf(problem, candidates).find((some) => {
+    simulation.setSpare(some);
+    return (
+      (schedule.length === 0 && isUnchanged(problem, some)) ||
+      scenarios.every((one) => simulation.mayBind(one))
+    );
+  });
+  return { spare, work: simulation.takeWork() };
+}
+
+/** The new nodes among the cheapest spares, if new nodes could be spares. */
+export function newSpares(
+  problem: ReservedProblem,
+  schedule: Schedule,
+): { newNodes: number[]; work: number } {
+  const { open, kept, reserve, groupNode } = problem;
+  const occupied = new Set(groupNode);
+  const isNew = (node: number): boolean =>
+    open[node] === 1 && !kept[node] && !reserve.spareable[node] && !occupied.has(node);
+  if (!open.some((_, node) => isNew(node))) return { newNodes: [], work: 0 };
+  const search = new SpareSearch(problem, schedule, (node) => isNew(node) || reserve.spareable[node] === 1);
+  return { newNodes: search.cheapest()?.filter(isNew) ?? [], work: search.work };
+}
+
+class SpareSearch {
+  work = 0;
+  readonly #problem: ReservedProblem;
+  readonly #simulation: Simulation;
+  /** The one that failed last comes first, so that most tests end early. */
+  readonly #scenarios: Scenario[];
+  /** The cheapest first. */
+  readonly #candidates: number[];
+  /** The pods of the largest scenario, in mean replicas. A spare needs no more room than that. */
+  readonly #largestLoss: number;
+  readonly #isEmptyPlan: boolean;
+  /** The topologies of the pods' rules that have few domains, such as zones. */
+  readonly #zonings: Int32Array[];
+  readonly #kinds = new Map<number, string>();
+
+  constructor(problem: ReservedProblem, schedule: Schedule, isCandidate: (node: number) => boolean) {
+    const { price, reserve } = problem;
+    this.#problem = problem;
+    this.#isEmptyPlan = schedule.length === 0;
+    this.#simulation = new Simulation(problem, [...rowsOf(schedule)], []);
+    this.#scenarios = this.#simulation.scenarios();
+    const sizes = this.#scenarios.map(({ pods }) => pods.reduce((sum, { size }) => sum + size, 0));
+    this.#largestLoss = sizes.reduce((a, b) => Math.max(a, b), 0) / problem.requested;
+    const maps = new Set(reserve.tallies.map(({ domainOf }) => domainOf));
+    this.#zonings = [...maps].filter((domainOf) => domainOf.every((domain) => domain < MOST_ZONES));
+    const existing = new Set(this.#simulation.nodes);
+    this.#candidates = [...price.keys()]
+      .filter((node) => isCandidate(node) && !existing.has(node))
+      .sort((a, b) => price[a] - price[b] || a - b);
+  }
+
+  cheapest(): number[] | undefined {
+    if (this.#candidates.length <= FEW_CANDIDATES)
+      return subsetsOf(this.#problem, this.#candidates).find((spare) => !this.#failing(spare));
+    const enough = this.#grown() ?? (this.#failing(this.#candidates) ? undefined : this.#candidates);
+    return enough && this.#shrunk(enough);
+  }
+
+  /** Adds, for one failing scenario after another, the node that places most of its pods for the price. */
+  #grown(): number[] | undefined {
+    const spare: number[] = [];
+    for (let failing = this.#failing(spare); failing; failing = this.#failing(spare)) {
+      const before = this.#pendingSize(failing, spare);
+      let [best, most] = [-1, 0];
+      for (const node of this.#oneOfEachKind(spare, failing)) {
+        const gain =
+          (before - this.#pendingSize(failing, [...spare, node])) / (this.#problem.price[node] + 1);
+        if (gain > most) [best, most] = [node, gain];
+      }
+      if (best < 0) return undefined;
+      spare.push(best);
+    }
+    return spare;
+  }
+
+  /** Drops one node or two, the most expensive first, with or without a cheaper one in their place. */
+  #shrunk(enough: number[]): number[] {
+    let spare = enough;
+    const limit =
+      this.work + Math.max(SHRINKING.least, (SHRINKING.tests * this.#problem.movableReplicas) / 2);
+    for (let isCheaper = true; isCheaper; ) {
+      isCheaper = false;
+      for (const other of this.#cheaperThan(spare)) {
+        if (this.work > limit) break;
+        if (this.#failing(other)) continue;
+        [spare, isCheaper] = [other, true];
+        break;
+      }
+    }
+    return spare;
+  }
+
+  *#cheaperThan(spare: readonly number[]): Generator<number[]> {
+    const { price } = this.#problem;
+    const dearest = spare.toSorted((a, b) => price[b] - price[a] || b - a);
+    for (let count = spare.length >> 1; count > 1; count >>= 1) yield dearest.slice(count);
+    for (const at of dearest.keys()) yield dearest.toSpliced(at, 1);
+    const others = this.#oneOfEachKind(spare);
+    const replacing = (...dropped: number[]): number[][] =>
+      others
+        .filter((node) => price[node] < priceOf(this.#problem, dropped))
+        .map((node) => [...dearest.filter((one) => !dropped.includes(one)), node]);
+    for (const node of dearest) yield* replacing(node);
+    for (const [at, node] of dearest.entries())
+      for (const second of dearest.slice(at + 1)) yield* replacing(node, second);
+  }
+
+  /** A scenario that fails with these spare nodes. */
+  #failing(spare: readonly number[]): Scenario | undefined {
+    if (this.#isEmptyPlan && isUnchanged(this.#problem, spare)) return undefined;
+    this.#simulation.setSpare(spare);
+    const at = this.#scenarios.findIndex((scenario) => !successfulRun(this.#simulation, scenario));
+    this.work += this.#simulation.takeWork();
+    if (at > 0) this.#scenarios.unshift(...this.#scenarios.splice(at, 1));
+    return at < 0 ? undefined : this.#scenarios[0];
+  }
+
+  #pendingSize(scenario: Scenario, spare: readonly number[]): number {
+    this.#simulation.setSpare(spare);
+    const { pending } = this.#simulation.run(scenario, ordersFor(this.#problem, scenario)[0]);
+    return pending.reduce((sum, { size }) => sum + size + 0.01, 0);
+  }
+
+  /** Unused candidates that differ in size, price or zone, the best value first. @param scenario leaves out those that none of its pods may use */
+  #oneOfEachKind(spare: readonly number[], scenario?: Scenario): number[] {
+    const rows = [...new Set(scenario?.pods.map(({ allowed }) => allowed))];
+    const unused = this.#candidates.filter(
+      (node) => !spare.includes(node) && (!scenario || rows.some((allowed) => allowed[node])),
+    );
+    this.work += unused.length / 10;
+    const kinds = Map.groupBy(unused, (node) => `${this.#kindOf(node)} ${rows.map((row) => row[node])}`);
+    const unitPrice = (node: number): number =>
+      this.#problem.price[node] /
+      (Math.min(this.#simulation.replicasFitting(node), this.#largestLoss) + 1e-9);
+    return Array.from(kinds.values(), ([node]) => ({ node, rank: unitPrice(node) }))
+      .sort((a, b) => a.rank - b.rank)
+      .slice(0, MOST_KINDS)
+      .map(({ node }) => node);
+  }
+
+  #kindOf(node: number): string {
+    const { price, resources, reserve } = this.#problem;
+    const capacity = reserve.capacity.subarray(node * resources, (node + 1) * resources);
+    const kind =
+      this.#kinds.get(node) ??
+      `${price[node]} ${capacity} ${this.#zonings.map((domainOf) => domainOf[node])}`;
+    this.#kinds.set(node, kind);
+    return kind;
+  }
+}
+
+/** The cheapest first. */
+function subsetsOf(problem: ReservedProblem, nodes: readonly number[]): number[][] {
+  return Array.from({ length: 2 ** nodes.length }, (_, bits) =>
+    nodes.filter((_, at) => bits & (1 << at)),
+  ).sort((a, b) => priceOf(problem, a) - priceOf(problem, b) || a.length - b.length);
+}
+
+function priceOf({ price }: ReservedProblem, nodes: readonly number[]): number {
+  return nodes.reduce((sum, node) => sum + price[node], 0);
+}
