@@ -15,7 +15,7 @@ export const QUESTION_FLAGS = {
   'max-slots': valueFlag('N', 'maximum number of slots'),
   'max-moves': valueFlag('N', 'maximum number of moves'),
   'latency-in': valueFlag('WHEN', `when latency limits hold: ${LATENCY_MODES.join(', ')} (default: slots)`),
-  'work-limit': valueFlag('N', 'maximum work units, about a microsecond each'),
+  'work-limit': valueFlag('N', 'maximum work units, 1 to 3 microseconds each'),
   'include-nodes': valueFlag('A,B', 'plan only for these nodes'),
   'include-workloads': valueFlag('A,B', 'move only these workloads (name or namespace/name)'),
   'exclude-nodes': valueFlag('A,B', 'move nothing from or to these nodes'),

@@ -3,7 +3,7 @@ import { formatMoney, MONEY_SCALE, money, parseMoney } from './decimal.ts';
 import { choices, type ResolvedChoices, resolveChoices } from './options/choices.ts';
 import { withoutPlaceholders } from './options/placeholders.ts';
 import { Exclusion, Inclusion, type ResolvedExclusion, resolveExclusion } from './options/taking-part.ts';
-import { countMovable, occupiedNodes } from './replicas/placement.ts';
+import { countMovable, emptiableNodes, type MayMove, occupiedNodes } from './replicas/placement.ts';
 import type { Snapshot } from './snapshot.ts';
 import { Money } from './values/amounts.ts';
 
@@ -32,7 +32,7 @@ export const WeightedObjective = z
   .strictObject({
     kind: z.literal('weighted'),
     alpha: Money.optional().describe(
-      'Disruption cost α: the hourly saving that each move and each slot must justify. Default: 1 % of the mean price of the nodes in use, rounded down to 4 decimals (smaller amounts to one significant digit).',
+      'Disruption cost α: the hourly saving that each move and each slot must justify. Default: 1 % of the mean price of the nodes whose replicas may all move, rounded down to 4 decimals (smaller amounts to one significant digit).',
     ),
   })
   .meta({ id: 'WeightedObjective' });
@@ -47,7 +47,7 @@ export const Objective = z.discriminatedUnion('kind', [WeightedObjective, Lexico
 });
 
 /**
- * A work unit is about a microsecond of one core. Work is counted, never timed, so a request stops at the same
+ * A work unit is 1 to 3 microseconds of one core. Work is counted, never timed, so a request stops at the same
  * point on every machine.
  */
 export const DEFAULT_WORK_LIMIT = 20_000_000;
@@ -84,7 +84,7 @@ export const Options = z
       .max(MAX_WORK_LIMIT)
       .optional()
       .describe(
-        'Work units, roughly a microsecond each, after which the best plan is returned. At the default of 20 million, `auto` ends early when progress stalls. Other strategies finish their current step, which can take millions of units.',
+        'Work units, 1 to 3 microseconds each, after which the best plan is returned. At the default of 20 million, `auto` ends early when progress stalls. Other strategies finish their current step, which can take millions of units.',
       ),
     include: Inclusion.optional(),
     exclude: Exclusion.optional(),
@@ -134,14 +134,19 @@ export interface ResolvedOptions extends ResolvedChoices {
 const ALPHA_DECIMALS = 4;
 
 /**
- * 1 % of the mean known price of the nodes in use, rounded down to 4 decimals, or to its first non-zero decimal if
- * it is smaller. 0 if no price is known.
+ * 1 % of the mean known price of the nodes that a plan could empty, or else of all in use. It is rounded down to 4
+ * decimals, or to its first non-zero decimal if it is smaller. 0 if no price is known.
  */
-export function defaultAlpha(snapshot: Snapshot): string {
-  const occupied = occupiedNodes(snapshot);
-  const prices = snapshot.nodes.flatMap((node) =>
-    node.pricePerHour !== undefined && occupied.has(node.name) ? [money(node.pricePerHour)] : [],
-  );
+export function defaultAlpha(
+  snapshot: Snapshot,
+  mayMove: MayMove = { exclude: { nodes: [], workloads: [] }, allowRecreate: false },
+): string {
+  const pricesOf = (names: ReadonlySet<string>): bigint[] =>
+    snapshot.nodes.flatMap(({ name, pricePerHour }) =>
+      pricePerHour !== undefined && names.has(name) ? [money(pricePerHour)] : [],
+    );
+  const emptiable = pricesOf(emptiableNodes(snapshot, mayMove));
+  const prices = emptiable.some((price) => price > 0n) ? emptiable : pricesOf(occupiedNodes(snapshot));
   if (prices.length === 0) return '0';
   const total = prices.reduce((sum, price) => sum + price, 0n);
   const percent = total / (100n * BigInt(prices.length));
@@ -166,7 +171,7 @@ export function resolveOptions(given: Snapshot, options: Options): ResolvedOptio
             kind: 'weighted',
             alpha:
               objective.alpha === undefined
-                ? defaultAlpha(snapshot)
+                ? defaultAlpha(snapshot, { exclude, allowRecreate })
                 : formatMoney(parseMoney(objective.alpha) ?? 0n),
           },
     maxSlots: Math.min(options.maxSlots ?? movable, movable),

@@ -10,10 +10,11 @@ import type { Snapshot } from '../model/snapshot.ts';
 import { toProblem } from '../model/to-problem.ts';
 import { NodeBill } from '../solver/bill/node-bill.ts';
 import { TrafficCosts } from '../solver/bill/traffic-costs.ts';
+import type { Score } from '../solver/levels.ts';
+import { spareNodes, withSpareKept } from '../solver/objective.ts';
 import { chargesAfter } from '../solver/plan/bill.ts';
 import { moneyUnits } from '../solver/plan/money.ts';
 import { initialProgress } from '../solver/progress.ts';
-import { spareNodes, withSpareKept } from '../solver/reserve/acceptance.ts';
 
 /** The exact bill after a schedule, with the spare nodes of its reserve. */
 export function chargesOf({ problem, schedule }: { problem: Problem; schedule: Schedule }): Charges {
@@ -21,10 +22,41 @@ export function chargesOf({ problem, schedule }: { problem: Problem; schedule: S
 }
 
 /** The parts of a bill that can make a cheaper set of nodes cost more. */
-export type Drawbacks = Pick<Charges, 'traffic' | 'unusedCommitment'>;
+export interface Drawbacks extends Pick<Charges, 'traffic' | 'unusedCommitment'> {
+  /** α times the moves and slots. It is in the objective, but not on the bill. */
+  readonly disruption?: bigint;
+}
 
-export function drawbacksOf({ bill }: Plan): Drawbacks {
+export function drawbacksOfSchedule(found: {
+  problem: Problem;
+  schedule: Schedule;
+  score: Score;
+}): Drawbacks {
+  const { problem, score } = found;
   return {
+    ...chargesOf(found),
+    disruption: moneyUnits(problem, problem.alpha * (score.moves + score.slots)),
+  };
+}
+
+/**
+ * Says so where only the price of moves makes an alternative worse than the plan.
+ * @param extra by how much its objective is higher
+ */
+export function movePriceText(
+  alternative: Drawbacks,
+  plan: Drawbacks,
+  extra: bigint,
+  currency: string,
+): string | undefined {
+  const counted = (alternative.disruption ?? 0n) - (plan.disruption ?? 0n);
+  if (counted - extra < MILLIONTH) return undefined;
+  return `would save ${perHour(counted - extra, currency)}, but its moves count as ${perHour(counted, currency)}, which is no charge on the bill (--alpha)`;
+}
+
+export function drawbacksOf({ bill, objective }: Plan): Drawbacks {
+  return {
+    disruption: money(objective.disruption ?? 0),
     traffic: money(bill?.traffic?.after ?? 0),
     unusedCommitment: money(bill?.unusedCommitment?.after ?? 0),
   };

@@ -8,7 +8,7 @@ import { parseAmount } from '../model/score.ts';
 import { DEFAULT_CURRENCY } from '../model/snapshot.ts';
 import { better } from '../solver/levels.ts';
 import { type Found as FoundAmount, findAmounts } from './amounts.ts';
-import { chargesOf, type Drawbacks, drawbackText } from './bill.ts';
+import { type Drawbacks, drawbacksOfSchedule, drawbackText, movePriceText } from './bill.ts';
 import { type Demand, meetsDemand } from './demand.ts';
 import type { Amount, Obstacle } from './lift-rule.ts';
 import { lift, obstaclesOf } from './lift-rules.ts';
@@ -22,6 +22,8 @@ export interface Saving extends Amount {
   readonly least: boolean;
   /** The part of the bill that grows, in words. */
   readonly cause?: string | undefined;
+  /** Set where the bill would fall, and only the price of moves is against it. */
+  readonly movePrice?: string | undefined;
 }
 
 /** Why a plan does not meet a demand. */
@@ -226,9 +228,17 @@ async function extraCostOf(
   const { name, value } = best.levels[Math.max(at, 0)];
   const extra = at < 0 ? 0n : amountOf(value) - amountOf(optimum.levels[at].value);
   const least = optimum.proved && (best.proved || extra === 0n);
-  const baseline = 'problem' in optimum ? chargesOf(optimum) : optimum.drawbacks;
-  const cause = baseline && drawbackText(chargesOf(best), baseline, unitOf('price', request));
-  return { value: formatMoney(extra), unit: unitOf(name, request), least, ...(cause && { cause }) };
+  const baseline = 'problem' in optimum ? drawbacksOfSchedule(optimum) : optimum.drawbacks;
+  const [drawbacks, currency] = [drawbacksOfSchedule(best), unitOf('price', request)];
+  const cause = baseline && drawbackText(drawbacks, baseline, currency);
+  const movePrice = baseline && name === 'weighted' && movePriceText(drawbacks, baseline, extra, currency);
+  return {
+    value: formatMoney(extra),
+    unit: unitOf(name, request),
+    least,
+    ...(cause && { cause }),
+    ...(movePrice && { movePrice }),
+  };
 }
 
 function unitOf(name: string, { snapshot }: PlanRequest): string {

@@ -31,7 +31,7 @@ export function inWords(request: PlanRequest, demand: Demand, found: Reasons): R
     };
   });
   if (!found.saving) return reasons;
-  const { cause, ...amount } = found.saving;
+  const { cause, movePrice: _, ...amount } = found.saving;
   const message =
     savingText(request, demand, found) + (cause && !amount.value.startsWith('-') ? `: ${cause}` : '');
   return [...reasons, { rule: SAVING, subject, amount, message }];
@@ -56,6 +56,7 @@ function savingText({ snapshot }: PlanRequest, demand: Demand, { saving, obstacl
       : '';
   if (value.startsWith('-'))
     return `${prefix}a better plan includes this change, so the current plan is not optimal`;
+  if (saving?.movePrice) return `${prefix}${action} ${it} ${saving.movePrice}`;
   if (value === '0') return `${prefix}${unknown}${action} ${it} saves no more than it costs`;
   const atMost = saving?.least ? '' : 'at most ';
   return `${prefix}${unknown}${action} ${it} costs ${atMost}${isMoney ? `${value} ${unit} per hour` : counted(value, unit)} more than it saves`;

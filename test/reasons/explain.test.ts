@@ -329,7 +329,8 @@ describe('a node is kept because', () => {
         rule: 'saving',
         subject: 'n1',
         amount: { value: '2', unit: 'USD', least: true },
-        message: 'emptying it costs 2 USD per hour more than it saves',
+        message:
+          'emptying it would save 10 USD per hour, but its moves count as 12 USD per hour, which is no charge on the bill (--alpha)',
       },
     ]);
   });

@@ -74,6 +74,22 @@ export function countMovable(
   return { movable, down };
 }
 
+/** The nodes in use whose replicas may all move. */
+export function emptiableNodes(snapshot: Snapshot, { exclude, allowRecreate }: MayMove): Set<string> {
+  const staying = new Set([
+    ...exclude.nodes,
+    ...snapshot.nodes.filter(({ ready }) => ready === false).map(({ name }) => name),
+  ]);
+  const excluded = new Set(exclude.workloads);
+  for (const workload of snapshot.workloads) {
+    const stays = excluded.has(workloadKey(workload)) || (workload.mode === 'recreate' && !allowRecreate);
+    const counts = countsOf(workload);
+    const movable = stays ? undefined : movableCountsOf(workload, counts);
+    for (const [node, count] of counts) if (count > (movable?.get(node) ?? 0)) staying.add(node);
+  }
+  return occupiedNodes(snapshot).difference(staying);
+}
+
 /** Whether the replicas are named. `read-snapshot.ts` ensures that all are or none is. */
 export function hasNames(workload: Workload): boolean {
   return Array.isArray(workload.replicas) && workload.replicas.some((replica) => replica.name !== undefined);

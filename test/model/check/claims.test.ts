@@ -160,20 +160,20 @@ describe('bounds and gaps', () => {
   test.each([
     { bound: value, gap: '0', proved: true, expected: [] },
     { bound: '0', gap: '1', proved: false, expected: [] },
-    // The value is 2.16; 1.16 / 2.16 = 0.537037…
-    { bound: '1', gap: '0.537038', proved: false, expected: [] },
-    { bound: '1.000', gap: '0.5370380', proved: false, expected: [] },
-    { bound: '1', gap: '0.537037', proved: false, expected: ['0: /objective/levels/0/gap'] },
-    { bound: '1', gap: '0.537039', proved: false, expected: ['0: /objective/levels/0/gap'] },
-    { bound: '2.17', gap: '0', proved: false, expected: ['0: /objective/levels/0/bound'] },
+    // The value is 2.22; 1.22 / 2.22 = 0.549549…
+    { bound: '1', gap: '0.54955', proved: false, expected: [] },
+    { bound: '1.000', gap: '0.549550', proved: false, expected: [] },
+    { bound: '1', gap: '0.549549', proved: false, expected: ['0: /objective/levels/0/gap'] },
+    { bound: '1', gap: '0.549551', proved: false, expected: ['0: /objective/levels/0/gap'] },
+    { bound: '2.23', gap: '0', proved: false, expected: ['0: /objective/levels/0/bound'] },
     { bound: '-1', gap: '2', proved: false, expected: ['0: /objective/levels/0/bound'] },
-    { bound: '1', gap: '0.537038', proved: true, expected: ['0: /status', '0: /stoppedBy'] },
+    { bound: '1', gap: '0.54955', proved: true, expected: ['0: /status', '0: /stoppedBy'] },
     { bound: value, gap: '0', proved: false, expected: ['0: /status', '0: /stoppedBy'] },
   ])('bound $bound with gap $gap, proved: $proved', ({ bound, gap, proved, expected }) => {
     const levels = [{ name: 'weighted' as const, value, bound, gap }];
     const status = proved ? ('optimal' as const) : ('feasible' as const);
     const stoppedBy = proved ? ('proof' as const) : ('strategy-end' as const);
-    expect(value).toBe('2.16');
+    expect(value).toBe('2.22');
     expect(checked({ slots: moves, objective: { ...objective, levels }, status, stoppedBy })).toEqual(
       expected,
     );
