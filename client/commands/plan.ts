@@ -2,11 +2,8 @@ import { writeFileSync } from 'node:fs';
 import type { Plan } from '../../src/model/plan.ts';
 import type { PlanRequest } from '../../src/model/read-question.ts';
 import type { Report } from '../../src/planning/report/format.ts';
-import { inputWarnings, reportOn } from '../../src/planning/report/report.ts';
-import { planWithoutReserve } from '../../src/planning/report/resilience.ts';
-import { furtherSteps } from '../../src/planning/report/steps.ts';
+import { completeReport, inputWarnings, reportOn } from '../../src/planning/report/report.ts';
 import { isLikelyMistake } from '../../src/planning/report/wording.ts';
-import type { Solve } from '../../src/planning/solve-request.ts';
 import { type Solved, solveWithinLimits } from '../../src/planning/solve-request.ts';
 import type { Explanation } from '../../src/reasons/explanation.ts';
 import { plannerFor } from '../planner/planner.ts';
@@ -87,8 +84,7 @@ async function runPlan(
   const report = async (): Promise<Report> => {
     terminal.status?.('Trying further steps...');
     if (search.isOutOfTime) return reportOn(solved);
-    const solve: Solve = (each) => planner.plan(each);
-    return reportOn(solved, await furtherSteps(solved, solve), await planWithoutReserve(solved, solve));
+    return completeReport(solved, (each) => planner.plan(each));
   };
   const isTable = !render && values.output !== 'json' && values.output !== 'yaml';
   if (render) {

@@ -2,8 +2,11 @@
 import { isItemized } from '../../src/model/bill/statement.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { counted } from '../../src/model/values/counted.ts';
+import { TIGHT_PACKING } from '../../src/planning/report/advice.ts';
 import type { Blocker, GroupChange, Report, Step } from '../../src/planning/report/format.ts';
+import { moreMovesText } from '../../src/planning/report/move-price.ts';
 import { reserveCostText, resilienceText } from '../../src/planning/report/resilience.ts';
+import { addedBy, fruitlessText } from '../../src/planning/report/steps.ts';
 import {
   change,
   details,
@@ -70,7 +73,8 @@ export function planSummary(report: Report, width: number, isWide: boolean): str
         plan.slots.length > 0 &&
           `${disruption(plan)}${isWide || fewMoves(plan, width) ? '' : '; -o wide lists them'}`,
       ],
-      ['Room', resilienceText(report.resilience)],
+      ['Room', resilienceText(report.resilience, true)],
+      ['Caution', report.caveats.includes(TIGHT_PACKING) && TIGHT_PACKING],
       ['Status', status(plan)],
       ...details(plan),
       [
@@ -120,7 +124,12 @@ export function adviceSummary(report: Report, width: number, isWide: boolean): s
     (blocker, i): Line => [i === 0 ? 'Blockers' : '', blockerText(blocker, currency, isWide)],
   );
   const reserve: Line = ['Reserve', reserveCostText(report)];
-  return [stepsTable(report, width, isWide), render([reserve, ...lines], width)].filter(Boolean).join('\n');
+  return [
+    stepsTable(report, width, isWide),
+    render([['More', moreMovesText(report)], reserve, ...lines], width),
+  ]
+    .filter(Boolean)
+    .join('\n');
 }
 
 function stepsTable({ steps, currency }: Report, width: number, isWide: boolean): string {
@@ -130,13 +139,18 @@ function stepsTable({ steps, currency }: Report, width: number, isWide: boolean)
     ({ id, status, notes }) =>
       status === 'saves' || (status === 'needs-data' && (isWide || id === 'instance-types' || notes)),
   );
-  const idle = further.filter(({ status }) => status === 'no-saving').map(({ title }) => title);
-  const figures = ({ monthlySaving, monthlyCost, gap }: Step): string[] =>
-    monthlySaving && monthlyCost && gap
-      ? [roughly(monthlySaving), roughly(monthlyCost), percent(gap)]
-      : ['?', '', ''];
+  const figures = (step: Step): string[] => {
+    const { monthlySaving, monthlyCost, gap } = step;
+    if (!monthlySaving || !monthlyCost || !gap) return ['?', '', '', ''];
+    return [
+      roughly(addedBy(steps, step) ?? monthlySaving),
+      roughly(monthlySaving),
+      roughly(monthlyCost),
+      percent(gap),
+    ];
+  };
   const [head, , ...rows] = textTable([
-    [`What else, in ${currency} a month`, 'Saving', 'Cost', 'Gap'],
+    [`What else, in ${currency} a month`, 'Adds', 'In all', 'Cost', 'Gap'],
     ...shown.map((step) => [`+ ${step.title}`, ...figures(step)]),
   ]);
   const indented = (text: string | false | undefined): string[] =>
@@ -154,11 +168,7 @@ function stepsTable({ steps, currency }: Report, width: number, isWide: boolean)
     ],
   );
   if (lines.length === 0) return '';
-  return asText([
-    head,
-    ...lines,
-    ...(idle.length > 0 ? [labelled('', `No further saving found: ${idle.join('; ')}`, width, 0)] : []),
-  ]);
+  return asText([head, ...lines, ...fruitlessText(steps).map((text) => labelled('', text, width, 0))]);
 }
 
 function blockerText(blocker: Blocker, currency: string, isWide: boolean): string {

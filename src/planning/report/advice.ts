@@ -24,6 +24,24 @@ type Figures = Pick<
 /** Above this gap, an empty plan says more about the search than about the cluster. */
 const LARGE_GAP = 0.05;
 
+/** Above this share of requested CPU or memory, load beyond the requests has nowhere to go. */
+const TIGHT_PERCENT = 90;
+export const TIGHT_PACKING = `The plan requests over ${TIGHT_PERCENT} % of the CPU or memory, and no usage data shows that pods stay within their requests. Add usage data, or --headroom.`;
+
+export function isPackedBlindly(
+  { workloads, warnings = [] }: Snapshot,
+  { before, after }: Report['cluster'],
+): boolean {
+  const fields = ['cpuPercent', 'memoryPercent'] as const;
+  return (
+    fields.some((field) => after[field] > Math.max(TIGHT_PERCENT, before[field])) &&
+    !warnings.some(({ code }) => code === 'usage') &&
+    !workloads.some(
+      ({ peak, replicas }) => peak ?? (Array.isArray(replicas) && replicas.some((one) => one.peak)),
+    )
+  );
+}
+
 const PATCH: Next = {
   action: 'patch',
   message: 'merge the patches that lower requests, and plan again once they have rolled out. To print them',
@@ -95,12 +113,19 @@ function requestedShares({ cluster, nodes }: Pick<Report, 'cluster' | 'nodes'>):
   return ` (${shares.join(' and ')} ${shares.length > 1 ? 'are' : 'is'} requested)`;
 }
 
-/** `apply` finds pods by name. A converted cluster names every replica, and a hand-written snapshot seldom does. */
-function namesItsPods({ workloads }: Snapshot): boolean {
-  return workloads.every(({ replicas }) =>
-    Array.isArray(replicas)
-      ? replicas.every(({ name }) => name !== undefined)
-      : Object.values(replicas).every((count) => count === 0),
+/** `apply` finds pods by name, in Kubernetes. A snapshot of another orchestrator may name its replicas too. */
+function namesItsPods({ workloads, nodes, defaults, assumptions }: Snapshot): boolean {
+  const isKubernetes =
+    defaults ??
+    assumptions ??
+    nodes.some(({ labels = {} }) => Object.keys(labels).some((key) => key.includes('kubernetes.io/')));
+  return (
+    Boolean(isKubernetes) &&
+    workloads.every(({ replicas }) =>
+      Array.isArray(replicas)
+        ? replicas.every(({ name }) => name !== undefined)
+        : Object.values(replicas).every((count) => count === 0),
+    )
   );
 }
 

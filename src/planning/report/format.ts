@@ -144,9 +144,9 @@ const Step = z
     id: z.enum(STEP_IDS),
     title: z.string(),
     status: z
-      .enum(['saves', 'no-saving', 'included', 'needs-data'])
+      .enum(['saves', 'no-saving', 'unsettled', 'included', 'needs-data'])
       .describe(
-        "`saves`: cheaper than the step before. `included`: the report's own plan already allows it. `needs-data`: see `requires`.",
+        "`saves`: cheaper than the step before. `unsettled`: the search found nothing, but its bound leaves room for a saving. `included`: the report's own plan already allows it. `needs-data`: see `requires`.",
       ),
     monthlyCost: Amount.optional().describe('The bill with this step and all steps before it.'),
     monthlySaving: Amount.optional().describe("Today's bill less `monthlyCost`."),
@@ -168,7 +168,7 @@ const Step = z
   })
   .meta({
     id: 'Step',
-    description: 'One way to save. Further steps get a short search, so planning one in full may save more.',
+    description: 'One way to save. Its plan is the one that its flags give.',
   });
 export type Step = z.infer<typeof Step>;
 
@@ -212,6 +212,7 @@ const ReportCall = z
 const Failures = z
   .strictObject({
     before: z.int(),
+    examples: z.array(z.string()).optional().describe('Up to three of those that fail after the plan.'),
     after: z.int().describe('After the plan and the removal of its nodes.'),
     total: z.int().describe('How many were tested after the plan.'),
   })
@@ -249,6 +250,18 @@ export const Report = z
       .meta({ id: 'ReportCluster' }),
     resilience: Resilience,
     steps: z.array(Step).describe('Cumulative. The first is `plan`.'),
+    moreMoves: z
+      .strictObject({
+        monthlySaving: Amount.describe("Today's bill less that of the plan."),
+        moves: z.int(),
+        flags: z.array(z.string()).describe('Arguments to add to `restow plan`.'),
+      })
+      .meta({
+        id: 'MoreMoves',
+        description:
+          'A plan with a twentieth of the price of a move. Present where it saves at least 2 % of the bill more.',
+      })
+      .optional(),
     blockers: z.array(Blocker).describe('The most expensive first.'),
     next: Next,
     nodesToRemove: z.array(z.string()).describe('Nodes that can be removed once the plan is applied.'),

@@ -11,10 +11,11 @@ import { counted } from '../../model/values/counted.ts';
 import { simpleReasons } from '../../reasons/simple.ts';
 import { offerKindOfNote } from '../alternatives.ts';
 import { RIGHT_SIZED } from '../right-sizing/resized.ts';
-import { type Solve, type Solved, solveWithinLimits } from '../solve-request.ts';
-import { headlineOf, nextOf } from './advice.ts';
+import { type Solve, type Solved, solveWithinLimits, withPermissions } from '../solve-request.ts';
+import { headlineOf, isPackedBlindly, nextOf, TIGHT_PACKING } from './advice.ts';
 import { blockersOf } from './blockers.ts';
 import type { Report, ReportWarning, Step } from './format.ts';
+import { moreMoves, moreMovesText } from './move-price.ts';
 import { clusterOf, reportNodes } from './nodes.ts';
 import { planWithoutReserve, reserveCostText, resilienceReport, resilienceText } from './resilience.ts';
 import { firstStep, furtherSteps } from './steps.ts';
@@ -44,7 +45,23 @@ export async function createReport(
 ): Promise<Report> {
   const solved = { request, plan: (await solveWithinLimits(request, solve)).plan };
   onStep?.(firstStep(solved));
-  return reportOn(solved, await furtherSteps(solved, solve, onStep), await planWithoutReserve(solved, solve));
+  return completeReport(solved, solve, onStep);
+}
+
+/** The report on a plan that is already solved, with all further searches. */
+export async function completeReport(
+  first: Solved,
+  solve: Solve,
+  onStep?: (step: Step) => void,
+): Promise<Report> {
+  const steps = await furtherSteps(first, solve, onStep);
+  const unreserved = await planWithoutReserve(first, solve);
+  const types = steps.find(({ id, monthlyCost }) => id === 'instance-types' && monthlyCost !== undefined);
+  const withTypes = {
+    request: withPermissions(first.request, types?.options ?? {}),
+    plan: types?.plan ?? first.plan,
+  };
+  return reportOn(first, steps, unreserved, await moreMoves(first, withTypes, types?.flags ?? [], solve));
 }
 
 /** The report on a plan that is already solved. @param unreserved the plan against which the reserve is priced */
@@ -52,6 +69,7 @@ export function reportOn(
   { request, plan }: Solved,
   further: readonly Step[] = [],
   unreserved?: Plan,
+  more?: Report['moreMoves'],
 ): Report {
   const { snapshot } = request;
   const reasons = simpleReasons(snapshot, plan);
@@ -67,6 +85,7 @@ export function reportOn(
     ...further.map((step) => ({ ...step, ...(step.plan && groupChangesOf(step.plan, snapshot)) })),
   ];
   const resilience = resilienceReport({ request, plan }, unreserved);
+  const isTight = isPackedBlindly(snapshot, cluster);
   const saving = {
     currency: plan.cost.currency,
     monthlySaving: formatMoney(before - after),
@@ -84,12 +103,13 @@ export function reportOn(
     cluster,
     resilience,
     steps,
+    ...(more && { moreMoves: more }),
     blockers: blockersOf(snapshot, plan),
     next: nextOf({ plan, steps, warnings }, snapshot),
     nodesToRemove: nodesToRemove(plan),
     ...groupChangesOf(plan, snapshot),
-    facts: factsOf(plan, resilience),
-    caveats: caveatsOf(plan, unpriced, warnings),
+    facts: factsOf(plan, resilience, more),
+    caveats: [...caveatsOf(plan, unpriced, warnings), ...(isTight ? [TIGHT_PACKING] : [])],
     warnings,
     plan,
     nodes,
@@ -141,7 +161,7 @@ function warningsOf(request: PlanRequest, plan: Plan): ReportWarning[] {
   return [...inputWarnings(request), ...own];
 }
 
-function factsOf(plan: Plan, resilience: Report['resilience']): string[] {
+function factsOf(plan: Plan, resilience: Report['resilience'], more: Report['moreMoves']): string[] {
   const cost = reserveCostText({ resilience, currency: plan.cost.currency });
   return [
     status(plan),
@@ -149,6 +169,7 @@ function factsOf(plan: Plan, resilience: Report['resilience']): string[] {
     ...details(plan).map(([label, text]) => `${label}: ${text}`),
     resilienceText(resilience),
     cost && `the reserve ${cost}`,
+    moreMovesText({ moreMoves: more, currency: plan.cost.currency }),
   ]
     .filter(Boolean)
     .map(sentence);

@@ -3,16 +3,26 @@ import { billOf } from '../../model/bill/statement.ts';
 import { type Resilience, resilienceOf } from '../../model/check/resilience.ts';
 import { maxBigint } from '../../model/decimal.ts';
 import type { Plan } from '../../model/plan.ts';
+import { counted } from '../../model/values/counted.ts';
 import { type Solve, type Solved, solveWithinLimits } from '../solve-request.ts';
 import type { Report } from './format.ts';
 import { briefly } from './steps.ts';
 import { monthlyAmount, roughly, signedMoney } from './wording.ts';
 
-const WORDS = {
-  rollouts: 'workloads without room to roll out',
-  nodeLoss: 'node losses that leave pods Pending',
-  scaleUp: 'HPAs that cannot grow',
+const PARTS = {
+  rollouts: {
+    event: 'a rolling update',
+    failing: (some: string) => `rolling updates of ${some} would hang`,
+    noun: 'workloads',
+  },
+  nodeLoss: {
+    event: 'the loss of any node',
+    failing: (some: string) => `losing one of ${some} would leave pods Pending`,
+    noun: 'nodes',
+  },
+  scaleUp: { event: 'a scale-up', failing: (some: string) => `${some} could not grow`, noun: 'HPAs' },
 } as const;
+const EXAMPLES = 3;
 
 /** The result of a short search without the reserve. Undefined if the plan has no reserve. */
 export async function planWithoutReserve(solved: Solved, solve: Solve): Promise<Plan | undefined> {
@@ -27,6 +37,7 @@ export function resilienceReport({ request, plan }: Solved, unreserved?: Plan): 
     before: before[part].failing.length,
     after: after[part].failing.length,
     total: after[part].total,
+    ...(after[part].failing.length > 0 && { examples: after[part].failing.slice(0, EXAMPLES) }),
   });
   const extra = unreserved && signedMoney(billOf(plan).after) - signedMoney(billOf(unreserved).after);
   return {
@@ -37,15 +48,27 @@ export function resilienceReport({ request, plan }: Solved, unreserved?: Plan): 
   };
 }
 
-/** Leaves out what the cluster does not have, such as HPAs. */
-export function resilienceText(resilience: Report['resilience']): string {
-  return (['rollouts', 'nodeLoss', 'scaleUp'] as const)
-    .filter((part) => resilience[part].total > 0)
+/** Says whether anything lacks room after the plan, and whether the plan is the cause. It quotes no names unless asked to. */
+export function resilienceText(resilience: Report['resilience'], withExamples = false): string {
+  const parts = (['rollouts', 'nodeLoss', 'scaleUp'] as const).filter((part) => resilience[part].total > 0);
+  const safe = parts.filter((part) => resilience[part].after === 0).map((part) => PARTS[part].event);
+  const unsafe = parts
+    .filter((part) => resilience[part].after > 0)
     .map((part) => {
-      const { before, after, total } = resilience[part];
-      return `${WORDS[part]} ${before} → ${after} of ${total}`;
-    })
-    .join('; ');
+      const { before, after, examples = [] } = resilience[part];
+      const names = withExamples && examples.length > 0 ? ` (${examples[0]}${after > 1 ? ', …' : ''})` : '';
+      const cause =
+        after > before
+          ? `up from ${before} today`
+          : after === before
+            ? 'as today'
+            : `down from ${before} today`;
+      return `${PARTS[part].failing(counted(after, PARTS[part].noun) + names)}, ${cause}`.replace(
+        'one of 1 ',
+        '1 ',
+      );
+    });
+  return [...(safe.length > 0 ? [`there is room for ${safe.join(' and for ')}`] : []), ...unsafe].join('; ');
 }
 
 export function reserveCostText({ resilience, currency }: Pick<Report, 'resilience' | 'currency'>): string {

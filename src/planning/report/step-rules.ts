@@ -91,7 +91,15 @@ export const STEPS: readonly StepRule[] = [
       const find = openedIn(pools ?? []);
       return opened.some(({ node }) => find(node));
     },
-    lacks: (request) => lacksOffers(request, 'arm', 'Arm types'),
+    lacks(request) {
+      const lacking = lacksOffers(request, 'arm', 'Arm types');
+      const hasArm = permittedOffers(request.snapshot, { catalog: true }).some(
+        ({ pool }) => pool.labels?.['kubernetes.io/arch'] === 'arm64',
+      );
+      return lacking && hasArm
+        ? 'Arm types are already offered to the groups that run them. Allow arm64 in the other groups to plan it there.'
+        : lacking;
+    },
     risk: () => 'An image without an arm64 build does not start.',
     requires: () => 'Build the images for arm64, and allow both architectures in their node affinity.',
   },

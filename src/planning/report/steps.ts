@@ -1,7 +1,7 @@
 /** "What else could I save?": each step relaxes the request of the step before it, and is solved and checked. */
 
 import { billOf } from '../../model/bill/statement.ts';
-import { formatDecimal } from '../../model/decimal.ts';
+import { formatDecimal, formatMoney } from '../../model/decimal.ts';
 import { DEFAULT_WORK_LIMIT } from '../../model/options.ts';
 import type { Level, Plan } from '../../model/plan.ts';
 import { type PlanRequest, readQuestion } from '../../model/read-question.ts';
@@ -12,8 +12,10 @@ import type { Step, StepId, StepOptions } from './format.ts';
 import { STEPS, type StepRule } from './step-rules.ts';
 import { billToday, monthlyAmount, signedMoney } from './wording.ts';
 
-/** A step gets a share of the plan's work, but at least what choosing and packing new nodes takes at this size. */
-const STEP_WORK = { share: 0.3, base: 1_000_000, perReplica: 600 };
+/** A search that only prices an option gets a share of the plan's work, but enough for a bound and one packing. */
+const BRIEF_WORK = { share: 0.3, base: 350_000, perReplica: 100 };
+/** Where a step's gap exceeds that of the step before by this much, its bound leaves room for a saving. */
+const UNSETTLED_GAP = 0.03;
 
 const OPTIMIZING: readonly string[] = ['auto', 'heuristic', 'search', 'exact', 'ilp'];
 
@@ -45,7 +47,7 @@ interface Reached {
   readonly figures: Figures;
 }
 
-/** The steps that follow the first. A strategy that does not minimize the price has none. */
+/** The steps that follow the first. Each is the plan that its flags give. A strategy that does not minimize the price has none. */
 export async function furtherSteps(
   first: Solved,
   solve: Solve,
@@ -53,8 +55,13 @@ export async function furtherSteps(
 ): Promise<Step[]> {
   const { plan } = first;
   if (!OPTIMIZING.includes(plan.options.strategy)) return [];
+  const { snapshot, options } = first.request;
+  const isLong = (options.workLimit ?? 0) > DEFAULT_WORK_LIMIT;
   let reached: Reached = {
-    request: briefly(first),
+    request: {
+      snapshot,
+      options: { ...options, savingCurve: false, ...(isLong && { workLimit: DEFAULT_WORK_LIMIT }) },
+    },
     options: {},
     best: plan,
     figures: figuresOf(plan, plan, plan),
@@ -106,7 +113,10 @@ async function tryStep(
     const figures = figuresOf(reached.best, plan, first.plan);
     // A step that can be narrowed has a price for the user, so later steps do without it.
     const next = rule.narrow ? reached : { ...reached, request, options, figures };
-    return [{ ...stepOf('no-saving', options), ...figures }, next];
+    const isOpen =
+      !isCheaper &&
+      (plan.stoppedBy === 'work-limit' || Number(figures.gap) > Number(reached.figures.gap) + UNSETTLED_GAP);
+    return [{ ...stepOf(isOpen ? 'unsettled' : 'no-saving', options), ...figures }, next];
   }
   const { request: asked, plan: best, ...details } = solved;
   const figures = figuresOf(best, best, first.plan);
@@ -127,7 +137,7 @@ export function briefly({ request: { snapshot, options }, plan }: Solved): PlanR
   const replicas = snapshot.workloads.reduce((sum, workload) => sum + countReplicas(workload), 0);
   const workLimit = Math.min(
     options.workLimit ?? DEFAULT_WORK_LIMIT,
-    Math.max(STEP_WORK.base + STEP_WORK.perReplica * replicas, Math.round(plan.work * STEP_WORK.share)),
+    Math.max(BRIEF_WORK.base + BRIEF_WORK.perReplica * replicas, Math.round(plan.work * BRIEF_WORK.share)),
   );
   return { snapshot, options: { ...options, workLimit, savingCurve: false } };
 }
@@ -174,22 +184,48 @@ function flagsOf(
   ];
 }
 
+function alphaOf({ options: { objective } }: Plan): bigint {
+  return objective.kind === 'weighted' ? signedMoney(objective.alpha) : 0n;
+}
+
 /** The level that holds the price. */
 function levelOf({ objective: { levels } }: Plan): Level {
   return levels.find(({ name }) => name !== 'unmet') ?? levels[0];
 }
 
 /**
- * @param bounding the plan whose bound applies; it has the same objective
+ * @param bounding the plan whose bound applies, with its price of a move
  * @param first the report's plan, which knows today's bill
  */
 function figuresOf(plan: Plan, bounding: Plan, first: Plan): Figures {
   const after = signedMoney(billOf(plan).after);
   const today = billToday(first);
-  const [value, bound] = [levelOf(plan).value, levelOf(bounding).bound].map(signedMoney);
+  const dearer = (alphaOf(bounding) - alphaOf(plan)) * BigInt(plan.objective.moves + plan.objective.slots);
+  const value = signedMoney(levelOf(plan).value) + dearer;
+  const bound = signedMoney(levelOf(bounding).bound);
   return {
     monthlyCost: monthlyAmount(after),
     monthlySaving: monthlyAmount(today - after),
     gap: value <= bound ? '0' : formatDecimal(((value - bound) * 1_000_000n + value - 1n) / value, 6),
   };
+}
+
+/** What a step saves beyond the step before it. Undefined for one without figures. */
+export function addedBy(steps: readonly Step[], step: Step): string | undefined {
+  const before = steps.slice(0, steps.indexOf(step)).findLast(({ monthlyCost }) => monthlyCost !== undefined);
+  if (!before?.monthlyCost || !step.monthlyCost) return undefined;
+  return formatMoney(signedMoney(before.monthlyCost) - signedMoney(step.monthlyCost));
+}
+
+/** The steps that found nothing, as sentences without their full stops. */
+export function fruitlessText(steps: readonly Step[]): string[] {
+  const titles = (wanted: Step['status']): string =>
+    steps
+      .filter(({ id, status }) => status === wanted && id !== 'consolidate')
+      .map(({ title }) => title)
+      .join('; ');
+  return [
+    titles('no-saving') && `No further saving found: ${titles('no-saving')}`,
+    titles('unsettled') && `A longer search (--work-limit) may find a saving: ${titles('unsettled')}`,
+  ].filter(Boolean);
 }

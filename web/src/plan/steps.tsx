@@ -1,5 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import type { Report, RequestChange, Step } from '../../../src/planning/report/format.ts';
+import { addedBy, fruitlessText } from '../../../src/planning/report/steps.ts';
 import { percent, requestChangeText, roughly } from '../../../src/planning/report/wording.ts';
 import { Card } from '../ui/parts.tsx';
 
@@ -24,9 +25,9 @@ export function Steps({
   const [first, ...further] = soFar ?? steps;
   if (further.length === 0 && !status) return null;
   const today = Number(monthlyBill.before);
-  const idle = further.filter((step) => step.status === 'no-saving').map(({ title }) => title);
   const row = (step: Step): JSX.Element => {
     const { id, title, monthlyCost = '0', monthlySaving = '0', gap = '0', risk, requires, flags } = step;
+    const adds = addedBy([first, ...further], step);
     const share = today > 0 ? Math.min(100, (100 * Number(monthlyCost)) / today) : 100;
     return (
       <li key={id}>
@@ -37,7 +38,8 @@ export function Steps({
             <strong class={Number(monthlySaving) > 0 ? 'good' : ''}>
               Saves {roughly(monthlySaving)} {currency} a month
             </strong>
-            , leaving {roughly(monthlyCost)}; gap {percent(gap)}
+            {adds && `, ${roughly(adds)} more than the step before`}, leaving {roughly(monthlyCost)}; gap{' '}
+            {percent(gap)}
           </span>
           {step !== first && (
             <span class="muted">
@@ -63,7 +65,11 @@ export function Steps({
         </p>
       )}
       {status}
-      {idle.length > 0 && <p class="muted">No further saving found: {idle.join('; ')}.</p>}
+      {fruitlessText(further).map((text) => (
+        <p key={text} class="muted">
+          {text}.
+        </p>
+      ))}
       {further
         .filter((step) => step.status === 'needs-data')
         .map(({ id, title, requires, notes = [] }) => (

@@ -1,0 +1,46 @@
+/** The price of a move, α, is no charge on the bill. A report says how much it keeps the plans from saving. */
+import { billOf } from '../../model/bill/statement.ts';
+import { formatMoney, money } from '../../model/decimal.ts';
+import { type Solve, type Solved, solveWithinLimits } from '../solve-request.ts';
+import type { Report } from './format.ts';
+import { briefly } from './steps.ts';
+import { billToday, monthlyAmount, roughly, signedMoney } from './wording.ts';
+
+/** The comparison divides α by this. */
+const CHEAPER = 20n;
+/** A further saving is shown from this percentage of today's bill on. */
+const LEAST_PERCENT = 2n;
+
+/**
+ * What a short search saves if moves count for little. Undefined if that hardly matters.
+ * @param solved the cheapest plan that risks nothing more than `first` does @param flags those that ask for it
+ */
+export async function moreMoves(
+  first: Solved,
+  solved: Solved,
+  flags: readonly string[],
+  solve: Solve,
+): Promise<Report['moreMoves']> {
+  const { objective, strategy, maxMoves } = solved.plan.options;
+  if (objective.kind !== 'weighted' || strategy !== 'auto') return undefined;
+  const least = (billToday(first.plan) * LEAST_PERCENT) / 100n;
+  const price = money(objective.alpha);
+  // An optimal plan passes up a saving only if the moves for it count for more.
+  if (price * BigInt(2 * maxMoves - solved.plan.objective.moves) <= least) return undefined;
+  const alpha = formatMoney(price / CHEAPER);
+  const { snapshot, options } = briefly(solved);
+  const request = { snapshot, options: { ...options, objective: { kind: 'weighted', alpha } as const } };
+  const { plan } = await solveWithinLimits(request, solve);
+  const adds = signedMoney(billOf(solved.plan).after) - signedMoney(billOf(plan).after);
+  if (adds <= 0n || adds < least) return undefined;
+  return {
+    monthlySaving: monthlyAmount(billToday(first.plan) - signedMoney(billOf(plan).after)),
+    moves: plan.objective.moves,
+    flags: [...flags, '--alpha', alpha],
+  };
+}
+
+export function moreMovesText({ moreMoves: more, currency }: Pick<Report, 'moreMoves' | 'currency'>): string {
+  if (!more) return '';
+  return `if moves count for less, ${more.moves} of them save ${roughly(more.monthlySaving)} ${currency} a month (${more.flags.join(' ')})`;
+}
