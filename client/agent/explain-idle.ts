@@ -46,20 +46,23 @@ export async function explainIdle(idle: Idle, solve: Solve): Promise<Reason> {
   const undamped = await freely({});
   const damped = undamped && dampingReason(idle, undamped.plan);
   if (damped) return damped;
-  const small = await freely({ options: { ...options, minimumSaving: {} } });
-  if (small && !undamped) {
-    const saving = `${billOf(small.plan).saved} ${small.plan.cost.currency} an hour`;
-    const detail = `removing ${small.nodes} saves ${saving}, less than the minimum of ${options.minimumSaving?.plan}`;
-    return { code: 'MinimumSaving', detail };
-  }
   const pins = new Map(snapshot.workloads.map((each) => [workloadKey(each), each.movableReason]));
-  const unlimited = await freely({ snapshot: { ...snapshot, workloads: withPinsOf(unpinned, snapshot) } });
+  const unlimited = await freely({
+    snapshot: { ...snapshot, workloads: withPinsOf(unpinned, snapshot) },
+    options: { ...options, allowRecreate: true },
+  });
   const pinned = movesOf(unlimited?.plan.slots ?? []).find(({ workload }) => pins.get(workload))?.workload;
   if (pinned)
     return {
       code: 'Policy',
       detail: `${unlimited?.nodes} could go if ${pinned} could move: ${pins.get(pinned)}`,
     };
+  const small = await freely({ options: { ...options, minimumSaving: {} } });
+  if (small && !undamped) {
+    const saving = `${billOf(small.plan).saved} ${small.plan.cost.currency} an hour`;
+    const detail = `removing ${small.nodes} saves ${saving}, less than the minimum of ${options.minimumSaving?.plan}`;
+    return { code: 'MinimumSaving', detail };
+  }
   const empty = await freely({}, true);
   if (empty && !undamped)
     return { code: 'NoRemover', detail: `nothing removes the empty nodes ${empty.nodes}` };

@@ -19,7 +19,7 @@ export const REMEDIES = {
   MovesPerDay: 'raise policy.movesPerDay',
   NoRemover: "remove them yourself, or set emptied in the agent's configuration",
   MinimumSaving: 'lower policy.minimumSaving',
-  Policy: 'allow these moves',
+  Policy: 'allow these moves in the policy, if the cluster supports them',
   Reserve: 'choose a smaller policy.reserve',
   NothingToSave: 'see what keeps each node with restow plan, or at /report',
 } as const;

@@ -2,6 +2,7 @@
 import { hostname } from 'node:os';
 import { counted } from '../../src/model/values/counted.ts';
 import { durationText } from '../between/duration-text.ts';
+import { throwUnless } from '../cluster/api-error.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { microTime } from '../execute/journal/lease-object.ts';
 import { NAMESPACE } from '../execute/names.ts';
@@ -91,7 +92,9 @@ export async function agentStatus(kube: Kube): Promise<AgentStatus | undefined> 
     remedy: REMEDIES[stored.reason.code],
     last,
     backOffs: backOffs.filter(({ until }) => until > Date.now()),
-    cordoned: (await emptiedNodes(kube)).map(({ metadata }) => metadata?.name ?? ''),
+    cordoned: ((await emptiedNodes(kube).catch(throwUnless(403))) ?? []).map(
+      ({ metadata }) => metadata?.name ?? '',
+    ),
   };
 }
 

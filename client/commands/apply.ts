@@ -40,6 +40,9 @@ const FLAGS = {
   'dry-run': { type: 'string' },
 } as const;
 
+/** What Karpenter forbids or will do may have changed since the plan was made. */
+const KARPENTER_WARNINGS = ['pool-budget', 'pool-frozen', 'node-replaced'];
+
 export const apply: Command = {
   summary: 'Apply a plan, slot by slot',
   help: `kubectl restow apply PLAN [options]
@@ -80,6 +83,8 @@ ${EXECUTION_HELP}`,
     if (tooOld !== undefined) throw new Failure(tooOld.reason);
     const gatekeeper = await Gatekeeper.of(kube, values);
     warnOfMissingReserve(plan, snapshot, warner(terminal));
+    for (const { message } of cluster.warnings.filter(({ code }) => KARPENTER_WARNINGS.includes(code)))
+      warner(terminal)(message);
     const ungated = await gatekeeper.objection(movesOf(plan.slots).map(namespaceOf));
     const approval = { ...approve(plan, snapshot, extraMoves), isStrict: values.strict, at: kube.now };
     const runSpec = { ...runSpecOf(plan, snapshot, prices), network, terms, approval };

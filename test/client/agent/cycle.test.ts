@@ -81,6 +81,12 @@ describe('the status says why nothing happens, and what to change', () => {
       { namespaces: ['other'] },
       {},
     ],
+    [
+      /Policy: a could go if shop\/db could move: .*recreated pod/,
+      [...nodes(), ...statefulSet('db', ['a']), ...deployment('api', ['b', 'c'])],
+      { minimumSaving: '2' },
+      {},
+    ],
     [/BackOff: the last plan failed: no image[\s\S]*Backing off: all plans/, SHOP, {}, backOff('plan', '')],
     [
       /Culprit: a saving needs the workload shop\/web/,
