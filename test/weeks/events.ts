@@ -47,12 +47,11 @@ export function drawWeek(cluster: ModelCluster, random: Random, days: number): v
       cluster.after(sometime(), () => isSettled() && !app.isBroken && app.revision++);
     }
   }
-  const [zone, broken, shrinking] = [
-    `zone-${random.int(0, 2)}`,
-    random.pick(steady),
-    random.pick(steady),
-  ];
-  during(sometime(), random.int(1, 4) * HOUR, (isOn) => cluster.setZone(zone, isOn ? 'Unknown' : 'True'));
+  const [zone, broken, shrinking] = [`zone-${random.int(0, 2)}`, random.pick(steady), random.pick(steady)];
+  // The first hours have the most to save, so some troubles start there.
+  during(random.chance(0.3) ? 0 : sometime(), random.int(1, 4) * HOUR, (isOn) =>
+    cluster.setZone(zone, isOn ? 'Unknown' : 'True'),
+  );
   during(random.chance(0.5) ? 0 : sometime(), random.int(12, 72) * HOUR, (isBroken) =>
     Object.assign(broken, { isBroken }),
   );

@@ -125,7 +125,10 @@ export async function playWeek(
     if (without === 'window')
       Object.defineProperty(config.terms, 'windows', {
         enumerable: true,
-        get: () => (store.all('configmaps').some(({ metadata }) => metadata?.name === 'restow-run') ? undefined : policy.windows),
+        get: () =>
+          store.all('configmaps').some(({ metadata }) => metadata?.name === 'restow-run')
+            ? undefined
+            : policy.windows,
       });
     const agent = new Agent(store.kube, { kubeconfig }, config, terminal, {
       viewCluster: view,

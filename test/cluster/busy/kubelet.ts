@@ -50,6 +50,30 @@ export const KUBELET: readonly Scenario[] = [
     }),
   ),
   {
+    name: 'a container restarts during a soak whose watches are refused: the run warns and pauses',
+    async play(user) {
+      await user.plan();
+      user.refuse = (_, url) => (url.includes('watch=true') ? 403 : undefined);
+      const applied = user.apply(['--adopt', '--soak', '5s']);
+      await user.awaitJournal('soak');
+      const [{ metadata }] = await user.pods();
+      // The soak may not have listed the pod yet, so it keeps restarting.
+      let restartCount = 0;
+      const restarting = setInterval(() => {
+        const patch = [
+          { op: 'add', path: '/status/containerStatuses/0/restartCount', value: ++restartCount },
+        ];
+        void user.api.patch(`${DEFAULT_PODS}/${metadata.name}/status`, patch).catch(() => undefined);
+      }, 300);
+      assertExit(
+        await applied.finally(() => clearInterval(restarting)),
+        1,
+        /cannot watch[\s\S]*Paused.*has restarted/,
+      );
+      assertExit(await user.run(['abort']), 0);
+    },
+  },
+  {
     name: 'adopted copies of a Deployment with a long name get host names of their own',
     snapshot: { ...twoNodes(), workloads: [{ ...twoNodes().workloads[0], name: LONG_NAME }] },
     async play(user) {

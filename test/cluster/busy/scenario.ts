@@ -46,6 +46,8 @@ export class Driver {
   readonly api: Api;
   file = '';
   onWrite: (() => void) | undefined;
+  /** Selects the requests of the client that fail. */
+  refuse: Proxy['refuse'] = () => undefined;
 
   constructor(cluster: Cluster) {
     this.cluster = cluster;
@@ -69,6 +71,7 @@ export class Driver {
 
   async run(args: readonly string[], interference?: Interference): Promise<Ended & { writes: string[] }> {
     const proxy = new Proxy(this.cluster.accessOf('restricted'));
+    proxy.refuse = (method, url) => this.refuse(method, url);
     const client = startClient(this.cluster.kubeconfigOf('restricted', await proxy.start()), args);
     const kill = () => {
       proxy.refuse = () => 0;
