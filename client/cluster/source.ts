@@ -124,6 +124,7 @@ export async function seenForPlanning(
   values: ClusterValues & { readonly catalog?: string | undefined },
   terminal: Terminal,
   pools?: Settings['pools'],
+  deferOffers?: Settings['deferOffers'],
 ): Promise<ClusterState> {
   const usage = usageSettingsOf(values);
   terminal.status?.('Reading the cluster...');
@@ -132,7 +133,15 @@ export async function seenForPlanning(
   const cluster = await load(values, note, async (source, prices, title) => {
     const catalog = values.catalog && values.catalog !== values.prices && pricesFrom(values.catalog, note);
     const offer = values.offer?.split(',').map((kind) => oneOf('offer', kind.trim(), SPECIAL_KINDS));
-    const settings = { estimatePrices: true, ...prices, ...(catalog && { catalog }), offer, pools, notices };
+    const settings = {
+      estimatePrices: true,
+      ...prices,
+      ...(catalog && { catalog }),
+      offer,
+      pools,
+      notices,
+      deferOffers,
+    };
     try {
       if (source instanceof Kube) return await prepareLive(source, settings, usage);
       if (usage.source === 'metrics-api') throw new UsageError('--usage metrics-api needs a live cluster');

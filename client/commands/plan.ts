@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import type { Plan } from '../../src/model/plan.ts';
 import type { PlanRequest } from '../../src/model/read-question.ts';
+import type { Offers } from '../../src/planning/alternatives.ts';
 import type { Report } from '../../src/planning/report/format.ts';
 import { completeReport, inputWarnings, reportOn } from '../../src/planning/report/report.ts';
 import { isLikelyMistake } from '../../src/planning/report/wording.ts';
@@ -63,7 +64,10 @@ async function runPlan(
   const planner = plannerFor(values, terminal.env);
   if (!planner.isLocal && Object.keys(rules).length > 0)
     throw new UsageError('--gap and --time-limit need the local solver: use --work-limit with --service');
-  const request = await readRequest({ ...values, readText }, terminal);
+  let buildOffers: (() => Offers) | undefined;
+  const request = await readRequest({ ...values, readText }, terminal, (build) => {
+    buildOffers = build;
+  });
   const search = new Search(planner, rules, terminal);
   const { plan: answer, request: asked } = await solveWithinLimits(request, (each) => search.plan(each));
   if (search.stoppedBy && answer.stoppedBy === 'work-limit')
@@ -84,7 +88,13 @@ async function runPlan(
   const report = async (): Promise<Report> => {
     terminal.status?.('Trying further steps...');
     if (search.isOutOfTime) return reportOn(solved);
-    return completeReport(solved, (each) => planner.plan(each));
+    const { snapshot } = request;
+    const offered = buildOffers
+      ? { ...snapshot, alternatives: { ...snapshot.alternatives, ...buildOffers() } }
+      : snapshot;
+    return completeReport({ ...solved, request: { ...request, snapshot: offered } }, (each) =>
+      planner.plan(each),
+    );
   };
   const isTable = !render && values.output !== 'json' && values.output !== 'yaml';
   if (render) {

@@ -1,6 +1,7 @@
 import { MAX_WORK_LIMIT, Options } from '../../src/model/options.ts';
 import { type PlanRequest, readQuestion } from '../../src/model/read-question.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
+import type { CatalogSettings } from '../../src/planning/alternatives.ts';
 import { withPermissions } from '../../src/planning/solve-request.ts';
 import { withUnsupported } from '../../src/planning/unsupported.ts';
 import { Kube } from '../cluster/kube.ts';
@@ -15,13 +16,21 @@ import type { Terminal } from '../terminal/terminal.ts';
 import type { PlanValues } from './arguments.ts';
 import { questionOf } from './question.ts';
 
-/** The request that the flags of `restow plan` make. @throws Failure or UsageError */
+/**
+ * The request that the flags of `restow plan` make.
+ * @param deferOffers takes the building of offers, unless the plan itself may open nodes
+ * @throws Failure or UsageError
+ */
 export async function readRequest(
   values: PlanValues & ClusterValues,
   terminal: Terminal,
+  deferOffers?: CatalogSettings['deferOffers'],
 ): Promise<PlanRequest> {
   const pools = Options.shape.pools.safeParse(optionsOf(values)['pools']).data;
-  const cluster = await seenForPlanning({ ...values, prices: pricesFileOf(values) }, terminal, pools);
+  const opensNodes =
+    values.catalog !== undefined || values.spot || values.arm || 'openable' in optionsOf(values);
+  const source = { ...values, prices: pricesFileOf(values) };
+  const cluster = await seenForPlanning(source, terminal, pools, opensNodes ? undefined : deferOffers);
   const isConverted = cluster.snapshot.alternatives !== undefined;
   if (cluster.origin === 'snapshot' && (values.catalog || (!isConverted && values.catalog !== undefined)))
     throw new Failure(

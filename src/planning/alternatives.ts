@@ -21,9 +21,11 @@ export interface CatalogSettings extends Pick<Given, 'prices' | 'currency'> {
   catalog?: Pick<Given, 'prices' | 'currency'> | undefined;
   /** Kinds of instance types to offer beside the ordinary ones. */
   offer?: readonly SpecialKind[] | undefined;
+  /** Leaves the offers out, and gets the function that builds them. A plan without new nodes need not wait for that. */
+  deferOffers?: ((build: () => Offers) => void) | undefined;
 }
 
-type Offers = Pick<Alternatives, 'offers' | 'limits' | 'notes'>;
+export type Offers = Pick<Alternatives, 'offers' | 'limits' | 'notes'>;
 
 const MAX_NOTES = 100;
 
@@ -47,12 +49,16 @@ export function alternativesOf(
     ...(restartable.length > 0 && { restartable }),
     ...(spotCandidates.length > 0 && { spotCandidates }),
   };
-  try {
-    return { ...offersOf(cluster.snapshot, objects, settings), ...workloads };
-  } catch (error) {
-    if (!(error instanceof ReadError) || settings.catalog) throw error;
-    return { offers: [], notes: [error.message.slice(0, 2_000)], ...workloads };
-  }
+  const build = (): Offers => {
+    try {
+      return offersOf(cluster.snapshot, objects, settings);
+    } catch (error) {
+      if (!(error instanceof ReadError) || settings.catalog) throw error;
+      return { offers: [], notes: [error.message.slice(0, 2_000)] };
+    }
+  };
+  settings.deferOffers?.(build);
+  return { ...(settings.deferOffers ? { offers: [] } : build()), ...workloads };
 }
 
 function offersOf(snapshot: Snapshot, objects: ObjectIndex, settings: CatalogSettings): Offers {

@@ -1,6 +1,7 @@
 import { counted } from '../../model/values/counted.ts';
 import { oneLine } from '../../network/drawing.ts';
 import type { Report, ReportNode, Step } from './format.ts';
+import { addedBy } from './steps.ts';
 import {
   disruption,
   findingsOf,
@@ -49,21 +50,26 @@ function section(title: string, lines: string[], budget: number, head = '', isOp
   return `<details${isOpen ? ' open' : ''}><summary>${title} (${lines.length})</summary>\n\n${head}${shown.join('\n')}${rest}\n\n</details>`;
 }
 
-function stepRow({
-  title,
-  status,
-  monthlyCost,
-  monthlySaving = '0',
-  gap = '0',
-  risk,
-  requires,
-  flags,
-}: Step): string {
+function stepRow(
+  { title, status, monthlyCost, monthlySaving = '0', gap = '0', risk, requires, flags }: Step,
+  adds: string | undefined,
+): string {
   // The text of `requires` can quote names from the input, so it is escaped.
-  if (monthlyCost === undefined) return row(title, '', '', '', `Not planned: ${code(requires ?? '')}`, '');
-  const note = status === 'saves' ? [risk, requires].filter(Boolean).join(' ') : 'No further saving found.';
+  if (monthlyCost === undefined)
+    return row(title, '', '', '', '', `Not planned: ${code(requires ?? '')}`, '');
+  const fruitless =
+    status === 'unsettled' ? 'A longer search may find a saving.' : 'No further saving found.';
+  const note = status === 'saves' ? [risk, requires].filter(Boolean).join(' ') : fruitless;
   const command = status === 'saves' && flags.length > 0 ? code(flags.join(' ')) : '';
-  return row(title, formatAmount(monthlyCost), formatAmount(monthlySaving), percent(gap), note, command);
+  return row(
+    title,
+    formatAmount(monthlyCost),
+    formatAmount(monthlySaving),
+    formatAmount(adds ?? monthlySaving),
+    percent(gap),
+    note,
+    command,
+  );
 }
 
 export function markdownReport(report: Report): string {
@@ -93,9 +99,9 @@ export function markdownReport(report: Report): string {
     ...caveats.map((text) => `> **Note:** ${quotesInput.has(text) ? code(text) : text}`),
     header('', ...Object.keys(columns)) + utilization('Cluster', cluster),
     steps.length > 1 &&
-      `### What else could be saved\n\nEach step includes those above it.\n\n${header('Step', `${currency} per month`, 'Saving', 'Gap', 'Risk', 'Flags')}${steps
+      `### What else could be saved\n\nEach step includes those above it.\n\n${header('Step', `${currency} per month`, 'Saving', 'Adds', 'Gap', 'Risk', 'Flags')}${steps
         .filter(({ status }) => status !== 'included')
-        .map(stepRow)
+        .map((step) => stepRow(step, addedBy(steps, step)))
         .join('\n')}`,
     `**Next:** ${sentence(next.message)} ${code(next.command)}`,
     section(

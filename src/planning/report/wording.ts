@@ -116,7 +116,7 @@ const LIMITS: Readonly<Record<string, string>> = {
   budgets: 'the disruption budget per slot',
 };
 
-export function status({ status, objective, binding, options, violations = [] }: Plan): string {
+export function status({ status, objective, binding, options, cost, violations = [] }: Plan): string {
   if (violations.length > 0) return `infeasible: ${counted(violations.length, 'broken rules')}`;
   const open = objective.levels.find(({ gap }) => Number(gap) > 0);
   const proof =
@@ -124,7 +124,12 @@ export function status({ status, objective, binding, options, violations = [] }:
       ? 'proved optimal'
       : `${open.name === 'weighted' ? '' : `${open.name} `}gap at most ${percent(open.gap)}`;
   const limits = binding.map((option) => LIMITS[option] ?? option).join(', ');
-  return `checked; ${proof} for the existing ${options.openable ? 'and catalog ' : ''}nodes and the movable pods${limits && `; limited by ${limits}`}`;
+  const alpha = options.objective.kind === 'weighted' ? options.objective.alpha : '0';
+  const price =
+    Number(alpha) > 0
+      ? `, if each move must save ${roughly(monthlyAmount(alpha))} ${cost.currency} a month (--alpha)`
+      : '';
+  return `checked; ${proof} for the existing ${options.openable ? 'and catalog ' : ''}nodes and the movable pods${price}${limits && `; limited by ${limits}`}`;
 }
 
 /** Figures of a plan beside its cost, each with a label. */
