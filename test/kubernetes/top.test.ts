@@ -21,6 +21,8 @@ test.each([
   ['a time on each line', TABLE.replaceAll(/^(?=.)/gm, 'Dec 07 09:00:00 ')],
   ['an error', `error: Metrics API not available\n${TABLE}`],
   ['swap', `NAMESPACE NAME CPU(cores) MEMORY(bytes) SWAP(bytes)\n${ROWS.replaceAll('Mi', 'Mi 0Mi')}`],
+  ['colours', TABLE.replaceAll(/\S+/g, '\u001b[1;36m$&\u001b[0m')],
+  ['a Markdown fence', `\`\`\`\n${TABLE}\`\`\``],
   ['CRLF', TABLE.replaceAll('\n', '\r\n')],
   ['CR', TABLE.replaceAll('\n', '\r')],
   ['tabs', TABLE.replaceAll(/ +/g, '\t')],

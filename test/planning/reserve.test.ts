@@ -112,4 +112,5 @@ test.each([
   );
   expect(answer.removed).toHaveLength(count);
   expect(answer.codes).toEqual(codes);
+  expect(answer.plan.status).toBe('optimal');
 });

@@ -8,9 +8,16 @@ const [CPU, MEMORY] = ['CPU(cores)', 'MEMORY(bytes)'];
 const NAMES = [['NAME'], ['NAMESPACE', 'NAME'], ['NAMESPACE', 'POD', 'NAME']];
 /** What loops and terminals put between samples: times, prompts, rulers, comments and errors. */
 const NOISE =
-  /\d:\d\d|\d{4}-\d\d-\d\d|^\d{10}$|\btop (po|pods?)\b|^[#$>]|[$#%>]$|^[-=_*\s,;"]*$|^(error|warning|no resources|unable to|sep=)/i;
+  /\d:\d\d|\d{4}-\d\d-\d\d|^\d{10}$|\btop (po|pods?)\b|^[#$>`]|[$#%>]$|^[-=_*\s,;"]*$|^(error|warning|no resources|unable to|sep=)/i;
 /** A time that a loop has put before a line. */
 const TIME = /^.*\d[:-]\d\d[:-]\d\d(\S*\s(UTC|[A-Z]{1,3}[SD]?T)\b|[^\s,;]*)(\s\d{4}\b)?/;
+
+const COLOUR = /\p{Cc}\[[\d;]*[a-zA-Z]/gu;
+
+/** The lines without colour codes, cut to a length that no row has. */
+function linesOf(text: string): string[] {
+  return text.split(/\r\n?|\n/).map((line) => line.slice(0, 1_000).replaceAll(COLOUR, '').trim());
+}
 
 function cellsOf(line: string): string[] {
   return line.split(/[\s,;"]+/).filter(Boolean);
@@ -34,7 +41,7 @@ function impliedHeader(line: string): string[] | undefined {
 
 /** Whether a header or a row comes before anything that looks like JSON or YAML. */
 export function isTopOutput(head: string): boolean {
-  for (const line of head.split(/\r\n?|\n/).map((each) => each.trim())) {
+  for (const line of linesOf(head)) {
     if (/^(\{|\[\s*(["{[]|$))/.test(line) || (/^(- )?\w+:( |$)/.test(line) && !NOISE.test(line)))
       return false;
     if (headerIn(line) ?? impliedHeader(line)) return true;
@@ -47,8 +54,7 @@ export function metricsOfTop(text: string): JsonRecord {
   const pods = new Map<string, { metadata: JsonRecord; timestamp: string; containers: JsonRecord[] }>();
   let columns: string[] | undefined;
   let [sample, isTotal] = [0, false];
-  for (const [i, whole] of text.split(/\r\n?|\n/).entries()) {
-    const line = whole.trim().slice(0, 1_000);
+  for (const [i, line] of linesOf(text).entries()) {
     const header = headerIn(line);
     if (header) sample++;
     columns = header ?? columns ?? impliedHeader(line);

@@ -88,11 +88,15 @@ function allPinned(snapshot: Snapshot): Warning[] {
   const occupied = [...occupiedNodes(snapshot)].sort(byName);
   if (occupied.length === 0 || !occupied.every((node) => pins.has(node))) return [];
   const [node] = occupied;
+  // A converted cluster states its reasons, and has no daemons among its workloads.
+  const advice = snapshot.workloads.some(({ movableReason }) => movableReason)
+    ? ''
+    : ' Subtract per-node pods, such as those of a DaemonSet, from allocatable instead of listing them as workloads.';
   return [
     {
       code: 'all-pinned',
       subject: node,
-      message: `Every node in use hosts a pinned replica (${pins.get(node)} on ${node}), so no node can be emptied and nothing is saved. Subtract per-node pods, such as those of a DaemonSet, from allocatable instead of listing them as workloads.`,
+      message: `Every node in use hosts a pinned replica (${pins.get(node)} on ${node}), so no node can be emptied and nothing is saved.${advice}`,
     },
   ];
 }

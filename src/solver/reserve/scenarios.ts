@@ -96,6 +96,14 @@ export function lossOf({ rescheduled, exempt }: Reserve, lost: number, residents
   return { lost, pods: residents.filter(({ workload }) => rescheduled[workload] && !skipped?.has(workload)) };
 }
 
+/** The most that one of these rollouts requests of a resource. @param rollouts the workload of each surge pod */
+export function largestSurge({ demand, resources }: Problem, rollouts: readonly number[], k: number): number {
+  return [...Map.groupBy(rollouts, (w) => w)].reduce(
+    (most, [w, { length }]) => Math.max(most, length * demand[w * resources + k]),
+    0,
+  );
+}
+
 function bySize(pods: Pod[]): Pod[] {
   return pods.sort((a, b) => a.size - b.size || a.workload - b.workload);
 }

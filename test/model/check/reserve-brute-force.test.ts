@@ -95,6 +95,8 @@ function schedules(
 /** Each scenario by its subject, and whether it succeeds. */
 function scenarios(how: 'some' | 'every', existing: Machine[], pods: Pod[]): Map<string, boolean> {
   const apps = [...new Set(pods.map(({ app }) => app))];
+  // The workloads that may grow are also blue-green.
+  const surgeOf = (app: App) => (app.mayGrow ? pods.filter((pod) => pod.app === app).map(() => app) : [app]);
   const afterLoss = (lost: Machine) => {
     const [gone, left] = [true, false].map((isOn) => pods.filter(({ on }) => (on === lost) === isOn));
     return schedules(
@@ -106,7 +108,9 @@ function scenarios(how: 'some' | 'every', existing: Machine[], pods: Pod[]): Map
     );
   };
   return new Map([
-    ...apps.map((app) => [`rollout default/${app.name}`, schedules(how, existing, pods, [app])] as const),
+    ...apps.map(
+      (app) => [`rollout default/${app.name}`, schedules(how, existing, pods, surgeOf(app))] as const,
+    ),
     ...existing.map((lost) => [`node-loss ${lost.name}`, afterLoss(lost)] as const),
     [
       'scale-up',
@@ -144,7 +148,7 @@ function workloadOf({ name, needs, rule, tolerates, mayGrow }: App, pods: Pod[])
     replicas,
     ...rules[rule],
     ...(tolerates && { tolerations: [{ key: 'special', operator: 'Exists' }] }),
-    ...(mayGrow && { maxReplicas: replicas.length + 1 }),
+    ...(mayGrow && { maxReplicas: replicas.length + 1, rolloutPods: replicas.length }),
   };
 }
 

@@ -1,5 +1,5 @@
 import { leastRequest, type Problem, released } from '../../../model/problem.ts';
-import { hasReserve, type ReservedProblem } from '../../reserve/scenarios.ts';
+import { hasReserve, largestSurge, type ReservedProblem } from '../../reserve/scenarios.ts';
 import type { Fleet } from './fleet.ts';
 import type { Inequality } from './inequality.ts';
 import { scopeCuts } from './reserve-scopes.ts';
@@ -37,7 +37,7 @@ export function reserveCuts(fleet: Fleet): Inequality[] {
     );
     const requests = (workloads: readonly number[]) => workloads.map((w) => demand[w * resources + k]);
     const growth = requests(reserve.growth).reduce((a, b) => a + b, 0);
-    const extra = requests(reserve.rollouts).reduce((a, b) => Math.max(a, b), growth);
+    const extra = Math.max(largestSurge(problem, reserve.rollouts, k), growth);
     if (!nodes.every(Number.isFinite)) return [];
     const cut = { nodes, moves: 0, slots: 0, isCapacity: true };
     return [

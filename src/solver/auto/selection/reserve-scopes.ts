@@ -1,5 +1,5 @@
 import { mayArrive, released } from '../../../model/problem.ts';
-import type { ReservedProblem } from '../../reserve/scenarios.ts';
+import { largestSurge, type ReservedProblem } from '../../reserve/scenarios.ts';
 import { endLimits } from '../../side-rules/end-limits.ts';
 import type { Fleet } from './fleet.ts';
 import type { Inequality } from './inequality.ts';
@@ -41,10 +41,7 @@ export function scopeCuts(fleet: Fleet, problem: ReservedProblem, capacity: Floa
     const cuts = problem.resourceNames.slice(0, problem.requested).flatMap((_, k) => {
       const amountOf = (node: number): number => capacity[node * problem.resources + k];
       const cut = covering(fleet, scope, amountOf);
-      const surge = rollouts.reduce(
-        (most, w) => Math.max(most, problem.demand[w * problem.resources + k]),
-        0,
-      );
+      const surge = largestSurge(problem, rollouts, k);
       const lost = leastLoss(fleet, scope, cut.nodes);
       return [
         { ...cut, least: cut.least + requestsOf(problem, scope.groups, k) + surge },
