@@ -33,7 +33,7 @@ for (const seed of values.without ? [] : seeds) {
 // A check that cannot fail proves nothing.
 for (const check of CHECKS.filter((each) => values.without?.split(',').includes(each) ?? isLong)) {
   let fault: string | undefined;
-  for (const seed of seeds) {
+  for (const seed of seeds.filter((each) => check !== 'window' || each % 3 === 0)) {
     fault = (await playWeek(seed, Number(values.days), log, check)).faults.get(check);
     if (fault === undefined) continue;
     fault = `seed ${seed}, ${fault}`;

@@ -19,7 +19,7 @@ import { type Check, Judge } from './judge.ts';
 const WORK_LIMIT = 50_000;
 const MONDAY = Date.parse('2026-01-05T00:00Z');
 /** In minutes of the day. The short one closes during runs. */
-const WINDOWS = { '02:00-02:07': [120, 127], '22:00-23:30': [1320, 1410] };
+const WINDOWS = { '02:00-02:03': [120, 123], '22:00-23:30': [1320, 1410] };
 const CHART = parse(readFileSync(join(import.meta.dirname, '../../charts/restow/values.yaml'), 'utf8'));
 
 const clock = new Clock();

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { List } from '../api.ts';
 import type { Cases } from '../cases.ts';
 import { runClient } from '../client.ts';
+import { ADD_ON_RIGHT } from '../judge/audit.ts';
 import { isReady, type Pod } from '../pods.ts';
 import { judged } from '../runs/run.ts';
 import { ALL_KINDS } from '../runs/scenes.ts';
@@ -109,10 +110,7 @@ export async function testAgent(cases: Cases, isFull: boolean): Promise<void> {
     );
 
     await cases.run('the agent has the rights that it needs, and no others', async () =>
-      // Add-ons are listed only in clusters that have them.
-      (await account.misfits()).filter(
-        (line) => !/^never used: .*(rollouts|nodeclaims|podtemplates)$/.test(line),
-      ),
+      (await account.misfits()).filter((line) => !(line.startsWith('never used') && ADD_ON_RIGHT.test(line))),
     );
   } finally {
     await cluster.stop();

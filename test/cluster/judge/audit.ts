@@ -76,3 +76,6 @@ function requested({ verb, objectRef, requestURI }: Event): string {
   const { apiGroup, resource, subresource } = objectRef;
   return `${verb} ${apiGroup ? `${apiGroup}/` : ''}${resource}${subresource ? `/${subresource}` : ''}`;
 }
+
+/** Rights for add-ons, which are used only in clusters that have them. */
+export const ADD_ON_RIGHT = /(rollouts|nodeclaims|podtemplates)$/;

@@ -4,7 +4,7 @@ import type { KubernetesObject } from '../api.ts';
 import type { Cases } from '../cases.ts';
 import { runClient, startClient } from '../client.ts';
 import { example } from '../example.ts';
-import { misfits, type PolicyRule, requests } from '../judge/audit.ts';
+import { ADD_ON_RIGHT, misfits, type PolicyRule, requests } from '../judge/audit.ts';
 import { bringToLife, until } from '../scene.ts';
 import { FAULT } from '../stages.ts';
 import { type Cluster, startCluster } from '../start.ts';
@@ -53,7 +53,10 @@ export async function testExample(cases: Cases, seed: number): Promise<void> {
   }
   await cases.run('the client has the rights that it needs, and no others', async () => {
     const { forbidden, unused } = misfits(log, 'restricted', granted);
-    return [...forbidden.map((each) => `forbidden: ${each}`), ...unused.map((each) => `never used: ${each}`)];
+    return [
+      ...forbidden.map((each) => `forbidden: ${each}`),
+      ...unused.filter((each) => !ADD_ON_RIGHT.test(each)).map((each) => `never used: ${each}`),
+    ];
   });
 }
 
