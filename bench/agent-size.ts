@@ -14,7 +14,7 @@ import { generatedObjects, PODS_PER_NODE } from './service/generated-dump.ts';
 const folder = mkdtempSync(join(tmpdir(), 'restow-agent-'));
 process.once('exit', () => rmSync(folder, { recursive: true }));
 const [kubeconfig, config] = [join(folder, 'kubeconfig'), join(folder, 'config')];
-writeFileSync(config, JSON.stringify({ mode: 'report', interval: '2s', policy: { namespaces: ['*'] } }));
+writeFileSync(config, JSON.stringify({ mode: 'report', policy: { interval: '2s', namespaces: ['*'] } }));
 
 async function measure(nodes: number): Promise<object> {
   const api = new WatchServer();
