@@ -22,6 +22,7 @@ export type Once = (
 /** Per-request state for the handler, the log line and the response headers. */
 export interface Variables {
   requestId: string;
+  operationId?: string;
   /** Authorizes the caller or throws. Sets `actor`, `store` and `rateLimit`. */
   admit(scope: Scope): Promise<void>;
   actor: Actor;

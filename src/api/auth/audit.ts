@@ -1,10 +1,11 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
-import { type AuditEntry, listAudit } from '../../store/audit.ts';
+import { type AuditEntry, audit, listAudit } from '../../store/audit.ts';
 import { drawId } from '../../store/draw-id.ts';
+import type { Statement } from '../../store/tenant-store.ts';
 import { Moment, moment } from '../http/moments.ts';
 import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
-import { type AppEnv, jsonContent, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { storeOf } from './access.ts';
 
@@ -33,6 +34,21 @@ export function auditEntry(
   return { id, createdAt: now(), actor: context.get('actor').id, action, subject };
 }
 
+/** Writes a change in one batch with the audit entry of the current operation. */
+export async function writeAudited(
+  context: Context<AppEnv>,
+  service: Pick<Service, 'now' | 'newId'>,
+  subject: string,
+  ...[first, ...others]: [Statement, ...Statement[]]
+): Promise<void> {
+  const store = storeOf(context);
+  await store.db.batch([
+    first,
+    ...others,
+    audit(store, auditEntry(context, service, context.get('operationId') ?? '', subject)),
+  ]);
+}
+
 /** GET /v1/audit-entries. */
 export function auditLog(app: OpenAPIHono<AppEnv>): void {
   operation(
@@ -46,20 +62,17 @@ export function auditLog(app: OpenAPIHono<AppEnv>): void {
       summary: 'List audit entries',
       query: PageQuery,
       responses: {
-        200: {
-          description: 'Newest first.',
-          content: jsonContent(listOf(Entry, 'AuditEntryList'), {
-            items: [
-              {
-                id: 'aud_0b1f6a2c9d3e4f5061728394a5b6c7d8',
-                createdAt: '2026-12-01T08:00:00.000Z',
-                actor: 'key_0b1f6a2c9d3e4f5061728394a5b6c7d8',
-                action: 'revokeKey',
-                subject: 'key_5b0f2c6e9d3a4187b2c4d6e8f0a1b3c5',
-              },
-            ],
-          }),
-        },
+        200: jsonResponse('Newest first.', listOf(Entry, 'AuditEntryList'), {
+          items: [
+            {
+              id: 'aud_0b1f6a2c9d3e4f5061728394a5b6c7d8',
+              createdAt: '2026-12-01T08:00:00.000Z',
+              actor: 'key_0b1f6a2c9d3e4f5061728394a5b6c7d8',
+              action: 'revokeKey',
+              subject: 'key_5b0f2c6e9d3a4187b2c4d6e8f0a1b3c5',
+            },
+          ],
+        }),
       },
     },
     async (context) => {

@@ -1,16 +1,22 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
-import { audit } from '../../store/audit.ts';
 import { addKey, keyById, listKeys, revokeKey, rotateKey, type StoredKey } from '../../store/keys.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
 import { Moment, moment } from '../http/moments.ts';
-import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
+import { PageQuery, pageResponses, readPage, toList } from '../http/pages.ts';
 import { RequestProblem } from '../http/problem.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
+import {
+  type AppEnv,
+  BODY_PROBLEMS,
+  jsonBody,
+  jsonResponse,
+  operation,
+  pathId,
+} from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { SCOPES, storeOf } from './access.ts';
-import { auditEntry } from './audit.ts';
+import { writeAudited } from './audit.ts';
 import { drawKey } from './new-key.ts';
 
 const DAY = 24 * 3600 * 1000;
@@ -54,9 +60,7 @@ const EXAMPLE: z.infer<typeof Key> = {
 };
 const EXAMPLE_SECRET = `rsk_${EXAMPLE.id.slice(4)}_${'5e'.repeat(32)}`;
 
-const keyParams = z.object({
-  id: z.string().openapi({ param: { name: 'id', in: 'path' }, example: EXAMPLE.id }),
-});
+const keyParams = z.object({ id: pathId(EXAMPLE.id) });
 
 /** Keys of the sender's tenant: GET, POST /v1/keys, POST /v1/keys/{id}/rotate, DELETE /v1/keys/{id}. */
 export function keys(app: OpenAPIHono<AppEnv>, service: Service): void {
@@ -70,12 +74,7 @@ export function keys(app: OpenAPIHono<AppEnv>, service: Service): void {
       operationId: 'listKeys',
       summary: 'List API keys',
       query: PageQuery,
-      responses: {
-        200: {
-          description: 'Newest first.',
-          content: jsonContent(listOf(Key, 'KeyList'), { items: [EXAMPLE] }),
-        },
-      },
+      responses: pageResponses(Key, 'KeyList', EXAMPLE),
     },
     async (context) => {
       const { page } = readPage(context, PageQuery);
@@ -91,20 +90,12 @@ export function keys(app: OpenAPIHono<AppEnv>, service: Service): void {
       path: '/v1/keys',
       operationId: 'createKey',
       summary: 'Create an API key',
-      request: {
-        body: {
-          required: true,
-          content: jsonContent(KeyRequest, { name: EXAMPLE.name, scopes: EXAMPLE.scopes }),
-        },
-      },
-      responses: {
-        201: { description: 'The key.', content: jsonContent(NewKey, { ...EXAMPLE, key: EXAMPLE_SECRET }) },
-      },
+      request: { body: jsonBody(KeyRequest, { name: EXAMPLE.name, scopes: EXAMPLE.scopes }) },
+      responses: { 201: jsonResponse('The key.', NewKey, { ...EXAMPLE, key: EXAMPLE_SECRET }) },
       problems: BODY_PROBLEMS,
     },
     async (context) => {
       const { name, scopes, expiresInDays } = readInput(await readBody(context.req.raw), readRequest);
-      const store = storeOf(context);
       const createdAt = service.now();
       const { id, key, hash } = await drawKey();
       const row = {
@@ -115,7 +106,7 @@ export function keys(app: OpenAPIHono<AppEnv>, service: Service): void {
         createdAt,
         expiresAt: expiresInDays === undefined ? null : createdAt + expiresInDays * DAY,
       };
-      await store.db.batch([addKey(store, row), audit(store, auditEntry(context, service, 'createKey', id))]);
+      await writeAudited(context, service, id, addKey(storeOf(context), row));
       return context.json({ ...shown({ ...row, revokedAt: null }), key }, 201);
     },
   );
@@ -131,21 +122,14 @@ export function keys(app: OpenAPIHono<AppEnv>, service: Service): void {
       description: 'The previous secret stays valid for 24 hours.',
       request: { params: keyParams },
       responses: {
-        200: {
-          description: 'The key, with its new secret.',
-          content: jsonContent(NewKey, { ...EXAMPLE, key: EXAMPLE_SECRET }),
-        },
+        200: jsonResponse('The key, with its new secret.', NewKey, { ...EXAMPLE, key: EXAMPLE_SECRET }),
       },
       problems: ['not-found'],
     },
     async (context) => {
-      const store = storeOf(context);
       const row = await named(context);
       const { key, hash } = await drawKey(row.id);
-      await store.db.batch([
-        rotateKey(store, row.id, hash, service.now()),
-        audit(store, auditEntry(context, service, 'rotateKey', row.id)),
-      ]);
+      await writeAudited(context, service, row.id, rotateKey(storeOf(context), row.id, hash, service.now()));
       return context.json({ ...shown(row), key });
     },
   );
@@ -164,12 +148,8 @@ export function keys(app: OpenAPIHono<AppEnv>, service: Service): void {
       problems: ['not-found'],
     },
     async (context) => {
-      const store = storeOf(context);
       const { id } = await named(context);
-      await store.db.batch([
-        revokeKey(store, id, service.now()),
-        audit(store, auditEntry(context, service, 'revokeKey', id)),
-      ]);
+      await writeAudited(context, service, id, revokeKey(storeOf(context), id, service.now()));
       return context.body(null, 204);
     },
   );

@@ -1,6 +1,6 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import { Moment, moment } from '../http/moments.ts';
-import { type AppEnv, jsonContent, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonResponse, operation } from '../openapi/operation.ts';
 import { SCOPES } from './access.ts';
 
 const Me = z
@@ -24,14 +24,11 @@ export function me(app: OpenAPIHono<AppEnv>): void {
       scope: 'read',
       summary: 'Get the current API key',
       responses: {
-        200: {
-          description: 'The key of the request.',
-          content: jsonContent(Me, {
-            key: 'key_0b1f6a2c9d3e4f5061728394a5b6c7d8',
-            tenant: 'acme',
-            scopes: ['read', 'plan'],
-          }),
-        },
+        200: jsonResponse('The key of the request.', Me, {
+          key: 'key_0b1f6a2c9d3e4f5061728394a5b6c7d8',
+          tenant: 'acme',
+          scopes: ['read', 'plan'],
+        }),
       },
     },
     (context) => {

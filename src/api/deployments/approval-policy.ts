@@ -2,12 +2,11 @@ import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import { formatMoney, money } from '../../model/decimal.ts';
 import { Money } from '../../model/values/amounts.ts';
 import { setApprovalPolicy } from '../../store/approval-policy.ts';
-import { audit } from '../../store/audit.ts';
 import { storeOf } from '../auth/access.ts';
-import { auditEntry } from '../auth/audit.ts';
+import { writeAudited } from '../auth/audit.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { deploymentParams, findDeployment } from './format.ts';
 
@@ -44,7 +43,7 @@ export function approvalPolicy(app: OpenAPIHono<AppEnv>, service: Service): void
       scope: 'read',
       summary: "Get a deployment's approval policy",
       request: { params: deploymentParams },
-      responses: { 200: { description: 'The policy.', content: jsonContent(ApprovalPolicy, EXAMPLE) } },
+      responses: { 200: jsonResponse('The policy.', ApprovalPolicy, EXAMPLE) },
       problems: ['not-found'],
     },
     async (context) => {
@@ -63,25 +62,23 @@ export function approvalPolicy(app: OpenAPIHono<AppEnv>, service: Service): void
       summary: "Set a deployment's approval policy",
       description:
         'Applies to every plan that becomes ready from now on, including those that alerts trigger. A plan needs a person if it has no moves, if a newer snapshot has arrived, or while another plan is being applied.',
-      request: {
-        params: deploymentParams,
-        body: { required: true, content: jsonContent(ApprovalPolicy, EXAMPLE) },
-      },
+      request: { params: deploymentParams, body: jsonBody(ApprovalPolicy, EXAMPLE) },
       responses: { 204: { description: 'Saved.' } },
       problems: [...BODY_PROBLEMS, 'not-found'],
     },
     async (context) => {
-      const store = storeOf(context);
       const { deployment } = await findDeployment(context);
       const { minimumSaving, ...limits } = readInput(await readBody(context.req.raw), readPolicy);
       const policy = {
         ...limits,
         ...(minimumSaving !== undefined && { minimumSaving: formatMoney(money(minimumSaving)) }),
       };
-      await store.db.batch([
-        setApprovalPolicy(store, deployment.id, JSON.stringify(policy)),
-        audit(store, auditEntry(context, service, 'putApprovalPolicy', deployment.name)),
-      ]);
+      await writeAudited(
+        context,
+        service,
+        deployment.name,
+        setApprovalPolicy(storeOf(context), deployment.id, JSON.stringify(policy)),
+      );
       return context.body(null, 204);
     },
   );

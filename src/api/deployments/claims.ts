@@ -5,7 +5,7 @@ import { storeOf } from '../auth/access.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
 import { RequestProblem } from '../http/problem.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { answerChange, type Found, requireState } from './change.ts';
 import { DeploymentPlan, EXAMPLE_CLAIMED, planParams } from './plan-format.ts';
@@ -38,7 +38,7 @@ const claimParams = planParams.extend({
     example: String(EXAMPLE_CLAIMED.claim.number),
   }),
 });
-const body = { required: true, content: jsonContent(ClaimRequest, { seconds: 60, reason: 'Slot 2 of 5.' }) };
+const body = jsonBody(ClaimRequest, { seconds: 60, reason: 'Slot 2 of 5.' });
 
 /** POST …/plans/{id}/claims: an agent claims a plan, renews the claim, and ends it. */
 export function planClaims(app: OpenAPIHono<AppEnv>, service: Service): void {
@@ -48,10 +48,7 @@ export function planClaims(app: OpenAPIHono<AppEnv>, service: Service): void {
     scope: 'execute' as const,
     problems: [...BODY_PROBLEMS, 'not-found' as const, 'conflict' as const],
   };
-  const claimed = {
-    description: 'The plan, with the claim.',
-    content: jsonContent(DeploymentPlan, EXAMPLE_CLAIMED),
-  };
+  const claimed = jsonResponse('The plan, with the claim.', DeploymentPlan, EXAMPLE_CLAIMED);
   operation(
     app,
     {
@@ -115,16 +112,8 @@ export function planClaims(app: OpenAPIHono<AppEnv>, service: Service): void {
       path: '/v1/deployments/{name}/plans/{id}/claims/{number}/end',
       operationId: 'endClaim',
       summary: 'End a claim',
-      request: {
-        params: claimParams,
-        body: { required: true, content: jsonContent(ClaimEnd, { result: 'applied' }) },
-      },
-      responses: {
-        200: {
-          description: 'The plan.',
-          content: jsonContent(DeploymentPlan, { ...EXAMPLE_CLAIMED, state: 'applied' }),
-        },
-      },
+      request: { params: claimParams, body: jsonBody(ClaimEnd, { result: 'applied' }) },
+      responses: { 200: jsonResponse('The plan.', DeploymentPlan, { ...EXAMPLE_CLAIMED, state: 'applied' }) },
     },
     async (context) => {
       const { result, reason = null } = readInput(await readBody(context.req.raw), readEnd);

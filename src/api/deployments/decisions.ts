@@ -8,7 +8,7 @@ import { storeOf } from '../auth/access.ts';
 import { readInput, readOptionalBody } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
 import { RequestProblem } from '../http/problem.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonContent, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { answerChange, type Found, requireState } from './change.ts';
 import { DeploymentPlan, EXAMPLE_PROPOSED, planParams } from './plan-format.ts';
@@ -42,10 +42,7 @@ export function planDecisions(app: OpenAPIHono<AppEnv>, service: Service): void 
       description:
         'If the deployment has changed, the plan must be valid for the latest snapshot. The approval covers nodes and limits, not pod names. It lapses when the moves become invalid or their nodes change price, or when another plan is claimed.',
       responses: {
-        200: {
-          description: 'The plan, approved.',
-          content: jsonContent(DeploymentPlan, { ...EXAMPLE_PROPOSED, state: 'approved' }),
-        },
+        200: jsonResponse('The plan, approved.', DeploymentPlan, { ...EXAMPLE_PROPOSED, state: 'approved' }),
       },
     },
     async (context) => {
@@ -70,10 +67,7 @@ export function planDecisions(app: OpenAPIHono<AppEnv>, service: Service): void 
       description:
         'Revokes any claim, so its next renewal fails. Moves that were already made are not undone.',
       responses: {
-        200: {
-          description: 'The plan, rejected.',
-          content: jsonContent(DeploymentPlan, { ...EXAMPLE_PROPOSED, state: 'rejected' }),
-        },
+        200: jsonResponse('The plan, rejected.', DeploymentPlan, { ...EXAMPLE_PROPOSED, state: 'rejected' }),
       },
     },
     async (context) => {

@@ -1,10 +1,9 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
-import { audit } from '../../store/audit.ts';
 import { eraseDeployment, listDeployments } from '../../store/deployments.ts';
 import { storeOf } from '../auth/access.ts';
-import { auditEntry } from '../auth/audit.ts';
+import { writeAudited } from '../auth/audit.ts';
 import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
-import { type AppEnv, jsonContent, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import {
   Deployment,
@@ -34,12 +33,7 @@ export function deployments(app: OpenAPIHono<AppEnv>, service: Service): void {
       scope: 'read',
       summary: 'List deployments',
       query: PageQuery,
-      responses: {
-        200: {
-          description: 'Newest first.',
-          content: jsonContent(DeploymentList, { items: [EXAMPLE_DEPLOYMENT] }),
-        },
-      },
+      responses: { 200: jsonResponse('Newest first.', DeploymentList, { items: [EXAMPLE_DEPLOYMENT] }) },
     },
     async (context) => {
       const { page } = readPage(context, PageQuery);
@@ -66,12 +60,7 @@ export function deployments(app: OpenAPIHono<AppEnv>, service: Service): void {
       scope: 'read',
       summary: 'Get a deployment',
       request: { params: deploymentParams },
-      responses: {
-        200: {
-          description: 'The deployment.',
-          content: jsonContent(Deployment, EXAMPLE_DEPLOYMENT),
-        },
-      },
+      responses: { 200: jsonResponse('The deployment.', Deployment, EXAMPLE_DEPLOYMENT) },
       problems: ['not-found'],
     },
     async (context) => context.json(deploymentShown(await findDeployment(context))),
@@ -92,12 +81,8 @@ export function deployments(app: OpenAPIHono<AppEnv>, service: Service): void {
       problems: ['not-found'],
     },
     async (context) => {
-      const store = storeOf(context);
       const { deployment } = await findDeployment(context);
-      await store.db.batch([
-        ...eraseDeployment(store, deployment),
-        audit(store, auditEntry(context, service, 'eraseDeployment', deployment.name)),
-      ]);
+      await writeAudited(context, service, deployment.name, ...eraseDeployment(storeOf(context), deployment));
       return context.body(null, 204);
     },
   );

@@ -12,7 +12,7 @@ import type { Statement } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
 import { auditEntry } from '../auth/audit.ts';
 import { readBody, readInput } from '../http/body.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { deploymentParams, findDeployment } from './format.ts';
 
@@ -30,7 +30,7 @@ export function deploymentOptions(app: OpenAPIHono<AppEnv>, service: Service): v
       scope: 'read',
       summary: "Get a deployment's options",
       request: { params: deploymentParams },
-      responses: { 200: { description: 'The stored settings.', content: jsonContent(Options, EXAMPLE) } },
+      responses: { 200: jsonResponse('The stored settings.', Options, EXAMPLE) },
       problems: ['not-found'],
     },
     async (context) => {
@@ -49,10 +49,7 @@ export function deploymentOptions(app: OpenAPIHono<AppEnv>, service: Service): v
       scope: 'plan',
       summary: "Set a deployment's options",
       description: 'The options apply to all later plans of the deployment.',
-      request: {
-        params: deploymentParams,
-        body: { required: true, content: jsonContent(Options, EXAMPLE) },
-      },
+      request: { params: deploymentParams, body: jsonBody(Options, EXAMPLE) },
       responses: { 204: { description: 'Saved.' } },
       problems: [...BODY_PROBLEMS, 'not-found'],
     },

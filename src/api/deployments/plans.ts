@@ -16,6 +16,7 @@ import {
   type AppEnv,
   BODY_PROBLEMS,
   jsonContent,
+  jsonResponse,
   madeId,
   operation,
   textHeader,
@@ -114,10 +115,10 @@ export function deploymentPlans(app: OpenAPIHono<AppEnv>, service: Service): voi
       summary: 'Get a deployment plan',
       request: { params: planParams },
       responses: {
-        200: {
-          description: 'The plan, including its moves once they are computed.',
-          content: jsonContent(DeploymentPlanInFull, { ...EXAMPLE_PROPOSED, plan: example.plan }),
-        },
+        200: jsonResponse('The plan, including its moves once they are computed.', DeploymentPlanInFull, {
+          ...EXAMPLE_PROPOSED,
+          plan: example.plan,
+        }),
       },
       problems: ['not-found'],
     },

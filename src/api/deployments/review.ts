@@ -9,7 +9,7 @@ import { Violation } from '../../model/violation.ts';
 import { deploymentText, snapshotById } from '../../store/deployments.ts';
 import { storeOf } from '../auth/access.ts';
 import { RequestProblem } from '../http/problem.ts';
-import { type AppEnv, jsonContent, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonResponse, operation } from '../openapi/operation.ts';
 import { EXAMPLE_SNAPSHOT } from './format.ts';
 import { findPlan, planParams } from './plan-format.ts';
 import { stillHolds } from './still-holds.ts';
@@ -66,16 +66,13 @@ export function planReview(app: OpenAPIHono<AppEnv>): void {
       summary: 'Review a plan against the latest snapshot',
       request: { params: planParams },
       responses: {
-        200: {
-          description: 'The plan against the latest snapshot.',
-          content: jsonContent(PlanReview, {
-            snapshot: EXAMPLE_SNAPSHOT.id,
-            latest: EXAMPLE_SNAPSHOT.id,
-            holds: true,
-            violations: [],
-            changes: UNCHANGED,
-          }),
-        },
+        200: jsonResponse('The plan against the latest snapshot.', PlanReview, {
+          snapshot: EXAMPLE_SNAPSHOT.id,
+          latest: EXAMPLE_SNAPSHOT.id,
+          holds: true,
+          violations: [],
+          changes: UNCHANGED,
+        }),
       },
       problems: ['not-found', 'conflict'],
     },

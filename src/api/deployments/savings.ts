@@ -15,7 +15,7 @@ import { deploymentText, type KnownDeployment, setBills } from '../../store/depl
 import type { Statement, TenantStore } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
 import { Moment, moment } from '../http/moments.ts';
-import { type AppEnv, jsonContent, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { deploymentParams, findDeployment } from './format.ts';
 import { EXAMPLE_PROPOSED } from './plan-format.ts';
@@ -76,23 +76,20 @@ export function savings(app: OpenAPIHono<AppEnv>, { now }: Pick<Service, 'now'>)
         '`items` uses the prices in each planned snapshot and ignores later changes to the cluster. `realized` follows the nodes of later snapshots.',
       request: { params: deploymentParams },
       responses: {
-        200: {
-          description: 'The savings.',
-          content: jsonContent(Savings, {
-            items: [
-              {
-                currency: 'USD',
-                plans: 1,
-                since: '2026-12-01T09:00:00.000Z',
-                perHour: '10',
-                total: '240',
-                steps: [
-                  { at: '2026-12-01T09:00:00.000Z', plan: EXAMPLE_PROPOSED.id, perHour: '10', total: '0' },
-                ],
-              },
-            ],
-          }),
-        },
+        200: jsonResponse('The savings.', Savings, {
+          items: [
+            {
+              currency: 'USD',
+              plans: 1,
+              since: '2026-12-01T09:00:00.000Z',
+              perHour: '10',
+              total: '240',
+              steps: [
+                { at: '2026-12-01T09:00:00.000Z', plan: EXAMPLE_PROPOSED.id, perHour: '10', total: '0' },
+              ],
+            },
+          ],
+        }),
       },
       problems: ['not-found'],
     },

@@ -22,14 +22,16 @@ import { drawId } from '../../store/draw-id.ts';
 import type { Statement, TenantStore } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
 import { matches } from '../http/etags.ts';
-import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
+import { PageQuery, pageResponses, readPage, toList } from '../http/pages.ts';
 import { RequestProblem } from '../http/problem.ts';
 import { example } from '../openapi/examples.ts';
 import {
   type AppEnv,
   BODY_PROBLEMS,
+  jsonBody,
   jsonContent,
   operation,
+  pathId,
   readQuery,
   textHeader,
 } from '../openapi/operation.ts';
@@ -48,9 +50,7 @@ import { saveOptions } from './options.ts';
 import { recordBill } from './savings.ts';
 import { survivingApprovals } from './still-holds.ts';
 
-const snapshotParams = deploymentParams.extend({
-  id: z.string().openapi({ param: { name: 'id', in: 'path' }, example: EXAMPLE_SNAPSHOT.id }),
-});
+const snapshotParams = deploymentParams.extend({ id: pathId(EXAMPLE_SNAPSHOT.id) });
 const ETAG = { ETag: textHeader('The digest of the snapshot, in quotes.') };
 const condition = (name: string, description: string) =>
   z
@@ -79,7 +79,7 @@ export function deploymentSnapshots(app: OpenAPIHono<AppEnv>, service: Service):
           'If-Match': condition('If-Match', 'Only if the latest snapshot has this ETag.'),
           'If-None-Match': condition('If-None-Match', '`*`: only if there is no such deployment yet.'),
         }),
-        body: { required: true, content: jsonContent(Snapshot, example.snapshot) },
+        body: jsonBody(Snapshot, example.snapshot),
       },
       responses: {
         200: {
@@ -129,12 +129,7 @@ export function deploymentSnapshots(app: OpenAPIHono<AppEnv>, service: Service):
       summary: "List a deployment's snapshots",
       query: PageQuery,
       request: { params: deploymentParams },
-      responses: {
-        200: {
-          description: 'Newest first.',
-          content: jsonContent(listOf(DeploymentSnapshot, 'SnapshotList'), { items: [EXAMPLE_SNAPSHOT] }),
-        },
-      },
+      responses: pageResponses(DeploymentSnapshot, 'SnapshotList', EXAMPLE_SNAPSHOT),
     },
     async (context) => {
       const { page } = readPage(context, PageQuery);

@@ -2,15 +2,14 @@ import type { OpenAPIHono } from '@hono/zod-openapi';
 import { latestQuestion } from '../../jobs/plan-deployment.ts';
 import { unknownToCompliance } from '../../network/compliance.ts';
 import { NOTHING_YET } from '../../network/service-levels.ts';
-import { audit } from '../../store/audit.ts';
 import { listDecisions, setTargets, targetsOf } from '../../store/deployment-targets.ts';
 import { storeOf } from '../auth/access.ts';
-import { auditEntry } from '../auth/audit.ts';
+import { writeAudited } from '../auth/audit.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
-import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
+import { PageQuery, pageResponses, readPage, toList } from '../http/pages.ts';
 import { wakeJobs } from '../jobs/jobs.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { deploymentParams, findDeployment } from './format.ts';
 import { observe } from './observe.ts';
@@ -44,9 +43,7 @@ export function deploymentTargets(app: OpenAPIHono<AppEnv>, service: Service): v
       operationId: 'getTargets',
       scope: 'read',
       summary: 'Get response time targets',
-      responses: {
-        200: { description: 'The stored settings.', content: jsonContent(Targets, EXAMPLE_TARGETS) },
-      },
+      responses: { 200: jsonResponse('The stored settings.', Targets, EXAMPLE_TARGETS) },
       problems: ['not-found'],
     },
     async (context) => {
@@ -66,10 +63,7 @@ export function deploymentTargets(app: OpenAPIHono<AppEnv>, service: Service): v
       operationId: 'putTargets',
       scope: 'plan',
       summary: 'Set response time targets',
-      request: {
-        params: deploymentParams,
-        body: { required: true, content: jsonContent(Targets, EXAMPLE_TARGETS) },
-      },
+      request: { params: deploymentParams, body: jsonBody(Targets, EXAMPLE_TARGETS) },
       responses: { 204: { description: 'Saved.' } },
       problems: [...BODY_PROBLEMS, 'not-found'],
     },
@@ -86,10 +80,7 @@ export function deploymentTargets(app: OpenAPIHono<AppEnv>, service: Service): v
         targets: JSON.stringify(targets),
         watch: JSON.stringify(NOTHING_YET),
       };
-      await store.db.batch([
-        setTargets(store, row),
-        audit(store, auditEntry(context, service, 'putTargets', known.deployment.name)),
-      ]);
+      await writeAudited(context, service, known.deployment.name, setTargets(store, row));
       return context.body(null, 204);
     },
   );
@@ -105,13 +96,8 @@ export function deploymentTargets(app: OpenAPIHono<AppEnv>, service: Service): v
       summary: 'Report response times',
       description:
         'A missed target triggers a plan that follows the compliance rules. The plan still needs approval.',
-      request: {
-        params: deploymentParams,
-        body: { required: true, content: jsonContent(Observations, EXAMPLE_OBSERVATIONS) },
-      },
-      responses: {
-        200: { description: 'The status of each target.', content: jsonContent(Judged, EXAMPLE_JUDGED) },
-      },
+      request: { params: deploymentParams, body: jsonBody(Observations, EXAMPLE_OBSERVATIONS) },
+      responses: { 200: jsonResponse('The status of each target.', Judged, EXAMPLE_JUDGED) },
       problems: [...BODY_PROBLEMS, 'not-found'],
     },
     async (context) => {
@@ -132,12 +118,7 @@ export function deploymentTargets(app: OpenAPIHono<AppEnv>, service: Service): v
       scope: 'read',
       summary: 'List plans triggered by missed targets',
       query: PageQuery,
-      responses: {
-        200: {
-          description: 'Newest first.',
-          content: jsonContent(listOf(Decision, 'DecisionList'), { items: [EXAMPLE_DECISION] }),
-        },
-      },
+      responses: pageResponses(Decision, 'DecisionList', EXAMPLE_DECISION),
       problems: ['not-found'],
     },
     async (context) => {

@@ -2,7 +2,6 @@ import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import { sha256 } from '../../model/canonical.ts';
 import { PlainName } from '../../model/values/names.ts';
-import { audit } from '../../store/audit.ts';
 import { drawId } from '../../store/draw-id.ts';
 import {
   addExtender,
@@ -12,14 +11,21 @@ import {
   type StoredExtender,
 } from '../../store/extender-endpoints.ts';
 import { storeOf } from '../auth/access.ts';
-import { auditEntry } from '../auth/audit.ts';
+import { writeAudited } from '../auth/audit.ts';
 import { randomHex } from '../auth/new-key.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
 import { Moment, moment } from '../http/moments.ts';
-import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
+import { PageQuery, pageResponses, readPage, toList } from '../http/pages.ts';
 import { RequestProblem } from '../http/problem.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
+import {
+  type AppEnv,
+  BODY_PROBLEMS,
+  jsonBody,
+  jsonResponse,
+  operation,
+  pathId,
+} from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 
 const ExtenderRequest = z
@@ -43,9 +49,7 @@ const EXAMPLE = {
   deployment: 'shop',
   createdAt: '2026-12-01T08:00:00.000Z',
 };
-const params = z.object({
-  id: z.string().openapi({ param: { name: 'id', in: 'path' }, example: EXAMPLE.id }),
-});
+const params = z.object({ id: pathId(EXAMPLE.id) });
 
 /** GET, POST /v1/extender-endpoints; GET, DELETE …/{id}. */
 export function extenderEndpoints(app: OpenAPIHono<AppEnv>, service: Service): void {
@@ -60,12 +64,7 @@ export function extenderEndpoints(app: OpenAPIHono<AppEnv>, service: Service): v
       scope: 'read',
       summary: 'List extender endpoints',
       query: PageQuery,
-      responses: {
-        200: {
-          description: 'Newest first.',
-          content: jsonContent(listOf(Extender, 'ExtenderEndpointList'), { items: [EXAMPLE] }),
-        },
-      },
+      responses: pageResponses(Extender, 'ExtenderEndpointList', EXAMPLE),
     },
     async (context) => {
       const { page } = readPage(context, PageQuery);
@@ -83,17 +82,12 @@ export function extenderEndpoints(app: OpenAPIHono<AppEnv>, service: Service): v
       summary: 'Create an extender endpoint',
       description:
         'The endpoint steers new pods to their nodes in the claimed or approved plan. It does not create or delete pods.',
-      request: {
-        body: { required: true, content: jsonContent(ExtenderRequest, { deployment: EXAMPLE.deployment }) },
-      },
+      request: { body: jsonBody(ExtenderRequest, { deployment: EXAMPLE.deployment }) },
       responses: {
-        201: {
-          description: 'The endpoint and its address.',
-          content: jsonContent(NewExtender, {
-            ...EXAMPLE,
-            urlPrefix: `https://restow.example.com/v1/extender/ext_${'4d'.repeat(16)}`,
-          }),
-        },
+        201: jsonResponse('The endpoint and its address.', NewExtender, {
+          ...EXAMPLE,
+          urlPrefix: `https://restow.example.com/v1/extender/ext_${'4d'.repeat(16)}`,
+        }),
       },
       problems: BODY_PROBLEMS,
     },
@@ -102,11 +96,7 @@ export function extenderEndpoints(app: OpenAPIHono<AppEnv>, service: Service): v
       const address = `ext_${randomHex(16)}`;
       const addressHash = await sha256(address);
       const row = { id: drawId('exe', service), addressHash, deployment, createdAt: service.now() };
-      const store = storeOf(context);
-      await store.db.batch([
-        addExtender(store, row),
-        audit(store, auditEntry(context, service, 'createExtenderEndpoint', row.id)),
-      ]);
+      await writeAudited(context, service, row.id, addExtender(storeOf(context), row));
       const urlPrefix = `${new URL(context.req.url).origin}/v1/extender/${address}`;
       return context.json({ ...shown(row), urlPrefix }, 201);
     },
@@ -120,7 +110,7 @@ export function extenderEndpoints(app: OpenAPIHono<AppEnv>, service: Service): v
       operationId: 'getExtenderEndpoint',
       scope: 'read',
       summary: 'Get an extender endpoint',
-      responses: { 200: { description: 'The endpoint.', content: jsonContent(Extender, EXAMPLE) } },
+      responses: { 200: jsonResponse('The endpoint.', Extender, EXAMPLE) },
       problems: ['not-found'],
     },
     async (context) => context.json(shown(await named(context))),
@@ -139,12 +129,8 @@ export function extenderEndpoints(app: OpenAPIHono<AppEnv>, service: Service): v
       problems: ['not-found'],
     },
     async (context) => {
-      const store = storeOf(context);
       const { id } = await named(context);
-      await store.db.batch([
-        removeExtender(store, id),
-        audit(store, auditEntry(context, service, 'deleteExtenderEndpoint', id)),
-      ]);
+      await writeAudited(context, service, id, removeExtender(storeOf(context), id));
       return context.body(null, 204);
     },
   );

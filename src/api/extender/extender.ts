@@ -14,7 +14,7 @@ import { extenderByAddress } from '../../store/extender-endpoints.ts';
 import { MAX_BODY_BYTES, parseForeign, readBytes } from '../http/body.ts';
 import { faultOf } from '../http/observe.ts';
 import { RequestProblem } from '../http/problem.ts';
-import { type AppEnv, jsonContent, operation, textHeader } from '../openapi/operation.ts';
+import { type AppEnv, jsonBody, jsonContent, operation, textHeader } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { FOLLOWED, type Followed, followEndpoint } from './follow.ts';
 
@@ -73,10 +73,7 @@ export function extender(app: OpenAPIHono<AppEnv>, service: Service): void {
           example: `ext_${'4d'.repeat(16)}`,
         }),
       }),
-      body: {
-        required: true,
-        content: jsonContent(z.record(z.string(), z.unknown()), EXAMPLE_ARGS),
-      },
+      body: jsonBody(z.record(z.string(), z.unknown()), EXAMPLE_ARGS),
     },
     problems: ['malformed-json' as const, 'body-too-large' as const, 'invalid-input' as const],
   };

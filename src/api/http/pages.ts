@@ -1,7 +1,7 @@
 import { z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import type { Page, Position } from '../../store/page.ts';
-import { type AppEnv, readQuery } from '../openapi/operation.ts';
+import { type AppEnv, jsonResponse, readQuery } from '../openapi/operation.ts';
 
 /** Cursor pagination, newest first: `?limit=50`, then `&cursor=` with the previous page's `next`. */
 
@@ -30,6 +30,11 @@ export const PageQuery = z.strictObject({
 export function listOf<Item extends z.ZodType>(item: Item, name: string) {
   const next = z.string().optional().describe('Cursor of the next page. Omitted on the last page.');
   return z.strictObject({ items: z.array(item), next }).meta({ id: name });
+}
+
+/** The `responses` of a list. */
+export function pageResponses(item: z.ZodType, name: string, example: unknown) {
+  return { 200: jsonResponse('Newest first.', listOf(item, name), { items: [example] }) };
 }
 
 /** The page that a request asks for. One extra row is read, to know whether another page follows. */

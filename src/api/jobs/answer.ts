@@ -4,11 +4,10 @@ import { jobById, jobText, type StoredJob } from '../../store/jobs.ts';
 import { storeOf } from '../auth/access.ts';
 import { RequestProblem } from '../http/problem.ts';
 import type { AppEnv } from '../openapi/operation.ts';
+import { pathId } from '../openapi/operation.ts';
 import { EXAMPLE_JOB_ID, metadataOf } from './format.ts';
 
-export const jobParams = z.object({
-  id: z.string().openapi({ param: { name: 'id', in: 'path' }, example: EXAMPLE_JOB_ID }),
-});
+export const jobParams = z.object({ id: pathId(EXAMPLE_JOB_ID) });
 
 /** The plan is sent as it is stored, unparsed. */
 export async function jobAnswer(context: Context<AppEnv>, job: StoredJob): Promise<Response> {

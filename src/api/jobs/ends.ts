@@ -4,7 +4,7 @@ import { eraseJob, stopJob } from '../../store/jobs.ts';
 import { storeOf } from '../auth/access.ts';
 import { auditEntry } from '../auth/audit.ts';
 import { example } from '../openapi/examples.ts';
-import { type AppEnv, jsonContent, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { findJob, jobAnswer, jobParams } from './answer.ts';
 import { endedExample, Job } from './format.ts';
@@ -23,15 +23,12 @@ export function jobEnds(app: OpenAPIHono<AppEnv>, service: Service): void {
       description: 'Has no effect on a finished job.',
       request: { params: jobParams },
       responses: {
-        200: {
-          description: 'The job, which has ended.',
-          content: jsonContent(Job, {
-            ...endedExample,
-            state: 'stopped',
-            reason: 'asked',
-            plan: example.plan,
-          }),
-        },
+        200: jsonResponse('The job, which has ended.', Job, {
+          ...endedExample,
+          state: 'stopped',
+          reason: 'asked',
+          plan: example.plan,
+        }),
       },
     },
     async (context) => {

@@ -7,7 +7,7 @@ import { openStore, type TenantStore } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
 import { Moment, moment } from '../http/moments.ts';
 import { pauses, sleep } from '../http/wait.ts';
-import { type AppEnv, jsonContent, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { findJob, jobParams } from './answer.ts';
 import { progressExample } from './format.ts';
@@ -101,14 +101,11 @@ export function jobEvents(app: OpenAPIHono<AppEnv>, service: Service): void {
       description: 'EventSource cannot send an API key. Put a ticket in the URL instead.',
       request: { params: jobParams },
       responses: {
-        201: {
-          description: 'The ticket.',
-          content: jsonContent(Ticket, {
-            ticket: EXAMPLE_TICKET,
-            url: `/v1/jobs/job_3a9d1c7be2f04865a1b2c3d4e5f60718/events?ticket=${EXAMPLE_TICKET}`,
-            expiresAt: '2026-12-01T08:01:00.000Z',
-          }),
-        },
+        201: jsonResponse('The ticket.', Ticket, {
+          ticket: EXAMPLE_TICKET,
+          url: `/v1/jobs/job_3a9d1c7be2f04865a1b2c3d4e5f60718/events?ticket=${EXAMPLE_TICKET}`,
+          expiresAt: '2026-12-01T08:01:00.000Z',
+        }),
       },
       problems: ['not-found'],
     },

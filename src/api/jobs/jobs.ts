@@ -14,6 +14,7 @@ import { example } from '../openapi/examples.ts';
 import {
   type AppEnv,
   BODY_PROBLEMS,
+  jsonBody,
   jsonContent,
   madeId,
   operation,
@@ -67,7 +68,7 @@ export function jobs(app: OpenAPIHono<AppEnv>, service: Service): void {
         'Plans in the background. A first plan is available early and then improves. The final plan is identical to that of `POST /v1/plans`.',
       request: {
         headers: PreferHeader,
-        body: { required: true, content: jsonContent(PlanRequestSchema, { snapshot: example.snapshot }) },
+        body: jsonBody(PlanRequestSchema, { snapshot: example.snapshot }),
       },
       responses: accepted,
       problems: BODY_PROBLEMS,

@@ -4,7 +4,7 @@ import { jobText, listJobs, type StoredJob } from '../../store/jobs.ts';
 import { storeOf } from '../auth/access.ts';
 import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
 import { example } from '../openapi/examples.ts';
-import { type AppEnv, jsonContent, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonResponse, operation } from '../openapi/operation.ts';
 import { PlanRequest } from '../plans/plans.ts';
 import type { Service } from '../service.ts';
 import { findJob, idOf, jobAnswer, jobParams, notFound } from './answer.ts';
@@ -32,10 +32,9 @@ export function jobReads(app: OpenAPIHono<AppEnv>, service: Service): void {
       summary: 'List jobs',
       query: JobQuery,
       responses: {
-        200: {
-          description: 'Newest first, without their plans.',
-          content: jsonContent(listOf(JobMetadata, 'JobList'), { items: [endedExample] }),
-        },
+        200: jsonResponse('Newest first, without their plans.', listOf(JobMetadata, 'JobList'), {
+          items: [endedExample],
+        }),
       },
     },
     async (context) => {
@@ -52,12 +51,7 @@ export function jobReads(app: OpenAPIHono<AppEnv>, service: Service): void {
       operationId: 'getJob',
       summary: 'Get a job',
       request: { params: jobParams },
-      responses: {
-        200: {
-          description: 'The job.',
-          content: jsonContent(Job, { ...endedExample, plan: example.plan }),
-        },
-      },
+      responses: { 200: jsonResponse('The job.', Job, { ...endedExample, plan: example.plan }) },
       problems: ['not-found'],
     },
     async (context) => {
@@ -76,9 +70,7 @@ export function jobReads(app: OpenAPIHono<AppEnv>, service: Service): void {
       summary: "Get a job's status",
       description: 'Omits the plan. Use this for polling.',
       request: { params: jobParams },
-      responses: {
-        200: { description: 'The job.', content: jsonContent(JobMetadata, endedExample) },
-      },
+      responses: { 200: jsonResponse('The job.', JobMetadata, endedExample) },
       problems: ['not-found'],
     },
     async (context) => {
@@ -97,10 +89,7 @@ export function jobReads(app: OpenAPIHono<AppEnv>, service: Service): void {
       summary: "Get a job's input",
       request: { params: jobParams },
       responses: {
-        200: {
-          description: 'The plan request.',
-          content: jsonContent(PlanRequest, { snapshot: example.snapshot, options: {} }),
-        },
+        200: jsonResponse('The plan request.', PlanRequest, { snapshot: example.snapshot, options: {} }),
       },
       problems: ['not-found'],
     },

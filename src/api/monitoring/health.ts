@@ -2,7 +2,7 @@ import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import { isAnswering } from '../../store/is-answering.ts';
 import { RequestProblem } from '../http/problem.ts';
 import { EXAMPLE_VERSION } from '../openapi/examples.ts';
-import { type AppEnv, jsonContent, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 
 const Health = z.strictObject({ status: z.literal('ok'), solverVersion: z.string() }).meta({
@@ -21,10 +21,7 @@ export function health(
     tags: ['service'],
     scope: null,
     responses: {
-      200: {
-        description: 'The service is healthy.',
-        content: jsonContent(Health, { status: 'ok', solverVersion: EXAMPLE_VERSION }),
-      },
+      200: jsonResponse('The service is healthy.', Health, { status: 'ok', solverVersion: EXAMPLE_VERSION }),
     },
   };
   operation(

@@ -1,6 +1,6 @@
 import type { OpenAPIHono } from '@hono/zod-openapi';
 import { readBody, readInput } from '../http/body.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import { CallGraph } from './call-graph-format.ts';
 import { CallGraphRequest, readCallGraphRequest } from './call-graph-request.ts';
 
@@ -48,13 +48,8 @@ export function callGraphs(app: OpenAPIHono<AppEnv>): void {
       summary: 'Build a call graph from metrics',
       description:
         'Computes the traffic between workloads from Prometheus responses. Copy `calls` into a snapshot. Nothing is stored.',
-      request: { body: { required: true, content: jsonContent(CallGraphRequest, EXAMPLE) } },
-      responses: {
-        200: {
-          description: 'The graph.',
-          content: jsonContent(CallGraph, readCallGraphRequest(EXAMPLE)),
-        },
-      },
+      request: { body: jsonBody(CallGraphRequest, EXAMPLE) },
+      responses: { 200: jsonResponse('The graph.', CallGraph, readCallGraphRequest(EXAMPLE)) },
       problems: BODY_PROBLEMS,
     },
     async (context) => {

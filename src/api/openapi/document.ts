@@ -2,7 +2,7 @@ import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import { LabelSelector, PodAffinity } from '../../model/scheduling/pod-scheduling.ts';
 import { VolumeNodeAffinity } from '../../model/scheduling/volumes.ts';
 import { Money, Quantity } from '../../model/values/amounts.ts';
-import { type AppEnv, jsonContent, operation } from './operation.ts';
+import { type AppEnv, jsonResponse, operation } from './operation.ts';
 import { portable } from './portable.ts';
 
 const DESCRIPTION = `Restow plans how to move running replicas onto cheaper nodes, one slot of a rolling update at a time. An independent checker verifies every plan. Each plan reports its saving and its gap to the proven optimum.
@@ -88,14 +88,11 @@ export function openapi(app: OpenAPIHono<AppEnv>): void {
       scope: null,
       summary: 'Get the OpenAPI document',
       responses: {
-        200: {
-          description: 'An OpenAPI 3.1 document.',
-          content: jsonContent(z.record(z.string(), z.unknown()), {
-            openapi: '3.1.0',
-            info: { title: 'Restow', version: '1' },
-            paths: {},
-          }),
-        },
+        200: jsonResponse('An OpenAPI 3.1 document.', z.record(z.string(), z.unknown()), {
+          openapi: '3.1.0',
+          info: { title: 'Restow', version: '1' },
+          paths: {},
+        }),
       },
     },
     (context) => {

@@ -1,4 +1,4 @@
-import type { OpenAPIHono, RouteConfig, z } from '@hono/zod-openapi';
+import { type OpenAPIHono, type RouteConfig, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import { issueWords } from '../../model/input/issue-words.ts';
 import type { AppEnv, Scope, Variables } from '../context.ts';
@@ -70,6 +70,7 @@ export function operation(
   });
   const known = new Set([...Object.keys(query?.shape ?? {}), ...(ticket ? ['ticket'] : [])]);
   app.on(route.method, route.path.replaceAll(/{(.+?)}/g, ':$1'), async (context) => {
+    context.set('operationId', route.operationId);
     const given = ticket && context.req.query('ticket');
     if (scope && !(given && (await ticket(context, given)))) await context.get('admit')(scope);
     if (isOurs) refuseParameters(context.req.url, known);
@@ -129,9 +130,23 @@ export function readQuery<Schema extends z.ZodObject>(
   throw new RequestProblem('invalid-parameter', faults.join('; '));
 }
 
-/** A JSON response with an example. */
+/** JSON content with an example. */
 export function jsonContent(schema: z.ZodType, example: unknown) {
   return { 'application/json': { schema, example } };
+}
+
+export function jsonResponse(description: string, schema: z.ZodType, example: unknown) {
+  return { description, content: jsonContent(schema, example) };
+}
+
+/** A required request body. */
+export function jsonBody(schema: z.ZodType, example: unknown) {
+  return { required: true, content: jsonContent(schema, example) };
+}
+
+/** The parameter `{id}` of a path. */
+export function pathId(example: string) {
+  return z.string().openapi({ param: { name: 'id', in: 'path' }, example });
 }
 
 /** Problems that only the body of a request can have. */

@@ -8,7 +8,7 @@ import { Snapshot } from '../../model/snapshot.ts';
 import { Violation } from '../../model/violation.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { example } from '../openapi/examples.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 
 const CheckRequest = z
   .strictObject({ snapshot: Snapshot, options: Options.optional(), plan: PlanClaim })
@@ -75,15 +75,8 @@ export function checks(app: OpenAPIHono<AppEnv>): void {
       summary: 'Check a plan against a snapshot',
       description:
         'The checker shares no code with the solvers. An invalid plan returns 200 with `valid: false`.',
-      request: {
-        body: {
-          required: true,
-          content: jsonContent(CheckRequest, { snapshot: example.snapshot, plan: example.moves }),
-        },
-      },
-      responses: {
-        200: { description: 'The result of the check.', content: jsonContent(Check, example.check) },
-      },
+      request: { body: jsonBody(CheckRequest, { snapshot: example.snapshot, plan: example.moves }) },
+      responses: { 200: jsonResponse('The result of the check.', Check, example.check) },
       problems: BODY_PROBLEMS,
     },
     async (context) => {

@@ -5,7 +5,7 @@ import { Comparison, ComparisonRequest } from '../../comparisons/comparison.ts';
 import { readComparison } from '../../comparisons/read-request.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { example } from '../openapi/examples.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 
 const STAYING = { slots: [] };
 
@@ -23,24 +23,19 @@ export function comparisons(app: OpenAPIHono<AppEnv>): void {
       description:
         'Compares cost, moves, slots, downtime, nodes and violations. Plan figures are recomputed from the moves.',
       request: {
-        body: {
-          required: true,
-          content: jsonContent(ComparisonRequest, {
-            kind: 'plans',
-            snapshot: example.snapshot,
-            first: STAYING,
-            second: example.moves,
-          }),
-        },
+        body: jsonBody(ComparisonRequest, {
+          kind: 'plans',
+          snapshot: example.snapshot,
+          first: STAYING,
+          second: example.moves,
+        }),
       },
       responses: {
-        200: {
-          description: 'The second input compared with the first.',
-          content: jsonContent(
-            Comparison,
-            comparePlans(example.snapshot, {}, STAYING, example.moves as Parameters<typeof comparePlans>[3]),
-          ),
-        },
+        200: jsonResponse(
+          'The second input compared with the first.',
+          Comparison,
+          comparePlans(example.snapshot, {}, STAYING, example.moves as Parameters<typeof comparePlans>[3]),
+        ),
       },
       problems: BODY_PROBLEMS,
     },

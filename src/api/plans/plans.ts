@@ -22,7 +22,14 @@ import { matches } from '../http/etags.ts';
 import { faultOf } from '../http/observe.ts';
 import { RequestProblem } from '../http/problem.ts';
 import { EXAMPLE_ID, example } from '../openapi/examples.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, operation, textHeader } from '../openapi/operation.ts';
+import {
+  type AppEnv,
+  BODY_PROBLEMS,
+  jsonBody,
+  jsonContent,
+  operation,
+  textHeader,
+} from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { requireCapacity, whileSolving } from './solving.ts';
 
@@ -51,9 +58,7 @@ export function plans(app: OpenAPIHono<AppEnv>, service: Service): void {
       summary: 'Create a plan',
       description:
         'Responds when the plan is ready. Equivalent snapshots and options return identical plans.',
-      request: {
-        body: { required: true, content: jsonContent(PlanRequest, { snapshot: example.snapshot }) },
-      },
+      request: { body: jsonBody(PlanRequest, { snapshot: example.snapshot }) },
       responses: {
         200: {
           description: 'The plan. It may have no moves.',

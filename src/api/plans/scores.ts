@@ -5,7 +5,7 @@ import { Amount } from '../../model/values/amounts.ts';
 import { RULES } from '../../model/violation.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { example } from '../openapi/examples.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { readScoreRequest, ScoreRequest } from './score-request.ts';
 import { requireCapacity, whileSolving } from './solving.ts';
@@ -68,18 +68,8 @@ export function scores(app: OpenAPIHono<AppEnv>, service: Service): void {
       summary: "Score nodes for a plan's replicas",
       description:
         'Ranks the feasible nodes for each replica by cost, and lists why the others are excluded.',
-      request: {
-        body: {
-          required: true,
-          content: jsonContent(ScoreRequest, { snapshot: example.snapshot, plan: example.moves }),
-        },
-      },
-      responses: {
-        200: {
-          description: 'The scores.',
-          content: jsonContent(Scores, example.scores),
-        },
-      },
+      request: { body: jsonBody(ScoreRequest, { snapshot: example.snapshot, plan: example.moves }) },
+      responses: { 200: jsonResponse('The scores.', Scores, example.scores) },
       problems: BODY_PROBLEMS,
     },
     async (context) => {

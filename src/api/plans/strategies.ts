@@ -2,7 +2,7 @@ import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import { STRATEGY_CHOICES } from '../../model/options.ts';
 import { STRATEGIES } from '../../solver/strategies.ts';
 import { EXAMPLE_VERSION } from '../openapi/examples.ts';
-import { type AppEnv, jsonContent, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 
 const StrategySummary = z
@@ -46,10 +46,10 @@ export function strategies(
       scope: 'read',
       summary: 'List strategies',
       responses: {
-        200: {
-          description: 'The available strategies.',
-          content: jsonContent(StrategyList, { ...LIST, solverVersion: EXAMPLE_VERSION }),
-        },
+        200: jsonResponse('The available strategies.', StrategyList, {
+          ...LIST,
+          solverVersion: EXAMPLE_VERSION,
+        }),
       },
     },
     (context) => context.json<z.infer<typeof StrategyList>>({ ...LIST, solverVersion }),

@@ -15,7 +15,15 @@ import { PreferHeader, prefersAsync } from '../http/wait.ts';
 import { findJob, jobParams } from '../jobs/answer.ts';
 import { EXAMPLE_JOB_ID } from '../jobs/format.ts';
 import { example } from '../openapi/examples.ts';
-import { type AppEnv, jsonContent, madeId, operation, readQuery, textHeader } from '../openapi/operation.ts';
+import {
+  type AppEnv,
+  jsonBody,
+  jsonContent,
+  madeId,
+  operation,
+  readQuery,
+  textHeader,
+} from '../openapi/operation.ts';
 import { requireCapacity } from '../plans/solving.ts';
 import type { Service } from '../service.ts';
 import { jobReport, PendingReport, reportPath, saveCheckpoint } from './job-report.ts';
@@ -70,10 +78,7 @@ export function reports(app: OpenAPIHono<AppEnv>, service: Service): void {
       query: ReportQuery,
       request: {
         headers: PreferHeader,
-        body: {
-          required: true,
-          content: jsonContent(ReportRequest, { snapshot: example.snapshot, allowRecreate: true }),
-        },
+        body: jsonBody(ReportRequest, { snapshot: example.snapshot, allowRecreate: true }),
       },
       responses,
       problems: ['body-too-large', 'malformed-json', 'unsupported-media-type', 'invalid-input', 'conflict'],

@@ -4,7 +4,7 @@ import { EVENT_TYPES, type EventType } from '../../store/events.ts';
 import { EXAMPLE_DEPLOYMENT, EXAMPLE_SNAPSHOT } from '../deployments/format.ts';
 import { Moment } from '../http/moments.ts';
 import { EXAMPLE_JOB_ID } from '../jobs/format.ts';
-import { type AppEnv, jsonContent } from '../openapi/operation.ts';
+import { type AppEnv, jsonBody } from '../openapi/operation.ts';
 import { EXAMPLE_SUBSCRIPTION } from './format.ts';
 
 /** Event payloads. They name what happened to which resource, and hold nothing confidential. */
@@ -102,10 +102,7 @@ export function eventCatalogue(app: OpenAPIHono<AppEnv>): void {
       security: [],
       request: {
         headers: HEADERS,
-        body: {
-          required: true,
-          content: jsonContent(body, { type, timestamp: EXAMPLE_SNAPSHOT.createdAt, data: example }),
-        },
+        body: jsonBody(body, { type, timestamp: EXAMPLE_SNAPSHOT.createdAt, data: example }),
       },
       responses: {
         200: { description: 'Any 2xx status acknowledges the event.' },

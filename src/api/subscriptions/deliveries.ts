@@ -5,8 +5,8 @@ import { listDeliveries } from '../../store/subscriptions.ts';
 import { storeOf } from '../auth/access.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
-import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
+import { PageQuery, pageResponses, readPage, toList } from '../http/pages.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { Delivery, deliveryShown, EXAMPLE_DELIVERY, findSubscription, subscriptionParams } from './format.ts';
 
@@ -35,12 +35,7 @@ export function eventDeliveries(app: OpenAPIHono<AppEnv>, service: Service): voi
       summary: 'List event deliveries',
       query: PageQuery,
       request: { params: subscriptionParams },
-      responses: {
-        200: {
-          description: 'Newest first.',
-          content: jsonContent(listOf(Delivery, 'EventDeliveryList'), { items: [EXAMPLE_DELIVERY] }),
-        },
-      },
+      responses: pageResponses(Delivery, 'EventDeliveryList', EXAMPLE_DELIVERY),
       problems: ['not-found'],
     },
     async (context) => {
@@ -62,11 +57,9 @@ export function eventDeliveries(app: OpenAPIHono<AppEnv>, service: Service): voi
         'Resends all matching events since a given time, including delivered ones. Events keep their IDs.',
       request: {
         params: subscriptionParams,
-        body: { required: true, content: jsonContent(ReplayRequest, { since: '2026-12-01T08:00:00Z' }) },
+        body: jsonBody(ReplayRequest, { since: '2026-12-01T08:00:00Z' }),
       },
-      responses: {
-        202: { description: 'The events are queued.', content: jsonContent(Replay, { events: 3 }) },
-      },
+      responses: { 202: jsonResponse('The events are queued.', Replay, { events: 3 }) },
       problems: [...BODY_PROBLEMS, 'not-found'],
     },
     async (context) => {
@@ -88,17 +81,14 @@ export function eventDeliveries(app: OpenAPIHono<AppEnv>, service: Service): voi
       summary: 'Send a test event',
       request: { params: subscriptionParams },
       responses: {
-        202: {
-          description: 'The event is queued.',
-          content: jsonContent(Delivery, {
-            event: EXAMPLE_DELIVERY.event,
-            type: 'subscription.test',
-            createdAt: EXAMPLE_DELIVERY.createdAt,
-            state: 'pending',
-            attempts: 0,
-            nextAt: EXAMPLE_DELIVERY.createdAt,
-          }),
-        },
+        202: jsonResponse('The event is queued.', Delivery, {
+          event: EXAMPLE_DELIVERY.event,
+          type: 'subscription.test',
+          createdAt: EXAMPLE_DELIVERY.createdAt,
+          state: 'pending',
+          attempts: 0,
+          nextAt: EXAMPLE_DELIVERY.createdAt,
+        }),
       },
       problems: ['not-found'],
     },

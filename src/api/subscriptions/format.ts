@@ -11,6 +11,7 @@ import { storeOf } from '../auth/access.ts';
 import { Moment, moment } from '../http/moments.ts';
 import { RequestProblem } from '../http/problem.ts';
 import type { AppEnv } from '../openapi/operation.ts';
+import { pathId } from '../openapi/operation.ts';
 
 /** Subscriptions to events as the API shows them. */
 
@@ -92,9 +93,7 @@ export const EXAMPLE_DELIVERY: z.infer<typeof Delivery> = {
   nextAt: '2026-12-01T08:00:05.000Z',
 };
 
-export const subscriptionParams = z.object({
-  id: z.string().openapi({ param: { name: 'id', in: 'path' }, example: EXAMPLE_SUBSCRIPTION.id }),
-});
+export const subscriptionParams = z.object({ id: pathId(EXAMPLE_SUBSCRIPTION.id) });
 
 export function subscriptionShown(row: StoredSubscription): z.infer<typeof Subscription> {
   const { id, createdAt, url, types, disabledAt } = row;

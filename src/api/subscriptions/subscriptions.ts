@@ -3,7 +3,6 @@ import type { Context } from 'hono';
 import { receiverFault } from '../../events/receiver.ts';
 import { drawSecret } from '../../events/sign.ts';
 import type { InputErrors } from '../../model/input-error.ts';
-import { audit } from '../../store/audit.ts';
 import { drawId } from '../../store/draw-id.ts';
 import { EVENT_TYPES } from '../../store/events.ts';
 import {
@@ -14,11 +13,11 @@ import {
   rotateSubscription,
 } from '../../store/subscriptions.ts';
 import { storeOf } from '../auth/access.ts';
-import { auditEntry } from '../auth/audit.ts';
+import { writeAudited } from '../auth/audit.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
-import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
+import { PageQuery, pageResponses, readPage, toList } from '../http/pages.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import {
   EXAMPLE_SUBSCRIPTION,
@@ -32,7 +31,7 @@ import {
 } from './format.ts';
 
 const { url, types } = EXAMPLE_SUBSCRIPTION;
-const body = { required: true, content: jsonContent(SubscriptionRequest, { url, types }) };
+const body = jsonBody(SubscriptionRequest, { url, types });
 const common = { tags: ['events'], scope: 'admin' as const };
 const one = { ...common, path: '/v1/subscriptions/{id}' };
 
@@ -47,12 +46,7 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
       operationId: 'listSubscriptions',
       summary: 'List event subscriptions',
       query: PageQuery,
-      responses: {
-        200: {
-          description: 'Newest first.',
-          content: jsonContent(listOf(Subscription, 'SubscriptionList'), { items: [EXAMPLE_SUBSCRIPTION] }),
-        },
-      },
+      responses: pageResponses(Subscription, 'SubscriptionList', EXAMPLE_SUBSCRIPTION),
     },
     async (context) => {
       const { page } = readPage(context, PageQuery);
@@ -70,10 +64,7 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
       summary: 'Create an event subscription',
       request: { body },
       responses: {
-        201: {
-          description: 'The subscription, with its secret.',
-          content: jsonContent(SubscriptionWithSecret, EXAMPLE_WITH_SECRET),
-        },
+        201: jsonResponse('The subscription, with its secret.', SubscriptionWithSecret, EXAMPLE_WITH_SECRET),
       },
       problems: BODY_PROBLEMS,
     },
@@ -83,10 +74,7 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
       const store = storeOf(context);
       const id = drawId('sub', service);
       const row = { id, createdAt: service.now(), ...target, secret };
-      await store.db.batch([
-        addSubscription(store, row),
-        audit(store, auditEntry(context, service, 'createSubscription', id)),
-      ]);
+      await writeAudited(context, service, id, addSubscription(store, row));
       const never = { formerSecrets: [], disabledAt: null };
       return context.json({ ...subscriptionShown({ ...row, ...never, tenant: store.tenant }), secret }, 201);
     },
@@ -100,12 +88,7 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
       operationId: 'getSubscription',
       summary: 'Get an event subscription',
       request: { params: subscriptionParams },
-      responses: {
-        200: {
-          description: 'The subscription.',
-          content: jsonContent(Subscription, EXAMPLE_SUBSCRIPTION),
-        },
-      },
+      responses: { 200: jsonResponse('The subscription.', Subscription, EXAMPLE_SUBSCRIPTION) },
       problems: ['not-found'],
     },
     async (context) => context.json(subscriptionShown(await findSubscription(context))),
@@ -120,22 +103,18 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
       summary: 'Update an event subscription',
       description: 'Also enables a disabled subscription.',
       request: { params: subscriptionParams, body },
-      responses: {
-        200: {
-          description: 'The subscription.',
-          content: jsonContent(Subscription, EXAMPLE_SUBSCRIPTION),
-        },
-      },
+      responses: { 200: jsonResponse('The subscription.', Subscription, EXAMPLE_SUBSCRIPTION) },
       problems: [...BODY_PROBLEMS, 'not-found'],
     },
     async (context) => {
       const before = await findSubscription(context);
       const changes = { ...(await readTarget(context, service)), disabledAt: null };
-      const store = storeOf(context);
-      await store.db.batch([
-        changeSubscription(store, before.id, changes),
-        audit(store, auditEntry(context, service, 'putSubscription', before.id)),
-      ]);
+      await writeAudited(
+        context,
+        service,
+        before.id,
+        changeSubscription(storeOf(context), before.id, changes),
+      );
       return context.json(subscriptionShown({ ...before, ...changes }));
     },
   );
@@ -153,11 +132,7 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
     },
     async (context) => {
       const { id } = await findSubscription(context);
-      const store = storeOf(context);
-      await store.db.batch([
-        eraseSubscription(store, id),
-        audit(store, auditEntry(context, service, 'eraseSubscription', id)),
-      ]);
+      await writeAudited(context, service, id, eraseSubscription(storeOf(context), id));
       return context.body(null, 204);
     },
   );
@@ -173,21 +148,23 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
       description: 'Events are signed with both secrets for 24 hours.',
       request: { params: subscriptionParams },
       responses: {
-        200: {
-          description: 'The subscription, with its new secret.',
-          content: jsonContent(SubscriptionWithSecret, EXAMPLE_WITH_SECRET),
-        },
+        200: jsonResponse(
+          'The subscription, with its new secret.',
+          SubscriptionWithSecret,
+          EXAMPLE_WITH_SECRET,
+        ),
       },
       problems: ['not-found'],
     },
     async (context) => {
       const before = await findSubscription(context);
       const secret = drawSecret();
-      const store = storeOf(context);
-      await store.db.batch([
-        rotateSubscription(store, before.id, secret, service.now()),
-        audit(store, auditEntry(context, service, 'rotateSubscription', before.id)),
-      ]);
+      await writeAudited(
+        context,
+        service,
+        before.id,
+        rotateSubscription(storeOf(context), before.id, secret, service.now()),
+      );
       return context.json({ ...subscriptionShown(before), secret });
     },
   );

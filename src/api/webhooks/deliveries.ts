@@ -7,10 +7,10 @@ import { SOURCES, type SourceName } from '../../webhooks/sources.ts';
 import { storeOf } from '../auth/access.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { Moment, moment } from '../http/moments.ts';
-import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
+import { PageQuery, pageResponses, readPage, toList } from '../http/pages.ts';
 import { RequestProblem } from '../http/problem.ts';
 import { wakeJobs } from '../jobs/jobs.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { deliver, foresee, hashed, OUTCOME } from './deliver.ts';
 import { endpointParams, namedEndpoint } from './format.ts';
@@ -66,12 +66,7 @@ export function webhookDeliveries(app: OpenAPIHono<AppEnv>, service: Service): v
       summary: 'List webhook deliveries',
       request: { params: endpointParams },
       query: PageQuery,
-      responses: {
-        200: {
-          description: 'Newest first.',
-          content: jsonContent(listOf(Delivery, 'WebhookDeliveryList'), { items: [EXAMPLE] }),
-        },
-      },
+      responses: pageResponses(Delivery, 'WebhookDeliveryList', EXAMPLE),
       problems: ['not-found'],
     },
     async (context) => {
@@ -97,10 +92,10 @@ export function webhookDeliveries(app: OpenAPIHono<AppEnv>, service: Service): v
         }),
       },
       responses: {
-        200: {
-          description: 'The new delivery.',
-          content: jsonContent(Delivery, { ...EXAMPLE, redeliveryOf: `whd_${'0d'.repeat(16)}` }),
-        },
+        200: jsonResponse('The new delivery.', Delivery, {
+          ...EXAMPLE,
+          redeliveryOf: `whd_${'0d'.repeat(16)}`,
+        }),
       },
       problems: ['not-found', 'delivery-postponed'],
     },
@@ -129,14 +124,9 @@ export function webhookDeliveries(app: OpenAPIHono<AppEnv>, service: Service): v
         'Returns the outcome for a payload without storing it or creating a job. No webhook secret or signature is needed.',
       request: {
         params: endpointParams,
-        body: {
-          required: true,
-          content: jsonContent(z.record(z.string(), z.unknown()), SOURCES.alertmanager.example),
-        },
+        body: jsonBody(z.record(z.string(), z.unknown()), SOURCES.alertmanager.example),
       },
-      responses: {
-        200: { description: 'The simulated outcome.', content: jsonContent(Simulation, SIMULATED) },
-      },
+      responses: { 200: jsonResponse('The simulated outcome.', Simulation, SIMULATED) },
       problems: [...BODY_PROBLEMS, 'not-found'],
     },
     (context) => simulate(context, service),

@@ -10,12 +10,12 @@ import {
   rotateSecret,
 } from '../../store/webhook-endpoints.ts';
 import { storeOf } from '../auth/access.ts';
-import { auditEntry } from '../auth/audit.ts';
+import { auditEntry, writeAudited } from '../auth/audit.ts';
 import { randomHex } from '../auth/new-key.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
-import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonContent, operation } from '../openapi/operation.ts';
+import { PageQuery, pageResponses, readPage, toList } from '../http/pages.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import {
   CreatedEndpoint,
@@ -47,7 +47,7 @@ export function webhookEndpoints(app: OpenAPIHono<AppEnv>, service: Service): vo
   const common = { tags: ['webhooks'], scope: 'admin' as const };
   const path = '/v1/webhook-endpoints/{id}';
   const shown = {
-    200: { description: 'The endpoint.', content: jsonContent(Endpoint, EXAMPLE_ENDPOINT) },
+    200: jsonResponse('The endpoint.', Endpoint, EXAMPLE_ENDPOINT),
   };
 
   operation(
@@ -60,12 +60,7 @@ export function webhookEndpoints(app: OpenAPIHono<AppEnv>, service: Service): vo
       operationId: 'listWebhookEndpoints',
       summary: 'List webhook endpoints',
       query: PageQuery,
-      responses: {
-        200: {
-          description: 'Newest first.',
-          content: jsonContent(listOf(Endpoint, 'WebhookEndpointList'), { items: [EXAMPLE_ENDPOINT] }),
-        },
-      },
+      responses: pageResponses(Endpoint, 'WebhookEndpointList', EXAMPLE_ENDPOINT),
     },
     async (context) => {
       const { page } = readPage(context, PageQuery);
@@ -83,17 +78,9 @@ export function webhookEndpoints(app: OpenAPIHono<AppEnv>, service: Service): vo
       summary: 'Create a webhook endpoint',
       description:
         'Alerts sent to the endpoint trigger a plan for the deployment. The plan still needs approval.',
-      request: {
-        body: {
-          required: true,
-          content: jsonContent(EndpointRequest, { source: 'alertmanager', deployment: 'production' }),
-        },
-      },
+      request: { body: jsonBody(EndpointRequest, { source: 'alertmanager', deployment: 'production' }) },
       responses: {
-        201: {
-          description: 'The endpoint, its address and its secret.',
-          content: jsonContent(CreatedEndpoint, NEW_EXAMPLE),
-        },
+        201: jsonResponse('The endpoint, its address and its secret.', CreatedEndpoint, NEW_EXAMPLE),
       },
       problems: BODY_PROBLEMS,
     },
@@ -111,11 +98,7 @@ export function webhookEndpoints(app: OpenAPIHono<AppEnv>, service: Service): vo
         formerSecrets: [],
         createdAt: service.now(),
       };
-      const store = storeOf(context);
-      await store.db.batch([
-        addEndpoint(store, row),
-        audit(store, auditEntry(context, service, 'createWebhookEndpoint', row.id)),
-      ]);
+      await writeAudited(context, service, row.id, addEndpoint(storeOf(context), row));
       const url = `${new URL(context.req.url).origin}/v1/webhooks/${address}`;
       return context.json({ ...shownEndpoint(row), url, secret }, 201);
     },
@@ -145,10 +128,7 @@ export function webhookEndpoints(app: OpenAPIHono<AppEnv>, service: Service): vo
       path,
       operationId: 'changeWebhookEndpoint',
       summary: 'Update a webhook endpoint',
-      request: {
-        params: endpointParams,
-        body: { required: true, content: jsonContent(EndpointChange, { threshold: 90 }) },
-      },
+      request: { params: endpointParams, body: jsonBody(EndpointChange, { threshold: 90 }) },
       responses: shown,
       problems: [...BODY_PROBLEMS, 'not-found'],
     },
@@ -175,23 +155,19 @@ export function webhookEndpoints(app: OpenAPIHono<AppEnv>, service: Service): vo
       summary: "Rotate a webhook endpoint's secret",
       description: 'The previous secret stays valid for 24 hours. The URL does not change.',
       request: { params: endpointParams },
-      responses: {
-        200: {
-          description: 'The new secret.',
-          content: jsonContent(NewSecret, { secret: NEW_EXAMPLE.secret }),
-        },
-      },
+      responses: { 200: jsonResponse('The new secret.', NewSecret, { secret: NEW_EXAMPLE.secret }) },
       problems: ['not-found'],
     },
     async (context) => {
-      const store = storeOf(context);
       const endpoint = await namedEndpoint(context);
       const secret = newSecret();
       const hash = await sha256(secret);
-      await store.db.batch([
-        rotateSecret(store, endpoint.id, hash, service.now()),
-        audit(store, auditEntry(context, service, 'rotateWebhookSecret', endpoint.id)),
-      ]);
+      await writeAudited(
+        context,
+        service,
+        endpoint.id,
+        rotateSecret(storeOf(context), endpoint.id, hash, service.now()),
+      );
       return context.json({ secret });
     },
   );
@@ -210,12 +186,8 @@ export function webhookEndpoints(app: OpenAPIHono<AppEnv>, service: Service): vo
       problems: ['not-found'],
     },
     async (context) => {
-      const store = storeOf(context);
       const { id } = await namedEndpoint(context);
-      await store.db.batch([
-        removeEndpoint(store, id),
-        audit(store, auditEntry(context, service, 'deleteWebhookEndpoint', id)),
-      ]);
+      await writeAudited(context, service, id, removeEndpoint(storeOf(context), id));
       return context.body(null, 204);
     },
   );

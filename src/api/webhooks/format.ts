@@ -13,6 +13,7 @@ import { storeOf } from '../auth/access.ts';
 import { Moment, moment } from '../http/moments.ts';
 import { RequestProblem } from '../http/problem.ts';
 import type { AppEnv } from '../openapi/operation.ts';
+import { pathId } from '../openapi/operation.ts';
 
 /** Webhook endpoints as the API shows them. */
 
@@ -123,9 +124,7 @@ export function shownEndpoint(row: NewEndpoint) {
   };
 }
 
-export const endpointParams = z.object({
-  id: z.string().openapi({ param: { name: 'id', in: 'path' }, example: EXAMPLE_ENDPOINT.id }),
-});
+export const endpointParams = z.object({ id: pathId(EXAMPLE_ENDPOINT.id) });
 
 /** The endpoint that the request's path names. */
 export async function namedEndpoint(context: Context<AppEnv>): Promise<StoredEndpoint> {

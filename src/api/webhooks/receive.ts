@@ -14,7 +14,7 @@ import { SOURCES, type SourceName } from '../../webhooks/sources.ts';
 import { parseForeign, readBytes } from '../http/body.ts';
 import { RequestProblem } from '../http/problem.ts';
 import { wakeJobs } from '../jobs/jobs.ts';
-import { type AppEnv, jsonContent, operation } from '../openapi/operation.ts';
+import { type AppEnv, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
 import type { Service } from '../service.ts';
 import { deliver, hashed, OUTCOME, postponed } from './deliver.ts';
 
@@ -69,16 +69,13 @@ export function webhooks(app: OpenAPIHono<AppEnv>, service: Service): void {
             example: `wha_${'4d'.repeat(16)}`,
           }),
         }),
-        body: {
-          required: true,
-          content: jsonContent(z.record(z.string(), z.unknown()), SOURCES.alertmanager.example),
-        },
+        body: jsonBody(z.record(z.string(), z.unknown()), SOURCES.alertmanager.example),
       },
       responses: {
-        200: {
-          description: 'The delivery was stored.',
-          content: jsonContent(Receipt, { id: 'whd_0b1f6a2c9d3e4f5061728394a5b6c7d8', outcome: 'job' }),
-        },
+        200: jsonResponse('The delivery was stored.', Receipt, {
+          id: 'whd_0b1f6a2c9d3e4f5061728394a5b6c7d8',
+          outcome: 'job',
+        }),
         204: { description: 'A subscription confirmation or test message was acknowledged.' },
       },
       problems: [
