@@ -1,5 +1,6 @@
-import { copyFileSync, cpSync } from 'node:fs';
+import { copyFileSync, cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import swaggerUi from 'swagger-ui-dist/package.json' with { type: 'json' };
 import { build } from 'vite';
 import { setup as buildAssets } from './assets.ts';
 
@@ -39,4 +40,23 @@ export async function bundle(folder: string, entries: Record<string, string> = {
     recursive: true,
     filter: (path) => !path.endsWith('meta'),
   });
+  writeFileSync(join(folder, 'sbom.cdx.json'), `${JSON.stringify(billOfMaterials(folder), null, 2)}\n`);
+}
+
+/** The bundled packages in CycloneDX, for scanners. They are devDependencies, which `npm audit --omit=dev` skips. */
+function billOfMaterials(folder: string): object {
+  const notices = ['THIRD-PARTY-LICENSES.md', 'public/web/licenses.txt']
+    .map((file) => readFileSync(join(folder, file), 'utf8'))
+    .join('\n');
+  const packages = Array.from(
+    notices.matchAll(/^## (\S+) - (\d\S*)/gm),
+    ([, name, version]) => `${name} ${version}`,
+  );
+  const components = [...new Set([...packages, `swagger-ui-dist ${swaggerUi.version}`])]
+    .sort()
+    .map((each) => {
+      const [name, version] = each.split(' ');
+      return { type: 'library', name, version, purl: `pkg:npm/${name.replace('@', '%40')}@${version}` };
+    });
+  return { bomFormat: 'CycloneDX', specVersion: '1.5', version: 1, components };
 }

@@ -94,6 +94,14 @@ for (const [way, source] of Object.entries(SOURCES)) {
       /id="report">\{"headline".*<\/html>\n$/s,
     );
   });
+  test(`${way}: lists the bundled packages of the server and the page`, () => {
+    const list = readFileSync(join(modules, 'restow/dist/package/sbom.cdx.json'), 'utf8');
+    for (const name of ['hono', 'jose', '@kubernetes/client-node', 'preact', 'highs'] as const)
+      assert.ok(
+        list.includes(`"pkg:npm/${name.replace('@', '%40')}@${manifest.devDependencies[name]}"`),
+        name,
+      );
+  });
   test(`${way}: the library has types, plans and checks`, () => {
     writeFileSync(join(project, 'program.ts'), PROGRAM);
     sh(
