@@ -113,6 +113,7 @@ async function check(language: string, install: Install) {
       jobs: 3,
       report: '7300',
       jobReport: '7300',
+      followed: '7300',
       progress: 'succeeded',
       // These two waits have no retries of single requests.
       afterRestart: 'succeeded',

@@ -108,6 +108,8 @@ class Restow:
         else:
             response = self._http.post("/v1/reports", content=dump, params=query, headers=headers)
         if response.status_code == 202:
+            if on_progress:
+                on_progress(PendingReport.from_dict(response.json()))
             return self.wait_for_report(response.json()["job"], on_progress)
         return Report.from_dict(response.json())
 

@@ -67,7 +67,9 @@ export class Restow extends Operations {
       },
       ...(isFile && { bodySerializer: null }),
     });
-    return 'job' in data ? this.waitForReport(data.job, options) : data;
+    if (!('job' in data)) return data;
+    options.onProgress?.(data);
+    return this.waitForReport(data.job, options);
   }
 
   /** Polls until the report on a job's plan is ready. */

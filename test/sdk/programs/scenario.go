@@ -34,6 +34,7 @@ func main() {
 	result["jobs"] = jobs
 
 	result["report"] = must(client.Report(ctx, must(os.ReadFile(os.Args[1])), nil)).MonthlySaving
+	result["followed"] = must(client.FollowReport(ctx, cmp.Or(created.JSON200, created.JSON202).Id, func(restow.PendingReport) {})).MonthlySaving
 	result["jobReport"] = must(client.WaitForReport(ctx, cmp.Or(created.JSON200, created.JSON202).Id)).MonthlySaving
 
 	id := cmp.Or(created.JSON200, created.JSON202).Id

@@ -23,13 +23,21 @@ await assert.rejects(restow.createKey({ body: { name: 'once', scopes: ['read'] }
 const { secret, body, headers } = JSON.parse(process.env['EVENT'] ?? '');
 assert.throws(() => verifyEvent(secret, `${body} `, headers), /signature/);
 
+const jobs = await Array.fromAsync(paginate((query) => restow.listJobs({ query: { ...query, limit: '2' } })));
+const pending: unknown[] = [];
+const followed = await restow.report(
+  { snapshot },
+  { onProgress: ({ progress }) => pending.push(progress?.work) },
+);
+assert.equal(typeof pending[0], 'number');
+
 console.log(
   JSON.stringify({
     after: plan.cost.after,
-    jobs: (await Array.fromAsync(paginate((query) => restow.listJobs({ query: { ...query, limit: '2' } }))))
-      .length,
+    jobs: jobs.length,
     report: (await restow.report(readFileSync(process.argv[2]))).monthlySaving,
     jobReport: (await restow.waitForReport(job.id)).monthlySaving,
+    followed: followed.monthlySaving,
     progress: states.at(-1),
     afterRestart: (await restarting.waitForJob(job.id)).state,
     outageNamesJob: outage.jobId === job.id && outage.message.includes(job.id),
