@@ -65,7 +65,5 @@ async function measure(nodes: number): Promise<object> {
   };
 }
 
-const rows: object[] = [];
 for (const nodes of process.argv.length > 2 ? process.argv.slice(2).map(Number) : [30, 300, 1_000])
-  rows.push(await measure(nodes));
-console.table(rows);
+  console.table([await measure(nodes)]);

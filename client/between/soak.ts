@@ -1,7 +1,8 @@
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import type { Kube } from '../cluster/kube.ts';
 import { Mirror } from '../cluster/mirror.ts';
-import { listPath, objectPath } from '../cluster/resources.ts';
+import { type Listed, listPath, objectPath } from '../cluster/resources.ts';
+import { currentObjects } from '../cluster/watch-cache.ts';
 import { controllerOf, uidOf } from '../execute/observe/pods.ts';
 import type { Group } from '../execute/plan/group.ts';
 import { PodStability } from './pod-stability.ts';
@@ -18,10 +19,8 @@ export async function soak(
   rest: (signal: AbortSignal) => Promise<void>,
   warn?: (line: string) => void,
 ): Promise<string | undefined> {
-  const { metadata, items } = await kube.get<{ metadata: { resourceVersion: string }; items: Pod[] }>(
-    listPath('Pod'),
-  );
-  const pods = new Mirror<Pod>(listPath('Pod'), items, metadata.resourceVersion);
+  const { items, resourceVersion } = (await currentObjects(kube, 'Pod')) as Listed<Pod>;
+  const pods = new Mirror<Pod>(listPath('Pod'), items, resourceVersion);
   const owners = new Set(groups.map(({ controller }) => controller.uid));
   const stability = new PodStability();
   const stop = new AbortController();

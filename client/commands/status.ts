@@ -1,7 +1,6 @@
-import type { Pod } from 'kubernetes-types/core/v1';
 import { agentStatus, statusText } from '../agent/status.ts';
 import { Kube } from '../cluster/kube.ts';
-import { listPath } from '../cluster/resources.ts';
+import { listAll } from '../cluster/resources.ts';
 import { CONNECTION_FLAGS } from '../cluster/source.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { Lease } from '../execute/journal/lease.ts';
@@ -30,7 +29,7 @@ ${OUTPUT_HELP}`,
       return 0;
     }
     const isWorkedOn = await Lease.isTaken(kube);
-    const pods = journal.progress.stage && (await kube.get<{ items: Pod[] }>(listPath('Pod'))).items;
+    const pods = journal.progress.stage && (await listAll(kube, 'Pod'));
     const report = reportOf(journal, isWorkedOn, pods);
     terminal.out(
       format({ ...report, ...(agent && { agent }) }, () => reportText(report, Date.now()) + agentText),

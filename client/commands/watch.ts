@@ -3,6 +3,7 @@ import { Kube } from '../cluster/kube.ts';
 import { Mirror } from '../cluster/mirror.ts';
 import { listPath } from '../cluster/resources.ts';
 import { CONNECTION_FLAGS } from '../cluster/source.ts';
+import { currentObjects } from '../cluster/watch-cache.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { Lease } from '../execute/journal/lease.ts';
 import { endOf, headline, reportOf, workloadLine } from '../execute/status/report.ts';
@@ -70,8 +71,6 @@ Prints a line per change. Exit code 0 when the run succeeds or awaits commit, ot
 };
 
 async function podsOf(kube: Kube): Promise<Mirror<Pod>> {
-  const { metadata, items } = await kube.get<{ metadata: { resourceVersion: string }; items: Pod[] }>(
-    listPath('Pod'),
-  );
-  return new Mirror<Pod>(listPath('Pod'), items, metadata.resourceVersion);
+  const { items, resourceVersion } = await currentObjects(kube, 'Pod');
+  return new Mirror<Pod>(listPath('Pod'), items as readonly Pod[], resourceVersion);
 }

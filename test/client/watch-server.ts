@@ -45,8 +45,9 @@ export class WatchServer {
       response.end();
     };
     try {
-      if (searchParams.has('watch'))
-        return this.#watch(response, pathname, Number(searchParams.get('resourceVersion')));
+      // The store knows no API groups, and would answer with the pods.
+      if (pathname.startsWith('/apis/metrics.k8s.io')) return send(404, {});
+      if (searchParams.has('watch')) return this.#watch(response, pathname, searchParams);
       if (method === 'GET') return send(200, pageOf(await this.store.get(url), searchParams));
       const body = (await json(request)) as Stored & PatchOperation[];
       const write = { POST: 'create', PUT: 'replace', PATCH: 'patch', DELETE: 'delete' } as const;
@@ -56,7 +57,7 @@ export class WatchServer {
     }
   };
 
-  #watch(response: ServerResponse, path: string, after: number): void {
+  #watch(response: ServerResponse, path: string, query: URLSearchParams): void {
     const code = this.refusal;
     if (code && code !== 410) throw new ApiError(code, '', 'refused');
     response.flushHeaders();
@@ -66,9 +67,13 @@ export class WatchServer {
       );
     const watched = path.slice(path.lastIndexOf('/') + 1);
     for (const { plural, version, line } of this.#events)
-      if (plural === watched && version > after) this.#write(response, line);
+      if (plural === watched && version > Number(query.get('resourceVersion'))) this.#write(response, line);
     this.#watches.set(response, watched);
-    response.on('close', () => this.#watches.delete(response));
+    const timeout = setTimeout(() => response.end(), Number(query.get('timeoutSeconds')) * 1000);
+    response.on('close', () => {
+      clearTimeout(timeout);
+      this.#watches.delete(response);
+    });
   }
 
   #write(response: ServerResponse, data: string | Buffer): void {

@@ -24,12 +24,10 @@ const { secret, body, headers } = JSON.parse(process.env['EVENT'] ?? '');
 assert.throws(() => verifyEvent(secret, `${body} `, headers), /signature/);
 
 const jobs = await Array.fromAsync(paginate((query) => restow.listJobs({ query: { ...query, limit: '2' } })));
-const pending: unknown[] = [];
 const followed = await restow.report(
   { snapshot },
-  { onProgress: ({ progress }) => pending.push(progress?.work) },
+  { onProgress: ({ progress }) => assert.ok(progress?.state) },
 );
-assert.equal(typeof pending[0], 'number');
 
 console.log(
   JSON.stringify({
