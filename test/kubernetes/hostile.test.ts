@@ -166,7 +166,7 @@ describe('an invalid dump is refused, naming the object', () => {
   test('too many selectors for too many labels', () => {
     const pods = Array.from({ length: 5_000 }, (_, i) => pod(`p-${i}`, 'n1', { labels: { i: String(i) } }));
     const term = (i: number) => ({
-      labelSelector: { matchExpressions: [{ key: `x${i}`, operator: 'Exists' }] },
+      labelSelector: { matchExpressions: [{ key: `x${i}`, operator: 'DoesNotExist' }] },
       topologyKey: 'x',
     });
     const affinity = {

@@ -17,23 +17,27 @@ export interface Effort {
   unpaid: number;
 }
 
-function budgetOf(problem: Problem, gap: number): number {
+function budgetOf(problem: Problem, gap: number, pools: number): number {
   // One search for locations costs as much as the smaller budget.
   const isPlain = !hasFinalRules(problem) || hasLatencyLimits(problem) || problem.communication !== undefined;
-  const { least, base, perReplica } = isPlain ? BUDGET.plain : BUDGET.finalRules;
-  const budget = Math.min(BUDGET.most, Math.max(least, base + perReplica * problem.movableReplicas));
+  const { least, base, perReplica, perPool } = isPlain ? BUDGET.plain : BUDGET.finalRules;
+  const budget = Math.min(BUDGET.most, Math.max(least, base + perReplica * problem.movableReplicas + perPool * pools));
   return isPlain && gap > OVERTIME.gap ? OVERTIME.factor * budget : budget;
 }
 
-/** @param share of the budget that the phase may use; infinite for a phase that always runs to its end */
+/**
+ * @param share of the budget that the phase may use; infinite for a phase that always runs to its end
+ * @param pools those that are bounded and packed by themselves
+ */
 export function isWorthMore(
   problem: Problem,
   { total, last, spent, unpaid }: Effort,
   share: number,
   gap: number,
+  pools: number,
 ): boolean {
   if (share === Number.POSITIVE_INFINITY) return true;
-  const budget = budgetOf(problem, gap);
+  const budget = budgetOf(problem, gap, pools);
   return (
     total + last / 2 < budget &&
     spent < share * budget &&

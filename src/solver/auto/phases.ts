@@ -44,6 +44,7 @@ function isProvable(problem: Problem): boolean {
 
 /** Whether replicas are large beside their nodes, and the first plan has gained less than is still open. */
 function isFragmented(problem: Problem, state: State): boolean {
+  if (hasFinalRules(problem) && problem.groups <= SMALL) return false;
   if (problem.movableReplicas > DEFRAGMENT.replicasPerNode * new Set(problem.groupNode).size) return false;
   const [gap, atStart] = [state.best, EMPTY_SCHEDULE].map((best) => gapOf(problem, { ...state, best }));
   return gap > DEFRAGMENT.gap && 2 * gap > atStart;
@@ -121,9 +122,16 @@ function proofShare({ problem }: Context): number {
   return (isExact() && !hasSideRules(problem)) || problem.movableReplicas <= 12 ? ALWAYS : 0.3;
 }
 
-function relaxShare({ problem }: Context): number {
-  return hasFinalRules(problem) ? FINAL_RULES.relaxShare[problem.groups > SMALL ? 'large' : 'small'] : 0;
-}
+/** @param isLate the small pools of a small problem go first, because a tight packing of them is hard to undo */
+const relax = (isLate: boolean): PipelinePhase => ({
+  name: 'relax',
+  share(context) {
+    const isSmall = context.problem.groups <= SMALL;
+    if (!hasFinalRules(context.problem) || isLate !== (isSmall && context.pools.length > 1)) return 0;
+    return isLate ? ALWAYS : FINAL_RULES.relaxShare[isSmall ? 'small' : 'large'];
+  },
+  stage: relaxStage,
+});
 
 function isCloseEnough(problem: Problem, state: State): boolean {
   return hasFinalRules(problem) && problem.groups > SMALL && gapOf(problem, state) < FINAL_RULES.enoughGap;
@@ -148,7 +156,7 @@ export const PHASES: readonly PipelinePhase[] = [
     share: ({ problem }, state) => (isFragmented(problem, state) ? 0.5 : 0),
     stage: defragmentStage,
   },
-  { name: 'relax', share: relaxShare, stage: relaxStage },
+  relax(false),
   pack(({ problem }, state) => (isCloseEnough(problem, state) ? 0 : isProvable(problem) ? 0.03 : 0.1)),
   {
     name: 'pools',
@@ -164,6 +172,7 @@ export const PHASES: readonly PipelinePhase[] = [
     stage: regionBoundStage,
   },
   pack(packShare),
+  relax(true),
   localSearch(true, ({ problem }, state) => {
     if (problem.repair) return ALWAYS;
     return hasPlacementCosts(problem) ? fallbackShare(problem, state, 0.1) : 0;
@@ -227,7 +236,7 @@ function skipUnwanted(context: Context, state: State): boolean {
   const gap = gapOf(problem, state);
   for (; state.phase < phases.length; endPhase(state)) {
     const { share, leastGap = 0 } = phases[state.phase];
-    if (isWorthMore(problem, state.effort, share(context, state), Math.max(gap, leastGap))) return true;
+    if (isWorthMore(problem, state.effort, share(context, state), Math.max(gap, leastGap), state.pools.length)) return true;
   }
   return false;
 }

@@ -2,9 +2,9 @@
 
 /** The work units of a run. */
 export const BUDGET = {
-  plain: { least: 3_500_000, base: 0, perReplica: 120 },
+  plain: { least: 3_500_000, base: 0, perReplica: 120, perPool: 0 },
   /** The gap under final rules is mostly the bound's, so more work finds little. */
-  finalRules: { least: 0, base: 550_000, perReplica: 130 },
+  finalRules: { least: 0, base: 550_000, perReplica: 130, perPool: 70_000 },
   most: 10_000_000,
 };
 /** While the gap is above this, the plain budget is larger by a factor. */
@@ -55,7 +55,7 @@ export const FINAL_RULES = {
   /** The phase `relax` ends at an attempt that closes less of the gap than this, or at its share of the budget. */
   leastGain: 0.002,
   /** On a small problem, it makes at least this many more. */
-  freshAttempts: 5,
+  freshAttempts: 3,
   relaxShare: { small: 0.3, large: 0.9 },
   /** Below this gap, holding back room gains nothing on a problem that is not small. */
   enoughGap: 0.035,
