@@ -73,7 +73,7 @@ export function planSummary(report: Report, width: number, isWide: boolean): str
         plan.slots.length > 0 &&
           `${disruption(plan)}${isWide || fewMoves(plan, width) ? '' : '; -o wide lists them'}`,
       ],
-      ['Room', resilienceText(report.resilience, true)],
+      ['Room', resilienceText(report.resilience, isWide ? Number.POSITIVE_INFINITY : 24)],
       ['Caution', report.caveats.includes(TIGHT_PACKING) && TIGHT_PACKING],
       ['Status', status(plan)],
       ...details(plan),

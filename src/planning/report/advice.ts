@@ -26,7 +26,7 @@ const LARGE_GAP = 0.05;
 
 /** Above this share of requested CPU or memory, load beyond the requests has nowhere to go. */
 const TIGHT_PERCENT = 90;
-export const TIGHT_PACKING = `The plan requests over ${TIGHT_PERCENT} % of the CPU or memory, and no usage data shows that pods stay within their requests. Add usage data, or --headroom.`;
+export const TIGHT_PACKING = `Nodes end over ${TIGHT_PERCENT} % requested. Add usage data, or use --headroom.`;
 
 export function isPackedBlindly(
   { workloads, warnings = [] }: Snapshot,

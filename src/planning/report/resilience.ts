@@ -12,12 +12,12 @@ import { monthlyAmount, roughly, signedMoney } from './wording.ts';
 const PARTS = {
   rollouts: {
     event: 'a rolling update',
-    failing: (some: string) => `rolling updates of ${some} would hang`,
+    failing: (some: string) => `${some} could not roll out`,
     noun: 'workloads',
   },
   nodeLoss: {
     event: 'the loss of any node',
-    failing: (some: string) => `losing one of ${some} would leave pods Pending`,
+    failing: (some: string) => `losing one of ${some} leaves pods Pending`,
     noun: 'nodes',
   },
   scaleUp: { event: 'a scale-up', failing: (some: string) => `${some} could not grow`, noun: 'HPAs' },
@@ -48,21 +48,21 @@ export function resilienceReport({ request, plan }: Solved, unreserved?: Plan): 
   };
 }
 
-/** Says whether anything lacks room after the plan, and whether the plan is the cause. It quotes no names unless asked to. */
-export function resilienceText(resilience: Report['resilience'], withExamples = false): string {
+/**
+ * Says whether anything lacks room after the plan, and whether the plan is the cause.
+ * @param characters for the names of each kind that lacks room; none by default
+ */
+export function resilienceText(resilience: Report['resilience'], characters = 0): string {
   const parts = (['rollouts', 'nodeLoss', 'scaleUp'] as const).filter((part) => resilience[part].total > 0);
   const safe = parts.filter((part) => resilience[part].after === 0).map((part) => PARTS[part].event);
   const unsafe = parts
     .filter((part) => resilience[part].after > 0)
     .map((part) => {
       const { before, after, examples = [] } = resilience[part];
-      const names = withExamples && examples.length > 0 ? ` (${examples[0]}${after > 1 ? ', …' : ''})` : '';
+      const shown = examples.filter((_, i) => examples.slice(0, i + 1).join(', ').length <= characters);
+      const names = shown.length > 0 ? ` (${shown.join(', ')}${after > shown.length ? ', …' : ''})` : '';
       const cause =
-        after > before
-          ? `up from ${before} today`
-          : after === before
-            ? 'as today'
-            : `down from ${before} today`;
+        after > before ? `up from ${before}` : after === before ? 'as today' : `down from ${before}`;
       return `${PARTS[part].failing(counted(after, PARTS[part].noun) + names)}, ${cause}`.replace(
         'one of 1 ',
         '1 ',

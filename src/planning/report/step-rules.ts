@@ -121,7 +121,8 @@ function lacksOffers({ snapshot, options }: PlanRequest, kind: string, what: str
   if (permittedOffers(snapshot, { spot: true, arm: true }).some((offer) => offer.kind === kind))
     return undefined;
   const note = kind === 'standard' ? alternatives.notes?.[0] : undefined;
-  return `Supply a catalog with ${what} that the node groups can launch (--catalog FILE).${note ? ` ${note}` : ''}`;
+  if (note) return `Supply a catalog (--catalog FILE). ${note}`;
+  return `Supply a catalog with ${what} that the node groups can launch (--catalog FILE).`;
 }
 
 function restartRisk({ snapshot }: PlanRequest, plan?: Plan): string {

@@ -127,9 +127,9 @@ export function status({ status, objective, binding, options, cost, violations =
   const alpha = options.objective.kind === 'weighted' ? options.objective.alpha : '0';
   const price =
     Number(alpha) > 0
-      ? `, if each move must save ${roughly(monthlyAmount(alpha))} ${cost.currency} a month (--alpha)`
+      ? `, if a move must save ${roughly(monthlyAmount(alpha))} ${cost.currency} a month (--alpha)`
       : '';
-  return `checked; ${proof} for the existing ${options.openable ? 'and catalog ' : ''}nodes and the movable pods${price}${limits && `; limited by ${limits}`}`;
+  return `checked; ${proof} for the existing ${options.openable ? 'and catalog ' : ''}nodes and movable pods${price}${limits && `; limited by ${limits}`}`;
 }
 
 /** Figures of a plan beside its cost, each with a label. */

@@ -229,7 +229,7 @@ test('a large plan fits one screen, and -o wide lists every move', async () => {
   expect(out).toMatch(
     /^Save 32,850 USD a month \(75 %\): 60 → 15 nodes, 45 moves, no downtime\n.*\nRemove {4}45 nodes/s,
   );
-  expect(out.split('\n').length).toBeLessThan(24);
+  expect(out.split('\n').length, out).toBeLessThan(24);
   expect(
     out
       .slice(0, out.indexOf('Next'))

@@ -26,5 +26,5 @@ test('a saved plan without a reserve still holds, with a warning', async () => {
 
 test('without a reserve, the summary says what the cluster can no longer absorb', async () => {
   const { text } = await restow('plan', dump, '--reserve', 'none');
-  expect(text).toMatch(/losing 1 node \(\S+\) would leave pods Pending, up from 0 today/);
+  expect(text).toMatch(/losing 1 node \(\S+\) leaves pods Pending, up from 0/);
 });

@@ -1,0 +1,150 @@
+/**
+ * `npm run bench -- production [NAME…]`: `restow plan` with default options on clusters from production traces, beside a
+ * greedy drain. docs/benchmarks/production.md has the method. Finished runs are kept in .tmp/production, per solver version.
+ */
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { answerCheck } from '../src/model/check/answer.ts';
+import type { Plan } from '../src/model/plan.ts';
+import type { Snapshot } from '../src/model/snapshot.ts';
+import { SOLVER_VERSION } from '../src/solver/version.ts';
+import { median, printRow } from './fleets/measure.ts';
+import { OUTSIDE_DATA } from './outside-data.ts';
+
+const DATA = join(OUTSIDE_DATA, 'production');
+const KEPT = join(import.meta.dirname, '../.tmp/production', SOLVER_VERSION);
+const COMMAND = join(import.meta.dirname, '../bin/restow.js');
+/** Arguments of the data's converter. `-dear` is ours: traffic between hosts at 100 times the price. */
+const INPUTS = [
+  'bytedance',
+  'bytedance --dump',
+  'bytedance-zones',
+  'bytedance-hosts',
+  'bytedance-hosts-dear',
+  'tianchi',
+  'tianchi --dump',
+  'tianchi-split',
+  'tianchi-split --dump',
+  'tianchi-split --every 2',
+  'tianchi --every 4',
+  'tianchi --every 4 --offset 1',
+  'tianchi --every 10',
+  'tianchi --every 10 --dump',
+  'tianchi-split --every 10 --dump',
+  'tianchi-peaks --every 10',
+  'tianchi-no-rules',
+  'dlrm-gpu',
+  'dlrm-gpu-spread',
+  'dlrm-cpu',
+  'openb-shared',
+];
+const METER = `import { writeSync } from 'node:fs'; import { isMainThread } from 'node:worker_threads';
+if (isMainThread) process.on('exit', () => writeSync(3, JSON.stringify(process.resourceUsage())));`;
+
+interface Result {
+  saved: number;
+  gap: number;
+  moves: number;
+  work: number;
+  seconds: number;
+  megabytes: number;
+  greedy?: { saved: number; moves: number; isAhead: boolean };
+  local?: string;
+}
+
+function node(args: string[]): { stdout: string; meter: string } {
+  const { status, stdout, stderr, output } = spawnSync(process.execPath, args, {
+    encoding: 'utf8',
+    maxBuffer: 2 ** 29,
+    stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
+  });
+  if (status !== 0) throw new Error(stderr);
+  return { stdout, meter: output[3] ?? '' };
+}
+
+/** The scripts run only under their real path. */
+const script = (name: string): string => realpathSync(join(DATA, name));
+
+function inputOf(name: string): string {
+  const { stdout } = node([script('convert.mjs'), ...name.replace('-dear', '').split(' ')]);
+  return name.endsWith('-dear') ? stdout.replaceAll('"pricePerGB":"0.01"', '"pricePerGB":"1"') : stdout;
+}
+
+/**
+ * The share of traffic that stays on a host, in two senses. Restow bills a caller's traffic only if no callee is beside
+ * it. ByteDance's measure also keeps the load even, so a host's callees take no more than their share.
+ */
+function localShares({ calls = [] }: Snapshot, { placement }: Plan): string {
+  const sharesOf = (name: string): Map<string, number> => {
+    const counts = Object.entries(
+      placement.find(({ workload }) => workload === `default/${name}`)?.nodes ?? {},
+    );
+    const replicas = counts.reduce((sum, [, count]) => sum + count, 0);
+    return new Map(counts.map(([host, count]) => [host, count / replicas]));
+  };
+  let [all, near, even] = [0, 0, 0];
+  for (const { from, to, stress } of calls) {
+    const callees = sharesOf(to);
+    all += Number(stress);
+    for (const [host, share] of sharesOf(from)) {
+      near += callees.has(host) ? Number(stress) * share : 0;
+      even += Number(stress) * Math.min(share, callees.get(host) ?? 0);
+    }
+  }
+  const percent = (part: number): string => `${((100 * part) / all).toFixed(1)} %`;
+  return `${percent(near)} has a callee on its host; ${percent(even)} by ByteDance's measure`;
+}
+
+async function measure(name: string): Promise<Result> {
+  const file = join(KEPT, 'input.json');
+  writeFileSync(file, inputOf(name));
+  const meter = `data:text/javascript,${encodeURIComponent(METER)}`;
+  const run = node(['--import', meter, COMMAND, 'plan', file, '-o', 'json']);
+  const plan: Plan = JSON.parse(run.stdout);
+  const { userCPUTime, systemCPUTime, maxRSS }: NodeJS.ResourceUsage = JSON.parse(run.meter);
+  const [{ value, gap }] = plan.objective.levels;
+  const result = {
+    saved: Number(plan.cost.savedPercent),
+    gap: 100 * Number(gap),
+    moves: plan.objective.moves,
+    work: plan.work,
+    seconds: (userCPUTime + systemCPUTime) / 1e6,
+    megabytes: Math.round(maxRSS / 1024),
+  };
+  if (name.includes('--dump')) return result;
+  const snapshot: Snapshot = JSON.parse(readFileSync(file, 'utf8'));
+  const drained = JSON.parse(node([script('drain.mjs'), file]).stdout);
+  const { recomputed } = await answerCheck(snapshot, plan.options, drained);
+  const greedy = {
+    saved: Number(recomputed.cost.savedPercent),
+    moves: recomputed.objective.moves,
+    isAhead: Number(recomputed.objective.levels[0].value) < Number(value),
+  };
+  return { ...result, greedy, ...(name.includes('-hosts') && { local: localShares(snapshot, plan) }) };
+}
+
+if (!existsSync(DATA)) console.log(`Skipped: ${DATA} does not exist.`);
+else {
+  mkdirSync(KEPT, { recursive: true });
+  const results = new Map<string, Result>();
+  printRow('Input', 'Saving %', 'Gap %', 'Moves', 'CPU s', 'Peak MB', 'Greedy: saving %, moves');
+  for (const name of process.argv.length > 2 ? process.argv.slice(2) : INPUTS) {
+    const kept = join(KEPT, `${name.replaceAll(' ', '_')}.json`);
+    if (!existsSync(kept)) writeFileSync(kept, JSON.stringify(await measure(name)));
+    const result: Result = JSON.parse(readFileSync(kept, 'utf8'));
+    const { saved, gap, moves, seconds, megabytes, greedy } = result;
+    results.set(name, result);
+    const drained = greedy ? `${greedy.saved}, ${greedy.moves}${greedy.isAhead ? ' AHEAD' : ''}` : '';
+    printRow(`\`${name}\``, saved, gap, moves, Math.ceil(seconds), megabytes, drained);
+    if (greedy?.isAhead) process.exitCode = 1;
+  }
+  // Short runs are mostly start-up, and those of dumps mostly reading.
+  const costs = [...results]
+    .filter(([name, { work }]) => work > 1e6 && !name.includes('--dump'))
+    .map(([name, { seconds, work }]) => ({ name, microseconds: (1e6 * seconds) / work }));
+  const middle = median(costs.map(({ microseconds }) => microseconds));
+  console.log('\nMicroseconds of the whole command per work unit, and their ratio to the median:');
+  for (const { name, microseconds } of costs) printRow(name, microseconds, microseconds / middle);
+  for (const [name, { local }] of results) if (local) console.log(`${name}: of the traffic, ${local}`);
+}
