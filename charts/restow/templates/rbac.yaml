@@ -21,7 +21,7 @@
 {{- if eq (include "restow.mode" .) "report" }}
 {{ include "restow.bindings" (list "restow-agent" $agent (list "planner" "watcher" "node-groups" "usage") $all) }}
 {{- else }}
-{{ include "restow.bindings" (list "restow-agent" $agent $running $all) }}
+{{ include "restow.bindings" (list "restow-agent" $agent (append $running "watcher") $all) }}
 {{ include "restow.bindings" (list "restow-agent" $agent (ternary (list "mover") (list "mover" "adopter") (empty (include "restow.adopts" .))) $scoped) }}
 {{- end }}
 {{ include "restow.bindings" (list "restow-agent" $agent (list "keeper") $own) }}
