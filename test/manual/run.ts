@@ -14,7 +14,9 @@ const PAGES = [
   'README.md',
   'docs/getting-started.md',
   'docs/troubleshooting.md',
-  ...['api', 'bill', 'explain', 'multi-cloud', 'policies', 'usage'].map((name) => `docs/guides/${name}.md`),
+  ...['api', 'bill', 'explain', 'multi-cloud', 'other-orchestrators', 'policies', 'usage'].map(
+    (name) => `docs/guides/${name}.md`,
+  ),
   ...['network-rules', 'options', 'rules', 'snapshot'].map((name) => `docs/reference/${name}.md`),
 ];
 const BLOCK = /^(<!-- not run: .*? -->\n\n)?```sh\n(.*?)^```\n(?:\n```(text|json|yaml)\n(.*?)^```\n)?/dgms;

@@ -62,7 +62,7 @@ test('heavier calls are thicker, edge order has no effect, and only the heaviest
   expect(svg.match(/→/g)).toHaveLength(MOST_DRAWN);
 });
 
-test('the picture of docs/guides/call-graphs.md is that of the social network', async () => {
+test('the picture of docs/guides/policies.md is that of the social network', async () => {
   const key = (name: string) => (name === 'unknown' ? name : `social-network/${name}`);
   const network = SOCIAL_NETWORK.map(({ from, to, asked, answered }) => ({
     from: key(from),

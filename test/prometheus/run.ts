@@ -85,7 +85,7 @@ try {
   results.push(['what is known goes into a snapshot', graph.calls.length === known.length]);
   results.push(['there is a picture', (await print('svg')).includes('>compose-post-service</text>')]);
   results.push(['a run asks whether all is well', await answersHealth()]);
-  results.push(['the lines of docs/guides/call-graphs.md lead to a plan', await followDocs()]);
+  results.push(['the lines of docs/guides/policies.md lead to a plan', await followDocs()]);
 } finally {
   server.kill();
 }
@@ -120,8 +120,9 @@ async function answersHealth(): Promise<boolean> {
 
 /** Runs the guide's shell commands, changing only ports and time, and plans with their output. */
 async function followDocs(): Promise<boolean> {
-  const page = readFileSync(join(import.meta.dirname, '../../docs/guides/call-graphs.md'), 'utf8');
-  const blocks = [...page.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, lines]) => lines);
+  const page = readFileSync(join(import.meta.dirname, '../../docs/guides/policies.md'), 'utf8');
+  const marked = page.matchAll(/test:prometheus covers it -->\n\n```sh\n(.*?)^```$/gms);
+  const blocks = [...marked].map(([, lines]) => lines);
   const names = new Set(TOLD.flatMap(({ from, to }) => [from, to]).filter((name) => name !== 'unknown'));
   const workloads = [...names, 'silent'].map((name) => ({
     ...{ namespace: 'social-network', name, requests: { cpu: '100m' } },
