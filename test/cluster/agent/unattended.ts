@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
 import type { Snapshot } from '../../../src/model/snapshot.ts';
 import type { List } from '../api.ts';
 import { APPS, Driver } from '../busy/scenario.ts';
@@ -73,7 +75,11 @@ class Operator extends Driver {
       return expected.test(text);
     };
     await until(`the status has ${expected}`, matches).catch(() => assert.match(text, expected));
-    return (await startClient(this.cluster.kubeconfig, ['status']).ended).stdout;
+    return this.restow('status');
+  }
+
+  async restow(...args: string[]): Promise<string> {
+    return (await startClient(this.cluster.kubeconfig, args).ended).stdout;
   }
 
   async page(path: string): Promise<string> {
@@ -128,6 +134,38 @@ const CASES: Record<string, (user: Operator) => Promise<unknown>> = {
     const sweeper = await runContainer(user.cluster, 'restow-sweeper');
     await user.scale('e', 10).finally(() => sweeper.program.stop());
     assert.deepEqual(await user.cordoned(), ['a']);
+  },
+
+  async 'its reserve covers the peak of an HPA, and a workload that it may not move'(user) {
+    await user.autoscale('d');
+    await user.scale('d', 20);
+    await user.install('mode=report');
+    await user.cycle(/ReportMode/);
+    await user.install();
+    await user.scale('d', 2);
+    await user.settle();
+    assert.match(await user.cycle(/Reason/), /SurplusWait: a(, b)? can be removed/);
+    await user.api.delete(`${SYSTEM}/configmaps/restow-agent`);
+    await user.cycle(/SurplusWait: a, b, c/);
+    const preference = {
+      matchExpressions: [{ key: 'kubernetes.io/hostname', operator: 'In', values: ['d', 'e'] }],
+    };
+    const template = {
+      metadata: { labels: { app: 'db' }, annotations: QUICK_PODS },
+      spec: {
+        containers: [{ name: 'main', image: 'db', resources: { requests: { cpu: '4500m' } } }],
+        affinity: {
+          nodeAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, preference }] },
+        },
+      },
+    };
+    await user.api.post(`${APPS}/statefulsets`, {
+      metadata: { name: 'db' },
+      spec: { replicas: 2, selector: { matchLabels: { app: 'db' } }, template },
+    });
+    await user.settle();
+    await user.assertOn('d,e', 'db');
+    assert.match(await user.cycle(/Reason/), /Running: a(, b)? can be removed/);
   },
 
   async 'it plans around a workload whose new pods cannot start'(user) {
@@ -212,6 +250,10 @@ const CASES: Record<string, (user: Operator) => Promise<unknown>> = {
       await user.cycle(/Reason/),
       /DisruptionBudget: the budget of the NodePool default \(schedule "0 \d+ \* \* \*"\) lets 0/,
     );
+    const plan = join(user.cluster.folder, 'plan.json');
+    writeFileSync(plan, await user.restow('plan', '-o', 'json'));
+    const { stderr } = await startClient(user.cluster.kubeconfig, ['apply', plan, '--dry-run']).ended;
+    assert.match(stderr, /scheduled\s+budget/);
     await user.api.patch(`${POOLS}/default`, { spec: { disruption: { budgets: [{ nodes: '1' }] } } });
     await user.cycle(/SurplusWait/);
     await user.cycle(/Running/);
