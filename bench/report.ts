@@ -1,4 +1,4 @@
-/** `npm run bench -- report [NODES,…] [SEED,…]`: the CPU of a report against its plan's, and each step against a full solve. */
+/** `npm run bench -- report [NODES,…] [SEED,…]`: the CPU of a report with the default reserve, and the gap of each step. */
 import { embedded } from '../client/planner/embedded.ts';
 import { textTable } from '../client/terminal/text-table.ts';
 import type { Offer, OfferKind } from '../src/model/cluster-facts.ts';
@@ -6,8 +6,6 @@ import type { Plan } from '../src/model/plan.ts';
 import type { PlanRequest } from '../src/model/read-question.ts';
 import { type Snapshot, workloadKey } from '../src/model/snapshot.ts';
 import { createReport } from '../src/planning/report/report.ts';
-import { HOURS_PER_MONTH } from '../src/planning/report/wording.ts';
-import { withPermissions } from '../src/planning/solve-request.ts';
 import { catalogOf, drawFleet, fleetSnapshot, machineTypes } from '../test/generate/fleet.ts';
 
 const [sizes = [30, 100, 1_000], seeds = [101]] = process.argv
@@ -34,7 +32,8 @@ function requestOf(nodes: number, seed: number): PlanRequest {
     offers: [...offersOf('standard', 1), ...offersOf('spot', 0.4), ...offersOf('arm', 0.8)],
     spotCandidates: workloads.filter((_, i) => i % 2 === 1).map(workloadKey),
   };
-  return { snapshot: { ...fleet, workloads, alternatives }, options: {} };
+  const defaults = { reserve: { rollouts: true, nodeLoss: true } };
+  return { snapshot: { ...fleet, workloads, alternatives, defaults }, options: {} };
 }
 
 async function timed<T>(work: () => Promise<T>): Promise<[result: T, seconds: number]> {
@@ -47,21 +46,19 @@ async function timed<T>(work: () => Promise<T>): Promise<[result: T, seconds: nu
 const solve = (request: PlanRequest): Promise<Plan> => embedded.plan(request);
 // Compiling the solver is no part of either side.
 await createReport(requestOf(8, 1), solve);
-const rows = [['Nodes', 'Seed', 'Plan, s', 'Report, s', 'Ratio', 'Steps above a full solve']];
+const rows = [['Nodes', 'Seed', 'Plan, s', 'Report, s', 'Ratio', 'Gaps']];
 for (const nodes of sizes)
   for (const seed of seeds) {
     const request = requestOf(nodes, seed);
     const [, planSeconds] = await timed(() => solve(request));
     const [report, reportSeconds] = await timed(() => createReport(request, solve));
-    const excesses: string[] = [];
-    for (const { id, monthlyCost, options } of report.steps.slice(1)) {
-      const full = Number((await solve(withPermissions(request, options))).cost.after) * HOURS_PER_MONTH;
-      excesses.push(`${id} ${(100 * (Number(monthlyCost) / full - 1)).toFixed(1)} %`);
-    }
+    const gaps = report.steps.flatMap(({ id, gap }) =>
+      gap ? `${id} ${(100 * Number(gap)).toFixed(1)} %` : [],
+    );
     const figures = [planSeconds, reportSeconds, reportSeconds / planSeconds].map((value) =>
       value.toFixed(1),
     );
-    rows.push([`${nodes}`, `${seed}`, ...figures, excesses.join(', ')]);
+    rows.push([`${nodes}`, `${seed}`, ...figures, gaps.join(', ')]);
     console.error(rows.at(-1)?.join('  '));
   }
 console.log(textTable(rows).join('\n'));

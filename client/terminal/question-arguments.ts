@@ -9,7 +9,7 @@ export const QUESTION_FLAGS = {
   strategy: valueFlag('NAME', `${STRATEGY_CHOICES.join(', ')} (default: auto)`),
   alpha: valueFlag(
     'AMOUNT',
-    'hourly saving that justifies one move or slot (default: 1% of the mean node price)',
+    'hourly saving that justifies one move or slot (default: 1% of a removable node)',
   ),
   lexicographic: switchFlag('minimize price, then moves, then slots'),
   'max-slots': valueFlag('N', 'maximum number of slots'),
