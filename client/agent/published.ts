@@ -3,7 +3,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import type { BillHistory } from '../../src/planning/realized-saving.ts';
 import type { Report } from '../../src/planning/report/format.ts';
 import { throwUnless } from '../cluster/api-error.ts';
-import type { Kube } from '../cluster/kube.ts';
+import { type Kube, METADATA_ONLY } from '../cluster/kube.ts';
 import { NAMESPACE } from '../execute/names.ts';
 import type { Mode } from './config.ts';
 
@@ -79,7 +79,7 @@ export async function publishData(kube: Kube, data: Data): Promise<void> {
     path: `/data/${key}`,
     value,
   }));
-  const patched = await kube.patch(`${PATH}/${NAME}`, patch).catch(throwUnless(404));
+  const patched = await kube.patch(`${PATH}/${NAME}`, patch, METADATA_ONLY).catch(throwUnless(404));
   if (patched === undefined) await kube.create(PATH, { metadata: { name: NAME }, data });
 }
 

@@ -35,6 +35,8 @@ export interface Manner {
   readonly isDryRun?: boolean;
 }
 
+export const METADATA_ONLY = 'application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,application/json';
+
 const TIMEOUT_MS = 30_000;
 const SOCKETS = 16;
 /** The longest `Retry-After` that is honoured, in seconds. */
@@ -117,11 +119,14 @@ export class Kube {
     return this.#json('PUT', path, body);
   }
 
-  /** Retries on 409, which the server returns when it cannot apply the patch among concurrent writes. */
-  async patch<T>(path: string, operations: readonly PatchOperation[]): Promise<T> {
+  /**
+   * Retries on 409, which the server returns when it cannot apply the patch among concurrent writes.
+   * @param accept `METADATA_ONLY` spares the transfer of a large object
+   */
+  async patch<T>(path: string, operations: readonly PatchOperation[], accept?: string): Promise<T> {
     for (let tries = 1; ; tries++)
       try {
-        return await this.#json('PATCH', path, operations, 'application/json-patch+json');
+        return await this.#json('PATCH', path, operations, 'application/json-patch+json', accept);
       } catch (error) {
         if (!(error instanceof ApiError) || error.status !== 409 || tries >= RETRIES) throw error;
       }
@@ -169,10 +174,17 @@ export class Kube {
     }
   }
 
-  async #json<T>(method: string, path: string, body?: object, type = 'application/json'): Promise<T> {
+  async #json<T>(
+    method: string,
+    path: string,
+    body?: object,
+    type = 'application/json',
+    accept = 'application/json',
+  ): Promise<T> {
     const ask = () =>
       this.#open(method, path, {
         signal: AbortSignal.timeout(this.#timeout),
+        accept,
         ...(body && { body: JSON.stringify(body), type }),
       });
     let response = await ask();
@@ -192,10 +204,16 @@ export class Kube {
   async #open(
     method: string,
     path: string,
-    { signal, body, type, isWatch }: { signal: AbortSignal; body?: string; type?: string; isWatch?: boolean },
+    {
+      signal,
+      body,
+      type,
+      isWatch,
+      accept = 'application/json',
+    }: { accept?: string; signal: AbortSignal; body?: string; type?: string; isWatch?: boolean },
   ): Promise<IncomingMessage> {
     const headers = {
-      Accept: 'application/json',
+      Accept: accept,
       ...(method === 'GET' && !isWatch && { 'Accept-Encoding': 'gzip' }),
       'User-Agent': 'kubectl-restow',
       ...(body !== undefined && { 'Content-Type': type, 'Content-Length': Buffer.byteLength(body) }),

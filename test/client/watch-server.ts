@@ -51,7 +51,11 @@ export class WatchServer {
       if (method === 'GET') return send(200, pageOf(await this.store.get(url), searchParams));
       const body = (await json(request)) as Stored & PatchOperation[];
       const write = { POST: 'create', PUT: 'replace', PATCH: 'patch', DELETE: 'delete' } as const;
-      send(200, await this.store[write[method as keyof typeof write]](url, body));
+      const stored = (await this.store[write[method as keyof typeof write]](url, body)) as Stored;
+      send(
+        200,
+        request.headers.accept?.includes('PartialObjectMetadata') ? { metadata: stored.metadata } : stored,
+      );
     } catch (error) {
       send(error instanceof ApiError ? error.status : 500, { message: (error as Error).message });
     }
