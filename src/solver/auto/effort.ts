@@ -21,7 +21,10 @@ function budgetOf(problem: Problem, gap: number, pools: number): number {
   // One search for locations costs as much as the smaller budget.
   const isPlain = !hasFinalRules(problem) || hasLatencyLimits(problem) || problem.communication !== undefined;
   const { least, base, perReplica, perPool } = isPlain ? BUDGET.plain : BUDGET.finalRules;
-  const budget = Math.min(BUDGET.most, Math.max(least, base + perReplica * problem.movableReplicas + perPool * pools));
+  const budget = Math.min(
+    BUDGET.most,
+    Math.max(least, base + perReplica * problem.movableReplicas + perPool * pools),
+  );
   return isPlain && gap > OVERTIME.gap ? OVERTIME.factor * budget : budget;
 }
 

@@ -236,7 +236,10 @@ function skipUnwanted(context: Context, state: State): boolean {
   const gap = gapOf(problem, state);
   for (; state.phase < phases.length; endPhase(state)) {
     const { share, leastGap = 0 } = phases[state.phase];
-    if (isWorthMore(problem, state.effort, share(context, state), Math.max(gap, leastGap), state.pools.length)) return true;
+    if (
+      isWorthMore(problem, state.effort, share(context, state), Math.max(gap, leastGap), state.pools.length)
+    )
+      return true;
   }
   return false;
 }
