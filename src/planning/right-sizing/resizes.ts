@@ -84,7 +84,7 @@ export function rightSizingOf(
   if (unsure.length > 0)
     warn(
       'history',
-      `The length of the history behind the lower requests of ${list(unsure)} is unknown. KRR recommends from as little as three hours. Check that it covers ${MIN_HISTORY_DAYS} days, or plan with --prometheus URL.`,
+      `The length of the history behind the lower requests of ${list(unsure)} is unknown, and may be a few hours. Check that it covers ${MIN_HISTORY_DAYS} days, or plan with --prometheus URL.`,
     );
   return {
     resizes,
