@@ -36,7 +36,7 @@ async function start(replaced: Partial<Runner> = {}, asked: PlanRequest = questi
   const runner: Runner = {
     db: env.DB,
     // Steps are so short that the job needs several.
-    solveStep: (asked, before, units) => solveStep(asked, engine, 'v1', before, units ?? 10_000),
+    solveStep: (asked, before, units) => solveStep(asked, engine, 'v1', before, units ?? 300),
     solverVersion: 'v1',
     now: () => clock.now,
     newId: () => crypto.randomUUID(),
@@ -161,7 +161,7 @@ describe('steps that crash', () => {
 
   test('twice are done one iteration at a time, and the plan is not kept as the answer', async () => {
     const units: (number | undefined)[] = [];
-    // The default strategy proves this snapshot within one short step.
+    // The default strategy proves this snapshot within a few iterations.
     const options = { strategy: 'search' } as const;
     const { clock, runner } = await start({}, { snapshot, options });
     const watched: Runner = {
