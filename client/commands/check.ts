@@ -1,6 +1,7 @@
 import { recordAt } from '../../src/input/record.ts';
 import { billOf } from '../../src/model/bill/statement.ts';
 import type { CheckAnswer } from '../../src/model/check/answer.ts';
+import { withDefaults } from '../../src/model/options/defaults.ts';
 import { Options, resolveOptions } from '../../src/model/options.ts';
 import { Plan, PlanClaim } from '../../src/model/plan.ts';
 import { type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
@@ -45,7 +46,8 @@ ${OUTPUT_HELP}`,
     const { slots = stated.slots, shortfall } = whole ? recheck(whole, snapshot) : {};
     // As in `apply`, a live pod may have been replaced by another replica. A file is checked with the names as
     // given.
-    const plan = claimed(cluster.origin === 'cluster' ? { ...stated, slots } : stated, snapshot);
+    const given = withOptions(stated, snapshot, cluster.options);
+    const plan = claimed(cluster.origin === 'cluster' ? { ...given, slots } : given, snapshot);
     const answer = await plannerFor(values, terminal.env).check({ snapshot, plan });
     if (answer.valid && !shortfall) warnOfOtherBill(document, answer, warner(terminal));
     terminal.out(
@@ -59,6 +61,12 @@ ${OUTPUT_HELP}`,
     return answer.valid && !shortfall ? 0 : 1;
   },
 };
+
+/** A plan that states no options is checked under those of the request's file. */
+function withOptions(plan: PlanClaim, snapshot: Snapshot, inFile: Options = {}): PlanClaim {
+  if (plan.options || Object.keys(inFile).length === 0) return plan;
+  return { ...plan, options: resolveOptions(snapshot, withDefaults(snapshot, inFile)) };
+}
 
 /** Only the moves decide whether a plan holds, because its figures may be for an earlier state of the cluster. */
 function warnOfOtherBill(document: unknown, { recomputed }: CheckAnswer, warn: (text: string) => void): void {
