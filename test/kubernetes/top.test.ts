@@ -40,6 +40,7 @@ test('repeated rows without a header are further samples, not further containers
 test.each([
   ['NAME   CPU(cores)   CPU%   MEMORY(bytes)   MEMORY%\nn1 20m 1% 30Mi 1%\n', 'usage of nodes'],
   ['NAME   MODE   CPU   MEM   PROVIDED   AGE\nweb Off 1 1Gi True 9d\n', 'kubectl get vpa -A -o json'],
+  [`${TABLE}shop api-1 31m 13000\n`, 'line 4: 13000 has no unit'],
   [`${TABLE}shop api-1 31`, 'line 4: expected the columns'],
 ])('other tables are refused with their cause (%#)', async (text, message) => {
   await expect(rowsOf(text)).rejects.toThrow(message);

@@ -205,6 +205,18 @@ describe('evidence', () => {
     ]);
   });
 
+  test('a recommendation of a few bytes is ignored, with a warning', () => {
+    const bare = vpa('web', { target: { cpu: '500m', memory: '250' } });
+    expect(sizing(web, bare)).toBeUndefined();
+    expect(usageWarnings(web, bare)).toEqual([expect.stringMatching(/less than 1Mi.*shop\/web/)]);
+  });
+
+  test('a recommendation far above the request gets a warning', () => {
+    expect(usageWarnings(web, krr('web', { memory: 2 ** 36 }))).toContainEqual(
+      expect.stringContaining('More memory is recommended for shop/web'),
+    );
+  });
+
   test("KRR's doubles are read as the decimals that they stand for", () => {
     expect(lowered(web, krr('web', { cpu: 0.7000000000000001 }))).toMatchObject({ cpu: '700m' });
   });

@@ -33,12 +33,19 @@ export const vpa = (name: string, recommendation = {}, { status = {}, metadata =
 });
 export const krr = (
   name: string,
-  { cpu = 0.5 as unknown, info = {}, hours = 336, seesOomKills = true, errors = [] as object[] } = {},
+  {
+    cpu = 0.5 as unknown,
+    memory = 262_144_000,
+    info = {},
+    hours = 336,
+    seesOomKills = true,
+    errors = [] as object[],
+  } = {},
 ) => ({
   scans: [
     {
       object: { namespace: 'shop', name, kind: 'Deployment', container: 'main' },
-      recommended: { requests: { cpu: { value: cpu }, memory: { value: 262_144_000 } }, info },
+      recommended: { requests: { cpu: { value: cpu }, memory: { value: memory } }, info },
     },
   ],
   strategy: { settings: { history_duration: hours, use_oomkill_data: seesOomKills } },

@@ -83,6 +83,12 @@ function rowOf(
   const cells = plain.length > columns.length ? cellsOf(line.replace(TIME, '')) : plain;
   const cell = (title: string): string | undefined => cells[columns.indexOf(title)];
   const usage = { cpu: cell(CPU), memory: cell(MEMORY) };
+  // kubectl always prints the units, so a bare number was edited, and is not in bytes or cores.
+  const bare = Object.values(usage).find((each) => /^[1-9]\d{2,5}$/.test(each ?? ''));
+  if (bare && cells.length === columns.length)
+    throw new ReadError(
+      `line ${number}: ${bare} has no unit. Write CPU as ${bare}m, and memory as ${bare}Mi`,
+    );
   if (
     cells.length === columns.length &&
     Object.values(usage).every((each) => parseQuantity(each ?? '') !== null)

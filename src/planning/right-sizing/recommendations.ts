@@ -50,6 +50,8 @@ export class Recommendations {
   readonly unmatched = new Set<string>();
   /** Those of them, and containers, that suggest a mistake. KRR also scans DaemonSets and Jobs. */
   readonly strays = new Set<string>();
+  /** The owners of recommendations of less than 1Mi, which no recommender gives. They are ignored. */
+  readonly unitless = new Set<string>();
   readonly #usage: UsageByOwner;
   /** When the dump was taken, or 0 if it does not say. */
   readonly #time: number;
@@ -91,6 +93,10 @@ export class Recommendations {
     if (!owner) {
       this.unmatched.add(title);
       if (kind === 'Deployment' || kind === 'StatefulSet') this.strays.add(title);
+      return;
+    }
+    if ((recommendation.requests.memory ?? MIB) < MIB) {
+      this.unitless.add(title);
       return;
     }
     const [pod] = owner.pods;

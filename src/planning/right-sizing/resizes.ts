@@ -56,11 +56,22 @@ export function rightSizingOf(
   warn: (subject: string, message: string) => void = () => {},
 ): RightSizing | undefined {
   const recommendations = new Recommendations(index, usage);
-  const { unmatched, strays } = recommendations;
+  const { unmatched, strays, unitless } = recommendations;
   const list = (names: Iterable<string>): string => someOf([...new Set(names)].sort(), 100);
   if (strays.size > 0)
     warn('unmatched', `Recommendations match nothing in this cluster, and are ignored: ${list(strays)}.`);
   const candidates = candidatesOf(snapshot, index, usage, recommendations);
+  if (unitless.size > 0)
+    warn(
+      'units',
+      `Recommendations of less than 1Mi of memory are ignored: ${list(unitless)}. A bare number means bytes; for mebibytes, add Mi.`,
+    );
+  const starved = candidates.filter(isUnderRequested).map(({ owner }) => `${owner.namespace}/${owner.name}`);
+  if (starved.length > 0)
+    warn(
+      'above-requests',
+      `More memory is recommended for ${list(starved)} than is requested, but the plan packs by requests. Raise them first, or supply usage.`,
+    );
   if (candidates.length + unmatched.size === 0) return undefined;
   const blocked = new Map<Obstacle, Set<string>>(unmatched.size > 0 ? [['unmatched', unmatched]] : []);
   const unsure: string[] = [];
@@ -138,6 +149,15 @@ function candidatesOf(
       Array.from(readings, ([name, some]) => [name, highest(some.map(({ peak }) => peak))]),
     );
     return [{ owner, workloads, spec, recommended, observed, autoscalers: autoscalers.get(owner) ?? [] }];
+  });
+}
+
+/** Whether a recommender expects over a quarter more memory than a container requests, and no usage or VPA accounts for it. */
+function isUnderRequested({ spec, recommended, observed }: Candidate): boolean {
+  return runningContainers(spec).some((container) => {
+    const { source, requests: { memory = 0n } = {}, imposed } = recommended.get(container.name) ?? {};
+    const isCounted = source === 'history' || imposed?.memory !== undefined || observed.size > 0;
+    return !isCounted && 4n * memory > 5n * requestOf(container, 'memory');
   });
 }
 
