@@ -5,7 +5,7 @@
 import type { Problem, Schedule } from '../model/problem.ts';
 import { better, evaluate, type Score, trivialBounds } from './levels.ts';
 import { hasReserve } from './reserve/scenarios.ts';
-import { lenientVerdictOn, newSpares, type Verdict, verdictOn } from './reserve/spare.ts';
+import { lenientVerdictOn, newNodesOf, newSpares, type Verdict, verdictOn } from './reserve/spare.ts';
 import { EMPTY_SCHEDULE, toSchedule } from './schedule.ts';
 import { savingCurve } from './state/curve.ts';
 import type { StepResult } from './strategy.ts';
@@ -41,6 +41,11 @@ export function spareWithNewNodes(
   schedule: Schedule,
 ): { newNodes: number[]; work: number } {
   return hasReserve(problem) ? newSpares(problem, schedule) : { newNodes: [], work: 0 };
+}
+
+/** Whether the final rules must be met with the nodes that exist. */
+export function hasFixedFleet(problem: Problem): boolean {
+  return hasReserve(problem) && newNodesOf(problem).size === 0;
 }
 
 /** `evaluate` with the price of the spare nodes. The price is infinite if the schedule breaks a final rule. */

@@ -1,5 +1,5 @@
 import { hasLatencyLimits, type Problem } from '../../model/problem.ts';
-import { hasFinalRules } from '../objective.ts';
+import { hasFinalRules, hasFixedFleet } from '../objective.ts';
 import { BUDGET, GAIN_FACTOR, OVERTIME, SMALLEST_GAP, UNITS_PER_GAP } from './tuning.ts';
 
 /**
@@ -17,13 +17,18 @@ export interface Effort {
   unpaid: number;
 }
 
+/** The work that a problem with final rules may take, however small it is. */
+export function leastWork(problem: Problem): number {
+  return hasFixedFleet(problem) ? BUDGET.fixedFleet : 0;
+}
+
 function budgetOf(problem: Problem, gap: number, pools: number): number {
   // One search for locations costs as much as the smaller budget.
   const isPlain = !hasFinalRules(problem) || hasLatencyLimits(problem) || problem.communication !== undefined;
   const { least, base, perReplica, perPool } = isPlain ? BUDGET.plain : BUDGET.finalRules;
   const budget = Math.min(
     BUDGET.most,
-    Math.max(least, base + perReplica * problem.movableReplicas + perPool * pools),
+    Math.max(least, leastWork(problem), base + perReplica * problem.movableReplicas + perPool * pools),
   );
   return isPlain && gap > OVERTIME.gap ? OVERTIME.factor * budget : budget;
 }

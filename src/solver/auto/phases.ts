@@ -9,7 +9,7 @@ import { search, searchFrom } from '../search/index.ts';
 import { complete, Meter } from '../task.ts';
 import type { Context, PipelinePhase, StageEnd } from './context.ts';
 import { delegate } from './delegate.ts';
-import { afterStage, isWorthMore } from './effort.ts';
+import { afterStage, isWorthMore, leastWork } from './effort.ts';
 import { enumerateStage } from './enumerate.ts';
 import { defragmentStage, greedyPlan } from './greedy.ts';
 import { packStage } from './pack.ts';
@@ -134,7 +134,8 @@ const relax = (isLate: boolean): PipelinePhase => ({
 });
 
 function isCloseEnough(problem: Problem, state: State): boolean {
-  return hasFinalRules(problem) && problem.groups > SMALL && gapOf(problem, state) < FINAL_RULES.enoughGap;
+  if (!hasFinalRules(problem) || problem.groups <= SMALL) return false;
+  return state.effort.total >= leastWork(problem) && gapOf(problem, state) < FINAL_RULES.enoughGap;
 }
 
 function packShare(context: Context, state: State): number {

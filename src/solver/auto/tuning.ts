@@ -5,6 +5,8 @@ export const BUDGET = {
   plain: { least: 3_500_000, base: 0, perReplica: 120, perPool: 0 },
   /** The gap under final rules is mostly the bound's, so more work finds little. */
   finalRules: { least: 0, base: 550_000, perReplica: 130, perPool: 70_000 },
+  /** The least without new nodes, where a tighter packing is the only way to free one more. */
+  fixedFleet: 2_200_000,
   most: 10_000_000,
 };
 /** While the gap is above this, the plain budget is larger by a factor. */
@@ -57,7 +59,7 @@ export const FINAL_RULES = {
   /** On a small problem, it makes at least this many more. */
   freshAttempts: 3,
   relaxShare: { small: 0.3, large: 0.9 },
-  /** Below this gap, holding back room gains nothing on a problem that is not small. */
+  /** Below this gap, a problem that is not small gets no more than its least work. */
   enoughGap: 0.035,
   attempts: { effort: 40, mostEffort: 120, isTight: true, isWarm: true },
   /** The share of the usual work that a bound and a choice of nodes get. */

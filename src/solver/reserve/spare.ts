@@ -52,16 +52,23 @@ export function lenientVerdictOn(problem: ReservedProblem, schedule: Schedule): 
   return { spare, work: simulation.takeWork() };
 }
 
+/** The nodes that a plan may open. */
+export function newNodesOf({ open, kept, reserve, groupNode }: ReservedProblem): Set<number> {
+  const occupied = new Set(groupNode);
+  const isNew = (node: number): boolean =>
+    open[node] === 1 && !kept[node] && !reserve.spareable[node] && !occupied.has(node);
+  return new Set([...open.keys()].filter(isNew));
+}
+
 /** The new nodes among the cheapest spares, if new nodes could be spares. */
 export function newSpares(
   problem: ReservedProblem,
   schedule: Schedule,
 ): { newNodes: number[]; work: number } {
-  const { open, kept, reserve, groupNode } = problem;
-  const occupied = new Set(groupNode);
-  const isNew = (node: number): boolean =>
-    open[node] === 1 && !kept[node] && !reserve.spareable[node] && !occupied.has(node);
-  if (!open.some((_, node) => isNew(node))) return { newNodes: [], work: 0 };
+  const { reserve } = problem;
+  const newNodes = newNodesOf(problem);
+  if (newNodes.size === 0) return { newNodes: [], work: 0 };
+  const isNew = (node: number): boolean => newNodes.has(node);
   const search = new SpareSearch(problem, schedule, (node) => isNew(node) || reserve.spareable[node] === 1);
   return { newNodes: search.cheapest()?.filter(isNew) ?? [], work: search.work };
 }
