@@ -32,7 +32,7 @@ test('without a reserve, the summary says what the cluster can no longer absorb'
 test("a plan without options is checked under those of the request's file", async () => {
   const { slots } = JSON.parse((await restow('plan', dump, '--reserve', 'none', '--json')).out);
   const { snapshot } = JSON.parse((await restow('snapshot', dump, '-o', 'json')).out);
-  const checked = (options) => restow('check', file({ slots }), file({ snapshot, options }));
+  const checked = (options: object) => restow('check', file({ slots }), file({ snapshot, options }));
   expect((await checked({ maxMoves: 2, reserve: {} })).code).toBe(0);
   expect((await checked({ maxMoves: 1, reserve: {} })).code).toBe(1);
 });
