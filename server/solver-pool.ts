@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { deserialize, serialize } from 'node:v8';
 import { Worker } from 'node:worker_threads';
-import { replicasIn } from '../src/api/plans/solving.ts';
+import { totalReplicas } from '../src/model/replicas/placement.ts';
 import type { Snapshot } from '../src/model/snapshot.ts';
 import type { Solver } from '../src/platform/solver.ts';
 import { threadPath } from './resources.ts';
@@ -16,7 +16,7 @@ export type Relay = (
 
 export function solverOver(relay: Relay): Solver {
   const call = async (method: keyof Solver, snapshot: Snapshot, args: unknown[], digest?: string) =>
-    deserialize(await relay(method, serialize(args), replicasIn(snapshot), digest));
+    deserialize(await relay(method, serialize(args), totalReplicas(snapshot.workloads), digest));
   return {
     solve: (snapshot, options, digest) => call('solve', snapshot, [snapshot, options], digest),
     explain: (...args) => call('explain', args[0].snapshot, args),

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import type { Plan } from '../../src/model/plan.ts';
 import type { PlanRequest } from '../../src/model/read-question.ts';
-import { countReplicas } from '../../src/model/replicas/placement.ts';
+import { totalReplicas } from '../../src/model/replicas/placement.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { type Decision, decide } from '../../src/planning/damping.ts';
@@ -211,7 +211,7 @@ function digestOf(request: PlanRequest): string {
 
 /** Allows one repacking after the daily peak begins, and one after it ends. */
 function defaultMovesPerDay({ workloads }: Snapshot): number {
-  return Math.max(LEAST_MOVES_PER_DAY, 2 * workloads.reduce((sum, each) => sum + countReplicas(each), 0));
+  return Math.max(LEAST_MOVES_PER_DAY, 2 * totalReplicas(workloads));
 }
 
 function unsupportedLines({ unsupported }: ClusterView): string[] {

@@ -1,6 +1,6 @@
 /** Where nothing adds nodes, the reserve keeps room for the replicas that autoscaled workloads had in the last week. */
 import type { PlanRequest } from '../../src/model/read-question.ts';
-import { countReplicas } from '../../src/model/replicas/placement.ts';
+import { countReplicas, totalReplicas } from '../../src/model/replicas/placement.ts';
 import { type Snapshot, type Workload, workloadKey } from '../../src/model/snapshot.ts';
 import { ownerKey } from '../../src/planning/rebind.ts';
 
@@ -17,17 +17,13 @@ function autoscaled({ workloads, defaults }: Snapshot): Map<string, Workload[]> 
   return Map.groupBy(some, (workload) => ownerKey(workloadKey(workload)));
 }
 
-function replicasIn(workloads: readonly Workload[]): number {
-  return workloads.reduce((sum, each) => sum + countReplicas(each), 0);
-}
-
 export function withCounts(peaks: Peaks, snapshot: Snapshot, now: number): Peaks {
   const today = Math.floor(now / DAY_MS);
   const recent = new Map(
     Object.entries(peaks).map(([owner, counts]) => [owner, counts.filter(([, day]) => today - day <= DAYS)]),
   );
   for (const [owner, workloads] of autoscaled(snapshot)) {
-    const count = replicasIn(workloads);
+    const count = totalReplicas(workloads);
     const higher = (recent.get(owner) ?? []).filter(([replicas]) => replicas > count);
     recent.set(owner, higher.at(-1)?.[1] === today ? higher : [...higher, [count, today]]);
   }
@@ -39,7 +35,7 @@ export function withPeakReserve({ snapshot, options }: PlanRequest, peaks: Peaks
   const growth = new Map<Workload, number>();
   for (const [owner, workloads] of autoscaled(snapshot)) {
     const [first] = workloads.toSorted((a, b) => countReplicas(b) - countReplicas(a));
-    const missing = Math.min(peaks[owner]?.[0][0] ?? 0, first.maxReplicas ?? 0) - replicasIn(workloads);
+    const missing = Math.min(peaks[owner]?.[0][0] ?? 0, first.maxReplicas ?? 0) - totalReplicas(workloads);
     if (missing > 0 && countReplicas(first) > 0) growth.set(first, missing);
   }
   if (growth.size === 0 || options.reserve !== undefined) return { snapshot, options };

@@ -4,10 +4,10 @@ import { formatMoney, money } from '../../src/model/decimal.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import {
   byName,
-  countReplicas,
   countsOf,
   occupiedNodes,
   sortedRecord,
+  totalReplicas,
 } from '../../src/model/replicas/placement.ts';
 import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
 import { type Node, type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
@@ -82,7 +82,7 @@ export function verify(plan: Plan, snapshot: Snapshot): Verification {
       planned: plan.placement
         .flatMap(({ nodes }) => Object.values(nodes))
         .reduce((sum, each) => sum + each, 0),
-      now: snapshot.workloads.reduce((sum, workload) => sum + countReplicas(workload), 0),
+      now: totalReplicas(snapshot.workloads),
     },
     workloads: moved(plan, snapshot),
   };

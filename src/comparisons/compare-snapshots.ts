@@ -2,7 +2,7 @@ import { canonicalSnapshot, snapshotDigest } from '../model/canonical.ts';
 import { checkPlan } from '../model/check/index.ts';
 import { formatMoney, money } from '../model/decimal.ts';
 import { resolveOptions } from '../model/options.ts';
-import { byName, countReplicas, countsOf, occupiedNodes, sortedRecord } from '../model/replicas/placement.ts';
+import { byName, countsOf, occupiedNodes, sortedRecord, totalReplicas } from '../model/replicas/placement.ts';
 import { DEFAULT_CURRENCY, type Snapshot, type Workload, workloadKey } from '../model/snapshot.ts';
 import type { SnapshotComparison } from './comparison.ts';
 import { fieldDifferences } from './fields.ts';
@@ -53,7 +53,7 @@ async function sideOf(snapshot: Snapshot) {
     nodes: snapshot.nodes.length,
     nodesInUse: occupiedNodes(snapshot).size,
     workloads: snapshot.workloads.length,
-    replicas: snapshot.workloads.reduce((sum, workload) => sum + countReplicas(workload), 0),
+    replicas: totalReplicas(snapshot.workloads),
   };
   return { side, inherited };
 }

@@ -1,7 +1,7 @@
 /** Decides when continuous consolidation acts, so that it does not chase noise. */
 import type { Plan } from '../model/plan.ts';
 import type { PlanRequest } from '../model/read-question.ts';
-import { countReplicas, occupiedNodes } from '../model/replicas/placement.ts';
+import { occupiedNodes, totalReplicas } from '../model/replicas/placement.ts';
 import { nodesToRemove } from '../model/scheduling/removable.ts';
 import { workloadKey } from '../model/snapshot.ts';
 import { ownerKey } from './rebind.ts';
@@ -76,7 +76,7 @@ function withoutRecentMoves(
   const recent = snapshot.workloads.map(workloadKey).filter((key) => isRecent(ownerKey(key)));
   const workloads = [...(options.exclude?.workloads ?? []), ...recent];
   // A plan never has more moves than replicas. The cap keeps the request equal, and its plan cached, while `movesLeft` is ample.
-  const replicas = snapshot.workloads.reduce((sum, each) => sum + countReplicas(each), 0);
+  const replicas = totalReplicas(snapshot.workloads);
   const maxMoves = Math.max(0, Math.min(movesLeft, options.maxMoves ?? replicas));
   return { snapshot, options: { ...options, maxMoves, exclude: { ...options.exclude, workloads } } };
 }

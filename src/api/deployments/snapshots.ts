@@ -2,6 +2,7 @@ import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import { canonicalSnapshot, sha256 } from '../../model/canonical.ts';
 import { issueWords } from '../../model/input/issue-words.ts';
+import { totalReplicas } from '../../model/replicas/placement.ts';
 import { Snapshot } from '../../model/snapshot.ts';
 import { PlainName } from '../../model/values/names.ts';
 import { billOf } from '../../planning/realized-saving.ts';
@@ -35,7 +36,7 @@ import {
   readQuery,
   textHeader,
 } from '../openapi/operation.ts';
-import { replicasIn, requireCapacity } from '../plans/solving.ts';
+import { requireCapacity } from '../plans/solving.ts';
 import { ReportQuery, readUpload } from '../reports/request.ts';
 import type { Service } from '../service.ts';
 import {
@@ -196,7 +197,7 @@ async function putSnapshot(context: Context<AppEnv>, service: Service): Promise<
     digest,
     nodes: snapshot.nodes.length,
     workloads: snapshot.workloads.length,
-    replicas: replicasIn(snapshot),
+    replicas: totalReplicas(snapshot.workloads),
     bill: JSON.stringify(billOf(canonical)),
   };
   const answer = (stored: Omit<StoredSnapshot, 'tenant' | 'deployment' | 'staleAt'>, status: 200 | 201) =>

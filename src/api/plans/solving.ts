@@ -1,5 +1,5 @@
 import type { Context } from 'hono';
-import { countReplicas } from '../../model/replicas/placement.ts';
+import { totalReplicas } from '../../model/replicas/placement.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { RequestProblem } from '../http/problem.ts';
 import type { AppEnv } from '../openapi/operation.ts';
@@ -34,14 +34,10 @@ export function requireCapacity(
   { maxReplicas = Infinity }: Pick<Service, 'maxReplicas'>,
   snapshot: Snapshot,
 ): void {
-  const replicas = replicasIn(snapshot);
+  const replicas = totalReplicas(snapshot.workloads);
   if (replicas > maxReplicas)
     throw new RequestProblem(
       'body-too-large',
       `The snapshot has ${replicas} replicas, and this server has memory for ${maxReplicas}. Use "restow plan" or "restow serve", or plan one node pool at a time.`,
     );
-}
-
-export function replicasIn({ workloads }: Snapshot): number {
-  return workloads.reduce((sum, workload) => sum + countReplicas(workload), 0);
 }

@@ -1,8 +1,10 @@
 /** The report on a job's plan. Its steps run as one job after another, and the poll that finds a job ended starts the next. */
+
 import { z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import type { Progress } from '../../jobs/progress.ts';
 import type { PlanRequest } from '../../model/read-question.ts';
+import { totalReplicas } from '../../model/replicas/placement.ts';
 import { Report, type Step } from '../../planning/report/format.ts';
 import { createReport } from '../../planning/report/report.ts';
 import { jobById, jobText, type StoredJob } from '../../store/jobs.ts';
@@ -13,7 +15,6 @@ import type { AppEnv } from '../context.ts';
 import { RequestProblem } from '../http/problem.ts';
 import { preferredWait, prefersAsync, waitForEnd } from '../http/wait.ts';
 import { BestPlan, JobProgress } from '../jobs/format.ts';
-import { replicasIn } from '../plans/solving.ts';
 import type { Service } from '../service.ts';
 import { needsJob, ReportSolver, Suspended } from './solver.ts';
 
@@ -112,7 +113,7 @@ async function advance(
   const request: PlanRequest = JSON.parse(input);
   const asJobs =
     prefersAsync(context.req.header('Prefer')) ||
-    (isAsync && replicasIn(request.snapshot) > MAX_REPLICAS_IN_POLL);
+    (isAsync && totalReplicas(request.snapshot.workloads) > MAX_REPLICAS_IN_POLL);
   const steps: Step[] = [];
   try {
     const solve = solver.following(id, JSON.parse(plan), asJobs);

@@ -5,6 +5,7 @@ import { withDefaults } from '../../model/options/defaults.ts';
 import { DEFAULT_WORK_LIMIT, resolveOptions } from '../../model/options.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { PlanRequest } from '../../model/read-question.ts';
+import { totalReplicas } from '../../model/replicas/placement.ts';
 import type { Solve } from '../../planning/solve-request.ts';
 import { isRepeatable } from '../../solver/solve.ts';
 import { drawId } from '../../store/draw-id.ts';
@@ -16,7 +17,7 @@ import type { AppEnv } from '../context.ts';
 import { RequestProblem } from '../http/problem.ts';
 import { wakeJobs } from '../jobs/jobs.ts';
 import { type Cache, openCache } from '../plans/plans.ts';
-import { replicasIn, whileSolving } from '../plans/solving.ts';
+import { whileSolving } from '../plans/solving.ts';
 import type { Service } from '../service.ts';
 
 /** Up to this size, a plan and its steps fit the CPU time of one request with a wide margin. */
@@ -24,7 +25,10 @@ const MAX_REPLICAS_IN_REQUEST = 5_000;
 
 /** Whether a request is too long to solve while the caller waits. */
 export function needsJob({ snapshot, options }: PlanRequest): boolean {
-  return replicasIn(snapshot) > MAX_REPLICAS_IN_REQUEST || (options.workLimit ?? 0) > DEFAULT_WORK_LIMIT;
+  return (
+    totalReplicas(snapshot.workloads) > MAX_REPLICAS_IN_REQUEST ||
+    (options.workLimit ?? 0) > DEFAULT_WORK_LIMIT
+  );
 }
 
 /** Ends the computation of a report, which must wait for a job. */

@@ -30,6 +30,10 @@ export function countReplicas(workload: Workload): number {
   return total;
 }
 
+export function totalReplicas(workloads: readonly Workload[]): number {
+  return workloads.reduce((sum, workload) => sum + countReplicas(workload), 0);
+}
+
 /** The number of replicas on each node that their own and their workload's `movable` fields allow to move. */
 export function movableCountsOf(
   workload: Workload,

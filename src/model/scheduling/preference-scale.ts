@@ -1,6 +1,6 @@
 import { money } from '../decimal.ts';
 import type { ResolvedOptions } from '../options.ts';
-import { countReplicas } from '../replicas/placement.ts';
+import { countReplicas, totalReplicas } from '../replicas/placement.ts';
 import type { Snapshot } from '../snapshot.ts';
 import type { CostScale } from '../values/scale.ts';
 import { FULL_WEIGHT, preferredTerms } from './node-selection.ts';
@@ -13,7 +13,7 @@ export function preferenceScale(
 ): CostScale {
   if (preferencePrice === undefined) return { price: 0n, weight: 0n };
   const taints = nodes.reduce((most, node) => Math.max(most, node.taints?.length ?? 0), 0);
-  const replicas = workloads.reduce((sum, workload) => sum + countReplicas(workload), 0);
+  const replicas = totalReplicas(workloads);
   let weight = 0n;
   for (const workload of workloads) {
     const { affinityTerms, antiAffinityTerms, constraints } = podPreferences(workload);

@@ -5,7 +5,7 @@ import { formatDecimal, formatMoney } from '../../model/decimal.ts';
 import { DEFAULT_WORK_LIMIT } from '../../model/options.ts';
 import type { Level, Plan } from '../../model/plan.ts';
 import { type PlanRequest, readQuestion } from '../../model/read-question.ts';
-import { countReplicas } from '../../model/replicas/placement.ts';
+import { totalReplicas } from '../../model/replicas/placement.ts';
 import { isRightSized } from '../right-sizing/resized.ts';
 import { type Solve, type Solved, solveWithinLimits, withPermissions } from '../solve-request.ts';
 import type { Step, StepId, StepOptions } from './format.ts';
@@ -134,7 +134,7 @@ async function tryStep(
 
 /** The request for a short search. */
 export function briefly({ request: { snapshot, options }, plan }: Solved): PlanRequest {
-  const replicas = snapshot.workloads.reduce((sum, workload) => sum + countReplicas(workload), 0);
+  const replicas = totalReplicas(snapshot.workloads);
   const workLimit = Math.min(
     options.workLimit ?? DEFAULT_WORK_LIMIT,
     Math.max(BRIEF_WORK.base + BRIEF_WORK.perReplica * replicas, Math.round(plan.work * BRIEF_WORK.share)),
