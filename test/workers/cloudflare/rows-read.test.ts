@@ -13,7 +13,7 @@ import { guarded, learnIds, open, startAsking, type Things } from '../example-re
 import { keyOf } from '../key-of.ts';
 
 const DAY = 86_400_000;
-const OF_SHOP = "WHERE deployment = (SELECT id FROM deployments WHERE name = 'shop')";
+const OF_SHOP = "AND deployment = (SELECT id FROM deployments WHERE name = 'shop')";
 const AGE = 1_500;
 /** A page has 51 rows, and a list may join two tables. */
 const MAX_ROWS = 160;
@@ -82,14 +82,18 @@ async function addHistory() {
     audit_entries: {},
     idempotency_keys: { key_digest: 'x', resource: 'x' },
   };
+  const inserts: D1PreparedStatement[] = [];
   for (const [table, changes] of Object.entries(copies)) {
-    const row = await env.DB.prepare(`SELECT * FROM ${table}`).first();
+    const row = await env.DB.prepare(`SELECT * FROM ${table} WHERE tenant = 'acme'`).first();
     expect(row, table).not.toBeNull();
     const values: Record<string, string> = { id: 'x', created_at: '-i', ...changes };
-    await env.DB.prepare(`WITH RECURSIVE past(i, x) AS (SELECT 1, 'old0' UNION ALL SELECT i + 1, 'old' || i FROM past WHERE i < ${AGE})
+    inserts.push(
+      env.DB.prepare(`WITH RECURSIVE past(i, x) AS (SELECT 1, 'old0' UNION ALL SELECT i + 1, 'old' || i FROM past WHERE i < ${AGE})
       INSERT INTO ${table} SELECT ${Object.keys(row ?? {}).map((column) => values[column] ?? `"${column}"`)}
-      FROM past, (SELECT * FROM ${table} ${table.startsWith('deployment_') ? OF_SHOP : ''} LIMIT 1)`).run();
+      FROM past, (SELECT * FROM ${table} WHERE tenant = 'acme' ${table.startsWith('deployment_') ? OF_SHOP : ''} LIMIT 1)`),
+    );
   }
+  await env.DB.batch(inserts);
 }
 
 test('no query reads more rows because the database is old', async () => {
