@@ -35,14 +35,15 @@ export class RunGates {
     if (slot === proved || (milliseconds === 0 && (health ?? healthQuery) === undefined)) return;
     if (milliseconds > 0) {
       say(`Soaking slot ${slot} for ${durationText(milliseconds)}`);
-      await this.#wait('soak', milliseconds);
-      const groups = slotGroups(journal.underWay);
-      const fault = await soak(kube, groups, (signal) => this.#sleep(milliseconds, signal), say).catch(
-        (error: unknown) => {
-          if (!(error instanceof ApiError)) throw error;
-          return `the soak could not read the pods: ${error.message}`;
-        },
-      );
+      const rest = async (signal: AbortSignal): Promise<void> => {
+        // The journal names the soak only once the pods are read, so every restart after that is seen.
+        await this.#wait('soak', milliseconds);
+        await this.#sleep(milliseconds, signal);
+      };
+      const fault = await soak(kube, slotGroups(journal.underWay), rest, say).catch((error: unknown) => {
+        if (!(error instanceof ApiError)) throw error;
+        return `the soak could not read the pods: ${error.message}`;
+      });
       if (fault !== undefined) await this.#fail(`after slot ${slot}, ${fault}`);
     }
     await this.#assertHealthy();
