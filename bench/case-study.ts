@@ -16,7 +16,7 @@ import { fill } from './paper/document.ts';
  *
  *   node bench/case-study.ts [--quick] [--seeds 30] [--commit HASH]
  *
- * Prints the tables of bench/case-study/results.md, and writes them there with plots and numbers in docs/benchmarks/case-study. Seeds follow from the commit, so
+ * Prints the tables of bench/case-study/results.md, and writes them there with plots and numbers in bench/results/case-study. Seeds follow from the commit, so
  * that `--commit` repeats a run. --quick: few seeds and no variants of the parameters, about a minute; writes nothing.
  */
 const { values } = parseArgs({
@@ -72,7 +72,7 @@ ${againstTable(of(fuller, 'delays'), ['hybrid', 'call-graph-aware'])}`,
 for (const [name, part] of Object.entries(parts)) console.log(`${name}\n\n${part}\n`);
 
 if (!values.quick) {
-  const folder = join(root, 'docs/benchmarks/case-study');
+  const folder = join(root, 'bench/results/case-study');
   mkdirSync(folder, { recursive: true });
   const drawn = of(base, 'graphs').filter(({ replicas }) => replicas === 1);
   for (const group of [...drawn, ...of(fuller, 'delays')]) {

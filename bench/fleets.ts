@@ -1,6 +1,6 @@
 /**
  * `npm run bench:fleets -- [quality|peers|scale|alibaba|paper] [--nodes 8,40] [--seeds 2] [--first-seed N]`: the default
- * strategy on clusters with many small pods. docs/benchmarks/solver.md has the method. Seeds derive from the commit.
+ * strategy on clusters with many small pods. bench/results/solver.md has the method. Seeds derive from the commit.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** `npm run bench:karpenter`: Restow beside the real Karpenter. See docs/benchmarks/karpenter.md. */
+/** `npm run bench:karpenter`: Restow beside the real Karpenter. See bench/results/karpenter.md. */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

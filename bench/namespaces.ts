@@ -90,7 +90,7 @@ for (const scheme of SCHEMES) {
     `| ${scheme} | ${row.map(({ milliseconds }) => milliseconds.toFixed(0)).join(' | ')} | ${met} of ${PLACEMENTS} |`,
   );
 }
-writeFileSync(join(import.meta.dirname, '../docs/benchmarks/network.svg'), await plot(points));
+writeFileSync(join(import.meta.dirname, 'results/network.svg'), await plot(points));
 await Promise.all(hosts.map((host) => host.network('clear').output()));
 console.log(
   `Restored by clear: ${hosts.filter((host, i) => host.rules() === originalRules[i]).length} of ${NODES}; load average ${loadavg()[0]}`,

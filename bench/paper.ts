@@ -19,7 +19,7 @@ import { alphaTable, claimsTable, proofTable, schemeTable, slotsTable } from './
  *
  * Prints the tables of bench/paper/results.md. The seeds follow from the commit, so that `--commit` repeats a run: all but
  * processor times is the same. A run without other options writes the tables into bench/paper/results.md and the plots and
- * numbers to docs/benchmarks/paper; `--plots` writes plots and numbers to a folder and leaves the document alone.
+ * numbers to bench/results/paper; `--plots` writes plots and numbers to a folder and leaves the document alone.
  *
  * --quick: few configurations and little work, about a minute; writes nothing unless `--plots` says where.
  * --configurations: for each size and R. --proofs: how many of them `exact` plans with 100 microservices.
@@ -86,7 +86,7 @@ else for (const [name, part] of Object.entries(parts)) console.log(`${name}\n\n$
 
 const whole =
   values.from !== undefined || !(values.quick || values.configurations || values.proofs || values.work);
-const folder = values.plots ?? (whole ? join(root, 'docs/benchmarks/paper') : undefined);
+const folder = values.plots ?? (whole ? join(root, 'bench/results/paper') : undefined);
 if (folder !== undefined) await writePlots(folder);
 if (whole && values.plots === undefined) {
   const document = join(root, 'bench/paper/results.md');

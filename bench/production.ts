@@ -1,6 +1,6 @@
 /**
  * `npm run bench -- production [NAME…]`: `restow plan` with default options on clusters from production traces, beside a
- * greedy drain. docs/benchmarks/production.md has the method. Finished runs are kept in .tmp/production, per solver version.
+ * greedy drain. bench/results/production.md has the method. Finished runs are kept in .tmp/production, per solver version.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';

@@ -1,7 +1,7 @@
 /**
  * `npm run bench -- shapes [quality|phases|peers|plot] [--shapes tied,traffic] [--nodes 12,30] [--seeds 1] [--first-seed N]`:
  * the default strategy on clusters with latency limits, traffic, pools, large pods and stranded capacity.
- * docs/benchmarks/solver.md has the method. Finished runs are kept in .tmp/shapes, per solver version.
+ * bench/results/solver.md has the method. Finished runs are kept in .tmp/shapes, per solver version.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -182,7 +182,7 @@ async function plot(): Promise<void> {
     hconcat: [panel('saved', 'Saving (%)', 'linear'), panel('moves', 'Moves', 'linear')],
     config: STYLE,
   });
-  writeFileSync(join(import.meta.dirname, '../docs/benchmarks/regions.svg'), svg);
+  writeFileSync(join(import.meta.dirname, 'results/regions.svg'), svg);
 }
 
 const PARTS: Record<string, () => Promise<void>> = { quality, phases, peers, plot };

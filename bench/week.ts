@@ -1,4 +1,4 @@
-/** `npm run bench -- week`: automatic mode beside the real Karpenter, under daily churn. See docs/benchmarks/karpenter.md. */
+/** `npm run bench -- week`: automatic mode beside the real Karpenter, under daily churn. See bench/results/karpenter.md. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
