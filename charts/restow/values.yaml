@@ -59,6 +59,8 @@ agent:
       # The agent holds while a larger share of the nodes is not Ready.
       maxUnreadyNodes: 20%
       allowRecreate: false
+      # false: workloads behind a Service stay in place unless they have a readiness probe and a preStop hook.
+      allowUnprotected: true
       # Whether the agent may create pods. Needed before Kubernetes 1.36, and for HPA and GitOps workloads.
       # The default is true in automatic mode and false in approve mode.
       adopt: null

@@ -61,6 +61,7 @@ const Config = z.strictObject({
     namespaces: z.array(z.string().min(1)).meta({ minItems: 1 }),
     allowRecreate: z.boolean().optional(),
     adopt: z.boolean().optional(),
+    allowUnprotected: z.boolean().optional(),
     movesPerSlot: z.int().min(1).optional(),
     movesPerDay: z.int().min(1).optional(),
     windows: z.array(WindowText).optional(),

@@ -12,6 +12,8 @@ export interface Policy {
   readonly allowRecreate?: boolean | undefined;
   /** Whether the agent may create pods, as moves by adoption require. */
   readonly adopt?: boolean | undefined;
+  /** Whether workloads may move that can lose requests when a pod is replaced. Default: true. */
+  readonly allowUnprotected?: boolean | undefined;
   /** Most replicas that move at once. Larger slots are split. */
   readonly movesPerSlot?: number | undefined;
   /** Most replicas that are moved within 24 hours. */
@@ -50,10 +52,12 @@ export function objections(
 /** Pins the workloads that the policy protects, so that no plan is made that it would refuse. */
 export function withPolicy(
   snapshot: Snapshot,
-  { namespaces, allowRecreate }: Policy,
+  { namespaces, allowRecreate, allowUnprotected = true }: Policy,
   impossible: readonly Unsupported[] = [],
 ): Snapshot {
   const reasons = new Map(impossible.map(({ workload, reason }) => [workload, reason.slice(0, 200)]));
+  for (const { workload, lacks } of (!allowUnprotected && snapshot.alternatives?.unprotected) || [])
+    reasons.set(workload, `it lacks ${lacks.join(' and ')}, and policy.allowUnprotected is false`);
   const workloads = snapshot.workloads.map((workload) => {
     const { namespace = 'default', mode, movable } = workload;
     const isAllowed = namespaces.includes('*') || namespaces.includes(namespace);

@@ -1,6 +1,7 @@
 import { withOpenable } from '../../src/model/options/openable.ts';
 import { Plan } from '../../src/model/plan.ts';
 import { rebind } from '../../src/planning/rebind.ts';
+import { movedUnprotected } from '../../src/planning/unprotected.ts';
 import type { ClusterState } from '../cluster/source.ts';
 import type { RunSpec } from '../execute/journal/journal.ts';
 import { afterSlots, approve, movesOf } from '../execute/plan/approval.ts';
@@ -33,6 +34,9 @@ export function validatePlan(
   if (!read.success) return 'cannot parse the plan: the agent may be older than the service';
   const plan = read.data;
   const refused = objections({ ...policy, movesPerSlot: undefined }, plan.slots, movedToday);
+  const unprotected = (policy.allowUnprotected === false && snapshot.alternatives?.unprotected) || [];
+  for (const { workload } of movedUnprotected(unprotected, plan))
+    refused.push(`${workload} can lose requests (policy.allowUnprotected)`);
   if (refused.length > 0) return `the plan violates the agent's policy: ${refused.join('; ')}`;
   const { ignorePriorityBelow: _, ...kept } = perSlotOptions(plan);
   const options = { ...kept, allowRecreate: policy.allowRecreate ?? false };
@@ -50,8 +54,12 @@ export function validatePlan(
   const approved = approve({ ...plan, slots, returnable: [] }, snapshot);
   if (approved.open?.length && runPolicy.open === undefined)
     return "the plan needs new nodes; set open: karpenter in the agent's configuration";
+  // A repair must not move them either.
+  const { exclude } = approved.limits ?? {};
+  const workloads = [...(exclude?.workloads ?? []), ...unprotected.map(({ workload }) => workload)];
   const approval = {
     ...approved,
+    ...(unprotected.length > 0 && { limits: { ...approved.limits, exclude: { ...exclude, workloads } } }),
     maxMoves: Math.min(approved.maxMoves, (policy.movesPerDay ?? Number.POSITIVE_INFINITY) - movedToday),
     namespaces: approved.namespaces ?? (policy.namespaces.includes('*') ? undefined : policy.namespaces),
     adopt: policy.adopt ?? false,

@@ -63,3 +63,7 @@ export async function collectAddOns(kube: Kube, collected: Collected, warn: Warn
     ...(await listIf(hasTemplates, 'v1', 'PodTemplate', NO_BUFFERS)),
   ];
 }
+
+export function collectServices(kube: Kube, warn: Warn): Promise<JsonRecord[]> {
+  return listOptional(kube, ['v1', 'Service'], 'Every declared port is assumed to serve requests', warn);
+}

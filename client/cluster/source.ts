@@ -33,7 +33,7 @@ import { warner } from '../terminal/layout.ts';
 import { wholeNumber } from '../terminal/question-arguments.ts';
 import { sanitized } from '../terminal/sanitize.ts';
 import { TERMINAL, type Terminal } from '../terminal/terminal.ts';
-import { collectAddOns } from './add-ons.ts';
+import { collectAddOns, collectServices } from './add-ons.ts';
 import { type Collected, collect, collectedFrom, collectNodeGroups } from './collect.ts';
 import { Kube } from './kube.ts';
 import { measuredNetwork, readNetwork, withZoneLatency } from './network.ts';
@@ -79,6 +79,8 @@ export type ClusterValues = FlagValues<typeof CLUSTER_FLAGS> & {
 /** A cluster's objects and their snapshot. */
 export interface ClusterState extends ClusterSnapshot {
   readonly collected: Collected;
+  /** Objects of kinds that are not collected. Only `seen` and `read` set it. */
+  readonly addOns?: readonly JsonRecord[];
   readonly origin?: 'cluster' | 'dump' | 'snapshot';
   /** The options that a snapshot file holds. */
   readonly options?: Options;
@@ -169,7 +171,11 @@ export async function prepareLive(
   // The history can take minutes, so the objects are listed after it.
   const history = await recentUsageHistory(usage, note);
   const collected = await collect(kube);
-  const more = [...(await besides(kube, collected, usage, note)), ...history];
+  const more = [
+    ...(await besides(kube, collected, usage, note)),
+    ...(await collectServices(kube, note)),
+    ...history,
+  ];
   const objects = { ...collected.objects, items: [...collected.objects.items, ...more] };
   const errors = new ErrorList();
   const cluster = prepareCluster(objects, { ...settings, notices, isLive: true }, errors);
@@ -298,7 +304,7 @@ export function read(
   );
   if (errors.total > 0)
     throw new Failure(objectErrorText(title, inDocumentOrder({ objects }, '', [errors])), 2);
-  return { ...snapshot, collected, given: prices };
+  return { ...snapshot, collected, addOns, given: prices };
 }
 
 /** JSON or YAML; `-` is standard input. */

@@ -6,6 +6,7 @@ import type { Report } from '../../src/planning/report/format.ts';
 import { completeReport, inputWarnings, reportOn } from '../../src/planning/report/report.ts';
 import { isLikelyMistake } from '../../src/planning/report/wording.ts';
 import { type Solved, solveWithinLimits } from '../../src/planning/solve-request.ts';
+import { movedUnprotected, protectionWarnings } from '../../src/planning/unprotected.ts';
 import type { Explanation } from '../../src/reasons/explanation.ts';
 import { plannerFor } from '../planner/planner.ts';
 import type { Planner } from '../planner/types.ts';
@@ -105,7 +106,11 @@ async function runPlan(
   } else if (isTable)
     await printSummary(argv, values, terminal, { first: reportOn(solved), report, explain });
   else terminal.out(format(values.explain ? await explain() : answer, () => ''));
-  if (!isTable) sayMistakes(answer, terminal);
+  if (!isTable) {
+    sayMistakes(answer, terminal);
+    const unprotected = movedUnprotected(request.snapshot.alternatives?.unprotected, answer);
+    sayWarnings({ warnings: protectionWarnings(unprotected) }, terminal, true);
+  }
   sayWarnings({ warnings: inputWarnings(request) }, terminal, isTable && values.output !== 'wide');
   return 0;
 }

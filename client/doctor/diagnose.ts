@@ -8,12 +8,14 @@ import { fullQuotas } from './quotas.ts';
 import { remnants } from './remnants.ts';
 import { ownedReplicas } from './replicas-owners.ts';
 import { findingsOfServer, type Server } from './server.ts';
+import { lostRequests } from './unprotected.ts';
 
 const OF_CLUSTER: readonly ((cluster: ClusterState) => Finding[])[] = [
   nodesWithoutPrice,
   blockingBudgets,
   fullQuotas,
   ownedReplicas,
+  lostRequests,
   deschedulers,
   karpenterNodes,
   clusterAutoscalers,

@@ -2,6 +2,7 @@ import type { EndpointSlice } from 'kubernetes-types/discovery/v1';
 import { Unvalidated } from '../../src/kubernetes/input/unvalidated.ts';
 import { matches, readSelector } from '../../src/kubernetes/scheduling/label-selector.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
+import { collectServices } from '../cluster/add-ons.ts';
 import { collect } from '../cluster/collect.ts';
 import type { Kube } from '../cluster/kube.ts';
 import type { GivenPrices } from '../cluster/prices-file.ts';
@@ -30,7 +31,9 @@ export async function examine(
   const may = (verb: string, resource: string) =>
     !denied.some((right) => right.verb === verb && right.resource === resource && right.name === undefined);
   const isPlanner = !denied.some(({ role }) => role === 'restow-planner');
-  const cluster = isPlanner ? read(await collect(kube), prices, 'the cluster') : undefined;
+  const cluster = isPlanner
+    ? read(await collect(kube), prices, 'the cluster', await collectServices(kube, () => {}))
+    : undefined;
   const isInstalled = cluster?.collected
     .all('Namespace')
     .some(({ metadata }) => metadata?.name === NAMESPACE);

@@ -2,12 +2,14 @@
  * The executor's terms. A run applies one plan to a cluster. A plan's slots are applied in order, each in one
  * or more batches of concurrent moves. Within a batch, a group holds the moves of one controller's pods.
  */
+
 import type { Deployment } from 'kubernetes-types/apps/v1';
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import type { VolumeAttachment } from 'kubernetes-types/storage/v1';
 import type { Kube } from '../cluster/kube.ts';
 import type { Mirror } from '../cluster/mirror.ts';
 import type { Gatekeeper } from './act/gatekeeper.ts';
+import type { ProxyDelay } from './guard/proxy-delay.ts';
 import type { Journal } from './journal/journal.ts';
 import type { Lease } from './journal/lease.ts';
 
@@ -50,6 +52,7 @@ export interface BatchContext {
   readonly sentAway: Set<string>;
   /** Nominated nodes by pod uid. */
   readonly steered: Map<string, string>;
+  readonly proxyDelay?: ProxyDelay;
   /** Pin reasons that the plan lifted with `--unpin`. */
   readonly unpin?: readonly string[] | undefined;
   readonly say: (line: string) => void;

@@ -7,6 +7,7 @@ import { releaseStranded } from './act/release-gated.ts';
 import type { BatchContext, RunContext } from './context.ts';
 import { surgeOf, surgePatch } from './decide/scale/surge-mark.ts';
 import { Stuck } from './errors.ts';
+import { ProxyDelay } from './guard/proxy-delay.ts';
 import type { UnderWay } from './journal/journal.ts';
 import type { Group } from './plan/group.ts';
 
@@ -34,6 +35,7 @@ export async function withSession(
     run,
     say,
     attachments,
+    proxyDelay: new ProxyDelay(kube),
     unpin: journal.runSpec.prices.unpin,
     ...state,
   };

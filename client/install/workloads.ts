@@ -101,6 +101,8 @@ function program(
     },
     livenessProbe: { httpGet: { path: '/healthz', port: 'http' }, timeoutSeconds: 10 },
     readinessProbe: { httpGet: { path: '/readyz', port: 'http' }, timeoutSeconds: 5 },
+    // The hook's own `sleep` action needs Kubernetes 1.30.
+    lifecycle: { preStop: { exec: { command: ['node', '-e', 'setTimeout(() => {}, 5000)'] } } },
     resources: config === undefined ? SWEEPING : EXECUTING,
     securityContext: {
       allowPrivilegeEscalation: false,

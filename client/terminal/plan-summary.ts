@@ -1,4 +1,5 @@
 /** A report as the terminal shows it. */
+
 import { isItemized } from '../../src/model/bill/statement.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { counted } from '../../src/model/values/counted.ts';
@@ -24,6 +25,7 @@ import {
   status,
   utilizationColumns,
 } from '../../src/planning/report/wording.ts';
+import { isProtectionWarning } from '../../src/planning/unprotected.ts';
 import { condensed, labelled } from './layout.ts';
 import { costLine, planDetails, savingCurve } from './plan-table.ts';
 import { textTable } from './text-table.ts';
@@ -58,6 +60,7 @@ export function planSummary(report: Report, width: number, isWide: boolean): str
   const requested = statedResources(report)
     .map(({ name, field }) => `${name} ${change(cluster, (side) => side[field])} %`)
     .join(', ');
+  const unprotected = report.warnings.filter(isProtectionWarning);
   const head = render(
     [
       [
@@ -73,6 +76,9 @@ export function planSummary(report: Report, width: number, isWide: boolean): str
         plan.slots.length > 0 &&
           `${disruption(plan)}${isWide || fewMoves(plan, width) ? '' : '; -o wide lists them'}`,
       ],
+      ...(isWide ? unprotected.map(({ message }) => message) : condensed(unprotected)).map(
+        (text): Line => ['Caution', text],
+      ),
       ['Room', resilienceText(report.resilience, isWide ? Number.POSITIVE_INFINITY : 24)],
       ['Caution', report.caveats.includes(TIGHT_PACKING) && TIGHT_PACKING],
       ['Status', status(plan)],

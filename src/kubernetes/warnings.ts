@@ -1,7 +1,7 @@
 import { byName } from '../model/replicas/placement.ts';
 
 export const DUMP_COMMAND =
-  'kubectl get no,ns,po,deploy,rs,sts,ds,pdb,hpa,pv,pvc,sc,csinodes,quota,limits -A -o json';
+  'kubectl get no,ns,po,deploy,rs,sts,ds,pdb,hpa,pv,pvc,sc,csinodes,quota,limits,svc -A -o json';
 /** A command of its own, because kubectl fails as a whole on a kind that the cluster lacks. */
 export const NODE_POOLS_COMMAND = 'kubectl get nodepools.karpenter.sh -o json >> dump.json';
 /** Asks for one kind at a time, for the same reason. */

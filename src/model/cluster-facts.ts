@@ -19,6 +19,20 @@ export const UnsupportedWorkload = z
   .meta({ id: 'UnsupportedWorkload', description: 'A workload that `restow apply` cannot move.' });
 export type UnsupportedWorkload = z.infer<typeof UnsupportedWorkload>;
 
+export const PROTECTIONS = ['readinessProbe', 'preStop', 'terminationGracePeriodSeconds'] as const;
+export type Protection = (typeof PROTECTIONS)[number];
+
+export const UnprotectedWorkload = z
+  .strictObject({
+    workload: WorkloadRef,
+    lacks: z.array(z.enum(PROTECTIONS)).meta({ maxItems: PROTECTIONS.length }),
+  })
+  .meta({
+    id: 'UnprotectedWorkload',
+    description: 'A workload behind a Service that can lose requests when one of its pods is replaced.',
+  });
+export type UnprotectedWorkload = z.infer<typeof UnprotectedWorkload>;
+
 export const Defaults = z
   .strictObject({
     pools: z
@@ -88,6 +102,11 @@ export const Alternatives = z
       .optional()
       .describe('Stateless workloads with several replicas that do not refuse spot nodes.'),
     rightSizing: RightSizing.optional(),
+    unprotected: z
+      .array(UnprotectedWorkload)
+      .meta({ maxItems: LIMITS.workloads })
+      .optional()
+      .describe('A report warns of those that its plan moves.'),
   })
   .meta({
     id: 'Alternatives',

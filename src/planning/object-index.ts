@@ -1,5 +1,6 @@
 import type { ObjectMeta, OwnerReference } from 'kubernetes-types/meta/v1';
 import { type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
+import { isService } from '../kubernetes/input/add-ons.ts';
 import { type Kind, type Kinds, kindNamed } from '../kubernetes/input/kinds.ts';
 import { describesNodeGroups } from '../kubernetes/input/prune.ts';
 import { isUsageObject, type UsageKind } from '../kubernetes/input/usage-objects.ts';
@@ -16,6 +17,7 @@ export class ObjectIndex {
   readonly groups: readonly JsonRecord[];
   /** Usage samples, histories and recommendations. */
   readonly usageObjects: readonly JsonRecord[];
+  readonly services: readonly JsonRecord[];
   readonly #byKind: ReadonlyMap<string | undefined, readonly unknown[]>;
   readonly #byName = new Map<string, Owned>();
 
@@ -23,6 +25,7 @@ export class ObjectIndex {
     const items = recordsIn(recordAt(list)['items']);
     this.groups = items.filter(describesNodeGroups);
     this.usageObjects = items.filter(isUsageObject);
+    this.services = items.filter(isService);
     this.#byKind = Map.groupBy(items, ({ apiVersion, kind }) => kindNamed(String(apiVersion), String(kind)));
     for (const kind of ['Pod', 'ReplicaSet', 'Deployment'] as const)
       for (const object of this.all(kind)) {

@@ -20,6 +20,7 @@ import { ObjectIndex } from './object-index.ts';
 import { defaultReserve, withAutoscalers } from './reserve.ts';
 import { rightSizingOf } from './right-sizing/resizes.ts';
 import { withTrafficPrices } from './traffic-prices.ts';
+import { unprotectedWorkloads } from './unprotected.ts';
 import { unsupportedOwners } from './unsupported.ts';
 import { UsageByOwner } from './usage/by-owner.ts';
 import { withUsage } from './usage/peaks.ts';
@@ -89,13 +90,18 @@ export function prepareCluster(objects: unknown, settings: Settings, errors: Err
     ...warnings.filter(({ code }) => code !== 'unknown-kind'),
     ...notices.map((message, i) => ({ code: 'input', subject: `input ${i + 1}`, message })),
   ]);
+  const unprotected = unprotectedWorkloads(cluster.snapshot, index);
   const snapshot: Snapshot = {
     ...withGroupLabels(cluster.snapshot, nodes, [...pools, ...(settings.pools ?? [])]),
     workloads: withAutoscalers(workloads, index),
     ...(carried.length > 0 && { warnings: carried }),
     ...(calls.length > 0 && { calls }),
     defaults,
-    alternatives: { ...alternativesOf(cluster, index, settings), ...(rightSizing && { rightSizing }) },
+    alternatives: {
+      ...alternativesOf(cluster, index, settings),
+      ...(rightSizing && { rightSizing }),
+      ...(unprotected.length > 0 && { unprotected }),
+    },
   };
   return { ...cluster, warnings, snapshot: withTrafficPrices(snapshot) };
 }

@@ -32,6 +32,10 @@ livenessProbe:
 readinessProbe:
   httpGet: { path: /readyz, port: http }
   timeoutSeconds: 5
+# The hook's own `sleep` action needs Kubernetes 1.30.
+lifecycle:
+  preStop:
+    exec: { command: [node, -e, 'setTimeout(() => {}, 5000)'] }
 {{- end }}
 
 {{- define "restow.hasAgent" -}}

@@ -47,6 +47,7 @@ export async function guardRemovals(
   if (
     isWarmingUp ||
     isChanging ||
+    (await batch.proxyDelay?.isOver([...copiesOf(group, live).values()])) === false ||
     (group.controller.kind === 'StatefulSet' && !(await isOfOneVersion(kube, group)))
   )
     return allowed.filter((step) => !isRemoval(step));

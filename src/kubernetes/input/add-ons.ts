@@ -8,6 +8,7 @@ const ADD_ONS = {
   NodeClaim: 'karpenter.sh',
   PodTemplate: '',
   Rollout: 'argoproj.io',
+  Service: '',
 } as const;
 
 /** Pod annotations of the webhooks that resize pods: the VPA, CAST AI, Datadog and Kube Startup CPU Boost. */
@@ -18,6 +19,10 @@ export const PLACEMENT_MARKS = /^(gpu-fraction|gpu-memory|leaderworkerset\.sigs\
 
 export function isAddOn({ apiVersion, kind }: JsonRecord): boolean {
   return ADD_ONS[kind as keyof typeof ADD_ONS] === groupOf(String(apiVersion));
+}
+
+export function isService(object: JsonRecord): boolean {
+  return object['kind'] === 'Service' && isAddOn(object);
 }
 
 /** The objects of a List that the `Dump` does not hold, read without validation. */

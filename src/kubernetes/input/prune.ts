@@ -2,7 +2,7 @@
 import { TooLargeError } from '../../input/read-error.ts';
 import { isRecord, type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
 import { SharedValues } from '../../input/shared-values.ts';
-import { isAddOn, PLACEMENT_MARKS, RESIZER_MARKS } from './add-ons.ts';
+import { isAddOn, isService, PLACEMENT_MARKS, RESIZER_MARKS } from './add-ons.ts';
 import { memorySettings } from './declared-memory.ts';
 import { KINDS } from './kinds.ts';
 import { isUsageObject } from './usage-objects.ts';
@@ -53,11 +53,14 @@ const WITHOUT_MANIFEST = fields({
 });
 const POD_METADATA = fields({ ...dropped('managedFields'), annotations: usedAnnotations });
 
-const CONTAINER = fields(
-  dropped(
-    'args command env envFrom lifecycle livenessProbe readinessProbe startupProbe volumeMounts terminationMessagePath',
-  ),
-);
+/** Probes and hooks may hold secrets. Only their presence and the length of a sleep matter. */
+const HANDLER = fields(dropped('exec httpGet tcpSocket grpc'));
+const CONTAINER = fields({
+  ...dropped('args command env envFrom livenessProbe volumeMounts terminationMessagePath'),
+  readinessProbe: HANDLER,
+  startupProbe: HANDLER,
+  lifecycle: fields({ ...dropped('postStart'), preStop: HANDLER }),
+});
 const VOLUMES = fields({ projected: fields(dropped('sources')) });
 const POD_SPEC = fields({
   containers: CONTAINER,
@@ -103,6 +106,10 @@ const WORKLOAD = fields({
   metadata: fields({ annotations: WITHOUT_MANIFEST }),
   spec: fields({ template: TEMPLATE }),
   template: TEMPLATE,
+});
+const SERVICE = fields({
+  metadata: fields(dropped('managedFields annotations labels')),
+  ...dropped('status'),
 });
 const USAGE = fields({ metadata: POD_METADATA });
 const ANY_OBJECT = fields({
@@ -164,6 +171,7 @@ export function pruneLive(object: JsonRecord): JsonRecord {
 /** Drops what planning never reads: most of a dump's bytes, and its secrets. */
 export function prune(object: JsonRecord): JsonRecord {
   if (isUsageObject(object)) return recordAt(USAGE(object));
+  if (isService(object)) return recordAt(SERVICE(object));
   return recordAt(isPod(object) ? POD(object) : WORKLOAD(pruneLive(object)));
 }
 

@@ -9,6 +9,9 @@ export const MOVABLE = 'restow.dev/movable';
 /** `"true"` or `"false"`: whether the pod may run on spot nodes. */
 const SPOT = 'restow.dev/spot';
 
+/** `"true"` on a pod: its server goes on answering for a while after SIGTERM, so it needs no preStop hook. */
+export const GRACEFUL_SHUTDOWN = 'restow.dev/graceful-shutdown';
+
 /** @returns undefined if the annotation is absent or invalid */
 export function spotSaid(annotations: ReadonlyMap<string, string>): boolean | undefined {
   const text = annotations.get(SPOT);
@@ -47,6 +50,7 @@ const YES_OR_NO: ReadonlyMap<string, readonly Kind[]> = new Map<string, readonly
   [SPOT, PODS_AND_OWNERS],
   [DO_NOT_DISRUPT[0], ['Pod', 'Node']],
   [DO_NOT_DISRUPT[1], ['Pod', 'Node']],
+  [GRACEFUL_SHUTDOWN, ['Pod']],
   [SAFE_TO_EVICT, ['Pod']],
   [SCALE_DOWN_DISABLED, ['Node']],
 ]);

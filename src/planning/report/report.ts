@@ -12,6 +12,7 @@ import { simpleReasons } from '../../reasons/simple.ts';
 import { offerKindOfNote } from '../alternatives.ts';
 import { RIGHT_SIZED } from '../right-sizing/resized.ts';
 import { type Solve, type Solved, solveWithinLimits, withPermissions } from '../solve-request.ts';
+import { isProtectionWarning, movedUnprotected, protectionWarnings } from '../unprotected.ts';
 import { headlineOf, isPackedBlindly, nextOf, TIGHT_PACKING } from './advice.ts';
 import { blockersOf } from './blockers.ts';
 import type { Report, ReportWarning, Step } from './format.ts';
@@ -158,7 +159,11 @@ export function inputWarnings({ snapshot, options }: PlanRequest): ReportWarning
 
 function warningsOf(request: PlanRequest, plan: Plan): ReportWarning[] {
   const own = plan.warnings.filter(({ code }) => code !== 'conversion' && code !== 'estimated-prices');
-  return [...inputWarnings(request), ...own];
+  return [
+    ...protectionWarnings(movedUnprotected(request.snapshot.alternatives?.unprotected, plan)),
+    ...inputWarnings(request),
+    ...own,
+  ];
 }
 
 function factsOf(plan: Plan, resilience: Report['resilience'], more: Report['moreMoves']): string[] {
@@ -177,6 +182,7 @@ function factsOf(plan: Plan, resilience: Report['resilience'], more: Report['mor
 
 function caveatsOf(plan: Plan, unpriced: number, warnings: readonly ReportWarning[]): string[] {
   const { violations = [], unmet = [], unreached = [], assumptions } = plan;
+  const unprotected = new Set(warnings.filter(isProtectionWarning).map(({ subject }) => subject));
   const missed = unmet.length + unreached.length;
   return [
     violations.length > 0 && `This plan breaks ${counted(violations.length, 'rules')}. Do not apply it.`,
@@ -184,6 +190,8 @@ function caveatsOf(plan: Plan, unpriced: number, warnings: readonly ReportWarnin
       .filter(isLikelyMistake)
       .slice(0, MISTAKES_IN_CAVEATS)
       .map(({ message }) => message),
+    unprotected.size > 0 &&
+      `Moving ${counted(unprotected.size, 'workloads')} can lose requests, as a rollout would. The warnings have the lines to add.`,
     missed > 0 && `This plan leaves ${counted(missed, 'demands')} unmet.`,
     warnings.some(({ code }) => code === 'partial-dump') &&
       'The dump looks partial, so do not remove nodes yet. Plan from a full dump or the cluster.',

@@ -1,0 +1,123 @@
+/** Finds the workloads that can lose requests whenever a pod is replaced, by a move or by a rollout. */
+import { type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
+import { GRACEFUL_SHUTDOWN } from '../kubernetes/pins/annotations.ts';
+import { PROTECTIONS, type Protection, type UnprotectedWorkload } from '../model/cluster-facts.ts';
+import type { Plan } from '../model/plan.ts';
+import { refKey, type Snapshot, workloadKey } from '../model/snapshot.ts';
+import type { ObjectIndex } from './object-index.ts';
+
+/** What happens without each protection, and the lines that add it. */
+export const PROTECTION_ADVICE: Readonly<Record<Protection, { code: string; risk: string; remedy: string }>> =
+  {
+    readinessProbe: {
+      code: 'no-readiness-probe',
+      risk: 'No readiness probe, so a new pod gets requests before it can answer',
+      remedy: 'Add to the container: `readinessProbe: {tcpSocket: {port: PORT}}`',
+    },
+    preStop: {
+      code: 'no-prestop-hook',
+      risk: 'No preStop hook, so the old pod stops while it still gets requests',
+      remedy: 'Add to the container: `lifecycle: {preStop: {sleep: {seconds: 10}}}`',
+    },
+    terminationGracePeriodSeconds: {
+      code: 'no-grace-period',
+      risk: 'The grace period leaves the old pod no time to finish its requests',
+      remedy: 'Set in the pod, above any preStop sleep: `terminationGracePeriodSeconds: 30`',
+    },
+  };
+
+/**
+ * The movable workloads behind a Service that lack a protection. Every cluster has a Service, so objects without
+ * one were dumped without them. Then a pod that declares a port other than a host port is assumed to be behind one.
+ */
+export function unprotectedWorkloads({ workloads }: Snapshot, objects: ObjectIndex): UnprotectedWorkload[] {
+  const { services } = objects;
+  const byLabel = Map.groupBy(services, (service) =>
+    labelKey(service, Object.entries(recordAt(service, 'spec', 'selector'))[0]),
+  );
+  return workloads.flatMap((workload) => {
+    const [pod] = objects.ancestry(workload);
+    const labels = recordAt(pod, 'metadata', 'labels');
+    const selecting = Object.entries(labels)
+      .flatMap((label) => byLabel.get(labelKey(pod, label)) ?? [])
+      .filter((service) => selects(service, pod));
+    const spec = recordAt(pod, 'spec');
+    const sidecars = recordsIn(spec['initContainers']).filter((each) => each['restartPolicy'] === 'Always');
+    const containers = [...recordsIn(spec['containers']), ...sidecars];
+    const ports = containers.flatMap((container) => recordsIn(container['ports']));
+    if (services.length > 0 ? selecting.length === 0 : ports.every(({ hostPort }) => hostPort)) return [];
+    const targeted = containers.filter((container) => selecting.some((each) => isTarget(container, each)));
+    // A Service may send to a port that no container declares. Any container could be the one that listens.
+    const lacks = PROTECTIONS.filter((protection) =>
+      targeted.length > 0
+        ? targeted.some((container) => !has(protection, container, pod))
+        : containers.every((container) => !has(protection, container, pod)),
+    );
+    return lacks.length > 0 ? [{ workload: workloadKey(workload), lacks }] : [];
+  });
+}
+
+function labelKey(object: unknown, label: readonly unknown[] | undefined): string {
+  return JSON.stringify([recordAt(object, 'metadata')['namespace'] ?? 'default', label]);
+}
+
+/** A Service without a selector selects no pod. */
+export function selects(service: unknown, pod: unknown): boolean {
+  const selector = Object.entries(recordAt(service, 'spec', 'selector'));
+  const labels = recordAt(pod, 'metadata', 'labels');
+  return (
+    selector.length > 0 &&
+    labelKey(service, []) === labelKey(pod, []) &&
+    selector.every(([key, value]) => labels[key] === value)
+  );
+}
+
+function isTarget({ ports }: JsonRecord, service: JsonRecord): boolean {
+  return recordsIn(recordAt(service, 'spec')['ports']).some(({ port, targetPort = port }) =>
+    recordsIn(ports).some(({ name, containerPort }) => targetPort === containerPort || targetPort === name),
+  );
+}
+
+function has(protection: Protection, container: JsonRecord, pod: unknown): boolean {
+  // A startup probe also keeps a new pod from being Ready.
+  if (protection === 'readinessProbe')
+    return Boolean(container['readinessProbe'] ?? container['startupProbe']);
+  const { seconds } = recordAt(container, 'lifecycle', 'preStop', 'sleep');
+  if (protection === 'terminationGracePeriodSeconds')
+    return Number(recordAt(pod, 'spec')[protection] ?? 30) > Number(seconds ?? 0);
+  return (
+    (Boolean(recordAt(container, 'lifecycle')['preStop']) && seconds !== 0) ||
+    recordAt(pod, 'metadata', 'annotations')[GRACEFUL_SHUTDOWN] === 'true'
+  );
+}
+
+/** The workloads that lack each protection. Protections that none lacks are omitted. */
+export function byProtection(unprotected: readonly UnprotectedWorkload[]): [Protection, string[]][] {
+  return PROTECTIONS.map((protection): [Protection, string[]] => [
+    protection,
+    unprotected.filter(({ lacks }) => lacks.includes(protection)).map(({ workload }) => refKey(workload)),
+  ]).filter(([, workloads]) => workloads.length > 0);
+}
+
+/** The unprotected workloads that a plan moves. */
+export function movedUnprotected(
+  unprotected: readonly UnprotectedWorkload[] = [],
+  { slots }: Pick<Plan, 'slots'>,
+): UnprotectedWorkload[] {
+  const moved = new Set(slots.flatMap(({ moves }) => moves.map(({ workload }) => refKey(workload))));
+  return unprotected.filter(({ workload }) => moved.has(refKey(workload)));
+}
+
+/** One warning for each workload and protection. */
+export function protectionWarnings(
+  unprotected: readonly UnprotectedWorkload[],
+): NonNullable<Snapshot['warnings']> {
+  return byProtection(unprotected).flatMap(([protection, workloads]) => {
+    const { code, risk, remedy } = PROTECTION_ADVICE[protection];
+    return workloads.map((subject) => ({ code, subject, message: `${subject}: ${risk}. ${remedy}` }));
+  });
+}
+
+export function isProtectionWarning({ code }: { readonly code: string }): boolean {
+  return Object.values(PROTECTION_ADVICE).some((advice) => advice.code === code);
+}
