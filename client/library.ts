@@ -41,7 +41,7 @@ const checkSettings = structureOf(Settings, AMOUNT_RULES);
 
 /** `catalog` lets the plan add nodes: of the default types if true, otherwise of the given ones. */
 export type ReportSettings = Omit<Settings, 'catalog'> &
-  Pick<Permissions, 'spot' | 'arm' | 'allowRecreate' | 'rightSize'> & {
+  Pick<Permissions, 'spot' | 'arm' | 'restarts' | 'allowRecreate' | 'rightSize'> & {
     catalog?: boolean | Settings['catalog'];
   };
 
@@ -73,7 +73,7 @@ export async function plan(input: Input, options?: Options): Promise<Plan> {
 export async function report(
   input: Input | string | AsyncIterable<Uint8Array> | object,
   options?: Options,
-  { catalog, spot, arm, allowRecreate, rightSize, ...settings }: ReportSettings = {},
+  { catalog, spot, arm, restarts, allowRecreate, rightSize, ...settings }: ReportSettings = {},
 ): Promise<Report> {
   const offered = typeof catalog === 'object' ? catalog : undefined;
   const conversion = {
@@ -91,6 +91,7 @@ export async function report(
     catalog: Boolean(catalog),
     spot,
     arm,
+    restarts,
     allowRecreate,
     rightSize,
     unpin: settings.unpin,

@@ -146,6 +146,7 @@ function workloadCopy(rename: Rename): Copy<Workload> {
     rolloutPods: same,
     maxReplicas: same,
     mode: same,
+    restartGroup: (name) => rename('workload', name),
     priority: same,
     labels: labels(rename),
     spot: same,

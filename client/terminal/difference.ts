@@ -1,4 +1,5 @@
 import { billOf } from '../../src/model/bill/statement.ts';
+import { isReplicatedOnly, type RestartOptions } from '../../src/model/options/restarts.ts';
 import type { Move, Plan } from '../../src/model/plan.ts';
 import { disruption, perMonth } from '../../src/planning/report/wording.ts';
 import { textTable } from './text-table.ts';
@@ -28,19 +29,22 @@ export function difference(
   const { saved, savedPercent } = billOf({ cost, bill });
   const { currency } = cost;
   return `${[
-    ...textTable([['Workload', 'Replicas', 'From', 'To', 'With downtime'], ...rows]),
+    ...textTable([
+      ['Workload', 'Replicas', 'From', 'To', isReplicatedOnly(options) ? 'Restarted' : 'With downtime'],
+      ...rows,
+    ]),
     '',
-    `Disruption: ${disruptionOf(remaining)}`,
+    `Disruption: ${disruptionOf(remaining, options)}`,
     emptied.length === 0 ? 'Empties no nodes' : `Empties: ${emptied.join(', ')}`,
     `Saves ${saved} ${currency} per hour${warnings.some(({ code }) => code === 'no-price') ? '' : ` (${savedPercent} %)`}, ${perMonth(saved)} ${currency} per month`,
     ...warnings.map(({ message }) => `Warning: ${message}`),
   ].join('\n')}\n`;
 }
 
-export function disruptionOf(slots: readonly Slot[]): string {
+export function disruptionOf(slots: readonly Slot[], options: RestartOptions = {}): string {
   const moves = slots.flatMap((slot) => slot.moves);
   const downtime = moves.filter(({ mode }) => mode === 'recreate').length;
-  return disruption({ objective: { moves: moves.length, slots: slots.length }, downtime });
+  return disruption({ objective: { moves: moves.length, slots: slots.length }, downtime, options });
 }
 
 /** The net move of each replica. One that returns to its node is omitted. */

@@ -4,6 +4,10 @@ import { type FlagValues, flagHelp, switchFlag, UsageError, valueFlag } from './
 
 /** Planning options, shared by all commands that plan. */
 export const QUESTION_FLAGS = {
+  restarts: valueFlag(
+    'WHICH',
+    'replicated: restart one replica at a time where a disruption budget allows it',
+  ),
   'allow-recreate': switchFlag('also move pods that must stop before their replacement starts'),
   'max-downtime': valueFlag('N', 'maximum number of recreated replicas'),
   strategy: valueFlag('NAME', `${STRATEGY_CHOICES.join(', ')} (default: auto)`),
@@ -47,6 +51,7 @@ export function optionsOf(values: Values): Record<string, unknown> {
     include: named(values['include-nodes'], values['include-workloads']),
     exclude: named(values['exclude-nodes'], values['exclude-workloads']),
     keepSpread: values.pack ? false : values['keep-spread'],
+    restarts: values.restarts,
     allowRecreate: values['allow-recreate'],
     maxDowntime: wholeNumber('--max-downtime', values['max-downtime']),
     savingCurve: values['saving-curve'],

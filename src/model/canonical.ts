@@ -143,6 +143,7 @@ function canonicalWorkload(workload: Workload, amounts: AmountTexts): Workload {
     ...((workload.rolloutPods ?? 1) !== 1 && { rolloutPods: workload.rolloutPods }),
     ...(workload.maxReplicas !== undefined && { maxReplicas: workload.maxReplicas }),
     ...(workload.mode === 'recreate' && { mode: workload.mode }),
+    ...(workload.mode === 'recreate' && workload.restartGroup && { restartGroup: workload.restartGroup }),
     ...(workload.priority && { priority: workload.priority }),
     ...(workload.spot && { spot: canonicalSpot(workload.spot) }),
     ...canonicalLabels(workload),

@@ -99,7 +99,7 @@ export const Options = z
       .min(0)
       .max(1_000_000)
       .optional()
-      .describe('Maximum number of `recreate` moves, with `allowRecreate`. Default: no limit.'),
+      .describe('Maximum number of `recreate` moves, with `allowRecreate` or `restarts`. Default: no limit.'),
     ...choices,
     keepSpread: z
       .boolean()
@@ -161,7 +161,8 @@ export function resolveOptions(given: Snapshot, options: Options): ResolvedOptio
   const snapshot = withoutPlaceholders(given, options.ignorePriorityBelow);
   const exclude = resolveExclusion(snapshot, options);
   const allowRecreate = options.allowRecreate ?? false;
-  const { movable, down } = countMovable(snapshot, { exclude, allowRecreate });
+  const mayMove = { exclude, allowRecreate, restarts: options.restarts };
+  const { movable, down } = countMovable(snapshot, mayMove);
   const objective = options.objective ?? { kind: 'weighted' as const };
   return {
     objective:
@@ -171,7 +172,7 @@ export function resolveOptions(given: Snapshot, options: Options): ResolvedOptio
             kind: 'weighted',
             alpha:
               objective.alpha === undefined
-                ? defaultAlpha(snapshot, { exclude, allowRecreate })
+                ? defaultAlpha(snapshot, mayMove)
                 : formatMoney(parseMoney(objective.alpha) ?? 0n),
           },
     maxSlots: Math.min(options.maxSlots ?? movable, movable),

@@ -174,8 +174,11 @@ export const Workload = z
       .enum(MOVE_MODES)
       .optional()
       .describe(
-        'How replicas move. `surge` (default): the replacement is Ready before the old replica is removed. `recreate`: the old replica is removed first, as with a StatefulSet, `strategy: Recreate` or a single-node volume; requires the option `allowRecreate`.',
+        'How replicas move. `surge` (default): the replacement is Ready before the old replica is removed. `recreate`: the old replica is removed first, as with a StatefulSet, `strategy: Recreate` or a single-node volume; requires the option `allowRecreate` or `restarts`.',
       ),
+    restartGroup: PlainName.optional().describe(
+      'With mode `recreate`: other Ready replicas serve while one restarts, and the owner allows evictions. The option `restarts` moves one replica per slot of the workloads in a namespace that share this name.',
+    ),
     priority: z
       .int()
       .min(-2_147_483_648)

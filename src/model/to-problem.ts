@@ -2,6 +2,7 @@ import { trafficScale } from './bill/tariff.ts';
 import { communicationScale } from './network/communication-scale.ts';
 import { longestRoundTrip } from './network/longest-round-trip.ts';
 import { inForce } from './options/in-force.ts';
+import { forbiddenRestarts } from './options/restarts.ts';
 import type { Target } from './options/target.ts';
 import type { ResolvedOptions } from './options.ts';
 import { arrivalsOf } from './problem/arrivals.ts';
@@ -9,6 +10,7 @@ import { linksOf } from './problem/bandwidth.ts';
 import { snapshotBudgets } from './problem/budgets.ts';
 import { commitmentScale, commitmentsOf } from './problem/commitments.ts';
 import { communicationOf } from './problem/communication.ts';
+import { restartBudgets } from './problem/downtime.ts';
 import { groupsOf, runningWorkloads } from './problem/groups.ts';
 import { delaysOf, limitedCalls, limitedPaths, locationsOf, roundTripOf } from './problem/latency.ts';
 import { preferencesOf } from './problem/preferences.ts';
@@ -43,6 +45,7 @@ export function toProblem(given: Snapshot, options: ResolvedOptions): Problem {
   const { groups, variants, replicaName } = groupsOf(running, nodes, {
     ...options,
     frozen,
+    mayNotRestart: forbiddenRestarts(snapshot, options),
     volumeHolds: volumeHolds(snapshot),
   });
   const resources = resourcesOf(snapshot, nodes, running, groups, variants, options);
@@ -96,7 +99,13 @@ export function toProblem(given: Snapshot, options: ResolvedOptions): Problem {
     ...ways,
     communication: communicationOf(network, prices.moneyUnit, talk, billed),
     ...linksOf(snapshot, nodeNames, ways.traffic, groups.replicas, options.bandwidthHeadroom),
-    ...sideRulesOf(nodes, running, groups, budgets, options),
+    ...sideRulesOf(
+      nodes,
+      running,
+      groups,
+      [...budgets, ...restartBudgets(snapshot, running, options)],
+      options,
+    ),
     speed: speedsOf(snapshot, nodeNames),
     objective: options.objective.kind,
     maxSlots: options.maxSlots,

@@ -1,7 +1,9 @@
 /** Plans with the alternatives of a snapshot: new instance types, restarts, lower requests, spot and Arm. */
+
 import type { Offer } from '../model/cluster-facts.ts';
 import { LIMITS } from '../model/limits.ts';
 import type { OpenablePool } from '../model/options/openable.ts';
+import type { RestartOptions } from '../model/options/restarts.ts';
 import type { Plan } from '../model/plan.ts';
 import { parseQuantity } from '../model/quantity.ts';
 import type { PlanRequest } from '../model/read-question.ts';
@@ -13,14 +15,13 @@ import { withResizes } from './right-sizing/resized.ts';
 export type Solve = (request: PlanRequest) => Promise<Plan>;
 
 /** Which of a snapshot's alternatives a plan may use. `spot` and `arm` imply `catalog`. */
-export interface Permissions {
+export interface Permissions extends RestartOptions {
   catalog?: boolean | undefined;
   /** Also treats the snapshot's `spotCandidates` as opted in. */
   spot?: boolean | undefined;
   arm?: boolean | undefined;
   /** Plans as if every request of `rightSizing` had been lowered. */
   rightSize?: boolean | undefined;
-  allowRecreate?: boolean | undefined;
   /** `empty-dir` is the only pin that can still be lifted after the conversion. */
   unpin?: readonly string[] | undefined;
 }
@@ -35,7 +36,7 @@ export function permittedOffers({ alternatives }: Snapshot, { catalog, spot, arm
 
 /** The request with the permitted alternatives in force. Workloads that do not change keep their identity. */
 export function withPermissions({ snapshot, options }: PlanRequest, permissions: Permissions): PlanRequest {
-  const { catalog, spot, arm, allowRecreate, unpin, rightSize } = permissions;
+  const { catalog, spot, arm, allowRecreate, restarts, unpin, rightSize } = permissions;
   const own = options.openable ?? [];
   const named = new Set(own.map(({ name }) => name));
   // Where spot nodes are already allowed, allowing Arm includes its spot offers.
@@ -56,6 +57,7 @@ export function withPermissions({ snapshot, options }: PlanRequest, permissions:
       ...options,
       ...((catalog || spot || arm) && { openable }),
       ...(allowRecreate && { allowRecreate }),
+      ...(restarts && { restarts }),
     },
   };
 }

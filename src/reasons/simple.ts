@@ -2,10 +2,12 @@
  * Explains in one line why each node stays, without running a solver. Every line states a fact about the final
  * placement. `explain.ts` finds proved, minimal reasons instead.
  */
+
 import { applyPlan } from '../model/apply-plan.ts';
 import { isItemized } from '../model/bill/statement.ts';
 import { inForce, targetNodes } from '../model/options/in-force.ts';
 import { isInPool } from '../model/options/pools.ts';
+import { forbiddenRestarts } from '../model/options/restarts.ts';
 import type { Plan } from '../model/plan.ts';
 import { requestUnits } from '../model/problem/request-units.ts';
 import { readableUnits, resourceUnits } from '../model/quantity.ts';
@@ -78,6 +80,7 @@ class FinalPlacement {
   readonly #protected: ReadonlySet<string>;
   readonly #kept: ReadonlySet<string>;
   readonly #excluded: ReadonlySet<string>;
+  readonly #mayNotRestart: (workload: Workload) => boolean;
   readonly #hosted: ReadonlyMap<string, readonly Hosted[]>;
   readonly #arrivals: ReadonlyMap<string, readonly string[]>;
   /** Nodes that accept pods, also those that the plan removes. */
@@ -96,6 +99,7 @@ class FinalPlacement {
     );
     const removed = new Set(nodesToRemove(plan));
     this.#plan = plan;
+    this.#mayNotRestart = forbiddenRestarts(before, options);
     this.#margins = isItemized(plan.bill) ? new BillMargins(after, plan) : undefined;
     this.#protected = new Set(given.defaults?.protectedNodes);
     this.#kept = new Set(options.keep?.nodes);
@@ -127,9 +131,7 @@ class FinalPlacement {
       if (!replica.movable)
         return `${key} is pinned${replica.movableReason ? ` (${replica.movableReason})` : ''}`;
       if (this.#excluded.has(key)) return `${key} is excluded from planning`;
-      return workload.mode === 'recreate' && !this.#plan.options.allowRecreate
-        ? `${key} moves only with a restart`
-        : [];
+      return this.#mayNotRestart(workload) ? `${key} moves only with a restart` : [];
     });
     const more = pins.length > 1 ? `, and ${counted(pins.length - 1, 'more pods')} cannot move` : '';
     return pins.length > 0 ? { kind: 'pin', message: pins[0] + more } : undefined;

@@ -2,8 +2,10 @@
  * Converts a strategy's outcome into a plan in the public format. Every number is computed from the indexed problem.
  * The checker recomputes them from the snapshot alone, so a mistake on either side shows.
  */
+
 import type { BeforeAndAfter } from '../model/bill/format.ts';
 import { inForce } from '../model/options/in-force.ts';
+import { forbiddenRestarts } from '../model/options/restarts.ts';
 import type { ResolvedOptions } from '../model/options.ts';
 import type { Plan, Warning } from '../model/plan.ts';
 import type { Problem, Schedule } from '../model/problem.ts';
@@ -130,14 +132,18 @@ export function toPlan(
 /** The options on downtime that may exclude a better plan. */
 function bindingDowntimeOptions(
   { budgets }: Problem,
-  { workloads }: Snapshot,
-  { allowRecreate }: ResolvedOptions,
+  snapshot: Snapshot,
+  options: ResolvedOptions,
 ): string[] {
-  if (allowRecreate) return budgets.some(({ rule }) => rule === 'max-downtime') ? ['maxDowntime'] : [];
-  const wouldMove = workloads.some(
-    (workload) => workload.mode === 'recreate' && movableCountsOf(workload).size > 0,
-  );
-  return wouldMove ? ['allowRecreate'] : [];
+  const has = (rule: string): boolean => budgets.some((budget) => budget.rule === rule);
+  const wouldMove = snapshot.workloads
+    .filter(forbiddenRestarts(snapshot, options))
+    .some((workload) => movableCountsOf(workload).size > 0);
+  const mayRestart = options.allowRecreate || options.restarts !== undefined;
+  return [
+    ...(wouldMove || has('surge') ? [options.restarts ? 'restarts' : 'allowRecreate'] : []),
+    ...(mayRestart && has('max-downtime') ? ['maxDowntime'] : []),
+  ];
 }
 
 /** `keepSpread` may exclude a better plan if it restricts some workload and the plan is above the trivial bound. */

@@ -7,10 +7,11 @@ import type { Violation } from '../../../src/model/violation.ts';
 
 /** The options that hold for every part of a plan. Limits on the whole plan, such as `maxMoves`, are left out. */
 export function perSlotOptions({ options }: Pick<Plan, 'options'>): Options {
-  const { latencyIn, allowRecreate, keepSpread, headroom, ignorePriorityBelow } = options;
+  const { latencyIn, allowRecreate, restarts, keepSpread, headroom, ignorePriorityBelow } = options;
   return {
     latencyIn,
     allowRecreate,
+    ...(restarts && { restarts }),
     keepSpread,
     ...(headroom && { headroom }),
     ...(ignorePriorityBelow !== undefined && { ignorePriorityBelow }),

@@ -1,4 +1,5 @@
 /** Reads the body and query of `POST /v1/reports`: a dump as it was saved, a request around one, or a snapshot. */
+
 import { z } from '@hono/zod-openapi';
 import {
   ByteBudget,
@@ -17,6 +18,7 @@ import { ObjectSet } from '../../kubernetes/input/object-set.ts';
 import { DUMP_COMMAND } from '../../kubernetes/warnings.ts';
 import { inDocumentOrder } from '../../model/input/document-order.ts';
 import { optionsErrors } from '../../model/input/options-errors.ts';
+import { RESTARTS } from '../../model/options/restarts.ts';
 import { Options } from '../../model/options.ts';
 import { isPlanFile, PLAN_FILE_ADVICE, type PlanRequest, readQuestion } from '../../model/read-question.ts';
 import { readSnapshot } from '../../model/read-snapshot.ts';
@@ -68,6 +70,7 @@ const flag = (name: string, description: string) => parameter(name, z.enum(['tru
 
 export const ReportQuery = z.strictObject({
   catalog: flag('catalog', 'Let the plan add nodes of cheaper instance types.'),
+  restarts: parameter('restarts', z.enum(RESTARTS), 'The same as the option `restarts`.'),
   allowRecreate: flag('allowRecreate', 'Also move pods that must stop before their replacement starts.'),
   rightSize: flag('rightSize', 'Plan as if requests had been lowered to what usage allows.'),
   spot: flag('spot', 'Also allow spot nodes.'),
@@ -229,7 +232,7 @@ async function* once(bytes: Uint8Array): Bytes {
 }
 
 /** The query's fields in the form of the body's. */
-function fromQuery({ unpin, reserve, options, ...flags }: Query, body: JsonRecord): JsonRecord {
+function fromQuery({ unpin, reserve, restarts, options, ...flags }: Query, body: JsonRecord): JsonRecord {
   const chosen = options === undefined ? {} : parseDocument(options);
   if (!isRecord(chosen)) throw new RequestProblem('invalid-parameter', 'options: expected a JSON object');
   const switches = Object.entries(flags).filter(
@@ -239,7 +242,9 @@ function fromQuery({ unpin, reserve, options, ...flags }: Query, body: JsonRecor
   return {
     ...Object.fromEntries(switches.map(([name, text]) => [name, text === 'true'])),
     ...(unpin && { unpin: [body['unpin'] ?? [], unpin.split(',')].flat() }),
-    options: isRecord(own) ? { ...own, ...chosen, ...(reserve && { reserve }) } : own,
+    options: isRecord(own)
+      ? { ...own, ...chosen, ...(reserve && { reserve }), ...(restarts && { restarts }) }
+      : own,
   };
 }
 

@@ -103,6 +103,7 @@ export function judge(
       rules: between.of(pod),
       preferences: between.preferencesOf(pod),
       volumes: inVolumes.single,
+      isEvictable: budgets.has(pod) || pod.isSafeToEvict,
       limits: copy.limits,
       own: copy.demands,
       demands: {

@@ -25,6 +25,8 @@ export interface PlacedPod {
   readonly preferences: PreferencesBetweenPods;
   /** Its single-node volumes. */
   readonly volumes: readonly Volume[];
+  /** Whether a disruption budget or an annotation shows that its owner expects evictions. */
+  readonly isEvictable?: boolean;
   /** Empty for a movable pod. */
   readonly reasons: readonly Reason[];
 }

@@ -53,17 +53,21 @@ export function toWorkloads(
   const sorted = [...owners.values()].map((pods) => ({
     hosts: new Set(pods.map(({ node }) => node)),
     classes: classesOf(pods, cluster.taints),
+    isReplicated: pods.length > 1 && pods.every(({ pod, isEvictable }) => pod.isReady && isEvictable),
   }));
   const names = new Names(
     sorted.map(({ classes }) => ({ ...classes[0].pods[0], classes: classes.length })),
     taken,
   );
   return sorted
-    .flatMap(({ hosts, classes }, i) => {
+    .flatMap(({ hosts, classes, isReplicated }, i) => {
       const [{ pod }] = classes[0].pods;
       if (classes.length > 1) warnings.add('split-workload', `${pod.namespace}/${names.of(i, 0)}`);
       return classes.map(({ pods }, k) => {
         const all = placedWorkload(pods, names.of(i, k), hosts, cluster);
+        // Zonal volumes split a StatefulSet into workloads, which must not restart together.
+        if (isReplicated && all.workload.mode === 'recreate' && all.workload.movable !== false)
+          all.workload.restartGroup = names.of(i, 0);
         warnOfLosses(all, warnings);
         return all;
       });

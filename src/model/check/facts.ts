@@ -30,6 +30,8 @@ export interface WorkloadFacts {
   readonly key: string;
   /** How its replicas move. */
   readonly mode: MoveMode;
+  /** Set if `restarts: replicated` may move it. */
+  readonly restartGroup?: string | undefined;
   /** Undefined: never on spot nodes. */
   readonly spot: Spot | undefined;
   /** The labels that a destination node must have. */

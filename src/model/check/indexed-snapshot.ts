@@ -1,4 +1,5 @@
 import { money } from '../decimal.ts';
+import { restartGroups } from '../options/restarts.ts';
 import { byName, countsOf } from '../replicas/placement.ts';
 import { replicasOf } from '../replicas/replicas.ts';
 import { takenPort } from '../scheduling/host-ports.ts';
@@ -84,6 +85,7 @@ export function indexSnapshot(snapshot: Snapshot): IndexedSnapshot {
 
   const hosted = nodes.map(() => 0);
   const use = new Array<bigint>(nodes.length * resources.length).fill(0n);
+  const groups = restartGroups(snapshot);
   const facts = workloads.map(({ workload, key }): WorkloadFacts => {
     const requests = requestsOf(workload.requests, resourceIndex);
     const counts = [...countsOf(workload)]
@@ -102,6 +104,7 @@ export function indexSnapshot(snapshot: Snapshot): IndexedSnapshot {
     return {
       key,
       mode: workload.mode ?? 'surge',
+      restartGroup: groups.get(key),
       spot: workload.spot,
       ...selectionOf(workload),
       ...replacementOf(workload),

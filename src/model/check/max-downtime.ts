@@ -8,11 +8,11 @@ import type { ReplayedSlot } from './replay.ts';
  * Excess in replicas, for the whole plan.
  */
 export function maxDowntime({
-  options: { allowRecreate, maxDowntime: limit },
+  options: { allowRecreate, restarts, maxDowntime: limit },
   replay,
 }: CheckContext): Violation[] {
   const down = replay.reduce((sum, slot) => sum + downtimeIn(slot), 0);
-  if (!allowRecreate || down <= limit) return [];
+  if (!(allowRecreate || restarts) || down <= limit) return [];
   const message = `the plan causes downtime for ${counted(down, 'replicas')}; the limit is ${limit}`;
   return [{ rule: 'max-downtime', slot: 0, subject: 'maxDowntime', excess: String(down - limit), message }];
 }

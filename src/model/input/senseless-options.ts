@@ -10,7 +10,7 @@ import { allocatableOf, field, isWhole, nodesOf, requestsOf, text, workloadsOf }
 
 /** An excluded node cannot be drained. `drain` and `repair` ignore cost, so they allow no minimum saving. */
 export function contradictions(
-  { include, exclude, drain, repair, minimumSaving, allowRecreate, maxDowntime = 0 }: Options,
+  { include, exclude, drain, repair, minimumSaving, allowRecreate, restarts, maxDowntime = 0 }: Options,
   errors: ErrorList,
   snapshot: unknown,
 ): void {
@@ -41,7 +41,7 @@ export function contradictions(
       () => 'cannot be combined with "repair", which fixes violations regardless of cost',
     );
   }
-  if (maxDowntime > 0 && !allowRecreate) {
+  if (maxDowntime > 0 && !allowRecreate && restarts !== 'replicated') {
     errors.add(['maxDowntime'], 'contradiction', () => 'a value above 0 requires "allowRecreate"');
   }
 }

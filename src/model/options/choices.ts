@@ -12,6 +12,7 @@ import { type Pool, Pools, resolvePools } from './pools.ts';
 import { PreferencePrice, resolvePreferencePrice } from './preference-price.ts';
 import { Repair } from './repair.ts';
 import { Reserve, type ReserveParts, resolveReserve } from './reserve.ts';
+import { type RestartOptions, Restarts } from './restarts.ts';
 import { resolveTarget, Target } from './target.ts';
 
 export const CommunicationPrice = Money.describe(
@@ -20,6 +21,7 @@ export const CommunicationPrice = Money.describe(
 
 /** Options that are in force only when they are given. */
 export const choices = {
+  restarts: Restarts.optional(),
   budgets: Budgets.optional(),
   keep: Keep.optional(),
   drain: Drain.optional(),
@@ -37,6 +39,7 @@ export const choices = {
 };
 
 export interface Choices {
+  restarts?: RestartOptions['restarts'];
   budgets?: Budgets | undefined;
   keep?: ResolvedNodes | undefined;
   drain?: ResolvedNodes | undefined;
@@ -55,6 +58,7 @@ export interface Choices {
 
 /** An option that is not in force is absent. */
 export interface ResolvedChoices {
+  restarts?: 'replicated';
   budgets?: ResolvedBudgets;
   keep?: ResolvedNodes;
   drain?: ResolvedNodes;
@@ -76,6 +80,7 @@ export interface ResolvedChoices {
 export function resolveChoices(snapshot: Snapshot, given: Choices, movable: number): ResolvedChoices {
   const keep = chosenNodes({ nodes: keptNodes(snapshot, given.keep?.nodes) });
   const resolved = {
+    restarts: given.restarts === 'replicated' ? given.restarts : undefined,
     budgets: resolveBudgets(snapshot, given.budgets ?? {}, movable),
     keep,
     drain: chosenNodes(given.drain),

@@ -37,6 +37,7 @@ export const ResolvedOptionsEcho = z
         description: 'All excluded nodes and workloads, including those outside `include`. Sorted by name.',
       }),
     allowRecreate: z.boolean(),
+    restarts: z.literal('replicated').optional(),
     maxDowntime: z.int(),
     keepSpread: z.boolean(),
     savingCurve: z.boolean(),

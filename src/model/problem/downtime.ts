@@ -1,5 +1,8 @@
+import { isReplicatedOnly, restartGroups } from '../options/restarts.ts';
 import type { ResolvedOptions } from '../options.ts';
+import type { Snapshot } from '../snapshot.ts';
 import type { Budget } from './forms.ts';
+import type { RunningWorkload } from './groups.ts';
 
 /**
  * Rule max-downtime, as a budget on the plan's recreate moves.
@@ -11,4 +14,22 @@ export function downtimeBudget(
 ): Budget {
   const weight = new Map([...recreate.entries()].filter(([, is]) => is > 0));
   return { rule: 'max-downtime', over: 'plan', weight, most: maxDowntime };
+}
+
+/** Rule surge under `restarts: replicated`: one move per restart group and slot. */
+export function restartBudgets(
+  snapshot: Snapshot,
+  running: readonly RunningWorkload[],
+  options: ResolvedOptions,
+): Budget[] {
+  if (!isReplicatedOnly(options)) return [];
+  const groups = restartGroups(snapshot);
+  const members = Map.groupBy(running.keys(), (w) => groups.get(running[w].key));
+  members.delete(undefined);
+  return Array.from(members.values(), (some) => ({
+    rule: 'surge',
+    over: 'slot',
+    weight: new Map(some.map((w) => [w, 1])),
+    most: 1,
+  }));
 }

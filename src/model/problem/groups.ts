@@ -54,6 +54,8 @@ export interface Grouped {
 export interface Kept extends MayMove {
   /** Workloads that a rule keeps from moving at all. */
   frozen: ReadonlySet<number>;
+  /** Rule surge. */
+  mayNotRestart(workload: Workload): boolean;
   /** Rule volume-restrictions. */
   volumeHolds(workload: Workload, variant: Variant | undefined): boolean;
 }
@@ -63,7 +65,7 @@ export interface Kept extends MayMove {
  * surge, node-not-ready, excluded and volume-restrictions.
  */
 export function groupsOf(running: readonly RunningWorkload[], nodes: readonly Node[], kept: Kept): Grouped {
-  const { exclude, allowRecreate, frozen, volumeHolds } = kept;
+  const { exclude, mayNotRestart, frozen, volumeHolds } = kept;
   const excluded = new Set(exclude.workloads);
   const awayFrom = new Set(exclude.nodes);
   const nodeIndex = new Map(nodes.map(({ name }, index) => [name, index]));
@@ -71,7 +73,7 @@ export function groupsOf(running: readonly RunningWorkload[], nodes: readonly No
   const list: Group[] = [];
   const groupStart = new Int32Array(running.length + 1);
   for (const [w, { key, workload, counts }] of running.entries()) {
-    const isKept = excluded.has(key) || frozen.has(w) || (workload.mode === 'recreate' && !allowRecreate);
+    const isKept = excluded.has(key) || frozen.has(w) || mayNotRestart(workload);
     if (hasNames(workload) || hasVariants(workload)) {
       const holds = (variant: Variant | undefined) => isKept || volumeHolds(workload, variant);
       list.push(...listed(w, workload, (name) => nodeOf(nodeIndex, name), stuck, holds));

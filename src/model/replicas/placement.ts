@@ -1,3 +1,4 @@
+import { forbiddenRestarts, type RestartOptions } from '../options/restarts.ts';
 import { type Snapshot, type Workload, workloadKey } from '../snapshot.ts';
 
 /** Reading where replicas run, in either form of the public format. */
@@ -48,7 +49,7 @@ export function movableCountsOf(
 }
 
 /** The options that decide which replicas may move. */
-export interface MayMove {
+export interface MayMove extends RestartOptions {
   exclude: { nodes: readonly string[]; workloads: readonly string[] };
   allowRecreate: boolean;
 }
@@ -57,10 +58,10 @@ export interface MayMove {
  * Counts the movable replicas, and those among them that need downtime (rules movable, surge, node-not-ready and
  * excluded).
  */
-export function countMovable(
-  { nodes, workloads }: Snapshot,
-  { exclude, allowRecreate }: MayMove,
-): { movable: number; down: number } {
+export function countMovable(snapshot: Snapshot, options: MayMove): { movable: number; down: number } {
+  const { nodes, workloads } = snapshot;
+  const { exclude } = options;
+  const mayNotRestart = forbiddenRestarts(snapshot, options);
   const silent = new Set(nodes.filter(({ ready }) => ready === false).map(({ name }) => name));
   for (const node of exclude.nodes) silent.add(node);
   const excluded = new Set(exclude.workloads);
@@ -68,7 +69,7 @@ export function countMovable(
   let down = 0;
   for (const workload of workloads) {
     const isRecreated = workload.mode === 'recreate';
-    if (excluded.has(workloadKey(workload)) || (isRecreated && !allowRecreate)) continue;
+    if (excluded.has(workloadKey(workload)) || mayNotRestart(workload)) continue;
     for (const [node, count] of movableCountsOf(workload)) {
       if (silent.has(node)) continue;
       movable += count;
@@ -79,14 +80,16 @@ export function countMovable(
 }
 
 /** The nodes in use whose replicas may all move. */
-export function emptiableNodes(snapshot: Snapshot, { exclude, allowRecreate }: MayMove): Set<string> {
+export function emptiableNodes(snapshot: Snapshot, options: MayMove): Set<string> {
+  const { exclude } = options;
+  const mayNotRestart = forbiddenRestarts(snapshot, options);
   const staying = new Set([
     ...exclude.nodes,
     ...snapshot.nodes.filter(({ ready }) => ready === false).map(({ name }) => name),
   ]);
   const excluded = new Set(exclude.workloads);
   for (const workload of snapshot.workloads) {
-    const stays = excluded.has(workloadKey(workload)) || (workload.mode === 'recreate' && !allowRecreate);
+    const stays = excluded.has(workloadKey(workload)) || mayNotRestart(workload);
     const counts = countsOf(workload);
     const movable = stays ? undefined : movableCountsOf(workload, counts);
     for (const [node, count] of counts) if (count > (movable?.get(node) ?? 0)) staying.add(node);

@@ -57,7 +57,7 @@ export function headlineOf(figures: Figures, reasons: readonly SimpleReason[]): 
   if (moves === 0 && cluster.after.nodes === cluster.before.nodes)
     return `Nothing to save as it is: ${whyNothing(figures, reasons)}${outlook(figures)}`;
   const added = plan.opened?.length ? ` (${plan.opened.length} new)` : '';
-  const change = `${cluster.before.nodes} → ${counted(cluster.after.nodes, 'nodes')}${added}, ${counted(moves, 'moves')}, ${downtimeText(plan.downtime)}`;
+  const change = `${cluster.before.nodes} → ${counted(cluster.after.nodes, 'nodes')}${added}, ${counted(moves, 'moves')}, ${downtimeText(plan.downtime, plan.options)}`;
   const amount = `${isEstimated ? 'about ' : ''}${roughly(monthlySaving.replace('-', ''))} ${currency}`;
   if (Number(monthlySaving) < 0) return `Pay ${amount} a month more: ${change}`;
   if (Number(monthlySaving) === 0) return `No known saving: ${change}`;

@@ -1,4 +1,5 @@
 import { REASON_CODES, type ReasonCode, remedyFor } from '../../kubernetes/pins/reasons.ts';
+import { forbiddenRestarts } from '../../model/options/restarts.ts';
 import type { Plan } from '../../model/plan.ts';
 import { byName, occupiedNodes } from '../../model/replicas/placement.ts';
 import { replicasOf } from '../../model/replicas/replicas.ts';
@@ -63,12 +64,14 @@ function nodeHolds(snapshot: Snapshot): Hold[] {
   });
 }
 
-function podHolds({ nodes, workloads, defaults }: Snapshot, { options }: Plan): Hold[] {
+function podHolds(snapshot: Snapshot, { options }: Plan): Hold[] {
+  const { nodes, workloads, defaults } = snapshot;
+  const mayNotRestart = forbiddenRestarts(snapshot, options);
   const kept = new Set([...(options.keep?.nodes ?? []), ...options.exclude.nodes]);
   const removable = new Map(nodes.filter(({ name }) => !kept.has(name)).map((node) => [node.name, node]));
   const unsupported = new Set(defaults?.unsupported?.map(({ workload }) => refKey(workload)));
   return workloads.flatMap((workload) => {
-    const isHeldUp = workload.mode === 'recreate' && !options.allowRecreate;
+    const isHeldUp = mayNotRestart(workload);
     const own = unsupported.has(workloadKey(workload)) ? ['unsupported'] : isHeldUp ? ['recreate'] : [];
     return replicasOf(workload).flatMap((replica) => {
       const node = removable.get(replica.node);

@@ -1,5 +1,7 @@
 /** The public format of a report. The terminal summary, Markdown, HTML and the page are views of it. */
+
 import { z } from 'zod';
+import { Restarts } from '../../model/options/restarts.ts';
 import { Plan } from '../../model/plan.ts';
 import { RESIZE_SOURCES } from '../../model/resizes.ts';
 import { Amount } from '../../model/values/amounts.ts';
@@ -86,12 +88,21 @@ const groupChanges = z
     'For a plan that adds nodes without Karpenter: the node groups to create or resize, growing ones first.',
   );
 
-export const STEP_IDS = ['consolidate', 'instance-types', 'restarts', 'right-size', 'spot', 'arm'] as const;
+export const STEP_IDS = [
+  'consolidate',
+  'instance-types',
+  'replicated-restarts',
+  'restarts',
+  'right-size',
+  'spot',
+  'arm',
+] as const;
 export type StepId = (typeof STEP_IDS)[number];
 
 const StepRequest = z
   .strictObject({
     catalog: z.boolean().optional(),
+    restarts: Restarts.optional(),
     allowRecreate: z.boolean().optional(),
     unpin: z.array(z.string()).optional(),
     rightSize: z.boolean().optional(),

@@ -1,7 +1,9 @@
 /** The further steps of a report: what each allows, needs and risks. */
+
 import { NODE_POOL } from '../../kubernetes/groups/templates.ts';
 import { inForce, targetNodes } from '../../model/options/in-force.ts';
 import { openedIn } from '../../model/options/openable.ts';
+import { restartGroups } from '../../model/options/restarts.ts';
 import type { Plan } from '../../model/plan.ts';
 import type { PlanRequest } from '../../model/read-question.ts';
 import { type Node, refKey, type Snapshot } from '../../model/snapshot.ts';
@@ -13,6 +15,8 @@ import { lacksUsage, rightSizeDetails, withFewestChanges } from './right-size.ts
 export interface StepRule {
   readonly id: StepId;
   readonly title: string;
+  /** Whether the report lists the step at all. Default: yes. */
+  isListed?(request: PlanRequest): boolean;
   /** The options that the step adds to the request. */
   options(request: PlanRequest): StepOptions;
   /** The missing input, if the step cannot be planned. */
@@ -46,6 +50,16 @@ export const STEPS: readonly StepRule[] = [
         : undefined,
   },
   {
+    id: 'replicated-restarts',
+    title: 'Restart replicated workloads',
+    isListed: ({ snapshot }) => restartGroups(snapshot).size > 0,
+    options: () => ({ restarts: 'replicated' }),
+    isUsed: (_, { downtime }) => downtime > 0,
+    risk: (_, plan) =>
+      `${plan ? counted(plan.downtime, 'pods') : 'Pods'} ${plan?.downtime === 1 ? 'restarts' : 'restart'}. A workload lacks one replica at a time, as in a node drain.`,
+    requires: () => undefined,
+  },
+  {
     id: 'restarts',
     title: 'Allow restarts',
     options: ({ snapshot }) => ({
@@ -54,8 +68,7 @@ export const STEPS: readonly StepRule[] = [
         !snapshot.assumptions?.unpin?.includes('empty-dir') && { unpin: ['empty-dir'] }),
     }),
     risk: restartRisk,
-    requires: ({ downtime }) =>
-      downtime > 0 ? 'apply needs MutatingAdmissionPolicy (on by default from Kubernetes 1.36).' : undefined,
+    requires: () => undefined,
   },
   {
     id: 'right-size',

@@ -2,6 +2,7 @@
 
 import { billOf } from '../../model/bill/statement.ts';
 import { formatDecimal, formatMoney } from '../../model/decimal.ts';
+import { forbiddenRestarts } from '../../model/options/restarts.ts';
 import { DEFAULT_WORK_LIMIT } from '../../model/options.ts';
 import type { Level, Plan } from '../../model/plan.ts';
 import { type PlanRequest, readQuestion } from '../../model/read-question.ts';
@@ -67,7 +68,7 @@ export async function furtherSteps(
     figures: figuresOf(plan, plan, plan),
   };
   const steps: Step[] = [];
-  for (const rule of STEPS) {
+  for (const rule of STEPS.filter(({ isListed }) => isListed?.(first.request) ?? true)) {
     const [step, next] = await tryStep(rule, reached, first, solve);
     steps.push(step);
     onStep?.(step);
@@ -143,6 +144,7 @@ export function briefly({ request: { snapshot, options }, plan }: Solved): PlanR
 }
 
 function isIncluded(id: StepId, { snapshot, options }: PlanRequest): boolean {
+  if (id === 'replicated-restarts') return options.allowRecreate || options.restarts === 'replicated';
   if (id === 'restarts') return options.allowRecreate === true;
   if (id === 'right-size') return isRightSized(snapshot);
   const used = new Set(options.openable?.map(({ name }) => name));
@@ -153,13 +155,15 @@ function isIncluded(id: StepId, { snapshot, options }: PlanRequest): boolean {
 /** Whether relaxing changed anything that a plan depends on. */
 function differs(before: PlanRequest, after: PlanRequest): boolean {
   const { snapshot, options } = after;
-  const mayRestart = options.allowRecreate && !before.options.allowRecreate;
+  const [wasForbidden, isForbidden] = [before, after].map((each) =>
+    forbiddenRestarts(each.snapshot, each.options),
+  );
   return (
     (options.openable ?? []).length !== (before.options.openable ?? []).length ||
     snapshot.workloads.some(
       (workload, i) =>
         workload !== before.snapshot.workloads[i] ||
-        (mayRestart && workload.mode === 'recreate' && workload.movable !== false),
+        (wasForbidden(workload) && !isForbidden(workload) && workload.movable !== false),
     )
   );
 }
@@ -171,11 +175,14 @@ function faultOf(request: PlanRequest): string | undefined {
 }
 
 function flagsOf(
-  { catalog, allowRecreate, unpin, rightSize, spot, arm }: StepOptions,
+  { catalog, restarts, allowRecreate, unpin, rightSize, spot, arm }: StepOptions,
   { options }: Plan,
 ): string[] {
   return [
     ...(catalog ? ['--catalog'] : []),
+    ...(restarts && !allowRecreate && !options.allowRecreate && !options.restarts
+      ? ['--restarts', restarts]
+      : []),
     ...(allowRecreate && !options.allowRecreate ? ['--allow-recreate'] : []),
     ...(unpin ? ['--unpin', unpin.join(',')] : []),
     ...(rightSize ? ['--right-size'] : []),

@@ -1,7 +1,9 @@
 /** Amounts and claims, worded alike in the terminal, the reports and the page. */
+
 import type { BeforeAndAfter } from '../../model/bill/format.ts';
 import { billOf, isItemized } from '../../model/bill/statement.ts';
 import { formatMoney, MONEY_SCALE, money } from '../../model/decimal.ts';
+import { isReplicatedOnly, type RestartOptions } from '../../model/options/restarts.ts';
 import type { Plan } from '../../model/plan.ts';
 import { counted } from '../../model/values/counted.ts';
 import type { Blocker, GroupChange, Report, ReportGroup, RequestChange, Utilization } from './format.ts';
@@ -85,24 +87,29 @@ export function groupTitle({ group, instanceType, isSpot, isControlPlane }: Repo
   return parts.filter(Boolean).join(', ') || 'no group or type';
 }
 
-export function downtimeText(downtime: number): string {
+export function downtimeText(downtime: number, options: RestartOptions = {}): string {
+  if (downtime > 0 && isReplicatedOnly(options))
+    return `${counted(downtime, 'restarts')}, one replica of a workload at a time`;
   return downtime === 0 ? 'no downtime' : `${counted(downtime, 'replicas')} with downtime`;
 }
 
 export function disruption({
   objective,
   downtime,
+  options,
 }: {
   objective: Pick<Plan['objective'], 'moves' | 'slots'>;
   downtime: number;
+  options?: RestartOptions;
 }): string {
   if (objective.moves === 0) return 'none';
-  return `${counted(objective.moves, 'moves')} in ${counted(objective.slots, 'slots')}, ${downtimeText(downtime)}`;
+  return `${counted(objective.moves, 'moves')} in ${counted(objective.slots, 'slots')}, ${downtimeText(downtime, options)}`;
 }
 
 /** Options that are in force without any flag, so their API names would mean nothing to the reader. */
 const LIMITS: Readonly<Record<string, string>> = {
   allowRecreate: 'no downtime',
+  restarts: 'restarting only replicated workloads',
   keepSpread: 'keeping workloads spread',
   exclude: 'excluded nodes or workloads',
   maxMoves: 'the number of moves',

@@ -1,4 +1,5 @@
 /** Lifting the options that limit which and how many replicas move. */
+import { forbiddenRestarts } from '../../model/options/restarts.ts';
 import { resolveExclusion } from '../../model/options/taking-part.ts';
 import type { PlanRequest } from '../../model/read-question.ts';
 import { byName, countMovable, countReplicas } from '../../model/replicas/placement.ts';
@@ -26,9 +27,9 @@ export const excluded: LiftRule = {
 
 /** Workloads that move by recreate, when no downtime is allowed. */
 export function keptUp({ snapshot, options }: PlanRequest): string[] {
-  if (options.allowRecreate) return [];
   return snapshot.workloads
-    .filter((workload) => workload.mode === 'recreate' && countReplicas(workload) > 0)
+    .filter(forbiddenRestarts(snapshot, options))
+    .filter((workload) => countReplicas(workload) > 0)
     .map(workloadKey)
     .sort(byName);
 }
@@ -88,7 +89,11 @@ function limit(
 }
 
 function mayMove({ snapshot, options }: PlanRequest) {
-  return { exclude: resolveExclusion(snapshot, options), allowRecreate: options.allowRecreate ?? false };
+  return {
+    exclude: resolveExclusion(snapshot, options),
+    allowRecreate: options.allowRecreate ?? false,
+    restarts: options.restarts,
+  };
 }
 
 export const maxMoves = limit('max-moves', 'maxMoves', 'moves', 'the plan is limited to N');

@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { isReplicatedOnly } from '../../../src/model/options/restarts.ts';
 import { counted } from '../../../src/model/values/counted.ts';
 import type { Report } from '../../../src/planning/report/format.ts';
 import {
@@ -62,7 +63,9 @@ export function Summary({ report }: { report: Report }): JSX.Element {
         <Stat label="Moves" value={number(objective.moves)}>
           {counted(objective.slots, 'slots')},{' '}
           {downtime > 0 ? (
-            <strong class="warn">{counted(downtime, 'pods')} with downtime</strong>
+            <strong class="warn">
+              {counted(downtime, 'pods')} {isReplicatedOnly(plan.options) ? 'restarted' : 'with downtime'}
+            </strong>
           ) : (
             'no downtime'
           )}

@@ -138,6 +138,14 @@ export function OptionsForm({
           onChange={(keepSpread) => change({ keepSpread })}
         />
         <Check
+          label="Restart replicated workloads (--restarts replicated)"
+          checked={(permissions.restarts ?? options.restarts) === 'replicated'}
+          onChange={(isOn) => {
+            setPermissions({ ...permissions, restarts: undefined });
+            change({ restarts: isOn ? 'replicated' : undefined });
+          }}
+        />
+        <Check
           label="Allow downtime (--allow-recreate)"
           checked={permissions.allowRecreate ?? options.allowRecreate ?? false}
           onChange={(allowRecreate) => {

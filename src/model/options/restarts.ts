@@ -1,0 +1,51 @@
+import { z } from 'zod';
+import { refKey, type Snapshot, type Workload, workloadKey } from '../snapshot.ts';
+
+export const RESTARTS = ['none', 'replicated'] as const;
+export const Restarts = z
+  .enum(RESTARTS)
+  .describe(
+    '`replicated`: workloads of mode `recreate` may move, one replica per slot, if they have a `restartGroup`, or several replicas under a disruption budget whose pods are all healthy. `allowRecreate` lifts these limits. Default `none`.',
+  );
+
+/** The options that allow moves of mode `recreate`. */
+export interface RestartOptions {
+  readonly allowRecreate?: boolean | undefined;
+  readonly restarts?: (typeof RESTARTS)[number] | undefined;
+}
+
+/** Whether only replicated workloads may restart. */
+export function isReplicatedOnly({ allowRecreate, restarts }: RestartOptions = {}): boolean {
+  return restarts === 'replicated' && !allowRecreate;
+}
+
+/** The group of each workload that `restarts: replicated` may move, by workload key. A slot restarts one replica of a group. */
+export function restartGroups({ workloads, disruptionBudgets = [] }: Snapshot): Map<string, string> {
+  const budgeted = new Set(
+    disruptionBudgets.flatMap(({ namespace, workloads: refs, healthy = Infinity, expected = 0 }) =>
+      healthy > 1 && healthy >= expected ? refs.map((ref) => refKey(ref, namespace)) : [],
+    ),
+  );
+  const groups = new Map<string, string>();
+  for (const workload of workloads) {
+    if (workload.mode !== 'recreate') continue;
+    const { namespace, restartGroup, replicas } = workload;
+    const key = workloadKey(workload);
+    const count = Array.isArray(replicas)
+      ? replicas.length
+      : Object.values(replicas).reduce((sum, each) => sum + each, 0);
+    if (restartGroup !== undefined) groups.set(key, refKey(restartGroup, namespace));
+    else if (count > 1 && budgeted.has(key)) groups.set(key, key);
+  }
+  return groups;
+}
+
+/** Matches the workloads that would have to restart, and that the options do not allow to. */
+export function forbiddenRestarts(
+  snapshot: Snapshot,
+  options: RestartOptions,
+): (workload: Workload) => boolean {
+  const allowed = isReplicatedOnly(options) ? restartGroups(snapshot) : undefined;
+  return (workload) =>
+    workload.mode === 'recreate' && !options.allowRecreate && !allowed?.has(workloadKey(workload));
+}

@@ -1,0 +1,74 @@
+import { expect, test } from 'vitest';
+import { report } from '../../client/library.ts';
+import type { Snapshot } from '../../src/model/snapshot.ts';
+import { list, node, statefulSet } from '../kubernetes/objects.ts';
+import { broken, nodesOf, planOf, workloadOf } from '../model/check/shorthand.ts';
+import { advised, prepared } from './advised.ts';
+
+const REPLICATED = { restarts: 'replicated', reserve: 'none', keepSpread: false } as const;
+const nodes = ['n1', 'n2'].map((name) => node(name, { cpu: '8' }));
+const budget = (spec: object) => ({
+  apiVersion: 'policy/v1',
+  kind: 'PodDisruptionBudget',
+  metadata: { name: 'db', namespace: 'shop' },
+  spec: { selector: { matchLabels: { app: 'db' } }, ...spec },
+});
+const three = statefulSet('db', ['n1', 'n1', 'n2']);
+const annotations = { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'true' };
+
+test.each([
+  ['a budget, however loose', [...three, budget({ maxUnavailable: 3 })], [1, 1]],
+  ['safe-to-evict', statefulSet('db', ['n1', 'n1', 'n2'], { annotations }), [1, 1]],
+  ['no consent', three, []],
+  ['a budget that needs every replica', [...three, budget({ minAvailable: 3 })], []],
+  ['a single replica', [...statefulSet('db', ['n1']), budget({ maxUnavailable: 1 })], []],
+])('restarts per slot of a StatefulSet with %s', async (_, objects, expected) => {
+  const { plan } = await advised(list(...nodes, objects), REPLICATED);
+  expect(plan.slots.map(({ downtime }) => downtime)).toEqual(expected);
+});
+
+test('the report prices replicated restarts apart, and does not call them "no downtime"', async () => {
+  const solo = statefulSet('solo', ['n3']);
+  const objects = list(...nodes, node('n3'), three, budget({ maxUnavailable: 1 }), solo);
+  const { snapshot } = prepared(objects, { nodePrices: { n1: 10, n2: 1, n3: 5 } });
+  const options = { reserve: 'none', keepSpread: false } as const;
+  const { steps } = await report(snapshot, options);
+  const saving = steps.filter(({ status }) => status === 'saves');
+  expect(saving.map(({ id, flags, plan }) => [id, flags.join(' '), plan?.cost.after])).toEqual([
+    ['replicated-restarts', '--restarts replicated', '5'],
+    ['restarts', '--allow-recreate', '1'],
+  ]);
+  const { headline } = await report(snapshot, REPLICATED);
+  expect(headline).toMatch(/3 restarts, one replica of a workload at a time$/);
+});
+
+const stateful = (name: string, count: number, restartGroup?: string) => ({
+  ...workloadOf(name, {}, { n1: count }),
+  mode: 'recreate' as const,
+  ...(restartGroup && { restartGroup }),
+});
+const snapshot: Snapshot = {
+  nodes: nodesOf({ n1: {}, n2: {} }),
+  workloads: [
+    stateful('a', 1, 'db'),
+    stateful('b', 1, 'db'),
+    stateful('c', 2),
+    stateful('d', 2),
+    stateful('e', 2),
+  ],
+  disruptionBudgets: [
+    { name: 'c', workloads: ['c'], maxUnavailable: 2 },
+    { name: 'e', workloads: ['e'], maxUnavailable: 2, healthy: 1, expected: 2 },
+  ],
+};
+
+test.each([
+  ['one replica of each group', ['a-0', 'c-0'], []],
+  ['two workloads of one group', ['a-0', 'b-0'], ['1: default/b b-0 by 1']],
+  ['two replicas under a loose budget', ['c-0', 'c-1'], ['1: default/c c-1 by 1']],
+  ['a workload without a budget', ['d-0'], ['1: default/d d-0 by 1']],
+  ['a workload whose other replica is unhealthy', ['e-0'], ['1: default/e e-0 by 1']],
+])('the checker judges a slot that restarts %s', (_, replicas, expected) => {
+  const plan = planOf(replicas.map((replica) => `${replica} n1>n2 recreate`));
+  expect(broken('surge', snapshot, plan, { restarts: 'replicated' })).toEqual(expected);
+});
