@@ -58,6 +58,9 @@ agent:
       cooldown: 1h
       # The agent holds while a larger share of the nodes is not Ready.
       maxUnreadyNodes: 20%
+      # replicated: restart one pod at a time of a StatefulSet that has several replicas and a disruption budget.
+      restarts: none
+      # Restart any pod that cannot run twice, even a workload's only one.
       allowRecreate: false
       # false: workloads behind a Service stay in place unless they have a readiness probe and a preStop hook.
       allowUnprotected: true

@@ -59,6 +59,7 @@ const Config = z.strictObject({
   open: z.enum(['karpenter']).optional(),
   policy: z.strictObject({
     namespaces: z.array(z.string().min(1)).meta({ minItems: 1 }),
+    restarts: Options.shape.restarts,
     allowRecreate: z.boolean().optional(),
     adopt: z.boolean().optional(),
     allowUnprotected: z.boolean().optional(),
@@ -187,6 +188,7 @@ export function agentConfig(file: string): AgentConfig {
       options: {
         minimumSaving: { plan: minimumSaving },
         workLimit,
+        ...(limits.restarts === 'replicated' && { restarts: limits.restarts }),
         ...(limits.allowRecreate && { allowRecreate: true }),
         ...(nodesPerSlot !== undefined && { budgets: { nodesPerSlot } }),
         ...(reserve !== undefined && { reserve }),

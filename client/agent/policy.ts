@@ -1,3 +1,4 @@
+import { forbiddenRestarts, type RestartOptions } from '../../src/model/options/restarts.ts';
 import type { Move } from '../../src/model/plan.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
@@ -8,6 +9,8 @@ import type { Unsupported } from '../execute/plan/capabilities.ts';
 export interface Policy {
   /** The namespaces whose pods may move; `*` for all. */
   readonly namespaces: readonly string[];
+  /** `replicated`: one replica at a time may restart where the owner allows evictions. */
+  readonly restarts?: RestartOptions['restarts'];
   /** Whether replicas may be down while they move. */
   readonly allowRecreate?: boolean | undefined;
   /** Whether the agent may create pods, as moves by adoption require. */
@@ -25,7 +28,7 @@ export interface Policy {
  * @param movedToday replicas moved in the last 24 hours
  */
 export function objections(
-  { namespaces, allowRecreate, movesPerSlot, movesPerDay }: Policy,
+  { namespaces, allowRecreate, restarts, movesPerSlot, movesPerDay }: Policy,
   slots: readonly { readonly moves: readonly Move[] }[],
   movedToday: number,
 ): string[] {
@@ -37,7 +40,8 @@ export function objections(
   const total = movedToday + moves.length;
   return [
     ...(foreign.size > 0 ? [`policy.namespaces does not include ${[...foreign].sort().join(', ')}`] : []),
-    ...(recreated > 0 && !allowRecreate
+    // Under `restarts`, the checker decides which replicas may restart.
+    ...(recreated > 0 && !allowRecreate && restarts !== 'replicated'
       ? [`${counted(recreated, 'replicas')} would have downtime (policy.allowRecreate)`]
       : []),
     ...(largest > (movesPerSlot ?? Number.POSITIVE_INFINITY)
@@ -52,20 +56,23 @@ export function objections(
 /** Pins the workloads that the policy protects, so that no plan is made that it would refuse. */
 export function withPolicy(
   snapshot: Snapshot,
-  { namespaces, allowRecreate, allowUnprotected = true }: Policy,
+  policy: Policy,
   impossible: readonly Unsupported[] = [],
 ): Snapshot {
+  const { namespaces, restarts, allowUnprotected = true } = policy;
+  const mayNotRestart = forbiddenRestarts(snapshot, policy);
+  const notReplicated = restarts === 'replicated' ? ' without a second replica or a disruption budget' : '';
   const reasons = new Map(impossible.map(({ workload, reason }) => [workload, reason.slice(0, 200)]));
   for (const { workload, lacks } of (!allowUnprotected && snapshot.alternatives?.unprotected) || [])
     reasons.set(workload, `it lacks ${lacks.join(' and ')}, and policy.allowUnprotected is false`);
   const workloads = snapshot.workloads.map((workload) => {
-    const { namespace = 'default', mode, movable } = workload;
+    const { namespace = 'default', movable } = workload;
     const isAllowed = namespaces.includes('*') || namespaces.includes(namespace);
     const reason =
       (isAllowed ? undefined : `policy.namespaces does not include ${namespace}`) ??
       reasons.get(workloadKey(workload)) ??
-      (mode === 'recreate' && !allowRecreate
-        ? 'it would restart, and policy.allowRecreate is false'
+      (mayNotRestart(workload)
+        ? `it would restart${notReplicated}, and policy.allowRecreate is false`
         : undefined);
     if (movable === false || reason === undefined) return workload;
     // Its controller still replaces its pods, so the reserve must cover it.

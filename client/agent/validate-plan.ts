@@ -38,8 +38,12 @@ export function validatePlan(
   for (const { workload } of movedUnprotected(unprotected, plan))
     refused.push(`${workload} can lose requests (policy.allowUnprotected)`);
   if (refused.length > 0) return `the plan violates the agent's policy: ${refused.join('; ')}`;
-  const { ignorePriorityBelow: _, ...kept } = perSlotOptions(plan);
-  const options = { ...kept, allowRecreate: policy.allowRecreate ?? false };
+  const { ignorePriorityBelow: _, restarts: __, ...kept } = perSlotOptions(plan);
+  const options = {
+    ...kept,
+    allowRecreate: policy.allowRecreate ?? false,
+    ...(policy.restarts && { restarts: policy.restarts }),
+  };
   const moves = movesOf(plan.slots);
   const known = new Set(withOpenable(snapshot, plan.options.openable).nodes.map(({ name }) => name));
   const unknown = moves.find(({ to }) => !known.has(to));

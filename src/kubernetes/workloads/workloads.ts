@@ -65,7 +65,7 @@ export function toWorkloads(
       if (classes.length > 1) warnings.add('split-workload', `${pod.namespace}/${names.of(i, 0)}`);
       return classes.map(({ pods }, k) => {
         const all = placedWorkload(pods, names.of(i, k), hosts, cluster);
-        // Zonal volumes split a StatefulSet into workloads, which must not restart together.
+        // An owner's pods may form several workloads, which must not restart together.
         if (isReplicated && all.workload.mode === 'recreate' && all.workload.movable !== false)
           all.workload.restartGroup = names.of(i, 0);
         warnOfLosses(all, warnings);

@@ -2,6 +2,7 @@ import { nodeGroupChanges } from '../../kubernetes/groups/changes.ts';
 import { ESTIMATED_OFFERS } from '../../kubernetes/groups/offer-prices.ts';
 import { billOf } from '../../model/bill/statement.ts';
 import { formatDecimal, formatMoney } from '../../model/decimal.ts';
+import { forbiddenRestarts } from '../../model/options/restarts.ts';
 import type { Plan } from '../../model/plan.ts';
 import { resourceUnits } from '../../model/quantity.ts';
 import type { PlanRequest } from '../../model/read-question.ts';
@@ -130,9 +131,11 @@ function groupChangesOf(plan: Plan, snapshot: PlanRequest['snapshot']): Pick<Rep
 
 /** Warnings about the input: those of the conversion, and what this request makes of the snapshot. */
 export function inputWarnings({ snapshot, options }: PlanRequest): ReportWarning[] {
-  const restarting = new Set(snapshot.workloads.filter(({ mode }) => mode === 'recreate').map(workloadKey));
+  const restarting = new Set(
+    snapshot.workloads.filter(forbiddenRestarts(snapshot, options)).map(workloadKey),
+  );
   const excluded = (snapshot.defaults?.unsupported ?? []).filter(
-    ({ workload }) => options.allowRecreate || !restarting.has(refKey(workload)),
+    ({ workload }) => !restarting.has(refKey(workload)),
   );
   const openable = new Set(options.openable?.map(({ name }) => name));
   const { offers = [], notes: all = [] } = snapshot.alternatives ?? {};
