@@ -26,6 +26,7 @@ import {
 } from '../execute/observe/pods.ts';
 import { rolloutOf } from '../execute/observe/watcher.ts';
 import type { Group } from '../execute/plan/group.ts';
+import { needsGate, stopsFirst } from '../execute/plan/group.ts';
 import { SLOTS_TAKEN_BACK } from '../metrics/counters.ts';
 
 export const ABANDON_AFTER_S = 90;
@@ -71,9 +72,12 @@ export async function cleanUpAbandoned(
     // Only a client can send a recreated pod back that does not start on its target.
     const groups =
       journal.underWay?.groups.filter(
-        ({ way: method }) => method === 'recreate' && stage && stage !== 'arrive',
+        ({ way: method }) => stopsFirst(method) && stage && stage !== 'arrive',
       ) ?? [];
-    await journal.write({ stage: groups.length > 0 ? 'undo' : undefined, paused }, { groups, isGated: true });
+    await journal.write(
+      { stage: groups.length > 0 ? 'undo' : undefined, paused },
+      { groups, isGated: groups.some(needsGate) },
+    );
     await removeUnused({ kube, journal, lease, say }, command).catch((error: unknown) => {
       throwUnless(403)(error);
       say(

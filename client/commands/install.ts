@@ -76,7 +76,7 @@ ${HELP}`,
     terminal.say(`Installed: ${titles(objects)}`);
     if (image === undefined && !(await isSweeperAlive(kube)))
       terminal.say(
-        'No sweeper is running, so Deployments move by adoption and StatefulSets do not move. To start one: install --image IMAGE, or kubectl restow sweep --every 10',
+        'No sweeper is running, so Deployments move by adoption and StatefulSets by eviction. To start one: install --image IMAGE, or kubectl restow sweep --every 10',
       );
     return 0;
   },

@@ -27,13 +27,13 @@ ${EXECUTION_HELP}`,
   async run(argv, terminal) {
     const { values } = readFlags(argv, FLAGS);
     return execute(values, terminal, takeOverJournal, async (run, context) => {
-      const { kube, lease, journal, gatekeeper } = context;
+      const { kube, lease, journal } = context;
       await run.finishSlot(true);
       const { runSpec, progress } = journal;
       await uncordon(kube, progress.run, await cordonedBy(kube, progress.run));
       await reopen(kube, progress.unmarked ?? []);
       const { snapshot } = read(await collect(kube), runSpec.prices, 'the cluster');
-      const back = await planRollback(runSpec, snapshot, (await gatekeeper.objection()) === undefined);
+      const back = await planRollback(runSpec, snapshot, true);
       for (const line of back.lost) terminal.say(`${colour('yellow', 'Not undone')}: ${line}`);
       terminal.say(`Rolling back: ${disruptionOf(back.commission.slots)}`);
       await lease.hold();

@@ -62,7 +62,7 @@ export function notInstalled({ isInstalled }: Pick<Server, 'isInstalled'>): Find
 }
 
 export function withoutPolicy({ policy, isInstalled }: Pick<Server, 'policy' | 'isInstalled'>): Finding[] {
-  const otherwise = 'Deployments move by adoption, and StatefulSets do not move';
+  const otherwise = 'Deployments move by adoption, and StatefulSets by eviction';
   if (policy === 'unknown')
     return [
       {
@@ -97,7 +97,7 @@ export function withoutSweeper({
       code: 'no-sweeper',
       objects: ['Lease restow-system/restow-sweeper'],
       reason:
-        'No sweeper is running, so pods are not gated: Deployments move by adoption, and StatefulSets do not move',
+        'No sweeper is running, so pods are not gated: Deployments move by adoption, and StatefulSets by eviction',
       remedy:
         'Run `kubectl restow install --image IMAGE`, or `kubectl restow sweep --every 10` in the cluster',
     },

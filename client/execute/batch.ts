@@ -1,6 +1,7 @@
 import { throwUnlessOutdated } from '../cluster/api-error.ts';
 import { SLOTS_TAKEN_BACK } from '../metrics/counters.ts';
 import { evict } from './act/act.ts';
+import { whileSteering } from './act/steering.ts';
 import type { BatchContext, RunContext } from './context.ts';
 import { reconcileGroups } from './control-loop.ts';
 import { describeReturnedPods } from './decide/recreate/steps.ts';
@@ -44,7 +45,7 @@ export async function moveBatch(
       for (const group of groups) assertReplacements(group, live, nodes);
       await journal.write({ stage: 'leave' });
     }
-    await reconcileGroups(batch, groups, 'leave', timeouts);
+    await whileSteering(batch, groups, 'leave', () => reconcileGroups(batch, groups, 'leave', timeouts));
   } catch (error) {
     if (error instanceof Unsafe || (error instanceof Stuck && journal.progress.stage === 'arrive')) {
       await undo(context, batch, underWay);
@@ -90,7 +91,7 @@ async function undo(
   // A recreated pod that goes back needs its old node.
   await uncordon(kube, journal.progress.run, nodesToCordon(journal));
   try {
-    await reconcileGroups(batch, groups, 'undo', timeouts);
+    await whileSteering(batch, groups, 'undo', () => reconcileGroups(batch, groups, 'undo', timeouts));
   } catch (error) {
     if (!(error instanceof Stuck)) throw error;
     return pause(journal, `the slot cannot be undone yet: ${error.message}`);

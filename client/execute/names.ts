@@ -7,5 +7,7 @@ export const GATE = 'restow.dev/placement';
 export const POLICY = 'restow-gate';
 /** Node annotation: the run that keeps autoscalers away, and the values to restore. */
 export const SHIELDED = 'restow.dev/shielded-by';
+/** Node taint: the successor of an evicted pod should start elsewhere. */
+export const STEERING = 'restow.dev/steering';
 /** Node label: the agent has emptied the node, and may uncordon it for Pending pods. */
 export const EMPTIED = 'restow.dev/emptied';

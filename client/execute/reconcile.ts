@@ -13,7 +13,7 @@ import { namespaceOf } from './observe/lookup.ts';
 import { nodeNamed } from './observe/nodes.ts';
 import { listServices, type Services } from './observe/services.ts';
 import { approvalOf, movesOf } from './plan/approval.ts';
-import { batchesOf } from './plan/batches.ts';
+import { batchesOf, evictionsConflict } from './plan/batches.ts';
 import { type Repaired, repair } from './plan/repair.ts';
 import { repairInputOf } from './plan/repair-input.ts';
 import { placementOf } from './plan/run-spec.ts';
@@ -74,7 +74,8 @@ export class Reconciler {
         journal,
         `the plan no longer fits the cluster, and --strict forbids repairs: ${repaired.drift[0]}`,
       );
-    const batches = batchesOf(repaired.slots[0]?.moves ?? [], collected, approval.batchSize);
+    const conflict = ungated === undefined ? undefined : evictionsConflict(state.snapshot);
+    const batches = batchesOf(repaired.slots[0]?.moves ?? [], collected, approval.batchSize, conflict);
     await this.#record(repaired, batches.flat(), state.snapshot);
     const isCordoned = (name: string) => nodeNamed(collected.all('Node'), name)?.spec?.unschedulable;
     // The run's cordons must not keep other pods Pending.

@@ -11,7 +11,7 @@ import { whileReopening } from './nodes/reopen.ts';
 import { poolsOf, shield } from './nodes/shield.ts';
 import { podKey } from './observe/lookup.ts';
 import { approvalOf, movesOf } from './plan/approval.ts';
-import { groupsOf } from './plan/group.ts';
+import { groupsOf, needsGate } from './plan/group.ts';
 import { type Batch, Reconciler } from './reconcile.ts';
 import { withSession } from './session.ts';
 import { recordEvents, workloadEvents } from './status/events.ts';
@@ -148,7 +148,7 @@ export class Run {
     const earlier = moved > 0 ? slotGroups(journal.underWay) : [];
     await journal.write(
       { stage: 'arrive', batches: batches + 1 },
-      { groups, earlier, isGated: groups.some(({ way: method }) => method !== 'adopt') },
+      { groups, earlier, isGated: groups.some(needsGate) },
     );
     await this.finishSlot(false, collected);
   }

@@ -13,7 +13,7 @@ const { items: objects } = JSON.parse(readFileSync(join(example, 'objects.json')
   items: {
     apiVersion: string;
     kind: string;
-    metadata: { namespace?: string; name: string };
+    metadata: { namespace?: string | undefined; name: string; labels?: object };
     spec: object;
   }[];
 };
@@ -21,7 +21,7 @@ const { items: objects } = JSON.parse(readFileSync(join(example, 'objects.json')
 /** Lists the example, and knows no admission policies. */
 const kubeconfig = served(({ method, url = '' }, answer) => {
   if (method !== 'GET') writes.push(`${method} ${url}`);
-  const kind = Object.entries(RESOURCES).find(
+  const kind = Object.entries({ ...RESOURCES, Service: { api: '/api/v1', plural: 'services' } }).find(
     ([, { api, plural }]) => url.split('?')[0] === `${api}/${plural}`,
   )?.[0];
   answer.writeHead(method === 'GET' && kind ? 200 : 404);
@@ -59,17 +59,14 @@ test('a problem in the last slot is refused before anything is written', async (
   const before = new Set(others.flat().map(({ workload }) => workload));
   const move = last.find(({ workload }) => !before.has(workload));
   expect(before.size).toBeGreaterThan(0);
-  // The same plan, had the owner of one of its last Deployments forbidden two copies at once.
-  const owner = objects.find(
-    ({ kind, metadata }) =>
-      kind === 'Deployment' && `${metadata.namespace}/${metadata.name}` === move?.workload,
-  );
-  Object.assign(owner?.spec ?? {}, { strategy: { type: 'Recreate' } });
-  for (const each of last) if (each.workload === move?.workload) Object.assign(each, { mode: 'recreate' });
+  // The same plan, had a Service selected the pod template of one of its last Deployments.
+  const pod = objects.find(({ kind, metadata }) => kind === 'Pod' && metadata.name === move?.replica);
+  const metadata = { namespace: pod?.metadata.namespace, name: 'stable' };
+  objects.push({ apiVersion: 'v1', kind: 'Service', metadata, spec: { selector: pod?.metadata.labels } });
   const file = join(dirname(kubeconfig), 'plan.json');
-  writeFileSync(file, JSON.stringify({ ...plan, options: { ...plan.options, allowRecreate: true } }));
+  writeFileSync(file, JSON.stringify(plan));
   const applied = await restow('apply', file, '--yes');
-  expect(applied.text).toContain('cannot choose the node of a recreated pod without admission policies');
+  expect(applied.text).toMatch(/Service \S+\/stable selects pod-template-hash/);
   expect(applied.code).toBe(1);
   expect(writes).toEqual([]);
 });

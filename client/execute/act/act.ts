@@ -30,6 +30,13 @@ export async function act(batch: BatchContext, group: Group, step: Step): Promis
       await evict(kube, step.pod);
       batch.sentAway.add(uidOf(step.pod));
       return;
+    case 'mark':
+      return pods.put(
+        await kube.patch(podPath(step.pod), [
+          ...sameUid(step.pod),
+          ...annotate(step.pod.metadata, MOVE, step.errand.id),
+        ]),
+      );
     case 'make':
       return createCopy(batch, group, step.errand, step.before);
     case 'adopt': {

@@ -2,13 +2,14 @@
  * Scheduling gates keep a new pod from the scheduler until the run has chosen its node. Restow's admission
  * policy adds the gate, but only to pods that a policy binding selects. This file manages those bindings.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { throwUnless } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { Failure } from '../../terminal/failure.ts';
 import { GATE, NAMESPACE, POLICY } from '../names.ts';
 import type { Group } from '../plan/group.ts';
-import { hashLabelOf } from '../plan/group.ts';
+import { hashLabelOf, needsGate } from '../plan/group.ts';
 
 /** MutatingAdmissionPolicy is v1 since Kubernetes 1.36. In 1.34 and 1.35 it is v1beta1, if enabled. */
 const VERSIONS = ['v1', 'v1beta1'];
@@ -71,7 +72,7 @@ export class Gate {
   constructor(kube: Kube, api: string, name: string, groups: readonly Group[]) {
     this.#kube = kube;
     this.#api = api;
-    const gated = groups.filter(({ way: method }) => method !== 'adopt');
+    const gated = groups.filter(needsGate);
     const byLabel = Map.groupBy(gated, (group) =>
       group.controller.kind === 'StatefulSet' ? POD_NAME_LABEL : hashLabelOf(group),
     );

@@ -1,6 +1,7 @@
 import { isGated, isLive, isSpareCopy, moveOf } from '../observe/pods.ts';
 import type { Group, MoveMethod } from '../plan/group.ts';
 import { adopt } from './adopt/steps.ts';
+import { evict } from './evict/steps.ts';
 import { recreate } from './recreate/steps.ts';
 import { scale } from './scale/steps.ts';
 import type { Next, Observed, Stage } from './step.ts';
@@ -10,6 +11,7 @@ const METHODS: Readonly<Record<MoveMethod, (group: Group, stage: Stage, observed
   scale,
   adopt,
   recreate,
+  evict,
 };
 
 /**

@@ -19,6 +19,8 @@ export type Step =
   /** Remove the gate of a pod that belongs to no move. */
   | { readonly do: 'release'; readonly pod: Pod }
   | { readonly do: 'evict'; readonly pod: Pod }
+  /** Record that a pod which the scheduler has placed is the successor of the move in `errand`. */
+  | { readonly do: 'mark'; readonly pod: Pod; readonly errand: PodMove }
   // The remaining steps serve adoption.
   /**
    * Create a copy for the move in `errand`. `before` counts the move's earlier copies, which the ReplicaSet

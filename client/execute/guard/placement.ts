@@ -4,6 +4,7 @@ import type { Stage, Step } from '../decide/step.ts';
 import { nodeNamed } from '../observe/nodes.ts';
 import { uidOf } from '../observe/pods.ts';
 import type { Group } from '../plan/group.ts';
+import { stopsFirst } from '../plan/group.ts';
 import { lostLabels, type Obstacle, obstacleFor } from './node-fit.ts';
 
 /**
@@ -23,7 +24,7 @@ export function placementObstacle(
   const podMove =
     step.do === 'steer'
       ? step.errand
-      : podMoves.find(({ name }) => method === 'recreate' && name === pod.metadata?.name);
+      : podMoves.find(({ name }) => stopsFirst(method) && name === pod.metadata?.name);
   if (podMove === undefined) return undefined;
   const node = nodeNamed(batch.nodes.all, podMove.to);
   if (node === undefined) return { node: podMove.to, why: 'no longer exists', isPassing: false };

@@ -1,4 +1,5 @@
 /** The safety checks that must pass before the run removes a pod. */
+
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1';
 import { Unvalidated } from '../../../src/kubernetes/input/unvalidated.ts';
@@ -17,7 +18,7 @@ import { copiesOf } from '../observe/copies.ts';
 import { getNode, nodeNamed, unfitReason } from '../observe/nodes.ts';
 import { isOfOneVersion } from '../observe/owners.ts';
 import { isAvailable, isLive, isReady, nameOf, uidOf } from '../observe/pods.ts';
-import { type Group, podMovesOf } from '../plan/group.ts';
+import { type Group, podMovesOf, stopsFirst } from '../plan/group.ts';
 import { successorRefusal } from './successor.ts';
 
 /**
@@ -53,10 +54,10 @@ export async function guardRemovals(
     return allowed.filter((step) => !isRemoval(step));
   if (!(await isCacheCurrent(batch, group, live))) return allowed.filter((step) => !isRemoval(step));
   if (group.way === 'adopt') await assertBudgetsAllow(kube, group, victims);
-  if (group.way === 'recreate') await assertSuccessors(kube, group, victims);
+  if (stopsFirst(group.way)) await assertSuccessors(kube, group, victims);
   // The target nodes are read last, and from the API server, because a watch may lag.
   const names = new Set([...copiesOf(group, live).values()].flatMap(({ spec }) => spec?.nodeName ?? []));
-  if (group.way === 'recreate') for (const { to } of podMovesOf(group)) names.add(to);
+  if (stopsFirst(group.way)) for (const { to } of podMovesOf(group)) names.add(to);
   const nodes = (await Promise.all([...names].map((name) => getNode(kube, name)))).flatMap(
     (node) => node ?? [],
   );
@@ -113,7 +114,7 @@ export function withinAvailability(
   steps: readonly Step[],
 ): Step[] {
   const live = pods.filter(isLive);
-  const required = (replicas ?? live.length) - extra - (method === 'recreate' ? 1 : 0);
+  const required = (replicas ?? live.length) - extra - (stopsFirst(method) ? 1 : 0);
   let spare = live.filter(isReady).length - required;
   return steps.filter((step) => step.do !== 'evict' || !isReady(step.pod) || spare-- > 0);
 }

@@ -1,4 +1,5 @@
 /** Uncordons nodes during a run when other pods are Pending for lack of capacity. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Pod } from 'kubernetes-types/core/v1';
 import { CORDONED } from '../../../src/kubernetes/pins/annotations.ts';
@@ -7,11 +8,15 @@ import { listAll } from '../../cluster/resources.ts';
 import type { Journal } from '../journal/journal.ts';
 import { controllerOf } from '../observe/pods.ts';
 import { approvalOf } from '../plan/approval.ts';
+import { stopsFirst } from '../plan/group.ts';
 import { uncordon } from './cordon.ts';
 import { starvedPods } from './emptied.ts';
 import { pendingPodsReason } from './retention.ts';
+import { unshieldDrifted } from './shield.ts';
 
 const INTERVAL_MS = 2_000;
+/** Drift is less urgent, and its check lists all NodeClaims. */
+const DRIFT_INTERVALS = 5;
 
 /** Uncordons the run's nodes that Pending pods need. Needs no lease: the patch tests that the cordon is this run's. */
 export async function reopenNeededNodes(
@@ -52,22 +57,25 @@ function isEvictedFrom({ progress, underWay }: Journal, node: string, pod: Pod):
   const groups = progress.stage === 'leave' ? (underWay?.groups ?? []) : [];
   return groups.some(
     ({ way: method, controller, errands: podMoves }) =>
-      method === 'recreate' &&
+      stopsFirst(method) &&
       controller.uid === controllerOf(pod)?.uid &&
       podMoves.some(({ from }) => from === node),
   );
 }
 
-/** Runs `work`, and calls `reopenNeededNodes` periodically until it ends. */
+/** Runs `work`. Until it ends, reopens the nodes that Pending pods need, and lifts the shields of drifted nodes. */
 export async function whileReopening(
   { kube, journal, say }: { kube: Kube; journal: Journal; say: (line: string) => void },
   work: () => Promise<void>,
 ): Promise<void> {
   const stop = new AbortController();
   const watching = (async () => {
-    while (await sleep(INTERVAL_MS, true, { signal: stop.signal }).catch(() => false))
+    for (let i = 1; await sleep(INTERVAL_MS, true, { signal: stop.signal }).catch(() => false); i++) {
       // The work reports outages and a lost lease itself.
       await reopenNeededNodes(kube, journal, say).catch(() => undefined);
+      const drifted = i % DRIFT_INTERVALS === 0 ? await unshieldDrifted(kube).catch(() => []) : [];
+      if (drifted.length > 0) say(`Karpenter may replace the drifted nodes ${drifted.join(', ')}`);
+    }
   })();
   try {
     await work();

@@ -1,12 +1,17 @@
 /** A shield is a set of node annotations that keeps autoscalers from consolidating the node during a run. */
-import type { Node } from 'kubernetes-types/core/v1';
+
+import type { Node, NodeStatus } from 'kubernetes-types/core/v1';
 import { GROUP_LABELS } from '../../../src/kubernetes/groups/templates.ts';
+import { CORDONED } from '../../../src/kubernetes/pins/annotations.ts';
 import { throwUnless, throwUnlessOutdated } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { listAll, objectPath } from '../../cluster/resources.ts';
 import { annotate, setAnnotation } from '../act/annotate.ts';
 import { SHIELDED } from '../names.ts';
+import { getNode } from '../observe/nodes.ts';
 import { SCALE_DOWN_BLOCKERS } from './cordon.ts';
+import { isKarpenterNode } from './removers.ts';
+import { endSteering } from './steering-taint.ts';
 
 /**
  * The named nodes and all others of their pools. An autoscaler that drained any of them would evict pods without replacements, onto the
@@ -32,10 +37,12 @@ export function shieldAnnotations(
   };
 }
 
-/** Keeps autoscalers from consolidating the run's nodes. */
+/** Keeps autoscalers from consolidating the run's nodes. Karpenter stays free to replace drifted ones. */
 export async function shield(kube: Kube, run: string, nodes: readonly Node[]): Promise<void> {
+  const drifted = nodes.some(isKarpenterNode) ? await driftedNodes(kube) : new Set();
   await Promise.all(
     nodes.map(async ({ metadata }) => {
+      if (drifted.has(metadata?.name)) return;
       const annotations = metadata?.annotations ?? {};
       if (SCALE_DOWN_BLOCKERS.every((annotation) => annotations[annotation] === 'true')) return;
       const patch = [
@@ -48,10 +55,41 @@ export async function shield(kube: Kube, run: string, nodes: readonly Node[]): P
   );
 }
 
-/** Removes every shield: there is only one run at a time. */
+/** Removes every shield and steering taint: there is only one run at a time. */
 export async function unshield(kube: Kube): Promise<void> {
+  const nodes = await listAll(kube, 'Node');
+  await endSteering(kube, nodes);
+  await lift(kube, nodes);
+}
+
+/** Lets Karpenter replace the nodes that have drifted since they were shielded. @returns their names */
+export async function unshieldDrifted(kube: Kube): Promise<string[]> {
+  const nodes = await Promise.all([...(await driftedNodes(kube))].map((name) => getNode(kube, name)));
+  // The run removes the nodes that it has cordoned.
+  const shielded = nodes.flatMap((node) => {
+    const annotations = node?.metadata?.annotations ?? {};
+    return node && SHIELDED in annotations && !(CORDONED in annotations) ? [node] : [];
+  });
+  await lift(kube, shielded);
+  return shielded.map(({ metadata }) => metadata?.name ?? '');
+}
+
+async function driftedNodes(kube: Kube): Promise<Set<string>> {
+  const claims = await kube
+    .get<{ items: { status?: NodeStatus & { nodeName?: string } }[] }>('/apis/karpenter.sh/v1/nodeclaims')
+    .catch(throwUnless(403, 404));
+  return new Set(
+    claims?.items.flatMap(({ status: { nodeName, conditions = [] } = {} }) =>
+      nodeName && conditions.some(({ type, status }) => type === 'Drifted' && status === 'True')
+        ? nodeName
+        : [],
+    ),
+  );
+}
+
+async function lift(kube: Kube, nodes: readonly Node[]): Promise<void> {
   await Promise.all(
-    (await listAll(kube, 'Node')).map(async ({ metadata }) => {
+    nodes.map(async ({ metadata }) => {
       const marker = metadata?.annotations?.[SHIELDED];
       if (marker === undefined) return;
       const { before } = JSON.parse(marker) as { before: Record<string, string | undefined> };

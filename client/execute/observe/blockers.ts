@@ -1,4 +1,5 @@
 /** Finds out why a group makes no progress, for log lines and to fail early when waiting is futile. */
+
 import type { Deployment } from 'kubernetes-types/apps/v1';
 import type { Pod } from 'kubernetes-types/core/v1';
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1';
@@ -8,6 +9,7 @@ import { RESOURCES } from '../../cluster/resources.ts';
 import type { BatchContext } from '../context.ts';
 import type { Observed, Stage } from '../decide/step.ts';
 import type { Group } from '../plan/group.ts';
+import { stopsFirst } from '../plan/group.ts';
 import { outageOfNamed } from './nodes.ts';
 import { podsOfDeployment } from './owners.ts';
 import { fatalReason, isGated, isLive, isReady, moveOf, uidOf } from './pods.ts';
@@ -31,7 +33,7 @@ export function waitReasonOf(
   const failure = conditionOf(deployment, 'ReplicaFailure');
   const lacksPods = pods.filter(isLive).length < (deployment?.spec?.replicas ?? 1);
   // Removing an original needs no new pod, unless it is recreated.
-  const needsNewPods = lacksPods && (stage === 'arrive' || method === 'recreate');
+  const needsNewPods = lacksPods && (stage === 'arrive' || stopsFirst(method));
   if (needsNewPods && failure?.status === 'True')
     return { why: `its ReplicaSet cannot create pods: ${failure.message}`, isLasting: true };
   const ids = new Set(podMoves.map((podMove) => (stage === 'arrive' ? podMove.id : podMove.uid)));

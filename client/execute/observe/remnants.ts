@@ -8,6 +8,7 @@ import { surgeOf, surgePatch } from '../decide/scale/surge-mark.ts';
 import { SHIELDED } from '../names.ts';
 import { uncordon } from '../nodes/cordon.ts';
 import { unshield } from '../nodes/shield.ts';
+import { isSteering } from '../nodes/steering-taint.ts';
 import { isLive, isSpareCopy, podPath, uidOf } from './pods.ts';
 
 /** The leftovers of a run whose journal was deleted, found by their annotations. */
@@ -24,8 +25,10 @@ export function remnantsOf(collected: Collected): Remnants {
     deployments: collected.all('Deployment').filter((each) => surgeOf(each) !== undefined),
     nodes: collected
       .all('Node')
-      .filter(({ metadata }) =>
-        [CORDONED, SHIELDED].some((mark) => metadata?.annotations?.[mark] !== undefined),
+      .filter(
+        (node) =>
+          isSteering(node) ||
+          [CORDONED, SHIELDED].some((mark) => node.metadata?.annotations?.[mark] !== undefined),
       ),
     pods: collected.all('Pod').filter((pod) => isLive(pod) && isSpareCopy(pod)),
   };

@@ -5,7 +5,7 @@ import { objectPath } from '../../cluster/resources.ts';
 import type { BatchContext } from '../context.ts';
 import { surgeOf } from '../decide/scale/surge-mark.ts';
 import type { Observed, Stage } from '../decide/step.ts';
-import { type Group, podMovesOf, revisionOf } from '../plan/group.ts';
+import { type Group, type PodMove, podMovesOf, revisionOf, stopsFirst } from '../plan/group.ts';
 import { outageOf } from './nodes.ts';
 import { isSettled } from './owners.ts';
 import { controllerOf, isAvailable, moveOf, rejectionOf, uidOf } from './pods.ts';
@@ -18,6 +18,8 @@ export class Watcher {
   readonly #batch: BatchContext;
   readonly #group: Group;
   readonly #pods = new Map<string, Pod>();
+  /** The uids of the pods that existed at the start. */
+  readonly #initial: ReadonlySet<string>;
   /** When each pod was first seen, by uid. */
   readonly #firstSeen = new Map<string, number>();
   readonly #unsubscribers: (() => void)[];
@@ -40,7 +42,9 @@ export class Watcher {
     const ids = new Set(podMovesOf(group).map(({ id }) => id));
     const isInGroup = (pod: Pod) =>
       controllerOf(pod)?.uid === group.controller.uid || ids.has(moveOf(pod) ?? '');
-    for (const pod of batch.pods.all) if (isInGroup(pod)) this.#onPodChange(pod);
+    const pods = [...batch.pods.all].filter(isInGroup);
+    this.#initial = new Set(pods.map(uidOf));
+    for (const pod of pods) this.#onPodChange(pod);
     this.#unsubscribers = [
       batch.pods.onChange((pod) => {
         if (isInGroup(pod)) this.#onPodChange(pod);
@@ -102,8 +106,7 @@ export class Watcher {
     if (sentAway.has(uidOf(pod))) return asTerminating(pod);
     // Originals, and recreated pods during an undo, are exempt from minReadySeconds. As unready pods they
     // would be evicted at once, although they serve traffic.
-    const isExempt =
-      stage === 'undo' ? method === 'recreate' : podMoves.some(({ uid }) => uid === uidOf(pod));
+    const isExempt = stage === 'undo' ? stopsFirst(method) : podMoves.some(({ uid }) => uid === uidOf(pod));
     if (healthy.has(pod.spec?.nodeName) && (isExempt || isAvailable(pod, minReadySeconds, kube.now)))
       return pod;
     const conditions = pod.status?.conditions?.filter(({ type }) => type !== 'Ready') ?? [];
@@ -135,8 +138,11 @@ export class Watcher {
   #onPodChange(pod: Pod): void {
     const uid = pod.metadata?.uid ?? '';
     if (!this.#firstSeen.has(uid)) this.#firstSeen.set(uid, performance.now());
-    if (rejectionOf(pod) !== undefined && podMovesOf(this.#group).some(({ id }) => id === moveOf(pod)))
-      this.rejected ??= pod;
+    // A kubelet may refuse the successor of an evicted pod before the run has marked it.
+    const isUnmarked = this.#group.way === 'evict' && !this.#initial.has(uid);
+    const isReplacement = ({ id, to }: PodMove) =>
+      id === moveOf(pod) || (isUnmarked && to === pod.spec?.nodeName);
+    if (rejectionOf(pod) !== undefined && podMovesOf(this.#group).some(isReplacement)) this.rejected ??= pod;
     if (this.#batch.pods.get(uid) === undefined) this.#pods.delete(uid);
     else this.#pods.set(uid, pod);
     this.#notify();

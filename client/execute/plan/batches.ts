@@ -1,5 +1,8 @@
 import type { Deployment } from 'kubernetes-types/apps/v1';
 import type { Move } from '../../../src/model/plan.ts';
+import { replicasOf } from '../../../src/model/replicas/replicas.ts';
+import { matchesAnyTerm, requiredTerms } from '../../../src/model/scheduling/node-selection.ts';
+import { type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
 import type { Collected } from '../../cluster/collect.ts';
 import { ownersOf, podKey, podsByName } from '../observe/lookup.ts';
 import { controllerOf } from '../observe/pods.ts';
@@ -7,18 +10,25 @@ import { controllerOf } from '../observe/pods.ts';
 /**
  * Splits a slot into batches, so that no workload has more extra pods at once than its `maxSurge`.
  * @param size the maximum number of moves in a batch
+ * @param conflict whether two moves need different batches
  */
 export function batchesOf(
   moves: readonly Move[],
   collected: Collected,
   size = Number.POSITIVE_INFINITY,
+  conflict: (a: Move, b: Move) => boolean = () => false,
 ): Move[][] {
   const batches: { moves: Move[]; surged: Map<string, number> }[] = [];
   for (const move of moves) {
     const pod = podsByName(collected).get(podKey(move)) ?? {};
     const owner = controllerOf(pod)?.uid ?? move.workload;
     const limit = move.mode === 'surge' ? maxSurgeOf(ownersOf(collected, pod).deployment) : size;
-    let batch = batches.find((each) => each.moves.length < size && (each.surged.get(owner) ?? 0) < limit);
+    let batch = batches.find(
+      (each) =>
+        each.moves.length < size &&
+        (each.surged.get(owner) ?? 0) < limit &&
+        !each.moves.some((other) => conflict(move, other)),
+    );
     if (batch === undefined) {
       batch = { moves: [], surged: new Map() };
       batches.push(batch);
@@ -27,6 +37,29 @@ export function batchesOf(
     batch.surged.set(owner, (batch.surged.get(owner) ?? 0) + 1);
   }
   return batches.map((batch) => batch.moves);
+}
+
+/** Without a gate, two evicted pods conflict if the scheduler could put one on the other's target. */
+export function evictionsConflict({ nodes, workloads }: Snapshot): (a: Move, b: Move) => boolean {
+  const labelsOf = new Map(nodes.map(({ name, labels = {} }) => [name, labels]));
+  const restarting = new Map(
+    workloads.filter(({ mode }) => mode === 'recreate').map((each) => [workloadKey(each), each]),
+  );
+  const mayRunOn = ({ workload: key, replica }: Move, name: string): boolean => {
+    const [workload, labels] = [restarting.get(key), labelsOf.get(name)];
+    if (workload === undefined || labels === undefined) return true;
+    const volumes = replicasOf(workload).find((each) => each.name === replica)?.variant?.volumes ?? [];
+    const node = { name, labels: new Map(Object.entries(labels)) };
+    return [
+      requiredTerms(workload),
+      ...volumes.map(({ nodeAffinity }) => nodeAffinity?.required.nodeSelectorTerms),
+    ].every((terms) => terms === undefined || matchesAnyTerm(terms, node));
+  };
+  return (a, b) =>
+    a.mode === 'recreate' &&
+    b.mode === 'recreate' &&
+    a.to !== b.to &&
+    (mayRunOn(a, b.to) || mayRunOn(b, a.to));
 }
 
 /** The Deployment's `maxSurge` in pods, at least 1. An Argo Rollout's setting is not read, so it gets 1. */

@@ -44,7 +44,7 @@ export function unsupported(
     const unserved = group.way === 'adopt' ? unservedReason(pod, hashLabelOf(group), services) : undefined;
     const reason =
       refused?.get(group.controller.uid) ??
-      unsupportedReason(group, ungated) ??
+      unsupportedReason(group) ??
       (unserved && `${group.title}: ${unserved}`) ??
       forbidden;
     return reason === undefined ? [] : [{ workload, reason }];

@@ -14,8 +14,18 @@ import { controllerOf, DELETION_COST, uidOf } from '../observe/pods.ts';
  * - `adopt`: the run creates a copy, which the ReplicaSet adopts in place of the original. The Deployment is not
  * changed. Used where pods cannot be gated, or where an autoscaler, GitOps or an operator owns the replica count.
  * - `recreate`: the original is evicted first, and its successor is gated and steered.
+ * - `evict`: the original is evicted first, and the scheduler places its successor. Used where pods cannot be gated.
  */
-export type MoveMethod = 'scale' | 'adopt' | 'recreate';
+export type MoveMethod = 'scale' | 'adopt' | 'recreate' | 'evict';
+
+/** Whether the original stops before its successor exists. */
+export function stopsFirst(method: MoveMethod): boolean {
+  return method === 'recreate' || method === 'evict';
+}
+
+export function needsGate({ way: method }: Pick<Group, 'way'>): boolean {
+  return method === 'scale' || method === 'recreate';
+}
 
 /** The move of one pod. */
 export interface PodMove {
@@ -82,7 +92,7 @@ export function groupsOf(
       };
     },
   );
-  const obstacles = groups.flatMap((group) => unsupportedReason(group, ungated) ?? []);
+  const obstacles = groups.flatMap((group) => unsupportedReason(group) ?? []);
   if (obstacles.length > 0) throw new Failure(obstacles.join('\n'));
   return groups;
 }
@@ -115,7 +125,7 @@ export function groupFor(
       undefined;
   const hashLabel = HASH_LABELS.find((label) => set?.spec?.selector?.matchLabels?.[label] !== undefined);
   return {
-    way: isRecreated ? 'recreate' : canScale ? 'scale' : 'adopt',
+    way: isRecreated ? (ungated === undefined ? 'recreate' : 'evict') : canScale ? 'scale' : 'adopt',
     title: `${namespace}/${deployment?.metadata?.name ?? name}`,
     namespace,
     deployment: deployment && (deployment.metadata?.uid ?? ''),
@@ -134,15 +144,9 @@ export function revisionOf({ metadata }: Deployment): string | undefined {
   return metadata?.annotations?.['deployment.kubernetes.io/revision'];
 }
 
-export function unsupportedReason(
-  { way: method, title, controller, hash, deployment }: Group,
-  ungated: string | undefined,
-): string | undefined {
+export function unsupportedReason({ title, controller, hash, deployment }: Group): string | undefined {
   const obstacle = ownerObstacle(controller.kind, hash !== undefined || deployment !== undefined);
-  if (obstacle !== undefined) return `${title}: ${obstacle}`;
-  if (method === 'recreate' && ungated !== undefined)
-    return `${title}: apply cannot choose the node of a recreated pod ${ungated}`;
-  return undefined;
+  return obstacle && `${title}: ${obstacle}`;
 }
 
 function podMoveOf(id: string, pod: Pod, { replica, from, to }: Move): PodMove {

@@ -7,7 +7,7 @@ import { approvalOf, impliedApproval } from './approval.ts';
 /**
  * Plans the return to a run's initial placement. It plans from the current cluster, because the run's moves
  * need not be valid in reverse.
- * @param allowRecreate whether recreated pods can be steered
+ * @param allowRecreate whether recreated pods move back too
  * @returns the rollback's `RunSpec` (`commission`), and a reason for everything that cannot be undone (`irreversible`)
  */
 export async function planRollback(

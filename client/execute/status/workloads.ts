@@ -2,6 +2,7 @@ import type { Pod } from 'kubernetes-types/core/v1';
 import type { Stage } from '../decide/step.ts';
 import { fatalReason, isGated, isLive, isReady, moveOf, uidOf, unschedulable } from '../observe/pods.ts';
 import type { Group, PodMove } from '../plan/group.ts';
+import { stopsFirst } from '../plan/group.ts';
 
 /** The reason that a move is waiting. */
 export interface Wait {
@@ -36,8 +37,8 @@ export function workloadStatuses(
       const [original, replacement] = [byUid.get(podMove.uid), replacements.get(podMove.id)];
       if (stage === 'undo') return removalWait(replacement);
       // A recreated pod's original goes before its replacement exists.
-      if (method === 'recreate' ? stage === 'arrive' : stage === 'leave') return removalWait(original);
-      return removalWait(method === 'recreate' ? original : undefined)
+      if (stopsFirst(method) ? stage === 'arrive' : stage === 'leave') return removalWait(original);
+      return removalWait(stopsFirst(method) ? original : undefined)
         .concat(startupWait(podMove, replacement))
         .slice(0, 1);
     });

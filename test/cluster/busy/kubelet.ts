@@ -23,10 +23,10 @@ const LONG_NAME = 'checkout-production-eu-west-payment-gateway-dispatcher';
 
 /** What real kubelets do and kwok's stages imitate. */
 export const KUBELET: readonly Scenario[] = [
-  ...(['scale', 'adopt', 'recreate'] as const).map(
+  ...(['scale', 'adopt', 'recreate', 'evict'] as const).map(
     (method): Scenario => ({
       name: `a kubelet refuses the new pod of a move by ${method}: the run says why, cleans up and takes another target`,
-      snapshot: sceneOf(method === 'recreate' ? method : 'surge'),
+      snapshot: sceneOf(method === 'recreate' || method === 'evict' ? 'recreate' : 'surge'),
       customize: refusedOnB,
       async play(user) {
         await user.api.patch('/api/v1/nodes/c', {
@@ -34,7 +34,7 @@ export const KUBELET: readonly Scenario[] = [
         });
         await user.plan('--allow-recreate');
         await user.api.patch('/api/v1/nodes/c', { spec: { taints: null } });
-        const ended = await user.apply(method === 'adopt' ? ['--adopt'] : []);
+        const ended = await user.apply(method === 'adopt' || method === 'evict' ? ['--adopt'] : []);
         assertExit(
           ended,
           0,

@@ -174,7 +174,7 @@ export class Driver {
   /** Marks of a run on nodes, Deployments and pods. */
   async marks(): Promise<string[]> {
     const mark =
-      /restow.dev\/(surge|cordoned-by|shielded-by|placement)|scale-down-disabled|do-not-disrupt":"true|pod-deletion-cost/;
+      /restow.dev\/(surge|cordoned-by|shielded-by|placement|steering)|scale-down-disabled|do-not-disrupt":"true|pod-deletion-cost/;
     const lists = await Promise.all(
       ['/api/v1/nodes', '/apis/apps/v1/deployments', '/api/v1/pods'].map((path) =>
         this.api.get<List<Pod>>(path),
@@ -188,7 +188,7 @@ export class Driver {
           !metadata.ownerReferences?.some(({ controller }) => controller);
         const found = isOrphan
           ? 'no controller'
-          : mark.exec(JSON.stringify([metadata.annotations, spec.schedulingGates]))?.[0];
+          : mark.exec(JSON.stringify([metadata.annotations, spec]))?.[0];
         return found === undefined || metadata.deletionTimestamp ? [] : [`${metadata.name} has ${found}`];
       });
   }

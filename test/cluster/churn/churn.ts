@@ -48,7 +48,10 @@ function drawScene({ int, pick }: Random): Snapshot {
   };
 }
 
-/** Applies a plan amid rollouts, scaling and Jobs. Every second seed kills the client, every fifth loses a node. */
+/**
+ * Applies a plan amid rollouts, scaling and Jobs. Every second seed kills the client, every fifth loses a node,
+ * and every third moves without gates.
+ */
 async function underChurn(
   user: Driver,
   scene: Snapshot,
@@ -108,7 +111,7 @@ async function underChurn(
         churning = churning.then(() => disturb(++events));
     };
     let ended = await user.apply(
-      [],
+      seed % 3 === 1 ? ['--adopt'] : [],
       deathAt === undefined ? undefined : { when: () => writes >= deathAt, act: (kill) => kill() },
     );
     if (ended.code === null) ended = await user.run(['resume', '--take-over']);

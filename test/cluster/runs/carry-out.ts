@@ -9,6 +9,7 @@ export type Ending = 'resume' | 'rollback';
 /** The plan for `ALL_KINDS`, and the command that applies it. */
 export async function runWith(
   cluster: Cluster,
+  flags: readonly string[] = [],
 ): Promise<{ readonly slots: Plan['slots']; readonly apply: readonly string[] }> {
   // An autoscaler owns its replica count, so it moves by adoption.
   await cluster.api.post('/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers', {
@@ -21,7 +22,7 @@ export async function runWith(
   });
   const asked = ['--allow-recreate', '--nodes-per-slot', '1', '--strategy', 'heuristic'];
   const { plan, file } = await savePlan(cluster, ...asked);
-  return { slots: plan.slots, apply: ['apply', file, '--yes'] };
+  return { slots: plan.slots, apply: ['apply', file, '--yes', ...flags] };
 }
 
 interface CarriedOut {
@@ -54,7 +55,7 @@ export async function carryOut(
 }
 
 /** The writes of an undisturbed run, in order. */
-export async function writesOf(cluster: Cluster): Promise<readonly string[]> {
-  const { apply } = await runWith(cluster);
+export async function writesOf(cluster: Cluster, flags: readonly string[]): Promise<readonly string[]> {
+  const { apply } = await runWith(cluster, flags);
   return (await carryOut(cluster, apply)).writes;
 }

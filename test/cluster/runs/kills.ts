@@ -11,11 +11,14 @@ import { ALL_KINDS } from './scenes.ts';
 interface CrashScenario {
   readonly deaths: readonly Death[];
   readonly ending: Ending;
+  readonly flags?: readonly string[];
 }
 
 const ENDINGS: readonly Ending[] = ['resume', 'rollback'];
 /** One in this many recovery commands is killed too. */
 const TWICE = 8;
+/** Without gates, the Deployments move by adoption and the StatefulSet by eviction. */
+const UNGATED = ['--adopt'];
 
 /**
  * Kills `apply` before and after each write, then resumes or rolls back the run.
@@ -25,9 +28,16 @@ const TWICE = 8;
 export async function testKills(cases: Cases, seed: number, share: number, width: number): Promise<void> {
   const beds = Array.from({ length: width }, () => new Bed());
   try {
-    const writes = await beds[0].play(ALL_KINDS, writesOf);
-    console.log(`       a run with moves of all kinds writes ${writes.length} times`);
-    const open = storiesOf(writes.length, seed, share);
+    const writes = await beds[0].play(ALL_KINDS, (cluster) => writesOf(cluster, []));
+    const ungated = await beds[0].play(ALL_KINDS, (cluster) => writesOf(cluster, UNGATED));
+    console.log(`       a run writes ${writes.length} times with gates, and ${ungated.length} without`);
+    const open = [
+      ...storiesOf(writes.length, seed, share),
+      ...storiesOf(ungated.length, seed, share === 1 ? 1 : share / 4).map((each) => ({
+        ...each,
+        flags: UNGATED,
+      })),
+    ];
     await Promise.all(
       beds.map(async (bed) => {
         for (let story = open.shift(); story !== undefined; story = open.shift())
@@ -59,13 +69,13 @@ function storiesOf(writes: number, seed: number, share: number): CrashScenario[]
 }
 
 /** Plays a scenario. The cluster must end as planned or as it started, and never lack a replica. */
-async function play(cases: Cases, bed: Bed, { deaths, ending }: CrashScenario): Promise<void> {
+async function play(cases: Cases, bed: Bed, { deaths, ending, flags = [] }: CrashScenario): Promise<void> {
   const told = deaths.map(
-    ({ when, write }, i) => `${i === 0 ? 'apply' : ending} dies ${when} write ${write}`,
+    ({ when, write }, i) => `${i === 0 ? ['apply', ...flags].join(' ') : ending} dies ${when} write ${write}`,
   );
   await cases.run([...told, ending].join(', then '), () =>
     bed.play(ALL_KINDS, async (cluster) => {
-      const { slots, apply } = await runWith(cluster);
+      const { slots, apply } = await runWith(cluster, flags);
       // Killed before there is a run.
       const promised = { slots, end: 'start' as 'start' | 'planned', downtime: { 'default/stateful': 1 } };
       return judged(cluster, promised, async () => {

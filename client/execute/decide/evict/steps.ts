@@ -1,0 +1,58 @@
+import type { Pod } from 'kubernetes-types/core/v1';
+import { fatalReason, isLive, isReady, moveOf, uidOf } from '../../observe/pods.ts';
+import { type Group, type PodMove, podMovesOf } from '../../plan/group.ts';
+import { DONE, type Next, type Observed, type Stage, WAIT } from '../step.ts';
+import { youngestUnsteered } from '../ungated.ts';
+
+/**
+ * Moves as a drain does, one pod at a time: evict the original, and wait until its successor is Ready on the node
+ * that the scheduler chose. All of this happens in the stage `leave`.
+ */
+export function evict(group: Group, stage: Stage, observed: Observed): Next {
+  if (stage === 'arrive') return DONE;
+  const step = stage === 'undo' ? undoOne : evictOne;
+  const live = observed.pods.filter(isLive);
+  for (const podMove of podMovesOf(group)) {
+    const next = step(group, podMove, live, observed);
+    if (!next.isDone) return next;
+  }
+  return DONE;
+}
+
+function evictOne(group: Group, podMove: PodMove, live: readonly Pod[], { replicas = 0 }: Observed): Next {
+  const marked = live.find((pod) => moveOf(pod) === podMove.id);
+  if (marked !== undefined) return isReady(marked) ? DONE : WAIT;
+  if (live.length < replicas) return WAIT;
+  const original = live.find((pod) => uidOf(pod) === podMove.uid);
+  if (original !== undefined)
+    return live.every(isReady) ? { isDone: false, steps: [{ do: 'evict', pod: original }] } : WAIT;
+  const successor = successorOf(group, podMove, live);
+  // The owner has been scaled down.
+  if (successor === undefined) return DONE;
+  // Without the mark, a Pending successor counts among the pods for which the run uncordons nodes.
+  if (successor.spec?.nodeName === undefined) return WAIT;
+  return { isDone: false, steps: [{ do: 'mark', pod: successor, errand: podMove }] };
+}
+
+/** Evicts a successor that is not Ready, once. The next one is not waited for if it fails too. */
+function undoOne(
+  group: Group,
+  podMove: PodMove,
+  live: readonly Pod[],
+  { replicas = 0, isQuiet }: Observed,
+): Next {
+  const marked = live.find((pod) => moveOf(pod) === podMove.id);
+  if (marked !== undefined)
+    return isReady(marked) ? DONE : { isDone: false, steps: [{ do: 'evict', pod: marked }] };
+  if (live.some((pod) => uidOf(pod) === podMove.uid)) return DONE;
+  if (live.length < replicas) return WAIT;
+  const successor = successorOf(group, podMove, live);
+  return successor === undefined || isReady(successor) || fatalReason(successor) || isQuiet ? DONE : WAIT;
+}
+
+/** A StatefulSet's successor has the original's name. A ReplicaSet's is its youngest pod. */
+function successorOf(group: Group, { name }: PodMove, live: readonly Pod[]): Pod | undefined {
+  return group.controller.kind === 'StatefulSet'
+    ? live.find(({ metadata }) => metadata?.name === name)
+    : youngestUnsteered(podMovesOf(group), live, 1)[0];
+}
