@@ -17,7 +17,7 @@ const PROPERTIES = [
   'test/model/check/reserve-brute-force.test.ts',
   'test/oracle-replay/mutated-plans.test.ts',
   'test/reasons/{brute-force,minimality}.test.ts',
-  'test/solver/{choices-brute-force,exact-merged,fixpoint,fuzz,fuzz-rules,kinds}.test.ts',
+  'test/solver/{choices-brute-force,exact-merged,fixpoint,fuzz,fuzz-rules,kinds,room-brute-force}.test.ts',
   'test/solver/side-rules/proofs.test.ts',
 ];
 

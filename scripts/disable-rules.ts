@@ -15,8 +15,13 @@ const root = join(import.meta.dirname, '..');
 const COMPARISON = 'test/oracle-replay/mutated-plans.test.ts';
 /** The second replay does not know the reserve. An enumeration of every way to schedule new pods takes its place. */
 const RESERVE_SUITES = ['test/solver/reserve.test.ts', 'test/model/check/reserve-brute-force.test.ts'];
-const suitesFor = (rule: Rule | undefined): string[] =>
-  rule === 'reserve' ? RESERVE_SUITES : ['test/model/check', COMPARISON];
+/** Nor does it know these rules. */
+const ROOM_RULES: readonly (Rule | undefined)[] = ['room', 'device-capacity', 'gpu-headroom'];
+const ROOM_SUITES = ['test/model/check/room.test.ts'];
+function suitesFor(rule: Rule | undefined): string[] {
+  if (ROOM_RULES.includes(rule)) return ROOM_SUITES;
+  return rule === 'reserve' ? RESERVE_SUITES : ['test/model/check', COMPARISON];
+}
 /** The number of copies that are tested concurrently. */
 const AT_ONCE = 2;
 /** Without RESTOW_LONG, only every tenth rule is tried. Which ones changes with every change of the model or solver. */
@@ -103,7 +108,9 @@ async function work(): Promise<void> {
   for (let rule = waiting.shift(); rule; rule = waiting.shift()) {
     for (const [i, { numTotalTests, numFailedTests }] of (await countsWithout(rule)).entries()) {
       // The number of tests must be unchanged, because a file that fails to load proves nothing.
-      const ok = numFailedTests > 0 && (rule === 'reserve' || numTotalTests === whole[i].numTotalTests);
+      const ok =
+        numFailedTests > 0 &&
+        (rule === 'reserve' || ROOM_RULES.includes(rule) || numTotalTests === whole[i].numTotalTests);
       report(ok, `without ${rule}, ${suitesFor(rule)[i]}: ${numFailedTests} of ${numTotalTests} tests fail`);
     }
   }

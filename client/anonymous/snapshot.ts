@@ -66,6 +66,8 @@ function renamed(snapshot: Snapshot, numbers: ReadonlySet<string>, given: Rename
       reserve: (reserve) => ({ ...reserve, ...(reserve.nodes && { nodes: reserve.nodes.map(node) }) }),
       unsupported: list(({ workload }) => ({ workload: ref(workload), reason: 'redacted' })),
       nodesPerSlot: same,
+      keepRoom: same,
+      gpuHeadroom: same,
     }),
     // The offers that a request uses are in its options.
     alternatives: () => ({ offers: [] }),
@@ -116,6 +118,7 @@ export function nodeCopy(rename: Rename): Copy<Node> {
     licencePerHour: same,
     currency: same,
     allocatable: same,
+    devices: same,
     billedWhenEmpty: same,
     removable: same,
     removableReason: same,
@@ -139,6 +142,7 @@ function workloadCopy(rename: Rename): Copy<Workload> {
         ? replicas.map(replicaCopy(rename))
         : Object.fromEntries(Object.entries(replicas).map(([node, count]) => [rename('node', node), count])),
     pending: same,
+    gang: (name) => rename('object', name),
     peak: same,
     movable: same,
     movableReason: withoutObjects,
@@ -167,6 +171,7 @@ function replicaCopy(rename: Rename): Copy<PlacedReplica> {
     movable: same,
     movableReason: withoutObjects,
     requests: same,
+    device: same,
     peak: same,
     volumes: list(volumeCopy(rename)),
   });

@@ -5,6 +5,8 @@ import { type FlagValues, flagHelp, switchFlag, UsageError, valueFlag } from './
 export const CHOICE_FLAGS = {
   drain: valueFlag('A,B', 'empty these nodes regardless of cost'),
   repair: switchFlag('fix rules that are already broken, regardless of cost'),
+  'make-room': switchFlag('find the fewest moves after which pending pods fit, instead of a saving'),
+  'ignore-pending': switchFlag('also remove nodes on which pending pods would fit'),
   keep: valueFlag('A,B', 'never remove these nodes'),
   'nodes-per-slot': valueFlag(
     'N',
@@ -15,6 +17,7 @@ export const CHOICE_FLAGS = {
   reserve: valueFlag('LIST', 'room to keep: rollouts,node-loss,scale-up=20%, or none'),
   'reserve-nodes': valueFlag('A,B', 'limit the reserve to these nodes and their workloads'),
   headroom: valueFlag('LIST', 'capacity to leave free on target nodes: cpu=10%,memory=1Gi'),
+  'gpu-headroom': valueFlag('LIST', 'capacity to leave free for each idle GPU: cpu=4,memory=16Gi'),
   'bandwidth-headroom': valueFlag('N', 'percent of each link to leave free'),
   'minimum-saving': valueFlag(
     'AMOUNT',
@@ -44,9 +47,13 @@ export function choicesOf(values: Values): Record<string, unknown> {
     keep: values.keep === undefined ? undefined : { nodes: values.keep.split(',') },
     drain: values.drain === undefined ? undefined : { nodes: values.drain.split(',') },
     repair: values.repair,
+    makeRoom: values['make-room'],
+    keepRoom: values['ignore-pending'] ? false : undefined,
     reserve: reserveOf(values.reserve, values['reserve-nodes']),
     pools: values.pool?.map(poolOf),
     headroom: values.headroom === undefined ? undefined : roomsOf(values.headroom),
+    gpuHeadroom:
+      values['gpu-headroom'] === undefined ? undefined : roomsOf(values['gpu-headroom'], 'gpu-headroom'),
     bandwidthHeadroom:
       values['bandwidth-headroom'] === undefined ? undefined : share(values['bandwidth-headroom']),
     minimumSaving: values['minimum-saving'] === undefined ? undefined : { plan: values['minimum-saving'] },
@@ -66,10 +73,12 @@ function priority(text: string): string | number {
   return /^-?\d{1,15}$/.test(text) ? Number(text) : text;
 }
 
-function roomsOf(text: string): Record<string, string> {
+function roomsOf(text: string, flag = 'headroom'): Record<string, string> {
   const pairs = text.split(',').map((pair) => pair.split('='));
   if (pairs.some((pair) => pair.length !== 2))
-    throw new UsageError(`--headroom must be a list such as cpu=10%,memory=1Gi, not ${text}`);
+    throw new UsageError(
+      `--${flag} must be a list such as cpu=${flag === 'headroom' ? '10%' : 4},memory=1Gi, not ${text}`,
+    );
   return Object.fromEntries(pairs);
 }
 

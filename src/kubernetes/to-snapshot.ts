@@ -13,6 +13,7 @@ import type { Unvalidated } from './input/unvalidated.ts';
 import { cloudOfType } from './machines/names.ts';
 import { disruptionBudgetsOf, readBudgets } from './namespaces/budgets.ts';
 import { holdBuffers } from './nodes/capacity-buffers.ts';
+import { withCards } from './nodes/gpu-cards.ts';
 import { underKarpenter } from './nodes/karpenter-nodes.ts';
 import { type ClusterNode, readNode } from './nodes/node.ts';
 import { Overhead } from './nodes/overhead.ts';
@@ -96,6 +97,9 @@ export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): C
   const unpin = [...(given.unpin ?? []), ...(emptyDirs === 'move' ? ['empty-dir' as const] : [])];
   const following = new Owners(dump, pods, warnings, addOns);
   const owners = new Map(pods.map((pod) => [pod, following.of(pod)]));
+  const isReplica = (pod: ClusterPod): boolean =>
+    pod.nodeName !== undefined && !pod.isTerminating && !owners.get(pod)?.isDaemon;
+  for (const node of withCards([...nodes.values()], pods, isReplica)) nodes.set(node.name, node);
   const byLabels = new PodsByLabels(pods);
   const overhead = new Overhead();
   const platforms = new Platforms(nodes, warnings);
@@ -125,10 +129,10 @@ export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): C
   const taints = [...nodes.values()].flatMap((node) => node.taints);
   const workloads = toWorkloads(placed, { taints: distinct(taints), spotNodes, platforms }, warnings);
   const disruptionBudgets = disruptionBudgetsOf(budgets, workloads);
-  const waiting = pendingWorkloads(pods, cluster, workloads);
   const all = [...nodes.values()];
   const prices = new Prices(given, warnings, all);
   const starting = startingNodes(all, pods, pools, now);
+  const waiting = pendingWorkloads(pods, cluster, workloads, starting);
   const occupied = new Set(hosted.map(({ node }) => node.name));
   const buffers = holdBuffers({ dump, addOns, nodes: all, pods, occupied }, overhead, warnings);
   const retained = retainedNodes(all, pods, { localData, starting, buffers }, unpin, warnings);

@@ -34,15 +34,18 @@ function carriedOut(workload: Workload, moves: readonly Move[]): Workload['repli
   }
   // Replicas omit what their workload states. A moved replica gets the workload's requests, but keeps its observed
   // peak.
-  return replicas.map(({ name, movable, movableReason, variant: { requests, peak, volumes } = {} }) => ({
-    name,
-    node: nodes.get(name) as string,
-    ...(!movable && workload.movable !== false && { movable }),
-    ...(movableReason !== undefined && movableReason !== workload.movableReason && { movableReason }),
-    ...(requests && !moved.has(name) && { requests }),
-    ...(peak && { peak }),
-    ...(volumes && { volumes }),
-  }));
+  return replicas.map(
+    ({ name, movable, movableReason, variant: { requests, peak, volumes, device } = {} }) => ({
+      name,
+      node: nodes.get(name) as string,
+      ...(!movable && workload.movable !== false && { movable }),
+      ...(movableReason !== undefined && movableReason !== workload.movableReason && { movableReason }),
+      ...(requests && !moved.has(name) && { requests }),
+      ...(device !== undefined && !moved.has(name) && { device }),
+      ...(peak && { peak }),
+      ...(volumes && { volumes }),
+    }),
+  );
 }
 
 /**

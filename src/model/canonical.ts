@@ -111,6 +111,12 @@ function canonicalNode(node: Snapshot['nodes'][number], amounts: AmountTexts): S
     ...(node.licencePerHour !== undefined && { licencePerHour: formatMoney(money(node.licencePerHour)) }),
     // `pods: 0` is a limit, so it is kept. A node without `pods` has no limit.
     allocatable: amounts.record(node.allocatable, (resource, text) => text === '0' && resource !== 'pods'),
+    ...(node.devices && {
+      devices: {
+        count: node.devices.count,
+        capacity: amounts.record(node.devices.capacity, (_, text) => text === '0'),
+      },
+    }),
     ...(node.billedWhenEmpty === false && { billedWhenEmpty: false }),
     ...(node.capacityType !== undefined &&
       node.capacityType !== 'on-demand' && { capacityType: node.capacityType }),
@@ -135,6 +141,7 @@ function canonicalWorkload(workload: Workload, amounts: AmountTexts): Workload {
     ...(Object.keys(limits).length > 0 && { limits }),
     replicas: canonicalReplicas(workload),
     ...(workload.pending && { pending: workload.pending }),
+    ...(workload.pending && workload.gang && { gang: workload.gang }),
     ...(Object.keys(peak).length > 0 && { peak }),
     ...(workload.movable === false && { movable: false }),
     ...(workload.movable === false &&

@@ -2,8 +2,10 @@
  * Facts about a cluster beyond its nodes and workloads. A saved snapshot keeps them, so that every entry point
  * gives the same plan.
  */
+
 import { z } from 'zod';
 import { LIMITS } from './limits.ts';
+import { GpuHeadroom } from './options/gpu-headroom.ts';
 import { ReserveParts } from './options/reserve.ts';
 import { Share } from './options/share.ts';
 import { RightSizing } from './resizes.ts';
@@ -51,8 +53,10 @@ export const Defaults = z
       .optional()
       .describe('Workloads that are excluded from plans.'),
     reserve: ReserveParts.optional().describe(
-      'Default of the option `reserve`, unless `drain`, `repair` or `target` dictate the moves.',
+      'Default of the option `reserve`, unless `drain`, `repair`, `makeRoom` or `target` dictate the moves.',
     ),
+    gpuHeadroom: GpuHeadroom.optional(),
+    keepRoom: z.boolean().optional().describe('Default of the option `keepRoom`.'),
     nodesPerSlot: Share.optional().describe('Default of the option `budgets.nodesPerSlot`.'),
   })
   .meta({

@@ -4,6 +4,7 @@ import { LIMITS } from './limits.ts';
 import { Communication } from './network/communication.ts';
 import { ResolvedOptionsEcho } from './options/resolved.ts';
 import { LEVEL_NAMES, Level, Score } from './plan/objective.ts';
+import { NodePrice, PlanRoom } from './plan/room.ts';
 import { CurvePoint, Move, PeakUse, Slot } from './plan/slots.ts';
 import { Amount } from './values/amounts.ts';
 import { RULES, Violation } from './violation.ts';
@@ -14,10 +15,11 @@ import { Assumptions } from './warnings/assumptions.ts';
  * (`apply-plan.ts`) and inverted. Money is a decimal string, quantities are strings.
  */
 
-export { CurvePoint, LEVEL_NAMES, Level, Move, PeakUse, Slot };
+export { CurvePoint, LEVEL_NAMES, Level, Move, NodePrice, PeakUse, Slot };
 
 export const WARNING_CODES = [
   'all-pinned',
+  'assumed-devices',
   'assumed-latency',
   'best-effort',
   'conversion',
@@ -53,10 +55,6 @@ export type Warning = z.infer<typeof Warning>;
 export const STATUSES = ['optimal', 'feasible', 'infeasible', 'unknown'] as const;
 /** Why the search stopped. `strategy-end`: the strategy had nothing more to try, and proves nothing. */
 export const STOPPED_BY = ['proof', 'strategy-end', 'work-limit', 'stopped'] as const;
-
-export const NodePrice = z
-  .strictObject({ node: z.string(), pricePerHour: Amount.optional() })
-  .meta({ id: 'NodePrice' });
 
 export const WorkloadPlacement = z
   .strictObject({ workload: z.string(), nodes: z.record(z.string(), z.int()) })
@@ -143,11 +141,12 @@ export const Plan = z
         'Billed nodes that are empty throughout the plan and not kept, sorted by name. They can be removed without a move, and are excluded from all costs.',
       ),
     reserve: PlanReserve.optional(),
+    room: PlanRoom.optional(),
     opened: z
       .array(NodePrice)
       .optional()
       .describe(
-        'With the option `openable`: the new nodes that host replicas after the plan, sorted by name.',
+        'With the option `openable`: the new nodes that host replicas or pending pods after the plan, sorted by name.',
       ),
     inherited: z
       .array(Violation)

@@ -5,6 +5,7 @@ import type { Commitments } from './problem/commitments.ts';
 import type { SideRules } from './problem/forms.ts';
 import type { Communication, Preferences, Repair } from './problem/objective-terms.ts';
 import type { Reserve } from './problem/reserve-form.ts';
+import type { Room } from './problem/room-form.ts';
 import type { Traffic } from './problem/traffic.ts';
 
 /**
@@ -59,6 +60,8 @@ export interface Problem extends SideRules, Links {
   readonly repair: Repair | undefined;
   /** Strategies may ignore it: `src/solver/reserve` decides which of their plans keep it. */
   readonly reserve?: Reserve;
+  /** Strategies ignore it: `src/solver/room` completes their plans. */
+  readonly room?: Room;
   /** 1 where the price is known, [node]. */
   readonly priced: Uint8Array;
   /** Groups of one class have the same constraints on nodes, [group]. */

@@ -12,6 +12,7 @@ import { TopologySpreadConstraint } from './scheduling/pod-scheduling.ts';
 import { CAPACITY_TYPES, Spot } from './scheduling/spot.ts';
 import { Volume } from './scheduling/volumes.ts';
 import { Microseconds, Money, Quantity } from './values/amounts.ts';
+import { Devices, MAX_DEVICES } from './values/devices.ts';
 import { LocationName, NodeName, PlainName, ResourceName, WorkloadRef } from './values/names.ts';
 import { Assumptions, ConversionWarnings } from './warnings/assumptions.ts';
 
@@ -45,6 +46,7 @@ export const Node = z
       .describe(
         'Kubernetes status.allocatable, less DaemonSet requests. An unlisted resource is 0, except `pods`, which is then unlimited.',
       ),
+    devices: Devices.optional(),
     billedWhenEmpty: z
       .boolean()
       .optional()
@@ -115,6 +117,12 @@ export const PlacedReplica = z
       .describe(
         'Current requests of this replica, if they differ from the template. After a move, the requests of the workload apply.',
       ),
+    device: z
+      .int()
+      .min(0)
+      .max(MAX_DEVICES - 1)
+      .optional()
+      .describe("Which of its node's `devices` it uses, from 0. Default: the fullest that has room."),
     peak: ObservedPeak.optional().describe(
       'Observed peak usage of this replica. After a move, the highest peak of its workload applies.',
     ),
@@ -150,7 +158,10 @@ export const Workload = z
       )
       .meta({ id: 'Replicas' }),
     pending: ReplicaCount.optional().describe(
-      'Unscheduled replicas. They do not affect the plan; `wouldFit` reports whether one would fit afterwards. Default 0.',
+      'Unscheduled replicas, for the options `makeRoom` and `keepRoom`. `wouldFit` reports whether one would fit after the plan. Default 0.',
+    ),
+    gang: PlainName.optional().describe(
+      'The pending replicas of all workloads of a namespace with this name start together or not at all.',
     ),
     peak: ObservedPeak.optional().describe('Observed peak usage per replica. Default: the requests.'),
     movable: z.boolean().optional().describe('Whether a plan may move its replicas. Default true.'),

@@ -18,6 +18,7 @@ import { pricesOf } from './problem/prices.ts';
 import { repairOf } from './problem/repair.ts';
 import { reserveOf } from './problem/reserve.ts';
 import { resourcesOf } from './problem/resources.ts';
+import { roomOf } from './problem/room.ts';
 import { sideRulesOf } from './problem/side-rules.ts';
 import { speedsOf } from './problem/speeds.ts';
 import { trafficOf } from './problem/traffic.ts';
@@ -90,6 +91,7 @@ export function toProblem(given: Snapshot, options: ResolvedOptions): Problem {
     ...(options.reserve && {
       reserve: reserveOf(snapshot, nodes, running, { groups, variants }, resources, options),
     }),
+    ...roomOf(snapshot, nodes, running, { groups, variants }, options),
     ...arrivals,
     preferences: preferencesOf(nodes, running, groups, arrivals, prices.moneyUnit, scale),
     ...resources,

@@ -19,6 +19,7 @@ import { boundedWarnings } from './bounded-warnings.ts';
 import { ObjectIndex } from './object-index.ts';
 import { defaultReserve, withAutoscalers } from './reserve.ts';
 import { rightSizingOf } from './right-sizing/resizes.ts';
+import { roomDefaults } from './room-defaults.ts';
 import { withTrafficPrices } from './traffic-prices.ts';
 import { unprotectedWorkloads } from './unprotected.ts';
 import { unsupportedOwners } from './unsupported.ts';
@@ -75,6 +76,7 @@ export function prepareCluster(objects: unknown, settings: Settings, errors: Err
     ...(protectedNodes.length > 0 && { protectedNodes }),
     ...(unsupported.length > 0 && { unsupported }),
     ...defaultReserve(groups, nodes),
+    ...roomDefaults(cluster.snapshot),
     ...(settings.isLive && { nodesPerSlot: LIVE_NODES_PER_SLOT }),
   };
   const ofUsage: Warning[] = [];

@@ -74,7 +74,15 @@ export async function explain(
  * are left out.
  */
 function normalized({ snapshot: given, options }: PlanRequest, plan: Plan): PlanRequest {
-  const { minimumSaving: _, openable: __, ignorePriorityBelow: ___, include, ...rest } = options;
+  const {
+    minimumSaving: _,
+    openable: __,
+    ignorePriorityBelow: ___,
+    keepRoom: ____,
+    makeRoom: _____,
+    include,
+    ...rest
+  } = options;
   const { objective } = plan.options;
   const snapshot = inForce(canonicalSnapshot(given, plan.options), plan.options, targetNodes(plan));
   return { snapshot, options: { ...rest, objective, ...(include && { include: withOpened(include) }) } };

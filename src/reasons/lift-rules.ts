@@ -2,6 +2,7 @@ import type { PlanRequest } from '../model/read-question.ts';
 import type { LiftRule, Obstacle } from './lift-rule.ts';
 import { bandwidth, uplinkBandwidth } from './rules/bandwidth.ts';
 import { nodeCapacity, transientCapacity } from './rules/capacity.ts';
+import { deviceCapacity, gpuHeadroom } from './rules/gpus.ts';
 import { latency } from './rules/latency.ts';
 import { movable } from './rules/movable.ts';
 import { excluded, maxDowntime, maxMoves, maxSlots, surge } from './rules/move-options.ts';
@@ -30,6 +31,7 @@ import { volumeNodeAffinity, volumeRestrictions } from './rules/volumes.ts';
 export const LIFT_RULES: readonly LiftRule[] = [
   nodeCapacity,
   transientCapacity,
+  deviceCapacity,
   peakUsage,
   latency,
   pathLatency,
@@ -53,6 +55,7 @@ export const LIFT_RULES: readonly LiftRule[] = [
   nodeUnschedulable,
   keepSpread,
   headroom,
+  gpuHeadroom,
   reserve,
   poolMinimum,
   drain,

@@ -105,7 +105,7 @@ class FinalPlacement {
     this.#kept = new Set(options.keep?.nodes);
     this.#excluded = new Set([...options.exclude.nodes, ...options.exclude.workloads]);
     this.#hosted = Map.groupBy(hosted, ({ replica }) => replica.node);
-    this.#arrivals = Map.groupBy(targetNodes(plan), (node) => node);
+    this.#arrivals = Map.groupBy(targetNodes({ slots: plan.slots }), (node) => node);
     this.nodes = after.nodes.filter(
       ({ name, billedWhenEmpty }) =>
         !removed.has(name) && (billedWhenEmpty !== false || this.#hosted.has(name)),
@@ -116,7 +116,11 @@ class FinalPlacement {
   }
 
   protectionReason({ name, removable, removableReason, ready }: Node): SimpleReason | undefined {
+    const waiting =
+      this.#plan.room?.nodes.some(({ node }) => node === name) &&
+      this.#plan.room.places.find(({ node }) => node === name);
     const message =
+      (waiting && `it is kept for a pending pod of ${waiting.workload}`) ||
       (removable === false && (RETAINED[removableReason ?? ''] ?? 'it is marked as not removable')) ||
       (this.#protected.has(name) && 'it looks empty only because the dump lacks pods') ||
       (this.#kept.has(name) && !this.#bindingPool(name) && 'the option keep lists it') ||

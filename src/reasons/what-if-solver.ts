@@ -10,6 +10,7 @@ import type { Engine } from '../solver/highs.ts';
 import { evaluate, levelsOf, type Score } from '../solver/levels.ts';
 import { scoreOf, spareNodes, withSpareKept } from '../solver/objective.ts';
 import { levelClaims } from '../solver/plan/level-claims.ts';
+import { fitsNodes } from '../solver/room/fit-nodes.ts';
 import { EMPTY_SCHEDULE } from '../solver/schedule.ts';
 import { search } from '../solver/search/index.ts';
 import type { StepResult, Strategy } from '../solver/strategy.ts';
@@ -86,6 +87,9 @@ export class WhatIfSolver {
   /** Whether any plan meets the demand, whatever it costs. */
   async can(request: PlanRequest, demand: Demand): Promise<Answer> {
     const answer = await this.#canWithoutReserve(request, demand);
+    // The searches pool a node's devices, so their plan may not fit them.
+    if (answer.verdict === 'yes' && !fitsNodes(answer.problem, answer.schedule))
+      return { verdict: 'unknown' };
     if (answer.verdict !== 'yes' || !answer.problem.reserve) return answer;
     const { problem, schedule } = answer;
     const emptied =
@@ -158,7 +162,10 @@ export class WhatIfSolver {
     const least = (some: Schedule[]) => Math.min(...some.map(firstLevel));
     const [meeting, missing] = [true, false].map((isMet) =>
       found.filter(
-        (schedule) => meetsDemand(problem, demand, schedule) === isMet && spareNodes(problem, schedule),
+        (schedule) =>
+          meetsDemand(problem, demand, schedule) === isMet &&
+          spareNodes(problem, schedule) &&
+          fitsNodes(problem, schedule),
       ),
     );
     const schedule = meeting.find((one) => firstLevel(one) === least(meeting));
@@ -201,7 +208,8 @@ export class WhatIfSolver {
     );
     const schedule = found?.best ?? EMPTY_SCHEDULE;
     const spare = spareNodes(problem, schedule);
-    if (evaluate(demandProblem, schedule).price >= price || !spare) return undefined;
+    if (evaluate(demandProblem, schedule).price >= price || !spare || !fitsNodes(problem, schedule))
+      return undefined;
     return bestOf(problem, schedule, (found?.proved ?? false) && (!demand || spare.length === 0));
   }
 

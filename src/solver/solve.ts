@@ -2,6 +2,7 @@
  * The solver's entry point: prepares a request, runs a strategy, writes its plan and passes that through the
  * independent checker.
  */
+
 import { canonicalSnapshot, questionDigest, snapshotDigest } from '../model/canonical.ts';
 import { type CheckResult, prepareCheck } from '../model/check/index.ts';
 import type { Recomputed } from '../model/check/recompute.ts';
@@ -13,6 +14,7 @@ import type { Problem } from '../model/problem.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import type { Violation } from '../model/violation.ts';
 import { billWarnings } from '../model/warnings/bill.ts';
+import { deviceWarnings } from '../model/warnings/devices.ts';
 import { stressWarnings } from '../model/warnings/stress.ts';
 import { warningsOf } from '../model/warnings/warnings.ts';
 import { catalogProblem } from './auto/selection/catalog.ts';
@@ -23,6 +25,7 @@ import { scoreOf, spareNodes, withSpareKept } from './objective.ts';
 import { oneAtATime } from './one-at-a-time.ts';
 import { billAfter, chargesAfter } from './plan/bill.ts';
 import { levelClaims } from './plan/level-claims.ts';
+import { noSearch, roomProblem, withinDevices, withPlaces } from './room/complete.ts';
 import { type Ended, type Run, runStrategy } from './run-strategy.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import { strategyFor } from './strategies.ts';
@@ -157,21 +160,37 @@ export async function prepare(
     questionDigest: await questionDigest(canonical, resolved, solverVersion),
     solverVersion,
   };
-  const problem = catalogProblem(canonical, resolved);
-  return { canonical, resolved, identity, problem, strategy: strategyFor(resolved.strategy) };
+  const strategy = resolved.makeRoom ? noSearch : strategyFor(resolved.strategy);
+  return { canonical, resolved, identity, problem: problemOf(canonical, resolved), strategy };
+}
+
+function problemOf(canonical: Snapshot, resolved: ResolvedOptions): Problem {
+  return (resolved.makeRoom ? roomProblem : catalogProblem)(canonical, resolved);
 }
 
 /** Converts a finished run into an unchecked plan, with its warnings. */
 export function draft({ canonical, resolved, identity, problem }: Prepared, run: Ended): Plan {
-  const { outcome, warnings: savingWarnings } = worthwhile(problem, resolved, run);
+  const { outcome, warnings: savingWarnings } = worthwhile(
+    problem,
+    resolved,
+    withinDevices(problem, resolved, run),
+  );
   const warnings = [
     ...warningsOf(canonical, resolved.ignorePriorityBelow, resolved.communicationPrice !== undefined),
     ...stressWarnings(canonical, resolved),
     ...engineWarning(run),
     ...savingWarnings,
-    ...noPlanWarning(problem, run),
+    ...(resolved.makeRoom ? [] : noPlanWarning(problem, run)),
+    ...deviceWarnings(canonical),
   ];
-  const plan = toPlan(problem, canonical, resolved, outcome, warnings, identity);
+  const plan = toPlan(
+    problem,
+    canonical,
+    resolved,
+    withPlaces(problem, resolved, outcome),
+    warnings,
+    identity,
+  );
   return { ...plan, warnings: [...warnings, ...billWarnings(canonical, plan)] };
 }
 
@@ -227,7 +246,7 @@ function withNeededWitnesses(
 /** The empty plan, which is always valid. The bounds of a strategy whose plan was rejected are not trusted. */
 function emptyPlan(snapshot: Snapshot, resolved: ResolvedOptions, plan: Plan, rejected: Violation[]): Plan {
   const canonical = canonicalSnapshot(snapshot, resolved);
-  const problem = catalogProblem(canonical, resolved);
+  const problem = problemOf(canonical, resolved);
   const { strategy, work, snapshotDigest, questionDigest, solverVersion } = plan;
   const bounds = trivialBounds(problem);
   const proved = isProved(levelsOf(problem, scoreOf(problem, EMPTY_SCHEDULE)), bounds);
@@ -244,7 +263,13 @@ function emptyPlan(snapshot: Snapshot, resolved: ResolvedOptions, plan: Plan, re
   };
   const warnings = [...plan.warnings, rejectionWarning(rejected)];
   const identity = { snapshotDigest, questionDigest, solverVersion };
-  return toPlan(problem, canonical, resolved, outcome, warnings, identity);
+  const staying = withPlaces(
+    problem,
+    resolved,
+    resolved.makeRoom ? { ...outcome, stoppedBy: 'strategy-end' } : outcome,
+    false,
+  );
+  return toPlan(problem, canonical, resolved, staying, warnings, identity);
 }
 
 /** From this gap on, a plan without moves must not be read as "nothing to save". */

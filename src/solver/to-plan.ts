@@ -14,7 +14,7 @@ import { savedPercent } from '../model/score.ts';
 import { DEFAULT_CURRENCY, type Snapshot } from '../model/snapshot.ts';
 import { evaluate, isProved, levelsOf, type Score, trivialBounds } from './levels.ts';
 import { spareNodes, withSpareKept } from './objective.ts';
-import { allocatableOf } from './plan/allocatable.ts';
+import { type Allocatable, allocatableOf } from './plan/allocatable.ts';
 import { planBill } from './plan/bill.ts';
 import { callsKept, communicationOf } from './plan/calls.ts';
 import { inheritedBreaches } from './plan/inherited.ts';
@@ -22,10 +22,12 @@ import { levelClaims } from './plan/level-claims.ts';
 import { moneyText, moneyUnits } from './plan/money.ts';
 import { finalPlacement, openedNodes, returnableNodes } from './plan/placement.ts';
 import { planReserve } from './plan/reserve.ts';
+import { heldNodes, planRoom, roomLevels } from './plan/room.ts';
 import { savingCurvePoints } from './plan/saving-curve.ts';
 import { replay } from './plan/slots.ts';
 import { undrained, unreached, unrepaired } from './plan/unmet.ts';
 import { hasReserve } from './reserve/scenarios.ts';
+import type { Placed } from './room/complete.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import type { Outcome } from './strategy.ts';
 
@@ -39,32 +41,36 @@ export function toPlan(
   problem: Problem,
   given: Snapshot,
   options: ResolvedOptions,
-  outcome: Outcome,
+  outcome: Outcome & { placed?: Placed },
   warnings: readonly Warning[],
   identity: Identity,
 ): Plan {
-  const { schedule } = outcome;
+  const { schedule, placed } = outcome;
   const snapshot = inForce(given, { ...options, openable: problem.openable ?? options.openable });
   const spare = spareNodes(problem, schedule) ?? [];
-  const billed = withSpareKept(problem, spare);
+  const held = heldNodes(placed, spare);
+  const bought = held.filter((node) => problem.room?.unbilled[node]);
+  const staying = [...spare, ...held.filter((node) => !bought.includes(node))];
+  const billed = withSpareKept(problem, staying);
   const score = evaluate(problem, schedule, spare);
   const allocatable = allocatableOf(problem, snapshot);
-  const { slots, before, after, peak } = replay(
+  const { slots, before, ...moved } = replay(
     { ...billed, commitments: undefined },
     allocatable,
     schedule,
     outcome.mode,
   );
-  const spareNames = new Set(spare.map((node) => problem.nodeNames[node]));
+  const after = bought.reduce((sum, node) => sum + problem.bill[node], moved.after);
+  const peak = Math.max(moved.peak, after);
+  const spareNames = new Set(staying.map((node) => problem.nodeNames[node]));
   for (const slot of slots) slot.emptied = slot.emptied.filter((node) => !spareNames.has(node));
   const communication = communicationOf(problem, schedule);
-  const levels = levelClaims(problem, score, outcome.bounds);
+  const ofRoom = roomLevels(placed, options);
+  const levels = ofRoom ?? levelClaims(problem, score, outcome.bounds);
+  const proved = ofRoom?.every(({ gap }) => gap === '0') ?? outcome.proved;
   const placement = finalPlacement(problem, snapshot, schedule);
   const left = unreached(problem, options, placement, outcome.missing);
-  const unmet = [
-    ...undrained(problem, schedule, slots.length),
-    ...unrepaired(problem, allocatable, schedule, slots.length),
-  ];
+  const unmet = unmetDemands(problem, options, allocatable, schedule, slots.length);
   const returnable = returnableNodes(billed, snapshot, slots);
   const start = evaluate(problem, EMPTY_SCHEDULE);
   const change = (of: (one: Score) => number): BeforeAndAfter => ({
@@ -72,8 +78,8 @@ export function toPlan(
     after: moneyText(problem, of(score)),
   });
   return {
-    status: outcome.proved ? 'optimal' : 'feasible',
-    stoppedBy: outcome.stoppedBy,
+    status: proved ? 'optimal' : 'feasible',
+    stoppedBy: proved ? 'proof' : outcome.stoppedBy,
     strategy: outcome.strategy,
     options,
     binding: [
@@ -95,6 +101,7 @@ export function toPlan(
       billed,
       schedule,
       returnable.map(({ node }) => node),
+      bought,
     ),
     objective: {
       moves: score.moves,
@@ -116,9 +123,10 @@ export function toPlan(
     placement,
     returnable,
     ...(hasReserve(problem) && { reserve: planReserve(problem, schedule, spare) }),
-    ...(options.openable && { opened: openedNodes(problem, options.openable, schedule) }),
+    ...(placed && { room: planRoom(placed, held) }),
+    ...(options.openable && { opened: openedNodes(problem, options.openable, schedule, bought) }),
     inherited: inheritedBreaches(problem, allocatable),
-    ...((options.drain || options.repair) && { unmet }),
+    ...(unmet && { unmet }),
     ...(left && { unreached: left }),
     warnings: [...warnings],
     ...(given.assumptions && { assumptions: given.assumptions }),
@@ -127,6 +135,17 @@ export function toPlan(
     work: outcome.work,
     ...identity,
   };
+}
+
+function unmetDemands(
+  problem: Problem,
+  { drain, repair }: ResolvedOptions,
+  allocatable: Allocatable,
+  schedule: Schedule,
+  slots: number,
+): Plan['unmet'] {
+  if (!drain && !repair) return undefined;
+  return [...undrained(problem, schedule, slots), ...unrepaired(problem, allocatable, schedule, slots)];
 }
 
 /** The options on downtime that may exclude a better plan. */
@@ -163,6 +182,7 @@ function alwaysBindingOptions({ exclude, ...options }: ResolvedOptions): string[
         'drain',
         'repair',
         'headroom',
+        'gpuHeadroom',
         'reserve',
         'pools',
         'minimumSaving',

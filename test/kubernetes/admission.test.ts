@@ -212,14 +212,14 @@ describe('shared GPUs', () => {
     expect(await outcome({ spec: main({}, { 'nvidia.com/gpu': '1' }) }, [], nodes)).toEqual(SAVES);
   });
 
-  test("HAMi's memory is not a resource of the node, and KAI's reservation is no bare pod", async () => {
+  test("a share of several cards stays, and KAI's reservation is no bare pod", async () => {
     const nodes = ['n1', 'n2'].map((name) => node(name, { 'nvidia.com/gpu': '10' }, { annotations }));
-    const spec = main({}, { 'nvidia.com/gpu': '1', 'nvidia.com/gpumem': '6000' });
+    const spec = main({}, { 'nvidia.com/gpu': '2', 'nvidia.com/gpumem': '6000' });
     const answer = await advised(
       cluster({ spec }, [pod('held', 'n2', { namespace: 'kai-resource-reservation' })], nodes),
     );
     expect(workloadOf(answer, 'shop/api')).toMatchObject({ movableReason: 'shared-gpu' });
-    expect(workloadOf(answer, 'shop/api').requests).toEqual({ 'nvidia.com/gpu': '1' });
+    expect(workloadOf(answer, 'shop/api').requests).toMatchObject({ 'nvidia.com/gpu': '2' });
     expect(reasonsOf(answer, 'kai-resource-reservation/held')).toEqual(['shared-gpu']);
   });
 

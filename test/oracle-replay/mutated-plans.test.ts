@@ -143,8 +143,10 @@ function rare(tried: ReadonlyMap<string, number>): string[] {
   return [...tried].filter(([kind, n]) => n < (kind.startsWith('options/') ? 1 : 5)).map(([kind]) => kind);
 }
 
-/** The replay oracle does not know the reserve, which test/solver/reserve.test.ts covers. */
-const REPLAYED = RULES.filter((rule) => rule !== 'reserve');
+/** The replay oracle does not know these rules. test/solver/reserve.test.ts and test/model/check/room.test.ts cover them. */
+const REPLAYED = RULES.filter(
+  (rule) => !['reserve', 'room', 'device-capacity', 'gpu-headroom'].includes(rule),
+);
 
 describe('the checker and the second replay agree', { timeout: 600_000 }, () => {
   const held: Case[] = [];

@@ -2,7 +2,7 @@ import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import { snapshotDigest } from '../../model/canonical.ts';
 import { answerCheck, MAX_VIOLATIONS } from '../../model/check/answer.ts';
 import { Options } from '../../model/options.ts';
-import { Level, Plan, PlanClaim, Slot } from '../../model/plan.ts';
+import { Level, NodePrice, Plan, PlanClaim, Slot } from '../../model/plan.ts';
 import { readCheck } from '../../model/read-question.ts';
 import { Snapshot } from '../../model/snapshot.ts';
 import { Violation } from '../../model/violation.ts';
@@ -40,6 +40,7 @@ const Recomputed = z
     returnable: Plan.shape.returnable,
     opened: Plan.shape.opened,
     unmet: Plan.shape.unmet,
+    heldNodes: z.array(NodePrice).optional().describe('The value of `room.nodes`.'),
     wouldFit: Plan.shape.wouldFit,
   })
   .meta({

@@ -31,11 +31,16 @@ function dropped(names: string): Record<string, Filter> {
 const USED_ANNOTATIONS =
   /^(restow\.dev\/|karpenter\.sh\/|cluster-autoscaler\.|kubernetes\.io\/config\.mirror)/;
 
+const GPU_AND_GANG_MARKS =
+  /^(gpu-(fraction|memory)|ALIYUN_COM_GPU_MEM_IDX|hami\.io\/vgpu-devices-allocated|scheduling\.k8s\.io\/group-name|pod-group-name)$/;
+
 const usedAnnotations: Filter = (all) =>
   isRecord(all)
     ? Object.fromEntries(
         Object.entries(all).filter(([key]) =>
-          [USED_ANNOTATIONS, RESIZER_MARKS, PLACEMENT_MARKS].some((used) => used.test(key)),
+          [USED_ANNOTATIONS, GPU_AND_GANG_MARKS, RESIZER_MARKS, PLACEMENT_MARKS].some((used) =>
+            used.test(key),
+          ),
         ),
       )
     : all;

@@ -17,20 +17,25 @@ function cardsOfHami({ object }: ClusterNode): number | undefined {
   return String(register).match(/GPU-/g)?.length;
 }
 
+export function isGpuShare(resource: string): boolean {
+  return SHARE.test(resource);
+}
+
 export function isGpuReservation({ namespace, controllers }: ClusterPod): boolean {
   return controllers.length === 0 && RESERVATIONS.includes(namespace);
 }
 
-/** Whether the pod's place depends on what each card of a node has left. */
+/** Whether the pod's place depends on what each card of a node has left, in a way that a snapshot does not model. */
 export function sharesGpu(pod: ClusterPod, node: ClusterNode): boolean {
   const annotations = recordAt(pod.object.claimed.raw, 'metadata', 'annotations');
   return (
     isGpuReservation(pod) ||
     ['gpu-fraction', 'gpu-memory'].some((key) => key in annotations) ||
-    [...pod.requests].some(
-      ([resource, amount]) =>
-        amount > 0n && (SHARE.test(resource) || (resource === 'nvidia.com/gpu' && cardsOfHami(node))),
-    )
+    (!node.cards?.mayMove?.(pod.requests) &&
+      [...pod.requests].some(
+        ([resource, amount]) =>
+          amount > 0n && (SHARE.test(resource) || (resource === 'nvidia.com/gpu' && cardsOfHami(node))),
+      ))
   );
 }
 

@@ -28,6 +28,14 @@ export interface ClusterNode {
   readonly capacityType: string;
   /** The raw value of the price annotation or label. */
   readonly statedPrice: string | undefined;
+  /** Its shared GPUs, where a snapshot can model them. */
+  readonly cards?: {
+    readonly ids: readonly string[];
+    /** What one card offers. */
+    readonly capacity: Readonly<Record<string, number>>;
+    /** Whether a pod with these requests takes a part of one card on every such node. */
+    readonly mayMove?: (requests: Amounts) => boolean;
+  };
 }
 
 export function readNode(object: Known<Node>, warnings: Warnings): ClusterNode {

@@ -11,6 +11,7 @@ import type { ClusterPod } from '../pods/pod.ts';
 import type { Prices } from '../prices.ts';
 import type { Warnings } from '../warnings.ts';
 import type { PlacedWorkload } from '../workloads/workloads.ts';
+import { devicesOf } from './gpu-cards.ts';
 import { type ClusterNode, locationOf } from './node.ts';
 import type { Overhead } from './overhead.ts';
 import { retentionOf } from './retention.ts';
@@ -99,6 +100,7 @@ export function nodesOf(
       ...(pricePerHour !== undefined && { pricePerHour }),
       ...(licencePerHour !== undefined && { licencePerHour }),
       allocatable: Object.fromEntries([...left].map(([name, units]) => [name, formatUnits(name, units)])),
+      ...devicesOf(node),
       ...(removableReason && { removable: false, removableReason }),
       ...(own.length > 0 && { labels: Object.fromEntries(own) }),
       ...(node.taints.length > 0 && { taints: [...node.taints] }),

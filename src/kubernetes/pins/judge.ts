@@ -10,6 +10,7 @@ import type { Dump } from '../input/dump.ts';
 import { budgetReasons, type CoveringBudget } from '../namespaces/budgets.ts';
 import { LimitRanges } from '../namespaces/limit-ranges.ts';
 import { readQuotas } from '../namespaces/quotas.ts';
+import { deviceOf } from '../nodes/gpu-cards.ts';
 import { isGpuReservation, sharesGpu, withoutUnlistedShares } from '../nodes/gpu-sharing.ts';
 import type { ClusterNode } from '../nodes/node.ts';
 import type { Overhead } from '../nodes/overhead.ts';
@@ -97,6 +98,7 @@ export function judge(
     return {
       pod,
       node: node.name,
+      ...deviceOf(pod, node),
       owner,
       running: plus(withoutUnlistedShares(pod.requests, node), inVolumes.attached),
       requests: plus(withoutUnlistedShares(copy.requests, node), inVolumes.attached),

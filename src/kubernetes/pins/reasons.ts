@@ -152,7 +152,8 @@ const REASONS = {
     remedy: 'find out why the kubelet refused, and delete the failed pod',
   },
   'shared-gpu': {
-    about: 'It holds part of a GPU. Restow does not model what each card has left.',
+    about:
+      "It holds part of a GPU. Restow models cards only for shares of memory under HAMi and Alibaba's extender.",
     remedy: "use the sharing scheduler's own consolidation",
   },
   'too-many-terms': {

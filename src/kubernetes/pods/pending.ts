@@ -1,10 +1,17 @@
-import { NO_AMOUNTS, plus } from '../input/amounts.ts';
+import { recordAt, recordsIn } from '../../input/record.ts';
+import { parseQuantity } from '../../model/quantity.ts';
+import type { Taint } from '../../model/scheduling/node-scheduling.ts';
+import { matchesAnyTerm, untolerated } from '../../model/scheduling/node-selection.ts';
+import { type Amounts, NO_AMOUNTS, plus } from '../input/amounts.ts';
+import { isGpuShare } from '../nodes/gpu-sharing.ts';
+import { isStartupTaint } from '../nodes/starting.ts';
 import type { Cluster } from '../pins/judge.ts';
 import type { ReasonCode } from '../pins/reasons.ts';
 import { both } from '../scheduling/node-demands.ts';
 import { RulesBetweenPods } from '../scheduling/pod-rules.ts';
 import { Warnings } from '../warnings.ts';
 import { keyOf, type PlacedWorkload, toWorkloads } from '../workloads/workloads.ts';
+import { gangOf } from './gang.ts';
 import type { PlacedPod } from './placed-pod.ts';
 import type { ClusterPod } from './pod.ts';
 import { PodsByLabels } from './pods-by-labels.ts';
@@ -17,18 +24,25 @@ const INEXPRESSIBLE: ReadonlySet<ReasonCode> = new Set([
 ]);
 
 /**
- * Converts pending pods to workloads without replicas, so that a plan can report whether they would fit. Pods with
- * rules that a snapshot cannot express are omitted. Running workloads are not affected.
+ * Converts pending pods to workloads without replicas, so that a plan can keep room for them. Pods with rules
+ * that a snapshot cannot express are omitted, and so are those that have a node coming. Running workloads are not affected.
  * @param pods all unfinished pods
  * @param running the workloads whose names are taken
+ * @param starting nodes that will soon take pods
  */
 export function pendingWorkloads(
   pods: readonly ClusterPod[],
   cluster: Cluster,
   running: readonly PlacedWorkload[],
+  starting: ReadonlySet<string> = new Set(),
 ): PlacedWorkload[] {
   const { owners, nodes, strangers, dump, between } = cluster;
-  const waiting = pods.filter((pod) => isWaiting(pod, cluster));
+  const waiting = withoutNodeComing(
+    pods.filter((pod) => isWaiting(pod, cluster)),
+    pods,
+    cluster,
+    starting,
+  );
   if (waiting.length === 0) return [];
   const placed = pods.filter(({ nodeName }) => nodes.has(nodeName ?? ''));
   const byLabels = new PodsByLabels(pods);
@@ -49,7 +63,12 @@ export function pendingWorkloads(
       ...volumes.single.map(({ nodeAffinity }) => nodeAffinity?.required.nodeSelectorTerms),
     ];
     const demands = { ...pod.demands, terms: places.reduce(both, pod.demands.terms) };
-    const owner = { kind: 'pending', name: owners.get(pod)?.name ?? pod.name, isDaemon: false, reasons: [] };
+    const owner = {
+      kind: `pending${gangOf(pod) ?? ''}`,
+      name: owners.get(pod)?.name ?? pod.name,
+      isDaemon: false,
+      reasons: [],
+    };
     const common = {
       pod,
       owner,
@@ -67,17 +86,75 @@ export function pendingWorkloads(
   const others = { taints, spotNodes: new Set<string>(), platforms: cluster.platforms };
   return toWorkloads(sayable, others, new Warnings(), taken)
     .filter(({ reasons }) => reasons.every((list) => list.length === 0))
-    .map((all) => ({ ...all, workload: { ...all.workload, replicas: {}, pending: all.pods.length } }));
+    .map((all) => {
+      const gang = gangOf(all.pods[0].pod);
+      return {
+        ...all,
+        workload: { ...all.workload, replicas: {}, pending: all.pods.length, ...(gang && { gang }) },
+      };
+    });
+}
+
+/** Drops the pods that fit a node that is still starting, or the node of a NodeClaim that has not registered yet. */
+function withoutNodeComing(
+  waiting: readonly ClusterPod[],
+  pods: readonly ClusterPod[],
+  { nodes, addOns }: Cluster,
+  starting: ReadonlySet<string>,
+): ClusterPod[] {
+  const booting = [...nodes.values()]
+    .filter(({ name }) => starting.has(name))
+    .map(({ name, labels, taints, allocatable }) => {
+      const left = new Map(allocatable);
+      for (const { requests } of pods.filter(({ nodeName }) => nodeName === name)) take(left, requests);
+      const lasting = taints.filter(
+        ({ key = '' }) => !isStartupTaint(key) && !key.startsWith('node.kubernetes.io/'),
+      );
+      return { name, labels, taints: lasting, left };
+    });
+  const claims = (addOns?.all('NodeClaim') ?? []).filter(
+    (claim) => !recordAt(claim, 'status')['nodeName'] && !recordAt(claim, 'metadata')['deletionTimestamp'],
+  );
+  const launched = claims.map((claim) => ({
+    name: '',
+    labels: new Map(
+      Object.entries(recordAt(claim, 'metadata', 'labels')).map(([key, value]) => [key, String(value)]),
+    ),
+    taints: recordsIn(recordAt(claim, 'spec')['taints']) as Taint[],
+    left: new Map(
+      Object.entries(recordAt(claim, 'status', 'allocatable')).map(([name, amount]) => [
+        name,
+        parseQuantity(String(amount)) ?? 0n,
+      ]),
+    ),
+  }));
+  return waiting.filter(({ requests, demands }) => {
+    const node = [...booting, ...launched].find(
+      (one) =>
+        [...requests].every(([name, amount]) => amount <= (one.left.get(name) ?? 0n)) &&
+        [...demands.nodeSelector].every(([key, value]) => one.labels.get(key) === value) &&
+        (!demands.terms || matchesAnyTerm(demands.terms, one)) &&
+        !untolerated(one.taints, demands.tolerations),
+    );
+    if (node) take(node.left, requests);
+    return !node;
+  });
+}
+
+function take(left: Map<string, bigint>, requests: Amounts): void {
+  for (const [name, amount] of requests) left.set(name, (left.get(name) ?? 0n) - amount);
 }
 
 /** Whether the pod is unscheduled and the scheduler is looking for a node. */
-function isWaiting(pod: ClusterPod, { nodes, overhead }: Cluster): boolean {
+function isWaiting(pod: ClusterPod, { nodes, overhead, unpin }: Cluster): boolean {
+  const isShare = [...pod.requests].some(([name, amount]) => amount > 0n && isGpuShare(name));
   return (
+    (!isShare || [...nodes.values()].some(({ cards }) => cards?.mayMove?.(pod.requests))) &&
     pod.nodeName === undefined &&
     !nodes.has(pod.nominatedNode ?? '') &&
     !pod.isTerminating &&
     pod.object.claimed.at('spec').at('schedulingGates').list().length === 0 &&
-    !pod.reasons.some(({ code }) => INEXPRESSIBLE.has(code)) &&
+    !pod.reasons.some(({ code }) => INEXPRESSIBLE.has(code) && !unpin?.some((pin) => pin === code)) &&
     !overhead.takesPortOf(pod)
   );
 }

@@ -10,6 +10,8 @@ import type { ClusterPod } from './pod.ts';
 export interface PlacedPod {
   readonly pod: ClusterPod;
   readonly node: string;
+  /** Its card among the node's shared GPUs. */
+  readonly device?: number;
   readonly owner: Owner;
   /** The requests of the running pod. */
   readonly running: Amounts;

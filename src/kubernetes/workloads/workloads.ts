@@ -156,6 +156,7 @@ function placedWorkload(
       node: placed.node,
       name: placed.pod.name,
       ...ownRequests(placed, arriving),
+      ...(placed.device !== undefined && { device: placed.device }),
       ...(placed.volumes.length > 0 && { volumes: [...placed.volumes] }),
       ...(movable > 0 && reasons[i].length > 0 && { movable: false }),
       ...(texts[i] !== '' && texts[i] !== common && { movableReason: texts[i] }),

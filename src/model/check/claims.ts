@@ -33,6 +33,9 @@ export function claims({ plan, options, recomputed, snapshotDigest }: CheckConte
     ...(plan.reserve === undefined
       ? []
       : differences(plan.reserve.nodes, recomputed().reserve?.nodes ?? [], ['reserve', 'nodes'])),
+    ...(plan.room === undefined
+      ? []
+      : differences(plan.room.nodes, recomputed().heldNodes ?? [], ['room', 'nodes'])),
     ...(plan.inherited === undefined
       ? []
       : listDifferences('inherited', plan.inherited, recomputed().inherited)),

@@ -1,6 +1,8 @@
 import type { ResolvedOptions } from '../options.ts';
 import type { Level, Plan, PlanClaim, Slot } from '../plan.ts';
+import type { Snapshot } from '../snapshot.ts';
 import type { Violation } from '../violation.ts';
+import type { RoomDemand } from './facts.ts';
 import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import type { Replay } from './replay.ts';
 
@@ -10,6 +12,8 @@ export interface CheckContext {
   readonly options: ResolvedOptions;
   readonly plan: PlanClaim;
   readonly replay: Replay;
+  /** With `makeRoom` or `keepRoom`: the snapshot in force, and the pods that want a place. */
+  readonly room?: { readonly snapshot: Snapshot; readonly demand: readonly RoomDemand[] } | undefined;
   /** The snapshot's digest, if the caller has it. */
   readonly snapshotDigest: string | undefined;
   /** Lazy, because a plan that claims no figures does not need it. */
@@ -32,6 +36,8 @@ export interface Recomputed {
   returnable: Plan['returnable'];
   /** Absent without the option `reserve`. */
   reserve?: Pick<NonNullable<Plan['reserve']>, 'nodes'>;
+  /** The plan's `room.nodes`. Absent where it keeps no places. */
+  heldNodes?: Plan['returnable'];
   inherited: Plan['inherited'];
   /** Absent where nothing may be opened. */
   opened?: NonNullable<Plan['opened']>;

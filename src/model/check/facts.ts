@@ -8,7 +8,8 @@ import type {
 } from '../scheduling/node-scheduling.ts';
 import type { Spot } from '../scheduling/spot.ts';
 import type { Volume } from '../scheduling/volumes.ts';
-import type { MoveMode } from '../snapshot.ts';
+import type { MoveMode, Workload } from '../snapshot.ts';
+import type { Devices } from '../values/devices.ts';
 import type { Requests } from './requests.ts';
 
 export interface NodeFacts {
@@ -23,6 +24,9 @@ export interface NodeFacts {
   readonly billedWhenEmpty: boolean;
   /** Replicas at the start. */
   readonly hosted: number;
+  /** Allocatable GPUs, whether or not any replica requests one. */
+  readonly gpus?: number;
+  readonly devices?: Devices | undefined;
 }
 
 export interface WorkloadFacts {
@@ -84,4 +88,14 @@ export interface Counted {
   readonly resources: readonly string[];
   readonly transient: readonly boolean[];
   readonly use: readonly bigint[];
+}
+
+/** Pods of one workload that want a place. */
+export interface RoomDemand {
+  readonly key: string;
+  readonly workload: Workload;
+  readonly pods: number;
+  readonly isSurge: boolean;
+  /** Demands with the same value get places for all their pods or for none. */
+  readonly gang: string | undefined;
 }

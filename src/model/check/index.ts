@@ -9,9 +9,11 @@ import { bandwidth } from './bandwidth.ts';
 import { claims } from './claims.ts';
 import type { CheckContext, Recomputed } from './context.ts';
 import { contiguous } from './contiguous.ts';
+import { deviceCapacity } from './device-capacity.ts';
 import { disruptionBudget } from './disruption-budget.ts';
 import { drain } from './drain.ts';
 import { excluded } from './excluded.ts';
+import { gpuHeadroom } from './gpu-headroom.ts';
 import { headroom } from './headroom.ts';
 import { indexSnapshot } from './indexed-snapshot.ts';
 import { inheritedViolations } from './inherited.ts';
@@ -41,6 +43,8 @@ import { replicasPerSlot } from './replicas-per-slot.ts';
 import { reserve } from './reserve.ts';
 import { spareNodes } from './reserve-scenarios.ts';
 import { resourceQuota } from './resource-quota.ts';
+import { heldNodes, room, roomLevels } from './room.ts';
+import { roomDemand } from './room-demand.ts';
 import { savingCurve } from './saving-curve.ts';
 import { slotUsed } from './slot-used.ts';
 import { spotAllowed } from './spot-allowed.ts';
@@ -63,6 +67,7 @@ export const CHECKS: Record<Rule, (context: CheckContext) => Violation[]> = {
   bandwidth,
   'uplink-bandwidth': uplinkBandwidth,
   'transient-capacity': transientCapacity,
+  'device-capacity': deviceCapacity,
   moved,
   'slot-used': slotUsed,
   'one-move': oneMove,
@@ -84,7 +89,9 @@ export const CHECKS: Record<Rule, (context: CheckContext) => Violation[]> = {
   'replicas-per-slot': replicasPerSlot,
   'workload-per-slot': workloadPerSlot,
   headroom,
+  'gpu-headroom': gpuHeadroom,
   reserve,
+  room,
   'peak-usage': peakUsage,
   'pool-minimum': poolMinimum,
   'spot-allowed': spotAllowed,
@@ -148,12 +155,25 @@ function checkOn(
   const isPending = given.workloads.some(({ pending }) => pending);
   const indexed = indexSnapshot(given);
   const inherited = inheritedViolations(indexed);
+  const waiting =
+    options.makeRoom || options.keepRoom
+      ? { snapshot: given, demand: roomDemand(given, options) }
+      : undefined;
   const check = (plan: PlanClaim): CheckResult => {
     const replayed = replay(indexed, plan);
     let numbers: Recomputed | undefined;
     const recomputed = () => {
       if (numbers) return numbers;
-      const plain = recompute(indexed, options, replayed, inherited, spareNodes(indexed, options, plan));
+      const held = plan.room && heldNodes(indexed, options, plan, replayed);
+      const plain = recompute(
+        indexed,
+        options,
+        replayed,
+        inherited,
+        spareNodes(indexed, options, plan),
+        held,
+      );
+      if (options.makeRoom) plain.objective.levels = roomLevels(context);
       // Lazy, because no rule needs it.
       numbers = isPending
         ? {
@@ -170,6 +190,7 @@ function checkOn(
       options,
       plan,
       replay: replayed,
+      room: waiting,
       recomputed,
       snapshotDigest,
       violationsOf: (part) => check(part).violations,

@@ -1,4 +1,5 @@
 import { money } from '../decimal.ts';
+import { gpusIn } from '../options/gpu-headroom.ts';
 import { restartGroups } from '../options/restarts.ts';
 import { byName, countsOf } from '../replicas/placement.ts';
 import { replicasOf } from '../replicas/replicas.ts';
@@ -72,6 +73,8 @@ export interface ReplicaFacts {
   readonly requests: Requests;
   /** Its own volumes and its workload's. */
   readonly volumes: readonly Volume[];
+  /** The device that the snapshot states. */
+  readonly device?: number | undefined;
 }
 
 export function indexSnapshot(snapshot: Snapshot): IndexedSnapshot {
@@ -177,6 +180,7 @@ export function indexSnapshot(snapshot: Snapshot): IndexedSnapshot {
               ? requestsOf(variant.requests, resourceIndex)
               : facts[workload].requests,
             volumes: [...(workloads[workload].workload.volumes ?? []), ...(variant?.volumes ?? [])],
+            device: variant?.device,
           },
         ]),
       );
@@ -206,6 +210,8 @@ function nodeFacts(node: Snapshot['nodes'][number], hosted: number): NodeFacts {
     price: pricePerHour === undefined ? undefined : money(pricePerHour),
     billedWhenEmpty: billedWhenEmpty !== false,
     hosted,
+    gpus: gpusIn(node.allocatable),
+    devices: node.devices,
   };
 }
 

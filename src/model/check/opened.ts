@@ -5,15 +5,18 @@ import type { IndexedSnapshot } from './indexed-snapshot.ts';
 import type { Replay } from './replay.ts';
 import { hostedInTheEnd } from './unmet.ts';
 
-/** New nodes that host something in the end, sorted by name. */
+/** New nodes that host something in the end or are held for pending pods, sorted by name. */
 export function openedNodes(
   indexed: IndexedSnapshot,
   openable: readonly OpenablePool[],
   replay: Replay,
+  held: ReadonlySet<string> = new Set(),
 ): NonNullable<Plan['opened']> {
   const poolOf = openedIn(openable);
   const hosted = hostedInTheEnd(indexed, replay);
   return indexed.nodes.flatMap(({ name, price = 0n }, n) =>
-    hosted[n] > 0 && poolOf(name) ? [{ node: name, pricePerHour: formatMoney(price) }] : [],
+    (hosted[n] > 0 || held.has(name)) && poolOf(name)
+      ? [{ node: name, pricePerHour: formatMoney(price) }]
+      : [],
   );
 }

@@ -1,5 +1,5 @@
 import { formatBill, totalOf } from '../bill/statement.ts';
-import { formatMoney } from '../decimal.ts';
+import { formatMoney, maxBigint } from '../decimal.ts';
 import type { ResolvedOptions } from '../options.ts';
 import type { Plan, Slot } from '../plan.ts';
 import { disruption, levelValues, savedPercent } from '../score.ts';
@@ -15,22 +15,31 @@ import { watchPeaks } from './peak-use.ts';
 import { preferenceCosts } from './preferences.ts';
 import { walkPrice } from './price.ts';
 import type { Replay } from './replay.ts';
+import { unbilledNodes } from './room.ts';
 import { unmetDemands } from './unmet.ts';
 import { walkUse } from './use.ts';
 
 export type { Recomputed };
 
+/** @param held nodes that only pending pods use. They are billed after the plan, but the objective counts them as freed. */
 export function recompute(
   indexed: IndexedSnapshot,
   options: ResolvedOptions,
   replay: Replay,
   inherited: Violation[],
-  spare: ReadonlySet<string> = new Set(),
+  reserved: ReadonlySet<string> = new Set(),
+  held?: ReadonlySet<string>,
 ): Recomputed {
   const { objective, keep } = options;
+  const bought = held?.intersection(unbilledNodes(indexed, options)) ?? new Set<string>();
+  const spare = reserved.union(held?.difference(bought) ?? new Set<string>());
   const price = walkPrice(indexed, options, replay, spare);
-  const { before, peak } = price;
-  const after = price.slots.at(-1)?.after ?? before;
+  const { before } = price;
+  const after = indexed.nodes.reduce(
+    (sum, node) => sum + (bought.has(node.name) ? (node.price ?? 0n) : 0n),
+    price.slots.at(-1)?.after ?? before,
+  );
+  const peak = maxBigint(price.peak, after);
   const peaks = peakUses(indexed, replay);
   const moves = replay.reduce((sum, { stated }) => sum + stated.length, 0);
   const unmet = unmetDemands(indexed, options, replay);
@@ -41,11 +50,13 @@ export function recompute(
   const returnable = indexed.nodes.filter(
     (node, n) => node.hosted === 0 && node.billedWhenEmpty && !kept.has(node.name) && !filled.has(n),
   );
-  const [was, is] = [[], replay].map((slots) => chargesAfter(indexed, options, slots, spare));
+  const was = chargesAfter(indexed, options, [], spare);
+  const is = chargesAfter(indexed, options, replay, spare.union(bought));
+  const scored = held?.size ? chargesAfter(indexed, options, replay, reserved) : is;
   const withEmpty = (): bigint =>
     chargesAfter(indexed, options, [], spare.union(new Set(returnable.map(({ name }) => name)))).nodes;
   const terms = {
-    price: totalOf({ ...is, traffic: is.trafficInSteps }),
+    price: totalOf({ ...scored, traffic: is.trafficInSteps }),
     moves,
     slots: replay.length,
     ...(unmet && { unmet: unmet.count }),
@@ -93,10 +104,11 @@ export function recompute(
     placement: finalPlacement(indexed, replay),
     returnable: returnable.map(withPrice),
     ...(options.reserve && {
-      reserve: { nodes: indexed.nodes.filter(({ name }) => spare.has(name)).map(withPrice) },
+      reserve: { nodes: indexed.nodes.filter(({ name }) => reserved.has(name)).map(withPrice) },
     }),
+    ...(held && { heldNodes: indexed.nodes.filter(({ name }) => held.has(name)).map(withPrice) }),
     inherited,
-    ...(options.openable && { opened: openedNodes(indexed, options.openable, replay) }),
+    ...(options.openable && { opened: openedNodes(indexed, options.openable, replay, bought) }),
     ...(unmet && { unmet: unmet.list }),
   };
 }

@@ -9,6 +9,7 @@ import type { CheckContext } from './context.ts';
 import { walkPrice } from './price.ts';
 import { replay } from './replay.ts';
 import { spareNodes } from './reserve-scenarios.ts';
+import { unbilledNodes } from './room.ts';
 
 /**
  * Rule saving-curve: each point of the curve is a valid plan. It consists of the moves of this and all earlier
@@ -18,11 +19,12 @@ import { spareNodes } from './reserve-scenarios.ts';
 export function savingCurve({ plan, deployment: indexed, options, violationsOf }: CheckContext): Violation[] {
   const all = plan.slots.flatMap(({ moves }, slot) => moves.map((move) => ({ move, slot })));
   const taken = new Set<number>();
+  const held = new Set(plan.room?.nodes.map(({ node }) => node)).difference(unbilledNodes(indexed, options));
   let bill: bigint | undefined;
   return (plan.savingCurve ?? []).flatMap((point, index): Violation[] => {
     const wrong = point.adds.filter((at) => at >= all.length || taken.size === taken.add(at).size);
     const part = { ...partOf(all, taken), ...(plan.reserve && { reserve: { nodes: plan.reserve.nodes } }) };
-    const spare = spareNodes(indexed, options, part);
+    const spare = spareNodes(indexed, options, part).union(held);
     const replayed = replay(indexed, part);
     const { slots, before } = walkPrice(indexed, options, replayed, spare);
     const previous = bill;

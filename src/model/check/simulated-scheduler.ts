@@ -108,6 +108,16 @@ export class SimulatedScheduler {
     return second.length < first.length ? second : first;
   }
 
+  /** Binds pods in this order, each to its own node. @returns the bindings that a filter refuses */
+  refused<One extends Binding>(bindings: readonly One[]): One[] {
+    const attempt: Attempt = { lost: undefined, bound: [], added: new Map() };
+    const targets = new Set(this.#targets);
+    return bindings.filter(({ workload, node }) => {
+      const { volumes } = this.#indexed.workloads[workload];
+      return !targets.has(node) || !this.#bind(attempt, { workload, volumes }, [node]);
+    });
+  }
+
   #attempt(
     lost: number | undefined,
     pods: readonly NewPod[],

@@ -4,6 +4,7 @@ import { replicasOf } from '../replicas/replicas.ts';
 import { type Snapshot, type Workload, workloadKey } from '../snapshot.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
+import { walkDevices } from './device-capacity.ts';
 import { drain } from './drain.ts';
 import { indexSnapshot } from './indexed-snapshot.ts';
 import { nodeAffinity } from './node-affinity.ts';
@@ -37,7 +38,7 @@ const RULES: readonly ((context: CheckContext) => Violation[])[] = [
 ];
 
 /** The origin of a trial move. No real node has an empty name, and such a node is in no domain. */
-const NOWHERE = '';
+export const NOWHERE = '';
 /** The name of the replica in a trial move. */
 const PENDING = '';
 /** The limit on trials of a workload on a node. */
@@ -58,13 +59,20 @@ export function wouldFit(snapshot: Snapshot, context: CheckContext): Plan['would
   const { options, plan } = context;
   const indexed = indexSnapshot(withPending(snapshot));
   const hosted = hostedInTheEnd(indexed, replay(indexed, plan));
-  const kept = new Set(options.keep?.nodes);
+  const kept = new Set([...(options.keep?.nodes ?? []), ...(plan.room?.nodes ?? []).map(({ node }) => node)]);
   const inUse = indexed.nodes.filter(
     ({ name }, node) => name !== NOWHERE && (hosted[node] > 0 || kept.has(name)),
   );
   let tries = pending
     .slice(0, Math.ceil(MAX_TRIES / Math.max(1, inUse.length)))
     .flatMap(({ workload }) => inUse.map(({ name: node }) => ({ workload, node })));
+  const { devices } = walkDevices(indexed, replay(indexed, plan));
+  tries = tries.filter(({ workload, node }) => {
+    const own = devices.get(indexed.findNode(node) as number);
+    return (
+      own?.fit([own.shareOf(indexed.workloads[indexed.findWorkload(workload) as number].requests)]) ?? true
+    );
+  });
   for (const rule of RULES) {
     const slots = [...plan.slots, ...tries.flatMap(thereAndBack)];
     const replayed = replay(indexed, { slots });
@@ -85,7 +93,8 @@ function thereAndBack({ workload, node }: { workload: string; node: string }) {
   ];
 }
 
-function withPending({ nodes, workloads, ...rest }: Snapshot): Snapshot {
+/** The snapshot with one pending replica of each workload on the node `NOWHERE`. */
+export function withPending({ nodes, workloads, ...rest }: Snapshot): Snapshot {
   return {
     ...rest,
     nodes: [...nodes, { name: NOWHERE, allocatable: {} }],

@@ -9,11 +9,17 @@ import { allocatableOf, field, isWhole, nodesOf, requestsOf, text, workloadsOf }
  */
 
 /** An excluded node cannot be drained. `drain` and `repair` ignore cost, so they allow no minimum saving. */
-export function contradictions(
-  { include, exclude, drain, repair, minimumSaving, allowRecreate, restarts, maxDowntime = 0 }: Options,
-  errors: ErrorList,
-  snapshot: unknown,
-): void {
+export function contradictions(options: Options, errors: ErrorList, snapshot: unknown): void {
+  const {
+    include,
+    exclude,
+    drain,
+    repair,
+    minimumSaving,
+    allowRecreate,
+    restarts,
+    maxDowntime = 0,
+  } = options;
   const known = new Set(nodesOf(snapshot).map((node) => text(node, 'name')));
   const included = include?.nodes ? new Set(include.nodes) : known;
   const excluded = new Set(exclude?.nodes);
@@ -41,6 +47,14 @@ export function contradictions(
       () => 'cannot be combined with "repair", which fixes violations regardless of cost',
     );
   }
+  const { makeRoom, strategy = 'auto', target } = options;
+  const rivals = { drain: drain?.nodes.length, repair, minimumSaving, target, strategy: strategy !== 'auto' };
+  for (const [option] of Object.entries(rivals).filter(([, isSet]) => makeRoom && isSet))
+    errors.add(
+      [option],
+      'contradiction',
+      () => 'cannot be combined with "makeRoom", which has its own objective',
+    );
   if (maxDowntime > 0 && !allowRecreate && restarts !== 'replicated') {
     errors.add(['maxDowntime'], 'contradiction', () => 'a value above 0 requires "allowRecreate"');
   }

@@ -3,6 +3,7 @@ import { byName } from '../replicas/placement.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { Money } from '../values/amounts.ts';
 import { Budgets, type ResolvedBudgets, resolveBudgets } from './budgets.ts';
+import { GpuHeadroom, resolveGpuHeadroom } from './gpu-headroom.ts';
 import { Headroom, resolveHeadroom } from './headroom.ts';
 import { MinimumSaving, type ResolvedMinimumSaving, resolveMinimumSaving } from './minimum-saving.ts';
 import { Drain, Keep, keptNodes, type ResolvedNodes } from './node-choice.ts';
@@ -13,6 +14,7 @@ import { PreferencePrice, resolvePreferencePrice } from './preference-price.ts';
 import { Repair } from './repair.ts';
 import { Reserve, type ReserveParts, resolveReserve } from './reserve.ts';
 import { type RestartOptions, Restarts } from './restarts.ts';
+import { KeepRoom, MakeRoom } from './room.ts';
 import { resolveTarget, Target } from './target.ts';
 
 export const CommunicationPrice = Money.describe(
@@ -26,7 +28,10 @@ export const choices = {
   keep: Keep.optional(),
   drain: Drain.optional(),
   repair: Repair.optional(),
+  makeRoom: MakeRoom.optional(),
+  keepRoom: KeepRoom.optional(),
   headroom: Headroom.optional(),
+  gpuHeadroom: GpuHeadroom.optional(),
   reserve: Reserve.optional(),
   pools: Pools.optional(),
   openable: Openable.optional(),
@@ -44,7 +49,10 @@ export interface Choices {
   keep?: ResolvedNodes | undefined;
   drain?: ResolvedNodes | undefined;
   repair?: boolean | undefined;
+  makeRoom?: boolean | undefined;
+  keepRoom?: boolean | undefined;
   headroom?: Headroom | undefined;
+  gpuHeadroom?: GpuHeadroom | undefined;
   reserve?: Reserve | undefined;
   pools?: Pool[] | undefined;
   openable?: OpenablePool[] | undefined;
@@ -63,8 +71,11 @@ export interface ResolvedChoices {
   keep?: ResolvedNodes;
   drain?: ResolvedNodes;
   repair?: boolean;
+  makeRoom?: boolean;
+  keepRoom?: boolean;
   /** A percentage or an amount for each resource. */
   headroom?: Record<string, string>;
+  gpuHeadroom?: Record<string, string>;
   reserve?: ReserveParts;
   pools?: Pool[];
   openable?: OpenablePool[];
@@ -85,7 +96,11 @@ export function resolveChoices(snapshot: Snapshot, given: Choices, movable: numb
     keep,
     drain: chosenNodes(given.drain),
     repair: given.repair || undefined,
+    makeRoom: given.makeRoom || undefined,
+    keepRoom:
+      (given.keepRoom && !given.makeRoom && snapshot.workloads.some(({ pending }) => pending)) || undefined,
     headroom: resolveHeadroom(given.headroom ?? {}),
+    gpuHeadroom: resolveGpuHeadroom(given.gpuHeadroom),
     reserve: resolveReserve(given.reserve),
     pools: resolvePools(snapshot, given.pools ?? []),
     openable: resolveOpenable(given.openable ?? []),

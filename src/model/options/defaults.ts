@@ -24,6 +24,11 @@ export function withDefaults(snapshot: Snapshot, options: Options): Options {
   return {
     ...options,
     ...defaultReserve(snapshot, options),
+    ...(defaults.gpuHeadroom &&
+      !drain &&
+      !options.repair &&
+      !options.target && { gpuHeadroom: options.gpuHeadroom ?? defaults.gpuHeadroom }),
+    ...(defaults.keepRoom && { keepRoom: options.keepRoom ?? true }),
     ...(nodesPerSlot !== undefined && { budgets: { nodesPerSlot, ...budgets } }),
     ...(pools.length > 0 && { pools }),
     ...(untouched.size > 0 && { keep: { nodes: [...new Set(keep?.nodes).union(untouched)] } }),
@@ -36,10 +41,11 @@ export function withDefaults(snapshot: Snapshot, options: Options): Options {
   };
 }
 
-/** A reserve could forbid the moves that `drain`, `repair` and `target` ask for, so with these it must be chosen. */
+/** A reserve could forbid the moves that `drain`, `repair`, `makeRoom` and `target` ask for, so with these it must be chosen. */
 function defaultReserve({ defaults, nodes }: Snapshot, options: Options): Pick<Options, 'reserve'> {
   const reserve = defaults?.reserve;
-  if (!reserve || options.reserve || options.drain || options.repair || options.target) return {};
+  if (!reserve || options.reserve || options.drain || options.repair || options.makeRoom || options.target)
+    return {};
   const known = new Set(nodes.map(({ name }) => name));
   return {
     reserve: { ...reserve, ...(reserve.nodes && { nodes: reserve.nodes.filter((name) => known.has(name)) }) },

@@ -14,7 +14,16 @@ export function inForce(
   return withOpenable(withoutPlaceholders(snapshot, ignorePriorityBelow), openable, used);
 }
 
-/** The node that each move goes to. */
-export function targetNodes({ slots }: { slots: readonly { moves: readonly { to: string }[] }[] }): string[] {
-  return slots.flatMap(({ moves }) => moves.map(({ to }) => to));
+/** The node that each move and each pending pod goes to. */
+export function targetNodes({
+  slots,
+  room,
+}: {
+  slots: readonly { moves: readonly { to: string }[] }[];
+  room?: { places: readonly { node: string }[] } | undefined;
+}): string[] {
+  return [
+    ...slots.flatMap(({ moves }) => moves.map(({ to }) => to)),
+    ...(room?.places ?? []).map(({ node }) => node),
+  ];
 }

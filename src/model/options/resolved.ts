@@ -3,6 +3,7 @@ import { LIMITS } from '../limits.ts';
 import { LATENCY_MODES, LexicographicObjective, STRATEGY_CHOICES } from '../options.ts';
 import { Amount } from '../values/amounts.ts';
 import { ResolvedBudgets } from './budgets.ts';
+import { GpuHeadroom } from './gpu-headroom.ts';
 import { Headroom } from './headroom.ts';
 import { ResolvedNodes } from './node-choice.ts';
 import { Openable } from './openable.ts';
@@ -10,6 +11,7 @@ import { IgnorePriorityBelow } from './placeholders.ts';
 import { Pools } from './pools.ts';
 import { Repair } from './repair.ts';
 import { ReserveParts } from './reserve.ts';
+import { KeepRoom, MakeRoom } from './room.ts';
 import { Target } from './target.ts';
 
 /** The options as a plan echoes them, with defaults filled in. */
@@ -45,7 +47,10 @@ export const ResolvedOptionsEcho = z
     keep: ResolvedNodes.optional(),
     drain: ResolvedNodes.optional(),
     repair: Repair.optional(),
+    makeRoom: MakeRoom.optional(),
+    keepRoom: KeepRoom.optional(),
     headroom: Headroom.optional(),
+    gpuHeadroom: GpuHeadroom.optional(),
     reserve: ReserveParts.optional(),
     pools: Pools.optional(),
     openable: Openable.optional(),

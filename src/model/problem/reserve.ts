@@ -78,7 +78,7 @@ function demandOf(
   };
 }
 
-function capacityOf(
+export function capacityOf(
   nodes: readonly Node[],
   { resourceNames, resourceUnit, requested, peaks }: Resources,
 ): Float64Array {
@@ -90,7 +90,7 @@ function capacityOf(
   return Float64Array.from(nodes.flatMap((node) => resourceNames.map((_, k) => amountOf(node, k))));
 }
 
-function allowedNodes(
+export function allowedNodes(
   nodes: readonly Node[],
   takesPods: readonly boolean[],
 ): (workload: Workload, variant: Variant | undefined) => Uint8Array {
@@ -108,7 +108,7 @@ function allowedNodes(
   };
 }
 
-function filtersOf(facts: DomainFacts): Pick<Reserve, 'filters' | 'tallies'> {
+export function filtersOf(facts: DomainFacts): Pick<Reserve, 'filters' | 'tallies'> {
   const tallies: Tally[] = [];
   const known = new Map<readonly number[], Map<Int32Array, number>>();
   const tallyOf = (counted: readonly number[], domainOf: Int32Array): number => {

@@ -1,4 +1,5 @@
 /** Groups of nodes, as both options and snapshots describe them. */
+
 import { z } from 'zod';
 import { Licence, ListPrice } from '../bill/format.ts';
 import { LIMITS } from '../limits.ts';
@@ -6,6 +7,7 @@ import { Labels } from '../scheduling/labels.ts';
 import { Taint } from '../scheduling/node-scheduling.ts';
 import { CAPACITY_TYPES } from '../scheduling/spot.ts';
 import { Money, Quantity } from './amounts.ts';
+import { Devices } from './devices.ts';
 import { LocationName, PlainName, ResourceName } from './names.ts';
 
 /** Rule pool-minimum. */
@@ -36,6 +38,7 @@ export const OpenablePool = z
       .record(ResourceName, Quantity)
       .meta({ maxProperties: LIMITS.resources })
       .describe('Allocatable resources of each node, less DaemonSet requests.'),
+    devices: Devices.optional(),
     location: LocationName.optional().describe(
       'Location of all nodes in the pool. Default: each node is its own location.',
     ),

@@ -115,6 +115,7 @@ const LIMITS: Readonly<Record<string, string>> = {
   maxMoves: 'the number of moves',
   maxSlots: 'the number of slots',
   maxDowntime: 'the number of restarts',
+  gpuHeadroom: 'CPU and memory for idle GPUs',
   pools: 'node group minimums',
   reserve: 'the reserve',
   latencyIn: 'latency limits during the moves',

@@ -33,13 +33,21 @@ export function billAfter(problem: Problem, schedule: Schedule): bigint {
   return totalOf(chargesAfter(problem, schedule));
 }
 
-/** @param returnable names of the billed nodes that are empty throughout */
-export function planBill(problem: Problem, schedule: Schedule, returnable: readonly string[]): Bill {
+/**
+ * @param returnable names of the billed nodes that are empty throughout
+ * @param bought empty nodes that are billed only after the plan
+ */
+export function planBill(
+  problem: Problem,
+  schedule: Schedule,
+  returnable: readonly string[],
+  bought: readonly number[] = [],
+): Bill {
   const before = chargesAfter(problem, EMPTY_SCHEDULE);
   const names = new Set(returnable);
   const empty = [...problem.nodeNames.keys()].filter((node) => names.has(problem.nodeNames[node]));
   const extra = problem.commitments ? chargesAfter(problem, EMPTY_SCHEDULE, empty).nodes - before.nodes : 0n;
-  return formatBill(before, chargesAfter(problem, schedule), extra);
+  return formatBill(before, chargesAfter(problem, schedule, bought), extra);
 }
 
 function trafficAfter(problem: Problem, schedule: Schedule): bigint | undefined {

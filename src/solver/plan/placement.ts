@@ -38,12 +38,13 @@ export function openedNodes(
   problem: Problem,
   openable: readonly OpenablePool[],
   schedule: Schedule,
+  held: readonly number[] = [],
 ): NonNullable<Plan['opened']> {
   const progress = initialProgress(problem);
   applyRows(problem, progress, rowsOf(schedule));
   const poolOf = openedIn(openable);
   return [...problem.nodeNames.keys()]
-    .filter((n) => progress.hosted[n] > 0 && poolOf(problem.nodeNames[n]))
+    .filter((n) => (progress.hosted[n] > 0 || held.includes(n)) && poolOf(problem.nodeNames[n]))
     .map((n) => ({ node: problem.nodeNames[n], pricePerHour: moneyText(problem, problem.bill[n]) }));
 }
 

@@ -1,4 +1,5 @@
 /** Converts the saving curve of `state/curve.ts` to the plan's format, with exact bills. */
+
 import { formatMoney } from '../../model/decimal.ts';
 import { LIMITS } from '../../model/limits.ts';
 import type { ResolvedOptions } from '../../model/options.ts';
@@ -8,6 +9,7 @@ import type { Score } from '../levels.ts';
 import { isWorthwhile } from '../minimum-saving.ts';
 import { keepsReserve } from '../reserve/acceptance.ts';
 import { hasReserve } from '../reserve/scenarios.ts';
+import { fitsNodes } from '../room/fit-nodes.ts';
 import { rowsOf, type ScheduleRow, toSchedule } from '../schedule.ts';
 import { savingCurve } from '../state/curve.ts';
 import { billAfter, chargesAfter } from './bill.ts';
@@ -41,7 +43,8 @@ export function savingCurvePoints(
   const safe = improvingPoints(exact, options).filter(
     (point) => !hasReserve(problem) || keepsReserve(problem, rows.slice(0, point.length), spare),
   );
-  return safe.map(({ score, length: next, cost, bill }) => {
+  const fitting = safe.filter((point) => fitsNodes(problem, toSchedule(rows.slice(0, point.length))));
+  return fitting.map(({ score, length: next, cost, bill }) => {
     const adds = rows.slice(length, next).flatMap(indicesOf);
     length = next;
     return {

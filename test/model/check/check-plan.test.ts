@@ -97,7 +97,8 @@ describe('checkPlan', () => {
         rules.add(violation.rule);
       }
     }
-    expect(rules).toEqual(new Set(RULES));
+    // These snapshots have no GPUs and no pending pods.
+    expect(new Set(RULES).difference(rules)).toEqual(new Set(['device-capacity', 'gpu-headroom', 'room']));
   });
 });
 

@@ -1,0 +1,35 @@
+import type { Plan } from '../plan.ts';
+import { byName } from '../replicas/placement.ts';
+import { type Snapshot, workloadKey } from '../snapshot.ts';
+import type { RoomDemand } from './facts.ts';
+import { indexSnapshot } from './indexed-snapshot.ts';
+import { idleNodes, type ReserveOptions, Scenarios } from './reserve-scenarios.ts';
+
+export type RoomOptions = ReserveOptions & Pick<Plan['options'], 'makeRoom' | 'keepRoom'>;
+
+/**
+ * The pending replicas, and then the surge pods that `makeRoom` restores room for, each sorted by workload. This
+ * defines the rule, so the solver takes it as input.
+ * @param snapshot with the options applied
+ */
+export function roomDemand(snapshot: Snapshot, options: RoomOptions): RoomDemand[] {
+  if (!options.makeRoom && !options.keepRoom) return [];
+  const sorted = snapshot.workloads
+    .map((workload) => ({ key: workloadKey(workload), workload }))
+    .sort((a, b) => byName(a.key, b.key));
+  const pending = sorted.flatMap(({ key, workload }): RoomDemand[] => {
+    const { pending: pods = 0, gang, namespace = 'default' } = workload;
+    return pods > 0 ? [{ key, workload, pods, isSurge: false, gang: gang && `${namespace}/${gang}` }] : [];
+  });
+  if (!options.makeRoom || !options.reserve?.rollouts) return pending;
+  const indexed = indexSnapshot(snapshot);
+  const before = new Scenarios(indexed, options, [], idleNodes(indexed, options));
+  const scope = options.reserve.nodes && new Set(options.reserve.nodes);
+  const surges = before.rolling
+    .filter((w) =>
+      indexed.workloads[w].counts.some(({ node }) => scope?.has(indexed.nodes[node].name) ?? true),
+    )
+    .filter((w) => !before.canSurge(w))
+    .map((w) => ({ ...sorted[w], pods: before.surgePods(w).length, isSurge: true, gang: `surge ${w}` }));
+  return [...pending, ...surges];
+}

@@ -1,0 +1,66 @@
+import type { PodFilter, Tally } from './reserve-form.ts';
+
+/**
+ * The rules that strategies may ignore, because `src/solver/room` completes their plans: places for pending pods,
+ * devices and GPU headroom. Its resources include those that only pending pods request, so they have indices and units of their own.
+ * A *template* is a workload of the problem or, after those, one of `pending`.
+ */
+export interface Room {
+  /** Whether places for the pending pods are the objective. */
+  readonly isGoal: boolean;
+  readonly pending: readonly PendingPods[];
+  readonly resources: number;
+  readonly resourceNames: readonly string[];
+  /** The natural units in one unit, [resource]. */
+  readonly resourceUnit: readonly bigint[];
+  /** Allocatable, without headroom; infinite where there is no limit, [node * resources + resource]. */
+  readonly capacity: Float64Array;
+  /** At the start, [node * resources + resource]. */
+  readonly use: Float64Array;
+  /** Request of a new pod, [template * resources + resource]. */
+  readonly demand: Float64Array;
+  /** Request of a running replica, [group * resources + resource]. */
+  readonly release: Float64Array;
+  readonly tallies: readonly Tally[];
+  /** 1 where the node costs nothing until a plan uses it, [node]. */
+  readonly unbilled: Uint8Array;
+  /** [node] */
+  readonly devices: readonly (NodeDevices | undefined)[];
+  /** The stated device of its replicas, or −1, [group]. */
+  readonly groupDevice: Int32Array;
+  readonly gpuHeadroom?: GpuHeadroom;
+}
+
+/** Rule gpu-headroom, in natural units. */
+export interface GpuHeadroom {
+  /** [node] */
+  readonly gpus: readonly number[];
+  /** The resources that count GPUs. */
+  readonly resources: readonly number[];
+  /** What stays free per idle GPU, [resource]. */
+  readonly amounts: readonly number[];
+  /** [node][resource] */
+  readonly allocatable: readonly (readonly number[])[];
+}
+
+export interface PendingPods {
+  /** namespace/name */
+  readonly name: string;
+  readonly template: number;
+  readonly count: number;
+  /** That of a gang is its highest. Surge pods come after all others. */
+  readonly priority: number;
+  readonly gang: string | undefined;
+  readonly isSurge: boolean;
+  /** 1 where it may run, ignoring capacity and other pods, [node]. */
+  readonly allowed: Uint8Array;
+  readonly filters: readonly PodFilter[];
+}
+
+export interface NodeDevices {
+  readonly count: number;
+  /** The resources that come in devices, sorted by name. */
+  readonly resources: readonly number[];
+  /** What one device offers of each, in natural units. */
+  readonly capacity: readonly number[];
+}

@@ -1,0 +1,134 @@
+import { claimUsers } from '../check/claim-users.ts';
+import type { RoomDemand } from '../check/facts.ts';
+import { roomDemand } from '../check/room-demand.ts';
+import { gpusIn, isGpu } from '../options/gpu-headroom.ts';
+import type { ResolvedOptions } from '../options.ts';
+import { resourceUnits } from '../quantity.ts';
+import { countReplicas } from '../replicas/placement.ts';
+import { podDemands } from '../scheduling/pod-selection.ts';
+import { isShared } from '../scheduling/volumes.ts';
+import type { Node, Snapshot } from '../snapshot.ts';
+import { domainFacts } from './domain-facts.ts';
+import type { Grouped, RunningWorkload } from './groups.ts';
+import { allowedNodes, capacityOf, filtersOf } from './reserve.ts';
+import { allocatableUnits, resourcesOf } from './resources.ts';
+import type { NodeDevices, PendingPods, Room } from './room-form.ts';
+
+/** @param nodes sorted by name @returns nothing if the request has no such rules */
+export function roomOf(
+  snapshot: Snapshot,
+  nodes: readonly Node[],
+  running: readonly RunningWorkload[],
+  { groups: own, variants }: Pick<Grouped, 'groups' | 'variants'>,
+  options: ResolvedOptions,
+): { room?: Room } {
+  if (!options.makeRoom && !options.keepRoom && !options.gpuHeadroom && !nodes.some(({ devices }) => devices))
+    return {};
+  const demands = roomDemand(snapshot, options);
+  const templates = [
+    ...running,
+    ...demands.map(({ key, workload }) => ({ key, workload, counts: new Map() })),
+  ];
+  const groups = {
+    ...own,
+    replicas: Int32Array.from([...own.replicas, ...demands.map(({ pods }) => pods)]),
+    groupStart: Int32Array.from([...own.groupStart, ...demands.map(() => own.groups)]),
+  };
+  const amounts = resourcesOf(snapshot, nodes, templates, groups, variants, {});
+  const { resources, resourceNames, resourceUnit, use, demand } = amounts;
+  const rules = templates.map(({ workload }) => podDemands(workload));
+  const { filters, tallies } =
+    demands.length > 0
+      ? filtersOf(domainFacts(nodes, templates, groups, new Uint8Array(templates.length), rules))
+      : { filters: [], tallies: [] };
+  const [occupied, kept] = [new Set(own.groupNode), new Set(options.keep?.nodes)];
+  const unbilled = Uint8Array.from(nodes, ({ name, billedWhenEmpty }, n) =>
+    Number(billedWhenEmpty === false && !occupied.has(n) && !kept.has(name)),
+  );
+  const allowedFor = allowedNodes(nodes, takingPods(nodes, unbilled, options));
+  const [gangs, sharesVolume] = [Map.groupBy(demands, ({ gang }) => gang), volumeSharing(snapshot)];
+  const pending = demands.map((one, i): PendingPods => {
+    const peers = one.gang === undefined ? [one] : (gangs.get(one.gang) ?? []);
+    const priority = peers.reduce((most, { workload }) => Math.max(most, workload.priority ?? 0), -Infinity);
+    return {
+      name: one.key,
+      template: running.length + i,
+      count: one.pods,
+      priority: one.isSurge ? Number.MIN_SAFE_INTEGER : priority,
+      gang: one.gang,
+      isSurge: one.isSurge,
+      allowed: sharesVolume(one) ? new Uint8Array(nodes.length) : allowedFor(one.workload, undefined),
+      filters: filters[running.length + i],
+    };
+  });
+  const { gpuHeadroom } = options;
+  const room: Room = {
+    isGoal: options.makeRoom === true,
+    pending,
+    resources,
+    resourceNames,
+    resourceUnit,
+    capacity: capacityOf(nodes, amounts),
+    use,
+    demand,
+    release:
+      amounts.release ??
+      Float64Array.from(
+        { length: own.groups * resources },
+        (_, at) => demand[own.groupWorkload[Math.floor(at / resources)] * resources + (at % resources)],
+      ),
+    tallies,
+    unbilled,
+    devices: nodes.map(({ devices }) => devices && devicesOf(devices, resourceNames)),
+    ...(gpuHeadroom && {
+      gpuHeadroom: {
+        gpus: nodes.map(({ allocatable }) => gpusIn(allocatable)),
+        resources: [...resourceNames.keys()].filter((k) => k < amounts.requested && isGpu(resourceNames[k])),
+        amounts: resourceNames.map((name) =>
+          Number(Object.hasOwn(gpuHeadroom, name) ? resourceUnits(name, gpuHeadroom[name]) : 0),
+        ),
+        allocatable: nodes.map((node) =>
+          resourceNames.map((name) => Number(allocatableUnits(node, name) ?? Infinity)),
+        ),
+      },
+    }),
+    groupDevice: Int32Array.from(variants, (variant) => variant?.device ?? -1),
+  };
+  return { room };
+}
+
+/** Only `makeRoom` pays for a new node, and none may have an unknown price. */
+function takingPods(
+  nodes: readonly Node[],
+  unbilled: Uint8Array,
+  { drain, makeRoom }: ResolvedOptions,
+): boolean[] {
+  const drained = new Set(drain?.nodes);
+  return nodes.map(
+    ({ name, unschedulable, ready, billedWhenEmpty, pricePerHour }, n) =>
+      !unschedulable &&
+      ready !== false &&
+      !drained.has(name) &&
+      (makeRoom || !unbilled[n]) &&
+      (billedWhenEmpty !== false || pricePerHour !== undefined),
+  );
+}
+
+/** Whether the pods would share a single-node volume with each other or with a replica. */
+function volumeSharing(snapshot: Snapshot): (demand: RoomDemand) => boolean {
+  const users = claimUsers(snapshot);
+  return ({ workload, pods }) =>
+    (workload.volumes ?? []).some(
+      (volume) =>
+        !isShared(volume) &&
+        (pods + countReplicas(workload) > 1 ||
+          users(workload.namespace ?? 'default', volume.claim ?? '') > 0),
+    );
+}
+
+function devicesOf({ count, capacity }: NonNullable<Node['devices']>, names: readonly string[]): NodeDevices {
+  const amountOf = (k: number): number =>
+    Object.hasOwn(capacity, names[k]) ? Number(resourceUnits(names[k], capacity[names[k]])) : 0;
+  const resources = [...names.keys()].filter((k) => amountOf(k) > 0);
+  return { count, resources, capacity: resources.map(amountOf) };
+}

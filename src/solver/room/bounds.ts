@@ -1,0 +1,155 @@
+/** What no plan can do for pending pods. The bounds count capacity and node constraints, and ignore all other rules. */
+import type { PendingPods } from '../../model/problem/room-form.ts';
+import { leastEvictions, movableSizes } from './eviction.ts';
+import { Layout, type RoomProblem } from './layout.ts';
+
+const sum = (amounts: readonly number[]): number => amounts.reduce((a, b) => a + b, 0);
+const gcd = (a: number, b: number): number => (b === 0 ? a : gcd(b, a % b));
+/** Sizes of pods for which the moves are bounded, per resource. */
+const MOST_SIZES = 4;
+
+export class RoomBounds {
+  /** The cluster before any move. */
+  readonly start: Layout;
+  /** The pods that fit on some node once its movable replicas are gone, if their whole gang does. */
+  readonly placeable: readonly PendingPods[];
+  readonly #nodes: number[];
+  readonly #pools = new Map<string, number>();
+
+  constructor(problem: RoomProblem) {
+    this.start = new Layout(problem);
+    this.#nodes = [...problem.nodeNames.keys()];
+    const { pending } = problem.room;
+    const impossible = new Set(pending.filter((pod) => !this.fitsAlone(pod)));
+    const broken = new Set([...impossible].map(({ gang }) => gang));
+    for (const [gang, members] of Map.groupBy(pending, (pod) => pod.gang))
+      if (gang && this.scarceResource(members, (pod) => pod.count) >= 0) broken.add(gang);
+    this.placeable = pending.filter((pod) => !impossible.has(pod) && !(pod.gang && broken.has(pod.gang)));
+  }
+
+  fitsAlone({ allowed, template }: PendingPods): boolean {
+    return this.#nodes.some((n) => allowed[n] && Number.isFinite(leastEvictions(this.start, template, n)));
+  }
+
+  amountOf({ template }: PendingPods, resource: number): number {
+    return this.start.room.demand[template * this.start.room.resources + resource];
+  }
+
+  /** The most of a resource that moves can bring together. @param withNew whether unbilled nodes count */
+  pooled(resource: number, withNew = true): number {
+    const { problem, room, free } = this.start;
+    const known = this.#pools.get(`${resource} ${withNew}`);
+    if (known !== undefined) return known;
+    const amounts = this.#nodes.map((node) => {
+      const isUsable = problem.open[node] || room.pending.some(({ allowed }) => allowed[node]);
+      if (!isUsable || (room.unbilled[node] && !withNew)) return 0;
+      return Math.max(0, free[node * room.resources + resource]) * (1 + (problem.unlisted?.[node] ?? 0));
+    });
+    // A replacement may request less than its original.
+    const shrinkage = [...problem.groupWorkload].map((w, group) => {
+      const less =
+        room.release[group * room.resources + resource] - room.demand[w * room.resources + resource];
+      return problem.groupMovable[group] * problem.groupCount[group] * Math.max(0, less);
+    });
+    const total = sum(amounts) + sum(shrinkage);
+    this.#pools.set(`${resource} ${withNew}`, total);
+    return total;
+  }
+
+  /** A resource of which the cluster cannot free enough for these pods together, or −1. */
+  scarceResource(pods: readonly PendingPods[], count: (pod: PendingPods) => number): number {
+    return this.start.room.resourceNames.findIndex(
+      (_, k) => sum(pods.map((pod) => count(pod) * this.amountOf(pod, k))) > this.pooled(k),
+    );
+  }
+
+  /** The most pods of at least this priority that any plan places. */
+  mostPlaced(priority: number): number {
+    const pods = this.placeable.filter((pod) => pod.priority >= priority);
+    const pending = pods.filter(({ isSurge }) => !isSurge);
+    const fitting = this.start.room.resourceNames.map((_, k) => {
+      let left = this.pooled(k);
+      return this.#amounts(pending, k).filter((amount) => {
+        left -= amount;
+        return left >= 0;
+      }).length;
+    });
+    const countOf = (some: readonly PendingPods[]): number => sum(some.map(({ count }) => count));
+    return Math.min(countOf(pending), ...fitting) + countOf(pods) - countOf(pending);
+  }
+
+  /**
+   * The fewest moves that place this many pods without a new node; infinite if none do.
+   * @param enough a result from which on the exact value does not matter
+   */
+  leastMoves(placed: number, enough: number): number {
+    const skipped = sum(this.placeable.map(({ count }) => count)) - placed;
+    const pending = this.placeable.filter(({ isSurge }) => !isSurge);
+    const rollouts = this.placeable.filter(({ isSurge }) => isSurge).map((pod) => [pod]);
+    let least = 0;
+    for (const together of [pending, ...rollouts])
+      for (let k = 0; k < this.start.room.resources; k++) {
+        const sizes = [...new Set(this.#amounts(together, k))].filter((size) => size > 0);
+        for (const size of new Set([...sizes.slice(0, 1), ...sizes.slice(1 - MOST_SIZES)])) {
+          const large = together.filter((pod) => this.amountOf(pod, k) >= size);
+          const amounts = this.#amounts(large, k);
+          const need = sum(amounts.slice(0, Math.max(0, amounts.length - skipped)));
+          if (need > this.pooled(k, false)) return Number.POSITIVE_INFINITY;
+          if (need > 0 && least < enough) least = Math.max(least, this.#movesToFree(large, k, need, enough));
+        }
+      }
+    return least;
+  }
+
+  /** The least price of the new nodes that this many pods need for capacity alone, in money units. */
+  leastNewPrice(placed: number): number {
+    const { problem, room } = this.start;
+    const pending = this.placeable.filter(({ isSurge }) => !isSurge);
+    const skipped = sum(this.placeable.map(({ count }) => count)) - placed;
+    const fresh = this.#nodes.filter((node) => room.unbilled[node]);
+    const prices = room.resourceNames.map((_, k) => {
+      const amounts = this.#amounts(pending, k);
+      const short = sum(amounts.slice(0, Math.max(0, amounts.length - skipped))) - this.pooled(k, false);
+      const rate = Math.min(
+        ...fresh.map((n) => problem.bill[n] / (room.capacity[n * room.resources + k] || 1e-9)),
+      );
+      return short > 0 ? Math.floor(short * rate) : 0;
+    });
+    return Math.max(0, ...prices);
+  }
+
+  /** One amount per pod, the smallest first. */
+  #amounts(pods: readonly PendingPods[], resource: number): number[] {
+    return pods
+      .flatMap((pod) => new Array<number>(pod.count).fill(this.amountOf(pod, resource)))
+      .sort((a, b) => a - b);
+  }
+
+  /** A knapsack over nodes: the fewest evictions after which these pods can use so much of the resource. */
+  #movesToFree(pods: readonly PendingPods[], k: number, need: number, enough: number): number {
+    const { room, free } = this.start;
+    const sizes = pods.map((pod) => this.amountOf(pod, k));
+    const [smallest, step] = [Math.min(...sizes), sizes.reduce(gcd)];
+    // The most that is usable after at most so many evictions.
+    let usable = new Float64Array(enough);
+    for (const node of this.#nodes) {
+      const fitting = room.unbilled[node] ? [] : pods.filter(({ allowed }) => allowed[node]);
+      const first = Math.min(...fitting.map(({ template }) => leastEvictions(this.start, template, node)));
+      if (first >= enough) continue;
+      const next = usable.slice();
+      let [amount, last] = [free[node * room.resources + k], 0];
+      const evicted = movableSizes(this.start, node, k);
+      for (let count = 0; count <= Math.max(first, evicted.length) && count < enough; count++) {
+        const gain = amount < smallest ? 0 : Math.min(need, Math.floor(amount / step) * step);
+        amount += evicted[count] ?? 0;
+        if (count < first || gain <= last) continue;
+        last = gain;
+        for (let moves = count; moves < enough; moves++)
+          next[moves] = Math.max(next[moves], usable[moves - count] + gain);
+      }
+      usable = next;
+    }
+    const moves = usable.findIndex((amount) => amount >= need);
+    return moves < 0 ? enough : moves;
+  }
+}

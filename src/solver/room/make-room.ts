@@ -1,0 +1,302 @@
+/** The option `makeRoom`: places for as many pending pods as possible, by priority, at the least cost. */
+import type { PendingPods } from '../../model/problem/room-form.ts';
+import { spareNodes } from '../objective.ts';
+import { Rng } from '../rng.ts';
+import type { RoomBounds } from './bounds.ts';
+import { enumerate } from './enumerate.ts';
+import { Evictor, leastEvictions } from './eviction.ts';
+import { type Change, Layout } from './layout.ts';
+
+/** Greedy passes, and the share of the work limit after which no further one starts. */
+const PASSES = { most: 12, share: 0.08 };
+/** Nodes that are tried for one pod: in all, and after one has succeeded. */
+const TRIED = { most: 200, afterSuccess: 8 };
+
+/** Lower bounds for the plans that place no fewer pods. */
+export interface RoomProof {
+  readonly unmet: number;
+  /** New nodes plus α · moves, in money units. */
+  readonly cost: number;
+  readonly moves: number;
+  /** Whether every plan was tried. */
+  readonly isExhaustive: boolean;
+}
+
+/** Pods that get places together, one entry per pod. */
+export type Gang = readonly PendingPods[];
+
+/** By falling priority. Every pod outside a gang is a gang of one. @param order compares the sizes within a priority */
+export function gangsOf(bounds: RoomBounds, order: 1 | -1): Gang[] {
+  const podsOf = (pod: PendingPods): PendingPods[] => new Array<PendingPods>(pod.count).fill(pod);
+  const { resourceNames } = bounds.start.room;
+  const sizes = new Map(
+    bounds.placeable.map((pod) => [
+      pod,
+      Math.max(0, ...resourceNames.map((_, k) => bounds.amountOf(pod, k) / (1 + bounds.pooled(k, false)))),
+    ]),
+  );
+  const bySize = (a: PendingPods, b: PendingPods): number => (sizes.get(a) ?? 0) - (sizes.get(b) ?? 0);
+  return [...Map.groupBy(bounds.placeable, ({ gang }) => gang)]
+    .flatMap(([gang, members]) => {
+      const pods = members.toSorted((a, b) => bySize(b, a)).flatMap(podsOf);
+      return gang === undefined ? pods.map((pod) => [pod]) : [pods];
+    })
+    .sort(([a], [b]) => b.priority - a.priority || (a.isSurge ? -1 : order) * bySize(a, b));
+}
+
+/** Places each gang whole or not at all. After one has failed, equal ones are skipped. */
+export function placeGangs(
+  layout: Layout,
+  gangs: readonly Gang[],
+  place: (pod: PendingPods) => boolean,
+): void {
+  const failed = new Set<PendingPods>();
+  for (const gang of gangs) {
+    const mark = layout.changes.length;
+    if (failed.has(gang[0]) || gang.every(place)) continue;
+    layout.rollBack(mark);
+    failed.add(gang[0]);
+  }
+}
+
+export function makeRoom(bounds: RoomBounds, workLimit: number): { layout: Layout; proof: RoomProof } {
+  const search = new RoomSearch(bounds, workLimit);
+  return { proof: search.run(), layout: search.layout };
+}
+
+function isLess(a: readonly number[], b: readonly number[]): boolean {
+  const at = a.findIndex((value, level) => value !== b[level]);
+  return at >= 0 && a[at] < b[at];
+}
+
+class RoomSearch {
+  readonly layout: Layout;
+  readonly #bounds: RoomBounds;
+  readonly #workLimit: number;
+  /** Falling. */
+  readonly #priorities: number[];
+  /** The most pods with a place, of each priority and above. */
+  readonly #most: number[];
+  readonly #random = new Rng(0x9e3779b9);
+  #best: { changes: Change[]; value: number[] };
+  /** The pods that the current pass has yet to try. */
+  #waiting: PendingPods[] = [];
+
+  constructor(bounds: RoomBounds, workLimit: number) {
+    this.layout = new Layout(bounds.start.problem);
+    this.#bounds = bounds;
+    this.#workLimit = workLimit;
+    this.#priorities = [...new Set(bounds.placeable.map(({ priority }) => priority))].sort((a, b) => b - a);
+    this.#most = this.#priorities.map((priority) => bounds.mostPlaced(priority));
+    this.#best = { changes: [], value: this.#value() };
+  }
+
+  run(): RoomProof {
+    const { layout } = this;
+    let proof: RoomProof | undefined;
+    for (
+      let pass = 0;
+      pass < PASSES.most && (!proof || layout.work < PASSES.share * this.#workLimit);
+      pass++
+    ) {
+      const gangs = gangsOf(this.#bounds, pass % 2 === 0 ? 1 : -1);
+      this.#waiting = gangs.flat().reverse();
+      placeGangs(layout, gangs, (pod) => this.#place(pod, pass < 2 ? 0 : 1));
+      for (const change of layout.changes.toReversed()) if ('group' in change) this.#dropIfNeedless(change);
+      if (this.#offer() || !proof) proof = this.#proof();
+      layout.rollBack(0);
+      if (this.#isProved(proof)) break;
+    }
+    const isExhaustive = !(proof && this.#isProved(proof)) && this.#tryAll();
+    for (const change of this.#best.changes) layout.apply(change);
+    const [cost, moves] = this.#best.value.slice(-2);
+    return isExhaustive ? { unmet: this.#unmet(), cost, moves, isExhaustive } : this.#proof();
+  }
+
+  /** To minimize in order: minus the pods placed, of each priority and above; the cost; the moves. */
+  #value(): number[] {
+    const { places, state, openedPrice, problem } = this.layout;
+    const placed = this.#priorities.map((least) => -places.filter(({ pod }) => pod.priority >= least).length);
+    return [...placed, openedPrice + problem.alpha * state.moves, state.moves];
+  }
+
+  #offer(): boolean {
+    const value = this.#value();
+    if (!isLess(value, this.#best.value) || !this.#keepsReserve()) return false;
+    this.#best = { changes: [...this.layout.changes], value };
+    return true;
+  }
+
+  #keepsReserve(): boolean {
+    const { layout } = this;
+    if (!layout.problem.reserve || layout.state.moves === 0) return true;
+    layout.evaluations += 100 * layout.problem.groups;
+    const isKept = spareNodes(layout.problem, layout.state.schedule()) !== undefined;
+    layout.isOrderSensitive ||= !isKept;
+    return isKept;
+  }
+
+  #dropIfNeedless(move: Extract<Change, { group: number }>): void {
+    if (this.layout.cancel(move) && !this.#keepsReserve()) this.layout.apply(move);
+  }
+
+  #placed(): number {
+    return -(this.#best.value.at(-3) ?? 0);
+  }
+
+  #unmet(): number {
+    return this.layout.room.pending.reduce((sum, { count }) => sum + count, 0) - this.#placed();
+  }
+
+  #proof(): RoomProof {
+    const { problem, room } = this.layout;
+    const { value } = this.#best;
+    const [cost, moves] = value.slice(-2);
+    const missed = Math.max(0, ...this.#most.map((most, level) => most + value[level]));
+    const cheapest = problem.bill.reduce(
+      (least, price, n) => (room.unbilled[n] ? Math.min(least, price) : least),
+      Infinity,
+    );
+    const enough = cheapest <= cost && problem.alpha > 0 ? Math.ceil(cost / problem.alpha) : moves;
+    const without = this.#bounds.leastMoves(
+      this.#placed(),
+      Math.max(1, Math.min(enough, problem.movableReplicas + 1)),
+    );
+    const withNew =
+      cheapest <= cost ? Math.max(cheapest, this.#bounds.leastNewPrice(this.#placed())) : cheapest;
+    return {
+      unmet: Math.max(0, this.#unmet() - missed),
+      cost: Math.min(cost, withNew, Number.isFinite(without) ? problem.alpha * without : without),
+      moves: cheapest <= cost ? 0 : Math.min(moves, without),
+      isExhaustive: false,
+    };
+  }
+
+  #isProved({ unmet, cost, moves }: RoomProof): boolean {
+    return unmet === this.#unmet() && !isLess([cost, moves], this.#best.value.slice(-2));
+  }
+
+  /** Places one pod where that adds least to the cost. @param noise shuffles nodes of similar promise */
+  #place(pod: PendingPods, noise: number): boolean {
+    const { layout } = this;
+    const { problem, room, state } = layout;
+    this.#waiting.length = Math.max(0, this.#waiting.lastIndexOf(pod));
+    const isBeside = ({ pod: other }: { pod: PendingPods }): boolean => !other.isSurge || other === pod;
+    const together = [...layout.places.filter(isBeside).map((place) => place.pod), pod];
+    if (this.#bounds.scarceResource(together, () => 1) >= 0) return false;
+    const candidates = [...pod.allowed.keys()]
+      .filter((node) => pod.allowed[node])
+      .map((node) => {
+        const least = leastEvictions(layout, pod.template, node);
+        const price = room.unbilled[node] && !layout.opened.has(node) ? this.#priceOfPlace(pod, node) : 0;
+        const tie = least === 0 ? this.#fill(pod, node) - 1 : -this.#fill(pod, node);
+        return { node, least, price, tie: tie + noise * (this.#random.below(1000) / 1000 - 0.5) };
+      })
+      .filter(({ least }) => Number.isFinite(least))
+      .map((one) => ({ ...one, value: [one.price + problem.alpha * one.least, one.least] }))
+      .sort((a, b) => a.value[0] - b.value[0] || a.least - b.least || a.tie - b.tie);
+    layout.evaluations += 20 * candidates.length;
+    const evictor = new Evictor(layout, (_, node) => this.#harm(pod, node));
+    const [mark, moves, paid] = [layout.changes.length, state.moves, layout.openedPrice];
+    let best: { changes: Change[]; value: number[] } | undefined;
+    let tries = TRIED.most;
+    for (const { node, least, price, value: hope } of candidates) {
+      if (best && !isLess(hope, best.value)) break;
+      const finish = (): boolean => this.#placeWithinReserve(pod, node, moves);
+      const mayMove = tries-- > 0 && layout.work < this.#workLimit;
+      // Each success is followed by a search for one with fewer moves.
+      for (let most = mayMove ? problem.maxMoves - moves : 0; most >= least; ) {
+        if (!evictor.clear(node, pod.template, most, finish)) break;
+        const added = state.moves - moves;
+        const others = layout.openedPrice - paid - Math.sign(price) * problem.bill[node];
+        const value = [price + others + problem.alpha * added, added];
+        if (!best || isLess(value, best.value)) best = { changes: layout.changes.slice(mark), value };
+        layout.rollBack(mark);
+        [most, tries] = [added - 1, Math.min(tries, TRIED.afterSuccess)];
+      }
+    }
+    for (const change of best?.changes ?? []) layout.apply(change);
+    return best !== undefined;
+  }
+
+  /** @param moves the number of moves with which the reserve is known to hold */
+  #placeWithinReserve(pod: PendingPods, node: number, moves: number): boolean {
+    const { layout } = this;
+    if (!layout.place(pod, node)) return false;
+    if (layout.state.moves === moves || this.#keepsReserve()) return true;
+    layout.rollBack(layout.changes.length - 1);
+    return false;
+  }
+
+  /** The pod's part of the price of a new node, by its share of what the waiting pods could use there. */
+  #priceOfPlace(pod: PendingPods, node: number): number {
+    const { room, problem } = this.layout;
+    const left = room.capacity.slice(node * room.resources, (node + 1) * room.resources);
+    const sizeOf = (one: PendingPods): number =>
+      left.reduce(
+        (size, _, k) => size + this.#bounds.amountOf(one, k) / (1 + this.#bounds.amountOf(pod, k)),
+        1e-9,
+      );
+    // The waiting pods are listed in reverse.
+    const sharing = [pod, ...this.#waiting.slice(-TRIED.most).reverse()].filter((other) => {
+      const isApart = other.filters.some(({ kind }) => kind === 'anti-affinity');
+      const isFirst = left.every((amount, k) => amount === room.capacity[node * room.resources + k]);
+      if (!other.allowed[node] || (isApart && !isFirst)) return false;
+      if (left.some((amount, k) => amount < this.#bounds.amountOf(other, k))) return false;
+      for (const k of left.keys()) left[k] -= this.#bounds.amountOf(other, k);
+      return true;
+    });
+    this.layout.evaluations += 10 * sharing.length;
+    return (problem.bill[node] * sizeOf(pod)) / sharing.reduce((size, one) => size + sizeOf(one), 1e-12);
+  }
+
+  /** How many such pods the node's free amounts hold, as a fraction. */
+  #fill({ template }: PendingPods, node: number): number {
+    const { room, free } = this.layout;
+    let fill = 1e6;
+    for (let k = 0; k < room.resources; k++) {
+      const amount = room.demand[template * room.resources + k];
+      if (amount > 0) fill = Math.min(fill, free[node * room.resources + k] / amount);
+    }
+    return fill;
+  }
+
+  /** Evicted replicas go to the nodes that are furthest from having room for such a pod, and to new nodes last. */
+  #harm(pod: PendingPods, node: number): number {
+    const { room, opened, problem } = this.layout;
+    if (room.unbilled[node] && !opened.has(node)) return 1e6 + problem.bill[node];
+    const fill = pod.allowed[node] ? Math.max(0, this.#fill(pod, node)) : 0;
+    return fill / (1 + fill);
+  }
+
+  /** Tries every set of moves with every choice of places. @returns whether it finished */
+  #tryAll(): boolean {
+    const { layout } = this;
+    const gangs = gangsOf(this.#bounds, -1);
+    const pods = gangs.flatMap((gang) => gang.map((pod, at) => ({ pod, skip: at === 0 ? gang.length : 0 })));
+    const hopeOf = (next: number): number[] =>
+      this.#value().map((value, level) => {
+        if (level >= this.#most.length) return value;
+        const later = pods.slice(next).filter(({ pod }) => pod.priority >= this.#priorities[level]);
+        return Math.max(-this.#most[level], value - later.length);
+      });
+    const isListed = !layout.problem.unlisted?.some((count) => count > 0);
+    const isComplete = enumerate(layout, (isSpent) => {
+      const assign = (next: number): void => {
+        layout.evaluations += 40 + pods.length;
+        if (isSpent() || !isLess(hopeOf(next), this.#best.value)) return;
+        if (next === pods.length) return void this.#offer();
+        const { pod, skip } = pods[next];
+        for (let node = 0; node < layout.problem.nodes; node++) {
+          if (!layout.place(pod, node)) continue;
+          assign(next + 1);
+          layout.rollBack(layout.changes.length - 1);
+        }
+        if (skip > 0) assign(next + skip);
+      };
+      assign(0);
+      return isLess(hopeOf(0), this.#best.value);
+    });
+    return isComplete && isListed;
+  }
+}
