@@ -1,4 +1,5 @@
 /** Decides when continuous consolidation acts, so that it does not chase noise. */
+import { billOf } from '../model/bill/statement.ts';
 import type { Plan } from '../model/plan.ts';
 import type { PlanRequest } from '../model/read-question.ts';
 import { occupiedNodes, totalReplicas } from '../model/replicas/placement.ts';
@@ -37,6 +38,12 @@ export interface Decision {
 }
 
 /**
+ * Once an autoscaler has removed surplus nodes, the rest must give this share of the best saving. Otherwise the wait
+ * starts again, because a poor plan would restart pods and then hold them in their cooldown.
+ */
+const WORTH_FOLLOWING = 0.75;
+
+/**
  * Plans one cycle. Equivalent nodes take turns in successive plans, so the first plan's nodes are followed: later plans may only choose
  * among them, and those that become needed drop out.
  */
@@ -61,11 +68,19 @@ export async function decide(
     const followed = isFollowed
       ? solved
       : await solveWithinLimits(keepingAllBut(allowed, surplus.nodes), solve);
-    if (removedBy(followed.plan).length > 0) [solved, since] = [followed, surplus.since];
+    const existing = new Set(request.snapshot.nodes.map(({ name }) => name));
+    const isOvertaken =
+      surplus.nodes.some((name) => !existing.has(name)) &&
+      savingOf(followed) < WORTH_FOLLOWING * savingOf(solved);
+    if (removedBy(followed.plan).length > 0 && !isOvertaken) [solved, since] = [followed, surplus.since];
   }
   const nodes = removedBy(solved.plan);
   const due = { plan: solved.plan, request: keepingAllBut(solved.request, nodes) };
   return { surplus: { nodes, since }, ...(now - since >= damping.surplusFor && { due }) };
+}
+
+function savingOf({ plan }: Solved): number {
+  return Number(billOf(plan).saved);
 }
 
 function withoutRecentMoves(

@@ -48,6 +48,15 @@ test('a node that was needed in between starts over', async () => {
   });
 });
 
+test('the wait starts over when an autoscaler has taken the better part of the surplus', async () => {
+  const surplus = { nodes: ['b', 'gone'], since: 0 };
+  expect(await cycle(cluster(2), { surplus }, 10)).toEqual({
+    surplus: { nodes: ['a', 'b'], since: 10 },
+    emptied: undefined,
+  });
+  expect((await cycle(cluster(1), { surplus }, 10)).emptied).toEqual(['b']);
+});
+
 test('a workload is not moved again during its cooldown', async () => {
   const movedAt = { 'default/one': 0 };
   expect((await cycle(cluster(2), { movedAt }, 59, { surplusFor: 0 })).emptied).toEqual(['b']);
