@@ -60,10 +60,17 @@ export function reportMetrics(figures: Figures, now: number): Metric[] {
       surplusNodes,
     ]),
     gauge('moves_last_day', 'Number of moves in the last 24 hours.', [{}, movesToday]),
-    gauge('realized_saving_per_hour', 'The bill before the first run, less the bill now.', [
-      money,
-      realized?.perHour,
-    ]),
+    gauge(
+      'baseline_bill_per_hour',
+      'The bill before the first run, against which the realized saving is measured.',
+      [money, bills?.baseline.perHour],
+    ),
+    gauge('baseline_timestamp_seconds', 'Unix time of the baseline.', [{}, bills && bills.since / 1000]),
+    gauge(
+      'realized_saving_per_hour',
+      "The baseline less the bill now. It includes changes in load and the autoscaler's own savings.",
+      [money, realized?.perHour],
+    ),
     gauge('realized_saving', 'The realized saving, summed over time.', [money, realized?.total]),
   ];
 }

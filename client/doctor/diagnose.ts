@@ -1,7 +1,7 @@
 import type { ClusterState } from '../cluster/source.ts';
 import { blockingBudgets } from './budgets.ts';
 import { type Finding, SEVERITIES } from './finding.ts';
-import { clusterAutoscalers, deschedulers, karpenterNodes } from './node-movers.ts';
+import { clusterAutoscalers, deschedulers, karpenterNodes, nodesLeftToKarpenter } from './node-movers.ts';
 import { pinnedShare } from './pinned.ts';
 import { nodesWithoutPrice } from './prices.ts';
 import { fullQuotas } from './quotas.ts';
@@ -18,6 +18,7 @@ const OF_CLUSTER: readonly ((cluster: ClusterState) => Finding[])[] = [
   lostRequests,
   deschedulers,
   karpenterNodes,
+  nodesLeftToKarpenter,
   clusterAutoscalers,
 ];
 

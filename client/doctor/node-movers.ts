@@ -1,4 +1,5 @@
 import type { PodSpec } from 'kubernetes-types/core/v1';
+import { leftToKarpenter } from '../../src/planning/report/left-to-karpenter.ts';
 import type { ClusterState } from '../cluster/source.ts';
 import type { Finding } from './finding.ts';
 
@@ -61,12 +62,24 @@ export function karpenterNodes({ collected }: Cluster): Finding[] {
   if (pools.size === 0) return [];
   return [
     {
-      severity: 'warning',
+      severity: 'info',
       code: 'karpenter',
       objects: [...pools].sort().map((pool) => `NodePool ${pool}`),
-      reason:
-        'A run protects its own nodes, but Karpenter may move pods from other nodes into the capacity that the plan needs',
-      remedy: 'Set consolidationPolicy: WhenEmpty, and apply with --open karpenter --emptied karpenter',
+      reason: "A run suspends Karpenter's consolidation in the NodePools that it changes",
+      remedy: 'Leave the consolidation on, and apply with --open karpenter --emptied karpenter',
     },
   ];
+}
+
+/** The nodes that only Karpenter's consolidation can empty, even with the restarts that the agent guide allows. */
+export function nodesLeftToKarpenter({ snapshot }: Pick<ClusterState, 'snapshot'>): Finding[] {
+  return leftToKarpenter({ snapshot, options: { restarts: 'replicated' } }).map(
+    ({ code, subject, message }) => ({
+      severity: 'warning',
+      code,
+      objects: [subject],
+      reason: message.slice(0, -1),
+      remedy: 'To let Restow move a StatefulSet, give it several replicas and a PodDisruptionBudget',
+    }),
+  );
 }

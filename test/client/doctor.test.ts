@@ -86,7 +86,7 @@ const OF_CLUSTER: [(seen: ClusterState) => Finding[], ClusterState, string[], Cl
   [
     karpenterNodes,
     cluster(node('n3', {}, { labels: { 'karpenter.sh/nodepool': 'spot' } })),
-    ['warning NodePool spot'],
+    ['info NodePool spot'],
     cluster(node('n3', {}, { labels: { 'eks.amazonaws.com/nodegroup': 'spot' } })),
   ],
 ];

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
+import { nodesLeftToKarpenter } from '../../client/doctor/node-movers.ts';
 import { report } from '../../client/library.ts';
+import type { Options } from '../../src/model/options.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { list, node, statefulSet } from '../kubernetes/objects.ts';
 import { broken, nodesOf, planOf, workloadOf } from '../model/check/shorthand.ts';
@@ -71,4 +73,22 @@ test.each([
 ])('the checker judges a slot that restarts %s', (_, replicas, expected) => {
   const plan = planOf(replicas.map((replica) => `${replica} n1>n2 recreate`));
   expect(broken('surge', snapshot, plan, { restarts: 'replicated' })).toEqual(expected);
+});
+
+test('the report and the doctor price the nodes that only Karpenter can drain', async () => {
+  const labels = { 'karpenter.sh/nodepool': 'default' };
+  const pooled = ['n1', 'n2', 'n3', 'n4'].map((name) => node(name, { cpu: '4' }, { labels }));
+  const guarded = statefulSet('guarded', ['n4'], { annotations: { 'karpenter.sh/do-not-disrupt': 'true' } });
+  const objects = list(pooled, three, budget({ maxUnavailable: 1 }), statefulSet('solo', ['n3']), guarded);
+  const cluster = prepared(objects);
+  const warningsWith = async (options: Options) =>
+    (await report(cluster.snapshot, options)).warnings.flatMap(({ code, message }) =>
+      code === 'left-to-karpenter' ? message : [],
+    );
+  expect(await warningsWith({})).toEqual([expect.stringMatching(/3 nodes .* shop\/db, shop\/solo\./)]);
+  const solo =
+    /1 node that Restow cannot empty, because of shop\/solo. These nodes cost 730 USD a month, 548 of it/;
+  expect(await warningsWith(REPLICATED)).toEqual([expect.stringMatching(solo)]);
+  expect(nodesLeftToKarpenter(cluster)[0].reason).toMatch(solo);
+  expect(await warningsWith({ allowRecreate: true })).toEqual([]);
 });

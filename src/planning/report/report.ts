@@ -17,6 +17,7 @@ import { isProtectionWarning, movedUnprotected, protectionWarnings } from '../un
 import { headlineOf, isPackedBlindly, nextOf, TIGHT_PACKING } from './advice.ts';
 import { blockersOf } from './blockers.ts';
 import type { Report, ReportWarning, Step } from './format.ts';
+import { leftToKarpenter } from './left-to-karpenter.ts';
 import { moreMoves, moreMovesText } from './move-price.ts';
 import { clusterOf, reportNodes } from './nodes.ts';
 import { planWithoutReserve, reserveCostText, resilienceReport, resilienceText } from './resilience.ts';
@@ -165,6 +166,7 @@ function warningsOf(request: PlanRequest, plan: Plan): ReportWarning[] {
   return [
     ...protectionWarnings(movedUnprotected(request.snapshot.alternatives?.unprotected, plan)),
     ...inputWarnings(request),
+    ...leftToKarpenter(request),
     ...own,
   ];
 }

@@ -9,7 +9,7 @@ import { Driver } from '../busy/scenario.ts';
 import type { Cases } from '../cases.ts';
 import { allowDisruption, machine, populate, startKarpenter } from '../karpenter.ts';
 import { until } from '../scene.ts';
-import { startCluster } from '../start.ts';
+import { type Cluster, startCluster } from '../start.ts';
 import { runContainer } from './chart.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
@@ -29,27 +29,31 @@ const HALF_EMPTY: Snapshot = {
   })),
 };
 /** The only departure from the guide: the default policy would wait ten minutes. */
-const HURRY = ' --set agent.config.policy.interval=2s,agent.config.policy.surplusFor=4s';
+const HURRY = '--set agent.config.policy.interval=2s,agent.config.policy.surplusFor=4s';
 
-/** Runs the first commands of the agent guide beside the real Karpenter. kwok pulls no image, so `docker push` is left out. */
+/**
+ * Runs the first commands of the agent guide. kwok pulls no image, so `docker push` is left out.
+ * @param flags more arguments of `helm install`
+ * @returns its output
+ */
+export async function installAsGuide(cluster: Cluster, flags: string): Promise<string> {
+  const guide = readFileSync(join(ROOT, 'docs/guides/agent.md'), 'utf8');
+  const [push, install, ...more] = (/```sh\n(.*?)\n```/s.exec(guide)?.[1] ?? '').split(/(?<!\\)\n/);
+  assert.deepEqual([push.split(' ', 2).join(' '), more], ['docker push', []]);
+  const PATH = [dirname(binary('helm')), '/usr/bin', '/bin'].join(':');
+  const env = { ...process.env, PATH, HOME: cluster.folder, KUBECONFIG: cluster.kubeconfig };
+  return (await promisify(execFile)('sh', ['-ec', `${install} ${flags}`], { cwd: ROOT, env })).stdout;
+}
+
+/** Karpenter's own consolidation is off, so that the saving is the agent's. */
 export function testGuide(cases: Cases): Promise<void> {
-  return cases.run("the guide's three commands give a cluster that optimizes itself", async () => {
+  return cases.run("the guide's commands give a cluster that optimizes itself", async () => {
     const cluster = await startCluster();
     try {
       const user = new Driver(cluster);
       await startKarpenter(cluster, TYPES);
       await populate(cluster, HALF_EMPTY, (spec) => Object.assign(spec, { strategy: {} }));
-      const guide = readFileSync(join(ROOT, 'docs/guides/agent.md'), 'utf8');
-      const [push, install, patch, ...more] = (/```sh\n(.*?)\n```/s.exec(guide)?.[1] ?? '').split(
-        /(?<!\\)\n/,
-      );
-      assert.deepEqual([push.split(' ', 2).join(' '), more], ['docker push', []]);
-      const PATH = [dirname(binary('helm')), dirname(binary('kubectl')), '/usr/bin', '/bin'].join(':');
-      const env = { ...process.env, PATH, HOME: cluster.folder, KUBECONFIG: cluster.kubeconfig };
-      const { stdout } = await promisify(execFile)('sh', ['-ec', `${install}${HURRY}\n${patch}`], {
-        cwd: ROOT,
-        env,
-      });
+      const stdout = await installAsGuide(cluster, HURRY);
       await allowDisruption(user.api, 'WhenEmpty');
       await user.settle();
       await runContainer(cluster, 'restow-sweeper');
