@@ -10,7 +10,7 @@ export interface Stored {
 
 const PLURALS = new Map([
   ...Object.entries(RESOURCES).map(([kind, { plural }]) => [kind, plural] as const),
-  ...['ConfigMap', 'Event', 'Lease', 'NodePool', 'Service'].map(
+  ...['ConfigMap', 'Event', 'Lease', 'NodeClaim', 'NodePool', 'Service'].map(
     (kind) => [kind, `${kind.toLowerCase()}s`] as const,
   ),
 ]);

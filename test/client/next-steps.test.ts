@@ -1,15 +1,15 @@
 import { describe, expect, test } from 'vitest';
 import { nextSteps } from '../../client/execute/decide/next-steps.ts';
 import type { Stage } from '../../client/execute/decide/step.ts';
-import type { Group } from '../../client/execute/plan/group.ts';
+import { type Group, stopsFirst } from '../../client/execute/plan/group.ts';
 import { random as drawn, type Random } from '../generate/random.ts';
 import { groupOf, World } from './world.ts';
 
-const METHODS = ['scale', 'adopt', 'recreate'] as const;
+const METHODS = ['scale', 'adopt', 'recreate', 'evict'] as const;
 
 /** Runs the client and the controllers in random order until the stage is complete. */
 function through(world: World, group: Group, stage: Stage, random: Random): void {
-  const wanted = world.wanted - (group.way === 'recreate' ? 1 : 0);
+  const wanted = world.wanted - (stopsFirst(group.way) ? 1 : 0);
   for (let turn = 0; turn < 2_000; turn++) {
     const draw = random.int(0, 4);
     if (draw === 0) world.look();
@@ -35,6 +35,7 @@ describe('a Deployment whose replicas move', () => {
       const nodes = Array.from({ length: random.int(1, 5) }, (_, i) => `from-${i}`);
       const world = new World(random, nodes);
       const group = groupOf(world, random.int(1, nodes.length), method);
+      world.isArmed = method !== 'evict';
       const isUndone = random.chance(1 / 3);
       if (!isUndone || random.chance(0.5)) through(world, group, 'arrive', random);
       through(world, group, isUndone ? 'undo' : 'leave', random);
@@ -44,7 +45,10 @@ describe('a Deployment whose replicas move', () => {
         world.run();
       }
       const moved = isUndone ? [] : group.errands;
-      const expected = [...nodes.slice(moved.length), ...moved.map(({ to }) => to)];
+      const expected = [
+        ...nodes.slice(moved.length),
+        ...moved.map(({ to }) => (world.isArmed ? to : 'anywhere')),
+      ];
       expect(world.pods.map(({ spec }) => spec?.nodeName).sort(), `seed ${seed}`).toEqual(expected.sort());
       expect(world).toMatchObject({ replicas: nodes.length, mark: undefined });
     }

@@ -161,6 +161,9 @@ export class World {
         Object.assign(step.pod, { status: { nominatedNodeName: step.errand.to } });
         step.pod.metadata = { ...step.pod.metadata, annotations: { [MOVE]: step.errand.id } };
         return;
+      case 'mark':
+        step.pod.metadata = { ...step.pod.metadata, annotations: { [MOVE]: step.errand.id } };
+        return;
       case 'make': {
         const made = pod(`own-${this.#made++}`, { isGated: true });
         const annotations = { [MOVE]: step.errand.id };

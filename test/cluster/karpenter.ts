@@ -20,6 +20,7 @@ export interface MachineType {
 
 export const CLAIMS = '/apis/karpenter.sh/v1/nodeclaims';
 export const TYPE_LABEL = 'node.kubernetes.io/instance-type';
+const ZONE = 'topology.kubernetes.io/zone';
 const POOLS = '/apis/karpenter.sh/v1/nodepools';
 const nodeClassRef = { group: 'karpenter.kwok.sh', kind: 'KWOKNodeClass', name: 'default' };
 const is = (key: string, value: string) => ({ key, operator: 'In', values: [value] });
@@ -42,6 +43,7 @@ export async function startKarpenter(
   types: readonly MachineType[],
   program = binary('karpenter'),
   moreFlags: readonly string[] = [],
+  zones: readonly string[] = ['zone-a'],
 ): Promise<string> {
   const { api } = cluster;
   const cwd = join(import.meta.dirname, 'build/karpenter');
@@ -69,9 +71,10 @@ export async function startKarpenter(
     architecture: 'amd64',
     operatingSystems: ['linux'],
     resources: { cpu: `${cpu}`, memory: `${memoryGi}Gi` },
-    offerings: [
-      { Price: Number(price), Requirements: [...requirements, is('topology.kubernetes.io/zone', 'zone-a')] },
-    ],
+    offerings: zones.map((zone) => ({
+      Price: Number(price),
+      Requirements: [...requirements, is(ZONE, zone)],
+    })),
   }));
   writeFileSync(file, JSON.stringify(catalogue));
   const metricsPort = await freePort();
@@ -99,7 +102,7 @@ export async function populate(
 ): Promise<void> {
   const { api } = cluster;
   const { metadata: pool } = await api.get<KubernetesObject>(`${POOLS}/default`);
-  for (const { name, allocatable, labels = {} } of nodes)
+  for (const { name, allocatable, labels = {}, location } of nodes)
     await api.post(CLAIMS, {
       apiVersion: 'karpenter.sh/v1',
       kind: 'NodeClaim',
@@ -112,7 +115,11 @@ export async function populate(
       spec: {
         nodeClassRef,
         resources: { requests: allocatable },
-        requirements: [...requirements, is(TYPE_LABEL, labels[TYPE_LABEL])],
+        requirements: [
+          ...requirements,
+          is(TYPE_LABEL, labels[TYPE_LABEL]),
+          ...(location ? [is(ZONE, location)] : []),
+        ],
       },
     });
   const real = new Map<string, string>();

@@ -6,6 +6,7 @@ import { testChart } from './agent/chart.ts';
 import { testExtender } from './agent/extender.ts';
 import { testGuide } from './agent/guide.ts';
 import { testAgent } from './agent/plans.ts';
+import { testStateful } from './agent/stateful.ts';
 import { testUnattended } from './agent/unattended.ts';
 import { ADMISSION } from './busy/admission.ts';
 import { dayAfter } from './busy/day-after.ts';
@@ -67,6 +68,7 @@ const PARTS = new Map<string, () => Promise<void>>([
     },
   ],
   ['automatic', () => testAutomatic(cases, isFull)],
+  ['stateful', () => testStateful(cases)],
   ['owners', () => playScenarios(cases, OWNERS, isFull, OWNERS_CLUSTER)],
   ['extender', () => testExtender(cases)],
   ['between', () => testBetween(cases)],

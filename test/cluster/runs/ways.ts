@@ -38,6 +38,9 @@ export async function testWays(cases: Cases): Promise<void> {
     await cases.run('a recreated pod that does not start goes back, even after a sweep', () =>
       bed.play(STATEFUL, goBack),
     );
+    await cases.run('an evicted pod starts on its target, although the scheduler prefers another node', () =>
+      bed.play(LURE, steerEvicted),
+    );
     await cases.run('what a run leaves whose ConfigMap is deleted can be taken back', () =>
       bed.play(THREE, loseJournal),
     );
@@ -127,6 +130,22 @@ async function goBack(cluster: Cluster): Promise<string[]> {
     await runClient(cluster.kubeconfig, 'sweep', '--abandon-after', '0');
     await runClient(cluster.restrictedKubeconfig, 'rollback');
   });
+}
+
+/** The scheduler would choose `roomy`, the least allocated node. */
+const LURE: Snapshot = {
+  nodes: [node('dear', '3'), node('cheap', '1'), node('roomy', '2')],
+  workloads: [
+    { name: 'db', requests, replicas: { dear: 1 }, mode: 'recreate' },
+    { name: 'large', requests: { cpu: '6' }, replicas: { cheap: 1 } },
+  ],
+};
+
+async function steerEvicted(cluster: Cluster): Promise<string[]> {
+  const { plan, file } = await planFor(cluster, '--allow-recreate');
+  return judged(cluster, { slots: plan.slots, downtime: { 'default/db': 1 } }, () =>
+    runClient(cluster.restrictedKubeconfig, 'apply', file, '--yes', '--adopt'),
+  );
 }
 
 function deployment(api: Api): Promise<Deployment> {
