@@ -2,48 +2,63 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { readFlags } from '../client/terminal/flags.ts';
-import { drawCluster } from './karpenter/clusters.ts';
+import { readFlags, UsageError } from '../client/terminal/flags.ts';
+import { drawCluster } from './week/cluster.ts';
 import { drawBursts } from './week/events.ts';
 import { type Played, play, SIDES, type Side, type Week } from './week/play.ts';
 import { type Row, weekPlot, weekTable } from './week/report.ts';
 
 const { values } = readFlags(process.argv.slice(2), {
-  nodes: { type: 'string', default: '15,20,25,30,60' },
-  days: { type: 'string', default: '7' },
-  seed: { type: 'string', default: '9000' },
-  sides: { type: 'string', default: SIDES.join() },
+  // Each cluster as NODES, or NODES:PERCENT with the share of stateful replicas.
+  nodes: { type: 'string', default: '15:25,16:0,17:10,18:25,20:0,40:10' },
+  days: { type: 'string', default: '2' },
+  seed: { type: 'string', default: '37000' },
+  sides: { type: 'string', default: 'karpenter,restow' },
   set: { type: 'string' },
   results: { type: 'string', default: join(homedir(), '.cache/restow/week') },
   plot: { type: 'string' },
 });
 mkdirSync(values.results, { recursive: true });
 const days = Number(values.days);
+const sides = SIDES.filter((side) => values.sides.split(',').includes(side));
+if (sides.length < values.sides.split(',').length) throw new UsageError(`--sides takes ${SIDES.join()}`);
 
-/** Reads a finished run from disk, or plays it. @returns undefined for a side that `--sides` leaves out */
-async function resultOf(week: Week, side: Side): Promise<Played | undefined> {
-  const settings = side === 'restow' ? values.set : undefined;
-  const parts = [
-    values.seed,
-    week.start.nodes.length,
-    days,
-    side,
-    ...(settings ? [encodeURIComponent(settings)] : []),
-  ];
-  const name = join(values.results, parts.join('-'));
-  if (existsSync(`${name}.json`)) return JSON.parse(readFileSync(`${name}.json`, 'utf8'));
-  if (!values.sides.split(',').includes(side)) return undefined;
-  const played = await play(week, side, `${name}.log`, settings);
-  writeFileSync(`${name}.json`, JSON.stringify(played));
-  return played;
+/** Plays the sides that have no result on disk. They run together and start each burst together, so they share the load. */
+async function resultsOf(week: Week, cluster: string): Promise<Map<Side, Played>> {
+  const settingsOf = (side: Side) => (side === 'karpenter' ? undefined : values.set);
+  const nameOf = (side: Side) =>
+    join(
+      values.results,
+      [values.seed, cluster, days, side, settingsOf(side) ?? []].flat().map(encodeURIComponent).join('-'),
+    );
+  const isDone = (side: Side) => existsSync(`${nameOf(side)}.json`);
+  const open = sides.filter((side) => !isDone(side));
+  const waiting: (() => void)[] = [];
+  const meet = () =>
+    new Promise<void>((resolve) => {
+      if (waiting.push(resolve) === open.length) for (const release of waiting.splice(0)) release();
+    });
+  await Promise.all(
+    open.map(async (side) => {
+      const played = await play(week, side, { name: nameOf(side), settings: settingsOf(side), meet });
+      writeFileSync(`${nameOf(side)}.json`, JSON.stringify(played));
+    }),
+  );
+  return new Map(
+    SIDES.filter(isDone).map((side) => [side, JSON.parse(readFileSync(`${nameOf(side)}.json`, 'utf8'))]),
+  );
 }
 
 const rows: Row[] = [];
-for (const nodes of values.nodes.split(',').map(Number)) {
+for (const cluster of values.nodes.split(',')) {
+  const [nodes, stateful = 0] = cluster.split(':').map(Number);
   const seed = Number(values.seed) + nodes;
-  const start = drawCluster(seed, nodes);
-  const week = { start, bursts: drawBursts(start, seed, days), hours: 24 * days };
-  const [restow, karpenter] = [await resultOf(week, 'restow'), await resultOf(week, 'karpenter')];
+  const start = drawCluster(seed, nodes, stateful);
+  // Without a day there is no burst, and the tools only come to rest.
+  const week = { start, bursts: drawBursts(start, seed, days), hours: 24 * Math.max(1, days) };
+  const results = await resultsOf(week, `${nodes}-${stateful}`);
+  const karpenter = results.get('karpenter');
+  const restow = results.get(sides.includes('when-empty') ? 'when-empty' : 'restow');
   if (karpenter && restow) rows.push({ week, karpenter, restow });
 }
 if (rows.length > 0) console.log(weekTable(rows));

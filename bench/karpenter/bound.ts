@@ -9,7 +9,7 @@ const STEP = 0.25;
  * No placement of a drawn cluster costs less: the cheapest mix of fractional nodes that holds the total CPU and memory.
  * With two constraints, such a mix needs at most two types.
  */
-export function lowestBill({ workloads }: Snapshot): number {
+export function lowestBill({ workloads }: Snapshot, overhead = { cpu: STEP, memory: STEP }): number {
   const total = (resource: string): number =>
     workloads.reduce(
       (sum, each) => sum + countReplicas(each) * Number.parseFloat(`${each.requests[resource]}`),
@@ -17,8 +17,8 @@ export function lowestBill({ workloads }: Snapshot): number {
     );
   const [cpu, memory] = [total('cpu'), total('memory') / 1024];
   const types = TYPES.map((type) => ({
-    cpu: type.cpu - STEP,
-    memory: type.memoryGi - STEP,
+    cpu: type.cpu - overhead.cpu,
+    memory: type.memoryGi - overhead.memory,
     price: Number(type.price),
   }));
   const alone = types.map((a) => a.price * Math.max(cpu / a.cpu, memory / a.memory));

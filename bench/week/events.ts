@@ -22,7 +22,7 @@ const DEPLOYMENTS = '/apis/apps/v1/namespaces/default/deployments';
 
 /** Every third Deployment has an HPA. */
 export function autoscaled({ workloads }: Snapshot): Snapshot['workloads'] {
-  return workloads.filter((_, i) => i % 3 === 1);
+  return workloads.filter(({ mode, movable = true }) => !mode && movable).filter((_, i) => i % 3 === 1);
 }
 
 /**
@@ -32,7 +32,7 @@ export function autoscaled({ workloads }: Snapshot): Snapshot['workloads'] {
 export function drawBursts(start: Snapshot, seed: number, days: number): Burst[] {
   const { int, pick } = random(seed);
   const scaled = autoscaled(start);
-  let names = start.workloads.map(({ name }) => name);
+  let names = start.workloads.flatMap(({ name, mode }) => (mode ? [] : name));
   return Array.from({ length: days }, (_, day): Burst[] => {
     if (day % 7 >= 5) return [];
     const added = `new-${day}`;

@@ -7,8 +7,10 @@ export interface Totals {
   readonly bills: [hour: number, perHour: number][];
   /** Ready pods that were evicted, or replaced by an adopted copy. */
   restarts: number;
-  /** Simulated seconds in which a Deployment had no Ready pod, summed over Deployments. */
-  downSeconds: number;
+  /** How often a workload with several replicas lost its last Ready one. */
+  outages: number;
+  /** The part of both that began on a node which Karpenter was not draining. */
+  readonly byRestow: { restarts: number; outages: number };
   /** Simulated seconds that pods waited for a node, summed over pods. */
   pendingSeconds: number;
 }
@@ -18,12 +20,18 @@ type WatchedPod = Pod & { status?: { phase?: string; conditions?: { reason?: str
 
 /** Watches pods and nodes, and keeps the simulated clock. It shares no code with either tool. */
 export class Meter {
-  readonly totals: Totals = { bills: [], restarts: 0, downSeconds: 0, pendingSeconds: 0 };
+  readonly totals: Totals = {
+    bills: [],
+    restarts: 0,
+    outages: 0,
+    byRestow: { restarts: 0, outages: 0 },
+    pendingSeconds: 0,
+  };
   /** When a pod or node last changed. */
   changedAt = Date.now();
   readonly #speed: number;
   readonly #ready = new Map<string, Set<string>>();
-  readonly #deleted = new Set<string>();
+  readonly #replicated = new Set<string>();
   readonly #pending = new Set<string>();
   /** Pods that are starting, ending or part of a Job. */
   readonly #unsettled = new Set<string>();
@@ -31,6 +39,7 @@ export class Meter {
   readonly #prices = new Map<string, number>();
   readonly #leaving = new Set<string>();
   #zero = Date.now();
+  #stoppedAt: number | undefined;
   #integratedAt = Date.now();
 
   /** @param speed simulated seconds per real one */
@@ -39,7 +48,7 @@ export class Meter {
   }
 
   get hour(): number {
-    return ((Date.now() - this.#zero) * this.#speed) / 3_600_000;
+    return (((this.#stoppedAt ?? Date.now()) - this.#zero) * this.#speed) / 3_600_000;
   }
 
   /** Whether something is under way that will change the cluster without a new decision. */
@@ -51,10 +60,18 @@ export class Meter {
     this.#zero -= (hours * 3_600_000) / this.#speed;
   }
 
-  /** A deleted Deployment is not down. */
-  forget(app: string): void {
-    this.#integrate();
-    this.#deleted.add(app);
+  /** Stops the clock during a wait. */
+  async standStill(wait: () => Promise<void>): Promise<void> {
+    this.#stoppedAt = Date.now();
+    await wait();
+    this.#zero += Date.now() - this.#stoppedAt;
+    this.#integratedAt = Date.now();
+    this.#stoppedAt = undefined;
+  }
+
+  /** @param replicas the fewest that the workload is meant to have */
+  expect(app: string, replicas: number): void {
+    include(this.#replicated, app, replicas > 1);
   }
 
   /** @returns the function that stops it */
@@ -100,16 +117,16 @@ export class Meter {
   #seePod(pod: WatchedPod, isGone: boolean): void {
     this.#integrate();
     this.changedAt = Date.now();
-    const { name, labels, annotations, deletionTimestamp, ownerReferences } = pod.metadata;
+    const { uid = '', labels, annotations, deletionTimestamp, ownerReferences } = pod.metadata;
     const isLive = !isGone && deletionTimestamp === undefined && pod.status?.phase !== 'Succeeded';
     include(
       this.#unsettled,
-      name,
+      uid,
       !isGone && !(isLive && isReady(pod) && ownerReferences?.[0]?.kind !== 'Job'),
     );
     include(
       this.#pending,
-      name,
+      uid,
       isLive && pod.spec.nodeName === undefined && !pod.spec.schedulingGates?.length,
     );
     const isEvicted = pod.status?.conditions?.some(({ reason }) => reason === 'EvictionByEvictionAPI');
@@ -117,20 +134,25 @@ export class Meter {
     const wasReady = pod.status?.conditions?.some(
       ({ type, status }) => type === 'Ready' && status === 'True',
     );
-    if (wasReady && (isEvicted || isReplaced)) this.totals.restarts = this.#disrupted.add(name).size;
     const app = labels?.['app'];
     if (app === undefined) return;
-    // A new Deployment counts from its first Ready pod.
-    if (isLive && isReady(pod)) this.#ready.set(app, (this.#ready.get(app) ?? new Set<string>()).add(name));
-    else this.#ready.get(app)?.delete(name);
+    const count = (what: 'restarts' | 'outages') => {
+      this.totals[what]++;
+      if (!this.#leaving.has(pod.spec.nodeName ?? '')) this.totals.byRestow[what]++;
+    };
+    if (wasReady && (isEvicted || isReplaced) && !this.#disrupted.has(uid)) {
+      this.#disrupted.add(uid);
+      count('restarts');
+    }
+    const ready = this.#ready.get(app) ?? new Set<string>();
+    if (isLive && isReady(pod)) this.#ready.set(app, ready.add(uid));
+    else if (ready.delete(uid) && ready.size === 0 && this.#replicated.has(app)) count('outages');
   }
 
   #integrate(): void {
     const seconds = ((Date.now() - this.#integratedAt) * this.#speed) / 1000;
     this.#integratedAt = Date.now();
-    this.totals.pendingSeconds += this.#pending.size * seconds;
-    for (const [app, pods] of this.#ready)
-      if (pods.size === 0 && !this.#deleted.has(app)) this.totals.downSeconds += seconds;
+    if (this.#stoppedAt === undefined) this.totals.pendingSeconds += this.#pending.size * seconds;
   }
 }
 

@@ -1,17 +1,19 @@
-import { copyFileSync } from 'node:fs';
+import { copyFileSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { countReplicas } from '../../src/model/replicas/placement.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
-import { allowDisruption, populate, startKarpenter } from '../../test/cluster/karpenter.ts';
-import { QUICK_PODS } from '../../test/cluster/stages.ts';
+import { allowDisruption, startKarpenter } from '../../test/cluster/karpenter.ts';
 import { startCluster } from '../../test/cluster/start.ts';
 import { TYPES } from '../karpenter/clusters.ts';
+import { createCluster, ZONES } from './cluster.ts';
 import { addAutoscalers, type Burst, makeChange } from './events.ts';
 import { fastKarpenter } from './fast-karpenter.ts';
 import { Meter, type Totals } from './meter.ts';
-import { karpenterTool, restowTool, type Tool } from './tools.ts';
+import { karpenterTool, restowTool, SPEED, type Tool } from './tools.ts';
 
-export const SIDES = ['karpenter', 'restow'] as const;
+/** `restow` works beside Karpenter's consolidation, as the guide installs it. `when-empty` replaces that consolidation. */
+export const SIDES = ['karpenter', 'restow', 'when-empty'] as const;
 export type Side = (typeof SIDES)[number];
 
 export interface Week {
@@ -22,69 +24,76 @@ export interface Week {
 
 export interface Played extends Totals {
   readonly hours: number;
+  /** The bill on which the tool came to rest after each burst, by the hour of the burst. */
+  readonly atRest: Totals['bills'];
   readonly realSeconds: number;
   /** Bursts after which the tool had not come to rest when the next one was due. */
   readonly unsettled: number;
 }
 
-/** Simulated seconds per real one. */
-const SPEED = 30;
+export interface Playing {
+  /** Where to keep the logs, without an extension. */
+  readonly name: string;
+  /** Chart values that differ from the guide's. */
+  readonly settings: string | undefined;
+  /** Resolves once the other sides have reached the same hour. */
+  readonly meet: () => Promise<void>;
+}
+
 const BATCH_FLAGS = ['--batch-max-duration=1s', '--batch-idle-duration=200ms'];
 
-/**
- * Plays a week on a fresh control plane. The clock runs at `SPEED` while anything happens, and skips the time in which nothing does.
- * @param log where to keep the tool's log
- * @param settings chart values that differ from the defaults
- */
+/** Plays a week on a fresh control plane. The clock runs at `SPEED` while anything happens, and skips the time in which nothing does. */
 export async function play(
   { start, bursts, hours }: Week,
   side: Side,
-  log: string,
-  settings?: string,
+  { name, settings, meet }: Playing,
 ): Promise<Played> {
-  const cluster = await startCluster({ silence: 3600, admissionPolicies: false });
+  const cluster = await startCluster({ version: '1.34', silence: 3600, admissionPolicies: false });
   const { api } = cluster;
-  let stop: (() => void) | undefined;
+  const stops: (() => void)[] = [];
   try {
-    const metricsUrl = await startKarpenter(cluster, TYPES, fastKarpenter(SPEED), BATCH_FLAGS);
-    await populate(cluster, start, (spec) => {
-      spec['strategy'] = {};
-      Object.assign(spec.template.metadata.annotations, QUICK_PODS);
-    });
+    const metricsUrl = await startKarpenter(cluster, TYPES, fastKarpenter(SPEED), BATCH_FLAGS, ZONES);
+    stops.push(await createCluster(cluster, start));
     await addAutoscalers(api, start);
     const meter = new Meter(SPEED);
-    const tool =
-      side === 'restow' ? await restowTool(cluster, meter, settings) : karpenterTool(metricsUrl, meter);
-    stop = await meter.start(api);
+    for (const each of start.workloads) meter.expect(each.name, countReplicas(each));
+    const karpenter = karpenterTool(metricsUrl, meter);
+    const tool = side === 'karpenter' ? karpenter : await restowTool(cluster, meter, karpenter, settings);
+    await meet();
+    stops.push(await meter.start(api));
     const begun = Date.now();
-    await allowDisruption(api, side === 'restow' ? 'WhenEmpty' : 'WhenEmptyOrUnderutilized');
-    let unsettled = 0;
+    await allowDisruption(api, side === 'when-empty' ? 'WhenEmpty' : 'WhenEmptyOrUnderutilized');
+    const atRest: Played['bills'] = [];
+    let [unsettled, waited] = [0, 0];
     for (const { hour, changes } of [...bursts, { hour: hours, changes: [] }]) {
       if (!(await runUntil(hour, meter, tool))) unsettled++;
       const { bills, restarts, pendingSeconds } = meter.totals;
-      const seconds = Math.round((Date.now() - begun) / 1000);
+      const rested = Date.now();
+      atRest.push([atRest.length === 0 ? 0 : bursts[atRest.length - 1].hour, bills.at(-1)?.[1] ?? 0]);
       console.error(
-        `${side}, hour ${hour}: ${bills.at(-1)?.[1].toFixed(3)} per hour, ${restarts} restarts, ${pendingSeconds.toFixed(0)} s Pending, ${seconds} s`,
+        `${start.nodes.length} nodes, ${side}, hour ${hour}: ${bills.at(-1)?.[1].toFixed(3)} per hour, ${restarts} restarts, ${pendingSeconds.toFixed(0)} s Pending, ${Math.round((rested - begun) / 1000)} s`,
       );
-      await tool.hold();
+      if (changes.length > 0) await meter.standStill(meet);
+      waited += Date.now() - rested;
       for (const change of changes) {
-        if (change.do === 'delete') meter.forget(change.name);
+        if (change.do === 'delete' || change.do === 'create')
+          meter.expect(change.name, change.do === 'create' ? change.replicas : 0);
         await makeChange(api, change, SPEED);
       }
       meter.changedAt = Date.now();
     }
-    const played = { ...meter.totals, hours, unsettled, realSeconds: (Date.now() - begun) / 1000 };
-    copyFileSync(join(cluster.folder, side === 'restow' ? 'restow-agent.log' : 'karpenter.log'), log);
-    return played;
+    return { ...meter.totals, hours, atRest, unsettled, realSeconds: (Date.now() - begun - waited) / 1000 };
   } finally {
-    stop?.();
+    for (const stop of stops) stop();
+    for (const log of ['restow-agent.log', 'karpenter.log'])
+      if (existsSync(join(cluster.folder, log))) copyFileSync(join(cluster.folder, log), `${name}.${log}`);
     await cluster.stop();
   }
 }
 
 /** @returns whether the tool was idle when that hour came */
 async function runUntil(hour: number, meter: Meter, tool: Tool): Promise<boolean> {
-  for (; meter.hour < hour; await sleep(200)) {
+  for (; meter.hour < hour; await sleep(300)) {
     const idle = meter.isBusy ? 0 : await tool.idleHours();
     if (idle === 0) continue;
     const skipped = Math.max(0, Math.min(hour - meter.hour, idle));

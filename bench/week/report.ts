@@ -1,6 +1,7 @@
-import { countReplicas } from '../../src/model/replicas/placement.ts';
+import { totalReplicas } from '../../src/model/replicas/placement.ts';
 import { lowestBill } from '../karpenter/bound.ts';
 import { COLOURS, STYLE, svgOf, titled } from '../plot.ts';
+import { OVERHEAD } from './cluster.ts';
 import type { Played, Week } from './play.ts';
 
 export interface Row {
@@ -21,7 +22,7 @@ function costOf({ bills, hours }: Pick<Played, 'bills' | 'hours'>): number {
 /** No tool can cost less: the lowest bill for the Deployments of each moment, reached at once. */
 function lowestCost({ start, bursts, hours }: Week): number {
   const workloads = new Map(start.workloads.map((each) => [each.name, each]));
-  const bills: Played['bills'] = [[0, lowestBill(start)]];
+  const bills: Played['bills'] = [[0, lowestBill(start, OVERHEAD)]];
   for (const { hour, changes } of bursts) {
     for (const change of changes) {
       const { name } = change;
@@ -30,15 +31,15 @@ function lowestCost({ start, bursts, hours }: Week): number {
       else if ('replicas' in change && requests)
         workloads.set(name, { name, requests, replicas: { any: change.replicas } });
     }
-    bills.push([hour, lowestBill({ nodes: [], workloads: [...workloads.values()] })]);
+    bills.push([hour, lowestBill({ nodes: [], workloads: [...workloads.values()] }, OVERHEAD)]);
   }
   return costOf({ bills, hours });
 }
 
 const COLUMNS: Readonly<Record<string, (played: Played) => string>> = {
-  'Cost of the period': (played) => `${costOf(played).toFixed(0)}${played.unsettled > 0 ? '†' : ''}`,
-  'Restarts caused': ({ restarts }) => `${restarts}`,
-  'Seconds without a Ready replica': ({ downSeconds }) => downSeconds.toFixed(0),
+  'Cost of the period': (played) => `${costOf(played).toFixed(1)}${played.unsettled > 0 ? '†' : ''}`,
+  Restarts: ({ restarts, byRestow }) => `${restarts}${byRestow.restarts ? ` (${byRestow.restarts})` : ''}`,
+  Outages: ({ outages, byRestow }) => `${outages}${byRestow.restarts ? ` (${byRestow.outages})` : ''}`,
   'Seconds Pending': ({ pendingSeconds }) => pendingSeconds.toFixed(0),
   'Real seconds': ({ realSeconds }) => realSeconds.toFixed(0),
 };
@@ -46,15 +47,19 @@ const COLUMNS: Readonly<Record<string, (played: Played) => string>> = {
 /** Percentages of Karpenter's cost. */
 const CHANGES: Readonly<Record<string, (row: Row) => number>> = {
   "Restow's cost": ({ karpenter, restow }) => 100 * (costOf(restow) / costOf(karpenter) - 1),
+  'At rest': ({ karpenter, restow }) =>
+    100 *
+    (costOf({ ...restow, bills: restow.atRest }) / costOf({ ...karpenter, bills: karpenter.atRest }) - 1),
   'Lower bound': ({ karpenter, week }) => 100 * (lowestCost(week) / costOf(karpenter) - 1),
 };
 
-/** † marks a tool that had not come to rest before some burst. */
+/** † marks a tool that had not come to rest before some burst. Parentheses hold Restow's own part. */
 export function weekTable(rows: readonly Row[]): string {
-  const header = ['Nodes', 'Pods', ...Object.keys(CHANGES), ...Object.keys(COLUMNS)];
+  const header = ['Nodes', 'Pods', 'Stateful', ...Object.keys(CHANGES), ...Object.keys(COLUMNS)];
   const body = rows.map((row) => [
     row.week.start.nodes.length,
-    row.week.start.workloads.reduce((sum, each) => sum + countReplicas(each), 0),
+    totalReplicas(row.week.start.workloads),
+    totalReplicas(row.week.start.workloads.filter(({ mode }) => mode)),
     ...Object.values(CHANGES).map((change) => `${change(row).toFixed(1)} %`),
     ...Object.values(COLUMNS).map((cell) => `${cell(row.karpenter)} / ${cell(row.restow)}`),
   ]);

@@ -1,11 +1,10 @@
 /** The two sides of the benchmark, as its clock sees them. */
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { DEFAULT_POLICY } from '../../client/agent/config.ts';
 import type { Figures } from '../../client/agent/published.ts';
 import { parseDuration } from '../../src/kubernetes/pods/duration.ts';
 import type { History } from '../../src/planning/damping.ts';
-import { CHART, helm, runContainer } from '../../test/cluster/agent/chart.ts';
+import { runContainer } from '../../test/cluster/agent/chart.ts';
+import { installAsGuide } from '../../test/cluster/agent/guide.ts';
 import type { Api } from '../../test/cluster/api.ts';
 import { priceFile } from '../../test/cluster/karpenter.ts';
 import { until } from '../../test/cluster/scene.ts';
@@ -18,14 +17,13 @@ import type { Meter } from './meter.ts';
 export interface Tool {
   /** Simulated hours for which it will do nothing in an unchanged cluster: 0 while it works, Infinity at rest. */
   idleHours(): Promise<number>;
-  /** Called before a burst of changes. */
-  hold(): Promise<void>;
   /** Lets its timers see skipped hours. */
   age(hours: number): Promise<void>;
 }
 
+/** Simulated seconds per real one. */
+export const SPEED = 30;
 const HOUR_MS = 3_600_000;
-const QUIET_MS = 1_000;
 const MAPS = '/api/v1/namespaces/restow-system/configmaps';
 /** Single-node consolidation is the last method of a pass. */
 const PASSES = /decision_evaluation_duration_seconds_count\{consolidation_type="single".*\} (\d+)/;
@@ -42,7 +40,6 @@ export function karpenterTool(metricsUrl: string, meter: Meter): Tool {
       // The first pass may have begun too early, and the decision of the second shows only after it has been counted.
       return passes >= first.passes + 3 && meter.changedAt === changedAt ? Infinity : 0;
     },
-    hold: async () => undefined,
     age: async () => undefined,
   };
 }
@@ -53,52 +50,46 @@ interface Ledger extends History {
   readonly moved?: readonly { readonly at: string }[];
 }
 
+/** The default policy's timers, on the benchmark's clock. */
+const [INTERVAL, SURPLUS_FOR, COOLDOWN] = [
+  DEFAULT_POLICY.interval,
+  DEFAULT_POLICY.surplusFor,
+  DEFAULT_POLICY.cooldown,
+].map((text) => (parseDuration(text) ?? 0) / SPEED);
+
 /**
- * Installs the chart in automatic mode, and runs the agent's container as a process. The agent plans every real second, and the clock
- * skips the default interval after each cycle. The other timers keep their defaults, and see the skipped time through the ledger.
+ * Installs the chart with the guide's commands, and runs the agent's container as a process.
  * @param settings more chart values, as `helm --set` takes them
  */
-export async function restowTool(cluster: Cluster, meter: Meter, settings?: string): Promise<Tool> {
+export async function restowTool(
+  cluster: Cluster,
+  meter: Meter,
+  karpenter: Tool,
+  settings?: string,
+): Promise<Tool> {
   const { api } = cluster;
-  const values = join(cluster.folder, 'values.json');
-  writeFileSync(
-    values,
-    JSON.stringify({
-      image: { repository: 'restow' },
-      namespaces: ['*'],
-      mode: 'automatic',
-      karpenter: { enabled: true },
-      sweeper: { replicas: 0 },
-      agent: { replicas: 0, config: { policy: { interval: '1s' } } },
-    }),
+  const timers = Object.entries({ interval: INTERVAL, surplusFor: SURPLUS_FOR, cooldown: COOLDOWN }).map(
+    ([name, milliseconds]) => `agent.config.policy.${name}=${milliseconds / 1000}s`,
   );
-  const flags = ['-f', values, '--set-file', `agent.prices=${priceFile(cluster, TYPES)}`];
-  await helm(
-    cluster,
-    'install',
-    'restow',
-    CHART,
-    '--create-namespace',
-    ...flags,
-    ...(settings ? ['--set', settings] : []),
-  );
-  await runContainer(cluster, 'restow-agent');
-  const [interval, cooldown] = [DEFAULT_POLICY.interval, DEFAULT_POLICY.cooldown].map(
-    (text) => parseDuration(text) ?? 0,
-  );
-  let agedAt = 0;
-  let isHeld = false;
-  const setHeld = async (value: boolean) => {
-    isHeld = value;
-    await api.patch('/api/v1/namespaces/restow-system', {
-      metadata: { annotations: { 'restow.dev/paused': `${value}` } },
+  const values = [...timers, ...(settings ? [settings] : [])].join();
+  await installAsGuide(cluster, `--set-file agent.prices=${priceFile(cluster, TYPES)} --set '${values}'`);
+  // The first report takes half a minute of CPU, which the fast clock would turn into a quarter of an hour.
+  const stop = (isStopped: boolean) =>
+    api.patch('/api/v1/namespaces/restow-system', {
+      metadata: { annotations: { 'restow.dev/paused': `${isStopped}` } },
     });
-  };
+  await stop(true);
+  await runContainer(cluster, 'restow-agent');
+  await until(
+    'there is a report',
+    async () => 'report' in (await stored<Figures>(api, 'restow-report', 'figures')),
+    900,
+  );
+  await stop(false);
+  let agedAt = 0;
   return {
-    // A burst is shorter than the default interval. The next cycle comes a whole interval after it, which is the worst case.
-    hold: () => setHeld(true),
     async idleHours() {
-      if (isHeld) return Date.now() - meter.changedAt > QUIET_MS ? interval / HOUR_MS : 0;
+      if ((await karpenter.idleHours()) === 0) return 0;
       const { at = 0, surplusNodes } = await stored<Figures>(api, 'restow-report', 'figures');
       const {
         order,
@@ -106,19 +97,17 @@ export async function restowTool(cluster: Cluster, meter: Meter, settings?: stri
         moved = [],
         backOffs = [],
       } = await stored<Ledger>(api, 'restow-agent', 'ledger');
-      if (order !== undefined || at <= Math.max(meter.changedAt, agedAt)) return 0;
-      if (surplusNodes) return interval / HOUR_MS;
+      if (order !== undefined || surplusNodes || at <= Math.max(meter.changedAt, agedAt)) return 0;
       // The end of a cooldown, or moves that leave the day's count, may allow a new plan.
-      const ends = [
-        Math.max(0, ...Object.values(movedAt)) + cooldown,
-        ...backOffs.map(({ until }) => until),
-        ...moved.map((run) => Date.parse(run.at) + 24 * HOUR_MS),
+      const waits = [
+        (Math.max(0, ...Object.values(movedAt)) + COOLDOWN - at) * SPEED,
+        ...backOffs.map(({ until }) => until - at),
+        ...moved.map((run) => Date.parse(run.at) + 24 * HOUR_MS - at),
       ];
-      return (Math.min(...ends.filter((end) => end > at)) - at + interval) / HOUR_MS;
+      return Math.min(...waits.filter((wait) => wait > 0)) / HOUR_MS;
     },
     async age(hours) {
       await until('the ledger is aged', () => ageLedger(api, hours * HOUR_MS).then(() => true));
-      if (isHeld) await setHeld(false);
       agedAt = Date.now();
     },
   };
@@ -129,17 +118,18 @@ async function stored<T>(api: Api, name: string, key: string): Promise<Partial<T
   return JSON.parse(found?.data[key] ?? '{}');
 }
 
-/** Moves the ledger's times back by so many milliseconds. */
+/** Moves the ledger's times back by so many simulated milliseconds. Only the cooldown runs on the fast clock. */
 async function ageLedger(api: Api, milliseconds: number): Promise<void> {
   const ledger = await stored<Ledger>(api, 'restow-agent', 'ledger');
-  const { surplus, movedAt = {}, moved = [], backOffs = [] } = ledger;
-  if (surplus === undefined && moved.length + backOffs.length === 0) return;
-  const back = (time: number) => Math.round(time - milliseconds);
+  const { movedAt = {}, moved = [], backOffs = [] } = ledger;
+  if (moved.length + backOffs.length === 0) return;
+  const back = (time: number) => Math.floor(time - milliseconds);
   const aged = {
     ...ledger,
     backOffs: backOffs.map((each) => ({ ...each, until: back(each.until) })),
-    surplus: surplus && { ...surplus, since: back(surplus.since) },
-    movedAt: Object.fromEntries(Object.entries(movedAt).map(([key, at]) => [key, back(at)])),
+    movedAt: Object.fromEntries(
+      Object.entries(movedAt).map(([key, at]) => [key, Math.floor(at - milliseconds / SPEED)]),
+    ),
     moved: moved.map((run) => ({ ...run, at: new Date(back(Date.parse(run.at))).toISOString() })),
   };
   await api.patch(`${MAPS}/restow-agent`, [
