@@ -8,6 +8,7 @@ import { counted } from '../../src/model/values/counted.ts';
 import { type Decision, decide } from '../../src/planning/damping.ts';
 import { billOf } from '../../src/planning/realized-saving.ts';
 import { createReport } from '../../src/planning/report/report.ts';
+import { someOf } from '../../src/planning/report/wording.ts';
 import { type Solved, withPermissions } from '../../src/planning/solve-request.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { PoolBudgets } from '../execute/nodes/pool-budgets.ts';
@@ -21,7 +22,7 @@ import { holdOf, windowHold } from './holds.ts';
 import { type Entries, Ledger } from './ledger.ts';
 import { withCounts, withPeakReserve } from './peaks.ts';
 import { type Figures, figuresOf, publish } from './published.ts';
-import { type Reason, someOf } from './reasons.ts';
+import type { Reason } from './reasons.ts';
 import { StatusWriter } from './status.ts';
 
 /** The most plans that one cycle requests. An unchanged cluster requests the same ones again. */

@@ -1,4 +1,5 @@
 /** Finds out why a cycle has no surplus node, by planning without one limit after the other. */
+
 import { billOf } from '../../src/model/bill/statement.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import type { PlanRequest } from '../../src/model/read-question.ts';
@@ -7,11 +8,12 @@ import { type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { type Damping, decide } from '../../src/planning/damping.ts';
 import { ownerKey } from '../../src/planning/rebind.ts';
+import { someOf } from '../../src/planning/report/wording.ts';
 import type { Solve } from '../../src/planning/solve-request.ts';
 import { movesOf } from '../execute/plan/approval.ts';
 import type { BackOff } from './back-off.ts';
 import { DEFAULT_POLICY } from './config.ts';
-import { type Reason, someOf } from './reasons.ts';
+import type { Reason } from './reasons.ts';
 
 /** These searches only need some saving, not the best. */
 const WORK_LIMIT = DEFAULT_POLICY.workLimit / 10;

@@ -1,5 +1,7 @@
 /** The conditions under which the agent begins neither a run nor a slot. */
+
 import type { Node } from 'kubernetes-types/core/v1';
+import { someOf } from '../../src/planning/report/wording.ts';
 import { healthFailure } from '../between/health.ts';
 import { nextOpening, parseWindow, type Window } from '../between/window.ts';
 import { ApiError } from '../cluster/api-error.ts';
@@ -8,7 +10,7 @@ import { currentObjects } from '../cluster/watch-cache.ts';
 import type { RunContext } from '../execute/context.ts';
 import { awaitBudgets } from '../execute/nodes/pool-budgets.ts';
 import { type AgentConfig, DEFAULT_POLICY } from './config.ts';
-import { type Reason, someOf } from './reasons.ts';
+import type { Reason } from './reasons.ts';
 import { isStopped, STOPPED } from './stop-switch.ts';
 
 /** The Cluster Autoscaler's `max-node-startup-time`. */

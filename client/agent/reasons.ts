@@ -41,8 +41,3 @@ export const TROUBLES: readonly ReasonCode[] = [
   'BackOff',
   'Culprit',
 ];
-
-/** Lists the first few names. */
-export function someOf(names: readonly string[]): string {
-  return names.slice(0, 3).join(', ') + (names.length > 3 ? ` and ${names.length - 3} more` : '');
-}

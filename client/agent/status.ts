@@ -1,6 +1,8 @@
 /** The agent's account of itself. It is stored in the cluster, so that every replica and `restow status` can give it. */
+
 import { hostname } from 'node:os';
 import { counted } from '../../src/model/values/counted.ts';
+import { someOf } from '../../src/planning/report/wording.ts';
 import { durationText } from '../between/duration-text.ts';
 import { throwUnless } from '../cluster/api-error.ts';
 import type { Kube } from '../cluster/kube.ts';
@@ -11,7 +13,7 @@ import type { BackOff } from './back-off.ts';
 import type { AgentConfig, Mode } from './config.ts';
 import { type LastPlan, Ledger } from './ledger.ts';
 import { publishData, publishedData } from './published.ts';
-import { REMEDIES, type Reason, someOf, TROUBLES } from './reasons.ts';
+import { REMEDIES, type Reason, TROUBLES } from './reasons.ts';
 
 /** Times are milliseconds since 1970. */
 interface Stored {

@@ -9,11 +9,12 @@ import { inForce, targetNodes } from '../model/options/in-force.ts';
 import { isInPool } from '../model/options/pools.ts';
 import { forbiddenRestarts } from '../model/options/restarts.ts';
 import type { Plan } from '../model/plan.ts';
+import { judged, refusing } from '../model/problem/repair.ts';
 import { requestUnits } from '../model/problem/request-units.ts';
 import { readableUnits, resourceUnits } from '../model/quantity.ts';
 import { byName } from '../model/replicas/placement.ts';
 import { type Replica, replicasOf } from '../model/replicas/replicas.ts';
-import { matchesAnyTerm, requiredTerms, untolerated } from '../model/scheduling/node-selection.ts';
+import { requiredTerms } from '../model/scheduling/node-selection.ts';
 import {
   HOSTNAME,
   labelled,
@@ -250,15 +251,7 @@ class FinalPlacement {
     const terms = requiredTerms(workload);
     const key = JSON.stringify([nodeSelector, terms, tolerations, !spot]);
     const allowed =
-      this.#allowed.get(key) ??
-      this.#schedulable.filter(
-        (node) =>
-          isInPool(nodeSelector, node) &&
-          (spot || node.capacityType !== 'spot') &&
-          !untolerated(node.taints ?? [], tolerations) &&
-          (!terms ||
-            matchesAnyTerm(terms, { name: node.name, labels: new Map(Object.entries(node.labels ?? {})) })),
-      );
+      this.#allowed.get(key) ?? this.#schedulable.filter((node) => !refusing(workload, [], judged(node)));
     this.#allowed.set(key, allowed);
     return allowed;
   }

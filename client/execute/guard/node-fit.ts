@@ -13,7 +13,7 @@ import { maxBigint } from '../../../src/model/decimal.ts';
 import { ErrorList } from '../../../src/model/input/error-list.ts';
 import { formatUnits, unitsOf } from '../../../src/model/quantity.ts';
 import { portsConflict, takenPort } from '../../../src/model/scheduling/host-ports.ts';
-import { matchesAnyTerm, untolerated } from '../../../src/model/scheduling/node-selection.ts';
+import { mismatchOf } from '../../../src/model/scheduling/node-selection.ts';
 
 /** Why a pod cannot start on a node now. */
 export interface Obstacle {
@@ -61,13 +61,11 @@ function nodeObstacle({ ready, unschedulable }: ClusterNode): string | undefined
 }
 
 function selectionObstacle({ demands }: ClusterPod, node: ClusterNode): string | undefined {
-  const taint = untolerated(node.taints, demands.tolerations);
-  if (taint !== undefined)
-    return `has the taint ${taint.key}:${taint.effect}, which the pod does not tolerate`;
-  const label = [...demands.nodeSelector].find(([key, value]) => node.labels.get(key) !== value);
-  if (label !== undefined) return `lacks the label ${label.join('=')}, which the pod's nodeSelector requires`;
-  const matchesAffinity = demands.terms === undefined || matchesAnyTerm(demands.terms, node);
-  return matchesAffinity ? undefined : "does not match the pod's node affinity";
+  const mismatch = mismatchOf(demands, node);
+  const { taint, label } = mismatch ?? {};
+  if (taint) return `has the taint ${taint.key}:${taint.effect}, which the pod does not tolerate`;
+  if (label) return `lacks the label ${label}, which the pod's nodeSelector requires`;
+  return mismatch && "does not match the pod's node affinity";
 }
 
 function capacityObstacle(

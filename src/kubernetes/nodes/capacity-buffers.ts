@@ -1,7 +1,7 @@
 /** Room that an autoscaler keeps free for a CapacityBuffer. If a plan took it, the autoscaler would start a node. */
 import type { Pod } from 'kubernetes-types/core/v1';
 import { type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
-import { matchesAnyTerm, untolerated } from '../../model/scheduling/node-selection.ts';
+import { mismatchOf } from '../../model/scheduling/node-selection.ts';
 import { claimed } from '../groups/node-pool.ts';
 import type { AddOns } from '../input/add-ons.ts';
 import { NO_AMOUNTS, ONE } from '../input/amounts.ts';
@@ -104,13 +104,7 @@ function roomFor(
   node: ClusterNode,
   hosted: readonly ClusterPod[],
 ): number {
-  const accepts =
-    node.ready &&
-    !node.unschedulable &&
-    untolerated(node.taints, demands.tolerations) === undefined &&
-    [...demands.nodeSelector].every(([key, value]) => node.labels.get(key) === value) &&
-    (demands.terms === undefined || matchesAnyTerm(demands.terms, node));
-  if (!accepts) return 0;
+  if (!node.ready || node.unschedulable || mismatchOf(demands, node)) return 0;
   const counts = [...requests]
     .filter(([, amount]) => amount > 0n)
     .map(([resource, amount]) => {

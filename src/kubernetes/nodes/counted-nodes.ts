@@ -1,4 +1,4 @@
-import { matchesAnyTerm } from '../../model/scheduling/node-selection.ts';
+import { mismatchOf } from '../../model/scheduling/node-selection.ts';
 import type { NodeDemands } from '../scheduling/node-demands.ts';
 import type { PodRules } from '../scheduling/pod-rules.ts';
 import type { ClusterNode } from './node.ts';
@@ -30,8 +30,5 @@ function isDemanded(
   node: ClusterNode,
   { nodeSelector, terms }: Pick<NodeDemands, 'nodeSelector' | 'terms'>,
 ): boolean {
-  return (
-    [...nodeSelector].every(([key, value]) => node.labels.get(key) === value) &&
-    (terms === undefined || matchesAnyTerm(terms, node))
-  );
+  return !mismatchOf({ nodeSelector, terms }, node);
 }

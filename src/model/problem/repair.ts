@@ -4,10 +4,10 @@ import type { Misplacing } from '../scheduling/misplaced.ts';
 import type { NodeSelectorTerm, Taint } from '../scheduling/node-scheduling.ts';
 import {
   matchesAnyTerm,
+  mismatchOf,
   requiredTerms,
   type SelectedNode,
   taintsByChoice,
-  untolerated,
 } from '../scheduling/node-selection.ts';
 import type { Node, Workload } from '../snapshot.ts';
 import type { Groups, RunningWorkload } from './groups.ts';
@@ -30,10 +30,13 @@ export function refusing(
   reached: readonly (readonly NodeSelectorTerm[])[],
   node: JudgedNode,
 ): Misplacing | undefined {
-  const terms = requiredTerms({ affinity });
-  const isChosen = Object.entries(nodeSelector).every(([key, value]) => node.labels.get(key) === value);
-  if (!isChosen || (terms && !matchesAnyTerm(terms, node))) return 'node-affinity';
-  if (untolerated(node.taints, tolerations)) return 'taint-toleration';
+  const filter = {
+    nodeSelector: Object.entries(nodeSelector),
+    terms: requiredTerms({ affinity }),
+    tolerations,
+  };
+  const mismatch = mismatchOf(filter, node);
+  if (mismatch) return mismatch.taint ? 'taint-toleration' : 'node-affinity';
   if (node.isSpot && !spot) return 'spot-allowed';
   return reached.every((some) => matchesAnyTerm(some, node)) ? undefined : 'volume-node-affinity';
 }

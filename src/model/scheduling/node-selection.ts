@@ -36,6 +36,25 @@ export function preferredTerms({ affinity }: Pick<Workload, 'affinity'>): readon
 /** The weight of `PreferNoSchedule` and `ScheduleAnyway`, which state none. It is the highest allowed. */
 export const FULL_WEIGHT = 100;
 
+/** What a pod asks of any node, whatever else runs there. */
+export interface NodeFilter {
+  readonly nodeSelector: Iterable<readonly [key: string, value: string]>;
+  readonly terms: readonly NodeSelectorTerm[] | undefined;
+  readonly tolerations?: readonly Toleration[];
+}
+
+/** The first of a pod's node selector, node affinity and tolerations that rules a node out. Without tolerations, taints are ignored. */
+export function mismatchOf(
+  { nodeSelector, terms, tolerations }: NodeFilter,
+  node: SelectedNode & { readonly taints: readonly Taint[] },
+): { readonly label?: string; readonly taint?: Taint } | undefined {
+  for (const [key, value] of nodeSelector)
+    if (node.labels.get(key) !== value) return { label: `${key}=${value}` };
+  if (terms && !matchesAnyTerm(terms, node)) return {};
+  const taint = tolerations && untolerated(node.taints, tolerations);
+  return taint && { taint };
+}
+
 /** Terms are alternatives; no term at all, and a term without requirements, match nothing. */
 export function matchesAnyTerm(terms: readonly NodeSelectorTerm[], node: SelectedNode): boolean {
   return terms.some(({ matchExpressions = [], matchFields = [] }) => {

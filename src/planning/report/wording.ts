@@ -73,7 +73,7 @@ export function sentence(text: string): string {
 }
 
 /** As many names as fit in the given characters. */
-export function someOf(names: readonly string[], characters: number): string {
+export function someOf(names: readonly string[], characters = 120): string {
   let length = 0;
   const shown = names.filter((name, i) => {
     length += name.length + 2;
