@@ -11,8 +11,9 @@ const PACKAGES = {
 
 export const SCRATCH = '/run/restow';
 
-function installTools(): void {
-  const missing = Object.entries(PACKAGES)
+/** @param packages the Debian package of each program */
+export function installTools(packages: Record<string, string>): void {
+  const missing = Object.entries(packages)
     .filter(([tool]) => spawnSync('sh', ['-c', `command -v ${tool}`]).status !== 0)
     .map(([, name]) => name);
   if (missing.length === 0) return;
@@ -26,7 +27,7 @@ function installTools(): void {
  * Restarts this script in new network, mount and PID namespaces. No packet can leave them, and the kernel removes
  * every host, file and process when the script ends.
  */
-export function enterSandbox(): void {
+export function enterSandbox(packages: Record<string, string> = PACKAGES): void {
   if (process.platform !== 'linux') throw new Error('Network namespaces need Linux.');
   if (process.pid === 1 && process.env['RESTOW_SANDBOX']) {
     if (readFileSync('/proc/net/route', 'utf8').trim().includes('\n'))
@@ -37,7 +38,7 @@ export function enterSandbox(): void {
     return;
   }
   process.env['PATH'] += ':/usr/sbin:/sbin';
-  installTools();
+  installTools(packages);
   const user = process.getuid?.() === 0 ? [] : ['--map-root-user'];
   const { status } = spawnSync(
     'unshare',

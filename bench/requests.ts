@@ -1,0 +1,111 @@
+/**
+ * `npm run bench -- requests`: the requests that are lost while pods move between real nodes. bench/results/requests.md
+ * has the method. Finished rounds are kept in .tmp/requests; delete that folder to start again.
+ */
+import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Deployment } from 'kubernetes-types/apps/v1';
+import { textTable } from '../client/terminal/text-table.ts';
+import { RealCluster, ROOT } from '../test/nodes/cluster.ts';
+import { CONNECTIONS, type Tally, withRequests } from '../test/nodes/requests.ts';
+import { deploy, otherNode, planDrain, settle, type Workload } from '../test/nodes/workloads.ts';
+
+/** The workloads of each row of the result. */
+const ROWS: Readonly<Record<string, readonly Workload[]>> = {
+  'Protected, 1 replica': [
+    { name: 'single-a' },
+    { name: 'single-b' },
+    { name: 'single-c', startSeconds: 10 },
+  ],
+  'Protected, 2 replicas': [{ name: 'pair', replicas: 2 }],
+  'No draining': [{ name: 'no-draining', drainSeconds: 0 }],
+  'No draining, no preStop': [{ name: 'no-prestop', drainSeconds: 0, preStopSeconds: 0 }],
+  'No probe': [{ name: 'no-probe', hasProbe: false, startSeconds: 10 }],
+  'StatefulSet, 1 replica': [{ name: 'store', kind: 'StatefulSet' }],
+  'StatefulSet, 2 replicas': [{ name: 'stores', kind: 'StatefulSet', replicas: 2 }],
+};
+const ROUNDS = ['adopt', 'adopt', 'adopt', 'scale', 'scale', 'scale', 'restart', 'drain'] as const;
+type Method = (typeof ROUNDS)[number];
+const FOLDER = join(ROOT, '.tmp/requests');
+
+interface Round {
+  readonly method: Method;
+  readonly seconds: number;
+  /** The cores that processes outside the benchmark used, on average. */
+  readonly otherLoad: number;
+  readonly tallies: readonly Tally[];
+}
+
+/** CPU seconds of processes outside the sandbox, plus a constant. The sandbox's /proc lists only its own processes. */
+function otherCpuSeconds(): number {
+  const sum = (fields: string[]) => fields.reduce((total, ticks) => total + Number(ticks), 0);
+  const all = sum(readFileSync('/proc/stat', 'utf8').split(/ +/).slice(1, 4));
+  const own = globSync('/proc/[0-9]*/stat').flatMap((file) =>
+    existsSync(file) ? readFileSync(file, 'utf8').split(') ')[1].split(' ').slice(11, 15) : [],
+  );
+  return (all - sum(own)) / 100;
+}
+
+/** Prepares to move all pods off a node. @returns the action to measure */
+async function prepare(cluster: RealCluster, method: Method, node: string): Promise<() => Promise<unknown>> {
+  if (method === 'drain') return () => cluster.kubectl(`drain ${node}`);
+  if (method !== 'restart') return (await planDrain(cluster, node, method)).apply;
+  await cluster.kubectl(`cordon ${node}`);
+  return () => cluster.kubectl('rollout restart deployments,statefulsets');
+}
+
+async function play(cluster: RealCluster, method: Method, node: string): Promise<Round> {
+  // StatefulSets move only where pods are gated.
+  const workloads = Object.values(ROWS)
+    .flat()
+    .filter(({ kind }) => method !== 'adopt' || kind === undefined);
+  await deploy(cluster, workloads, node);
+  const action = await prepare(cluster, method, node);
+  const generation = async () =>
+    (await cluster.api.get<Deployment>('/apis/apps/v1/namespaces/default/deployments/pair')).metadata
+      ?.generation;
+  const [before, started, cpu] = [await generation(), performance.now(), otherCpuSeconds()];
+  const tallies = await withRequests(cluster, workloads, async () => {
+    await action();
+    await settle(cluster, workloads, otherNode(node));
+  });
+  const isDeploymentChanged = before !== (await generation());
+  if (isDeploymentChanged !== (method === 'scale' || method === 'restart'))
+    throw new Error(`the pods did not move by ${method}`);
+  const seconds = (performance.now() - started) / 1000;
+  return { method, seconds, otherLoad: (otherCpuSeconds() - cpu) / seconds, tallies };
+}
+
+function table(rounds: readonly Round[]): string[] {
+  const rows = Object.entries(ROWS).flatMap(([row, workloads]) =>
+    [...Map.groupBy(rounds, ({ method }) => method)].flatMap(([method, some]) => {
+      const tallies = some
+        .flatMap((round) => round.tallies)
+        .filter(({ workload }) => workloads.some(({ name }) => name === workload));
+      const moves = some.length * workloads.reduce((sum, { replicas = 1 }) => sum + replicas, 0);
+      const cells = CONNECTIONS.map((kind) => {
+        const own = tallies.filter(({ connection }) => connection === kind);
+        return `${own.flatMap(({ errors }) => errors).length} of ${own.reduce((sum, { sent }) => sum + sent, 0)}`;
+      });
+      return tallies.length > 0 ? [[row, method, `${moves}`, ...cells]] : [];
+    }),
+  );
+  return textTable([['Workload', 'Method', 'Moves', 'Lost, new', 'Lost, kept alive'], ...rows]);
+}
+
+const fileOf = (round: number) => join(FOLDER, `${round}.json`);
+const open = [...ROUNDS.keys()].filter((round) => !existsSync(fileOf(round)));
+if (open.length > 0) {
+  const cluster = await RealCluster.start();
+  mkdirSync(FOLDER, { recursive: true });
+  for (const [i, round] of open.entries()) {
+    const played = await play(cluster, ROUNDS[round], `node-${1 + (i % 2)}`);
+    writeFileSync(fileOf(round), JSON.stringify(played));
+    console.error(`Round ${round + 1} of ${ROUNDS.length} is done.`);
+  }
+}
+const rounds = ROUNDS.map((_, round): Round => JSON.parse(readFileSync(fileOf(round), 'utf8')));
+console.log(table(rounds).join('\n'));
+for (const { method, seconds, otherLoad } of rounds)
+  console.log(`${method}: ${seconds.toFixed(0)} s, while other processes used ${otherLoad.toFixed(2)} cores`);
+process.exit();
