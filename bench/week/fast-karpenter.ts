@@ -9,6 +9,9 @@ const SOURCE = join(import.meta.dirname, '../../test/cluster/build/karpenter');
 /** How long a node is spared after a pod was nominated for it. Scaled, it would end before a busy scheduler binds the pod. */
 export const NOMINATION_SECONDS = 2;
 
+/** How long Karpenter trusts its finding that an unchanged cluster is consolidated. */
+export const RECHECK_SECONDS = 6;
+
 /** Edits by file, as pairs of old and new text. */
 function editsFor(speed: number): Record<string, string[][]> {
   const scaled = (...texts: string[]) => texts.map((text) => [text, `${text} / ${speed}`]);
@@ -34,9 +37,8 @@ function editsFor(speed: number): Record<string, string[][]> {
       ...retries('Sleep(time.Second'),
       ...scaled('5 * time.Second'),
     ],
-    // Every pass examines the cluster, so a pass without a decision shows that Karpenter is at rest.
     'pkg/controllers/state/cluster.go': [
-      ['c.clock.Since(state) < time.Minute*5', 'c.clock.Since(state) < 0'],
+      ['c.clock.Since(state) < time.Minute*5', `c.clock.Since(state) < ${RECHECK_SECONDS}*time.Second`],
     ],
     'pkg/controllers/state/statenode.go': [
       [

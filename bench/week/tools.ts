@@ -10,7 +10,7 @@ import { priceFile } from '../../test/cluster/karpenter.ts';
 import { until } from '../../test/cluster/scene.ts';
 import type { Cluster } from '../../test/cluster/start.ts';
 import { TYPES } from '../karpenter/clusters.ts';
-import { NOMINATION_SECONDS } from './fast-karpenter.ts';
+import { NOMINATION_SECONDS, RECHECK_SECONDS } from './fast-karpenter.ts';
 import type { Meter } from './meter.ts';
 
 /** A tool reports its own progress, so a busy machine slows the benchmark without cutting the tool short. */
@@ -34,7 +34,7 @@ export function karpenterTool(metricsUrl: string, meter: Meter): Tool {
   return {
     async idleHours() {
       const { changedAt } = meter;
-      if (Date.now() - changedAt < NOMINATION_SECONDS * 1000) return 0;
+      if (Date.now() - changedAt < (NOMINATION_SECONDS + RECHECK_SECONDS) * 1000) return 0;
       const passes = Number(PASSES.exec(await (await fetch(metricsUrl)).text())?.[1] ?? 0);
       if (first.changedAt !== changedAt) first = { changedAt, passes };
       // The first pass may have begun too early, and the decision of the second shows only after it has been counted.
@@ -71,9 +71,11 @@ export async function restowTool(
   const timers = Object.entries({ interval: INTERVAL, surplusFor: SURPLUS_FOR, cooldown: COOLDOWN }).map(
     ([name, milliseconds]) => `agent.config.policy.${name}=${milliseconds / 1000}s`,
   );
-  const values = [...timers, ...(settings ? [settings] : [])].join();
+  // The fast clock would turn a default search into minutes.
+  const work = `agent.config.policy.workLimit=${DEFAULT_POLICY.workLimit / 10}`;
+  const values = [...timers, work, ...(settings ? [settings] : [])].join();
   await installAsGuide(cluster, `--set-file agent.prices=${priceFile(cluster, TYPES)} --set '${values}'`);
-  // The first report takes half a minute of CPU, which the fast clock would turn into a quarter of an hour.
+  // The first report takes several searches, and is made before the clock starts.
   const stop = (isStopped: boolean) =>
     api.patch('/api/v1/namespaces/restow-system', {
       metadata: { annotations: { 'restow.dev/paused': `${isStopped}` } },
