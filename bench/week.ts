@@ -12,7 +12,7 @@ const { values } = readFlags(process.argv.slice(2), {
   // Each cluster as NODES, or NODES:PERCENT with the share of stateful replicas.
   nodes: { type: 'string', default: '15:25,16:0,17:10,18:25,20:0,30:10' },
   days: { type: 'string', default: '2' },
-  seed: { type: 'string', default: '38000' },
+  seed: { type: 'string', default: '39000' },
   sides: { type: 'string', default: 'karpenter,restow' },
   set: { type: 'string' },
   results: { type: 'string', default: join(homedir(), '.cache/restow/week') },
@@ -26,10 +26,10 @@ if (sides.length < values.sides.split(',').length) throw new UsageError(`--sides
 /** Plays the sides that have no result on disk. They run together and start each burst together, so they share the load. */
 async function resultsOf(week: Week, cluster: string): Promise<Map<Side, Played>> {
   const settingsOf = (side: Side) => (side === 'karpenter' ? undefined : values.set);
-  const nameOf = (side: Side) =>
+  const nameOf = (side: Side, length = days) =>
     join(
       values.results,
-      [values.seed, cluster, days, side, settingsOf(side) ?? []].flat().map(encodeURIComponent).join('-'),
+      [values.seed, cluster, length, side, settingsOf(side) ?? []].flat().map(encodeURIComponent).join('-'),
     );
   const isDone = (side: Side) => existsSync(`${nameOf(side)}.json`);
   const open = sides.filter((side) => !isDone(side));
@@ -39,10 +39,15 @@ async function resultsOf(week: Week, cluster: string): Promise<Map<Side, Played>
       if (waiting.push(resolve) === open.length) for (const release of waiting.splice(0)) release();
     });
   await Promise.all(
-    open.map(async (side) => {
-      const played = await play(week, side, { name: nameOf(side), settings: settingsOf(side), meet });
-      writeFileSync(`${nameOf(side)}.json`, JSON.stringify(played));
-    }),
+    open.map((side) =>
+      play(week, side, {
+        name: nameOf(side),
+        settings: settingsOf(side),
+        meet,
+        save: (played) =>
+          writeFileSync(`${nameOf(side, Math.min(days, played.hours / 24))}.json`, JSON.stringify(played)),
+      }),
+    ),
   );
   return new Map(
     SIDES.filter(isDone).map((side) => [side, JSON.parse(readFileSync(`${nameOf(side)}.json`, 'utf8'))]),

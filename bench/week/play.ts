@@ -38,6 +38,8 @@ export interface Playing {
   readonly settings: string | undefined;
   /** Resolves once the other sides have reached the same hour. */
   readonly meet: () => Promise<void>;
+  /** Called with the result of the first days, whenever one has ended. */
+  readonly save: (played: Played) => void;
 }
 
 const BATCH_FLAGS = ['--batch-max-duration=1s', '--batch-idle-duration=200ms'];
@@ -46,8 +48,8 @@ const BATCH_FLAGS = ['--batch-max-duration=1s', '--batch-idle-duration=200ms'];
 export async function play(
   { start, bursts, hours }: Week,
   side: Side,
-  { name, settings, meet }: Playing,
-): Promise<Played> {
+  { name, settings, meet, save }: Playing,
+): Promise<void> {
   const cluster = await startCluster({ version: '1.34', silence: 3600, admissionPolicies: false });
   const { api } = cluster;
   const stops: (() => void)[] = [];
@@ -64,7 +66,7 @@ export async function play(
     const begun = Date.now();
     await allowDisruption(api, side === 'when-empty' ? 'WhenEmpty' : 'WhenEmptyOrUnderutilized');
     const atRest: Played['bills'] = [];
-    let [unsettled, waited] = [0, 0];
+    let [unsettled, waited, saved] = [0, 0, 0];
     for (const { hour, changes } of [...bursts, { hour: hours, changes: [] }]) {
       if (!(await runUntil(hour, meter, tool))) unsettled++;
       const { bills, restarts, pendingSeconds } = meter.totals;
@@ -73,6 +75,17 @@ export async function play(
       console.error(
         `${start.nodes.length} nodes, ${side}, hour ${hour}: ${bills.at(-1)?.[1].toFixed(3)} per hour, ${restarts} restarts, ${pendingSeconds.toFixed(0)} s Pending, ${Math.round((rested - begun) / 1000)} s`,
       );
+      const ended = 24 * Math.floor(hour / 24);
+      if (ended > saved) {
+        saved = ended;
+        save({
+          ...meter.totals,
+          hours: ended,
+          atRest,
+          unsettled,
+          realSeconds: (rested - begun - waited) / 1000,
+        });
+      }
       if (changes.length > 0) await meter.standStill(meet);
       waited += Date.now() - rested;
       for (const change of changes) {
@@ -82,7 +95,6 @@ export async function play(
       }
       meter.changedAt = Date.now();
     }
-    return { ...meter.totals, hours, atRest, unsettled, realSeconds: (Date.now() - begun - waited) / 1000 };
   } finally {
     for (const stop of stops) stop();
     for (const log of ['restow-agent.log', 'karpenter.log'])
