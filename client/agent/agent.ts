@@ -9,6 +9,7 @@ import type { Terminal } from '../terminal/terminal.ts';
 import { type ClusterView, viewCluster } from './cluster-view.ts';
 import type { AgentConfig, Planning } from './config.ts';
 import { type DuePlan, PlanningCycle } from './cycle.ts';
+import { nodesChanging } from './holds.ts';
 import { Orders } from './orders.ts';
 import { Service } from './service.ts';
 
@@ -18,6 +19,9 @@ const PAUSE_MS = 10_000;
 const POLL_MS = 1_000;
 /** A service considers a deployment stale after a day without uploads. */
 const CONFIRM_MS = 3_600_000;
+
+/** Cycles for which a due plan waits for an autoscaler. In a large cluster, some node is always changing. */
+const MAX_DEFERRALS = 6;
 
 /** One step of a loop. @returns milliseconds until the next */
 type Step = () => Promise<number>;
@@ -39,6 +43,7 @@ export class Agent {
   readonly #network: NetworkMonitor | undefined;
   #sent: { digest: string; at: number } | undefined;
   #requested: string | undefined;
+  #deferrals = 0;
 
   constructor(
     kube: Kube,
@@ -104,12 +109,29 @@ export class Agent {
       };
       const view = await this.#view().catch(blind);
       const due = await cycle.run(view, at, signal).catch(blind);
-      // After a refusal, the next cycle plans around its cause.
-      if (due && isAutomatic)
-        return (await this.#orders.start(due, view.seen)) ? 0 : Math.min(planning.interval, PAUSE_MS);
-      if (due && !isAutomatic) await this.#request(due);
+      if (due === undefined) this.#deferrals = 0;
+      else if (isAutomatic) return this.#start(due, view, cycle, planning);
+      else await this.#request(due);
       return planning.interval;
     };
+  }
+
+  /** Starts a due plan, unless an autoscaler is about to outdate it. @returns milliseconds until the next step */
+  async #start(
+    due: DuePlan,
+    { seen }: ClusterView,
+    cycle: PlanningCycle,
+    { interval }: Planning,
+  ): Promise<number> {
+    const changing =
+      this.#deferrals++ < MAX_DEFERRALS && (await nodesChanging(this.#kube, seen.collected.all('Node')));
+    if (changing) {
+      await cycle.status.set(changing);
+      return interval;
+    }
+    this.#deferrals = 0;
+    // After a refusal, the next cycle plans around its cause.
+    return (await this.#orders.start(due, seen)) ? 0 : Math.min(interval, PAUSE_MS);
   }
 
   async #view(): Promise<ClusterView> {

@@ -1,6 +1,7 @@
 /** The conditions under which the agent begins neither a run nor a slot. */
 
 import type { Node } from 'kubernetes-types/core/v1';
+import { LEAVING_TAINTS } from '../../src/kubernetes/pins/annotations.ts';
 import { someOf } from '../../src/planning/report/wording.ts';
 import { healthFailure } from '../between/health.ts';
 import { nextOpening, parseWindow, type Window } from '../between/window.ts';
@@ -9,6 +10,7 @@ import type { Kube } from '../cluster/kube.ts';
 import { currentObjects } from '../cluster/watch-cache.ts';
 import type { RunContext } from '../execute/context.ts';
 import { awaitBudgets } from '../execute/nodes/pool-budgets.ts';
+import { poolsOf, shield } from '../execute/nodes/shield.ts';
 import { type AgentConfig, DEFAULT_POLICY } from './config.ts';
 import type { Reason } from './reasons.ts';
 import { isStopped, STOPPED } from './stop-switch.ts';
@@ -54,6 +56,21 @@ function isExpected(node: Node, now: number): boolean {
   return deletionTimestamp === undefined && !isStarting;
 }
 
+/**
+ * Whether an autoscaler is draining a node, or has changed the nodes since the plan's snapshot. The pods that it
+ * evicts would take the room that the plan needs.
+ */
+export async function nodesChanging(kube: Kube, planned: readonly Node[]): Promise<Reason | undefined> {
+  const current = (await currentObjects(kube, 'Node')).items as Node[];
+  const namesOf = (nodes: readonly Node[]) => new Set(nodes.map(({ metadata }) => metadata?.name ?? ''));
+  const leaving = [...planned, ...current].filter(({ spec }) =>
+    spec?.taints?.some(({ key }) => LEAVING_TAINTS.has(key)),
+  );
+  const names = [...namesOf(current).symmetricDifference(namesOf(planned)).union(namesOf(leaving))];
+  if (names.length === 0) return undefined;
+  return { code: 'NodesChanging', detail: `an autoscaler is adding or removing ${someOf(names)}` };
+}
+
 export function windowHold({ terms: { windows = [] } }: AgentConfig): Reason | undefined {
   const now = Date.now();
   const until = nextOpening(
@@ -79,6 +96,11 @@ export async function holdInRun(
   // An approved plan waits for its first window, because it holds no node until then.
   const mayWait = sources.length === 0 || (isApproved && progress.batches === undefined);
   try {
+    // Karpenter would otherwise keep the budget in use, and change the cluster under the plan.
+    if (!isApproved && progress.batches === undefined) {
+      const nodes = (await currentObjects(context.kube, 'Node')).items as Node[];
+      await shield(context.kube, progress.run, poolsOf(new Set(sources), nodes));
+    }
     const excess = sources.length > 0 ? await awaitBudgets(context, sources, 'Underutilized') : undefined;
     if (excess) return { code: 'DisruptionBudget', detail: excess.why };
     return (await holdOf(context.kube, config)) ?? (mayWait ? undefined : windowHold(config));

@@ -18,6 +18,7 @@ export const REMEDIES = {
   Cooldown: 'shorten policy.cooldown',
   MovesPerDay: 'raise policy.movesPerDay',
   NoRemover: "remove them yourself, or set emptied in the agent's configuration",
+  NodesChanging: 'wait; after six cycles the run starts anyway',
   MinimumSaving: 'lower policy.minimumSaving',
   Policy: 'allow these moves in the policy, if the cluster supports them',
   Reserve: 'choose a smaller policy.reserve',

@@ -1,6 +1,8 @@
 /** Builds the input of a plan repair from the journal and the current cluster. */
+
 import { CORDONED } from '../../../src/kubernetes/pins/annotations.ts';
 import { withoutPlaceholders } from '../../../src/model/options/placeholders.ts';
+import { forbiddenRestarts, isReplicatedOnly } from '../../../src/model/options/restarts.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { Move } from '../../../src/model/plan.ts';
 import { occupiedNodes } from '../../../src/model/replicas/placement.ts';
@@ -71,7 +73,7 @@ export function repairInputOf(
       .all('Namespace')
       .flatMap(({ metadata }) => (metadata?.deletionTimestamp ? [metadata.name] : [])),
   );
-  const pinReason = pinReasons(state, approval, plannedSlots, capabilities);
+  const pinReason = pinReasons(state, approval, plannedSlots, capabilities, options);
   const restricted = pinReplicas(current, (workload, replica) =>
     terminating.has(workload.namespace) ? 'its namespace is being deleted' : pinReason(workload, replica),
   );
@@ -129,18 +131,21 @@ function pinReasons(
   { namespaces, limits, adopt }: Approval,
   plannedSlots: readonly RunSlot[],
   capabilities: Capabilities,
+  options: Options,
 ): (workload: Workload, replica: Replica) => string | undefined {
   const impossible = new Map(
     unsupported(state, { ...capabilities, adopt }).map((each) => [each.workload, each.reason]),
   );
   const planned = new Map(movesOf(plannedSlots).map((move) => [podKey(move), move.mode]));
   const excluded = new Set(limits?.exclude?.workloads?.map(ownerKey));
+  // Under `restarts: replicated` the workload keeps serving, so a repair may add such restarts.
+  const addsDowntime = forbiddenRestarts(state.snapshot, isReplicatedOnly(options) ? options : {});
   const untouched = new Set(limits?.exclude?.nodes);
   return (each, { name, node }) => {
     const workload = workloadKey(each);
     const mode = planned.get(podKey({ workload, replica: name }));
     if (impossible.has(workload)) return impossible.get(workload);
-    if (each.mode === 'recreate' && mode !== 'recreate') return 'moving it would add downtime';
+    if (addsDowntime(each) && mode !== 'recreate') return 'moving it would add downtime';
     const isCovered =
       !untouched.has(node) &&
       !excluded.has(ownerKey(workload)) &&

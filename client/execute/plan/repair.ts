@@ -1,5 +1,7 @@
 /** Repairs the rest of a plan after the cluster has drifted from it. The checker validates every result. */
+
 import { money } from '../../../src/model/decimal.ts';
+import { isReplicatedOnly } from '../../../src/model/options/restarts.ts';
 import type { Options } from '../../../src/model/options.ts';
 import { occupiedNodes } from '../../../src/model/replicas/placement.ts';
 import { workloadKey } from '../../../src/model/snapshot.ts';
@@ -149,7 +151,9 @@ async function extend(
   };
   const limits = {
     maxMoves: Math.min(movesLeft - movesOf(base).length, 1_000_000),
-    maxDowntime: Math.max(0, downtimeOf(plannedSlots) - downtimeOf(base)),
+    ...(!isReplicatedOnly(options) && {
+      maxDowntime: Math.max(0, downtimeOf(plannedSlots) - downtimeOf(base)),
+    }),
     workLimit: WORK_LIMIT,
   };
   const budgets = { ...approval.limits?.budgets };

@@ -82,7 +82,7 @@ describe('the status says why nothing happens, and what to change', () => {
       {},
     ],
     [
-      /Policy: a could go if shop\/db could move: .*recreated pod/,
+      /Policy: a could go if shop\/db could move: it would restart/,
       [...nodes(), ...statefulSet('db', ['a']), ...deployment('api', ['b', 'c'])],
       { minimumSaving: '2' },
       {},

@@ -9,6 +9,7 @@ import { repairInputOf } from '../../../client/execute/plan/repair-input.ts';
 import { runSpecOf } from '../../../client/execute/plan/run-spec.ts';
 import { savingText } from '../../../client/execute/plan/saving.ts';
 import { embedded } from '../../../client/planner/embedded.ts';
+import type { Options } from '../../../src/model/options.ts';
 import { deployment, node, pod, statefulSet } from '../../kubernetes/objects.ts';
 
 type Json = Record<string, unknown>;
@@ -23,10 +24,11 @@ const plan = await embedded.plan({
   options: { allowRecreate: true, workLimit: 200_000 },
 });
 
-async function repaired(objects: Json[], changed: Partial<Approval> = {}) {
+async function repaired(objects: Json[], changed: Partial<Approval> = {}, options?: Options) {
   const seen = cluster(objects);
   const runSpec = {
     ...runSpecOf(plan, seen.snapshot, {}),
+    ...(options && { options }),
     approval: { ...approve(plan, seen.snapshot), ...changed },
   };
   const result = await repair(repairInputOf(seen, runSpec, { slot: 0 }, { ungated: undefined }));
@@ -82,6 +84,13 @@ test.each([
   const { moves, skipped, waitsFor } = await repaired([...WEB, ...newcomers], limits);
   expect({ moves, waitsFor }).toEqual({ moves: [], waitsFor: undefined });
   expect(skipped.get('a')?.why).toMatch(why);
+});
+
+test('under restarts: replicated, a repair restarts a newcomer whose owner allows it', async () => {
+  const annotations = { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'true' };
+  const db = statefulSet('db', ['a', 'b'], { annotations });
+  const { moves } = await repaired([...WEB, ...db], {}, { restarts: 'replicated', keepSpread: false });
+  expect(moves).toEqual(['db-0 b', 'web-0 b', 'web-1 b']);
 });
 
 test('a node that the reserve needs after growth stays, and the repair says so', async () => {
