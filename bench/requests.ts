@@ -2,8 +2,10 @@
  * `npm run bench -- requests`: the requests that are lost while pods move between real nodes. bench/results/requests.md
  * has the method. Finished rounds are kept in .tmp/requests; delete that folder to start again.
  */
+
 import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Deployment } from 'kubernetes-types/apps/v1';
 import { textTable } from '../client/terminal/text-table.ts';
 import { RealCluster, ROOT } from '../test/nodes/cluster.ts';
@@ -12,11 +14,10 @@ import { deploy, otherNode, planDrain, settle, type Workload } from '../test/nod
 
 /** The workloads of each row of the result. */
 const ROWS: Readonly<Record<string, readonly Workload[]>> = {
-  'Protected, 1 replica': [
-    { name: 'single-a' },
-    { name: 'single-b' },
-    { name: 'single-c', startSeconds: 10 },
-  ],
+  'Protected, 1 replica': [0, 0, 0, 0, 0, 10].map((startSeconds, i) => ({
+    name: `single-${i}`,
+    startSeconds,
+  })),
   'Protected, 2 replicas': [{ name: 'pair', replicas: 2 }],
   'No draining': [{ name: 'no-draining', drainSeconds: 0 }],
   'No draining, no preStop': [{ name: 'no-prestop', drainSeconds: 0, preStopSeconds: 0 }],
@@ -24,7 +25,7 @@ const ROWS: Readonly<Record<string, readonly Workload[]>> = {
   'StatefulSet, 1 replica': [{ name: 'store', kind: 'StatefulSet' }],
   'StatefulSet, 2 replicas': [{ name: 'stores', kind: 'StatefulSet', replicas: 2 }],
 };
-const ROUNDS = ['adopt', 'adopt', 'adopt', 'scale', 'scale', 'scale', 'restart', 'drain'] as const;
+const ROUNDS = ['adopt', 'adopt', 'scale', 'scale', 'restart', 'drain'] as const;
 type Method = (typeof ROUNDS)[number];
 const FOLDER = join(ROOT, '.tmp/requests');
 
@@ -46,6 +47,16 @@ function otherCpuSeconds(): number {
   return (all - sum(own)) / 100;
 }
 
+/** Beside other work the guests stall, and requests time out whether or not a pod moves. */
+async function awaitIdleCores(): Promise<void> {
+  for (let isFirst = true; ; isFirst = false) {
+    const before = otherCpuSeconds();
+    await sleep(3_000);
+    if ((otherCpuSeconds() - before) / 3 < 0.3) return;
+    if (isFirst) console.error('Waiting for other work on this machine to end.');
+  }
+}
+
 /** Prepares to move all pods off a node. @returns the action to measure */
 async function prepare(cluster: RealCluster, method: Method, node: string): Promise<() => Promise<unknown>> {
   if (method === 'drain') return () => cluster.kubectl(`drain ${node}`);
@@ -61,6 +72,7 @@ async function play(cluster: RealCluster, method: Method, node: string): Promise
     .filter(({ kind }) => method !== 'adopt' || kind === undefined);
   await deploy(cluster, workloads, node);
   const action = await prepare(cluster, method, node);
+  await awaitIdleCores();
   const generation = async () =>
     (await cluster.api.get<Deployment>('/apis/apps/v1/namespaces/default/deployments/pair')).metadata
       ?.generation;

@@ -1,6 +1,6 @@
 /** The built image under the chart's defaults: its user, read-only root, probes, limits and replica counts. */
 import assert from 'node:assert/strict';
-import { chmodSync, cpSync, mkdirSync, readFileSync } from 'node:fs';
+import { chmodSync, cpSync, mkdirSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Node } from 'kubernetes-types/core/v1';
 import { isReady, pushImage, type RealCluster } from './cluster.ts';
@@ -21,7 +21,7 @@ const POLICY = 'reserve=none interval=20s surplusFor=20s';
 async function pushBase(cluster: RealCluster): Promise<void> {
   const root = join(cluster.folder, 'base');
   const libraries = (await cluster.run('ldd', [process.execPath])).match(/\/\S+/g) ?? [];
-  for (const file of [...libraries, '/usr/bin/env']) cpSync(file, join(root, file), { dereference: true });
+  for (const file of [...libraries, '/usr/bin/env']) cpSync(realpathSync(file), join(root, file));
   cpSync(process.execPath, join(root, 'usr/local/bin/node'));
   mkdirSync(join(root, 'tmp'));
   chmodSync(join(root, 'tmp'), 0o1777);
