@@ -1,7 +1,6 @@
 #!/usr/bin/env node
 /** The entry point of `kubectl restow`. kubectl finds a plugin on the PATH by this name. */
-import { runCommand } from './commands/command.ts';
-import { network } from './network/command.ts';
+import { type Command, runCommand } from './commands/command.ts';
 import { sanitized } from './terminal/sanitize.ts';
 import { TERMINAL } from './terminal/terminal.ts';
 
@@ -10,9 +9,15 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code !== 'EPIPE') throw error;
 });
 
+/** Commands that start without loading the others: probes run on every node, and a plan is most people's first command. */
+const STANDALONE = new Map<string, () => Promise<Command>>([
+  ['network', async () => (await import('./network/command.ts')).network],
+  ['plan', async () => (await import('./commands/plan.ts')).plan],
+]);
+
 async function main(argv: readonly string[]): Promise<number> {
-  // Probes run on every node, so they do not load the other commands.
-  if (argv[0] === 'network') return runCommand('network', network, argv.slice(1), sanitized(TERMINAL));
+  const command = await STANDALONE.get(argv[0])?.();
+  if (command) return runCommand(argv[0], command, argv.slice(1), sanitized(TERMINAL));
   return (await import('./run.ts')).run(argv, TERMINAL);
 }
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { JsonRecord } from '../../src/input/record.ts';
 import { readNodes } from '../../src/kubernetes/groups/templates.ts';
 import { kindNamed } from '../../src/kubernetes/input/kinds.ts';
-import type { ObjectSet } from '../../src/kubernetes/input/object-set.ts';
+import { ObjectSet } from '../../src/kubernetes/input/object-set.ts';
 import { describesNodeGroups } from '../../src/kubernetes/input/prune.ts';
 import { SPECIAL_KINDS } from '../../src/kubernetes/machines/machine-type.ts';
 import { EMPTY_DIR_POLICIES } from '../../src/kubernetes/pins/empty-dirs.ts';
@@ -35,7 +35,7 @@ import { sanitized } from '../terminal/sanitize.ts';
 import { TERMINAL, type Terminal } from '../terminal/terminal.ts';
 import { collectAddOns, collectServices } from './add-ons.ts';
 import { type Collected, collect, collectedFrom, collectNodeGroups } from './collect.ts';
-import { Kube } from './kube.ts';
+import type { Kube } from './kube.ts';
 import { measuredNetwork, readNetwork, withZoneLatency } from './network.ts';
 import { costsOfOpenCost, costsOfPrometheus } from './node-costs.ts';
 import type { GivenPrices } from './prices-file.ts';
@@ -101,7 +101,7 @@ export async function seen(
 ): Promise<ClusterState> {
   return load(values, warn, async (source, prices, title) => {
     const given = { ...assumed, ...prices };
-    if (source instanceof Kube) {
+    if (!(source instanceof ObjectSet)) {
       const collected = await collect(source);
       const cluster = read(
         collected,
@@ -145,7 +145,7 @@ export async function seenForPlanning(
       deferOffers,
     };
     try {
-      if (source instanceof Kube) return await prepareLive(source, settings, usage);
+      if (!(source instanceof ObjectSet)) return await prepareLive(source, settings, usage);
       if (usage.source === 'metrics-api') throw new UsageError('--usage metrics-api needs a live cluster');
       for (const object of await usageHistory(usage, note)) source.add(object, 'Prometheus');
       const prepared = prepareDump(source, settings);
@@ -210,7 +210,8 @@ async function load(values: ClusterValues, warn: Warn, convert: Convert): Promis
   const title = paths.join(', ');
   const input = paths.length > 0 ? await readClusterFiles(paths, values.readText) : undefined;
   let cluster: ClusterState;
-  if (!input) cluster = { ...(await convert(connect(values), prices, 'the cluster')), origin: 'cluster' };
+  if (!input)
+    cluster = { ...(await convert(await connect(values), prices, 'the cluster')), origin: 'cluster' };
   else if ('objects' in input) cluster = { ...(await convert(input.objects, prices, title)), origin: 'dump' };
   else cluster = fromSnapshot(input.document, values, title);
   const { snapshot, collected } = cluster;
@@ -223,7 +224,7 @@ async function load(values: ClusterValues, warn: Warn, convert: Convert): Promis
   return { ...cluster, snapshot: between === undefined ? known : withZoneLatency(known, between) };
 }
 
-function connect(values: ClusterValues): Kube {
+export async function connect(values: ClusterValues): Promise<Kube> {
   const home = join(homedir(), '.kube', 'config');
   const { KUBECONFIG, KUBERNETES_SERVICE_HOST } = process.env;
   if (!values.kubeconfig && !KUBECONFIG && !KUBERNETES_SERVICE_HOST && !existsSync(home))
@@ -231,7 +232,8 @@ function connect(values: ClusterValues): Kube {
       `no kubeconfig was found. Pass --kubeconfig FILE, or give a dump as FILE. To take one:\n  ${DUMP_COMMAND} > dump.json`,
       2,
     );
-  return new Kube(values);
+  // The Kubernetes client takes as long to load as a small dump takes to plan.
+  return new (await import('./kube.ts')).Kube(values);
 }
 
 function fromSnapshot(document: JsonRecord, values: ClusterValues, title: string): ClusterState {

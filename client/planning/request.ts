@@ -4,8 +4,7 @@ import type { Snapshot } from '../../src/model/snapshot.ts';
 import type { CatalogSettings } from '../../src/planning/alternatives.ts';
 import { withPermissions } from '../../src/planning/solve-request.ts';
 import { withUnsupported } from '../../src/planning/unsupported.ts';
-import { Kube } from '../cluster/kube.ts';
-import { type ClusterState, type ClusterValues, seenForPlanning } from '../cluster/source.ts';
+import { type ClusterState, type ClusterValues, connect, seenForPlanning } from '../cluster/source.ts';
 import { withRemover } from '../execute/nodes/removers.ts';
 import { unsupportedIn } from '../execute/plan/capabilities.ts';
 import { Failure } from '../terminal/failure.ts';
@@ -37,7 +36,7 @@ export async function readRequest(
       `--catalog${isConverted ? ' FILE' : ''} needs a dump or a cluster. For a snapshot, set options.openable in the file.`,
       2,
     );
-  const unsupported = cluster.origin === 'cluster' ? await unsupportedIn(new Kube(values), cluster) : [];
+  const unsupported = cluster.origin === 'cluster' ? await unsupportedIn(await connect(values), cluster) : [];
   const snapshot = withUnsupported(withinRemover(cluster, values.emptied), unsupported);
   const { options } = questionOf(values, cluster);
   if (values['time-limit'] !== undefined) options['workLimit'] ??= MAX_WORK_LIMIT;
