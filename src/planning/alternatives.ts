@@ -75,6 +75,7 @@ function offersOf(snapshot: Snapshot, objects: ObjectIndex, settings: CatalogSet
     volumes: objects.all('PersistentVolume'),
     storageClasses: objects.all('StorageClass'),
     prices: settings.prices,
+    bySite: new Map(),
   };
   const notes: string[] = [];
   const special = Object.fromEntries((settings.offer ?? []).map((kind) => [kind, true]));

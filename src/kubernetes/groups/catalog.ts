@@ -33,7 +33,7 @@ export interface Catalog {
   readonly isEstimated: boolean;
 }
 
-export interface CatalogSource {
+export interface CatalogSource extends Pick<OfferContext, 'bySite'> {
   readonly snapshot: Snapshot;
   readonly nodes: readonly Node[];
   readonly pods: readonly Pod[];
@@ -115,6 +115,7 @@ function allOffers(
     isBuiltIn,
     listedZones: new Set(isBuiltIn ? [] : rows.flatMap(({ zone }) => zone ?? [])),
     warn,
+    bySite: source.bySite,
     typesPerSite:
       isBuiltIn || types.length > MAX_LISTED_TYPES
         ? Math.min(10, Math.max(3, Math.round(SHORTLISTED_OFFERS / zones)))

@@ -44,7 +44,11 @@ export interface OfferContext extends Omit<Surroundings, 'peers'> {
   /** Like existing nodes, new ones carry only the labels that something selects by. */
   readonly labelKeys: readonly string[];
   readonly warn: (text: string) => void;
+  readonly bySite?: OffersBySite | undefined;
 }
+
+/** The offers that other requests for the same cluster and rows have found. Their notes are not repeated. */
+export type OffersBySite = Map<string, TypeOffer[]>;
 
 export interface TypeOffer extends Offer {
   readonly type: InstanceType;
@@ -90,8 +94,15 @@ export class GroupOffers {
 
   offersIn(sites: readonly Site[]): TypeOffer[] {
     const zones = [...new Set(sites.map(({ location }) => location))];
-    const offers = sites.flatMap((site) => this.#offersAt(site, zones));
-    const { name } = this.#template;
+    const { name, members } = this.#template;
+    const { bySite, request } = this.#context;
+    const offers = sites.flatMap((site) => {
+      const isAsked = site.capacityType === 'spot' && request.spot;
+      const key = JSON.stringify([name, members[0]?.name, { ...site, labels: [...site.labels] }, isAsked]);
+      const found = bySite?.get(key) ?? this.#offersAt(site, zones);
+      bySite?.set(key, found);
+      return found;
+    });
     const title = `node group ${name || `of ${this.#peers[0].name}`}`;
     for (const note of this.#exclusions.notes(
       title,

@@ -23,6 +23,7 @@ export class OfferPrices {
   /** Whether rows without an `os` also hold for Windows. */
   readonly #isOsNeutral: boolean;
   readonly #warn: (text: string) => void;
+  readonly #estimates = new Map<string, string>();
 
   /** @param rows those of the catalog, then those of the price file */
   constructor(
@@ -133,8 +134,14 @@ export class OfferPrices {
     if (site.capacityType === 'spot' && !mayEstimateSpot) return { missing: 'they have no spot price' };
     // Flat rates are far off for burstable, GPU and metal types.
     if (this.#scale === undefined || (type.kind && !type.builtIn)) return { missing: 'they have no price' };
-    const estimate = Number(estimatePrice(type.capacity, site.capacityType, site.os, type.name));
-    return { amount: formatMoney(money((estimate * this.#scale).toFixed(6))), isEstimated: true };
+    const key = `${type.name} ${site.capacityType} ${site.os}`;
+    let amount = this.#estimates.get(key);
+    if (amount === undefined) {
+      const estimate = Number(estimatePrice(type.capacity, site.capacityType, site.os, type.name));
+      amount = formatMoney(money((estimate * this.#scale).toFixed(6)));
+      this.#estimates.set(key, amount);
+    }
+    return { amount, isEstimated: true };
   }
 
   #running({ running, capacity }: InstanceType, site: Site): string | undefined {

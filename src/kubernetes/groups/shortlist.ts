@@ -113,12 +113,13 @@ export function shortlist<T extends Candidate>(
   const front: T[] = [];
   for (const candidate of candidates.toSorted(
     (a, b) => a.price - b.price || b.room[0] - a.room[0] || b.room[1] - a.room[1],
-  ))
-    if (
-      candidate.room.slice(0, 3).every((size) => size > 0) &&
-      front.filter((other) => dominates(other, candidate)).length < rivals
-    )
-      front.push(candidate);
+  )) {
+    // The candidates closest in price are the likeliest to dominate.
+    let better = 0;
+    for (let at = front.length - 1; at >= 0 && better < rivals; at--)
+      if (dominates(front[at], candidate)) better++;
+    if (better < rivals && candidate.room.slice(0, 3).every((size) => size > 0)) front.push(candidate);
+  }
   if (loads.length === 0) return front.slice(0, 1);
   const samples = GROUP_SIZES.flatMap((size) => {
     const groups = [...Map.groupBy(loads, (_, i) => Math.floor(i / size)).values()];
