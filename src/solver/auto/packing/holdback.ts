@@ -6,23 +6,29 @@ import type { ScheduleRow } from '../../schedule.ts';
 import type { Task } from '../../task.ts';
 import type { Annealing } from './anneal.ts';
 import { removeOverload } from './node-search.ts';
-import { changeNodes } from './open-close.ts';
+import { changeNodes, insert } from './open-close.ts';
 import type { Packing } from './packing.ts';
 
 /** Times that the reserve is tested and the packing adjusted. */
-const MOST_ROUNDS = 10;
+const MOST_ROUNDS = 16;
 const POLISH_PER_REPLICA = 20;
-const REPAIR_ROUNDS = 4;
+const REPAIR_ROUNDS = 6;
 /** Holding back more capacity changes where a scenario's first pods go, so the scenario is repeated. */
 const MOST_REPEATS = 4;
 /** The share of its movable requests that a node may evict to hold capacity back. It must keep some replica to stay. */
 const EVICTED_SHARE = 0.7;
-const WARM_HOLDERS = 6;
+/** The emptiest nodes that keep their room in a packing that has the reserve already. */
+const WARM_HOLDERS = { least: 3, choices: 3 };
 const EXCHANGES_PER_OVERLOAD = 4000;
+/** Up to `pods` Pending pods leave a lost node, `times` for each node, for nodes with less than a share of the largest load. */
+const RELOCATION = { pods: 6, times: 6, lightShare: 0.65 };
+/** The estimate leaves out the largest pod of a node that has more pods than this, because it can be relocated. */
+const MANY_PODS = 12;
 
 /**
  * Steers a packing towards the reserve. Where a scenario leaves a pod Pending, room for the pod is held back on a node
  * that may take it, and the annealing treats that room as used. All scenarios share the room, and it gathers on few nodes.
+ * A few moves cost less than more room, so pods that only the loss of a full node strands are first moved to light nodes.
  */
 export class Holdback {
   readonly isStrict = true;
@@ -32,6 +38,8 @@ export class Holdback {
   #needed: Float64Array;
   /** The nodes with room held back. */
   #holders = new Set<number>();
+  /** How often pods have left each node since the last change of nodes. */
+  readonly #relocations = new Map<number, number>();
   /** The most capacity that can be held back by evicting replicas, [node * resources + resource]. */
   readonly #mostEvicting: Float64Array;
 
@@ -52,7 +60,7 @@ export class Holdback {
    * @param isWarm whether the packing keeps the reserve already, with the room on its emptiest nodes
    */
   *estimate(isWarm: boolean): Task<void> {
-    const emptiest = isWarm ? WARM_HOLDERS : 0;
+    const emptiest = isWarm ? WARM_HOLDERS.least + this.#packing.random.below(WARM_HOLDERS.choices) : 0;
     const simulation = this.#simulate();
     const { resources } = this.#problem;
     for (const node of simulation.nodes.slice(0, emptiest)) this.#holders.add(node);
@@ -64,7 +72,11 @@ export class Holdback {
     for (const scenario of simulation.scenarios()) {
       // A node that holds room back will host less than it does now.
       if (this.#holders.has(scenario.lost)) continue;
-      this.#makeRoom(simulation, scenario);
+      const { lost, pods } = scenario;
+      this.#makeRoom(simulation, {
+        lost,
+        pods: lost >= 0 && pods.length > MANY_PODS ? pods.slice(0, -1) : pods,
+      });
       yield simulation.takeWork();
     }
     this.#apply();
@@ -74,7 +86,10 @@ export class Holdback {
   /** Holds back more room, and opens nodes, until every scenario succeeds. @returns whether they do below the cutoff */
   *secure(annealing: Annealing, cutoff: number): Task<boolean> {
     const packing = this.#packing;
-    for (let round = 0; round < MOST_ROUNDS && packing.value < cutoff; round++) {
+    for (let round = 0; round < MOST_ROUNDS; round++) {
+      // Removing overload leaves needless moves behind.
+      if (packing.value >= cutoff) yield* annealing.polish(POLISH_PER_REPLICA * packing.replicas.count);
+      if (packing.value >= cutoff) return false;
       const { isSafe, homeless } = yield* this.#test();
       if (isSafe) return true;
       if (homeless && !(yield* this.#openFor(homeless))) return false;
@@ -82,8 +97,6 @@ export class Holdback {
       packing.commit();
       yield* annealing.relieve(EXCHANGES_PER_OVERLOAD * packing.overloaded.members.length);
       if (!(yield* removeOverload(packing, annealing, Number.POSITIVE_INFINITY))) return false;
-      // Removing overload leaves needless moves behind.
-      if (packing.value >= cutoff) yield* annealing.polish(POLISH_PER_REPLICA * packing.replicas.count);
     }
     return false;
   }
@@ -95,6 +108,7 @@ export class Holdback {
   *repair(annealing: Annealing): Task<boolean> {
     const packing = this.#packing;
     const [needed, holders, held] = [this.#needed.slice(), new Set(this.#holders), new Map(packing.heldBack)];
+    this.#relocations.clear();
     for (let round = 0; round < REPAIR_ROUNDS; round++) {
       const { isSafe, homeless } = yield* this.#test();
       if (isSafe) return true;
@@ -111,15 +125,48 @@ export class Holdback {
   /** `homeless` is a pod for which no open node can make room, and the node that it must avoid. */
   *#test(): Task<{ isSafe: boolean; homeless?: Homeless | undefined }> {
     const simulation = this.#simulate();
+    const light = this.#lightNodes(simulation);
     let isSafe = true;
     for (const scenario of simulation.scenarios()) {
       const isPassed = successfulRun(simulation, scenario) !== undefined;
-      const pod = isPassed ? undefined : this.#makeRoom(simulation, scenario);
+      const pod =
+        isPassed || this.#relocate(simulation, scenario, light)
+          ? undefined
+          : this.#makeRoom(simulation, scenario);
       isSafe &&= isPassed;
       yield simulation.takeWork();
       if (pod) return { isSafe, homeless: { pod, lost: scenario.lost } };
     }
     return { isSafe };
+  }
+
+  /** The nodes whose loss is easy to survive. */
+  #lightNodes({ nodes, residents }: Simulation): number[] {
+    const loads = nodes.map((node) => residents[node].reduce((sum, { size }) => sum + size, 0));
+    const limit = RELOCATION.lightShare * loads.reduce((a, b) => Math.max(a, b), 0);
+    return nodes.filter(
+      (node, i) => loads[i] < limit && this.#packing.open.has(node) && !this.#holders.has(node),
+    );
+  }
+
+  /** Moves the pods that a loss leaves Pending to light nodes, and bars their return. @returns whether all have left */
+  #relocate(simulation: Simulation, scenario: Scenario, light: readonly number[]): boolean {
+    const packing = this.#packing;
+    const { lost } = scenario;
+    const times = this.#relocations.get(lost) ?? 0;
+    if (lost < 0 || times >= RELOCATION.times || light.includes(lost)) return false;
+    const { pending } = simulation.run(scenario, ordersFor(this.#problem, scenario)[0]);
+    if (pending.length > RELOCATION.pods) return false;
+    this.#relocations.set(lost, times + 1);
+    return pending.every(({ workload }) => {
+      const replica = [...packing.visitors[lost], ...packing.stayers[lost]].find(
+        (one) => packing.replicas.workload[one] === workload,
+      );
+      if (replica === undefined || packing.barred[replica] >= 0) return false;
+      if (!insert(packing, replica, light, (one, target) => packing.tryMove(one, target))) return false;
+      packing.barred[replica] = lost;
+      return true;
+    });
   }
 
   #simulate(): Simulation {

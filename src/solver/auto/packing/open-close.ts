@@ -47,6 +47,7 @@ export function* changeNodes(
 export function sendHome(packing: Packing, replica: number, withPartners = false): number[] {
   const { home } = packing.replicas;
   if (packing.node[replica] === home[replica]) return [];
+  packing.barred[replica] = -1;
   if (packing.tryMove(replica, home[replica])) return [replica];
   const returned = packing.witness.dependents(replica).filter((other) => packing.tryMove(other, home[other]));
   if (!withPartners || packing.node[replica] === home[replica]) return returned;

@@ -51,6 +51,8 @@ export class Packing {
   readonly overloaded: IndexSet;
   /** 1 where a replica's move could not be scheduled, so that it is not tried again. */
   readonly frozen: Uint8Array;
+  /** A node on which the replica may not end, or −1. */
+  readonly barred: Int32Array;
   /** The slot of each replica's move in the schedule that the packing started from; 0 if it had none. */
   readonly startSlot: Int32Array;
   readonly separation: Separation;
@@ -85,6 +87,7 @@ export class Packing {
     this.open = new IndexSet(problem.nodes);
     this.overloaded = new IndexSet(problem.nodes);
     this.frozen = new Uint8Array(replicas.count);
+    this.barred = new Int32Array(replicas.count).fill(-1);
     this.startSlot = new Int32Array(replicas.count);
     this.witness = new Witness(problem, replicas);
     this.separation = new Separation(problem, replicas, this.node, this.visitors);
@@ -250,6 +253,7 @@ export class Packing {
     const { problem, replicas } = this;
     const group = replicas.group[replica];
     const home = replicas.home[replica];
+    if (this.barred[replica] === target) return false;
     if (this.evictions.fixed[replica] || target === home) return !this.evictions.fixed[replica];
     if (this.frozen[replica] || !mayArrive(problem, group, target)) return false;
     if (this.node[replica] === home && !this.budgets.allows(problem.groupWorkload[group], slots))
