@@ -10,7 +10,7 @@ import { LocationSearch } from './locations/location-search.ts';
 import { relocate } from './locations/relocate.ts';
 import { Annealing } from './packing/anneal.ts';
 import { improveNodes, keepHome, removeOverload } from './packing/node-search.ts';
-import { changeNodes } from './packing/open-close.ts';
+import { changeNodes, replaceHeld } from './packing/open-close.ts';
 import { orderMoves } from './packing/order.ts';
 import { Packing, type PackingOptions } from './packing/packing.ts';
 import { unlock } from './packing/unlock.ts';
@@ -247,7 +247,7 @@ function* moveTo({ model }: Context, attempts: Attempts, packing: Packing, targe
   const closed = columns
     .flatMap(({ nodes }, c) => nodes.slice(target[c]))
     .filter((node) => packing.open.has(node));
-  const held = yield* changeNodes(packing, opened, closed);
+  const held = yield* replaceHeld(packing, yield* changeNodes(packing, opened, closed));
   attempts.held = [...attempts.held, ...held.map((node) => columnOf[node])];
 }
 

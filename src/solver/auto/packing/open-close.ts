@@ -124,3 +124,40 @@ function misfit(packing: Packing, replica: number, node: number): number {
   }
   return overload > 0 ? 2 + overload : share;
 }
+
+/**
+ * Empties nodes on which the rules hold a few replicas, by opening cheaper ones for those. A choice of nodes may lack,
+ * say, an on-demand node in the zone that one replica needs.
+ * @returns the nodes that stay
+ */
+export function* replaceHeld(packing: Packing, held: readonly number[]): Task<number[]> {
+  if (held.length === 0) return [];
+  const { price } = packing.problem;
+  const cheapest = [...price.keys()].filter((node) => !packing.open.has(node));
+  cheapest.sort((a, b) => price[a] - price[b] || a - b);
+  const staying: number[] = [];
+  for (const source of held) {
+    const mark = packing.mark();
+    packing.setOpen(source, false);
+    let allowance = price[source];
+    const stuck = yield* rehouse(packing, [...packing.stayers[source], ...packing.visitors[source]]);
+    const isEmptied = stuck.every((replica) => {
+      if (rehouseOne(packing, replica, MORE_CANDIDATES)) return true;
+      const isNew = (node: number): boolean => price[node] < allowance && !packing.open.has(node);
+      const target = cheapest.find(
+        (node) => isNew(node) && misfit(packing, replica, node) < 2 && packing.tryMove(replica, node),
+      );
+      packing.evaluations += cheapest.length;
+      if (target === undefined) return false;
+      allowance -= price[target];
+      packing.setOpen(target, true);
+      return true;
+    });
+    if (!isEmptied) {
+      packing.rollBack(mark);
+      staying.push(source);
+    }
+    yield packing.takeWork();
+  }
+  return staying;
+}
