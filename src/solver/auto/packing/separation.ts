@@ -1,6 +1,8 @@
 import type { AtMost, DomainRule } from '../../../model/problem/side-rules.ts';
 import type { Problem } from '../../../model/problem.ts';
 
+const FEW_REPLICAS = 12;
+
 /** The parts of `Replicas` that the tests read. */
 interface Replicas {
   readonly first: Int32Array;
@@ -12,6 +14,8 @@ interface Replicas {
 interface Limits {
   /** Workloads that may not share a node with it. This merges all such rules. */
   readonly avoided: WorkloadSet;
+  /** The same, if they have so few replicas that looking at those is faster than looking at a node. */
+  readonly few: readonly number[] | undefined;
   /** The rules that `avoided` stands for. */
   readonly merged: readonly AtMost[];
   /** Other rules whose domains are single nodes. They are tested by looking at the node. */
@@ -60,8 +64,16 @@ export class SeparationIndex {
       if (domains === this.#problem.nodes && most === Number(counted.includes(workload))) return 'merged';
       return domains === this.#nodesIn(domainOf) ? 'onNode' : 'wide';
     });
-    const avoided = new WorkloadSet(merged.flatMap(({ counted }) => counted));
-    return { avoided, merged, onNode: onNode.map((rule) => ({ rule, counted: this.#setOf(rule) })), wide };
+    const workloads = [...new Set(merged.flatMap(({ counted }) => counted))];
+    const replicas = workloads.reduce((sum, w) => sum + this.#problem.replicas[w], 0);
+    const [avoided, few] = [new WorkloadSet(workloads), replicas <= FEW_REPLICAS ? workloads : undefined];
+    return {
+      avoided,
+      few,
+      merged,
+      onNode: onNode.map((rule) => ({ rule, counted: this.#setOf(rule) })),
+      wide,
+    };
   }
 
   #setOf({ counted }: AtMost): WorkloadSet {
@@ -101,7 +113,12 @@ export class Separation {
   allows(replica: number, target: number): boolean {
     const limits = this.#replicas.separation.limitsOf(this.#replicas.workload[replica]);
     if (!limits) return true;
-    if (limits.merged.length > 0 && this.#othersOn(target, limits.avoided, replica) > 0) return false;
+    if (
+      limits.few
+        ? this.#isAnyOn(target, limits.few, replica)
+        : this.#othersOn(target, limits.avoided, replica) > 0
+    )
+      return false;
     for (const { rule, counted } of limits.onNode) {
       const own = counted.has(this.#replicas.workload[replica]) ? 1 : 0;
       if (rule.domainOf[target] >= 0 && own + this.#othersOn(target, counted, replica) > rule.most)
@@ -135,6 +152,18 @@ export class Separation {
     for (const visitor of visitors) if (visitor !== except && workloads.has(workload[visitor])) copies += 1;
     this.evaluations += 4 + (starting.length >> 3) + (visitors.length >> 1);
     return copies;
+  }
+
+  #isAnyOn(node: number, workloads: readonly number[], except: number): boolean {
+    const { groupStart, groupNode } = this.#problem;
+    const { first } = this.#replicas;
+    for (const w of workloads) {
+      const [from, to] = [groupStart[w], groupStart[w + 1]];
+      this.evaluations += 2 + to - from;
+      for (let group = from; group < to; group++) if (groupNode[group] === node) return true;
+      for (let i = first[from]; i < first[to]; i++) if (this.#node[i] === node && i !== except) return true;
+    }
+    return false;
   }
 
   #holdsIn(rule: AtMost, replica: number, target: number): boolean {
