@@ -17,18 +17,17 @@ export interface Effort {
   unpaid: number;
 }
 
-/** The work that a problem with final rules may take, however small it is. */
-export function leastWork(problem: Problem): number {
-  return hasFixedFleet(problem) ? BUDGET.fixedFleet : 0;
+export function finalRulesBudget(problem: Problem): typeof BUDGET.newNodes {
+  return hasFixedFleet(problem) ? BUDGET.fixedFleet : BUDGET.newNodes;
 }
 
 function budgetOf(problem: Problem, gap: number, pools: number): number {
   // One search for locations costs as much as the smaller budget.
   const isPlain = !hasFinalRules(problem) || hasLatencyLimits(problem) || problem.communication !== undefined;
-  const { least, base, perReplica, perPool } = isPlain ? BUDGET.plain : BUDGET.finalRules;
+  const { least, base, perReplica, perPool, most } = isPlain ? BUDGET.plain : finalRulesBudget(problem);
   const budget = Math.min(
-    BUDGET.most,
-    Math.max(least, leastWork(problem), base + perReplica * problem.movableReplicas + perPool * pools),
+    most,
+    Math.max(least, base + perReplica * problem.movableReplicas + perPool * pools),
   );
   return isPlain && gap > OVERTIME.gap ? OVERTIME.factor * budget : budget;
 }

@@ -9,7 +9,7 @@ import { search, searchFrom } from '../search/index.ts';
 import { complete, Meter } from '../task.ts';
 import type { Context, PipelinePhase, StageEnd } from './context.ts';
 import { delegate } from './delegate.ts';
-import { afterStage, isWorthMore, leastWork } from './effort.ts';
+import { afterStage, finalRulesBudget, isWorthMore } from './effort.ts';
 import { enumerateStage } from './enumerate.ts';
 import { defragmentStage, greedyPlan } from './greedy.ts';
 import { packStage } from './pack.ts';
@@ -125,17 +125,20 @@ function proofShare({ problem }: Context): number {
 /** @param isLate the small pools of a small problem go first, because a tight packing of them is hard to undo */
 const relax = (isLate: boolean): PipelinePhase => ({
   name: 'relax',
-  share(context) {
+  share(context, state) {
     const isSmall = context.problem.groups <= SMALL;
     if (!hasFinalRules(context.problem) || isLate !== (isSmall && context.pools.length > 1)) return 0;
-    return isLate ? ALWAYS : FINAL_RULES.relaxShare[isSmall ? 'small' : 'large'];
+    if (isLate || state.stages === 0) return ALWAYS;
+    if (isCloseEnough(context.problem, state)) return 0;
+    // A first choice of nodes can be far off, and the second attempt learns from it.
+    return state.stages === 1 ? ALWAYS : FINAL_RULES.relaxShare[isSmall ? 'small' : 'large'];
   },
   stage: relaxStage,
 });
 
 function isCloseEnough(problem: Problem, state: State): boolean {
   if (!hasFinalRules(problem) || problem.groups <= SMALL) return false;
-  return state.effort.total >= leastWork(problem) && gapOf(problem, state) < FINAL_RULES.enoughGap;
+  return gapOf(problem, state) < finalRulesBudget(problem).enoughGap;
 }
 
 function packShare(context: Context, state: State): number {

@@ -1,13 +1,20 @@
 /** The constants that trade the time of `auto` against the quality of its plans. None of them affects a rule or a bound. */
 
-/** The work units of a run. */
+/**
+ * The work units of a run. Under final rules the gap is mostly the bound's, so more work finds little, and a problem
+ * that is not small ends at `enoughGap`. Without new nodes, only a tighter packing frees one more node.
+ */
 export const BUDGET = {
-  plain: { least: 3_500_000, base: 0, perReplica: 120, perPool: 0 },
-  /** The gap under final rules is mostly the bound's, so more work finds little. */
-  finalRules: { least: 0, base: 550_000, perReplica: 130, perPool: 70_000 },
-  /** The least without new nodes, where a tighter packing is the only way to free one more. */
-  fixedFleet: 2_200_000,
-  most: 10_000_000,
+  plain: { least: 3_500_000, base: 0, perReplica: 120, perPool: 0, most: 10_000_000 },
+  fixedFleet: {
+    least: 0,
+    base: 450_000,
+    perReplica: 400,
+    perPool: 70_000,
+    most: 4_000_000,
+    enoughGap: 0.015,
+  },
+  newNodes: { least: 0, base: 280_000, perReplica: 130, perPool: 50_000, most: 10_000_000, enoughGap: 0.03 },
 };
 /** While the gap is above this, the plain budget is larger by a factor. */
 export const OVERTIME = { gap: 0.05, factor: 1.4 };
@@ -58,13 +65,11 @@ export const FINAL_RULES = {
   leastGain: 0.002,
   /** On a small problem, it makes at least this many more. */
   freshAttempts: 3,
-  relaxShare: { small: 0.3, large: 0.9 },
-  /** Below this gap, a problem that is not small gets no more than its least work. */
-  enoughGap: 0.035,
-  attempts: { effort: 40, mostEffort: 120, isTight: true, isWarm: true },
+  relaxShare: { small: 0.45, large: 0.9 },
+  attempts: { effort: 40, mostEffort: 40, isTight: true, isWarm: true },
   /** The share of the usual work that a bound and a choice of nodes get. */
   boundWork: 0.3,
-  selectionWork: 0.1,
+  selectionWork: 0.2,
   /** A reserve for node loss takes about this many of the largest nodes more than the one that the master counts. */
   furtherSpares: 1.2,
 };

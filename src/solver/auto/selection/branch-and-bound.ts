@@ -85,9 +85,18 @@ function* relaxedCases(model: SelectionModel, goal: Goal, learned: Inequality[])
   const { columns, problem } = model.fleet;
   const flows: FlowProgram[] = [];
   const cases: RelaxedCase[] = [];
-  for (const [index, loss] of model.lossCases.entries()) {
-    const master = new Master(model, { ...goal, loss }, learned, flows);
-    // Cuts are costly, and a case that is already above another cannot decide the bound.
+  const masterOf = (index: number): Master =>
+    new Master(model, { ...goal, loss: model.lossCases[index] }, learned, flows);
+  // Cuts are costly, and a case that is already above another cannot decide the bound. So the lowest goes first.
+  const masters = Array.from(model.lossCases.keys(), masterOf);
+  for (const master of masters) yield* master.solve();
+  const known = learned.length;
+  const lowestFirst = [...masters.keys()].sort(
+    (a, b) => masters[a].simplex.bound() - masters[b].simplex.bound() || a - b,
+  );
+  for (const index of lowestFirst) {
+    const loss = model.lossCases[index];
+    const master = learned.length > known ? masterOf(index) : masters[index];
     const isOpen = (): boolean => cases.every(({ bound }) => master.simplex.bound() * master.scale < bound);
     let isSolved = yield* master.solve();
     while (isSolved && isOpen() && (yield* master.separate())) isSolved = yield* master.solve();
