@@ -4,11 +4,11 @@ import { check, plan, report, toSnapshot } from '../../client/library.ts';
 import { LIMITS } from '../../src/model/limits.ts';
 import { fewestResizes } from '../../src/planning/right-sizing/fewest.ts';
 import { withResizes } from '../../src/planning/right-sizing/resized.ts';
-import { harness, priced } from '../client/cli/harness.ts';
+import { harness, NO_RESERVE, priced } from '../client/cli/harness.ts';
 import { list } from '../kubernetes/objects.ts';
 import { base, history, hpa, krr, nodes, sized, utilization, vpa, web } from './right-sizing-objects.ts';
 
-const { file, restow } = harness();
+const { file, restow } = harness(NO_RESERVE);
 const stepOf = async (objects: object[]) =>
   (await report(objects, { reserve: 'none' })).steps.find(({ id }) => id === 'right-size');
 

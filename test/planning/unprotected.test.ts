@@ -5,7 +5,7 @@ import { ProxyDelay } from '../../client/execute/guard/proxy-delay.ts';
 import { ObjectSet } from '../../src/kubernetes/input/object-set.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
 import { prepareCluster } from '../../src/planning/prepare.ts';
-import { big, harness, small } from '../client/cli/harness.ts';
+import { big, harness, NO_RESERVE, small } from '../client/cli/harness.ts';
 import { MemoryKube } from '../client/memory-kube.ts';
 import { deployment, list, pod } from '../kubernetes/objects.ts';
 
@@ -72,7 +72,7 @@ test.each([
 });
 
 describe('a plan that moves an unprotected workload', () => {
-  const { file, restow, report, plan } = harness();
+  const { file, restow, report, plan } = harness(NO_RESERVE);
   const dump = list(big, small, web([http]), WEB);
 
   test('says so in each format, with the lines to add', async () => {

@@ -13,7 +13,7 @@ import { served } from '../client/served.ts';
 import { deployment, list, statefulSet } from '../kubernetes/objects.ts';
 import { startTestServer } from '../server/test-server.ts';
 
-const { file, restow, plan, report } = harness([]);
+const { file, restow, plan, report } = harness();
 const server = await startTestServer();
 afterAll(() => server.stop());
 const key = await server.createKey();

@@ -3,9 +3,9 @@ import { ErrorList } from '../../../src/model/input/error-list.ts';
 import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
 import { prepareCluster } from '../../../src/planning/prepare.ts';
 import { budget, controller, deployment, list, pod, statefulSet } from '../../kubernetes/objects.ts';
-import { big, harness, priced, small, web } from './harness.ts';
+import { big, harness, NO_RESERVE, priced, small, web } from './harness.ts';
 
-const { file, restow, plan, report } = harness();
+const { file, restow, plan, report } = harness(NO_RESERVE);
 const SAFE = { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'true' };
 const staticPod = pod('etcd-big', 'big', { annotations: { 'kubernetes.io/config.mirror': 'x' } });
 const volume = (source: object, key: string, phase = 'Bound') => ({

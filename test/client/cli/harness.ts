@@ -23,11 +23,14 @@ export const big = priced('big', 10);
 export const small = [priced('small', 1), ...deployment('base', ['small'])];
 export const web = deployment('web', ['big']);
 
+/** For cases of two or three nodes, in which the default reserve would leave nothing to do. */
+export const NO_RESERVE = ['--reserve', 'none'];
+
 /**
  * A scratch folder for one test file, and the command in this process.
- * @param planFlags added to `plan`. Most cases have two nodes, so the default reserve would leave nothing to do.
+ * @param planFlags added to `plan`
  */
-export function harness(planFlags = ['--reserve', 'none']) {
+export function harness(planFlags: string[] = []) {
   const folder = mkdtempSync(join(tmpdir(), 'restow-cli-'));
   afterAll(() => rmSync(folder, { recursive: true }));
   let count = 0;

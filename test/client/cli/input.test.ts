@@ -9,9 +9,9 @@ import { stringify } from 'yaml';
 import { JsonSplitter } from '../../../src/input/json-splitter.ts';
 import { ObjectSet } from '../../../src/kubernetes/input/object-set.ts';
 import { deployment, list } from '../../kubernetes/objects.ts';
-import { big, harness, priced, small, web } from './harness.ts';
+import { big, harness, NO_RESERVE, priced, small, web } from './harness.ts';
 
-const { folder, file, restow, plan } = harness();
+const { folder, file, restow, plan } = harness(NO_RESERVE);
 const items = [big, ...small, ...web];
 const json = JSON.stringify(list(items), null, 2);
 const utf16 = (text: string) => Buffer.from(`\uFEFF${text}`, 'utf16le');

@@ -5,9 +5,9 @@ import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
 import { machine } from '../../kubernetes/machines.ts';
 import { controller, deployment, list, pod } from '../../kubernetes/objects.ts';
 import { served } from '../served.ts';
-import { harness, priced, TYPE } from './harness.ts';
+import { harness, NO_RESERVE, priced, TYPE } from './harness.ts';
 
-const { folder, file, restow, plan } = harness();
+const { folder, file, restow, plan } = harness(NO_RESERVE);
 const ZONE = 'topology.kubernetes.io/zone';
 const GROUP = 'eks.amazonaws.com/nodegroup';
 const names = ['n1', 'n2', 'n3', 'n4'];

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { list, node } from '../../kubernetes/objects.ts';
-import { harness, REGION, small, TYPE, web } from './harness.ts';
+import { harness, NO_RESERVE, REGION, small, TYPE, web } from './harness.ts';
 
-const { folder, file, restow, plan } = harness();
+const { folder, file, restow, plan } = harness(NO_RESERVE);
 const machine = (name: string, type: string, labels = {}) =>
   node(name, {}, { labels: { [TYPE]: type, [REGION]: 'east', ...labels } });
 const WINDOWS = { 'kubernetes.io/os': 'windows' };

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { deployment, list } from '../../kubernetes/objects.ts';
 import { harness, priced } from './harness.ts';
 
-const { file, restow, report } = harness([]);
+const { file, restow, report } = harness();
 const names = ['n1', 'n2', 'n3'];
 const dump = file(
   list(

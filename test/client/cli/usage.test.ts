@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { RESOURCES } from '../../../client/cluster/resources.ts';
 import { deployment, list } from '../../kubernetes/objects.ts';
 import { served } from '../served.ts';
-import { big, harness, small, web } from './harness.ts';
+import { big, harness, NO_RESERVE, small, web } from './harness.ts';
 
-const { file, restow, report } = harness();
+const { file, restow, report } = harness(NO_RESERVE);
 const dump = file(list(big, small, web));
 const sample = (name: string, ...cpus: string[]) => ({
   metadata: { namespace: 'shop', name },
