@@ -25,7 +25,9 @@ const ROWS: Readonly<Record<string, readonly Workload[]>> = {
   'StatefulSet, 1 replica': [{ name: 'store', kind: 'StatefulSet' }],
   'StatefulSet, 2 replicas': [{ name: 'stores', kind: 'StatefulSet', replicas: 2 }],
 };
-const ROUNDS = ['adopt', 'adopt', 'scale', 'scale', 'restart', 'drain'] as const;
+/** StatefulSets take longest, and join after these rounds. */
+const ROUNDS_WITHOUT_STATEFUL_SETS = 2;
+const ROUNDS = ['adopt', 'scale', 'adopt', 'scale', 'restart', 'drain'] as const;
 type Method = (typeof ROUNDS)[number];
 const FOLDER = join(ROOT, '.tmp/requests');
 
@@ -65,11 +67,11 @@ async function prepare(cluster: RealCluster, method: Method, node: string): Prom
   return () => cluster.kubectl('rollout restart deployments,statefulsets');
 }
 
-async function play(cluster: RealCluster, method: Method, node: string): Promise<Round> {
-  // StatefulSets move only where pods are gated.
+async function play(cluster: RealCluster, round: number, node: string): Promise<Round> {
+  const method = ROUNDS[round];
   const workloads = Object.values(ROWS)
     .flat()
-    .filter(({ kind }) => method !== 'adopt' || kind === undefined);
+    .filter(({ kind }) => kind === undefined || round >= ROUNDS_WITHOUT_STATEFUL_SETS);
   await deploy(cluster, workloads, node);
   const action = await prepare(cluster, method, node);
   await awaitIdleCores();
@@ -94,7 +96,7 @@ function table(rounds: readonly Round[]): string[] {
       const tallies = some
         .flatMap((round) => round.tallies)
         .filter(({ workload }) => workloads.some(({ name }) => name === workload));
-      const moves = some.length * workloads.reduce((sum, { replicas = 1 }) => sum + replicas, 0);
+      const moves = (tallies.length / CONNECTIONS.length) * (workloads[0].replicas ?? 1);
       const cells = CONNECTIONS.map((kind) => {
         const own = tallies.filter(({ connection }) => connection === kind);
         return `${own.flatMap(({ errors }) => errors).length} of ${own.reduce((sum, { sent }) => sum + sent, 0)}`;
@@ -111,7 +113,7 @@ if (open.length > 0) {
   const cluster = await RealCluster.start();
   mkdirSync(FOLDER, { recursive: true });
   for (const [i, round] of open.entries()) {
-    const played = await play(cluster, ROUNDS[round], `node-${1 + (i % 2)}`);
+    const played = await play(cluster, round, `node-${1 + (i % 2)}`);
     writeFileSync(fileOf(round), JSON.stringify(played));
     console.error(`Round ${round + 1} of ${ROUNDS.length} is done.`);
   }

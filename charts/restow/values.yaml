@@ -1,5 +1,5 @@
 image:
-  # Required. Build it from client/Dockerfile.
+  # Required. Build it with `npm run image`, or from client/Dockerfile.
   repository: ''
   # Defaults to the chart's appVersion.
   tag: ''

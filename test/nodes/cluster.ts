@@ -1,7 +1,7 @@
 /** A Kubernetes 1.34 cluster with real nodes and a registry, in a network that no packet can leave. */
 import { execFile, execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import { Api, type List } from '../cluster/api.ts';
@@ -14,7 +14,7 @@ import { GUESTS, HOST, ip, REGISTRY, startGuest } from './guest.ts';
 
 export const ROOT = join(import.meta.dirname, '../..');
 /** It stays after a run, for its logs. */
-const LOGS = join(ROOT, '.tmp/nodes');
+const LOGS = join(ROOT, '.tmp/nodes', basename(process.argv[1], '.ts'));
 const SERVER = `https://${HOST}:6443`;
 const SERVICES = '10.96.0.0/16';
 

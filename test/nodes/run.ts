@@ -48,11 +48,12 @@ await test('adopted copies with long names keep distinct host names, and lose no
   return lost;
 });
 
-await test('the pods of a StatefulSet restart one by one under their names, and lose no request', async () => {
-  const { lost, hosts } = await move({ name: 'store', kind: 'StatefulSet', replicas: 2 }, 'scale');
-  assert.deepEqual(hosts.sort(), ['store-0', 'store-1']);
-  return lost;
-});
+for (const way of WAYS)
+  await test(`${way === 'scale' ? 'recreate' : 'evict'}: the pods of a StatefulSet restart one by one, and lose no request`, async () => {
+    const { lost, hosts } = await move({ name: 'store', kind: 'StatefulSet', replicas: 2 }, way);
+    assert.deepEqual(hosts.sort(), ['store-0', 'store-1']);
+    return lost;
+  });
 
 for (const way of WAYS)
   await test(`${way}: a move waits for a terminating pod that still fills its target`, async () => {

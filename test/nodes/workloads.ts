@@ -101,16 +101,14 @@ export async function clear(cluster: RealCluster): Promise<void> {
   await until('all pods are gone', async () => (await cluster.pods()).length === 0);
 }
 
-/** Without a sweeper, `apply` moves by adoption. `--unguarded` lets it scale Deployments up and restart StatefulSets. */
+/** Without a sweeper, `apply` moves pods by `adopt` and `evict`. With `--unguarded`, it uses `scale` and `recreate`. */
 export type Way = 'adopt' | 'scale';
 
 /** Plans to empty a node. @returns the plan's text, and a function that applies it */
 export async function planDrain(cluster: RealCluster, node: string, way: Way) {
   const file = join(cluster.folder, 'plan.json');
-  const isGated = way === 'scale';
-  const flags = ['--drain', node, '--out', file, ...(isGated ? ['--allow-recreate'] : [])];
   return {
-    text: await cluster.restow('plan', ...flags),
-    apply: () => cluster.restow('apply', file, '--yes', ...(isGated ? ['--unguarded'] : [])),
+    text: await cluster.restow('plan', '--drain', node, '--allow-recreate', '--out', file),
+    apply: () => cluster.restow('apply', file, '--yes', ...(way === 'scale' ? ['--unguarded'] : [])),
   };
 }
