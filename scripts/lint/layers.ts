@@ -32,6 +32,7 @@ const LAYERS: Record<string, readonly string[]> = {
     'src/model/check/indexed-snapshot.ts',
     'src/model/check/reserve-demand.ts',
   ],
+  'src/model/problem/room.ts': ['src/model/check/room-demand.ts'],
   'src/solver': ['src/model', '!src/model/check'],
   'src/solver/solve.ts': ['src/model/check'],
   'src/solver/plan/unmet.ts': ['src/model/check/missing.ts'],

@@ -122,6 +122,7 @@ class FinalPlacement {
       this.#plan.room.places.find(({ node }) => node === name);
     const message =
       (waiting && `it is kept for a pending pod of ${waiting.workload}`) ||
+      (this.#plan.options.makeRoom && 'a plan that makes room removes no node') ||
       (removable === false && (RETAINED[removableReason ?? ''] ?? 'it is marked as not removable')) ||
       (this.#protected.has(name) && 'it looks empty only because the dump lacks pods') ||
       (this.#kept.has(name) && !this.#bindingPool(name) && 'the option keep lists it') ||

@@ -5,6 +5,8 @@ import type { RoomDemand } from './facts.ts';
 import { indexSnapshot } from './indexed-snapshot.ts';
 import { idleNodes, type ReserveOptions, Scenarios } from './reserve-scenarios.ts';
 
+export type { RoomDemand };
+
 export type RoomOptions = ReserveOptions & Pick<Plan['options'], 'makeRoom' | 'keepRoom'>;
 
 /**

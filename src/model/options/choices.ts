@@ -89,7 +89,13 @@ export interface ResolvedChoices {
 
 /** @param movable replicas that may move */
 export function resolveChoices(snapshot: Snapshot, given: Choices, movable: number): ResolvedChoices {
-  const keep = chosenNodes({ nodes: keptNodes(snapshot, given.keep?.nodes) });
+  // A plan that makes room removes no node.
+  const billed = given.makeRoom
+    ? snapshot.nodes.filter(({ billedWhenEmpty }) => billedWhenEmpty !== false)
+    : [];
+  const keep = chosenNodes({
+    nodes: keptNodes(snapshot, [...(given.keep?.nodes ?? []), ...billed.map(({ name }) => name)]),
+  });
   const resolved = {
     restarts: given.restarts === 'replicated' ? given.restarts : undefined,
     budgets: resolveBudgets(snapshot, given.budgets ?? {}, movable),

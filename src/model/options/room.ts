@@ -4,7 +4,7 @@ import { z } from 'zod';
 export const MakeRoom = z
   .boolean()
   .describe(
-    'Find the fewest moves after which the pending replicas fit, instead of a lower bill. Higher priorities go first, and a gang fits whole or not at all. With `reserve.rollouts`, surge pods that do not fit today get room too. Default false.',
+    'Find the fewest moves after which the pending replicas fit, instead of a lower bill. No node is removed. Higher priorities go first, and a gang fits whole or not at all. With `reserve.rollouts`, surge pods that do not fit today get room too. Default false.',
   );
 
 export const KeepRoom = z

@@ -1,6 +1,4 @@
-import { claimUsers } from '../check/claim-users.ts';
-import type { RoomDemand } from '../check/facts.ts';
-import { roomDemand } from '../check/room-demand.ts';
+import { type RoomDemand, roomDemand } from '../check/room-demand.ts';
 import { gpusIn, isGpu } from '../options/gpu-headroom.ts';
 import type { ResolvedOptions } from '../options.ts';
 import { resourceUnits } from '../quantity.ts';
@@ -115,14 +113,21 @@ function takingPods(
 }
 
 /** Whether the pods would share a single-node volume with each other or with a replica. */
-function volumeSharing(snapshot: Snapshot): (demand: RoomDemand) => boolean {
-  const users = claimUsers(snapshot);
+function volumeSharing({ workloads }: Snapshot): (demand: RoomDemand) => boolean {
+  const claims = workloads.flatMap(({ namespace = 'default', volumes = [], replicas, ...rest }) => {
+    const own = Array.isArray(replicas) ? replicas.flatMap((replica) => replica.volumes ?? []) : [];
+    const used = countReplicas({ ...rest, replicas }) > 0 ? [...volumes, ...own] : [];
+    return used.flatMap((volume) =>
+      isShared(volume) || !volume.claim ? [] : `${namespace}/${volume.claim}`,
+    );
+  });
+  const taken = new Set(claims);
   return ({ workload, pods }) =>
     (workload.volumes ?? []).some(
       (volume) =>
         !isShared(volume) &&
         (pods + countReplicas(workload) > 1 ||
-          users(workload.namespace ?? 'default', volume.claim ?? '') > 0),
+          taken.has(`${workload.namespace ?? 'default'}/${volume.claim}`)),
     );
 }
 

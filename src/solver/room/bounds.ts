@@ -5,8 +5,8 @@ import { Layout, type RoomProblem } from './layout.ts';
 
 const sum = (amounts: readonly number[]): number => amounts.reduce((a, b) => a + b, 0);
 const gcd = (a: number, b: number): number => (b === 0 ? a : gcd(b, a % b));
-/** Sizes of pods for which the moves are bounded, per resource. */
-const MOST_SIZES = 4;
+/** Beyond these many kinds of pods, or multiples of their common size, the bound on moves is coarser. */
+const [MOST_KINDS, EXACT_STEPS] = [16, 256];
 
 export class RoomBounds {
   /** The cluster before any move. */
@@ -87,18 +87,38 @@ export class RoomBounds {
     const pending = this.placeable.filter(({ isSurge }) => !isSurge);
     const rollouts = this.placeable.filter(({ isSurge }) => isSurge).map((pod) => [pod]);
     let least = 0;
-    for (const together of [pending, ...rollouts])
+    for (const together of [pending, ...rollouts]) {
+      const needOf = (weightOf: (pod: PendingPods) => number): number => {
+        const weights = together.flatMap((pod) => new Array<number>(pod.count).fill(weightOf(pod)));
+        return sum(weights.sort((a, b) => b - a).slice(skipped));
+      };
+      const marginal = new Map(
+        together.slice(0, MOST_KINDS).map((pod) => [pod, this.#marginalEvictions(pod)]),
+      );
       for (let k = 0; k < this.start.room.resources; k++) {
-        const sizes = [...new Set(this.#amounts(together, k))].filter((size) => size > 0);
-        for (const size of new Set([...sizes.slice(0, 1), ...sizes.slice(1 - MOST_SIZES)])) {
-          const large = together.filter((pod) => this.amountOf(pod, k) >= size);
-          const amounts = this.#amounts(large, k);
-          const need = sum(amounts.slice(0, Math.max(0, amounts.length - skipped)));
-          if (need > this.pooled(k, false)) return Number.POSITIVE_INFINITY;
-          if (need > 0 && least < enough) least = Math.max(least, this.#movesToFree(large, k, need, enough));
-        }
+        const sizeOf = (pod: PendingPods): number => this.amountOf(pod, k);
+        if (needOf(sizeOf) > this.pooled(k, false)) return Number.POSITIVE_INFINITY;
+        const largest = together.reduce((most, pod) => Math.max(most, sizeOf(pod)), 0);
+        const weightings = [
+          sizeOf,
+          (pod: PendingPods) => Number(largest > 0 && sizeOf(pod) === largest),
+          (pod: PendingPods) => (sizeOf(pod) > 0 ? (marginal.get(pod) ?? 0) : 0),
+        ];
+        for (const weightOf of weightings.filter((each) => least < enough && needOf(each) > 0))
+          least = Math.max(least, this.#movesToGain(together, k, weightOf, needOf(weightOf), enough));
       }
+    }
     return least;
+  }
+
+  /** The evictions that the last of these pods needs if each takes a node of its own. */
+  #marginalEvictions({ allowed, template, count }: PendingPods): number {
+    const costs = this.#nodes
+      .filter((node) => allowed[node] && !this.start.room.unbilled[node])
+      .map((node) => leastEvictions(this.start, template, node))
+      .filter(Number.isFinite)
+      .sort((a, b) => a - b);
+    return costs[Math.min(count, costs.length) - 1] ?? 0;
   }
 
   /** The least price of the new nodes that this many pods need for capacity alone, in money units. */
@@ -125,31 +145,60 @@ export class RoomBounds {
       .sort((a, b) => a - b);
   }
 
-  /** A knapsack over nodes: the fewest evictions after which these pods can use so much of the resource. */
-  #movesToFree(pods: readonly PendingPods[], k: number, need: number, enough: number): number {
+  /**
+   * A knapsack over nodes: the fewest evictions that free enough of one resource for pods of this total weight. Any
+   * weights give a bound.
+   */
+  #movesToGain(
+    all: readonly PendingPods[],
+    k: number,
+    weightOf: (pod: PendingPods) => number,
+    need: number,
+    enough: number,
+  ): number {
     const { room, free } = this.start;
-    const sizes = pods.map((pod) => this.amountOf(pod, k));
-    const [smallest, step] = [Math.min(...sizes), sizes.reduce(gcd)];
-    // The most that is usable after at most so many evictions.
-    let usable = new Float64Array(enough);
-    for (const node of this.#nodes) {
-      const fitting = room.unbilled[node] ? [] : pods.filter(({ allowed }) => allowed[node]);
-      const first = Math.min(...fitting.map(({ template }) => leastEvictions(this.start, template, node)));
+    const pods = all.filter((pod) => weightOf(pod) > 0);
+    const gainOf = mostWeight(pods.map((pod) => ({ size: this.amountOf(pod, k), weight: weightOf(pod) })));
+    // The most weight after at most so many evictions.
+    let gained = new Float64Array(enough);
+    for (const node of this.#nodes.filter((each) => !room.unbilled[each])) {
+      const costs = pods
+        .slice(0, MOST_KINDS)
+        .map(({ allowed, template }) =>
+          allowed[node] ? leastEvictions(this.start, template, node) : Infinity,
+        );
+      const first = pods.length > MOST_KINDS ? 0 : Math.min(...costs);
       if (first >= enough) continue;
-      const next = usable.slice();
+      const next = gained.slice();
       let [amount, last] = [free[node * room.resources + k], 0];
       const evicted = movableSizes(this.start, node, k);
       for (let count = 0; count <= Math.max(first, evicted.length) && count < enough; count++) {
-        const gain = amount < smallest ? 0 : Math.min(need, Math.floor(amount / step) * step);
+        const gain = Math.min(need, gainOf(amount));
         amount += evicted[count] ?? 0;
         if (count < first || gain <= last) continue;
         last = gain;
         for (let moves = count; moves < enough; moves++)
-          next[moves] = Math.max(next[moves], usable[moves - count] + gain);
+          next[moves] = Math.max(next[moves], gained[moves - count] + gain);
       }
-      usable = next;
+      gained = next;
     }
-    const moves = usable.findIndex((amount) => amount >= need);
+    const moves = gained.findIndex((weight) => weight >= need);
     return moves < 0 ? enough : moves;
   }
+}
+
+/** An upper bound on the weight of the items that fit into an amount, each any number of times. */
+function mostWeight(items: readonly { size: number; weight: number }[]): (amount: number) => number {
+  const step = items.map(({ size }) => size).reduce(gcd);
+  const smallest = items.reduce((least, { size }) => Math.min(least, size), Infinity);
+  const rate = items.reduce((most, { size, weight }) => Math.max(most, weight / size), 0);
+  const table = [0];
+  for (let steps = 1; steps <= EXACT_STEPS && items.length <= MOST_KINDS; steps++)
+    table.push(
+      Math.max(
+        0,
+        ...items.map(({ size, weight }) => (size <= steps * step ? weight + table[steps - size / step] : 0)),
+      ),
+    );
+  return (amount) => (amount < smallest ? 0 : (table[Math.floor(amount / step)] ?? Math.ceil(rate * amount)));
 }

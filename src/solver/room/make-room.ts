@@ -280,7 +280,6 @@ class RoomSearch {
         const later = pods.slice(next).filter(({ pod }) => pod.priority >= this.#priorities[level]);
         return Math.max(-this.#most[level], value - later.length);
       });
-    const isListed = !layout.problem.unlisted?.some((count) => count > 0);
     const isComplete = enumerate(layout, (isSpent) => {
       const assign = (next: number): void => {
         layout.evaluations += 40 + pods.length;
@@ -297,6 +296,12 @@ class RoomSearch {
       assign(0);
       return isLess(hopeOf(0), this.#best.value);
     });
-    return isComplete && isListed;
+    // A plan that needs more nodes of a pool than are listed pays for at least two.
+    const { unlisted, bill } = layout.problem;
+    const { value } = this.#best;
+    const isFull = this.#most.every((most, level) => most + value[level] === 0);
+    return (
+      isComplete && !unlisted?.some((count, n) => count > 0 && !(isFull && 2 * bill[n] > (value.at(-2) ?? 0)))
+    );
   }
 }
