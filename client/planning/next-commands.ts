@@ -14,7 +14,7 @@ export function nextCommands(
   const text = (message: string, ...commands: string[][]): string =>
     `${[labelled('Next', `${message}:`, width), ...commands.map((words) => shellCommand(words, width))].join('\n')}\n`;
   const words = next.command.split(' ');
-  if (next.action === 'plan-cluster') return text(next.message, words);
+  if (next.action === 'plan-cluster' || next.action === 'deploy') return text(next.message, words);
   // URLs may carry passwords.
   const again = ['restow', 'plan', ...argv.map((arg) => arg.replace(/\w+:\/\/.*/s, withoutCredentials))];
   // With --right-size, the patches would hold every possible change instead of the needed ones.

@@ -7,6 +7,7 @@ import { TIGHT_PACKING } from '../../src/planning/report/advice.ts';
 import type { Blocker, GroupChange, Report, Step } from '../../src/planning/report/format.ts';
 import { moreMovesText } from '../../src/planning/report/move-price.ts';
 import { reserveCostText, resilienceText } from '../../src/planning/report/resilience.ts';
+import { gpuText, roomOfferText } from '../../src/planning/report/room.ts';
 import { addedBy, fruitlessText } from '../../src/planning/report/steps.ts';
 import {
   change,
@@ -16,6 +17,7 @@ import {
   groupTitle,
   hasEstimatedTraffic,
   isLikelyMistake,
+  pendingLines,
   percent,
   remedyText,
   requestChangeText,
@@ -33,6 +35,7 @@ import { textTable } from './text-table.ts';
 const MOVES_SHOWN = 8;
 const GROUP_CHANGES_SHOWN = 3;
 const CHANGES_SHOWN = 3;
+const PENDING_SHOWN = 5;
 const BLOCKERS_SHOWN = 3;
 
 type Line = readonly [label: string, text: string | false];
@@ -61,14 +64,19 @@ export function planSummary(report: Report, width: number, isWide: boolean): str
     .map(({ name, field }) => `${name} ${change(cluster, (side) => side[field])} %`)
     .join(', ');
   const unprotected = report.warnings.filter(isProtectionWarning);
+  const waiting = pendingLines(plan, isWide ? Number.POSITIVE_INFINITY : 40);
+  const hidden = isWide ? 0 : waiting.length - PENDING_SHOWN;
+  const pending = hidden > 0 ? [...waiting.slice(0, PENDING_SHOWN), `${hidden} more with -o wide`] : waiting;
   const head = render(
     [
       [
         'Cluster',
         `${counted(before.nodes, 'nodes')}${controlPlane > 0 ? ` (${controlPlane} control plane)` : ''}, ${counted(before.pods, 'pods')}${requested && `; requested: ${requested}`}`,
       ],
+      ['GPUs', gpuText(cluster)],
+      ...pending.map((text, i): Line => [i === 0 ? 'Pending' : '', text]),
       [isItemized(plan.bill) ? 'Bill' : 'Cost', costLine(plan, unpriced.length, before.nodes) + idle],
-      ['Remove', list(nodesToRemove) || 'no nodes'],
+      ['Remove', !plan.options.makeRoom && (list(nodesToRemove) || 'no nodes')],
       ['Add', list((plan.opened ?? []).map(({ node }) => node))],
       ['Groups', groupChangesText(report.groupChanges, isWide)],
       [
@@ -79,7 +87,10 @@ export function planSummary(report: Report, width: number, isWide: boolean): str
       ...(isWide ? unprotected.map(({ message }) => message) : condensed(unprotected)).map(
         (text): Line => ['Caution', text],
       ),
-      ['Room', resilienceText(report.resilience, isWide ? Number.POSITIVE_INFINITY : 24)],
+      [
+        'Room',
+        !plan.options.makeRoom && resilienceText(report.resilience, isWide ? Number.POSITIVE_INFINITY : 24),
+      ],
       ['Caution', report.caveats.includes(TIGHT_PACKING) && TIGHT_PACKING],
       ['Status', status(plan)],
       ...details(plan),
@@ -104,7 +115,7 @@ function groupChangesText(changes: readonly GroupChange[] = [], isWide = false):
 }
 
 function groupTable({ cluster, currency, nodes }: Report): string {
-  const columns = utilizationColumns(currency, statedResources({ nodes }));
+  const columns = utilizationColumns(currency, statedResources({ nodes }), cluster);
   const rows = cluster.groups.map((group) => [
     groupTitle(group),
     ...Object.values(columns).map((cell) => cell(group)),
@@ -132,7 +143,7 @@ export function adviceSummary(report: Report, width: number, isWide: boolean): s
   const reserve: Line = ['Reserve', reserveCostText(report)];
   return [
     stepsTable(report, width, isWide),
-    render([['More', moreMovesText(report)], reserve, ...lines], width),
+    render([['More', moreMovesText(report)], ['Room', roomOfferText(report)], reserve, ...lines], width),
   ]
     .filter(Boolean)
     .join('\n');
@@ -209,7 +220,7 @@ export function planNotes({ plan }: Report, width: number): string {
       [
         'Would fit',
         someOf(
-          (plan.wouldFit ?? []).map(({ workload }) => workload),
+          ((!plan.room && plan.wouldFit) || []).map(({ workload }) => workload),
           width - 25,
         ),
       ],

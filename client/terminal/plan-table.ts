@@ -1,7 +1,7 @@
 import { billOf, isItemized } from '../../src/model/bill/statement.ts';
 import type { Move, Plan, Unreached } from '../../src/model/plan.ts';
 import { counted } from '../../src/model/values/counted.ts';
-import { details, hourly, percent } from '../../src/planning/report/wording.ts';
+import { details, hourly, pendingLines, percent } from '../../src/planning/report/wording.ts';
 import { textTable } from './text-table.ts';
 
 /** A plan as text: the saving, the gap, the moves by slot, and remarks. */
@@ -172,7 +172,13 @@ function returnable({ returnable, cost }: Plan): string[] {
   return ['Already empty, can be removed without a move:', ...prices];
 }
 
-function pending({ wouldFit = [] }: Plan): string[] {
+function pending(plan: Plan): string[] {
+  const { wouldFit = [], room } = plan;
+  if (room)
+    return listed(
+      'Pending pods',
+      pendingLines(plan).map((message) => ({ message })),
+    );
   if (wouldFit.length === 0) return [];
   const places = wouldFit.map(({ workload, node }) => `  ${workload} on ${node}`);
   return [

@@ -109,7 +109,13 @@ export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): C
   const present = pods.filter(({ nodeName, nominatedNode }) => nodes.has(nodeName ?? nominatedNode ?? ''));
   const replicas = new Set(hosted.map(({ pod }) => pod));
   const strangers = present.filter((pod) => !replicas.has(pod));
-  const between = new RulesBetweenPods(present, new Set(strangers), byLabels, dump);
+  const between = new RulesBetweenPods(
+    present,
+    new Set(strangers),
+    byLabels,
+    dump,
+    pods.filter(({ nodeName }) => nodeName === undefined),
+  );
   const cluster = {
     dump,
     nodes,

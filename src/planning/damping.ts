@@ -54,11 +54,7 @@ export async function decide(
   now: number,
   solve: Solve,
 ): Promise<Decision> {
-  const allowed = withoutRecentMoves(
-    request,
-    damping,
-    (owner) => now - (movedAt[owner] ?? -Infinity) < damping.cooldown,
-  );
+  const allowed = withoutRecentMoves(request, damping, { movedAt }, now);
   const removedBy = (plan: Plan) => removedNodes(allowed, plan, damping.removesIdle);
   let solved = await solveWithinLimits(allowed, solve);
   if (removedBy(solved.plan).length === 0) return {};
@@ -83,11 +79,14 @@ function savingOf({ plan }: Solved): number {
   return Number(billOf(plan).saved);
 }
 
-function withoutRecentMoves(
+/** The request within the cooldown and the moves that are left. */
+export function withoutRecentMoves(
   { snapshot, options }: PlanRequest,
-  { movesLeft }: Damping,
-  isRecent: (owner: string) => boolean,
+  { movesLeft, cooldown }: Damping,
+  { movedAt = {} }: History,
+  now: number,
 ): PlanRequest {
+  const isRecent = (owner: string): boolean => now - (movedAt[owner] ?? -Infinity) < cooldown;
   const recent = snapshot.workloads.map(workloadKey).filter((key) => isRecent(ownerKey(key)));
   const workloads = [...(options.exclude?.workloads ?? []), ...recent];
   // A plan never has more moves than replicas. The cap keeps the request equal, and its plan cached, while `movesLeft` is ample.

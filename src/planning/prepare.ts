@@ -26,6 +26,7 @@ import { unsupportedOwners } from './unsupported.ts';
 import { UsageByOwner } from './usage/by-owner.ts';
 import { withUsage } from './usage/peaks.ts';
 import { readingsIn } from './usage/readings.ts';
+import { type Manifests, WhatIf } from './what-if.ts';
 
 export interface Settings extends Given, CatalogSettings {
   /** Pools of the request. Nodes keep the labels by which they select. */
@@ -36,6 +37,8 @@ export interface Settings extends Given, CatalogSettings {
   isLive?: boolean | undefined;
   /** Warnings from reading the input, such as a price file. */
   notices?: readonly string[] | undefined;
+  /** A deployment whose pods are added as pending ones. */
+  manifests?: Manifests | undefined;
 }
 
 type Warning = NonNullable<Snapshot['warnings']>[number];
@@ -47,9 +50,16 @@ const LIVE_NODES_PER_SLOT = '10%';
  * Converts a List of Kubernetes objects. The snapshot carries the cluster's safeguards, its warnings, and what the
  * steps of a report need.
  * @param errors gets all faults, with paths from `objects` on; with any there, the result means nothing
- * @throws ReadError if a requested catalog or a usage sample cannot be used
+ * @throws ReadError if a requested catalog, a manifest or a usage sample cannot be used
  */
 export function prepareCluster(objects: unknown, settings: Settings, errors: ErrorList): ClusterSnapshot {
+  if (settings.manifests) {
+    const whatIf = new WhatIf(objects, settings.manifests);
+    const cluster = prepareCluster(whatIf.objects, { ...settings, manifests: undefined }, errors);
+    if (errors.total > 0) return cluster;
+    const { warnings = [], ...snapshot } = whatIf.completed(cluster.snapshot);
+    return { ...cluster, snapshot: { ...snapshot, warnings: boundedWarnings(warnings) } };
+  }
   for (const check of [selfCalls, duplicateCalls, tooMuchStress]) check(settings, errors);
   const cluster = toSnapshot(objects, settings, errors);
   if (errors.total > 0) return cluster;

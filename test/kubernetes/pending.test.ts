@@ -24,7 +24,7 @@ function pending(parts: PodParts = {}, cpu = '2'): Json {
   });
 }
 
-/** Pending pods never change the plan. */
+/** Without `keepRoom`, pending pods do not change the plan. */
 async function fits(waiting: Json, ...others: Json[]): Promise<string[] | undefined> {
   const { moves, wouldFit } = await planned(list(two, running, others, waiting));
   expect(moves).toEqual(MOVED);
@@ -38,8 +38,8 @@ test('a pod is reported only if it fits after the plan', async () => {
 
 test('the labels, volumes and node constraints of a pod apply', async () => {
   const away = { spec: { affinity: { podAntiAffinity: apart('web') } } };
-  // No running pod selects the label, so the snapshot omits it.
-  expect(await fits(pending(away))).toBe(undefined);
+  // No running pod selects the label, yet the replicas keep it.
+  expect(await fits(pending(away))).toEqual([]);
   const asking = deployment('api', ['n2'], withSpec({ ...away.spec, containers: requesting('0') }));
   const { wouldFit } = await planned(list(two, running, asking, pending(away)), { n1: 1, n2: 1 });
   expect(wouldFit).toEqual(['shop/late n2']);

@@ -74,7 +74,7 @@ export function reports(app: OpenAPIHono<AppEnv>, service: Service): void {
       scope: 'plan',
       summary: 'Create a report',
       description:
-        'The body is a dump exactly as `kubectl get` saved it (JSON or YAML, gzipped or not, with any `Content-Type`, up to 2 GiB), a snapshot, or a request with one of them. A multipart form of up to 8 MiB may hold the files `dump`, `usage`, `prices`, `catalog` and `options`. Plans are cached; the dump is never stored. With more than 5,000 replicas, a raised `workLimit` or `Prefer: respond-async`, the report runs as jobs and the answer is 202. Equal requests share these jobs.',
+        'The body is a dump exactly as `kubectl get` saved it (JSON or YAML, gzipped or not, with any `Content-Type`, up to 2 GiB), a snapshot, or a request with one of them. A multipart form of up to 8 MiB may hold the files `dump`, `usage`, `prices`, `catalog`, `options` and `add`. Plans are cached; the dump is never stored. With more than 5,000 replicas, a raised `workLimit` or `Prefer: respond-async`, the report runs as jobs and the answer is 202. Equal requests share these jobs.',
       query: ReportQuery,
       request: {
         headers: PreferHeader,

@@ -27,6 +27,7 @@ import { POLICY_PINS } from '../../model/warnings/assumptions.ts';
 import { holdsSnapshot, prepareDump, readSavedRequest } from '../../planning/input.ts';
 import type { Settings } from '../../planning/prepare.ts';
 import { type Permissions, withPermissions } from '../../planning/solve-request.ts';
+import { readManifests } from '../../planning/what-if.ts';
 import { parsePrices } from '../../prices/parse.ts';
 import { inTurns, MAX_BODY_BYTES, readBytes, readInput, streamBytes, validate } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
@@ -58,6 +59,13 @@ export const ReportRequest = z
       .describe(
         'Lets the plan add nodes. `true`: of the types in `prices`, or without any the built-in ones. Otherwise a catalog, in the forms of `prices`.',
       ),
+    add: z
+      .string()
+      .optional()
+      .describe(
+        'Manifests as `helm template` or Kustomize print them. The report answers in `room` whether they fit. Needs `objects`, and implies `makeRoom` and `catalog`.',
+      ),
+    addNamespace: z.string().optional().describe('For `add`: the namespace of manifests that state none.'),
     ...conversion,
     estimatePrices: z.boolean().optional().describe('Estimate the prices that are not given. Default true.'),
     ...PERMISSIONS,
@@ -84,6 +92,12 @@ export const ReportQuery = z.strictObject({
         `not a list of ${POLICY_PINS.join(', ')}`,
       ),
     'Pin reasons to override, separated by commas.',
+  ),
+  makeRoom: flag('makeRoom', 'The same as the option `makeRoom`.'),
+  addNamespace: parameter(
+    'addNamespace',
+    z.string().max(63),
+    'For `add`: the namespace of manifests that state none.',
   ),
   reserve: parameter('reserve', z.enum(['none']), 'Keep no reserve for rollouts and node loss.'),
   options: parameter(
@@ -113,17 +127,18 @@ export async function readReportRequest(
     const body = isForm(request)
       ? await readForm(request, set)
       : await readFile(bytes ?? streamBytes(request, MAX_DUMP_BYTES, DUMP_ADVICE), set, 'the dump');
-    const { catalog, allowRecreate, rightSize, spot, arm, unpin, ...rest } = {
+    const { catalog, allowRecreate, rightSize, spot, arm, unpin, add, addNamespace, ...rest } = {
       ...body,
       ...fromQuery(query, body),
     } as JsonRecord;
     const given = validate({ allowRecreate, rightSize, spot, arm, unpin }, (fields) =>
       readSettings(defined(fields)),
     );
-    const permissions: Permissions = { ...given, catalog: catalog !== undefined && catalog !== false };
+    const manifests = await manifestsOf(add, addNamespace, set.size > 0);
+    const permissions: Permissions = { ...given, catalog: (catalog ?? manifests !== undefined) !== false };
     const planRequest =
       set.size > 0 || 'objects' in rest
-        ? fromDump(set, defined({ ...rest, catalog, unpin }))
+        ? fromDump(set, defined({ ...rest, catalog, unpin }), manifests)
         : fromSnapshot(rest, catalog, permissions);
     const permitted = withPermissions(planRequest, permissions);
     validate(permitted, readQuestion);
@@ -133,6 +148,22 @@ export async function readReportRequest(
       throw new RequestProblem('body-too-large', `${error.message}. ${DUMP_ADVICE}`);
     throw error instanceof ReadError ? invalid(error.message) : error;
   }
+}
+
+async function manifestsOf(
+  add: unknown,
+  namespace: unknown,
+  isDump: boolean,
+): Promise<Settings['manifests']> {
+  if (namespace !== undefined && (add === undefined || typeof namespace !== 'string'))
+    throw invalid('expected the name of a namespace, together with "add"', '/addNamespace');
+  if (add === undefined) return undefined;
+  if (typeof add !== 'string') throw invalid('expected the text of manifests', '/add');
+  if (!isDump) throw invalid('manifests need a dump, not a snapshot', '/add');
+  const objects = await readManifests([add]).catch((error) => {
+    throw error instanceof ReadError ? invalid(error.message, '/add') : error;
+  });
+  return { objects, namespace };
 }
 
 /** Like `readReportRequest`. A bare snapshot in JSON gets the strict parser, whose errors point into it. */
@@ -186,7 +217,7 @@ async function readFile(bytes: Bytes, set: ObjectSet, name: string): Promise<Jso
   return 'snapshot' in body ? body : { snapshot: body };
 }
 
-const PARTS = ['dump', 'usage', 'prices', 'catalog', 'options'];
+const PARTS = ['dump', 'usage', 'prices', 'catalog', 'options', 'add'];
 const USAGE_FORMS =
   'It takes the table of `kubectl top pods -A --containers`, PodMetrics or VerticalPodAutoscalers as JSON or YAML, or the output of `krr simple -q -f json`';
 
@@ -232,7 +263,10 @@ async function* once(bytes: Uint8Array): Bytes {
 }
 
 /** The query's fields in the form of the body's. */
-function fromQuery({ unpin, reserve, restarts, options, ...flags }: Query, body: JsonRecord): JsonRecord {
+function fromQuery(
+  { makeRoom, addNamespace, unpin, reserve, restarts, options, ...flags }: Query,
+  body: JsonRecord,
+): JsonRecord {
   const chosen = options === undefined ? {} : parseDocument(options);
   if (!isRecord(chosen)) throw new RequestProblem('invalid-parameter', 'options: expected a JSON object');
   const switches = Object.entries(flags).filter(
@@ -241,9 +275,16 @@ function fromQuery({ unpin, reserve, restarts, options, ...flags }: Query, body:
   const own = body['options'] ?? {};
   return {
     ...Object.fromEntries(switches.map(([name, text]) => [name, text === 'true'])),
+    ...(addNamespace && { addNamespace }),
     ...(unpin && { unpin: [body['unpin'] ?? [], unpin.split(',')].flat() }),
     options: isRecord(own)
-      ? { ...own, ...chosen, ...(reserve && { reserve }), ...(restarts && { restarts }) }
+      ? {
+          ...own,
+          ...chosen,
+          ...(makeRoom && { makeRoom: makeRoom === 'true' }),
+          ...(reserve && { reserve }),
+          ...(restarts && { restarts }),
+        }
       : own,
   };
 }
@@ -251,6 +292,7 @@ function fromQuery({ unpin, reserve, restarts, options, ...flags }: Query, body:
 function fromDump(
   set: ObjectSet,
   { objects: _, options, prices, catalog, ...fields }: JsonRecord,
+  manifests?: Settings['manifests'],
 ): PlanRequest {
   const errors = optionsErrors(options, ['options']);
   if (errors.total > 0) validate({ options }, (body) => inDocumentOrder(body, '', [errors]));
@@ -270,9 +312,17 @@ function fromDump(
   // As on the command line, a catalog also prices the running nodes unless something else does.
   const base = priced ?? (settings.nodeTotalHourlyCost ? undefined : offered);
   const { snapshot } = validate(set, () =>
-    prepareDump(set, { estimatePrices: true, ...base, ...settings, catalog: offered, pools, notices }),
+    prepareDump(set, {
+      estimatePrices: true,
+      ...base,
+      ...settings,
+      catalog: offered,
+      pools,
+      notices,
+      manifests,
+    }),
   );
-  return { snapshot, options: options as Options };
+  return { snapshot, options: { ...(options as Options), ...(manifests && { makeRoom: true }) } };
 }
 
 function fromSnapshot(body: JsonRecord, catalog: unknown, { unpin = [] }: Permissions): PlanRequest {

@@ -16,6 +16,9 @@ import type { PlacedPod } from './placed-pod.ts';
 import type { ClusterPod } from './pod.ts';
 import { PodsByLabels } from './pods-by-labels.ts';
 
+/** The kind of owner of the pods that a what-if adds. */
+export const MANIFEST_OWNER = 'Manifest';
+
 /** Scheduling rules that a snapshot cannot express. */
 const INEXPRESSIBLE: ReadonlySet<ReasonCode> = new Set([
   'other-scheduler',
@@ -36,7 +39,7 @@ export function pendingWorkloads(
   running: readonly PlacedWorkload[],
   starting: ReadonlySet<string> = new Set(),
 ): PlacedWorkload[] {
-  const { owners, nodes, strangers, dump, between } = cluster;
+  const { owners, nodes, strangers, dump } = cluster;
   const waiting = withoutNodeComing(
     pods.filter((pod) => isWaiting(pod, cluster)),
     pods,
@@ -50,7 +53,7 @@ export function pendingWorkloads(
   if (byLabels.isTooMuch) return [];
   const users = usersOfClaims(pods);
   const sayable = waiting.flatMap((pod): PlacedPod[] => {
-    if (!between.isAboutKnownLabels(pod) || rules.reasonsOf(pod).length > 0) return [];
+    if (rules.reasonsOf(pod).length > 0) return [];
     const volumes = cluster.volumes.demandsOf(pod, undefined);
     const isShared = volumes.single.some(
       ({ claim = '' }) => (users.get(`${pod.namespace}/${claim}`) ?? 0) > 1,
@@ -128,7 +131,8 @@ function withoutNodeComing(
       ]),
     ),
   }));
-  return waiting.filter(({ requests, demands }) => {
+  return waiting.filter(({ requests, demands, controllers }) => {
+    if (controllers[0]?.kind === MANIFEST_OWNER) return true;
     const node = [...booting, ...launched].find(
       (one) =>
         [...requests].every(([name, amount]) => amount <= (one.left.get(name) ?? 0n)) &&

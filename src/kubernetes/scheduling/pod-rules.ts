@@ -52,12 +52,14 @@ export class RulesBetweenPods {
   /**
    * @param pods those that are bound or nominated to a node
    * @param unmanaged those of them that become no replicas
+   * @param pending pods without a node. Replicas keep the labels that their rules select.
    */
   constructor(
     pods: readonly ClusterPod[],
     unmanaged: ReadonlySet<ClusterPod>,
     byLabels: PodsByLabels,
     dump: Dump,
+    pending: readonly ClusterPod[] = [],
   ) {
     this.#present = new Set(pods);
     this.#unmanaged = unmanaged;
@@ -66,6 +68,12 @@ export class RulesBetweenPods {
     this.#namespaces = new Namespaces(dump, byLabels);
     for (const [field, own, other] of KINDS) this.#read(pods, field, own, other);
     for (const { preferences } of pods) this.#askFor(preferences);
+    for (const { selector = [] } of pending.flatMap((pod) => [
+      ...pod.affinity,
+      ...pod.antiAffinity,
+      ...pod.spread,
+    ]))
+      for (const { key } of selector) this.#asked.add(key);
     const seen = new Map<string, ClusterPod | undefined>();
     for (const pod of pods) {
       for (const spread of pod.spread) this.#readSpread(pod, spread, seen);

@@ -1,10 +1,13 @@
 /** The first line of a report, and what to do next. */
+
 import { nodesToRemove } from '../../model/scheduling/removable.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { counted } from '../../model/values/counted.ts';
 import type { SimpleReason } from '../../reasons/simple.ts';
 import { RIGHT_SIZED } from '../right-sizing/resized.ts';
+import { WHAT_IF } from '../what-if.ts';
 import type { Next, Report } from './format.ts';
+import { roomHeadline } from './room.ts';
 import { isKarpenter } from './step-rules.ts';
 import { downtimeText, percent, roughly, statedResources } from './wording.ts';
 
@@ -50,6 +53,10 @@ const PATCH: Next = {
 
 /** @param reasons why each node stays */
 export function headlineOf(figures: Figures, reasons: readonly SimpleReason[]): string {
+  return roomHeadline(figures) ?? savingHeadline(figures, reasons);
+}
+
+function savingHeadline(figures: Figures, reasons: readonly SimpleReason[]): string {
   const { currency, monthlySaving, savedPercent, isEstimated, cluster, plan } = figures;
   const { moves } = plan.objective;
   if (plan.violations?.length)
@@ -109,6 +116,8 @@ function whyNothing({ plan, warnings, cluster, nodes }: Figures, reasons: readon
 
 function requestedShares({ cluster, nodes }: Pick<Report, 'cluster' | 'nodes'>): string {
   const shares = statedResources({ nodes }).map(({ name, field }) => `${cluster.before[field]} % of ${name}`);
+  const { gpus } = cluster.before;
+  if (gpus) return ` (${Number(gpus.used.toFixed(1))} of ${counted(gpus.total, 'GPUs')} are in use)`;
   if (shares.length === 0) return '';
   return ` (${shares.join(' and ')} ${shares.length > 1 ? 'are' : 'is'} requested)`;
 }
@@ -129,7 +138,26 @@ function namesItsPods({ workloads, nodes, defaults, assumptions }: Snapshot): bo
   );
 }
 
-export function nextOf(
+/** Undefined for a plan that can be applied. */
+function nextForRoom({ slots, opened = [], room }: Report['plan'], isWhatIf: boolean): Next | undefined {
+  const deploy = (message: string, command: string): Next => ({ action: 'deploy', message, command });
+  const watch = 'kubectl get pods -A --field-selector status.phase=Pending';
+  if (slots.length > 0 && !isWhatIf) return undefined;
+  if (room?.unplaced.length && (isWhatIf || room.places.length === 0))
+    return deploy('add nodes that match these pods or lower their requests, then look again', watch);
+  const first = opened.length > 0 ? 'add the new nodes, unless an autoscaler does. Then ' : '';
+  if (slots.length > 0)
+    return deploy(`${first}deploy it, and make room for its pods`, 'restow plan --make-room --out plan.json');
+  return deploy(`${first}${isWhatIf ? 'deploy it, and ' : ''}check that no pod stays Pending`, watch);
+}
+
+export function nextOf(report: Pick<Report, 'plan' | 'steps' | 'warnings'>, snapshot: Snapshot): Next {
+  const { plan, warnings } = report;
+  const isWhatIf = warnings.some(({ code }) => code === WHAT_IF);
+  return (plan.options.makeRoom && nextForRoom(plan, isWhatIf)) || nextForMoves(report, snapshot);
+}
+
+function nextForMoves(
   { plan, steps, warnings }: Pick<Report, 'plan' | 'steps' | 'warnings'>,
   snapshot: Snapshot,
 ): Next {

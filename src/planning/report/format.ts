@@ -8,7 +8,11 @@ import { Amount } from '../../model/values/amounts.ts';
 import { Explanation } from '../../reasons/explanation.ts';
 
 const Size = z
-  .strictObject({ cpu: z.number().describe('Millicores.'), memory: z.number().describe('Bytes.') })
+  .strictObject({
+    cpu: z.number().describe('Millicores.'),
+    memory: z.number().describe('Bytes.'),
+    gpu: z.number().optional().describe('GPUs or their time slices; a fraction for a share of a card.'),
+  })
   .meta({ id: 'ReportSize' });
 export type Size = z.infer<typeof Size>;
 
@@ -38,6 +42,8 @@ const ReportNode = z
     zone: z.string().optional(),
     pricePerHour: Amount.optional(),
     capacity: Size.describe('Allocatable resources, less DaemonSet requests.'),
+    wholeGpus: z.boolean().optional().describe('For a node with GPUs: false if they are shared by card.'),
+    isClosed: z.boolean().optional().describe('For a node with GPUs: true if it is cordoned or not Ready.'),
     outcome: z.enum(['kept', 'removed', 'added', 'unused']),
     reason: z.string().optional().describe('For a kept node: why it stays, in one line.'),
     pods: z.array(ReportPod),
@@ -51,6 +57,17 @@ const Utilization = z
     pods: z.int().describe('Pods other than those of DaemonSets.'),
     cpuPercent: z.int().describe('Requested share of the CPU that DaemonSets leave.'),
     memoryPercent: z.int().describe('The same for memory.'),
+    gpus: z
+      .strictObject({
+        total: z.number(),
+        used: z.number(),
+        largestJob: z
+          .int()
+          .optional()
+          .describe('The most idle GPUs on one node that takes pods. Absent where cards are shared.'),
+      })
+      .meta({ id: 'GpuUtilization' })
+      .optional(),
     monthlyCost: Amount.describe('Price of the nodes that have one.'),
   })
   .meta({ id: 'Utilization' });
@@ -199,7 +216,16 @@ export type Blocker = z.infer<typeof Blocker>;
 
 const Next = z
   .strictObject({
-    action: z.enum(['apply', 'plan-step', 'plan-cluster', 'fix-prices', 'explain', 'patch', 'save-plan']),
+    action: z.enum([
+      'apply',
+      'plan-step',
+      'plan-cluster',
+      'fix-prices',
+      'explain',
+      'patch',
+      'save-plan',
+      'deploy',
+    ]),
     message: z.string(),
     command: z.string().describe('For `restow plan`, add your input and flags.'),
   })
@@ -244,6 +270,15 @@ const Resilience = z
       'Workloads without room for a surge pod, nodes whose loss leaves pods Pending, and autoscaled workloads that cannot grow when all do.',
   });
 
+const room = {
+  verdict: z.enum(['fits', 'after-moves', 'with-nodes', 'does-not-fit']),
+  pods: z.int().describe('Pending pods that get a place.'),
+  podsLeft: z.int().describe('Pending pods that get none.'),
+  rollouts: z.int().describe('Workloads that get back room for their surge pods.'),
+  moves: z.int(),
+  monthlyChange: Amount.describe('What the plan adds to the bill.'),
+};
+
 export const Report = z
   .strictObject({
     headline: z.string().describe('The saving, or why there is none.'),
@@ -271,6 +306,18 @@ export const Report = z
         id: 'MoreMoves',
         description:
           'A plan with a twentieth of the price of a move. Present where it saves at least 2 % of the bill more.',
+      })
+      .optional(),
+    room: z
+      .strictObject(room)
+      .meta({ id: 'ReportRoom', description: 'The answer to `makeRoom`, or to added manifests.' })
+      .optional(),
+    roomOffer: z
+      .strictObject({ ...room, flags: z.array(z.string()).describe('Arguments to add to `restow plan`.') })
+      .meta({
+        id: 'RoomOffer',
+        description:
+          'Present where `makeRoom` would start more pending pods than `plan`, or restore room for rollouts.',
       })
       .optional(),
     blockers: z.array(Blocker).describe('The most expensive first.'),

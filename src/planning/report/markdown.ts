@@ -89,7 +89,7 @@ export function markdownReport(report: Report): string {
       BUDGET.nodes,
       header('Node', 'Zone', 'Group', 'Type', `${currency} per month`),
     );
-  const columns = utilizationColumns(currency, statedResources(report));
+  const columns = utilizationColumns(currency, statedResources(report), cluster);
   const utilization = (title: string, sides: Pick<Report['cluster'], 'before' | 'after'>): string =>
     row(title, ...Object.values(columns).map((cell) => cell(sides)));
   const searched = new Map(reasons?.nodes.map(({ node, reasons = [] }) => [node, reasons]));

@@ -1,6 +1,7 @@
 import { GROUP_LABELS } from '../../kubernetes/groups/templates.ts';
 import { LABELS } from '../../kubernetes/pins/annotations.ts';
 import { formatMoney, money } from '../../model/decimal.ts';
+import { gpusIn } from '../../model/options/gpu-headroom.ts';
 import { inForce, targetNodes } from '../../model/options/in-force.ts';
 import { isInPool } from '../../model/options/pools.ts';
 import type { Plan } from '../../model/plan.ts';
@@ -13,8 +14,16 @@ import type { SimpleReason } from '../../reasons/simple.ts';
 import type { Report, ReportNode, ReportPod, Size, Utilization } from './format.ts';
 import { monthlyAmount, sumOfPrices } from './wording.ts';
 
-function sizeOf({ cpu = 0, memory = 0 }: Workload['requests']): Size {
-  return { cpu: Number(resourceUnits('cpu', cpu)), memory: Number(resourceUnits('memory', memory)) };
+/** @param devices those of the node that the amounts are on */
+function sizeOf(amounts: Workload['requests'], devices?: Node['devices']): Size {
+  const unitsIn = (some: Workload['requests'], name: string): number =>
+    Number(resourceUnits(name, Object.hasOwn(some, name) ? some[name] : 0));
+  const { capacity = {} } = devices ?? {};
+  const shares = Object.keys(capacity).map(
+    (name) => unitsIn(amounts, name) / (unitsIn(capacity, name) || Infinity),
+  );
+  const gpu = devices ? Math.max(0, ...shares) : gpusIn(amounts);
+  return { cpu: unitsIn(amounts, 'cpu'), memory: unitsIn(amounts, 'memory'), ...(gpu > 0 && { gpu }) };
 }
 
 /** The existing nodes and those that the plan adds, sorted by name. */
@@ -26,16 +35,17 @@ export function reportNodes(
   const snapshot = inForce(given, plan.options, targetNodes(plan));
   const existing = new Set(given.nodes.map(({ name }) => name));
   const removed = new Set(nodesToRemove(plan));
+  const held = new Set(plan.room?.nodes.map(({ node }) => node));
   const byNode = podsByNode(snapshot, plan);
   const outcomeOf = ({ name, billedWhenEmpty }: Node, pods: ReportPod[]): ReportNode['outcome'] => {
     if (removed.has(name)) return 'removed';
     if (billedWhenEmpty !== false || pods.some(({ arrives }) => !arrives)) return 'kept';
-    return pods.length > 0 ? 'added' : 'unused';
+    return pods.length > 0 || held.has(name) ? 'added' : 'unused';
   };
   const nodes = snapshot.nodes.flatMap((node): ReportNode[] => {
     const { name, location, pricePerHour, labels = {} } = node;
     const pods = byNode.get(name) ?? [];
-    if (!existing.has(name) && pods.length === 0) return [];
+    if (!existing.has(name) && pods.length === 0 && !held.has(name)) return [];
     const label = (keys: readonly string[]): string | undefined =>
       keys.map((key) => labels[key]).find(Boolean);
     const group =
@@ -53,7 +63,7 @@ export function reportNodes(
         isControlPlane: node.removableReason === 'control-plane',
         ...(zone && { zone }),
         ...(pricePerHour !== undefined && { pricePerHour: formatMoney(money(pricePerHour)) }),
-        capacity: sizeOf(node.allocatable),
+        ...capacityOf(node),
         outcome,
         ...(reason && { reason }),
         pods,
@@ -63,8 +73,22 @@ export function reportNodes(
   return nodes.sort((a, b) => byName(a.name, b.name));
 }
 
+function capacityOf({
+  allocatable,
+  devices,
+  unschedulable,
+  ready,
+}: Node): Pick<ReportNode, 'capacity' | 'wholeGpus' | 'isClosed'> {
+  const capacity = sizeOf(allocatable, devices);
+  return {
+    capacity,
+    ...(capacity.gpu && { wholeGpus: !devices, isClosed: unschedulable === true || ready === false }),
+  };
+}
+
 function podsByNode({ nodes, workloads }: Snapshot, { slots }: Plan): Map<string, ReportPod[]> {
   const pods = new Map(nodes.map(({ name }): [string, ReportPod[]] => [name, []]));
+  const devices = new Map(nodes.flatMap((node) => (node.devices ? [[node.name, node.devices]] : [])));
   const moves = new Map(
     slots.flatMap((slot, i) =>
       slot.moves.map(({ workload, replica, to }) => [`${workload} ${replica}`, { to, slot: i + 1 }]),
@@ -72,15 +96,17 @@ function podsByNode({ nodes, workloads }: Snapshot, { slots }: Plan): Map<string
   );
   for (const each of workloads.toSorted((a, b) => byName(workloadKey(a), workloadKey(b)))) {
     const workload = workloadKey(each);
-    const size = sizeOf(each.requests);
+    const whole = sizeOf(each.requests);
+    const sizeOn = (node: string, requests?: Workload['requests']): Size =>
+      requests || devices.has(node) ? sizeOf(requests ?? each.requests, devices.get(node)) : whole;
     for (const { name, node, movable, movableReason = 'pinned', variant } of replicasOf(each)) {
-      const pod: ReportPod = { workload, name, size: variant?.requests ? sizeOf(variant.requests) : size };
+      const pod: ReportPod = { workload, name, size: sizeOn(node, variant?.requests) };
       if (!movable) pod.pin = movableReason;
       pods.get(node)?.push(pod);
       const move = moves.get(`${workload} ${name}`);
       if (!move) continue;
       pod.leaves = move.slot;
-      pods.get(move.to)?.push({ workload, name, size, arrives: move.slot });
+      pods.get(move.to)?.push({ workload, name, size: sizeOn(move.to), arrives: move.slot });
     }
   }
   return pods;
@@ -114,7 +140,7 @@ function beforeAndAfter(nodes: readonly ReportNode[]): Record<'before' | 'after'
 
 function utilizationOf(nodes: readonly ReportNode[], isPresent: (pod: ReportPod) => boolean): Utilization {
   const pods = nodes.flatMap((node) => node.pods.filter(isPresent));
-  const share = (resource: keyof Size): number => {
+  const share = (resource: 'cpu' | 'memory'): number => {
     const capacity = nodes.reduce((sum, node) => sum + node.capacity[resource], 0);
     const requested = pods.reduce((sum, { size }) => sum + size[resource], 0);
     return capacity === 0 ? 0 : Math.round((100 * requested) / capacity);
@@ -124,6 +150,29 @@ function utilizationOf(nodes: readonly ReportNode[], isPresent: (pod: ReportPod)
     pods: pods.length,
     cpuPercent: share('cpu'),
     memoryPercent: share('memory'),
+    ...gpusOf(nodes, isPresent),
     monthlyCost: monthlyAmount(sumOfPrices(nodes)),
   };
+}
+
+function gpusOf(
+  all: readonly ReportNode[],
+  isPresent: (pod: ReportPod) => boolean,
+): Pick<Utilization, 'gpus'> {
+  const nodes = all.filter(({ capacity }) => capacity.gpu);
+  if (nodes.length === 0) return {};
+  const gpus = { total: 0, used: 0 };
+  let largestJob = 0;
+  for (const {
+    capacity: { gpu: total = 0 },
+    pods,
+    isClosed,
+  } of nodes) {
+    const used = pods.filter(isPresent).reduce((sum, { size }) => sum + (size.gpu ?? 0), 0);
+    gpus.total += total;
+    gpus.used += used;
+    if (!isClosed) largestJob = Math.max(largestJob, total - used);
+  }
+  const isWhole = nodes.every(({ wholeGpus }) => wholeGpus);
+  return { gpus: { ...gpus, used: Number(gpus.used.toFixed(3)), ...(isWhole && { largestJob }) } };
 }

@@ -21,6 +21,7 @@ import { leftToKarpenter } from './left-to-karpenter.ts';
 import { moreMoves, moreMovesText } from './move-price.ts';
 import { clusterOf, reportNodes } from './nodes.ts';
 import { planWithoutReserve, reserveCostText, resilienceReport, resilienceText } from './resilience.ts';
+import { gpuText, roomOf, roomOffer, roomOfferText } from './room.ts';
 import { firstStep, furtherSteps } from './steps.ts';
 import {
   billToday,
@@ -57,6 +58,7 @@ export async function completeReport(
   solve: Solve,
   onStep?: (step: Step) => void,
 ): Promise<Report> {
+  if (first.plan.options.makeRoom) return reportOn(first);
   const steps = await furtherSteps(first, solve, onStep);
   const unreserved = await planWithoutReserve(first, solve);
   const types = steps.find(({ id, monthlyCost }) => id === 'instance-types' && monthlyCost !== undefined);
@@ -64,7 +66,15 @@ export async function completeReport(
     request: withPermissions(first.request, types?.options ?? {}),
     plan: types?.plan ?? first.plan,
   };
-  return reportOn(first, steps, unreserved, await moreMoves(first, withTypes, types?.flags ?? [], solve));
+  const report = reportOn(
+    first,
+    steps,
+    unreserved,
+    await moreMoves(first, withTypes, types?.flags ?? [], solve),
+  );
+  const offer = await roomOffer(first, report.resilience, solve);
+  if (!offer) return report;
+  return { ...report, roomOffer: offer, facts: [...report.facts, `${roomOfferText({ roomOffer: offer })}.`] };
 }
 
 /** The report on a plan that is already solved. @param unreserved the plan against which the reserve is priced */
@@ -107,11 +117,12 @@ export function reportOn(
     resilience,
     steps,
     ...(more && { moreMoves: more }),
+    ...(plan.options.makeRoom && { room: roomOf(plan) }),
     blockers: blockersOf(snapshot, plan),
     next: nextOf({ plan, steps, warnings }, snapshot),
     nodesToRemove: nodesToRemove(plan),
     ...groupChangesOf(plan, snapshot),
-    facts: factsOf(plan, resilience, more),
+    facts: factsOf(plan, resilience, more, gpuText(cluster)),
     caveats: [...caveatsOf(plan, unpriced, warnings), ...(isTight ? [TIGHT_PACKING] : [])],
     warnings,
     plan,
@@ -171,13 +182,19 @@ function warningsOf(request: PlanRequest, plan: Plan): ReportWarning[] {
   ];
 }
 
-function factsOf(plan: Plan, resilience: Report['resilience'], more: Report['moreMoves']): string[] {
+function factsOf(
+  plan: Plan,
+  resilience: Report['resilience'],
+  more: Report['moreMoves'],
+  gpus: string,
+): string[] {
   const cost = reserveCostText({ resilience, currency: plan.cost.currency });
   return [
     status(plan),
     ...(plan.stoppedBy === 'stopped' ? ['the search was stopped; this is its best plan'] : []),
     ...details(plan).map(([label, text]) => `${label}: ${text}`),
-    resilienceText(resilience),
+    gpus && `GPUs: ${gpus}`,
+    plan.options.makeRoom ? '' : resilienceText(resilience),
     cost && `the reserve ${cost}`,
     moreMovesText({ moreMoves: more, currency: plan.cost.currency }),
   ]

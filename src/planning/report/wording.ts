@@ -127,6 +127,11 @@ const LIMITS: Readonly<Record<string, string>> = {
 export function status({ status, objective, binding, options, cost, violations = [] }: Plan): string {
   if (violations.length > 0) return `infeasible: ${counted(violations.length, 'broken rules')}`;
   const open = objective.levels.find(({ gap }) => Number(gap) > 0);
+  if (options.makeRoom)
+    return roomStatus(
+      objective.levels,
+      binding.map((option) => LIMITS[option] ?? option),
+    );
   const proof =
     status === 'optimal' || !open
       ? 'proved optimal'
@@ -138,6 +143,18 @@ export function status({ status, objective, binding, options, cost, violations =
       ? `, if a move must save ${roughly(monthlyAmount(alpha))} ${cost.currency} a month (--alpha)`
       : '';
   return `checked; ${proof} for the existing ${options.openable ? 'and catalog ' : ''}nodes and movable pods${price}${limits && `; limited by ${limits}`}`;
+}
+
+function roomStatus(levels: Plan['objective']['levels'], limits: readonly string[]): string {
+  const { name, value, bound, gap = '0' } = levels.find((level) => Number(level.gap) > 0) ?? {};
+  const open =
+    name === 'unmet'
+      ? `at most ${counted(Number(value) - Number(bound), 'more pods')} could fit`
+      : name === 'moves'
+        ? `as many pods need at least ${counted(Number(bound), 'moves')}`
+        : `the cost of new nodes and moves is within ${percent(gap)} of the least`;
+  const proof = name ? open : 'proved that no plan fits more pods, or as many at less cost';
+  return `checked; ${proof}${limits.length > 0 ? `; limited by ${limits.join(', ')}` : ''}`;
 }
 
 /** Figures of a plan beside its cost, each with a label. */
@@ -192,6 +209,21 @@ export function isLikelyMistake({ code }: { readonly code: string }): boolean {
   return ['unknown-resource', 'tiny-discount', 'tiny-request', 'implausible-amount'].includes(code);
 }
 
+/** One line for each workload with pending pods. @param characters for the names of nodes */
+export function pendingLines({ room }: Plan, characters = 200): string[] {
+  const nameOf = ({ workload, surge }: { workload: string; surge?: boolean | undefined }): string =>
+    surge ? `a rollout of ${workload}` : workload;
+  return [
+    ...(room?.unplaced ?? []).map(
+      (one) => `${nameOf(one)}: no room for ${counted(one.pods, 'pods')}: ${one.message}`,
+    ),
+    ...Array.from(Map.groupBy(room?.places ?? [], nameOf), ([name, places]) => {
+      const nodes = someOf([...new Set(places.map(({ node }) => node))], characters);
+      return `${name}: room for ${counted(places.length, 'pods')} on ${nodes}`;
+    }),
+  ];
+}
+
 /** The lists that the views show last, without the empty ones. */
 export function findingsOf({ plan, warnings }: Report): { title: string; messages: string[] }[] {
   return Object.entries({
@@ -199,7 +231,8 @@ export function findingsOf({ plan, warnings }: Report): { title: string; message
     'Unmet demands': [...(plan.unmet ?? []), ...(plan.unreached ?? [])],
     Warnings: warnings,
     'Rules already broken': plan.inherited,
-    'Pending pods that would fit': (plan.wouldFit ?? []).map(({ workload, node }) => ({
+    'Pending pods': pendingLines(plan).map((message) => ({ message })),
+    'Pending pods that would fit': ((!plan.room && plan.wouldFit) || []).map(({ workload, node }) => ({
       message: `${workload} on ${node}`,
     })),
   })
@@ -234,13 +267,20 @@ export function requestedTitle({ name }: Resource): string {
 export function utilizationColumns(
   currency: string,
   resources: readonly Resource[] = RESOURCES,
+  cluster?: Sides,
 ): Record<string, (sides: Sides) => string> {
   const share = (field: 'cpuPercent' | 'memoryPercent') => (sides: Sides) =>
     change(sides, (side) => (side.nodes > 0 ? `${side[field]} %` : '-'));
+  const gpus = (of: (all: NonNullable<Utilization['gpus']>) => number) => (sides: Sides) =>
+    change(sides, (side) => (side.gpus ? Number(of(side.gpus).toFixed(1)) : '-'));
   return {
     Nodes: (sides) => change(sides, ({ nodes }) => nodes),
     Pods: (sides) => change(sides, ({ pods }) => pods),
     ...Object.fromEntries(resources.map((resource) => [requestedTitle(resource), share(resource.field)])),
+    ...((cluster?.before.gpus ?? cluster?.after.gpus) && {
+      'GPUs in use': gpus(({ used }) => used),
+      'GPUs idle': gpus(({ total, used }) => total - used),
+    }),
     [`${currency} a month`]: (sides) => change(sides, ({ monthlyCost }) => roughly(monthlyCost)),
   };
 }

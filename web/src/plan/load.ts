@@ -33,6 +33,6 @@ function add(sum: Size, size: Size): void {
   sum.memory += size.memory;
 }
 
-export function total(load: Load, resource: keyof Size): number {
+export function total(load: Load, resource: 'cpu' | 'memory'): number {
   return load.running[resource] + load.old[resource] + load.new[resource];
 }

@@ -51,7 +51,7 @@ export function NodePanel({
   const { before, running } = loadAt(node, plan.slots.length + 1);
   const amount =
     (size: Size) =>
-    (resource: keyof Size): string =>
+    (resource: 'cpu' | 'memory'): string =>
       number(size[resource] / { cpu: 1000, memory: 2 ** 30 }[resource]);
   const arriving = node.pods.filter(({ arrives }) => arrives).length;
   const blockers = report.blockers.filter(({ nodes }) => nodes.includes(node.name));

@@ -73,7 +73,7 @@ export function PlanView({
           label="Node groups before and after"
           initial={6}
           rows={cluster.groups}
-          columns={{ Group: groupTitle, ...utilizationColumns(currency, statedResources(report)) }}
+          columns={{ Group: groupTitle, ...utilizationColumns(currency, statedResources(report), cluster) }}
         />
       </Card>
       <section class="card stack" aria-label="Nodes">

@@ -60,6 +60,14 @@ export function Summary({ report }: { report: Report }): JSX.Element {
             {memory && `Memory ${change(cluster, (side) => side[memory.field])} %`}
           </Stat>
         )}
+        {(cluster.before.gpus ?? cluster.after.gpus) && (
+          <Stat
+            label="Idle GPUs"
+            value={change(cluster, ({ gpus }) => number(gpus ? Math.floor(gpus.total - gpus.used) : 0))}
+          >
+            of {change(cluster, ({ gpus }) => number(gpus?.total ?? 0))}
+          </Stat>
+        )}
         <Stat label="Moves" value={number(objective.moves)}>
           {counted(objective.slots, 'slots')},{' '}
           {downtime > 0 ? (

@@ -1,0 +1,124 @@
+/** What a report says about pending pods and GPUs. */
+import { billOf } from '../../model/bill/statement.ts';
+import type { Plan } from '../../model/plan.ts';
+import { counted } from '../../model/values/counted.ts';
+import { type Solve, type Solved, solveWithinLimits } from '../solve-request.ts';
+import { WHAT_IF } from '../what-if.ts';
+import type { Report } from './format.ts';
+import { change, downtimeText, monthlyAmount, roughly, signedMoney } from './wording.ts';
+
+type Room = NonNullable<Report['room']>;
+
+function podsIn({ room }: Plan, surge: boolean): { placed: number; left: number } {
+  const isOwn = (one: { surge?: boolean | undefined }): boolean => (one.surge ?? false) === surge;
+  return {
+    placed: room?.places.filter(isOwn).length ?? 0,
+    left: room?.unplaced.filter(isOwn).reduce((sum, { pods }) => sum + pods, 0) ?? 0,
+  };
+}
+
+/** The answer of a plan with `makeRoom`. */
+export function roomOf(plan: Plan): Room {
+  const [pending, surge] = [podsIn(plan, false), podsIn(plan, true)];
+  const { moves } = plan.objective;
+  const fitting = plan.opened?.length ? 'with-nodes' : moves > 0 ? 'after-moves' : 'fits';
+  const { before, after } = billOf(plan);
+  return {
+    verdict: pending.left + surge.left > 0 ? 'does-not-fit' : fitting,
+    pods: pending.placed,
+    podsLeft: pending.left,
+    rollouts: new Set(plan.room?.places.flatMap(({ workload, surge: is }) => (is ? workload : []))).size,
+    moves,
+    monthlyChange: monthlyAmount(signedMoney(after) - signedMoney(before)),
+  };
+}
+
+/** The moves that would start more pending pods than the plan does, or else restore room for rollouts. */
+export async function roomOffer(
+  { request, plan }: Solved,
+  { rollouts }: Report['resilience'],
+  solve: Solve,
+): Promise<Report['roomOffer']> {
+  const { snapshot } = request;
+  const {
+    drain,
+    repair,
+    target,
+    minimumSaving: _,
+    strategy: __,
+    savingCurve: ___,
+    ...options
+  } = request.options;
+  const isWaiting = plan.room?.unplaced.some(({ proved }) => !proved);
+  const isStuck = plan.options.reserve?.rollouts && rollouts.after > 0 && rollouts.before > 0;
+  if (drain || repair || target || !(isWaiting || isStuck)) return undefined;
+  const reserve = isWaiting ? 'none' : { rollouts: true };
+  const found = await solveWithinLimits(
+    { snapshot, options: { ...options, makeRoom: true, reserve } },
+    solve,
+  );
+  const room = roomOf(found.plan);
+  const flags = ['--make-room', ...(isWaiting ? [] : ['--reserve', 'rollouts'])];
+  return room.pods > podsIn(plan, false).placed || room.rollouts > 0 ? { ...room, flags } : undefined;
+}
+
+/** Such as `2 pending pods`. */
+export function roomFor({ pods, rollouts }: Room): string {
+  const parts = [
+    pods > 0 && counted(pods, 'pending pods'),
+    rollouts > 0 && `the rollouts of ${counted(rollouts, 'workloads')}`,
+  ];
+  return parts.filter(Boolean).join(' and ');
+}
+
+export function roomOfferText({ roomOffer: offer }: Pick<Report, 'roomOffer'>): string {
+  if (!offer) return '';
+  const means = offer.verdict === 'with-nodes' ? 'new nodes and ' : '';
+  return `${offer.flags.join(' ')} makes room for ${roomFor(offer)} with ${means}${counted(offer.moves, 'moves')}`;
+}
+
+/** The headline of a plan that is for pending pods rather than for a saving. */
+export function roomHeadline({
+  plan,
+  currency,
+  isEstimated,
+  monthlySaving,
+  warnings,
+}: Pick<Report, 'plan' | 'currency' | 'isEstimated' | 'monthlySaving' | 'warnings'>): string | undefined {
+  const room = roomOf(plan);
+  const { verdict, pods, podsLeft, rollouts, moves, monthlyChange } = room;
+  const isForRoom = Number(monthlySaving) === 0 && moves > 0 && Boolean(plan.room?.nodes.length);
+  if (plan.violations?.length || !(plan.options.makeRoom || isForRoom)) return undefined;
+  const price = `${isEstimated ? 'about ' : ''}${roughly(monthlyChange)} ${currency} a month more`;
+  const means = [
+    moves > 0 && `${counted(moves, 'moves')}, ${downtimeText(plan.downtime)}`,
+    plan.opened?.length && `${counted(plan.opened.length, 'new nodes')}, ${price}`,
+  ]
+    .filter(Boolean)
+    .join(', ');
+  if (warnings.some(({ code }) => code === WHAT_IF))
+    return {
+      fits: 'It fits as it is: the bill does not change',
+      'after-moves': `It fits after ${means}: the bill does not change`,
+      'with-nodes': `It fits with ${means}`,
+      'does-not-fit': `It does not fit: no room for ${podsLeft} of ${counted(pods + podsLeft, 'pods')}`,
+    }[verdict];
+  if (pods + rollouts === 0)
+    return verdict === 'fits'
+      ? 'Nothing to do: no pod waits for room'
+      : `No room for ${podsLeft > 0 ? counted(podsLeft, 'pending pods') : 'rollouts'}`;
+  const rest = podsLeft > 0 ? `; no room for ${podsLeft} more` : '';
+  return `${means ? 'Make' : 'There is'} room for ${roomFor(room)}${means && `: ${means}`}${rest}`;
+}
+
+/** Such as `20 in use and 4 idle; the largest job that could start takes 2`. Empty without GPUs. */
+export function gpuText(cluster: Pick<Report['cluster'], 'before' | 'after'>): string {
+  if (!cluster.before.gpus && !cluster.after.gpus) return '';
+  const figure = (of: (gpus: NonNullable<Report['cluster']['before']['gpus']>) => number): string =>
+    change(cluster, ({ gpus }) => (gpus ? Number(of(gpus).toFixed(1)) : 0));
+  const isKnown = [cluster.before, cluster.after].every(({ gpus }) => !gpus || gpus.largestJob !== undefined);
+  const largest = isKnown
+    ? `; the largest job that could start takes ${figure(({ largestJob = 0 }) => largestJob)}`
+    : '';
+  return `${figure(({ used }) => used)} in use and ${figure(({ total, used }) => total - used)} idle${largest}`;
+}
