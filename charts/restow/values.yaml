@@ -64,6 +64,8 @@ agent:
       allowRecreate: false
       # false: workloads behind a Service stay in place unless they have a readiness probe and a preStop hook.
       allowUnprotected: true
+      # Move pods so that Pending pods start, and so that rollouts have room again.
+      makeRoom: false
       # Whether the agent may create pods. Needed before Kubernetes 1.36, and for HPA and GitOps workloads.
       # The default is true in automatic mode and false in approve mode.
       adopt: null

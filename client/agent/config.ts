@@ -62,6 +62,7 @@ const Config = z.strictObject({
     restarts: Options.shape.restarts,
     allowRecreate: z.boolean().optional(),
     adopt: z.boolean().optional(),
+    makeRoom: z.boolean().optional(),
     allowUnprotected: z.boolean().optional(),
     movesPerSlot: z.int().min(1).optional(),
     movesPerDay: z.int().min(1).optional(),

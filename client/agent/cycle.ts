@@ -5,7 +5,7 @@ import type { PlanRequest } from '../../src/model/read-question.ts';
 import { totalReplicas } from '../../src/model/replicas/placement.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { counted } from '../../src/model/values/counted.ts';
-import { type Decision, decide } from '../../src/planning/damping.ts';
+import { type Decision, decide, withoutRecentMoves } from '../../src/planning/damping.ts';
 import { billOf } from '../../src/planning/realized-saving.ts';
 import { createReport } from '../../src/planning/report/report.ts';
 import { someOf } from '../../src/planning/report/wording.ts';
@@ -23,6 +23,7 @@ import { type Entries, Ledger } from './ledger.ts';
 import { withCounts, withPeakReserve } from './peaks.ts';
 import { type Figures, figuresOf, publish } from './published.ts';
 import type { Reason } from './reasons.ts';
+import { dueRoom } from './room.ts';
 import { StatusWriter } from './status.ts';
 
 /** The most plans that one cycle requests. An unchanged cluster requests the same ones again. */
@@ -133,6 +134,21 @@ export class PlanningCycle {
     const budgets = await PoolBudgets.read(this.#kube, seen.collected.all('Node'));
     const blocked = blockedNodes(request.snapshot, budgets);
     const allowed = withoutNodes(around(request, backOffs), [...blocked.keys()]);
+    const isOpen = !isAutomatic || windowHold(this.#config) === undefined;
+    const room =
+      this.#config.policy.makeRoom &&
+      isOpen &&
+      (await dueRoom(
+        withoutRecentMoves(allowed, damping, history, now),
+        seen.collected.all('Pod'),
+        { now, waitMs: surplusFor },
+        cached,
+      ));
+    if (room)
+      return {
+        due: await withinBudgets(room.due, budgets, cached),
+        reason: { code: isAutomatic ? 'Running' : 'AwaitingApproval', detail: room.detail },
+      };
     const { surplus, due } = await decide(allowed, damping, history, now, cached);
     if (surplus === undefined) {
       const idle = {

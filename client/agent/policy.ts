@@ -17,6 +17,8 @@ export interface Policy {
   readonly adopt?: boolean | undefined;
   /** Whether workloads may move that can lose requests when a pod is replaced. Default: true. */
   readonly allowUnprotected?: boolean | undefined;
+  /** Whether the agent moves pods so that Pending ones start, and so that rollouts have room again. */
+  readonly makeRoom?: boolean | undefined;
   /** Most replicas that move at once. Larger slots are split. */
   readonly movesPerSlot?: number | undefined;
   /** Most replicas that are moved within 24 hours. */

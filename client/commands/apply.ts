@@ -13,6 +13,7 @@ import { Gatekeeper } from '../execute/act/gatekeeper.ts';
 import { endRun, idleNodes } from '../execute/end-run.ts';
 import { EXECUTION_FLAGS, EXECUTION_HELP, execute } from '../execute/executing.ts';
 import { Journal, type RunSpec, UNFINISHED_RUN } from '../execute/journal/journal.ts';
+import { heldNodes } from '../execute/nodes/held-room.ts';
 import { namespaceOf } from '../execute/observe/lookup.ts';
 import { approvalOf, approve, movesOf } from '../execute/plan/approval.ts';
 import { groupsOf } from '../execute/plan/group.ts';
@@ -139,6 +140,8 @@ function outlook(runSpec: RunSpec, repaired: Repaired): string {
   const planned = movesOf(runSpec.slots).length;
   const lines: string[] = [];
   if (open.length > 0) lines.push(`Adds nodes: ${open.map(({ name }) => name).join(', ')}`);
+  const held = heldNodes(approval);
+  if (held.length > 0) lines.push(`Cordons until their room is free for pending pods: ${held.join(', ')}`);
   if (runSpec.terms?.open === 'karpenter' && Object.values(approval.fallbacks ?? {}).flat().length > 0)
     lines.push('If a launch fails, other types are tried that keep at least half of the saving');
   if (idle.length > 0) lines.push(`Also removes, if still empty: ${idle.join(', ')}`);

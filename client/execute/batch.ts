@@ -11,9 +11,10 @@ import { assertReplacements } from './guard/removal.ts';
 import type { Journal, UnderWay } from './journal/journal.ts';
 import { pause } from './journal/paused.ts';
 import { cordon, uncordon } from './nodes/cordon.ts';
+import { heldNodes } from './nodes/held-room.ts';
 import { failedReplacements } from './observe/copies.ts';
 import { isLive } from './observe/pods.ts';
-import { movesOf } from './plan/approval.ts';
+import { approvalOf, movesOf } from './plan/approval.ts';
 import { nodeEvents, recordEvents, workloadEvents } from './status/events.ts';
 import { awaitTermination } from './wait/termination.ts';
 import { awaitDetachment } from './wait/volumes.ts';
@@ -69,12 +70,13 @@ export async function moveBatch(
   ]);
 }
 
-/** Nodes that the current slot drains and no later move needs. */
+/** Nodes that the current slot drains or clears for pending pods, and that no later move needs. */
 function nodesToCordon({ runSpec, progress }: Journal): string[] {
   const rest = runSpec.slots.slice(progress.slot);
   const sources = new Set(rest[0].moves.map(({ from }) => from));
   for (const { to } of movesOf(rest)) sources.delete(to);
-  return rest.flatMap(({ emptied }) => emptied).filter((node) => sources.has(node));
+  const closing = [...rest.flatMap(({ emptied }) => emptied), ...heldNodes(approvalOf(runSpec))];
+  return closing.filter((node) => sources.has(node));
 }
 
 /**

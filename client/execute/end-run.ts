@@ -5,6 +5,7 @@ import { colour } from '../terminal/terminal.ts';
 import type { RunContext } from './context.ts';
 import { finish } from './finish.ts';
 import { uncordon } from './nodes/cordon.ts';
+import { releaseRoom } from './nodes/held-room.ts';
 import { removeNodes, removeUnused } from './nodes/remove-nodes.ts';
 import { occupiedReason } from './nodes/retention.ts';
 import { type Approval, approvalOf, movesOf } from './plan/approval.ts';
@@ -26,6 +27,8 @@ export async function endRun(
   const { slots, deferred = [], terms: runPolicy = {} } = journal.runSpec;
   const approval = approvalOf(journal.runSpec);
   const { skipped = {}, isCommitted, run } = journal.progress;
+  const room = await releaseRoom(context);
+  for (const line of room.lines) say(line);
   if (runPolicy.commit && !isCommitted) {
     await uncordon(kube, run, Object.keys(skipped));
     await journal.write({ waits: { for: 'commit' } });
@@ -53,8 +56,13 @@ export async function endRun(
   const reasons = [...kept].map(([node, why]) => `${node} stays: ${skipped[node] ?? why}`);
   const unapplied = approval.drain.length === 0 ? movesOf(deferred).length : 0;
   if (unapplied > 0) reasons.push(`${counted(unapplied, 'moves')} could not be applied`);
-  const isIncomplete = unapplied > 0 || unused.length > 0 || approval.drain.some((node) => kept.has(node));
-  const shortfall = isIncomplete ? [saving, ...reasons].join('; ').slice(0, 2000) : undefined;
+  const { waiting } = room;
+  if (waiting > 0) reasons.push(`${counted(waiting, 'pending pods')} did not start`);
+  const isIncomplete =
+    waiting > 0 || unapplied > 0 || unused.length > 0 || approval.drain.some((node) => kept.has(node));
+  const shortfall = isIncomplete
+    ? [...(approval.room?.isGoal ? [] : [saving]), ...reasons].join('; ').slice(0, 2000)
+    : undefined;
   if (shortfall !== journal.progress.shortfall || Object.keys(skipped).length > 0)
     await journal.write({ shortfall, skipped: {} });
   await record?.(shortfall);
@@ -64,7 +72,7 @@ export async function endRun(
   say(
     `${isIncomplete ? colour('yellow', 'Incomplete') : colour('green', 'Done')}: ${counted(movesOf(slots).length, 'moves')}`,
   );
-  say(saving);
+  if (!approval.room?.isGoal) say(saving);
   if (removed.length > 0) say(`Removed: ${removed.join(', ')}`);
   const whoRemoves =
     runPolicy.emptied === 'cluster-autoscaler' ? 'the Cluster Autoscaler removes' : 'you remove';

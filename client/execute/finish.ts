@@ -4,8 +4,10 @@ import type { RunContext } from './context.ts';
 import { CommandLog } from './nodes/command-log.ts';
 import { cordonedBy, uncordon } from './nodes/cordon.ts';
 import { markEmptied } from './nodes/emptied.ts';
+import { heldNodes } from './nodes/held-room.ts';
 import { occupiedReason } from './nodes/retention.ts';
 import { unshield } from './nodes/shield.ts';
+import { approvalOf } from './plan/approval.ts';
 
 /**
  * Cleans up at the end of a run: removes its annotations, cordons, policy bindings and journal.
@@ -16,9 +18,10 @@ export async function finish({ kube, journal }: RunContext, emptied?: readonly s
   const { run, unmarked = [], claims = '', openClaims = '' } = journal.progress;
   const cordoned = await cordonedBy(kube, run);
   const pods = Map.groupBy(emptied ? [] : await listAll(kube, 'Pod'), ({ spec }) => spec?.nodeName);
-  const staying = cordoned.filter(
-    (name) => emptied?.includes(name) ?? occupiedReason(journal, pods.get(name) ?? []) === undefined,
-  );
+  const held = heldNodes(approvalOf(journal.runSpec));
+  const staying = cordoned
+    .filter((name) => !held.includes(name))
+    .filter((name) => emptied?.includes(name) ?? occupiedReason(journal, pods.get(name) ?? []) === undefined);
   // Once the nodes lose their annotation, only the journal tells a rollback which cordons were ours.
   if (staying.some((name) => !unmarked.includes(name)))
     await journal.write({ unmarked: [...new Set([...unmarked, ...staying])] });

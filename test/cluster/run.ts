@@ -16,6 +16,7 @@ import { KUBELET } from './busy/kubelet.ts';
 import { NEW_NODES, testKarpenter } from './busy/new-nodes.ts';
 import { OWNERS, OWNERS_CLUSTER } from './busy/owners.ts';
 import { RESUME } from './busy/resume.ts';
+import { roomScenarios } from './busy/room.ts';
 import { playScenarios } from './busy/scenario.ts';
 import { UPGRADE } from './busy/upgrade.ts';
 import { WAITS } from './busy/waits.ts';
@@ -73,6 +74,7 @@ const PARTS = new Map<string, () => Promise<void>>([
   ['extender', () => testExtender(cases)],
   ['between', () => testBetween(cases)],
   ['scheduler', () => testScheduler(cases, seed, isFull ? 1100 : 50)],
+  ['room', () => playScenarios(cases, roomScenarios(seed), isFull)],
   ['ways', () => testWays(cases)],
   ['kubectl', () => testKubectl(cases)],
   ['facts', facts],

@@ -11,6 +11,7 @@ import { approvalOf } from '../plan/approval.ts';
 import { stopsFirst } from '../plan/group.ts';
 import { uncordon } from './cordon.ts';
 import { starvedPods } from './emptied.ts';
+import { isHeld } from './held-room.ts';
 import { pendingPodsReason } from './retention.ts';
 import { unshieldDrifted } from './shield.ts';
 
@@ -27,8 +28,8 @@ export async function reopenNeededNodes(
   const { run, claims } = journal.progress;
   // Once a removal command has run, its nodes may be shutting down.
   if (claims !== undefined) return;
-  const { at = 0 } = approvalOf(journal.runSpec);
-  const starved = await starvedPods(kube, at);
+  const approval = approvalOf(journal.runSpec);
+  const starved = await starvedPods(kube, approval.at);
   if (starved.size === 0) return;
   const nodes = await listAll(kube, 'Node');
   // The scheduler may not have retried yet on the nodes that were just uncordoned, so they count first.
@@ -36,7 +37,10 @@ export async function reopenNeededNodes(
     ({ metadata, spec }) => !spec?.unschedulable && Object.hasOwn(journal.reopened, metadata?.name ?? ''),
   );
   const cordoned = nodes.filter(
-    ({ metadata, spec }) => spec?.unschedulable && metadata?.annotations?.[CORDONED] === run,
+    ({ metadata, spec }) =>
+      spec?.unschedulable &&
+      metadata?.annotations?.[CORDONED] === run &&
+      !isHeld(approval, metadata.name ?? '', kube.now),
   );
   if (cordoned.length === 0) return;
   const pods = Map.groupBy(await listAll(kube, 'Pod'), ({ spec }) => spec?.nodeName);

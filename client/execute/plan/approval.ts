@@ -1,4 +1,5 @@
 /** Derives from a plan the limits within which the run may repair it. */
+
 import { applyPlan } from '../../../src/model/apply-plan.ts';
 import { billOf } from '../../../src/model/bill/statement.ts';
 import { formatMoney, money } from '../../../src/model/decimal.ts';
@@ -10,6 +11,7 @@ import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
 import type { Node, Snapshot } from '../../../src/model/snapshot.ts';
 import { namespaceOf, podKey } from '../observe/lookup.ts';
 import { fallbackTypes } from './fallback-types.ts';
+import { type RunRoom, runRoomOf } from './room.ts';
 
 /** A slot as the journal stores it: its moves, and the nodes that they empty. */
 export interface RunSlot {
@@ -38,6 +40,7 @@ export interface Approval {
   readonly limits?: Pick<Options, 'budgets' | 'exclude' | 'pools' | 'keep'>;
   /** The plan's reserve, and the empty nodes that it needs. */
   readonly reserve?: { readonly parts: ReserveParts; readonly spare: readonly string[] };
+  readonly room?: RunRoom;
   /** The namespaces whose pods may move; all when absent. */
   readonly namespaces?: readonly string[] | undefined;
   /** False when the run may not create pods. */
@@ -124,6 +127,7 @@ export function approve(plan: Plan, snapshot: Snapshot, extraMoves?: number): Ap
     ...(plan.options.reserve && {
       reserve: { parts: plan.options.reserve, spare },
     }),
+    ...runRoomOf(plan, snapshot),
     // A plan that excludes workloads does not approve moves in other namespaces.
     namespaces: exclude.workloads.length > 0 ? implied.namespaces : undefined,
     saving: savingOf(plan, drain, [...snapshot.nodes, ...open]),
