@@ -11,3 +11,5 @@ export const SHIELDED = 'restow.dev/shielded-by';
 export const STEERING = 'restow.dev/steering';
 /** Node label: the agent has emptied the node, and may uncordon it for Pending pods. */
 export const EMPTIED = 'restow.dev/emptied';
+/** Node taint, for a minute at most: the node's room is for the pending pods that a run has given the toleration. */
+export const ROOM = 'restow.dev/room';

@@ -1,10 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Node } from 'kubernetes-types/core/v1';
+import type { Node, Taint } from 'kubernetes-types/core/v1';
 import { CORDONED, DO_NOT_DISRUPT, SCALE_DOWN_DISABLED } from '../../../src/kubernetes/pins/annotations.ts';
 import { ApiError, throwUnlessOutdated } from '../../cluster/api-error.ts';
 import type { Kube, PatchOperation } from '../../cluster/kube.ts';
 import { listAll, objectPath } from '../../cluster/resources.ts';
 import { annotate, annotationPath, setAnnotation } from '../act/annotate.ts';
+import { ROOM } from '../names.ts';
 import { getNode } from '../observe/nodes.ts';
 
 /**
@@ -43,6 +44,51 @@ async function cordonOne(kube: Kube, run: string, name: string, tries: number): 
     // The node has changed since it was read.
     if (!(error instanceof ApiError) || !error.isOutdated || tries <= 1) throw error;
     await cordonOne(kube, run, name, tries - 1);
+  }
+}
+
+/** Swaps the run's cordon for a taint. The run's annotation stays, so that whoever uncordons the node removes the taint. */
+export async function taintInsteadOfCordon(
+  kube: Kube,
+  run: string,
+  name: string,
+  value: string,
+): Promise<void> {
+  await changeTaints(kube, run, name, (taints) => {
+    if (taints.some(({ key }) => key === ROOM)) return undefined;
+    return [
+      { op: 'add', path: '/spec/taints', value: [...taints, { key: ROOM, value, effect: 'NoSchedule' }] },
+      { op: 'add', path: '/spec/unschedulable', value: false },
+    ];
+  });
+}
+
+function removeRoomTaint(kube: Kube, run: string, name: string): Promise<void> {
+  return changeTaints(kube, run, name, (taints) => {
+    const others = taints.filter(({ key }) => key !== ROOM);
+    return others.length < taints.length ? [{ op: 'add', path: '/spec/taints', value: others }] : undefined;
+  });
+}
+
+/** Patches a node of the run. The node controller changes its taints at the same time, so a conflict is retried. */
+async function changeTaints(
+  kube: Kube,
+  run: string,
+  name: string,
+  patchOf: (taints: readonly Taint[]) => PatchOperation[] | undefined,
+  tries = TRIES,
+): Promise<void> {
+  const { metadata, spec } = (await getNode(kube, name)) ?? {};
+  const patch = metadata?.annotations?.[CORDONED] === run ? patchOf(spec?.taints ?? []) : undefined;
+  if (patch === undefined) return;
+  try {
+    await kube.patch(objectPath('Node', '', name), [
+      { op: 'test', path: '/metadata/resourceVersion', value: metadata?.resourceVersion },
+      ...patch,
+    ]);
+  } catch (error) {
+    if (!(error instanceof ApiError) || !error.isOutdated || tries <= 1) throw error;
+    await changeTaints(kube, run, name, patchOf, tries - 1);
   }
 }
 
@@ -92,6 +138,7 @@ export async function uncordon(
   names: readonly string[],
   end: 'open' | 'stay' = 'open',
 ): Promise<void> {
+  await Promise.all(names.map((name) => removeRoomTaint(kube, run, name)));
   await Promise.all(
     names.map((name) =>
       kube

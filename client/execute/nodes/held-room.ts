@@ -1,24 +1,29 @@
 /**
  * Holds the room that a run makes for pending pods. A node stays cordoned while its replicas leave, so that other pods
- * cannot take the room piece by piece. kube-scheduler then binds the pods itself, by priority and age.
+ * cannot take the room piece by piece. After a plain uncordon the pod with the shortest back-off would win, so the
+ * cordon gives way to a taint that only the intended pods tolerate. kube-scheduler binds them itself.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Pod } from 'kubernetes-types/core/v1';
 import { counted } from '../../../src/model/values/counted.ts';
+import { ApiError } from '../../cluster/api-error.ts';
+import type { Kube } from '../../cluster/kube.ts';
 import { listAll } from '../../cluster/resources.ts';
 import type { RunContext } from '../context.ts';
-import { isLive, nameOf } from '../observe/pods.ts';
+import { ROOM } from '../names.ts';
+import { isLive, nameOf, podPath } from '../observe/pods.ts';
 import { type Approval, approvalOf } from '../plan/approval.ts';
-import { uncordon } from './cordon.ts';
+import type { RunRoom } from '../plan/room.ts';
+import { taintInsteadOfCordon, uncordon } from './cordon.ts';
 
 /** After this long, any new pod that finds no other node may take the room. */
 const HOLD_MS = 900_000;
 /** The scheduler retries a pod within 10 seconds of a change to a node. */
-const BINDING_MS = 30_000;
-const INTERVAL_MS = 500;
+const BINDING_MS = 60_000;
+const INTERVAL_MS = 1_000;
 
-export function heldNodes({ room }: Approval): string[] {
-  return room?.pods.flatMap(({ held }) => held) ?? [];
+export function heldNodes({ room }: Approval): readonly string[] {
+  return room?.held ?? [];
 }
 
 export function isHeld(approval: Approval, node: string, now: number): boolean {
@@ -26,7 +31,7 @@ export function isHeld(approval: Approval, node: string, now: number): boolean {
 }
 
 /** The pods of a pending workload that existed when the run began: those that it has seen start, and those that wait. */
-function podsOf(pods: readonly Pod[], workload: string, at: number): { started: Pod[]; waiting: number } {
+function podsOf(pods: readonly Pod[], workload: string, at: number): { started: Pod[]; waiting: Pod[] } {
   const owner = workload.replace(/(\.pending[a-z0-9]*)?(\.\d+)?$/, '');
   const own = pods.filter(
     (pod) =>
@@ -39,12 +44,51 @@ function podsOf(pods: readonly Pod[], workload: string, at: number): { started: 
     // The API server's timestamps are whole seconds.
     return spec?.nodeName && Date.parse(scheduled?.lastTransitionTime ?? '') + 1000 > at;
   });
-  return { started, waiting: own.filter(({ spec }) => !spec?.nodeName).length };
+  return { started, waiting: own.filter(({ spec }) => !spec?.nodeName) };
+}
+
+/** Tolerations may be added to a pod that exists. @returns false if the run may not change the pod, or it is gone */
+async function tolerate(kube: Kube, pod: Pod, value: string): Promise<boolean> {
+  const { tolerations } = pod.spec ?? {};
+  if (tolerations?.some((each) => each.key === ROOM && each.value === value)) return true;
+  const toleration = { key: ROOM, value, effect: 'NoSchedule' };
+  const add = tolerations
+    ? { path: '/spec/tolerations/-', value: toleration }
+    : { path: '/spec/tolerations', value: [toleration] };
+  try {
+    await kube.patch(podPath(pod), [
+      { op: 'test', path: '/metadata/uid', value: pod.metadata?.uid },
+      { op: 'add', ...add },
+    ]);
+    return true;
+  } catch (error) {
+    if (error instanceof ApiError && error.status >= 400 && error.status < 500) return false;
+    throw error;
+  }
+}
+
+/** Opens each held node to its own pods, the oldest of each workload. A node without any opens to all. */
+async function handOver(kube: Kube, run: string, { pods, held }: RunRoom, at: number): Promise<void> {
+  const all = await listAll(kube, 'Pod');
+  const taintValue = (node: string): string => `${run}-${held.indexOf(node)}`;
+  const ageOf = ({ metadata }: Pod): string => `${metadata?.creationTimestamp} ${metadata?.name}`;
+  const claimed = new Set<Pod>();
+  const reserved = new Set<string>();
+  for (const { workload, nodes } of pods) {
+    const waiting = podsOf(all, workload, at).waiting.sort((a, b) => (ageOf(a) < ageOf(b) ? -1 : 1));
+    for (const node of nodes.filter((each) => held.includes(each))) {
+      const pod = waiting.find((each) => !claimed.has(each));
+      if (pod && claimed.add(pod) && (await tolerate(kube, pod, taintValue(node)))) reserved.add(node);
+    }
+  }
+  for (const node of held)
+    await (reserved.has(node)
+      ? taintInsteadOfCordon(kube, run, node, taintValue(node))
+      : uncordon(kube, run, [node]));
 }
 
 /**
- * Uncordons the held nodes, those of the smallest pods first, because these could take the room of larger ones. It
- * can be repeated after a crash.
+ * Lets the pending pods start, and then opens the held nodes to all. It can be repeated after a crash.
  * @returns what to report, and for a plan of `makeRoom` how many pods still wait although it has a place for them
  */
 export async function releaseRoom({
@@ -54,36 +98,38 @@ export async function releaseRoom({
   patience: timeouts,
 }: RunContext): Promise<{ lines: string[]; waiting: number }> {
   const { room, at = 0 } = approvalOf(journal.runSpec);
-  const wanted = room?.pods ?? [];
-  let pods: readonly Pod[] = [];
-  const missing = ({ workload, count }: (typeof wanted)[number]): number => {
-    // A pod may have been deleted, or have started before the run.
-    const { started, waiting } = podsOf(pods, workload, at);
-    return Math.min(waiting, Math.max(0, count - started.length));
+  if (room === undefined) return { lines: [], waiting: 0 };
+  const { run } = journal.progress;
+  await handOver(kube, run, room, at);
+  const observe = async () => {
+    const all = await listAll(kube, 'Pod');
+    return room.pods.map(({ workload, nodes }) => {
+      const { started, waiting } = podsOf(all, workload, at);
+      // A pod may have been deleted, or have started before the run.
+      return {
+        workload,
+        started,
+        missing: Math.min(waiting.length, Math.max(0, nodes.length - started.length)),
+      };
+    });
   };
-  for (const [wave, { held }] of wanted.entries()) {
-    await uncordon(kube, journal.progress.run, held);
-    const isLast = wave === wanted.length - 1;
-    if (held.length === 0 && !isLast) continue;
-    const end = performance.now() + Math.min(BINDING_MS, timeouts.ready);
-    const isDone = (): boolean =>
-      wanted.slice(0, wave + 1).every((one) => missing(one) === 0 || (!isLast && one.isSharing));
-    for (
-      pods = await listAll(kube, 'Pod');
-      !isDone() && performance.now() < end;
-      pods = await listAll(kube, 'Pod')
-    ) {
-      await lease.hold();
-      await sleep(INTERVAL_MS);
-    }
+  const end = performance.now() + Math.min(BINDING_MS, timeouts.ready);
+  let seen = await observe();
+  while (seen.some(({ missing }) => missing > 0) && performance.now() < end) {
+    await lease.hold();
+    await sleep(INTERVAL_MS);
+    seen = await observe();
   }
-  const started = new Set(wanted.flatMap(({ workload }) => podsOf(pods, workload, at).started));
-  const stuck = wanted.filter(missing);
+  await uncordon(kube, run, room.held);
+  const stuck = seen.filter(({ missing }) => missing > 0);
   return {
     lines: [
-      ...Array.from(started, (pod) => `Started: ${nameOf(pod)} on ${pod.spec?.nodeName}`),
-      ...stuck.map((one) => `Still Pending: ${counted(missing(one), 'pods')} of ${one.workload}`),
+      ...Array.from(
+        new Set(seen.flatMap(({ started }) => started)),
+        (pod) => `Started: ${nameOf(pod)} on ${pod.spec?.nodeName}`,
+      ),
+      ...stuck.map(({ workload, missing }) => `Still Pending: ${counted(missing, 'pods')} of ${workload}`),
     ],
-    waiting: room?.isGoal ? stuck.reduce((sum, one) => sum + missing(one), 0) : 0,
+    waiting: room.isGoal ? stuck.reduce((sum, { missing }) => sum + missing, 0) : 0,
   };
 }

@@ -30,7 +30,8 @@ const FRAGMENTED: Snapshot = {
 
 /** The API server refuses a request for GPUs without a limit. `train` and `tune` are pinned. */
 const withLimits: Customize = ({ template }, name) => {
-  if (name.startsWith('t')) template.metadata.annotations['karpenter.sh/do-not-disrupt'] = 'true';
+  if (name.startsWith('t'))
+    template.metadata.annotations['cluster-autoscaler.kubernetes.io/safe-to-evict'] = 'false';
   const [{ resources }] = template.spec['containers'] as {
     resources: { requests: Record<string, string> };
   }[];
@@ -43,6 +44,13 @@ async function addWaiting(user: Driver, name: string, count: number): Promise<vo
   await user.api.post(DEFAULT_PODS, { metadata: { name, labels: { app: name } }, spec: { containers } });
   await until(`${name} is unschedulable`, async () =>
     /Unschedulable/.test(JSON.stringify(await user.pods(name))),
+  );
+}
+
+async function assertOpen(user: Driver): Promise<void> {
+  assert.doesNotMatch(
+    JSON.stringify((await user.nodes()).map(({ spec }) => spec)),
+    /restow|"unschedulable":true/,
   );
 }
 
@@ -142,7 +150,7 @@ export function roomScenarios(seed: number): Scenario[] {
           /Started: default\/llm on a/,
         );
         await user.assertOn('a', 'llm');
-        assert.deepEqual(await user.cordoned(), []);
+        await assertOpen(user);
       },
     },
     {
@@ -157,6 +165,20 @@ export function roomScenarios(seed: number): Scenario[] {
         assert.deepEqual(await user.cordoned(), ['a']);
         assertExit(await user.run(['abort']), 0);
         assert.deepEqual(await user.cordoned(), []);
+      },
+    },
+    {
+      name: 'a run that is killed while it hands over the room leaves no taint after resume',
+      snapshot: FRAGMENTED,
+      customize: withLimits,
+      isSlow: true,
+      async play(user) {
+        await addWaiting(user, 'llm', 8);
+        await user.plan('--make-room');
+        const isTainted = async () => JSON.stringify(await user.nodes()).includes('"restow.dev/room"');
+        await user.apply([], { when: isTainted, act: (kill) => kill() });
+        assertExit(await user.run(['resume', '--take-over']), 0, /Started: default\/llm on a/);
+        await assertOpen(user);
       },
     },
     {
