@@ -123,7 +123,7 @@ export async function seen(
 
 /** As `seen`, through the planning core. Missing prices are estimated, and warnings end up in the snapshot. */
 export async function seenForPlanning(
-  values: ClusterValues & { readonly catalog?: string | undefined },
+  values: ClusterValues & Pick<Settings, 'manifests'> & { readonly catalog?: string | undefined },
   terminal: Terminal,
   pools?: Settings['pools'],
   deferOffers?: Settings['deferOffers'],
@@ -143,6 +143,7 @@ export async function seenForPlanning(
       pools,
       notices,
       deferOffers,
+      manifests: values.manifests,
     };
     try {
       if (!(source instanceof ObjectSet)) return await prepareLive(source, settings, usage);

@@ -4,6 +4,7 @@ import type { PlanRequest } from '../../src/model/read-question.ts';
 import type { Offers } from '../../src/planning/alternatives.ts';
 import type { Report } from '../../src/planning/report/format.ts';
 import { completeReport, inputWarnings, reportOn } from '../../src/planning/report/report.ts';
+import { roomOf } from '../../src/planning/report/room.ts';
 import { isLikelyMistake } from '../../src/planning/report/wording.ts';
 import { type Solved, solveWithinLimits } from '../../src/planning/solve-request.ts';
 import { movedUnprotected, protectionWarnings } from '../../src/planning/unprotected.ts';
@@ -34,6 +35,8 @@ Without FILE, Restow reads the current cluster. Ctrl-C prints the best plan so f
 Examples:
   restow plan dump.json                    the saving, and what else could be saved
   restow plan --catalog --out plan.json    also use cheaper instance types, and save the plan
+  restow plan --make-room --out plan.json  the fewest moves after which pending pods fit
+  restow plan --add app.yaml -o markdown   whether a deployment fits, and what it costs
   restow plan dump.json -o html >r.html    an interactive report as one file
   restow plan dump.json -o report          the report as JSON, as POST /v1/reports returns it
 
@@ -54,7 +57,7 @@ async function runPlan(
   argv: readonly string[],
   terminal: Terminal,
   readText?: (file: string) => string,
-): Promise<0> {
+): Promise<0 | 1> {
   const values = readPlanFlags(argv);
   const render = reportRenderer(values.output);
   const format = formatOf(render ? {} : values);
@@ -112,7 +115,7 @@ async function runPlan(
     sayWarnings({ warnings: protectionWarnings(unprotected) }, terminal, true);
   }
   sayWarnings({ warnings: inputWarnings(request) }, terminal, isTable && values.output !== 'wide');
-  return 0;
+  return values.add && roomOf(answer).verdict !== 'fits' ? 1 : 0;
 }
 
 function sayMistakes({ warnings }: Plan, terminal: Terminal): void {

@@ -10,6 +10,11 @@ export const RUN_FLAGS = {
     'FILE',
     'allow new nodes of these instance types; without FILE, those of --prices or the built-in ones',
   ),
+  add: {
+    ...valueFlag('FILE', 'ask whether these manifests fit; exit 1 unless they do as it is. Repeatable'),
+    multiple: true,
+  },
+  'add-namespace': valueFlag('NAME', 'for --add: the namespace of manifests that state none'),
   'right-size': switchFlag('plan as if requests had been lowered to what usage allows'),
   spot: switchFlag('also allow spot nodes, for stateless workloads with several replicas'),
   arm: switchFlag('also allow new Arm nodes'),
@@ -31,6 +36,10 @@ export function readPlanFlags(argv: readonly string[]): PlanValues {
   const { values, positionals } = readFlags(args, PLAN_FLAGS);
   if (!values.explain && Object.keys(reasonsOf(values)).length > 0)
     throw new UsageError('--empty and --explain-limit need --explain');
+  if (values.explain && (values['make-room'] || values.add))
+    throw new UsageError(
+      '--explain is about savings. With --make-room or --add, the plan itself says why a pod has no room',
+    );
   if (values.json && (values.output ?? 'json') !== 'json')
     throw new UsageError('--json conflicts with --output');
   return { ...values, ...(values.json && { output: 'json' }), files: positionals };

@@ -13,6 +13,7 @@ import { errorText } from '../terminal/input-errors.ts';
 import { optionsOf } from '../terminal/question-arguments.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { PlanValues } from './arguments.ts';
+import { manifestsOf } from './manifests.ts';
 import { questionOf } from './question.ts';
 
 /**
@@ -26,10 +27,13 @@ export async function readRequest(
   deferOffers?: CatalogSettings['deferOffers'],
 ): Promise<PlanRequest> {
   const pools = Options.shape.pools.safeParse(optionsOf(values)['pools']).data;
+  const manifests = await manifestsOf(values);
   const opensNodes =
-    values.catalog !== undefined || values.spot || values.arm || 'openable' in optionsOf(values);
-  const source = { ...values, prices: pricesFileOf(values) };
+    manifests || values.catalog !== undefined || values.spot || values.arm || 'openable' in optionsOf(values);
+  const source = { ...values, prices: pricesFileOf(values), manifests };
   const cluster = await seenForPlanning(source, terminal, pools, opensNodes ? undefined : deferOffers);
+  if (manifests && cluster.origin === 'snapshot')
+    throw new UsageError('--add needs a dump or a cluster, not a snapshot');
   const isConverted = cluster.snapshot.alternatives !== undefined;
   if (cluster.origin === 'snapshot' && (values.catalog || (!isConverted && values.catalog !== undefined)))
     throw new Failure(
@@ -39,6 +43,7 @@ export async function readRequest(
   const unsupported = cluster.origin === 'cluster' ? await unsupportedIn(await connect(values), cluster) : [];
   const snapshot = withUnsupported(withinRemover(cluster, values.emptied), unsupported);
   const { options } = questionOf(values, cluster);
+  if (manifests) options['makeRoom'] = true;
   if (values['time-limit'] !== undefined) options['workLimit'] ??= MAX_WORK_LIMIT;
   if (values.output === 'html') options['savingCurve'] ??= true;
   // The planner reports invalid options, but the permissions can be added only to well-formed ones.
@@ -47,7 +52,7 @@ export async function readRequest(
   const { catalog, spot, arm, unpin } = values;
   return withPermissions(
     { snapshot, options: options as Options },
-    { catalog: catalog !== undefined, spot, arm, unpin, rightSize: values['right-size'] },
+    { catalog: (catalog ?? manifests) !== undefined, spot, arm, unpin, rightSize: values['right-size'] },
   );
 }
 

@@ -1,5 +1,7 @@
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
+import { planCommand } from '../../client/commands/plan.ts';
 import { embedded } from '../../client/planner/embedded.ts';
 import { ReportQuery, readReportRequest } from '../../src/api/reports/request.ts';
 import { markdownReport } from '../../src/planning/report/markdown.ts';
@@ -125,4 +127,19 @@ test.each([
   ['', /no Kubernetes objects/],
 ])('manifests that allow no answer are refused: %#', async (manifests, message) => {
   await expect(ask(manifests)).rejects.toThrow(message);
+});
+
+test('the command exits with 1 unless the manifests fit as it is', async () => {
+  const run = (...flags: string[]) =>
+    planCommand(['examples/gpu/dump.json', '--add', 'examples/gpu/app.yaml', ...flags], (file) =>
+      readFileSync(file, 'utf8'),
+    );
+  expect(await run('-o', 'markdown')).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringMatching(/^## It fits after 1 move/),
+  });
+  expect(await run('--out', 'plan.json')).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining('--add conflicts with --out'),
+  });
 });

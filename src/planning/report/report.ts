@@ -74,7 +74,17 @@ export async function completeReport(
   );
   const offer = await roomOffer(first, report.resilience, solve);
   if (!offer) return report;
-  return { ...report, roomOffer: offer, facts: [...report.facts, `${roomOfferText({ roomOffer: offer })}.`] };
+  const command = ['restow plan', ...offer.flags].join(' ');
+  const next: Report['next'] =
+    report.next.action === 'explain'
+      ? { action: 'plan-step', message: 'plan the moves that make room', command }
+      : report.next;
+  return {
+    ...report,
+    next,
+    roomOffer: offer,
+    facts: [...report.facts, `${roomOfferText({ roomOffer: offer })}.`],
+  };
 }
 
 /** The report on a plan that is already solved. @param unreserved the plan against which the reserve is priced */

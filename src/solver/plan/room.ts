@@ -80,7 +80,7 @@ function reasonOf(
     return proved('no-room', 'no moves that the rules and options allow make room for it');
   const message = proof
     ? 'the search found no moves that make room for it'
-    : 'this plan makes no room for it';
+    : 'no node can take it after this plan';
   return { reason: 'no-room', proved: false, message };
 }
 
