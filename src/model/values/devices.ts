@@ -15,7 +15,7 @@ export const Devices = z
       .describe('What one device offers of each resource. `allocatable` still limits the total.'),
   })
   .meta({
-    id: 'Devices',
+    id: 'NodeDevices',
     description:
       'Equal devices of a node, such as shared GPUs. A request for their resources must fit on one device. A larger request takes whole devices.',
   });
