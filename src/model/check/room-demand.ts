@@ -1,3 +1,4 @@
+import { canonicalSnapshot } from '../canonical.ts';
 import type { Plan } from '../plan.ts';
 import { byName } from '../replicas/placement.ts';
 import { type Snapshot, workloadKey } from '../snapshot.ts';
@@ -24,7 +25,8 @@ export function roomDemand(snapshot: Snapshot, options: RoomOptions): RoomDemand
     return pods > 0 ? [{ key, workload, pods, isSurge: false, gang: gang && `${namespace}/${gang}` }] : [];
   });
   if (!options.makeRoom || !options.reserve?.rollouts) return pending;
-  const indexed = indexSnapshot(snapshot);
+  // The solver reads the normal form, which omits shared volumes that would exempt a workload here.
+  const indexed = indexSnapshot(canonicalSnapshot(snapshot));
   const before = new Scenarios(indexed, options, [], idleNodes(indexed, options));
   const scope = options.reserve.nodes && new Set(options.reserve.nodes);
   const surges = before.rolling
