@@ -58,8 +58,7 @@ export async function endRun(
   if (unapplied > 0) reasons.push(`${counted(unapplied, 'moves')} could not be applied`);
   const { waiting } = room;
   if (waiting > 0) reasons.push(`${counted(waiting, 'pending pods')} did not start`);
-  const isIncomplete =
-    waiting > 0 || unapplied > 0 || unused.length > 0 || approval.drain.some((node) => kept.has(node));
+  const isIncomplete = missesGoal(approval, waiting, unapplied) || unused.length > 0 || approval.drain.some((node) => kept.has(node));
   const shortfall = isIncomplete
     ? [...(approval.room?.isGoal ? [] : [saving]), ...reasons].join('; ').slice(0, 2000)
     : undefined;
@@ -78,6 +77,11 @@ export async function endRun(
     runPolicy.emptied === 'cluster-autoscaler' ? 'the Cluster Autoscaler removes' : 'you remove';
   if (leftCordoned.length > 0)
     say(`Empty and cordoned, and billed until ${whoRemoves} them: ${leftCordoned.join(', ')}`);
+}
+
+/** Rollouts often overtake the moves that make room. The agent then plans again at once, instead of backing off. */
+function missesGoal({ room, byAgent }: Approval, waiting: number, unapplied: number): boolean {
+  return unapplied > 0 ? !(room?.isGoal && byAgent) : waiting > 0;
 }
 
 /** Nodes that were already empty are touched only if the run has a node remover. */

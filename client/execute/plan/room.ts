@@ -15,7 +15,7 @@ export interface RunRoom {
 export function runRoomOf({ room, slots, options }: Plan, { nodes }: Snapshot): { room?: RunRoom } {
   const existing = new Set(nodes.map(({ name }) => name));
   const places = room?.places.filter(({ node, surge }) => !surge && existing.has(node)) ?? [];
-  if (places.length === 0 || slots.length === 0) return {};
+  if (slots.length === 0 || (places.length === 0 && !options.makeRoom)) return {};
   const sources = new Set(slots.flatMap(({ moves }) => moves.map(({ from }) => from)));
   const pods = Array.from(
     Map.groupBy(places, ({ workload }) => workload),
