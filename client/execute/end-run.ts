@@ -58,7 +58,10 @@ export async function endRun(
   if (unapplied > 0) reasons.push(`${counted(unapplied, 'moves')} could not be applied`);
   const { waiting } = room;
   if (waiting > 0) reasons.push(`${counted(waiting, 'pending pods')} did not start`);
-  const isIncomplete = missesGoal(approval, waiting, unapplied) || unused.length > 0 || approval.drain.some((node) => kept.has(node));
+  const isIncomplete =
+    missesGoal(approval, waiting, unapplied) ||
+    unused.length > 0 ||
+    approval.drain.some((node) => kept.has(node));
   const shortfall = isIncomplete
     ? [...(approval.room?.isGoal ? [] : [saving]), ...reasons].join('; ').slice(0, 2000)
     : undefined;
