@@ -81,14 +81,14 @@ function warnOfOtherBill(document: unknown, { recomputed }: CheckAnswer, warn: (
  * The plan's moves, with its options resolved for the current snapshot. Its figures are dropped, since they were
  * for another.
  */
-function claimed({ slots, options, reserve }: PlanClaim, snapshot: Snapshot): PlanClaim {
+function claimed({ slots, options, reserve, room }: PlanClaim, snapshot: Snapshot): PlanClaim {
   const given = Options.safeParse(options).data;
   if (!options || !given) return { slots, ...(options && { options }) };
   const known = new Set([...snapshot.nodes.map(({ name }) => name), ...snapshot.workloads.map(workloadKey)]);
   const existing = (names: readonly string[] = []): string[] => names.filter((name) => known.has(name));
   const exclude = { nodes: existing(options.exclude.nodes), workloads: existing(options.exclude.workloads) };
   // Spare nodes are kept like any other, whatever they cost today.
-  const spare = reserve?.nodes.map(({ node }) => node) ?? [];
+  const spare = [...(reserve?.nodes ?? []), ...(room?.nodes ?? [])].map(({ node }) => node);
   const keep = { nodes: existing([...(options.keep?.nodes ?? []), ...spare]) };
   const scope = options.reserve?.nodes && {
     reserve: { ...options.reserve, nodes: existing(options.reserve.nodes) },
@@ -96,12 +96,28 @@ function claimed({ slots, options, reserve }: PlanClaim, snapshot: Snapshot): Pl
   return {
     slots,
     ...(reserve && { reserve: { ...reserve, nodes: [] } }),
+    ...(room &&
+      !(options.makeRoom && options.reserve?.rollouts) &&
+      isForSamePods(room, snapshot) && {
+        room: { ...room, nodes: room.nodes.filter(({ node }) => !known.has(node)) },
+      }),
     options: resolveOptions(snapshot, { ...given, exclude, keep, ...scope }),
   };
 }
 
+/** Places can be checked only while the same pods are pending. */
+function isForSamePods(
+  { places, unplaced }: NonNullable<PlanClaim['room']>,
+  { workloads }: Snapshot,
+): boolean {
+  const counts = new Map(workloads.map((workload) => [workloadKey(workload), workload.pending ?? 0]));
+  const listed = [...places.map((place) => ({ ...place, pods: 1 })), ...unplaced];
+  for (const { workload, pods } of listed) counts.set(workload, (counts.get(workload) ?? 0) - pods);
+  return [...counts.values()].every((left) => left === 0);
+}
+
 function claimFrom(
-  { slots, options, assumptions, reserve }: ReturnType<typeof planDocument>,
+  { slots, options, assumptions, reserve, room }: ReturnType<typeof planDocument>,
   file: string,
 ): PlanClaim {
   const parsed = PlanClaim.safeParse({
@@ -109,6 +125,7 @@ function claimFrom(
     options,
     assumptions,
     reserve,
+    room,
   });
   if (parsed.success) return parsed.data;
   const [{ path, message }] = parsed.error.issues;
