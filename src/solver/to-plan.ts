@@ -182,7 +182,6 @@ function alwaysBindingOptions({ exclude, ...options }: ResolvedOptions): string[
         'drain',
         'repair',
         'headroom',
-        'gpuHeadroom',
         'reserve',
         'pools',
         'minimumSaving',

@@ -14,7 +14,7 @@ const PAGES = [
   'README.md',
   'docs/getting-started.md',
   'docs/troubleshooting.md',
-  ...['api', 'bill', 'explain', 'multi-cloud', 'other-orchestrators', 'policies', 'usage'].map(
+  ...['api', 'bill', 'explain', 'make-room', 'multi-cloud', 'other-orchestrators', 'policies', 'usage'].map(
     (name) => `docs/guides/${name}.md`,
   ),
   ...['network-rules', 'options', 'rules', 'snapshot'].map((name) => `docs/reference/${name}.md`),

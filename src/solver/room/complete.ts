@@ -58,7 +58,8 @@ export function withinDevices<Found extends Outcome>(
   const bounds = [Math.max(found.bounds[0], bound), ...trivialBounds(problem).slice(1)];
   const proved = isProved(levelsOf(problem, scoreOf(problem, schedule)), bounds);
   const stoppedBy = proved ? 'proof' : found.stoppedBy === 'proof' ? 'strategy-end' : found.stoppedBy;
-  return { ...found, schedule, bounds, proved, stoppedBy, work: found.work + work };
+  const binding = [...found.binding, ...(options.gpuHeadroom ? ['gpuHeadroom'] : [])];
+  return { ...found, schedule, bounds, proved, stoppedBy, binding, work: found.work + work };
 }
 
 /** The places after an outcome's schedule. */
@@ -90,6 +91,7 @@ export function withPlaces(
   const limits = {
     maxMoves: maxMoves < movableReplicas,
     maxSlots: maxSlots < movableReplicas,
+    gpuHeadroom: options.gpuHeadroom !== undefined,
     workLimit: isSpent,
   };
   return {
