@@ -10,7 +10,7 @@ import { type Row, weekPlot, weekTable } from './week/report.ts';
 
 const { values } = readFlags(process.argv.slice(2), {
   // Each cluster as NODES, or NODES:PERCENT with the share of stateful replicas.
-  nodes: { type: 'string', default: '15:25,16:0,17:10,18:25,20:0,30:10' },
+  nodes: { type: 'string', default: '15:25,16:0,17:10,18:25,19:0,20:10' },
   days: { type: 'string', default: '2' },
   seed: { type: 'string', default: '39000' },
   sides: { type: 'string', default: 'karpenter,restow' },

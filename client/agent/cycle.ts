@@ -1,3 +1,4 @@
+import { leftToKarpenter } from '../../src/planning/report/left-to-karpenter.ts';
 import { createHash } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import type { Plan } from '../../src/model/plan.ts';
@@ -84,7 +85,13 @@ export class PlanningCycle {
     const { surplus, due, reason } = await this.#decide(request, view, history, movesLeft, at, signal);
     const bill = billOf(snapshot);
     const bills = await this.#ledger.observe(bill, surplus, at, peaks);
-    this.#sayOnce([...unsupportedLines(view), ...(surplus ? [`Surplus: ${surplus.nodes.join(', ')}`] : [])]);
+    const floor =
+      mode === 'report' ? leftToKarpenter(request).map(({ message }) => `Warning: ${message}`) : [];
+    this.#sayOnce([
+      ...unsupportedLines(view),
+      ...floor,
+      ...(surplus ? [`Surplus: ${surplus.nodes.join(', ')}`] : []),
+    ]);
     await this.status.set(reason);
     const figures = {
       mode,

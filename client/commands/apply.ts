@@ -1,3 +1,4 @@
+import { isReplicatedOnly } from '../../src/model/options/restarts.ts';
 import { randomBytes } from 'node:crypto';
 import { counted } from '../../src/model/values/counted.ts';
 import { TERMS_FLAGS, TERMS_HELP, termsOf } from '../between/run-policy.ts';
@@ -150,7 +151,9 @@ function outlook(runSpec: RunSpec, repaired: Repaired): string {
   if (planned > 0 && repaired.slots.length + repaired.deferred.length + repaired.drift.length === 0)
     lines.push('The plan is already applied');
   else if (planned > 0 && !isStrict)
-    lines.push(`Repairs may add up to ${counted(maxMoves - planned, 'moves')}, but no further downtime`);
+    lines.push(
+      `Repairs may add up to ${counted(maxMoves - planned, 'moves')}, ${isReplicatedOnly(runSpec.options) ? 'including restarts of replicated workloads' : 'but no further downtime'}`,
+    );
   if (repaired.drift.length > 0)
     lines.push(
       'The cluster has changed since the plan was made:',
