@@ -10,14 +10,12 @@ import type { Deployment } from 'kubernetes-types/apps/v1';
 import { textTable } from '../client/terminal/text-table.ts';
 import { RealCluster, ROOT } from '../test/nodes/cluster.ts';
 import { CONNECTIONS, type Tally, withRequests } from '../test/nodes/requests.ts';
-import { deploy, otherNode, planDrain, settle, type Workload } from '../test/nodes/workloads.ts';
+import { clear, deploy, otherNode, planDrain, settle, type Workload } from '../test/nodes/workloads.ts';
 
+const SINGLES = Array.from({ length: 10 }, (_, i) => ({ name: `single-${i}`, startSeconds: i > 0 ? 0 : 10 }));
 /** The workloads of each row of the result. */
 const ROWS: Readonly<Record<string, readonly Workload[]>> = {
-  'Protected, 1 replica': [0, 0, 0, 0, 0, 10].map((startSeconds, i) => ({
-    name: `single-${i}`,
-    startSeconds,
-  })),
+  'Protected, 1 replica': SINGLES,
   'Protected, 2 replicas': [{ name: 'pair', replicas: 2 }],
   'No draining': [{ name: 'no-draining', drainSeconds: 0 }],
   'No draining, no preStop': [{ name: 'no-prestop', drainSeconds: 0, preStopSeconds: 0 }],
@@ -25,9 +23,9 @@ const ROWS: Readonly<Record<string, readonly Workload[]>> = {
   'StatefulSet, 1 replica': [{ name: 'store', kind: 'StatefulSet' }],
   'StatefulSet, 2 replicas': [{ name: 'stores', kind: 'StatefulSet', replicas: 2 }],
 };
-/** StatefulSets take longest, and join after these rounds. */
-const ROUNDS_WITHOUT_STATEFUL_SETS = 2;
-const ROUNDS = ['adopt', 'scale', 'adopt', 'scale', 'restart', 'drain'] as const;
+/** The first rounds move only the protected single replicas. The others move one of them and all other rows. */
+const ROUNDS_OF_SINGLES = 3;
+const ROUNDS = ['adopt', 'scale', 'adopt', 'scale', 'drain', 'restart', 'adopt'] as const;
 type Method = (typeof ROUNDS)[number];
 const FOLDER = join(ROOT, '.tmp/requests');
 
@@ -69,14 +67,19 @@ async function prepare(cluster: RealCluster, method: Method, node: string): Prom
 
 async function play(cluster: RealCluster, round: number, node: string): Promise<Round> {
   const method = ROUNDS[round];
-  const workloads = Object.values(ROWS)
-    .flat()
-    .filter(({ kind }) => kind === undefined || round >= ROUNDS_WITHOUT_STATEFUL_SETS);
+  const others = SINGLES.slice(1).map(({ name }) => name);
+  const workloads =
+    round < ROUNDS_OF_SINGLES
+      ? SINGLES
+      : Object.values(ROWS)
+          .flat()
+          .filter(({ name }) => !others.includes(name));
+  if (round === ROUNDS_OF_SINGLES) await clear(cluster);
   await deploy(cluster, workloads, node);
   const action = await prepare(cluster, method, node);
   await awaitIdleCores();
   const generation = async () =>
-    (await cluster.api.get<Deployment>('/apis/apps/v1/namespaces/default/deployments/pair')).metadata
+    (await cluster.api.get<Deployment>('/apis/apps/v1/namespaces/default/deployments/single-0')).metadata
       ?.generation;
   const [before, started, cpu] = [await generation(), performance.now(), otherCpuSeconds()];
   const tallies = await withRequests(cluster, workloads, async () => {

@@ -32,13 +32,19 @@ async function pushBase(cluster: RealCluster): Promise<void> {
   await cluster.run('crane', ['index', 'append', `--tag=${BASE}`, '-m', amd64, '-m', arm64]);
 }
 
-export async function testImage(cluster: RealCluster): Promise<string[]> {
+function build(cluster: RealCluster, ...flags: string[]): Promise<string> {
+  return cluster.run(process.execPath, ['scripts/image.ts', IMAGE, `--base=${BASE}`, ...flags]);
+}
+
+async function pushRestow(cluster: RealCluster): Promise<void> {
   await pushBase(cluster);
-  const build = (...flags: string[]) =>
-    cluster.run(process.execPath, ['scripts/image.ts', IMAGE, `--base=${BASE}`, ...flags]);
-  assert.match(await build('--push'), /@sha256:\w+ \(amd64, arm64\)/);
+  assert.match(await build(cluster, '--push'), /@sha256:\w+ \(amd64, arm64\)/);
+}
+
+/** Needs the images that `testAutomatic` has pushed. */
+export async function testArchives(cluster: RealCluster): Promise<string[]> {
   const { PROGRAM } = await import('../cluster/client.ts');
-  const archives = await build(`--from=${dirname(PROGRAM)}`, `--to=${cluster.folder}`);
+  const archives = await build(cluster, `--from=${dirname(PROGRAM)}`, `--to=${cluster.folder}`);
   const dockerfile = readFileSync(join(import.meta.dirname, '../../client/Dockerfile'), 'utf8');
   for (const architecture of ['amd64', 'arm64']) {
     const platform = `--platform=linux/${architecture}`;
@@ -54,9 +60,10 @@ export async function testImage(cluster: RealCluster): Promise<string[]> {
 
 export async function testAutomatic(cluster: RealCluster): Promise<string[]> {
   const workloads = [{ name: 'web' }, { name: 'cart' }];
-  await deploy(cluster, workloads, 'node-2');
   // The chart brings its own roles and policy.
   await cluster.restow('uninstall', '--yes');
+  await Promise.all([pushRestow(cluster), deploy(cluster, workloads, 'node-2')]);
+  await cluster.kubectl(`wait --for=delete namespace/${SYSTEM} --timeout=300s`);
   const values = [
     `image.repository=${REGISTRY}/restow,image.tag=test,namespaces={default},mode=automatic`,
     // One emulated CPU starts Node slowly.

@@ -25,9 +25,14 @@ sysctl -qw net.ipv4.ip_forward=1 net.ipv6.conf.default.disable_ipv6=1 \
 
 # Garbage collection and preemption signals are expensive under emulation.
 export GOGC=400 GODEBUG=asyncpreemptoff=1
-containerd --log-level warn &
+# As under systemd, the daemons share one cgroup. Otherwise starting pods would starve those that serve requests.
+echo +cpu > /sys/fs/cgroup/cgroup.subtree_control
+mkdir /sys/fs/cgroup/system
+echo 20 > /sys/fs/cgroup/system/cpu.weight
+daemon() { sh -c 'echo $$ > /sys/fs/cgroup/system/cgroup.procs; exec "$@"' - "$@"; }
+daemon containerd --log-level warn &
 until [ -S /run/containerd/containerd.sock ]; do sleep 1; done
 # On real hardware, kube-proxy does not wait for the CPU while pods start.
 sh -c 'renice -n -20 -p $$; exec kube-proxy --kubeconfig /etc/kubeconfig --cluster-cidr 10.244.0.0/16 --conntrack-max-per-core 0' &
-kubelet --config /etc/kubelet.json --kubeconfig /etc/kubeconfig --node-ip "10.200.0.1$NODE" --housekeeping-interval 60s &
+daemon kubelet --config /etc/kubelet.json --kubeconfig /etc/kubeconfig --node-ip "10.200.0.1$NODE" --housekeeping-interval 60s &
 wait

@@ -8,7 +8,7 @@ import { until, type Workload } from './workloads.ts';
 
 export const CONNECTIONS = ['new', 'kept-alive'] as const;
 /** For each Service and kind of connection. */
-const PER_SECOND = 4;
+const PER_SECOND = 2;
 const TIMEOUT_MS = 10_000;
 /** Requests go on for this long afterwards, so that late failures count. */
 const AFTER_MS = 3_000;

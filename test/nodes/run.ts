@@ -4,7 +4,7 @@ import type { Pod } from 'kubernetes-types/core/v1';
 import { readFlags } from '../../client/terminal/flags.ts';
 import type { List } from '../cluster/api.ts';
 import { Cases } from '../cluster/cases.ts';
-import { testAutomatic, testImage } from './chart.ts';
+import { testArchives, testAutomatic } from './chart.ts';
 import { RealCluster } from './cluster.ts';
 import { UNSAFE_SYSCTL } from './guest.ts';
 import { lostRequests, withRequests } from './requests.ts';
@@ -91,9 +91,9 @@ await test('plan and doctor name a workload that can lose requests', async () =>
   return [];
 });
 
-await test('the chart runs the built image, and automatic mode frees a node', async () => [
-  ...(await testImage(cluster)),
-  ...(await testAutomatic(cluster)),
-]);
+await test('the chart runs the built image, and automatic mode frees a node', () => testAutomatic(cluster));
+await cases.run("the chart's image has the Dockerfile's settings, and valid archives", () =>
+  testArchives(cluster),
+);
 cases.end();
 process.exit();

@@ -30,7 +30,7 @@ function objectsOf(workload: Workload): object[] {
     image: `${REGISTRY}/server:1`,
     args: [`-drain=${drainSeconds}s`, `-start-after=${startSeconds}s`],
     resources: { requests: { cpu, memory: '32Mi' } },
-    ...(hasProbe && { readinessProbe: { httpGet: { port: 8080 }, periodSeconds: 3, timeoutSeconds: 30 } }),
+    ...(hasProbe && { readinessProbe: { httpGet: { port: 8080 }, periodSeconds: 5, timeoutSeconds: 30 } }),
     ...(preStopSeconds > 0 && { lifecycle: { preStop: { sleep: { seconds: preStopSeconds } } } }),
   };
   const spec = {
