@@ -1,4 +1,3 @@
-import { leftToKarpenter } from '../../src/planning/report/left-to-karpenter.ts';
 import { createHash } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import type { Plan } from '../../src/model/plan.ts';
@@ -8,6 +7,7 @@ import type { Snapshot } from '../../src/model/snapshot.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { type Decision, decide, withoutRecentMoves } from '../../src/planning/damping.ts';
 import { billOf } from '../../src/planning/realized-saving.ts';
+import { leftToKarpenter } from '../../src/planning/report/left-to-karpenter.ts';
 import { createReport } from '../../src/planning/report/report.ts';
 import { someOf } from '../../src/planning/report/wording.ts';
 import { type Solved, withPermissions } from '../../src/planning/solve-request.ts';

@@ -1,5 +1,5 @@
-import { isReplicatedOnly } from '../../src/model/options/restarts.ts';
 import { randomBytes } from 'node:crypto';
+import { isReplicatedOnly } from '../../src/model/options/restarts.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { TERMS_FLAGS, TERMS_HELP, termsOf } from '../between/run-policy.ts';
 import { throwUnless } from '../cluster/api-error.ts';
