@@ -73,8 +73,6 @@ export function planSummary(report: Report, width: number, isWide: boolean): str
         'Cluster',
         `${counted(before.nodes, 'nodes')}${controlPlane > 0 ? ` (${controlPlane} control plane)` : ''}, ${counted(before.pods, 'pods')}${requested && `; requested: ${requested}`}`,
       ],
-      ['GPUs', gpuText(cluster)],
-      ...pending.map((text, i): Line => [i === 0 ? 'Pending' : '', text]),
       [isItemized(plan.bill) ? 'Bill' : 'Cost', costLine(plan, unpriced.length, before.nodes) + idle],
       ['Remove', !plan.options.makeRoom && (list(nodesToRemove) || 'no nodes')],
       ['Add', list((plan.opened ?? []).map(({ node }) => node))],
@@ -84,6 +82,8 @@ export function planSummary(report: Report, width: number, isWide: boolean): str
         plan.slots.length > 0 &&
           `${disruption(plan)}${isWide || fewMoves(plan, width) ? '' : '; -o wide lists them'}`,
       ],
+      ['GPUs', gpuText(cluster)],
+      ...pending.map((text, i): Line => [i === 0 ? 'Pending' : '', text]),
       ...(isWide ? unprotected.map(({ message }) => message) : condensed(unprotected)).map(
         (text): Line => ['Caution', text],
       ),

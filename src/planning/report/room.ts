@@ -117,8 +117,10 @@ export function gpuText(cluster: Pick<Report['cluster'], 'before' | 'after'>): s
   const figure = (of: (gpus: NonNullable<Report['cluster']['before']['gpus']>) => number): string =>
     change(cluster, ({ gpus }) => (gpus ? Number(of(gpus).toFixed(1)) : 0));
   const isKnown = [cluster.before, cluster.after].every(({ gpus }) => !gpus || gpus.largestJob !== undefined);
-  const largest = isKnown
-    ? `; the largest job that could start takes ${figure(({ largestJob = 0 }) => largestJob)}`
-    : '';
+  const isAnyIdle = [cluster.before, cluster.after].some(({ gpus }) => gpus && gpus.used < gpus.total);
+  const largest =
+    isKnown && isAnyIdle
+      ? `; the largest job that could start takes ${figure(({ largestJob = 0 }) => largestJob)}`
+      : '';
   return `${figure(({ used }) => used)} in use and ${figure(({ total, used }) => total - used)} idle${largest}`;
 }
