@@ -139,6 +139,13 @@ export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): C
   const prices = new Prices(given, warnings, all);
   const starting = startingNodes(all, pods, pools, now);
   const waiting = pendingWorkloads(pods, cluster, workloads, starting);
+  for (const { nodeName, namespace, name, reasons } of pods)
+    if (
+      !nodeName &&
+      !unpin?.includes('other-scheduler') &&
+      reasons.some(({ code }) => code === 'other-scheduler')
+    )
+      warnings.add('pending-elsewhere', namespace, name);
   const occupied = new Set(hosted.map(({ node }) => node.name));
   const buffers = holdBuffers({ dump, addOns, nodes: all, pods, occupied }, overhead, warnings);
   const retained = retainedNodes(all, pods, { localData, starting, buffers }, unpin, warnings);

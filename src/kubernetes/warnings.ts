@@ -33,6 +33,8 @@ const MEANING = {
   'overhead-too-large': 'Daemon and terminating pods request more than the node has.',
   'owner-cycle': 'Its ownerReferences form a cycle.',
   'partial-dump': `The dump looks partial. Take a full one before you remove any node: ${DUMP_COMMAND}`,
+  'pending-elsewhere':
+    'Pods wait for another scheduler, so no room is kept or made for them. Count them with --unpin other-scheduler.',
   'pool-budget':
     'At the time of the dump, a scheduled budget of this NodePool allows no disruption. Apply the plan outside that window.',
   'pool-frozen':

@@ -47,6 +47,33 @@ function templateOf(object: JsonRecord): JsonRecord | undefined {
   return Array.isArray(recordAt(template, 'spec')['containers']) ? template : undefined;
 }
 
+/** Kinds whose pod templates start no pod by themselves. */
+const INERT = /(Policy|Template|Runtime|Definition|^CronJob)$/;
+
+function hasContainers(value: unknown): boolean {
+  if (Array.isArray(value)) return value.some(hasContainers);
+  return (
+    isRecord(value) && (recordsIn(value['containers']).length > 0 || Object.values(value).some(hasContainers))
+  );
+}
+
+/** Whether an operator, which may start pods for it, owns this kind. */
+function isCustom({ apiVersion }: JsonRecord): boolean {
+  const [group] = String(apiVersion).split('/');
+  return group.includes('.') && !group.endsWith('.k8s.io');
+}
+
+/** For a manifest without a pod template. @throws ReadError if it holds pods elsewhere */
+function notesOnUncounted(manifest: JsonRecord): string[] {
+  const key = keyOf(manifest);
+  if (!INERT.test(String(manifest['kind'])) && hasContainers(manifest['spec']))
+    throw new ReadError(
+      `cannot tell whether ${key} fits: Restow reads pods only from spec.template. Leave it out to ask about the rest`,
+    );
+  if (manifest['kind'] === 'CronJob') return [`${key} is not counted.`];
+  return isCustom(manifest) ? [`${key} is not counted, nor any pod that an operator starts for it.`] : [];
+}
+
 /** A cluster's objects with a deployment added. */
 export class WhatIf {
   readonly objects: { items: JsonRecord[] };
@@ -93,7 +120,7 @@ export class WhatIf {
     for (const [name, { key, pods }] of this.#added)
       if ((converted.get(name) ?? []).reduce((sum, { pending = 0 }) => sum + pending, 0) < pods)
         throw new ReadError(
-          `cannot tell whether ${key} fits: its pods have a rule that Restow does not model, such as another scheduler, a resource claim, a scheduling gate, a port that a DaemonSet holds or a single-node volume in use`,
+          `cannot tell whether ${key} fits: its pods have a misspelt field or a rule that Restow does not model, such as nodeName, another scheduler, a resource claim, a scheduling gate, a port that a DaemonSet holds or a single-node volume in use`,
         );
     const workloads = snapshot.workloads.flatMap((workload) =>
       workload.pending && this.#added.get(ownerOf(workload))?.key.startsWith('DaemonSet ')
@@ -124,8 +151,10 @@ export class WhatIf {
   #podsOf(manifest: JsonRecord, replaced: Set<string>): JsonRecord[] {
     const [key, template] = [keyOf(manifest), templateOf(manifest)];
     const { name, namespace } = metadataOf(manifest);
-    if (manifest['kind'] === 'CronJob') this.#notes.push(`${key} is not counted.`);
-    if (!template) return [];
+    if (!template) {
+      this.#notes.push(...notesOnUncounted(manifest));
+      return [];
+    }
     if (typeof name !== 'string')
       throw new ReadError(`a ${manifest['kind']} of the manifests has no metadata.name`);
     const old = this.#known.get(key);
@@ -147,6 +176,8 @@ export class WhatIf {
     const changed =
       kept === wanted && isSame ? 'needs no more room' : `replaces ${counted(running, 'pods')} by ${size}`;
     this.#notes.push(`${key} ${old ? changed : news}.`);
+    for (const missing of this.#missing(namespace, recordAt(template, 'spec')))
+      this.#notes.push(`${key} needs ${missing}, which is in neither the dump nor the manifests.`);
     let owner = name;
     while (this.#added.has(`${namespace}/${owner}`)) owner += `-${String(manifest['kind']).toLowerCase()}`;
     this.#added.set(`${namespace}/${owner}`, { key, pods: wanted - kept });
@@ -163,6 +194,22 @@ export class WhatIf {
       },
       spec: this.#admitted(manifest, recordAt(template, 'spec'), kept + i),
     }));
+  }
+
+  /** The objects that a pod names, and without which it would not start. */
+  #missing(namespace: unknown, { volumes, priorityClassName: priority }: JsonRecord): string[] {
+    const has = (kind: string, name: unknown, within?: unknown): boolean =>
+      (this.#byKind.get(kind) ?? [])
+        .map(metadataOf)
+        .some((one) => one['name'] === name && (within ?? one['namespace']) === one['namespace']);
+    const claims = recordsIn(volumes)
+      .flatMap((volume) => recordAt(volume, 'persistentVolumeClaim')['claimName'] ?? [])
+      .filter((claim) => !has('PersistentVolumeClaim', claim, namespace));
+    const lacksClass = priority && !String(priority).startsWith('system-') && !has('PriorityClass', priority);
+    return [
+      ...claims.map((claim) => `the claim ${claim}`),
+      ...(lacksClass ? [`the PriorityClass ${priority}`] : []),
+    ];
   }
 
   /** A manifest without a count keeps the present one. An autoscaler raises it to its minimum. */

@@ -116,10 +116,51 @@ test('a DaemonSet needs room on every node', async () => {
   expect((await ask([daemon(3)])).room).toMatchObject({ verdict: 'does-not-fit', podsLeft: 1 });
 });
 
+test('what the answer rests on and cannot see is named', async () => {
+  const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
+  const { warnings } = await ask([
+    manifest('api', 1, { containers: cores(1), volumes, priorityClassName: 'gold' }),
+    {
+      apiVersion: 'postgresql.cnpg.io/v1',
+      kind: 'Cluster',
+      metadata: { name: 'db' },
+      spec: { instances: 3 },
+    },
+  ]);
+  expect(warnings.map(({ message }) => message).join('\n')).toMatch(
+    /needs the claim data.*\n.*needs the PriorityClass gold.*\n.*Cluster shop\/db is not counted/,
+  );
+});
+
+test('pods that wait for another scheduler are not called absent', async () => {
+  const spec = { containers: cores(1), schedulerName: 'volcano' };
+  const waiting = {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: 'job', namespace: 'shop' },
+    spec,
+    status: { phase: 'Pending' },
+  };
+  const dump = JSON.stringify(list([...CLUSTER, waiting]));
+  const { stdout } = await planCommand(['dump.json', '--make-room', '-o', 'report'], () => dump);
+  expect(JSON.parse(stdout).headline).toContain('--unpin other-scheduler');
+});
+
 test.each([
   [
     [manifest('api', 1, { containers: cores(1), schedulerName: 'volcano' })],
     /cannot tell whether Deployment shop\/api fits/,
+  ],
+  [
+    [
+      {
+        apiVersion: 'kubeflow.org/v1',
+        kind: 'PyTorchJob',
+        metadata: { name: 'train' },
+        spec: { pytorchReplicaSpecs: { Worker: { template: { spec: { containers: cores(1) } } } } },
+      },
+    ],
+    /cannot tell whether PyTorchJob shop\/train fits/,
   ],
   [[manifest('api', -1, { containers: cores(1) })], /not a whole number/],
   [[manifest('api', 1e9, { containers: cores(1) })], /more than 20000 pods/],

@@ -105,7 +105,7 @@ export function roomHeadline({
     }[verdict];
   if (pods + rollouts === 0)
     return verdict === 'fits'
-      ? 'Nothing to do: no pod waits for room'
+      ? `Nothing to do: ${warnings.some(({ code }) => code === 'pending-elsewhere') ? 'pods wait only for another scheduler; count them with --unpin other-scheduler' : 'no pod waits for room'}`
       : `No room for ${podsLeft > 0 ? counted(podsLeft, 'pending pods') : 'rollouts'}`;
   const rest = podsLeft > 0 ? `; no room for ${podsLeft} more` : '';
   return `${means ? 'Make' : 'There is'} room for ${roomFor(room)}${means && `: ${means}`}${rest}`;

@@ -151,7 +151,9 @@ function roomStatus(levels: Plan['objective']['levels'], limits: readonly string
     name === 'unmet'
       ? `at most ${counted(Number(value) - Number(bound), 'more pods')} could fit`
       : name === 'moves'
-        ? `as many pods need at least ${counted(Number(bound), 'moves')}`
+        ? Number(bound) > 0
+          ? `as many pods need at least ${counted(Number(bound), 'moves')}`
+          : 'fewer moves are not ruled out'
         : `the cost of new nodes and moves is within ${percent(gap)} of the least`;
   const proof = name ? open : 'proved that no plan fits more pods, or as many at less cost';
   return `checked; ${proof}${limits.length > 0 ? `; limited by ${limits.join(', ')}` : ''}`;
