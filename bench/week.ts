@@ -14,7 +14,6 @@ const { values } = readFlags(process.argv.slice(2), {
   days: { type: 'string', default: '2' },
   seed: { type: 'string', default: '39000' },
   sides: { type: 'string', default: 'karpenter,restow' },
-  parallel: { type: 'string', default: '1' },
   set: { type: 'string' },
   results: { type: 'string', default: join(homedir(), '.cache/restow/week') },
   plot: { type: 'string' },
@@ -55,7 +54,8 @@ async function resultsOf(week: Week, cluster: string): Promise<Map<Side, Played>
   );
 }
 
-async function rowOf(cluster: string): Promise<Row | undefined> {
+const rows: Row[] = [];
+for (const cluster of values.nodes.split(',')) {
   const [nodes, stateful = 0] = cluster.split(':').map(Number);
   const seed = Number(values.seed) + nodes;
   const start = drawCluster(seed, nodes, stateful);
@@ -64,16 +64,7 @@ async function rowOf(cluster: string): Promise<Row | undefined> {
   const results = await resultsOf(week, `${nodes}-${stateful}`);
   const karpenter = results.get('karpenter');
   const restow = results.get(sides.includes('when-empty') ? 'when-empty' : 'restow');
-  return karpenter && restow && { week, karpenter, restow };
+  if (karpenter && restow) rows.push({ week, karpenter, restow });
 }
-
-const clusters = values.nodes.split(',').entries();
-const found: (Row | undefined)[] = [];
-await Promise.all(
-  Array.from({ length: Number(values.parallel) }, async () => {
-    for (const [i, cluster] of clusters) found[i] = await rowOf(cluster);
-  }),
-);
-const rows = found.filter((row) => row !== undefined);
 if (rows.length > 0) console.log(weekTable(rows));
 if (values.plot !== undefined) writeFileSync(values.plot, await weekPlot(rows));
