@@ -25,7 +25,9 @@ export async function testExample(cases: Cases, seed: number): Promise<void> {
       await cases.run(`27 nodes, ${kind}`, async () => {
         // `doctor` exits with 1 if anything would block the run.
         await runClient(cluster.restrictedKubeconfig, 'doctor');
-        const { plan, file } = await planFor(cluster, '--allow-recreate', '--work-limit', '2000000');
+        // `takeBack` needs moves whose originals keep running. Evictions are in `stateful`, `ways` and `kills`.
+        const restarts = kind === WITH ? ['--allow-recreate'] : [];
+        const { plan, file } = await planFor(cluster, ...restarts, '--work-limit', '2000000');
         assert.equal(plan.options.budgets?.nodesPerSlot, 3);
         if (kind === WITHOUT) assert.equal(plan.downtime, 0);
         const moves = plan.slots.flatMap((slot) => slot.moves);
