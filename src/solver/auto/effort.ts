@@ -1,6 +1,6 @@
 import { hasLatencyLimits, type Problem } from '../../model/problem.ts';
 import { hasFinalRules, hasFixedFleet } from '../objective.ts';
-import { BUDGET, GAIN_FACTOR, OVERTIME, SMALLEST_GAP, UNITS_PER_GAP } from './tuning.ts';
+import { BUDGET, GAIN_FACTOR, OVERTIME, SMALL, SMALLEST_GAP, UNITS_PER_GAP } from './tuning.ts';
 
 /**
  * The one rule for spending work at the default limit. Closing 1% of the objective is worth `UNITS_PER_GAP / 100` work
@@ -29,7 +29,9 @@ function budgetOf(problem: Problem, gap: number, pools: number): number {
     most,
     Math.max(least, base + perReplica * problem.movableReplicas + perPool * pools),
   );
-  return isPlain && gap > OVERTIME.gap ? OVERTIME.factor * budget : budget;
+  const isLargeChoice = !hasFixedFleet(problem) && problem.groups > SMALL;
+  const overtime = isPlain ? OVERTIME.plain : isLargeChoice ? OVERTIME.newNodes : undefined;
+  return overtime && gap > overtime.gap ? Math.min(overtime.factor * budget, OVERTIME.most) : budget;
 }
 
 /**

@@ -16,8 +16,12 @@ export const BUDGET = {
   },
   newNodes: { least: 0, base: 280_000, perReplica: 130, perPool: 50_000, most: 10_000_000, enoughGap: 0.03 },
 };
-/** While the gap is above this, the plain budget is larger by a factor. */
-export const OVERTIME = { gap: 0.05, factor: 1.4 };
+/** While the gap is above this, the budget is larger by a factor. With new nodes, that holds if the problem is not small. */
+export const OVERTIME = {
+  plain: { gap: 0.05, factor: 1.4 },
+  newNodes: { gap: 0.035, factor: 2.3 },
+  most: 14_000_000,
+};
 /** The work units that closing the whole gap is worth. */
 export const UNITS_PER_GAP = 2e8;
 /** Gains earn more than the open gap is worth, because a phase that has just gained is likely to gain again. */
