@@ -4,10 +4,12 @@ import { minBigint, money } from '../../src/model/decimal.ts';
 import { type Options, resolveOptions } from '../../src/model/options.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import { type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
+import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 import { roomRequest } from '../generate/room.ts';
 import { reachable } from './brute-force.ts';
 import { planOf } from './planned.ts';
 
+const engine = createEngine(loadHighsNode);
 const SEEDS = process.env['RESTOW_LONG'] ? 300 : 16;
 type Places = NonNullable<Plan['room']>['places'];
 
@@ -88,12 +90,16 @@ test('with devices and pending pods, the price is the lowest of any plan', {
       .filter(within(options))
       .map(({ price }) => price);
     const least = prices.reduce((a, b) => minBigint(a, b));
-    const plan = await planOf(snapshot, {
-      ...options,
-      keepRoom: true,
-      savingCurve: true,
-      objective: { kind: 'lexicographic' },
-    });
+    const plan = await planOf(
+      snapshot,
+      {
+        ...options,
+        keepRoom: true,
+        savingCurve: true,
+        objective: { kind: 'lexicographic' },
+      },
+      engine,
+    );
     const [{ value, bound }] = plan.objective.levels;
     expect(money(bound), `seed ${seed}`).toBeLessThanOrEqual(least);
     expect(money(value), `seed ${seed}`).toBe(least);
