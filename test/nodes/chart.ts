@@ -84,7 +84,7 @@ export async function testAutomatic(cluster: RealCluster): Promise<string[]> {
   const isRunning = async () => (await cluster.pods(SYSTEM)).filter(isReady).length === 2;
   await until('the agent and the sweeper are Ready', isRunning, 900);
   const tallies = await withRequests(cluster, workloads, async () => {
-    await until('a plan has ended', async () => /Plan automatic \w+/.test(await logs()), 900);
+    await until('a plan has ended', async () => /Plan automatic (applied|failed)/.test(await logs()), 900);
   }).finally(async () => console.log(await logs()));
   assert.match(await logs(), /Plan automatic applied/);
   await settle(cluster, workloads, 'node-1');
