@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readFlags } from '../client/terminal/flags.ts';
 import { install } from '../test/cluster/runs/run.ts';
@@ -20,7 +20,7 @@ import { ALPHA, GROUPS } from './paper/runs.ts';
  *   node bench/executed.ts [--seeds 5] [--commit HASH] [--groups 32x10:2,32x10:5] [--runs FILE] [--write] [--json]
  *
  * --groups: sizes and numbers of locations. --runs: what has been measured is added there, line by line, and not measured again.
- * --write: the table into bench/results/execution.md, and the plots into bench/results/paper.
+ * --write: the table into bench/paper/results.md, and the plots into bench/results/paper.
  */
 const { values } = readFlags(process.argv.slice(2), {
   seeds: { type: 'string', default: '5' },
@@ -72,10 +72,11 @@ const orderOf = ({ size, locations, scheme }: Row) =>
 const sorted = rows.toSorted((a, b) => orderOf(a) - orderOf(b) || a.seed - b.seed);
 console.log(values.json ? JSON.stringify({ commit, rows: sorted }) : tableOf(sorted));
 if (values.write) {
-  const document = join(root, 'bench/results/execution.md');
+  const document = join(root, 'bench/paper/results.md');
   const about = `Seeds of commit \`${commit}\`.`;
   const table = `${about}\n\n${tableOf(sorted)}`;
   writeFileSync(document, fill(readFileSync(document, 'utf8'), { table }, 'bench:executed'));
+  mkdirSync(join(root, 'bench/results/paper'), { recursive: true });
   for (const panel of panelsOf(sorted))
     writeFileSync(join(root, `bench/results/paper/${panel.name}.svg`), `${await draw(panel)}\n`);
   execFileSync(join(root, 'node_modules/.bin/biome'), ['format', '--write', document], { cwd: root });

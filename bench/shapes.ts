@@ -1,7 +1,7 @@
 /**
  * `npm run bench -- shapes [quality|phases|peers|plot] [--shapes tied,traffic] [--nodes 12,30] [--seeds 1] [--first-seed N]`:
  * the default strategy on clusters with latency limits, traffic, pools, large pods and stranded capacity.
- * bench/results/solver.md has the method. Finished runs are kept in .tmp/shapes, per solver version.
+ * bench/README.md has the method. Finished runs are kept in .tmp/shapes, per solver version.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
  * `npm run bench:storage [-- PLANS_PER_DAY RETENTION]`: database size over 15 months for one deployment whose
- * 500 KB snapshot changes and is planned every five minutes. The method is in bench/results/service.md.
+ * 500 KB snapshot changes and is planned every five minutes. The method is in bench/README.md.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
