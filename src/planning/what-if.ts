@@ -2,6 +2,7 @@
 import { readDocuments } from '../input/documents.ts';
 import { ReadError } from '../input/read-error.ts';
 import { isRecord, type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
+import { isLive } from '../kubernetes/pods/live.ts';
 import { MANIFEST_OWNER } from '../kubernetes/pods/pending.ts';
 import { LIMITS } from '../model/limits.ts';
 import { judged, refusing } from '../model/problem/repair.ts';
@@ -267,13 +268,6 @@ export class WhatIf {
     ];
     return { ...spec, containers, initContainers, volumes, tolerations, priority: priorityClass?.['value'] };
   }
-}
-
-function isLive(pod: JsonRecord): boolean {
-  return (
-    !metadataOf(pod)['deletionTimestamp'] &&
-    !/Succeeded|Failed/.test(String(recordAt(pod, 'status')['phase']))
-  );
 }
 
 /** A request defaults to its limit. */

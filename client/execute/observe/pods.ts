@@ -1,6 +1,7 @@
 /** Predicates and accessors for live pods. */
 import type { Pod } from 'kubernetes-types/core/v1';
 import { MOVE } from '../../../src/kubernetes/pins/annotations.ts';
+import { isLive } from '../../../src/kubernetes/pods/live.ts';
 import { HASH_LABELS } from '../../../src/planning/unsupported.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { listPath, objectPath } from '../../cluster/resources.ts';
@@ -19,11 +20,7 @@ export function uidOf({ metadata }: Pod): string {
   return metadata?.uid ?? '';
 }
 
-/** Neither terminating nor finished. Controllers count only these pods. */
-export function isLive({ metadata, status }: Pod): boolean {
-  const hasEnded = status?.phase === 'Succeeded' || status?.phase === 'Failed';
-  return metadata?.deletionTimestamp === undefined && !hasEnded;
-}
+export { isLive };
 
 export function isReady({ status }: Pod): boolean {
   return status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') ?? false;
