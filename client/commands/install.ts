@@ -56,14 +56,10 @@ ${HELP}`,
     const { image } = values;
     const agent = values.agent === undefined ? undefined : agentOf(values.agent);
     if (image === undefined && agent !== undefined) throw new UsageError('--agent needs --image');
+    const features = { ...(await policySupport(kube)), mayOpenNodes: values['open-nodes'] };
     const objects = [
-      ...manifests({
-        ...(await policySupport(kube)),
-        mayOpenNodes: values['open-nodes'],
-        subjects,
-        mayDeleteNodes: values['delete-nodes'],
-      }),
-      ...(image === undefined ? [] : workloads({ image, agent, mayOpenNodes: values['open-nodes'] })),
+      ...manifests({ ...features, subjects, mayDeleteNodes: values['delete-nodes'] }),
+      ...(image === undefined ? [] : workloads({ ...features, image, agent })),
     ];
     if (values['dry-run']) {
       terminal.out(objects.map(yamlText).join('---\n'));

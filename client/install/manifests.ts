@@ -90,12 +90,17 @@ const ADOPTER: Rule[] = [
   { apiGroups: ['apps'], resources: ['replicasets'], verbs: ['get'] },
 ];
 
-/** For Restow's namespace only. Pods are created there only as dry runs, to test that the policy is in force. */
-const KEEPER: Rule[] = [
+/** For Restow's namespace only: the journal, the agent's state and report, and their leases. */
+const RECORDER: Rule[] = [
   { apiGroups: [''], resources: ['configmaps'], verbs: ['create', 'get', 'patch', 'delete'] },
-  { apiGroups: [''], resources: ['pods'], verbs: ['create'] },
   { apiGroups: ['coordination.k8s.io'], resources: ['leases'], verbs: ['create', 'get', 'update', 'delete'] },
 ];
+
+/**
+ * A run that gates pods creates one in Restow's namespace as a dry run, to test that the policy is in force. RBAC
+ * cannot tell that from a real pod, which could use the sweeper's account.
+ */
+const GATE_PROBE: Rule[] = [{ apiGroups: [''], resources: ['pods'], verbs: ['create'] }];
 
 /** Only for `doctor`, which looks for dead webhooks that would block a run's writes. */
 const DOCTOR: Rule[] = [
@@ -203,7 +208,8 @@ const ROLES = {
 };
 /** Bound in our own namespace alone. */
 const OWN_ROLES = {
-  keeper: role('restow-keeper', KEEPER),
+  keeper: role('restow-keeper', [...RECORDER, ...GATE_PROBE]),
+  recorder: role('restow-recorder', RECORDER),
   follower: role('restow-follower', FOLLOWER),
   elector: role('restow-elector', ELECTOR),
 };

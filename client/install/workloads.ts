@@ -21,13 +21,15 @@ interface Running {
   /** An image built from `client/Dockerfile`. */
   readonly image: string;
   readonly mayOpenNodes?: boolean | undefined;
+  /** Whether the cluster has admission policies, so that runs gate pods. Default true. */
+  readonly hasPolicies?: boolean | undefined;
   /** The agent's config, and its text; without it there is no agent. */
   readonly agent?:
     | { readonly config: Pick<AgentConfig, 'mode' | 'policy' | 'terms'>; readonly text: string }
     | undefined;
 }
 
-export function workloads({ image, agent, mayOpenNodes }: Running): Manifest[] {
+export function workloads({ image, agent, mayOpenNodes, hasPolicies = true }: Running): Manifest[] {
   const namespaces = agent?.config.policy.namespaces ?? ['*'];
   const opens = mayOpenNodes || agent?.config.terms.open === 'karpenter';
   const sweeper = program(
@@ -56,7 +58,7 @@ export function workloads({ image, agent, mayOpenNodes }: Running): Manifest[] {
     'watcher',
     'node-groups',
     'usage',
-    'keeper',
+    config.mode !== 'report' && hasPolicies ? 'keeper' : 'recorder',
     ...(config.mode === 'report' ? [] : acting),
   ];
   return [

@@ -542,11 +542,35 @@ rules:
       - patch
       - delete
   - apiGroups:
+      - coordination.k8s.io
+    resources:
+      - leases
+    verbs:
+      - create
+      - get
+      - update
+      - delete
+  - apiGroups:
       - ""
     resources:
       - pods
     verbs:
       - create
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: restow-recorder
+rules:
+  - apiGroups:
+      - ""
+    resources:
+      - configmaps
+    verbs:
+      - create
+      - get
+      - patch
+      - delete
   - apiGroups:
       - coordination.k8s.io
     resources:

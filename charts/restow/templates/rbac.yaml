@@ -24,7 +24,8 @@
 {{ include "restow.bindings" (list "restow-agent" $agent (append $running "watcher") $all) }}
 {{ include "restow.bindings" (list "restow-agent" $agent (ternary (list "mover") (list "mover" "adopter") (empty (include "restow.adopts" .))) $scoped) }}
 {{- end }}
-{{ include "restow.bindings" (list "restow-agent" $agent (list "keeper") $own) }}
+{{- $gates := and (ne (include "restow.mode" .) "report") (not (empty (include "restow.policyApi" .))) }}
+{{ include "restow.bindings" (list "restow-agent" $agent (list (ternary "keeper" "recorder" $gates)) $own) }}
 {{- end }}
 
 {{- with .Values.operators }}

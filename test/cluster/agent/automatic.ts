@@ -85,6 +85,7 @@ export async function testAutomatic(cases: Cases, isFull: boolean): Promise<void
         ),
         [],
       );
+      assert.equal(await running.account.mayCreatePods(), false);
       await running.program.stop();
     });
     await check('the notes say what approve mode needs on this version', async () => {

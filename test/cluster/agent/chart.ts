@@ -155,6 +155,19 @@ export async function testChart(cases: Cases, version: KubernetesVersion): Promi
             assert.equal(status.allowed, namespace === 'default', JSON.stringify(spec));
           }
     });
+    await check("only an agent that gates pods may create them in Restow's namespace", async () => {
+      const account = await InCluster.as(cluster, 'restow-agent');
+      for (const [mode, expected] of [
+        ['report', false],
+        ['approve', true],
+      ] as const) {
+        await helm(cluster, 'upgrade', 'restow', CHART, '--reuse-values', '--set', `mode=${mode}`);
+        await until(
+          `the right is ${expected} in mode ${mode}`,
+          async () => (await account.mayCreatePods()) === expected,
+        );
+      }
+    });
     await check('the sweeper undoes an abandoned run, with exactly its rights', async () => {
       const { account, url } = await runContainer(cluster, 'restow-sweeper');
       await until('it sweeps', async () =>

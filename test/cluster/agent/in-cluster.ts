@@ -59,6 +59,16 @@ export class InCluster {
     return join(this.#cluster.folder, `${this.#account}.log`);
   }
 
+  /** In Restow's own namespace, where a pod could use the sweeper's account. */
+  async mayCreatePods(): Promise<boolean> {
+    const user = `system:serviceaccount:${SYSTEM}:${this.#account}`;
+    const { status } = await this.#cluster.api.post<{ status: { allowed: boolean } }>(
+      '/apis/authorization.k8s.io/v1/subjectaccessreviews',
+      { spec: { user, resourceAttributes: { verb: 'create', resource: 'pods', namespace: SYSTEM } } },
+    );
+    return status.allowed;
+  }
+
   /** The account's forbidden requests and unused permissions. */
   async misfits(): Promise<string[]> {
     type Binding = KubernetesObject & { roleRef: { name: string }; subjects?: { name: string }[] };
