@@ -1,3 +1,4 @@
+import type { Options } from '../../src/model/options.ts';
 import type { DisruptionBudget, Quota } from '../../src/model/scheduling/namespace-rules.ts';
 import type { NodeSelectorTerm } from '../../src/model/scheduling/node-scheduling.ts';
 import type { Volume } from '../../src/model/scheduling/volumes.ts';
@@ -14,6 +15,7 @@ import { type Random, random } from './random.ts';
  * - a disruption budget over one or two workloads of a namespace (40), minAvailable or maxUnavailable, whole or in per cent,
  *   one replica not healthy (20) or one more wanted (15); a second budget (15), which may cover the same ones.
  * - a limit of cpu on every workload (60), and one on all of a namespace that has a quota (50).
+ * - one of two restart groups for a workload of mode recreate (60).
  * - observed peaks (35), as `withPeaks` draws them.
  */
 export function withKindRules(snapshot: Snapshot, seed: number): Snapshot {
@@ -35,7 +37,24 @@ export function withKindRules(snapshot: Snapshot, seed: number): Snapshot {
     ...(quotas.length > 0 && { quotas }),
     ...(budgets.length > 0 && { disruptionBudgets: budgets }),
   };
-  return withPeaks(withLimits(changed, seed), seed);
+  return withPeaks(withRestartGroups(withLimits(changed, seed), seed), seed);
+}
+
+/** Options that allow moves of mode recreate: `allowRecreate` (50), `restarts: replicated` (45), or both (5). */
+export function drawnRestarts(seed: number): Pick<Options, 'allowRecreate' | 'restarts'> {
+  const draw = random(seed + 80);
+  if (draw.chance(0.5)) return { allowRecreate: true };
+  return { restarts: 'replicated', ...(draw.chance(0.1) && { allowRecreate: true }) };
+}
+
+function withRestartGroups(snapshot: Snapshot, seed: number): Snapshot {
+  const draw = random(seed + 79);
+  const workloads = snapshot.workloads.map((workload) =>
+    workload.mode === 'recreate' && draw.chance(0.6)
+      ? { ...workload, restartGroup: draw.pick(['db', 'db', 'queue']) }
+      : workload,
+  );
+  return { ...snapshot, workloads };
 }
 
 /** Uses its own random stream, so that the rest of the snapshot is unchanged. */

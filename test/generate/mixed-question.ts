@@ -2,7 +2,7 @@ import { LATENCY_MODES, type Options } from '../../src/model/options.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { withBandwidth } from './bandwidth.ts';
 import { drawnChoices } from './choices.ts';
-import { withKindRules } from './kind-rules.ts';
+import { drawnRestarts, withKindRules } from './kind-rules.ts';
 import { withNodeRules } from './node-rules.ts';
 import { withPaths } from './paths.ts';
 import { withPodRules } from './pod-rules.ts';
@@ -28,7 +28,7 @@ export function mixedOptions(snapshot: Snapshot, seed: number): Options {
     objective: seed % 4 === 0 ? { kind: 'lexicographic' } : { kind: 'weighted' },
     keepSpread: seed % 7 < 4,
     ...(seed % 5 === 4 && { bandwidthHeadroom: 10 * (seed % 4) }),
-    ...(seed % 3 === 0 && { allowRecreate: true }),
+    ...(seed % 3 === 0 && drawnRestarts(seed)),
     ...(seed % 9 === 0 && { maxDowntime: 2 }),
     ...(seed % 4 < 2 && drawnChoices(snapshot, seed)),
     ...(seed % 5 === 3 && { preferencePrice: PREFERENCE_PRICES[seed % PREFERENCE_PRICES.length] }),

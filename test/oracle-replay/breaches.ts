@@ -62,6 +62,7 @@ export function breaches(given: Snapshot, options: ResolvedOptions, plan: PlanCl
 function perMove({ snapshot, options, replicas, slots }: Deployed, add: Add): void {
   const host = new Set(replicas.map(({ origin }) => origin));
   for (const [i, { moves, happened, before, copies }] of slots.entries()) {
+    const restarted = new Set<string | undefined>([undefined]);
     for (const { workload, replica: name, from, to, mode } of moves) {
       const replica = replicas.find(
         (candidate) => candidate.workload === workload && candidate.name === name,
@@ -69,8 +70,12 @@ function perMove({ snapshot, options, replicas, slots }: Deployed, add: Add): vo
       const at = replica && before.get(replica);
       const known = snapshot.nodes.some((node) => node.name === to);
       if (at === undefined || at !== from || !known || to === at) add('moved', i + 1, `${workload} ${name}`);
-      if (mode !== (replica?.mode ?? mode) || (mode === 'recreate' && !options.allowRecreate))
-        add('surge', i + 1, `${workload} ${name}`);
+      if (mode !== (replica?.mode ?? mode)) add('surge', i + 1, `${workload} ${name}`);
+      else if (mode === 'recreate' && !options.allowRecreate) {
+        const group = replica && options.restarts && restartGroupOf(snapshot, replicas, workload);
+        if (restarted.has(group)) add('surge', i + 1, `${workload} ${name}`);
+        restarted.add(group);
+      }
     }
     for (const { move, replica } of happened) {
       if (!replica.movable) add('movable', i + 1, `${replica.workload} ${replica.name}`);
@@ -97,11 +102,25 @@ function perMove({ snapshot, options, replicas, slots }: Deployed, add: Add): vo
   }
 }
 
+/** The stated group, or else the workload itself if it has several replicas under a budget whose pods are all healthy. */
+function restartGroupOf(snapshot: Snapshot, replicas: readonly Replica[], key: string): string | undefined {
+  const [namespace, name] = key.split('/');
+  const isHere = (one: { namespace?: string | undefined }) => (one.namespace ?? 'default') === namespace;
+  const stated = snapshot.workloads.find((one) => isHere(one) && one.name === name)?.restartGroup;
+  if (stated !== undefined) return `${namespace}/${stated}`;
+  const isCovered = snapshot.disruptionBudgets?.some(
+    (budget) =>
+      (budget.workloads.includes(key) || (isHere(budget) && budget.workloads.includes(name))) &&
+      (budget.healthy === undefined || budget.healthy >= Math.max(2, budget.expected ?? 0)),
+  );
+  return isCovered && replicas.filter(({ workload }) => workload === key).length > 1 ? key : undefined;
+}
+
 function perPlan({ options, replicas, slots }: Deployed, add: Add): void {
   if (slots.length > options.maxSlots) add('slot-used', 0, 'maxSlots', slots.length - options.maxSlots);
   const all = slots.flatMap((slot) => slot.moves);
   const down = all.filter(({ mode }) => mode === 'recreate').length;
-  if (options.allowRecreate && down > options.maxDowntime)
+  if ((options.allowRecreate || options.restarts) && down > options.maxDowntime)
     add('max-downtime', 0, 'maxDowntime', down - options.maxDowntime);
   const moves = all.length;
   if (moves > options.maxMoves) add('max-moves', 0, 'maxMoves', moves - options.maxMoves);

@@ -7,7 +7,7 @@ import { RULES } from '../../src/model/violation.ts';
 import { solve } from '../../src/solver/solve.ts';
 import { withBandwidth } from '../generate/bandwidth.ts';
 import { drawnChoices, withSpot } from '../generate/choices.ts';
-import { withKindRules } from '../generate/kind-rules.ts';
+import { drawnRestarts, withKindRules } from '../generate/kind-rules.ts';
 import { largerSnapshot } from '../generate/larger-snapshot.ts';
 import { withNodeRules } from '../generate/node-rules.ts';
 import { withPaths } from '../generate/paths.ts';
@@ -64,7 +64,7 @@ function question(seed: number): { draw: Random; snapshot: Snapshot; options: Op
       strategy: 'heuristic',
       savingCurve: seed % 2 === 1,
       keepSpread: draw.chance(0.25),
-      ...(hasKinds && draw.chance(0.9) && { allowRecreate: true }),
+      ...(hasKinds && draw.chance(0.9) && drawnRestarts(seed)),
       ...(seed % 8 === 5 && { exclude: drawnExclusion(draw, snapshot) }),
       ...(seed % 3 === 1 && drawnChoices(snapshot, seed)),
       ...(seed % 4 === 1 && seed % 16 !== 5 && { communicationPrice: COMMUNICATION_PRICES[seed % 3] }),

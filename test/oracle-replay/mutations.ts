@@ -211,8 +211,8 @@ export const MUTATIONS: Record<string, Mutation> = {
   'allow less downtime': {
     sides: 'both',
     apply: (draw, { options, plan }) => {
-      const { maxDowntime, allowRecreate } = options;
-      if (!allowRecreate || maxDowntime === 0) return undefined;
+      const { maxDowntime, allowRecreate, restarts } = options;
+      if (!(allowRecreate || restarts) || maxDowntime === 0) return undefined;
       if (draw.chance(0.3)) return limited(plan, { ...options, allowRecreate: false, maxDowntime: 0 });
       return limited(plan, { ...options, maxDowntime: maxDowntime - draw.int(0, maxDowntime) });
     },

@@ -2,7 +2,7 @@ import { LATENCY_MODES, type Options } from '../../src/model/options.ts';
 import type { PlanRequest } from '../../src/model/read-question.ts';
 import { workloadKey } from '../../src/model/snapshot.ts';
 import { drawnChoices, withSpot } from '../generate/choices.ts';
-import { withKindRules } from '../generate/kind-rules.ts';
+import { drawnRestarts, withKindRules } from '../generate/kind-rules.ts';
 import { withNodeRules } from '../generate/node-rules.ts';
 import { withPodRules } from '../generate/pod-rules.ts';
 import { random } from '../generate/random.ts';
@@ -45,7 +45,7 @@ export function drawnQuestion(i: number): PlanRequest {
     ...(draw.chance(0.25) && { maxMoves: draw.int(1, 3) }),
     ...(draw.chance(0.25) && { maxSlots: draw.int(1, 2) }),
     ...(Object.keys(exclude).length > 0 && { exclude }),
-    ...(turn === 3 && draw.chance(0.5) && { allowRecreate: true, maxDowntime: draw.int(0, 2) }),
+    ...(turn === 3 && draw.chance(0.5) && { ...drawnRestarts(i), maxDowntime: draw.int(0, 2) }),
     ...((turn === 1 || turn === 7) && { keepSpread: draw.chance(0.5) }),
     ...((turn === 4 || turn === 5) && choices),
   };

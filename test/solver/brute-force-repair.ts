@@ -3,7 +3,7 @@ import type { Snapshot } from '../../src/model/snapshot.ts';
 import type { Engine } from '../../src/solver/highs.ts';
 import { withBreaches } from '../generate/breaches.ts';
 import { drawnChoices } from '../generate/choices.ts';
-import { withKindRules } from '../generate/kind-rules.ts';
+import { drawnRestarts, withKindRules } from '../generate/kind-rules.ts';
 import { withPodRules } from '../generate/pod-rules.ts';
 import { withPreferences } from '../generate/preferences.ts';
 import { tinySnapshot } from '../generate/tiny-snapshot.ts';
@@ -36,7 +36,7 @@ export async function compareBroken(i: number, engine: Engine): Promise<Comparis
     ...objectives(i)[i % 2],
     repair: true,
     latencyIn: LATENCY_MODES[i % 3],
-    allowRecreate: i % 2 === 0,
+    ...(i % 2 === 0 && drawnRestarts(i)),
     keepSpread: i % 4 > 1,
     ...(i % 7 === 3 && { drain: { nodes: [snapshot.nodes[0].name] } }),
     ...(i % 11 === 5 && { maxMoves: 1 }),

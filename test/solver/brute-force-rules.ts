@@ -2,7 +2,7 @@ import { LATENCY_MODES, type Options } from '../../src/model/options.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import type { Engine } from '../../src/solver/highs.ts';
 import { drawnChoices } from '../generate/choices.ts';
-import { withKindRules } from '../generate/kind-rules.ts';
+import { drawnRestarts, withKindRules } from '../generate/kind-rules.ts';
 import { withNodeRules } from '../generate/node-rules.ts';
 import { withPodRules } from '../generate/pod-rules.ts';
 import { withSpreadRules } from '../generate/spread-rules.ts';
@@ -38,7 +38,7 @@ function mixedOptions(i: number, snapshot: Snapshot): Options {
   return {
     ...objectives(i)[i % 2],
     latencyIn: LATENCY_MODES[i % 3],
-    allowRecreate: i % 5 !== 0,
+    ...((i % 5 !== 0 || i % 2 === 0) && drawnRestarts(i)),
     keepSpread: i >= FIRST_SPREAD ? i % 4 === 0 : i % 4 > 0,
     ...(budgets && i % 3 === 1 && { budgets }),
     ...(i % 11 === 5 && { maxSlots: 2 }),

@@ -3,7 +3,7 @@ import { money, parseMoney } from '../../src/model/decimal.ts';
 import { LATENCY_MODES } from '../../src/model/options.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
-import { withKindRules } from '../generate/kind-rules.ts';
+import { drawnRestarts, withKindRules } from '../generate/kind-rules.ts';
 import { largerSnapshot } from '../generate/larger-snapshot.ts';
 import { tinySnapshot } from '../generate/tiny-snapshot.ts';
 import { reachable } from './brute-force.ts';
@@ -27,7 +27,7 @@ test.each([
         snapshot,
         {
           strategy,
-          allowRecreate: i % 8 !== 0,
+          ...(i % 8 !== 0 && drawnRestarts(i)),
           ...(i % 3 === 0 && { maxDowntime: 1 }),
           latencyIn: LATENCY_MODES[i % 3],
           objective: i % 2 === 0 ? { kind: 'lexicographic' } : { kind: 'weighted' },
@@ -51,7 +51,7 @@ test('exact finds what brute force finds where workloads of all kinds have quota
   let moving = 0;
   for (let i = 0; i < (isLong ? 2_000 : 150); i++) {
     const snapshot = withKindRules(tinySnapshot(i), i);
-    const options = { allowRecreate: true, ...(i % 3 === 0 && { maxDowntime: 1 }) };
+    const options = { ...drawnRestarts(i), ...(i % 3 === 0 && { maxDowntime: 1 }) };
     const best = reachable(snapshot, 'slots', options).map(({ price }) => price);
     const { plan } = await solve(
       snapshot,
