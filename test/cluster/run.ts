@@ -25,7 +25,7 @@ import { testChurn } from './churn/churn.ts';
 import { testFacts } from './facts/facts.ts';
 import { testBetween } from './runs/between.ts';
 import { testExample } from './runs/example.ts';
-import { testKills } from './runs/kills.ts';
+import { testEvictionKills, testKills } from './runs/kills.ts';
 import { testKubectl } from './runs/kubectl.ts';
 import { testTrouble } from './runs/trouble/all.ts';
 import { testWays } from './runs/ways.ts';
@@ -52,6 +52,14 @@ const widthOf = (part: string) => (values.only === part ? parallel : 1);
 const PARTS = new Map<string, () => Promise<void>>([
   ['kills', () => testKills(cases, seed, isFull ? 1 : Number(values.kills) / 100, widthOf('kills'))],
   ['churn', () => testChurn(cases, seed + 2, Number(values.churn ?? (isFull ? 50 : 3)), widthOf('churn'))],
+  [
+    'evict-kills',
+    () => testEvictionKills(cases, seed, isFull ? 1 : Number(values.kills) / 100, widthOf('evict-kills')),
+  ],
+  [
+    'evict-churn',
+    () => testChurn(cases, seed + 2, Number(values.churn ?? (isFull ? 25 : 3)), widthOf('evict-churn'), true),
+  ],
   ['guard', () => playScenarios(cases, [...GUARD, ...ADMISSION], isFull)],
   ['drift', () => playScenarios(cases, [...DRIFT, ...NEW_NODES, ...UPGRADE], isFull)],
   ['reserve', () => playScenarios(cases, dayAfter(seed), isFull)],
@@ -88,7 +96,9 @@ async function facts(): Promise<void> {
   }
 }
 
-const open = values.only?.split(',') ?? [...PARTS.keys()].filter((name) => isFull || name !== 'karpenter');
+/** These run with `--full`, or by name. */
+const SLOW = ['evict-kills', 'evict-churn', 'karpenter'];
+const open = values.only?.split(',') ?? [...PARTS.keys()].filter((name) => isFull || !SLOW.includes(name));
 const unknown = open.find((name) => !PARTS.has(name));
 if (unknown !== undefined)
   throw new UsageError(`--only takes ${[...PARTS.keys()].join(',')}, not ${unknown}`);

@@ -20,6 +20,9 @@ export interface ClusterOptions {
   readonly silence?: number;
 }
 
+/** As most managed clusters are. */
+export const WITHOUT_POLICIES: ClusterOptions = { version: '1.34', admissionPolicies: false };
+
 // Every program of every control plane registers an exit listener.
 process.setMaxListeners(100);
 // A signal ends a process without its exit handlers, and the control plane would outlive it.

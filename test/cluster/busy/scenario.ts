@@ -135,8 +135,8 @@ export class Driver {
     });
   }
 
-  rollOut(name = 'web', version = '2'): Promise<unknown> {
-    return this.api.patch(`${APPS}/deployments/${name}`, [
+  rollOut(name = 'web', version = '2', kind = 'deployments'): Promise<unknown> {
+    return this.api.patch(`${APPS}/${kind}/${name}`, [
       {
         op: 'replace',
         path: '/spec/template/spec/containers/0/image',

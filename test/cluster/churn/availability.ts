@@ -10,6 +10,8 @@ export class AvailabilityMonitor {
   readonly faults: string[] = [];
   /** The number of removals by Restow that were checked. */
   removals = 0;
+  /** The number of those that were pods of a StatefulSet. */
+  restarts = 0;
   /** Workloads whose own controller has removed pods, for a rollout. */
   readonly rolled = new Set<string>();
   readonly #pods = new Map<string | undefined, Pod>();
@@ -56,6 +58,7 @@ export class AvailabilityMonitor {
     // Any other deletion may come from the end of a surge, and counts unless Kubernetes had its own reason.
     if (!isOurs && (this.rolled.has(app) || this.#lost.size > 0)) return;
     if (isOurs) this.removals++;
+    if (isOurs && ownerReferences.some(({ kind }) => kind === 'StatefulSet')) this.restarts++;
     const settled = Date.now() - IN_FLIGHT_MS;
     const wanted = Math.min(
       ...history.slice(history.findLastIndex(({ at }) => at < settled)).map(({ replicas }) => replicas),

@@ -6,10 +6,14 @@ import { savePlan } from './run.ts';
 
 export type Ending = 'resume' | 'rollback';
 
-/** The plan for `ALL_KINDS`, and the command that applies it. */
+/**
+ * The plan for a scene of the kill matrix, and the command that applies it.
+ * @param restarts the flags of `plan` that allow restarts
+ */
 export async function runWith(
   cluster: Cluster,
   flags: readonly string[] = [],
+  restarts: readonly string[] = ['--allow-recreate'],
 ): Promise<{ readonly slots: Plan['slots']; readonly apply: readonly string[] }> {
   // An autoscaler owns its replica count, so it moves by adoption.
   await cluster.api.post('/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers', {
@@ -20,7 +24,7 @@ export async function runWith(
       maxReplicas: 9,
     },
   });
-  const asked = ['--allow-recreate', '--nodes-per-slot', '1', '--strategy', 'heuristic'];
+  const asked = [...restarts, '--nodes-per-slot', '1', '--strategy', 'heuristic'];
   const { plan, file } = await savePlan(cluster, ...asked);
   return { slots: plan.slots, apply: ['apply', file, '--yes', ...flags] };
 }
@@ -55,7 +59,8 @@ export async function carryOut(
 }
 
 /** The writes of an undisturbed run, in order. */
-export async function writesOf(cluster: Cluster, flags: readonly string[]): Promise<readonly string[]> {
-  const { apply } = await runWith(cluster, flags);
+export async function writesOf(...run: Parameters<typeof runWith>): Promise<readonly string[]> {
+  const [cluster] = run;
+  const { apply } = await runWith(...run);
   return (await carryOut(cluster, apply)).writes;
 }

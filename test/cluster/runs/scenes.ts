@@ -1,4 +1,5 @@
 import type { Snapshot } from '../../../src/model/snapshot.ts';
+import type { Customize } from '../scene.ts';
 
 export const node = (name: string, pricePerHour: string) => ({
   name,
@@ -24,4 +25,26 @@ export const ALL_KINDS: Snapshot = {
     { name: 'adopted', workloads: ['adopted'], minAvailable: 2 },
     { name: 'stateful', workloads: ['stateful'], maxUnavailable: 1 },
   ],
+};
+
+/**
+ * For `--restarts replicated` without admission policies. Replicas of the StatefulSet `stateful` and of the
+ * Deployment `recreated` are evicted. Their budgets would let two be down at once, which the option forbids.
+ */
+export const EVICTED: Snapshot = {
+  nodes: [node('dear', '4'), node('cheap', '1'), node('cheap-too', '0.5'), node('cheap-as-well', '0.7')],
+  workloads: [
+    { name: 'stateful', requests, replicas: { dear: 2, cheap: 1 }, mode: 'recreate' },
+    { name: 'recreated', requests, replicas: { dear: 1, 'cheap-too': 1 } },
+    { name: 'adopted', requests, replicas: { dear: 1, 'cheap-as-well': 1 } },
+  ],
+  disruptionBudgets: ['stateful', 'recreated'].map((name) => ({
+    name,
+    workloads: [name],
+    maxUnavailable: 2,
+  })),
+};
+
+export const withRecreateStrategy: Customize = (spec, name) => {
+  if (name === 'recreated') spec['strategy'] = { type: 'Recreate' };
 };
