@@ -21,7 +21,7 @@ test('a program that uses every export of the released library works', async () 
   const permissions = { catalog: false, spot: false, arm: false, allowRecreate: true, rightSize: false };
   expect(await report(dump, { reserve: 'none' }, { ...settings, ...permissions })).toMatchObject({
     currency: 'EUR',
-    monthlySaving: '730',
+    monthlySaving: '1460',
     nodesToRemove: ['a'],
   });
   const result = await plan(hand, { maxMoves: 2 });

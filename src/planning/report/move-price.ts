@@ -2,9 +2,10 @@
 import { billOf } from '../../model/bill/statement.ts';
 import { formatMoney, money } from '../../model/decimal.ts';
 import { type Solve, type Solved, solveWithinLimits } from '../solve-request.ts';
+import { billToday } from './bill-today.ts';
 import type { Report } from './format.ts';
 import { briefly } from './steps.ts';
-import { billToday, monthlyAmount, roughly, signedMoney } from './wording.ts';
+import { monthlyAmount, roughly, signedMoney } from './wording.ts';
 
 /** The comparison divides α by this. */
 const CHEAPER = 20n;
@@ -23,7 +24,7 @@ export async function moreMoves(
 ): Promise<Report['moreMoves']> {
   const { objective, strategy, maxMoves } = solved.plan.options;
   if (objective.kind !== 'weighted' || strategy !== 'auto') return undefined;
-  const least = (billToday(first.plan) * LEAST_PERCENT) / 100n;
+  const least = (billToday(first) * LEAST_PERCENT) / 100n;
   const price = money(objective.alpha);
   // An optimal plan passes up a saving only if the moves for it count for more.
   if (price * BigInt(2 * maxMoves - solved.plan.objective.moves) <= least) return undefined;
@@ -34,7 +35,7 @@ export async function moreMoves(
   const adds = signedMoney(billOf(solved.plan).after) - signedMoney(billOf(plan).after);
   if (adds <= 0n || adds < least) return undefined;
   return {
-    monthlySaving: monthlyAmount(billToday(first.plan) - signedMoney(billOf(plan).after)),
+    monthlySaving: monthlyAmount(billToday(first) - signedMoney(billOf(plan).after)),
     moves: plan.objective.moves,
     flags: [...flags, '--alpha', alpha],
   };

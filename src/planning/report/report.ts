@@ -15,6 +15,7 @@ import { RIGHT_SIZED } from '../right-sizing/resized.ts';
 import { type Solve, type Solved, solveWithinLimits, withPermissions } from '../solve-request.ts';
 import { isProtectionWarning, movedUnprotected, protectionWarnings } from '../unprotected.ts';
 import { headlineOf, isPackedBlindly, nextOf, TIGHT_PACKING } from './advice.ts';
+import { billToday } from './bill-today.ts';
 import { blockersOf } from './blockers.ts';
 import type { Report, ReportWarning, Step } from './format.ts';
 import { leftToKarpenter } from './left-to-karpenter.ts';
@@ -24,7 +25,6 @@ import { planWithoutReserve, reserveCostText, resilienceReport, resilienceText }
 import { gpuText, roomOf, roomOffer, roomOfferText } from './room.ts';
 import { firstStep, furtherSteps } from './steps.ts';
 import {
-  billToday,
   details,
   hasEstimatedTraffic,
   isLikelyMistake,
@@ -98,7 +98,7 @@ export function reportOn(
   const reasons = simpleReasons(snapshot, plan);
   const nodes = reportNodes(snapshot, plan, reasons);
   const cluster = clusterOf(nodes);
-  const [before, after] = [billToday(plan), billOf(plan).after].map((bill) =>
+  const [before, after] = [billToday({ request, plan }), billOf(plan).after].map((bill) =>
     signedMoney(monthlyAmount(bill)),
   );
   const unpriced = snapshot.nodes.filter(({ pricePerHour }) => pricePerHour === undefined).length;

@@ -9,9 +9,10 @@ import { type PlanRequest, readQuestion } from '../../model/read-question.ts';
 import { totalReplicas } from '../../model/replicas/placement.ts';
 import { isRightSized } from '../right-sizing/resized.ts';
 import { type Solve, type Solved, solveWithinLimits, withPermissions } from '../solve-request.ts';
+import { billToday } from './bill-today.ts';
 import type { Step, StepId, StepOptions } from './format.ts';
 import { STEPS, type StepRule } from './step-rules.ts';
-import { billToday, monthlyAmount, signedMoney } from './wording.ts';
+import { monthlyAmount, signedMoney } from './wording.ts';
 
 /** A search that only prices an option gets a share of the plan's work, but enough for a bound and one packing. */
 const BRIEF_WORK = { share: 0.3, base: 250_000, perReplica: 100 };
@@ -27,7 +28,7 @@ export function firstStep({ request, plan }: Solved): Step {
   const requires = STEPS.filter(({ id, isUsed }) => isIncluded(id, request) && isUsed?.(request, plan))
     .map((rule) => rule.requires(plan))
     .join(' ');
-  const figures = figuresOf(plan, plan, plan);
+  const figures = figuresOf(plan, plan, { request, plan });
   return {
     id: 'consolidate',
     title: 'Consolidate',
@@ -65,7 +66,7 @@ export async function furtherSteps(
     },
     options: {},
     best: plan,
-    figures: figuresOf(plan, plan, plan),
+    figures: figuresOf(plan, plan, first),
   };
   const steps: Step[] = [];
   for (const rule of STEPS.filter(({ isListed }) => isListed?.(first.request) ?? true)) {
@@ -111,7 +112,7 @@ async function tryStep(
   const solved =
     saves && (rule.narrow ? await rule.narrow(before, { request, plan }, solve) : { request, plan });
   if (!solved) {
-    const figures = figuresOf(reached.best, plan, first.plan);
+    const figures = figuresOf(reached.best, plan, first);
     // A step that can be narrowed has a price for the user, so later steps do without it.
     const next = rule.narrow ? reached : { ...reached, request, options, figures };
     const isOpen =
@@ -120,7 +121,7 @@ async function tryStep(
     return [{ ...stepOf(isOpen ? 'unsettled' : 'no-saving', options), ...figures }, next];
   }
   const { request: asked, plan: best, ...details } = solved;
-  const figures = figuresOf(best, best, first.plan);
+  const figures = figuresOf(best, best, first);
   return [
     {
       ...stepOf('saves', options, rule.requires(best)),
@@ -204,7 +205,7 @@ function levelOf({ objective: { levels } }: Plan): Level {
  * @param bounding the plan whose bound applies, with its price of a move
  * @param first the report's plan, which knows today's bill
  */
-function figuresOf(plan: Plan, bounding: Plan, first: Plan): Figures {
+function figuresOf(plan: Plan, bounding: Plan, first: Solved): Figures {
   const after = signedMoney(billOf(plan).after);
   const today = billToday(first);
   const dearer = (alphaOf(bounding) - alphaOf(plan)) * BigInt(plan.objective.moves + plan.objective.slots);

@@ -1,7 +1,7 @@
 /** Amounts and claims, worded alike in the terminal, the reports and the page. */
 
 import type { BeforeAndAfter } from '../../model/bill/format.ts';
-import { billOf, isItemized } from '../../model/bill/statement.ts';
+import { isItemized } from '../../model/bill/statement.ts';
 import { formatMoney, MONEY_SCALE, money } from '../../model/decimal.ts';
 import { isReplicatedOnly, type RestartOptions } from '../../model/options/restarts.ts';
 import type { Plan } from '../../model/plan.ts';
@@ -47,10 +47,19 @@ export function sumOfPrices(nodes: readonly { pricePerHour?: string | number | u
   return nodes.reduce((sum, { pricePerHour = 0 }) => sum + money(pricePerHour), 0n);
 }
 
-/** The hourly bill before a plan, including the nodes that are already empty. */
-export function billToday(plan: Plan): bigint {
-  const { before, returnable } = billOf(plan);
-  return signedMoney(before) + (returnable === undefined ? sumOfPrices(plan.returnable) : money(returnable));
+/** What a plan buys by raising the bill, such as `to drain n1`. Undefined if it has no goal but the bill. */
+export function purposeOf({ room, options }: Plan): string | undefined {
+  const held = new Set(room?.nodes.map(({ node }) => node));
+  const pods = room?.places.filter(({ node }) => held.has(node)).length ?? 0;
+  const goals = [
+    pods > 0 && `to make room for ${counted(pods, 'pending pods')}`,
+    options.drain && `to drain ${someOf(options.drain.nodes, 60)}`,
+    options.repair && 'to repair broken rules',
+    options.target && 'to reach the target placement',
+    options.preferencePrice && 'to meet preferences',
+    options.communicationPrice && 'to shorten calls',
+  ];
+  return goals.filter(Boolean).join(' and ') || undefined;
 }
 
 export function hasEstimatedTraffic({ warnings }: Plan): boolean {
