@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
+import { billOf as billOfPlan } from '../../src/model/bill/statement.ts';
+import { formatMoney, money } from '../../src/model/decimal.ts';
 import type { Plan } from '../../src/model/plan.ts';
 import type { PlanRequest } from '../../src/model/read-question.ts';
 import { totalReplicas } from '../../src/model/replicas/placement.ts';
@@ -7,9 +9,10 @@ import type { Snapshot } from '../../src/model/snapshot.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { type Decision, decide, withoutRecentMoves } from '../../src/planning/damping.ts';
 import { billOf } from '../../src/planning/realized-saving.ts';
+import { billToday } from '../../src/planning/report/bill-today.ts';
 import { leftToKarpenter } from '../../src/planning/report/left-to-karpenter.ts';
 import { createReport } from '../../src/planning/report/report.ts';
-import { someOf } from '../../src/planning/report/wording.ts';
+import { purposeOf, someOf } from '../../src/planning/report/wording.ts';
 import { type Solved, withPermissions } from '../../src/planning/solve-request.ts';
 import type { Kube } from '../cluster/kube.ts';
 import { PoolBudgets } from '../execute/nodes/pool-budgets.ts';
@@ -38,6 +41,8 @@ const LEAST_MOVES_PER_DAY = 20;
 export interface DuePlan extends Solved {
   readonly movesPerDay: number | undefined;
 }
+
+type Decided = Decision & { readonly reason: Reason };
 
 /** Plans the cluster at each interval, and publishes the report. */
 export class PlanningCycle {
@@ -117,7 +122,7 @@ export class PlanningCycle {
     movesLeft: number,
     now: number,
     signal: AbortSignal,
-  ): Promise<Decision & { readonly reason: Reason }> {
+  ): Promise<Decided> {
     const { mode = 'approve', terms: runPolicy } = this.#config;
     const { surplusFor, cooldown } = this.#planning;
     if (mode === 'report') return { reason: { code: 'ReportMode', detail: 'the agent only reports' } };
@@ -130,6 +135,7 @@ export class PlanningCycle {
         reason: { code: 'BackOff', detail: `the last plan failed: ${failure.why}`, until: failure.until },
       };
     const isAutomatic = mode === 'automatic';
+    const acting = isAutomatic ? 'Running' : 'AwaitingApproval';
     // A service's plan never removes nodes that were empty already.
     const damping = {
       surplusFor,
@@ -154,7 +160,7 @@ export class PlanningCycle {
     if (room)
       return {
         due: await withinBudgets(room.due, budgets, cached),
-        reason: { code: isAutomatic ? 'Running' : 'AwaitingApproval', detail: room.detail },
+        reason: { code: acting, detail: room.detail },
       };
     const { surplus, due } = await decide(allowed, damping, history, now, cached);
     if (surplus === undefined) {
@@ -174,11 +180,11 @@ export class PlanningCycle {
     const window = isAutomatic ? windowHold(this.#config) : undefined;
     if (window) return { surplus, reason: { ...window, detail: `${detail}, but ${window.detail}` } };
     if (due)
-      return {
+      return withRise({
         surplus,
         due: await withinBudgets(due, budgets, cached),
-        reason: { code: isAutomatic ? 'Running' : 'AwaitingApproval', detail },
-      };
+        reason: { code: acting, detail },
+      });
     return {
       surplus,
       reason: {
@@ -227,6 +233,17 @@ async function solve(request: PlanRequest, signal: AbortSignal): Promise<Plan> {
   });
   signal.throwIfAborted();
   return plan;
+}
+
+/** A plan that raises the bill is applied only for a purpose, which the reason then names. */
+function withRise(decided: Decided & { readonly due: Solved }): Decided {
+  const { due, reason } = decided;
+  const rise = money(billOfPlan(due.plan).after) - billToday(due);
+  if (rise <= 0n) return decided;
+  const purpose = purposeOf(due.plan);
+  if (purpose === undefined) return { reason: NOTHING_TO_SAVE };
+  const detail = `${reason.detail}; the bill rises by ${formatMoney(rise)} ${due.plan.cost.currency} an hour ${purpose}`;
+  return { ...decided, reason: { ...reason, detail } };
 }
 
 function digestOf(request: PlanRequest): string {

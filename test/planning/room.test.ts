@@ -71,6 +71,29 @@ describe('a default plan', () => {
   });
 });
 
+describe('the headline', () => {
+  const headlineOf = async (objects: unknown, options: Options, nodePrices: Record<string, number>) =>
+    (await reportOf(objects, { ...NO_RESERVE, workLimit: 20_000, ...options }, { nodePrices })).headline;
+  const web = [node('n1'), deployment('web', ['n1'])];
+
+  test('says that a higher bill is for pending pods', async () => {
+    const openable = [{ name: 'small', count: 1, pricePerHour: 1, allocatable: { cpu: 2, pods: 9 } }];
+    expect(
+      await headlineOf(list(...web, waiting('llm', asking({ cpu: '4' }))), { openable }, { n1: 5 }),
+    ).toBe(
+      'Pay 730 USD a month more to make room for 1 pending pod: 1 → 2 nodes (1 new), 1 move, no downtime',
+    );
+  });
+
+  test("counts an empty node that the plan fills in today's bill", async () => {
+    const objects = list(...web, node('n2'));
+    expect(await headlineOf(objects, {}, { n1: 5, n2: 3 })).toMatch(/^Save 3,650 USD a month \(62 %\)/);
+    expect(await headlineOf(objects, { drain: { nodes: ['n1'] } }, { n1: 1, n2: 3 })).toMatch(
+      /^Save 730 USD/,
+    );
+  });
+});
+
 describe('makeRoom', () => {
   /** Four GPUs are idle: two, one and one. */
   const full = (...others: ReturnType<typeof pod>[]) =>

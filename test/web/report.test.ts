@@ -72,7 +72,7 @@ test('a drain onto a new, more expensive node is an extra cost', async () => {
   expect(await run(request, 'markdown')).toMatch(
     /Pay 730 USD a month more.*\| Cluster \| 1 \| 1 \| 50 % → 25 % .*Nodes to add \(1\)/s,
   );
-  expect(await run(request, 'table')).toContain('Pay 730 USD a month more');
+  expect(await run(request, 'table')).toContain('Pay 730 USD a month more to drain a');
 });
 
 test('--explain adds the reasons', async () => {

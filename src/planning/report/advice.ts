@@ -9,7 +9,7 @@ import { WHAT_IF } from '../what-if.ts';
 import type { Next, Report } from './format.ts';
 import { roomHeadline } from './room.ts';
 import { isKarpenter } from './step-rules.ts';
-import { downtimeText, percent, roughly, statedResources } from './wording.ts';
+import { downtimeText, percent, purposeOf, roughly, statedResources } from './wording.ts';
 
 type Figures = Pick<
   Report,
@@ -66,7 +66,8 @@ function savingHeadline(figures: Figures, reasons: readonly SimpleReason[]): str
   const added = plan.opened?.length ? ` (${plan.opened.length} new)` : '';
   const change = `${cluster.before.nodes} → ${counted(cluster.after.nodes, 'nodes')}${added}, ${counted(moves, 'moves')}, ${downtimeText(plan.downtime, plan.options)}`;
   const amount = `${isEstimated ? 'about ' : ''}${roughly(monthlySaving.replace('-', ''))} ${currency}`;
-  if (Number(monthlySaving) < 0) return `Pay ${amount} a month more: ${change}`;
+  if (Number(monthlySaving) < 0)
+    return `${['Pay', amount, 'a month more', purposeOf(plan)].filter(Boolean).join(' ')}: ${change}`;
   if (Number(monthlySaving) === 0) return `No known saving: ${change}`;
   const share = savedPercent === undefined ? '' : ` (${Math.floor(Number(savedPercent)) || '<1'} %)`;
   return `Save ${amount} a month${share}: ${change}`;
@@ -122,12 +123,15 @@ function requestedShares({ cluster, nodes }: Pick<Report, 'cluster' | 'nodes'>):
   return ` (${shares.join(' and ')} ${shares.length > 1 ? 'are' : 'is'} requested)`;
 }
 
+/** Snapshots of other orchestrators use the labels for hosts and zones too, because the rules refer to them. */
+const KUBERNETES_LABEL = /^(?!topology\.).*kubernetes\.io\/(?!hostname$)/;
+
 /** `apply` finds pods by name, in Kubernetes. A snapshot of another orchestrator may name its replicas too. */
-function namesItsPods({ workloads, nodes, defaults, assumptions }: Snapshot): boolean {
+function namesItsPods({ workloads, nodes, alternatives, assumptions }: Snapshot): boolean {
   const isKubernetes =
-    defaults ??
+    alternatives ??
     assumptions ??
-    nodes.some(({ labels = {} }) => Object.keys(labels).some((key) => key.includes('kubernetes.io/')));
+    nodes.some(({ labels = {} }) => Object.keys(labels).some((key) => KUBERNETES_LABEL.test(key)));
   return (
     Boolean(isKubernetes) &&
     workloads.every(({ replicas }) =>

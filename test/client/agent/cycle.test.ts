@@ -7,7 +7,8 @@ import { agentConfig, type Planning } from '../../../client/agent/config.ts';
 import { PlanningCycle } from '../../../client/agent/cycle.ts';
 import { publishedFigures } from '../../../client/agent/published.ts';
 import { agentStatus, statusText } from '../../../client/agent/status.ts';
-import { deployment, node, statefulSet } from '../../kubernetes/objects.ts';
+import { machine, nodePool, requesting } from '../../kubernetes/machines.ts';
+import { deployment, node, pod, statefulSet } from '../../kubernetes/objects.ts';
 import { MemoryKube } from '../memory-kube.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'restow-cycle-'));
@@ -37,9 +38,12 @@ const backOff = (kind: string, name: string) => ({
 });
 
 /** Runs one cycle. */
-async function cycle(objects: object[], policy = {}, ledger = {}, mode = 'automatic') {
+async function cycle(objects: object[], policy = {}, ledger = {}, mode = 'automatic', more = {}) {
   const file = join(folder, 'agent.json');
-  writeFileSync(file, JSON.stringify({ mode, policy: { namespaces: ['*'], workLimit: 20_000, ...policy } }));
+  writeFileSync(
+    file,
+    JSON.stringify({ mode, ...more, policy: { namespaces: ['*'], workLimit: 20_000, ...policy } }),
+  );
   const config = agentConfig(file);
   const metadata = { name: 'restow-agent', namespace: 'restow-system' };
   const store = new MemoryKube(...objects, {
@@ -120,6 +124,28 @@ describe('the status says why nothing happens, and what to change', () => {
 const NOW = { surplusFor: '0s' };
 const emptied = async (...args: Parameters<typeof cycle>) =>
   (await cycle(...args)).due?.plan.slots.flatMap((slot) => slot.emptied);
+
+test('a plan that raises the bill says why', async () => {
+  const objects = [
+    nodePool([], { disruption: { budgets: [{ nodes: '100%' }] } }),
+    ...Object.entries({ a: 'm6i.xlarge', b: 't3.small' }).map(([name, type]) => {
+      const one = machine(name, type, { ...IN_POOL.labels, 'karpenter.sh/nodepool': 'main' });
+      return {
+        ...one,
+        metadata: { ...(one['metadata'] as object), finalizers: ['karpenter.sh/termination'] },
+      };
+    }),
+    ...deployment('web', ['a'], requesting({ cpu: '1', memory: '4Gi' })),
+    ...deployment('api', ['b'], requesting({ cpu: '100m' })),
+    pod('large', undefined, { ...requesting({ cpu: '3500m' }), status: { phase: 'Pending' } }),
+  ];
+  const karpenter = { open: 'karpenter', emptied: 'karpenter' };
+  const { due, text } = await cycle(objects, NOW, {}, 'automatic', karpenter);
+  expect(text).toMatch(
+    /Running: b can be removed; the bill rises by [\d.]+ USD an hour to make room for 1 pending pod/,
+  );
+  expect(due).toBeDefined();
+});
 
 test('a target that has failed receives no pod', async () => {
   const targets = async (ledger = {}) =>

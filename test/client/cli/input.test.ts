@@ -232,6 +232,24 @@ test("KRR's output with its banner is skipped with advice in a folder", async ()
   });
 });
 
+test.each([
+  [{}, false],
+  [{ 'kubernetes.io/hostname': 'client', 'topology.kubernetes.io/zone': 'dc1' }, false],
+  [{ 'kubernetes.io/os': 'linux' }, true],
+])('a snapshot with named replicas and the labels %j is sent to apply: %s', async (labels, expected) => {
+  const snapshot = {
+    nodes: [1, 2].map((n) => ({ name: `n${n}`, pricePerHour: n, allocatable: { mhz: 4000 }, labels })),
+    workloads: [1, 2].map((n) => ({
+      name: `job${n}`,
+      requests: { mhz: 500 },
+      replicas: [{ name: `a${n}`, node: `n${n}` }],
+    })),
+    defaults: { nodesPerSlot: 1 },
+  };
+  const { text } = await restow('plan', file(JSON.stringify(snapshot)));
+  expect([text.includes('restow apply'), text.includes('your own tools')]).toEqual([expected, !expected]);
+});
+
 test('a snapshot without pod names is not sent to apply', async () => {
   const snapshot = 'examples/hand/snapshot.json';
   const unsaved = await restow('plan', snapshot);
