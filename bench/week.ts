@@ -10,9 +10,9 @@ import { type Row, weekPlot, weekTable } from './week/report.ts';
 
 const { values } = readFlags(process.argv.slice(2), {
   // Each cluster as NODES, or NODES:PERCENT with the share of stateful replicas.
-  nodes: { type: 'string', default: '15:25,16:0,17:10,18:25,19:0,20:10' },
+  nodes: { type: 'string', default: '15:25,17:0,20:10,24:25,30:0,40:10' },
   days: { type: 'string', default: '2' },
-  seed: { type: 'string', default: '39000' },
+  seed: { type: 'string', default: '62000' },
   sides: { type: 'string', default: 'karpenter,restow' },
   set: { type: 'string' },
   results: { type: 'string', default: join(homedir(), '.cache/restow/week') },
@@ -63,7 +63,7 @@ for (const cluster of values.nodes.split(',')) {
   const week = { start, bursts: drawBursts(start, seed, days), hours: 24 * Math.max(1, days) };
   const results = await resultsOf(week, `${nodes}-${stateful}`);
   const karpenter = results.get('karpenter');
-  const restow = results.get(sides.includes('when-empty') ? 'when-empty' : 'restow');
+  const restow = results.get(sides.findLast((side) => side !== 'karpenter') ?? 'restow');
   if (karpenter && restow) rows.push({ week, karpenter, restow });
 }
 if (rows.length > 0) console.log(weekTable(rows));

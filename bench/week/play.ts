@@ -1,8 +1,10 @@
 import { copyFileSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { parseDuration } from '../../src/kubernetes/pods/duration.ts';
 import { countReplicas } from '../../src/model/replicas/placement.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
+import { guidedConsolidateAfter } from '../../test/cluster/agent/guide.ts';
 import { allowDisruption, startKarpenter } from '../../test/cluster/karpenter.ts';
 import { startCluster } from '../../test/cluster/start.ts';
 import { TYPES } from '../karpenter/clusters.ts';
@@ -12,8 +14,11 @@ import { fastKarpenter } from './fast-karpenter.ts';
 import { Meter, type Totals } from './meter.ts';
 import { karpenterTool, restowTool, SPEED, type Tool } from './tools.ts';
 
-/** `restow` works beside Karpenter's consolidation, as the guide installs it. `when-empty` replaces that consolidation. */
-export const SIDES = ['karpenter', 'restow', 'when-empty'] as const;
+/**
+ * `restow` is the guide's installation, in which Karpenter's consolidation waits. With `at-once` it does not wait, and
+ * with `when-empty` it removes only empty nodes.
+ */
+export const SIDES = ['karpenter', 'restow', 'at-once', 'when-empty'] as const;
 export type Side = (typeof SIDES)[number];
 
 export interface Week {
@@ -59,12 +64,17 @@ export async function play(
     await addAutoscalers(api, start);
     const meter = new Meter(SPEED);
     for (const each of start.workloads) meter.expect(each.name, countReplicas(each));
-    const karpenter = karpenterTool(metricsUrl, meter);
+    const waitMs = side === 'restow' ? (parseDuration(guidedConsolidateAfter()) ?? 0) / SPEED : 0;
+    const karpenter = karpenterTool(api, metricsUrl, meter, waitMs);
     const tool = side === 'karpenter' ? karpenter : await restowTool(cluster, meter, karpenter, settings);
     await meet();
     stops.push(await meter.start(api));
     const begun = Date.now();
-    await allowDisruption(api, side === 'when-empty' ? 'WhenEmpty' : 'WhenEmptyOrUnderutilized');
+    await allowDisruption(
+      api,
+      side === 'when-empty' ? 'WhenEmpty' : 'WhenEmptyOrUnderutilized',
+      `${waitMs / 1000}s`,
+    );
     const atRest: Played['bills'] = [];
     let [unsettled, waited, saved] = [0, 0, 0];
     for (const { hour, changes } of [...bursts, { hour: hours, changes: [] }]) {

@@ -5,8 +5,8 @@ import { parseDuration } from '../../src/kubernetes/pods/duration.ts';
 import type { History } from '../../src/planning/damping.ts';
 import { runContainer } from '../../test/cluster/agent/chart.ts';
 import { installAsGuide } from '../../test/cluster/agent/guide.ts';
-import type { Api } from '../../test/cluster/api.ts';
-import { priceFile } from '../../test/cluster/karpenter.ts';
+import type { Api, KubernetesObject, List } from '../../test/cluster/api.ts';
+import { CLAIMS, priceFile } from '../../test/cluster/karpenter.ts';
 import { until } from '../../test/cluster/scene.ts';
 import type { Cluster } from '../../test/cluster/start.ts';
 import { TYPES } from '../karpenter/clusters.ts';
@@ -28,19 +28,46 @@ const MAPS = '/api/v1/namespaces/restow-system/configmaps';
 /** Single-node consolidation is the last method of a pass. */
 const PASSES = /decision_evaluation_duration_seconds_count\{consolidation_type="single".*\} (\d+)/;
 
-/** Karpenter is at rest after a whole pass over a quiet cluster. */
-export function karpenterTool(metricsUrl: string, meter: Meter): Tool {
-  let first = { changedAt: 0, passes: 0 };
+interface Claim extends KubernetesObject {
+  readonly status?: { readonly lastPodEventTime?: string };
+}
+
+/**
+ * Karpenter is at rest after a whole pass over a quiet cluster.
+ * @param waitMs its `consolidateAfter`, in real time
+ */
+export function karpenterTool(api: Api, metricsUrl: string, meter: Meter, waitMs: number): Tool {
+  let first = { state: '', passes: 0 };
+  /** The NodeClaims that it may not consolidate yet, each with the time of its last pod event. */
+  const waiting = async () =>
+    (waitMs > 0 ? (await api.get<List<Claim>>(CLAIMS)).items : [])
+      .map(({ metadata, status }) => ({
+        name: metadata.name,
+        at: Date.parse(status?.lastPodEventTime ?? ''),
+      }))
+      .filter(({ at }) => at + waitMs > Date.now());
   return {
     async idleHours() {
       const { changedAt } = meter;
       if (Date.now() - changedAt < (NOMINATION_SECONDS + RECHECK_SECONDS) * 1000) return 0;
       const passes = Number(PASSES.exec(await (await fetch(metricsUrl)).text())?.[1] ?? 0);
-      if (first.changedAt !== changedAt) first = { changedAt, passes };
+      const claims = await waiting();
+      const state = `${changedAt} ${claims.length}`;
+      if (first.state !== state) first = { state, passes };
       // The first pass may have begun too early, and the decision of the second shows only after it has been counted.
-      return passes >= first.passes + 3 && meter.changedAt === changedAt ? Infinity : 0;
+      if (passes < first.passes + 3 || meter.changedAt !== changedAt) return 0;
+      if (claims.length === 0) return Infinity;
+      return ((Math.max(...claims.map(({ at }) => at)) + waitMs - Date.now() + 1000) * SPEED) / HOUR_MS;
     },
-    age: async () => undefined,
+    async age(hours) {
+      const claims = await waiting();
+      for (const { name, at } of claims) {
+        const lastPodEventTime = new Date(at - (hours * HOUR_MS) / SPEED).toISOString();
+        await api.patch(`${CLAIMS}/${name}/status`, { status: { lastPodEventTime } });
+      }
+      // Its finding that the cluster is consolidated must expire first.
+      if (claims.length > 0) meter.changedAt = Date.now();
+    },
   };
 }
 
@@ -91,7 +118,8 @@ export async function restowTool(
   let agedAt = 0;
   return {
     async idleHours() {
-      if ((await karpenter.idleHours()) === 0) return 0;
+      const karpenterIdle = await karpenter.idleHours();
+      if (karpenterIdle === 0) return 0;
       const { at = 0, surplusNodes } = await stored<Figures>(api, 'restow-report', 'figures');
       const {
         order,
@@ -106,10 +134,11 @@ export async function restowTool(
         ...backOffs.map(({ until }) => until - at),
         ...moved.map((run) => Date.parse(run.at) + 24 * HOUR_MS - at),
       ];
-      return Math.min(...waits.filter((wait) => wait > 0)) / HOUR_MS;
+      return Math.min(karpenterIdle, Math.min(...waits.filter((wait) => wait > 0)) / HOUR_MS);
     },
     async age(hours) {
       await until('the ledger is aged', () => ageLedger(api, hours * HOUR_MS).then(() => true));
+      await karpenter.age(hours);
       agedAt = Date.now();
     },
   };

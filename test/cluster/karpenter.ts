@@ -145,9 +145,10 @@ export async function populate(
 export async function allowDisruption(
   api: Api,
   consolidationPolicy: 'WhenEmpty' | 'WhenEmptyOrUnderutilized',
+  consolidateAfter = '0s',
 ): Promise<void> {
   await api.patch(`${POOLS}/default`, {
-    spec: { disruption: { consolidationPolicy, consolidateAfter: '0s', budgets: [{ nodes: '10%' }] } },
+    spec: { disruption: { consolidationPolicy, consolidateAfter, budgets: [{ nodes: '10%' }] } },
   });
 }
 

@@ -31,14 +31,24 @@ const HALF_EMPTY: Snapshot = {
 /** The only departure from the guide: the default policy would wait ten minutes. */
 const HURRY = '--set agent.config.policy.interval=2s,agent.config.policy.surplusFor=4s';
 
+function readGuide(): string {
+  return readFileSync(join(ROOT, 'docs/guides/agent.md'), 'utf8');
+}
+
+/** The `consolidateAfter` that the guide's `kubectl patch` gives a NodePool. */
+export function guidedConsolidateAfter(): string {
+  return (
+    /kubectl patch nodepool .*"consolidateAfter":"(\w+)"/.exec(readGuide())?.[1] ?? assert.fail('no patch')
+  );
+}
+
 /**
  * Runs the first commands of the agent guide. kwok pulls no image, so `docker push` is left out.
  * @param flags more arguments of `helm install`
  * @returns its output
  */
 export async function installAsGuide(cluster: Cluster, flags: string): Promise<string> {
-  const guide = readFileSync(join(ROOT, 'docs/guides/agent.md'), 'utf8');
-  const [push, install, ...more] = (/```sh\n(.*?)\n```/s.exec(guide)?.[1] ?? '').split(/(?<!\\)\n/);
+  const [push, install, ...more] = (/```sh\n(.*?)\n```/s.exec(readGuide())?.[1] ?? '').split(/(?<!\\)\n/);
   assert.deepEqual([push.split(' ', 2).join(' '), more], ['docker push', []]);
   const PATH = [dirname(binary('helm')), '/usr/bin', '/bin'].join(':');
   const env = { ...process.env, PATH, HOME: cluster.folder, KUBECONFIG: cluster.kubeconfig };
