@@ -12,6 +12,8 @@ import { type Solve, type Solved, solveWithinLimits } from './solve-request.ts';
 export interface Surplus {
   readonly nodes: readonly string[];
   readonly since: number;
+  /** Whether the wait has started again for a better plan. */
+  readonly isRenewed?: true;
 }
 
 export interface Damping {
@@ -38,10 +40,11 @@ export interface Decision {
 }
 
 /**
- * Once an autoscaler has removed surplus nodes, the rest must give this share of the best saving. Otherwise the wait
- * starts again, because a poor plan would restart pods and then hold them in their cooldown.
+ * The share of the best saving that the surplus nodes must still give. Otherwise the wait starts again, because a poor
+ * plan would restart pods and then hold them in their cooldown. That happens whenever an autoscaler has removed some of
+ * the nodes, but only once for a better plan, so that recurring dips cannot put off a saving for ever.
  */
-const WORTH_FOLLOWING = 0.75;
+const WORTH_FOLLOWING = { afterRemoval: 0.75, otherwise: 0.5 };
 
 /**
  * Plans one cycle. Equivalent nodes take turns in successive plans, so the first plan's nodes are followed: later plans may only choose
@@ -58,21 +61,24 @@ export async function decide(
   const removedBy = (plan: Plan) => removedNodes(allowed, plan, damping.removesIdle);
   let solved = await solveWithinLimits(allowed, solve);
   if (removedBy(solved.plan).length === 0) return {};
-  let since = now;
+  let wait: Omit<Surplus, 'nodes'> = { since: now };
   if (surplus !== undefined) {
     const isFollowed = removedBy(solved.plan).every((name) => surplus.nodes.includes(name));
     const followed = isFollowed
       ? solved
       : await solveWithinLimits(keepingAllBut(allowed, surplus.nodes), solve);
     const existing = new Set(request.snapshot.nodes.map(({ name }) => name));
+    const isShort = (share: number) => savingOf(followed) < share * savingOf(solved);
     const isOvertaken =
-      surplus.nodes.some((name) => !existing.has(name)) &&
-      savingOf(followed) < WORTH_FOLLOWING * savingOf(solved);
-    if (removedBy(followed.plan).length > 0 && !isOvertaken) [solved, since] = [followed, surplus.since];
+      surplus.nodes.some((name) => !existing.has(name)) && isShort(WORTH_FOLLOWING.afterRemoval);
+    if (removedBy(followed.plan).length > 0 && !isOvertaken) {
+      if (!surplus.isRenewed && isShort(WORTH_FOLLOWING.otherwise)) wait = { since: now, isRenewed: true };
+      else [solved, wait] = [followed, surplus];
+    }
   }
   const nodes = removedBy(solved.plan);
   const due = { plan: solved.plan, request: keepingAllBut(solved.request, nodes) };
-  return { surplus: { nodes, since }, ...(now - since >= damping.surplusFor && { due }) };
+  return { surplus: { ...wait, nodes }, ...(now - wait.since >= damping.surplusFor && { due }) };
 }
 
 function savingOf({ plan }: Solved): number {

@@ -57,6 +57,13 @@ test('the wait starts over when an autoscaler has taken the better part of the s
   expect((await cycle(cluster(1), { surplus }, 10)).emptied).toEqual(['b']);
 });
 
+test('the wait starts over for a much better plan, but only once', async () => {
+  const renewed = await cycle(cluster(2), { surplus: { nodes: ['b'], since: 0 } }, 10);
+  expect(renewed).toEqual({ surplus: { nodes: ['a', 'b'], since: 10, isRenewed: true }, emptied: undefined });
+  const surplus = { nodes: ['b'], since: 10, isRenewed: true as const };
+  expect(await cycle(cluster(2), { surplus }, 20)).toEqual({ surplus, emptied: ['b'] });
+});
+
 test('a workload is not moved again during its cooldown', async () => {
   const movedAt = { 'default/one': 0 };
   expect((await cycle(cluster(2), { movedAt }, 59, { surplusFor: 0 })).emptied).toEqual(['b']);
