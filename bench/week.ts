@@ -12,7 +12,7 @@ const { values } = readFlags(process.argv.slice(2), {
   // Each cluster as NODES, or NODES:PERCENT with the share of stateful replicas.
   nodes: { type: 'string', default: '15:25,17:0,20:10,24:25,30:0,40:10' },
   days: { type: 'string', default: '2' },
-  seed: { type: 'string', default: '62000' },
+  seed: { type: 'string', default: '63000' },
   sides: { type: 'string', default: 'karpenter,restow' },
   set: { type: 'string' },
   results: { type: 'string', default: join(homedir(), '.cache/restow/week') },

@@ -96,7 +96,8 @@ export async function play(
           realSeconds: (rested - begun - waited) / 1000,
         });
       }
-      if (changes.length > 0) await meter.standStill(meet);
+      // On the fast clock, even an idle Karpenter takes a quarter of a core.
+      if (changes.length > 0) await meter.standStill(() => cluster.suspend('karpenter', meet));
       waited += Date.now() - rested;
       for (const change of changes) {
         if (change.do === 'delete' || change.do === 'create')

@@ -234,6 +234,13 @@ export class Cluster {
     return ['--bind-address=127.0.0.1', `--secure-port=${port}`, `--cert-dir=${join(this.folder, name)}`];
   }
 
+  /** Freezes a program during a wait. */
+  async suspend(name: string, wait: () => Promise<void>): Promise<void> {
+    const { pid } = this.#running.get(name) as RunningProgram;
+    process.kill(pid, 'SIGSTOP');
+    await wait().finally(() => process.kill(pid, 'SIGCONT'));
+  }
+
   #run(name: Program, args: readonly string[]): RunningProgram {
     return this.runAlongside(name, binary(name, this.#options.version), args, { GOGC: '200' });
   }
