@@ -2,7 +2,7 @@ import type { Deployment, StatefulSet } from 'kubernetes-types/apps/v1';
 import type { Pod } from 'kubernetes-types/core/v1';
 import type { Kube } from '../../cluster/kube.ts';
 import { objectPath } from '../../cluster/resources.ts';
-import { Stuck } from '../errors.ts';
+import { Conflict } from '../errors.ts';
 import type { Group } from '../plan/group.ts';
 import { controllerOf } from './pods.ts';
 
@@ -19,7 +19,7 @@ export function isSettled({ metadata, spec, status }: Deployment | StatefulSet):
 /**
  * Whether a StatefulSet has a single revision. Otherwise an evicted pod could return as another version.
  * @returns false while its controller has not seen the last change
- * @throws Stuck during a rollout
+ * @throws Conflict during a rollout
  */
 export async function isOfOneVersion(kube: Kube, { title, namespace, controller }: Group): Promise<boolean> {
   const path = objectPath('StatefulSet', namespace, controller.name);
@@ -28,7 +28,7 @@ export async function isOfOneVersion(kube: Kube, { title, namespace, controller 
   // Under the OnDelete strategy, `currentRevision` never catches up.
   if (status?.currentRevision === status?.updateRevision || status?.updatedReplicas === status?.replicas)
     return true;
-  throw new Stuck(`${title}: a new version is being rolled out`);
+  throw new Conflict(`${title}: a new version is being rolled out`);
 }
 
 /** The pods of all revisions of a Deployment. */

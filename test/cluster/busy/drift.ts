@@ -3,7 +3,7 @@ import { isReady } from '../pods.ts';
 import { node } from '../runs/scenes.ts';
 import { WEB } from '../runs/web.ts';
 import { until } from '../scene.ts';
-import { assertExit, DEFAULT_PODS, type Driver, type Scenario, twoNodes } from './scenario.ts';
+import { APPS, assertExit, DEFAULT_PODS, type Driver, type Scenario, twoNodes } from './scenario.ts';
 
 async function jobOnA(user: Driver): Promise<void> {
   await user.plan();
@@ -42,6 +42,28 @@ export const DRIFT: readonly Scenario[] = [
         0,
         /Waiting for a[\s\S]*9 achieved/,
       );
+      await user.assertOn('b,b');
+    },
+  },
+  {
+    name: "a StatefulSet's rollout that begins during its move is waited for",
+    snapshot: {
+      ...twoNodes(),
+      workloads: twoNodes().workloads.map((each) => ({ ...each, mode: 'recreate' })),
+    },
+    async play(user) {
+      // The partition holds the rollout until the run has noticed it.
+      const holdBelow = (partition: number) =>
+        user.api.patch(`${APPS}/statefulsets/web`, {
+          spec: { updateStrategy: { rollingUpdate: { partition } } },
+        });
+      await user.plan('--allow-recreate');
+      const begin = () => holdBelow(2).then(() => user.rollOut('web', '2', 'statefulsets'));
+      const [applied] = await Promise.all([
+        user.apply(['--adopt'], { when: (write) => write.endsWith('/nodes/a'), act: begin }),
+        user.awaitJournal('"drain"').then(() => holdBelow(0)),
+      ]);
+      assertExit(applied, 0, /Undid .* a new version is being rolled out[\s\S]*Waiting for[\s\S]*9 achieved/);
       await user.assertOn('b,b');
     },
   },
