@@ -7,19 +7,25 @@ const FEW_REPLICAS = 12;
 interface Replicas {
   readonly first: Int32Array;
   readonly workload: Int32Array;
+  readonly home: Int32Array;
   readonly separation: SeparationIndex;
+}
+
+/** The workloads that a rule counts. */
+interface Counted {
+  readonly set: WorkloadSet;
+  /** The same, if they have so few replicas that looking at those is faster than looking at a node. */
+  readonly few: readonly number[] | undefined;
 }
 
 /** The rules of one subject, in the form that is fastest to test. */
 interface Limits {
   /** Workloads that may not share a node with it. This merges all such rules. */
-  readonly avoided: WorkloadSet;
-  /** The same, if they have so few replicas that looking at those is faster than looking at a node. */
-  readonly few: readonly number[] | undefined;
+  readonly avoided: Counted;
   /** The rules that `avoided` stands for. */
   readonly merged: readonly AtMost[];
-  /** Other rules whose domains are single nodes. They are tested by looking at the node. */
-  readonly onNode: readonly { readonly rule: AtMost; readonly counted: WorkloadSet }[];
+  /** Other rules whose domains are single nodes, each with the most other replicas that the node may have. */
+  readonly onNode: readonly { readonly rule: AtMost; readonly counted: Counted; readonly others: number }[];
   /** Rules about larger domains. They are tested by looking at the counted workloads. */
   readonly wide: readonly AtMost[];
 }
@@ -29,14 +35,16 @@ export class SeparationIndex {
   /** The workload and the count of each group that starts on a node, flat, [node]. */
   readonly startsOn: readonly number[][];
   readonly #problem: Problem;
-  readonly #rulesOf: AtMost[][] = [];
-  readonly #limits: Limits[] = [];
-  readonly #sets = new Map<readonly number[], WorkloadSet>();
+  readonly #rulesOf: (AtMost[] | undefined)[];
+  readonly #limits: (Limits | undefined)[];
+  readonly #counted = new Map<readonly number[], Counted>();
   readonly #sizes = new Map<Int32Array, number>();
 
   constructor(problem: Problem) {
     const except = new Set(orderedRules(problem));
     this.#problem = problem;
+    this.#rulesOf = problem.workloadNames.map(() => undefined);
+    this.#limits = problem.workloadNames.map(() => undefined);
     this.startsOn = problem.nodeNames.map(() => []);
     for (const [group, node] of problem.groupNode.entries())
       this.startsOn[node].push(problem.groupWorkload[group], problem.groupCount[group]);
@@ -50,36 +58,35 @@ export class SeparationIndex {
 
   /** Undefined for a workload without such rules. */
   limitsOf(workload: number): Limits | undefined {
-    if (!this.#rulesOf[workload]) return undefined;
-    this.#limits[workload] ??= this.#compile(workload);
+    const rules = this.#rulesOf[workload];
+    if (rules) this.#limits[workload] ??= this.#compile(workload, rules);
     return this.#limits[workload];
   }
 
-  #compile(workload: number): Limits {
+  #compile(workload: number, rules: readonly AtMost[]): Limits {
     const {
       merged = [],
       onNode = [],
       wide = [],
-    } = Object.groupBy(this.#rulesOf[workload], ({ domains, domainOf, most, counted }) => {
+    } = Object.groupBy(rules, ({ domains, domainOf, most, counted }) => {
       if (domains === this.#problem.nodes && most === Number(counted.includes(workload))) return 'merged';
       return domains === this.#nodesIn(domainOf) ? 'onNode' : 'wide';
     });
-    const workloads = [...new Set(merged.flatMap(({ counted }) => counted))];
-    const replicas = workloads.reduce((sum, w) => sum + this.#problem.replicas[w], 0);
-    const [avoided, few] = [new WorkloadSet(workloads), replicas <= FEW_REPLICAS ? workloads : undefined];
     return {
-      avoided,
-      few,
+      avoided: this.#countedOf([...new Set(merged.flatMap(({ counted }) => counted))]),
       merged,
-      onNode: onNode.map((rule) => ({ rule, counted: this.#setOf(rule) })),
+      onNode: onNode.map((rule) => {
+        const counted = this.#counted.get(rule.counted) ?? this.#countedOf(rule.counted);
+        this.#counted.set(rule.counted, counted);
+        return { rule, counted, others: rule.most - Number(counted.set.has(workload)) };
+      }),
       wide,
     };
   }
 
-  #setOf({ counted }: AtMost): WorkloadSet {
-    const set = this.#sets.get(counted) ?? new WorkloadSet(counted);
-    this.#sets.set(counted, set);
-    return set;
+  #countedOf(workloads: readonly number[]): Counted {
+    const replicas = workloads.reduce((sum, w) => sum + this.#problem.replicas[w], 0);
+    return { set: new WorkloadSet(workloads), few: replicas <= FEW_REPLICAS ? workloads : undefined };
   }
 
   #nodesIn(domainOf: Int32Array): number {
@@ -113,17 +120,9 @@ export class Separation {
   allows(replica: number, target: number): boolean {
     const limits = this.#replicas.separation.limitsOf(this.#replicas.workload[replica]);
     if (!limits) return true;
-    if (
-      limits.few
-        ? this.#isAnyOn(target, limits.few, replica)
-        : this.#othersOn(target, limits.avoided, replica) > 0
-    )
-      return false;
-    for (const { rule, counted } of limits.onNode) {
-      const own = counted.has(this.#replicas.workload[replica]) ? 1 : 0;
-      if (rule.domainOf[target] >= 0 && own + this.#othersOn(target, counted, replica) > rule.most)
-        return false;
-    }
+    if (this.#othersOn(target, limits.avoided, replica) > 0) return false;
+    for (const { rule, counted, others } of limits.onNode)
+      if (rule.domainOf[target] >= 0 && this.#othersOn(target, counted, replica) > others) return false;
     for (const rule of limits.wide) if (!this.#holdsIn(rule, replica, target)) return false;
     return true;
   }
@@ -142,7 +141,8 @@ export class Separation {
   }
 
   /** The replicas of some workloads that start or end on a node, but for one. */
-  #othersOn(node: number, workloads: WorkloadSet, except: number): number {
+  #othersOn(node: number, { set: workloads, few }: Counted, except: number): number {
+    if (few) return this.#fewOn(node, few, except);
     const { workload, separation } = this.#replicas;
     const starting = separation.startsOn[node];
     const visitors = this.#visitors[node];
@@ -154,16 +154,19 @@ export class Separation {
     return copies;
   }
 
-  #isAnyOn(node: number, workloads: readonly number[], except: number): boolean {
-    const { groupStart, groupNode } = this.#problem;
-    const { first } = this.#replicas;
-    for (const w of workloads) {
-      const [from, to] = [groupStart[w], groupStart[w + 1]];
+  #fewOn(node: number, workloads: readonly number[], except: number): number {
+    const { groupStart, groupNode, groupCount } = this.#problem;
+    const { first, home } = this.#replicas;
+    let copies = 0;
+    for (let at = 0; at < workloads.length; at++) {
+      const from = groupStart[workloads[at]];
+      const to = groupStart[workloads[at] + 1];
       this.evaluations += 2 + to - from;
-      for (let group = from; group < to; group++) if (groupNode[group] === node) return true;
-      for (let i = first[from]; i < first[to]; i++) if (this.#node[i] === node && i !== except) return true;
+      for (let group = from; group < to; group++) if (groupNode[group] === node) copies += groupCount[group];
+      for (let i = first[from]; i < first[to]; i++)
+        if (this.#node[i] === node && home[i] !== node && i !== except) copies += 1;
     }
-    return false;
+    return copies;
   }
 
   #holdsIn(rule: AtMost, replica: number, target: number): boolean {
