@@ -89,8 +89,12 @@ export function questionDigest<Resolved extends Choice>(
   options: Resolved,
   solverVersion: string,
 ): Promise<string> {
-  const choices = [solverVersion, inOrder(options)];
-  return sha256(`${JSON.stringify(choices)}\n${canonicalText(snapshot, options)}`);
+  return questionDigestOf(canonicalText(snapshot, options), options, solverVersion);
+}
+
+/** The same from the snapshot's canonical text. */
+export function questionDigestOf(text: string, options: Choice, solverVersion: string): Promise<string> {
+  return sha256(`${JSON.stringify([solverVersion, inOrder(options)])}\n${text}`);
 }
 
 /** Sorts the keys of every record. */

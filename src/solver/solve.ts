@@ -3,7 +3,7 @@
  * independent checker.
  */
 
-import { canonicalSnapshot, questionDigest, snapshotDigest } from '../model/canonical.ts';
+import { canonicalSnapshot, questionDigest, questionDigestOf, sha256 } from '../model/canonical.ts';
 import { type CheckResult, prepareCheck } from '../model/check/index.ts';
 import type { Recomputed } from '../model/check/recompute.ts';
 import { withReasons } from '../model/check/unreached.ts';
@@ -155,13 +155,17 @@ export async function prepare(
 ): Promise<Prepared> {
   const canonical = canonicalSnapshot(snapshot, options);
   const resolved = resolveOptions(canonical, options);
-  const identity = {
-    snapshotDigest: await snapshotDigest(canonical, options),
-    questionDigest: await questionDigest(canonical, resolved, solverVersion),
-    solverVersion,
-  };
+  const identity = await identityOf(JSON.stringify(canonical), resolved, solverVersion);
   const strategy = resolved.makeRoom ? noSearch : strategyFor(resolved.strategy);
   return { canonical, resolved, identity, problem: problemOf(canonical, resolved), strategy };
+}
+
+async function identityOf(text: string, resolved: ResolvedOptions, solverVersion: string): Promise<Identity> {
+  return {
+    snapshotDigest: await sha256(text),
+    questionDigest: await questionDigestOf(text, resolved, solverVersion),
+    solverVersion,
+  };
 }
 
 function problemOf(canonical: Snapshot, resolved: ResolvedOptions): Problem {

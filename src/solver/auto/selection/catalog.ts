@@ -22,8 +22,10 @@ export function catalogProblem(snapshot: Snapshot, options: ResolvedOptions): Pr
   const needsAll = (options.drain || options.repair) && !isCatalog(openable);
   if (needsAll || sum(openable.map(({ count }) => count)) <= LISTED_ANYWAY)
     return toProblem(snapshot, options);
+  // The reserve adds a few nodes, which the lists allow for anyway.
+  const { reserve: _, ...unreserved } = options;
   const wanted = wantedCounts(
-    listing(snapshot, options, openable, () => 1),
+    listing(snapshot, unreserved, openable, () => 1),
     openable,
   );
   return listing(snapshot, options, openable, (pool) => wanted.get(pool) ?? 1);
