@@ -4,6 +4,7 @@ import type { Problem, Schedule } from '../../src/model/problem.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { selectNodes } from '../../src/solver/auto/selection/branch-and-bound.ts';
 import { DualSimplex } from '../../src/solver/auto/selection/dual-simplex.ts';
+import { evenOutZones } from '../../src/solver/auto/selection/even-zones.ts';
 import { activity, type Inequality } from '../../src/solver/auto/selection/inequality.ts';
 import { Master, selectionModel } from '../../src/solver/auto/selection/master.ts';
 import { countsOf } from '../../src/solver/auto/selection/node-choice.ts';
@@ -109,4 +110,39 @@ test('without work for branching, the rounded relaxation is the choice', async (
   const { point = [] } = complete(selectNodes(new Master(model, { alpha: problem.alpha }, []), 2 ** 53, 0));
   expect(point.filter((count) => count === 0).length).toBeGreaterThan(10);
   for (const cut of model.fixedCuts) expect(activity(cut, point)).toBeGreaterThanOrEqual(cut.least);
+});
+
+test.each([
+  [[2, 2, 2], { a: 2, b: 2, c: 2 }],
+  [[3, 2, 1], { a: 3, b: 2, c: 1 }],
+])('new nodes are dealt out like the requests %j', async (replicas, expected) => {
+  const zones = ['a', 'b', 'c'];
+  const inZone = (zone: string) => ({ location: zone, labels: { 'topology.kubernetes.io/zone': zone } });
+  const snapshot = {
+    nodes: zones.map((zone) => ({ name: zone, pricePerHour: 9, allocatable: { cpu: 8 }, ...inZone(zone) })),
+    workloads: [
+      { name: 'web', requests: { cpu: '100m' }, replicas: { a: 1, b: 1 } },
+      ...zones.flatMap((zone, z) =>
+        Array.from({ length: replicas[z] }, (_, i) => ({
+          name: `${zone}${i}`,
+          requests: { cpu: '1800m' },
+          replicas: { [zone]: 1 },
+        })),
+      ),
+    ],
+  };
+  const openable = zones.map((zone) => ({
+    name: `small-${zone}`,
+    count: 6,
+    pricePerHour: 1,
+    allocatable: { cpu: 2 },
+    ...inZone(zone),
+  }));
+  const { problem } = await prepare(snapshot, { openable }, 'test');
+  const model = selectionModel(problem);
+  const names = model.fleet.columns.map(({ nodes }) => problem.nodeNames[nodes[0]]);
+  const point = [...names.map((name) => (name === 'small-c-new-1' ? 6 : 0)), 0, 0];
+  evenOutZones(model, [], point);
+  const opened = zones.map((zone) => [zone, point[names.indexOf(`small-${zone}-new-1`)]]);
+  expect(Object.fromEntries(opened)).toEqual(expected);
 });

@@ -23,6 +23,8 @@ export function* relaxStage(context: Context, state: State): Task<StageEnd> {
   const last = state.relaxed ?? { ...fresh, best: state.best };
   // Benders cuts hold with and without the final rules.
   const own = { ...(isFresh && stages > 0 ? fresh : last), cuts: state.cuts, stages, random };
+  // Starting over must not repeat a choice of nodes that was too tight.
+  if (isFresh) own.attempts[0].margin = Math.max(own.attempts[0].margin, last.attempts[0].margin);
   const [before, gap] = [own.best, gapOf(problem, state)];
   yield* packStage(relaxed, own);
   Object.assign(state, { random: own.random, relaxed: { ...own, cuts: [] } });

@@ -1,17 +1,18 @@
 import type { Problem } from '../../model/problem.ts';
 import { evaluate } from '../levels.ts';
-import { hasFinalRules, spareNodes } from '../objective.ts';
+import { hasFinalRules, hasFixedFleet, spareNodes } from '../objective.ts';
 import { applyRows, initialProgress, priceOf } from '../progress.ts';
 import { rowsOf } from '../schedule.ts';
 import type { Task } from '../task.ts';
 import type { Context } from './context.ts';
 import { selectAmongCases, selectNodes } from './selection/branch-and-bound.ts';
+import { evenOutZones } from './selection/even-zones.ts';
 import { reserveGuesses, zoneGuesses } from './selection/guesses.ts';
 import { activity, type Inequality } from './selection/inequality.ts';
 import { type Goal, Master } from './selection/master.ts';
 import { countsOf } from './selection/node-choice.ts';
 import type { Pool } from './selection/pools.ts';
-import type { Attempts, State } from './state.ts';
+import { type Attempts, gapOf, type State } from './state.ts';
 import { EFFORT, FINAL_RULES, inTurn, MARGIN, SMALL, VARIATION } from './tuning.ts';
 
 const MOST_FAILURES = 12;
@@ -104,17 +105,26 @@ function* solveMaster(
   const isBrief = hasFinalRules(problem) || isRelaxation;
   const factor = isBrief ? FINAL_RULES.selectionWork : Math.min(4, 1 + attempts.idle);
   const work = (selectionWork(problem) * factor) / (pool ? 4 : 1);
+  // A catalogue's cheapest mix of types may be one that the rules cannot fill, while today's nodes evidently work.
+  let opensNone =
+    hasFinalRules(problem) &&
+    !hasFixedFleet(problem) &&
+    !pool &&
+    gapOf(problem, state) > FINAL_RULES.catalogDoubtGap &&
+    inTurn(VARIATION.opensNone, state.stages);
   for (;;) {
     const goal: Goal = {
       alpha,
       pool,
-      restrictions: { least, margin, cuts: [...attempts.failures, ...guesses], learnsCuts: !isBrief },
+      restrictions: { least, margin, cuts: [...attempts.failures, ...guesses], learnsCuts: !isBrief, opensNone },
     };
     const { point, isComplete } = yield* pool
       ? selectNodes(new Master(model, goal, state.cuts), cutoff, work)
       : selectAmongCases(model, goal, state.cuts, cutoff, work);
+    if (point) evenOutZones(model, [...state.cuts, ...guesses], point);
     if (point || !isComplete) return point;
-    if (guesses.length > 0) guesses = [];
+    if (opensNone) opensNone = false;
+    else if (guesses.length > 0) guesses = [];
     else if (attempts.margin === 0) break;
     else attempts.margin = narrower(attempts.margin);
   }

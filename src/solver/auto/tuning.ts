@@ -1,33 +1,61 @@
 /** The constants that trade the time of `auto` against the quality of its plans. None of them affects a rule or a bound. */
 
-/**
- * The work units of a run. Under final rules the gap is mostly the bound's, so more work finds little, and a problem
- * that is not small ends at `enoughGap`. Without new nodes, only a tighter packing frees one more node.
- */
-export const BUDGET = {
-  plain: { least: 3_500_000, base: 0, perReplica: 120, perPool: 0, most: 10_000_000 },
+/** The work units of a run: `base` and a part for each replica and pool, from `least` to `most`. */
+export interface Budget {
+  readonly least: number;
+  readonly base: number;
+  readonly perReplica: number;
+  readonly perPool: number;
+  readonly most: number;
+  /** The work units that closing the whole gap is worth. */
+  readonly unitsPerGap: number;
+  /** The part of the gap that is taken to be the bound's, so that work cannot close it. */
+  readonly enoughGap: number;
+  /** A phase ends after this many stages without a gain, however cheap they are. */
+  readonly patience: number;
+}
+
+/** Under final rules the bound is weaker, and a first attempt already gets most of the saving. */
+export const BUDGET: Readonly<Record<'plain' | 'fixedFleet' | 'newNodes', Budget>> = {
+  plain: {
+    least: 3_500_000,
+    base: 0,
+    perReplica: 120,
+    perPool: 0,
+    most: 10_000_000,
+    unitsPerGap: 2e8,
+    enoughGap: 0,
+    patience: Number.POSITIVE_INFINITY,
+  },
   fixedFleet: {
     least: 0,
-    base: 450_000,
+    base: 700_000,
     perReplica: 400,
     perPool: 70_000,
     most: 4_000_000,
+    unitsPerGap: 3e7,
     enoughGap: 0.015,
+    patience: 30,
   },
-  newNodes: { least: 0, base: 280_000, perReplica: 130, perPool: 50_000, most: 10_000_000, enoughGap: 0.03 },
+  newNodes: {
+    least: 0,
+    base: 700_000,
+    perReplica: 250,
+    perPool: 50_000,
+    most: 10_000_000,
+    unitsPerGap: 3e7,
+    enoughGap: 0.03,
+    patience: 8,
+  },
 };
-/** While the gap is above this, the budget is larger by a factor. With new nodes, that holds if the problem is not small. */
-export const OVERTIME = {
-  plain: { gap: 0.05, factor: 1.4 },
-  newNodes: { gap: 0.035, factor: 2.3 },
-  most: 14_000_000,
-};
-/** The work units that closing the whole gap is worth. */
-export const UNITS_PER_GAP = 2e8;
+/** While the gap is above this, the budget is larger by a factor. */
+export const OVERTIME = { gap: 0.05, factor: 1.4 };
 /** Gains earn more than the open gap is worth, because a phase that has just gained is likely to gain again. */
 export const GAIN_FACTOR = 3;
-/** A smaller gap counts as this one, since later levels of the objective may still be open. */
-export const SMALLEST_GAP = 0.001;
+/** The work units that any gap is worth, since later levels of the objective may still be open. */
+export const LEAST_WORTH = 200_000;
+/** A stage that closes less of the gap counts as idle. */
+export const LEAST_GAIN = 0.001;
 
 /** Groups up to which an attempt is so cheap that many different ones pay. */
 export const SMALL = 400;
@@ -46,6 +74,7 @@ export const VARIATION = {
   startsOver: [false, false, false, true],
   skipsLocating: [false, false, false, false, false, true],
   guessesZones: [true, true, true, false],
+  opensNone: [false, true],
   isWarmNext: [false, true, false],
   chainsIfTight: [true, true, true, false],
   chains: [false, false, true],
@@ -71,6 +100,8 @@ export const FINAL_RULES = {
   freshAttempts: 3,
   relaxShare: { small: 0.45, large: 0.9 },
   attempts: { effort: 40, mostEffort: 40, isTight: true, isWarm: true },
+  /** Above this gap, some attempts do without new nodes. */
+  catalogDoubtGap: 0.06,
   /** The share of the usual work that a bound and a choice of nodes get. */
   boundWork: 0.3,
   selectionWork: 0.2,

@@ -78,6 +78,8 @@ export interface Goal {
     readonly cuts: readonly Inequality[];
     /** Whether to look for further Benders cuts, which takes most of the time. Default: yes. */
     readonly learnsCuts?: boolean;
+    /** Whether to choose only among the nodes that are in use. */
+    readonly opensNone?: boolean;
   };
 }
 
@@ -125,6 +127,8 @@ export class Master {
     const prices = columns.map(({ nodes }) => problem.price[nodes[0]]);
     this.scale = sum(prices) / prices.length || 1;
     const most = columns.map((column) => (restrictions ? column.listed : column.most));
+    for (const [c, { residents }] of restrictions?.opensNone ? columns.entries() : [])
+      if (residents.length === 0) most[c] = restrictions?.least[c] ?? 0;
     for (const c of loss?.unused ?? []) most[c] = restrictions?.least[c] ?? 0;
     this.#bill = new BillColumns(pool ? pricedOnly(model.fleet, pool) : model.fleet, this.scale);
     const inPool = new Set(pool?.columns ?? columns.keys());
