@@ -1,9 +1,9 @@
 import { hasLatencyLimits, type Problem } from '../../model/problem.ts';
 import { hasFinalRules, hasFixedFleet } from '../objective.ts';
-import { BUDGET, GAIN_FACTOR, OVERTIME, SMALL, SMALLEST_GAP, UNITS_PER_GAP } from './tuning.ts';
+import { BUDGET, type Budget, GAIN_FACTOR, LEAST_GAIN, LEAST_WORTH, OVERTIME } from './tuning.ts';
 
 /**
- * The one rule for spending work at the default limit. Closing 1% of the objective is worth `UNITS_PER_GAP / 100` work
+ * The one rule for spending work at the default limit. Closing 1% of the objective is worth `unitsPerGap / 100` work
  * units. A phase may risk its share of what the open gap is worth, and earns work back by the gap that it closes. So it
  * ends soon where little is left to gain or nothing is gained, and goes on while it pays.
  */
@@ -15,23 +15,14 @@ export interface Effort {
   /** Work units of the current phase, and those of them that its gains have not paid for. */
   spent: number;
   unpaid: number;
+  /** Stages of the current phase since its last gain. */
+  idle: number;
 }
 
-export function finalRulesBudget(problem: Problem): typeof BUDGET.newNodes {
+/** One search for locations costs as much as the whole budget under final rules, so such problems get the plain one. */
+export function budgetFor(problem: Problem): Budget {
+  if (!hasFinalRules(problem) || hasLatencyLimits(problem) || problem.communication) return BUDGET.plain;
   return hasFixedFleet(problem) ? BUDGET.fixedFleet : BUDGET.newNodes;
-}
-
-function budgetOf(problem: Problem, gap: number, pools: number): number {
-  // One search for locations costs as much as the smaller budget.
-  const isPlain = !hasFinalRules(problem) || hasLatencyLimits(problem) || problem.communication !== undefined;
-  const { least, base, perReplica, perPool, most } = isPlain ? BUDGET.plain : finalRulesBudget(problem);
-  const budget = Math.min(
-    most,
-    Math.max(least, base + perReplica * problem.movableReplicas + perPool * pools),
-  );
-  const isLargeChoice = !hasFixedFleet(problem) && problem.groups > SMALL;
-  const overtime = isPlain ? OVERTIME.plain : isLargeChoice ? OVERTIME.newNodes : undefined;
-  return overtime && gap > overtime.gap ? Math.min(overtime.factor * budget, OVERTIME.most) : budget;
 }
 
 /**
@@ -40,27 +31,37 @@ function budgetOf(problem: Problem, gap: number, pools: number): number {
  */
 export function isWorthMore(
   problem: Problem,
-  { total, last, spent, unpaid }: Effort,
+  { total, last, spent, unpaid, idle }: Effort,
   share: number,
   gap: number,
   pools: number,
 ): boolean {
   if (share === Number.POSITIVE_INFINITY) return true;
-  const budget = budgetOf(problem, gap, pools);
-  return (
-    total + last / 2 < budget &&
-    spent < share * budget &&
-    unpaid < share * Math.max(gap, SMALLEST_GAP) * UNITS_PER_GAP
+  const { least, base, perReplica, perPool, most, unitsPerGap, enoughGap, patience } = budgetFor(problem);
+  const usual = Math.min(
+    most,
+    Math.max(least, base + perReplica * problem.movableReplicas + perPool * pools),
   );
+  const budget = gap > OVERTIME.gap ? OVERTIME.factor * usual : usual;
+  const worth = share * Math.max((gap - enoughGap) * unitsPerGap, LEAST_WORTH);
+  // Under final rules, one attempt on a large problem can cost more than the whole gap is worth.
+  const risked = unpaid + (enoughGap > 0 ? last / 2 : 0);
+  return total + last / 2 < budget && spent < share * budget && risked < worth && idle < patience;
 }
 
 /** The effort after a stage. @param gain by how much it lowered the relative gap */
-export function afterStage({ total, spent, unpaid }: Effort, work: number, gain: number): Effort {
-  const earned = Math.floor(GAIN_FACTOR * UNITS_PER_GAP * Math.max(0, gain));
+export function afterStage(
+  problem: Problem,
+  { total, spent, unpaid, idle }: Effort,
+  work: number,
+  gain: number,
+): Effort {
+  const earned = Math.floor(GAIN_FACTOR * budgetFor(problem).unitsPerGap * Math.max(0, gain));
   return {
     total: total + work,
     last: work,
     spent: spent + work,
     unpaid: Math.max(0, unpaid + work - earned),
+    idle: gain > LEAST_GAIN ? 0 : idle + 1,
   };
 }

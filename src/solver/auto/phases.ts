@@ -9,7 +9,7 @@ import { search, searchFrom } from '../search/index.ts';
 import { complete, Meter } from '../task.ts';
 import type { Context, PipelinePhase, StageEnd } from './context.ts';
 import { delegate } from './delegate.ts';
-import { afterStage, finalRulesBudget, isWorthMore } from './effort.ts';
+import { afterStage, budgetFor, isWorthMore } from './effort.ts';
 import { enumerateStage } from './enumerate.ts';
 import { defragmentStage, greedyPlan } from './greedy.ts';
 import { packStage } from './pack.ts';
@@ -138,7 +138,7 @@ const relax = (isLate: boolean): PipelinePhase => ({
 
 function isCloseEnough(problem: Problem, state: State): boolean {
   if (!hasFinalRules(problem) || problem.groups <= SMALL) return false;
-  return gapOf(problem, state) < finalRulesBudget(problem).enoughGap;
+  return gapOf(problem, state) < budgetFor(problem).enoughGap;
 }
 
 function packShare(context: Context, state: State): number {
@@ -223,7 +223,7 @@ export async function* nextStage(context: Context, state: State): AsyncGenerator
   }
   const { isLast, work = 0 } = next.value;
   state.stages += 1;
-  state.effort = afterStage(state.effort, Math.ceil(spent) + work, before - gapOf(problem, state));
+  state.effort = afterStage(problem, state.effort, Math.ceil(spent) + work, before - gapOf(problem, state));
   if (isLast) endPhase(state);
   return { isLast: isSettled(problem, state) || !skipUnwanted(context, state), work };
 }
@@ -249,7 +249,7 @@ function skipUnwanted(context: Context, state: State): boolean {
 }
 
 function endPhase(state: State): void {
-  const effort = { ...state.effort, spent: 0, unpaid: 0 };
+  const effort = { ...state.effort, spent: 0, unpaid: 0, idle: 0 };
   Object.assign(state, {
     phase: state.phase + 1,
     stages: 0,

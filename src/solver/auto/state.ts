@@ -81,7 +81,7 @@ export function initialState(problem: Problem): State {
     phase: 0,
     stages: 0,
     owed: 0,
-    effort: { total: 0, last: 0, spent: 0, unpaid: 0 },
+    effort: { total: 0, last: 0, spent: 0, unpaid: 0, idle: 0 },
     best: EMPTY_SCHEDULE,
     bounds: trivialBounds(problem),
     random: seedOf(problem),
