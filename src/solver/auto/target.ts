@@ -7,6 +7,7 @@ import type { Task } from '../task.ts';
 import type { Context } from './context.ts';
 import { selectAmongCases, selectNodes } from './selection/branch-and-bound.ts';
 import { evenOutZones } from './selection/even-zones.ts';
+import type { Fleet } from './selection/fleet.ts';
 import { reserveGuesses, zoneGuesses } from './selection/guesses.ts';
 import { activity, type Inequality } from './selection/inequality.ts';
 import { type Goal, Master } from './selection/master.ts';
@@ -97,26 +98,22 @@ function* solveMaster(
   // A cut that is tight at the start, such as a full pool of GPUs, evidently needs no more slack than it has.
   const margin = (cut: Inequality): number =>
     cut.isCapacity ? Math.max(0, Math.min(attempts.margin * cut.least, activity(cut, start) - cut.least)) : 0;
-  const isLarge = problem.groups > SMALL;
-  const isGuessing = isLarge ? inTurn(VARIATION.guessesZones, attempts.idle) : state.stages % 3 < 2;
-  let guesses = isGuessing && !pool ? zoneGuesses(model.fleet, isLarge) : [];
-  const share = inTurn(VARIATION.heldBackShare, attempts.idle);
-  if (attempts.heldBack && !pool) guesses.push(...reserveGuesses(model.fleet, attempts.heldBack, share));
+  let guesses = pool ? [] : guessesFor(model.fleet, attempts, state.stages);
   const isBrief = hasFinalRules(problem) || isRelaxation;
   const factor = isBrief ? FINAL_RULES.selectionWork : Math.min(4, 1 + attempts.idle);
   const work = (selectionWork(problem) * factor) / (pool ? 4 : 1);
-  // A catalogue's cheapest mix of types may be one that the rules cannot fill, while today's nodes evidently work.
-  let opensNone =
-    hasFinalRules(problem) &&
-    !hasFixedFleet(problem) &&
-    !pool &&
-    gapOf(problem, state) > FINAL_RULES.catalogDoubtGap &&
-    inTurn(VARIATION.opensNone, state.stages);
+  let opensNone = doubtsCatalog(problem, state, pool);
   for (;;) {
     const goal: Goal = {
       alpha,
       pool,
-      restrictions: { least, margin, cuts: [...attempts.failures, ...guesses], learnsCuts: !isBrief, opensNone },
+      restrictions: {
+        least,
+        margin,
+        cuts: [...attempts.failures, ...guesses],
+        learnsCuts: !isBrief,
+        opensNone,
+      },
     };
     const { point, isComplete } = yield* pool
       ? selectNodes(new Master(model, goal, state.cuts), cutoff, work)
@@ -131,6 +128,21 @@ function* solveMaster(
   attempts.failures = [];
   attempts.held = [];
   return undefined;
+}
+
+function guessesFor(fleet: Fleet, { idle, heldBack }: Attempts, stages: number): Inequality[] {
+  const isLarge = fleet.problem.groups > SMALL;
+  const isGuessing = isLarge ? inTurn(VARIATION.guessesZones, idle) : stages % 3 < 2;
+  return [
+    ...(isGuessing ? zoneGuesses(fleet, isLarge) : []),
+    ...(heldBack ? reserveGuesses(fleet, heldBack, inTurn(VARIATION.heldBackShare, idle)) : []),
+  ];
+}
+
+/** A catalogue's cheapest mix of types may be one that the rules cannot fill, while today's nodes evidently work. */
+function doubtsCatalog(problem: Problem, state: State, pool: Pool | undefined): boolean {
+  if (pool || !hasFinalRules(problem) || hasFixedFleet(problem)) return false;
+  return gapOf(problem, state) > FINAL_RULES.catalogDoubtGap && inTurn(VARIATION.opensNone, state.stages);
 }
 
 function narrower(margin: number): number {

@@ -13,7 +13,9 @@ export function evenOutZones(model: SelectionModel, cuts: readonly Inequality[],
   const { fleet } = model;
   const { problem, columns, available } = fleet;
   const { resources, requested } = problem;
-  const zoning = problem.domainRules.find(({ domains, domainOf }) => domains > 1 && fleet.zonings.has(domainOf));
+  const zoning = problem.domainRules.find(
+    ({ domains, domainOf }) => domains > 1 && fleet.zonings.has(domainOf),
+  );
   // Latency and traffic give reasons to gather in one zone.
   if (!zoning || hasLocations(problem)) return;
   const { domainOf } = zoning;
@@ -45,9 +47,14 @@ export function evenOutZones(model: SelectionModel, cuts: readonly Inequality[],
       // By how much the sum of squares of the excesses falls, halved.
       const gain = totals.reduce((sum, total, k) => {
         const share = roomOf(closed, k) / total;
-        return sum + share * (excess[domainOf[closed] * requested + k] - excess[domainOf[opened] * requested + k] - share);
+        return (
+          sum +
+          share *
+            (excess[domainOf[closed] * requested + k] - excess[domainOf[opened] * requested + k] - share)
+        );
       }, 0);
-      if (gain > most && choice.allows({ opened: [opened], closed: [closed] })) [best, most] = [{ from, to }, gain];
+      if (gain > most && choice.allows({ opened: [opened], closed: [closed] }))
+        [best, most] = [{ from, to }, gain];
     }
     if (!best) return;
     const [closed, opened] = [columns[best.from].nodes[0], columns[best.to].nodes[0]];
