@@ -29,11 +29,16 @@ export interface BillHistory {
   readonly accrued: string;
 }
 
-export function billOf(snapshot: Snapshot): Bill {
+/** The nodes that are paid for today. */
+export function billedNodes(snapshot: Snapshot): Snapshot['nodes'] {
   const occupied = occupiedNodes(snapshot);
-  const billed = snapshot.nodes.filter(
+  return snapshot.nodes.filter(
     ({ name, billedWhenEmpty }) => billedWhenEmpty !== false || occupied.has(name),
   );
+}
+
+export function billOf(snapshot: Snapshot): Bill {
+  const billed = billedNodes(snapshot);
   return {
     currency: snapshot.currency ?? DEFAULT_CURRENCY,
     perHour: formatMoney(billFor(snapshot, billed)),

@@ -2,6 +2,7 @@ import { billOf } from '../../model/bill/statement.ts';
 import { billFor } from '../../model/check/bill.ts';
 import { money } from '../../model/decimal.ts';
 import { occupiedNodes } from '../../model/replicas/placement.ts';
+import { billedNodes } from '../realized-saving.ts';
 import type { Solved } from '../solve-request.ts';
 import { signedMoney, sumOfPrices } from './wording.ts';
 
@@ -15,13 +16,10 @@ export function billToday(solved: Solved): bigint {
 
 /** What the empty nodes that the plan fills add to today's bill. */
 function billOfFilled({ request: { snapshot }, plan }: Solved): bigint {
-  const occupied = occupiedNodes(snapshot);
   const filled = new Set(plan.slots.flatMap(({ moves }) => moves.map(({ to }) => to))).difference(
-    occupied.union(new Set(plan.options.keep?.nodes)),
+    occupiedNodes(snapshot).union(new Set(plan.options.keep?.nodes)),
   );
-  const billed = snapshot.nodes.filter(
-    ({ name, billedWhenEmpty }) => billedWhenEmpty !== false || occupied.has(name),
-  );
+  const billed = billedNodes(snapshot);
   const others = billed.filter(({ name }) => !filled.has(name));
   return others.length === billed.length ? 0n : billFor(snapshot, billed) - billFor(snapshot, others);
 }
