@@ -6,7 +6,7 @@ import { countReplicas } from '../../src/model/replicas/placement.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { guidedConsolidateAfter } from '../../test/cluster/agent/guide.ts';
 import { allowDisruption, startKarpenter } from '../../test/cluster/karpenter.ts';
-import { startCluster } from '../../test/cluster/start.ts';
+import { startCluster, WITHOUT_POLICIES } from '../../test/cluster/start.ts';
 import { TYPES } from '../karpenter/clusters.ts';
 import { createCluster, ZONES } from './cluster.ts';
 import { addAutoscalers, type Burst, makeChange } from './events.ts';
@@ -55,7 +55,7 @@ export async function play(
   side: Side,
   { name, settings, meet, save }: Playing,
 ): Promise<void> {
-  const cluster = await startCluster({ version: '1.34', silence: 3600, admissionPolicies: false });
+  const cluster = await startCluster({ ...WITHOUT_POLICIES, silence: 3600 });
   const { api } = cluster;
   const stops: (() => void)[] = [];
   try {

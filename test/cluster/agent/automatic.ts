@@ -7,7 +7,7 @@ import type { Cases } from '../cases.ts';
 import { isReady } from '../pods.ts';
 import { node } from '../runs/scenes.ts';
 import { bringToLife, nodeObject, until } from '../scene.ts';
-import { startCluster } from '../start.ts';
+import { startCluster, WITHOUT_POLICIES } from '../start.ts';
 import { CHART, helm, runContainer } from './chart.ts';
 import { Service } from './service.ts';
 
@@ -28,7 +28,7 @@ const QUIET: Snapshot = {
  * deleted node go.
  */
 export async function testAutomatic(cases: Cases, isFull: boolean): Promise<void> {
-  const cluster = await startCluster({ version: '1.34', admissionPolicies: false });
+  const cluster = await startCluster(WITHOUT_POLICIES);
   const { api } = cluster;
   const user = new Driver(cluster);
   const check = (name: string, act: () => Promise<unknown>) =>

@@ -7,7 +7,7 @@ import { record } from '../judge/recording.ts';
 import { node } from '../runs/scenes.ts';
 import { bringToLife, until } from '../scene.ts';
 import { QUICK_PODS } from '../stages.ts';
-import { startCluster } from '../start.ts';
+import { startCluster, WITHOUT_POLICIES } from '../start.ts';
 import { CLAIM_TEMPLATES, provideVolumes } from '../volumes.ts';
 import { runContainer } from './chart.ts';
 import { installAsGuide } from './guide.ts';
@@ -41,7 +41,7 @@ export function testStateful(cases: Cases): Promise<void> {
   return cases.run(
     'StatefulSets with zonal volumes reach the lowest bill, one replica at a time',
     async () => {
-      const cluster = await startCluster({ version: '1.34', admissionPolicies: false });
+      const cluster = await startCluster(WITHOUT_POLICIES);
       const { api } = cluster;
       const user = new Driver(cluster);
       let stopDriver: (() => void) | undefined;

@@ -16,7 +16,7 @@ import type { RunningProgram } from '../programs.ts';
 import { node } from '../runs/scenes.ts';
 import { bringToLife, until } from '../scene.ts';
 import { FAULT, QUICK_PODS } from '../stages.ts';
-import { type Cluster, startCluster } from '../start.ts';
+import { type Cluster, startCluster, WITHOUT_POLICIES } from '../start.ts';
 import { CHART, helm, runContainer } from './chart.ts';
 
 const SYSTEM = '/api/v1/namespaces/restow-system';
@@ -305,7 +305,7 @@ const NODE_POOL_KIND = {
 
 /** What an agent that is left on must get right, on Kubernetes 1.34 without admission policies. */
 export async function testUnattended(cases: Cases): Promise<void> {
-  const cluster = await startCluster({ version: '1.34', admissionPolicies: false });
+  const cluster = await startCluster(WITHOUT_POLICIES);
   try {
     await cluster.api.post('/apis/apiextensions.k8s.io/v1/customresourcedefinitions', NODE_POOL_KIND);
     for (const [name, play] of Object.entries(CASES))

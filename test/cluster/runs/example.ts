@@ -7,7 +7,7 @@ import { example } from '../example.ts';
 import { ADD_ON_RIGHT, misfits, type PolicyRule, requests } from '../judge/audit.ts';
 import { bringToLife, until } from '../scene.ts';
 import { FAULT } from '../stages.ts';
-import { type Cluster, startCluster } from '../start.ts';
+import { type Cluster, startCluster, WITHOUT_POLICIES } from '../start.ts';
 import { install, judged, planFor } from './run.ts';
 
 const WITH = 'with MutatingAdmissionPolicy';
@@ -18,7 +18,7 @@ export async function testExample(cases: Cases, seed: number): Promise<void> {
   let log = '';
   let granted: PolicyRule[] = [];
   for (const kind of [WITH, WITHOUT]) {
-    const cluster = await startCluster(kind === WITH ? {} : { version: '1.34', admissionPolicies: false });
+    const cluster = await startCluster(kind === WITH ? {} : WITHOUT_POLICIES);
     try {
       await bringToLife(cluster, example(seed), kind === WITHOUT ? { [FAULT.readyAfter]: '3s' } : {});
       await install(cluster);
