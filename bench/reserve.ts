@@ -1,11 +1,14 @@
 /** What the reserve costs: node bench/reserve.ts SIZES SEEDS, as in 30,60 101,102. Add `headroom` to compare with it. */
 import { resilienceOf } from '../src/model/check/resilience.ts';
 import type { Snapshot } from '../src/model/snapshot.ts';
+import { strandingShare } from '../test/solver/kube-scheduler.ts';
 import { instanceOf, type Measured, measure, median, printRow } from './fleets/measure.ts';
 
 const [sizes, seeds] = [process.argv[2] ?? '30,60,120,400', process.argv[3] ?? '101,102'].map((list) =>
   list.split(',').map(Number),
 );
+/** Random orders of the pods of each lost node. */
+const ORDERS = 10;
 const savedBy = ({ plan }: Measured): number => Number(plan.cost.savedPercent);
 
 function failures(snapshot: Snapshot, { plan }: Measured): number {
@@ -23,7 +26,17 @@ async function savedWithHeadroom(snapshot: Snapshot, allowed: number): Promise<s
   return 'none is as safe';
 }
 
-printRow('nodes', 'seed', 'saving %', 'with reserve %', 'gap %', 'CPU ratio', 'failures', 'with headroom %');
+printRow(
+  'nodes',
+  'seed',
+  'saving %',
+  'with reserve %',
+  'gap %',
+  'CPU ratio',
+  'failures',
+  'stranding %',
+  'with headroom %',
+);
 const rows: number[][] = [];
 for (const nodes of sizes)
   for (const seed of seeds) {
@@ -32,6 +45,9 @@ for (const nodes of sizes)
     const safe = await measure(snapshot, { reserve: { rollouts: true, nodeLoss: true } });
     const [ratio, left] = [safe.seconds / plain.seconds, failures(snapshot, safe)];
     const headroom = process.argv[4] === 'headroom' ? await savedWithHeadroom(snapshot, left) : 'not run';
+    const stranding = [undefined, safe.plan].map((plan) =>
+      (100 * strandingShare(snapshot, plan, ORDERS)).toFixed(1),
+    );
     printRow(
       nodes,
       seed,
@@ -40,6 +56,7 @@ for (const nodes of sizes)
       safe.gap,
       ratio,
       `${failures(snapshot, plain)} to ${left}`,
+      stranding.join(' to '),
       headroom,
     );
     rows.push([savedBy(plain) - savedBy(safe), safe.gap, ratio]);

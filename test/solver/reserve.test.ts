@@ -7,11 +7,13 @@ import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
+import { drawFleet, fleetSnapshot } from '../generate/fleet.ts';
 import { largerSnapshot } from '../generate/larger-snapshot.ts';
 import { drawnReserve, mixedOptions, mixedSnapshot } from '../generate/mixed-question.ts';
 import { withPodRules } from '../generate/pod-rules.ts';
 import { reachable } from './brute-force.ts';
 import { bestReached, instance, levels, objectives, valuesOf } from './brute-force-compare.ts';
+import { strandingShare } from './kube-scheduler.ts';
 
 const engine = createEngine(loadHighsNode);
 const reserve = { rollouts: true, nodeLoss: true };
@@ -198,4 +200,15 @@ test('plans with a drawn reserve and mixed rules pass the checker', { timeout: 6
     moving += Math.sign((await planOf(snapshot, options)).slots.length);
   }
   expect(moving).toBeGreaterThan(8);
+});
+
+test.each([
+  [12, 1],
+  [30, 1],
+  [30, 2],
+])('kube-scheduler seldom strands a pod of a lost node: %i nodes, seed %i', async (nodes, seed) => {
+  const snapshot = fleetSnapshot(drawFleet(nodes, seed, { hasRules: true }));
+  const plan = await planOf(snapshot, { reserve });
+  expect(Number(plan.cost.savedPercent)).toBeGreaterThan(15);
+  expect(strandingShare(snapshot, plan, 10)).toBeLessThan(strandingShare(snapshot, undefined, 10) + 0.04);
 });

@@ -1,6 +1,6 @@
 import type { Reserve } from '../../model/problem/reserve-form.ts';
 import type { ScheduleRow } from '../schedule.ts';
-import { lossOf, podsOf, type ReservedProblem, type Scenario } from './scenarios.ts';
+import { lossOf, type Pod, podsOf, type ReservedProblem, restrictedIn, type Scenario } from './scenarios.ts';
 import { type Order, type Run, Simulation } from './simulation.ts';
 
 /** The test of whether a placement keeps the reserve. */
@@ -10,6 +10,9 @@ interface Memo {
   /** By lost node; −1 for the scale-up. */
   readonly orders: Map<number, readonly Order[]>;
 }
+
+/** In a cluster of so few nodes, orders differ more, and the strictest seldom costs a whole node. */
+const FEW_NODES = 24;
 
 const memos = new WeakMap<Reserve, Memo>();
 
@@ -22,21 +25,44 @@ function memoOf(problem: ReservedProblem): Memo {
   return memo;
 }
 
-/** A scenario must succeed in the cautious order if it does so before the plan. Otherwise any order will do. */
-export function ordersFor(problem: ReservedProblem, { lost, pods }: Scenario): readonly Order[] {
+/** A scenario must succeed in each unfavourable order in which it does so before the plan. */
+export function requiredOrders(problem: ReservedProblem, scenario: Scenario): readonly Order[] {
+  const { lost, pods } = scenario;
   if (pods.length === 1) return ['cautious'];
   const { start, orders } = memoOf(problem);
   if (!orders.has(lost)) {
     const before = lost < 0 ? podsOf(problem).growth : lossOf(problem.reserve, lost, start.residents[lost]);
-    const isSafe = start.run(before, 'cautious').pending.length === 0;
-    orders.set(lost, isSafe ? ['cautious'] : ['tight', 'spread', 'cautious']);
+    const unfavourable = (['overcrowding', 'crowding', 'cautious'] as const).slice(
+      start.nodes.length <= FEW_NODES ? 0 : 1,
+    );
+    orders.set(
+      lost,
+      unfavourable.filter((order) => start.run(before, order).pending.length === 0),
+    );
   }
-  return orders.get(lost) as readonly Order[];
+  const isCrowded = pods.some(restrictedIn(scenario));
+  return (orders.get(lost) as readonly Order[]).filter((order) => isCrowded || order === 'cautious');
+}
+
+export interface Failure {
+  readonly order: Order;
+  readonly pending: readonly Pod[];
+}
+
+/** The first required order that leaves pods Pending. If none is required, any order will do. */
+export function failureOf(simulation: Simulation, scenario: Scenario): Failure | undefined {
+  const orders = requiredOrders(simulation.problem, scenario);
+  if (orders.length === 0 && successfulRun(simulation, scenario)) return undefined;
+  for (const order of orders.length > 0 ? orders : (['tight'] as const)) {
+    const { pending } = simulation.run(scenario, order);
+    if (pending.length > 0) return { order, pending };
+  }
+  return undefined;
 }
 
 /** A run that binds every pod, if there is one. */
 export function successfulRun(simulation: Simulation, scenario: Scenario): Run | undefined {
-  for (const order of ordersFor(simulation.problem, scenario)) {
+  for (const order of ['cautious', 'spread', 'tight', 'crowding', 'overcrowding'] as const) {
     const run = simulation.run(scenario, order);
     if (run.pending.length === 0) return run;
   }
@@ -50,7 +76,7 @@ export function keepsReserve(
 ): boolean {
   if (rows.length === 0 && isUnchanged(problem, spare)) return true;
   const simulation = new Simulation(problem, rows, spare);
-  return simulation.scenarios().every((scenario) => successfulRun(simulation, scenario));
+  return simulation.scenarios().every((scenario) => !failureOf(simulation, scenario));
 }
 
 /** Whether a plan without moves that keeps these nodes leaves the cluster as it is, which the rule always allows. */

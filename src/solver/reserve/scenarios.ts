@@ -17,6 +17,10 @@ export interface Pod {
   readonly allowed: Uint8Array;
   /** Its requests, each relative to the mean replica. */
   readonly size: number;
+  /** The number of nodes where it may run. */
+  readonly reach: number;
+  /** Whether a rule about other pods can confine it to a zone, or to their nodes. */
+  readonly isConfined: boolean;
 }
 
 /** Pods that need a node at the same time. */
@@ -34,9 +38,14 @@ export interface Pods {
   readonly growth: Scenario;
   /** The tallies that count a workload, [workload]. */
   readonly talliesOf: readonly (readonly number[])[];
+  /** The topologies of the pods' rules that have few domains, such as zones. */
+  readonly zonings: readonly Int32Array[];
   /** 1 / the mean request of a replica; 0 for peaks and ports, [resource]. */
   readonly weight: Float64Array;
 }
+
+/** A topology with more domains is taken to be one of hosts. */
+export const MOST_ZONES = 8;
 
 const known = new WeakMap<Reserve, Pods>();
 
@@ -50,9 +59,20 @@ export function podsOf(problem: ReservedProblem): Pods {
       ? count / replicas.reduce((sum, n, w) => sum + n * demand[w * resources + k], 1)
       : 0,
   );
+  const reaches = new Map<Uint8Array, number>();
+  const reachOf = (allowed: Uint8Array): number => {
+    const reach = reaches.get(allowed) ?? allowed.reduce((a, b) => a + b, 0);
+    reaches.set(allowed, reach);
+    return reach;
+  };
+  const maps = new Set(reserve.tallies.map(({ domainOf }) => domainOf));
+  const zonings = [...maps].filter((domainOf) => domainOf.every((domain) => domain < MOST_ZONES));
   const templates = reserve.allowedTemplate.map((allowed, workload): Pod => {
     const size = weight.reduce((sum, each, k) => sum + each * demand[workload * resources + k], 0);
-    return { workload, allowed, size };
+    const isConfined = reserve.filters[workload].some(
+      (filter) => filter.kind === 'affinity' || zonings.includes(reserve.tallies[filter.tally].domainOf),
+    );
+    return { workload, allowed, size, reach: reachOf(allowed), isConfined };
   });
   const talliesOf = templates.map((): number[] => []);
   for (const [tally, { counted }] of reserve.tallies.entries())
@@ -60,7 +80,7 @@ export function podsOf(problem: ReservedProblem): Pods {
   const pods: Pods = {
     ofGroup: reserve.allowed.map((allowed, group) => {
       const template = templates[problem.groupWorkload[group]];
-      return allowed === template.allowed ? template : { ...template, allowed };
+      return allowed === template.allowed ? template : { ...template, allowed, reach: reachOf(allowed) };
     }),
     rollouts: Array.from(
       Map.groupBy(
@@ -71,6 +91,7 @@ export function podsOf(problem: ReservedProblem): Pods {
     ),
     growth: { lost: -1, pods: bySize(reserve.growth.map((w) => templates[w])) },
     talliesOf,
+    zonings,
     weight,
   };
   known.set(reserve, pods);
@@ -94,6 +115,12 @@ export function residentsAfter(problem: ReservedProblem, rows: readonly Schedule
 export function lossOf({ rescheduled, exempt }: Reserve, lost: number, residents: readonly Pod[]): Scenario {
   const skipped = exempt.get(lost);
   return { lost, pods: residents.filter(({ workload }) => rescheduled[workload] && !skipped?.has(workload)) };
+}
+
+/** Tells the pods that have fewer nodes to choose from than others of the scenario. */
+export function restrictedIn({ pods }: Scenario): (pod: Pod) => boolean {
+  const widest = pods.reduce((most, { reach }) => Math.max(most, reach), 0);
+  return ({ isConfined, reach }) => isConfined || reach < widest;
 }
 
 /** The most that one of these rollouts requests of a resource. @param rollouts the workload of each surge pod */

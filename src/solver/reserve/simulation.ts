@@ -3,18 +3,26 @@ import { applyRows, initialProgress } from '../progress.ts';
 import type { ScheduleRow } from '../schedule.ts';
 import {
   lossOf,
+  MOST_ZONES,
   type Pod,
   podsOf,
   type ReservedProblem,
   residentsAfter,
+  restrictedIn,
   type Scenario,
 } from './scenarios.ts';
 
 /**
- * `cautious`: the smallest pods first, each on the emptiest node. kube-scheduler takes pods in any order and prefers empty
- * nodes, and this order leaves the least room for large pods. The other two take the largest pods first.
+ * kube-scheduler takes pods in any order and prefers empty nodes, so these orders are unfavourable:
+ *
+ * - `cautious`: the smallest pods first, each on the emptiest node. It leaves the least room for large pods.
+ * - `crowding`: restricted pods late. The others prefer a zone with few replicas of their workload, as they do under the
+ *   default topology spread. That is usually the lost node's zone, whose room the restricted pods need.
+ * - `overcrowding`: restricted pods last, and all others lean to that zone.
+ *
+ * The other two take the largest pods first.
  */
-export type Order = 'cautious' | 'spread' | 'tight';
+export type Order = 'cautious' | 'crowding' | 'overcrowding' | 'spread' | 'tight';
 
 export interface Run {
   /** In the order of binding. */
@@ -27,6 +35,13 @@ export type MakeRoom = (pod: Pod, allows: (node: number) => boolean) => number;
 
 /** Once a pod has a node, only this many of the emptiest nodes are compared with it. */
 const COMPARED = 16;
+/** Under the default topology spread, a replica in a node's zone weighs about as much as this share of the node in use. */
+const REPLICA_IN_ZONE = 0.4;
+/** Every `late`-th unrestricted pod waits for the restricted ones, and the lost node's zone seems emptier by `bias`. */
+const CROWDS: Partial<Record<Order, { readonly late: number; readonly bias: number }>> = {
+  crowding: { late: 4, bias: 0 },
+  overcrowding: { late: Number.POSITIVE_INFINITY, bias: 0.15 },
+};
 /** Evaluations after which an exhaustive search for a binding gives up. */
 const MOST_EXHAUSTIVE = 200_000;
 /** Evaluations of a node or pod per work unit. */
@@ -49,6 +64,11 @@ export class Simulation {
   readonly #domains = new Map<Int32Array, number>();
   readonly #talliesOf: readonly (readonly number[])[];
   readonly #weight: Float64Array;
+  /** The locations, if they are few enough to be zones, and their replicas, [workload * zones + location]. */
+  readonly #zones: number;
+  readonly #inZone: Int32Array;
+  /** The resources by which kube-scheduler ranks nodes. */
+  readonly #ranked: readonly number[];
 
   /** @param spare empty nodes that stay, beside those that the options keep */
   constructor(problem: ReservedProblem, rows: readonly ScheduleRow[], spare: Iterable<number>) {
@@ -62,6 +82,11 @@ export class Simulation {
     this.nodes = [...end.hosted.keys()].filter((n) => end.hosted[n] > 0 || problem.kept[n]);
     ({ talliesOf: this.#talliesOf, weight: this.#weight } = podsOf(problem));
     this.#counts = reserve.tallies.map(() => new Map());
+    this.#zones = problem.locations <= MOST_ZONES ? problem.locations : 0;
+    this.#inZone = new Int32Array(problem.workloads * this.#zones);
+    this.#ranked = [...this.#weight.keys()].filter(
+      (k) => this.#weight[k] > 0 && problem.resourceNames[k] !== 'pods',
+    );
     this.#evaluations = 20 * problem.groups + 10 * problem.nodes;
     for (const node of this.nodes) for (const pod of this.residents[node]) this.#count(pod, node, 1);
     this.sortNodes();
@@ -111,12 +136,13 @@ export class Simulation {
     return available;
   }
 
-  run({ lost, pods }: Scenario, order: Order, makeRoom?: MakeRoom): Run {
+  run(scenario: Scenario, order: Order, makeRoom?: MakeRoom): Run {
+    const { lost } = scenario;
     const bound: [Pod, number][] = [];
     const tryAll = (waiting: readonly Pod[], last?: MakeRoom): Pod[] =>
       waiting.filter((pod) => {
         const allows = this.#filterOf(pod, lost);
-        let node = this.#choose(pod, allows, order);
+        let node = this.#choose(pod, allows, order, lost);
         if (node < 0 && last) node = last(pod, allows);
         if (node < 0) return true;
         this.#take(pod, node, 1);
@@ -124,7 +150,7 @@ export class Simulation {
         return false;
       });
     for (const pod of this.residents[lost] ?? []) this.#count(pod, lost, -1);
-    let pending = order === 'cautious' ? pods : pods.toReversed();
+    let pending = this.#queue(scenario, order);
     // A pod that was bound may satisfy the affinity or spread constraint of one before it.
     for (let before = Number.POSITIVE_INFINITY; pending.length > 0 && pending.length < before; ) {
       before = pending.length;
@@ -173,26 +199,59 @@ export class Simulation {
     return work;
   }
 
-  #choose({ workload }: Pod, allows: (node: number) => boolean, order: Order): number {
-    const { resources, demand } = this.problem;
+  #queue(scenario: Scenario, order: Order): readonly Pod[] {
+    const { pods } = scenario;
+    const crowd = CROWDS[order];
+    if (!crowd) return order === 'cautious' ? pods : pods.toReversed();
+    const isRestricted = restrictedIn(scenario);
+    const others = pods.filter((pod) => !isRestricted(pod)).reverse();
+    const isLate = (_: Pod, i: number): boolean => (i + 1) % crowd.late === 0;
+    return [
+      ...others.filter((pod, i) => !isLate(pod, i)),
+      ...pods.filter(isRestricted),
+      ...others.filter(isLate),
+    ];
+  }
+
+  #choose({ workload }: Pod, allows: (node: number) => boolean, order: Order, lost: number): number {
+    const { resources, demand, location } = this.problem;
     const { nodes, free, taken } = this;
     const row = workload * resources;
+    const crowd = CROWDS[order];
+    const home = lost < 0 ? -1 : location[lost];
     let best = -1;
-    let mostAvailable = 0;
+    let bestScore = 0;
     let i = 0;
     for (; i < nodes.length && (best < 0 || i < COMPARED || order === 'tight'); i++) {
       const at = nodes[i] * resources;
       let k = 0;
       while (k < resources && demand[row + k] <= free[at + k] - taken[at + k]) k++;
       if (k < resources || !allows(nodes[i])) continue;
-      const available = (order === 'tight' ? -1 : 1) * this.replicasFitting(nodes[i]);
+      const score = crowd
+        ? this.#schedulerScore(workload, nodes[i]) + crowd.bias * Number(location[nodes[i]] === home)
+        : (order === 'tight' ? -1 : 1) * this.replicasFitting(nodes[i]);
       this.#evaluations += 2;
-      if (best >= 0 && available <= mostAvailable) continue;
+      if (best >= 0 && score <= bestScore) continue;
       best = nodes[i];
-      mostAvailable = available;
+      bestScore = score;
     }
     this.#evaluations += 10 + i;
     return best;
+  }
+
+  /** The share of the node that stays free, less the weight of the workload's replicas in its zone. */
+  #schedulerScore(workload: number, node: number): number {
+    const { resources, demand, reserve, location } = this.problem;
+    let score = 0;
+    for (const k of this.#ranked) {
+      const at = node * resources + k;
+      const left = this.free[at] - this.taken[at] - demand[workload * resources + k];
+      if (left > 0 && left < Number.POSITIVE_INFINITY)
+        score += left / reserve.capacity[at] / this.#ranked.length;
+    }
+    return this.#zones > 0
+      ? score - REPLICA_IN_ZONE * this.#inZone[workload * this.#zones + location[node]]
+      : score;
   }
 
   #filterOf({ workload, allowed }: Pod, lost: number): (node: number) => boolean {
@@ -238,6 +297,7 @@ export class Simulation {
   }
 
   #count({ workload }: Pod, node: number, count: 1 | -1): void {
+    if (this.#zones > 0) this.#inZone[workload * this.#zones + this.problem.location[node]] += count;
     for (const tally of this.#talliesOf[workload]) {
       const domain = this.problem.reserve.tallies[tally].domainOf[node];
       const sum = (this.#counts[tally].get(domain) ?? 0) + count;

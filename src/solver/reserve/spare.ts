@@ -2,8 +2,8 @@
 import type { Reserve } from '../../model/problem/reserve-form.ts';
 import type { Schedule } from '../../model/problem.ts';
 import { rowsOf } from '../schedule.ts';
-import { isUnchanged, ordersFor, successfulRun } from './acceptance.ts';
-import type { ReservedProblem, Scenario } from './scenarios.ts';
+import { failureOf, isUnchanged } from './acceptance.ts';
+import { podsOf, type ReservedProblem, type Scenario } from './scenarios.ts';
 import { Simulation } from './simulation.ts';
 
 export interface Verdict {
@@ -17,7 +17,6 @@ export interface Verdict {
 const FEW_CANDIDATES = 6;
 /** Kinds of nodes that are compared for one pod. */
 const MOST_KINDS = 36;
-const MOST_ZONES = 8;
 /** Work units for finding cheaper spare nodes, as a multiple of a test of all scenarios, and at least. */
 const SHRINKING = { tests: 8, least: 5000 };
 
@@ -84,20 +83,16 @@ class SpareSearch {
   /** The pods of the largest scenario, in mean replicas. A spare needs no more room than that. */
   readonly #largestLoss: number;
   readonly #isEmptyPlan: boolean;
-  /** The topologies of the pods' rules that have few domains, such as zones. */
-  readonly #zonings: Int32Array[];
   readonly #kinds = new Map<number, string>();
 
   constructor(problem: ReservedProblem, schedule: Schedule, isCandidate: (node: number) => boolean) {
-    const { price, reserve } = problem;
+    const { price } = problem;
     this.#problem = problem;
     this.#isEmptyPlan = schedule.length === 0;
     this.#simulation = new Simulation(problem, [...rowsOf(schedule)], []);
     this.#scenarios = this.#simulation.scenarios();
     const sizes = this.#scenarios.map(({ pods }) => pods.reduce((sum, { size }) => sum + size, 0));
     this.#largestLoss = sizes.reduce((a, b) => Math.max(a, b), 0) / problem.requested;
-    const maps = new Set(reserve.tallies.map(({ domainOf }) => domainOf));
-    this.#zonings = [...maps].filter((domainOf) => domainOf.every((domain) => domain < MOST_ZONES));
     const existing = new Set(this.#simulation.nodes);
     this.#candidates = [...price.keys()]
       .filter((node) => isCandidate(node) && !existing.has(node))
@@ -164,7 +159,7 @@ class SpareSearch {
   #failing(spare: readonly number[]): Scenario | undefined {
     if (this.#isEmptyPlan && isUnchanged(this.#problem, spare)) return undefined;
     this.#simulation.setSpare(spare);
-    const at = this.#scenarios.findIndex((scenario) => !successfulRun(this.#simulation, scenario));
+    const at = this.#scenarios.findIndex((scenario) => failureOf(this.#simulation, scenario));
     this.work += this.#simulation.takeWork();
     if (at > 0) this.#scenarios.unshift(...this.#scenarios.splice(at, 1));
     return at < 0 ? undefined : this.#scenarios[0];
@@ -172,7 +167,7 @@ class SpareSearch {
 
   #pendingSize(scenario: Scenario, spare: readonly number[]): number {
     this.#simulation.setSpare(spare);
-    const { pending } = this.#simulation.run(scenario, ordersFor(this.#problem, scenario)[0]);
+    const pending = failureOf(this.#simulation, scenario)?.pending ?? [];
     return pending.reduce((sum, { size }) => sum + size + 0.01, 0);
   }
 
@@ -198,7 +193,7 @@ class SpareSearch {
     const capacity = reserve.capacity.subarray(node * resources, (node + 1) * resources);
     const kind =
       this.#kinds.get(node) ??
-      `${price[node]} ${capacity} ${this.#zonings.map((domainOf) => domainOf[node])}`;
+      `${price[node]} ${capacity} ${podsOf(this.#problem).zonings.map((domainOf) => domainOf[node])}`;
     this.#kinds.set(node, kind);
     return kind;
   }

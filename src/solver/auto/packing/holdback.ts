@@ -1,7 +1,7 @@
 import { mayArrive } from '../../../model/problem.ts';
-import { ordersFor, successfulRun } from '../../reserve/acceptance.ts';
+import { failureOf, requiredOrders } from '../../reserve/acceptance.ts';
 import { type Pod, podsOf, type ReservedProblem, type Scenario } from '../../reserve/scenarios.ts';
-import { Simulation } from '../../reserve/simulation.ts';
+import { type Order, Simulation } from '../../reserve/simulation.ts';
 import type { ScheduleRow } from '../../schedule.ts';
 import type { Task } from '../../task.ts';
 import type { Annealing } from './anneal.ts';
@@ -73,10 +73,9 @@ export class Holdback {
       // A node that holds room back will host less than it does now.
       if (this.#holders.has(scenario.lost)) continue;
       const { lost, pods } = scenario;
-      this.#makeRoom(simulation, {
-        lost,
-        pods: lost >= 0 && pods.length > MANY_PODS ? pods.slice(0, -1) : pods,
-      });
+      const [order = 'tight'] = requiredOrders(this.#problem, scenario);
+      const staying = lost >= 0 && pods.length > MANY_PODS ? pods.slice(0, -1) : pods;
+      this.#makeRoom(simulation, { lost, pods: staying }, order);
       yield simulation.takeWork();
     }
     this.#apply();
@@ -128,12 +127,12 @@ export class Holdback {
     const light = this.#lightNodes(simulation);
     let isSafe = true;
     for (const scenario of simulation.scenarios()) {
-      const isPassed = successfulRun(simulation, scenario) !== undefined;
+      const failure = failureOf(simulation, scenario);
       const pod =
-        isPassed || this.#relocate(simulation, scenario, light)
-          ? undefined
-          : this.#makeRoom(simulation, scenario);
-      isSafe &&= isPassed;
+        failure && !this.#relocate(scenario.lost, failure.pending, light)
+          ? this.#makeRoom(simulation, scenario, failure.order)
+          : undefined;
+      isSafe &&= !failure;
       yield simulation.takeWork();
       if (pod) return { isSafe, homeless: { pod, lost: scenario.lost } };
     }
@@ -150,12 +149,10 @@ export class Holdback {
   }
 
   /** Moves the pods that a loss leaves Pending to light nodes, and bars their return. @returns whether all have left */
-  #relocate(simulation: Simulation, scenario: Scenario, light: readonly number[]): boolean {
+  #relocate(lost: number, pending: readonly Pod[], light: readonly number[]): boolean {
     const packing = this.#packing;
-    const { lost } = scenario;
     const times = this.#relocations.get(lost) ?? 0;
     if (lost < 0 || times >= RELOCATION.times || light.includes(lost)) return false;
-    const { pending } = simulation.run(scenario, ordersFor(this.#problem, scenario)[0]);
     if (pending.length > RELOCATION.pods) return false;
     this.#relocations.set(lost, times + 1);
     return pending.every(({ workload }) => {
@@ -179,8 +176,7 @@ export class Holdback {
   }
 
   /** @returns a pod that stays Pending all the same */
-  #makeRoom(simulation: Simulation, scenario: Scenario): Pod | undefined {
-    const [order] = ordersFor(this.#problem, scenario);
+  #makeRoom(simulation: Simulation, scenario: Scenario, order: Order): Pod | undefined {
     for (let repeat = 0; repeat < MOST_REPEATS; repeat++) {
       let isWidened = false;
       const { bound, pending } = simulation.run(scenario, order, (pod, allows) => {
