@@ -59,9 +59,9 @@ export interface Problem extends SideRules, Links {
   /** Undefined where nothing is to be repaired. */
   readonly repair: Repair | undefined;
   /** Strategies may ignore it: `src/solver/reserve` decides which of their plans keep it. */
-  readonly reserve?: Reserve;
+  readonly reserve?: Reserve | undefined;
   /** Strategies ignore it: `src/solver/room` completes their plans. */
-  readonly room?: Room;
+  readonly room?: Room | undefined;
   /** 1 where the price is known, [node]. */
   readonly priced: Uint8Array;
   /** Groups of one class have the same constraints on nodes, [group]. */
@@ -78,9 +78,9 @@ export interface Problem extends SideRules, Links {
    * Further nodes like this one that may be opened but are not listed, [node]; undefined where all are listed. Plans use
    * listed nodes only, and bounds must count the others too.
    */
-  readonly unlisted?: Int32Array;
+  readonly unlisted?: Int32Array | undefined;
   /** With `unlisted`: the pools, each with the count that is listed. */
-  readonly openable?: OpenablePool[];
+  readonly openable?: OpenablePool[] | undefined;
   /** Location of each node, [node]. */
   readonly location: Int32Array;
   readonly locations: number;
@@ -160,12 +160,12 @@ export interface Problem extends SideRules, Links {
   /**
    * The option `target`: where replicas are to be in the end, [workload] → [node] → replicas. Workloads that are not named stay.
    */
-  readonly target?: ReadonlyMap<number, ReadonlyMap<number, number>>;
+  readonly target?: ReadonlyMap<number, ReadonlyMap<number, number>> | undefined;
   /**
    * A penalty, in money units, if no replica of the workload moves. Only `src/reasons/` sets it. `exact` and `ilp`
    * optimize for it; the other engines only add it to a plan's price.
    */
-  readonly stayPrice?: { readonly workload: number; readonly price: number };
+  readonly stayPrice?: { readonly workload: number; readonly price: number } | undefined;
 }
 
 /** A limit on the latencies along several workloads. */

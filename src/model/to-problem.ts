@@ -88,9 +88,12 @@ export function toProblem(given: Snapshot, options: ResolvedOptions): Problem {
     ...prices,
     commitments,
     repair,
-    ...(options.reserve && {
-      reserve: reserveOf(snapshot, nodes, running, { groups, variants }, resources, options),
-    }),
+    // Problems with equal keys share one hidden class, so compiled solver code serves every step of a report.
+    reserve: options.reserve && reserveOf(snapshot, nodes, running, { groups, variants }, resources, options),
+    room: undefined,
+    unlisted: undefined,
+    openable: undefined,
+    stayPrice: undefined,
     ...roomOf(snapshot, nodes, running, { groups, variants }, options),
     ...arrivals,
     preferences: preferencesOf(nodes, running, groups, arrivals, prices.moneyUnit, scale),
@@ -113,7 +116,7 @@ export function toProblem(given: Snapshot, options: ResolvedOptions): Problem {
     maxSlots: options.maxSlots,
     maxMoves: options.maxMoves,
     latencyIn: options.latencyIn,
-    ...(options.target && { target: targetOf(options.target, workloadIndex, indexOf(nodeNames)) }),
+    target: options.target && targetOf(options.target, workloadIndex, indexOf(nodeNames)),
   };
 }
 

@@ -17,8 +17,8 @@ export function hasFinalRules(problem: Problem): boolean {
 }
 
 /** The relaxation that has the same indices. */
-export function withoutFinalRules({ reserve: _, ...problem }: Problem): Problem {
-  return problem;
+export function withoutFinalRules(problem: Problem): Problem {
+  return { ...problem, reserve: undefined };
 }
 
 function verdictOf(problem: Problem, schedule: Schedule): Verdict {
