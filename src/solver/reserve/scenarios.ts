@@ -17,6 +17,8 @@ export interface Pod {
   readonly allowed: Uint8Array;
   /** Its requests, each relative to the mean replica. */
   readonly size: number;
+  /** The smallest of these shares. A node with room for fewer mean replicas cannot take it. */
+  readonly leastShare: number;
   /** The number of nodes where it may run. */
   readonly reach: number;
   /** Whether a rule about other pods can confine it to a zone, or to their nodes. */
@@ -68,11 +70,17 @@ export function podsOf(problem: ReservedProblem): Pods {
   const maps = new Set(reserve.tallies.map(({ domainOf }) => domainOf));
   const zonings = [...maps].filter((domainOf) => domainOf.every((domain) => domain < MOST_ZONES));
   const templates = reserve.allowedTemplate.map((allowed, workload): Pod => {
-    const size = weight.reduce((sum, each, k) => sum + each * demand[workload * resources + k], 0);
+    const shares = weight
+      .slice(0, problem.requested)
+      .map((each, k) => each * demand[workload * resources + k]);
+    const [size, leastShare] = [
+      shares.reduce((a, b) => a + b, 0),
+      Math.min(...shares, Number.MAX_SAFE_INTEGER),
+    ];
     const isConfined = reserve.filters[workload].some(
       (filter) => filter.kind === 'affinity' || zonings.includes(reserve.tallies[filter.tally].domainOf),
     );
-    return { workload, allowed, size, reach: reachOf(allowed), isConfined };
+    return { workload, allowed, size, leastShare, reach: reachOf(allowed), isConfined };
   });
   const talliesOf = templates.map((): number[] => []);
   for (const [tally, { counted }] of reserve.tallies.entries())

@@ -57,6 +57,8 @@ export class Simulation {
   readonly taken: Float64Array;
   /** The nodes that exist, the emptiest first. */
   readonly nodes: number[];
+  /** `replicasFitting` as of the last sorting, [node]. */
+  readonly #emptiness: Float64Array;
   #spare: readonly number[] = [];
   #evaluations: number;
   /** Pods per domain, without zeros, [tally]. */
@@ -79,6 +81,7 @@ export class Simulation {
     this.residents = residentsAfter(problem, rows);
     this.free = reserve.capacity.map((amount, at) => Math.max(0, amount - end.use[at]));
     this.taken = new Float64Array(this.free.length);
+    this.#emptiness = new Float64Array(problem.nodes);
     this.nodes = [...end.hosted.keys()].filter((n) => end.hosted[n] > 0 || problem.kept[n]);
     ({ talliesOf: this.#talliesOf, weight: this.#weight } = podsOf(problem));
     this.#counts = reserve.tallies.map(() => new Map());
@@ -98,8 +101,9 @@ export class Simulation {
     const { nodes } = this;
     for (const node of this.#spare) nodes.splice(nodes.indexOf(node), 1);
     for (const node of spare) {
-      const available = this.replicasFitting(node);
-      const at = nodes.findIndex((other) => (this.replicasFitting(other) - available || node - other) < 0);
+      const emptiness = this.#emptiness;
+      emptiness[node] = this.replicasFitting(node);
+      const at = nodes.findIndex((other) => (emptiness[other] - emptiness[node] || node - other) < 0);
       nodes.splice(at < 0 ? nodes.length : at, 0, node);
     }
     this.#spare = spare;
@@ -121,8 +125,9 @@ export class Simulation {
 
   /** Call after changing `free`. */
   sortNodes(): void {
-    const available = new Map(this.nodes.map((node) => [node, this.replicasFitting(node)]));
-    this.nodes.sort((a, b) => (available.get(b) as number) - (available.get(a) as number) || a - b);
+    const emptiness = this.#emptiness;
+    for (const node of this.nodes) emptiness[node] = this.replicasFitting(node);
+    this.nodes.sort((a, b) => emptiness[b] - emptiness[a] || a - b);
     this.#evaluations += 10 * this.nodes.length;
   }
 
@@ -213,7 +218,12 @@ export class Simulation {
     ];
   }
 
-  #choose({ workload }: Pod, allows: (node: number) => boolean, order: Order, lost: number): number {
+  #choose(
+    { workload, leastShare }: Pod,
+    allows: (node: number) => boolean,
+    order: Order,
+    lost: number,
+  ): number {
     const { resources, demand, location } = this.problem;
     const { nodes, free, taken } = this;
     const row = workload * resources;
@@ -223,6 +233,7 @@ export class Simulation {
     let bestScore = 0;
     let i = 0;
     for (; i < nodes.length && (best < 0 || i < COMPARED || order === 'tight'); i++) {
+      if (this.#emptiness[nodes[i]] < leastShare) break;
       const at = nodes[i] * resources;
       let k = 0;
       while (k < resources && demand[row + k] <= free[at + k] - taken[at + k]) k++;
