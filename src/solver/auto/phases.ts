@@ -3,13 +3,13 @@ import type { Problem } from '../../model/problem.ts';
 import { exact } from '../exact/exact.ts';
 import { heuristic } from '../heuristic/heuristic.ts';
 import { hasPlacementCosts, isProved, levelsOf, relaxationBounds } from '../levels.ts';
-import { hasFinalRules, scoreOf } from '../objective.ts';
+import { hasFinalRules, hasFixedFleet, scoreOf } from '../objective.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import { search, searchFrom } from '../search/index.ts';
 import { complete, Meter } from '../task.ts';
 import type { Context, PipelinePhase, StageEnd } from './context.ts';
 import { delegate } from './delegate.ts';
-import { afterStage, budgetFor, isWorthMore } from './effort.ts';
+import { afterStage, isWorthMore } from './effort.ts';
 import { enumerateStage } from './enumerate.ts';
 import { defragmentStage, greedyPlan } from './greedy.ts';
 import { packStage } from './pack.ts';
@@ -20,7 +20,7 @@ import { selectAmongCases } from './selection/branch-and-bound.ts';
 import { hasLocations } from './selection/fleet.ts';
 import { gapOf, initialState, raiseBounds, type State } from './state.ts';
 import { selectionWork } from './target.ts';
-import { DEFRAGMENT, ENUMERATION, FINAL_RULES, SMALL } from './tuning.ts';
+import { BUDGET, DEFRAGMENT, ENUMERATION, FINAL_RULES, SMALL } from './tuning.ts';
 
 /** The share of a phase that is not subject to `effort.ts`. */
 const ALWAYS = Number.POSITIVE_INFINITY;
@@ -122,12 +122,16 @@ function proofShare({ problem }: Context): number {
   return (isExact() && !hasSideRules(problem)) || problem.movableReplicas <= 12 ? ALWAYS : 0.3;
 }
 
-/** @param isLate the small pools of a small problem go first, because a tight packing of them is hard to undo */
+/** Small pools under final rules are packed before and after the phase `relax`, whose tight packing is hard to undo. */
+function hasSmallPools({ problem, pools }: Context): boolean {
+  return hasFinalRules(problem) && problem.groups <= SMALL && pools.length > 1;
+}
+
 const relax = (isLate: boolean): PipelinePhase => ({
   name: 'relax',
   share(context, state) {
     const isSmall = context.problem.groups <= SMALL;
-    if (!hasFinalRules(context.problem) || isLate !== (isSmall && context.pools.length > 1)) return 0;
+    if (!hasFinalRules(context.problem) || isLate !== hasSmallPools(context)) return 0;
     if (isLate || state.stages === 0) return ALWAYS;
     if (isCloseEnough(context.problem, state)) return 0;
     // A first choice of nodes can be far off, and the second attempt learns from it.
@@ -138,13 +142,13 @@ const relax = (isLate: boolean): PipelinePhase => ({
 
 function isCloseEnough(problem: Problem, state: State): boolean {
   if (!hasFinalRules(problem) || problem.groups <= SMALL) return false;
-  return gapOf(problem, state) < budgetFor(problem).enoughGap;
+  return gapOf(problem, state) < BUDGET[hasFixedFleet(problem) ? 'fixedFleet' : 'newNodes'].enoughGap;
 }
 
 function packShare(context: Context, state: State): number {
   const { problem } = context;
   if (isCloseEnough(problem, state)) return 0;
-  if (!isProvable(problem)) return 0.6;
+  if (!isProvable(problem)) return hasSmallPools(context) ? 0.1 : 0.6;
   // A small proof finds the best plan sooner than more packing would.
   return problem.movableReplicas <= 32 && proofShare(context) === ALWAYS ? 0.02 : 0.25;
 }
@@ -191,7 +195,7 @@ export const PHASES: readonly PipelinePhase[] = [
     stage: enumerateStage,
   },
   prove(proofShare),
-  pack(({ problem }) => (hasFinalRules(problem) ? 0 : 0.5)),
+  pack((context) => (hasSmallPools(context) ? 0.2 : hasFinalRules(context.problem) ? 0 : 0.5)),
   prove(({ isExhaustive }) => (isExhaustive ? ALWAYS : 0)),
   pack(({ problem, isExhaustive }, state) =>
     isExhaustive && state.attempts[0].idle < 100 && gapOf(problem, state) > 0 ? ALWAYS : 0,

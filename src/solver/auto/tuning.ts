@@ -29,8 +29,8 @@ export const BUDGET: Readonly<Record<'plain' | 'fixedFleet' | 'newNodes', Budget
   },
   fixedFleet: {
     least: 0,
-    base: 700_000,
-    perReplica: 400,
+    base: 600_000,
+    perReplica: 180,
     perPool: 70_000,
     most: 4_000_000,
     unitsPerGap: 3e7,
@@ -39,8 +39,8 @@ export const BUDGET: Readonly<Record<'plain' | 'fixedFleet' | 'newNodes', Budget
   },
   newNodes: {
     least: 0,
-    base: 700_000,
-    perReplica: 250,
+    base: 500_000,
+    perReplica: 120,
     perPool: 50_000,
     most: 10_000_000,
     unitsPerGap: 3e7,
@@ -97,16 +97,18 @@ export const FINAL_RULES = {
   /** The phase `relax` ends at an attempt that closes less of the gap than this, or at its share of the budget. */
   leastGain: 0.002,
   /** On a small problem, it makes at least this many more. */
-  freshAttempts: 3,
+  freshAttempts: 5,
   relaxShare: { small: 0.45, large: 0.9 },
-  attempts: { effort: 40, mostEffort: 40, isTight: true, isWarm: true },
+  /** Exchanges per replica of its first attempt. */
+  relaxEffort: 20,
+  attempts: { effort: 16, mostEffort: 16, isTight: true, isWarm: true },
   /** Above this gap, some attempts do without new nodes. */
   catalogDoubtGap: 0.06,
   /** The share of the usual work that a bound and a choice of nodes get. */
   boundWork: 0.3,
   selectionWork: 0.2,
   /** A reserve for node loss takes about this many of the largest nodes more than the one that the master counts. */
-  furtherSpares: 1.2,
+  furtherSpares: 1.6,
 };
 
 /** The phase `enumerate` runs up to this many movable replicas, and gives up after this much work. */

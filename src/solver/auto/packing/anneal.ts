@@ -1,6 +1,6 @@
 import type { Task } from '../../task.ts';
 import { Exchange } from './exchange.ts';
-import { pickNear } from './index-set.ts';
+import { pick, pickNear } from './index-set.ts';
 import type { Packing } from './packing.ts';
 
 /** In moves: a needless eviction survives with a probability of e^(−1 / temperature). */
@@ -21,6 +21,9 @@ const EXCHANGES_AT_ONCE = 1024;
 export class Annealing {
   readonly #packing: Packing;
   readonly #exchange: Exchange;
+  /** Replicas that had left an open node when the list was made, and the exchanges until it is made again. */
+  #evicted: number[] = [];
+  #evictedFor = 0;
 
   constructor(packing: Packing) {
     this.#packing = packing;
@@ -67,7 +70,10 @@ export class Annealing {
     this.#exchange.temperature = TEMPERATURE;
   }
 
-  /** @param focus every `focus`-th exchange starts on an overloaded node; with 1, the run ends when there is none */
+  /**
+   * @param focus every `focus`-th exchange starts on an overloaded node; with 1, the run ends when there is none. The
+   * others start with an evicted replica, because only its return saves a move.
+   */
   *#run(exchanges: number, focus: number): Task<void> {
     for (let left = Math.ceil(exchanges); left > 0; left -= EXCHANGES_AT_ONCE) {
       this.#batch(Math.min(left, EXCHANGES_AT_ONCE), focus);
@@ -78,14 +84,32 @@ export class Annealing {
   #batch(exchanges: number, focus: number): void {
     const { random, open, overloaded, active } = this.#packing;
     if (active.length === 0) return;
+    const evicted = focus === 1 ? [] : this.#recentlyEvicted(exchanges);
+    const { node, replicas } = this.#packing;
     const sources = random.below(open.members.length);
     const targets = random.below(open.members.length);
     for (let n = 0; n < exchanges; n++) {
       const isOverloaded = overloaded.members.length > 0;
       if (focus === 1 && !isOverloaded) return;
       const members = isOverloaded && n % focus === 0 ? overloaded.members : active;
-      this.#exchange.tryFrom(pickNear(random, members, sources), targets);
+      const replica = n % focus > 0 && evicted.length > 0 ? pick(random, evicted) : -1;
+      if (replica >= 0 && node[replica] !== replicas.home[replica]) this.#exchange.tryWith(replica, targets);
+      else this.#exchange.tryFrom(pickNear(random, members, sources), targets);
     }
+  }
+
+  #recentlyEvicted(exchanges: number): readonly number[] {
+    const { node, open, replicas, active } = this.#packing;
+    this.#evictedFor -= exchanges;
+    if (this.#evictedFor >= 0) return this.#evicted;
+    const isActive = new Set(active);
+    this.#evicted = [];
+    for (let i = 0; i < node.length; i++)
+      if (node[i] !== replicas.home[i] && open.has(replicas.home[i]) && isActive.has(node[i]))
+        this.#evicted.push(i);
+    this.#evictedFor = node.length / 2;
+    this.#packing.evaluations += node.length >> 2;
+    return this.#evicted;
   }
 
   #resetPenalties(level: number): void {

@@ -6,7 +6,7 @@ import type { Packing } from './packing.ts';
 /** Changing the witness is slow, so only one exchange in this many may do it. */
 const WITNESS_EVERY = 16;
 /** Replicas of a node that are considered for ejection. */
-const MOST_SCANNED = 12;
+const MOST_SCANNED = 6;
 
 /**
  * The one move of the annealing: a replica goes to another node and ejects from there, to where it came from, whichever
@@ -41,16 +41,23 @@ export class Exchange {
     this.#targetFree = new Float64Array(resources);
   }
 
-  /** Tries one exchange that starts with a random replica of the node, and a target near a position of their list. */
+  /** Tries one exchange that starts with a random replica of the node. */
   tryFrom(source: number, position: number): void {
+    const packing = this.#packing;
+    const isEvicting = packing.random.below(8) === 0 && packing.options.evictions !== 'none';
+    const list = (isEvicting ? packing.stayers : packing.visitors)[source];
+    if (list.length > 0) this.tryWith(pick(packing.random, list), position);
+    else packing.evaluations += 3;
+  }
+
+  /** Tries one exchange that sends the replica home, or to a target near a position of their list. */
+  tryWith(replica: number, position: number): void {
     const packing = this.#packing;
     const { random, replicas } = packing;
     const bits = random.below(2 ** 20);
     const mayEvict = packing.options.evictions !== 'none';
-    const list = ((bits & 7) === 0 && mayEvict ? packing.stayers : packing.visitors)[source];
     packing.evaluations += 3;
-    if (list.length === 0) return;
-    const replica = pick(random, list);
+    const source = packing.node[replica];
     const home = replicas.home[replica];
     const group = replicas.group[replica];
     if (packing.evictions.fixed[replica]) return;
@@ -63,9 +70,9 @@ export class Exchange {
     if (target === source || !(goesHome || this.#isCheap(replica, target))) return;
     const threshold = this.temperature * EXPONENTIAL[bits >> 10];
     let change = this.#begin(replica, source, target);
-    if (change > 0) change += this.#eject(packing.visitors[target], replica);
+    if (change > 0) change += this.#eject(packing.visitors[target], replica, change);
     if (change > 1 && mayEvict && (goesHome || (bits & 0x300) === 0))
-      change += this.#eject(packing.stayers[target], replica);
+      change += this.#eject(packing.stayers[target], replica, change);
     if (change <= threshold) this.#apply(replica, threshold - change + this.#traffic);
   }
 
@@ -97,14 +104,15 @@ export class Exchange {
     return change;
   }
 
-  /** @returns the change of energy */
-  #eject(list: readonly number[], arrived: number): number {
+  /** Ejects replicas until the exchange costs nothing. @returns the change of energy */
+  #eject(list: readonly number[], arrived: number, cost: number): number {
     const packing = this.#packing;
     const { size, home } = packing.replicas;
     const source = this.#source;
     const scanned = Math.min(list.length, MOST_SCANNED);
     let total = 0;
-    for (let n = 0, at = packing.random.below(list.length); n < scanned; n++, at++) {
+    let n = 0;
+    for (let at = packing.random.below(list.length); n < scanned && cost + total > 0; n++, at++) {
       const replica = list[at < list.length ? at : at - list.length];
       // Swapping equal replicas changes nothing, unless one of them returns home.
       if (size[replica] === size[arrived] && home[replica] !== source && home[arrived] !== this.#target)
@@ -120,7 +128,7 @@ export class Exchange {
       this.#ejected[this.#ejections++] = replica;
       total += change;
     }
-    packing.evaluations += scanned;
+    packing.evaluations += n;
     return total;
   }
 

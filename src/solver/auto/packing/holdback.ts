@@ -11,7 +11,7 @@ import type { Packing } from './packing.ts';
 
 /** Times that the reserve is tested and the packing adjusted. */
 const MOST_ROUNDS = 16;
-const POLISH_PER_REPLICA = 20;
+const POLISH_PER_REPLICA = 6;
 const REPAIR_ROUNDS = 6;
 /** Holding back more capacity changes where a scenario's first pods go, so the scenario is repeated. */
 const MOST_REPEATS = 4;
