@@ -11,8 +11,9 @@ interface Memo {
   readonly orders: Map<number, readonly Order[]>;
 }
 
-/** In a cluster of so few nodes, orders differ more, and the strictest seldom costs a whole node. */
+/** In a cluster of so few nodes, one order says little about the next, and more orders are cheap to try. */
 const FEW_NODES = 24;
+const SHUFFLES = Array.from({ length: 12 }, (_, seed) => seed);
 
 const memos = new WeakMap<Reserve, Memo>();
 
@@ -32,9 +33,11 @@ export function requiredOrders(problem: ReservedProblem, scenario: Scenario): re
   const { start, orders } = memoOf(problem);
   if (!orders.has(lost)) {
     const before = lost < 0 ? podsOf(problem).growth : lossOf(problem.reserve, lost, start.residents[lost]);
-    const unfavourable = (['overcrowding', 'crowding', 'cautious'] as const).slice(
-      start.nodes.length <= FEW_NODES ? 0 : 1,
-    );
+    const unfavourable: Order[] = [
+      'crowding',
+      'cautious',
+      ...(start.nodes.length <= FEW_NODES ? SHUFFLES : []),
+    ];
     orders.set(
       lost,
       unfavourable.filter((order) => start.run(before, order).pending.length === 0),
@@ -62,7 +65,12 @@ export function failureOf(simulation: Simulation, scenario: Scenario): Failure |
 
 /** A run that binds every pod, if there is one. */
 export function successfulRun(simulation: Simulation, scenario: Scenario): Run | undefined {
-  for (const order of ['cautious', 'spread', 'tight', 'crowding', 'overcrowding'] as const) {
+  for (const order of [
+    'cautious',
+    'spread',
+    'tight',
+    ...requiredOrders(simulation.problem, scenario),
+  ] as const) {
     const run = simulation.run(scenario, order);
     if (run.pending.length === 0) return run;
   }

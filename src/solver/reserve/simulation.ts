@@ -1,5 +1,6 @@
 import type { PodFilter } from '../../model/problem/reserve-form.ts';
 import { applyRows, initialProgress } from '../progress.ts';
+import { Rng } from '../rng.ts';
 import type { ScheduleRow } from '../schedule.ts';
 import {
   lossOf,
@@ -18,11 +19,11 @@ import {
  * - `cautious`: the smallest pods first, each on the emptiest node. It leaves the least room for large pods.
  * - `crowding`: restricted pods late. The others prefer a zone with few replicas of their workload, as they do under the
  *   default topology spread. That is usually the lost node's zone, whose room the restricted pods need.
- * - `overcrowding`: restricted pods last, and all others lean to that zone.
+ * - A number: the same choice of nodes, in a random order with this seed in which restricted pods tend to be late.
  *
  * The other two take the largest pods first.
  */
-export type Order = 'cautious' | 'crowding' | 'overcrowding' | 'spread' | 'tight';
+export type Order = 'cautious' | 'crowding' | number | 'spread' | 'tight';
 
 export interface Run {
   /** In the order of binding. */
@@ -37,11 +38,8 @@ export type MakeRoom = (pod: Pod, allows: (node: number) => boolean) => number;
 const COMPARED = 16;
 /** Under the default topology spread, a replica in a node's zone weighs about as much as this share of the node in use. */
 const REPLICA_IN_ZONE = 0.4;
-/** Every `late`-th unrestricted pod waits for the restricted ones, and the lost node's zone seems emptier by `bias`. */
-const CROWDS: Partial<Record<Order, { readonly late: number; readonly bias: number }>> = {
-  crowding: { late: 4, bias: 0 },
-  overcrowding: { late: Number.POSITIVE_INFINITY, bias: 0.15 },
-};
+/** In the order `crowding`, one unrestricted pod in this many waits for the restricted ones. */
+const LATE_EVERY = 4;
 /** Evaluations after which an exhaustive search for a binding gives up. */
 const MOST_EXHAUSTIVE = 200_000;
 /** Evaluations of a node or pod per work unit. */
@@ -147,7 +145,7 @@ export class Simulation {
     const tryAll = (waiting: readonly Pod[], last?: MakeRoom): Pod[] =>
       waiting.filter((pod) => {
         const allows = this.#filterOf(pod, lost);
-        let node = this.#choose(pod, allows, order, lost);
+        let node = this.#choose(pod, allows, order);
         if (node < 0 && last) node = last(pod, allows);
         if (node < 0) return true;
         this.#take(pod, node, 1);
@@ -206,11 +204,15 @@ export class Simulation {
 
   #queue(scenario: Scenario, order: Order): readonly Pod[] {
     const { pods } = scenario;
-    const crowd = CROWDS[order];
-    if (!crowd) return order === 'cautious' ? pods : pods.toReversed();
+    if (!followsScheduler(order)) return order === 'cautious' ? pods : pods.toReversed();
     const isRestricted = restrictedIn(scenario);
+    if (typeof order === 'number') {
+      const random = new Rng(Math.imul(order + 1, 0x9e3779b1));
+      const ranked = pods.map((pod) => ({ pod, rank: random.below(1000) + (isRestricted(pod) ? 500 : 0) }));
+      return ranked.sort((a, b) => a.rank - b.rank).map(({ pod }) => pod);
+    }
     const others = pods.filter((pod) => !isRestricted(pod)).reverse();
-    const isLate = (_: Pod, i: number): boolean => (i + 1) % crowd.late === 0;
+    const isLate = (_: Pod, i: number): boolean => (i + 1) % LATE_EVERY === 0;
     return [
       ...others.filter((pod, i) => !isLate(pod, i)),
       ...pods.filter(isRestricted),
@@ -218,17 +220,11 @@ export class Simulation {
     ];
   }
 
-  #choose(
-    { workload, leastShare }: Pod,
-    allows: (node: number) => boolean,
-    order: Order,
-    lost: number,
-  ): number {
-    const { resources, demand, location } = this.problem;
+  #choose({ workload, leastShare }: Pod, allows: (node: number) => boolean, order: Order): number {
+    const { resources, demand } = this.problem;
     const { nodes, free, taken } = this;
     const row = workload * resources;
-    const crowd = CROWDS[order];
-    const home = lost < 0 ? -1 : location[lost];
+    const isScored = followsScheduler(order);
     let best = -1;
     let bestScore = 0;
     let i = 0;
@@ -238,8 +234,8 @@ export class Simulation {
       let k = 0;
       while (k < resources && demand[row + k] <= free[at + k] - taken[at + k]) k++;
       if (k < resources || !allows(nodes[i])) continue;
-      const score = crowd
-        ? this.#schedulerScore(workload, nodes[i]) + crowd.bias * Number(location[nodes[i]] === home)
+      const score = isScored
+        ? this.#schedulerScore(workload, nodes[i])
         : (order === 'tight' ? -1 : 1) * this.replicasFitting(nodes[i]);
       this.#evaluations += 2;
       if (best >= 0 && score <= bestScore) continue;
@@ -317,4 +313,8 @@ export class Simulation {
       this.#evaluations += 3;
     }
   }
+}
+
+function followsScheduler(order: Order): boolean {
+  return order === 'crowding' || typeof order === 'number';
 }
