@@ -19,10 +19,7 @@ export function* relaxStage(context: Context, state: State): Task<StageEnd> {
   const [value] = levelsOf(problem, scoreOf(problem, state.best));
   const promising = prospects.filter(({ expected }, i) => i === 0 || (isFresh && expected < value));
   const relaxed = context.relaxed(promising.length > 0 ? inTurn(promising, stages).index : undefined);
-  const fresh = {
-    ...initialState(relaxed.problem),
-    attempts: [{ ...initialAttempts(relaxed.problem, true), effort: FINAL_RULES.relaxEffort }],
-  };
+  const fresh = { ...initialState(relaxed.problem), attempts: [initialAttempts(relaxed.problem, true)] };
   const last = state.relaxed ?? { ...fresh, best: state.best };
   // Benders cuts hold with and without the final rules.
   const own = { ...(isFresh && stages > 0 ? fresh : last), cuts: state.cuts, stages, random };

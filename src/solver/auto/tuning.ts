@@ -29,8 +29,8 @@ export const BUDGET: Readonly<Record<'plain' | 'fixedFleet' | 'newNodes', Budget
   },
   fixedFleet: {
     least: 0,
-    base: 600_000,
-    perReplica: 180,
+    base: 550_000,
+    perReplica: 300,
     perPool: 70_000,
     most: 4_000_000,
     unitsPerGap: 3e7,
@@ -39,8 +39,8 @@ export const BUDGET: Readonly<Record<'plain' | 'fixedFleet' | 'newNodes', Budget
   },
   newNodes: {
     least: 0,
-    base: 500_000,
-    perReplica: 120,
+    base: 450_000,
+    perReplica: 250,
     perPool: 50_000,
     most: 10_000_000,
     unitsPerGap: 3e7,
@@ -99,8 +99,6 @@ export const FINAL_RULES = {
   /** On a small problem, it makes at least this many more. */
   freshAttempts: 5,
   relaxShare: { small: 0.45, large: 0.9 },
-  /** Exchanges per replica of its first attempt. */
-  relaxEffort: 20,
   attempts: { effort: 16, mostEffort: 16, isTight: true, isWarm: true },
   /** Above this gap, some attempts do without new nodes. */
   catalogDoubtGap: 0.06,
