@@ -148,7 +148,7 @@ function isCloseEnough(problem: Problem, state: State): boolean {
 function packShare(context: Context, state: State): number {
   const { problem } = context;
   if (isCloseEnough(problem, state)) return 0;
-  if (!isProvable(problem)) return hasSmallPools(context) ? 0.1 : 0.6;
+  if (!isProvable(problem)) return hasSmallPools(context) ? 0.03 : 0.6;
   // A small proof finds the best plan sooner than more packing would.
   return problem.movableReplicas <= 32 && proofShare(context) === ALWAYS ? 0.02 : 0.25;
 }
@@ -195,7 +195,7 @@ export const PHASES: readonly PipelinePhase[] = [
     stage: enumerateStage,
   },
   prove(proofShare),
-  pack((context) => (hasSmallPools(context) ? 0.2 : hasFinalRules(context.problem) ? 0 : 0.5)),
+  pack((context) => (hasSmallPools(context) ? 0.4 : hasFinalRules(context.problem) ? 0 : 0.5)),
   prove(({ isExhaustive }) => (isExhaustive ? ALWAYS : 0)),
   pack(({ problem, isExhaustive }, state) =>
     isExhaustive && state.attempts[0].idle < 100 && gapOf(problem, state) > 0 ? ALWAYS : 0,
