@@ -1,9 +1,9 @@
 /** What no plan can do for pending pods. The bounds count capacity and node constraints, and ignore all other rules. */
 import type { PendingPods } from '../../model/problem/room-form.ts';
+import { sum } from '../auto/selection/node-classes.ts';
 import { leastEvictions, movableSizes } from './eviction.ts';
 import { Layout, type RoomProblem } from './layout.ts';
 
-const sum = (amounts: readonly number[]): number => amounts.reduce((a, b) => a + b, 0);
 const gcd = (a: number, b: number): number => (b === 0 ? a : gcd(b, a % b));
 /** Beyond these many kinds of pods, or multiples of their common size, the bound on moves is coarser. */
 const [MOST_KINDS, EXACT_STEPS] = [16, 256];
