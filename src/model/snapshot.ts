@@ -69,6 +69,7 @@ export const Node = z
         'starting',
         'system-pool',
         'capacity-buffer',
+        'unmanaged',
       ])
       .optional()
       .describe('Why the node is not removable. For display only.'),

@@ -52,6 +52,7 @@ const RETAINED: Readonly<Record<string, string>> = {
   virtual: 'it is a virtual node',
   annotation: 'it is marked against removal',
   'local-data': 'it holds a local volume',
+  unmanaged: 'the autoscaler that removes emptied nodes does not manage it',
 };
 
 /** A reason for every node that the plan does not remove. */

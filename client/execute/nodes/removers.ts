@@ -44,6 +44,8 @@ export function withRemover(
   const foreign = foreignNodes(nodes, remover);
   return {
     ...snapshot,
-    nodes: snapshot.nodes.map((node) => (foreign.has(node.name) ? { ...node, removable: false } : node)),
+    nodes: snapshot.nodes.map((node) =>
+      foreign.has(node.name) ? { removableReason: 'unmanaged', ...node, removable: false } : node,
+    ),
   };
 }

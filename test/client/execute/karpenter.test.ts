@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { type NodePool, nodeClaimsFor } from '../../../client/execute/nodes/karpenter.ts';
+import { withRemover } from '../../../client/execute/nodes/removers.ts';
 
 const NODE = {
   name: 'small-new-1',
@@ -71,4 +72,27 @@ test("a claim labels every custom requirement, and Karpenter's Gte is understood
     );
   expect(claim('6')).toMatchObject([{ metadata: { labels: { team: 'red', 'example.com/tier': 'restow' } } }]);
   expect(() => claim('5')).toThrow('no NodePool');
+});
+
+test('a node that Karpenter does not manage stays, and keeps a reason that it has', () => {
+  const node = (name: string, facts = {}) => ({ name, allocatable: { cpu: '2' }, ...facts });
+  const snapshot = {
+    nodes: [
+      node('own'),
+      node('static'),
+      node('master', { removable: false, removableReason: 'control-plane' }),
+    ],
+    workloads: [],
+  };
+  const objects = [
+    { metadata: { name: 'own', finalizers: ['karpenter.sh/termination'] } },
+    { metadata: { name: 'static' } },
+    { metadata: { name: 'master' } },
+  ];
+  const { nodes } = withRemover(snapshot, objects, 'karpenter');
+  expect(nodes.map(({ removable, removableReason }) => [removable, removableReason])).toEqual([
+    [undefined, undefined],
+    [false, 'unmanaged'],
+    [false, 'control-plane'],
+  ]);
 });
