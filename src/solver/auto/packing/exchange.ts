@@ -112,11 +112,15 @@ export class Exchange {
     const scanned = Math.min(list.length, MOST_SCANNED);
     let total = 0;
     let n = 0;
+    // An ejection gains no more than the target's overload costs, unless it goes home or to a better place.
+    const mayPay =
+      this.#hasPlaceCosts || this.#targetPenalty() > Number(list === packing.stayers[this.#target]);
+    // Swapping equal replicas changes nothing, unless one of them returns home.
+    const sameSize = home[arrived] === this.#target ? -1 : size[arrived];
     for (let at = packing.random.below(list.length); n < scanned && cost + total > 0; n++, at++) {
       const replica = list[at < list.length ? at : at - list.length];
-      // Swapping equal replicas changes nothing, unless one of them returns home.
-      if (size[replica] === size[arrived] && home[replica] !== source && home[arrived] !== this.#target)
-        continue;
+      const isVain = !mayPay || size[replica] === sameSize;
+      if (isVain && home[replica] !== source) continue;
       let change = this.#changeOf(replica, -1);
       if (change > -1e-9 || packing.evictions.fixed[replica]) continue;
       const traffic = this.#trafficOf(replica, this.#target, source);
@@ -129,6 +133,14 @@ export class Exchange {
       total += change;
     }
     packing.evaluations += n;
+    return total;
+  }
+
+  #targetPenalty(): number {
+    const free = this.#targetFree;
+    let total = 0;
+    for (let k = 0, at = this.#target * free.length; k < free.length; k++, at++)
+      if (free[k] < 0) total -= this.penalty[at] * free[k];
     return total;
   }
 

@@ -1,5 +1,6 @@
 const FEASIBILITY = 1e-8;
 const SMALLEST_PIVOT = 1e-8;
+const NEGLIGIBLE = 1e-14;
 /** A dual ray is followed this far, so that an infeasible program gets a bound above any cutoff. */
 const RAY_LENGTH = 1e7;
 /** Relative error allowed for in the sums of `bound`: above 2^-53 times the longest of them. */
@@ -25,6 +26,7 @@ export class DualSimplex {
   readonly #nonBasic: Int32Array;
   readonly #reduced: Float64Array;
   readonly #ratio: Float64Array;
+  readonly #support: Int32Array;
   #ray: { row: number; sign: number } | undefined;
 
   constructor(cost: Float64Array, lower: Iterable<number>, upper: Iterable<number>) {
@@ -35,6 +37,7 @@ export class DualSimplex {
     this.#nonBasic = Int32Array.from(cost.keys());
     // Perturbed against cycling. `bound` uses the true costs.
     this.#reduced = cost.map((one, j) => one + 1e-10 * (1 + ((j * 7919) % 101) / 101));
+    this.#support = new Int32Array(cost.length);
     this.#ratio = new Float64Array(cost.length);
   }
 
@@ -190,12 +193,18 @@ export class DualSimplex {
     const inverse = 1 / line[column];
     for (let j = 0; j < line.length; j++) line[j] *= -inverse;
     line[column] = inverse;
+    // Most entries of a flow program's line are zero.
+    const support = this.#support;
+    let entries = 0;
+    for (let j = 0; j < line.length; j++) if (Math.abs(line[j]) > NEGLIGIBLE) support[entries++] = j;
     for (let i = 0; i <= this.#tableau.length; i++) {
       if (i === row) continue;
       const other = i < this.#tableau.length ? this.#tableau[i] : this.#reduced;
       const factor = other[column];
       other[column] = 0;
-      if (Math.abs(factor) > 1e-14) this.#addMultiple(other, line, factor);
+      if (Math.abs(factor) <= NEGLIGIBLE) continue;
+      for (let at = 0; at < entries; at++) other[support[at]] += factor * line[support[at]];
+      this.operations += line.length;
     }
     [this.#basic[row], this.#nonBasic[column]] = [this.#nonBasic[column], this.#basic[row]];
   }
