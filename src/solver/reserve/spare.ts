@@ -19,7 +19,10 @@ const FEW_CANDIDATES = 6;
 const MOST_KINDS = 36;
 /** Work units for finding cheaper spare nodes, as a multiple of a test of all scenarios, and at least. */
 const SHRINKING = { tests: 8, least: 5000 };
+/** Sets of one node per zone from which the growth starts again, each below a share of the best price. */
+const RESTARTS = { most: 2, priceShare: 0.85 };
 
+const openable = new WeakMap<Reserve, ReadonlySet<number>>();
 const verdicts = new WeakMap<Reserve, WeakMap<Schedule, Verdict>>();
 
 export function verdictOn(problem: ReservedProblem, schedule: Schedule): Verdict {
@@ -52,11 +55,15 @@ export function lenientVerdictOn(problem: ReservedProblem, schedule: Schedule): 
 }
 
 /** The nodes that a plan may open. */
-export function newNodesOf({ open, kept, reserve, groupNode }: ReservedProblem): Set<number> {
+export function newNodesOf({ open, kept, reserve, groupNode }: ReservedProblem): ReadonlySet<number> {
+  const known = openable.get(reserve);
+  if (known) return known;
   const occupied = new Set(groupNode);
   const isNew = (node: number): boolean =>
     open[node] === 1 && !kept[node] && !reserve.spareable[node] && !occupied.has(node);
-  return new Set([...open.keys()].filter(isNew));
+  const nodes = new Set([...open.keys()].filter(isNew));
+  openable.set(reserve, nodes);
+  return nodes;
 }
 
 /** The new nodes among the cheapest spares, if new nodes could be spares. */
@@ -102,17 +109,35 @@ class SpareSearch {
   cheapest(): number[] | undefined {
     if (this.#candidates.length <= FEW_CANDIDATES)
       return subsetsOf(this.#problem, this.#candidates).find((spare) => !this.#failing(spare));
-    const enough = this.#grown() ?? (this.#failing(this.#candidates) ? undefined : this.#candidates);
-    return enough && this.#shrunk(enough);
+    const enough = this.#grown([]) ?? (this.#failing(this.#candidates) ? undefined : this.#candidates);
+    if (!enough?.length) return enough;
+    // Growth from nothing collects small nodes, whose room is too scattered for large pods.
+    const starts = this.#onePerZone().filter(
+      (spare) => priceOf(this.#problem, spare) < priceOf(this.#problem, enough),
+    );
+    let best = starts.find((spare) => !this.#failing(spare)) ?? enough;
+    const cheaper = starts.filter(
+      (spare) => priceOf(this.#problem, spare) < RESTARTS.priceShare * priceOf(this.#problem, best),
+    );
+    for (const start of cheaper.slice(-RESTARTS.most))
+      best = this.#grown(start, priceOf(this.#problem, best)) ?? best;
+    return this.#shrunk(best);
   }
 
-  /** Adds, for one failing scenario after another, the node that places most of its pods for the price. */
-  #grown(): number[] | undefined {
-    const spare: number[] = [];
+  /** For each type of node, one in every zone; the cheapest first. */
+  #onePerZone(): number[][] {
+    const types = Map.groupBy(this.#oneOfEachKind([]), (node) => this.#kindOf(node).split('@')[0]);
+    return [...types.values()].sort((a, b) => priceOf(this.#problem, a) - priceOf(this.#problem, b));
+  }
+
+  /** Adds, for one failing scenario after another, the node that places most of its pods for the price. It stays below the limit. */
+  #grown(start: readonly number[], limit = Number.POSITIVE_INFINITY): number[] | undefined {
+    const spare = [...start];
     for (let failing = this.#failing(spare); failing; failing = this.#failing(spare)) {
       const before = this.#pendingSize(failing, spare);
       let [best, most] = [-1, 0];
       for (const node of this.#oneOfEachKind(spare, failing)) {
+        if (priceOf(this.#problem, [...spare, node]) >= limit) continue;
         const gain =
           (before - this.#pendingSize(failing, [...spare, node])) / (this.#problem.price[node] + 1);
         if (gain > most) [best, most] = [node, gain];
@@ -188,12 +213,13 @@ class SpareSearch {
       .map(({ node }) => node);
   }
 
+  /** The node's type, `@`, and its zones. */
   #kindOf(node: number): string {
     const { price, resources, reserve } = this.#problem;
     const capacity = reserve.capacity.subarray(node * resources, (node + 1) * resources);
     const kind =
       this.#kinds.get(node) ??
-      `${price[node]} ${capacity} ${podsOf(this.#problem).zonings.map((domainOf) => domainOf[node])}`;
+      `${price[node]} ${capacity}@${podsOf(this.#problem).zonings.map((domainOf) => domainOf[node])}`;
     this.#kinds.set(node, kind);
     return kind;
   }
