@@ -1,6 +1,7 @@
-import type { Problem } from '../../model/problem.ts';
+import { hasLatencyLimits, type Problem } from '../../model/problem.ts';
 import type { Engine } from '../highs.ts';
-import { withoutFinalRules } from '../objective.ts';
+import { hasPlacementCosts } from '../levels.ts';
+import { hasFinalRules, withoutFinalRules } from '../objective.ts';
 import { type Cells, cellsOf } from './locations/cells.ts';
 import { type Replicas, replicasOf } from './packing/replicas.ts';
 import { relaxedModel, type SelectionModel, selectionModel } from './selection/master.ts';
@@ -25,6 +26,17 @@ export class Context {
     this.problem = problem;
     this.engine = engine;
     this.isExhaustive = isExhaustive;
+  }
+
+  /** Whether attempts are few and short, as they are under final rules. */
+  get isBrief(): boolean {
+    return this.isRelaxation || hasFinalRules(this.problem);
+  }
+
+  /** Whether an attempt also ends each search early. Only moves and overload may count then, because it watches no other cost. */
+  get isHurried(): boolean {
+    const { problem } = this;
+    return this.isBrief && !problem.repair && !hasPlacementCosts(problem) && !hasLatencyLimits(problem);
   }
 
   get model(): SelectionModel {

@@ -1,6 +1,14 @@
 import { hasLatencyLimits, type Problem } from '../../model/problem.ts';
 import { hasFinalRules, hasFixedFleet } from '../objective.ts';
-import { BUDGET, type Budget, GAIN_FACTOR, LEAST_GAIN, LEAST_WORTH, OVERTIME } from './tuning.ts';
+import {
+  BUDGET,
+  type Budget,
+  FURTHER_OVERTIME,
+  GAIN_FACTOR,
+  LEAST_GAIN,
+  LEAST_WORTH,
+  OVERTIME,
+} from './tuning.ts';
 
 /**
  * The one rule for spending work at the default limit. Closing 1% of the objective is worth `unitsPerGap / 100` work
@@ -42,7 +50,8 @@ export function isWorthMore(
     most,
     Math.max(least, base + perReplica * problem.movableReplicas + perPool * pools),
   );
-  const budget = gap > OVERTIME.gap ? OVERTIME.factor * usual : usual;
+  const overtimes = budgetFor(problem) === BUDGET.newNodes ? [OVERTIME, FURTHER_OVERTIME] : [OVERTIME];
+  const budget = overtimes.reduce((units, one) => (gap > one.gap ? one.factor * units : units), usual);
   const worth = share * Math.max((gap - enoughGap) * unitsPerGap, LEAST_WORTH);
   // Under final rules, one attempt on a large problem can cost more than the whole gap is worth.
   const risked = unpaid + (enoughGap > 0 ? last / 2 : 0);

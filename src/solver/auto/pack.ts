@@ -9,6 +9,7 @@ import type { Cells } from './locations/cells.ts';
 import { LocationSearch } from './locations/location-search.ts';
 import { relocate } from './locations/relocate.ts';
 import { Annealing } from './packing/anneal.ts';
+import { Forecast } from './packing/forecast.ts';
 import { improveNodes, keepHome, removeOverload } from './packing/node-search.ts';
 import { changeNodes, replaceHeld } from './packing/open-close.ts';
 import { orderMoves } from './packing/order.ts';
@@ -16,10 +17,10 @@ import { Packing, type PackingOptions } from './packing/packing.ts';
 import { unlock } from './packing/unlock.ts';
 import { reserveGuesses } from './selection/guesses.ts';
 import { NodeChoice } from './selection/node-choice.ts';
-import { type Attempts, guidingAlpha, offer, type State } from './state.ts';
+import { type Attempts, guidingAlpha, isRefining, offer, type State } from './state.ts';
 import { steeringFor } from './steering.ts';
 import { chooseScope, chooseTarget, learn, type Scope } from './target.ts';
-import { inTurn, ORDERING_ROUNDS, SMALL, VARIATION } from './tuning.ts';
+import { HURRIED, inTurn, ORDERING_ROUNDS, SMALL, VARIATION } from './tuning.ts';
 
 /** Work units of one location search at most. */
 const MOST_LOCATING = 1_300_000;
@@ -52,7 +53,9 @@ function* attempt(context: Context, state: State, scope: Scope): Task<void> {
   const random = new Rng(state.random);
   const alpha = guidingAlpha(problem);
   const before = weigh(scoreOf(problem, state.best), alpha);
-  const isWarm = attempts.isWarm && (state.best.length > 0 || hasPlacementCosts(problem));
+  const isWarm =
+    (attempts.isWarm || isRefining(problem, state)) && (state.best.length > 0 || hasPlacementCosts(problem));
+  if (context.isHurried) attempts.margin = Math.min(attempts.margin, HURRIED.mostMargin);
   const target = isWarm ? undefined : yield* chooseTarget(context, state, scope, alpha);
   yield 200 + problem.groups + problem.nodes;
   const slots = target?.at(-1) ?? evaluate(problem, state.best).slots;
@@ -72,11 +75,15 @@ function* attempt(context: Context, state: State, scope: Scope): Task<void> {
     !isPromising ||
     (yield* fill(context, state, packing, {
       isWarm: !target,
+      anneals: !!target || inTurn(VARIATION.reanneals, context.isHurried ? attempts.idle : random.below(2)),
       cutoff,
       slotCost: alpha * slots,
       exchanges,
     }));
-  if (packing.heldBack.size > 0 && !pool) attempts.heldBack = totalHeldBack(packing);
+  if (packing.heldBack.size > 0 && !pool) {
+    attempts.heldBack = totalHeldBack(packing);
+    attempts.losses = inLargestNodes(packing, attempts.heldBack);
+  }
   if (!isPacked && options.evictions === 'direct') attempts.isTight = true;
   const gain = before - weigh(scoreOf(problem, state.best), alpha);
   learn(
@@ -123,6 +130,7 @@ function exchangesFor({ problem, cells }: Context, { pool, attempts }: Scope): n
 
 interface Filling {
   readonly isWarm: boolean;
+  readonly anneals: boolean;
   /** The value of the packing at which it would match the incumbent without any slot. */
   readonly cutoff: number;
   readonly slotCost: number;
@@ -134,20 +142,26 @@ interface Filling {
  * @returns whether the nodes were enough
  */
 function* fill(
-  { model }: Context,
+  { model, isHurried }: Context,
   state: State,
   packing: Packing,
-  { isWarm, cutoff, slotCost, exchanges }: Filling,
+  { isWarm, anneals, cutoff, slotCost, exchanges }: Filling,
 ): Task<boolean> {
-  const annealing = new Annealing(packing);
+  const annealing = new Annealing(packing, isHurried);
   const steering = steeringFor(packing);
   const secure = (): Task<boolean> => steering.secure(annealing, cutoff + slotCost);
   yield* steering.estimate(isWarm);
   if (packing.options.evictions === 'chained') yield* unlock(packing, 0.2 + 0.1 * packing.random.below(5));
-  if (!isWarm || packing.random.below(2) === 0) yield* annealing.anneal(exchanges);
-  const isRelieved = yield* annealing.relieve(exchanges / 2);
   const chosen = packing.open.members.length;
-  const isValid = (yield* removeOverload(packing, annealing, cutoff)) && (yield* secure());
+  const forecast = isHurried ? new Forecast(packing, model, cutoff + slotCost) : undefined;
+  const penalty = HURRIED.penalty[isWarm ? 'warm' : 'cold'];
+  if (anneals) yield* annealing.anneal(exchanges, forecast && penalty, forecast);
+  if (forecast?.isHopeless) return packing.open.members.length === chosen;
+  const isRelieved = yield* annealing.relieve(exchanges / 2);
+  const fits = yield* removeOverload(packing, annealing, cutoff);
+  // Polishing may break the final rules, so under them it comes first.
+  if (fits && steering.isStrict) yield* annealing.polish(exchanges / 4);
+  const isValid = fits && (yield* secure());
   const isPacked = isRelieved && packing.open.members.length === chosen;
   if (!isValid) return isPacked && !steering.isStrict;
   yield* improveNodes(
@@ -158,11 +172,8 @@ function* fill(
     exchanges / (isWarm ? 4 : 20),
     () => steering.repair(annealing),
   );
-  // Polishing may break the final rules for good, so the plan is offered before it too.
-  if (steering.isStrict && packing.value < cutoff) yield* schedule(state, packing, annealing, secure);
-  yield* annealing.polish(exchanges / 4);
-  if (packing.value <= cutoff + slotCost && (yield* secure()))
-    yield* schedule(state, packing, annealing, secure);
+  if (!steering.isStrict) yield* annealing.polish(exchanges / 4);
+  if (packing.value <= cutoff + slotCost) yield* schedule(state, packing, annealing, secure);
   return isPacked;
 }
 
@@ -202,6 +213,16 @@ function totalHeldBack({ problem, heldBack }: Packing): number[] {
   return problem.resourceNames.map((_, k) =>
     [...heldBack.values()].reduce((sum, amounts) => sum + amounts[k], 0),
   );
+}
+
+function inLargestNodes({ problem, replicas, open }: Packing, amounts: readonly number[]): number {
+  const worth = (row: ArrayLike<number>, at: number): number =>
+    replicas.scarcity.reduce((sum, each, k) => sum + each * row[at + k], 0);
+  const largest = open.members.reduce(
+    (most, n) => Math.max(most, worth(problem.capacity, n * problem.resources)),
+    0,
+  );
+  return worth(amounts, 0) / largest || 1;
 }
 
 function weigh({ price, preferences, communication, moves, slots }: Score, alpha: number): number {

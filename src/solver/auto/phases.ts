@@ -18,9 +18,9 @@ import { proofOf, proverFor } from './prover.ts';
 import { relaxStage } from './relax.ts';
 import { selectAmongCases } from './selection/branch-and-bound.ts';
 import { hasLocations } from './selection/fleet.ts';
-import { gapOf, initialState, raiseBounds, type State } from './state.ts';
+import { gapOf, initialState, isRefining, raiseBounds, type State } from './state.ts';
 import { selectionWork } from './target.ts';
-import { BUDGET, DEFRAGMENT, ENUMERATION, FINAL_RULES, SMALL } from './tuning.ts';
+import { BUDGET, DEFRAGMENT, ENUMERATION, FINAL_RULES, REFINING, SMALL } from './tuning.ts';
 
 /** The share of a phase that is not subject to `effort.ts`. */
 const ALWAYS = Number.POSITIVE_INFINITY;
@@ -142,7 +142,9 @@ const relax = (isLate: boolean): PipelinePhase => ({
 
 function isCloseEnough(problem: Problem, state: State): boolean {
   if (!hasFinalRules(problem) || problem.groups <= SMALL) return false;
-  return gapOf(problem, state) < BUDGET[hasFixedFleet(problem) ? 'fixedFleet' : 'newNodes'].enoughGap;
+  const kind = hasFixedFleet(problem) ? 'fixedFleet' : 'newNodes';
+  if (isRefining(problem, state) && state.attempts[0].idle >= REFINING.patience[kind]) return true;
+  return gapOf(problem, state) < BUDGET[kind].enoughGap;
 }
 
 function packShare(context: Context, state: State): number {

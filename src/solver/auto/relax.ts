@@ -1,6 +1,6 @@
 /** The phase `relax`: packs as if there were no final rules, which is faster and tighter, and adds spare nodes for them. */
 import { mayArrive, type Schedule } from '../../model/problem.ts';
-import { evaluate, levelsOf } from '../levels.ts';
+import { better, evaluate, levelsOf } from '../levels.ts';
 import { scoreOf, spareWithNewNodes } from '../objective.ts';
 import { Rng } from '../rng.ts';
 import type { Task } from '../task.ts';
@@ -11,13 +11,18 @@ import { Packing } from './packing/packing.ts';
 import { gapOf, guidingAlpha, initialAttempts, initialState, offer, type State } from './state.ts';
 import { FINAL_RULES, inTurn, SMALL } from './tuning.ts';
 
+const SPARE_ROUNDS = 3;
+
 export function* relaxStage(context: Context, state: State): Task<StageEnd> {
   const { problem } = context;
   const { prospects = [], stages, random } = state;
   // A cheap attempt can afford to start over with another size of nodes. A long one builds on the last.
   const isFresh = problem.groups <= SMALL || !state.relaxed;
   const [value] = levelsOf(problem, scoreOf(problem, state.best));
-  const promising = prospects.filter(({ expected }, i) => i === 0 || (isFresh && expected < value));
+  const promising = prospects.filter(
+    ({ expected }, i) =>
+      i === 0 || expected < (isFresh ? value : (1 + FINAL_RULES.nearProspect) * prospects[0].expected),
+  );
   const relaxed = context.relaxed(promising.length > 0 ? inTurn(promising, stages).index : undefined);
   const fresh = { ...initialState(relaxed.problem), attempts: [initialAttempts(relaxed.problem, true)] };
   const last = state.relaxed ?? { ...fresh, best: state.best };
@@ -28,19 +33,37 @@ export function* relaxStage(context: Context, state: State): Task<StageEnd> {
   const [before, gap] = [own.best, gapOf(problem, state)];
   yield* packStage(relaxed, own);
   Object.assign(state, { random: own.random, relaxed: { ...own, cuts: [] } });
-  if (own.best !== before) {
-    yield* offer(problem, state, own.best);
-    yield* offerWithNewSpares(context, state, own.best);
-  }
+  if (own.best !== before) yield* offerWithSpares(context, state, own.best);
+  const freshAttempts = FINAL_RULES.freshAttempts[gap > FINAL_RULES.catalogDoubtGap ? 'doubtful' : 'usual'];
   const isIdle = gap - gapOf(problem, state) < FINAL_RULES.leastGain;
-  return { isLast: isIdle && stages >= (isFresh ? FINAL_RULES.freshAttempts : 1) };
+  const isTight =
+    problem.groups > SMALL && gapOf(relaxed.problem, { ...own, bounds: state.bounds }) < FINAL_RULES.tightGap;
+  return { isLast: isTight || (isIdle && stages >= (isFresh ? freshAttempts : 1)) };
+}
+
+/** The replica that opens a spare can tip a scenario, which then needs another spare. */
+function* offerWithSpares(context: Context, state: State, packed: Schedule): Task<void> {
+  const { problem } = context;
+  let schedule = packed;
+  for (let round = 0; round < SPARE_ROUNDS; round++) {
+    if (!better(problem, evaluate(problem, schedule), scoreOf(problem, state.best))) return;
+    const opened = yield* withNewSpares(context, state, schedule);
+    schedule = opened ?? schedule;
+    yield* offer(problem, state, schedule);
+    if (!opened) return;
+  }
+  yield* offer(problem, state, packed);
 }
 
 /** A new node is opened only for a replica, so each that serves as a spare gets the smallest one that may go there. */
-function* offerWithNewSpares({ problem, replicas }: Context, state: State, schedule: Schedule): Task<void> {
+function* withNewSpares(
+  { problem, replicas }: Context,
+  state: State,
+  schedule: Schedule,
+): Task<Schedule | undefined> {
   const { newNodes, work } = spareWithNewNodes(problem, schedule);
   yield work;
-  if (newNodes.length === 0) return;
+  if (newNodes.length === 0) return undefined;
   const options = {
     alpha: guidingAlpha(problem),
     evictions: 'direct',
@@ -59,5 +82,5 @@ function* offerWithNewSpares({ problem, replicas }: Context, state: State, sched
         packing.tryMove(replica, node),
     );
   }
-  yield* offer(problem, state, (yield* orderMoves(packing)).schedule);
+  return (yield* orderMoves(packing)).schedule;
 }

@@ -4,10 +4,10 @@ import { hasFinalRules, scoreOf, withinFinalRules } from '../objective.ts';
 import { seedOf } from '../rng.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import type { Task } from '../task.ts';
-import type { Effort } from './effort.ts';
+import { budgetFor, type Effort } from './effort.ts';
 import type { Prospect } from './selection/branch-and-bound.ts';
 import type { Inequality } from './selection/inequality.ts';
-import { BOLD_START, EFFORT, FINAL_RULES, MARGIN, SMALL } from './tuning.ts';
+import { BOLD_START, BUDGET, EFFORT, FINAL_RULES, MARGIN, REFINING, SMALL } from './tuning.ts';
 
 /** Everything that one stage of the pipeline hands to the next. */
 export interface State {
@@ -64,6 +64,8 @@ export interface Attempts {
   held: number[];
   /** The capacity that the last attempt held back for the reserve, by resource. */
   heldBack?: number[];
+  /** The same as a multiple of its largest node. */
+  losses?: number;
   /** Nodes of each column to try next, from the integer program of a pool or of the regions. */
   suggested?: number[] | undefined;
 }
@@ -119,6 +121,13 @@ export function raiseBounds(state: State, bounds: readonly number[]): void {
 export function gapOf(problem: Problem, { best, bounds }: State): number {
   const [value] = levelsOf(problem, scoreOf(problem, best));
   return (value - bounds[0]) / Math.max(1, problem.surcharge > 0 ? value % problem.surcharge : value);
+}
+
+/** Under final rules, a new choice of nodes seldom beats a fair plan for a large problem. Only that plan is improved. */
+export function isRefining(problem: Problem, state: State): boolean {
+  if (!hasFinalRules(problem) || problem.groups <= REFINING.groups || budgetFor(problem) === BUDGET.plain)
+    return false;
+  return state.pools.length === 0 && gapOf(problem, state) < REFINING.gap;
 }
 
 /** Where moves cost nothing they still break ties: all of them together weigh less than a small share of one node. */

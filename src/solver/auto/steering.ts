@@ -6,7 +6,7 @@ import { Holdback } from './packing/holdback.ts';
 import type { Packing } from './packing/packing.ts';
 
 export interface Steering {
-  /** Whether `secure` can fail, so that a packing which passed it is worth offering before it is changed again. */
+  /** Whether `secure` can fail, so that a packing which passed it must not be changed again. */
   readonly isStrict: boolean;
   /** Before the annealing. @param isWarm whether the packing keeps the rules already */
   estimate(isWarm: boolean): Task<void>;

@@ -7,10 +7,9 @@ import type { Task } from '../task.ts';
 import type { Context } from './context.ts';
 import { selectAmongCases, selectNodes } from './selection/branch-and-bound.ts';
 import { evenOutZones } from './selection/even-zones.ts';
-import type { Fleet } from './selection/fleet.ts';
 import { reserveGuesses, zoneGuesses } from './selection/guesses.ts';
 import { activity, type Inequality } from './selection/inequality.ts';
-import { type Goal, Master } from './selection/master.ts';
+import { type Goal, Master, type SelectionModel } from './selection/master.ts';
 import { countsOf } from './selection/node-choice.ts';
 import type { Pool } from './selection/pools.ts';
 import { type Attempts, gapOf, type State } from './state.ts';
@@ -85,7 +84,7 @@ export function* chooseTarget(
 }
 
 function* solveMaster(
-  { problem, model, isRelaxation }: Context,
+  { problem, model, isBrief }: Context,
   state: State,
   { pool, attempts }: Scope,
   alpha: number,
@@ -98,10 +97,10 @@ function* solveMaster(
   // A cut that is tight at the start, such as a full pool of GPUs, evidently needs no more slack than it has.
   const margin = (cut: Inequality): number =>
     cut.isCapacity ? Math.max(0, Math.min(attempts.margin * cut.least, activity(cut, start) - cut.least)) : 0;
-  let guesses = pool ? [] : guessesFor(model.fleet, attempts, state.stages);
-  const isBrief = hasFinalRules(problem) || isRelaxation;
+  let guesses = pool ? [] : guessesFor(model, attempts, state.stages);
   const factor = isBrief ? FINAL_RULES.selectionWork : Math.min(4, 1 + attempts.idle);
   const work = (selectionWork(problem) * factor) / (pool ? 4 : 1);
+  const { losses = FINAL_RULES.firstLosses } = attempts;
   let opensNone = doubtsCatalog(problem, state, pool);
   for (;;) {
     const goal: Goal = {
@@ -113,6 +112,7 @@ function* solveMaster(
         cuts: [...attempts.failures, ...guesses],
         learnsCuts: !isBrief,
         opensNone,
+        losses: Math.max(1, losses * inTurn(VARIATION.heldBackShare, attempts.idle)),
       },
     };
     const { point, isComplete } = yield* pool
@@ -123,19 +123,25 @@ function* solveMaster(
     if (opensNone) opensNone = false;
     else if (guesses.length > 0) guesses = [];
     else if (attempts.margin === 0) break;
-    else attempts.margin = narrower(attempts.margin);
+    else attempts.margin = narrower(attempts.margin, isBrief);
   }
   attempts.failures = [];
   attempts.held = [];
   return undefined;
 }
 
-function guessesFor(fleet: Fleet, { idle, heldBack }: Attempts, stages: number): Inequality[] {
+function guessesFor(
+  { fleet, lossCases }: SelectionModel,
+  { idle, heldBack }: Attempts,
+  stages: number,
+): Inequality[] {
   const isLarge = fleet.problem.groups > SMALL;
   const isGuessing = isLarge ? inTurn(VARIATION.guessesZones, idle) : stages % 3 < 2;
   return [
     ...(isGuessing ? zoneGuesses(fleet, isLarge) : []),
-    ...(heldBack ? reserveGuesses(fleet, heldBack, inTurn(VARIATION.heldBackShare, idle)) : []),
+    ...(heldBack && lossCases.length === 0
+      ? reserveGuesses(fleet, heldBack, inTurn(VARIATION.heldBackShare, idle))
+      : []),
   ];
 }
 
@@ -145,8 +151,8 @@ function doubtsCatalog(problem: Problem, state: State, pool: Pool | undefined): 
   return gapOf(problem, state) > FINAL_RULES.catalogDoubtGap && inTurn(VARIATION.opensNone, state.stages);
 }
 
-function narrower(margin: number): number {
-  return margin < MARGIN.least ? 0 : margin * MARGIN.narrowing;
+function narrower(margin: number, isBrief = false): number {
+  return margin < (isBrief ? MARGIN.first : MARGIN.least) ? 0 : margin * MARGIN.narrowing;
 }
 
 /** Success asks for less slack; failure for more, and for other nodes. The effort grows either way. */

@@ -39,17 +39,19 @@ export const BUDGET: Readonly<Record<'plain' | 'fixedFleet' | 'newNodes', Budget
   },
   newNodes: {
     least: 0,
-    base: 450_000,
-    perReplica: 250,
-    perPool: 50_000,
+    base: 280_000,
+    perReplica: 200,
+    perPool: 40_000,
     most: 10_000_000,
     unitsPerGap: 3e7,
     enoughGap: 0.03,
-    patience: 8,
+    patience: 16,
   },
 };
 /** While the gap is above this, the budget is larger by a factor. */
 export const OVERTIME = { gap: 0.05, factor: 1.4 };
+/** The budget with new nodes is the smallest, so above this gap it grows once more. */
+export const FURTHER_OVERTIME = { gap: 0.07, factor: 1.5 };
 /** Gains earn more than the open gap is worth, because a phase that has just gained is likely to gain again. */
 export const GAIN_FACTOR = 3;
 /** The work units that any gap is worth, since later levels of the objective may still be open. */
@@ -79,7 +81,9 @@ export const VARIATION = {
   chainsIfTight: [true, true, true, false],
   chains: [false, false, true],
   /** Of the capacity that the last attempt held back, the share that the next choice of nodes allows for. */
-  heldBackShare: [0.9, 0.7, 1, 0.5],
+  heldBackShare: [0.9, 0.75, 1],
+  /** Whether a hurried attempt on the incumbent anneals it. */
+  reanneals: [false, true],
 };
 
 export function inTurn<Value>(pattern: readonly Value[], turn: number): Value {
@@ -96,18 +100,30 @@ export const DEFRAGMENT = { replicasPerNode: 6, gap: 0.01, leastGain: 4, work: 1
 export const FINAL_RULES = {
   /** The phase `relax` ends at an attempt that closes less of the gap than this, or at its share of the budget. */
   leastGain: 0.002,
-  /** On a small problem, it makes at least this many more. */
-  freshAttempts: 5,
+  /** On a large problem, it also ends once its packing without spares is this close to the bound. */
+  tightGap: 0.008,
+  /** On a large problem, it tries only the sizes of nodes whose prospects are this close to the best. */
+  nearProspect: 0.005,
+  /** On a small problem, it makes at least this many more: `doubtful` above `catalogDoubtGap`. */
+  freshAttempts: { usual: 2, doubtful: 5 },
   relaxShare: { small: 0.45, large: 0.9 },
-  attempts: { effort: 16, mostEffort: 16, isTight: true, isWarm: true },
+  attempts: { effort: 20, mostEffort: 20, isTight: true, isWarm: true },
   /** Above this gap, some attempts do without new nodes. */
   catalogDoubtGap: 0.06,
   /** The share of the usual work that a bound and a choice of nodes get. */
   boundWork: 0.3,
-  selectionWork: 0.2,
+  selectionWork: 0.1,
   /** A reserve for node loss takes about this many of the largest nodes more than the one that the master counts. */
   furtherSpares: 1.6,
+  /** The largest nodes that a choice of nodes keeps free, until a packing has shown how many it needs. */
+  firstLosses: 2,
 };
+
+/** A hurried attempt starts its annealing at these multiples of the usual penalty, and opens nodes instead of widening the margin. */
+export const HURRIED = { penalty: { cold: 2, warm: 3 }, mostMargin: 0.04 };
+
+/** Above this size and below this gap, packing only refines the plan, until so many attempts in a row gain nothing. */
+export const REFINING = { groups: 800, gap: 0.06, patience: { fixedFleet: 3, newNodes: 1 } };
 
 /** The phase `enumerate` runs up to this many movable replicas, and gives up after this much work. */
 export const ENUMERATION = { replicas: 7, work: 1_500_000 };

@@ -1,4 +1,5 @@
 import type { Task } from '../../task.ts';
+import { sum } from '../selection/node-classes.ts';
 import { Exchange } from './exchange.ts';
 import { pick, pickNear } from './index-set.ts';
 import type { Packing } from './packing.ts';
@@ -16,31 +17,55 @@ const OVERLOAD_GROWTH = 1.015;
 const RELIEF_PENALTY = 15;
 const RELIEF_GROWTH = 1.1;
 const EXCHANGES_AT_ONCE = 1024;
+const ROUNDS = 8;
+/** A hurried relief gives up on more than `excess` mean replicas, if they have not shrunk by `factor` in so many levels. */
+const STALL = { excess: 0.5, factor: 0.8, levels: 60 };
+/** Exchanges of a hurried polish for each evicted replica. */
+const POLISH_PER_EVICTED = 100;
+
+/** Is asked after each round of an annealing, and may open nodes. */
+export interface Supervisor {
+  goesOn(round: number, rounds: number): Task<boolean>;
+}
 
 /** Simulated annealing on the open nodes, which cools by making overload ever more expensive. */
 export class Annealing {
   readonly #packing: Packing;
   readonly #exchange: Exchange;
+  readonly #isHurried: boolean;
   /** Replicas that had left an open node when the list was made, and the exchanges until it is made again. */
   #evicted: number[] = [];
   #evictedFor = 0;
 
-  constructor(packing: Packing) {
+  constructor(packing: Packing, isHurried = false) {
+    this.#isHurried = isHurried;
     this.#packing = packing;
     this.#exchange = new Exchange(packing);
     this.#exchange.temperature = TEMPERATURE;
   }
 
-  /** Rearranges all nodes, for few moves and little overload. Commits as it goes. */
-  *anneal(exchanges: number): Task<void> {
+  /**
+   * Rearranges all nodes, for few moves and little overload. Commits as it goes.
+   * @param penalty the first cost of overload, as a multiple of the usual one
+   */
+  *anneal(exchanges: number, penalty = 1, supervisor?: Supervisor): Task<void> {
     const packing = this.#packing;
     const { heat } = packing.options;
-    this.#resetPenalties(FIRST_PENALTY * heat);
+    this.#resetPenalties(FIRST_PENALTY * heat * penalty);
     for (let level = 0; level < LEVELS; level++) {
       this.#exchange.temperature = TEMPERATURE * (heat - ((heat - 1) * (level + 1)) / LEVELS);
       yield* this.#run(exchanges / LEVELS, 2);
       packing.commit();
       this.#raise(packing.open.members, GROWTH, OVERLOAD_GROWTH);
+      const round = ((level + 1) * ROUNDS) / LEVELS;
+      if (!supervisor || !Number.isInteger(round)) continue;
+      const known = packing.open.members.length;
+      if (!(yield* supervisor.goesOn(round, ROUNDS))) return;
+      // The nodes that it has opened take the penalties of another.
+      const { resources } = packing.problem;
+      const from = packing.open.members[0] * resources;
+      for (const node of packing.open.members.slice(known))
+        this.#exchange.penalty.copyWithin(node * resources, from, from + resources);
     }
   }
 
@@ -48,7 +73,13 @@ export class Annealing {
   *relieve(exchanges: number): Task<boolean> {
     const { members } = this.#packing.overloaded;
     this.#resetPenalties(RELIEF_PENALTY);
+    let [least, lastGain] = [Number.POSITIVE_INFINITY, 0];
     for (let level = 0; level < LEVELS && members.length > 0; level++) {
+      if (this.#isHurried && level % 5 === 0) {
+        const excess = sum(this.#packing.excess());
+        if (excess < STALL.factor * least) [least, lastGain] = [excess, level];
+        if (level - lastGain >= STALL.levels && least > STALL.excess) break;
+      }
       yield* this.#run(exchanges / LEVELS, 1);
       this.#raise(members, 1, RELIEF_GROWTH);
     }
@@ -56,10 +87,14 @@ export class Annealing {
   }
 
   /** Sends replicas home, or to cheaper places, without overloading any node. Commits as it goes. */
-  *polish(exchanges: number): Task<void> {
+  *polish(most: number): Task<void> {
     const packing = this.#packing;
+    const exchanges = this.#isHurried
+      ? Math.min(most, POLISH_PER_EVICTED * this.#recentlyEvicted(Number.POSITIVE_INFINITY).length)
+      : most;
     this.#resetPenalties(1e7);
-    this.#exchange.temperature = 0;
+    // Below zero, exchanges without a gain are refused. They would upset the scenarios of a reserve.
+    this.#exchange.temperature = this.#isHurried && packing.heldBack.size > 0 ? -0.001 : 0;
     packing.commit();
     for (let left = exchanges; left > 0; left -= 4 * EXCHANGES_AT_ONCE) {
       yield* this.#run(Math.min(left, 4 * EXCHANGES_AT_ONCE), 2);

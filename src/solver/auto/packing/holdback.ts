@@ -19,7 +19,7 @@ const MOST_REPEATS = 4;
 const EVICTED_SHARE = 0.7;
 /** The emptiest nodes that keep their room in a packing that has the reserve already. */
 const WARM_HOLDERS = { least: 3, choices: 3 };
-const EXCHANGES_PER_OVERLOAD = 4000;
+const EXCHANGES_PER_OVERLOAD = 3000;
 /** Up to `pods` Pending pods leave a lost node, `times` for each node, for nodes with less than a share of the largest load. */
 const RELOCATION = { pods: 6, times: 6, lightShare: 0.65 };
 /** The estimate leaves out the largest pod of a node that has more pods than this, because it can be relocated. */

@@ -3,6 +3,7 @@ import { Meter, type Task } from '../../task.ts';
 import type { Inequality } from '../selection/inequality.ts';
 import type { SelectionModel } from '../selection/master.ts';
 import { type NodeChange, NodeChoice } from '../selection/node-choice.ts';
+import { sum } from '../selection/node-classes.ts';
 import type { Annealing } from './anneal.ts';
 import { pick } from './index-set.ts';
 import { changeNodes, sendHome } from './open-close.ts';
@@ -11,6 +12,8 @@ import type { Packing } from './packing.ts';
 const MOST_REPAIRS = 60;
 /** One node is opened for this many overloaded ones. */
 const OVERLOADED_PER_OPENING = 12;
+/** Closed nodes that the rules may refuse for a replica, before it goes home. */
+const MOST_REFUSALS = 40;
 /** Exchanges to relieve one overloaded node. */
 const EXCHANGES_PER_OVERLOAD = 600;
 /** Draws for a change of nodes that pays and satisfies the cuts. */
@@ -23,7 +26,9 @@ const DRAWS = 300;
 export function* removeOverload(packing: Packing, annealing: Annealing, cutoff: number): Task<boolean> {
   const { members } = packing.overloaded;
   for (let round = 0; members.length > 0 && round < MOST_REPAIRS && packing.value < cutoff; round++) {
-    const openings = Math.ceil(members.length / Math.max(1, OVERLOADED_PER_OPENING - round));
+    // Many nodes with a little overload each need no more room than a few with much.
+    const lacking = Math.min(members.length, sum(packing.excess()));
+    const openings = Math.ceil(lacking / Math.max(1, OVERLOADED_PER_OPENING - round));
     for (let n = 0; n < openings && members.length > 0; n++)
       yield* unload(packing, pick(packing.random, members));
     yield* annealing.relieve(EXCHANGES_PER_OVERLOAD * members.length + 10 * packing.open.members.length);
@@ -51,14 +56,15 @@ function* unload(packing: Packing, node: number): Task<void> {
         amounts[moved[replica] + k] <=
         problem.capacity[other * weight.length + k] - problem.use[other * weight.length + k],
     );
-  let best = home;
-  for (let other = 0; other < problem.nodes; other++) {
-    if (packing.open.has(other) || !mayArrive(problem, replicas.group[replica], other)) continue;
-    if ((packing.open.has(best) || netPrice(packing, other) < netPrice(packing, best)) && fits(other))
-      best = other;
-  }
-  packing.evaluations += problem.nodes;
-  if (best !== home && packing.tryMove(replica, best)) yield* changeNodes(packing, [best], []);
+  const limit = packing.open.has(home) ? Number.POSITIVE_INFINITY : netPrice(packing, home);
+  const best = [...problem.price.keys()]
+    .filter((other) => !packing.open.has(other) && netPrice(packing, other) < limit)
+    .filter((other) => mayArrive(problem, replicas.group[replica], other) && fits(other))
+    .sort((a, b) => netPrice(packing, a) - netPrice(packing, b) || a - b)
+    .slice(0, MOST_REFUSALS)
+    .find((other) => packing.tryMove(replica, other));
+  packing.evaluations += 3 * problem.nodes;
+  if (best !== undefined) yield* changeNodes(packing, [best], []);
   else yield* keepHome(packing, [replica]);
 }
 
@@ -75,7 +81,7 @@ export function* keepHome(packing: Packing, replicas: readonly number[]): Task<v
 }
 
 /** A node's price less the moves that keeping it spares. */
-function netPrice({ problem, replicas, options }: Packing, node: number): number {
+export function netPrice({ problem, replicas, options }: Packing, node: number): number {
   return problem.price[node] - options.alpha * replicas.residents[node].length;
 }
 

@@ -129,6 +129,17 @@ export class Packing {
     return repair?.misplaced[group] ? unkept - surcharge : unkept;
   }
 
+  /** The overload of all nodes together, in mean replicas, [resource]. */
+  excess(): Float64Array {
+    const { weight } = this.replicas;
+    return weight.map((each, k) =>
+      this.overloaded.members.reduce(
+        (sum, n) => sum - each * Math.min(0, this.free[n * weight.length + k]),
+        0,
+      ),
+    );
+  }
+
   /** Work units spent since the last call. */
   takeWork(): number {
     const { draft } = this.witness;

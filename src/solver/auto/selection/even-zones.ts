@@ -1,7 +1,8 @@
 import { type Fleet, hasLocations } from './fleet.ts';
-import type { Inequality } from './inequality.ts';
+import { activity, type Inequality } from './inequality.ts';
 import type { SelectionModel } from './master.ts';
 import { NodeChoice } from './node-choice.ts';
+import { sum } from './node-classes.ts';
 
 /**
  * A type of new node costs the same in every zone, so the master opens all of them in one, where the rules about spread
@@ -19,6 +20,8 @@ export function evenOutZones(model: SelectionModel, cuts: readonly Inequality[],
   // Latency and traffic give reasons to gather in one zone.
   if (!zoning || hasLocations(problem)) return;
   const { domainOf } = zoning;
+  const twins = twinsOf(fleet, domainOf);
+  dealOut(model, cuts, twins, point);
   const chosen = columns.flatMap(({ nodes }, c) => nodes.slice(0, point[c]));
   const open = new Set(chosen);
   const choice = new NodeChoice(model, cuts, (node) => open.has(node));
@@ -34,7 +37,6 @@ export function evenOutZones(model: SelectionModel, cuts: readonly Inequality[],
         (open.has(node) ? roomOf(node, k) / room : 0) - problem.use[node * resources + k] / used;
     return room;
   });
-  const twins = twinsOf(fleet, domainOf);
   const swaps = twins.flatMap((same) =>
     same.some((c) => point[c] > 0) ? same.flatMap((from) => same.map((to) => ({ from, to }))) : [],
   );
@@ -66,6 +68,30 @@ export function evenOutZones(model: SelectionModel, cuts: readonly Inequality[],
       excess[domainOf[opened] * requested + k] += roomOf(opened, k) / total;
     }
   }
+}
+
+/** Single swaps cannot mix the types of two zones that have equal room, so each type is first shared equally. */
+function dealOut(
+  model: SelectionModel,
+  cuts: readonly Inequality[],
+  twins: readonly number[][],
+  point: number[],
+): void {
+  const { columns } = model.fleet;
+  const dealt = [...point];
+  let turn = 0;
+  for (const same of twins) {
+    let left = sum(same.map((c) => point[c] - columns[c].least));
+    for (const c of same) dealt[c] = columns[c].least;
+    while (left > 0) {
+      const c = same[turn++ % same.length];
+      if (dealt[c] < Math.max(point[c], columns[c].listed)) [dealt[c], left] = [dealt[c] + 1, left - 1];
+    }
+  }
+  const holds = (cut: Inequality): boolean =>
+    cut.moves + cut.slots > 0 ||
+    activity(cut, dealt) >= Math.min(cut.least, activity(cut, point)) * (1 - 1e-9);
+  if ([...model.fixedCuts, ...cuts].every(holds)) Object.assign(point, dealt);
 }
 
 /** The columns of empty nodes in a zone, grouped by price and size. */

@@ -57,7 +57,8 @@ export function selectionModel(problem: Problem): SelectionModel {
 
 /** The model without the final rules. @param lossCase whose limit on the size of nodes stays */
 export function relaxedModel(model: SelectionModel, lossCase: number | undefined): SelectionModel {
-  const lossCases = lossCase === undefined ? [] : [{ largest: [], unused: model.lossCases[lossCase].unused }];
+  const lossCases =
+    lossCase === undefined ? [] : [{ largest: [], unused: model.lossCases[lossCase].muchLarger ?? [] }];
   return { ...model, fixedCuts: model.ordinaryCuts, lossCases, cutsSurviveLoss: false };
 }
 
@@ -80,6 +81,8 @@ export interface Goal {
     readonly learnsCuts?: boolean;
     /** Whether to choose only among the nodes that are in use. */
     readonly opensNone?: boolean;
+    /** How many of the largest nodes the others must be able to replace. Default: 1. */
+    readonly losses?: number;
   };
 }
 
@@ -158,18 +161,31 @@ export class Master {
   /** Solves with all known inequalities. @returns whether there is a solution */
   *solve(): Task<boolean> {
     while (yield* runSimplex(this.simplex)) {
-      let worst: Waiting | undefined;
-      let most = 1e-9;
-      for (const waiting of this.#waiting) {
-        const shortfall = 1 - activity(waiting.cut, this.simplex.value) / waiting.least;
-        if (shortfall > most) [worst, most] = [waiting, shortfall];
-      }
+      const worst = this.#mostViolated();
       this.simplex.operations += this.#waiting.length * (this.#upper.length + 20);
       if (!worst) return true;
       this.#waiting = this.#waiting.filter((waiting) => waiting !== worst);
       this.#addRow(worst.cut, worst.least);
     }
     return false;
+  }
+
+  #mostViolated(): Waiting | undefined {
+    const { value } = this.simplex;
+    const columns = this.fleet.columns.length;
+    // Of a catalogue's columns, only a few are in use.
+    const used: number[] = [];
+    for (let c = 0; c < columns; c++) if (value[c] !== 0) used.push(c);
+    let worst: Waiting | undefined;
+    let most = 1e-9;
+    for (const waiting of this.#waiting) {
+      const { nodes, moves, slots } = waiting.cut;
+      let total = moves * value[columns] + slots * value[columns + 1];
+      for (let at = 0; at < used.length; at++) total += nodes[used[at]] * value[used[at]];
+      const shortfall = 1 - total / waiting.least;
+      if (shortfall > most) [worst, most] = [waiting, shortfall];
+    }
+    return worst;
   }
 
   /** Looks for a Benders cut that the solution violates. @returns whether one was added */
@@ -247,7 +263,11 @@ export class Master {
   }
 
   #leastOf(cut: Inequality): number {
-    return cut.least + this.#lossIn(cut) + (this.#goal.restrictions?.margin(cut) ?? 0);
+    return (
+      cut.least +
+      (this.#goal.restrictions?.losses ?? 1) * this.#lossIn(cut) +
+      (this.#goal.restrictions?.margin(cut) ?? 0)
+    );
   }
 
   /** The coefficient of the largest node, which may be lost: its minimum for a bound, its maximum for a target. */

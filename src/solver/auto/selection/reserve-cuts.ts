@@ -2,6 +2,7 @@ import { leastRequest, type Problem, released } from '../../../model/problem.ts'
 import { hasReserve, largestSurge, type ReservedProblem } from '../../reserve/scenarios.ts';
 import type { Fleet } from './fleet.ts';
 import type { Inequality } from './inequality.ts';
+import { sum } from './node-classes.ts';
 import { scopeCuts } from './reserve-scopes.ts';
 
 /**
@@ -13,10 +14,16 @@ export interface LossCase {
   readonly largest: readonly number[];
   /** Columns of larger nodes, of which none is in use. */
   readonly unused: readonly number[];
+  /** Those of them that would need larger spare nodes. */
+  readonly muchLarger?: readonly number[];
 }
 
 /** More sizes than this are merged, which only weakens the bound. */
 const MOST_CASES = 6;
+/** A node that is larger by up to this factor gets by with about the same spare nodes. */
+const SIMILAR_SIZE = 1.25;
+/** A node's size counts no resource beyond this multiple of its scarcest, because pods seldom fill the rest. */
+const MOST_IMBALANCE = 1.5;
 
 /** Pooled room as kube-scheduler sees it, for all replicas alone and with the pods of a rollout or scale-up. */
 export function reserveCuts(fleet: Fleet): Inequality[] {
@@ -88,16 +95,20 @@ export function lossCases({ problem, columns }: Fleet): LossCase[] {
   const total = new Float64Array(requested).fill(1);
   for (const [at, amount] of problem.use.entries())
     if (at % resources < requested) total[at % resources] += amount;
-  const sizeOf = (c: number): number =>
-    total.reduce(
-      (sum, all, k) => sum + Math.min(1, reserve.capacity[columns[c].nodes[0] * resources + k] / all),
-      0,
-    );
+  const sharesOf = (c: number): Float64Array => {
+    const shares = total.map((all, k) => reserve.capacity[columns[c].nodes[0] * resources + k] / all);
+    const most = Math.min(1, MOST_IMBALANCE * Math.min(...shares.filter((share) => share > 0)));
+    return shares.map((share, k) => (problem.resourceNames[k] === 'pods' ? 0 : Math.min(most, share)));
+  };
+  const sizeOf = (c: number): number => sum(sharesOf(c));
+  const dominantShare = (c: number): number => Math.max(...sharesOf(c));
   const losable = [...columns.keys()].filter((c) => columns[c].nodes.every(isLosable));
   const classes = merged([...Map.groupBy(losable, sizeOf)].sort(([a], [b]) => b - a));
   const cases: LossCase[] = [];
   for (const [i, largest] of [...classes, []].entries()) {
-    cases.push({ largest, unused: classes.slice(0, i).flat() });
+    const unused = classes.slice(0, i).flat();
+    const limit = SIMILAR_SIZE * largest.reduce((most, c) => Math.max(most, dominantShare(c)), 0);
+    cases.push({ largest, unused, muchLarger: unused.filter((c) => dominantShare(c) > limit) });
     if (largest.some((c) => columns[c].least > 0)) break;
   }
   return classes.length > 0 ? cases : [];
