@@ -11,6 +11,7 @@ import { formatMoney } from '../model/decimal.ts';
 import { type Options, type ResolvedOptions, resolveOptions } from '../model/options.ts';
 import type { Plan, Warning } from '../model/plan.ts';
 import type { Problem } from '../model/problem.ts';
+import { totalReplicas } from '../model/replicas/placement.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import type { Violation } from '../model/violation.ts';
 import { billWarnings } from '../model/warnings/bill.ts';
@@ -105,6 +106,8 @@ function withCheckerFindings(
   };
 }
 
+const MANY_REPLICAS = 10_000;
+
 /**
  * Computes the plan. This is a separate function so that the problem's memory is freed before the checker allocates
  * its own.
@@ -116,13 +119,16 @@ async function solveUnchecked(
   solverVersion: string,
   onProgress?: OnProgress,
 ) {
-  // The canonical snapshot is a quarter of a large run's memory, so it is made again afterwards.
-  const prepared = await prepare(snapshot, options, solverVersion).then(({ canonical: _, ...rest }) => rest);
+  // The canonical snapshot is a quarter of a large run's memory, so such a run makes it again afterwards.
+  const prepared = await prepare(snapshot, options, solverVersion).then(({ canonical, ...rest }) => ({
+    ...rest,
+    canonical: totalReplicas(snapshot.workloads) > MANY_REPLICAS ? undefined : canonical,
+  }));
   const { problem, resolved, strategy } = prepared;
   const shouldStop =
     onProgress && (async (run: Run) => (await onProgress(progressOf(problem, run))) === 'stop');
   const run = await runStrategy(problem, strategy, resolved.workLimit, engine, shouldStop);
-  const canonical = canonicalSnapshot(snapshot, options);
+  const canonical = prepared.canonical ?? canonicalSnapshot(snapshot, options);
   if (run.isInterrupted) {
     prepared.resolved = { ...resolved, workLimit: run.work };
     prepared.identity.questionDigest = await questionDigest(canonical, prepared.resolved, solverVersion);

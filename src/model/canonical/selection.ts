@@ -127,6 +127,7 @@ function canonicalRequirement({
 
 /** In the order of their JSON, each once. */
 export function distinct<T>(elements: readonly T[]): T[] {
+  if (elements.length < 2) return [...elements];
   const byText = new Map(elements.map((element) => [JSON.stringify(element), element]));
   return [...byText].sort((a, b) => byName(a[0], b[0])).map(([, element]) => element);
 }

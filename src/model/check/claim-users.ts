@@ -16,7 +16,8 @@ export function claimUsers({ workloads }: Snapshot): (namespace: string, claim: 
     const common = new Set(single(volumes));
     add(common, namespace, countReplicas(workload));
     if (!Array.isArray(replicas)) continue;
-    for (const { volumes: own = [] } of replicas) add(new Set(single(own)).difference(common), namespace, 1);
+    for (const { volumes: own } of replicas)
+      if (own) add(new Set(single(own)).difference(common), namespace, 1);
   }
   return (namespace, claim) => users.get(`${namespace}/${claim}`) ?? 0;
 }

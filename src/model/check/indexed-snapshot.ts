@@ -6,8 +6,9 @@ import { replicasOf } from '../replicas/replicas.ts';
 import { takenPort } from '../scheduling/host-ports.ts';
 import { preferredTerms, requiredTerms } from '../scheduling/node-selection.ts';
 import type { Volume } from '../scheduling/volumes.ts';
-import type { Snapshot, Workload } from '../snapshot.ts';
+import type { Node, Snapshot, Workload } from '../snapshot.ts';
 import { workloadKey } from '../snapshot.ts';
+import { memoized } from '../values/memoized.ts';
 import { type BillFacts, billFacts } from './bill-facts.ts';
 import { claimUsers } from './claim-users.ts';
 import type { NodeFacts, Placed, WorkloadFacts } from './facts.ts';
@@ -104,16 +105,7 @@ export function indexSnapshot(snapshot: Snapshot): IndexedSnapshot {
     else
       for (const { node, requests: own } of workload.replicas)
         occupy(nodeIndex.get(node) as number, 1, own ? requestsOf(own, resourceIndex) : requests);
-    return {
-      key,
-      mode: workload.mode ?? 'surge',
-      restartGroup: groups.get(key),
-      spot: workload.spot,
-      ...selectionOf(workload),
-      ...replacementOf(workload),
-      requests,
-      counts,
-    };
+    return workloadFacts(workload, { key, restartGroup: groups.get(key), requests, counts });
   });
 
   const places = network(nodes, snapshot);
@@ -124,7 +116,8 @@ export function indexSnapshot(snapshot: Snapshot): IndexedSnapshot {
     callsOf[to].push(index);
   }
   const startOf: (Map<string, ReplicaFacts> | undefined)[] = [];
-  const factsOfNodes = nodes.map((node, index) => nodeFacts(node, hosted[index]));
+  const factsOfNodes = nodeFacts(nodes, hosted);
+  const amountsOf = memoized((given: Node['allocatable']) => allocatableOf(given, resources));
   const pods = podFacts(
     workloads.map(({ workload }) => workload),
     factsOfNodes,
@@ -136,7 +129,7 @@ export function indexSnapshot(snapshot: Snapshot): IndexedSnapshot {
     workloads: facts,
     resources,
     transient: transience(snapshot, resources),
-    allocatable: nodes.flatMap((node) => allocatableOf(node.allocatable, resources)),
+    allocatable: nodes.flatMap((node) => amountsOf(node.allocatable)),
     use,
     peaks: peakFacts(
       nodes,
@@ -189,48 +182,58 @@ export function indexSnapshot(snapshot: Snapshot): IndexedSnapshot {
   };
 }
 
-function nodeFacts(node: Snapshot['nodes'][number], hosted: number): NodeFacts {
+function workloadFacts(
+  workload: Workload,
+  {
+    key,
+    restartGroup,
+    requests,
+    counts,
+  }: Pick<WorkloadFacts, 'key' | 'restartGroup' | 'requests' | 'counts'>,
+): WorkloadFacts {
   const {
-    name,
-    pricePerHour,
-    billedWhenEmpty,
-    labels = {},
-    taints = [],
-    unschedulable,
-    ready,
-    capacityType,
-  } = node;
+    replicas,
+    mode = 'surge',
+    nodeSelector = {},
+    tolerations = [],
+    hostPorts = [],
+    volumes = [],
+  } = workload;
   return {
-    name,
-    labels: new Map(Object.entries(labels)),
-    taints,
-    unschedulable: unschedulable === true,
-    ready: ready !== false,
-    isSpot: capacityType === 'spot',
-    price: pricePerHour === undefined ? undefined : money(pricePerHour),
-    billedWhenEmpty: billedWhenEmpty !== false,
-    hosted,
-    gpus: gpusIn(node.allocatable),
-    devices: node.devices,
-  };
-}
-
-function replacementOf({ volumes = [], replicas, rescheduled, movable, rolloutPods, maxReplicas }: Workload) {
-  return {
-    volumes,
-    hasOwnVolumes: Array.isArray(replicas) && replicas.some((replica) => replica.volumes?.length),
-    rescheduled: rescheduled ?? movable !== false,
-    rolloutPods,
-    maxReplicas,
-  };
-}
-
-function selectionOf({ nodeSelector = {}, affinity, tolerations = [], hostPorts = [] }: Workload) {
-  return {
+    key,
+    mode,
+    restartGroup,
+    spot: workload.spot,
     nodeSelector: Object.entries(nodeSelector),
-    nodeTerms: requiredTerms({ affinity }),
-    preferredNodes: preferredTerms({ affinity }),
+    nodeTerms: requiredTerms(workload),
+    preferredNodes: preferredTerms(workload),
     tolerations,
     hostPorts: hostPorts.map(takenPort),
+    volumes,
+    hasOwnVolumes: Array.isArray(replicas) && replicas.some((replica) => replica.volumes?.length),
+    rescheduled: workload.rescheduled ?? workload.movable !== false,
+    rolloutPods: workload.rolloutPods,
+    maxReplicas: workload.maxReplicas,
+    requests,
+    counts,
   };
+}
+
+function nodeFacts(nodes: readonly Node[], hosted: readonly number[]): NodeFacts[] {
+  // Thousands of new nodes share these with the others of their pool.
+  const labelsOf = memoized((labels: Node['labels']) => new Map(Object.entries(labels ?? {})));
+  const [priceOf, gpusOf] = [memoized(money), memoized(gpusIn)];
+  return nodes.map((node, index) => ({
+    name: node.name,
+    labels: labelsOf(node.labels),
+    taints: node.taints ?? [],
+    unschedulable: node.unschedulable === true,
+    ready: node.ready !== false,
+    isSpot: node.capacityType === 'spot',
+    price: node.pricePerHour === undefined ? undefined : priceOf(node.pricePerHour),
+    billedWhenEmpty: node.billedWhenEmpty !== false,
+    hosted: hosted[index],
+    gpus: gpusOf(node.allocatable),
+    devices: node.devices,
+  }));
 }

@@ -1,3 +1,4 @@
+import { memoized } from '../values/memoized.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 import { Tallies } from './tally.ts';
@@ -15,8 +16,9 @@ export function keepSpread({ deployment: indexed, options, replay }: CheckContex
     { kind: 'zones', one: 'zone', map: pods.domains.zones() },
   ];
   const alone = workloads.map((_, w) => new Set([w]));
-  const spreadOver = (workload: number) =>
-    kinds.filter(({ map }) => new Set(workloads[workload].counts.map(({ node }) => map.of[node])).size > 1);
+  const spreadOver = memoized((workload: number) =>
+    kinds.filter(({ map }) => new Set(workloads[workload].counts.map(({ node }) => map.of[node])).size > 1),
+  );
   const tallies = new Tallies(indexed);
   return tallies.judge(
     replay,

@@ -20,10 +20,9 @@ export function requestedResources({ nodes, workloads }: Snapshot): string[] {
 
 /** Every replica requests 1 of `pods` unless it says otherwise. */
 export function amounts(requests: Workload['requests']): Map<string, bigint> {
-  const given = Object.entries(requests).map(
-    ([name, amount]) => [name, resourceUnits(name, amount)] as const,
-  );
-  return new Map([['pods', 1n], ...given]);
+  const units = new Map<string, bigint>().set('pods', 1n);
+  for (const name of Object.keys(requests)) units.set(name, resourceUnits(name, requests[name]));
+  return units;
 }
 
 export function requestsOf(
@@ -43,9 +42,8 @@ export function allocatableOf(
   allocatable: Snapshot['nodes'][number]['allocatable'],
   resources: readonly string[],
 ) {
-  const given = new Map(Object.entries(allocatable));
   return resources.map((name) => {
-    const amount = given.get(name);
+    const amount = Object.hasOwn(allocatable, name) ? allocatable[name] : undefined;
     return amount === undefined ? (name === 'pods' ? undefined : 0n) : resourceUnits(name, amount);
   });
 }

@@ -99,7 +99,7 @@ export class Scenarios {
   surgePods(workload: number): NewPod[] {
     const { volumes, counts, rolloutPods = 1 } = this.#indexed.workloads[workload];
     const replicas = counts.reduce((sum, { count }) => sum + count, 0);
-    return Array.from({ length: Math.min(rolloutPods, replicas) }, () => ({ workload, volumes }));
+    return new Array<NewPod>(Math.min(rolloutPods, replicas)).fill({ workload, volumes });
   }
 
   canSurge(workload: number): boolean {
@@ -112,11 +112,11 @@ export class Scenarios {
 
   /** @param exempt workloads whose pods need no place */
   pendingAfterLoss(lost: number, exempt?: ReadonlySet<number>): readonly NewPod[] {
-    const pods = [...this.#scheduler.residents[lost]].flatMap(([workload, count]) =>
-      this.isRescheduled(workload) && !exempt?.has(workload) ? this.#podsOn(lost, workload, count) : [],
-    );
-    const scenario: Scenario = { lost, pods };
-    return this.#pending(scenario, this.#indexed.nodes[lost].name);
+    const pods: NewPod[] = [];
+    for (const [workload, count] of this.#scheduler.residents[lost])
+      if (this.isRescheduled(workload) && !exempt?.has(workload))
+        for (const pod of this.#podsOn(lost, workload, count)) pods.push(pod);
+    return this.#pending({ lost, pods }, this.#indexed.nodes[lost].name);
   }
 
   #pending(scenario: Scenario, lost: string): readonly NewPod[] {
@@ -130,7 +130,7 @@ export class Scenarios {
 
   #podsOn(node: number, workload: number, length: number): NewPod[] {
     const { volumes, hasOwnVolumes } = this.#indexed.workloads[workload];
-    if (!hasOwnVolumes) return Array.from({ length }, () => ({ workload, volumes }));
+    if (!hasOwnVolumes) return new Array<NewPod>(length).fill({ workload, volumes });
     return [...this.#indexed.replicas(workload)]
       .filter(
         ([replica, start]) => (this.#moved.get(replicaId(workload, { replica })) ?? start.node) === node,

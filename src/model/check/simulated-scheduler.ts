@@ -1,6 +1,7 @@
 import { portsConflict } from '../scheduling/host-ports.ts';
 import { untolerated } from '../scheduling/node-selection.ts';
 import type { Volume } from '../scheduling/volumes.ts';
+import { memoized } from '../values/memoized.ts';
 import type { DomainMap } from './domains.ts';
 import type { Placed } from './facts.ts';
 import type { IndexedSnapshot } from './indexed-snapshot.ts';
@@ -51,8 +52,6 @@ export class SimulatedScheduler {
   /** The largest free amount among the targets from a position on, [position][resource]. */
   readonly #mostFree: (bigint | undefined)[][] = [];
   readonly #counts = new Map<ReadonlySet<number>, Map<DomainMap, Map<number, number>>>();
-  readonly #domains = new Map<DomainMap, number>();
-  readonly #portRivals = new Map<number, ReadonlySet<number>>();
 
   /**
    * @param staysEmpty whether a node exists although it hosts nothing
@@ -80,7 +79,7 @@ export class SimulatedScheduler {
       amount === undefined ? undefined : amount - walk.use[cell],
     );
     const freeOn = (node: number) => this.#free.slice(node * resources.length, (node + 1) * resources.length);
-    const room = nodes.map((_, node) => this.#sizeOf(freeOn(node)));
+    const room = nodes.map((_, node) => (this.#exists[node] ? this.#sizeOf(freeOn(node)) : 0));
     this.#targets = [...nodes.keys()]
       .filter(
         (n) => this.#exists[n] && nodes[n].ready && !nodes[n].unschedulable && !drained.has(nodes[n].name),
@@ -98,10 +97,7 @@ export class SimulatedScheduler {
    * @param witness bindings to try before that, in order; each is checked like any other
    */
   pending({ lost, pods }: Scenario, witness: readonly Binding[] = []): readonly NewPod[] {
-    const sorted = pods
-      .map((pod) => ({ pod, rank: this.#rankOf(pod) }))
-      .sort((a, b) => b.rank - a.rank)
-      .map(({ pod }) => pod);
+    const sorted = pods.toSorted((a, b) => this.#rankOf(b.workload) - this.#rankOf(a.workload));
     const first = this.#attempt(lost, sorted, witness, false);
     if (first.length === 0 || pods.length === 1) return first;
     const second = this.#attempt(lost, sorted, [], true);
@@ -139,8 +135,8 @@ export class SimulatedScheduler {
     return waiting;
   }
 
-  /** The targets up to the last position at which one may have room. */
-  *#candidates({ workload }: NewPod, isFullestFirst: boolean): Generator<number> {
+  /** The number of targets up to the last position at which one may have room. */
+  readonly #reachOf = memoized((workload: number): number => {
     const { requests } = this.#indexed.workloads[workload];
     let [low, high] = [0, this.#targets.length];
     while (low < high) {
@@ -149,7 +145,12 @@ export class SimulatedScheduler {
         low = middle + 1;
       else high = middle;
     }
-    for (let at = 0; at < low; at++) yield this.#targets[isFullestFirst ? low - 1 - at : at];
+    return low;
+  });
+
+  *#candidates({ workload }: NewPod, isFullestFirst: boolean): Generator<number> {
+    const reach = this.#reachOf(workload);
+    for (let at = 0; at < reach; at++) yield this.#targets[isFullestFirst ? reach - 1 - at : at];
   }
 
   #bind(attempt: Attempt, { workload, volumes }: NewPod, candidates: Iterable<number>): boolean {
@@ -229,29 +230,24 @@ export class SimulatedScheduler {
   }
 
   /** A lost node still counts, as a cordoned or unreachable one does for kube-scheduler. A removed node does not. */
-  #domainsOf(map: DomainMap): number {
-    const domains =
-      this.#domains.get(map) ?? new Set(map.of.filter((d, n) => d >= 0 && this.#exists[n])).size;
-    this.#domains.set(map, domains);
-    return domains;
-  }
+  readonly #domainsOf = memoized(
+    (map: DomainMap): number => new Set(map.of.filter((d, n) => d >= 0 && this.#exists[n])).size,
+  );
 
-  #rivalsOf(workload: number): ReadonlySet<number> {
+  readonly #rivalsOf = memoized((workload: number): ReadonlySet<number> => {
     const { workloads } = this.#indexed;
     const own = workloads[workload].hostPorts;
     const conflicts = (w: number) => workloads[w].hostPorts.some((a) => own.some((b) => portsConflict(a, b)));
-    const rivals = this.#portRivals.get(workload) ?? new Set([...workloads.keys()].filter(conflicts));
-    this.#portRivals.set(workload, rivals);
-    return rivals;
-  }
+    return new Set([...workloads.keys()].filter(conflicts));
+  });
 
-  #rankOf({ workload }: NewPod): number {
+  readonly #rankOf = memoized((workload: number): number => {
     const { pods, workloads, resources } = this.#indexed;
     const amounts = resources.map(() => 0n);
     for (const { resource, units } of workloads[workload].requests) amounts[resource] = units;
     const isRuled = pods.spread[workload].length + pods.antiAffinity[workload].length > 0;
     return this.#sizeOf(amounts) + (isRuled || pods.affinity[workload] ? resources.length : 0);
-  }
+  });
 
   #totals: number[] | undefined;
 

@@ -11,6 +11,7 @@ import { peakedResources, peakOf } from '../replicas/peaks.ts';
 import { countReplicas } from '../replicas/placement.ts';
 import { preferenceScale } from '../scheduling/preference-scale.ts';
 import type { PlacedReplica, Snapshot } from '../snapshot.ts';
+import { memoized } from '../values/memoized.ts';
 import { type CostScale, MAX_EXACT, moneyScale, resourceScale, type Scale } from '../values/scale.ts';
 import type { ErrorList, Path } from './error-list.ts';
 
@@ -111,8 +112,9 @@ export function moneyRange(snapshot: Snapshot, options: Options, indexOf: Index,
   const { objective, maxMoves, maxSlots, drain, repair } = resolved;
   const alpha = objective.kind === 'weighted' ? money(objective.alpha) : 0n;
   const opened = withOpenable(snapshot, resolved.openable);
+  const priceOf = memoized(money);
   const priced = opened.nodes.flatMap((node) =>
-    node.pricePerHour === undefined ? [] : [{ node, price: money(node.pricePerHour) }],
+    node.pricePerHour === undefined ? [] : [{ node, price: priceOf(node.pricePerHour) }],
   );
   const prices = priced.map(({ price }) => price);
   if (resolved.openable && isCatalog(resolved.openable))

@@ -58,12 +58,14 @@ export function withOpenable(
 ): Snapshot {
   if (!openable) return snapshot;
   const numbers = listedNumbers(openable, used);
-  const opened = openable.flatMap(({ name: pool, count: _, ...node }, p) =>
-    numbers[p].map((index): Node => {
+  const opened = openable.flatMap(({ name: pool, count: _, ...fields }, p) => {
+    // V8 copies an object much faster if the copy gains no keys.
+    const node = { ...fields, name: pool, billedWhenEmpty: false, location: fields.location };
+    return numbers[p].map((index): Node => {
       const name = openedName(pool, index);
-      return { ...node, name, billedWhenEmpty: false, location: node.location ?? name };
-    }),
-  );
+      return { ...node, name, location: node.location ?? name };
+    });
+  });
   return { ...snapshot, nodes: [...snapshot.nodes, ...opened].sort((a, b) => byName(a.name, b.name)) };
 }
 

@@ -94,10 +94,10 @@ export function groupsOf(running: readonly RunningWorkload[], nodes: readonly No
   }
   const groups: Groups = {
     groups: list.length,
-    groupWorkload: Int32Array.from(list, ({ workload }) => workload),
-    groupNode: Int32Array.from(list, ({ node }) => node),
-    groupCount: Int32Array.from(list, ({ count }) => count),
-    groupMovable: Uint8Array.from(list, ({ movable }) => (movable ? 1 : 0)),
+    groupWorkload: new Int32Array(list.map(({ workload }) => workload)),
+    groupNode: new Int32Array(list.map(({ node }) => node)),
+    groupCount: new Int32Array(list.map(({ count }) => count)),
+    groupMovable: new Uint8Array(list.map(({ movable }) => (movable ? 1 : 0))),
     groupStart,
     replicas,
     movableReplicas,
@@ -155,9 +155,9 @@ function listed(
       group.count++;
     } else byKey.set(key, { workload: index, node, movable, count: 1, variant, names: [name], text });
   }
-  return [...byKey.values()]
-    .sort((a, b) => a.node - b.node || Number(b.movable) - Number(a.movable) || byName(a.text, b.text))
-    .map(({ text: _, ...group }) => group);
+  return [...byKey.values()].sort(
+    (a, b) => a.node - b.node || Number(b.movable) - Number(a.movable) || byName(a.text, b.text),
+  );
 }
 
 /** Names replicas by group and index, as `replicasOf` does. Names of counted replicas are generated on demand. */
@@ -168,13 +168,13 @@ function naming(
 ): Problem['replicaName'] {
   // The closure lives as long as the problem, so it must not capture the large `running` and `list`.
   const names = running.map(({ workload }) => workload.name);
-  const given = list.flatMap((group) => group.names ?? []);
+  const given: string[] = [];
   // For a group with names, their offset in `given`. Otherwise −1.
   const firstGiven = new Int32Array(groups.groups);
   const firstIndex = new Int32Array(groups.groups);
-  for (let group = 0, at = 0; group < groups.groups; group++) {
-    firstGiven[group] = list[group].names ? at : -1;
-    at += list[group].names?.length ?? 0;
+  for (let group = 0; group < groups.groups; group++) {
+    firstGiven[group] = list[group].names ? given.length : -1;
+    for (const name of list[group].names ?? []) given.push(name);
     const isFirst = groups.groupWorkload[group] !== groups.groupWorkload[group - 1];
     firstIndex[group] = isFirst ? 0 : firstIndex[group - 1] + groups.groupCount[group - 1];
   }

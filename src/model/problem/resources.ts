@@ -109,7 +109,8 @@ export function resourcesOf(
     const apart = own.map(({ group, units }) => ({ units, replicas: groups.groupCount[group] }));
     const { unit, total } = exactScale(name, [...requests, ...apart]);
     for (const [w, units] of arriving.entries()) demand[w * resources + k] = Number(units / unit);
-    const each = Float64Array.from(groups.groupWorkload, (w) => demand[w * resources + k]);
+    const each = new Float64Array(groups.groups);
+    for (let g = 0; g < groups.groups; g++) each[g] = demand[groups.groupWorkload[g] * resources + k];
     for (const { group, units } of own) each[group] = Number(units / unit);
     for (let g = 0; g < groups.groups; g++) {
       if (release) release[g * resources + k] = each[g];
@@ -145,6 +146,7 @@ function roomOn(node: Node, resource: string, headroom: string | undefined): big
 
 /** The requests of groups that differ from their workload's, in the resource's unit. */
 function ownRequests(variants: readonly (Variant | undefined)[], resource: string) {
+  if (!variants.some((variant) => variant?.requests)) return [];
   return variants.flatMap((variant, group) =>
     variant?.requests ? [{ group, units: requestUnits({ requests: variant.requests }, resource) }] : [],
   );

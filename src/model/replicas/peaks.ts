@@ -23,6 +23,7 @@ export function peakedResources(workloads: readonly Workload[]): string[] {
   for (const workload of workloads) {
     if (countReplicas(workload) === 0) continue;
     const replicas: readonly Owner[] = Array.isArray(workload.replicas) ? workload.replicas : [{}];
+    if (!workload.peak && !replicas.some(({ peak }) => peak)) continue;
     const given = new Set([workload, ...replicas].flatMap(({ peak = {} }) => Object.keys(peak)));
     for (const resource of given)
       if (replicas.some((replica) => peakOf(workload, replica, resource) > 0n)) names.add(resource);

@@ -23,11 +23,11 @@ export function replicasOf(workload: Workload): Replica[] {
   if (hasNames(workload)) {
     const list = workload.replicas as (PlacedReplica & { name: string })[];
     return list
-      .map((replica) => ({ name: replica.name, ...read(workload, replica) }))
+      .map((replica) => read(workload, replica, replica.name))
       .sort((a, b) => byName(a.node, b.node) || byName(a.name, b.name));
   }
   if (hasVariants(workload) || hasOwnReasons(workload)) {
-    const list = (workload.replicas as PlacedReplica[]).map((replica) => read(workload, replica));
+    const list = (workload.replicas as PlacedReplica[]).map((replica) => read(workload, replica, ''));
     list.sort(
       (a, b) =>
         byName(a.node, b.node) ||
@@ -35,7 +35,7 @@ export function replicasOf(workload: Workload): Replica[] {
         byName(variantText(a.variant), variantText(b.variant)) ||
         byName(a.movableReason ?? '', b.movableReason ?? ''),
     );
-    return list.map((replica, i) => ({ name: `${workload.name}-${i}`, ...replica }));
+    return list.map((replica, i) => ({ ...replica, name: `${workload.name}-${i}` }));
   }
   const replicas: Replica[] = [];
   const movable = movableCountsOf(workload);
@@ -53,16 +53,14 @@ export function replicasOf(workload: Workload): Replica[] {
   return replicas;
 }
 
-function read(workload: Workload, replica: PlacedReplica): Omit<Replica, 'name'> {
+function read(workload: Workload, replica: PlacedReplica, name: string): Replica {
   const variant = variantOf(workload, replica);
   const movable = workload.movable !== false && replica.movable !== false;
   const movableReason = movable ? undefined : reasonOf(workload, replica);
-  return {
-    node: replica.node,
-    movable,
-    ...(movableReason && { movableReason }),
-    ...(variant && { variant }),
-  };
+  const result: Replica = { name, node: replica.node, movable };
+  if (movableReason) result.movableReason = movableReason;
+  if (variant) result.variant = variant;
+  return result;
 }
 
 /** The replica's own reason takes precedence. */

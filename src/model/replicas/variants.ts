@@ -9,11 +9,12 @@ export type Variant = Pick<PlacedReplica, 'requests' | 'peak' | 'volumes' | 'dev
 
 /** The normal form of the fields in which a replica differs from its workload. Undefined if there are none. */
 export function variantOf(workload: Workload, replica: PlacedReplica): Variant | undefined {
-  const { requests, volumes = [], device } = replica;
+  const { requests, volumes, device } = replica;
+  if (!requests && !volumes && !replica.peak && device === undefined) return undefined;
   const own = requests && canonicalRequests(requests);
   const differs = own && JSON.stringify(own) !== JSON.stringify(canonicalRequests(workload.requests));
   const peak = ownPeak(workload, replica);
-  const kept = canonicalVolumes(volumes);
+  const kept = canonicalVolumes(volumes ?? []);
   if (!differs && !peak && kept.length === 0 && device === undefined) return undefined;
   return {
     ...(differs && { requests: own }),

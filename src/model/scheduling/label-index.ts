@@ -59,7 +59,7 @@ export class LabelIndex {
     if (!known) return [];
     if (operator === 'Exists' || operator === 'DoesNotExist') return [known.all];
     if (operator === 'In' || operator === 'NotIn')
-      return Array.from(new Set(values), (value) => known.byValue.get(value) ?? []);
+      return [...new Set(values)].map((value) => known.byValue.get(value) ?? []);
     return [...known.byValue].flatMap(([value, list]) => (meets(requirement, value) ? [list] : []));
   }
 }

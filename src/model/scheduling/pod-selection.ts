@@ -46,7 +46,8 @@ export function selectorOfSpread(
   { labelSelector = {} }: TopologySpreadConstraint,
   namespace: string,
 ): PodSelector {
-  const isEmpty = requirementsOf(labelSelector).length === 0;
+  const { matchLabels = {}, matchExpressions = [] } = labelSelector;
+  const isEmpty = Object.keys(matchLabels).length + matchExpressions.length === 0;
   return podSelector(isEmpty ? undefined : labelSelector, [namespace]);
 }
 
@@ -64,14 +65,16 @@ export function requirementsOf({
   matchLabels = {},
   matchExpressions = [],
 }: LabelSelector): NodeSelectorRequirement[] {
-  const texts = [
+  const all = [
     ...labelsAsRequirements(matchLabels),
     ...matchExpressions.map(({ key, operator, values = [] }) => ({
       key,
       operator,
       ...(values.length > 0 && { values: [...new Set(values)].sort() }),
     })),
-  ].map((requirement) => JSON.stringify(requirement));
+  ];
+  if (all.length < 2) return all;
+  const texts = all.map((requirement) => JSON.stringify(requirement));
   return [...new Set(texts)].sort().map((text) => JSON.parse(text));
 }
 

@@ -1,4 +1,5 @@
 /** Warnings about parts of the bill that are unknown, estimated, of no effect, or not optimized. */
+
 import { canonicalCommitment } from '../bill/canonical.ts';
 import { coverageOf, instanceOf } from '../bill/coverage.ts';
 import { labelOf, parseInstanceType, regionOfLocation } from '../bill/instances.ts';
@@ -11,6 +12,7 @@ import { resourceUnits } from '../quantity.ts';
 import { byName, countsOf } from '../replicas/placement.ts';
 import { type Call, type Node, refKey, type Snapshot, workloadKey } from '../snapshot.ts';
 import { counted } from '../values/counted.ts';
+import { memoized } from '../values/memoized.ts';
 import { implausibleAmounts } from './units.ts';
 
 type Planned = Pick<Plan, 'options' | 'slots' | 'placement' | 'objective'>;
@@ -54,7 +56,8 @@ function statedRegion(node: Node): string | undefined {
 }
 
 function unknownTraffic({ nodes, calls = [], trafficPrices = [] }: Snapshot, { slots }: Planned): Warning[] {
-  const regions = new Map(nodes.map((node) => [node.name, statedRegion(node)]));
+  const named = new Map(nodes.map((node) => [node.name, node]));
+  const regionOf = memoized((node: Node | undefined) => node && statedRegion(node));
   const unmeasured = new Set(
     calls.filter(({ stress }) => stress === undefined).flatMap(({ from, to }) => [refKey(from), refKey(to)]),
   );
@@ -62,7 +65,7 @@ function unknownTraffic({ nodes, calls = [], trafficPrices = [] }: Snapshot, { s
   const crossing = slots
     .flatMap(({ moves }) => moves)
     .filter(({ workload, from, to }) => {
-      const [source, target] = [regions.get(from), regions.get(to)];
+      const [source, target] = [regionOf(named.get(from)), regionOf(named.get(to))];
       const isPriced = hasTraffic && trafficPrices.length > 0 && !unmeasured.has(workload);
       return !isPriced && source !== undefined && target !== undefined && source !== target;
     });

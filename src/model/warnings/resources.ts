@@ -57,7 +57,12 @@ function misspeltAllocatable(requested: Mentions, offered: Mentions): Warning[] 
 }
 
 function requestLists({ requests, replicas }: Workload): Workload['requests'][] {
-  return [requests, ...(Array.isArray(replicas) ? replicas.map((each) => each.requests ?? {}) : [])];
+  return [
+    requests,
+    ...(Array.isArray(replicas)
+      ? replicas.map((each) => each.requests).filter((own) => own !== undefined)
+      : []),
+  ];
 }
 
 /** An amount of zero means the same as no entry. */

@@ -16,8 +16,9 @@ const MONTHLY_PER_DEVICE = 50;
 
 /** A workload's requests, with those of its replicas. */
 function requestsOf({ requests, replicas }: Workload): [resource: string, units: bigint][] {
-  return [requests, ...(Array.isArray(replicas) ? replicas.map((each) => each.requests ?? {}) : [])]
-    .flatMap((list) => Object.entries(list))
+  const own = Array.isArray(replicas) ? replicas.filter((each) => each.requests) : [];
+  return Object.entries(requests)
+    .concat(own.flatMap((each) => Object.entries(each.requests ?? {})))
     .map(([resource, amount]) => [resource, resourceUnits(resource, amount)]);
 }
 
@@ -59,12 +60,12 @@ function allocatable(node: Node, resource: string): bigint {
 }
 
 function sizeFindings({ nodes, workloads }: Snapshot, { headroom = {} }: Plan['options']): Finding[] {
+  const requested = workloads.map(requestsOf);
   const tooLarge = (resource: string, hint: string): Finding => {
     const [largest] = nodes.toSorted((a, b) => Number(allocatable(b, resource) - allocatable(a, resource)));
     const most = largest ? allocatable(largest, resource) : 0n;
-    const messages = workloads.flatMap((workload) => {
-      const [, units] =
-        requestsOf(workload).find(([name, each]) => name === resource && each >= 10n * most) ?? [];
+    const messages = workloads.flatMap((workload, w) => {
+      const [, units] = requested[w].find(([name, each]) => name === resource && each >= 10n * most) ?? [];
       // Bare bytes on the nodes have their own warning.
       if (!units || most === 0n || isFewBytes(resource, most, 4n * MIB)) return [];
       const [wanted, offered] = [units, most].map((each) => formatUnits(resource, each));

@@ -124,11 +124,12 @@ function movesOf(
 export function peakUse(problem: Problem, allocatable: Allocatable, use: Float64Array): PeakUse[] {
   return problem.resourceNames.slice(0, problem.requested).flatMap((resource, k) => {
     let fullest: { node: string; used: bigint; limit: bigint } | undefined;
-    for (const [n, node] of problem.nodeNames.entries()) {
+    for (let n = 0; n < problem.nodes; n++) {
+      if (fullest && use[n * problem.resources + k] === 0) continue;
       const limit = allocatable(n, k);
       if (limit === undefined) continue;
       const used = BigInt(use[n * problem.resources + k]) * problem.resourceUnit[k];
-      if (!fullest || isFuller(used, limit, fullest)) fullest = { node, used, limit };
+      if (!fullest || isFuller(used, limit, fullest)) fullest = { node: problem.nodeNames[n], used, limit };
     }
     if (!fullest) return [];
     const { node, used, limit } = fullest;
