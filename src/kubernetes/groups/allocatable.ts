@@ -69,12 +69,12 @@ export function allocatableOf(
       if (limit === undefined) assume('disks', resource);
       return [resource, canAttach ? (limit ?? 0n) : 0n];
     });
+  const gpus = type.capacity.get(GPU) ?? 0n;
   // Pods stay on the GPU model where they run.
-  const isKnownModel = gpuNodes.some(
-    ({ instanceType = '' }) => familyOf(instanceType) === familyOf(type.name),
-  );
+  const isKnownModel = (): boolean =>
+    gpuNodes.some(({ instanceType = '' }) => familyOf(instanceType) === familyOf(type.name));
   return new Map([
-    [GPU, isKnownModel || gpuNodes.length === 0 ? (type.capacity.get(GPU) ?? 0n) : 0n],
+    [GPU, gpus > 0n && (gpuNodes.length === 0 || isKnownModel()) ? gpus : 0n],
     ['cpu', afterReservations('cpu', type, peers, pods)],
     ['memory', afterReservations('memory', type, peers, pods)],
     ['pods', pods],

@@ -88,11 +88,14 @@ export function daemonOverhead(
   });
   const sums = new Map<string, Amounts>();
   return (labels) => {
-    const matches = candidates.map(({ terms }) => verdictOfTerms(terms, labels) !== false);
-    const key = matches.map(Number).join('');
+    let key = '';
+    for (const { terms } of candidates) key += verdictOfTerms(terms, labels) === false ? '0' : '1';
     const sum =
       sums.get(key) ??
-      candidates.reduce((total, { requests }, i) => (matches[i] ? plus(total, requests) : total), NO_AMOUNTS);
+      candidates.reduce(
+        (total, { requests }, i) => (key[i] === '1' ? plus(total, requests) : total),
+        NO_AMOUNTS,
+      );
     sums.set(key, sum);
     return sum;
   };

@@ -1,9 +1,11 @@
 /** The new nodes that one node group can launch. */
+
 import { formatMoney, money } from '../../model/decimal.ts';
 import { LIMITS } from '../../model/limits.ts';
 import { formatUnits } from '../../model/quantity.ts';
 import { untolerated } from '../../model/scheduling/node-selection.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
+import { memoized } from '../../model/values/memoized.ts';
 import { type Amounts, ONE } from '../input/amounts.ts';
 import { isLabelValue } from '../input/label-syntax.ts';
 import type { SpecialKind } from '../machines/machine-type.ts';
@@ -77,8 +79,11 @@ export class GroupOffers {
   readonly #usesSpot: boolean;
   readonly #families: ReadonlySet<string>;
   readonly #decisiveKeys: readonly string[];
-  readonly #labels = new Map<InstanceType, NewLabels>();
-  readonly #allocatable = new Map<string, Amounts>();
+  readonly #labelsOf = memoized((type: InstanceType) =>
+    typeLabels(type, this.#template, this.#context.gpuNodes),
+  );
+  /** By operating system, type and daemon overhead, which most sites share. */
+  readonly #sized = memoized((os: string) => memoized((type: InstanceType) => this.#sizeOf(type, os)));
 
   constructor(template: NodeTemplate, context: OfferContext) {
     this.#template = template;
@@ -89,7 +94,10 @@ export class GroupOffers {
     this.#usesSpot =
       context.request.spot || template.members.some(({ capacityType }) => capacityType === 'spot');
     this.#families = new Set(this.#peers.map(({ instanceType = '' }) => familyOf(instanceType)));
-    this.#decisiveKeys = decisiveKeys(context.snapshot, template);
+    this.#decisiveKeys = [
+      ...template.requirements.map(({ key }) => key),
+      ...decisiveKeys(context.snapshot, template),
+    ];
   }
 
   offersIn(sites: readonly Site[]): TypeOffer[] {
@@ -130,7 +138,9 @@ export class GroupOffers {
     ];
     const selectors = [...new Set(all.flatMap((load) => [...load.selectors]))];
     const pick = (some: readonly InstanceType[]): Option[] => {
-      const options = some.flatMap((type) => this.#option(type, site, selectors) ?? []);
+      const options = some
+        .map((type) => this.#option(type, site, selectors))
+        .filter((option) => option !== undefined);
       if (typesPerSite === undefined) return options;
       const best = shortlist(
         options,
@@ -189,10 +199,9 @@ export class GroupOffers {
   }
 
   #option(type: InstanceType, site: Site, selectors: readonly number[]): Option | undefined {
-    const { prices, loads, gpuNodes } = this.#context;
-    const own = this.#labels.get(type) ?? typeLabels(type, this.#template, gpuNodes);
-    this.#labels.set(type, own);
-    const labels: NewLabels = (key) => (site.labels.has(key) ? site.labels.get(key) : own(key));
+    const { prices, loads } = this.#context;
+    const own = this.#labelsOf(type);
+    const labels: NewLabels = (key) => site.labels.get(key) ?? own(key);
     const obstacle = this.#obstacle(type, site, labels);
     const price = obstacle === undefined ? prices.of(type, site, this.#usesSpot) : { missing: obstacle };
     if ('missing' in price) {
@@ -200,20 +209,16 @@ export class GroupOffers {
       return undefined;
     }
     this.#exclusions.admit(type.name);
-    const allocatable = this.#allocatableOf(type, site.os);
-    const overhead = this.#overhead(labels);
-    const left = (resource: string): bigint => {
-      const nanos = (allocatable.get(resource) ?? 0n) - (overhead.get(resource) ?? 0n);
-      return nanos > 0n ? nanos / (resource === 'cpu' ? ONE / 1000n : ONE) : 0n;
-    };
+    const { allocatable, left, room } = this.#sized(site.os)(type)(this.#overhead(labels));
     return {
-      ...price,
+      amount: price.amount,
+      isEstimated: price.isEstimated,
       type,
       labels,
       left,
       allocatable,
       price: Number(price.amount),
-      room: loads.resources.map((resource) => Number(left(resource))),
+      room,
       refused: new Set(selectors.filter((s) => !verdictOfTerms(loads.selectors[s], labels))),
     };
   }
@@ -223,9 +228,7 @@ export class GroupOffers {
     if (!isLabelValue(type.name)) return 'their name cannot be a node label';
     const failed = requirements.find((each) => verdict(each, labels) === false);
     if (failed) return `they fail the requirement ${describeRequirement(failed)}`;
-    const unknown = [...requirements.map(({ key }) => key), ...this.#decisiveKeys].find(
-      (key) => labels(key) === UNKNOWN,
-    );
+    const unknown = this.#decisiveKeys.find((key) => labels(key) === UNKNOWN);
     if (unknown) return `their label ${unknown} is unknown (add it to the catalog as a column)`;
     const isListedHere = type.rows.some(({ zone }) => zone === undefined || zone === site.zone);
     if (!isListedHere && type.rows.length > 0 && this.#context.listedZones.has(site.zone))
@@ -255,17 +258,22 @@ export class GroupOffers {
     );
   }
 
-  #allocatableOf(type: InstanceType, os: string): Amounts {
-    const key = `${type.name} ${os}`;
-    const known = this.#allocatable.get(key);
-    if (known) return known;
-    const { gpuNodes, diskKinds, resources } = this.#context;
+  #sizeOf(
+    type: InstanceType,
+    os: string,
+  ): (overhead: Amounts) => Pick<Option, 'allocatable' | 'left' | 'room'> {
+    const { gpuNodes, diskKinds, resources, loads } = this.#context;
     const peers = this.#sizes.filter((peer) => peer.os === os);
     const allocatable = allocatableOf(type, { peers, gpuNodes, diskKinds }, (column, resource) => {
       if (resources.has(resource)) this.#exclusions.assume(type.name, column);
     });
-    this.#allocatable.set(key, allocatable);
-    return allocatable;
+    return memoized((overhead: Amounts) => {
+      const left = (resource: string): bigint => {
+        const nanos = (allocatable.get(resource) ?? 0n) - (overhead.get(resource) ?? 0n);
+        return nanos > 0n ? nanos / (resource === 'cpu' ? ONE / 1000n : ONE) : 0n;
+      };
+      return { allocatable, left, room: loads.resources.map((resource) => Number(left(resource))) };
+    });
   }
 
   /** Licences are billed by vCPU, so a running node gives the rate. */

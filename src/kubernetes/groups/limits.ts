@@ -15,8 +15,8 @@ function sizeOf(capacity: Amounts, resource: string): bigint {
 
 /** How many of the wanted nodes fit within the limits. */
 export function fittingCount(wanted: number, capacity: Amounts, headroom: Amounts): number {
-  const counts = [...headroom]
-    .filter(([resource]) => sizeOf(capacity, resource) > 0n)
-    .map(([resource, left]) => Number(left / sizeOf(capacity, resource)));
-  return Math.max(0, Math.min(wanted, ...counts));
+  let count = wanted;
+  for (const [resource, left] of headroom)
+    if (sizeOf(capacity, resource) > 0n) count = Math.min(count, Number(left / sizeOf(capacity, resource)));
+  return Math.max(0, count);
 }

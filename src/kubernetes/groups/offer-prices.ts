@@ -145,6 +145,7 @@ export class OfferPrices {
   }
 
   #running({ running, capacity }: InstanceType, site: Site): string | undefined {
+    if (running.length === 0) return undefined;
     const alike = running.filter(
       (node) => node.os === site.os && node.capacityType === site.capacityType && node.region === site.region,
     );

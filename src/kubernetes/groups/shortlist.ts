@@ -81,7 +81,8 @@ export function nodesFor(loads: readonly Load[], { room }: Candidate): number {
 /** An estimate of what a load costs on nodes of one type. */
 function costOn(load: Load, { price, room, refused }: Candidate): number {
   let nodes = 1;
-  for (const [r, size] of room.entries()) {
+  for (let r = 0; r < room.length; r++) {
+    const size = room[r];
     if (load.largest[r] > size) return Infinity;
     // Packing wastes about half a replica on every node but the last.
     if (load.total[r] > size)
@@ -91,9 +92,8 @@ function costOn(load: Load, { price, room, refused }: Candidate): number {
 }
 
 function dominates(a: Candidate, b: Candidate): boolean {
-  return (
-    a.price <= b.price && a.room.every((size, r) => size >= b.room[r]) && a.refused.isSubsetOf(b.refused)
-  );
+  for (let r = 0; r < a.room.length; r++) if (a.room[r] < b.room[r]) return false;
+  return a.price <= b.price && (a.refused.size === 0 || a.refused.isSubsetOf(b.refused));
 }
 
 /** Loads are merged in groups of these many nodes: replaced one by one, consolidated in part, or all together. */

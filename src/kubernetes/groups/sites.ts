@@ -1,8 +1,10 @@
 /** Where a group can start nodes, and which labels a new node has there. */
+
 import type { NodeSelectorRequirement } from '../../model/scheduling/node-scheduling.ts';
 import { meets, requiredTerms, untolerated } from '../../model/scheduling/node-selection.ts';
 import { podDemands } from '../../model/scheduling/pod-selection.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
+import { memoized } from '../../model/values/memoized.ts';
 import { familyOf } from '../machines/names.ts';
 import { type ClusterNode, locationOf } from '../nodes/node.ts';
 import { LABELS } from '../pins/annotations.ts';
@@ -137,11 +139,7 @@ export function typeLabels(
     const family = gpuNodes.filter(({ instanceType = '' }) => familyOf(instanceType) === familyOf(type.name));
     return (/count/.test(key) ? undefined : agreed(family, key)) ?? UNKNOWN;
   };
-  const cache = new Map<string, LabelValue>();
-  return (key) => {
-    if (!cache.has(key)) cache.set(key, resolve(key));
-    return cache.get(key);
-  };
+  return memoized(resolve);
 }
 
 /** @returns undefined if the label is unknown */
