@@ -23,7 +23,7 @@ import type { Report } from '../src/planning/report/format.ts';
 import { createReport } from '../src/planning/report/report.ts';
 import { type Permissions, withPermissions } from '../src/planning/solve-request.ts';
 import { Prices } from './cluster/prices-file.ts';
-import { embedded } from './planner/embedded.ts';
+import { planValid } from './planner/embedded.ts';
 import { errorText } from './terminal/input-errors.ts';
 
 // biome-ignore lint/performance/noBarrelFile: the package's entry point
@@ -61,7 +61,7 @@ export class InvalidInputError extends Error {
 
 /** A checked plan. The same input gives the same plan. @throws InvalidInputError */
 export async function plan(input: Input, options?: Options): Promise<Plan> {
-  return embedded.plan(valid(readQuestion(requestOf(input, options))));
+  return planValid(valid(readQuestion(requestOf(input, options))));
 }
 
 /**

@@ -9,6 +9,7 @@ import { isLikelyMistake } from '../../src/planning/report/wording.ts';
 import { type Solved, solveWithinLimits } from '../../src/planning/solve-request.ts';
 import { movedUnprotected, protectionWarnings } from '../../src/planning/unprotected.ts';
 import type { Explanation } from '../../src/reasons/explanation.ts';
+import { embedded, planValid } from '../planner/embedded.ts';
 import { plannerFor } from '../planner/planner.ts';
 import type { Planner } from '../planner/types.ts';
 import { PLAN_FLAGS, type PlanValues, RUN_FLAGS, readPlanFlags, stopRulesOf } from '../planning/arguments.ts';
@@ -97,7 +98,7 @@ async function runPlan(
       ? { ...snapshot, alternatives: { ...snapshot.alternatives, ...buildOffers() } }
       : snapshot;
     return completeReport({ ...solved, request: { ...request, snapshot: offered } }, (each) =>
-      planner.plan(each),
+      planner === embedded ? planValid(each) : planner.plan(each),
     );
   };
   const isTable = !render && values.output !== 'json' && values.output !== 'yaml';

@@ -1,33 +1,28 @@
 import { answerCheck } from '../../src/model/check/answer.ts';
 import type { InputErrors } from '../../src/model/input-error.ts';
+import { withDefaults } from '../../src/model/options/defaults.ts';
 import { Options } from '../../src/model/options.ts';
-import { readCheck, readQuestion } from '../../src/model/read-question.ts';
+import type { Plan } from '../../src/model/plan.ts';
+import { type PlanRequest, readCheck, readQuestion } from '../../src/model/read-question.ts';
 import { explain } from '../../src/reasons/explain.ts';
 import { readExplanationRequest } from '../../src/reasons/read-request.ts';
-import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
+import { createEngine } from '../../src/solver/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../src/solver/version.ts';
 import { Failure } from '../terminal/failure.ts';
 import { errorText } from '../terminal/input-errors.ts';
-import type { Planner } from './types.ts';
+import { loadHighs } from './highs.ts';
+import type { OnProgress, Planner } from './types.ts';
 
 /** The solver in this process. */
 export const embedded: Planner = {
   isLocal: true,
   async plan(asked, onProgress) {
-    const { snapshot, options } = valid(readQuestion(asked));
-    const { plan, rejected } = await solve(
-      snapshot,
-      options,
-      createEngine(loadHighsNode),
-      SOLVER_VERSION,
-      onProgress,
-    );
-    return accepted(plan, rejected);
+    return planValid(valid(readQuestion(asked)), onProgress);
   },
   async explain(asked, plan) {
     const { reasons, ...request } = valid(readExplanationRequest(asked));
-    const engine = createEngine(loadHighsNode);
+    const engine = createEngine(loadHighs);
     const { explanation, rejected } = await explain(
       request,
       reasons,
@@ -43,6 +38,19 @@ export const embedded: Planner = {
     return answerCheck(read.snapshot, read.options, read.plan);
   },
 };
+
+/** Plans a request that is known to be valid, such as one that a report derives from its first. */
+export async function planValid({ snapshot, options }: PlanRequest, onProgress?: OnProgress): Promise<Plan> {
+  const complete = withDefaults(snapshot, options);
+  const { plan, rejected } = await solve(
+    snapshot,
+    complete,
+    createEngine(loadHighs),
+    SOLVER_VERSION,
+    onProgress,
+  );
+  return accepted(plan, rejected);
+}
 
 function valid<T extends object>(read: T | InputErrors): T {
   if ('errors' in read) throw new Failure(errorText('the request', read), 2);

@@ -83,6 +83,17 @@ export function loadHighsNode(): Promise<HighsModule> {
   return loadHighs();
 }
 
+/** Starts an instance of the compiled highs/build/highs.wasm. */
+export function instantiateHighs(wasm: WebAssembly.Module): Promise<HighsModule> {
+  return loadHighs({
+    // The documented options wasmModule and wasmBinary are not implemented in highs 1.15.3; this hook of
+    // Emscripten's is.
+    instantiateWasm(imports: WebAssembly.Imports, done: (instance: WebAssembly.Instance) => void) {
+      done(new WebAssembly.Instance(wasm, imports));
+    },
+  } as Parameters<typeof loadHighs>[0]);
+}
+
 /**
  * A loader for Workers, where WebAssembly may not be compiled at run time: both modules are imported statically.
  *
@@ -95,15 +106,7 @@ export function loadHighsWorkers(
   trampoline: WebAssembly.Module,
 ): () => Promise<HighsModule> {
   return async () => {
-    const highs = await asBrowser(() =>
-      loadHighs({
-        // The documented options wasmModule and wasmBinary are not implemented in highs 1.15.3; this hook of
-        // Emscripten's is.
-        instantiateWasm(imports: WebAssembly.Imports, done: (instance: WebAssembly.Instance) => void) {
-          done(new WebAssembly.Instance(wasm, imports));
-        },
-      } as Parameters<typeof loadHighs>[0]),
-    );
+    const highs = await asBrowser(() => instantiateHighs(wasm));
     registerCallbacks(highs, trampoline);
     return highs;
   };
