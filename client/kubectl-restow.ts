@@ -15,8 +15,19 @@ const STANDALONE = new Map<string, () => Promise<Command>>([
   ['plan', async () => (await import('./commands/plan.ts')).plan],
 ]);
 
+/**
+ * By default, V8 spends more on optimizing HiGHS than a report spends running it. Call this once the modules are
+ * loaded, because a changed flag invalidates their compile cache.
+ */
+function optimizeHighsLater(): void {
+  // A later V8 may not know the flag, and would print an error.
+  if (Number.parseInt(process.versions.node, 10) <= 24)
+    process.getBuiltinModule('node:v8').setFlagsFromString('--wasm-tiering-budget=500000000');
+}
+
 async function main(argv: readonly string[]): Promise<number> {
   const command = await STANDALONE.get(argv[0])?.();
+  if (argv[0] === 'plan') optimizeHighsLater();
   if (command) return runCommand(argv[0], command, argv.slice(1), sanitized(TERMINAL));
   return (await import('./run.ts')).run(argv, TERMINAL);
 }
