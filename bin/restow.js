@@ -8,4 +8,13 @@ module.enableCompileCache();
 
 // A checkout runs its source. An installed package has only the bundle.
 const source = new URL('../client/kubectl-restow.ts', import.meta.url);
-import(existsSync(source) ? source.href : '../dist/package/main.mjs');
+if (existsSync(source)) {
+  // The source names its modules by their exact paths. Looking each up on disk takes a third of the start.
+  module.registerHooks({
+    resolve: (specifier, context, next) =>
+      specifier.startsWith('.') && specifier.endsWith('.ts')
+        ? { url: new URL(specifier, context.parentURL).href, format: 'module-typescript', shortCircuit: true }
+        : next(specifier, context),
+  });
+  import(source.href);
+} else import('../dist/package/main.mjs');
