@@ -1,5 +1,7 @@
 /** Splits a text into the rows of a table: CSV with any delimiter, or columns aligned with spaces. */
-import { CsvError, parse } from 'csv-parse/browser/esm/sync';
+
+// Node gets its own build: the browser's has a Buffer polyfill that slows down every typed array in V8.
+import { CsvError, parse } from '#csv-parse';
 import { ReadError } from '../input/read-error.ts';
 
 export interface Row {
