@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { checkPlan, prepareCheck } from '../../src/model/check/index.ts';
 import { resilienceOf } from '../../src/model/check/resilience.ts';
 import { money } from '../../src/model/decimal.ts';
-import { type Options, resolveOptions } from '../../src/model/options.ts';
+import { DEFAULT_WORK_LIMIT, type Options, resolveOptions } from '../../src/model/options.ts';
 import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
@@ -208,7 +208,7 @@ test.each([
   [30, 2],
 ])('kube-scheduler seldom strands a pod of a lost node: %i nodes, seed %i', async (nodes, seed) => {
   const snapshot = fleetSnapshot(drawFleet(nodes, seed, { hasRules: true }));
-  const plan = await planOf(snapshot, { reserve });
+  const plan = await planOf(snapshot, { reserve, workLimit: DEFAULT_WORK_LIMIT });
   expect(Number(plan.cost.savedPercent)).toBeGreaterThan(15);
   expect(strandingShare(snapshot, plan, 10)).toBeLessThan(strandingShare(snapshot, undefined, 10) + 0.04);
 });

@@ -42,6 +42,11 @@ function isProvable(problem: Problem): boolean {
   return problem.movableReplicas <= most && !problem.unlisted && proverFor(problem) !== undefined;
 }
 
+/** The provers ignore the final rules, so they cannot close a gap that is probably the price of those. */
+function isBeyondProvers(problem: Problem, state: State): boolean {
+  return hasFinalRules(problem) && problem.movableReplicas > 12 && gapOf(problem, state) > LARGE_GAP;
+}
+
 /** Whether replicas are large beside their nodes, and the first plan has gained less than is still open. */
 function isFragmented(problem: Problem, state: State): boolean {
   if (hasFinalRules(problem) && problem.groups <= SMALL) return false;
@@ -115,7 +120,8 @@ const prove = (share: PipelinePhase['share']): PipelinePhase => ({
 });
 
 /** Branch and price usually finishes where its patterns hold every rule, but it gains nothing until it does. */
-function proofShare({ problem }: Context): number {
+function proofShare({ problem }: Context, state: State): number {
+  if (isBeyondProvers(problem, state)) return 0;
   const isExact = (): boolean => proverFor(problem) === exact;
   if (!isProvable(problem))
     return !hasFinalRules(problem) && problem.movableReplicas <= 70 && isExact() ? 0.3 : 0;
@@ -150,9 +156,9 @@ function isCloseEnough(problem: Problem, state: State): boolean {
 function packShare(context: Context, state: State): number {
   const { problem } = context;
   if (isCloseEnough(problem, state)) return 0;
-  if (!isProvable(problem)) return hasSmallPools(context) ? 0.03 : 0.6;
+  if (!isProvable(problem) || isBeyondProvers(problem, state)) return hasSmallPools(context) ? 0.03 : 0.6;
   // A small proof finds the best plan sooner than more packing would.
-  return problem.movableReplicas <= 32 && proofShare(context) === ALWAYS ? 0.02 : 0.25;
+  return problem.movableReplicas <= 32 && proofShare(context, state) === ALWAYS ? 0.02 : 0.25;
 }
 
 /** The work limit decides only how far this list is followed, never what a stage does. */

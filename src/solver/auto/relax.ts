@@ -1,11 +1,12 @@
 /** The phase `relax`: packs as if there were no final rules, which is faster and tighter, and adds spare nodes for them. */
-import { mayArrive, type Schedule } from '../../model/problem.ts';
+import type { Schedule } from '../../model/problem.ts';
 import { better, evaluate, levelsOf } from '../levels.ts';
 import { scoreOf, spareWithNewNodes } from '../objective.ts';
 import { Rng } from '../rng.ts';
 import type { Task } from '../task.ts';
 import type { Context, StageEnd } from './context.ts';
 import { packStage } from './pack.ts';
+import { occupy } from './packing/open-close.ts';
 import { orderMoves } from './packing/order.ts';
 import { Packing } from './packing/packing.ts';
 import { gapOf, guidingAlpha, initialAttempts, initialState, offer, type State } from './state.ts';
@@ -55,7 +56,7 @@ function* offerWithSpares(context: Context, state: State, packed: Schedule): Tas
   yield* offer(problem, state, packed);
 }
 
-/** A new node is opened only for a replica, so each that serves as a spare gets the smallest one that may go there. */
+/** The schedule that also opens the new nodes among its cheapest spares. Undefined if there is none. */
 function* withNewSpares(
   { problem, replicas }: Context,
   state: State,
@@ -72,15 +73,9 @@ function* withNewSpares(
   } as const;
   const packing = new Packing(problem, replicas, new Rng(state.random), options, schedule);
   yield 200 + problem.groups + problem.nodes;
-  const smallest = packing.visitors.flat().sort((a, b) => replicas.size[a] - replicas.size[b] || a - b);
   for (const node of newNodes) {
     packing.setOpen(node, true);
-    smallest.some(
-      (replica) =>
-        packing.hosted[packing.node[replica]] > 1 &&
-        mayArrive(problem, replicas.group[replica], node) &&
-        packing.tryMove(replica, node),
-    );
+    occupy(packing, node);
   }
   return (yield* orderMoves(packing)).schedule;
 }

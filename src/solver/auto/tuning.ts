@@ -45,7 +45,7 @@ export const BUDGET: Readonly<Record<'plain' | 'fixedFleet' | 'newNodes', Budget
     most: 10_000_000,
     unitsPerGap: 3e7,
     enoughGap: 0.03,
-    patience: 16,
+    patience: 30,
   },
 };
 /** While the gap is above this, the budget is larger by a factor. */
@@ -81,7 +81,7 @@ export const VARIATION = {
   chainsIfTight: [true, true, true, false],
   chains: [false, false, true],
   /** Of the capacity that the last attempt held back, the share that the next choice of nodes allows for. */
-  heldBackShare: [0.9, 0.75, 1],
+  heldBackShare: [0.9, 0.75, 1, 0.55, 0.85, 1.15, 0.65],
   /** Whether a hurried attempt on the incumbent anneals it. */
   reanneals: [false, true],
 };

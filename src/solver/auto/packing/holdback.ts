@@ -1,4 +1,3 @@
-import { mayArrive } from '../../../model/problem.ts';
 import { failureOf, requiredOrders } from '../../reserve/acceptance.ts';
 import { type Pod, podsOf, type ReservedProblem, type Scenario } from '../../reserve/scenarios.ts';
 import { type Order, Simulation } from '../../reserve/simulation.ts';
@@ -6,7 +5,7 @@ import type { ScheduleRow } from '../../schedule.ts';
 import type { Task } from '../../task.ts';
 import type { Annealing } from './anneal.ts';
 import { removeOverload } from './node-search.ts';
-import { changeNodes, insert } from './open-close.ts';
+import { changeNodes, insert, occupy } from './open-close.ts';
 import type { Packing } from './packing.ts';
 
 /** Times that the reserve is tested and the packing adjusted. */
@@ -89,6 +88,8 @@ export class Holdback {
       // Removing overload leaves needless moves behind.
       if (packing.value >= cutoff) yield* annealing.polish(POLISH_PER_REPLICA * packing.replicas.count);
       if (packing.value >= cutoff) return false;
+      // The annealing may have emptied a new node that holds room back.
+      for (const node of this.#holders) if (packing.open.has(node)) occupy(packing, node);
       const { isSafe, homeless } = yield* this.#test();
       if (isSafe) return true;
       if (homeless && !(yield* this.#openFor(homeless))) return false;
@@ -280,13 +281,7 @@ export class Holdback {
     packing.evaluations += 10 * price.length;
     if (node === undefined) return false;
     yield* changeNodes(packing, [node], []);
-    if (packing.hosted[node] > 0 || reserve.spareable[node] || this.#problem.kept[node]) return true;
-    const { group } = packing.replicas;
-    return packing.visitors.some((visitors) =>
-      visitors.some(
-        (replica) => mayArrive(this.#problem, group[replica], node) && packing.tryMove(replica, node),
-      ),
-    );
+    return occupy(packing, node);
   }
 }
 

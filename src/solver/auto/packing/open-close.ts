@@ -86,6 +86,17 @@ function rehouseOne(packing: Packing, replica: number, candidates: number): bool
   return insert(packing, replica, packing.targets.of(group), move, candidates);
 }
 
+/** A new node exists only with a replica, so this gives it the smallest that moves anyway. @returns whether it exists */
+export function occupy(packing: Packing, node: number): boolean {
+  const { problem, replicas, hosted } = packing;
+  if (hosted[node] > 0 || problem.kept[node] || problem.reserve?.spareable[node]) return true;
+  packing.evaluations += replicas.count;
+  return packing.visitors
+    .flatMap((visitors, source) => (hosted[source] > 1 ? visitors : []))
+    .sort((a, b) => replicas.size[a] - replicas.size[b] || a - b)
+    .some((replica) => misfit(packing, replica, node) < 2 && packing.tryMove(replica, node));
+}
+
 /** Moves a replica to the best fit among some of the targets. */
 export function insert(
   packing: Packing,
