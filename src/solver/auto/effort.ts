@@ -50,7 +50,8 @@ export function isWorthMore(
     most,
     Math.max(least, base + perReplica * problem.movableReplicas + perPool * pools),
   );
-  const overtimes = budgetFor(problem) === BUDGET.newNodes ? [OVERTIME, FURTHER_OVERTIME] : [OVERTIME];
+  const overtimes =
+    budgetFor(problem) === BUDGET.newNodes && pools === 0 ? [OVERTIME, FURTHER_OVERTIME] : [OVERTIME];
   const budget = overtimes.reduce((units, one) => (gap > one.gap ? one.factor * units : units), usual);
   const worth = share * Math.max((gap - enoughGap) * unitsPerGap, LEAST_WORTH);
   // Under final rules, one attempt on a large problem can cost more than the whole gap is worth.

@@ -39,9 +39,9 @@ export const BUDGET: Readonly<Record<'plain' | 'fixedFleet' | 'newNodes', Budget
   },
   newNodes: {
     least: 0,
-    base: 280_000,
+    base: 190_000,
     perReplica: 200,
-    perPool: 40_000,
+    perPool: 50_000,
     most: 10_000_000,
     unitsPerGap: 3e7,
     enoughGap: 0.03,
@@ -50,8 +50,8 @@ export const BUDGET: Readonly<Record<'plain' | 'fixedFleet' | 'newNodes', Budget
 };
 /** While the gap is above this, the budget is larger by a factor. */
 export const OVERTIME = { gap: 0.05, factor: 1.4 };
-/** The budget with new nodes is the smallest, so above this gap it grows once more. */
-export const FURTHER_OVERTIME = { gap: 0.07, factor: 1.5 };
+/** The budget with new nodes and no pools is the smallest, so above this gap it grows once more. */
+export const FURTHER_OVERTIME = { gap: 0.065, factor: 2 };
 /** Gains earn more than the open gap is worth, because a phase that has just gained is likely to gain again. */
 export const GAIN_FACTOR = 3;
 /** The work units that any gap is worth, since later levels of the objective may still be open. */
