@@ -11,14 +11,17 @@ const patience = { testTimeout: 120_000, hookTimeout: 60_000 };
 /** Files that replace modules, and so need a process of their own. */
 const MOCKING = ['test/solver/exit-check.test.ts'];
 
-/** The slowest property tests run as `test:properties`, which keeps `npm test` short. */
+/** The slowest tests on generated inputs run as `test:properties`, which keeps `npm test` short. */
 const PROPERTIES = [
   'test/bill/random.test.ts',
   'test/model/check/reserve-brute-force.test.ts',
-  'test/oracle-replay/mutated-plans.test.ts',
-  'test/reasons/{brute-force,minimality}.test.ts',
+  'test/kubernetes/mutated-dumps.test.ts',
+  'test/oracle-replay/{mutated-plans,orders}.test.ts',
+  'test/reasons/{brute-force,cluster,minimality}.test.ts',
   'test/solver/{choices-brute-force,exact-merged,fixpoint,fuzz,fuzz-rules,kinds,room-brute-force}.test.ts',
-  'test/solver/side-rules/proofs.test.ts',
+  'test/solver/{exact,exact-listing,ilp,ilp-faults,pipeline,search,search-curve,selection}.test.ts',
+  'test/solver/{shapes,solve-step,stay-price}.test.ts',
+  'test/solver/side-rules/{proofs,strategies}.test.ts',
 ];
 
 export default defineConfig({
