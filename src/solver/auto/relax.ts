@@ -21,8 +21,7 @@ export function* relaxStage(context: Context, state: State): Task<StageEnd> {
   const isFresh = problem.groups <= SMALL || !state.relaxed;
   const [value] = levelsOf(problem, scoreOf(problem, state.best));
   const promising = prospects.filter(
-    ({ expected }, i) =>
-      i === 0 || expected < (isFresh ? value : (1 + FINAL_RULES.nearProspect) * prospects[0].expected),
+    ({ expected }, i) => i === 0 || expected < (isFresh ? 1 : 1 - FINAL_RULES.leastPromise) * value,
   );
   const relaxed = context.relaxed(promising.length > 0 ? inTurn(promising, stages).index : undefined);
   const fresh = { ...initialState(relaxed.problem), attempts: [initialAttempts(relaxed.problem, true)] };

@@ -102,8 +102,8 @@ export const FINAL_RULES = {
   leastGain: 0.002,
   /** On a large problem, it also ends once its packing without spares is this close to the bound. */
   tightGap: 0.008,
-  /** On a large problem, it tries only the sizes of nodes whose prospects are this close to the best. */
-  nearProspect: 0.005,
+  /** On a large problem, it tries another size of nodes only if that promises to save this share. */
+  leastPromise: 0.015,
   /** On a small problem, it makes at least this many more: `doubtful` above `catalogDoubtGap`. */
   freshAttempts: { usual: 2, doubtful: 5 },
   relaxShare: { small: 0.45, large: 0.9 },
