@@ -7,7 +7,7 @@ import { nodesToRemove } from '../../src/model/scheduling/removable.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import { createEngine, loadHighsNode } from '../../src/solver/highs.ts';
 import { solve } from '../../src/solver/solve.ts';
-import { drawFleet, fleetSnapshot } from '../generate/fleet.ts';
+import { catalogOf, drawFleet, fleetSnapshot, machineTypes } from '../generate/fleet.ts';
 import { largerSnapshot } from '../generate/larger-snapshot.ts';
 import { drawnReserve, mixedOptions, mixedSnapshot } from '../generate/mixed-question.ts';
 import { withPodRules } from '../generate/pod-rules.ts';
@@ -211,4 +211,13 @@ test.each([
   const plan = await planOf(snapshot, { reserve, workLimit: DEFAULT_WORK_LIMIT });
   expect(Number(plan.cost.savedPercent)).toBeGreaterThan(15);
   expect(strandingShare(snapshot, plan, 10)).toBeLessThan(strandingShare(snapshot, undefined, 10) + 0.04);
+});
+
+test.each([1, 2, 3])('new nodes make a plan with a reserve no dearer: seed %i', async (seed) => {
+  const snapshot = fleetSnapshot(drawFleet(30, seed, { hasRules: true }));
+  const options = { reserve, workLimit: DEFAULT_WORK_LIMIT };
+  const fixed = await planOf(snapshot, options);
+  const opening = await planOf(snapshot, { ...options, openable: catalogOf(machineTypes(1), 30) });
+  expect(Number(opening.cost.after)).toBeLessThanOrEqual(Number(fixed.cost.after));
+  expect(opening.work).toBeLessThan(1_000_000);
 });
