@@ -1,5 +1,5 @@
 import { REASON_CODES, type ReasonCode, remedyFor } from '../../kubernetes/pins/reasons.ts';
-import { forbiddenRestarts } from '../../model/options/restarts.ts';
+import { forbiddenRestarts, isReplicatedOnly, restartGroups } from '../../model/options/restarts.ts';
 import type { Plan } from '../../model/plan.ts';
 import { byName, occupiedNodes } from '../../model/replicas/placement.ts';
 import { replicasOf } from '../../model/replicas/replicas.ts';
@@ -9,7 +9,6 @@ import type { Blocker } from './format.ts';
 import { monthlyAmount, sumOfPrices } from './wording.ts';
 
 const REMEDIES: Readonly<Record<string, string>> = {
-  recreate: 'accept a restart of each pod',
   unsupported: 'run the pods under a Deployment or StatefulSet that apply can move',
   'local-data': 'move the local volumes to network storage',
   'node-not-ready': 'repair or delete the nodes',
@@ -38,16 +37,34 @@ export function blockersOf(snapshot: Snapshot, plan: Plan): Blocker[] {
         nodes: nodes.map(({ name }) => name).sort(byName),
         workloads: workloads.map(workloadKey).sort(byName),
         monthlyCost: monthlyAmount(sumOfPrices(nodes)),
-        remedy: REMEDIES[cause] ?? remedyFor(cause as ReasonCode),
-        flags: flagsFor(cause, workloads, plan),
+        ...(cause === 'recreate'
+          ? restartRemedy(snapshot, workloads, plan)
+          : {
+              remedy: REMEDIES[cause] ?? remedyFor(cause as ReasonCode),
+              flags: flagsFor(cause, workloads, plan),
+            }),
       };
     },
   );
   return blockers.sort((a, b) => Number(b.monthlyCost) - Number(a.monthlyCost) || byName(a.cause, b.cause));
 }
 
+/** The mildest permission that frees all these workloads. */
+function restartRemedy(
+  snapshot: Snapshot,
+  workloads: readonly Workload[],
+  { options }: Plan,
+): Pick<Blocker, 'remedy' | 'flags'> {
+  const replicated = restartGroups(snapshot);
+  if (workloads.every((workload) => replicated.has(workloadKey(workload))))
+    return { remedy: 'accept a restart of one replica at a time', flags: ['--restarts', 'replicated'] };
+  const milder = isReplicatedOnly(options)
+    ? 'run several Ready replicas under a PodDisruptionBudget, or '
+    : '';
+  return { remedy: `${milder}accept a restart of each pod`, flags: ['--allow-recreate'] };
+}
+
 function flagsFor(cause: string, workloads: readonly Workload[], { options, assumptions }: Plan): string[] {
-  if (cause === 'recreate') return ['--allow-recreate'];
   const pin = POLICY_PINS.find((each) => each === cause);
   if (!pin || NOT_SUGGESTED.includes(pin) || assumptions?.unpin?.includes(pin)) return [];
   const restarts = !options.allowRecreate && workloads.some(({ mode }) => mode === 'recreate');
