@@ -12,6 +12,8 @@ declare global {
 
 /** Every test starts on an empty, migrated database; Vitest itself isolates only files. */
 beforeEach(async () => {
+  // workerd evicts a database that was idle for ten seconds, and `reset` then misses it.
+  await env.DB.prepare('SELECT 1').run();
   await reset();
   await applyD1Migrations(env.DB, env.TEST_MIGRATIONS);
 });

@@ -18,6 +18,7 @@ export function reset() {
   sqlite = new DatabaseSync(':memory:');
   current = asD1(sqlite);
 }
+reset();
 
 export const applyD1Migrations = (_db, names) => migrate(sqlite, names);
 
