@@ -59,7 +59,9 @@ export const UPGRADE: readonly Scenario[] = [
       const faults = await judged(user.cluster, { slots, downtime: { 'default/stateful': 1 } }, async () =>
         assertExit(await user.run(['resume']), 0, /Done: 6 moves/),
       );
-      assert.deepEqual(faults, ['configmaps restow-system/restow-run is gone']);
+      // The sweeper may find the journal first, and then leaves a lease that the run removes too.
+      const others = faults.filter((fault) => fault !== 'leases restow-system/restow-run is gone');
+      assert.deepEqual(others, ['configmaps restow-system/restow-run is gone']);
     },
   },
   {
