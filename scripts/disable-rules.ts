@@ -38,7 +38,7 @@ async function copyProject(): Promise<string> {
   const copy = await mkdtemp(join(tmpdir(), 'disable-rules-'));
   for (const folder of ['src', 'test']) await cp(join(root, folder), join(copy, folder), { recursive: true });
   await symlink(join(root, 'node_modules'), join(copy, 'node_modules'));
-  await writeFile(join(copy, 'package.json'), '{ "type": "module" }');
+  await cp(join(root, 'package.json'), join(copy, 'package.json'));
   // Each copy has its own configuration, so that concurrent copies do not share a cache.
   await writeFile(
     join(copy, 'vitest.config.ts'),
