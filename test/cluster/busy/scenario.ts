@@ -163,10 +163,9 @@ export class Driver {
     await this.api.patch('/api/v1/nodes/b', { spec: { taints: [{ key: 'closed', effect: 'NoSchedule' }] } });
     await change();
     await until('the pods have changed', async () => {
+      if ((await this.names()).join() === before) return false;
       const { items } = await this.api.get<List<Pod>>(DEFAULT_PODS);
-      return (
-        items.every(isReady) && (await this.names()).join() !== before && (await areOwnersSettled(this.api))
-      );
+      return items.every(isReady) && (await areOwnersSettled(this.api));
     });
     await this.api.patch('/api/v1/nodes/b', { spec: { taints: null } });
   }
