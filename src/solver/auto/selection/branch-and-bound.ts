@@ -45,7 +45,9 @@ export function* selectNodes(master: Master, cutoff: number, work: number): Task
   const meter = new Meter();
   while (tree.open.length > 0 && meter.spent < work) yield* meter.run(tree.dive());
   const bound = Math.min(tree.closedBound, tree.open.at(-1)?.bound ?? Number.POSITIVE_INFINITY);
-  return { point: tree.best ?? fallback, bound, isComplete: tree.open.length === 0 };
+  const point =
+    tree.best && !(fallback && master.priceOf(fallback) < master.priceOf(tree.best)) ? tree.best : fallback;
+  return { point, bound, isComplete: tree.open.length === 0 };
 }
 
 /** Like `selectNodes`, for each size that the largest node may have under a reserve. */
@@ -137,6 +139,9 @@ class Tree {
     let branch = this.open.pop() as Branch;
     this.#enter(branch);
     while (yield* this.#isPromising(branch)) {
+      // A dive can chase one fraction through all equal nodes, and end far above a point that it has passed.
+      const rounded = !this.#master.learnsCuts && this.#master.roundedUp(this.#cutoff);
+      if (rounded) [this.best, this.#cutoff] = [rounded, this.#master.priceOf(rounded)];
       const variable = this.#fractional();
       if (variable !== undefined) branch = this.#split(branch, variable);
       else if (!(yield* this.#master.separate())) {

@@ -56,7 +56,7 @@ function listing(
 function wantedCounts(problem: Problem, pools: readonly OpenablePool[]): Map<OpenablePool, number> {
   const wanted = new Map<OpenablePool, number>();
   if (Math.min(problem.maxMoves, problem.maxSlots, problem.movableReplicas) === 0) return wanted;
-  const master = new Master(selectionModel(problem), { alpha: problem.alpha }, []);
+  const master = new Master(selectionModel(problem, true), { alpha: problem.alpha }, []);
   complete(master.relax());
   const columnOf = new Map(
     master.fleet.columns.flatMap(({ nodes, listed }, c) =>

@@ -13,8 +13,8 @@ interface Cluster {
   readonly mean: number;
 }
 
-/** A limited number of clusters, as indices of points: by kind, then by bisecting the widest cluster at its mean. */
-export function cluster(points: readonly Point[], most: number): number[][] {
+/** At most `most` clusters, as indices of points: by kind, then by bisecting the widest until there are `enough`. */
+export function cluster(points: readonly Point[], most: number, enough = most): number[][] {
   const weightOf = (members: number[]): number => members.reduce((sum, i) => sum + points[i].weight, 0);
   const kinds = [...Map.groupBy(points.keys(), (i) => points[i].kind).values()]
     .map((members) => ({ members, weight: weightOf(members) }))
@@ -22,7 +22,7 @@ export function cluster(points: readonly Point[], most: number): number[][] {
     .map(({ members }) => members);
   const rare = kinds.splice(points.length <= most ? most : Math.floor(most * 0.75)).flat();
   const clusters = [...kinds, ...(rare.length > 0 ? [rare] : [])].map((members) => measure(points, members));
-  while (clusters.length > 0 && clusters.length < most) {
+  while (clusters.length > 0 && clusters.length < enough) {
     clusters.sort((a, b) => b.spread - a.spread);
     const { members, spread, axis, mean } = clusters[0];
     const halves = [...Map.groupBy(members, (i) => points[i].position[axis] > mean).values()];

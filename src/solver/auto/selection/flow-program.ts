@@ -19,6 +19,9 @@ export interface Flow {
   readonly isFeasible: boolean;
 }
 
+/** Replicas of bundle `b` that arrive in class `q`, or with a negative sign leave it. */
+type Variable = Readonly<Record<'b' | 'q' | 'sign' | 'cost' | 'upper', number>>;
+
 /**
  * The Benders subproblem: for given nodes, the fewest moves if replicas were divisible and each node class one large
  * node. Per bundle and class, replicas arrive or are evicted; the replicas of removed nodes must all arrive somewhere.
@@ -31,49 +34,54 @@ export class FlowProgram {
   /** A replica as a multiple of its bundle's mean, [shape]. */
   readonly #share: Float64Array;
   readonly #ceiling: Float64Array;
-  /** Variables per bundle: arrivals by class, evictions by class, replicas without a place. */
-  readonly #stride: number;
+  /** The variable for evictions, or −1 without residents, [bundle * classes + class]. */
+  readonly #evictions: Int32Array;
+  /** The first variables are the replicas of each bundle without a place. The activities of the rows follow the last. */
+  readonly #firstRow: number;
 
   constructor(fleet: Fleet, nodeClasses: NodeClasses) {
-    const { shapes, problem } = fleet;
+    const { shapes, problem, columns } = fleet;
     const { classes, bundles, sizes, resources, admitted } = nodeClasses;
     this.#fleet = fleet;
     this.#classes = nodeClasses;
     this.#bundleOf = new Int32Array(shapes.length);
     this.#share = new Float64Array(shapes.length);
     this.#ceiling = new Float64Array(shapes.length);
-    const stride = 2 * classes.length + 1;
-    this.#stride = stride;
-    const line = (): Float64Array => new Float64Array(bundles.length * stride);
-    const [cost, upper] = [line(), line()];
-    const balances = bundles.map(line);
-    const capacities = Array.from({ length: classes.length * resources.length }, line);
-    for (const [b, members] of bundles.entries()) {
+    this.#evictions = new Int32Array(bundles.length * classes.length).fill(-1);
+    const variables: Variable[] = [];
+    const means = bundles.map((members, b) => {
       const count = sum(members.map((s) => shapes[s].count));
       const mean = resources.map((_, r) => sum(members.map((s) => sizes[s][r] * shapes[s].count)) / count);
-      const unplaced = (b + 1) * stride - 1;
-      cost[unplaced] = UNPLACED * (sum(mean) + 0.01);
-      upper[unplaced] = 2 * count;
-      balances[b][unplaced] = 1;
+      const cost = UNPLACED * (sum(mean) + 0.01);
+      variables.push({ b, q: -1, sign: 1, cost, upper: 2 * count });
       for (const s of members) {
         this.#bundleOf[s] = b;
         this.#share[s] = (sum(sizes[s]) + 0.01) / (sum(mean) + 0.01);
-        this.#ceiling[s] = cost[unplaced] * this.#share[s];
+        this.#ceiling[s] = cost * this.#share[s];
       }
-      for (const q of classes.keys()) {
-        const [arrive, evict] = [b * stride + q, b * stride + classes.length + q];
-        cost[arrive] = 1;
-        upper[arrive] = members.some((s) => admitted[q][s]) ? 2 * count : 0;
-        balances[b][arrive] = 1;
-        balances[b][evict] = -1;
-        for (const [r, amount] of mean.entries()) {
-          capacities[q * resources.length + r][arrive] = -amount;
-          capacities[q * resources.length + r][evict] = amount;
-        }
-      }
+      return mean;
+    });
+    for (const [q, members] of classes.entries()) {
+      for (const [b, bundle] of bundles.entries())
+        if (bundle.some((s) => admitted[q][s]))
+          variables.push({ b, q, sign: 1, cost: 1, upper: variables[b].upper });
+      const hosted = members.flatMap((c) => columns[c].residents.map(({ shape }) => this.#bundleOf[shape]));
+      for (const b of new Set(hosted))
+        this.#evictions[b * classes.length + q] = variables.push({ b, q, sign: -1, cost: 0, upper: 0 }) - 1;
     }
-    this.#simplex = new DualSimplex(cost, line(), upper);
-    for (const row of [...balances, ...capacities]) this.#simplex.addRow(row, 0, 4 * problem.movableReplicas);
+    this.#firstRow = variables.length;
+    const line = (): Float64Array => new Float64Array(variables.length);
+    const [costs, uppers] = [line(), line()];
+    const rows = Array.from({ length: bundles.length + classes.length * resources.length }, line);
+    for (const [j, { b, q, sign, cost, upper }] of variables.entries()) {
+      costs[j] = cost;
+      uppers[j] = upper;
+      rows[b][j] = sign;
+      for (let r = 0; q >= 0 && r < resources.length; r++)
+        rows[bundles.length + q * resources.length + r][j] = -sign * means[b][r];
+    }
+    this.#simplex = new DualSimplex(costs, line(), uppers);
+    for (const row of rows) this.#simplex.addRow(row, 0, 4 * problem.movableReplicas);
   }
 
   /** @param counts nodes of each column, whole or not */
@@ -85,7 +93,7 @@ export class FlowProgram {
       .duals()
       .slice(bundles.length)
       .map((dual, at) => (dual > 0 ? dual / unit[at % resources.length] : 0));
-    const isFeasible = bundles.every((_, b) => this.#simplex.value[(b + 1) * this.#stride - 1] < 1e-6);
+    const isFeasible = bundles.every((_, b) => this.#simplex.value[b] < 1e-6);
     return { counts, prices, ceiling: this.#ceiling, isFeasible };
   }
 
@@ -107,21 +115,21 @@ export class FlowProgram {
     const { problem, columns, available } = this.#fleet;
     const { classes, bundles, resources, unit } = this.#classes;
     const { lower, upper } = this.#simplex;
-    const stride = this.#stride;
-    const firstRow = bundles.length * stride;
+    const firstRow = this.#firstRow;
     lower.fill(0, firstRow);
     this.#addDemand(counts, firstRow);
-    for (const b of bundles.keys()) upper.fill(0, b * stride + classes.length, (b + 1) * stride - 1);
+    for (const variable of this.#evictions) if (variable >= 0) upper[variable] = 0;
     for (const [q, members] of classes.entries()) {
       for (const c of members) {
         const { nodes, residents } = columns[c];
-        const kept = Math.max(0, counts[c]);
+        const kept = counts[c];
+        if (kept <= 0) continue;
         for (const { shape, count } of residents) {
           const b = this.#bundleOf[shape];
-          upper[b * stride + classes.length + q] += kept * count * this.#share[shape];
+          upper[this.#evictions[b * classes.length + q]] += kept * count * this.#share[shape];
           lower[firstRow + b] -= kept * count * this.#share[shape];
         }
-        for (let r = 0; kept > 0 && r < resources.length; r++) {
+        for (let r = 0; r < resources.length; r++) {
           let free = available[nodes[0] * problem.resources + resources[r]];
           for (const { group, count } of residents) free -= count * released(problem, group, resources[r]);
           lower[firstRow + bundles.length + q * resources.length + r] -= (kept * free) / unit[r];

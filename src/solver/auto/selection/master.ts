@@ -1,4 +1,5 @@
 import type { Problem } from '../../../model/problem.ts';
+import { hasFinalRules } from '../../objective.ts';
 import type { Task } from '../../task.ts';
 import { BillColumns } from './bill-columns.ts';
 import { bendersCut, pooledCuts } from './cuts.ts';
@@ -30,7 +31,7 @@ export interface SelectionModel {
   readonly cutsSurviveLoss: boolean;
 }
 
-export function selectionModel(problem: Problem): SelectionModel {
+export function selectionModel(problem: Problem, isCoarse = hasFinalRules(problem)): SelectionModel {
   const fleet = fleetOf(withReachableLocations(problem));
   for (const c of lockedColumns(fleet)) fleet.columns[c].least = 1;
   const pools = poolsOf(fleet);
@@ -42,7 +43,7 @@ export function selectionModel(problem: Problem): SelectionModel {
   ].filter(({ least }) => least > 0);
   const subproblems = [fleet, ...zonedFleets(fleet)].map((one) => ({
     fleet: one,
-    classes: nodeClassesOf(one),
+    classes: nodeClassesOf(one, isCoarse),
   }));
   return {
     fleet,
@@ -158,6 +159,10 @@ export class Master {
     }));
   }
 
+  get learnsCuts(): boolean {
+    return this.#goal.restrictions?.learnsCuts !== false;
+  }
+
   /** Solves with all known inequalities. @returns whether there is a solution */
   *solve(): Task<boolean> {
     while (yield* runSimplex(this.simplex)) {
@@ -190,7 +195,7 @@ export class Master {
 
   /** Looks for a Benders cut that the solution violates. @returns whether one was added */
   *separate(): Task<boolean> {
-    if (this.#goal.restrictions?.learnsCuts === false) return false;
+    if (!this.learnsCuts) return false;
     if (this.#learned.length >= Math.min(MOST_CUTS, MOST_CELLS / this.fleet.columns.length)) return false;
     for (const index of this.#model.subproblems.keys()) if (yield* this.#separateBy(index)) return true;
     return this.#model.cutsSurviveLoss && (yield* this.#separateAfterLoss());

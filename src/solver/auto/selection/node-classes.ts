@@ -4,6 +4,8 @@ import { admissionKey, admits, type Fleet } from './fleet.ts';
 const MOST_RESOURCES = 4;
 const MOST_CLASSES = 16;
 const MOST_BUNDLES = 48;
+/** A short search proves more with a small program, because it then has the time to branch. */
+const COARSE = { classes: 8, zonedBundles: 24 };
 
 /** Similar nodes and similar replicas taken together, so that the flow program has the same size for any cluster. */
 export interface NodeClasses {
@@ -29,7 +31,7 @@ export function sum(values: Iterable<number>): number {
   return total;
 }
 
-export function nodeClassesOf(fleet: Fleet): NodeClasses {
+export function nodeClassesOf(fleet: Fleet, isCoarse = false): NodeClasses {
   const { problem, columns, shapes, available } = fleet;
   const availableOf = (node: number, k: number): number => available[node * problem.resources + k];
   const scarce = problem.resourceNames
@@ -55,7 +57,7 @@ export function nodeClassesOf(fleet: Fleet): NodeClasses {
       weight: 1,
     };
   });
-  const classes = cluster(points, MOST_CLASSES);
+  const classes = cluster(points, MOST_CLASSES, isCoarse ? COARSE.classes : undefined);
   const admitted = classes.map((members) =>
     Uint8Array.from(shapes, (shape) =>
       Number(members.some((c) => admits(fleet, columns[c].nodes[0], shape))),
@@ -74,6 +76,7 @@ export function nodeClassesOf(fleet: Fleet): NodeClasses {
       };
     }),
     MOST_BUNDLES,
+    isCoarse && fleet.zoneOf ? COARSE.zonedBundles : undefined,
   );
   return { resources, unit, classes, admitted, wider, bundles, sizes };
 }
