@@ -2,9 +2,10 @@
 import { deserialize, serialize } from 'node:v8';
 import { parentPort } from 'node:worker_threads';
 import { createSolver, type Solver } from '../src/platform/solver.ts';
-import { createEngine, loadHighsNode } from '../src/solver/highs.ts';
+import { createEngine } from '../src/solver/highs.ts';
+import { loadHighs } from './highs.ts';
 
-const solver = createSolver(createEngine(loadHighsNode));
+const solver = createSolver(createEngine(loadHighs));
 
 parentPort?.on('message', async ({ method, args }: { method: keyof Solver; args: Uint8Array }) => {
   parentPort?.postMessage(serialize(await Reflect.apply(solver[method], solver, deserialize(args))));

@@ -1,3 +1,4 @@
+import { loadHighs } from '../../server/highs.ts';
 import { answerCheck } from '../../src/model/check/answer.ts';
 import type { InputErrors } from '../../src/model/input-error.ts';
 import { withDefaults } from '../../src/model/options/defaults.ts';
@@ -11,7 +12,6 @@ import { solve } from '../../src/solver/solve.ts';
 import { SOLVER_VERSION } from '../../src/solver/version.ts';
 import { Failure } from '../terminal/failure.ts';
 import { errorText } from '../terminal/input-errors.ts';
-import { loadHighs } from './highs.ts';
 import type { OnProgress, Planner } from './types.ts';
 
 /** The solver in this process. */
