@@ -44,6 +44,8 @@ export interface Pods {
   readonly zonings: readonly Int32Array[];
   /** 1 / the mean request of a replica; 0 for peaks and ports, [resource]. */
   readonly weight: Float64Array;
+  /** What one free unit adds to kube-scheduler's score of a node, [node * resources + resource]. */
+  readonly ranking: Float64Array;
 }
 
 /** A topology with more domains is taken to be one of hosts. */
@@ -85,6 +87,7 @@ export function podsOf(problem: ReservedProblem): Pods {
   const talliesOf = templates.map((): number[] => []);
   for (const [tally, { counted }] of reserve.tallies.entries())
     for (const w of counted) talliesOf[w].push(tally);
+  const ranked = [...weight.keys()].filter((k) => weight[k] > 0 && problem.resourceNames[k] !== 'pods');
   const pods: Pods = {
     ofGroup: reserve.allowed.map((allowed, group) => {
       const template = templates[problem.groupWorkload[group]];
@@ -101,6 +104,9 @@ export function podsOf(problem: ReservedProblem): Pods {
     talliesOf,
     zonings,
     weight,
+    ranking: reserve.capacity.map((amount, at) =>
+      amount > 0 && ranked.includes(at % resources) ? 1 / amount / ranked.length : 0,
+    ),
   };
   known.set(reserve, pods);
   return pods;

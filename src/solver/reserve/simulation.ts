@@ -67,8 +67,7 @@ export class Simulation {
   /** The locations, if they are few enough to be zones, and their replicas, [workload * zones + location]. */
   readonly #zones: number;
   readonly #inZone: Int32Array;
-  /** The resources by which kube-scheduler ranks nodes. */
-  readonly #ranked: readonly number[];
+  readonly #ranking: Float64Array;
 
   /** @param spare empty nodes that stay, beside those that the options keep */
   constructor(problem: ReservedProblem, rows: readonly ScheduleRow[], spare: Iterable<number>) {
@@ -81,13 +80,10 @@ export class Simulation {
     this.taken = new Float64Array(this.free.length);
     this.#emptiness = new Float64Array(problem.nodes);
     this.nodes = [...end.hosted.keys()].filter((n) => end.hosted[n] > 0 || problem.kept[n]);
-    ({ talliesOf: this.#talliesOf, weight: this.#weight } = podsOf(problem));
+    ({ talliesOf: this.#talliesOf, weight: this.#weight, ranking: this.#ranking } = podsOf(problem));
     this.#counts = reserve.tallies.map(() => new Map());
     this.#zones = problem.locations <= MOST_ZONES ? problem.locations : 0;
     this.#inZone = new Int32Array(problem.workloads * this.#zones);
-    this.#ranked = [...this.#weight.keys()].filter(
-      (k) => this.#weight[k] > 0 && problem.resourceNames[k] !== 'pods',
-    );
     this.#evaluations = 20 * problem.groups + 10 * problem.nodes;
     for (const node of this.nodes) for (const pod of this.residents[node]) this.#count(pod, node, 1);
     this.sortNodes();
@@ -221,70 +217,67 @@ export class Simulation {
   }
 
   #choose({ workload, leastShare }: Pod, allows: (node: number) => boolean, order: Order): number {
-    const { resources, demand } = this.problem;
+    const { resources, demand, location } = this.problem;
     const { nodes, free, taken } = this;
+    const [emptiness, ranking] = [this.#emptiness, this.#ranking];
     const row = workload * resources;
     const isScored = followsScheduler(order);
+    const sign = order === 'tight' ? -1 : 1;
     let best = -1;
-    let bestScore = 0;
+    let bestScore = Number.NEGATIVE_INFINITY;
     let i = 0;
-    for (; i < nodes.length && (best < 0 || i < COMPARED || order === 'tight'); i++) {
-      if (this.#emptiness[nodes[i]] < leastShare) break;
-      const at = nodes[i] * resources;
+    for (; i < nodes.length && (best < 0 || i < COMPARED || sign < 0); i++) {
+      const node = nodes[i];
+      if (emptiness[node] < leastShare || (!isScored && sign > 0 && emptiness[node] <= bestScore)) break;
+      // kube-scheduler's score is the share of the node that stays free, less the weight of the replicas in its zone.
+      let score = 0;
       let k = 0;
-      while (k < resources && demand[row + k] <= free[at + k] - taken[at + k]) k++;
-      if (k < resources || !allows(nodes[i])) continue;
-      const score = isScored
-        ? this.#schedulerScore(workload, nodes[i])
-        : (order === 'tight' ? -1 : 1) * this.replicasFitting(nodes[i]);
-      this.#evaluations += 2;
-      if (best >= 0 && score <= bestScore) continue;
-      best = nodes[i];
+      for (let at = node * resources; k < resources; k++, at++) {
+        const left = free[at] - taken[at] - demand[row + k];
+        if (left < 0) break;
+        if (ranking[at] > 0) score += left * ranking[at];
+      }
+      if (k < resources) continue;
+      if (!isScored) score = sign * this.replicasFitting(node);
+      else if (this.#zones > 0)
+        score -= REPLICA_IN_ZONE * this.#inZone[workload * this.#zones + location[node]];
+      if (score <= bestScore || !allows(node)) continue;
+      best = node;
       bestScore = score;
     }
-    this.#evaluations += 10 + i;
+    this.#evaluations += 16 + i;
     return best;
   }
 
-  /** The share of the node that stays free, less the weight of the workload's replicas in its zone. */
-  #schedulerScore(workload: number, node: number): number {
-    const { resources, demand, reserve, location } = this.problem;
-    let score = 0;
-    for (const k of this.#ranked) {
-      const at = node * resources + k;
-      const left = this.free[at] - this.taken[at] - demand[workload * resources + k];
-      if (left > 0 && left < Number.POSITIVE_INFINITY)
-        score += left / reserve.capacity[at] / this.#ranked.length;
-    }
-    return this.#zones > 0
-      ? score - REPLICA_IN_ZONE * this.#inZone[workload * this.#zones + location[node]]
-      : score;
-  }
-
   #filterOf({ workload, allowed }: Pod, lost: number): (node: number) => boolean {
-    const filters = this.problem.reserve.filters[workload].map((filter) => this.#testOf(filter));
-    if (filters.length === 0) return (node) => node !== lost && allowed[node] === 1;
-    this.#evaluations += 20;
-    return (node) => node !== lost && allowed[node] === 1 && filters.every((test) => test(node));
+    const filters = this.problem.reserve.filters[workload];
+    if (filters.length > 0) this.#evaluations += 20;
+    return (node) => {
+      if (node === lost || allowed[node] !== 1) return false;
+      for (const filter of filters) if (!this.#passes(filter, node)) return false;
+      return true;
+    };
   }
 
-  #testOf(filter: PodFilter): (node: number) => boolean {
+  #passes(filter: PodFilter, node: number): boolean {
     const { tallies } = this.problem.reserve;
     if (filter.kind === 'affinity') {
       const isFirst = filter.self === 1 && filter.tallies.every((tally) => this.#counts[tally].size === 0);
-      return (node) =>
-        filter.tallies.every((tally) => {
-          const domain = tallies[tally].domainOf[node];
-          return domain >= 0 && (isFirst || this.#counts[tally].has(domain));
-        });
+      return filter.tallies.every((tally) => {
+        const domain = tallies[tally].domainOf[node];
+        return domain >= 0 && (isFirst || this.#counts[tally].has(domain));
+      });
     }
     const { domainOf } = tallies[filter.tally];
     const counts = this.#counts[filter.tally];
-    if (filter.kind === 'anti-affinity') return (node) => !counts.has(domainOf[node]);
+    if (filter.kind === 'anti-affinity') return !counts.has(domainOf[node]);
+    // The pods that every domain must have, so that the skew allows one more here.
+    const needed = (counts.get(domainOf[node]) ?? 0) + filter.self - filter.maxSkew;
+    if (domainOf[node] < 0 || needed <= 0) return domainOf[node] >= 0;
     const domains = this.#domainsIn(domainOf);
-    const least = counts.size < domains || domains < filter.minDomains ? 0 : Math.min(...counts.values());
-    return (node) =>
-      domainOf[node] >= 0 && (counts.get(domainOf[node]) ?? 0) + filter.self - least <= filter.maxSkew;
+    if (counts.size < domains || domains < filter.minDomains) return false;
+    for (const count of counts.values()) if (count < needed) return false;
+    return true;
   }
 
   /** A lost node keeps its domain. */

@@ -15,6 +15,7 @@ export interface Verdict {
 
 /** Candidates up to which every subset is tried. */
 const FEW_CANDIDATES = 6;
+const FIRST_TESTED = 40;
 /** Kinds of nodes that are compared for one pod. */
 const MOST_KINDS = 36;
 /** Work units for finding cheaper spare nodes, as a multiple of a test of all scenarios, and at least. */
@@ -22,7 +23,7 @@ const SHRINKING = { tests: 8, least: 5000 };
 /** Sets of one node per zone from which the growth starts again, each below a share of the best price. */
 const RESTARTS = { most: 2, priceShare: 0.85 };
 
-const openable = new WeakMap<Reserve, ReadonlySet<number>>();
+const openable = new WeakMap<ReservedProblem, ReadonlySet<number>>();
 const verdicts = new WeakMap<Reserve, WeakMap<Schedule, Verdict>>();
 
 export function verdictOn(problem: ReservedProblem, schedule: Schedule): Verdict {
@@ -55,14 +56,15 @@ export function lenientVerdictOn(problem: ReservedProblem, schedule: Schedule): 
 }
 
 /** The nodes that a plan may open. */
-export function newNodesOf({ open, kept, reserve, groupNode }: ReservedProblem): ReadonlySet<number> {
-  const known = openable.get(reserve);
+export function newNodesOf(problem: ReservedProblem): ReadonlySet<number> {
+  const { open, kept, reserve, groupNode } = problem;
+  const known = openable.get(problem);
   if (known) return known;
   const occupied = new Set(groupNode);
   const isNew = (node: number): boolean =>
     open[node] === 1 && !kept[node] && !reserve.spareable[node] && !occupied.has(node);
   const nodes = new Set([...open.keys()].filter(isNew));
-  openable.set(reserve, nodes);
+  openable.set(problem, nodes);
   return nodes;
 }
 
@@ -90,7 +92,9 @@ class SpareSearch {
   /** The pods of the largest scenario, in mean replicas. A spare needs no more room than that. */
   readonly #largestLoss: number;
   readonly #isEmptyPlan: boolean;
-  readonly #kinds = new Map<number, string>();
+  /** How many of the scenarios a test runs. */
+  #tested = Number.POSITIVE_INFINITY;
+  #kinds: number[][] | undefined;
 
   constructor(problem: ReservedProblem, schedule: Schedule, isCandidate: (node: number) => boolean) {
     const { price } = problem;
@@ -109,6 +113,14 @@ class SpareSearch {
   cheapest(): number[] | undefined {
     if (this.#candidates.length <= FEW_CANDIDATES)
       return subsetsOf(this.#problem, this.#candidates).find((spare) => !this.#failing(spare));
+    // A few scenarios decide which spares are needed. The others only confirm them.
+    for (this.#tested = FIRST_TESTED; ; this.#tested *= 3) {
+      const spare = this.#search();
+      if (!spare || !this.#failing(spare, this.#tested, Number.POSITIVE_INFINITY)) return spare;
+    }
+  }
+
+  #search(): number[] | undefined {
     const enough = this.#grown([]) ?? (this.#failing(this.#candidates) ? undefined : this.#candidates);
     if (!enough?.length) return enough;
     // Growth from nothing collects small nodes, whose room is too scattered for large pods.
@@ -181,10 +193,12 @@ class SpareSearch {
   }
 
   /** A scenario that fails with these spare nodes. */
-  #failing(spare: readonly number[]): Scenario | undefined {
+  #failing(spare: readonly number[], from = 0, to = this.#tested): Scenario | undefined {
     if (this.#isEmptyPlan && isUnchanged(this.#problem, spare)) return undefined;
     this.#simulation.setSpare(spare);
-    const at = this.#scenarios.findIndex((scenario) => failureOf(this.#simulation, scenario));
+    const at = this.#scenarios.findIndex(
+      (scenario, i) => i >= from && i < to && failureOf(this.#simulation, scenario),
+    );
     this.work += this.#simulation.takeWork();
     if (at > 0) this.#scenarios.unshift(...this.#scenarios.splice(at, 1));
     return at < 0 ? undefined : this.#scenarios[0];
@@ -199,15 +213,21 @@ class SpareSearch {
   /** Unused candidates that differ in size, price or zone, the best value first. @param scenario leaves out those that none of its pods may use */
   #oneOfEachKind(spare: readonly number[], scenario?: Scenario): number[] {
     const rows = [...new Set(scenario?.pods.map(({ allowed }) => allowed))];
-    const unused = this.#candidates.filter(
-      (node) => !spare.includes(node) && (!scenario || rows.some((allowed) => allowed[node])),
-    );
-    this.work += unused.length / 10;
-    const kinds = Map.groupBy(unused, (node) => `${this.#kindOf(node)} ${rows.map((row) => row[node])}`);
+    this.#kinds ??= [...Map.groupBy(this.#candidates, (node) => this.#kindOf(node)).values()];
+    this.work += this.#candidates.length / 30;
+    const firsts = this.#kinds.flatMap((nodes) => {
+      const distinct: number[] = [];
+      for (const node of nodes) {
+        const isAlike = (other: number): boolean => rows.every((row) => row[other] === row[node]);
+        if (!distinct.some(isAlike) && !spare.includes(node)) distinct.push(node);
+      }
+      return distinct.filter((node) => !scenario || rows.some((allowed) => allowed[node]));
+    });
     const unitPrice = (node: number): number =>
       this.#problem.price[node] /
       (Math.min(this.#simulation.replicasFitting(node), this.#largestLoss) + 1e-9);
-    return Array.from(kinds.values(), ([node]) => ({ node, rank: unitPrice(node) }))
+    return firsts
+      .map((node) => ({ node, rank: unitPrice(node) }))
       .sort((a, b) => a.rank - b.rank)
       .slice(0, MOST_KINDS)
       .map(({ node }) => node);
@@ -217,11 +237,7 @@ class SpareSearch {
   #kindOf(node: number): string {
     const { price, resources, reserve } = this.#problem;
     const capacity = reserve.capacity.subarray(node * resources, (node + 1) * resources);
-    const kind =
-      this.#kinds.get(node) ??
-      `${price[node]} ${capacity}@${podsOf(this.#problem).zonings.map((domainOf) => domainOf[node])}`;
-    this.#kinds.set(node, kind);
-    return kind;
+    return `${price[node]} ${capacity}@${podsOf(this.#problem).zonings.map((domainOf) => domainOf[node])}`;
   }
 }
 
