@@ -1,14 +1,6 @@
 import { hasLatencyLimits, type Problem } from '../../model/problem.ts';
 import { hasFinalRules, hasFixedFleet } from '../objective.ts';
-import {
-  BUDGET,
-  type Budget,
-  FURTHER_OVERTIME,
-  GAIN_FACTOR,
-  LEAST_GAIN,
-  LEAST_WORTH,
-  OVERTIME,
-} from './tuning.ts';
+import { BUDGET, type Budget, GAIN_FACTOR, LEAST_GAIN, LEAST_WORTH, OVERTIME } from './tuning.ts';
 
 /**
  * The one rule for spending work at the default limit. Closing 1% of the objective is worth `unitsPerGap / 100` work
@@ -45,13 +37,13 @@ export function isWorthMore(
   pools: number,
 ): boolean {
   if (share === Number.POSITIVE_INFINITY) return true;
-  const { least, base, perReplica, perPool, most, unitsPerGap, enoughGap, patience } = budgetFor(problem);
+  const { least, base, perReplica, perPool, most, unitsPerGap, enoughGap, patience, furtherOvertime } =
+    budgetFor(problem);
   const usual = Math.min(
     most,
     Math.max(least, base + perReplica * problem.movableReplicas + perPool * pools),
   );
-  const overtimes =
-    budgetFor(problem) === BUDGET.newNodes && pools === 0 ? [OVERTIME, FURTHER_OVERTIME] : [OVERTIME];
+  const overtimes = furtherOvertime && pools === 0 ? [OVERTIME, furtherOvertime] : [OVERTIME];
   const budget = overtimes.reduce((units, one) => (gap > one.gap ? one.factor * units : units), usual);
   const worth = share * Math.max((gap - enoughGap) * unitsPerGap, LEAST_WORTH);
   // Under final rules, one attempt on a large problem can cost more than the whole gap is worth.

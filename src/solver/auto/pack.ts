@@ -20,7 +20,7 @@ import { NodeChoice } from './selection/node-choice.ts';
 import { type Attempts, guidingAlpha, isRefining, offer, type State } from './state.ts';
 import { steeringFor } from './steering.ts';
 import { chooseScope, chooseTarget, learn, type Scope } from './target.ts';
-import { HURRIED, inTurn, ORDERING_ROUNDS, SMALL, VARIATION } from './tuning.ts';
+import { FINAL_RULES, HURRIED, inTurn, ORDERING_ROUNDS, SMALL, VARIATION } from './tuning.ts';
 
 /** Work units of one location search at most. */
 const MOST_LOCATING = 1_300_000;
@@ -56,7 +56,8 @@ function* attempt(context: Context, state: State, scope: Scope): Task<void> {
   const isWarm =
     (attempts.isWarm || isRefining(problem, state)) && (state.best.length > 0 || hasPlacementCosts(problem));
   if (context.isHurried) attempts.margin = Math.min(attempts.margin, HURRIED.mostMargin);
-  const target = isWarm ? undefined : yield* chooseTarget(context, state, scope, alpha);
+  const share = context.isRelaxation ? FINAL_RULES.alphaShare : 1;
+  const target = isWarm ? undefined : yield* chooseTarget(context, state, scope, share * alpha);
   yield 200 + problem.groups + problem.nodes;
   const slots = target?.at(-1) ?? evaluate(problem, state.best).slots;
   const focus = pool?.columns.flatMap((c) => context.model.fleet.columns[c].nodes);

@@ -9,7 +9,7 @@ import { search, searchFrom } from '../search/index.ts';
 import { complete, Meter } from '../task.ts';
 import type { Context, PipelinePhase, StageEnd } from './context.ts';
 import { delegate } from './delegate.ts';
-import { afterStage, isWorthMore } from './effort.ts';
+import { afterStage, budgetFor, isWorthMore } from './effort.ts';
 import { enumerateStage } from './enumerate.ts';
 import { defragmentStage, greedyPlan } from './greedy.ts';
 import { packStage } from './pack.ts';
@@ -20,7 +20,7 @@ import { selectAmongCases } from './selection/branch-and-bound.ts';
 import { hasLocations } from './selection/fleet.ts';
 import { gapOf, initialState, isRefining, raiseBounds, type State } from './state.ts';
 import { selectionWork } from './target.ts';
-import { BUDGET, DEFRAGMENT, ENUMERATION, FINAL_RULES, REFINING, SMALL } from './tuning.ts';
+import { BUDGET, DEFRAGMENT, ENUMERATION, FINAL_RULES, MOST_IDLE_REFINING, SMALL } from './tuning.ts';
 
 /** The share of a phase that is not subject to `effort.ts`. */
 const ALWAYS = Number.POSITIVE_INFINITY;
@@ -136,7 +136,8 @@ function hasSmallPools({ problem, pools }: Context): boolean {
 const relax = (isLate: boolean): PipelinePhase => ({
   name: 'relax',
   share(context, state) {
-    const isSmall = context.problem.groups <= SMALL;
+    const isSmall =
+      context.problem.groups <= Math.min(SMALL, budgetFor(context.problem).refining?.groups ?? SMALL);
     if (!hasFinalRules(context.problem) || isLate !== hasSmallPools(context)) return 0;
     if (isLate || state.stages === 0) return ALWAYS;
     if (isCloseEnough(context.problem, state)) return 0;
@@ -147,10 +148,12 @@ const relax = (isLate: boolean): PipelinePhase => ({
 });
 
 function isCloseEnough(problem: Problem, state: State): boolean {
+  const { refining } = budgetFor(problem);
+  const { idle, idleWork } = state.attempts[0];
+  if (refining && isRefining(problem, state) && (idle >= refining.patience || idleWork > MOST_IDLE_REFINING))
+    return true;
   if (!hasFinalRules(problem) || problem.groups <= SMALL) return false;
-  const kind = hasFixedFleet(problem) ? 'fixedFleet' : 'newNodes';
-  if (isRefining(problem, state) && state.attempts[0].idle >= REFINING.patience[kind]) return true;
-  return gapOf(problem, state) < BUDGET[kind].enoughGap;
+  return gapOf(problem, state) < BUDGET[hasFixedFleet(problem) ? 'fixedFleet' : 'newNodes'].enoughGap;
 }
 
 function packShare(context: Context, state: State): number {
@@ -163,7 +166,9 @@ function packShare(context: Context, state: State): number {
 
 /** The work limit decides only how far this list is followed, never what a stage does. */
 export const PHASES: readonly PipelinePhase[] = [
-  construct(({ problem }) => (problem.groups <= FEW_GROUPS ? ALWAYS : 0)),
+  construct(({ problem }) =>
+    problem.groups <= (budgetFor(problem) === BUDGET.plain ? FEW_GROUPS : VERY_FEW_GROUPS) ? ALWAYS : 0,
+  ),
   // A tiny problem is proved in less time than the other phases take to start.
   prove(({ problem }) => (problem.movableReplicas <= 12 ? 0.03 : 0)),
   bound(1, () => ALWAYS),

@@ -1,16 +1,17 @@
 /** The phase `relax`: packs as if there were no final rules, which is faster and tighter, and adds spare nodes for them. */
 import type { Schedule } from '../../model/problem.ts';
 import { better, evaluate, levelsOf } from '../levels.ts';
-import { scoreOf, spareWithNewNodes } from '../objective.ts';
+import { scoreOf, spareNodes, spareWithNewNodes } from '../objective.ts';
 import { Rng } from '../rng.ts';
 import type { Task } from '../task.ts';
 import type { Context, StageEnd } from './context.ts';
+import { budgetFor } from './effort.ts';
 import { packStage } from './pack.ts';
 import { occupy } from './packing/open-close.ts';
 import { orderMoves } from './packing/order.ts';
 import { Packing } from './packing/packing.ts';
 import { gapOf, guidingAlpha, initialAttempts, initialState, offer, type State } from './state.ts';
-import { FINAL_RULES, inTurn, SMALL } from './tuning.ts';
+import { FINAL_RULES, inTurn } from './tuning.ts';
 
 const SPARE_ROUNDS = 3;
 
@@ -18,7 +19,8 @@ export function* relaxStage(context: Context, state: State): Task<StageEnd> {
   const { problem } = context;
   const { prospects = [], stages, random } = state;
   // A cheap attempt can afford to start over with another size of nodes. A long one builds on the last.
-  const isFresh = problem.groups <= SMALL || !state.relaxed;
+  const isCheap = problem.groups <= budgetFor(problem).freshGroups;
+  const isFresh = isCheap || !state.relaxed;
   const [value] = levelsOf(problem, scoreOf(problem, state.best));
   const promising = prospects.filter(
     ({ expected }, i) => i === 0 || expected < (isFresh ? 1 : 1 - FINAL_RULES.leastPromise) * value,
@@ -36,8 +38,7 @@ export function* relaxStage(context: Context, state: State): Task<StageEnd> {
   if (own.best !== before) yield* offerWithSpares(context, state, own.best);
   const freshAttempts = FINAL_RULES.freshAttempts[gap > FINAL_RULES.catalogDoubtGap ? 'doubtful' : 'usual'];
   const isIdle = gap - gapOf(problem, state) < FINAL_RULES.leastGain;
-  const isTight =
-    problem.groups > SMALL && gapOf(relaxed.problem, { ...own, bounds: state.bounds }) < FINAL_RULES.tightGap;
+  const isTight = !isCheap && gapOf(relaxed.problem, { ...own, bounds: state.bounds }) < FINAL_RULES.tightGap;
   return { isLast: isTight || (isIdle && stages >= (isFresh ? freshAttempts : 1)) };
 }
 
@@ -46,11 +47,11 @@ function* offerWithSpares(context: Context, state: State, packed: Schedule): Tas
   const { problem } = context;
   let schedule = packed;
   for (let round = 0; round < SPARE_ROUNDS; round++) {
-    if (!better(problem, evaluate(problem, schedule), scoreOf(problem, state.best))) return;
+    if (!better(problem, evaluate(problem, schedule), scoreOf(problem, state.best))) break;
     const opened = yield* withNewSpares(context, state, schedule);
     schedule = opened ?? schedule;
     yield* offer(problem, state, schedule);
-    if (!opened) return;
+    if (!opened || (state.best === schedule && spareNodes(problem, schedule)?.length === 0)) return;
   }
   yield* offer(problem, state, packed);
 }

@@ -7,7 +7,7 @@ import type { Task } from '../task.ts';
 import { budgetFor, type Effort } from './effort.ts';
 import type { Prospect } from './selection/branch-and-bound.ts';
 import type { Inequality } from './selection/inequality.ts';
-import { BOLD_START, BUDGET, EFFORT, FINAL_RULES, MARGIN, REFINING, SMALL } from './tuning.ts';
+import { BOLD_START, EFFORT, FINAL_RULES, MARGIN, SMALL } from './tuning.ts';
 
 /** Everything that one stage of the pipeline hands to the next. */
 export interface State {
@@ -125,9 +125,9 @@ export function gapOf(problem: Problem, { best, bounds }: State): number {
 
 /** Under final rules, a new choice of nodes seldom beats a fair plan for a large problem. Only that plan is improved. */
 export function isRefining(problem: Problem, state: State): boolean {
-  if (!hasFinalRules(problem) || problem.groups <= REFINING.groups || budgetFor(problem) === BUDGET.plain)
-    return false;
-  return state.pools.length === 0 && gapOf(problem, state) < REFINING.gap;
+  const { refining } = budgetFor(problem);
+  if (!refining || problem.groups <= refining.groups) return false;
+  return state.pools.length === 0 && gapOf(problem, state) < refining.gap;
 }
 
 /** Where moves cost nothing they still break ties: all of them together weigh less than a small share of one node. */

@@ -13,7 +13,16 @@ export interface Budget {
   readonly enoughGap: number;
   /** A phase ends after this many stages without a gain, however cheap they are. */
   readonly patience: number;
+  /** Up to this many groups, each attempt of the phase `relax` starts over with another size of nodes. */
+  readonly freshGroups: number;
+  /** Above this size and below this gap, packing only refines the plan, until so many attempts in a row gain nothing. */
+  readonly refining?: { readonly groups: number; readonly gap: number; readonly patience: number };
+  /** Like `OVERTIME`, on top of it, for a problem without pools. */
+  readonly furtherOvertime?: typeof OVERTIME;
 }
+
+/** Groups up to which an attempt is so cheap that many different ones pay. */
+export const SMALL = 400;
 
 /** Under final rules the bound is weaker, and a first attempt already gets most of the saving. */
 export const BUDGET: Readonly<Record<'plain' | 'fixedFleet' | 'newNodes', Budget>> = {
@@ -26,6 +35,7 @@ export const BUDGET: Readonly<Record<'plain' | 'fixedFleet' | 'newNodes', Budget
     unitsPerGap: 2e8,
     enoughGap: 0,
     patience: Number.POSITIVE_INFINITY,
+    freshGroups: SMALL,
   },
   fixedFleet: {
     least: 0,
@@ -36,6 +46,8 @@ export const BUDGET: Readonly<Record<'plain' | 'fixedFleet' | 'newNodes', Budget
     unitsPerGap: 3e7,
     enoughGap: 0.015,
     patience: 30,
+    freshGroups: SMALL,
+    refining: { groups: 800, gap: 0.06, patience: 3 },
   },
   newNodes: {
     least: 0,
@@ -46,12 +58,13 @@ export const BUDGET: Readonly<Record<'plain' | 'fixedFleet' | 'newNodes', Budget
     unitsPerGap: 3e7,
     enoughGap: 0.03,
     patience: 30,
+    freshGroups: 800,
+    refining: { groups: 200, gap: 0.07, patience: 1 },
+    furtherOvertime: { gap: 0.065, factor: 2 },
   },
 };
 /** While the gap is above this, the budget is larger by a factor. */
 export const OVERTIME = { gap: 0.05, factor: 1.4 };
-/** The budget with new nodes and no pools is the smallest, so above this gap it grows once more. */
-export const FURTHER_OVERTIME = { gap: 0.065, factor: 2 };
 /** Gains earn more than the open gap is worth, because a phase that has just gained is likely to gain again. */
 export const GAIN_FACTOR = 3;
 /** The work units that any gap is worth, since later levels of the objective may still be open. */
@@ -59,8 +72,6 @@ export const LEAST_WORTH = 200_000;
 /** A stage that closes less of the gap counts as idle. */
 export const LEAST_GAIN = 0.001;
 
-/** Groups up to which an attempt is so cheap that many different ones pay. */
-export const SMALL = 400;
 /** Times that moves without a slot are taken out and the rest ordered again. */
 export const ORDERING_ROUNDS = 6;
 
@@ -106,6 +117,8 @@ export const FINAL_RULES = {
   leastPromise: 0.015,
   /** On a small problem, it makes at least this many more: `doubtful` above `catalogDoubtGap`. */
   freshAttempts: { usual: 2, doubtful: 5 },
+  /** Kept nodes spare fewer moves than the master expects, so it chooses with this share of their price. */
+  alphaShare: 0.8,
   relaxShare: { small: 0.45, large: 0.9 },
   attempts: { effort: 20, mostEffort: 20, isTight: true, isWarm: true },
   /** Above this gap, some attempts do without new nodes. */
@@ -122,8 +135,8 @@ export const FINAL_RULES = {
 /** A hurried attempt starts its annealing at these multiples of the usual penalty, and opens nodes instead of widening the margin. */
 export const HURRIED = { penalty: { cold: 2, warm: 3 }, mostMargin: 0.04 };
 
-/** Above this size and below this gap, packing only refines the plan, until so many attempts in a row gain nothing. */
-export const REFINING = { groups: 800, gap: 0.06, patience: { fixedFleet: 3, newNodes: 1 } };
+/** Refining also ends after this many work units without a gain. */
+export const MOST_IDLE_REFINING = 70_000;
 
 /** The phase `enumerate` runs up to this many movable replicas, and gives up after this much work. */
 export const ENUMERATION = { replicas: 7, work: 1_500_000 };

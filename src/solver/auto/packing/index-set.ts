@@ -15,7 +15,8 @@ export class IndexSet {
 
   set(index: number, isMember: boolean): void {
     if (isMember === this.has(index)) return;
-    if (isMember) this.#position[index] = this.members.push(index) - 1;
+    // One index stored as a double would make V8 store all such lists as doubles, and recompile their readers.
+    if (isMember) this.#position[index] = this.members.push(index | 0) - 1;
     else {
       removeAt(this.members, this.#position, index);
       this.#position[index] = -1;
