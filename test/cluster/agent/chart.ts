@@ -100,6 +100,16 @@ export async function testChart(cases: Cases, version: KubernetesVersion): Promi
     'image.repository=registry.example/restow,namespaces={default},agent.enabled=true,operators[0].kind=User,operators[0].name=restricted';
   const upgrade = (more: string) =>
     helm(cluster, 'upgrade', '--install', 'restow', CHART, '--set', settings, '--set', more);
+  const dryRun = (values: string) =>
+    helm(
+      cluster,
+      'upgrade',
+      'restow',
+      CHART,
+      '--dry-run=server',
+      '--set',
+      `image.repository=restow,namespaces={default},${values}`,
+    );
   const check = (name: string, act: () => Promise<unknown>) =>
     cases.run(`chart on ${version}: ${name}`, () => act().then(() => []));
   const podCount = (count: number) =>
@@ -167,6 +177,15 @@ export async function testChart(cases: Cases, version: KubernetesVersion): Promi
           async () => (await account.mayCreatePods()) === expected,
         );
       }
+    });
+    await check('the notes mention the right to create pods only if a role grants it', async () => {
+      for (const [values, expected] of [
+        ['mode=report,namespaces={*}', false],
+        ['mode=automatic,agent.enabled=false', false],
+        ['mode=automatic', true],
+        ['mode=report,operators[0].kind=User,operators[0].name=ann', true],
+      ] as const)
+        assert.equal(/permission to create pods in it/.test(await dryRun(values)), expected, values);
     });
     await check('the sweeper undoes an abandoned run, with exactly its rights', async () => {
       const { account, url } = await runContainer(cluster, 'restow-sweeper');
