@@ -33,7 +33,7 @@ const DurationText = z
   .string()
   .refine((text) => parseDuration(text) !== undefined, 'expected a duration such as 10m or 1h30m');
 
-const Config = z.strictObject({
+export const Config = z.strictObject({
   mode: z.enum(MODES).optional(),
   service: z.strictObject({ url: HttpUrl, deployment: PlainName }).optional(),
   snapshotSeconds: z.int().min(10).max(86_400).optional(),
@@ -85,7 +85,7 @@ const Config = z.strictObject({
     workLimit: Options.shape.workLimit,
   }),
 });
-type Config = z.infer<typeof Config>;
+export type Config = z.infer<typeof Config>;
 const check = structureOf(Config, AMOUNT_RULES);
 
 /** How the agent plans. Durations are milliseconds. */

@@ -1,9 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
+import type { z } from 'zod';
+import { Config } from '../../client/agent/config.ts';
 import { manifests } from '../../client/install/manifests.ts';
 import { workloads } from '../../client/install/workloads.ts';
+import { PATTERNS, valuesSchema } from './chart-schema.ts';
 
 const HEADER = '# Generated from client/install: npx vitest run test/client/chart.test.ts --update\n';
 const objects = manifests({ hasPolicies: true, subjects: [] });
@@ -41,3 +45,41 @@ test.each([
     expect(granted).toEqual(expected);
   },
 );
+
+test("the chart's schema is that of the agent's policy", async () => {
+  await expect(`${JSON.stringify(valuesSchema, null, 2)}\n`).toMatchFileSnapshot(
+    '../../charts/restow/values.schema.json',
+  );
+});
+
+test("the schema's patterns refuse nothing that the agent takes", () => {
+  const unit = fc.constantFrom(
+    '0',
+    '5',
+    '100',
+    '.',
+    '+',
+    '-',
+    'e',
+    ' ',
+    '%',
+    'ns',
+    'us',
+    'µs',
+    'ms',
+    's',
+    'm',
+    'h',
+    'd',
+  );
+  const texts = fc.sample(fc.string({ unit, maxLength: 4 }), { seed: 1, numRuns: 3_000 });
+  const fields: Record<string, z.ZodType> = Config.shape.policy.shape;
+  for (const [key, pattern] of Object.entries(PATTERNS)) {
+    const taken = texts.filter((text) => fields[key].safeParse(text).success);
+    expect(taken, key).not.toEqual([]);
+    expect(
+      taken.filter((text) => !pattern.test(text)),
+      key,
+    ).toEqual([]);
+  }
+});

@@ -187,6 +187,19 @@ export async function testChart(cases: Cases, version: KubernetesVersion): Promi
       ] as const)
         assert.equal(/permission to create pods in it/.test(await dryRun(values)), expected, values);
     });
+    await check('a mistyped policy is refused, or named if the agent starts with it', async () => {
+      for (const typo of ['coolDown=1h', 'cooldown=10min', 'restarts=replicate', 'minimumSaving=much'])
+        await assert.rejects(
+          dryRun(`agent.config.policy.${typo}`),
+          new RegExp(`'/agent/config/policy.*${typo.split('=')[0]}'`),
+        );
+      assert.match(
+        await dryRun('agent.policy.cooldown=1h,agent.config.policy.adopt=no'),
+        /agent.policy are ignored.*adopt is ignored/s,
+      );
+      assert.doesNotMatch(await dryRun('agent.config.policy.cooldown=null'), /WARNING/);
+      await dryRun('agent.enabled=false,agent.config.policy.coolDown=1h');
+    });
     await check('the sweeper undoes an abandoned run, with exactly its rights', async () => {
       const { account, url } = await runContainer(cluster, 'restow-sweeper');
       await until('it sweeps', async () =>
