@@ -43,13 +43,13 @@ export function guidedConsolidateAfter(): string {
 }
 
 /**
- * Runs the first commands of the agent guide. kwok pulls no image, so `docker push` is left out.
+ * Runs the first commands of the agent guide. kwok pulls no image, so `npm run image` is left out.
  * @param flags more arguments of `helm install`
  * @returns its output
  */
 export async function installAsGuide(cluster: Cluster, flags: string): Promise<string> {
   const [push, install, ...more] = (/```sh\n(.*?)\n```/s.exec(readGuide())?.[1] ?? '').split(/(?<!\\)\n/);
-  assert.deepEqual([push.split(' ', 2).join(' '), more], ['docker push', []]);
+  assert.deepEqual([push.split(' ', 3).join(' '), more], ['npm run image', []]);
   const PATH = [dirname(binary('helm')), '/usr/bin', '/bin'].join(':');
   const env = { ...process.env, PATH, HOME: cluster.folder, KUBECONFIG: cluster.kubeconfig };
   return (await promisify(execFile)('sh', ['-ec', `${install} ${flags}`], { cwd: ROOT, env })).stdout;
