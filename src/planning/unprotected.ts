@@ -12,7 +12,8 @@ export const PROTECTION_ADVICE: Readonly<Record<Protection, { code: string; risk
     readinessProbe: {
       code: 'no-readiness-probe',
       risk: 'No readiness probe, so a new pod gets requests before it can answer',
-      remedy: 'Add to the container: `readinessProbe: {tcpSocket: {port: PORT}}`',
+      remedy:
+        'Add to the container, replacing 8080 with its port: `readinessProbe: {tcpSocket: {port: 8080}}`',
     },
     preStop: {
       code: 'no-prestop-hook',
