@@ -172,11 +172,12 @@ function stepsTable({ steps, currency }: Report, width: number, isWide: boolean)
   ]);
   const indented = (text: string | false | undefined): string[] =>
     text ? [labelled('', text, width, 4)] : [];
+  const firstToOpen = shown.findIndex(({ groupChanges }) => groupChanges);
   const lines = shown.flatMap(
-    ({ id, status, risk, requires, flags, groupChanges, changes = [], notes = [] }, i) => [
+    ({ status, risk, requires, flags, groupChanges, changes = [], notes = [] }, i) => [
       rows[i],
       ...indented(status === 'saves' && flags.join(' ')),
-      ...indented((isWide || id === 'instance-types') && groupChangesText(groupChanges, isWide)),
+      ...indented((isWide || i === firstToOpen) && groupChangesText(groupChanges, isWide)),
       ...(isWide ? changes : changes.slice(0, CHANGES_SHOWN)).flatMap((each) =>
         indented(requestChangeText(each)),
       ),

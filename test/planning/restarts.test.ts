@@ -44,6 +44,17 @@ test('the report prices replicated restarts apart, and does not call them "no do
   expect(headline).toMatch(/3 restarts, one replica of a workload at a time$/);
 });
 
+test.each([
+  [{ restarts: 'none' }, ''],
+  [{}, ' 2 pods restart. A workload lacks one replica at a time, as in a node drain.'],
+  [{ allowRecreate: true }, ' 2 pods are briefly down.'],
+] as const)('the risk of consolidating with %j names its restarts', async (options, risk) => {
+  const objects = list(...nodes, three, budget({ maxUnavailable: 1 }));
+  const { snapshot } = prepared(objects, { nodePrices: { n1: 10, n2: 1 } });
+  const { steps } = await report(snapshot, { ...REPLICATED, ...options });
+  expect(steps[0].risk).toBe(`Fuller nodes leave less room for load above the requests.${risk}`);
+});
+
 const stateful = (name: string, count: number, restartGroup?: string) => ({
   ...workloadOf(name, {}, { n1: count }),
   mode: 'recreate' as const,

@@ -112,7 +112,7 @@ export function markdownReport(report: Report): string {
     ),
     ...[
       { title: '', groupChanges: report.groupChanges },
-      ...steps.filter(({ id }) => id === 'instance-types'),
+      ...steps.filter(({ groupChanges }) => groupChanges).slice(0, 1),
     ].map(({ title, groupChanges = [] }) =>
       section(
         `Node groups to create or resize${title && ` for ${title.toLowerCase()}`}`,

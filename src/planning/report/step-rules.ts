@@ -24,8 +24,10 @@ export interface StepRule {
   risk(request: PlanRequest, plan?: Plan): string;
   /** Whether the plan makes use of the step. Otherwise a saving is only a luckier search. Default: yes. */
   isUsed?(request: PlanRequest, plan: Plan): boolean;
+  /** Whether the step's risk and requirement hold for a plan, which may be that of another step. */
+  appliesTo?(plan: Plan): boolean;
   /** The change that is needed before `apply` can run the plan. */
-  requires(plan: Plan): string | undefined;
+  requires?(plan: Plan): string | undefined;
   /** Further changes and notes that the step lists, whatever its result. */
   details?(request: PlanRequest): Pick<Step, 'changes' | 'notes'>;
   /** Makes a step that saves ask for less, or returns undefined if it needs nothing. @param before the request and the best plan of the step before */
@@ -42,6 +44,7 @@ export const STEPS: readonly StepRule[] = [
     title: 'Cheaper instance types',
     options: () => ({ catalog: true }),
     lacks: (request) => lacksOffers(request, 'standard', 'instance types'),
+    appliesTo: ({ opened = [] }) => opened.length > 0,
     risk: (_, plan) =>
       `Pods move to ${plan?.opened?.length ? counted(plan.opened.length, 'new nodes') : 'new nodes'}, whose CPU, network and disks may be slower.`,
     requires: (plan) =>
@@ -55,9 +58,9 @@ export const STEPS: readonly StepRule[] = [
     isListed: ({ snapshot }) => restartGroups(snapshot).size > 0,
     options: () => ({ restarts: 'replicated' }),
     isUsed: (_, { downtime }) => downtime > 0,
+    appliesTo: ({ downtime, options }) => downtime > 0 && !options.allowRecreate,
     risk: (_, plan) =>
       `${plan ? counted(plan.downtime, 'pods') : 'Pods'} ${plan?.downtime === 1 ? 'restarts' : 'restart'}. A workload lacks one replica at a time, as in a node drain.`,
-    requires: () => undefined,
   },
   {
     id: 'restarts',
@@ -67,8 +70,8 @@ export const STEPS: readonly StepRule[] = [
       ...(snapshot.alternatives?.restartable &&
         !snapshot.assumptions?.unpin?.includes('empty-dir') && { unpin: ['empty-dir'] }),
     }),
+    appliesTo: ({ downtime, options }) => downtime > 0 && options.allowRecreate === true,
     risk: restartRisk,
-    requires: () => undefined,
   },
   {
     id: 'right-size',
@@ -98,9 +101,7 @@ export const STEPS: readonly StepRule[] = [
     title: 'Arm nodes',
     options: () => ({ arm: true }),
     isUsed: ({ snapshot }, { opened = [] }) => {
-      const pools = snapshot.alternatives?.offers
-        .filter(({ kind }) => kind === 'arm')
-        .map(({ pool }) => pool);
+      const pools = snapshot.alternatives?.offers.flatMap(({ kind, pool }) => (kind === 'arm' ? pool : []));
       const find = openedIn(pools ?? []);
       return opened.some(({ node }) => find(node));
     },

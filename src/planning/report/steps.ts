@@ -19,33 +19,36 @@ const BRIEF_WORK = { share: 0.3, base: 250_000, perReplica: 60 };
 /** Where a step's gap exceeds that of the step before by this much, its bound leaves room for a saving. */
 const UNSETTLED_GAP = 0.03;
 
+const FULLER_NODES = 'Fuller nodes leave less room for load above the requests.';
 const OPTIMIZING: readonly string[] = ['auto', 'heuristic', 'search', 'exact', 'ilp'];
 
 type Figures = Pick<Step, 'monthlyCost' | 'monthlySaving' | 'gap'>;
 
 /** The plan of the report, as a step. */
 export function firstStep({ request, plan }: Solved): Step {
-  const requires = STEPS.filter(({ id, isUsed }) => isIncluded(id, request) && isUsed?.(request, plan))
-    .map((rule) => rule.requires(plan))
-    .join(' ');
+  // The report's next command already says how to open nodes.
+  const included = STEPS.filter(({ id }) => id !== 'instance-types' && isIncluded(id, request));
+  const rules = included.filter((rule) => rule.appliesTo?.(plan) ?? rule.isUsed?.(request, plan));
   const figures = figuresOf(plan, plan, { request, plan });
   return {
     id: 'consolidate',
     title: 'Consolidate',
     status: Number(figures.monthlySaving) > 0 ? 'saves' : 'no-saving',
     ...figures,
-    risk: 'Fuller nodes leave less room for load above the requests.',
-    ...(requires && { requires }),
+    ...caveatsOf([{ risk: () => FULLER_NODES }, ...rules], { request, plan }),
     flags: [],
     options: {},
   };
 }
 
-/** How far the steps have come. */
-interface Reached {
-  readonly request: PlanRequest;
+function caveatsOf(rules: readonly Pick<StepRule, 'risk' | 'requires'>[], { request, plan }: Solved) {
+  const requires = rules.flatMap((rule) => rule.requires?.(plan) ?? []).join(' ');
+  return { risk: rules.map((rule) => rule.risk(request, plan)).join(' '), ...(requires && { requires }) };
+}
+
+/** How far the steps have come, with the best plan so far. */
+interface Reached extends Solved {
   readonly options: StepOptions;
-  readonly best: Plan;
   readonly figures: Figures;
 }
 
@@ -65,7 +68,7 @@ export async function furtherSteps(
       options: { ...options, savingCurve: false, ...(isLong && { workLimit: DEFAULT_WORK_LIMIT }) },
     },
     options: {},
-    best: plan,
+    plan,
     figures: figuresOf(plan, plan, first),
   };
   const steps: Step[] = [];
@@ -102,17 +105,18 @@ async function tryStep(
     const step = stepOf(isIncluded(rule.id, first.request) ? 'included' : 'no-saving', reached.options);
     return [{ ...step, ...reached.figures }, reached];
   }
-  const fault = faultOf(request);
-  if (fault) return [stepOf('needs-data', options, fault), reached];
+  // The offers of a snapshot are validated as options only when they are used.
+  const read = readQuestion(request);
+  if ('errors' in read)
+    return [stepOf('needs-data', options, `Correct the offers: ${read.errors[0].message}`), reached];
   const { plan } = await solveWithinLimits(request, solve);
   // The earlier plan also holds for this step, so the cost never rises.
-  const isCheaper = signedMoney(billOf(plan).after) < signedMoney(billOf(reached.best).after);
+  const isCheaper = signedMoney(billOf(plan).after) < signedMoney(billOf(reached.plan).after);
   const saves = isCheaper && (rule.isUsed?.(request, plan) ?? true);
-  const before = { request: reached.request, plan: reached.best };
   const solved =
-    saves && (rule.narrow ? await rule.narrow(before, { request, plan }, solve) : { request, plan });
+    saves && (rule.narrow ? await rule.narrow(reached, { request, plan }, solve) : { request, plan });
   if (!solved) {
-    const figures = figuresOf(reached.best, plan, first);
+    const figures = figuresOf(reached.plan, plan, first);
     // A step that can be narrowed has a price for the user, so later steps do without it.
     const next = rule.narrow ? reached : { ...reached, request, options, figures };
     const isOpen =
@@ -122,15 +126,14 @@ async function tryStep(
   }
   const { request: asked, plan: best, ...details } = solved;
   const figures = figuresOf(best, best, first);
+  // A step that saved nothing passes its permission on, and this plan may be the first to use it.
+  const inherited = STEPS.filter(
+    (each) => each !== rule && each.appliesTo?.(best) && !each.appliesTo(reached.plan),
+  );
+  const caveats = caveatsOf([rule, ...inherited], solved);
   return [
-    {
-      ...stepOf('saves', options, rule.requires(best)),
-      risk: rule.risk(asked, best),
-      ...details,
-      plan: best,
-      ...figures,
-    },
-    { request: asked, options, best, figures },
+    { ...stepOf('saves', options), ...caveats, ...details, plan: best, ...figures },
+    { request: asked, options, plan: best, figures },
   ];
 }
 
@@ -169,21 +172,14 @@ function differs(before: PlanRequest, after: PlanRequest): boolean {
   );
 }
 
-/** The offers of a snapshot are validated as options only when they are used. */
-function faultOf(request: PlanRequest): string | undefined {
-  const read = readQuestion(request);
-  return 'errors' in read ? `Correct the offers: ${read.errors[0].message}` : undefined;
-}
-
 function flagsOf(
   { catalog, restarts, allowRecreate, unpin, rightSize, spot, arm }: StepOptions,
   { options }: Plan,
 ): string[] {
+  const mayRestart = allowRecreate || options.allowRecreate || options.restarts;
   return [
     ...(catalog ? ['--catalog'] : []),
-    ...(restarts && !allowRecreate && !options.allowRecreate && !options.restarts
-      ? ['--restarts', restarts]
-      : []),
+    ...(restarts && !mayRestart ? ['--restarts', restarts] : []),
     ...(allowRecreate && !options.allowRecreate ? ['--allow-recreate'] : []),
     ...(unpin ? ['--unpin', unpin.join(',')] : []),
     ...(rightSize ? ['--right-size'] : []),

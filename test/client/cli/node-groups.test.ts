@@ -3,11 +3,11 @@ import { expect, test, vi } from 'vitest';
 import { RESOURCES } from '../../../client/cluster/resources.ts';
 import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
 import { machine } from '../../kubernetes/machines.ts';
-import { controller, deployment, list, pod } from '../../kubernetes/objects.ts';
+import { controller, deployment, list, pod, statefulSet } from '../../kubernetes/objects.ts';
 import { served } from '../served.ts';
 import { harness, NO_RESERVE, priced, TYPE } from './harness.ts';
 
-const { folder, file, restow, plan } = harness(NO_RESERVE);
+const { folder, file, restow, plan, report } = harness(NO_RESERVE);
 const ZONE = 'topology.kubernetes.io/zone';
 const GROUP = 'eks.amazonaws.com/nodegroup';
 const names = ['n1', 'n2', 'n3', 'n4'];
@@ -121,4 +121,18 @@ test('without any file, the report names smaller types and the groups to change'
   );
   const { opened } = await plan(dump, '--catalog', '--offer', 'burstable', '--reserve', 'none');
   expect(opened?.[0].node).toMatch(/^shop-t3a-/);
+});
+
+test('the first step that opens nodes says so, when instance types alone save nothing', async () => {
+  const dump = file(list(machine('n1', 'r6i.4xlarge', { [GROUP]: 'shop' }), statefulSet('db', ['n1'])));
+  expect((await report(dump)).steps.slice(1, 3)).toMatchObject([
+    { id: 'instance-types', status: 'no-saving' },
+    {
+      id: 'restarts',
+      risk: '1 pod is briefly down. Pods move to 1 new node, whose CPU, network and disks may be slower.',
+      requires: 'Create the node groups, or give apply a command that adds a node (--open).',
+    },
+  ]);
+  for (const format of ['table', 'markdown'])
+    expect((await restow('plan', dump, '-o', format)).text).toContain('create 1 c6a.large in zone-a');
 });
