@@ -7,13 +7,19 @@ nodes:
 workloads:
   - name: shop.web
     requests: { mhz: 2000, memory: 2048Mi }
-    replicas: [{ name: b41c09de, node: client-1 }, { name: c7f2a655, node: client-3 }]
+    replicas: [{ name: 'b41c09de', node: client-1 }, { name: 'c7f2a655', node: client-3 }]
     mode: recreate
+    # distinct_hosts
+    labels: { group: shop.web }
+    affinity:
+      podAntiAffinity:
+        requiredDuringSchedulingIgnoredDuringExecution:
+          - { topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: { group: shop.web } } }
   - name: shop.worker
     requests: { mhz: 4000, memory: 4096Mi }
-    replicas: [{ name: d90e3b17, node: client-3 }]
+    replicas: [{ name: 'd90e3b17', node: client-3 }]
     mode: recreate
   - name: postgres.db
     requests: { mhz: 4000, memory: 8192Mi }
-    replicas: [{ name: a3d85f20, node: client-2 }]
+    replicas: [{ name: 'a3d85f20', node: client-2 }]
     movable: false
