@@ -37,10 +37,17 @@ function examplesOf({ example, examples }: Media): unknown[] {
   return example === undefined ? Object.values(examples ?? {}).map(({ value }) => value) : [example];
 }
 
+const validators = new Map<string, z.ZodType>();
+
 /** A schema of the document as a validator. Zod resolves references within `$defs`. */
 function validator(schema: Json): z.ZodType {
+  const key = JSON.stringify(schema);
+  const known = validators.get(key);
+  if (known) return known;
   const text = JSON.stringify({ ...schema, $defs: schemas }).replaceAll('#/components/schemas/', '#/$defs/');
-  return z.fromJSONSchema(JSON.parse(text));
+  const compiled = z.fromJSONSchema(JSON.parse(text));
+  validators.set(key, compiled);
+  return compiled;
 }
 
 test('a POST needs a body only where something in it is required', () => {
