@@ -22,8 +22,6 @@ function suitesFor(rule: Rule | undefined): string[] {
   if (ROOM_RULES.includes(rule)) return ROOM_SUITES;
   return rule === 'reserve' ? RESERVE_SUITES : ['test/model/check', COMPARISON];
 }
-/** The number of copies that are tested concurrently. */
-const AT_ONCE = 2;
 /** Without RESTOW_LONG, only every tenth rule is tried. Which ones changes with every change of the model or solver. */
 const SAMPLE_EVERY = 10;
 const SAMPLE = Number.parseInt(SOLVER_VERSION.slice(-6), 16) % SAMPLE_EVERY;
@@ -92,12 +90,14 @@ function report(ok: boolean, what: string): void {
   else failed += 1;
 }
 
-const whole = await countsWithout(undefined);
-for (const [i, { numTotalTests, numFailedTests }] of whole.entries()) {
-  report(
-    numTotalTests > 0 && numFailedTests === 0,
-    `all rules, ${suitesFor(undefined)[i]}: ${numFailedTests} of ${numTotalTests} tests fail`,
-  );
+const baseline = countsWithout(undefined);
+async function reportBaseline(): Promise<void> {
+  for (const [i, { numTotalTests, numFailedTests }] of (await baseline).entries()) {
+    report(
+      numTotalTests > 0 && numFailedTests === 0,
+      `all rules, ${suitesFor(undefined)[i]}: ${numFailedTests} of ${numTotalTests} tests fail`,
+    );
+  }
 }
 
 const named = process.argv.slice(2);
@@ -106,7 +106,8 @@ const waiting = RULES.filter((rule, index) =>
 );
 async function work(): Promise<void> {
   for (let rule = waiting.shift(); rule; rule = waiting.shift()) {
-    for (const [i, { numTotalTests, numFailedTests }] of (await countsWithout(rule)).entries()) {
+    const [whole, counts] = await Promise.all([baseline, countsWithout(rule)]);
+    for (const [i, { numTotalTests, numFailedTests }] of counts.entries()) {
       // The number of tests must be unchanged, because a file that fails to load proves nothing.
       const ok =
         numFailedTests > 0 &&
@@ -115,7 +116,7 @@ async function work(): Promise<void> {
     }
   }
 }
-await Promise.all(Array.from({ length: AT_ONCE }, work));
+await Promise.all([reportBaseline().then(work), work()]);
 
 console.log(`${passed} passed, ${failed} failed`);
 process.exitCode = failed === 0 ? 0 : 1;
