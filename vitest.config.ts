@@ -4,6 +4,8 @@ import { defineConfig } from 'vitest/config';
 
 process.env['WRANGLER_SEND_METRICS'] = 'false';
 process.env['CLOUDFLARE_CF_FETCH_ENABLED'] = 'false';
+// For the processes and threads that tests start, which would each compile the same TypeScript.
+process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, 'node_modules/.cache/compiled');
 
 // Tests solve real programs, and machines differ: a timeout is there to end a hang, not to measure.
 const patience = { testTimeout: 120_000, hookTimeout: 60_000 };
@@ -11,17 +13,20 @@ const patience = { testTimeout: 120_000, hookTimeout: 60_000 };
 /** Files that replace modules, and so need a process of their own. */
 const MOCKING = ['test/solver/exit-check.test.ts'];
 
-/** The slowest tests on generated inputs run as `test:properties`, which keeps `npm test` short. */
+/** The slowest tests, most on generated inputs, run as `test:properties`, which keeps `npm test` short. */
 const PROPERTIES = [
-  'test/bill/random.test.ts',
+  'test/bill/{random,routes}.test.ts',
   'test/model/check/reserve-brute-force.test.ts',
   'test/kubernetes/mutated-dumps.test.ts',
   'test/oracle-replay/{mutated-plans,orders}.test.ts',
   'test/reasons/{brute-force,cluster,minimality}.test.ts',
   'test/solver/{choices-brute-force,exact-merged,fixpoint,fuzz,fuzz-rules,kinds,room-brute-force}.test.ts',
   'test/solver/{exact,exact-listing,ilp,ilp-faults,pipeline,search,search-curve,selection}.test.ts',
-  'test/solver/{shapes,solve-step,stay-price}.test.ts',
-  'test/solver/side-rules/{proofs,strategies}.test.ts',
+  'test/solver/{communication,greedy,ilp-rules,reserve,shapes,solve-step,stay-price}.test.ts',
+  'test/solver/side-rules/{proofs,side-counts,strategies}.test.ts',
+  'test/solver/policies/{optimum,policies}.test.ts',
+  'test/server/job-faults.test.ts',
+  'test/web/report.test.ts',
 ];
 
 export default defineConfig({
