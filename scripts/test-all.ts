@@ -3,34 +3,53 @@
  * counts. Any other argument goes to vitest alone. The last line is `N passed, N failed`.
  */
 import { spawn } from 'node:child_process';
+import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 
-/** npm scripts, or `suite NAME`, each with its arguments for a long run. All of them also see RESTOW_LONG. */
-const SUITES: Record<string, readonly string[]> = {
-  check: [],
-  test: [],
-  'test:properties': [],
-  'suite languages': [],
-  'suite manual': [],
-  demo: [],
-  'test:install': [],
-  'test:web': [],
-  'test:network': [],
-  'test:clients': [],
-  'test:sdk': [],
-  'test:generators': [],
-  'test:serve': [],
-  'test:compatible': [],
+/** These use both cores, or depend on timing. Each is an npm script, or `suite NAME`. */
+const ALONE = [
+  'check',
+  'test',
+  'test:properties',
+  'suite manual',
+  'test:rules',
+  'test:web',
+  'test:network',
+  'test:alertmanager',
+];
+/**
+ * These share public/, the generated SDKs or the Python tools, so only one of them runs at a time. Those that wait
+ * for a server come first, beside independent suites that use one core.
+ */
+const SHARING = [
+  'test:faults',
+  'test:prometheus',
+  'demo',
+  'test:install',
+  'suite languages',
+  'test:sdk',
+  'test:generators',
+];
+/** These write nothing that a concurrent suite reads. The last two have no time-out, and use any idle core. */
+const INDEPENDENT = [
+  'test:api',
+  'suite weeks',
+  'test:serve',
+  'test:clients',
+  'test:compatible',
+  'suite patches',
+  'test:oracle',
+  'test:brute',
+  'test:fuzz',
+];
+/** Runs alone and last, because CI builds its programs meanwhile. */
+const LAST = ['test:cluster'];
+const SUITES = [...ALONE, ...SHARING, ...INDEPENDENT, ...LAST];
+
+/** Arguments for a long run. All suites also see RESTOW_LONG. */
+const LONG_ARGUMENTS: Partial<Record<string, string[]>> = {
   'test:api': ['--long'],
-  'test:alertmanager': [],
-  'test:prometheus': [],
-  'suite patches': [],
   'test:faults': ['--kills', '50', '--jobs', '200'],
-  'test:brute': [],
-  'test:fuzz': [],
-  'test:rules': [],
-  'test:oracle': [],
-  'suite weeks': [],
   'test:cluster': ['--full'],
 };
 /** Scripts without a count of their own: each is one test. */
@@ -43,25 +62,34 @@ interface Result {
   seconds: number;
 }
 
+// The suites start many processes, which would each compile the same TypeScript.
+process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, '../node_modules/.cache/compiled');
+
 const isLong = process.argv.includes('--long');
 const names = process.argv.slice(2).filter((argument) => argument !== '--long');
 
-async function run(suite: string, args: readonly string[]): Promise<Result> {
-  console.log(`== npm run ${suite}`);
+/** @param isConcurrent holds the output back until the suite ends, to keep it together */
+async function run(suite: string, args: readonly string[], isConcurrent = false): Promise<Result> {
+  const held: string[] = [];
+  const print = (text: string) => (isConcurrent ? held.push(text) : process.stdout.write(text));
+  if (isConcurrent) console.log(`-- started ${suite}`);
+  print(`== npm run ${suite}\n`);
   const npm = process.env['npm_execpath'];
   if (!npm) throw new Error('Start this script with npm run test:all.');
   const [script, ...name] = suite.split(' ');
   const started = performance.now();
   const child = spawn(process.execPath, [npm, 'run', '-s', script, '--', ...name, ...args], {
     env: { ...process.env, ...(isLong && { RESTOW_LONG: '1' }) },
-    stdio: ['ignore', 'pipe', 'inherit'],
+    stdio: ['ignore', 'pipe', isConcurrent ? 'pipe' : 'inherit'],
   });
   let output = '';
-  child.stdout.setEncoding('utf8').on('data', (text: string) => {
-    process.stdout.write(text);
+  child.stderr?.setEncoding('utf8').on('data', print);
+  child.stdout?.setEncoding('utf8').on('data', (text: string) => {
+    print(text);
     output += text;
   });
   const status = await new Promise((resolve) => child.on('close', resolve));
+  process.stdout.write(held.join(''));
   const summary = stripVTControlCharacters(output)
     .split('\n')
     .findLast((line) => /^(\d+ passed, \d+ failed|\s+Tests\s)/.test(line));
@@ -73,12 +101,31 @@ async function run(suite: string, args: readonly string[]): Promise<Result> {
 }
 
 const results: Result[] = [];
-if (names.every((name) => Object.hasOwn(SUITES, name))) {
-  for (const suite of names.length > 0 ? names : Object.keys(SUITES))
-    results.push(await run(suite, isLong ? SUITES[suite] : []));
-} else results.push(await run('test', names));
+
+/** Takes suites from a queue, which another call may share. */
+async function drain(queue: string[], isConcurrent = false): Promise<void> {
+  for (let suite = queue.shift(); suite; suite = queue.shift())
+    results.push(await run(suite, (isLong && LONG_ARGUMENTS[suite]) || [], isConcurrent));
+}
+
+const chosen = (suites: string[]): string[] =>
+  suites.filter((suite) => names.length === 0 || names.includes(suite));
+
+if (!names.every((name) => SUITES.includes(name))) results.push(await run('test', names));
+// The full counts come closer to their time-outs.
+else if (isLong || names.length === 1) await drain(chosen(SUITES));
+else {
+  await drain(chosen(ALONE));
+  const independent = chosen(INDEPENDENT);
+  await Promise.all([
+    drain(chosen(SHARING), true).then(() => drain(independent, true)),
+    drain(independent, true),
+  ]);
+  await drain(chosen(LAST));
+}
 
 console.table(results);
+console.log(`${Math.round(process.uptime())} seconds in all`);
 const total = (key: 'passed' | 'failed'): number => results.reduce((sum, result) => sum + result[key], 0);
 console.log(`${total('passed')} passed, ${total('failed')} failed`);
 process.exitCode = total('failed') > 0 ? 1 : 0;
