@@ -217,10 +217,8 @@ export class Simulation {
   }
 
   #choose({ workload, leastShare }: Pod, allows: (node: number) => boolean, order: Order): number {
-    const { resources, demand, location } = this.problem;
-    const { nodes, free, taken } = this;
-    const [emptiness, ranking] = [this.#emptiness, this.#ranking];
-    const row = workload * resources;
+    const { nodes } = this;
+    const emptiness = this.#emptiness;
     const isScored = followsScheduler(order);
     const sign = order === 'tight' ? -1 : 1;
     let best = -1;
@@ -229,24 +227,28 @@ export class Simulation {
     for (; i < nodes.length && (best < 0 || i < COMPARED || sign < 0); i++) {
       const node = nodes[i];
       if (emptiness[node] < leastShare || (!isScored && sign > 0 && emptiness[node] <= bestScore)) break;
-      // kube-scheduler's score is the share of the node that stays free, less the weight of the replicas in its zone.
-      let score = 0;
-      let k = 0;
-      for (let at = node * resources; k < resources; k++, at++) {
-        const left = free[at] - taken[at] - demand[row + k];
-        if (left < 0) break;
-        if (ranking[at] > 0) score += left * ranking[at];
-      }
-      if (k < resources) continue;
-      if (!isScored) score = sign * this.replicasFitting(node);
-      else if (this.#zones > 0)
-        score -= REPLICA_IN_ZONE * this.#inZone[workload * this.#zones + location[node]];
+      let score = this.#schedulerScore(workload, node);
+      if (!isScored && score > Number.NEGATIVE_INFINITY) score = sign * this.replicasFitting(node);
       if (score <= bestScore || !allows(node)) continue;
       best = node;
       bestScore = score;
     }
     this.#evaluations += 16 + i;
     return best;
+  }
+
+  /** The share of the node that stays free, less the weight of the workload's replicas in its zone. −∞ if the pod does not fit. */
+  #schedulerScore(workload: number, node: number): number {
+    const { resources, demand, location } = this.problem;
+    let score = 0;
+    for (let k = 0, at = node * resources; k < resources; k++, at++) {
+      const left = this.free[at] - this.taken[at] - demand[workload * resources + k];
+      if (left < 0) return Number.NEGATIVE_INFINITY;
+      if (this.#ranking[at] > 0) score += left * this.#ranking[at];
+    }
+    return this.#zones > 0
+      ? score - REPLICA_IN_ZONE * this.#inZone[workload * this.#zones + location[node]]
+      : score;
   }
 
   #filterOf({ workload, allowed }: Pod, lost: number): (node: number) => boolean {
