@@ -15,7 +15,7 @@ import { STEPS, type StepRule } from './step-rules.ts';
 import { monthlyAmount, signedMoney } from './wording.ts';
 
 /** A search that only prices an option gets a share of the plan's work, but enough for a bound and one packing. */
-const BRIEF_WORK = { share: 0.3, base: 250_000, perReplica: 60 };
+const BRIEF_WORK = { share: 0.3, base: 140_000, perReplica: 65 };
 /** Where a step's gap exceeds that of the step before by this much, its bound leaves room for a saving. */
 const UNSETTLED_GAP = 0.03;
 
