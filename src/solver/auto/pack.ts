@@ -55,7 +55,8 @@ function* attempt(context: Context, state: State, scope: Scope): Task<void> {
   const before = weigh(scoreOf(problem, state.best), alpha);
   const isWarm =
     (attempts.isWarm || isRefining(problem, state)) && (state.best.length > 0 || hasPlacementCosts(problem));
-  if (context.isHurried) attempts.margin = Math.min(attempts.margin, HURRIED.mostMargin);
+  const mostMargin = Math.max(HURRIED.mostMargin, HURRIED.marginReplicas / problem.movableReplicas);
+  if (context.isHurried) attempts.margin = Math.min(attempts.margin, mostMargin);
   const share = context.isRelaxation ? FINAL_RULES.alphaShare : 1;
   const target = isWarm ? undefined : yield* chooseTarget(context, state, scope, share * alpha);
   yield 200 + problem.groups + problem.nodes;

@@ -132,8 +132,11 @@ export const FINAL_RULES = {
   firstLosses: 2,
 };
 
-/** A hurried attempt starts its annealing at these multiples of the usual penalty, and opens nodes instead of widening the margin. */
-export const HURRIED = { penalty: { cold: 2, warm: 3 }, mostMargin: 0.04 };
+/**
+ * A hurried attempt starts its annealing at these multiples of the usual penalty. It opens nodes instead of widening the
+ * margin beyond both `mostMargin` and so many mean replicas.
+ */
+export const HURRIED = { penalty: { cold: 2, warm: 3 }, mostMargin: 0.04, marginReplicas: 6 };
 
 /** Refining also ends after this many work units without a gain. */
 export const MOST_IDLE_REFINING = 70_000;
