@@ -22,10 +22,11 @@ const PROPERTIES = [
   'test/reasons/{brute-force,cluster,minimality}.test.ts',
   'test/solver/{choices-brute-force,exact-merged,fixpoint,fuzz,fuzz-rules,kinds,room-brute-force}.test.ts',
   'test/solver/{exact,exact-listing,ilp,ilp-faults,pipeline,search,search-curve,selection}.test.ts',
-  'test/solver/{communication,greedy,ilp-rules,reserve,shapes,solve-step,stay-price}.test.ts',
+  'test/solver/{agreement,communication,greedy,ilp-rules,reserve,shapes,solve-step,stay-price}.test.ts',
   'test/solver/side-rules/{proofs,side-counts,strategies}.test.ts',
   'test/solver/policies/{optimum,policies}.test.ts',
-  'test/server/job-faults.test.ts',
+  'test/server/{job-faults,server}.test.ts',
+  'test/workloads/draw-workload.test.ts',
   'test/web/report.test.ts',
 ];
 
@@ -56,7 +57,7 @@ export default defineConfig({
       { test: { ...patience, name: 'properties', include: PROPERTIES, isolate: false } },
       { test: { ...patience, name: 'mocking', include: MOCKING } },
       {
-        // The same API tests, on the platform of `restow serve`.
+        // The same API tests, on the platform of `restow serve`. They run with `test:properties`.
         resolve: {
           alias: [
             {

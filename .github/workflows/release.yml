@@ -30,7 +30,7 @@ jobs:
           echo "VERSION=$version" >> "$GITHUB_ENV"
           echo "IMAGE=ghcr.io/${GITHUB_REPOSITORY,,}" >> "$GITHUB_ENV"
       - name: Test
-        run: npm ci && npm run check && npm test
+        run: npm ci && npm run check && npm test && npm run test:properties
       - name: Build the packages and the chart
         run: |
           npm run client:package -- --homepage "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \
