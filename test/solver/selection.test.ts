@@ -15,7 +15,7 @@ import { runStrategy } from '../../src/solver/run-strategy.ts';
 import { rowsOf } from '../../src/solver/schedule.ts';
 import { prepare } from '../../src/solver/solve.ts';
 import { complete } from '../../src/solver/task.ts';
-import { drawFleet, fleetSnapshot } from '../generate/fleet.ts';
+import { catalogOf, drawFleet, fleetSnapshot, machineTypes } from '../generate/fleet.ts';
 import { largerSnapshot } from '../generate/larger-snapshot.ts';
 import { mixedOptions, mixedSnapshot } from '../generate/mixed-question.ts';
 import { random } from '../generate/random.ts';
@@ -110,6 +110,23 @@ test('without work for branching, the rounded relaxation is the choice', async (
   const { point = [] } = complete(selectNodes(new Master(model, { alpha: problem.alpha }, []), 2 ** 53, 0));
   expect(point.filter((count) => count === 0).length).toBeGreaterThan(10);
   for (const cut of model.fixedCuts) expect(activity(cut, point)).toBeGreaterThanOrEqual(cut.least);
+});
+
+test.each([5, 10, 11])('one dive beats the rounded relaxation on fleet %i', async (seed) => {
+  const snapshot = fleetSnapshot(drawFleet(40, seed, { hasRules: true, cores: [4, 8] }));
+  const types = machineTypes(1).filter(({ room }) => room[0] < 8000);
+  const { problem } = await prepare(snapshot, { openable: catalogOf(types, 20) }, 'test');
+  const { alpha } = problem;
+  const model = selectionModel(problem);
+  const cuts = [];
+  complete(new Master(model, { alpha }, cuts).relax());
+  const least = model.fleet.columns.map((column) => column.least);
+  const restrictions = { least, margin: () => 0, cuts: [], learnsCuts: false };
+  const [rounded, dived] = [0, 1].map((work) => {
+    const master = new Master(model, { alpha, restrictions }, cuts);
+    return master.priceOf(complete(selectNodes(master, 2 ** 53, work)).point);
+  });
+  expect(dived).toBeLessThan(0.96 * rounded);
 });
 
 test.each([
