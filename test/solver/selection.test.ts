@@ -118,13 +118,13 @@ test.each([5, 10, 11])('one dive beats the rounded relaxation on fleet %i', asyn
   const { problem } = await prepare(snapshot, { openable: catalogOf(types, 20) }, 'test');
   const { alpha } = problem;
   const model = selectionModel(problem);
-  const cuts = [];
+  const cuts: Inequality[] = [];
   complete(new Master(model, { alpha }, cuts).relax());
   const least = model.fleet.columns.map((column) => column.least);
   const restrictions = { least, margin: () => 0, cuts: [], learnsCuts: false };
   const [rounded, dived] = [0, 1].map((work) => {
     const master = new Master(model, { alpha, restrictions }, cuts);
-    return master.priceOf(complete(selectNodes(master, 2 ** 53, work)).point);
+    return master.priceOf(complete(selectNodes(master, 2 ** 53, work)).point as number[]);
   });
   expect(dived).toBeLessThan(0.96 * rounded);
 });
