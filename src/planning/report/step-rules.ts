@@ -24,8 +24,8 @@ export interface StepRule {
   risk(request: PlanRequest, plan?: Plan): string;
   /** Whether the plan makes use of the step. Otherwise a saving is only a luckier search. Default: yes. */
   isUsed?(request: PlanRequest, plan: Plan): boolean;
-  /** Whether the step's risk and requirement hold for a plan, which may be that of another step. */
-  appliesTo?(plan: Plan): boolean;
+  /** Whether the step's risk and requirement hold for a plan, which may be that of another step. Default: `isUsed`. */
+  appliesTo?(request: PlanRequest, plan: Plan): boolean;
   /** The change that is needed before `apply` can run the plan. */
   requires?(plan: Plan): string | undefined;
   /** Further changes and notes that the step lists, whatever its result. */
@@ -44,7 +44,7 @@ export const STEPS: readonly StepRule[] = [
     title: 'Cheaper instance types',
     options: () => ({ catalog: true }),
     lacks: (request) => lacksOffers(request, 'standard', 'instance types'),
-    appliesTo: ({ opened = [] }) => opened.length > 0,
+    appliesTo: (_, { opened = [] }) => opened.length > 0,
     risk: (_, plan) =>
       `Pods move to ${plan?.opened?.length ? counted(plan.opened.length, 'new nodes') : 'new nodes'}, whose CPU, network and disks may be slower.`,
     requires: (plan) =>
@@ -58,7 +58,7 @@ export const STEPS: readonly StepRule[] = [
     isListed: ({ snapshot }) => restartGroups(snapshot).size > 0,
     options: () => ({ restarts: 'replicated' }),
     isUsed: (_, { downtime }) => downtime > 0,
-    appliesTo: ({ downtime, options }) => downtime > 0 && !options.allowRecreate,
+    appliesTo: (_, { downtime, options }) => downtime > 0 && !options.allowRecreate,
     risk: (_, plan) =>
       `${plan ? counted(plan.downtime, 'pods') : 'Pods'} ${plan?.downtime === 1 ? 'restarts' : 'restart'}. A workload lacks one replica at a time, as in a node drain.`,
   },
@@ -70,7 +70,8 @@ export const STEPS: readonly StepRule[] = [
       ...(snapshot.alternatives?.restartable &&
         !snapshot.assumptions?.unpin?.includes('empty-dir') && { unpin: ['empty-dir'] }),
     }),
-    appliesTo: ({ downtime, options }) => downtime > 0 && options.allowRecreate === true,
+    appliesTo: ({ snapshot }, plan) =>
+      (plan.downtime > 0 && plan.options.allowRecreate === true) || wipedPods(snapshot, plan) > 0,
     risk: restartRisk,
   },
   {
@@ -139,10 +140,15 @@ function lacksOffers({ snapshot, options }: PlanRequest, kind: string, what: str
   return `Supply a catalog with ${what} that the node groups can launch (--catalog FILE).`;
 }
 
+function wipedPods(snapshot: Snapshot, plan: Plan): number {
+  const restartable = new Set(snapshot.alternatives?.restartable?.map((ref) => refKey(ref)));
+  return plan.slots.flatMap(({ moves }) => moves).filter(({ workload }) => restartable.has(workload)).length;
+}
+
 function restartRisk({ snapshot }: PlanRequest, plan?: Plan): string {
   if (!plan) return 'Pods that cannot run twice are down while they move.';
-  const restartable = new Set(snapshot.alternatives?.restartable?.map((ref) => refKey(ref)));
-  const wiped = plan.slots.flatMap(({ moves }) => moves).filter(({ workload }) => restartable.has(workload));
-  const loss = wiped.length > 0 ? `, and emptyDir data is lost in ${counted(wiped.length, 'pods')}` : '';
+  const wiped = wipedPods(snapshot, plan);
+  if (wiped > 0 && plan.downtime === 0) return `emptyDir data is lost in ${counted(wiped, 'pods')}.`;
+  const loss = wiped > 0 ? `, and emptyDir data is lost in ${counted(wiped, 'pods')}` : '';
   return `${counted(plan.downtime, 'pods')} ${plan.downtime === 1 ? 'is' : 'are'} briefly down${loss}.`;
 }

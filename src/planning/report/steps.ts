@@ -28,7 +28,7 @@ type Figures = Pick<Step, 'monthlyCost' | 'monthlySaving' | 'gap'>;
 export function firstStep({ request, plan }: Solved): Step {
   // The report's next command already says how to open nodes.
   const included = STEPS.filter(({ id }) => id !== 'instance-types' && isIncluded(id, request));
-  const rules = included.filter((rule) => rule.appliesTo?.(plan) ?? rule.isUsed?.(request, plan));
+  const rules = included.filter((rule) => applies(rule, { request, plan }));
   const figures = figuresOf(plan, plan, { request, plan });
   return {
     id: 'consolidate',
@@ -39,6 +39,10 @@ export function firstStep({ request, plan }: Solved): Step {
     flags: [],
     options: {},
   };
+}
+
+function applies(rule: StepRule, { request, plan }: Solved): boolean {
+  return (rule.appliesTo ?? rule.isUsed)?.(request, plan) ?? false;
 }
 
 function caveatsOf(rules: readonly Pick<StepRule, 'risk' | 'requires'>[], { request, plan }: Solved) {
@@ -127,8 +131,9 @@ async function tryStep(
   const { request: asked, plan: best, ...details } = solved;
   const figures = figuresOf(best, best, first);
   // A step that saved nothing passes its permission on, and this plan may be the first to use it.
-  const inherited = STEPS.filter(
-    (each) => each !== rule && each.appliesTo?.(best) && !each.appliesTo(reached.plan),
+  const permitted = STEPS.filter(({ id }, i) => i < STEPS.indexOf(rule) || isIncluded(id, first.request));
+  const inherited = permitted.filter(
+    (each) => each !== rule && applies(each, solved) && !applies(each, reached),
   );
   const caveats = caveatsOf([rule, ...inherited], solved);
   return [

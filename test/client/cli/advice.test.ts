@@ -299,3 +299,25 @@ test('each step builds on the steps in force, and the next command says what to 
   expect((await report(snapshot, '--spot')).next.message).toMatch(/^Annotate/);
   expect((await report(snapshot, '--arm')).next.message).toMatch(/^Build the images/);
 });
+
+test('a step that is the first to use an earlier permission names its risk', async () => {
+  const offer = (kind: string, pricePerHour: number) => ({
+    kind,
+    pool: { name: kind, count: 1, pricePerHour, capacityType: 'spot', allocatable: { cpu: 4 } },
+  });
+  const snapshot = file({
+    nodes: [{ name: 'a', pricePerHour: 10, allocatable: { cpu: 4 } }],
+    workloads: [
+      { name: 'web', requests: { cpu: 1 }, replicas: { a: 2 }, movable: false, movableReason: 'empty-dir' },
+    ],
+    alternatives: {
+      offers: [offer('spot', 11), offer('arm', 2)],
+      spotCandidates: ['web'],
+      restartable: ['web'],
+    },
+  });
+  const saving = (await report(snapshot)).steps.filter(({ status }) => status === 'saves');
+  expect(saving.map(({ id }) => id)).toEqual(['arm']);
+  expect(saving[0].risk).toMatch(/arm64.*emptyDir data is lost in 2 pods.*reclaim spot nodes/);
+  expect(saving[0].requires).toContain('restow.dev/spot');
+});
