@@ -8,6 +8,7 @@ import { example } from '../../src/api/openapi/examples.ts';
 import { receivedSchemas } from '../../src/api/openapi/schemas.ts';
 import { answerCheck } from '../../src/model/check/answer.ts';
 import { PlanClaim } from '../../src/model/plan.ts';
+import { memoized } from '../../src/model/values/memoized.ts';
 
 type Json = Record<string, unknown>;
 interface Media {
@@ -37,18 +38,15 @@ function examplesOf({ example, examples }: Media): unknown[] {
   return example === undefined ? Object.values(examples ?? {}).map(({ value }) => value) : [example];
 }
 
-const validators = new Map<string, z.ZodType>();
-
 /** A schema of the document as a validator. Zod resolves references within `$defs`. */
-function validator(schema: Json): z.ZodType {
-  const key = JSON.stringify(schema);
-  const known = validators.get(key);
-  if (known) return known;
-  const text = JSON.stringify({ ...schema, $defs: schemas }).replaceAll('#/components/schemas/', '#/$defs/');
-  const compiled = z.fromJSONSchema(JSON.parse(text));
-  validators.set(key, compiled);
-  return compiled;
-}
+const validator = (schema: Json): z.ZodType => compiled(JSON.stringify(schema));
+const compiled = memoized((schema: string) => {
+  const text = JSON.stringify({ ...JSON.parse(schema), $defs: schemas }).replaceAll(
+    '#/components/schemas/',
+    '#/$defs/',
+  );
+  return z.fromJSONSchema(JSON.parse(text));
+});
 
 test('a POST needs a body only where something in it is required', () => {
   for (const { post } of Object.values(document.paths)) {
