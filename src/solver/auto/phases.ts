@@ -20,12 +20,10 @@ import { selectAmongCases } from './selection/branch-and-bound.ts';
 import { hasLocations } from './selection/fleet.ts';
 import { gapOf, initialState, isRefining, raiseBounds, type State } from './state.ts';
 import { selectionWork } from './target.ts';
-import { BUDGET, DEFRAGMENT, ENUMERATION, FINAL_RULES, MOST_IDLE_REFINING, SMALL } from './tuning.ts';
+import { BUDGET, DEFRAGMENT, ENUMERATION, FINAL_RULES, SMALL } from './tuning.ts';
 
 /** The share of a phase that is not subject to `effort.ts`. */
 const ALWAYS = Number.POSITIVE_INFINITY;
-/** Groups up to which the heuristic takes next to no time. */
-const FEW_GROUPS = 1000;
 /** The search is a fallback, for tiny problems and for a gap that packing has left this large. */
 const VERY_FEW_GROUPS = 150;
 const LARGE_GAP = 0.05;
@@ -136,8 +134,7 @@ function hasSmallPools({ problem, pools }: Context): boolean {
 const relax = (isLate: boolean): PipelinePhase => ({
   name: 'relax',
   share(context, state) {
-    const isSmall =
-      context.problem.groups <= Math.min(SMALL, budgetFor(context.problem).refining?.groups ?? SMALL);
+    const isSmall = context.problem.groups <= budgetFor(context.problem).few.relax;
     if (!hasFinalRules(context.problem) || isLate !== hasSmallPools(context)) return 0;
     if (isLate || state.stages === 0) return ALWAYS;
     if (isCloseEnough(context.problem, state)) return 0;
@@ -150,7 +147,7 @@ const relax = (isLate: boolean): PipelinePhase => ({
 function isCloseEnough(problem: Problem, state: State): boolean {
   const { refining } = budgetFor(problem);
   const { idle, idleWork } = state.attempts[0];
-  if (refining && isRefining(problem, state) && (idle >= refining.patience || idleWork > MOST_IDLE_REFINING))
+  if (refining && isRefining(problem, state) && (idle >= refining.patience || idleWork > refining.idleWork))
     return true;
   if (!hasFinalRules(problem) || problem.groups <= SMALL) return false;
   return gapOf(problem, state) < BUDGET[hasFixedFleet(problem) ? 'fixedFleet' : 'newNodes'].enoughGap;
@@ -166,9 +163,7 @@ function packShare(context: Context, state: State): number {
 
 /** The work limit decides only how far this list is followed, never what a stage does. */
 export const PHASES: readonly PipelinePhase[] = [
-  construct(({ problem }) =>
-    problem.groups <= (budgetFor(problem) === BUDGET.plain ? FEW_GROUPS : VERY_FEW_GROUPS) ? ALWAYS : 0,
-  ),
+  construct(({ problem }) => (problem.groups <= budgetFor(problem).few.construct ? ALWAYS : 0)),
   // A tiny problem is proved in less time than the other phases take to start.
   prove(({ problem }) => (problem.movableReplicas <= 12 ? 0.03 : 0)),
   bound(1, () => ALWAYS),

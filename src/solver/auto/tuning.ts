@@ -15,8 +15,10 @@ export interface Budget {
   readonly patience: number;
   /** Up to this many groups, each attempt of the phase `relax` starts over with another size of nodes. */
   readonly freshGroups: number;
-  /** Above this size and below this gap, packing only refines the plan, until so many attempts in a row gain nothing. */
-  readonly refining?: { readonly groups: number; readonly gap: number; readonly patience: number };
+  /** Up to this many groups, the heuristic runs first, and the phase `relax` has its smaller share. */
+  readonly few: { readonly construct: number; readonly relax: number };
+  /** Above this size and below this gap, packing only refines the plan, until so many attempts or work units gain nothing. */
+  readonly refining?: Readonly<Record<'groups' | 'gap' | 'patience' | 'idleWork', number>>;
   /** Like `OVERTIME`, on top of it, for a problem without pools. */
   readonly furtherOvertime?: typeof OVERTIME;
 }
@@ -36,6 +38,7 @@ export const BUDGET: Readonly<Record<'plain' | 'fixedFleet' | 'newNodes', Budget
     enoughGap: 0,
     patience: Number.POSITIVE_INFINITY,
     freshGroups: SMALL,
+    few: { construct: 1000, relax: SMALL },
   },
   fixedFleet: {
     least: 0,
@@ -47,7 +50,8 @@ export const BUDGET: Readonly<Record<'plain' | 'fixedFleet' | 'newNodes', Budget
     enoughGap: 0.015,
     patience: 30,
     freshGroups: SMALL,
-    refining: { groups: 800, gap: 0.06, patience: 3 },
+    few: { construct: 150, relax: SMALL },
+    refining: { groups: 800, gap: 0.06, patience: 3, idleWork: 70_000 },
   },
   newNodes: {
     least: 0,
@@ -59,7 +63,8 @@ export const BUDGET: Readonly<Record<'plain' | 'fixedFleet' | 'newNodes', Budget
     enoughGap: 0.03,
     patience: 30,
     freshGroups: 800,
-    refining: { groups: 200, gap: 0.07, patience: 1 },
+    few: { construct: 150, relax: 200 },
+    refining: { groups: 200, gap: 0.07, patience: 1, idleWork: 70_000 },
     furtherOvertime: { gap: 0.065, factor: 2 },
   },
 };
@@ -137,9 +142,6 @@ export const FINAL_RULES = {
  * margin beyond both `mostMargin` and so many mean replicas.
  */
 export const HURRIED = { penalty: { cold: 2, warm: 3 }, mostMargin: 0.04, marginReplicas: 6 };
-
-/** Refining also ends after this many work units without a gain. */
-export const MOST_IDLE_REFINING = 70_000;
 
 /** The phase `enumerate` runs up to this many movable replicas, and gives up after this much work. */
 export const ENUMERATION = { replicas: 7, work: 1_500_000 };

@@ -15,6 +15,7 @@ export interface Verdict {
 
 /** Candidates up to which every subset is tried. */
 const FEW_CANDIDATES = 6;
+/** The scenarios that the first choice of spares must pass. */
 const FIRST_TESTED = 40;
 /** Kinds of nodes that are compared for one pod. */
 const MOST_KINDS = 36;
