@@ -4,6 +4,7 @@ import { ObjectSet } from '../../src/kubernetes/input/object-set.ts';
 import type { Options } from '../../src/model/options.ts';
 import type { Settings } from '../../src/planning/prepare.ts';
 import { createReport } from '../../src/planning/report/report.ts';
+import { roomOffer as offerOf, roomOfferText } from '../../src/planning/report/room.ts';
 import { pendingLines } from '../../src/planning/report/wording.ts';
 import { deployment, list, node, type PodParts, pod, reasonsOf, workloadOf } from '../kubernetes/objects.ts';
 import { advised, prepared } from './advised.ts';
@@ -170,6 +171,34 @@ describe('makeRoom', () => {
       moves,
       Number(added),
     ]);
+  });
+
+  test('is offered with its new nodes, even if some pods still do not fit', () => {
+    const counts = {
+      pods: 1,
+      podsLeft: 1,
+      rollouts: 0,
+      moves: 0,
+      monthlyChange: '37',
+      flags: ['--make-room'],
+    };
+    expect(roomOfferText({ roomOffer: { ...counts, verdict: 'does-not-fit' } })).toContain('with new nodes');
+  });
+
+  test('is not offered for a rollout to which the plan already gives room', async () => {
+    const cores = (cpu: number) => asking({ cpu: `${cpu}` });
+    const objects = list(
+      ['n1', 'n2'].map((name) => node(name)),
+      deployment('large', ['n1'], cores(2)),
+      ['a', 'b', 'c', 'd'].flatMap((name, i) => deployment(name, [i === 0 ? 'n1' : 'n2'], cores(1))),
+    );
+    const request = { snapshot: prepared(objects).snapshot, options: {} };
+    const { plan, resilience } = await reportOf(objects);
+    const offerFor = (before: number) =>
+      offerOf({ request, plan }, { ...resilience, rollouts: { before, after: 1, total: 5 } }, (each) =>
+        embedded.plan(each),
+      );
+    expect([(await offerFor(1))?.rollouts, await offerFor(2)]).toEqual([1, undefined]);
   });
 
   test('gives rollouts their room back', async () => {

@@ -33,7 +33,7 @@ export function roomOf(plan: Plan): Room {
   };
 }
 
-/** The moves that would start more pending pods than the plan does, or else restore room for rollouts. */
+/** The moves that would start more pending pods than the plan does, or else restore room for more rollouts. */
 export async function roomOffer(
   { request, plan }: Solved,
   { rollouts }: Report['resilience'],
@@ -59,7 +59,8 @@ export async function roomOffer(
   );
   const room = roomOf(found.plan);
   const flags = ['--make-room', ...(isWaiting ? [] : ['--reserve', 'rollouts'])];
-  return room.pods > podsIn(plan, false).placed || room.rollouts > 0 ? { ...room, flags } : undefined;
+  const restored = Math.max(0, rollouts.before - rollouts.after);
+  return room.pods > podsIn(plan, false).placed || room.rollouts > restored ? { ...room, flags } : undefined;
 }
 
 /** Such as `2 pending pods`. */
@@ -73,7 +74,7 @@ export function roomFor({ pods, rollouts }: Room): string {
 
 export function roomOfferText({ roomOffer: offer }: Pick<Report, 'roomOffer'>): string {
   if (!offer) return '';
-  const means = offer.verdict === 'with-nodes' ? 'new nodes and ' : '';
+  const means = offer.verdict === 'with-nodes' || Number(offer.monthlyChange) > 0 ? 'new nodes and ' : '';
   return `${offer.flags.join(' ')} makes room for ${roomFor(offer)} with ${means}${counted(offer.moves, 'moves')}`;
 }
 
