@@ -43,16 +43,19 @@ export function guidedConsolidateAfter(): string {
 }
 
 /**
- * Runs the first commands of the agent guide. kwok pulls no image, so `npm run image` is left out.
- * @param flags more arguments of `helm install`
+ * Runs the agent guide up to automatic mode. kwok pulls no image, so `npm run image` is left out.
+ * @param flags more arguments of `helm upgrade`
  * @returns its output
  */
 export async function installAsGuide(cluster: Cluster, flags: string): Promise<string> {
   const [push, install, ...more] = (/```sh\n(.*?)\n```/s.exec(readGuide())?.[1] ?? '').split(/(?<!\\)\n/);
   assert.deepEqual([push.split(' ', 3).join(' '), more], ['npm run image', []]);
+  const upgrade =
+    /## Automatic mode.*?```sh\n(.*?)\n```/s.exec(readGuide())?.[1] ?? assert.fail('no upgrade');
   const PATH = [dirname(binary('helm')), '/usr/bin', '/bin'].join(':');
   const env = { ...process.env, PATH, HOME: cluster.folder, KUBECONFIG: cluster.kubeconfig };
-  return (await promisify(execFile)('sh', ['-ec', `${install} ${flags}`], { cwd: ROOT, env })).stdout;
+  return (await promisify(execFile)('sh', ['-ec', `${install}\n${upgrade} ${flags}`], { cwd: ROOT, env }))
+    .stdout;
 }
 
 /** Karpenter's own consolidation is off, so that the saving is the agent's. */
