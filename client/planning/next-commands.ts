@@ -21,7 +21,7 @@ export function nextCommands(
   if (next.action === 'patch')
     return text(next.message, [...again.filter((arg) => arg !== '--right-size'), ...words.slice(2)]);
   if (next.action === 'save-plan' && values.out !== undefined)
-    return `${labelled('Next', `${next.message.replace('save the plan and make its moves', "make the plan's moves")}.`, width)}\n`;
+    return `${labelled('Next', `${next.message.replace('save the plan and ', '').replace('its moves', "the plan's moves")}.`, width)}\n`;
   if (next.action !== 'apply') return text(next.message, [...again, ...words.slice(2)]);
   const source = { ...values, prices: pricesFileOf(values) };
   const shared = (['kubeconfig', 'context', 'prices', 'network'] as const).flatMap((flag) =>

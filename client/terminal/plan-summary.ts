@@ -59,7 +59,7 @@ export function planSummary(report: Report, width: number, isWide: boolean): str
   const unpriced = nodes.filter(({ pricePerHour }) => pricePerHour === undefined).map(({ name }) => name);
   const controlPlane = nodes.filter(({ isControlPlane }) => isControlPlane).length;
   const idle =
-    plan.returnable.length > 0 ? `, not counting ${counted(plan.returnable.length, 'empty nodes')}` : '';
+    plan.returnable.length > 0 ? `, plus the price of ${counted(plan.returnable.length, 'empty nodes')}` : '';
   const requested = statedResources(report)
     .map(({ name, field }) => `${name} ${change(cluster, (side) => side[field])} %`)
     .join(', ');

@@ -199,10 +199,14 @@ function nextForMoves(
     );
   const [{ requires }] = steps;
   const first = requires ? `${requires} Then ` : '';
+  const task =
+    plan.slots.length > 0
+      ? 'make its moves with your own tools, one slot after another'
+      : 'remove the empty nodes with your own tools';
   if (!namesItsPods(snapshot))
     return {
       action: 'save-plan',
-      message: `${first}save the plan and make its moves with your own tools, one slot after another`,
+      message: `${first}save the plan and ${task}`,
       command: 'restow plan --out plan.json',
     };
   const open = plan.opened?.length ? ` --open ${isKarpenter(plan) ? 'karpenter' : 'COMMAND'}` : '';

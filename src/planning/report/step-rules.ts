@@ -132,7 +132,7 @@ export function isKarpenter({ options }: Plan): boolean {
 function lacksOffers({ snapshot, options }: PlanRequest, kind: string, what: string): string | undefined {
   const { alternatives } = snapshot;
   if (kind === 'standard' && options.openable?.length) return undefined;
-  if (!alternatives) return `Plan from a dump, or list ${what} in the option openable.`;
+  if (!alternatives) return `List ${what} in the option openable, or plan from a Kubernetes dump.`;
   if (permittedOffers(snapshot, { spot: true, arm: true }).some((offer) => offer.kind === kind))
     return undefined;
   const note = kind === 'standard' ? alternatives.notes?.[0] : undefined;

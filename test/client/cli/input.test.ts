@@ -258,3 +258,13 @@ test('a snapshot without pod names is not sent to apply', async () => {
   expect(saved.text).toMatch(/Next:? make the plan's moves with your own tools/);
   expect(unsaved.text + saved.text).not.toContain('restow apply');
 });
+
+test('a snapshot whose only saving is an empty node is told to remove it', async () => {
+  const snapshot = {
+    nodes: ['used', 'empty'].map((name) => ({ name, allocatable: { cpu: '4' }, pricePerHour: '1' })),
+    workloads: [{ name: 'web', requests: { cpu: '1' }, replicas: { used: 1 } }],
+  };
+  const { text } = await restow('plan', file(JSON.stringify(snapshot)));
+  expect(text).toContain('plus the price of 1 empty node');
+  expect(text).toContain('save the plan and remove the empty nodes');
+});
