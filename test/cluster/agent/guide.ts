@@ -44,7 +44,7 @@ export function guidedConsolidateAfter(): string {
 
 /**
  * Runs the agent guide up to automatic mode. kwok pulls no image, so `npm run image` is left out.
- * @param flags more arguments of `helm upgrade`
+ * @param flags more arguments of both Helm commands
  * @returns its output
  */
 export async function installAsGuide(cluster: Cluster, flags: string): Promise<string> {
@@ -54,8 +54,9 @@ export async function installAsGuide(cluster: Cluster, flags: string): Promise<s
     /## Automatic mode.*?```sh\n(.*?)\n```/s.exec(readGuide())?.[1] ?? assert.fail('no upgrade');
   const PATH = [dirname(binary('helm')), '/usr/bin', '/bin'].join(':');
   const env = { ...process.env, PATH, HOME: cluster.folder, KUBECONFIG: cluster.kubeconfig };
-  return (await promisify(execFile)('sh', ['-ec', `${install}\n${upgrade} ${flags}`], { cwd: ROOT, env }))
-    .stdout;
+  return (
+    await promisify(execFile)('sh', ['-ec', `${install} ${flags}\n${upgrade} ${flags}`], { cwd: ROOT, env })
+  ).stdout;
 }
 
 /** Karpenter's own consolidation is off, so that the saving is the agent's. */
