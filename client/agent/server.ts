@@ -94,7 +94,7 @@ async function statusOf(kube: Kube): Promise<string> {
 async function reportAnswer(kube: Kube, format: string, type: string): Promise<Answer> {
   const report = await publishedReport(kube);
   if (report === undefined)
-    return { status: 503, body: 'There is no report yet. See the log of restow-agent.\n' };
+    return { status: 503, body: 'There is no report yet. If none follows the first plan, see the log.\n' };
   return { status: 200, type: `${type}; charset=utf-8`, body: reportRenderer(format)?.(report) ?? '' };
 }
 
