@@ -185,13 +185,18 @@ describe('makeRoom', () => {
     expect(roomOfferText({ roomOffer: { ...counts, verdict: 'does-not-fit' } })).toContain('with new nodes');
   });
 
-  test('is not offered for a rollout to which the plan already gives room', async () => {
+  /** Each node has one free core, and the surge pod of `large` needs two. */
+  function stuckRollout() {
     const cores = (cpu: number) => asking({ cpu: `${cpu}` });
-    const objects = list(
+    return list(
       ['n1', 'n2'].map((name) => node(name)),
       deployment('large', ['n1'], cores(2)),
       ['a', 'b', 'c', 'd'].flatMap((name, i) => deployment(name, [i === 0 ? 'n1' : 'n2'], cores(1))),
     );
+  }
+
+  test('is not offered for a rollout to which the plan already gives room', async () => {
+    const objects = stuckRollout();
     const request = { snapshot: prepared(objects).snapshot, options: {} };
     const { plan, resilience } = await reportOf(objects);
     const offerFor = (before: number) =>
@@ -202,12 +207,7 @@ describe('makeRoom', () => {
   });
 
   test('gives rollouts their room back', async () => {
-    const cores = (cpu: number) => asking({ cpu: `${cpu}` });
-    const objects = list(
-      ['n1', 'n2'].map((name) => node(name)),
-      deployment('large', ['n1'], cores(2)),
-      ['a', 'b', 'c', 'd'].flatMap((name, i) => deployment(name, [i === 0 ? 'n1' : 'n2'], cores(1))),
-    );
+    const objects = stuckRollout();
     expect((await reportOf(objects)).roomOffer).toMatchObject({
       flags: ['--make-room', '--reserve', 'rollouts'],
       moves: 1,
