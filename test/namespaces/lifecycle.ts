@@ -81,7 +81,7 @@ export async function testLifecycle([a, b, c]: Host[]): Promise<void> {
       }).finally(() => run.stop());
       assert.equal(a.rules(), before);
     },
-    !hasNetem && 'THIS KERNEL HAS NO NETEM, so delay emulation is untested',
+    !hasNetem && 'THIS KERNEL HAS NO NETEM, so delay emulation is untested; it needs the module sch_netem',
   );
   await test(
     'without netem, the half-built tree is removed',
