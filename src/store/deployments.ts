@@ -6,8 +6,11 @@ import { jobs } from './schema/jobs.ts';
 import type { Row, Statement, TenantStore } from './tenant-store.ts';
 import { cachedPlanText, insertText, readTexts } from './texts.ts';
 
-export type StoredDeployment = Row<typeof deployments, 'approvalPolicy' | 'bills'>;
-export type StoredSnapshot = Omit<Row<typeof deploymentSnapshots, 'bill'>, 'held'>;
+export type StoredDeployment = Row<
+  typeof deployments,
+  'approvalPolicy' | 'bills' | 'clusterId' | 'reportedSaving'
+>;
+export type StoredSnapshot = Omit<Row<typeof deploymentSnapshots, 'bill' | 'clusterId'>, 'held'>;
 
 /** A deployment with the metadata of its latest snapshot. */
 export interface KnownDeployment {

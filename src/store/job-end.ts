@@ -70,6 +70,7 @@ export function afterEnd({ db, tenant }: TenantStore, job: string, now: number):
         key: sql`${deploymentPlans.id}`.as('key'),
         position: jobTexts.position,
         json: jobTexts.json,
+        plainLength: jobTexts.plainLength,
       })
       .from(deploymentPlans)
       .innerJoin(jobs, ofPlan)

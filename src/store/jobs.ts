@@ -10,7 +10,7 @@ import { cachedPlanText, insertText, readTexts } from './texts.ts';
 
 export const JOB_STATES = jobs.state.enumValues;
 export const JOB_REASONS = jobs.reason.enumValues;
-export type StoredJob = Row<typeof jobs, 'snapshotDigest'>;
+export type StoredJob = Row<typeof jobs, 'snapshotDigest' | 'name' | 'labels' | 'timeLimitMs' | 'owner'>;
 
 export interface NewJob {
   id: string;

@@ -1,12 +1,12 @@
-import { and, eq, type InferSelectModel, isNull } from 'drizzle-orm';
+import { and, eq, isNull } from 'drizzle-orm';
 import { drizzle } from 'drizzle-orm/d1';
 import { formerOnce } from './former-secrets.ts';
 import { from, newestFirst, type Page } from './page.ts';
 import { apiKeys } from './schema/keys.ts';
-import type { Statement, TenantStore } from './tenant-store.ts';
+import type { Row, Statement, TenantStore } from './tenant-store.ts';
 
-export type StoredKey = InferSelectModel<typeof apiKeys>;
-export type NewKey = Pick<StoredKey, 'id' | 'name' | 'secretHash' | 'scopes' | 'createdAt' | 'expiresAt'>;
+export type StoredKey = Row<typeof apiKeys, 'deployments' | 'actor'>;
+export type NewKey = Omit<StoredKey, 'tenant' | 'formerSecrets' | 'revokedAt'>;
 
 /** Looks up a key across tenants, because the key determines the tenant. */
 export async function findKey(db: D1Database, id: string): Promise<StoredKey | undefined> {

@@ -1,11 +1,14 @@
-import { and, eq, type InferSelectModel } from 'drizzle-orm';
+import { and, eq } from 'drizzle-orm';
 import { formerOnce } from './former-secrets.ts';
 import { from, newestFirst, type Page } from './page.ts';
 import { eventDeliveries, events, subscriptions } from './schema/events.ts';
-import type { Statement, TenantStore } from './tenant-store.ts';
+import type { Row, Statement, TenantStore } from './tenant-store.ts';
 
-export type StoredSubscription = InferSelectModel<typeof subscriptions>;
-export type NewSubscription = Pick<StoredSubscription, 'id' | 'createdAt' | 'url' | 'types' | 'secret'>;
+export type StoredSubscription = Row<typeof subscriptions, 'deployments'>;
+export type NewSubscription = Pick<
+  StoredSubscription,
+  'id' | 'createdAt' | 'url' | 'types' | 'secret' | 'deployments'
+>;
 
 export const DELIVERY_STATES = eventDeliveries.state.enumValues;
 

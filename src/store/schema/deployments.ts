@@ -8,6 +8,7 @@ import {
   text,
   uniqueIndex,
 } from 'drizzle-orm/sqlite-core';
+import { plainLength } from './columns.ts';
 import { held } from './held.ts';
 
 /** Named deployments and their snapshot history. */
@@ -30,6 +31,10 @@ export const deployments = sqliteTable(
     approvalPolicy: text('approval_policy'),
     /** A `BillHistory` as JSON, from the first snapshot after a claim. */
     bills: text(),
+    /** The ID of the only cluster that may upload. Null accepts any. */
+    clusterId: text('cluster_id'),
+    /** A `ReportedSaving` as JSON, from an agent that plans by itself. */
+    reportedSaving: text('reported_saving'),
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.id] }),
@@ -58,6 +63,7 @@ export const deploymentSnapshots = sqliteTable(
     /** A `Bill` as JSON. Null in the rows of earlier releases, until it is first needed. */
     bill: text(),
     held: held(),
+    clusterId: text('cluster_id'),
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.id] }),
@@ -84,6 +90,7 @@ export const deploymentTexts = sqliteTable(
     key: text().notNull(),
     position: integer().notNull(),
     json: text().notNull(),
+    plainLength: plainLength(),
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.deployment, table.key, table.position] }),

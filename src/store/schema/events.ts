@@ -1,5 +1,6 @@
 import { sql } from 'drizzle-orm';
 import { foreignKey, index, integer, primaryKey, sqliteTable, text } from 'drizzle-orm/sqlite-core';
+import { deploymentLimit } from './columns.ts';
 import { formerSecrets } from './former-secrets.ts';
 
 /** Events, subscriptions and deliveries (`docs/guides/events.md`). */
@@ -50,6 +51,7 @@ export const subscriptions = sqliteTable(
     formerSecrets: formerSecrets(),
     /** When the receiver answered that it is permanently gone. */
     disabledAt: integer('disabled_at'),
+    deployments: deploymentLimit(),
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.id] }),

@@ -8,6 +8,7 @@ import {
   sqliteTable,
   text,
 } from 'drizzle-orm/sqlite-core';
+import { plainLength } from './columns.ts';
 
 /** Plan requests that are solved in steps (`docs/design/jobs.md`). */
 
@@ -49,6 +50,12 @@ export const jobs = sqliteTable(
     createdAt: integer('created_at').notNull(),
     startedAt: integer('started_at'),
     endedAt: integer('ended_at'),
+    name: text(),
+    /** The caller's labels, as JSON. */
+    labels: text(),
+    timeLimitMs: integer('time_limit_ms'),
+    /** The caller that created it, if that caller is limited to some deployments. */
+    owner: text(),
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.id] }),
@@ -71,6 +78,7 @@ export const jobTexts = sqliteTable(
     kind: text({ enum: ['input', 'plan', 'checkpoint', 'report'] }).notNull(),
     position: integer().notNull(),
     json: text().notNull(),
+    plainLength: plainLength(),
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.job, table.kind, table.position] }),

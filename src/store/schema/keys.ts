@@ -1,4 +1,5 @@
 import { index, integer, sqliteTable, text } from 'drizzle-orm/sqlite-core';
+import { deploymentLimit } from './columns.ts';
 import { formerSecrets } from './former-secrets.ts';
 
 /** Bearer keys, looked up by ID across tenants. Only the SHA-256 of a secret is stored. */
@@ -16,6 +17,9 @@ export const apiKeys = sqliteTable(
     createdAt: integer('created_at').notNull(),
     expiresAt: integer('expires_at'),
     revokedAt: integer('revoked_at'),
+    deployments: deploymentLimit(),
+    /** The person who got this key by signing in. */
+    actor: text(),
   },
   (table) => [
     index('api_keys_expiry').on(table.revokedAt, table.expiresAt),

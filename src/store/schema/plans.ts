@@ -8,6 +8,7 @@ import {
   text,
   uniqueIndex,
 } from 'drizzle-orm/sqlite-core';
+import { plainLength } from './columns.ts';
 import { held } from './held.ts';
 
 /** The plan cache. Digests come from `model/canonical.ts`. */
@@ -40,6 +41,7 @@ export const planChunks = sqliteTable(
     questionDigest: text('question_digest').notNull(),
     position: integer().notNull(),
     json: text().notNull(),
+    plainLength: plainLength(),
   },
   (table) => [
     primaryKey({ columns: [table.tenant, table.questionDigest, table.position] }),
