@@ -7,17 +7,19 @@ import { agentConfig } from '../../client/agent/config.ts';
 import { Ledger } from '../../client/agent/ledger.ts';
 import { publishedFigures, publishedReport } from '../../client/agent/published.ts';
 import { reportMetrics } from '../../client/agent/report-metrics.ts';
+import { agentStatus, statusText } from '../../client/agent/status.ts';
 import { Journal } from '../../client/execute/journal/journal.ts';
 import { reportOf, reportText } from '../../client/execute/status/report.ts';
 import { metricsText } from '../../src/network/metrics-text.ts';
 import { markdownReport } from '../../src/planning/report/markdown.ts';
 import { MemoryKube } from '../client/memory-kube.ts';
-// What the agent of 8dbd2fcd had stored as a run began, and its chart's values. Never regenerate this file.
+// What the agents of 8dbd2fcd and cc1f0621 had stored as a run began, and their charts' values. Never regenerate these files.
 import released from './agent-state.json' with { type: 'json' };
+import evicting from './agent-state-4.json' with { type: 'json' };
 
-const cluster = () =>
+const cluster = ({ configMaps }: { configMaps: object } = released) =>
   new MemoryKube(
-    ...Object.entries(released.configMaps).map(([name, data]) => ({
+    ...Object.entries(configMaps).map(([name, data]) => ({
       kind: 'ConfigMap',
       metadata: { name, namespace: 'restow-system' },
       data,
@@ -33,27 +35,49 @@ test('a released journal opens and takes writes', async () => {
   expect(reportText(reportOf(journal, true, undefined), 0)).toMatch(/0 of 1 move done\n.*removing original/);
 });
 
-test('a released ledger keeps its order, cooldowns and bills', async () => {
-  const ledger = new Ledger(cluster());
-  const { order, movedAt, bills } = JSON.parse(released.configMaps['restow-agent'].ledger);
+test('a released journal of an eviction opens with its restart limit', async () => {
+  const kube = cluster(evicting);
+  await (await Journal.read(kube))?.write({ stage: 'leave' });
+  const journal = (await Journal.read(kube)) as Journal;
+  expect(journal.runSpec).toMatchObject({ approval: { drain: ['a'] }, options: { restarts: 'replicated' } });
+  expect(journal.underWay?.groups).toMatchObject([{ way: 'evict', errands: [{ name: 'db-0', from: 'a' }] }]);
+  expect(reportText(reportOf(journal, true, undefined), 0)).toMatch(/0 of 1 move done/);
+});
+
+test('a released status and its back-offs are read', async () => {
+  const kube = cluster(evicting);
+  const { backOffs, last } = JSON.parse(evicting.configMaps['restow-agent'].ledger);
+  expect(await new Ledger(kube).history()).toMatchObject({ backOffs, last });
+  const status = await agentStatus(kube);
+  expect(status && statusText(status, status.at)).toMatch(/automatic/);
+});
+
+const STATES = [released, evicting];
+
+test.each(STATES)('released ledger %# keeps its order, cooldowns and bills', async (state) => {
+  const ledger = new Ledger(cluster(state));
+  const { order, movedAt, bills } = JSON.parse(state.configMaps['restow-agent'].ledger);
   expect(await ledger.order()).toEqual(order);
   await ledger.end();
   expect(await ledger.history()).toMatchObject({ movedAt, bills });
 });
 
-test('released figures and reports are served', async () => {
-  const figures = await publishedFigures(cluster());
+test.each(STATES)('released figures and report %# are served', async (state) => {
+  const figures = await publishedFigures(cluster(state));
   expect(figures && metricsText(reportMetrics(figures, 0))).toContain('bill_per_hour{currency="USD"} 5\n');
-  const report = await publishedReport(cluster());
+  const report = await publishedReport(cluster(state));
   expect(report && markdownReport(report)).toContain('2,190');
 });
 
-test('the chart has every released value with its default, and the agent takes the released configuration', () => {
-  const values = readFileSync(join(import.meta.dirname, '../../charts/restow/values.yaml'), 'utf8');
-  expect(parse(values)).toMatchObject(released.chartValues);
-  const folder = mkdtempSync(join(tmpdir(), 'restow-released-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const policy = { ...released.chartValues.agent.config.policy, namespaces: ['*'], adopt: true };
-  writeFileSync(join(folder, 'agent.json'), JSON.stringify({ mode: 'automatic', policy }));
-  expect(agentConfig(join(folder, 'agent.json')).planning).toMatchObject({ cooldown: 3_600_000 });
-});
+test.each(STATES)(
+  'the chart has every value of release %# with its default, and the agent takes them',
+  ({ chartValues }) => {
+    const values = readFileSync(join(import.meta.dirname, '../../charts/restow/values.yaml'), 'utf8');
+    expect(parse(values)).toMatchObject(chartValues);
+    const folder = mkdtempSync(join(tmpdir(), 'restow-released-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const policy = { ...chartValues.agent.config.policy, namespaces: ['*'], adopt: true };
+    writeFileSync(join(folder, 'agent.json'), JSON.stringify({ mode: 'automatic', policy }));
+    expect(agentConfig(join(folder, 'agent.json')).planning).toMatchObject({ cooldown: 3_600_000 });
+  },
+);

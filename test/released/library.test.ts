@@ -41,3 +41,12 @@ test('the released types are still exported', () => {
     'CheckAnswer ClusterSnapshot Input InputError Options Plan PlanClaim Report ReportSettings Settings Snapshot';
   expect(exported).toEqual(expect.arrayContaining(released.split(' ')));
 });
+
+test('the options and plan fields of version 0.2 work in the library', async () => {
+  const dump = JSON.parse(readFileSync('examples/gpu/dump.json', 'utf8'));
+  const { snapshot, pending } = toSnapshot(dump, { estimatePrices: true });
+  const result = await plan(snapshot, { makeRoom: true, restarts: 'replicated' });
+  expect(result.room?.places).toHaveLength(pending.length);
+  expect(pending).not.toEqual([]);
+  expect(check(snapshot, result).valid).toBe(true);
+});

@@ -9,6 +9,7 @@ import { startServer } from '../../server/server.ts';
 test.each([
   ['cbf18b4', 'serve-data'],
   ['8dbd2fcd', 'serve-data-3'],
+  ['cc1f0621', 'serve-data-4'],
 ])('the data folder of %s gives the same responses, and its open plan can be approved', async (_, folder) => {
   const read = (file: string) => readFileSync(join(import.meta.dirname, folder, file));
   const released: { at: string; key: string; responses: Record<string, object> } = JSON.parse(
