@@ -1,19 +1,21 @@
-import { Agent as HttpAgent, type IncomingMessage, request as requestHttp } from 'node:http';
+import {
+  Agent as HttpAgent,
+  type IncomingMessage,
+  type OutgoingHttpHeaders,
+  request as requestHttp,
+} from 'node:http';
 import { Agent, type RequestOptions, request as requestHttps } from 'node:https';
 import { buffer } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TLSSocket } from 'node:tls';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
-import { KubeConfig } from '@kubernetes/client-node';
 import { API_REQUESTS } from '../metrics/counters.ts';
 import { ApiError } from './api-error.ts';
+import { type Connection, readKubeconfig } from './kubeconfig.ts';
+import { type Login, loginFor } from './login.ts';
 
-/** Selects a cluster, like kubectl's flags. */
-export interface Connection {
-  readonly kubeconfig?: string | undefined;
-  readonly context?: string | undefined;
-}
+export type { Connection };
 
 /** One operation of a JSON Patch (RFC 6902). */
 export type PatchOperation =
@@ -35,71 +37,59 @@ export interface Manner {
   readonly isDryRun?: boolean;
 }
 
+interface Request {
+  readonly timeout: number;
+  readonly signal?: AbortSignal;
+  readonly accept?: string;
+  readonly body?: string;
+  readonly type?: string;
+  readonly isWatch?: boolean;
+}
+
 export const METADATA_ONLY = 'application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1,application/json';
 
 const TIMEOUT_MS = 30_000;
 const SOCKETS = 16;
-/** The longest `Retry-After` that is honoured, in seconds. */
-const LONGEST_RETRY_S = 5;
+/** The longest `Retry-After` that is honoured, in seconds. Priority and fairness asks for up to 32. */
+const LONGEST_RETRY_S = 60;
+/** The same for lease renewals, evictions and a run's writes. After a longer wait, their callers must decide again. */
+const LONGEST_URGENT_RETRY_S = 5;
 const RETRIES = 5;
 const WATCH_S = 240;
 
 /**
- * A client for the API server. client-node supplies the credentials. Objects stay plain JSON, which is what
+ * A client for the API server.  Objects stay plain JSON, which is what
  * snapshots are converted from.
  */
 export class Kube {
-  readonly #config: KubeConfig;
+  readonly #login: Login;
   readonly #agent: Agent | HttpAgent;
-  readonly #fence: () => void;
+  readonly #fence: (() => void) | undefined;
   readonly #timeout: number;
   readonly #isDryRun: boolean;
   /** Requests so far. */
   calls = 0;
   #clockOffset = 0;
 
-  constructor(
-    { kubeconfig, context }: Connection,
-    { fence = () => undefined, timeout = TIMEOUT_MS, isDryRun = false }: Manner = {},
-  ) {
+  constructor(connection: Connection, { fence, timeout = TIMEOUT_MS, isDryRun = false }: Manner = {}) {
     this.#fence = fence;
     this.#timeout = timeout;
     this.#isDryRun = isDryRun;
-    this.#config = new KubeConfig();
-    try {
-      if (kubeconfig === undefined) this.#config.loadFromDefault();
-      else this.#config.loadFromFile(kubeconfig);
-    } catch (error) {
-      throw new ApiError(0, 'NoConfig', `cannot read the kubeconfig: ${(error as Error).message}`);
-    }
-    if (context !== undefined) {
-      if (this.#config.getContextObject(context) === null)
-        throw new ApiError(0, 'NoContext', `context "${context}" does not exist`);
-      this.#config.setCurrentContext(context);
-    }
-    // client-node refuses plain HTTP unless TLS is not to be verified; kubectl takes it, as from `kubectl proxy`.
-    this.#config.clusters = this.#config.clusters.map((cluster) =>
-      cluster.server.startsWith('http:') ? { ...cluster, skipTLSVerify: true } : cluster,
-    );
+    this.#login = loginFor(connection);
     const agentOptions = { keepAlive: true, maxSockets: SOCKETS };
-    this.#agent = this.#server.startsWith('http:') ? new HttpAgent(agentOptions) : new Agent(agentOptions);
-  }
-
-  get #server(): string {
-    const server = this.#config.getCurrentCluster()?.server;
-    if (server === undefined)
-      throw new ApiError(0, 'NoCluster', 'no cluster: the kubeconfig has no current context');
-    return server.replace(/\/$/, '');
+    this.#agent = this.#login.server.startsWith('http:')
+      ? new HttpAgent(agentOptions)
+      : new Agent(agentOptions);
   }
 
   /** Names the cluster, to be shown before anything is changed. */
   get title(): string {
-    return `${this.#config.getCurrentContext()} (${this.#server})`;
+    return `${this.#login.name} (${this.#login.server.replace(/\/\/[^/]*@/, '//')})`;
   }
 
   /** The namespace of the kubeconfig's context. */
   get namespace(): string {
-    return this.#config.getContextObject(this.#config.getCurrentContext())?.namespace ?? 'default';
+    return this.#login.namespace;
   }
 
   /** The API server's time in milliseconds, to within two seconds. Timestamps of objects are compared with this clock. */
@@ -159,9 +149,9 @@ export class Kube {
     onOpen?: () => void,
   ): AsyncGenerator<WatchEvent> {
     const query = `watch=true&allowWatchBookmarks=true&timeoutSeconds=${WATCH_S}&resourceVersion=${resourceVersion}`;
-    const limit = AbortSignal.timeout(WATCH_S * 1000 + TIMEOUT_MS);
-    const response = await this.#open('GET', `${path}?${query}`, {
-      signal: AbortSignal.any([signal, limit]),
+    const response = await this.#send('GET', `${path}?${query}`, {
+      timeout: WATCH_S * 1000 + TIMEOUT_MS,
+      signal,
       isWatch: true,
     });
     await refuse(response);
@@ -182,15 +172,18 @@ export class Kube {
     accept = 'application/json',
   ): Promise<T> {
     const ask = () =>
-      this.#open(method, path, {
-        signal: AbortSignal.timeout(this.#timeout),
+      this.#send(method, path, {
+        timeout: this.#timeout,
         accept,
         ...(body && { body: JSON.stringify(body), type }),
       });
+    const isUrgent =
+      this.#timeout < TIMEOUT_MS || (method !== 'GET' && (this.#fence || path.includes('/eviction')));
+    const longest = isUrgent ? LONGEST_URGENT_RETRY_S : LONGEST_RETRY_S;
     let response = await ask();
-    for (let tries = 0; tries < RETRIES && retryAfter(response) <= LONGEST_RETRY_S; tries++) {
+    for (let tries = 0; tries < RETRIES && retryAfter(response, method) <= longest; tries++) {
       response.resume();
-      await sleep(retryAfter(response) * 1000);
+      await sleep(retryAfter(response, method) * 1000);
       response = await ask();
     }
     await refuse(response);
@@ -201,30 +194,36 @@ export class Kube {
     }
   }
 
+  /** A login may take minutes, so it precedes the timeout. A credential that has been revoked is renewed once. */
+  async #send(method: string, path: string, request: Request): Promise<IncomingMessage> {
+    const credential = await this.#login.signIn();
+    const response = await this.#open(method, path, request);
+    if (response.statusCode !== 401 || credential === undefined) return response;
+    response.resume();
+    this.#login.revoke(credential);
+    await this.#login.signIn();
+    return this.#open(method, path, request);
+  }
+
   async #open(
     method: string,
     path: string,
-    {
-      signal,
-      body,
-      type,
-      isWatch,
-      accept = 'application/json',
-    }: { accept?: string; signal: AbortSignal; body?: string; type?: string; isWatch?: boolean },
+    { timeout, signal: stop, body, type, isWatch, accept = 'application/json' }: Request,
   ): Promise<IncomingMessage> {
+    const limit = AbortSignal.timeout(timeout);
+    const signal = stop ? AbortSignal.any([stop, limit]) : limit;
     const headers = {
       Accept: accept,
       ...(method === 'GET' && !isWatch && { 'Accept-Encoding': 'gzip' }),
       'User-Agent': 'kubectl-restow',
       ...(body !== undefined && { 'Content-Type': type, 'Content-Length': Buffer.byteLength(body) }),
     };
-    const options: RequestOptions = { method, headers, signal };
-    await this.#config.applyToHTTPSOptions(options);
+    const options: RequestOptions & { headers: OutgoingHttpHeaders } = { method, headers, signal };
+    await this.#login.authorize(options);
     // client-node's own agent opens a connection for each request; only a proxy needs it.
     // A watch holds its connection, and many would leave the pool none for requests.
-    if (this.#config.getCurrentCluster()?.proxyUrl === undefined)
-      options.agent = isWatch ? false : this.#agent;
-    const url = new URL(this.#server + path);
+    if (!this.#login.isProxied) options.agent = isWatch ? false : this.#agent;
+    const url = new URL(this.#login.server + path);
     if (this.#isDryRun && method !== 'GET') url.searchParams.set('dryRun', 'All');
     const send = url.protocol === 'http:' ? requestHttp : requestHttps;
     this.calls++;
@@ -245,7 +244,7 @@ export class Kube {
       }
       const write = () => {
         try {
-          this.#fence();
+          this.#fence?.();
           request.end(body);
         } catch (error) {
           reject(error);
@@ -267,9 +266,12 @@ async function text(response: IncomingMessage): Promise<string> {
 }
 
 /** @returns seconds; infinite when the server does not ask for another try */
-function retryAfter({ statusCode, headers }: IncomingMessage): number {
+function retryAfter({ statusCode = 0, headers }: IncomingMessage, method: string): number {
   const seconds = Number(headers['retry-after']);
-  return statusCode === 429 && seconds > 0 ? seconds : Number.POSITIVE_INFINITY;
+  // A write that got a server error may have taken effect.
+  return (statusCode === 429 || (statusCode >= 500 && method === 'GET')) && seconds > 0
+    ? seconds
+    : Number.POSITIVE_INFINITY;
 }
 
 /** @throws ApiError with the server's message, unless the response is a success */
@@ -290,11 +292,9 @@ async function refuse(response: IncomingMessage): Promise<void> {
 
 /** The contexts of the kubeconfig that kubectl would use. Empty if it cannot be read. */
 export function contextNames(): string[] {
-  const config = new KubeConfig();
   try {
-    config.loadFromDefault();
+    return [...(readKubeconfig()?.context.keys() ?? [])];
   } catch {
     return [];
   }
-  return config.getContexts().map(({ name }) => name);
 }

@@ -133,6 +133,10 @@ export async function seenForPlanning(
   const notices: string[] = [];
   const note: Warn = (text) => notices.push(text);
   const cluster = await load(values, note, async (source, prices, title) => {
+    if (!(source instanceof ObjectSet)) {
+      sayCluster(source, terminal);
+      terminal.status?.('Reading the cluster...');
+    }
     const catalog = values.catalog && values.catalog !== values.prices && pricesFrom(values.catalog, note);
     const offer = values.offer?.split(',').map((kind) => oneOf('offer', kind.trim(), SPECIAL_KINDS));
     const settings = {
@@ -223,6 +227,11 @@ async function load(values: ClusterValues, warn: Warn, convert: Convert): Promis
   const joined = { ...snapshot, ...measured, ...network };
   const known = joined.calls === snapshot.calls ? joined : withTrafficPrices(joined);
   return { ...cluster, snapshot: between === undefined ? known : withZoneLatency(known, between) };
+}
+
+/** Goes to standard error, so that it accompanies every output format. */
+export function sayCluster({ title }: Kube, terminal: Terminal): void {
+  terminal.say(`Cluster: ${title}`);
 }
 
 export async function connect(values: ClusterValues): Promise<Kube> {

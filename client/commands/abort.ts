@@ -1,5 +1,6 @@
 import { collect } from '../cluster/collect.ts';
 import { Kube } from '../cluster/kube.ts';
+import { sayCluster } from '../cluster/source.ts';
 import { deleteAllBindings } from '../execute/act/gate.ts';
 import { EXECUTION_FLAGS, EXECUTION_HELP, execute, takeOverJournal } from '../execute/executing.ts';
 import { finish } from '../execute/finish.ts';
@@ -27,11 +28,12 @@ ${EXECUTION_HELP}`,
   async run(argv, terminal) {
     const { values } = readFlags(argv, FLAGS);
     const kube = new Kube(values);
+    sayCluster(kube, terminal);
     if ((await Journal.read(kube)) === undefined) return tidyUp(kube, values['take-over'] ?? false, terminal);
     return execute(values, terminal, takeOverJournal, async (run, context) => {
       await run.finishSlot(true);
       const { progress, runSpec } = context.journal;
-      await removeUnused(context, await cleanupCommand(context.journal, values, terminal));
+      await removeUnused(context, await cleanupCommand(context.journal, values, terminal, kube.title));
       const emptied = await finish(context);
       terminal.say(`Ended after ${progress.slot} of ${runSpec.slots.length} slots`);
       if (emptied.length > 0)

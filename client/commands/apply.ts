@@ -6,7 +6,7 @@ import { throwUnless } from '../cluster/api-error.ts';
 import type { Collected } from '../cluster/collect.ts';
 import { Kube } from '../cluster/kube.ts';
 import { readNetwork } from '../cluster/network.ts';
-import { assumedBy, pricesFrom, readFile, seen } from '../cluster/source.ts';
+import { assumedBy, pricesFrom, readFile, sayCluster, seen } from '../cluster/source.ts';
 import { isAllowed } from '../doctor/rights.ts';
 import { oldVersion } from '../doctor/server.ts';
 import { dryRunFirstSlot, dryRunText } from '../execute/act/dry-run.ts';
@@ -73,10 +73,11 @@ ${EXECUTION_HELP}`,
     const { kubeconfig, context } = values;
     // Here `--prometheus` serves the health query, not node prices.
     const asked = { kubeconfig, context, prices: values.prices };
+    const kube = new Kube(values);
+    sayCluster(kube, terminal);
     const cluster = await seen(asked, assumedBy(plan));
     const { snapshot, collected } = cluster;
     const network = values.network === undefined ? {} : readNetwork(readFile(values.network), values.network);
-    const kube = new Kube(values);
     // Otherwise that run's moves would show as drift first.
     if (dryRun === 'none' && (await Journal.read(kube))) throw new Failure(UNFINISHED_RUN);
     const [tooOld] = oldVersion({
@@ -107,7 +108,11 @@ ${EXECUTION_HELP}`,
       terminal.out(dryRunText(objections));
       return objections.every(({ isPassing }) => isPassing) ? 0 : 1;
     }
-    await requireYes(`Apply ${counted(movesOf(remaining).length, 'moves')}?`, values.yes, terminal);
+    await requireYes(
+      `Apply ${counted(movesOf(remaining).length, 'moves')} to ${kube.title}?`,
+      values.yes,
+      terminal,
+    );
     const run = randomBytes(4).toString('hex');
     let known: Collected | undefined = collected;
     return execute(

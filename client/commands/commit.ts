@@ -1,3 +1,5 @@
+import { Kube } from '../cluster/kube.ts';
+import { sayCluster } from '../cluster/source.ts';
 import { endRun } from '../execute/end-run.ts';
 import { EXECUTION_FLAGS, EXECUTION_HELP, execute } from '../execute/executing.ts';
 import { Failure } from '../terminal/failure.ts';
@@ -19,6 +21,7 @@ ${EXECUTION_HELP}`,
   flags: FLAGS,
   async run(argv, terminal) {
     const { values } = readFlags(argv, FLAGS);
+    sayCluster(new Kube(values), terminal);
     return execute(values, terminal, consented(values, terminal), async (_, context) => {
       const { progress, runSpec } = context.journal;
       if (progress.isBack || progress.stage !== undefined || progress.slot < runSpec.slots.length)

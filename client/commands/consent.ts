@@ -32,7 +32,7 @@ export function consented(
     const commands = commandsOf(terms).filter(
       (each) => ![values.health, values.emptied, values.open].includes(each),
     );
-    const question = `The run has stored commands: ${commands.join('; ')}\nRun them on this machine?`;
+    const question = `The run in ${kube.title} has stored commands: ${commands.join('; ')}\nRun them on this machine?`;
     if (commands.length > 0 && !values.yes && !(await terminal.confirm(question)))
       throw new Failure(
         `the run's stored commands were not confirmed (${commands.join('; ')}); pass --yes to run them on this machine`,
@@ -52,12 +52,14 @@ export async function cleanupCommand(
   { runSpec: { terms }, progress }: Journal,
   values: TermsValues & { readonly yes?: boolean | undefined },
   terminal: Terminal,
+  cluster = 'the cluster',
 ): Promise<string | undefined> {
   if (values.emptied !== undefined) return removalCommand(termsOf(values));
   const command = removalCommand(terms);
   if (command === undefined || typeof terms?.open !== 'object' || progress.opened === undefined)
     return undefined;
-  return values.yes || (await terminal.confirm(`Remove the run's new nodes with: ${command}?`))
+  return values.yes ||
+    (await terminal.confirm(`Remove the run's new nodes from ${cluster} with: ${command}?`))
     ? command
     : undefined;
 }

@@ -1,5 +1,5 @@
 import { Kube } from '../cluster/kube.ts';
-import { CLUSTER_FLAGS, CLUSTER_HELP, pricesOf, seen } from '../cluster/source.ts';
+import { CLUSTER_FLAGS, CLUSTER_HELP, pricesOf, sayCluster, seen } from '../cluster/source.ts';
 import { diagnose } from '../doctor/diagnose.ts';
 import { examine } from '../doctor/examine.ts';
 import { findingsTable } from '../terminal/findings-table.ts';
@@ -22,10 +22,11 @@ ${OUTPUT_HELP}`,
   async run(argv, terminal) {
     const { values } = readFlags(argv, FLAGS);
     const format = formatOf(values);
-    const { server, cluster } =
-      values.objects === undefined
-        ? await examine(new Kube(values), await pricesOf(values))
-        : { server: undefined, cluster: await seen(values) };
+    const kube = values.objects === undefined ? new Kube(values) : undefined;
+    if (kube) sayCluster(kube, terminal);
+    const { server, cluster } = kube
+      ? await examine(kube, await pricesOf(values))
+      : { server: undefined, cluster: await seen(values) };
     const findings = diagnose(server, cluster);
     terminal.out(format({ findings }, () => findingsTable(findings)));
     return findings.some(({ severity }) => severity === 'error') ? 1 : 0;

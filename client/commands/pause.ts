@@ -1,5 +1,5 @@
 import { Kube } from '../cluster/kube.ts';
-import { CONNECTION_FLAGS } from '../cluster/source.ts';
+import { CONNECTION_FLAGS, sayCluster } from '../cluster/source.ts';
 import { requireJournal } from '../execute/executing.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { readFlags } from '../terminal/flags.ts';
@@ -11,6 +11,7 @@ export const pause: Command = {
   flags: CONNECTION_FLAGS,
   async run(argv, terminal) {
     const kube = new Kube(readFlags(argv, CONNECTION_FLAGS).values);
+    sayCluster(kube, terminal);
     await requireJournal(kube);
     await Journal.requestAction(kube, 'pause');
     terminal.say('The run will pause after its current slot');

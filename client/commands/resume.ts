@@ -1,4 +1,6 @@
 import { TERMS_FLAGS, TERMS_HELP } from '../between/run-policy.ts';
+import { Kube } from '../cluster/kube.ts';
+import { sayCluster } from '../cluster/source.ts';
 import { endRun } from '../execute/end-run.ts';
 import { EXECUTION_FLAGS, EXECUTION_HELP, execute } from '../execute/executing.ts';
 import { Journal } from '../execute/journal/journal.ts';
@@ -21,6 +23,7 @@ ${EXECUTION_HELP}`,
   flags: FLAGS,
   async run(argv, terminal) {
     const { values } = readFlags(argv, FLAGS);
+    sayCluster(new Kube(values), terminal);
     return execute(values, terminal, consented(values, terminal), async (run, context) => {
       await Journal.requestAction(context.kube, '');
       await run.carryOut();

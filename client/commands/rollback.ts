@@ -1,6 +1,7 @@
 import { counted } from '../../src/model/values/counted.ts';
 import { collect } from '../cluster/collect.ts';
-import { read } from '../cluster/source.ts';
+import { Kube } from '../cluster/kube.ts';
+import { read, sayCluster } from '../cluster/source.ts';
 import { EXECUTION_FLAGS, EXECUTION_HELP, execute, takeOverJournal } from '../execute/executing.ts';
 import { finish } from '../execute/finish.ts';
 import { cordonedBy, reopen, uncordon } from '../execute/nodes/cordon.ts';
@@ -26,6 +27,7 @@ ${EXECUTION_HELP}`,
   flags: FLAGS,
   async run(argv, terminal) {
     const { values } = readFlags(argv, FLAGS);
+    sayCluster(new Kube(values), terminal);
     return execute(values, terminal, takeOverJournal, async (run, context) => {
       const { kube, lease, journal } = context;
       await run.finishSlot(true);
@@ -39,7 +41,7 @@ ${EXECUTION_HELP}`,
       await lease.hold();
       await journal.redirect(back.commission);
       await run.carryOut();
-      await removeUnused(context, await cleanupCommand(journal, values, terminal));
+      await removeUnused(context, await cleanupCommand(journal, values, terminal, kube.title));
       const staying = Object.values(journal.progress.opened ?? {}).filter(Boolean);
       if (staying.length > 0)
         terminal.say(`${colour('yellow', 'Not undone')}: the new nodes ${staying.join(', ')} remain`);

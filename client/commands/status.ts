@@ -1,7 +1,7 @@
 import { agentStatus, statusText } from '../agent/status.ts';
 import { Kube } from '../cluster/kube.ts';
 import { listAll } from '../cluster/resources.ts';
-import { CONNECTION_FLAGS } from '../cluster/source.ts';
+import { CONNECTION_FLAGS, sayCluster } from '../cluster/source.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { Lease } from '../execute/journal/lease.ts';
 import { reportOf, reportText } from '../execute/status/report.ts';
@@ -21,6 +21,7 @@ ${OUTPUT_HELP}`,
     const { values } = readFlags(argv, FLAGS);
     const format = formatOf(values);
     const kube = new Kube(values);
+    sayCluster(kube, terminal);
     const journal = await Journal.read(kube);
     const agent = await agentStatus(kube);
     const agentText = agent ? `\n${statusText(agent, Date.now())}` : '';

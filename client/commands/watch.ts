@@ -2,7 +2,7 @@ import type { Pod } from 'kubernetes-types/core/v1';
 import { Kube } from '../cluster/kube.ts';
 import { Mirror } from '../cluster/mirror.ts';
 import { listPath } from '../cluster/resources.ts';
-import { CONNECTION_FLAGS } from '../cluster/source.ts';
+import { CONNECTION_FLAGS, sayCluster } from '../cluster/source.ts';
 import { currentObjects } from '../cluster/watch-cache.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { Lease } from '../execute/journal/lease.ts';
@@ -23,6 +23,7 @@ Prints a line per change. Exit code 0 when the run succeeds or awaits commit, ot
   flags: CONNECTION_FLAGS,
   async run(argv, terminal) {
     const kube = new Kube(readFlags(argv, CONNECTION_FLAGS).values);
+    sayCluster(kube, terminal);
     const stop = new AbortController();
     const printed = new Map<string, string>();
     const print = (title: string, line: string) => {

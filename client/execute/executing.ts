@@ -82,7 +82,9 @@ export async function execute(
     const timeouts = { ...DEFAULT_TIMEOUTS, ...runPolicy?.timeouts, ...flagTimeouts };
     const gatekeeper = await Gatekeeper.of(kube, { ...values, adopt: values.adopt ?? runPolicy?.adopt });
     const { say } = terminal;
-    const ask = values.step ? terminal.confirm : undefined;
+    const ask = values.step
+      ? (question: string) => terminal.confirm(`${kube.title}: ${question}`)
+      : undefined;
     let shortfall: string | undefined;
     await withOutageRetries(lease, say, async (isRetry) => {
       shortfall = journal?.progress.shortfall;

@@ -23,6 +23,7 @@ import { WAITS } from './busy/waits.ts';
 import { Cases } from './cases.ts';
 import { testChurn } from './churn/churn.ts';
 import { testFacts } from './facts/facts.ts';
+import { testKubeconfigs } from './kubeconfigs.ts';
 import { testBetween } from './runs/between.ts';
 import { testExample } from './runs/example.ts';
 import { testEvictionKills, testKills } from './runs/kills.ts';
@@ -85,6 +86,7 @@ const PARTS = new Map<string, () => Promise<void>>([
   ['room', () => playScenarios(cases, roomScenarios(seed), isFull)],
   ['ways', () => testWays(cases)],
   ['kubectl', () => testKubectl(cases)],
+  ['kubeconfigs', () => testKubeconfigs(cases, seed, isFull ? 500 : 50)],
   ['facts', facts],
   ['karpenter', () => testKarpenter(cases).then(() => testGuide(cases))],
 ]);
