@@ -54,6 +54,7 @@ const LAYERS: Record<string, readonly string[]> = {
   'src/webhooks': ['src/model', 'zod', 'jose'],
   'src/engine': ['src/solver/highs.ts', 'node_modules/highs/build/highs.wasm'],
   'src/store': ['src/model', 'drizzle-orm'],
+  'src/store/compression.ts': ['jose', 'pako'],
   'src/jobs': ['src/model', 'src/solver', 'src/store', '!src/store/schema'],
   'src/events': ['src/store', '!src/store/schema', 'standardwebhooks'],
   'src/durable': [
@@ -63,7 +64,7 @@ const LAYERS: Record<string, readonly string[]> = {
   ...each(
     ['src/api', 'src/app.ts'],
     [
-      ...['src', 'examples', 'package.json', 'zod', 'hono', '@hono'],
+      ...['src', 'examples', 'package.json', 'zod', 'hono', '@hono', 'jose', 'oauth4webapi'],
       ...not(['src/app.ts', 'src/worker.ts', 'src/engine', 'src/durable', 'src/store/schema']),
     ],
   ),

@@ -1,4 +1,5 @@
 import { and, eq, type SQL, sql } from 'drizzle-orm';
+import { decompress } from './compression.ts';
 import { askedBodies, plans } from './schema/plans.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
 import { insertText, selectChunks } from './texts.ts';
@@ -49,7 +50,7 @@ async function readPlan(store: TenantStore, condition: SQL): Promise<StoredPlan 
     db.select({ id: plans.id, questionDigest: plans.questionDigest }).from(plans).where(where),
     selectChunks(store, { questionDigest: sql`(SELECT question_digest FROM plans WHERE ${where})` }),
   ]);
-  return plan && chunks.length > 0 ? { ...plan, chunks: chunks.map(({ json }) => json) } : null;
+  return plan && chunks.length > 0 ? { ...plan, chunks: chunks.map(decompress) } : null;
 }
 
 export interface NewPlan {

@@ -1,5 +1,6 @@
 import { and, asc, eq, type SQL, sql } from 'drizzle-orm';
 import { chunk } from './chunk.ts';
+import { compress, decompress } from './compression.ts';
 import { deploymentTexts } from './schema/deployments.ts';
 import { jobTexts } from './schema/jobs.ts';
 import { planChunks } from './schema/plans.ts';
@@ -31,10 +32,10 @@ export function insertText(
   text: string,
 ): Statement[] {
   const { table } = locate(tenant, address);
-  return chunk(text).map((json, position) =>
+  return chunk(text).map((piece, position) =>
     db
       .insert(table)
-      .values({ tenant, ...address, position, json })
+      .values({ tenant, ...address, position, ...compress(piece) })
       .onConflictDoNothing(),
   );
 }
@@ -47,7 +48,11 @@ export function deleteText({ db, tenant }: TenantStore, address: TextAddress): S
 /** The query for the chunks of a text, in order. */
 export function selectChunks({ db, tenant }: TenantStore, address: TextAddress) {
   const { table, where } = locate(tenant, address);
-  return db.select({ json: table.json }).from(table).where(where).orderBy(asc(table.position));
+  return db
+    .select({ json: table.json, plainLength: table.plainLength })
+    .from(table)
+    .where(where)
+    .orderBy(asc(table.position));
 }
 
 /** Reads texts in one transaction. A missing text is null. */
@@ -60,7 +65,7 @@ export async function readTexts(
     selectChunks(store, first),
     ...others.map((address) => selectChunks(store, address)),
   ]);
-  return texts.map((chunks) => (chunks.length === 0 ? null : chunks.map(({ json }) => json).join('')));
+  return texts.map((chunks) => (chunks.length === 0 ? null : chunks.map(decompress).join('')));
 }
 
 /** The address of the cached plan whose ID a query selects. */

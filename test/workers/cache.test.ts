@@ -180,7 +180,7 @@ describe('what is stored', () => {
     expect(first.headers.get('Restow-Cache')).toBe('miss');
     const text = await first.text();
     expect(text.length).toBeGreaterThan(2_000_000);
-    const pieces = await env.DB.prepare('SELECT length(CAST(json AS BLOB)) AS bytes FROM plan_chunks').all<{
+    const pieces = await env.DB.prepare('SELECT octet_length("json") AS bytes FROM plan_chunks').all<{
       bytes: number;
     }>();
     expect(pieces.results).toHaveLength(Math.ceil(text.length / CHUNK_LENGTH));

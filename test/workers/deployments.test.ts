@@ -79,10 +79,11 @@ test('a large snapshot comes back whole', async () => {
   const large: Snapshot = { nodes: snapshot.nodes, workloads };
   expect((await ask('PUT', '/large/snapshot', large)).status).toBe(201);
   expect(await (await ask('GET', '/large/snapshot')).json()).toEqual(canonicalSnapshot(large));
-  const longest = await env.DB.prepare('SELECT max(length(json)) AS most FROM deployment_texts').first(
+  const longest = await env.DB.prepare('SELECT max(length("json")) AS most FROM deployment_texts').first(
     'most',
   );
-  expect(longest).toBeLessThan(1_000_000);
+  // Each chunk of 300,000 characters is compressed.
+  expect(longest).toBeLessThan(20_000);
 });
 
 test('preconditions prevent lost updates', async () => {

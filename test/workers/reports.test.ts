@@ -4,6 +4,7 @@ import { stringify } from 'yaml';
 import hand from '../../examples/hand/snapshot.json';
 import type { PendingReport } from '../../src/api/reports/job-report.ts';
 import { Report } from '../../src/planning/report/format.ts';
+import { decompress, type StoredChunk } from '../../src/store/compression.ts';
 import { deployment, list, node, statefulSet } from '../kubernetes/objects.ts';
 import { endJobs } from './end-jobs.ts';
 import { startApp } from './start-app.ts';
@@ -56,8 +57,10 @@ test('a dump gives the same report however it was saved, and is solved once', as
     expect(again.headers.get('Restow-Cache')).toBe('hit');
     expect(await reportOf(again)).toEqual(expected);
   }
-  const { results } = await env.DB.prepare('SELECT json FROM plan_chunks').all();
-  expect(JSON.stringify([results, expected])).not.toContain(SECRET);
+  const { results } = await env.DB.prepare(
+    'SELECT json, plain_length AS "plainLength" FROM plan_chunks',
+  ).all<StoredChunk>();
+  expect(JSON.stringify([results.map(decompress), expected])).not.toContain(SECRET);
 });
 
 test("a step's options make it the plan, and prices come as text, rows or a form", async () => {
