@@ -6,11 +6,13 @@ export type Scope = 'read' | 'plan' | 'approve' | 'execute' | 'admin';
 
 /** The authenticated caller. */
 export interface Actor {
-  /** Id of the key; `local` without keys. */
+  /** ID of the key, `ISSUER:NAME` for a token or a sign-in, or `local` without keys. */
   id: string;
   tenant: string;
   scopes: readonly Scope[];
   expiresAt: number | null;
+  /** The only deployments that the caller has access to. Undefined: all. */
+  deployments?: readonly string[] | undefined;
 }
 
 /** Runs `answer` once per idempotency key. A repeat reads the created resource from the path that `at` gives. */

@@ -1,4 +1,5 @@
 import { and, eq, inArray, type SQL, sql } from 'drizzle-orm';
+import { jsonNumber, jsonPair, jsonText, unindexed } from './dialect.ts';
 import { deliver } from './events.ts';
 import { deploymentPlans, deployments } from './schema/deployments.ts';
 import { events } from './schema/events.ts';
@@ -17,28 +18,30 @@ export function setApprovalPolicy({ db, tenant }: TenantStore, deployment: strin
 /** Compares canonical decimals exactly: the whole parts as integers, then the fractions as text. `least` is not negative. */
 function isAtLeast(amount: SQL, least: SQL): SQL {
   const parts = (decimal: SQL) =>
-    sql`(CAST(${decimal} AS INTEGER), substr(${decimal}, instr(${decimal} || '.', '.')))`;
+    sql`(CAST(substr(${decimal}, 1, instr(${decimal} || '.', '.') - 1) AS NUMERIC), substr(${decimal}, instr(${decimal} || '.', '.')))`;
   return sql`(${amount} NOT LIKE '-%' AND ${parts(amount)} >= ${parts(least)})`;
 }
 
 /** The conditions of a person's approval, and the policy's limits. */
 function isCovered(now: number): SQL {
-  const policy = (field: string) => sql`json_extract(${deployments.approvalPolicy}, ${`$.${field}`})`;
-  const best = (field: string) => sql`json_extract(${jobs.progress}, ${`$.best.${field}`})`;
+  const policy = (field: string) => jsonNumber(deployments.approvalPolicy, `.${field}`);
+  const minimum = jsonText(deployments.approvalPolicy, '.minimumSaving');
+  const best = (field: string) => jsonText(jobs.progress, `.best.${field}`);
+  const moves = jsonNumber(jobs.progress, '.best.objective.moves');
   // Jobs of earlier releases have no bill.
   const saved = sql`coalesce(${best('bill.saved')}, ${best('cost.saved')})`;
   const other = sql`SELECT 1 FROM deployment_plans AS other
     WHERE other.tenant = ${deployments.tenant} AND other.deployment = ${deployments.id}`;
   const confirmedAt = sql`SELECT confirmed_at FROM deployment_snapshots AS latest
     WHERE latest.tenant = ${deployments.tenant} AND latest.id = ${deployments.snapshot}`;
-  return sql`${policy('automatic')}
-    AND ${best('objective.moves')} BETWEEN 1 AND coalesce(${policy('maxMoves')}, ${best('objective.moves')})
-    AND (${policy('minimumSaving')} IS NULL OR ${isAtLeast(saved, policy('minimumSaving'))})
-    AND (${policy('allowRecreate')} OR NOT ${deploymentPlans.allowsRecreate})
+  return sql`${policy('automatic')} = 1
+    AND ${moves} BETWEEN 1 AND coalesce(${policy('maxMoves')}, ${moves})
+    AND (${minimum} IS NULL OR ${isAtLeast(saved, minimum)})
+    AND (${policy('allowRecreate')} = 1 OR ${deploymentPlans.allowsRecreate} = 0)
     AND ${deploymentPlans.snapshot} = ${deployments.snapshot}
     AND NOT EXISTS (${other} AND other.state = 'claimed' AND other.claimed_until > ${now})
     AND NOT EXISTS (${other} AND other.claim IS NOT NULL AND other.changed_at > (${confirmedAt})
-      AND +other.state IN ('applied', 'failed', 'rejected'))`;
+      AND ${unindexed(sql`other.state`)} IN ('applied', 'failed', 'rejected'))`;
 }
 
 /**
@@ -59,7 +62,7 @@ export function approveByPolicy(store: TenantStore, isEnding: SQL | undefined, n
   // The event `plan.ready` has the plan's own digits.
   const idOf = (prefix: string) =>
     sql`${prefix} || substr(${deploymentPlans.id}, 21) || substr(${deploymentPlans.id}, 5, 16)`;
-  const data = sql`json_object('deployment', ${deployments.name}, 'plan', ${deploymentPlans.id})`;
+  const data = jsonPair({ deployment: deployments.name, plan: deploymentPlans.id });
   return [
     db
       .insert(events)

@@ -1,4 +1,5 @@
 import { DrizzleQueryError, type SQL, sql } from 'drizzle-orm';
+import { failUnless } from './dialect.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
 
 /** SQLite's error for `json('unmet')`. */
@@ -14,9 +15,7 @@ export async function batchIf(
   condition: SQL,
   statements: readonly Statement[],
 ): Promise<boolean> {
-  const guard = db
-    .select({ met: sql`json(CASE WHEN ${condition} THEN '1' ELSE 'unmet' END)` })
-    .from(sql`(SELECT 1)`);
+  const guard = db.select({ met: failUnless(condition) }).from(sql`(SELECT 1) AS one`);
   try {
     await db.batch([guard, ...statements]);
     return true;

@@ -59,7 +59,9 @@ const RULES: readonly Rule[] = [
       OR EXISTS (SELECT 1 FROM deployment_plans WHERE tenant = t.tenant AND snapshot = t.id AND pruned = 0)`,
   },
   { table: 'audit_entries', days: 'audit', expired: 'created_at < ?' },
-  // A key stays as long as the audit entries that name it.
+  // Audit entries name the person, not the key of a sign-in.
+  { table: 'api_keys', days: 1, expired: 'revoked_at IS NULL AND expires_at < ? AND actor IS NOT NULL' },
+  // Any other key stays as long as the audit entries that name it.
   { table: 'api_keys', days: 'audit', expired: 'revoked_at < ?' },
   { table: 'api_keys', days: 'audit', expired: 'revoked_at IS NULL AND expires_at < ?' },
 ];
@@ -67,8 +69,9 @@ const RULES: readonly Rule[] = [
 const RELEASED = `FROM released_texts ORDER BY rowid LIMIT ${BATCH}`;
 const COLLECT_TEXTS = [
   `DELETE FROM deployment_texts WHERE rowid IN (
-    SELECT chunk.rowid FROM (SELECT * ${RELEASED}) AS t CROSS JOIN deployment_texts AS chunk USING (tenant, deployment, key)
-    WHERE NOT EXISTS (SELECT 1 FROM deployment_snapshots WHERE tenant = t.tenant AND deployment = t.deployment AND digest = t.key)
+    SELECT chunk.rowid FROM (SELECT * ${RELEASED}) AS t CROSS JOIN deployment_texts AS chunk
+    WHERE chunk.tenant = t.tenant AND chunk.deployment = t.deployment AND chunk.key = t.key
+      AND NOT EXISTS (SELECT 1 FROM deployment_snapshots WHERE tenant = t.tenant AND deployment = t.deployment AND digest = t.key)
       AND NOT EXISTS (SELECT 1 FROM deployments WHERE tenant = t.tenant AND id = t.deployment AND options = t.key)
       AND NOT EXISTS (SELECT 1 FROM deployment_plans WHERE tenant = t.tenant AND id = t.key AND pruned = 0))`,
   `DELETE FROM released_texts WHERE rowid IN (SELECT rowid ${RELEASED})`,

@@ -1,4 +1,6 @@
 import { and, eq, sql } from 'drizzle-orm';
+import { jsonNumber } from './dialect.ts';
+import { inReach } from './reach.ts';
 import { deploymentSnapshots, deployments } from './schema/deployments.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
 
@@ -8,7 +10,8 @@ export type OverviewRow = Awaited<ReturnType<typeof listOverviews>>[number];
 const MAX_WAITING = 20;
 
 /** For every deployment of the tenant: its bill, its newest solved plan, and how many plans wait for approval. */
-export function listOverviews({ db, tenant }: TenantStore) {
+export function listOverviews(store: TenantStore) {
+  const { db, tenant } = store;
   const plans = sql`FROM deployment_plans WHERE tenant = ${tenant} AND deployment = deployments.id`;
   const newest = (column: string) =>
     sql<
@@ -27,7 +30,7 @@ export function listOverviews({ db, tenant }: TenantStore) {
       planState: newest('state'),
       // A plan for a later snapshot supersedes the earlier ones.
       waiting: sql<number>`(SELECT count(*) FROM (${proposed}) AS proposed
-        WHERE proposed.snapshot = ${newest('snapshot')} AND json_extract(proposed.summary, '$.objective.moves') > 0)`,
+        WHERE proposed.snapshot = ${newest('snapshot')} AND ${jsonNumber(sql`proposed.summary`, '.objective.moves')} > 0)`,
     })
     .from(deployments)
     .innerJoin(
@@ -37,7 +40,7 @@ export function listOverviews({ db, tenant }: TenantStore) {
         eq(deploymentSnapshots.id, deployments.snapshot),
       ),
     )
-    .where(eq(deployments.tenant, tenant));
+    .where(and(eq(deployments.tenant, tenant), inReach(store, deployments.name)));
 }
 
 /** @param bill a `Bill` as JSON */

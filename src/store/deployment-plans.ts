@@ -15,6 +15,7 @@ import {
 } from 'drizzle-orm';
 import { batchIf } from './batch-if.ts';
 import { isUnchanged, type StoredDeployment } from './deployments.ts';
+import { isAmong, jsonPair, unindexed } from './dialect.ts';
 import { deliver } from './events.ts';
 import { from, newestFirst, type Page } from './page.ts';
 import { deploymentPlans, deployments } from './schema/deployments.ts';
@@ -48,7 +49,11 @@ export function stateNow(
 }
 
 /** The same in SQL, as alternatives. Each names one stored state, so that it can use the index on the state. */
-function isNow(wanted: PlanState, { snapshot }: StoredDeployment, now: number): (SQL | undefined)[] {
+function isNow(
+  wanted: PlanState,
+  { snapshot }: { snapshot: string | SQL },
+  now: number,
+): (SQL | undefined)[] {
   const { state, claimedUntil, approvedFor } = deploymentPlans;
   const ranOut = and(eq(state, 'claimed'), lte(claimedUntil, now));
   if (wanted === 'claimed') return [and(eq(state, 'claimed'), gt(claimedUntil, now))];
@@ -96,6 +101,27 @@ export async function listPlans(
   return found.flat().sort(byNewest).slice(0, page.limit);
 }
 
+/** Those of the given deployments that exist and have no plan in this state. */
+export async function withoutPlans(
+  { db, tenant }: TenantStore,
+  ids: readonly string[],
+  state: PlanState | undefined,
+  now: number,
+): Promise<string[]> {
+  const ofDeployment = and(
+    eq(deploymentPlans.tenant, tenant),
+    eq(deploymentPlans.deployment, deployments.id),
+  );
+  const none = (state ? isNow(state, { snapshot: sql`${deployments.snapshot}` }, now) : [undefined]).map(
+    (condition) => sql`NOT EXISTS (SELECT 1 FROM ${deploymentPlans} WHERE ${and(ofDeployment, condition)})`,
+  );
+  const idle = await db
+    .select({ id: deployments.id })
+    .from(deployments)
+    .where(and(eq(deployments.tenant, tenant), isAmong(deployments.id, ids), ...none));
+  return idle.map(({ id }) => id);
+}
+
 /**
  * @param id a plan's ID, or `latest` for the newest plan with a result
  * @param claim a claim number. Its plan takes precedence over plans made while it is being applied.
@@ -106,7 +132,7 @@ export async function deploymentPlan(
   id: string,
   claim?: string,
 ): Promise<StoredDeploymentPlan | undefined> {
-  const hasClaim = sql`id = (SELECT id FROM deployment_plans WHERE tenant = ${tenant} AND deployment = ${deployment} AND claim = ${claim})`;
+  const hasClaim = sql`id = (SELECT id FROM deployment_plans WHERE tenant = ${tenant} AND deployment = ${deployment} AND claim = ${Number.isSafeInteger(Number(claim)) ? Number(claim) : 0})`;
   const latest = [...(claim === undefined ? [] : [hasClaim]), isNotNull(deploymentPlans.summary)];
   const conditions = id === 'latest' ? latest : [eq(deploymentPlans.id, id)];
   return (await newestWhere({ db, tenant }, deployment, conditions)).flat()[0];
@@ -194,8 +220,8 @@ export async function carriedOutSince(
       and(
         eq(deploymentPlans.tenant, tenant),
         eq(deploymentPlans.deployment, deployment),
-        // The plus keeps SQLite on the index by time.
-        inArray(sql`+${deploymentPlans.state}`, ['applied', 'failed', 'rejected']),
+        // The index by time reads fewer rows.
+        inArray(unindexed(deploymentPlans.state), ['applied', 'failed', 'rejected']),
         isNotNull(deploymentPlans.claim),
         gt(deploymentPlans.changedAt, time),
       ),
@@ -243,7 +269,7 @@ export function lapseApprovals(
       id: sql`'evt_' || lower(hex(randomblob(16)))`.as('id'),
       createdAt: sql`${now}`.as('created_at'),
       type: sql`'plan.lapsed'`.as('type'),
-      data: sql`json_object('deployment', ${deployment.name}, 'plan', ${deploymentPlans.id})`.as('data'),
+      data: jsonPair({ deployment: deployment.name, plan: deploymentPlans.id }).as('data'),
     })
     .from(deploymentPlans)
     .where(approved);

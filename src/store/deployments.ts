@@ -1,6 +1,7 @@
 import { and, eq, exists, not, type SQL, sql } from 'drizzle-orm';
 import { batchIf } from './batch-if.ts';
 import { from, newestFirst, type Page } from './page.ts';
+import { inReach } from './reach.ts';
 import { deploymentSnapshots, deployments } from './schema/deployments.ts';
 import { jobs } from './schema/jobs.ts';
 import type { Row, Statement, TenantStore } from './tenant-store.ts';
@@ -27,7 +28,7 @@ export async function deploymentByName(
 }
 
 export function listDeployments(store: TenantStore, page: Page): Promise<KnownDeployment[]> {
-  return withSnapshot(store, from(deployments, page))
+  return withSnapshot(store, and(from(deployments, page), inReach(store, deployments.name)))
     .orderBy(...newestFirst(deployments))
     .limit(page.limit);
 }

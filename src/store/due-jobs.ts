@@ -1,5 +1,6 @@
 import { and, eq, inArray, isNotNull, lte, min, sql } from 'drizzle-orm';
 import { drizzle } from 'drizzle-orm/d1';
+import { least } from './dialect.ts';
 import { RESEND } from './job-steps.ts';
 import { jobs } from './schema/jobs.ts';
 
@@ -17,10 +18,11 @@ export interface StepMessage {
 /** Caps the exponential backoff at 32 times the first delay. */
 const MOST_DOUBLINGS = 5;
 
+const TEXT_BYTES = sql`coalesce(sum(coalesce(plain_length, octet_length("json"))), 0)`;
 /** The size of a job's request, whose snapshot may be a text of its deployment. */
 const REQUEST_BYTES = sql<number>`
-  (SELECT total(octet_length(json)) FROM job_texts WHERE tenant = jobs.tenant AND job = jobs.id AND kind = 'input') +
-  (SELECT total(octet_length(json)) FROM deployment_texts WHERE tenant = jobs.tenant AND key = jobs.snapshot_digest
+  (SELECT ${TEXT_BYTES} FROM job_texts WHERE tenant = jobs.tenant AND job = jobs.id AND kind = 'input') +
+  (SELECT ${TEXT_BYTES} FROM deployment_texts WHERE tenant = jobs.tenant AND key = jobs.snapshot_digest
     AND deployment = (SELECT id FROM deployments WHERE tenant = jobs.tenant AND name = jobs.deployment))`;
 
 export async function requestBytes(db: D1Database, { tenant, job }: StepMessage): Promise<number> {
@@ -54,7 +56,7 @@ export function takeDue(
     .update(jobs)
     .set({
       sent: sql`${jobs.sent} + 1`,
-      wakeAt: sql`${now} + ${RESEND} * (1 << min(${jobs.sent}, ${MOST_DOUBLINGS}))`,
+      wakeAt: sql`${now} + ${RESEND} * (1 << CAST(${least(jobs.sent, MOST_DOUBLINGS)} AS INTEGER))`,
     })
     .where(inArray(sql`rowid`, due))
     .returning({ tenant: jobs.tenant, job: jobs.id, step: jobs.step });
@@ -71,18 +73,25 @@ export async function nextDue(db: D1Database): Promise<number | null> {
 
 /** After this many starts of one step, the step itself is the likely cause of the restarts. */
 const MAX_FREE_RESTARTS = 20;
+const INTERRUPTED = {
+  attempts: sql`${jobs.attempts} - CASE WHEN ${jobs.leaseUntil} > 0 AND ${jobs.sent} <= ${MAX_FREE_RESTARTS} THEN 1 ELSE 0 END`,
+  leaseUntil: 0,
+};
 
 /** Makes all open jobs due, without counting interrupted attempts. Only for the sole runner of a database, at startup. */
 export async function recoverJobs(db: D1Database, now: number): Promise<void> {
-  const refund = sql`(${jobs.leaseUntil} > 0 AND ${jobs.sent} <= ${MAX_FREE_RESTARTS})`;
   await drizzle(db)
     .update(jobs)
-    .set({
-      attempts: sql`${jobs.attempts} - ${refund}`,
-      leaseUntil: 0,
-      wakeAt: sql`min(${jobs.wakeAt}, ${now})`,
-    })
+    .set({ ...INTERRUPTED, wakeAt: least(jobs.wakeAt, now) })
     .where(isNotNull(jobs.wakeAt));
+}
+
+/** Ends one job's lease, without counting the interrupted attempt. Only for a runner that holds the job exclusively. */
+export async function recoverJob(db: D1Database, { tenant, job }: StepMessage): Promise<void> {
+  await drizzle(db)
+    .update(jobs)
+    .set({ ...INTERRUPTED, sent: sql`${jobs.sent} + 1` })
+    .where(and(eq(jobs.tenant, tenant), eq(jobs.id, job), isNotNull(jobs.wakeAt)));
 }
 
 /** Sets when `takeDue` returns a step, for a platform that uses the database as its queue. */

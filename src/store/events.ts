@@ -1,4 +1,5 @@
 import { and, eq, gte, type InferSelectModel, isNull, type SQL, sql } from 'drizzle-orm';
+import { jsonText } from './dialect.ts';
 import { eventDeliveries, events, subscriptions } from './schema/events.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
 
@@ -54,8 +55,10 @@ export async function replay(
   return sent.length;
 }
 
-/** Joins events with the subscriptions to their types. */
+/** Joins events with the subscriptions to their types and deployments. */
 function wanted({ db, tenant }: TenantStore, which: SQL | undefined, now: number) {
+  const isCovered = sql`(${subscriptions.deployments} IS NULL
+    OR ${jsonText(events.data, '.deployment')} IN (SELECT value FROM json_each(${subscriptions.deployments})))`;
   return db
     .select({
       tenant: events.tenant,
@@ -71,7 +74,12 @@ function wanted({ db, tenant }: TenantStore, which: SQL | undefined, now: number
     .from(events)
     .innerJoin(subscriptions, eq(subscriptions.tenant, events.tenant))
     .where(
-      and(eq(events.tenant, tenant), sql`instr(${subscriptions.types}, ' ' || ${events.type} || ' ')`, which),
+      and(
+        eq(events.tenant, tenant),
+        sql`instr(${subscriptions.types}, ' ' || ${events.type} || ' ') > 0`,
+        isCovered,
+        which,
+      ),
     );
 }
 

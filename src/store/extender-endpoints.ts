@@ -1,6 +1,7 @@
 import { and, eq, type InferSelectModel } from 'drizzle-orm';
 import { drizzle } from 'drizzle-orm/d1';
 import { from, newestFirst, type Page } from './page.ts';
+import { inReach } from './reach.ts';
 import { extenderEndpoints } from './schema/extenders.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
 
@@ -18,11 +19,11 @@ export async function extenderByAddress(
   return endpoint;
 }
 
-export function listExtenders({ db, tenant }: TenantStore, page: Page): Promise<StoredExtender[]> {
-  return db
+export function listExtenders(store: TenantStore, page: Page): Promise<StoredExtender[]> {
+  return store.db
     .select()
     .from(extenderEndpoints)
-    .where(and(eq(extenderEndpoints.tenant, tenant), from(extenderEndpoints, page)))
+    .where(and(visible(store), from(extenderEndpoints, page)))
     .orderBy(...newestFirst(extenderEndpoints))
     .limit(page.limit);
 }
@@ -40,6 +41,10 @@ export function removeExtender(store: TenantStore, id: string): Statement {
   return store.db.delete(extenderEndpoints).where(itself(store, id));
 }
 
-function itself({ tenant }: TenantStore, id: string) {
-  return and(eq(extenderEndpoints.tenant, tenant), eq(extenderEndpoints.id, id));
+function visible(store: TenantStore) {
+  return and(eq(extenderEndpoints.tenant, store.tenant), inReach(store, extenderEndpoints.deployment));
+}
+
+function itself(store: TenantStore, id: string) {
+  return and(visible(store), eq(extenderEndpoints.id, id));
 }

@@ -1,4 +1,5 @@
 import { and, eq, inArray, isNull, sql } from 'drizzle-orm';
+import { isAmong, jsonNumber, jsonText } from './dialect.ts';
 import { extenderPlaces as places } from './schema/extenders.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
 
@@ -11,6 +12,7 @@ export type Place = readonly [workload: string, position: number, node: string];
 /** Stores a plan's places, unless a concurrent request has. */
 export async function storePlaces(store: TenantStore, plan: string, all: readonly Place[]): Promise<void> {
   const { db, tenant } = store;
+  const value = sql`value`;
   const statements: Statement[] = [];
   for (let i = 0; i < all.length; i += MAX_ROWS) {
     const rows = JSON.stringify(all.slice(i, i + MAX_ROWS));
@@ -18,7 +20,8 @@ export async function storePlaces(store: TenantStore, plan: string, all: readonl
       db
         .insert(places)
         .select(
-          sql`SELECT ${tenant}, ${plan}, value ->> 0, value ->> 1, value ->> 2, NULL FROM json_each(${rows}) WHERE true`,
+          sql`SELECT ${tenant}, ${plan}, ${jsonText(value, '[0]')}, ${jsonNumber(value, '[1]')}, ${jsonText(value, '[2]')}, NULL
+            FROM json_each(${rows}) WHERE true`,
         )
         .onConflictDoNothing(),
     );
@@ -50,9 +53,7 @@ export async function takePlace(
 ): Promise<string | undefined> {
   const inPlan = and(eq(places.tenant, tenant), eq(places.plan, plan));
   const own = and(inPlan, eq(places.pod, pod));
-  const isOffered = offered
-    ? sql`node IN (SELECT value FROM json_each(${JSON.stringify(offered)}))`
-    : sql`true`;
+  const isOffered = offered ? isAmong(sql`node`, offered) : sql`true`;
   const free = sql`SELECT rowid FROM ${places} WHERE ${freePlaces(tenant, plan, workloads)} AND ${isOffered} ORDER BY position LIMIT 1`;
   const [, [found]] = await db.batch([
     db

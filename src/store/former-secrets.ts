@@ -1,4 +1,5 @@
 import { type Column, type SQL, sql } from 'drizzle-orm';
+import { jsonNumber, jsonPair } from './dialect.ts';
 import type { FormerSecret } from './schema/former-secrets.ts';
 
 const DAY = 24 * 3600 * 1000;
@@ -11,10 +12,10 @@ const MAX_FORMER_SECRETS = 10;
  * database computes it in the rotating statement, so that two concurrent rotations both give a valid secret.
  */
 export function formerOnce(secret: Column, former: Column, now: number): SQL {
-  return sql`(SELECT json_group_array(json(each_one)) FROM (
-    SELECT json_object('secret', ${secret}, 'until', ${now + DAY}) AS each_one
-    UNION ALL SELECT value FROM json_each(${former}) WHERE value ->> 'until' > ${now}
-    LIMIT ${MAX_FORMER_SECRETS}))`;
+  return sql`(SELECT '[' || string_agg(each_one, ',') || ']' FROM (
+    SELECT ${jsonPair({ secret, until: now + DAY })} AS each_one
+    UNION ALL SELECT value FROM json_each(${former}) WHERE ${jsonNumber(sql`value`, '.until')} > ${now}
+    LIMIT ${MAX_FORMER_SECRETS}) AS kept)`;
 }
 
 /** The currently valid secrets, the latest first. */

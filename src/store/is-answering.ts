@@ -1,3 +1,5 @@
+import { SIZE_QUERY } from './dialect.ts';
+
 /** Whether the database answers, with its tables in place. */
 export async function isAnswering(db: D1Database): Promise<boolean> {
   return db
@@ -11,5 +13,5 @@ export async function isAnswering(db: D1Database): Promise<boolean> {
 
 /** Size of the whole database in bytes. */
 export async function databaseBytes(db: D1Database): Promise<number> {
-  return (await db.prepare('SELECT 1').run()).meta.size_after;
+  return (await db.prepare(SIZE_QUERY).run()).meta.size_after;
 }

@@ -1,5 +1,6 @@
 import { and, eq, isNotNull, type SQL, sql } from 'drizzle-orm';
 import { approveByPolicy } from './approval-policy.ts';
+import { jsonPair, jsonText } from './dialect.ts';
 import { deliver } from './events.ts';
 import { deploymentPlans, deployments, deploymentTexts } from './schema/deployments.ts';
 import { events } from './schema/events.ts';
@@ -13,7 +14,7 @@ import type { Statement, TenantStore } from './tenant-store.ts';
 export function afterEnd({ db, tenant }: TenantStore, job: string, now: number): Statement[] {
   const store = { db, tenant };
   const hasEnded = and(eq(jobs.tenant, tenant), eq(jobs.id, job), isNotNull(jobs.endedAt));
-  const best = sql`json_extract(${jobs.progress}, '$.best')`;
+  const best = jsonText(jobs.progress, '.best');
   // Each has at most one event of this kind, so the event's ID is derived from its own.
   const eventOf = (id: SQL.Aliased | SQL) => sql`'evt_' || substr(${id}, 5)`;
   const planned = db
@@ -33,9 +34,7 @@ export function afterEnd({ db, tenant }: TenantStore, job: string, now: number):
           createdAt: sql`${now}`.as('created_at'),
           type: sql`'job.' || ${jobs.state}`.as('type'),
           // `json_patch` drops null fields.
-          data: sql`json_patch('{}', json_object('job', ${jobs.id}, 'deployment', ${jobs.deployment}))`.as(
-            'data',
-          ),
+          data: sql`json_patch('{}', ${jsonPair({ job: jobs.id, deployment: jobs.deployment })})`.as('data'),
         })
         .from(jobs)
         .where(hasEnded),
@@ -49,8 +48,8 @@ export function afterEnd({ db, tenant }: TenantStore, job: string, now: number):
           tenant: deploymentPlans.tenant,
           id: eventOf(sql`${deploymentPlans.id}`).as('id'),
           createdAt: sql`${now}`.as('created_at'),
-          type: sql`iif(${best} IS NULL, 'plan.failed', 'plan.ready')`.as('type'),
-          data: sql`json_object('deployment', ${deployments.name}, 'plan', ${deploymentPlans.id})`.as('data'),
+          type: sql`CASE WHEN ${best} IS NULL THEN 'plan.failed' ELSE 'plan.ready' END`.as('type'),
+          data: jsonPair({ deployment: deployments.name, plan: deploymentPlans.id }).as('data'),
         })
         .from(deploymentPlans)
         .innerJoin(jobs, ofPlan)
@@ -84,7 +83,8 @@ export function afterEnd({ db, tenant }: TenantStore, job: string, now: number):
   const propose = db
     .update(deploymentPlans)
     .set({
-      state: sql`iif((${summary}) IS NULL, 'failed', iif(${deploymentPlans.approvedFor} IS NULL, 'proposed', 'approved'))`,
+      state: sql`CASE WHEN (${summary}) IS NULL THEN 'failed'
+        WHEN ${deploymentPlans.approvedFor} IS NULL THEN 'proposed' ELSE 'approved' END`,
       summary: sql`(${summary})`,
       cachedPlan: sql`(SELECT plan_id FROM ${jobs} WHERE ${hasEnded})`,
       changedAt: now,

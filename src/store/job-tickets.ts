@@ -32,7 +32,7 @@ export async function findTicket(
   const isJobOpen = sql`EXISTS (SELECT 1 FROM jobs WHERE tenant = job_tickets.tenant AND id = ${job} AND ended_at IS NULL)`;
   const [ticket] = await drizzle(db)
     .update(jobTickets)
-    .set({ expiresAt: sql`iif(${isJobOpen}, ${Number.MAX_SAFE_INTEGER}, expires_at)` })
+    .set({ expiresAt: sql`CASE WHEN ${isJobOpen} THEN ${Number.MAX_SAFE_INTEGER} ELSE expires_at END` })
     .where(and(eq(jobTickets.hash, hash), eq(jobTickets.job, job), gt(jobTickets.expiresAt, now)))
     .returning({ tenant: jobTickets.tenant });
   return ticket?.tenant;

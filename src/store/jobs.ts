@@ -1,6 +1,7 @@
 import { and, asc, eq, gt, isNotNull, type SQL, sql } from 'drizzle-orm';
 import { afterEnd } from './job-end.ts';
 import { from, newestFirst, type Page } from './page.ts';
+import { jobInReach } from './reach.ts';
 import { deploymentPlans } from './schema/deployments.ts';
 import { jobEvents, jobs } from './schema/jobs.ts';
 import type { Row, Statement, TenantStore } from './tenant-store.ts';
@@ -26,9 +27,20 @@ export interface NewJob {
 }
 
 /** Statements that create a job, for the caller's batch. The caller must then wake the dispatcher. */
-export function newJob({ db, tenant }: TenantStore, { input, ...job }: NewJob): [Statement, ...Statement[]] {
+export function newJob(
+  { db, tenant, reach }: TenantStore,
+  { input, ...job }: NewJob,
+): [Statement, ...Statement[]] {
   const { id, createdAt, progress } = job;
-  const row = { ...job, tenant, state: 'queued' as const, step: 0, attempts: 0, leaseUntil: 0 };
+  const row = {
+    ...job,
+    tenant,
+    owner: reach?.actor,
+    state: 'queued' as const,
+    step: 0,
+    attempts: 0,
+    leaseUntil: 0,
+  };
   return [
     db.insert(jobs).values({ ...row, wakeAt: createdAt, sent: 0, carefulUntil: 0 }),
     db.insert(jobEvents).values({ tenant, job: id, step: 0, progress }),
@@ -54,11 +66,12 @@ export async function planIdOfJob({ db, tenant }: TenantStore, job: string): Pro
 }
 
 export function listJobs(
-  { db, tenant }: TenantStore,
+  store: TenantStore,
   page: Page,
   { state, deployment }: { state?: StoredJob['state'] | undefined; deployment?: string | undefined },
 ): Promise<StoredJob[]> {
-  const filters: SQL[] = [];
+  const { db, tenant } = store;
+  const filters = [jobInReach(store)];
   if (state) filters.push(eq(jobs.state, state));
   if (deployment) filters.push(eq(jobs.deployment, deployment));
   return db

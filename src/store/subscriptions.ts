@@ -1,6 +1,7 @@
 import { and, eq } from 'drizzle-orm';
 import { formerOnce } from './former-secrets.ts';
 import { from, newestFirst, type Page } from './page.ts';
+import { subscriptionInReach } from './reach.ts';
 import { eventDeliveries, events, subscriptions } from './schema/events.ts';
 import type { Row, Statement, TenantStore } from './tenant-store.ts';
 
@@ -12,23 +13,23 @@ export type NewSubscription = Pick<
 
 export const DELIVERY_STATES = eventDeliveries.state.enumValues;
 
-export function listSubscriptions({ db, tenant }: TenantStore, page: Page): Promise<StoredSubscription[]> {
-  return db
+export function listSubscriptions(store: TenantStore, page: Page): Promise<StoredSubscription[]> {
+  return store.db
     .select()
     .from(subscriptions)
-    .where(and(eq(subscriptions.tenant, tenant), from(subscriptions, page)))
+    .where(and(eq(subscriptions.tenant, store.tenant), subscriptionInReach(store), from(subscriptions, page)))
     .orderBy(...newestFirst(subscriptions))
     .limit(page.limit);
 }
 
 export async function subscriptionById(
-  { db, tenant }: TenantStore,
+  store: TenantStore,
   id: string,
 ): Promise<StoredSubscription | undefined> {
-  const [found] = await db
+  const [found] = await store.db
     .select()
     .from(subscriptions)
-    .where(and(eq(subscriptions.tenant, tenant), eq(subscriptions.id, id)));
+    .where(and(eq(subscriptions.tenant, store.tenant), subscriptionInReach(store), eq(subscriptions.id, id)));
   return found;
 }
 

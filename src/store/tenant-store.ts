@@ -8,6 +8,8 @@ import { type DrizzleD1Database, drizzle } from 'drizzle-orm/d1';
 export interface TenantStore {
   readonly db: DrizzleD1Database;
   readonly tenant: string;
+  /** Set if the caller is limited to some deployments (`reach.ts`). */
+  readonly reach?: { readonly actor: string; readonly deployments: readonly string[] } | undefined;
 }
 
 export function openStore(db: D1Database, tenant: string): TenantStore {

@@ -1,4 +1,5 @@
 import { and, desc, eq, gt, type InferSelectModel, isNotNull, lte, sql } from 'drizzle-orm';
+import { isAmong } from './dialect.ts';
 import { databaseFault } from './fault.ts';
 import { from, newestFirst, type Page } from './page.ts';
 import { jobs } from './schema/jobs.ts';
@@ -116,6 +117,6 @@ function these(tenant: string, endpoint: string, identities: readonly string[]) 
   return and(
     eq(webhookIncidents.tenant, tenant),
     eq(webhookIncidents.endpoint, endpoint),
-    sql`${webhookIncidents.identity} IN (SELECT value FROM json_each(${JSON.stringify(identities)}))`,
+    isAmong(webhookIncidents.identity, identities),
   );
 }

@@ -2,6 +2,7 @@ import { and, eq, type InferSelectModel } from 'drizzle-orm';
 import { drizzle } from 'drizzle-orm/d1';
 import { formerOnce } from './former-secrets.ts';
 import { from, newestFirst, type Page } from './page.ts';
+import { inReach } from './reach.ts';
 import { webhookEndpoints } from './schema/webhooks.ts';
 import type { Statement, TenantStore } from './tenant-store.ts';
 
@@ -25,11 +26,11 @@ export async function endpointByAddress(
   return endpoint;
 }
 
-export function listEndpoints({ db, tenant }: TenantStore, page: Page): Promise<StoredEndpoint[]> {
-  return db
+export function listEndpoints(store: TenantStore, page: Page): Promise<StoredEndpoint[]> {
+  return store.db
     .select()
     .from(webhookEndpoints)
-    .where(and(eq(webhookEndpoints.tenant, tenant), from(webhookEndpoints, page)))
+    .where(and(visible(store), from(webhookEndpoints, page)))
     .orderBy(...newestFirst(webhookEndpoints))
     .limit(page.limit);
 }
@@ -73,6 +74,10 @@ export function removeEndpoint(store: TenantStore, id: string): Statement {
   return store.db.delete(webhookEndpoints).where(itself(store, id));
 }
 
-function itself({ tenant }: TenantStore, id: string) {
-  return and(eq(webhookEndpoints.tenant, tenant), eq(webhookEndpoints.id, id));
+function visible(store: TenantStore) {
+  return and(eq(webhookEndpoints.tenant, store.tenant), inReach(store, webhookEndpoints.deployment));
+}
+
+function itself(store: TenantStore, id: string) {
+  return and(visible(store), eq(webhookEndpoints.id, id));
 }

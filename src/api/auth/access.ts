@@ -7,6 +7,7 @@ import type { Actor, AppEnv, Scope } from '../context.ts';
 import { RequestProblem } from '../http/problem.ts';
 import type { Service } from '../service.ts';
 import { readKey } from './new-key.ts';
+import { requireReach } from './reach.ts';
 
 export type { Actor, Scope };
 
@@ -28,19 +29,20 @@ export function access(service: Service): MiddlewareHandler<AppEnv> {
 
 async function admit(context: Context<AppEnv>, service: Service, scope: Scope): Promise<void> {
   const actor = await actorOf(context.req.raw, service);
-  const { scopes, tenant, id } = actor;
+  const { scopes, tenant, id, deployments } = actor;
   if (scope !== 'read' && !scopes.includes(scope) && !scopes.includes('admin'))
     throw new RequestProblem('forbidden', `This operation requires the scope ${scope}.`);
   context.set('actor', actor);
-  if (service.db) context.set('store', openStore(service.db, tenant));
+  const reach = deployments && { actor: id, deployments };
+  if (service.db) context.set('store', { ...openStore(service.db, tenant), reach });
   // If the rate limiter is unavailable, the request is allowed.
   const limits = service.keys === 'on' ? await service.limit?.(id).catch(() => undefined) : undefined;
-  if (!limits) return;
-  context.set('rateLimit', limits);
-  if (limits.remaining < 0)
+  if (limits) context.set('rateLimit', limits);
+  if (limits && limits.remaining < 0)
     throw new RequestProblem('rate-limited', `The key ${id} has exceeded its rate limit.`, {
       headers: { 'Retry-After': String(limits.resetSeconds) },
     });
+  if (reach) await requireReach(context, storeOf(context));
 }
 
 async function actorOf(request: Request, { db, keys, now, corsOrigins = [] }: Service): Promise<Actor> {
@@ -68,7 +70,8 @@ async function actorOf(request: Request, { db, keys, now, corsOrigins = [] }: Se
   if (!key || !isValid(key, given.hash, now())) throw unauthorized();
   // Only the server writes `scopes`, so the cast is safe.
   const scopes = key.scopes.split(' ') as Scope[];
-  return { id: key.id, tenant: key.tenant, scopes, expiresAt: key.expiresAt };
+  const { tenant, expiresAt } = key;
+  return { id: key.actor ?? key.id, tenant, scopes, expiresAt, deployments: key.deployments ?? undefined };
 }
 
 /** The same response for every cause, so that it does not reveal which keys exist. */

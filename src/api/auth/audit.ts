@@ -16,7 +16,7 @@ const Entry = z
     actor: z
       .string()
       .describe(
-        'ID of the API key, `local` if authentication is off, or `policy` for an automatic approval.',
+        'ID of the API key, `ISSUER:NAME` for a token or a sign-in, `local` if authentication is off, or `policy` for an automatic approval.',
       ),
     action: z.string().describe('The operationId.'),
     subject: z.string().describe('ID or name of the affected resource.'),

@@ -18,6 +18,7 @@ import type { Service } from '../service.ts';
 import { SCOPES, storeOf } from './access.ts';
 import { writeAudited } from './audit.ts';
 import { drawKey } from './new-key.ts';
+import { DeploymentLimit } from './reach.ts';
 
 const DAY = 24 * 3600 * 1000;
 
@@ -26,6 +27,7 @@ const Key = z
     id: z.string(),
     name: z.string(),
     scopes: z.array(z.enum(SCOPES)),
+    deployments: z.array(z.string()).optional().describe('The only deployments that the key has access to.'),
     createdAt: Moment,
     expiresAt: Moment.optional(),
     revokedAt: Moment.optional(),
@@ -46,6 +48,9 @@ const KeyRequest = z
       .array(z.enum(SCOPES))
       .meta({ minItems: 1, maxItems: SCOPES.length })
       .describe('Permissions. Every key can read, and `admin` includes all scopes.'),
+    deployments: DeploymentLimit.optional().describe(
+      'Limits the key to these deployments, which need not exist yet. It then cannot manage keys, or read metrics or the audit log.',
+    ),
     expiresInDays: z.int().min(1).max(3650).optional().describe('If omitted, the key does not expire.'),
   })
   .meta({ id: 'KeyRequest' });
@@ -95,7 +100,10 @@ export function keys(app: OpenAPIHono<AppEnv>, service: Service): void {
       problems: BODY_PROBLEMS,
     },
     async (context) => {
-      const { name, scopes, expiresInDays } = readInput(await readBody(context.req.raw), readRequest);
+      const { name, scopes, deployments, expiresInDays } = readInput(
+        await readBody(context.req.raw),
+        readRequest,
+      );
       const createdAt = service.now();
       const { id, key, hash } = await drawKey();
       const row = {
@@ -103,6 +111,7 @@ export function keys(app: OpenAPIHono<AppEnv>, service: Service): void {
         name,
         secretHash: hash,
         scopes: SCOPES.filter((scope) => scope === 'read' || scopes.includes(scope)).join(' '),
+        deployments: deployments ? [...new Set(deployments)] : null,
         createdAt,
         expiresAt: expiresInDays === undefined ? null : createdAt + expiresInDays * DAY,
       };
@@ -164,11 +173,12 @@ async function named(context: Context<AppEnv>): Promise<StoredKey> {
 }
 
 function shown(row: Omit<StoredKey, 'tenant' | 'secretHash' | 'formerSecrets'>) {
-  const { id, name, scopes, createdAt, expiresAt, revokedAt } = row;
+  const { id, name, scopes, deployments, createdAt, expiresAt, revokedAt } = row;
   return {
     id,
     name,
     scopes: scopes.split(' '),
+    ...(deployments && { deployments }),
     createdAt: moment(createdAt),
     ...(expiresAt !== null && { expiresAt: moment(expiresAt) }),
     ...(revokedAt !== null && { revokedAt: moment(revokedAt) }),

@@ -5,9 +5,17 @@ import { SCOPES } from './access.ts';
 
 const Me = z
   .strictObject({
-    key: z.string().describe('ID of the API key, or `local` if authentication is off.'),
+    key: z
+      .string()
+      .describe(
+        'ID of the API key, `ISSUER:NAME` for a token or a sign-in, or `local` if authentication is off.',
+      ),
     tenant: z.string(),
     scopes: z.array(z.enum(SCOPES)),
+    deployments: z
+      .array(z.string())
+      .optional()
+      .describe('The only deployments that the caller has access to.'),
     expiresAt: Moment.optional(),
   })
   .meta({ id: 'Me', description: 'The tenant and scopes of an API key.' });
@@ -32,11 +40,12 @@ export function me(app: OpenAPIHono<AppEnv>): void {
       },
     },
     (context) => {
-      const { id, tenant, scopes, expiresAt } = context.get('actor');
+      const { id, tenant, scopes, deployments, expiresAt } = context.get('actor');
       return context.json({
         key: id,
         tenant,
         scopes,
+        deployments,
         ...(expiresAt !== null && { expiresAt: moment(expiresAt) }),
       });
     },

@@ -9,7 +9,7 @@ import { storeOf } from '../auth/access.ts';
 import { readInput, readOptionalBody } from '../http/body.ts';
 import { listOf, PageQuery, readPage, toList } from '../http/pages.ts';
 import { RequestProblem } from '../http/problem.ts';
-import { PreferHeader, pauses, preferredWait, sleep, waitForEnd } from '../http/wait.ts';
+import { PreferHeader, preferredWait, waitForEnd } from '../http/wait.ts';
 import { OptionChanges, readChanges, wakeJobs } from '../jobs/jobs.ts';
 import { example } from '../openapi/examples.ts';
 import {
@@ -33,6 +33,7 @@ import {
   planParams,
   planShown,
 } from './plan-format.ts';
+import { PlanWaits } from './plan-waits.ts';
 
 const PlanQuery = PageQuery.extend({
   state: PlanState.optional().openapi({ param: { name: 'state', in: 'query' } }),
@@ -46,6 +47,7 @@ function planPath(made: string, context: Context<AppEnv>): string {
 
 /** POST and GET /v1/deployments/{name}/plans, and a plan in full. */
 export function deploymentPlans(app: OpenAPIHono<AppEnv>, service: Service): void {
+  const waits = new PlanWaits(service.now);
   operation(
     app,
     {
@@ -101,7 +103,7 @@ export function deploymentPlans(app: OpenAPIHono<AppEnv>, service: Service): voi
       },
       problems: ['not-found'],
     },
-    (context) => answerList(context, service),
+    (context) => answerList(context, service, waits),
   );
 
   operation(
@@ -161,20 +163,17 @@ export function misfit(input: InputErrors): RequestProblem {
   return new RequestProblem('invalid-input', detail, { input });
 }
 
-async function answerList(context: Context<AppEnv>, service: Service): Promise<Response> {
+async function answerList(context: Context<AppEnv>, service: Service, waits: PlanWaits): Promise<Response> {
   const { page, query } = readPage(context, PlanQuery);
   const wait = preferredWait(context.req.header('Prefer'));
   if (wait !== undefined) context.header('Preference-Applied', `wait=${wait}`);
-  let left = (wait ?? 0) * 1_000;
-  const pause = pauses();
+  const deadline = Date.now() + (wait ?? 0) * 1_000;
   for (;;) {
     const { deployment } = await findDeployment(context);
     const now = service.now();
     const rows = await listPlans(storeOf(context), deployment, page, query.state, now);
-    if (rows.length > 0 || left <= 0)
+    if (rows.length > 0 || Date.now() >= deadline)
       return context.json(toList(rows, page, (row) => planShown(row, deployment, now)));
-    const next = Math.min(pause.next().value, left);
-    await sleep(next);
-    left -= next;
+    await waits.wait(storeOf(context), deployment.id, query.state, deadline);
   }
 }

@@ -13,6 +13,7 @@ import {
 import { storeOf } from '../auth/access.ts';
 import { writeAudited } from '../auth/audit.ts';
 import { randomHex } from '../auth/new-key.ts';
+import { requireDeployment } from '../auth/reach.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
 import { Moment, moment } from '../http/moments.ts';
@@ -93,6 +94,7 @@ export function extenderEndpoints(app: OpenAPIHono<AppEnv>, service: Service): v
     },
     async (context) => {
       const { deployment } = readInput(await readBody(context.req.raw), readRequest);
+      requireDeployment(context, deployment);
       const address = `ext_${randomHex(16)}`;
       const addressHash = await sha256(address);
       const row = { id: drawId('exe', service), addressHash, deployment, createdAt: service.now() };

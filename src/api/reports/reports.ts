@@ -130,7 +130,9 @@ async function answerRequest(context: Context<AppEnv>, service: Service): Promis
     return answerReport(context, service, json, solver.cacheState);
   }
   const { solverVersion } = service;
-  const shared = await derivedJobId(`${store.tenant} ${solverVersion} ${JSON.stringify(request)}`);
+  // A caller that is limited to some deployments sees only its own jobs.
+  const owner = store.reach ? `${store.tenant} ${store.reach.actor}` : store.tenant;
+  const shared = await derivedJobId(`${owner} ${solverVersion} ${JSON.stringify(request)}`);
   const { state } = (await jobById(store, shared)) ?? {};
   if (state && state !== 'stopped' && state !== 'failed') return answerJob(context, service, shared);
   const id = state ? `job_${madeId(context, service)}` : shared;

@@ -43,6 +43,10 @@ export const Subscription = z
     createdAt: Moment,
     url: z.string(),
     types: z.array(EventType),
+    deployments: z
+      .array(z.string())
+      .optional()
+      .describe('If its creator was limited to some deployments: only their events are sent.'),
     disabledAt: Moment.optional().describe(
       'When the receiver returned 410. Update the subscription to enable it again.',
     ),
@@ -96,12 +100,13 @@ export const EXAMPLE_DELIVERY: z.infer<typeof Delivery> = {
 export const subscriptionParams = z.object({ id: pathId(EXAMPLE_SUBSCRIPTION.id) });
 
 export function subscriptionShown(row: StoredSubscription): z.infer<typeof Subscription> {
-  const { id, createdAt, url, types, disabledAt } = row;
+  const { id, createdAt, url, types, deployments, disabledAt } = row;
   return {
     id,
     createdAt: moment(createdAt),
     url,
     types: EVENT_TYPES.filter((type) => types.includes(` ${type} `)),
+    ...(deployments && { deployments: [...deployments] }),
     ...(disabledAt !== null && { disabledAt: moment(disabledAt) }),
   };
 }

@@ -73,7 +73,13 @@ export function subscriptions(app: OpenAPIHono<AppEnv>, service: Service): void 
       const secret = drawSecret();
       const store = storeOf(context);
       const id = drawId('sub', service);
-      const row = { id, createdAt: service.now(), ...target, secret };
+      const row = {
+        id,
+        createdAt: service.now(),
+        ...target,
+        secret,
+        deployments: store.reach?.deployments ?? null,
+      };
       await writeAudited(context, service, id, addSubscription(store, row));
       const never = { formerSecrets: [], disabledAt: null };
       return context.json({ ...subscriptionShown({ ...row, ...never, tenant: store.tenant }), secret }, 201);

@@ -12,6 +12,7 @@ import {
 import { storeOf } from '../auth/access.ts';
 import { auditEntry, writeAudited } from '../auth/audit.ts';
 import { randomHex } from '../auth/new-key.ts';
+import { requireDeployment } from '../auth/reach.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
 import { PageQuery, pageResponses, readPage, toList } from '../http/pages.ts';
@@ -86,6 +87,7 @@ export function webhookEndpoints(app: OpenAPIHono<AppEnv>, service: Service): vo
     },
     async (context) => {
       const request = readInput(await readBody(context.req.raw), readRequest);
+      requireDeployment(context, request.deployment);
       const [address, secret] = [`wha_${randomHex(16)}`, newSecret()];
       const row = {
         source: request.source,
@@ -134,6 +136,7 @@ export function webhookEndpoints(app: OpenAPIHono<AppEnv>, service: Service): vo
     },
     async (context) => {
       const changes = readInput(await readBody(context.req.raw), readChange);
+      requireDeployment(context, changes.deployment);
       const store = storeOf(context);
       const { id } = await namedEndpoint(context);
       const [[changed]] = await store.db.batch([
