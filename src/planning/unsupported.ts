@@ -1,3 +1,4 @@
+import { isProviderManaged } from '../kubernetes/nodes/retention.ts';
 import type { UnsupportedWorkload } from '../model/cluster-facts.ts';
 import { type Snapshot, workloadKey } from '../model/snapshot.ts';
 import type { PolicyPin } from '../model/warnings/assumptions.ts';
@@ -28,7 +29,10 @@ export function unsupportedOwners(
   objects: ObjectIndex,
   unpin: readonly PolicyPin[] = [],
 ): { unsupported: UnsupportedWorkload[]; manual: NonNullable<Snapshot['warnings']> } {
+  const isManaged = objects.all('Node').some(isProviderManaged);
   const found = workloads.flatMap((each) => {
+    if (isManaged && each.namespace === 'kube-system')
+      return { workload: workloadKey(each), reason: 'AKS forbids changes to kube-system', isManual: false };
     const [pod, set] = objects.ancestry(each);
     if (!pod) return [];
     const { apiVersion = 'v1', kind = 'Pod' } = controllerOf(pod) ?? {};

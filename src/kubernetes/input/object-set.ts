@@ -5,6 +5,7 @@ import { isAddOn } from './add-ons.ts';
 import { withoutContainerLogs } from './container-logs.ts';
 import { KINDS, type Kind, kindNamed } from './kinds.ts';
 import { withoutTables } from './kubectl-text.ts';
+import { OneCluster } from './one-cluster.ts';
 import { describesNodeGroups, pruneWithin, withoutIdleReplicaSets } from './prune.ts';
 import { isKrrResult, isUsageObject, scansOfKrr } from './usage-objects.ts';
 
@@ -24,6 +25,7 @@ export class ObjectSet {
   /** Warnings about files that planning does not need. */
   readonly notices = new Set<string>();
 
+  readonly #cluster = new OneCluster();
   readonly #reduce: (item: unknown) => unknown;
 
   /** @param maxMemory bytes that the pruned objects may take */
@@ -35,7 +37,9 @@ export class ObjectSet {
     return this.#objects.size;
   }
 
+  /** @throws ReadError if the objects come from several clusters */
   get list(): { apiVersion: 'v1'; kind: 'List'; items: JsonRecord[] } {
+    this.#cluster.end();
     return {
       apiVersion: 'v1',
       kind: 'List',
@@ -57,6 +61,7 @@ export class ObjectSet {
     const chunks = withoutContainerLogs(withoutTables(text), () =>
       this.partial.add('`kubectl cluster-info dump` omits several kinds and, without -A, most namespaces'),
     );
+    this.#cluster.begin(source);
     const others: unknown[] = [];
     let strays = 0;
     const counted = (value: unknown): unknown => {
@@ -102,6 +107,7 @@ export class ObjectSet {
   }
 
   #addList(list: JsonRecord, source: string, implied: TypeMeta): boolean {
+    this.#cluster.begin(source);
     if (recordAt(list, 'metadata')['continue'])
       this.partial.add(`${source} contains only one page of a list`);
     const kind = /^(.+)List$/.exec(String(list['kind']))?.[1];
@@ -110,19 +116,18 @@ export class ObjectSet {
 
   /** Bundles hold some objects twice. The later resourceVersion wins. */
   #put(object: JsonRecord, source: string): void {
-    const { namespace, name, uid } = recordAt(object, 'metadata');
+    const { namespace, name } = recordAt(object, 'metadata');
     if (typeof name !== 'string') throw new ReadError(`a ${object['kind']} has no metadata.name`);
     // A pod may have many usage samples, and a workload many scans.
     const sample = isUsageObject(object) ? ` ${sortedText(object)}` : '';
     const key = `${object['kind']} ${namespace ? `${namespace}/` : ''}${name}${sample}`;
     const known = this.#objects.get(key);
+    this.#cluster.see(key, object, source, known);
     if (known) {
       const [before, now] = [known.object, object].map(
         (each) => Number(recordAt(each, 'metadata')['resourceVersion']) || 0,
       );
-      const knownUid = recordAt(known.object, 'metadata')['uid'];
-      const isOtherCluster = key === 'Namespace kube-system' && uid && knownUid && uid !== knownUid;
-      if (isOtherCluster || (before + now === 0 && sortedText(known.object) !== sortedText(object)))
+      if (before + now === 0 && sortedText(known.object) !== sortedText(object))
         throw new ReadError(
           `${key} differs from the one in ${known.source}: use a single dump of one cluster`,
         );

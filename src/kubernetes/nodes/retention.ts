@@ -32,17 +32,24 @@ export function retentionOf(
   const annotations = recordAt(node, 'metadata', 'annotations');
   const taints = recordsIn(node.spec?.taints).map(({ key, value }) => [key, value] as const);
   const marks = [...Object.entries(labels), ...Object.entries(annotations), ...taints];
-  if (marks.some(marksControlPlane) || pods.some(isControlPlanePod)) return 'control-plane';
+  if (marks.some(marksControlPlane) || pods.some(isControlPlanePod) || isProviderManaged(node))
+    return 'control-plane';
   if (isBilledPerPod(node)) return 'virtual';
   if (isPrepaid(labels)) return 'reserved';
   return isAnnotatedToStay(node) ? 'annotation' : undefined;
 }
 
-/** Virtual kubelets, Fargate, and GKE Autopilot, whose nodes are named `gk3-` or have an Autopilot compute class. */
+/** AKS Automatic runs system components on nodes that Azure does not bill, and lets nobody change. */
+export function isProviderManaged(node: unknown): boolean {
+  return recordAt(node, 'metadata', 'labels')['kubernetes.azure.com/hostedvm'] === 'true';
+}
+
+/** Virtual kubelets, Liqo, Fargate, and GKE Autopilot, whose nodes are named `gk3-` or have an Autopilot compute class. */
 function isBilledPerPod(node: Node): boolean {
   const labels = recordAt(node, 'metadata', 'labels');
   return (
     labels['type'] === 'virtual-kubelet' ||
+    labels['liqo.io/type'] === 'virtual-node' ||
     labels['eks.amazonaws.com/compute-type'] === 'fargate' ||
     'node-role.kubernetes.io/virtual-node' in labels ||
     recordsIn(node.spec?.taints).some(({ key }) => key === 'virtual-kubelet.io/provider') ||

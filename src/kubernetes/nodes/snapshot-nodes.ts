@@ -14,7 +14,7 @@ import type { PlacedWorkload } from '../workloads/workloads.ts';
 import { devicesOf } from './gpu-cards.ts';
 import { type ClusterNode, locationOf } from './node.ts';
 import type { Overhead } from './overhead.ts';
-import { retentionOf } from './retention.ts';
+import { isProviderManaged, retentionOf } from './retention.ts';
 
 type Retained = ReadonlyMap<string, Node['removableReason']>;
 
@@ -88,7 +88,7 @@ export function nodesOf(
   const resources = [...requested.union(new Set(['cpu', 'memory', 'pods']))].sort(byName);
   return nodes.map((node): Node => {
     const location = locationOf(node);
-    const pricePerHour = prices.of(node);
+    const pricePerHour = isProviderManaged(node.object.claimed.raw) ? '0' : prices.of(node);
     const licencePerHour =
       isCommitted && pricePerHour && !isSpot(node) ? prices.licenceOf(node, pricePerHour) : undefined;
     const removableReason = retained.get(node.name);

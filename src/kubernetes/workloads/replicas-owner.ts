@@ -67,6 +67,7 @@ const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
 
 function applierOf({ labels = {}, annotations = {}, managedFields }: ObjectMeta): string | undefined {
   if (labels[ADDON_MODE] === 'Reconcile') return 'the addon manager';
+  if (labels['karmada.io/managed'] === 'true') return 'Karmada';
   if (annotations[FLUX_PAUSE] === 'disabled') return undefined;
   const applying = managedFields?.find(
     (entry) => entry.operation === 'Apply' && setsReplicas(entry) && !BY_HAND.test(entry.manager ?? ''),
