@@ -3,6 +3,7 @@ import { Plan } from '../../src/model/plan.ts';
 import { rebind } from '../../src/planning/rebind.ts';
 import { movedUnprotected } from '../../src/planning/unprotected.ts';
 import type { ClusterState } from '../cluster/source.ts';
+import { foreignReason } from '../commands/plan-file.ts';
 import type { RunSpec } from '../execute/journal/journal.ts';
 import { afterSlots, approve, movesOf } from '../execute/plan/approval.ts';
 import { placementOf, runSpecOf } from '../execute/plan/run-spec.ts';
@@ -33,6 +34,8 @@ export function validatePlan(
   const read = Plan.safeParse(given);
   if (!read.success) return 'cannot parse the plan: the agent may be older than the service';
   const plan = read.data;
+  const foreign = foreignReason(plan, snapshot);
+  if (foreign) return foreign;
   const refused = objections({ ...policy, movesPerSlot: undefined }, plan.slots, movedToday);
   const unprotected = (policy.allowUnprotected === false && snapshot.alternatives?.unprotected) || [];
   for (const { workload } of movedUnprotected(unprotected, plan))

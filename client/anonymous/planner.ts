@@ -1,5 +1,5 @@
 import type { ResolvedOptions } from '../../src/model/options.ts';
-import type { Move, PlanClaim } from '../../src/model/plan.ts';
+import type { Move, Plan, PlanClaim } from '../../src/model/plan.ts';
 import { byName } from '../../src/model/replicas/placement.ts';
 import type { Planner, RequestBody } from '../planner/types.ts';
 import { Failure } from '../terminal/failure.ts';
@@ -39,7 +39,7 @@ export function anonymous(planner: Planner): Planner {
         body,
         (rename) => ({ options: optionsOf(body.options, rename) }),
         (renamed) => planner.plan(renamed, onProgress),
-      ),
+      ).then((plan) => identified(plan, body)),
     explain: (body) =>
       ask(
         body,
@@ -52,9 +52,14 @@ export function anonymous(planner: Planner): Planner {
           };
         },
         planner.explain,
-      ),
+      ).then((explanation) => ({ ...explanation, plan: identified(explanation.plan, body) })),
     check: (body) => ask(body, (rename) => ({ plan: planOf(body.plan, rename) }), planner.check),
   };
+}
+
+/** The planner never sees the cluster's ID, which `apply` checks. */
+function identified(plan: Plan, { snapshot: { clusterId } }: Pick<RequestBody, 'snapshot'>): Plan {
+  return { ...plan, ...(clusterId && { clusterId }) };
 }
 
 function optionsOf<Options extends object>(options: Options, rename: Rename): Options {

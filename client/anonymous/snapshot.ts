@@ -44,14 +44,19 @@ export function renamedWorkload(rename: Rename, ref: string, namespace?: string)
   return `${rename('namespace', first)}/${rename('workload', name)}`;
 }
 
-function renamed(snapshot: Snapshot, numbers: ReadonlySet<string>, given: Rename): Snapshot {
+/** The cluster's ID is dropped. */
+function renamed(
+  { clusterId: _, ...snapshot }: Snapshot,
+  numbers: ReadonlySet<string>,
+  given: Rename,
+): Snapshot {
   const rename = sparingCommitments(snapshot, given);
   // Numbers that `Gt` and `Lt` compare must stay numbers.
   const renameLabel: Rename = (kind, name) =>
     kind === 'label' && numbers.has(name) ? name : rename(kind, name);
   const node = (name: string) => rename('node', name);
   const ref = (name: string) => renamedWorkload(rename, name);
-  return fields<Snapshot>({
+  return fields<Omit<Snapshot, 'clusterId'>>({
     currency: same,
     assumptions: same,
     // Warnings are dropped, because they name objects.

@@ -29,7 +29,7 @@ import { warner } from '../terminal/layout.ts';
 import { wholeNumber } from '../terminal/question-arguments.ts';
 import type { Command } from './command.ts';
 import { requireYes } from './consent.ts';
-import { onePlan, planFrom, warnOfMissingReserve } from './plan-file.ts';
+import { foreignReason, onePlan, planFrom, warnOfMissingReserve } from './plan-file.ts';
 
 const FLAGS = {
   ...EXECUTION_FLAGS,
@@ -77,6 +77,8 @@ ${EXECUTION_HELP}`,
     sayCluster(kube, terminal);
     const cluster = await seen(asked, assumedBy(plan));
     const { snapshot, collected } = cluster;
+    const foreign = foreignReason(plan, snapshot);
+    if (foreign) throw new Failure(`${foreign}. Choose its cluster with --context`);
     const network = values.network === undefined ? {} : readNetwork(readFile(values.network), values.network);
     // Otherwise that run's moves would show as drift first.
     if (dryRun === 'none' && (await Journal.read(kube))) throw new Failure(UNFINISHED_RUN);

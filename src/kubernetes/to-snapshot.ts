@@ -2,7 +2,7 @@ import { type JsonRecord, recordAt } from '../input/record.ts';
 import { commitmentRules, duplicateTrafficPrices } from '../model/input/bill.ts';
 import type { ErrorList } from '../model/input/error-list.ts';
 import { hasErrors, snapshotErrors } from '../model/input/snapshot-errors.ts';
-import type { Snapshot } from '../model/snapshot.ts';
+import { ClusterId, type Snapshot } from '../model/snapshot.ts';
 import { assumptionsField, type PolicyPin } from '../model/warnings/assumptions.ts';
 import { featureLabels } from './admission/node-features.ts';
 import { AddOns } from './input/add-ons.ts';
@@ -157,7 +157,9 @@ export function toSnapshot(objects: unknown, given: Given, errors: ErrorList): C
   );
   const sustainedUse =
     prices.areListPrices && all.some(({ instanceType }) => cloudOfType(instanceType) === 'google');
+  const clusterId = ClusterId.safeParse(dump.find('Namespace', '', 'kube-system')?.uid).data;
   const snapshot: Snapshot = {
+    ...(clusterId && { clusterId }),
     ...(given.currency !== undefined && !prices.isEstimated && { currency: given.currency }),
     ...assumptionsField({ estimatedPrices: prices.isEstimated, sustainedUse, unpin }),
     nodes: priced,

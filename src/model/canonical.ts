@@ -44,6 +44,7 @@ export function canonicalSnapshot(snapshot: Snapshot, options: Choice = {}): Sna
   const paths = canonicalPaths(snapshot);
   const bandwidth = canonicalBandwidth(snapshot.bandwidth);
   return {
+    ...(snapshot.clusterId && { clusterId: snapshot.clusterId }),
     currency: snapshot.currency ?? DEFAULT_CURRENCY,
     ...assumptionsField(snapshot.assumptions),
     ...(warnings.length > 0 && { warnings }),
@@ -78,8 +79,8 @@ export async function sha256(input: string | Uint8Array<ArrayBuffer>): Promise<s
   return `sha256:${Array.from(digest, (byte) => byte.toString(16).padStart(2, '0')).join('')}`;
 }
 
-/** The digest of a snapshot's normal form. */
-export function snapshotDigest(snapshot: Snapshot, options?: Choice): Promise<string> {
+/** The digest of a snapshot's normal form. It omits the cluster's ID, so that plans without one match as well. */
+export function snapshotDigest({ clusterId: _, ...snapshot }: Snapshot, options?: Choice): Promise<string> {
   return sha256(canonicalText(snapshot, options));
 }
 

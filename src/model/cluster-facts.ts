@@ -21,7 +21,13 @@ export const UnsupportedWorkload = z
   .meta({ id: 'UnsupportedWorkload', description: 'A workload that `restow apply` cannot move.' });
 export type UnsupportedWorkload = z.infer<typeof UnsupportedWorkload>;
 
-export const PROTECTIONS = ['readinessProbe', 'preStop', 'terminationGracePeriodSeconds'] as const;
+export const PROTECTIONS = [
+  'readinessProbe',
+  'preStop',
+  'terminationGracePeriodSeconds',
+  'readinessGate',
+  'minReadySeconds',
+] as const;
 export type Protection = (typeof PROTECTIONS)[number];
 
 export const UnprotectedWorkload = z

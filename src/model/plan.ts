@@ -183,7 +183,11 @@ export const Plan = z
         'With `savingCurve`: increasingly large partial plans, each cheaper than the last. They are not necessarily optimal for their number of moves.',
       ),
     work: z.int().describe('Work units spent.'),
-    snapshotDigest: z.string().describe('SHA-256 of the canonical snapshot.'),
+    clusterId: z
+      .string()
+      .optional()
+      .describe("The snapshot's `clusterId`. `restow apply` refuses a plan for another cluster."),
+    snapshotDigest: z.string().describe('SHA-256 of the canonical snapshot, without its `clusterId`.'),
     questionDigest: z
       .string()
       .describe('SHA-256 of canonical snapshot, resolved options and solver version.'),

@@ -286,8 +286,15 @@ export const ResourceRule = z
 /** Currency of a snapshot that names none. */
 export const DEFAULT_CURRENCY = 'USD';
 
+export const ClusterId = z
+  .string()
+  .regex(/^[\w.:-]{1,128}$/, 'not an ID of up to 128 letters, digits and the characters _ . : -');
+
 export const Snapshot = z
   .strictObject({
+    clusterId: ClusterId.optional().describe(
+      "The cluster's ID. In Kubernetes it is the UID of the Namespace `kube-system`. Plans repeat it, and it is no part of their `snapshotDigest`.",
+    ),
     currency: z
       .string()
       .regex(/^[A-Z]{3}$/, 'not an ISO 4217 code such as USD')

@@ -1,10 +1,18 @@
 /** Finds the workloads that can lose requests whenever a pod is replaced, by a move or by a rollout. */
 import { type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
+import { BALANCER_TYPE, TARGET_TYPES } from '../kubernetes/input/add-ons.ts';
 import { GRACEFUL_SHUTDOWN } from '../kubernetes/pins/annotations.ts';
 import { PROTECTIONS, type Protection, type UnprotectedWorkload } from '../model/cluster-facts.ts';
 import type { Plan } from '../model/plan.ts';
 import { refKey, type Snapshot, workloadKey } from '../model/snapshot.ts';
 import type { ObjectIndex } from './object-index.ts';
+
+/**
+ * How long a load balancer may take to use a new pod, by the protection that would cover the wait. AWS registers an IP
+ * target in 90 to 180 seconds. A node needs a few health checks, commonly 10 seconds apart.
+ */
+export const REGISTRATION_S = { readinessGate: 180, minReadySeconds: 60 } as const;
+type BalancerProtection = keyof typeof REGISTRATION_S;
 
 /** What happens without each protection, and the lines that add it. */
 export const PROTECTION_ADVICE: Readonly<Record<Protection, { code: string; risk: string; remedy: string }>> =
@@ -25,6 +33,16 @@ export const PROTECTION_ADVICE: Readonly<Record<Protection, { code: string; risk
       risk: 'The grace period leaves the old pod no time to finish its requests',
       remedy: 'Set in the pod, above any preStop sleep: `terminationGracePeriodSeconds: 30`',
     },
+    readinessGate: {
+      code: 'no-readiness-gate',
+      risk: `No readiness gate, so a new pod is Ready before its load balancer uses it, and apply waits ${REGISTRATION_S.readinessGate} seconds`,
+      remedy: 'Label the namespace `elbv2.k8s.aws/pod-readiness-gate-inject=enabled`, and restart the pods',
+    },
+    minReadySeconds: {
+      code: 'local-traffic',
+      risk: `With externalTrafficPolicy Local, the load balancer must first find a pod's new node, so apply moves one pod at a time and waits ${REGISTRATION_S.minReadySeconds} seconds`,
+      remedy: `Set in the workload: \`minReadySeconds: ${REGISTRATION_S.minReadySeconds}\``,
+    },
   };
 
 /**
@@ -37,7 +55,7 @@ export function unprotectedWorkloads({ workloads }: Snapshot, objects: ObjectInd
     labelKey(service, Object.entries(recordAt(service, 'spec', 'selector'))[0]),
   );
   return workloads.flatMap((workload) => {
-    const [pod] = objects.ancestry(workload);
+    const [pod, set] = objects.ancestry(workload);
     const labels = recordAt(pod, 'metadata', 'labels');
     const selecting = Object.entries(labels)
       .flatMap((label) => byLabel.get(labelKey(pod, label)) ?? [])
@@ -49,13 +67,35 @@ export function unprotectedWorkloads({ workloads }: Snapshot, objects: ObjectInd
     if (services.length > 0 ? selecting.length === 0 : ports.every(({ hostPort }) => hostPort)) return [];
     const targeted = containers.filter((container) => selecting.some((each) => isTarget(container, each)));
     // A Service may send to a port that no container declares. Any container could be the one that listens.
-    const lacks = PROTECTIONS.filter((protection) =>
-      targeted.length > 0
+    const minReady = Number(recordAt(set, 'spec')['minReadySeconds'] ?? 0);
+    const lacks = PROTECTIONS.filter((protection) => {
+      if (protection === 'readinessGate' || protection === 'minReadySeconds')
+        return (
+          minReady < REGISTRATION_S[protection] &&
+          selecting.some((each) => balancerNeed(each, pod) === protection)
+        );
+      return targeted.length > 0
         ? targeted.some((container) => !has(protection, container, pod))
-        : containers.every((container) => !has(protection, container, pod)),
-    );
+        : containers.every((container) => !has(protection, container, pod));
+    });
     return lacks.length > 0 ? [{ workload: workloadKey(workload), lacks }] : [];
   });
+}
+
+/** What a pod of this Service needs because its load balancer must first learn of the pod, or of the pod's node. */
+export function balancerNeed(service: unknown, pod: unknown): BalancerProtection | undefined {
+  const { type, externalTrafficPolicy, loadBalancerClass } = recordAt(service, 'spec');
+  const annotations = recordAt(service, 'metadata', 'annotations');
+  // The load balancers of EKS Auto Mode have IP targets by default.
+  const [target = loadBalancerClass === 'eks.amazonaws.com/nlb' ? 'ip' : ''] = TARGET_TYPES.flatMap(
+    (key) => annotations[key] ?? [],
+  );
+  if (target !== 'ip' && annotations[BALANCER_TYPE] !== 'nlb-ip')
+    return type === 'LoadBalancer' && externalTrafficPolicy === 'Local' ? 'minReadySeconds' : undefined;
+  const gates = recordsIn(recordAt(pod, 'spec')['readinessGates']);
+  return gates.some(({ conditionType }) => /^target-health\./.test(`${conditionType}`))
+    ? undefined
+    : 'readinessGate';
 }
 
 function labelKey(object: unknown, label: readonly unknown[] | undefined): string {

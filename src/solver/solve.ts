@@ -161,14 +161,22 @@ export async function prepare(
 ): Promise<Prepared> {
   const canonical = canonicalSnapshot(snapshot, options);
   const resolved = resolveOptions(canonical, options);
-  const identity = await identityOf(JSON.stringify(canonical), resolved, solverVersion);
+  const identity = await identityOf(canonical, resolved, solverVersion);
   const strategy = resolved.makeRoom ? noSearch : strategyFor(resolved.strategy);
   return { canonical, resolved, identity, problem: problemOf(canonical, resolved), strategy };
 }
 
-async function identityOf(text: string, resolved: ResolvedOptions, solverVersion: string): Promise<Identity> {
+async function identityOf(
+  canonical: Snapshot,
+  resolved: ResolvedOptions,
+  solverVersion: string,
+): Promise<Identity> {
+  const text = JSON.stringify(canonical);
   return {
-    snapshotDigest: await sha256(text),
+    ...(canonical.clusterId && { clusterId: canonical.clusterId }),
+    snapshotDigest: await sha256(
+      canonical.clusterId ? JSON.stringify({ ...canonical, clusterId: undefined }) : text,
+    ),
     questionDigest: await questionDigestOf(text, resolved, solverVersion),
     solverVersion,
   };
@@ -272,7 +280,12 @@ function emptyPlan(snapshot: Snapshot, resolved: ResolvedOptions, plan: Plan, re
     work,
   };
   const warnings = [...plan.warnings, rejectionWarning(rejected)];
-  const identity = { snapshotDigest, questionDigest, solverVersion };
+  const identity = {
+    ...(plan.clusterId && { clusterId: plan.clusterId }),
+    snapshotDigest,
+    questionDigest,
+    solverVersion,
+  };
   const staying = withPlaces(
     problem,
     resolved,

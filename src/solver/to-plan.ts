@@ -33,8 +33,8 @@ import type { Outcome } from './strategy.ts';
 
 export type { Outcome };
 
-/** The digests of the request, and the version of the solver. */
-export type Identity = Pick<Plan, 'snapshotDigest' | 'questionDigest' | 'solverVersion'>;
+/** The cluster, the digests of the request, and the version of the solver. */
+export type Identity = Pick<Plan, 'clusterId' | 'snapshotDigest' | 'questionDigest' | 'solverVersion'>;
 
 /** @param given the canonical snapshot, so that nodes and workloads are in the problem's order */
 export function toPlan(

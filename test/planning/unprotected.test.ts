@@ -34,10 +34,28 @@ const web = (containers: object[], spec = {}, annotations = {}) =>
     },
   });
 const snapshotOf = (objects: unknown) => prepareCluster(objects, {}, new ErrorList()).snapshot;
+const SAFE = { ...http, ...probe, ...sleep(5) };
+const balanced = (spec: object, annotations = {}) => ({
+  ...WEB,
+  metadata: { ...WEB.metadata, annotations },
+  spec: { ...WEB.spec, type: 'LoadBalancer', ...spec },
+});
+const IP_TARGETS = { 'service.beta.kubernetes.io/aws-load-balancer-nlb-target-type': 'ip' };
+const LOCAL = { externalTrafficPolicy: 'Local' };
+const GATED = { readinessGates: [{ conditionType: 'target-health.elbv2.k8s.aws/web' }] };
 const BOTH = ['readinessProbe', 'preStop'];
 
 test.each([
   ['neither', [web([http]), WEB], BOTH],
+  ['a load balancer', [web([SAFE]), balanced({})], []],
+  ['IP targets', [web([SAFE]), balanced(LOCAL, IP_TARGETS)], ['readinessGate']],
+  [
+    'IP targets by default',
+    [web([SAFE]), balanced({ loadBalancerClass: 'eks.amazonaws.com/nlb' })],
+    ['readinessGate'],
+  ],
+  ['IP targets and their gate', [web([SAFE], GATED), balanced({}, IP_TARGETS)], []],
+  ['local traffic', [web([SAFE]), balanced(LOCAL)], ['minReadySeconds']],
   ['a probe', [web([{ ...http, ...probe }]), WEB], ['preStop']],
   ['a probe and a sleep', [web([{ ...http, ...probe, ...sleep(5) }]), WEB], []],
   [

@@ -40,7 +40,8 @@ export function admittedBy(autoscaler: JsonRecord, pod: ClusterPod): { requests:
   return { requests: templateRequests(spec, NO_AMOUNTS), limits: limitsOf(spec, NO_AMOUNTS) };
 }
 
-function resourcesOf(autoscaler: JsonRecord, container: JsonRecord): JsonRecord {
+/** The `resources` of one container, created under the VPA now. */
+export function resourcesOf(autoscaler: JsonRecord, container: JsonRecord): JsonRecord {
   const named = (list: unknown, name: unknown): JsonRecord | undefined =>
     recordsIn(list).find(({ containerName }) => containerName === name);
   const { containerPolicies } = recordAt(autoscaler, 'spec', 'resourcePolicy');

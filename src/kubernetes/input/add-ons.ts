@@ -17,6 +17,13 @@ export const RESIZER_MARKS =
 /** Pod annotations for a share of a GPU, and for the size of a group that restarts together. */
 export const PLACEMENT_MARKS = /^(gpu-fraction|gpu-memory|leaderworkerset\.sigs\.k8s\.io\/size)$/;
 
+/** Service annotations that say whether an AWS load balancer sends to pods or to nodes. */
+export const BALANCER_TYPE = 'service.beta.kubernetes.io/aws-load-balancer-type';
+export const TARGET_TYPES = [
+  'service.beta.kubernetes.io/aws-load-balancer-nlb-target-type',
+  'alb.ingress.kubernetes.io/target-type',
+];
+
 export function isAddOn({ apiVersion, kind }: JsonRecord): boolean {
   return ADD_ONS[kind as keyof typeof ADD_ONS] === groupOf(String(apiVersion));
 }

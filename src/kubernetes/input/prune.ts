@@ -2,7 +2,14 @@
 import { TooLargeError } from '../../input/read-error.ts';
 import { isRecord, type JsonRecord, recordAt, recordsIn } from '../../input/record.ts';
 import { SharedValues } from '../../input/shared-values.ts';
-import { isAddOn, isService, PLACEMENT_MARKS, RESIZER_MARKS } from './add-ons.ts';
+import {
+  BALANCER_TYPE,
+  isAddOn,
+  isService,
+  PLACEMENT_MARKS,
+  RESIZER_MARKS,
+  TARGET_TYPES,
+} from './add-ons.ts';
 import { memorySettings } from './declared-memory.ts';
 import { KINDS } from './kinds.ts';
 import { isUsageObject } from './usage-objects.ts';
@@ -112,8 +119,14 @@ const WORKLOAD = fields({
   spec: fields({ template: TEMPLATE }),
   template: TEMPLATE,
 });
+const balancerAnnotations: Filter = (all) => {
+  const kept = Object.entries(recordAt(all)).filter(
+    ([key]) => key === BALANCER_TYPE || TARGET_TYPES.includes(key),
+  );
+  return kept.length > 0 ? Object.fromEntries(kept) : undefined;
+};
 const SERVICE = fields({
-  metadata: fields(dropped('managedFields annotations labels')),
+  metadata: fields({ ...dropped('managedFields labels'), annotations: balancerAnnotations }),
   ...dropped('status'),
 });
 const USAGE = fields({ metadata: POD_METADATA });
