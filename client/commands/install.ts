@@ -6,7 +6,13 @@ import { CONNECTION_FLAGS, readFile } from '../cluster/source.ts';
 import { deleteAllBindings } from '../execute/act/gate.ts';
 import { Journal } from '../execute/journal/journal.ts';
 import { isSweeperAlive } from '../execute/journal/sweeper-lease.ts';
-import { install as make, policyVersion, uninstall as remove, staleBindings } from '../install/apply.ts';
+import {
+  isOpenShift,
+  install as make,
+  policyVersion,
+  uninstall as remove,
+  staleBindings,
+} from '../install/apply.ts';
 import { type Manifest, manifests, type Subject } from '../install/manifests.ts';
 import { workloads } from '../install/workloads.ts';
 import { Failure } from '../terminal/failure.ts';
@@ -59,7 +65,9 @@ ${HELP}`,
     const features = { ...(await policySupport(kube)), mayOpenNodes: values['open-nodes'] };
     const objects = [
       ...manifests({ ...features, subjects, mayDeleteNodes: values['delete-nodes'] }),
-      ...(image === undefined ? [] : workloads({ ...features, image, agent })),
+      ...(image === undefined
+        ? []
+        : workloads({ ...features, image, agent, choosesUser: await isOpenShift(kube) })),
     ];
     if (values['dry-run']) {
       terminal.out(objects.map(yamlText).join('---\n'));

@@ -23,6 +23,10 @@ export async function policyVersion(kube: Kube): Promise<string | undefined> {
   return undefined;
 }
 
+export async function isOpenShift(kube: Kube): Promise<boolean> {
+  return (await kube.get('/apis/security.openshift.io/v1').catch(throwUnless(404))) !== undefined;
+}
+
 export async function hasPolicies(kube: Kube): Promise<boolean> {
   return (await policyVersion(kube)) !== undefined;
 }

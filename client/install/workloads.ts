@@ -23,18 +23,21 @@ interface Running {
   readonly mayOpenNodes?: boolean | undefined;
   /** Whether the cluster has admission policies, so that runs gate pods. Default true. */
   readonly hasPolicies?: boolean | undefined;
+  /** Whether the platform chooses the user of a pod, and refuses any other. */
+  readonly choosesUser?: boolean | undefined;
   /** The agent's config, and its text; without it there is no agent. */
   readonly agent?:
     | { readonly config: Pick<AgentConfig, 'mode' | 'policy' | 'terms'>; readonly text: string }
     | undefined;
 }
 
-export function workloads({ image, agent, mayOpenNodes, hasPolicies = true }: Running): Manifest[] {
+export function workloads(running: Running): Manifest[] {
+  const { agent, mayOpenNodes, hasPolicies = true } = running;
   const namespaces = agent?.config.policy.namespaces ?? ['*'];
   const opens = mayOpenNodes || agent?.config.terms.open === 'karpenter';
   const sweeper = program(
     'restow-sweeper',
-    image,
+    running,
     ['monitor', 'cleaner', 'elector', ...(opens ? ['deprovisioner' as const] : [])],
     namespaces,
   );
@@ -69,7 +72,7 @@ export function workloads({ image, agent, mayOpenNodes, hasPolicies = true }: Ru
       metadata: { name: 'restow-agent-config', namespace: NAMESPACE },
       data: { [CONFIG_FILE]: text },
     },
-    ...program('restow-agent', image, roles, namespaces, text),
+    ...program('restow-agent', running, roles, namespaces, text),
     service,
   ];
 }
@@ -77,7 +80,7 @@ export function workloads({ image, agent, mayOpenNodes, hasPolicies = true }: Ru
 /** Two pods with their own service account, compliant with the Pod Security Standard "restricted". */
 function program(
   name: string,
-  image: string,
+  { image, choosesUser }: Running,
   roles: readonly RoleName[],
   namespaces: readonly string[],
   config?: string,
@@ -124,7 +127,11 @@ function program(
   };
   const spec = {
     serviceAccountName: name,
-    securityContext: { runAsNonRoot: true, runAsUser: 65532, seccompProfile: { type: 'RuntimeDefault' } },
+    securityContext: {
+      runAsNonRoot: true,
+      ...(!choosesUser && { runAsUser: 65532 }),
+      seccompProfile: { type: 'RuntimeDefault' },
+    },
     containers: [container],
     nodeSelector: { 'kubernetes.io/os': 'linux' },
     // Spread the two pods, so that one survives a node loss.

@@ -46,6 +46,12 @@ test.each([
   },
 );
 
+test('install leaves the user to a platform that chooses it', () => {
+  const namesUser = (choosesUser: boolean) =>
+    JSON.stringify(workloads({ image: 'restow', choosesUser })).includes('runAsUser');
+  expect([namesUser(false), namesUser(true)]).toEqual([true, false]);
+});
+
 test("the chart's schema is that of the agent's policy", async () => {
   await expect(`${JSON.stringify(valuesSchema, null, 2)}\n`).toMatchFileSnapshot(
     '../../charts/restow/values.schema.json',

@@ -6,8 +6,11 @@
 {{- define "restow.pod" -}}
 securityContext:
   runAsNonRoot: true
+  {{- /* OpenShift chooses user and group, and refuses others. */}}
+  {{- if not (.Capabilities.APIVersions.Has "security.openshift.io/v1") }}
   runAsUser: 65532
   fsGroup: 65532
+  {{- end }}
   seccompProfile: { type: RuntimeDefault }
 imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
 nodeSelector: {{ toJson (merge (dict) (.Values.nodeSelector | default dict) (dict "kubernetes.io/os" "linux")) }}

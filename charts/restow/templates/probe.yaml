@@ -15,7 +15,7 @@ spec:
       labels: {{ $labels }}
     spec:
       automountServiceAccountToken: false
-      {{- include "restow.pod" (dict "Values" (merge (pick $probe "nodeSelector" "tolerations") (pick .Values "imagePullSecrets"))) | nindent 6 }}
+      {{- include "restow.pod" (dict "Capabilities" .Capabilities "Values" (merge (pick $probe "nodeSelector" "tolerations") (pick .Values "imagePullSecrets"))) | nindent 6 }}
       containers:
         - name: probe
           {{- include "restow.container" . | nindent 10 }}

@@ -121,6 +121,13 @@ export async function testChart(cases: Cases, version: KubernetesVersion): Promi
   try {
     await bringToLife(cluster, SCENE);
     await user.autoscale();
+    await check('on OpenShift, its pods name no user or group', async () => {
+      const values = 'image.repository=restow,namespaces={default},server.enabled=true,probe.enabled=true';
+      const render = (...flags: string[]) =>
+        helm(cluster, 'template', 'restow', CHART, '--set', values, ...flags);
+      assert.match(await render(), /runAsUser/);
+      assert.doesNotMatch(await render('--api-versions', 'security.openshift.io/v1'), /runAsUser|fsGroup/);
+    });
     await check(
       'its pods pass the Pod Security Standard "restricted", and an upgrade keeps the token',
       async () => {
