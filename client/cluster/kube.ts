@@ -62,6 +62,7 @@ const WATCH_S = 240;
  * snapshots are converted from.
  */
 export class Kube {
+  readonly #connection: Connection;
   readonly #login: Login;
   readonly #agent: Agent | HttpAgent;
   readonly #fence: (() => void) | undefined;
@@ -75,6 +76,7 @@ export class Kube {
     this.#fence = fence;
     this.#timeout = timeout;
     this.#isDryRun = isDryRun;
+    this.#connection = connection;
     this.#login = loginFor(connection);
     const agentOptions = { keepAlive: true, maxSockets: SOCKETS };
     this.#agent = this.#login.server.startsWith('http:')
@@ -95,6 +97,11 @@ export class Kube {
   /** The API server's time in milliseconds, to within two seconds. Timestamps of objects are compared with this clock. */
   get now(): number {
     return Date.now() + this.#clockOffset;
+  }
+
+  /** A client of the same cluster whose writes are dry runs. */
+  dryRun(): Kube {
+    return new Kube(this.#connection, { isDryRun: true });
   }
 
   get<T>(path: string): Promise<T> {
@@ -134,7 +141,8 @@ export class Kube {
   }
 
   delete(path: string, options: object = {}): Promise<unknown> {
-    return this.#json('DELETE', path, options);
+    // With a body, the API server ignores the query's `dryRun`.
+    return this.#json('DELETE', path, { ...options, ...(this.#isDryRun && { dryRun: ['All'] }) });
   }
 
   /**
@@ -147,10 +155,11 @@ export class Kube {
     resourceVersion: string,
     signal: AbortSignal,
     onOpen?: () => void,
+    seconds = WATCH_S,
   ): AsyncGenerator<WatchEvent> {
-    const query = `watch=true&allowWatchBookmarks=true&timeoutSeconds=${WATCH_S}&resourceVersion=${resourceVersion}`;
+    const query = `watch=true&allowWatchBookmarks=true&timeoutSeconds=${seconds}&resourceVersion=${resourceVersion}`;
     const response = await this.#send('GET', `${path}?${query}`, {
-      timeout: WATCH_S * 1000 + TIMEOUT_MS,
+      timeout: seconds * 1000 + TIMEOUT_MS,
       signal,
       isWatch: true,
     });

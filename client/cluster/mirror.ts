@@ -12,9 +12,14 @@ const PAUSE_MS = 500;
 const LONGEST_PAUSE_MS = 8_000;
 /** After this many failed watches in a row, lists take their place. */
 const MAX_FAILURES = 3;
+/** The API server sends a bookmark every minute. A watch that is silent for longer may be stuck in a proxy. */
+const SILENCE_MS = 150_000;
+/** It also sends one two seconds before a watch ends, so a short watch soon shows how far it has got. */
+const CATCH_UP_S = 3;
+const MAX_DELETED = 10_000;
 
 /**
- * A cache of one kind, kept current by a watch that starts at a list's resource version. The results of our own
+ * The informer of the agent and the executor: a cache of one kind, kept current by a watch that starts at a list's resource version. The results of our own
  * writes go in by `put`, so that no decision uses a state that we have already changed.
  */
 export class Mirror<T extends Stored> {
@@ -26,8 +31,14 @@ export class Mirror<T extends Stored> {
   readonly #deleted = new Set<string>();
   readonly #listeners = new Set<(object: T) => void>();
 
-  /** @param version of the list that the objects are from */
-  constructor(path: string, objects: readonly T[], version: string) {
+  readonly #keep: (object: T) => T;
+
+  /**
+   * @param version of the list that the objects are from
+   * @param keep reduces each object that arrives
+   */
+  constructor(path: string, objects: readonly T[], version: string, keep = (object: T) => object) {
+    this.#keep = keep;
     this.#path = path;
     this.#version = version;
     for (const object of objects) this.#objects.set(uidOf(object), object);
@@ -35,6 +46,11 @@ export class Mirror<T extends Stored> {
 
   get all(): Iterable<T> {
     return this.#objects.values();
+  }
+
+  /** The resource version up to which all changes have been seen. */
+  get version(): string {
+    return this.#version;
   }
 
   get(uid: string): T | undefined {
@@ -68,16 +84,15 @@ export class Mirror<T extends Stored> {
   async follow(kube: Kube, signal: AbortSignal, warn?: (line: string) => void): Promise<void> {
     for (let failures = 0; !signal.aborted; ) {
       try {
-        for await (const event of kube.watch(this.#path, this.#version, signal)) {
-          this.#take(event);
-          [failures, this.#failure] = [0, undefined];
-        }
+        await this.watch(kube, signal, () => {
+          failures = 0;
+        });
       } catch (error) {
         if (signal.aborted) return;
         this.#failure = error as Error;
         if (++failures === MAX_FAILURES)
           warn?.(`Warning: cannot watch ${this.#path}: ${this.#failure.message}`);
-        // After 410 Gone, the server no longer has the events since our version.
+        // After 410 Gone, the server no longer has the events since our version. A silent watch counts as that.
         if (failures >= MAX_FAILURES || (error instanceof ApiError && error.status === 410))
           await this.relist(kube).catch(() => undefined);
         const pause = Math.min(PAUSE_MS * 2 ** (failures - 1), LONGEST_PAUSE_MS);
@@ -86,11 +101,45 @@ export class Mirror<T extends Stored> {
     }
   }
 
+  /**
+   * Follows one stream until it ends.
+   * @throws ApiError also when it is silent for too long
+   */
+  async watch(kube: Kube, signal: AbortSignal, onEvent: () => void, seconds?: number): Promise<void> {
+    const silence = new AbortController();
+    const arm = () => setTimeout(() => silence.abort(), seconds ? (seconds + 1) * 1000 : SILENCE_MS);
+    let timer = arm();
+    try {
+      const either = AbortSignal.any([signal, silence.signal]);
+      for await (const event of kube.watch(this.#path, this.#version, either, undefined, seconds)) {
+        if (signal.aborted) return;
+        clearTimeout(timer);
+        timer = arm();
+        this.#take(event);
+        this.#failure = undefined;
+        onEvent();
+      }
+    } catch (error) {
+      if (!silence.signal.aborted && !signal.aborted) throw error;
+    } finally {
+      clearTimeout(timer);
+    }
+    if (silence.signal.aborted) throw new ApiError(410, 'Silent', 'the watch delivers nothing');
+  }
+
+  /** Whether a new watch proves, by an event or a bookmark, that the cache has reached a version. @throws ApiError */
+  async catchUp(kube: Kube, version: bigint, signal: AbortSignal): Promise<boolean> {
+    const reached = new AbortController();
+    const check = () => BigInt(this.#version) >= version && reached.abort();
+    await this.watch(kube, AbortSignal.any([signal, reached.signal]), check, CATCH_UP_S);
+    return reached.signal.aborted;
+  }
+
   #take({ type, object }: WatchEvent): void {
     if (type === 'ERROR') throw watchError(object);
     this.#version = (object as T).metadata?.resourceVersion ?? this.#version;
     if (type === 'DELETED') this.#remove(object as T);
-    else if (type !== 'BOOKMARK') this.put(object as T);
+    else if (type !== 'BOOKMARK') this.put(this.#keep(object as T));
   }
 
   /** Replaces the cache with a new list, and reports what differs. @throws ApiError */
@@ -98,7 +147,7 @@ export class Mirror<T extends Stored> {
     // A cached object that has not changed is not held twice.
     const { items, resourceVersion } = await listPages<T>(kube, this.#path, (item) => {
       const known = this.#objects.get(uidOf(item));
-      return known && versionOf(known) === versionOf(item) ? known : item;
+      return known && versionOf(known) === versionOf(item) ? known : this.#keep(item);
     });
     const metadata = { resourceVersion };
     const listed = new Set(items.map(uidOf));
@@ -117,7 +166,8 @@ export class Mirror<T extends Stored> {
 
   #remove(object: T): void {
     this.#objects.delete(uidOf(object));
-    this.#deleted.add(uidOf(object));
+    if (object.metadata?.uid) this.#deleted.add(object.metadata.uid);
+    if (this.#deleted.size > MAX_DELETED) this.#deleted.delete(this.#deleted.values().next().value ?? '');
     this.#tell(object);
   }
 
@@ -127,7 +177,7 @@ export class Mirror<T extends Stored> {
 }
 
 function uidOf({ metadata }: Stored): string {
-  return metadata?.uid ?? '';
+  return metadata?.uid ?? `${metadata?.namespace}/${metadata?.name}`;
 }
 
 function versionOf({ metadata }: Stored): bigint {
@@ -135,7 +185,7 @@ function versionOf({ metadata }: Stored): bigint {
 }
 
 /** The error of a watch's ERROR event. */
-export function watchError(status: unknown): ApiError {
+function watchError(status: unknown): ApiError {
   const {
     code = 0,
     reason = '',

@@ -4,7 +4,7 @@ import type { Kind } from '../../src/kubernetes/input/kinds.ts';
 import { Counter } from '../metrics/prometheus.ts';
 import { ApiError } from './api-error.ts';
 import type { Kube } from './kube.ts';
-import { watchError } from './mirror.ts';
+import { Mirror } from './mirror.ts';
 import { type Item, kept, type Listed, listKind, listPath } from './resources.ts';
 
 export const WATCH_FAILURES = new Counter(
@@ -13,10 +13,9 @@ export const WATCH_FAILURES = new Counter(
   [{}],
 );
 
-/** A new watch sends what was missed at once. One that is silent for this long has nothing more. */
-const QUIET_MS = 500;
-/** After this time, a list replaces a watch that has not caught up. */
-const CATCH_UP_MS = 15_000;
+/** Listing this many objects is quicker than waiting for a bookmark. */
+const FEW = 100;
+const PAUSE_MS = 500;
 
 /** By cluster, because a run has a client of its own. */
 const watched = new Map<string, (kind: Kind) => Promise<Listed>>();
@@ -54,9 +53,8 @@ class KindCache {
   readonly #kind: Kind;
   readonly #signal: AbortSignal;
   readonly #onWatch: (error?: Error) => void;
-  #objects = new Map<string, Item>();
   /** Undefined while only a list can bring the objects up to date. */
-  #version: string | undefined;
+  #mirror: Mirror<Item> | undefined;
   #watch: AbortController | undefined;
   #reads: Promise<unknown> = Promise.resolve();
 
@@ -70,8 +68,9 @@ class KindCache {
 
   read(): Promise<Listed> {
     const read = this.#reads.then(async () => {
-      if (!(await this.#catchUp())) await this.#list();
-      return { items: [...this.#objects.values()], resourceVersion: this.#version ?? '0' };
+      const mirror = (await this.#caughtUp()) ?? (await this.#listed());
+      if (this.#watch === undefined) this.#follow(mirror);
+      return { items: [...mirror.all], resourceVersion: mirror.version };
     });
     this.#reads = read.then(
       () => undefined,
@@ -80,77 +79,49 @@ class KindCache {
     return read;
   }
 
-  /** A silent watch may be dead. So the server is asked for its version, and a new watch must deliver what is missing. */
-  async #catchUp(): Promise<boolean> {
-    if (this.#version === undefined) return false;
-    const known = Number(this.#version);
+  /** A silent watch may be dead. So the server is asked for its version, which the cache must be proved to have reached. */
+  async #caughtUp(): Promise<Mirror<Item> | undefined> {
+    const mirror = this.#mirror;
+    if (mirror === undefined) return undefined;
+    const known = BigInt(mirror.version);
     const { metadata } = await this.#kube.get<Item>(`${listPath(this.#kind)}?limit=1`);
-    const current = Number(metadata?.resourceVersion);
+    const current = BigInt(metadata?.resourceVersion ?? 0);
     // The version falls when etcd is restored from a backup.
-    if (this.#version === undefined || !(current >= known)) return false;
-    if (this.#watch && Number(this.#version) >= current) return true;
-    const { promise, resolve } = Promise.withResolvers<boolean>();
-    let quiet: NodeJS.Timeout | undefined;
-    let heard = 0;
-    const limit = setTimeout(() => {
-      this.#onWatch(new Error('the watch does not answer'));
-      resolve(false);
-    }, CATCH_UP_MS);
-    this.#follow((state) => {
-      const turn = ++heard;
-      clearTimeout(quiet);
-      if (state === 'failed') resolve(false);
-      else if (Number(this.#version) >= current) resolve(true);
-      // After a long computation, timers fire before the events that arrived meanwhile are read.
-      else if (state === 'open')
-        quiet = setTimeout(() => setImmediate(() => turn === heard && resolve(true)), QUIET_MS);
-    });
-    const isCurrent = await promise.finally(() => clearTimeout(limit));
+    if (current < known) return undefined;
+    if (BigInt(mirror.version) >= current) return mirror;
+    if ([...mirror.all].length <= FEW) return undefined;
+    this.#stopWatch();
+    const isCurrent = await mirror.catchUp(this.#kube, current, this.#signal).catch(this.#onWatch);
     if (isCurrent) this.#onWatch();
-    return isCurrent;
+    return isCurrent ? mirror : undefined;
   }
 
-  async #list(): Promise<void> {
-    this.#watch?.abort();
-    [this.#watch, this.#version] = [undefined, undefined];
-    const { items, resourceVersion } = await listKind(this.#kube, this.#kind);
-    this.#objects = new Map(items.map((item) => [keyOf(item), item]));
-    this.#version = resourceVersion;
-    this.#follow(() => undefined);
+  async #listed(): Promise<Mirror<Item>> {
+    this.#stopWatch();
+    this.#mirror = undefined;
+    const { items, resourceVersion = '0' } = await listKind(this.#kube, this.#kind);
+    this.#mirror = new Mirror(listPath(this.#kind), items, resourceVersion, (item) => kept(item, this.#kind));
+    return this.#mirror;
   }
 
-  /** Replaces the watch. One that fails stays down until the next read. @param report called with `open` for each event, too */
-  async #follow(report: (state: 'open' | 'closed' | 'failed') => void): Promise<void> {
+  #stopWatch(): void {
     this.#watch?.abort();
+    this.#watch = undefined;
+  }
+
+  /** A watch that fails stays down until the next read, so that an idle agent does not list again and again. */
+  async #follow(mirror: Mirror<Item>): Promise<void> {
     this.#watch = new AbortController();
     const signal = AbortSignal.any([this.#signal, this.#watch.signal]);
     try {
-      while (this.#version !== undefined) {
-        const events = this.#kube.watch(listPath(this.#kind), this.#version, signal, () => report('open'));
-        for await (const { type, object } of events) {
-          signal.throwIfAborted();
-          if (type === 'ERROR') throw watchError(object);
-          if (type === 'DELETED') this.#objects.delete(keyOf(object as Item));
-          else if (type !== 'BOOKMARK')
-            this.#objects.set(keyOf(object as Item), kept(object as Item, this.#kind));
-          this.#version = (object as Item).metadata?.resourceVersion;
-          report('open');
-        }
-        report('closed');
-        await sleep(QUIET_MS, undefined, { signal });
+      for (;;) {
+        await mirror.watch(this.#kube, signal, () => this.#onWatch());
+        await sleep(PAUSE_MS, undefined, { signal });
       }
     } catch (error) {
-      if (!signal.aborted) {
-        this.#watch = undefined;
-        // After 410 Gone, the server no longer has the events since our version.
-        if (error instanceof ApiError && error.status === 410) this.#version = undefined;
-        this.#onWatch(error as Error);
-      }
+      if (signal.aborted) return;
+      this.#watch = undefined;
+      this.#onWatch(error as Error);
     }
-    report('failed');
   }
-}
-
-function keyOf({ metadata }: Item): string {
-  return `${metadata?.namespace}/${metadata?.name}`;
 }

@@ -35,8 +35,22 @@ export class MemoryKube {
     return this as unknown as Kube;
   }
 
+  get version(): number {
+    return this.#version;
+  }
+
   get now(): number {
     return Date.now();
+  }
+
+  /** Reads from this store, and sends writes no further than `intercept`. */
+  dryRun(): Kube {
+    const write = (method: string) => async (path: string, body: unknown) => {
+      if (path.endsWith('accessreviews')) return this.create(path, {});
+      this.intercept(method, `${path.replace('?dryRun=All', '')}?dryRun=All`);
+      return body;
+    };
+    return { get: (path: string) => this.get(path), create: write('POST'), patch: write('PATCH') } as Kube;
   }
 
   all<T = Stored>(plural: string): T[] {

@@ -1,9 +1,11 @@
-import { beforeEach, expect, onTestFinished, test } from 'vitest';
+import { beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { collect } from '../../client/cluster/collect.ts';
 import { Kube } from '../../client/cluster/kube.ts';
-import { WATCH_FAILURES, watchCluster } from '../../client/cluster/watch-cache.ts';
+import { Mirror } from '../../client/cluster/mirror.ts';
+import { currentObjects, WATCH_FAILURES, watchCluster } from '../../client/cluster/watch-cache.ts';
 import { metricsText } from '../../src/network/metrics-text.ts';
 import { node, pod } from '../kubernetes/objects.ts';
+import { MemoryKube } from './memory-kube.ts';
 import { served } from './served.ts';
 import { WatchServer } from './watch-server.ts';
 
@@ -72,3 +74,25 @@ test('a cluster that was restored from a backup is listed again', async () => {
   server.store.put(node('a'));
   expect(await podNames()).toEqual([]);
 });
+
+test.each([1, 200])(
+  'with %i pods, a watch that opens but delivers nothing hides no change',
+  async (count) => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    const store = new MemoryKube(...Array.from({ length: count }, (_, i) => pod(`pod-${i}`, 'a')));
+    store.watch = (_path, _from, signal) => new MemoryKube().watch('/api/v1/pods', '0', signal);
+    const stop = new AbortController();
+    onTestFinished(() => stop.abort());
+    watchCluster(store.kube, stop.signal, () => undefined);
+    const { items, resourceVersion } = await currentObjects(store.kube, 'Pod');
+    const mirror = new Mirror('/api/v1/pods', items, resourceVersion);
+    mirror.follow(store.kube, stop.signal);
+    store.put(pod('new', 'a'));
+    const read = currentObjects(store.kube, 'Pod');
+    await vi.advanceTimersByTimeAsync(5_000);
+    expect((await read).items).toHaveLength(count + 1);
+    await vi.advanceTimersByTimeAsync(150_000);
+    expect([...mirror.all]).toHaveLength(count + 1);
+  },
+);

@@ -7,7 +7,7 @@ import { RESOURCES } from '../../client/cluster/resources.ts';
 import type { Kind } from '../../src/kubernetes/input/kinds.ts';
 import { MemoryKube, type Stored } from './memory-kube.ts';
 
-/** Stands in for an API server over HTTP: pages, gzip, and watches of what `change` does. It sends no bookmarks. */
+/** Stands in for an API server over HTTP: pages, gzip, and watches of what `change` does. Only a short watch gets a bookmark. */
 export class WatchServer {
   readonly store = new MemoryKube();
   readonly requests: string[] = [];
@@ -19,7 +19,11 @@ export class WatchServer {
   readonly #watches = new Map<ServerResponse, string>();
 
   change(type: 'ADDED' | 'MODIFIED' | 'DELETED', changed: Stored): void {
-    const object = this.store.put(changed);
+    const { name, namespace } = changed.metadata ?? {};
+    const known = this.store
+      .all(RESOURCES[changed.kind as Kind].plural)
+      .find(({ metadata }) => metadata?.name === name && metadata?.namespace === namespace);
+    const object = this.store.put({ ...changed, metadata: { ...known?.metadata, ...changed.metadata } });
     if (type === 'DELETED') this.store.remove(object);
     const { plural } = RESOURCES[object.kind as Kind];
     const line = `${JSON.stringify({ type, object })}\n`;
@@ -73,6 +77,8 @@ export class WatchServer {
     for (const { plural, version, line } of this.#events)
       if (plural === watched && version > Number(query.get('resourceVersion'))) this.#write(response, line);
     this.#watches.set(response, watched);
+    const bookmark = { type: 'BOOKMARK', object: { metadata: { resourceVersion: `${this.store.version}` } } };
+    if (Number(query.get('timeoutSeconds')) < 60) this.#write(response, `${JSON.stringify(bookmark)}\n`);
     const timeout = setTimeout(() => response.end(), Number(query.get('timeoutSeconds')) * 1000);
     response.on('close', () => {
       clearTimeout(timeout);
