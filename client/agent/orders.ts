@@ -20,13 +20,14 @@ import { SuccessorsRefused } from '../execute/plan/preflight.ts';
 import type { Run } from '../execute/run.ts';
 import { headline, reportOf } from '../execute/status/report.ts';
 import { PLANS } from '../metrics/counters.ts';
+import { Failure } from '../terminal/failure.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { namesOf } from './back-off.ts';
 import type { AgentConfig } from './config.ts';
 import type { DuePlan } from './cycle.ts';
 import { holdInRun, holdOf } from './holds.ts';
 import { type LastPlan, Ledger, type Order } from './ledger.ts';
-import { preflightFailure } from './preflight.ts';
+import { checkedRun } from './preflight.ts';
 import { ClaimLost, type Service } from './service.ts';
 import { recordAgentEvent } from './status.ts';
 import { isStopped, STOPPED } from './stop-switch.ts';
@@ -163,12 +164,12 @@ export class Orders {
   async #accept(plan: unknown, state: ClusterState, config: AgentConfig): Promise<ValidatedPlan | Refusal> {
     const validated = validatePlan(plan, state, config, await this.#ledger.movedToday());
     if (typeof validated === 'string') return { why: validated };
-    const failure = await preflightFailure(this.#kube, validated.commission, state.collected, config.policy);
-    if (failure === undefined) return validated;
-    const workloads = failure instanceof SuccessorsRefused ? failure.workloads : [];
+    const checked = await checkedRun(this.#kube, validated.commission, state.collected, config.policy);
+    if (!(checked instanceof Failure)) return { ...validated, commission: checked };
+    const workloads = checked instanceof SuccessorsRefused ? checked.workloads : [];
     return {
-      why: failure.message,
-      culprits: workloads.map((workload) => ({ workload, why: failure.message })),
+      why: checked.message,
+      culprits: workloads.map((workload) => ({ workload, why: checked.message })),
     };
   }
 

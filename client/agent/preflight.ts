@@ -9,13 +9,13 @@ import { preflight } from '../execute/plan/preflight.ts';
 import { Failure } from '../terminal/failure.ts';
 import type { Policy } from './policy.ts';
 
-/** Why this agent cannot apply a plan. */
-export async function preflightFailure(
+/** The run as the dry runs allow it, or why this agent cannot apply it. */
+export async function checkedRun(
   kube: Kube,
   runSpec: Pick<RunSpec, 'slots'> & Partial<RunSpec>,
   collected: Collected,
   { adopt = false }: Policy,
-): Promise<Failure | undefined> {
+): Promise<RunSpec | Failure> {
   const whole = {
     options: {},
     prices: {},
@@ -23,17 +23,20 @@ export async function preflightFailure(
     ...runSpec,
     approval: { ...approvalOf(runSpec), adopt },
   };
-  const ungated = await (await Gatekeeper.of(kube, {})).objection(movesOf(whole.slots).map(namespaceOf));
+  const gatekeeper = await Gatekeeper.of(kube, {});
+  const ungated = await gatekeeper.objection(movesOf(whole.slots).map(namespaceOf));
   try {
-    await preflight(kube, read(collected, whole.prices, 'the cluster'), whole, ungated);
-    return undefined;
+    const state = read(collected, whole.prices, 'the cluster');
+    const { approval } = await preflight(kube, state, whole, ungated, { api: gatekeeper.api });
+    return { ...whole, approval };
   } catch (error) {
     if (error instanceof Failure) return error;
     throw error;
   }
 }
 
-/** The released form of `preflightFailure`. */
-export async function noWay(...args: Parameters<typeof preflightFailure>): Promise<string | undefined> {
-  return (await preflightFailure(...args))?.message;
+/** The released form of `checkedRun`. */
+export async function noWay(...args: Parameters<typeof checkedRun>): Promise<string | undefined> {
+  const checked = await checkedRun(...args);
+  return checked instanceof Failure ? checked.message : undefined;
 }

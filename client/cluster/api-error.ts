@@ -10,6 +10,12 @@ export function throwUnlessOutdated(error: unknown): undefined {
   if (!(error instanceof ApiError) || !error.isOutdated) throw error;
 }
 
+/** A `catch` handler for a write that a run can do without. It ignores a refusal by admission. */
+export function throwUnlessDenied(error: unknown): ApiError {
+  if (!(error instanceof ApiError) || !error.isDenied) throw error;
+  return error;
+}
+
 /** An error response of the API server, or a missing response. */
 export class ApiError extends Error {
   override name = 'ApiError';
@@ -32,7 +38,12 @@ export class ApiError extends Error {
    * `test` fails, and 404 if the object is gone.
    */
   get isOutdated(): boolean {
-    return this.status === 409 || this.status === 404 || this.status === 422;
+    return this.status === 409 || this.status === 404 || (this.status === 422 && !this.isDenied);
+  }
+
+  /** An admission webhook or policy forbids the write. With 429, it only asks for another try. */
+  get isDenied(): boolean {
+    return this.status !== 429 && /\bdenied (the )?request\b/.test(this.message);
   }
 
   /** The namespace is being deleted, and accepts no new pods or evictions. */

@@ -1,28 +1,33 @@
 import { randomBytes } from 'node:crypto';
 import { isReplicatedOnly } from '../../src/model/options/restarts.ts';
 import { counted } from '../../src/model/values/counted.ts';
+import { ObjectIndex } from '../../src/planning/object-index.ts';
+import {
+  movedUnprotected,
+  protectionWarnings,
+  unprotectedWorkloads,
+} from '../../src/planning/unprotected.ts';
 import { TERMS_FLAGS, TERMS_HELP, termsOf } from '../between/run-policy.ts';
 import { throwUnless } from '../cluster/api-error.ts';
 import type { Collected } from '../cluster/collect.ts';
 import { Kube } from '../cluster/kube.ts';
 import { readNetwork } from '../cluster/network.ts';
-import { assumedBy, pricesFrom, readFile, sayCluster, seen } from '../cluster/source.ts';
-import { isAllowed } from '../doctor/rights.ts';
+import { assumedBy, type ClusterState, pricesFrom, readFile, sayCluster, seen } from '../cluster/source.ts';
 import { oldVersion } from '../doctor/server.ts';
-import { dryRunFirstSlot, dryRunText } from '../execute/act/dry-run.ts';
+import { rejectionLines } from '../execute/act/dry-run.ts';
 import { Gatekeeper } from '../execute/act/gatekeeper.ts';
 import { endRun, idleNodes } from '../execute/end-run.ts';
 import { EXECUTION_FLAGS, EXECUTION_HELP, execute } from '../execute/executing.ts';
 import { Journal, type RunSpec, UNFINISHED_RUN } from '../execute/journal/journal.ts';
+import { NAMESPACE } from '../execute/names.ts';
 import { heldNodes } from '../execute/nodes/held-room.ts';
 import { namespaceOf } from '../execute/observe/lookup.ts';
+import { listServices } from '../execute/observe/services.ts';
 import { approvalOf, approve, movesOf } from '../execute/plan/approval.ts';
-import { groupsOf } from '../execute/plan/group.ts';
-import { driftLines, preflight } from '../execute/plan/preflight.ts';
-import type { Repaired } from '../execute/plan/repair.ts';
+import { driftLines, type Preflight, preflight } from '../execute/plan/preflight.ts';
 import { runSpecOf } from '../execute/plan/run-spec.ts';
 import { savingText } from '../execute/plan/saving.ts';
-import { difference } from '../terminal/difference.ts';
+import { type Caution, difference } from '../terminal/difference.ts';
 import { Failure } from '../terminal/failure.ts';
 import { readFlags, UsageError } from '../terminal/flags.ts';
 import { warner } from '../terminal/layout.ts';
@@ -45,6 +50,8 @@ const FLAGS = {
 /** What Karpenter forbids or will do may have changed since the plan was made. */
 const KARPENTER_WARNINGS = ['pool-budget', 'pool-frozen', 'node-replaced'];
 
+const NOT_INSTALLED = `Restow is not installed in this cluster: the namespace ${NAMESPACE} does not exist. An administrator must first run\n  kubectl restow install --user NAME`;
+
 export const apply: Command = {
   summary: 'Apply a plan, slot by slot',
   help: `kubectl restow apply PLAN [options]
@@ -53,7 +60,7 @@ PLAN is the output of \`kubectl restow plan -o json\`; - reads standard input.
 The plan is repaired as the cluster changes. Exit code 1 when the run pauses or saves less than promised.
 
   -y, --yes            skip the confirmation prompt
-  --dry-run[=server]   change nothing; with =server, the API server also checks the first slot's writes
+  --dry-run[=server]   change nothing; with =server, also check your permissions, and fail on any refused write
   --extra-moves N      moves that repairs may add (a quarter of the plan's, at least 10)
   --strict             refuse or pause instead of repairing the plan
   --prices FILE, --network FILE  the files that the plan was made with
@@ -92,23 +99,26 @@ ${EXECUTION_HELP}`,
       warner(terminal)(message);
     const ungated = await gatekeeper.objection(movesOf(plan.slots).map(namespaceOf));
     const approval = { ...approve(plan, snapshot, extraMoves), isStrict: values.strict, at: kube.now };
-    const runSpec = { ...runSpecOf(plan, snapshot, prices), network, terms, approval };
-    const repaired = await preflight(kube, cluster, runSpec, ungated);
+    const planned = { ...runSpecOf(plan, snapshot, prices), network, terms, approval };
+    const repaired = await preflight(kube, cluster, planned, ungated, {
+      api: gatekeeper.api,
+      mayShrink: true,
+      // Without an installation, missing permissions would hide the cause.
+      ignoresRights: dryRun === 'client' || !isInstalled(collected),
+    });
+    const runSpec = { ...planned, approval: repaired.approval };
     const remaining = [...repaired.slots, ...repaired.deferred];
-    terminal.out(difference(plan, remaining) + outlook(runSpec, repaired));
+    terminal.out(
+      difference(plan, remaining, await cautions(kube, cluster, repaired)) + outlook(runSpec, repaired),
+    );
     if (dryRun === 'client') return repaired.skipped.size > 0 ? 1 : 0;
     if (plan.slots.length === 0 && idleNodes(approval, terms).length === 0) return 0;
+    if (!isInstalled(collected)) throw new Failure(NOT_INSTALLED);
     if (dryRun === 'server') {
-      const objections = await dryRunFirstSlot(
-        new Kube(values, { isDryRun: true }),
-        runSpec,
-        groupsOf(repaired.slots[0]?.moves ?? [], '', collected, ungated),
-        collected,
-        ungated === undefined ? gatekeeper.api : undefined,
-        (namespace) => isAllowed(kube, { group: '', resource: 'pods', verb: 'create', namespace }),
-      );
-      terminal.out(dryRunText(objections));
-      return objections.every(({ isPassing }) => isPassing) ? 0 : 1;
+      await Journal.begin(kube.dryRun(), runSpec, { run: 'dry-run', epoch: 0, slot: 0 });
+      if (repaired.rejections.length > 0) return 1;
+      terminal.out("The API server would accept the plan's writes\n");
+      return 0;
     }
     await requireYes(
       `Apply ${counted(movesOf(remaining).length, 'moves')} to ${kube.title}?`,
@@ -132,6 +142,24 @@ ${EXECUTION_HELP}`,
   },
 };
 
+function isInstalled(collected: Collected): boolean {
+  const namespaces = collected.all('Namespace');
+  return namespaces.length === 0 || namespaces.some(({ metadata }) => metadata?.name === NAMESPACE);
+}
+
+/** How the workloads that move can lose requests. */
+async function cautions(
+  kube: Kube,
+  { snapshot, collected }: ClusterState,
+  { slots }: Preflight,
+): Promise<Caution[]> {
+  const services = await listServices(kube);
+  const typed =
+    services === 'unknown' ? [] : services.map((each) => ({ ...each, apiVersion: 'v1', kind: 'Service' }));
+  const objects = new ObjectIndex({ items: [...collected.objects.items, ...typed] });
+  return protectionWarnings(movedUnprotected(unprotectedWorkloads(snapshot, objects), { slots }));
+}
+
 function dryRunOf(positionals: readonly string[], value = 'none'): string {
   if (!['client', 'server', 'none'].includes(value))
     throw new UsageError(`--dry-run must be client, server or none, not ${value}`);
@@ -141,12 +169,17 @@ function dryRunOf(positionals: readonly string[], value = 'none'): string {
 }
 
 /** The lines of the confirmation prompt that go beyond the plan's moves. */
-function outlook(runSpec: RunSpec, repaired: Repaired): string {
+function outlook(runSpec: RunSpec, repaired: Preflight): string {
   const approval = approvalOf(runSpec);
   const { open = [], maxMoves, isStrict } = approval;
   const idle = idleNodes(approval, runSpec.terms ?? {});
   const planned = movesOf(runSpec.slots).length;
-  const lines: string[] = [];
+  const lines = rejectionLines(repaired.rejections);
+  const { nodesPerBatch = Number.POSITIVE_INFINITY } = approval;
+  if (repaired.slots.some(({ moves }) => new Set(moves.map(({ from }) => from)).size > nodesPerBatch))
+    lines.push(
+      `The plan states no pace, so pods leave ${counted(nodesPerBatch, 'nodes')} at a time (plan --nodes-per-slot)`,
+    );
   if (open.length > 0) lines.push(`Adds nodes: ${open.map(({ name }) => name).join(', ')}`);
   const held = heldNodes(approval);
   if (held.length > 0) lines.push(`Cordons until their room is free for pending pods: ${held.join(', ')}`);
@@ -163,7 +196,9 @@ function outlook(runSpec: RunSpec, repaired: Repaired): string {
     );
   if (repaired.drift.length > 0)
     lines.push(
-      'The cluster has changed since the plan was made:',
+      Object.keys(approval.ruledOut?.refused ?? {}).length > 0
+        ? 'The plan was repaired:'
+        : 'The cluster has changed since the plan was made:',
       ...driftLines(repaired),
       savingText(approval, repaired.inUse, 'expected'),
     );

@@ -12,9 +12,10 @@ import { Journal } from '../execute/journal/journal.ts';
 import { isSweeperAlive, sweptNamespaces } from '../execute/journal/sweeper-lease.ts';
 import { NAMESPACE } from '../execute/names.ts';
 import { hasPolicies } from '../install/apply.ts';
+import { tryMoves } from './refused-writes.ts';
 import { deniedRights, isAllowed, type Right } from './rights.ts';
 import type { Server } from './server.ts';
-import type { ConfiguredWebhook, Webhook } from './webhooks.ts';
+import { type ConfiguredWebhook, deadWebhooks, type Webhook } from './webhooks.ts';
 
 /** Reads whatever the user has permission for, and makes no request that would be forbidden. */
 export async function examine(
@@ -46,7 +47,13 @@ export async function examine(
     run: may('get', 'configmaps') ? (await Journal.read(kube))?.progress.run : undefined,
     webhooks: cluster && mayDiagnose(denied) ? await webhooksOf(kube, cluster) : undefined,
   };
-  return { server, cluster };
+  // Missing permissions and dead webhooks have findings of their own.
+  const mayWrite =
+    isInstalled &&
+    !denied.some(({ role }) => /executor|adopter|keeper/.test(role)) &&
+    deadWebhooks(server.webhooks ?? []).length === 0;
+  const rejections = cluster && mayWrite ? await tryMoves(kube, cluster, server.isSweeperAlive) : undefined;
+  return { server: { ...server, rejections }, cluster };
 }
 
 function mayDiagnose(denied: readonly Right[]): boolean {

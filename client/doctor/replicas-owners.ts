@@ -12,7 +12,7 @@ const ABOUT: Readonly<Record<ReplicasOwner['code'], Pick<Finding, 'severity' | '
   autoscaler: {
     severity: 'info',
     reason: `sets the replica count: ${ADOPTED}`,
-    remedy: 'Run `apply --dry-run=server` to check that admission treats replacement pods like the originals',
+    remedy: 'No action needed. `apply` checks that admission treats replacement pods like the originals',
   },
   applier: {
     severity: 'info',

@@ -1,5 +1,7 @@
+import type { Rejection } from '../execute/act/dry-run.ts';
 import { NAMESPACE, POLICY } from '../execute/names.ts';
 import type { Finding } from './finding.ts';
+import { refusedWrites } from './refused-writes.ts';
 import { missingRights, type Right } from './rights.ts';
 import { type ConfiguredWebhook, deadWebhooks } from './webhooks.ts';
 
@@ -16,6 +18,8 @@ export interface Server {
   readonly run: string | undefined;
   /** The webhooks that intercept a run's writes. */
   readonly webhooks: readonly ConfiguredWebhook[] | undefined;
+  /** What dry runs of a move of each workload have shown. */
+  readonly rejections?: readonly Rejection[] | undefined;
 }
 
 /** Problems that do not depend on the workloads. */
@@ -28,6 +32,7 @@ export function findingsOfServer(server: Server): Finding[] {
     ...withoutSweeper(server),
     ...unfinishedRun(server),
     ...deadWebhooks(server.webhooks ?? []),
+    ...refusedWrites(server.rejections ?? []),
   ];
 }
 

@@ -16,6 +16,7 @@ import { failedReplacements } from './observe/copies.ts';
 import { isLive } from './observe/pods.ts';
 import { approvalOf, movesOf } from './plan/approval.ts';
 import { nodeEvents, recordEvents, workloadEvents } from './status/events.ts';
+import { awaitBalancers } from './wait/balancers.ts';
 import { awaitTermination } from './wait/termination.ts';
 import { awaitDetachment } from './wait/volumes.ts';
 
@@ -43,7 +44,7 @@ export async function moveBatch(
       await reconcileGroups(batch, groups, 'arrive', timeouts);
       // A fast workload's target may have failed while a slow one was starting.
       const [live, nodes] = [[...batch.pods.all].filter(isLive), [...batch.nodes.all]];
-      for (const group of groups) assertReplacements(group, live, nodes);
+      for (const group of groups) assertReplacements(group, live, nodes, batch.autoscalers);
       await journal.write({ stage: 'leave' });
     }
     await whileSteering(batch, groups, 'leave', () => reconcileGroups(batch, groups, 'leave', timeouts));
@@ -58,6 +59,7 @@ export async function moveBatch(
   const isSlotDone = movesDone >= journal.runSpec.slots[slot].moves.length;
   const emptied = isSlotDone ? journal.runSpec.slots[slot].emptied : [];
   await disarmGate();
+  await awaitBalancers(batch, groups);
   await awaitTermination(batch, groups, emptied);
   await awaitDetachment(batch, emptied);
   await journal.write({

@@ -6,6 +6,7 @@
 import type { Deployment } from 'kubernetes-types/apps/v1';
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import type { VolumeAttachment } from 'kubernetes-types/storage/v1';
+import type { VerticalAutoscalers } from '../../src/kubernetes/admission/vpa.ts';
 import type { Kube } from '../cluster/kube.ts';
 import type { Mirror } from '../cluster/mirror.ts';
 import type { Gatekeeper } from './act/gatekeeper.ts';
@@ -52,6 +53,7 @@ export interface BatchContext {
   readonly sentAway: Set<string>;
   /** Nominated nodes by pod uid. */
   readonly steered: Map<string, string>;
+  readonly autoscalers?: VerticalAutoscalers | undefined;
   readonly proxyDelay?: ProxyDelay;
   /** Pin reasons that the plan lifted with `--unpin`. */
   readonly unpin?: readonly string[] | undefined;

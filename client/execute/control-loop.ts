@@ -17,15 +17,7 @@ import { assertReplacements, guardRemovals } from './guard/removal.ts';
 import { copiesOf } from './observe/copies.ts';
 import { nodeNamed, outageOfNamed, unfitReason } from './observe/nodes.ts';
 import { podsOfDeployment } from './observe/owners.ts';
-import {
-  fatalReason,
-  isInGracePeriod,
-  isLive,
-  isReady,
-  nameOf,
-  rejectionOf,
-  unschedulable,
-} from './observe/pods.ts';
+import { isInGracePeriod, isLive, isReady, nameOf, rejectionOf, unschedulable } from './observe/pods.ts';
 import { Stall } from './observe/stall.ts';
 import { Watcher } from './observe/watcher.ts';
 import { type Group, podMovesOf } from './plan/group.ts';
@@ -138,11 +130,11 @@ async function converge(
 ): Promise<Observed | undefined> {
   let lastStepAt = performance.now();
   const stall = new Stall(batch, group, stage);
-  // minReadySeconds and grace periods do not count against the timeouts.
+  // minReadySeconds, load balancers and grace periods do not count against the timeouts.
   const minReady = (group.minReadySeconds ?? 0) * 1000;
   const totalTimeout =
     (podMovesOf(group).length + 1) * (Math.max(timeouts.ready, timeouts.eviction) + minReady);
-  let lastGracePeriodAt = lastStepAt;
+  let lastExcusedAt = lastStepAt;
   while (!signal.aborted) {
     const changed = watcher.next(RESYNC_MS);
     await watcher.refresh();
@@ -158,16 +150,22 @@ async function converge(
     const outcomes = await perform(batch, group, stage, observed, steps, watcher);
     const now = performance.now();
     if (outcomes.includes('made')) lastStepAt = now;
-    if (podMovesOf(group).some(({ uid }) => isInGracePeriod(batch.pods.get(uid) ?? {}, batch.kube.now)))
-      lastGracePeriodAt = now;
+    if (isExcused(batch, group)) lastExcusedAt = now;
     const refusal = outcomes.find((outcome) => outcome instanceof ApiError);
     await stall.ask(lastStepAt, observed, watcher.deployment, refusal);
     const stepTimeout = refusal ? timeouts.eviction : timeouts.ready + minReady;
-    if (now - Math.max(lastStepAt, lastGracePeriodAt) > stepTimeout || now - lastGracePeriodAt > totalTimeout)
+    if (now - Math.max(lastStepAt, lastExcusedAt) > stepTimeout || now - lastExcusedAt > totalTimeout)
       throw new Stuck(`${group.title}: ${TIMEOUT_MESSAGES[stage]}${stall.reason}`);
     if (!outcomes.includes('made')) await changed;
   }
   return undefined;
+}
+
+function isExcused({ pods, kube, proxyDelay }: BatchContext, group: Group): boolean {
+  return (
+    proxyDelay?.awaitsBalancer(group) === true ||
+    podMovesOf(group).some(({ uid }) => isInGracePeriod(pods.get(uid) ?? {}, kube.now))
+  );
 }
 
 const TIMEOUT_MESSAGES: Readonly<Record<Stage, string>> = {
@@ -273,7 +271,7 @@ function assertProgress(
   const copies = copiesOf(group, live);
   for (const { id, to } of podMovesOf(group)) {
     const pod = copies.get(id) ?? {};
-    const why = fatalReason(pod);
+    const why = watcher.startFailure(pod);
     if (why !== undefined && !isReady(pod))
       throw new Stuck(`${nameOf(pod)} failed to start on ${to}: ${why}`);
     const node = pod.spec?.nodeName ?? to;
@@ -282,7 +280,7 @@ function assertProgress(
       throw placementError(batch, to, `${nameOf(pod)} is on ${node}, not on ${to}, which ${outage}`);
     }
   }
-  assertReplacements(group, live, [...batch.nodes.all]);
+  assertReplacements(group, live, [...batch.nodes.all], batch.autoscalers);
 }
 
 function longPending(pods: readonly Pod[], now: number): Pod | undefined {

@@ -10,6 +10,7 @@ import type { RunContext, Timeouts } from './context.ts';
 import { Journal } from './journal/journal.ts';
 import { Interrupted, Lease, LeaseLost } from './journal/lease.ts';
 import { Paused } from './journal/paused.ts';
+import { cordonedBy } from './nodes/cordon.ts';
 import { DRAIN_TIMEOUT_S } from './reconcile.ts';
 import { Run } from './run.ts';
 import { withOutageRetries } from './wait/api-outage.ts';
@@ -98,9 +99,10 @@ export async function execute(
     return shortfall === undefined ? 0 : 1;
   } catch (error) {
     if (error instanceof LeaseLost) throw new Failure(error.message);
-    if (!(error instanceof Paused || error instanceof Interrupted)) throw error;
-    const advice = values.hold ? '' : '\nNext: kubectl restow resume, rollback or abort';
-    terminal.say(`${colour('yellow', 'Paused')}: ${error.message}${advice}`);
+    const isPaused = error instanceof Paused || error instanceof Interrupted;
+    if (isPaused) terminal.say(`${colour('yellow', 'Paused')}: ${error.message}`);
+    if (journal?.isEnded === false) await sayWhatRemains(kube, journal, terminal, values.hold === undefined);
+    if (!isPaused) throw error;
     return 1;
   } finally {
     for (const signal of SIGNALS) process.off(signal, interrupt);
@@ -108,6 +110,18 @@ export async function execute(
     journal ??= await Journal.read(kube).catch(() => undefined);
     await lease.release(journal === undefined || journal.isEnded);
   }
+}
+
+/** After a pause or an error, the run still exists, and so do its cordons. */
+async function sayWhatRemains(
+  kube: Kube,
+  { progress }: Journal,
+  { say }: Terminal,
+  isAttended: boolean,
+): Promise<void> {
+  const cordoned = await cordonedBy(kube, progress.run).catch(() => []);
+  if (cordoned.length > 0) say(`Cordoned until the run ends: ${cordoned.join(', ')}`);
+  if (isAttended) say('Next: kubectl restow resume, rollback or abort');
 }
 
 /** The journal of the cluster's run. @throws Failure when there is none */

@@ -1,6 +1,7 @@
 import { listAll } from '../cluster/resources.ts';
 import { deleteAllBindings } from './act/gate.ts';
 import type { RunContext } from './context.ts';
+import { EMPTIED } from './names.ts';
 import { CommandLog } from './nodes/command-log.ts';
 import { cordonedBy, uncordon } from './nodes/cordon.ts';
 import { markEmptied } from './nodes/emptied.ts';
@@ -14,7 +15,10 @@ import { approvalOf } from './plan/approval.ts';
  * @param emptied the nodes that stay cordoned; by default those of the run that are empty
  * @returns the nodes that stay cordoned
  */
-export async function finish({ kube, journal }: RunContext, emptied?: readonly string[]): Promise<string[]> {
+export async function finish(
+  { kube, journal, say }: RunContext,
+  emptied?: readonly string[],
+): Promise<string[]> {
   const { run, unmarked = [], claims = '', openClaims = '' } = journal.progress;
   const cordoned = await cordonedBy(kube, run);
   const pods = Map.groupBy(emptied ? [] : await listAll(kube, 'Pod'), ({ spec }) => spec?.nodeName);
@@ -26,7 +30,12 @@ export async function finish({ kube, journal }: RunContext, emptied?: readonly s
   if (staying.some((name) => !unmarked.includes(name)))
     await journal.write({ unmarked: [...new Set([...unmarked, ...staying])] });
   // Nodes that a removal command has seen may be shutting down.
-  if (journal.runSpec.approval?.byAgent && claims === '') await markEmptied(kube, staying);
+  const unlabelled =
+    journal.runSpec.approval?.byAgent && claims === '' ? await markEmptied(kube, staying) : [];
+  if (unlabelled.length > 0)
+    say(
+      `Warning: admission refuses the label ${EMPTIED}, so these stay cordoned even for Pending pods: ${unlabelled.join(', ')}`,
+    );
   await uncordon(kube, run, staying, 'stay');
   await uncordon(
     kube,

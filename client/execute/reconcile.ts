@@ -33,9 +33,9 @@ export interface Batch {
 
 /** Brings the journal's plan in line with the cluster before each batch. */
 export class Reconciler {
-  /** Facts learned from failed batches. See `contested` and `refused` in `Capabilities`. */
-  readonly contested = new Set<string | undefined>();
-  readonly refused = new Map<string, string>();
+  /** Facts learned from dry runs and failed batches. See `contested` and `refused` in `Capabilities`. */
+  readonly contested: Set<string | undefined>;
+  readonly refused: Map<string, string>;
   readonly #context: RunContext;
   #services: Services | undefined;
   #waitedMs = 0;
@@ -43,6 +43,9 @@ export class Reconciler {
 
   constructor(context: RunContext) {
     this.#context = context;
+    const { contested = [], refused = {} } = context.journal.runSpec.approval?.ruledOut ?? {};
+    this.contested = new Set(contested);
+    this.refused = new Map(Object.entries(refused));
   }
 
   /**
@@ -56,7 +59,7 @@ export class Reconciler {
     const { runSpec, progress } = journal;
     const approval = approvalOf(runSpec);
     const namespaces = [...new Set(movesOf(runSpec.slots).map(namespaceOf))];
-    const ungated = await gatekeeper.objection(namespaces);
+    const ungated = approval.ruledOut?.ungated ?? (await gatekeeper.objection(namespaces));
     const collected = await awaitWithdrawnCopies(this.#context, known?.isFresh ? known : await collect(kube));
     const state = read(collected, runSpec.prices, 'the cluster');
     this.#services ??= await listServices(kube);
@@ -75,7 +78,10 @@ export class Reconciler {
         `the plan no longer fits the cluster, and --strict forbids repairs: ${repaired.drift[0]}`,
       );
     const conflict = ungated === undefined ? undefined : evictionsConflict(state.snapshot);
-    const batches = batchesOf(repaired.slots[0]?.moves ?? [], collected, approval.batchSize, conflict);
+    const batches = batchesOf(repaired.slots[0]?.moves ?? [], collected, approval.batchSize, conflict, {
+      sources: approval.nodesPerBatch,
+      services: this.#services,
+    });
     await this.#record(repaired, batches.flat(), state.snapshot);
     const isCordoned = (name: string) => nodeNamed(collected.all('Node'), name)?.spec?.unschedulable;
     // The run's cordons must not keep other pods Pending.

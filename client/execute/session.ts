@@ -7,6 +7,7 @@ import { releaseStranded } from './act/release-gated.ts';
 import type { BatchContext, RunContext } from './context.ts';
 import { surgeOf, surgePatch } from './decide/scale/surge-mark.ts';
 import { Stuck } from './errors.ts';
+import { listAutoscalers } from './guard/admission-loss.ts';
 import { ProxyDelay } from './guard/proxy-delay.ts';
 import type { UnderWay } from './journal/journal.ts';
 import type { Group } from './plan/group.ts';
@@ -35,7 +36,8 @@ export async function withSession(
     run,
     say,
     attachments,
-    proxyDelay: new ProxyDelay(kube),
+    autoscalers: await listAutoscalers(kube),
+    proxyDelay: new ProxyDelay(kube, say),
     unpin: journal.runSpec.prices.unpin,
     ...state,
   };

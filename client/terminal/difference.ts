@@ -2,17 +2,22 @@ import { billOf } from '../../src/model/bill/statement.ts';
 import { isReplicatedOnly, type RestartOptions } from '../../src/model/options/restarts.ts';
 import type { Move, Plan } from '../../src/model/plan.ts';
 import { disruption, perMonth } from '../../src/planning/report/wording.ts';
+import { ofMoved } from '../../src/planning/unprotected.ts';
+import { condensed } from './layout.ts';
 import { textTable } from './text-table.ts';
 
 type Slot = { readonly moves: readonly Move[] };
+export type Caution = { readonly code: string; readonly subject: string; readonly message: string };
 
 /**
  * Describes a plan's changes: which pods move, which nodes are emptied, and the saving.
  * @param remaining the plan's slots as repaired for the current cluster
+ * @param cautions come before the plan's warnings
  */
 export function difference(
-  { slots, cost, bill, warnings, options }: Plan,
+  { slots, cost, bill, warnings, options, placement }: Plan,
   remaining: readonly Slot[] = slots,
+  cautions: readonly Caution[] = [],
 ): string {
   const moves = netMoves(remaining.flatMap((slot) => slot.moves));
   if (moves.length === 0) return 'No pods move\n';
@@ -37,8 +42,19 @@ export function difference(
     `Disruption: ${disruptionOf(remaining, options)}`,
     emptied.length === 0 ? 'Empties no nodes' : `Empties: ${emptied.join(', ')}`,
     `Saves ${saved} ${currency} per hour${warnings.some(({ code }) => code === 'no-price') ? '' : ` (${savedPercent} %)`}, ${perMonth(saved)} ${currency} per month`,
-    ...warnings.map(({ message }) => `Warning: ${message}`),
+    ...condensed(cautions).map((text) => `Caution: ${text}`),
+    ...condensed(byMeaning(ofMoved(warnings, { placement, slots: remaining }))).map(
+      (text) => `Warning: ${text}`,
+    ),
   ].join('\n')}\n`;
+}
+
+/** A plan gives all warnings of the conversion one code. Their sentences tell them apart. */
+function byMeaning(warnings: readonly Caution[]): Caution[] {
+  return warnings.map((each) => {
+    const [, subject = each.subject, meaning = each.message] = /^(.*?): (.*)/s.exec(each.message) ?? [];
+    return each.code === 'conversion' ? { ...each, subject, code: meaning } : each;
+  });
 }
 
 export function disruptionOf(slots: readonly Slot[], options: RestartOptions = {}): string {

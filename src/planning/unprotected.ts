@@ -3,9 +3,12 @@ import { type JsonRecord, recordAt, recordsIn } from '../input/record.ts';
 import { BALANCER_TYPE, TARGET_TYPES } from '../kubernetes/input/add-ons.ts';
 import { GRACEFUL_SHUTDOWN } from '../kubernetes/pins/annotations.ts';
 import { PROTECTIONS, type Protection, type UnprotectedWorkload } from '../model/cluster-facts.ts';
-import type { Plan } from '../model/plan.ts';
+import type { Move, Plan } from '../model/plan.ts';
 import { refKey, type Snapshot, workloadKey } from '../model/snapshot.ts';
 import type { ObjectIndex } from './object-index.ts';
+import { ownerKey } from './rebind.ts';
+
+type Moves = { readonly slots: readonly { readonly moves: readonly Move[] }[] };
 
 /**
  * How long a load balancer may take to use a new pod, by the protection that would cover the wait. AWS registers an IP
@@ -143,10 +146,20 @@ export function byProtection(unprotected: readonly UnprotectedWorkload[]): [Prot
 /** The unprotected workloads that a plan moves. */
 export function movedUnprotected(
   unprotected: readonly UnprotectedWorkload[] = [],
-  { slots }: Pick<Plan, 'slots'>,
+  { slots }: Moves,
 ): UnprotectedWorkload[] {
   const moved = new Set(slots.flatMap(({ moves }) => moves.map(({ workload }) => refKey(workload))));
   return unprotected.filter(({ workload }) => moved.has(refKey(workload)));
+}
+
+/** Drops the warnings about workloads that a plan leaves alone. A subject may begin with the workload's kind. */
+export function ofMoved<Warning extends { readonly subject: string }>(
+  warnings: readonly Warning[],
+  { placement = [], slots }: Moves & { readonly placement?: Plan['placement'] },
+): Warning[] {
+  const moved = new Set(slots.flatMap(({ moves }) => moves.map(({ workload }) => ownerKey(workload))));
+  const staying = new Set(placement.map(({ workload }) => ownerKey(workload))).difference(moved);
+  return warnings.filter(({ subject }) => !staying.has(ownerKey(subject.replace(/^\w+ /, ''))));
 }
 
 /** One warning for each workload and protection. */

@@ -30,3 +30,23 @@ Saves 0.5 EUR per hour (25 %), 365.00 EUR per month
 `);
   expect(difference({ ...plan, slots: [] } as unknown as Plan)).toBe('No pods move\n');
 });
+
+test('lost requests come first, and other warnings only for workloads that move, grouped', () => {
+  const warning = (subject: string) => ({
+    code: 'conversion',
+    subject,
+    message: `${subject}: It loses data.`,
+  });
+  const plan = {
+    slots: [
+      { moves: [move('a', 'n1', 'n2'), { ...move('b', 'n1', 'n2'), workload: 'shop/api' }], emptied: [] },
+    ],
+    cost: { saved: '1', savedPercent: '1', currency: 'EUR' },
+    placement: ['shop/web', 'shop/api', 'shop/db'].map((workload) => ({ workload })),
+    warnings: ['shop/api', 'StatefulSet shop/db', 'shop/web'].map(warning),
+  } as unknown as Plan;
+  const cautions = [{ code: 'no-prestop-hook', subject: 'shop/web', message: 'shop/web: No hook.' }];
+  expect(difference(plan, plan.slots, cautions)).toMatch(
+    /month\nCaution: shop\/web: No hook.\nWarning: shop\/api, shop\/web: It loses data.\n$/,
+  );
+});

@@ -15,6 +15,7 @@ import { GUARD } from './busy/guard.ts';
 import { KUBELET } from './busy/kubelet.ts';
 import { NEW_NODES, testKarpenter } from './busy/new-nodes.ts';
 import { OWNERS, OWNERS_CLUSTER } from './busy/owners.ts';
+import { platforms } from './busy/platforms.ts';
 import { RESUME } from './busy/resume.ts';
 import { roomScenarios } from './busy/room.ts';
 import { playScenarios } from './busy/scenario.ts';
@@ -31,7 +32,7 @@ import { testKubectl } from './runs/kubectl.ts';
 import { testTrouble } from './runs/trouble/all.ts';
 import { testWays } from './runs/ways.ts';
 import { testScheduler } from './scheduler/scheduler.ts';
-import { startCluster } from './start.ts';
+import { startCluster, WITHOUT_POLICIES } from './start.ts';
 
 const { values } = readFlags(process.argv.slice(2), {
   seed: { type: 'string', default: '1' },
@@ -55,7 +56,7 @@ const PARTS = new Map<string, () => Promise<void>>([
   ['churn', () => testChurn(cases, seed + 2, Number(values.churn ?? (isFull ? 50 : 3)), widthOf('churn'))],
   [
     'evict-kills',
-    () => testEvictionKills(cases, seed, isFull ? 1 : Number(values.kills) / 100, widthOf('evict-kills')),
+    () => testEvictionKills(cases, seed, isFull ? 1 : Number(values.kills) / 200, widthOf('evict-kills')),
   ],
   [
     'evict-churn',
@@ -66,6 +67,8 @@ const PARTS = new Map<string, () => Promise<void>>([
   ['reserve', () => playScenarios(cases, dayAfter(seed), isFull)],
   ['waits', () => playScenarios(cases, WAITS, isFull)],
   ['resume', () => playScenarios(cases, [...RESUME, ...KUBELET], isFull)],
+  ['platforms', () => playScenarios(cases, platforms('1.34'), isFull, WITHOUT_POLICIES)],
+  ['platforms-gated', () => playScenarios(cases, platforms('1.36'), isFull)],
   ['unattended', () => testUnattended(cases)],
   ['trouble', () => testTrouble(cases, isFull)],
   ['example', () => testExample(cases, seed)],
@@ -99,7 +102,7 @@ async function facts(): Promise<void> {
 }
 
 /** These run with `--full`, or by name. */
-const SLOW = ['evict-kills', 'evict-churn', 'karpenter'];
+const SLOW = ['evict-churn', 'karpenter'];
 const open = values.only?.split(',') ?? [...PARTS.keys()].filter((name) => isFull || !SLOW.includes(name));
 const unknown = open.find((name) => !PARTS.has(name));
 if (unknown !== undefined)

@@ -7,7 +7,7 @@ import type { BatchContext } from '../context.ts';
 import { surgePatch } from '../decide/scale/surge-mark.ts';
 import type { Step } from '../decide/step.ts';
 import { GATE } from '../names.ts';
-import { DELETION_COST, LOWEST_COST, podPath, uidOf } from '../observe/pods.ts';
+import { DELETION_COST, isStandIn, LOWEST_COST, podPath, uidOf } from '../observe/pods.ts';
 import type { Group, PodMove } from '../plan/group.ts';
 import { hashLabelOf } from '../plan/group.ts';
 import { annotate, annotationPath } from './annotate.ts';
@@ -88,11 +88,27 @@ async function steer({ kube, pods }: BatchContext, pod: Pod, { id, to }: PodMove
   pods.put(await kube.patch(podPath(pod), [...withoutGate(pod), ...annotate(pod.metadata, MOVE, id)]));
 }
 
-/** The patch that removes our scheduling gate. It tests the gate's position, so a second removal is refused. */
+/**
+ * The patch that removes our scheduling gate, and a copy's stand-in controller. It tests the gate's position, so a
+ * second removal is refused.
+ */
 export function withoutGate(pod: Pod): PatchOperation[] {
   const { schedulingGates = [] } = (pod.spec ?? {}) as { schedulingGates?: { name: string }[] };
   const path = `/spec/schedulingGates/${schedulingGates.findIndex(({ name }) => name === GATE)}`;
-  return [...sameUid(pod), { op: 'test', path: `${path}/name`, value: GATE }, { op: 'remove', path }];
+  const standIn = (pod.metadata?.ownerReferences ?? []).flatMap((owner, i): PatchOperation[] =>
+    isStandIn(pod, owner)
+      ? [
+          { op: 'test', path: `/metadata/ownerReferences/${i}/uid`, value: owner.uid },
+          { op: 'remove', path: `/metadata/ownerReferences/${i}` },
+        ]
+      : [],
+  );
+  return [
+    ...sameUid(pod),
+    { op: 'test', path: `${path}/name`, value: GATE },
+    { op: 'remove', path },
+    ...standIn,
+  ];
 }
 
 function sameUid(pod: Pod): PatchOperation[] {

@@ -6,30 +6,45 @@ import { objectPath } from '../../cluster/resources.ts';
 import type { BatchContext } from '../context.ts';
 import { copyCandidates, differingFields, readsLabel, replicaOf } from '../decide/adopt/copy.ts';
 import { Irreplaceable } from '../errors.ts';
-import { moveOf, nameOf } from '../observe/pods.ts';
+import { admissionLoss } from '../guard/admission-loss.ts';
+import { controllerOf, moveOf, nameOf } from '../observe/pods.ts';
 import { type Group, hashLabelOf, type PodMove } from '../plan/group.ts';
 
 /**
- * Creates a copy of a pod, for its ReplicaSet to adopt later. A dry run shows how admission webhooks change
- * the ReplicaSet's own pods, and the copy must come out the same. Its name is derived from the move, so a
- * second attempt gets a 409.
+ * Creates a copy of a pod, for its ReplicaSet to adopt later. Its name is derived from the move, so a second attempt
+ * gets a 409.
  * @param earlierCopies the number of earlier copies for this move
  * @throws Irreplaceable when no equal copy can be made
  */
 export async function createCopy(
-  { kube, pods }: Pick<BatchContext, 'kube' | 'pods'>,
+  batch: Pick<BatchContext, 'kube' | 'pods' | 'autoscalers'>,
   group: Group,
   podMove: PodMove,
   earlierCopies = 0,
 ): Promise<void> {
+  const { kube, pods } = batch;
+  const name = copyName(group, podMove, earlierCopies, pods.all);
+  const original =
+    pods.get(podMove.uid) ?? [...pods.all].find((pod) => controllerOf(pod)?.uid === group.controller.uid);
+  const copy = await admissibleCopy(batch, group, { name, moveId: podMove.id, original });
+  pods.put(await kube.create(`/api/v1/namespaces/${group.namespace}/pods`, copy));
+}
+
+/**
+ * Finds the pod to submit, by dry runs alone. One shows how admission changes the ReplicaSet's own pods. The copy must
+ * come out the same, and lose nothing against the running original.
+ * @throws Irreplaceable when there is none
+ */
+export async function admissibleCopy(
+  { kube, autoscalers }: Pick<BatchContext, 'kube' | 'autoscalers'>,
+  group: Group,
+  { name, moveId, original }: { name: string; moveId: string; original: Pod | undefined },
+): Promise<Pod> {
   const { namespace, controller } = group;
-  const path = `/api/v1/namespaces/${namespace}/pods`;
-  const admit = (pod: Pod) => kube.create<Pod>(`${path}?dryRun=All`, pod);
+  const admit = (pod: Pod) => kube.create<Pod>(`/api/v1/namespaces/${namespace}/pods?dryRun=All`, pod);
   const replicaSet = await kube.get<ReplicaSet>(objectPath('ReplicaSet', namespace, controller.name));
-  const requested = replicaOf(replicaSet, copyName(group, podMove, earlierCopies, pods.all), podMove.id);
+  const requested = replicaOf(replicaSet, name, moveId, original);
   const reference = await admit(requested);
-  // With the other methods the controller creates the real pod. Only `apply --dry-run=server` gets here.
-  if (group.way !== 'adopt') return;
   const label = hashLabelOf(group);
   if (readsLabel(reference, label))
     throw new Irreplaceable(
@@ -37,7 +52,7 @@ export async function createCopy(
       `its containers read the label ${label}, which a replacement pod lacks when it starts`,
     );
   let why = '';
-  for (const candidate of copyCandidates(requested, reference, label)) {
+  for (const candidate of copyCandidates(requested, reference, label, controllerOf(replicaSet))) {
     const admitted = await admit(candidate).catch(rejectionMessage);
     let fields = typeof admitted === 'string' ? [admitted] : differingFields(reference, admitted, label);
     if (fields.length > 0) {
@@ -45,8 +60,12 @@ export async function createCopy(
       const volatile = differingFields(reference, await admit(requested), label);
       fields = fields.filter((field) => !volatile.includes(field));
     }
-    if (fields.length === 0) return pods.put(await kube.create(path, candidate));
-    why = fields.slice(0, 3).join(', ');
+    if (fields.length === 0 && typeof admitted !== 'string') {
+      const loss = original && admissionLoss(group, original, admitted, autoscalers);
+      if (loss !== undefined) throw new Irreplaceable(group, loss);
+      return candidate;
+    }
+    why ||= fields.slice(0, 3).join(', ');
   }
   throw new Irreplaceable(
     group,

@@ -1,94 +1,202 @@
-/** Implements `apply --dry-run=server`. */
+/** Finds out what a cluster's admission and permissions allow, by sending a run's writes as dry runs. */
 import type { Pod } from 'kubernetes-types/core/v1';
+import type { VerticalAutoscalers } from '../../../src/kubernetes/admission/vpa.ts';
+import type { Move } from '../../../src/model/plan.ts';
 import { ApiError } from '../../cluster/api-error.ts';
 import type { Collected } from '../../cluster/collect.ts';
 import type { Kube } from '../../cluster/kube.ts';
-import { Mirror } from '../../cluster/mirror.ts';
 import { objectPath } from '../../cluster/resources.ts';
 import { surgePatch } from '../decide/scale/surge-mark.ts';
 import { Stuck } from '../errors.ts';
-import { Journal, type RunSpec } from '../journal/journal.ts';
+import { listAutoscalers } from '../guard/admission-loss.ts';
+import { successorRefusal } from '../guard/successor.ts';
 import { cordon } from '../nodes/cordon.ts';
-import { uidOf } from '../observe/pods.ts';
-import type { Group } from '../plan/group.ts';
-import { evict } from './act.ts';
-import { createCopy } from './create-copy.ts';
+import { setTaint } from '../nodes/steering-taint.ts';
+import { ownersOf, podKey, podsByName } from '../observe/lookup.ts';
+import { podPath } from '../observe/pods.ts';
+import type { RuledOut } from '../plan/approval.ts';
+import { type Capabilities, obstacleOf } from '../plan/capabilities.ts';
+import { type Group, groupFor, needsGate, type PodMove } from '../plan/group.ts';
+import { deletionCostPatch, evict } from './act.ts';
+import { admissibleCopy, copyName } from './create-copy.ts';
 import { Gate } from './gate.ts';
 
 /** A write that the API server refused in a dry run. */
 export interface Rejection {
   readonly what: string;
   readonly why: string;
-  /** Whether the refusal is temporary: a disruption budget allows the eviction once the replacements are Ready. */
-  readonly isPassing: boolean;
+  /** What a run does in its place. Without one, the workload stays. */
+  readonly instead?: string;
 }
+
+interface Options extends Pick<Capabilities, 'ungated' | 'adopt' | 'services'> {
+  /** The API path of admission policies. */
+  readonly api?: string | undefined;
+  readonly ignoresRights?: boolean | undefined;
+}
+
+type Write = readonly [what: string, write: () => Promise<unknown>, controller?: string];
 
 const RUN = 'dry-run';
+const AT_ONCE = 8;
+const MAX_LINES = 20;
+const NO_RIGHT = /cannot \w+ resource/;
 
-/**
- * Sends the first slot's writes as dry runs, which tests permissions, webhooks, quotas and disruption budgets.
- * @param kube a client that makes only dry runs
- * @param api the API path of admission policies, if pods are to be gated
- * @param mayMakePods whether the caller may create pods in a namespace, which only adoption requires
- */
-export async function dryRunFirstSlot(
-  kube: Kube,
-  runSpec: RunSpec,
-  groups: readonly Group[],
-  collected: Collected,
-  api: string | undefined,
-  mayMakePods: (namespace: string) => Promise<boolean>,
-): Promise<Rejection[]> {
-  const byUid = new Map(collected.all('Pod').map((pod) => [uidOf(pod), pod]));
-  const deployments = new Map(collected.all('Deployment').map((each) => [each.metadata?.uid, each]));
-  const rejections: Rejection[] = [];
-  const attempt = async (what: string, write: () => Promise<unknown>, mayPassLater = false) => {
-    try {
-      await write();
-    } catch (error) {
-      if (error instanceof Stuck) return void rejections.push({ what, why: error.message, isPassing: false });
-      if (!(error instanceof ApiError)) throw error;
-      const why = [error.message, ...error.causes].join(' ');
-      rejections.push({ what, why, isPassing: mayPassLater && error.status === 429 });
-    }
-  };
-  await attempt('write the journal', () => Journal.begin(kube, runSpec, { run: RUN, epoch: 0, slot: 0 }));
-  for (const node of runSpec.slots[0]?.emptied ?? [])
-    await attempt(`cordon ${node}`, () => cordon(kube, RUN, [node]));
-  if (api !== undefined) await attempt('gate new pods', () => new Gate(kube, api, RUN, groups).bind());
-  for (const group of groups) {
-    const { way: method, title, namespace, errands: podMoves } = group;
-    const deployment = deployments.get(group.deployment);
-    if (method === 'scale' && deployment !== undefined) {
-      const path = objectPath('Deployment', namespace, deployment.metadata?.name ?? '');
-      const patch = surgePatch(deployment, { run: RUN, epoch: 0, extra: podMoves.length });
-      await attempt(`scale ${title}`, () => kube.patch(path, patch));
-    }
-    // The ReplicaSet creates the gated pods, but a pod that we submit meets the same webhooks and quotas.
-    if (method === 'adopt' || (method === 'scale' && (await mayMakePods(namespace))))
-      await attempt(`create a replacement pod for ${title}`, () =>
-        createCopy({ kube, pods: new Mirror<Pod>('', [], '0') }, group, podMoves[0]),
-      );
-    for (const { uid, name } of method === 'adopt' ? [] : podMoves) {
-      const pod = byUid.get(uid);
-      if (pod !== undefined)
-        await attempt(`evict ${namespace}/${name}`, () => evict(kube, pod), method === 'scale');
-    }
+/** Tries each workload's way of moving, and then the other way. It asks about each workload and node once. */
+export class DryRun {
+  readonly rejections: Rejection[] = [];
+  /** Why workloads cannot move at all. */
+  readonly staying = new Map<string, string>();
+  readonly #kube: Kube;
+  readonly #collected: Collected;
+  readonly #options: Options;
+  readonly #answers = new Map<string, Promise<string | undefined>>();
+  readonly #contested = new Set<string>();
+  readonly #refused = new Map<string, string>();
+  #ungated: string | undefined;
+  #autoscalers: VerticalAutoscalers | undefined;
+
+  constructor(kube: Kube, collected: Collected, options: Options) {
+    this.#kube = kube.dryRun();
+    this.#collected = collected;
+    this.#options = options;
   }
-  return rejections;
+
+  get capabilities(): Capabilities {
+    const ungated = this.#ungated ?? this.#options.ungated;
+    return { ...this.#options, ungated, contested: this.#contested, refused: this.#refused };
+  }
+
+  get ruledOut(): RuledOut {
+    return {
+      ungated: this.#ungated,
+      contested: [...this.#contested],
+      refused: Object.fromEntries(this.#refused),
+    };
+  }
+
+  async check(moves: readonly Move[]): Promise<void> {
+    this.#autoscalers ??= await listAutoscalers(this.#kube);
+    const found = moves.flatMap((move) => {
+      const pod = podsByName(this.#collected).get(podKey(move));
+      return pod ? { move, pod } : [];
+    });
+    const groups = found.map(({ move, pod }) => this.#groupOf(move, pod));
+    const { api } = this.#options;
+    if (api !== undefined && groups.some(needsGate)) {
+      const gate = new Gate(this.#kube, api, RUN, groups);
+      if (await this.#refusal(['gate new pods', () => gate.rehearse()], 'pods move by adoption or eviction'))
+        this.#ungated = 'without the right to gate pods';
+    }
+    // The timeout of a request includes its time in the client's queue.
+    const queue = found.values();
+    const work = async () => {
+      for (const { move, pod } of queue) await this.#checkMove(move, pod);
+    };
+    await Promise.all(Array.from({ length: AT_ONCE }, work));
+    this.rejections.sort((a, b) => (a.what < b.what ? -1 : 1));
+  }
+
+  #groupOf({ mode, replica, from, to }: Move, pod: Pod): Group {
+    const podMove: PodMove = { id: RUN, name: replica, uid: pod.metadata?.uid ?? '', from, to };
+    const group = groupFor(
+      pod,
+      mode === 'recreate',
+      this.#collected,
+      this.capabilities.ungated,
+      this.#contested,
+    );
+    return { ...group, errands: [podMove] };
+  }
+
+  async #checkMove(move: Move, pod: Pod): Promise<void> {
+    const kube = this.#kube;
+    let group = this.#groupOf(move, pod);
+    const { deployment } = ownersOf(this.#collected, pod);
+    if (group.way === 'scale' && deployment) {
+      const path = objectPath('Deployment', group.namespace, deployment.metadata?.name ?? '');
+      const patch = surgePatch(deployment, { run: RUN, epoch: 0, extra: 1 });
+      if (
+        await this.#refusal([`scale ${group.title}`, () => kube.patch(path, patch)], 'it moves by adoption')
+      )
+        this.#contested.add(group.deployment ?? '');
+      group = this.#groupOf(move, pod);
+    }
+    if (group.way === 'evict')
+      await this.#refusal(
+        ['taint nodes', () => setTaint(kube, move.to, true)],
+        'the scheduler alone places evicted pods, which may lower the saving',
+      );
+    let why = obstacleOf(group, pod, { ...this.capabilities, refused: new Map() });
+    for (const write of this.#writesOf(group, pod)) {
+      const refusal = why === undefined && (await this.#refusal(write));
+      if (refusal) why = `cannot ${write[0]}: ${refusal}`;
+    }
+    if (why === undefined) return;
+    this.staying.set(move.workload, why);
+    this.#refused.set(group.controller.uid, why);
+  }
+
+  #writesOf(group: Group, pod: Pod): Write[] {
+    const [kube, autoscalers] = [this.#kube, this.#autoscalers];
+    const {
+      title,
+      way: method,
+      errands: [podMove],
+    } = group;
+    const { uid } = group.controller;
+    const replace = async (): Promise<unknown> => {
+      if (method === 'adopt') {
+        const name = copyName(group, podMove, 0, []);
+        return admissibleCopy({ kube, autoscalers }, group, { name, moveId: RUN, original: pod });
+      }
+      const why = await successorRefusal(kube, group, pod);
+      return why && Promise.reject(new Stuck(why));
+    };
+    const annotate = () => kube.patch(podPath(pod), deletionCostPatch(group, pod, true));
+    return [
+      [`cordon ${podMove.from}`, () => cordon(kube, RUN, [podMove.from])],
+      [`replace a pod of ${title}`, replace, uid],
+      [`annotate a pod of ${title}`, annotate, uid],
+      ...(method === 'adopt' ? [] : [[`evict a pod of ${title}`, () => evict(kube, pod), uid] as const]),
+    ];
+  }
+
+  /** @returns why the write fails, if it will in a run as well */
+  #refusal([what, write, controller]: Write, instead?: string): Promise<string | undefined> {
+    // A Deployment and a StatefulSet may share their name.
+    const key = `${what} ${controller}`;
+    const answer =
+      this.#answers.get(key) ??
+      write().then(
+        () => undefined,
+        (error: unknown) => {
+          const why = this.#causeOf(error);
+          if (why !== undefined) this.rejections.push({ what, why, ...(instead && { instead }) });
+          return why;
+        },
+      );
+    this.#answers.set(key, answer);
+    return answer;
+  }
+
+  /** Budgets, quotas and changed objects say nothing about the time of the real write. */
+  #causeOf(error: unknown): string | undefined {
+    if (error instanceof Stuck) return error.message.replace(`${error.blame.group?.title}: `, '');
+    if (!(error instanceof ApiError) || error.status === 0 || error.status === 401) throw error;
+    const { status, message, isDenied, isWebhookFailure, isNamespaceTerminating } = error;
+    if (isNamespaceTerminating || message.includes('exceeded quota')) return undefined;
+    if (NO_RIGHT.test(message) && this.#options.ignoresRights) return undefined;
+    return isDenied || isWebhookFailure || status === 403 ? message : undefined;
+  }
 }
 
-export function dryRunText(rejections: readonly Rejection[]): string {
-  const [temporary, refused] = [true, false].map((isPassing) =>
-    rejections.filter((each) => each.isPassing === isPassing).map(({ what, why }) => `  ${what}: ${why}`),
+export function rejectionLines(rejections: readonly Rejection[]): string[] {
+  const lines = rejections.map(
+    ({ what, why, instead }) => `  ${what}: ${why}${instead ? `. Instead, ${instead}` : ''}`,
   );
-  return `${[
-    refused.length === 0
-      ? "The API server would accept the first slot's writes"
-      : 'The API server would reject these writes:',
-    ...refused,
-    ...(temporary.length === 0
-      ? []
-      : ['Blocked until the replacement pods are Ready, as expected:', ...temporary]),
-  ].join('\n')}\n`;
+  const more = lines.length > MAX_LINES ? [`  and ${lines.length - MAX_LINES} more`] : [];
+  return lines.length > 0
+    ? ['The API server would reject these writes:', ...lines.slice(0, MAX_LINES), ...more]
+    : [];
 }

@@ -95,6 +95,12 @@ export class Gate {
       throw new Failure('the API server does not gate new pods, although the admission policy is bound');
   }
 
+  /** Sends the writes of `arm`, for a client that makes only dry runs. */
+  async rehearse(): Promise<void> {
+    await this.bind();
+    if (this.#bindings.length > 0) await this.#isGating({});
+  }
+
   /** Creates the bindings without waiting for them to take effect. */
   async bind(): Promise<void> {
     await Promise.all(this.#bindings.map((binding) => this.#bind(binding)));

@@ -3,6 +3,7 @@
  * taint. The scheduler weighs that above its other scores, and no pod stays Pending because of it.
  */
 import type { Node } from 'kubernetes-types/core/v1';
+import { throwUnlessDenied } from '../../cluster/api-error.ts';
 import type { BatchContext } from '../context.ts';
 import { obstacleFor } from '../guard/node-fit.ts';
 import { isSteering, setTaint } from '../nodes/steering-taint.ts';
@@ -40,7 +41,10 @@ export async function whileSteering(
       lifting = lift().catch(() => undefined);
   });
   try {
-    await Promise.all(touched.map((name) => setTaint(kube, name, tainted.has(name))));
+    // Where admission forbids taints, the scheduler chooses freely, and the plan is repaired.
+    await Promise.all(
+      touched.map((name) => setTaint(kube, name, tainted.has(name)).catch(throwUnlessDenied)),
+    );
     await work();
   } finally {
     unsubscribe();

@@ -1,32 +1,61 @@
 import type { Pod } from 'kubernetes-types/core/v1';
-import { selects } from '../../../src/planning/unprotected.ts';
+import { balancerNeed, REGISTRATION_S, selects } from '../../../src/planning/unprotected.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { isReady, uidOf } from '../observe/pods.ts';
 import { listServices, type Services } from '../observe/services.ts';
+import type { Group } from '../plan/group.ts';
 
-/** kube-proxy updates its rules at most once a second. Workloads behind slower proxies set `minReadySeconds`. */
+/** kube-proxy updates its rules at most once a second. */
 const PROXY_DELAY_MS = 5_000;
 
-/** Gives proxies time to learn of a replacement behind a Service, before the pod that it replaces is removed. */
+/** Gives proxies and load balancers time to learn of a replacement behind a Service, before the pod that it replaces is removed. */
 export class ProxyDelay {
   readonly #kube: Kube;
   #services: Services | undefined;
   /** By uid. The pod's own timestamp is not used, because it comes from its node's clock. */
   readonly #readySince = new Map<string, number>();
+  /** The groups that wait for a load balancer. */
+  readonly #slow = new Set<Group | undefined>();
+  readonly #say: (line: string) => void;
 
-  constructor(kube: Kube) {
+  constructor(kube: Kube, say: (line: string) => void = () => undefined) {
     this.#kube = kube;
+    this.#say = say;
   }
 
-  async isOver(replacements: readonly Pod[]): Promise<boolean> {
+  /** @param replacements Ready only once they are Available, so the group's `minReadySeconds` have passed */
+  async isOver(replacements: readonly Pod[], group?: Group): Promise<boolean> {
     this.#services ??= await listServices(this.#kube);
-    const [services, now] = [this.#services, performance.now()];
-    const waiting = replacements.filter((pod) => {
+    const now = performance.now();
+    const delays = replacements.map((pod) => {
       const since = this.#readySince.get(uidOf(pod)) ?? now;
       if (isReady(pod)) this.#readySince.set(uidOf(pod), since);
       else this.#readySince.delete(uidOf(pod));
-      return isReady(pod) && now - since < PROXY_DELAY_MS;
+      const delay = isReady(pod) ? this.#delayOf(pod, group?.minReadySeconds) : 0;
+      return now - since < delay ? delay : 0;
     });
-    return !waiting.some((pod) => services === 'unknown' || services.some((each) => selects(each, pod)));
+    const longest = Math.max(0, ...delays);
+    if (longest <= PROXY_DELAY_MS) this.#slow.delete(group);
+    else if (!this.#slow.has(group)) {
+      this.#slow.add(group);
+      this.#say(`Waiting ${longest / 1000} seconds for the load balancer of ${group?.title}`);
+    }
+    return longest === 0;
+  }
+
+  /** As of the last `isOver`. */
+  awaitsBalancer(group: Group): boolean {
+    return this.#slow.has(group);
+  }
+
+  #delayOf(pod: Pod, minReadySeconds = 0): number {
+    if (this.#services === 'unknown') return PROXY_DELAY_MS;
+    const delays = (this.#services ?? [])
+      .filter((service) => selects(service, pod))
+      .map((service) => {
+        const need = balancerNeed(service, pod);
+        return Math.max(PROXY_DELAY_MS, need ? (REGISTRATION_S[need] - minReadySeconds) * 1000 : 0);
+      });
+    return Math.max(0, ...delays);
   }
 }

@@ -2,16 +2,15 @@
 
 import type { Node, Pod } from 'kubernetes-types/core/v1';
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1';
+import type { VerticalAutoscalers } from '../../../src/kubernetes/admission/vpa.ts';
 import { Unvalidated } from '../../../src/kubernetes/input/unvalidated.ts';
 import { MOVABLE, SAFE_TO_EVICT } from '../../../src/kubernetes/pins/annotations.ts';
 import { isDoNotDisrupt } from '../../../src/kubernetes/pods/do-not-disrupt.ts';
 import { matches, readSelector } from '../../../src/kubernetes/scheduling/label-selector.ts';
 import { ErrorList } from '../../../src/model/input/error-list.ts';
-import { parseQuantity } from '../../../src/model/quantity.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { evict } from '../act/act.ts';
 import type { BatchContext } from '../context.ts';
-import { containersOf } from '../decide/adopt/copy.ts';
 import type { Observed, Stage, Step } from '../decide/step.ts';
 import { Conflict, Irreplaceable, Stuck, Unsafe } from '../errors.ts';
 import { copiesOf } from '../observe/copies.ts';
@@ -19,6 +18,7 @@ import { getNode, nodeNamed, unfitReason } from '../observe/nodes.ts';
 import { isOfOneVersion } from '../observe/owners.ts';
 import { isAvailable, isLive, isReady, nameOf, uidOf } from '../observe/pods.ts';
 import { type Group, podMovesOf, stopsFirst } from '../plan/group.ts';
+import { admissionLoss } from './admission-loss.ts';
 import { successorRefusal } from './successor.ts';
 
 /**
@@ -48,7 +48,7 @@ export async function guardRemovals(
   if (
     isWarmingUp ||
     isChanging ||
-    (await batch.proxyDelay?.isOver([...copiesOf(group, live).values()])) === false ||
+    (await batch.proxyDelay?.isOver([...copiesOf(group, live).values()], group)) === false ||
     (group.controller.kind === 'StatefulSet' && !(await isOfOneVersion(kube, group)))
   )
     return allowed.filter((step) => !isRemoval(step));
@@ -62,7 +62,7 @@ export async function guardRemovals(
     (node) => node ?? [],
   );
   for (const name of names) assertTarget(group, nodes, name);
-  assertReplacements(group, live, nodes);
+  assertReplacements(group, live, nodes, batch.autoscalers);
   return allowed;
 }
 
@@ -87,13 +87,13 @@ async function isCacheCurrent(
 
 /**
  * A recreated pod is evicted before its successor exists.
- * @throws Unsafe when admission would refuse that successor
+ * @throws Unsafe when admission would refuse that successor, or confine it less
  */
 async function assertSuccessors(kube: Kube, group: Group, victims: readonly Pod[]): Promise<void> {
   for (const pod of victims) {
-    const why = await successorRefusal(kube, group, pod.metadata?.name ?? '');
+    const why = await successorRefusal(kube, group, pod);
     if (why !== undefined)
-      throw new Unsafe(`${nameOf(pod)} stays, because the API server would refuse its successor: ${why}`);
+      throw new Unsafe(`${nameOf(pod)} stays, because its successor fails a dry run: ${why}`);
   }
 }
 
@@ -141,34 +141,22 @@ function assertTarget({ title }: Group, nodes: readonly Node[], name: string): v
 }
 
 /**
- * @throws Unsafe unless every replacement is on a healthy node and has its original's containers and requests
+ * @throws Unsafe unless every replacement is on a healthy node and is admitted as its original was
  */
-export function assertReplacements(group: Group, live: readonly Pod[], nodes: readonly Node[]): void {
+export function assertReplacements(
+  group: Group,
+  live: readonly Pod[],
+  nodes: readonly Node[],
+  autoscalers?: VerticalAutoscalers,
+): void {
   const copies = copiesOf(group, live);
   for (const { id, uid } of podMovesOf(group)) {
     const copy = copies.get(id);
     if (copy?.spec?.nodeName !== undefined) assertTarget(group, nodes, copy.spec.nodeName);
     const original = live.find((pod) => uidOf(pod) === uid);
-    const loss = original && copy && admissionLoss(original, copy);
+    const loss = original && copy && admissionLoss(group, original, copy, autoscalers);
     if (loss !== undefined) throw new Irreplaceable(group, loss);
   }
-}
-
-/**
- * The container or request that a replacement lacks compared with its original, as when a webhook is down.
- * Requests may fall by a quarter, because vertical autoscalers change them.
- */
-function admissionLoss(original: Pod, copy: Pod): string | undefined {
-  for (const { name, resources } of containersOf(original)) {
-    const counterpart = containersOf(copy).find((each) => each.name === name);
-    if (counterpart === undefined) return `its replacement pod lacks the container ${name}`;
-    for (const [resource, before] of Object.entries(resources?.requests ?? {})) {
-      const after = counterpart.resources?.requests?.[resource] ?? '0';
-      if (4n * (parseQuantity(after) ?? 0n) < 3n * (parseQuantity(before) ?? 0n))
-        return `its replacement pod requests ${after} of ${resource} for ${name} instead of ${before}`;
-    }
-  }
-  return undefined;
 }
 
 /**

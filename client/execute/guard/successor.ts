@@ -1,56 +1,77 @@
 import type { StatefulSet } from 'kubernetes-types/apps/v1';
 import type { Pod } from 'kubernetes-types/core/v1';
 import { isAllowed } from '../../cluster/access-review.ts';
-import { ApiError } from '../../cluster/api-error.ts';
+import { ApiError, throwUnless } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { objectPath } from '../../cluster/resources.ts';
-import type { Group } from '../plan/group.ts';
+import { requiredScc } from '../decide/adopt/copy.ts';
+import { type Group, stopsFirst } from '../plan/group.ts';
+import { confinementLoss } from './confinement.ts';
 
 /**
  * Refusals that do not predict what happens to the real pod: the caller lacks a permission, or the quota still
  * counts the original. The checker's rule `resource-quota` covers the latter.
  */
 const INCONCLUSIVE = /cannot (create|get) resource|exceeded quota/;
+/** The labels that a StatefulSet adds to its template's. */
+const IDENTITY = [
+  'statefulset.kubernetes.io/pod-name',
+  'apps.kubernetes.io/pod-index',
+  'controller-revision-hash',
+];
 
 /**
- * Submits the pod that the group's controller would create next, as a dry run.
- * @param name of the original, which a StatefulSet's successor takes over
- * @returns the API server's refusal; undefined when it accepts the pod, or the caller lacks the permission to ask
+ * Submits the pod that the group's controller would create next, as a dry run. If the original stops first, this is
+ * also the last chance to compare the two.
+ * @returns the API server's refusal, or what the pod loses; undefined when it passes, or the caller may not ask
  */
 export async function successorRefusal(
   kube: Kube,
-  { namespace, controller }: Pick<Group, 'namespace' | 'controller'>,
-  name: string,
+  { namespace, controller, way: method }: Pick<Group, 'namespace' | 'controller' | 'way'>,
+  original: Pod,
 ): Promise<string | undefined> {
   const kind = controller.kind === 'StatefulSet' ? 'StatefulSet' : 'ReplicaSet';
   if (!(await isAllowed(kube, { group: '', resource: 'pods', verb: 'create', namespace }))) return undefined;
+  const admit = (pod: Pod) => kube.create<Pod>(`/api/v1/namespaces/${namespace}/pods?dryRun=All`, pod);
   try {
-    const { spec } = await kube.get<StatefulSet>(objectPath(kind, namespace, controller.name));
-    const { metadata, spec: template = { containers: [] } } = spec?.template ?? {};
-    const claims = (spec?.volumeClaimTemplates ?? []).map(({ metadata: claim }) => ({
-      name: claim?.name ?? '',
-      persistentVolumeClaim: { claimName: `${claim?.name}-${name}` },
-    }));
-    const others = template.volumes?.filter((volume) => !claims.some((each) => each.name === volume.name));
-    const pod: Pod = {
-      metadata: {
-        ...(kind === 'StatefulSet' && { name }),
-        generateName: `${controller.name}-`,
-        labels: metadata?.labels ?? {},
-        annotations: metadata?.annotations ?? {},
-        ownerReferences: [{ apiVersion: 'apps/v1', ...controller, controller: true }],
-      },
-      spec: { ...template, volumes: [...claims, ...(others ?? [])] },
-    };
-    await kube.create(`/api/v1/namespaces/${namespace}/pods?dryRun=All`, pod);
-    return undefined;
+    const set = await kube.get<StatefulSet>(objectPath(kind, namespace, controller.name));
+    const pod = successorOf(original, set, controller);
+    const named = { ...pod, metadata: { ...pod.metadata, name: original.metadata?.name ?? '' } };
+    // A StatefulSet's successor takes over the name. Admission runs before that is found to be taken (409), but only
+    // another name shows its result. A policy may refuse that one, which proves nothing.
+    const admitted =
+      kind === 'ReplicaSet'
+        ? await admit(pod)
+        : ((await admit(named).catch(throwUnless(409))) ??
+          (await admit(pod).catch(throwUnless(400, 403, 422))));
+    return admitted && stopsFirst(method) ? confinementLoss(original, admitted) : undefined;
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
     if (error.isNamespaceTerminating || INCONCLUSIVE.test(error.message)) return undefined;
-    // Admission runs before the name is found to be taken (409). A webhook without dry-run support cannot be asked.
+    // A webhook without dry-run support cannot be asked.
     if ([404, 409].includes(error.status) || error.message.includes('does not support dry run'))
       return undefined;
     if (error.isPassing && !error.isWebhookFailure) throw error;
     return error.message;
   }
+}
+
+function successorOf(original: Pod, { spec }: StatefulSet, controller: Group['controller']): Pod {
+  const { name = '', labels = {} } = original.metadata ?? {};
+  const { metadata, spec: template = { containers: [] } } = spec?.template ?? {};
+  const claims = (spec?.volumeClaimTemplates ?? []).map(({ metadata: claim }) => ({
+    name: claim?.name ?? '',
+    persistentVolumeClaim: { claimName: `${claim?.name}-${name}` },
+  }));
+  const others = template.volumes?.filter((volume) => !claims.some((each) => each.name === volume.name));
+  const identity = Object.entries(labels).filter(([key]) => IDENTITY.includes(key));
+  return {
+    metadata: {
+      generateName: `${controller.name}-`,
+      labels: { ...metadata?.labels, ...Object.fromEntries(identity) },
+      annotations: { ...requiredScc(original), ...metadata?.annotations },
+      ownerReferences: [{ apiVersion: 'apps/v1', ...controller, controller: true }],
+    },
+    spec: { ...template, volumes: [...claims, ...(others ?? [])] },
+  };
 }

@@ -1,7 +1,7 @@
 /** The nodes that the agent leaves cordoned carry a label, by which it and the sweeper reopen them for Pending pods. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Node, Pod } from 'kubernetes-types/core/v1';
-import { throwUnless, throwUnlessOutdated } from '../../cluster/api-error.ts';
+import { throwUnless, throwUnlessDenied, throwUnlessOutdated } from '../../cluster/api-error.ts';
 import type { Kube, PatchOperation } from '../../cluster/kube.ts';
 import { listAll, listPath, objectPath } from '../../cluster/resources.ts';
 import { EMPTIED } from '../names.ts';
@@ -14,14 +14,18 @@ const INTERVAL_MS = 3_000;
 /** The scheduler retries a pod within 10 seconds. A pod that is still Pending after this needs another node. */
 const RETRY_MS = 15_000;
 
-export async function markEmptied(kube: Kube, names: readonly string[]): Promise<void> {
+/** @returns the nodes whose label admission refuses */
+export async function markEmptied(kube: Kube, names: readonly string[]): Promise<string[]> {
+  const refused: string[] = [];
   for (const name of names) {
     const labels = (await getNode(kube, name))?.metadata?.labels;
     const add = labels
       ? { path: LABEL_PATH, value: 'true' }
       : { path: '/metadata/labels', value: { [EMPTIED]: 'true' } };
-    await kube.patch(objectPath('Node', '', name), [{ op: 'add', ...add }]).catch(throwUnless(404));
+    const patched = kube.patch(objectPath('Node', '', name), [{ op: 'add', ...add }]).catch(throwUnless(404));
+    if (await patched.then(() => false, throwUnlessDenied)) refused.push(name);
   }
+  return refused;
 }
 
 /** Keeps a node closed while a command shuts it down. */

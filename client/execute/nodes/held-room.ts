@@ -6,12 +6,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Pod } from 'kubernetes-types/core/v1';
 import { counted } from '../../../src/model/values/counted.ts';
-import { ApiError } from '../../cluster/api-error.ts';
+import { ApiError, throwUnlessDenied } from '../../cluster/api-error.ts';
+import { type Collected, collect } from '../../cluster/collect.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { listAll } from '../../cluster/resources.ts';
 import type { RunContext } from '../context.ts';
 import { ROOM } from '../names.ts';
-import { isLive, nameOf, podPath } from '../observe/pods.ts';
+import { ownersOf } from '../observe/lookup.ts';
+import { controllerOf, isLive, nameOf, podPath, uidOf } from '../observe/pods.ts';
 import { type Approval, approvalOf } from '../plan/approval.ts';
 import type { RunRoom } from '../plan/room.ts';
 import { taintInsteadOfCordon, uncordon } from './cordon.ts';
@@ -30,15 +32,32 @@ export function isHeld(approval: Approval, node: string, now: number): boolean {
   return now - (approval.at ?? 0) < HOLD_MS && heldNodes(approval).includes(node);
 }
 
-/** The pods of a pending workload that existed when the run began: those that it has seen start, and those that wait. */
-function podsOf(pods: readonly Pod[], workload: string, at: number): { started: Pod[]; waiting: Pod[] } {
-  const owner = workload.replace(/(\.pending[a-z0-9]*)?(\.\d+)?$/, '');
-  const own = pods.filter(
-    (pod) =>
-      isLive(pod) &&
-      Date.parse(pod.metadata?.creationTimestamp ?? '') <= at &&
-      `${nameOf(pod)}-`.startsWith(`${owner}-`),
+/** The uids of each pending workload's pods that existed when the run began. A workload is named after their owner. */
+function membersOf(collected: Collected, { pods }: RunRoom, at: number): Map<string, Set<string>> {
+  const byOwner = Map.groupBy(
+    collected.all('Pod').filter(({ metadata }) => Date.parse(metadata?.creationTimestamp ?? '') <= at),
+    (pod) => {
+      const controller = controllerOf(pod);
+      const above = controller?.kind === 'ReplicaSet' && controllerOf(ownersOf(collected, pod).set ?? {});
+      return `${pod.metadata?.namespace}/${(above || controller || pod.metadata)?.name}`;
+    },
   );
+  return new Map(
+    pods.map(({ workload }) => {
+      const own =
+        byOwner.get(workload) ?? byOwner.get(workload.replace(/(\.pending[a-z0-9]*)?(\.\d+)?$/, ''));
+      return [workload, new Set(own?.map(uidOf))];
+    }),
+  );
+}
+
+/** The members that the run has seen start, and those that wait. */
+function podsOf(
+  pods: readonly Pod[],
+  members: ReadonlySet<string> | undefined,
+  at: number,
+): { started: Pod[]; waiting: Pod[] } {
+  const own = pods.filter((pod) => isLive(pod) && members?.has(uidOf(pod)));
   const started = own.filter(({ spec, status }) => {
     const scheduled = status?.conditions?.find(({ type }) => type === 'PodScheduled');
     // The API server's timestamps are whole seconds.
@@ -68,23 +87,29 @@ async function tolerate(kube: Kube, pod: Pod, value: string): Promise<boolean> {
 }
 
 /** Opens each held node to its own pods, the oldest of each workload. A node without any opens to all. */
-async function handOver(kube: Kube, run: string, { pods, held }: RunRoom, at: number): Promise<void> {
-  const all = await listAll(kube, 'Pod');
+async function handOver(
+  kube: Kube,
+  run: string,
+  { pods, held }: RunRoom,
+  waitingOf: (workload: string) => Pod[],
+): Promise<void> {
   const taintValue = (node: string): string => `${run}-${held.indexOf(node)}`;
   const ageOf = ({ metadata }: Pod): string => `${metadata?.creationTimestamp} ${metadata?.name}`;
   const claimed = new Set<Pod>();
   const reserved = new Set<string>();
   for (const { workload, nodes } of pods) {
-    const waiting = podsOf(all, workload, at).waiting.sort((a, b) => (ageOf(a) < ageOf(b) ? -1 : 1));
+    const waiting = waitingOf(workload).sort((a, b) => (ageOf(a) < ageOf(b) ? -1 : 1));
     for (const node of nodes.filter((each) => held.includes(each))) {
       const pod = waiting.find((each) => !claimed.has(each));
       if (pod && claimed.add(pod) && (await tolerate(kube, pod, taintValue(node)))) reserved.add(node);
     }
   }
-  for (const node of held)
-    await (reserved.has(node)
-      ? taintInsteadOfCordon(kube, run, node, taintValue(node))
-      : uncordon(kube, run, [node]));
+  for (const node of held) {
+    const isTainted =
+      reserved.has(node) &&
+      !(await taintInsteadOfCordon(kube, run, node, taintValue(node)).catch(throwUnlessDenied));
+    if (!isTainted) await uncordon(kube, run, [node]);
+  }
 }
 
 /**
@@ -100,11 +125,18 @@ export async function releaseRoom({
   const { room, at = 0 } = approvalOf(journal.runSpec);
   if (room === undefined) return { lines: [], waiting: 0 };
   const { run } = journal.progress;
-  await handOver(kube, run, room, at);
+  const collected = await collect(kube);
+  const members = membersOf(collected, room, at);
+  await handOver(
+    kube,
+    run,
+    room,
+    (workload) => podsOf(collected.all('Pod'), members.get(workload), at).waiting,
+  );
   const observe = async () => {
     const all = await listAll(kube, 'Pod');
     return room.pods.map(({ workload, nodes }) => {
-      const { started, waiting } = podsOf(all, workload, at);
+      const { started, waiting } = podsOf(all, members.get(workload), at);
       // A pod may have been deleted, or have started before the run.
       return {
         workload,

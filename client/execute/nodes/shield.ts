@@ -3,7 +3,7 @@
 import type { Node, NodeStatus } from 'kubernetes-types/core/v1';
 import { GROUP_LABELS } from '../../../src/kubernetes/groups/templates.ts';
 import { CORDONED } from '../../../src/kubernetes/pins/annotations.ts';
-import { throwUnless, throwUnlessOutdated } from '../../cluster/api-error.ts';
+import { throwUnless, throwUnlessDenied, throwUnlessOutdated } from '../../cluster/api-error.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import { listAll, objectPath } from '../../cluster/resources.ts';
 import { annotate, setAnnotation } from '../act/annotate.ts';
@@ -49,8 +49,11 @@ export async function shield(kube: Kube, run: string, nodes: readonly Node[]): P
         ...annotate(metadata, SHIELDED, shieldAnnotations(run, annotations)[SHIELDED]),
         ...SCALE_DOWN_BLOCKERS.flatMap((annotation) => setAnnotation(annotation, 'true')),
       ];
-      // If the node has changed, the next batch tries again.
-      await kube.patch(objectPath('Node', '', metadata?.name ?? ''), patch).catch(throwUnlessOutdated);
+      // If the node has changed, the next batch tries again. One that its provider manages may take no annotation.
+      await kube
+        .patch(objectPath('Node', '', metadata?.name ?? ''), patch)
+        .catch(throwUnlessOutdated)
+        .catch(throwUnlessDenied);
     }),
   );
 }

@@ -12,7 +12,7 @@ import type { Group } from '../plan/group.ts';
 import { stopsFirst } from '../plan/group.ts';
 import { outageOfNamed } from './nodes.ts';
 import { podsOfDeployment } from './owners.ts';
-import { fatalReason, isGated, isLive, isReady, moveOf, uidOf } from './pods.ts';
+import { fatalReason, isGated, isLive, isReady, lastingReason, moveOf, runningMs, uidOf } from './pods.ts';
 
 /** Why a group makes no progress. */
 export interface WaitReason {
@@ -23,13 +23,14 @@ export interface WaitReason {
 
 /** Why pods are not Ready: the replacements in the stage `arrive`, and later all pods that stay. */
 export function waitReasonOf(
-  { nodes, pods: allPods }: Pick<BatchContext, 'nodes' | 'pods'>,
+  { nodes, pods: allPods, kube }: Pick<BatchContext, 'nodes' | 'pods'> & Partial<Pick<BatchContext, 'kube'>>,
   { errands: podMoves, way: method }: Group,
   stage: Stage,
   { pods, rollout }: Pick<Observed, 'pods' | 'rollout'>,
   deployment: Deployment | undefined,
 ): WaitReason | undefined {
-  if (deployment !== undefined && rollout !== undefined) return rolloutWaitReason(deployment, allPods.all);
+  if (deployment !== undefined && rollout !== undefined)
+    return rolloutWaitReason(deployment, allPods.all, kube?.now ?? Date.now());
   const failure = conditionOf(deployment, 'ReplicaFailure');
   const lacksPods = pods.filter(isLive).length < (deployment?.spec?.replicas ?? 1);
   // Removing an original needs no new pod, unless it is recreated.
@@ -40,12 +41,14 @@ export function waitReasonOf(
   const isAwaited = (pod: Pod) =>
     stage === 'arrive' ? ids.has(moveOf(pod) ?? '') : !ids.has(uidOf(pod)) && !isGated(pod);
   const waiting = pods.filter((pod) => isLive(pod) && !isReady(pod) && isAwaited(pod));
-  const reasons = waiting.map(({ metadata, spec }) => {
+  const reasons = waiting.map((pod) => {
+    const { metadata, spec } = pod;
+    const error = fatalReason(pod);
     const outage = spec?.nodeName === undefined ? undefined : outageOfNamed(nodes.all, spec.nodeName);
     const where =
       spec?.nodeName === undefined ? 'is not scheduled yet' : `is on ${spec.nodeName} and not Available yet`;
     const why = `${metadata?.name} ${outage ? `is on ${spec?.nodeName}, which ${outage}` : where}`;
-    return { why, isLasting: outage !== undefined };
+    return { why: error ? `${why} (${error})` : why, isLasting: outage !== undefined };
   });
   return reasons.find(({ isLasting }) => isLasting) ?? reasons[0];
 }
@@ -55,8 +58,8 @@ function conditionOf(deployment: Deployment | undefined, type: string) {
 }
 
 /** Detects a failing rollout from its pods, long before `progressDeadlineSeconds` is over. */
-function rolloutWaitReason(deployment: Deployment, pods: Iterable<Pod>): WaitReason {
-  const failing = podsOfDeployment(deployment, pods).find((pod) => fatalReason(pod) !== undefined);
+function rolloutWaitReason(deployment: Deployment, pods: Iterable<Pod>, now: number): WaitReason {
+  const failing = podsOfDeployment(deployment, pods).find((pod) => lastingReason(pod, runningMs(pod, now)));
   const why = failing ? `, and fails to start: ${fatalReason(failing)}` : '';
   const isLasting = failing !== undefined || conditionOf(deployment, 'Progressing')?.status === 'False';
   return { why: `a new version is being rolled out${why}`, isLasting };

@@ -1,5 +1,6 @@
 /** Predicates and accessors for live pods. */
 import type { Pod } from 'kubernetes-types/core/v1';
+import type { OwnerReference } from 'kubernetes-types/meta/v1';
 import { MOVE } from '../../../src/kubernetes/pins/annotations.ts';
 import { isLive } from '../../../src/kubernetes/pods/live.ts';
 import { HASH_LABELS } from '../../../src/planning/unsupported.ts';
@@ -36,33 +37,56 @@ export function isGated({ spec }: Pod): boolean {
 }
 
 /** The id of the move that this pod is the replacement for. */
-export function moveOf({ metadata }: Pod): string | undefined {
+export function moveOf({ metadata }: Pick<Pod, 'metadata'>): string | undefined {
   return metadata?.annotations?.[MOVE];
 }
 
-export function controllerOf({ metadata }: Pod) {
-  return metadata?.ownerReferences?.find(({ controller }) => controller);
+/** The kinds that may stand in as the controller of a gated copy. They control no pods of their own. */
+export const STAND_IN_KINDS: readonly string[] = ['Deployment', 'Rollout'];
+
+export function isStandIn(pod: Pick<Pod, 'metadata'>, { kind, controller }: OwnerReference): boolean {
+  return controller === true && moveOf(pod) !== undefined && STAND_IN_KINDS.includes(kind);
 }
 
-/** Waiting reasons of a container that will not start without intervention. A crash loop counts after `RESTARTS`. */
-const FATAL_REASONS = new Set([
+export function controllerOf(pod: Pick<Pod, 'metadata'>): OwnerReference | undefined {
+  return pod.metadata?.ownerReferences?.find((owner) => owner.controller && !isStandIn(pod, owner));
+}
+
+/** Waiting reasons that the kubelet retries. They often pass, as when a registry or the kubelet limits its pulls. */
+const RETRIED_REASONS = [
   'ImagePullBackOff',
   'ErrImagePull',
-  'ErrImageNeverPull',
-  'InvalidImageName',
   'CreateContainerConfigError',
   'CreateContainerError',
-]);
+];
+/** Waiting reasons of a container that will not start without intervention. A crash loop counts after `RESTARTS`. */
+const FATAL_REASONS = ['ErrImageNeverPull', 'InvalidImageName'];
+/** The kubelet pulls again after 10, 30 and 70 seconds. */
+const KUBELET_RETRIES_MS = 90_000;
 const RESTARTS = 3;
 
-/** Why the pod will never become Ready, if its status shows that. */
-export function fatalReason({ status }: Pod): string | undefined {
+/** Why the pod does not start, if its status shows that. */
+export function fatalReason(pod: Pod): string | undefined {
+  return waitingReason(pod, [...FATAL_REASONS, ...RETRIED_REASONS]);
+}
+
+/** Like `fatalReason`, once waiting is futile. @param failingMs how long the pod has been failing; NaN if unknown */
+export function lastingReason(pod: Pod, failingMs: number): string | undefined {
+  return failingMs < KUBELET_RETRIES_MS ? waitingReason(pod, FATAL_REASONS) : fatalReason(pod);
+}
+
+/** The time since the kubelet took the pod on. */
+export function runningMs({ status }: Pod, now: number): number {
+  return now - Date.parse(status?.startTime ?? '');
+}
+
+function waitingReason({ status }: Pod, reasons: readonly string[]): string | undefined {
   for (const { name, state, restartCount } of [
     ...(status?.initContainerStatuses ?? []),
     ...(status?.containerStatuses ?? []),
   ]) {
     const { reason = '', message } = state?.waiting ?? {};
-    if (FATAL_REASONS.has(reason) || (reason === 'CrashLoopBackOff' && restartCount >= RESTARTS))
+    if (reasons.includes(reason) || (reason === 'CrashLoopBackOff' && restartCount >= RESTARTS))
       return `container ${name}: ${reason}${message ? `, ${message}` : ''}`;
   }
   return undefined;

@@ -8,7 +8,16 @@ import type { Observed, Stage } from '../decide/step.ts';
 import { type Group, type PodMove, podMovesOf, revisionOf, stopsFirst } from '../plan/group.ts';
 import { outageOf } from './nodes.ts';
 import { isSettled } from './owners.ts';
-import { controllerOf, isAvailable, moveOf, rejectionOf, uidOf } from './pods.ts';
+import {
+  controllerOf,
+  fatalReason,
+  isAvailable,
+  lastingReason,
+  moveOf,
+  rejectionOf,
+  runningMs,
+  uidOf,
+} from './pods.ts';
 
 /** A ReplicaSet reacts to a new replica count within this time. */
 const RESET_REACTION_MS = 3_000;
@@ -22,6 +31,8 @@ export class Watcher {
   readonly #initial: ReadonlySet<string>;
   /** When each pod was first seen, by uid. */
   readonly #firstSeen = new Map<string, number>();
+  /** When each pod first failed to start, by uid and the API server's clock. */
+  readonly #failingSince = new Map<string, number>();
   readonly #unsubscribers: (() => void)[];
   #wake: () => void = () => undefined;
   /** When the pods or the Deployment last changed, by `performance.now()`. */
@@ -122,6 +133,17 @@ export class Watcher {
         resolve();
       };
     });
+  }
+
+  /** Why a pod will not start, once the kubelet has had its retries. */
+  startFailure(pod: Pod): string | undefined {
+    const { now } = this.#batch.kube;
+    if (fatalReason(pod) === undefined) return undefined;
+    // A pod from before a resume may have been failing all along.
+    const since =
+      this.#failingSince.get(uidOf(pod)) ?? now - (this.#initial.has(uidOf(pod)) ? runningMs(pod, now) : 0);
+    this.#failingSince.set(uidOf(pod), since);
+    return lastingReason(pod, now - since);
   }
 
   /** @deprecated Milliseconds since the pod was first seen; 0 for an unknown pod. */

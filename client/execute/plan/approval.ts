@@ -5,13 +5,18 @@ import { billOf } from '../../../src/model/bill/statement.ts';
 import { formatMoney, money } from '../../../src/model/decimal.ts';
 import { withOpenable } from '../../../src/model/options/openable.ts';
 import type { ReserveParts } from '../../../src/model/options/reserve.ts';
+import { countOfShare } from '../../../src/model/options/share.ts';
 import type { Options } from '../../../src/model/options.ts';
 import type { Move, Plan } from '../../../src/model/plan.ts';
+import { occupiedNodes } from '../../../src/model/replicas/placement.ts';
 import { nodesToRemove } from '../../../src/model/scheduling/removable.ts';
 import type { Node, Snapshot } from '../../../src/model/snapshot.ts';
 import { namespaceOf, podKey } from '../observe/lookup.ts';
 import { fallbackTypes } from './fallback-types.ts';
 import { type RunRoom, runRoomOf } from './room.ts';
+
+/** The default of `nodesPerSlot` in plans from a live cluster. */
+const DEFAULT_PACE = '10%';
 
 /** A slot as the journal stores it: its moves, and the nodes that they empty. */
 export interface RunSlot {
@@ -46,6 +51,10 @@ export interface Approval {
   /** False when the run may not create pods. */
   readonly adopt?: boolean;
   readonly batchSize?: number | undefined;
+  /** How many nodes a batch may drain, for a plan that states no pace of its own. */
+  readonly nodesPerBatch?: number;
+  /** What the dry runs before the run have ruled out. */
+  readonly ruledOut?: RuledOut;
   /** Refuse or pause instead of repairing. */
   readonly isStrict?: boolean | undefined;
   /** Whether the agent started the run. */
@@ -53,6 +62,15 @@ export interface Approval {
   readonly saving?: Saving;
   /** When the plan was accepted, in milliseconds by the API server's clock. */
   readonly at?: number;
+}
+
+export interface RuledOut {
+  /** Why pods cannot be gated, as `without …`. */
+  readonly ungated?: string | undefined;
+  /** Uids of the Deployments that may not be scaled. */
+  readonly contested: readonly string[];
+  /** Why pods cannot be replaced, by the uid of their controller. */
+  readonly refused: Readonly<Record<string, string>>;
 }
 
 export interface Saving {
@@ -124,6 +142,9 @@ export function approve(plan: Plan, snapshot: Snapshot, extraMoves?: number): Ap
     open,
     fallbacks: fallbackTypes(plan, open, snapshot),
     limits: { budgets, exclude, pools, keep },
+    ...(budgets?.nodesPerSlot === undefined && {
+      nodesPerBatch: countOfShare(DEFAULT_PACE, occupiedNodes(snapshot).size),
+    }),
     ...(plan.options.reserve && {
       reserve: { parts: plan.options.reserve, spare },
     }),

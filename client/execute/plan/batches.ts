@@ -3,12 +3,24 @@ import type { Move } from '../../../src/model/plan.ts';
 import { replicasOf } from '../../../src/model/replicas/replicas.ts';
 import { matchesAnyTerm, requiredTerms } from '../../../src/model/scheduling/node-selection.ts';
 import { type Snapshot, workloadKey } from '../../../src/model/snapshot.ts';
+import { balancerNeed, selects } from '../../../src/planning/unprotected.ts';
 import type { Collected } from '../../cluster/collect.ts';
 import { ownersOf, podKey, podsByName } from '../observe/lookup.ts';
 import { controllerOf } from '../observe/pods.ts';
+import type { Services } from '../observe/services.ts';
+
+/** A kubelet pulls images in bursts of 10. Further pulls fail, and are retried after a back-off. */
+const ARRIVALS_PER_NODE = 10;
+
+interface Pace {
+  /** The maximum number of nodes that a batch moves pods off. */
+  readonly sources?: number | undefined;
+  readonly services?: Services;
+}
 
 /**
- * Splits a slot into batches, so that no workload has more extra pods at once than its `maxSurge`.
+ * Splits a slot into batches, so that no workload has more extra pods at once than its `maxSurge`. Pods whose load
+ * balancer sends only to their own nodes move one at a time.
  * @param size the maximum number of moves in a batch
  * @param conflict whether two moves need different batches
  */
@@ -17,23 +29,33 @@ export function batchesOf(
   collected: Collected,
   size = Number.POSITIVE_INFINITY,
   conflict: (a: Move, b: Move) => boolean = () => false,
+  { sources = Number.POSITIVE_INFINITY, services = [] }: Pace = {},
 ): Move[][] {
-  const batches: { moves: Move[]; surged: Map<string, number> }[] = [];
+  const batches: { moves: Move[]; surged: Map<string, number>; from: Set<string> }[] = [];
+  const local =
+    services === 'unknown' ? [] : services.filter(({ spec }) => spec?.externalTrafficPolicy === 'Local');
   for (const move of moves) {
     const pod = podsByName(collected).get(podKey(move)) ?? {};
     const owner = controllerOf(pod)?.uid ?? move.workload;
-    const limit = move.mode === 'surge' ? maxSurgeOf(ownersOf(collected, pod).deployment) : size;
+    const surge = move.mode === 'surge' ? maxSurgeOf(ownersOf(collected, pod).deployment) : size;
+    const isSerial = local.some(
+      (each) => selects(each, pod) && balancerNeed(each, pod) === 'minReadySeconds',
+    );
+    const limit = isSerial && move.mode === 'surge' ? 1 : surge;
     let batch = batches.find(
       (each) =>
         each.moves.length < size &&
         (each.surged.get(owner) ?? 0) < limit &&
+        (each.from.has(move.from) || each.from.size < Math.max(1, sources)) &&
+        each.moves.filter(({ to }) => to === move.to).length < ARRIVALS_PER_NODE &&
         !each.moves.some((other) => conflict(move, other)),
     );
     if (batch === undefined) {
-      batch = { moves: [], surged: new Map() };
+      batch = { moves: [], surged: new Map(), from: new Set() };
       batches.push(batch);
     }
     batch.moves.push(move);
+    batch.from.add(move.from);
     batch.surged.set(owner, (batch.surged.get(owner) ?? 0) + 1);
   }
   return batches.map((batch) => batch.moves);

@@ -1,4 +1,5 @@
 /** Finds the workloads that no move method can move in a given cluster. */
+import type { Pod } from 'kubernetes-types/core/v1';
 import { type Replica, replicasOf } from '../../../src/model/replicas/replicas.ts';
 import { type Snapshot, type Workload, workloadKey } from '../../../src/model/snapshot.ts';
 import type { Kube } from '../../cluster/kube.ts';
@@ -6,7 +7,7 @@ import type { ClusterState } from '../../cluster/source.ts';
 import { hasPolicies } from '../../install/apply.ts';
 import { podKey, podsByName } from '../observe/lookup.ts';
 import { listServices, type Services, unservedReason } from '../observe/services.ts';
-import { groupFor, hashLabelOf, unsupportedReason } from './group.ts';
+import { type Group, groupFor, hashLabelOf, unsupportedReason } from './group.ts';
 
 /** The facts that limit the move methods in a cluster. */
 export interface Capabilities {
@@ -29,26 +30,37 @@ export interface Unsupported {
 /** Workloads that the snapshot lets move and `apply` cannot. */
 export function unsupported(
   { snapshot, collected }: Pick<ClusterState, 'snapshot' | 'collected'>,
-  { ungated, adopt, services = [], contested, refused }: Capabilities,
+  capabilities: Capabilities,
 ): Unsupported[] {
+  const { ungated, contested } = capabilities;
   return snapshot.workloads.flatMap((each) => {
     const workload = workloadKey(each);
     const replica = replicasOf(each).find(({ movable }) => movable)?.name ?? '';
     const pod = podsByName(collected).get(podKey({ workload, replica }));
     if (pod === undefined) return [];
     const group = groupFor(pod, each.mode === 'recreate', collected, ungated, contested);
-    const forbidden =
-      group.way === 'adopt' && adopt === false
-        ? `${group.title}: moving it needs the agent policy adopt: true`
-        : undefined;
-    const unserved = group.way === 'adopt' ? unservedReason(pod, hashLabelOf(group), services) : undefined;
-    const reason =
-      refused?.get(group.controller.uid) ??
-      unsupportedReason(group) ??
-      (unserved && `${group.title}: ${unserved}`) ??
-      forbidden;
+    const reason = obstacleOf(group, pod, capabilities);
     return reason === undefined ? [] : [{ workload, reason }];
   });
+}
+
+/** Why the group's method cannot move this pod. */
+export function obstacleOf(
+  group: Group,
+  pod: Pod,
+  { adopt, services = [], refused }: Capabilities,
+): string | undefined {
+  const forbidden =
+    group.way === 'adopt' && adopt === false
+      ? `${group.title}: moving it needs the agent policy adopt: true`
+      : undefined;
+  const unserved = group.way === 'adopt' ? unservedReason(pod, hashLabelOf(group), services) : undefined;
+  return (
+    refused?.get(group.controller.uid) ??
+    unsupportedReason(group) ??
+    (unserved && `${group.title}: ${unserved}`) ??
+    forbidden
+  );
 }
 
 /**

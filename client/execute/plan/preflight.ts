@@ -1,23 +1,37 @@
-import type { Move } from '../../../src/model/plan.ts';
 import type { Kube } from '../../cluster/kube.ts';
 import type { ClusterState } from '../../cluster/source.ts';
 import { Failure } from '../../terminal/failure.ts';
-import { successorRefusal } from '../guard/successor.ts';
+import { DryRun, type Rejection } from '../act/dry-run.ts';
 import type { RunSpec } from '../journal/journal.ts';
 import { nodeClaimsFor, nodePools } from '../nodes/karpenter.ts';
 import { foreignNodes } from '../nodes/removers.ts';
-import { podKey, podsByName } from '../observe/lookup.ts';
 import { listServices } from '../observe/services.ts';
-import { approvalOf, movesOf } from './approval.ts';
+import { type Approval, approvalOf, movesOf } from './approval.ts';
 import { unsupported } from './capabilities.ts';
-import { groupFor } from './group.ts';
 import { type Repaired, repair } from './repair.ts';
 import { repairInputOf } from './repair-input.ts';
 
 const MAX_LINES = 20;
 
+export interface Preflight extends Repaired {
+  /** The run's approval, with what the dry runs have ruled out. */
+  readonly approval: Approval;
+  /** The writes that the API server refuses, and what the run does instead. */
+  readonly rejections: readonly Rejection[];
+}
+
+interface PreflightOptions {
+  /** The API path of admission policies. */
+  readonly api?: string | undefined;
+  /** Whether workloads that cannot move are left out. Otherwise they fail the plan. */
+  readonly mayShrink?: boolean;
+  /** Whether someone else will apply the plan, so that missing permissions do not count. */
+  readonly ignoresRights?: boolean;
+}
+
 /**
- * Validates a plan against the cluster before the first write, and repairs it if the cluster has drifted.
+ * Validates a plan against the cluster before the first write, and dry-runs the writes that it needs. The plan is
+ * repaired if the cluster has drifted, or refuses a write.
  * @throws Failure when it needs something that this cluster cannot do, or none of its moves is still valid
  */
 export async function preflight(
@@ -25,7 +39,8 @@ export async function preflight(
   state: ClusterState,
   runSpec: RunSpec,
   ungated: string | undefined,
-): Promise<Repaired> {
+  { mayShrink, ...options }: PreflightOptions = {},
+): Promise<Preflight> {
   const { adopt, isStrict, open = [], targets } = approvalOf(runSpec);
   const services = await listServices(kube);
   const input = repairInputOf(state, runSpec, { slot: 0 }, { ungated, services });
@@ -43,17 +58,30 @@ export async function preflight(
       `the plan needs new nodes (${open.map(({ name }) => name).join(', ')}): use --open karpenter or --open COMMAND`,
     );
   if (open.length > 0 && runSpec.terms?.open === 'karpenter') nodeClaimsFor('', open, await nodePools(kube));
-  const repaired = await repair(input);
-  const { drift, slots, waitsFor } = repaired;
-  if (drift.length > 0 && (isStrict || (slots.length === 0 && waitsFor === undefined)))
-    throw new Failure(
-      [
-        'the plan does not fit the cluster in its current state; create a new plan',
-        ...driftLines(repaired),
-      ].join('\n'),
-    );
-  await assertSuccessors(kube, state, movesOf(slots));
-  return repaired;
+  const dryRun = new DryRun(kube, state.collected, { ...options, ungated, adopt, services });
+  for (let repaired = await repair(input); ; ) {
+    const { drift, slots, waitsFor } = repaired;
+    const isEmpty = drift.length > 0 && slots.length === 0 && waitsFor === undefined;
+    if (dryRun.staying.size > 0 && (isEmpty || isStrict || !mayShrink))
+      throw new SuccessorsRefused(dryRun.staying);
+    if (isEmpty || (drift.length > 0 && isStrict))
+      throw new Failure(
+        [
+          'the plan does not fit the cluster in its current state; create a new plan',
+          ...driftLines(repaired),
+        ].join('\n'),
+      );
+    const before = dryRun.staying.size;
+    await dryRun.check(movesOf(slots));
+    const { ruledOut, rejections, capabilities } = dryRun;
+    if (dryRun.staying.size === before)
+      return {
+        ...repaired,
+        rejections,
+        approval: { ...approvalOf(runSpec), ...(rejections.length > 0 && { ruledOut }) },
+      };
+    repaired = await repair(repairInputOf(state, runSpec, { slot: 0 }, capabilities));
+  }
 }
 
 /**
@@ -75,31 +103,15 @@ function assertRemovable({ collected }: ClusterState, runSpec: RunSpec): void {
   );
 }
 
-/** The API server would refuse the replacement pods of these workloads. */
+/** The API server would refuse a write that is needed to move these workloads. */
 export class SuccessorsRefused extends Failure {
   readonly workloads: readonly string[];
 
   constructor(refusals: ReadonlyMap<string, string>) {
     const lines = [...refusals].slice(0, MAX_LINES).map(([workload, why]) => `  ${workload}: ${why}`);
-    super(['the API server would refuse replacement pods:', ...lines].join('\n'));
+    super(['the API server would refuse to move these workloads:', ...lines].join('\n'));
     this.workloads = [...refusals.keys()];
   }
-}
-
-async function assertSuccessors(
-  kube: Kube,
-  { collected }: ClusterState,
-  moves: readonly Move[],
-): Promise<void> {
-  const refusals = await Promise.all(
-    [...Map.groupBy(moves, ({ workload }) => workload)].map(async ([workload, [move]]) => {
-      const pod = podsByName(collected).get(podKey(move));
-      const why =
-        pod && (await successorRefusal(kube, groupFor(pod, false, collected, undefined), move.replica));
-      return why === undefined ? [] : [[workload, why] as const];
-    }),
-  );
-  if (refusals.flat().length > 0) throw new SuccessorsRefused(new Map(refusals.flat()));
 }
 
 export function driftLines({ drift }: Repaired): string[] {

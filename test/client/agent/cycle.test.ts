@@ -1,12 +1,13 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { viewCluster } from '../../../client/agent/cluster-view.ts';
 import { agentConfig, type Planning } from '../../../client/agent/config.ts';
 import { PlanningCycle } from '../../../client/agent/cycle.ts';
 import { publishedFigures } from '../../../client/agent/published.ts';
 import { agentStatus, statusText } from '../../../client/agent/status.ts';
+import { embedded } from '../../../client/planner/embedded.ts';
 import { machine, nodePool, requesting } from '../../kubernetes/machines.ts';
 import { deployment, node, pod, statefulSet } from '../../kubernetes/objects.ts';
 import { MemoryKube } from '../memory-kube.ts';
@@ -145,6 +146,35 @@ test('a plan that raises the bill says why', async () => {
     /Running: b can be removed; the bill rises by [\d.]+ USD an hour to make room for 1 pending pod/,
   );
   expect(due).toBeDefined();
+});
+
+test('a plan that raises the bill for no purpose is not applied', async () => {
+  const { plan } = embedded;
+  const solver = vi.spyOn(embedded, 'plan').mockImplementation(async (request) => {
+    const found = await plan(request);
+    return {
+      ...found,
+      bill: found.bill && { ...found.bill, after: '6' },
+      cost: { ...found.cost, after: '6' },
+    };
+  });
+  onTestFinished(() => solver.mockRestore());
+  const { due, text } = await cycle(SHOP, NOW);
+  expect([due, text]).toEqual([undefined, expect.stringContaining('NothingToSave')]);
+});
+
+test('room is made only while the window is open', async () => {
+  const conditions = [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable' }];
+  const large = pod('large', undefined, {
+    ...requesting({ cpu: '4' }),
+    metadata: { creationTimestamp: new Date(Date.now() - HOUR).toISOString() },
+    status: { phase: 'Pending', conditions },
+  });
+  const clock = (hours: number) => new Date(Date.now() + hours * HOUR).toISOString().slice(11, 16);
+  const within = (from: number) =>
+    cycle([...SHOP, large], { makeRoom: true, windows: [`${clock(from)}-${clock(from + 2)}`] });
+  expect((await within(-1)).text).toContain('making room');
+  expect((await within(3)).due).toBeUndefined();
 });
 
 test('a target that has failed receives no pod', async () => {

@@ -171,7 +171,7 @@ const CASES: Record<string, (user: Operator) => Promise<unknown>> = {
   async 'it plans around a workload whose new pods cannot start'(user) {
     const [{ metadata }] = await user.pods('a');
     // A change of the ReplicaSet would be rolled back, so the Deployment is paused and changed with it.
-    const spec = { template: { metadata: { annotations: { [FAULT.waiting]: 'ImagePullBackOff' } } } };
+    const spec = { template: { metadata: { annotations: { [FAULT.waiting]: 'InvalidImageName' } } } };
     await user.api.patch(`${APPS}/deployments/a`, { spec: { paused: true } });
     await user.api.patch(`${APPS}/replicasets/${metadata.ownerReferences?.[0].name}`, { spec });
     await user.api.patch(`${APPS}/deployments/a`, { spec: { ...spec, paused: false } });
@@ -181,7 +181,7 @@ const CASES: Record<string, (user: Operator) => Promise<unknown>> = {
     const failed = await user.cycle(/SurplusWait[\s\S]*Last plan: failed/);
     assert.match(
       failed,
-      /Backing off: workload default\/a for (29|30)m.*after 1 failure: .*ImagePullBackOff/,
+      /Backing off: workload default\/a for (29|30)m.*after 1 failure: .*InvalidImageName/,
     );
     assert.match(await user.cycle(/NoRemover[\s\S]*Last plan: applied/), /Backing off: workload default\/a/);
     assert.deepEqual(

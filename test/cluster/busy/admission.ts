@@ -78,7 +78,11 @@ export const ADMISSION: readonly Scenario[] = [
     play: (user) =>
       withMutation(user, `[${setMemory(`${HAS_CONTROLLER} ? "2Gi" : "1900Mi"`)}]`, async () => {
         const ended = await user.apply(['--adopt']);
-        assertExit(ended, 1, /a stays.*admission treats a replacement pod differently.*requests.memory/);
+        assertExit(
+          ended,
+          1,
+          /refuse to move.*\n.*admission treats a replacement pod differently.*requests.memory/,
+        );
         assert.ok(!ended.writes.includes(`POST ${DEFAULT_PODS}`));
         await user.assertOn('a,a');
       }),

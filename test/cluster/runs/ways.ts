@@ -119,14 +119,14 @@ const STATEFUL: Snapshot = {
   workloads: [{ name: 'db', requests, replicas: { dear: 1, tiny: 1 }, mode: 'recreate' }],
 };
 
-/** The image cannot be pulled on the target node for a while. */
+/** New pods cannot start for a while. */
 async function goBack(cluster: Cluster): Promise<string[]> {
   const { plan, file } = await planFor(cluster, '--allow-recreate');
   return judged(cluster, { slots: plan.slots, end: 'start', downtime: { 'default/db': 1 } }, async () => {
-    const stop = await sabotage(cluster.api, { [FAULT.waiting]: 'ErrImagePull' }, () => true);
+    const stop = await sabotage(cluster.api, { [FAULT.waiting]: 'InvalidImageName' }, () => true);
     const applied = await startClient(cluster.restrictedKubeconfig, ['apply', file, '--yes']).ended;
     stop();
-    if (applied.code !== 1 || !applied.stderr.includes('ErrImagePull')) throw new Error(applied.stderr);
+    if (applied.code !== 1 || !applied.stderr.includes('InvalidImageName')) throw new Error(applied.stderr);
     await runClient(cluster.kubeconfig, 'sweep', '--abandon-after', '0');
     await runClient(cluster.restrictedKubeconfig, 'rollback');
   });

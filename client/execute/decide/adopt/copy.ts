@@ -4,12 +4,22 @@
  */
 import type { ReplicaSet } from 'kubernetes-types/apps/v1';
 import type { Container, Pod, PodSpec } from 'kubernetes-types/core/v1';
-import type { LabelSelector } from 'kubernetes-types/meta/v1';
+import type { LabelSelector, OwnerReference } from 'kubernetes-types/meta/v1';
 import { MOVE } from '../../../../src/kubernetes/pins/annotations.ts';
 import { GATE } from '../../names.ts';
+import { STAND_IN_KINDS } from '../../observe/pods.ts';
+
+/**
+ * OpenShift also considers the security context constraints of a pod's creator, and gives an administrator's pods
+ * `anyuid`. This annotation asks for the original's.
+ */
+export function requiredScc({ metadata }: Pod): Record<string, string> {
+  const scc = metadata?.annotations?.['openshift.io/scc'];
+  return scc === undefined ? {} : { 'openshift.io/required-scc': scc };
+}
 
 /** The pod that the ReplicaSet would submit, plus our name, annotation and scheduling gate. */
-export function replicaOf(replicaSet: ReplicaSet, name: string, moveId: string): Pod {
+export function replicaOf(replicaSet: ReplicaSet, name: string, moveId: string, original: Pod = {}): Pod {
   const { metadata, spec } = replicaSet.spec?.template ?? {};
   const owner = { name: replicaSet.metadata?.name ?? '', uid: replicaSet.metadata?.uid ?? '' };
   return {
@@ -17,7 +27,7 @@ export function replicaOf(replicaSet: ReplicaSet, name: string, moveId: string):
       name,
       generateName: `${owner.name}-`,
       labels: metadata?.labels ?? {},
-      annotations: { ...metadata?.annotations, [MOVE]: moveId },
+      annotations: { ...requiredScc(original), ...metadata?.annotations, [MOVE]: moveId },
       finalizers: metadata?.finalizers ?? [],
       ownerReferences: [{ apiVersion: 'apps/v1', kind: 'ReplicaSet', ...owner, controller: true }],
     },
@@ -26,19 +36,29 @@ export function replicaOf(replicaSet: ReplicaSet, name: string, moveId: string):
 }
 
 /**
- * The pods to try as the copy, both without the hash label. The first is the reference itself. The second
+ * The pods to try as the copy, all without the hash label. The first is the reference itself. The second
  * suits webhooks that would inject twice: the template, with the reference's resources.
+ *
+ * Istio injects every pod anew, and names the workload after the pod's controller. So both are tried once more with the
+ * ReplicaSet's own controller standing in, until the copy's gate is removed. Opting a copy out of injection would not
+ * do, because Istio's CNI plugin then leaves its traffic alone.
+ * @param owner the Deployment or Rollout
  */
-export function copyCandidates(requested: Pod, reference: Pod, hashLabel: string): Pod[] {
+export function copyCandidates(
+  requested: Pod,
+  reference: Pod,
+  hashLabel: string,
+  owner?: OwnerReference,
+): Pod[] {
   const resized = structuredClone(requested);
   for (const container of containersOf(resized))
     container.resources =
       containersOf(reference).find(({ name }) => name === container.name)?.resources ?? {};
-  return [reference, resized].map((pod) => {
+  const uncontrolled = [reference, resized].map((pod) => {
     const { [hashLabel]: _, ...labels } = pod.metadata?.labels ?? {};
     // Owned, so that it is garbage-collected with the ReplicaSet, but not yet controlled.
     const ownerReferences = (requested.metadata?.ownerReferences ?? []).map(
-      ({ controller: _, ...owner }) => owner,
+      ({ controller: _, ...replicaSet }) => replicaSet,
     );
     const { annotations = {}, finalizers = [] } = pod.metadata ?? {};
     return {
@@ -46,6 +66,15 @@ export function copyCandidates(requested: Pod, reference: Pod, hashLabel: string
       spec: resolvedSpec(pod),
     };
   });
+  if (owner === undefined || !STAND_IN_KINDS.includes(owner.kind)) return uncontrolled;
+  // Blocking the owner's deletion would take another permission.
+  const { blockOwnerDeletion: _, ...standIn } = owner;
+  return uncontrolled.concat(
+    uncontrolled.map(({ metadata, spec }) => ({
+      metadata: { ...metadata, ownerReferences: [...metadata.ownerReferences, standIn] },
+      spec,
+    })),
+  );
 }
 
 export function containersOf({ spec }: Pod): Container[] {
@@ -124,6 +153,9 @@ export function differingFields(a: Pod, b: Pod, hashLabel: string): string[] {
 
 /** Flattens a value into pairs of a dotted path and a primitive. */
 function leaves(path: string, value: unknown): [string, unknown][] {
+  // Istio's URL of an owner omits the API group of a Rollout that it infers from a ReplicaSet.
+  if (typeof value === 'string')
+    return [[path, value.replace('kubernetes://apis/argoproj.io/', 'kubernetes://apis/')]];
   if (typeof value !== 'object' || value === null) return [[path, value]];
   return Object.entries(value).flatMap(([key, each]) => leaves(`${path}.${key}`, each));
 }

@@ -38,14 +38,14 @@ export const NO_START: readonly Trouble[] = [
     reason: /exceeded quota: tight/,
   },
   {
-    name: 'an image can not be pulled',
+    name: 'an image name is invalid',
     quick: 'rollback',
     at: 'arrive',
     strike: async ({ api }) => {
-      const stop = await sabotage(api, { [FAULT.waiting]: 'ImagePullBackOff' }, () => true);
+      const stop = await sabotage(api, { [FAULT.waiting]: 'InvalidImageName' }, () => true);
       return async () => stop();
     },
-    reason: /ImagePullBackOff/,
+    reason: /InvalidImageName/,
   },
   ...[-10, 0, 10].map((priority): Trouble => {
     let uid: string | undefined;

@@ -38,7 +38,7 @@ export const ROLLOUTS: readonly Trouble[] = [
     name: 'a user deploys a version that never starts',
     at: 'arrive',
     strike: async ({ api }) => {
-      await deploy(api, NEW, { [FAULT.waiting]: 'ImagePullBackOff' });
+      await deploy(api, NEW, { [FAULT.waiting]: 'InvalidImageName' });
       return () => deploy(api, NEW, { [FAULT.waiting]: null });
     },
     reason: /new version/,

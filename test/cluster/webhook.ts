@@ -1,0 +1,88 @@
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import type { Pod } from 'kubernetes-types/core/v1';
+import { until } from './scene.ts';
+import type { Cluster } from './start.ts';
+
+export interface AdmissionRequest<T = Pod> {
+  readonly uid: string;
+  readonly operation: 'CREATE' | 'UPDATE';
+  readonly kind: { readonly kind: string };
+  readonly object: T;
+  readonly oldObject: T | null;
+  readonly userInfo: { readonly username: string };
+  readonly dryRun: boolean;
+}
+
+/** Changes the request's object, or returns why it is denied. */
+export type Admit = (request: AdmissionRequest) => string | undefined;
+
+const PATH = '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations';
+const PROBE = { metadata: { name: 'probe' }, spec: { containers: [{ name: 'main', image: 'none' }] } };
+
+/** Runs `act` while a webhook on loopback sees new pods of `default`, and changes of nodes and Deployments. */
+export async function withWebhook(
+  cluster: Cluster,
+  admits: readonly Admit[],
+  act: () => Promise<unknown>,
+): Promise<void> {
+  const { api, folder } = cluster;
+  // The API server's own certificate is valid for loopback.
+  const [key, cert] = ['key', 'crt'].map((end) =>
+    readFileSync(join(folder, `certificates/apiserver.${end}`)),
+  );
+  let calls = 0;
+  const server = createServer({ key, cert }, async (incoming, outgoing) => {
+    const { request, ...review } = (await json(incoming)) as { request: AdmissionRequest };
+    const isProbe = request.object.metadata?.name === 'probe';
+    calls += Number(isProbe);
+    const message = isProbe ? undefined : admits.map((admit) => admit(request)).find(Boolean);
+    const parts = request.operation === 'CREATE' ? (['metadata', 'spec'] as const) : [];
+    const patch = parts.map((part) => ({ op: 'add', path: `/${part}`, value: request.object[part] }));
+    const response = message
+      ? { allowed: false, status: { code: 403, message } }
+      : { allowed: true, patchType: 'JSONPatch', patch: btoa(JSON.stringify(patch)) };
+    outgoing.setHeader('Content-Type', 'application/json');
+    outgoing.end(JSON.stringify({ ...review, response: { uid: request.uid, ...response } }));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const inForce = (is: boolean) =>
+    until('admission has caught up', async () => {
+      const before = calls;
+      await api.post('/api/v1/namespaces/default/pods?dryRun=All', PROBE);
+      return calls > before === is;
+    });
+  const rules = [
+    ['', 'pods', 'CREATE'],
+    ['', 'nodes', 'UPDATE'],
+    ['apps', 'deployments', 'UPDATE'],
+  ].map(([group, resource, operation]) => ({
+    apiGroups: [group],
+    apiVersions: ['v1'],
+    resources: [resource],
+    operations: [operation],
+  }));
+  const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const webhook = {
+    name: 'stand-in.example.com',
+    sideEffects: 'None',
+    admissionReviewVersions: ['v1'],
+    clientConfig: { url, caBundle: cert.toString('base64') },
+    namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'default' } },
+    rules,
+  };
+  await api.post(PATH, { metadata: { name: 'stand-in' }, webhooks: [webhook] });
+  try {
+    await inForce(true);
+    await act();
+  } finally {
+    await api.delete(`${PATH}/stand-in`);
+    await inForce(false);
+    server.close();
+    server.closeAllConnections();
+  }
+}
