@@ -1,0 +1,58 @@
+/** The one definition of planning settings. Flags, query parameters, form fields and JSON Schemas derive from it. */
+import { z } from 'zod';
+import { SETTINGS as CONVERSION } from '../../kubernetes/input/settings.ts';
+import { Options } from '../../model/options.ts';
+import { Money } from '../../model/values/amounts.ts';
+
+const PERMISSIONS = {
+  catalog: z.boolean().optional().describe('Let the plan add nodes of cheaper instance types.'),
+  spot: z
+    .boolean()
+    .optional()
+    .describe('Also allow spot nodes, for stateless workloads with several replicas.'),
+  arm: z.boolean().optional().describe('Also allow new Arm nodes.'),
+  rightSize: z.boolean().optional().describe('Plan as if requests had been lowered to what usage allows.'),
+};
+
+/** Every option under its own name, what the plan may use, and how a dump is read. */
+export const PlanningSettings = z.strictObject({
+  ...PERMISSIONS,
+  emptyDirs: CONVERSION.emptyDirs,
+  unpin: CONVERSION.unpin,
+  offer: CONVERSION.offer,
+  ...Options.shape,
+  alpha: Money.optional().describe('Short for a `weighted` objective with this `alpha`.'),
+});
+export type PlanningSettings = z.infer<typeof PlanningSettings>;
+export type SettingName = keyof PlanningSettings;
+
+/** `auto` reads the cluster, and Prometheus if there is one. */
+export const USAGE_SOURCES = ['auto', 'metrics-api', 'prometheus', 'none'] as const;
+
+/** The files and servers that only the command reads. */
+export const SOURCES = {
+  prices: z.string().min(1).optional().describe('Path of a price file, relative to this file.'),
+  catalog: z
+    .union([z.boolean(), z.string().min(1)])
+    .optional()
+    .describe('Let the plan add nodes: `true`, or the path of a catalog.'),
+  network: z.string().min(1).optional().describe('Path of a file with latency, calls, paths and bandwidth.'),
+  opencost: z.string().min(1).optional().describe('URL of OpenCost, for missing prices.'),
+  prometheus: z.string().min(1).optional().describe('URL of Prometheus, for usage, prices and traffic.'),
+  usage: z
+    .strictObject({
+      source: z.enum(USAGE_SOURCES).optional().describe('Where to read what pods use. Default `auto`.'),
+      window: z.string().optional().describe('How much history to read from Prometheus. Default `14d`.'),
+      selector: z.string().optional().describe('Label matchers for that history, such as `cluster="prod"`.'),
+    })
+    .optional(),
+};
+
+/** The file of `--config`. */
+export const SettingsFile = z.strictObject({
+  $schema: z.string().optional(),
+  ...PlanningSettings.shape,
+  ...SOURCES,
+  options: Options.optional().describe('Options may also stand here, as in a request.'),
+});
+export type SettingsFile = z.infer<typeof SettingsFile>;

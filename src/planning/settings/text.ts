@@ -1,0 +1,79 @@
+/** Settings as text, which is how flags, query parameters and form fields hold them. */
+import { z } from 'zod';
+import { parseDocument } from '../../input/documents.ts';
+import { ReadError } from '../../input/read-error.ts';
+import { parseDuration } from '../../kubernetes/pods/duration.ts';
+import { Reserve, type ReserveParts } from '../../model/options/reserve.ts';
+
+export type Schema = z.core.$ZodTypes;
+
+/** A field's schema without its `optional`. */
+export function required(schema: z.core.$ZodType): Schema {
+  const { def } = (schema as Schema)._zod;
+  return def.type === 'optional' ? required(def.innerType) : (schema as Schema);
+}
+
+/**
+ * The value that a text stands for. Lists take commas, maps take `a=1,b=2`, and any structure takes JSON.
+ * The value is not validated.
+ * @throws ReadError with what the text should be
+ */
+export function fromText(field: z.core.$ZodType, text: string): unknown {
+  const schema = required(field);
+  const { def } = schema._zod;
+  if (/^\s*[[{]/.test(text) && def.type !== 'string') return parseDocument(text);
+  if (schema === (Reserve as unknown)) return reserveOf(text);
+  switch (def.type) {
+    case 'boolean':
+      return text === 'true' || (text === 'false' ? false : refuse('true or false'));
+    case 'number':
+      return integerOf(text, z.safeParse(schema, -1).success);
+    case 'array':
+      return text === '' ? [] : text.split(',').map((item) => fromText(def.element, item.trim()));
+    case 'record': {
+      const pairs = text.split(',').map((pair) => pair.split('='));
+      if (pairs.some((pair) => pair.length !== 2)) refuse('a list of NAME=VALUE, separated by commas');
+      return Object.fromEntries(pairs);
+    }
+    case 'object':
+      return refuse('a JSON object');
+    case 'union':
+      // Amounts stay text, which is exact. A count among percentages must be a number.
+      return /^\d{1,15}$/.test(text) && !z.safeParse(schema, text).success ? Number(text) : text;
+    default:
+      return text;
+  }
+}
+
+function integerOf(text: string, isSigned: boolean): number {
+  if (!(isSigned ? /^-?\d{1,15}$/ : /^\d{1,15}$/).test(text))
+    refuse(isSigned ? 'an integer' : 'a non-negative integer');
+  return Number(text);
+}
+
+function reserveOf(text: string): Reserve {
+  if (text === 'none') return text;
+  const reserve: ReserveParts = {};
+  for (const part of text.split(',')) {
+    const [, percent] = /^scale-up=(\d{1,4})%$/.exec(part) ?? [];
+    if (part === 'rollouts') reserve.rollouts = true;
+    else if (part === 'node-loss') reserve.nodeLoss = true;
+    else if (percent !== undefined) reserve.scaleUp = Number(percent);
+    else refuse('none or a list such as rollouts,node-loss,scale-up=20%');
+  }
+  return reserve;
+}
+
+function refuse(expected: string): never {
+  throw new ReadError(`must be ${expected}`);
+}
+
+const DAY_MS = 86_400_000;
+
+/** Milliseconds of a Go duration that may start with days, such as `90s`, `14d` or `1d12h`. */
+export function parseDays(text: string): number | undefined {
+  const [, days, rest] = /^(\d{1,5})d(.*)$/.exec(text) ?? [];
+  if (days === undefined) return parseDuration(text);
+  const more = rest === '' ? 0 : parseDuration(rest);
+  return more === undefined ? undefined : Number(days) * DAY_MS + more;
+}
