@@ -3,6 +3,7 @@ import { Bill } from './bill/format.ts';
 import { LIMITS } from './limits.ts';
 import { Communication } from './network/communication.ts';
 import { ResolvedOptionsEcho } from './options/resolved.ts';
+import { PlaceScores } from './place-scores.ts';
 import { LEVEL_NAMES, Level, Score } from './plan/objective.ts';
 import { NodePrice, PlanRoom } from './plan/room.ts';
 import { CurvePoint, Move, PeakUse, Slot } from './plan/slots.ts';
@@ -192,6 +193,7 @@ export const Plan = z
       .string()
       .describe('SHA-256 of canonical snapshot, resolved options and solver version.'),
     solverVersion: z.string(),
+    scores: PlaceScores.optional().describe('With `scores=true` in the request. A check ignores them.'),
   })
   .meta({ id: 'Plan' });
 export type Plan = z.infer<typeof Plan>;

@@ -3,10 +3,13 @@ import { CHECKS } from './check/index.ts';
 import { type IndexedSnapshot, indexSnapshot } from './check/indexed-snapshot.ts';
 import { marginalBill } from './check/marginal-bill.ts';
 import { type Replay, replay } from './check/replay.ts';
+import type { Requests } from './check/requests.ts';
+import { hostedInTheEnd } from './check/unmet.ts';
 import { formatMoney } from './decimal.ts';
 import { inForce, targetNodes } from './options/in-force.ts';
 import { type ResolvedOptions, resolveOptions } from './options.ts';
-import type { Move, PlanClaim } from './plan.ts';
+import { MAX_PLACES, type PlaceScores, type ReplicaScores, type ScoredNode } from './place-scores.ts';
+import type { Move, Plan, PlanClaim } from './plan.ts';
 import type { PlanRequest } from './read-question.ts';
 import { byName } from './replicas/placement.ts';
 import type { Rule } from './violation.ts';
@@ -16,38 +19,8 @@ import type { Rule } from './violation.ts';
  * extenders (`MaxExtenderPriority`).
  */
 
-/** A node that would take the replica once the plan is done. */
-export interface ScoredNode {
-  node: string;
-  score: number;
-  extenderScore: number;
-  /** Money per hour that it costs more than the plan's node; absent where a price is unknown. */
-  extraPerHour?: string;
-}
-
-export interface ReplicaScores {
-  workload: string;
-  replica: string;
-  from: string;
-  /** The plan's node. */
-  to: string;
-  /** The slot of its move. Absent if it stays. */
-  slot?: number;
-  /** Best first. */
-  nodes: ScoredNode[];
-  /** All others, by name, with the rules that a replica would break there. */
-  excluded: { node: string; rules: Rule[] }[];
-}
-
-export interface PlaceScores {
-  /** In the order in which they move, then those that stay. */
-  replicas: ReplicaScores[];
-  /** The number of replicas left out because of the limit on scored pairs. */
-  unscored: number;
-}
-
-/** The limit on scored pairs of replica and node. */
-export const MAX_PLACES = 20_000;
+// biome-ignore lint/performance/noBarrelFile: released programs import these names from this path.
+export { MAX_PLACES, type PlaceScores, type ReplicaScores, type ScoredNode } from './place-scores.ts';
 
 /** Rules about the moves, the whole plan or its claims. They say nothing about one replica's final node. */
 const IGNORED_RULES: ReadonlySet<Rule> = new Set<Rule>([
@@ -67,13 +40,18 @@ interface Subject {
   slot?: number;
 }
 
+/** The plan with the scores of its moving replicas. */
+export function withScores(request: PlanRequest, plan: Plan): Plan {
+  return { ...plan, scores: scorePlaces(request, plan) };
+}
+
 /**
  * Scores every node for replicas of a plan, as if all others were where the plan leaves them.
  * @param workloads `namespace/name` of those whose replicas are scored, also when they stay; undefined: all replicas that move
  */
 export function scorePlaces(
   { snapshot, options }: PlanRequest,
-  plan: Pick<PlanClaim, 'slots'>,
+  plan: Pick<PlanClaim, 'slots' | 'reserve' | 'room'>,
   workloads?: readonly string[],
 ): PlaceScores {
   const resolved = resolveOptions(snapshot, options);
@@ -95,22 +73,70 @@ export function scorePlaces(
   const broken = [...tryOn(movers), ...stayers.flatMap((one) => tryOn([one]))];
   const margin = marginalBill(indexed, resolved, replayed);
   const indexOf = (name: string): number => indexed.findNode(name) as number;
+  const removed = removedNodes(indexed, resolved, replayed, plan);
+  const mark = (node: string): { removed?: true } => (removed.has(node) ? { removed: true } : {});
+  const freeShare = freeShares(indexed, replayed);
   const replicas = subjects.map((subject, i): ReplicaScores => {
-    const costOn = margin(indexed.findWorkload(subject.workload) as number, indexOf(subject.to));
+    const workload = indexed.findWorkload(subject.workload) as number;
+    const costOn = margin(workload, indexOf(subject.to));
     const rulesAt = (node: string) => (node === subject.to ? undefined : broken[i]?.get(node));
     const places = nodes
       .filter((node) => !rulesAt(node))
-      .map((node) => ({ node, cost: costOn(indexOf(node)) }));
+      .map((node) => ({
+        node,
+        cost: costOn(indexOf(node)),
+        isRemoved: removed.has(node),
+        free: freeShare(workload, indexOf(node)),
+      }));
     return {
       ...subject,
-      nodes: ranked(places, subject.to),
+      nodes: ranked(places, subject.to).map((scored) => ({ ...scored, ...mark(scored.node) })),
       excluded: nodes.flatMap((node) => {
         const rules = rulesAt(node);
-        return rules ? [{ node, rules }] : [];
+        return rules ? [{ node, rules, ...mark(node) }] : [];
       }),
     };
   });
   return { replicas, unscored: all.length - subjects.length };
+}
+
+/** The nodes that are paid for now, and that host nothing and serve nothing after the plan. */
+function removedNodes(
+  indexed: IndexedSnapshot,
+  { keep }: ResolvedOptions,
+  replayed: Replay,
+  { reserve, room }: Pick<PlanClaim, 'reserve' | 'room'>,
+): Set<string> {
+  const held = [...(reserve?.nodes ?? []), ...(room?.nodes ?? [])].map(({ node }) => node);
+  const end = hostedInTheEnd(indexed, replayed);
+  const empty = indexed.nodes.filter(
+    ({ hosted, billedWhenEmpty }, i) => end[i] === 0 && (hosted > 0 || billedWhenEmpty),
+  );
+  return new Set(empty.map(({ name }) => name)).difference(new Set([...(keep?.nodes ?? []), ...held]));
+}
+
+/**
+ * The measure of kube-scheduler's default scoring: the shares of CPU and of memory that a node has free with one
+ * more replica, summed, in millionths.
+ */
+function freeShares(indexed: IndexedSnapshot, replayed: Replay): (workload: number, node: number) => bigint {
+  const { resources, allocatable, workloads } = indexed;
+  const use = [...indexed.use];
+  const add = (node: number, requests: Requests, sign: bigint): void => {
+    for (const { resource, units } of requests) use[node * resources.length + resource] += sign * units;
+  };
+  for (const { workload, from, to, released } of replayed.flatMap(({ carried }) => carried)) {
+    add(from, released, -1n);
+    add(to, workloads[workload].requests, 1n);
+  }
+  const scored = [...resources.keys()].filter((resource) => ['cpu', 'memory'].includes(resources[resource]));
+  return (workload, node) =>
+    scored.reduce((sum, resource) => {
+      const at = node * resources.length + resource;
+      const size = allocatable[at];
+      const own = workloads[workload].requests.find((each) => each.resource === resource)?.units ?? 0n;
+      return size ? sum + ((size - use[at] - own) * 1_000_000n) / size : sum;
+    }, 0n);
 }
 
 function subjectsOf(
@@ -189,11 +215,25 @@ function brokenBy(
   return broken;
 }
 
+interface Place {
+  node: string;
+  cost: bigint | undefined;
+  isRemoved: boolean;
+  free: bigint;
+}
+
 /**
  * Ranks the plan's node first, then the others by cost: 99 for the cheapest, down to 1 for the most expensive and
  * for unknown prices.
  */
-function ranked(places: { node: string; cost: bigint | undefined }[], home: string): ScoredNode[] {
+function ranked(places: readonly Place[], home: string): ScoredNode[] {
+  const preferred = places.toSorted(
+    (a, b) =>
+      Number(b.node === home) - Number(a.node === home) ||
+      byCost(a.cost, b.cost) ||
+      Number(a.isRemoved) - Number(b.isRemoved) ||
+      byCost(b.free, a.free),
+  );
   const costs = places.flatMap(({ cost }) => (cost === undefined ? [] : [cost])).sort(byCost);
   const [least = 0n, most = least] = [costs[0], costs.at(-1)];
   const own = places.find(({ node }) => node === home)?.cost;
@@ -201,12 +241,13 @@ function ranked(places: { node: string; cost: bigint | undefined }[], home: stri
     if (cost === undefined) return 1;
     return most === least ? Number(top) : 1 + Number(((top - 1n) * (most - cost)) / (most - least));
   };
-  const scored = places.map(({ node, cost }) => ({
+  const scored = preferred.map(({ node, cost }, index) => ({
     node,
     cost,
     score: node === home ? 100 : scaled(cost, 99n),
     extenderScore: node === home ? 10 : scaled(cost, 9n),
     ...(cost !== undefined && own !== undefined && { extraPerHour: formatMoney(cost - own) }),
+    rank: index + 1,
   }));
   return scored
     .sort((a, b) => b.score - a.score || byCost(a.cost, b.cost) || byName(a.node, b.node))

@@ -1,0 +1,64 @@
+/** The public format of placement scores. */
+import { z } from 'zod';
+import { Amount } from './values/amounts.ts';
+import { RULES } from './violation.ts';
+
+/** The limit on scored pairs of replica and node. */
+export const MAX_PLACES = 20_000;
+
+const removed = z.boolean().optional().describe('True if the plan removes this node. Otherwise omitted.');
+
+export const ScoredNode = z
+  .strictObject({
+    node: z.string(),
+    score: z
+      .int()
+      .min(1)
+      .max(100)
+      .describe(
+        'Scheduler plugin score: 100 for the planned node, then from 99 (cheapest) to 1 (most expensive).',
+      ),
+    extenderScore: z.int().min(1).max(10).describe('The score on the extender scale.'),
+    extraPerHour: Amount.optional().describe(
+      'Extra hourly cost compared with the planned node. Omitted if a price is unknown. Such nodes are listed last.',
+    ),
+    rank: z
+      .int()
+      .min(1)
+      .optional()
+      .describe(
+        'Order of preference without ties, from 1 for the planned node: by cost, then nodes that stay, then by the share of CPU and memory left free.',
+      ),
+    removed,
+  })
+  .meta({ id: 'ScoredNode' });
+export type ScoredNode = z.infer<typeof ScoredNode>;
+
+const ExcludedNode = z
+  .strictObject({ node: z.string(), rules: z.array(z.enum(RULES)), removed })
+  .meta({ id: 'ExcludedNode', description: 'An infeasible node and the rules that exclude it.' });
+
+export const ReplicaScores = z
+  .strictObject({
+    workload: z.string(),
+    replica: z.string(),
+    from: z.string(),
+    to: z.string().describe('The planned node.'),
+    slot: z.int().optional().describe('The slot in which the replica moves. Omitted if it stays.'),
+    nodes: z.array(ScoredNode).describe('Feasible nodes after the plan, best score first.'),
+    excluded: z.array(ExcludedNode).describe('All other nodes, sorted by name.'),
+  })
+  .meta({ id: 'ReplicaScores' });
+export type ReplicaScores = z.infer<typeof ReplicaScores>;
+
+export const PlaceScores = z
+  .strictObject({
+    replicas: z.array(ReplicaScores).describe('Replicas in move order, followed by those that stay.'),
+    unscored: z
+      .int()
+      .describe(
+        `Number of replicas left unscored. At most ${MAX_PLACES} pairs of replica and node are scored.`,
+      ),
+  })
+  .meta({ id: 'PlaceScores', description: 'Every node, scored for each replica.' });
+export type PlaceScores = z.infer<typeof PlaceScores>;
