@@ -1,4 +1,4 @@
-import { and, eq, exists, not, type SQL, sql } from 'drizzle-orm';
+import { and, eq, exists, isNull, not, type SQL, sql } from 'drizzle-orm';
 import { batchIf } from './batch-if.ts';
 import { from, newestFirst, type Page } from './page.ts';
 import { inReach } from './reach.ts';
@@ -164,8 +164,11 @@ export async function confirmSnapshot(
   await db.batch([confirm, ...others]);
 }
 
-/** Whether a deployment's latest snapshot and claim are unchanged. */
-export function isUnchanged({ db, tenant }: TenantStore, { id, snapshot, claims }: StoredDeployment): SQL {
+/** Whether a deployment's latest snapshot, options and claim are unchanged. */
+export function isUnchanged(
+  { db, tenant }: TenantStore,
+  { id, snapshot, options, claims }: StoredDeployment,
+): SQL {
   return exists(
     db
       .select({ id: deployments.id })
@@ -175,6 +178,7 @@ export function isUnchanged({ db, tenant }: TenantStore, { id, snapshot, claims 
           eq(deployments.tenant, tenant),
           eq(deployments.id, id),
           eq(deployments.snapshot, snapshot),
+          options === null ? isNull(deployments.options) : eq(deployments.options, options),
           eq(deployments.claims, claims),
         ),
       ),

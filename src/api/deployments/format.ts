@@ -19,6 +19,10 @@ export const DeploymentSnapshot = z
     nodes: z.int(),
     workloads: z.int(),
     replicas: z.int(),
+    warnings: z
+      .array(z.string())
+      .optional()
+      .describe('In the answer to an upload: the settings that were ignored.'),
   })
   .meta({ id: 'DeploymentSnapshot', description: 'Metadata of a stored snapshot.' });
 

@@ -7,8 +7,8 @@ import { readOptions } from '../../model/read-options.ts';
 import { readQuestion } from '../../model/read-question.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { audit } from '../../store/audit.ts';
-import { deploymentText, setOptions } from '../../store/deployments.ts';
-import type { Statement } from '../../store/tenant-store.ts';
+import { deploymentText, type StoredDeployment, setOptions } from '../../store/deployments.ts';
+import type { Statement, TenantStore } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
 import { auditEntry } from '../auth/audit.ts';
 import { readBody, readInput } from '../http/body.ts';
@@ -34,9 +34,8 @@ export function deploymentOptions(app: OpenAPIHono<AppEnv>, service: Service): v
       problems: ['not-found'],
     },
     async (context) => {
-      const { id, options } = (await findDeployment(context)).deployment;
-      const json = options === null ? null : await deploymentText(storeOf(context), id, options);
-      return new Response(json ?? '{}', { headers: { 'Content-Type': 'application/json' } });
+      const { deployment } = await findDeployment(context);
+      return context.json<object>(await storedOptions(storeOf(context), deployment));
     },
   );
 
@@ -59,29 +58,29 @@ export function deploymentOptions(app: OpenAPIHono<AppEnv>, service: Service): v
       const body = await readBody(context.req.raw);
       const latest = JSON.parse((await deploymentText(store, deployment.id, snapshot.digest)) ?? '{}');
       const { options } = readInput(body, (value) => readOptionsFor(latest, value));
-      const [first, ...others] = await saveOptions(
-        context,
-        service,
-        { ...deployment, options: null },
-        options,
-      );
-      await store.db.batch([first, ...others]);
+      await store.db.batch(await saveOptions(context, service, deployment, options));
       return context.body(null, 204);
     },
   );
 }
 
-/** Statements that set a deployment's options and audit that. None if it already has these. */
+export async function storedOptions(
+  store: TenantStore,
+  { id, options }: Pick<StoredDeployment, 'id' | 'options'>,
+): Promise<Options> {
+  return JSON.parse((options && (await deploymentText(store, id, options))) ?? '{}');
+}
+
+/** Statements that set a deployment's options and audit that. */
 export async function saveOptions(
   context: Context<AppEnv>,
   service: Service,
-  deployment: { id: string; name: string; options?: string | null },
+  deployment: { id: string; name: string },
   options: Options,
-): Promise<Statement[]> {
+): Promise<[Statement, ...Statement[]]> {
   const store = storeOf(context);
   const json = JSON.stringify(options);
   const key = await sha256(json);
-  if (key === deployment.options) return [];
   return [
     ...setOptions(store, deployment.id, { key, json }),
     audit(store, auditEntry(context, service, 'putOptions', deployment.name)),

@@ -1,13 +1,20 @@
 import { z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
+import { planLinks } from '../../events/links.ts';
 import { Plan } from '../../model/plan.ts';
+import type { Solved } from '../../planning/solve-request.ts';
 import {
   deploymentPlan,
   PLAN_STATES,
   type StoredDeploymentPlan,
   stateNow,
 } from '../../store/deployment-plans.ts';
-import type { KnownDeployment, StoredDeployment } from '../../store/deployments.ts';
+import {
+  deploymentText,
+  type KnownDeployment,
+  type StoredDeployment,
+  snapshotById,
+} from '../../store/deployments.ts';
 import { storeOf } from '../auth/access.ts';
 import { Moment, moment } from '../http/moments.ts';
 import { RequestProblem } from '../http/problem.ts';
@@ -43,6 +50,7 @@ export const DeploymentPlan = z
     job: z.string().describe('ID of the job that computes the plan.'),
     best: BestPlan.optional(),
     claim: Claim.optional(),
+    scoresUrl: z.string().optional().describe('Path of its placement scores, once it is computed.'),
   })
   .meta({ id: 'DeploymentPlan', description: 'A deployment plan and its state.' });
 
@@ -98,7 +106,10 @@ export function planShown(
     isCurrent: snapshot === deployment.snapshot,
     job,
     // The server wrote this JSON, so it needs no validation.
-    ...(summary !== null && { best: JSON.parse(summary) }),
+    ...(summary !== null && {
+      best: JSON.parse(summary),
+      scoresUrl: planLinks(deployment.name, id).scoresUrl,
+    }),
     ...(claim !== null &&
       claimant !== null &&
       claimedUntil !== null && { claim: { number: claim, until: moment(claimedUntil), key: claimant } }),
@@ -115,4 +126,20 @@ export async function findPlan(
   const plan = await deploymentPlan(storeOf(context), known.deployment.id, id, number);
   if (!plan) throw new RequestProblem('not-found', `There is no plan ${id.slice(0, 100)}.`);
   return { ...known, plan };
+}
+
+/** A plan with the request that it answers, which outlast its job. @throws RequestProblem `conflict` */
+export async function storedPlan(
+  context: Context<AppEnv>,
+  { deployment, plan: record }: Awaited<ReturnType<typeof findPlan>>,
+): Promise<Solved> {
+  const store = storeOf(context);
+  const planned = await snapshotById(store, deployment.id, record.snapshot);
+  const [snapshot, json] = await Promise.all(
+    [planned?.digest ?? '', record.id].map((key) => deploymentText(store, deployment.id, key)),
+  );
+  if (!snapshot || !json)
+    throw new RequestProblem('conflict', `The plan ${record.id} is ${record.state} and has no stored moves.`);
+  const plan: Plan = JSON.parse(json);
+  return { request: { snapshot: JSON.parse(snapshot), options: plan.options }, plan };
 }

@@ -6,12 +6,14 @@ import { totalReplicas } from '../../model/replicas/placement.ts';
 import { Snapshot } from '../../model/snapshot.ts';
 import { PlainName } from '../../model/values/names.ts';
 import { billOf } from '../../planning/realized-saving.ts';
+import { batchIf } from '../../store/batch-if.ts';
 import { extendApprovals, lapseApprovals } from '../../store/deployment-plans.ts';
 import {
   confirmSnapshot,
   createDeployment,
   deploymentByName,
   deploymentText,
+  isUnchanged,
   type KnownDeployment,
   listSnapshots,
   type NewSnapshot,
@@ -29,15 +31,14 @@ import { example } from '../openapi/examples.ts';
 import {
   type AppEnv,
   BODY_PROBLEMS,
-  jsonBody,
   jsonContent,
   operation,
   pathId,
-  readQuery,
   textHeader,
 } from '../openapi/operation.ts';
 import { requireCapacity } from '../plans/solving.ts';
-import { ReportQuery, readUpload } from '../reports/request.ts';
+import { requestBody } from '../requests/format.ts';
+import { requestReader } from '../requests/reader.ts';
 import type { Service } from '../service.ts';
 import {
   DeploymentSnapshot,
@@ -47,9 +48,11 @@ import {
   nameOf,
   snapshotShown,
 } from './format.ts';
-import { saveOptions } from './options.ts';
+import { changeOptions, readUpload } from './option-changes.ts';
 import { recordBill } from './savings.ts';
 import { survivingApprovals } from './still-holds.ts';
+
+const reader = requestReader({ strict: 'snapshots', isState: true, validate: readUpload });
 
 const snapshotParams = deploymentParams.extend({ id: pathId(EXAMPLE_SNAPSHOT.id) });
 const ETAG = { ETag: textHeader('The digest of the snapshot, in quotes.') };
@@ -72,15 +75,15 @@ export function deploymentSnapshots(app: OpenAPIHono<AppEnv>, service: Service):
       scope: 'plan',
       summary: "Upload a deployment's snapshot",
       description:
-        "It takes the same bodies and parameters as `POST /v1/reports`, so also a dump. Options among them replace the deployment's. The first upload creates the deployment. An equivalent snapshot only updates `confirmedAt`. An approval survives a different one if the plan's moves are still valid, whatever the pods are now called, and its nodes have the same prices.",
-      query: ReportQuery,
+        "`options` in the body replace the deployment's. Any other setting changes only its own option. `add` and `rightSize` describe a cluster that does not exist, and are ignored. The first upload creates the deployment. An equivalent snapshot only updates `confirmedAt`. An approval survives a different one if the plan's moves are still valid, whatever the pods are now called, and its nodes have the same prices.",
+      query: reader.query,
       request: {
         params: deploymentParams,
         headers: z.object({
           'If-Match': condition('If-Match', 'Only if the latest snapshot has this ETag.'),
           'If-None-Match': condition('If-None-Match', '`*`: only if there is no such deployment yet.'),
         }),
-        body: jsonBody(Snapshot, example.snapshot),
+        body: requestBody(Snapshot, example.snapshot),
       },
       responses: {
         200: {
@@ -184,8 +187,8 @@ async function putSnapshot(context: Context<AppEnv>, service: Service): Promise<
   const name = nameOf(context);
   const fault = PlainName.safeParse(name).error?.issues[0];
   if (fault) throw new RequestProblem('invalid-parameter', `name: ${issueWords(fault, name)}`);
-  const query = readQuery(context, ReportQuery);
-  const { snapshot, options } = await readUpload(context.req.raw, query, service.maxDumpMemory);
+  const upload = await reader.read(context, service);
+  const { snapshot } = upload.request;
   requireCapacity(service, snapshot);
   const canonical = canonicalSnapshot(snapshot);
   const digest = await sha256(JSON.stringify(canonical));
@@ -200,20 +203,30 @@ async function putSnapshot(context: Context<AppEnv>, service: Service): Promise<
     replicas: totalReplicas(snapshot.workloads),
     bill: JSON.stringify(billOf(canonical)),
   };
+  const warnings = upload.ignored.map(
+    (name) => `${name} is ignored: a deployment holds the cluster as it is. Ask POST /v1/reports instead.`,
+  );
   const answer = (stored: Omit<StoredSnapshot, 'tenant' | 'deployment' | 'staleAt'>, status: 200 | 201) =>
-    context.json(snapshotShown(stored), status, { ETag: `"${stored.digest}"` });
+    context.json({ ...snapshotShown(stored), ...(warnings.length > 0 && { warnings }) }, status, {
+      ETag: `"${stored.digest}"`,
+    });
 
   // Retries after a concurrent upload, because the preconditions must be checked again.
   for (;;) {
     const before = await deploymentByName(store, name);
     requireConditions(context, before);
     const id = before?.deployment.id ?? `dep_${row.id.slice(4)}`;
-    const saving =
-      Object.keys(options).length > 0
-        ? await saveOptions(context, service, { ...before?.deployment, id, name }, options)
-        : [];
+    const saving = await changeOptions(
+      context,
+      service,
+      { options: null, ...before?.deployment, id, name },
+      upload,
+    );
     if (before?.snapshot.digest === digest) {
-      await confirmSnapshot(store, before.snapshot.id, row.createdAt, saving);
+      // The new options derive from the stored ones, which must not have changed meanwhile.
+      if (saving.length > 0 && !(await batchIf(store, isUnchanged(store, before.deployment), saving)))
+        continue;
+      await confirmSnapshot(store, before.snapshot.id, row.createdAt);
       return answer({ ...before.snapshot, confirmedAt: row.createdAt }, 200);
     }
     const isStored = before

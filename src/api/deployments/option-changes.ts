@@ -1,0 +1,67 @@
+import type { Context } from 'hono';
+import type { OfferKind } from '../../model/cluster-facts.ts';
+import type { InputError, InputErrors } from '../../model/input-error.ts';
+import type { Options } from '../../model/options.ts';
+import { type PlanRequest, readQuestion } from '../../model/read-question.ts';
+import { isSame, overridden } from '../../planning/settings/combine.ts';
+import type { StoredDeployment } from '../../store/deployments.ts';
+import type { Statement } from '../../store/tenant-store.ts';
+import { storeOf } from '../auth/access.ts';
+import type { AppEnv } from '../context.ts';
+import { validate } from '../http/body.ts';
+import type { ReadRequest } from '../requests/reader.ts';
+import type { Service } from '../service.ts';
+import { saveOptions, storedOptions } from './options.ts';
+
+/** Statements that store and audit what an upload changes in a deployment's options. @throws RequestProblem */
+export async function changeOptions(
+  context: Context<AppEnv>,
+  service: Service,
+  deployment: Pick<StoredDeployment, 'id' | 'name' | 'options'>,
+  upload: Omit<ReadRequest, 'own'>,
+): Promise<Statement[]> {
+  const stored = await storedOptions(storeOf(context), deployment);
+  const options = optionsAfterUpload(stored, upload);
+  if (isSame(options, stored)) return [];
+  validate({ snapshot: upload.request.snapshot, options }, readTogether);
+  return saveOptions(context, service, deployment, options);
+}
+
+/**
+ * A deployment's options after an upload. The body's `options` replace them all. Any other setting changes only
+ * its own option, so that a permission never erases a safeguard.
+ */
+function optionsAfterUpload(
+  stored: Options,
+  { request, stated, permissions, hasOptions }: Omit<ReadRequest, 'own'>,
+): Options {
+  if (hasOptions) return stated;
+  const options = overridden(stored, stated);
+  if (stated.openable || !options.openable) return options;
+  const { openable, ...others } = options;
+  if (permissions.catalog === false) return others;
+  const isWithdrawn = (kind: OfferKind): boolean => kind !== 'standard' && permissions[kind] === false;
+  const withdrawn = new Set(
+    request.snapshot.alternatives?.offers
+      .filter(({ kind, pool }) => isWithdrawn(kind) || (pool.capacityType === 'spot' && isWithdrawn('spot')))
+      .map(({ pool }) => pool.name),
+  );
+  return { ...options, openable: openable.filter(({ name }) => !withdrawn.has(name)) };
+}
+
+const isBetweenOptions = ({ code, pointer }: InputError): boolean =>
+  code === 'contradiction' && pointer.startsWith('/options');
+
+/** Validates an upload by itself. Its options may need a stored one, as `maxDowntime` needs `allowRecreate`. */
+export function readUpload(body: unknown): PlanRequest | InputErrors {
+  const read = readQuestion(body);
+  const isValid = 'errors' in read && read.total === read.errors.filter(isBetweenOptions).length;
+  return isValid ? (body as PlanRequest) : read;
+}
+
+/** The contradictions among a deployment's new options. Stored names that have left the cluster are no fault of the upload. */
+function readTogether(body: unknown): object | InputErrors {
+  const read = readQuestion(body);
+  const errors = 'errors' in read ? read.errors.filter(isBetweenOptions) : [];
+  return errors.length > 0 ? { errors, total: errors.length } : {};
+}
