@@ -1,8 +1,10 @@
 import { questionDigest } from '../model/canonical.ts';
 import { checkPlan } from '../model/check/index.ts';
+import type { OpenablePool } from '../model/options/openable.ts';
 import { resolveOptions } from '../model/options.ts';
 import type { Plan } from '../model/plan.ts';
 import type { PlanRequest } from '../model/read-question.ts';
+import { withinLimits } from '../planning/solve-request.ts';
 import { STEP } from '../solver/run-strategy.ts';
 import { isRepeatable, type Solution } from '../solver/solve.ts';
 import type { SolvedStep } from '../solver/solve-step.ts';
@@ -11,6 +13,7 @@ import type { DoneStep } from '../store/job-steps.ts';
 import { jobText, type StoredJob } from '../store/jobs.ts';
 import { insertPlan, planByQuestion } from '../store/plans.ts';
 import type { Statement, TenantStore } from '../store/tenant-store.ts';
+import { narrowedSearch, resumeSearch } from './narrowed-search.ts';
 import { bestOf, isBetter, type Progress } from './progress.ts';
 import type { Runner } from './runner.ts';
 
@@ -29,34 +32,58 @@ export async function nextStep(
   runner: Runner,
   store: TenantStore,
   job: StoredJob,
-  request: PlanRequest,
+  given: PlanRequest,
   search: Uint8Array | undefined,
 ): Promise<Done> {
   const before: Progress = JSON.parse(job.progress);
   const isCareful = job.carefulUntil > before.work;
   if (job.attempts > (isCareful ? 0 : WHOLE_STEP_ATTEMPTS) + SINGLE_ITERATION_ATTEMPTS)
-    return giveUp(runner, job, before);
-  const known = search ? null : await knownAnswer(runner, store, request);
-  if (known) return answered(runner, store, job, known);
+    return endEarly(runner, job, before, 'search-died');
+  const isOutOfTime = runner.now() >= (job.startedAt ?? Infinity) + (job.timeLimitMs ?? Infinity);
+  if (isOutOfTime && before.best) return endEarly(runner, job, before, 'time-limit');
+  const { request, isNarrowed, state, saved } = resumeSearch(given, search);
+  const fewerNodes = (plan: Plan | undefined) =>
+    plan && !isNarrowed ? withinLimits(request, plan) : undefined;
+  const known = state ? null : await knownAnswer(runner, store, request);
+  if (known) {
+    const openable = fewerNodes(known.plan);
+    return openable ? searchAgain(runner, before, openable) : answered(runner, store, job, known);
+  }
 
   const isSingleIteration = isCareful || job.attempts > WHOLE_STEP_ATTEMPTS;
-  const solved = await runner.solveStep(request, search, isSingleIteration ? 1 : undefined);
+  const solved = await runner.solveStep(request, state, isSingleIteration ? 1 : undefined);
   const carefulUntil = isSingleIteration && !isCareful ? before.work + STEP : job.carefulUntil;
-  return toStore(runner, store, { ...job, carefulUntil }, request, before, solved);
+  const openable = fewerNodes(solved.solution?.plan);
+  if (openable && solved.isOver) return searchAgain(runner, before, openable);
+  // A plan beyond the limits never becomes the best so far.
+  const step = { ...solved, state: saved(solved.state), solution: openable ? undefined : solved.solution };
+  return toStore(runner, store, { ...job, carefulUntil }, request, before, step);
 }
 
-/** Ends a job whose step keeps failing. Its best plan is kept. */
-function giveUp({ solverVersion }: Runner, { carefulUntil }: StoredJob, before: Progress): Done {
+function searchAgain({ solverVersion }: Runner, before: Progress, openable: OpenablePool[]): Done {
+  const progress: Progress = { ...before, state: 'running', work: 0 };
+  const done = { state: progress.state, search: narrowedSearch(openable), plan: undefined, solverVersion };
+  return { done: { ...done, progress: JSON.stringify(progress), carefulUntil: 0 }, others: [] };
+}
+
+/** Ends a job before its search is over. Its best plan is kept, and stays out of the cache. */
+function endEarly(
+  { solverVersion }: Runner,
+  { carefulUntil }: StoredJob,
+  before: Progress,
+  reason: NonNullable<DoneStep['reason']>,
+): Done {
   const state = before.best ? 'stopped' : 'failed';
   const done = { state, search: undefined, plan: undefined, solverVersion, carefulUntil } as const;
   const progress = JSON.stringify({ ...before, state });
-  return { done: { ...done, progress, reason: 'search-died' }, others: [] };
+  return { done: { ...done, progress, reason }, others: [] };
 }
 
 interface Known {
   id: string;
   digest: string;
   json: string;
+  plan: Plan;
 }
 
 /** The cached plan for this request, if there is one. */
@@ -66,17 +93,18 @@ async function knownAnswer(
   { snapshot, options }: PlanRequest,
 ): Promise<Known | null> {
   const digest = await questionDigest(snapshot, resolveOptions(snapshot, options), solverVersion);
-  const plan = await planByQuestion(store, digest);
-  return plan && { id: plan.id, digest, json: plan.chunks.join('') };
+  const stored = await planByQuestion(store, digest);
+  if (!stored) return null;
+  const json = stored.chunks.join('');
+  return { id: stored.id, digest, json, plan: JSON.parse(json) };
 }
 
 function answered(
   { solverVersion, now }: Runner,
   store: TenantStore,
   { carefulUntil }: StoredJob,
-  { id, digest: answers, json }: Known,
+  { id, digest: answers, json, plan }: Known,
 ): Done {
-  const plan: Plan = JSON.parse(json);
   const { strategy, work } = plan;
   const progress: Progress = { state: 'succeeded', strategy, work, best: bestOf(plan) };
   const done = { state: progress.state, search: undefined, plan: json, solverVersion, carefulUntil };
@@ -91,7 +119,7 @@ async function toStore(
   { id, carefulUntil }: StoredJob,
   request: PlanRequest,
   { best }: Progress,
-  solved: SolvedStep,
+  solved: Omit<SolvedStep, 'state'> & { state: Uint8Array },
 ): Promise<Done> {
   const { isOver, strategy, work, solution } = solved;
   const { solverVersion } = runner;

@@ -22,6 +22,10 @@ export interface NewJob {
   solverVersion: string;
   deployment?: string | undefined;
   retryOf?: string | undefined;
+  name?: string | null | undefined;
+  /** A JSON object. */
+  labels?: string | null | undefined;
+  timeLimitMs?: number | undefined;
   /** Digest of the deployment's snapshot, if `input` leaves the snapshot out. */
   snapshotDigest?: string | undefined;
 }
@@ -65,15 +69,26 @@ export async function planIdOfJob({ db, tenant }: TenantStore, job: string): Pro
   return plan?.id;
 }
 
+interface JobFilter {
+  state?: StoredJob['state'] | undefined;
+  deployment?: string | undefined;
+  name?: string | undefined;
+  labels?: readonly (readonly [key: string, value: string])[] | undefined;
+}
+
 export function listJobs(
   store: TenantStore,
   page: Page,
-  { state, deployment }: { state?: StoredJob['state'] | undefined; deployment?: string | undefined },
+  { state, deployment, name, labels = [] }: JobFilter,
 ): Promise<StoredJob[]> {
   const { db, tenant } = store;
   const filters = [jobInReach(store)];
   if (state) filters.push(eq(jobs.state, state));
   if (deployment) filters.push(eq(jobs.deployment, deployment));
+  if (name) filters.push(eq(jobs.name, name));
+  // Labels hold no quotes, so a pair's JSON text is found only as a whole. LIKE would ignore case.
+  for (const [key, value] of labels)
+    filters.push(sql`replace(${jobs.labels}, ${`"${key}":"${value}"`}, '') <> ${jobs.labels}`);
   return db
     .select()
     .from(jobs)

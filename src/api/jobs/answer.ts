@@ -1,5 +1,7 @@
 import { z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
+import type { PlanRequest } from '../../model/read-question.ts';
+import { withScores } from '../../model/score-places.ts';
 import { jobById, jobText, type StoredJob } from '../../store/jobs.ts';
 import { storeOf } from '../auth/access.ts';
 import { RequestProblem } from '../http/problem.ts';
@@ -9,9 +11,14 @@ import { EXAMPLE_JOB_ID, metadataOf } from './format.ts';
 
 export const jobParams = z.object({ id: pathId(EXAMPLE_JOB_ID) });
 
-/** The plan is sent as it is stored, unparsed. */
-export async function jobAnswer(context: Context<AppEnv>, job: StoredJob): Promise<Response> {
-  const plan = await jobText(storeOf(context), job.id, 'plan');
+/** The plan is sent as it is stored, unparsed. @param scored the job's request, if the plan is to have scores */
+export async function jobAnswer(
+  context: Context<AppEnv>,
+  job: StoredJob,
+  scored?: PlanRequest,
+): Promise<Response> {
+  const stored = await jobText(storeOf(context), job.id, 'plan');
+  const plan = stored && scored ? JSON.stringify(withScores(scored, JSON.parse(stored))) : stored;
   const metadata = JSON.stringify(metadataOf(job));
   return context.body(plan === null ? metadata : `${metadata.slice(0, -1)},"plan":${plan}}`, 200, {
     'Content-Type': 'application/json',

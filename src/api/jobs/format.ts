@@ -1,6 +1,7 @@
 import { z } from '@hono/zod-openapi';
 import type { Progress } from '../../jobs/progress.ts';
 import { Plan } from '../../model/plan.ts';
+import { parseDays } from '../../planning/settings/text.ts';
 import { JOB_REASONS, JOB_STATES, type StoredJob } from '../../store/jobs.ts';
 import { Moment, moment } from '../http/moments.ts';
 import { EXAMPLE_ID, example } from '../openapi/examples.ts';
@@ -28,6 +29,46 @@ export const JobProgress = z
   })
   .meta({ id: 'JobProgress' });
 
+export const JobName = z
+  .string()
+  .min(1)
+  .max(200)
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what it refuses.
+  .regex(/^[^\u0000-\u001f]*$/, 'not free of control characters');
+
+const LabelText = z
+  .string()
+  .max(63)
+  .regex(/^([A-Za-z0-9]([\w.-]*[A-Za-z0-9])?)?$/, 'not a label value');
+
+/** What a request may say about its job. */
+export const JOB_FIELDS = {
+  name: JobName.optional().describe('A name for the job, which need not be unique.'),
+  labels: z
+    .record(
+      z
+        .string()
+        .max(317)
+        .regex(/^[A-Za-z0-9]([\w./-]*[A-Za-z0-9])?$/, 'not a label key'),
+      LabelText,
+    )
+    .meta({ maxProperties: 32 })
+    .optional()
+    .describe('Labels to filter jobs by, spelled as in Kubernetes.'),
+  timeLimit: z
+    .string()
+    .max(32)
+    .refine((text) => isTimeLimit(parseDays(text)), 'not a duration from 1ms to 7d, such as 30s')
+    .optional()
+    .describe(
+      'Stop the job with its best plan after it has run this long, such as `30s`. That plan is not cached.',
+    ),
+};
+
+function isTimeLimit(milliseconds = 0): boolean {
+  return milliseconds >= 1 && milliseconds <= 7 * 86_400_000;
+}
+
 export const JobMetadata = z
   .strictObject({
     id: z.string(),
@@ -39,11 +80,15 @@ export const JobMetadata = z
       .enum(JOB_REASONS)
       .optional()
       .describe(
-        'Why the job ended early. `asked`: a client stopped it. `search-died`: a step repeatedly exceeded the memory or time limit.',
+        'Why the job ended early. `asked`: a client stopped it. `time-limit`: its `timeLimit` passed. `search-died`: a step repeatedly exceeded the memory or time limit.',
       ),
     planId: z.string().optional().describe('ID of the final plan, for `GET /v1/plans/{id}`.'),
     deployment: z.string().optional().describe("Name of the job's deployment."),
     retryOf: z.string().optional().describe('ID of the job that this one retries.'),
+    name: z.string().optional(),
+    labels: z.record(z.string(), z.string()).optional(),
+    timeLimitMs: z.int().optional(),
+    scoresUrl: z.string().optional().describe('Path of the placement scores, once there is a plan.'),
   })
   .meta({ id: 'JobMetadata', description: 'A job without its plan.' });
 
@@ -52,7 +97,19 @@ export const Job = z
   .meta({ id: 'Job', description: 'A plan request that runs in the background.' });
 
 export function metadataOf(job: StoredJob): z.infer<typeof JobMetadata> {
-  const { id, createdAt, startedAt, endedAt, reason, planId, deployment, retryOf } = job;
+  const {
+    id,
+    createdAt,
+    startedAt,
+    endedAt,
+    reason,
+    planId,
+    deployment,
+    retryOf,
+    name,
+    labels,
+    timeLimitMs,
+  } = job;
   // The server wrote this JSON, so it needs no validation.
   const progress: Progress = JSON.parse(job.progress);
   return {
@@ -67,6 +124,10 @@ export function metadataOf(job: StoredJob): z.infer<typeof JobMetadata> {
     ...(planId !== null && { planId }),
     ...(deployment !== null && { deployment }),
     ...(retryOf !== null && { retryOf }),
+    ...(name && { name }),
+    ...(labels && { labels: JSON.parse(labels) }),
+    ...(timeLimitMs && { timeLimitMs }),
+    ...(progress.best && { scoresUrl: `/v1/jobs/${id}/scores` }),
   };
 }
 

@@ -1,12 +1,14 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import { createJob } from '../../jobs/create-job.ts';
+import { sha256 } from '../../model/canonical.ts';
 import type { InputErrors } from '../../model/input-error.ts';
 import { Options } from '../../model/options.ts';
 import { type PlanRequest, readQuestion } from '../../model/read-question.ts';
-import { jobText } from '../../store/jobs.ts';
+import { parseDays } from '../../planning/settings/text.ts';
+import { jobText, type NewJob } from '../../store/jobs.ts';
 import { storeOf } from '../auth/access.ts';
-import { readBody, readInput, readOptionalBody } from '../http/body.ts';
+import { readInput, readOptionalBody } from '../http/body.ts';
 import { fieldsOf } from '../http/fields.ts';
 import { faultOf } from '../http/observe.ts';
 import { PreferHeader, preferredWait, waitForEnd } from '../http/wait.ts';
@@ -14,7 +16,6 @@ import { example } from '../openapi/examples.ts';
 import {
   type AppEnv,
   BODY_PROBLEMS,
-  jsonBody,
   jsonContent,
   madeId,
   operation,
@@ -22,9 +23,11 @@ import {
 } from '../openapi/operation.ts';
 import { PlanRequest as PlanRequestSchema } from '../plans/plans.ts';
 import { requireCapacity } from '../plans/solving.ts';
+import { requestBody, WITH_SCORES } from '../requests/format.ts';
+import { requestReader } from '../requests/reader.ts';
 import type { Service } from '../service.ts';
 import { findJob, jobAnswer, jobParams, notFound } from './answer.ts';
-import { endedExample, Job, metadataOf, queuedExample } from './format.ts';
+import { endedExample, JOB_FIELDS, Job, metadataOf, queuedExample } from './format.ts';
 
 export const OptionChanges = z.strictObject({ options: Options.optional() }).meta({
   id: 'OptionChanges',
@@ -50,6 +53,7 @@ const accepted = {
     content: jsonContent(Job, queuedExample),
   },
 };
+const reader = requestReader({ own: { ...WITH_SCORES, ...JOB_FIELDS }, strict: 'all' });
 const jobPath = (id: string) => `/v1/jobs/job_${id}`;
 
 /** POST /v1/jobs and /v1/jobs/{id}/retry. */
@@ -63,19 +67,27 @@ export function jobs(app: OpenAPIHono<AppEnv>, service: Service): void {
       tags: ['jobs'],
       scope: 'plan',
       made: jobPath,
+      // A form has a new boundary each time, and a dump is too large to hold.
+      digest: async (context) =>
+        (await reader.bodyDigest(context, service)) ??
+        sha256(JSON.stringify(await reader.read(context, service))),
+      query: reader.query,
       summary: 'Create a job',
       description:
         'Plans in the background. A first plan is available early and then improves. The final plan is identical to that of `POST /v1/plans`.',
       request: {
         headers: PreferHeader,
-        body: jsonBody(PlanRequestSchema, { snapshot: example.snapshot }),
+        body: requestBody(PlanRequestSchema, { snapshot: example.snapshot }),
       },
       responses: accepted,
       problems: BODY_PROBLEMS,
     },
     async (context) => {
-      const request = readInput(await readBody(context.req.raw), readQuestion);
-      return answerNew(context, service, request);
+      const { request, own } = await reader.read(context, service);
+      const { name, labels, timeLimit, scores } = own;
+      const timeLimitMs = timeLimit === undefined ? undefined : Math.ceil(parseDays(timeLimit) ?? 0);
+      const job = { name, labels: labels && JSON.stringify(labels), timeLimitMs };
+      return answerNew(context, service, request, job, scores);
     },
   );
 
@@ -89,7 +101,8 @@ export function jobs(app: OpenAPIHono<AppEnv>, service: Service): void {
       scope: 'plan',
       made: jobPath,
       summary: 'Retry a job',
-      description: 'Creates a new job with the same snapshot and optional changes to the options.',
+      description:
+        'Creates a new job with the same snapshot, name and labels, and optional changes to the options. It has no time limit.',
       request: {
         params: jobParams,
         headers: PreferHeader,
@@ -102,11 +115,13 @@ export function jobs(app: OpenAPIHono<AppEnv>, service: Service): void {
       problems: [...BODY_PROBLEMS, 'not-found'],
     },
     async (context) => {
-      const { id, deployment } = await findJob(context);
+      const { id, deployment, name, labels } = await findJob(context);
       const old: PlanRequest = JSON.parse((await jobText(storeOf(context), id, 'input')) ?? '{}');
       const request = readInput(await readOptionalBody(context.req.raw), (body) => readRetry(body, old));
       return answerNew(context, service, request, {
         retryOf: id,
+        name,
+        labels,
         ...(deployment !== null && { deployment }),
       });
     },
@@ -118,7 +133,8 @@ async function answerNew(
   context: Context<AppEnv>,
   service: Service,
   request: PlanRequest,
-  more: { deployment?: string; retryOf?: string } = {},
+  more: Pick<NewJob, 'deployment' | 'retryOf' | 'name' | 'labels' | 'timeLimitMs'>,
+  hasScores = false,
 ): Promise<Response> {
   requireCapacity(service, request.snapshot);
   const wait = preferredWait(context.req.header('Prefer'));
@@ -132,7 +148,7 @@ async function answerNew(
   if (wait !== undefined) context.header('Preference-Applied', `wait=${wait}`);
   const job = await waitForEnd(store, id, wait ?? 0);
   if (!job) throw notFound(context);
-  if (job.endedAt !== null) return jobAnswer(context, job);
+  if (job.endedAt !== null) return jobAnswer(context, job, hasScores ? request : undefined);
   context.header('Retry-After', '1');
   return context.json(metadataOf(job), 202);
 }

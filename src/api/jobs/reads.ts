@@ -8,7 +8,7 @@ import { type AppEnv, jsonResponse, operation } from '../openapi/operation.ts';
 import { PlanRequest } from '../plans/plans.ts';
 import type { Service } from '../service.ts';
 import { findJob, idOf, jobAnswer, jobParams, notFound } from './answer.ts';
-import { endedExample, Job, JobMetadata, JobState, metadataOf } from './format.ts';
+import { endedExample, Job, JobMetadata, JobName, JobState, metadataOf } from './format.ts';
 import { wakeJobs } from './jobs.ts';
 
 const JobQuery = PageQuery.extend({
@@ -18,6 +18,16 @@ const JobQuery = PageQuery.extend({
     .max(253)
     .optional()
     .openapi({ param: { name: 'deployment', in: 'query' }, description: 'Name of a deployment.' }),
+  name: JobName.optional().openapi({ param: { name: 'name', in: 'query' }, description: 'Name of a job.' }),
+  labels: z
+    .string()
+    .max(2_000)
+    .regex(/^[\w./-]+=[\w.-]*(,[\w./-]+=[\w.-]*){0,31}$/, 'not a list such as team=shop,env=prod')
+    .optional()
+    .openapi({
+      param: { name: 'labels', in: 'query' },
+      description: 'Labels that a job must all have: `team=shop,env=prod`.',
+    }),
 });
 
 /** GET /v1/jobs, a job with or without its plan, and a job's request. */
@@ -39,7 +49,9 @@ export function jobReads(app: OpenAPIHono<AppEnv>, service: Service): void {
     },
     async (context) => {
       const { page, query } = readPage(context, JobQuery);
-      return context.json(toList(await listJobs(storeOf(context), page, query), page, metadataOf));
+      const labels = query.labels?.split(',').map((pair) => pair.split('=') as [string, string]);
+      const rows = await listJobs(storeOf(context), page, { ...query, labels });
+      return context.json(toList(rows, page, metadataOf));
     },
   );
 

@@ -39,7 +39,7 @@ export const jobs = sqliteTable(
      * Why it ended early. `asked`: a caller stopped it. `search-died`: part of the search repeatedly ran out of
      * memory or time.
      */
-    reason: text({ enum: ['asked', 'search-died'] }),
+    reason: text({ enum: ['asked', 'search-died', 'time-limit'] }),
     /** The ID of the cached plan, if the job's result is final. */
     planId: text('plan_id'),
     /** The named deployment that it is for. */
