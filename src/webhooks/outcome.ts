@@ -9,6 +9,7 @@ export const OUTCOMES = [
   'below-threshold',
   'snapshot-too-old',
   'options-unfit',
+  'unknown-deployment',
 ] as const;
 export type OutcomeName = (typeof OUTCOMES)[number];
 
@@ -32,7 +33,7 @@ export interface Known {
   incidents: ReadonlyMap<string, Told>;
   /** The last job that an alert started, unless it failed. */
   lastJob: { id: string; createdAt: number } | null;
-  /** When the deployment's snapshot was taken; null: there is none. */
+  /** When the deployment's snapshot was taken; null: there is no such deployment. */
   snapshotAt: number | null;
 }
 
@@ -60,7 +61,7 @@ export function decide(alert: Alert, rules: Rules, known: Known, now: number): O
   const { lastJob, snapshotAt } = known;
   if (lastJob && now - lastJob.createdAt < rules.coolDownSeconds * 1000)
     return { outcome: 'joined', job: lastJob.id };
-  if (snapshotAt === null || now - snapshotAt > rules.maxSnapshotAgeSeconds * 1000)
-    return { outcome: 'snapshot-too-old' };
+  if (snapshotAt === null) return { outcome: 'unknown-deployment' };
+  if (now - snapshotAt > rules.maxSnapshotAgeSeconds * 1000) return { outcome: 'snapshot-too-old' };
   return { outcome: 'job' };
 }

@@ -18,6 +18,7 @@ const PlanEventData = z
     plan: id,
     planUrl: z.string().optional().describe('With `plan.ready`: the path of the plan.'),
     reportUrl: z.string().optional().describe('With `plan.ready`: the path of its report.'),
+    scoresUrl: z.string().optional().describe('With `plan.ready`: the path of its placement scores.'),
   })
   .meta({ id: 'PlanEventData' });
 const JobEventData = z

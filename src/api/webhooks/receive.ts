@@ -32,6 +32,7 @@ const Receipt = z
       .optional()
       .describe('Path of the plan that answers the alert. Reading it needs an API key.'),
     reportUrl: z.string().optional().describe('Path of its report.'),
+    scoresUrl: z.string().optional().describe('Path of its placement scores.'),
   })
   .meta({ id: 'WebhookReceipt', description: 'The stored delivery and its outcome.' });
 

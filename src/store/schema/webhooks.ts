@@ -58,6 +58,7 @@ export const webhookDeliveries = sqliteTable(
         'below-threshold',
         'snapshot-too-old',
         'options-unfit',
+        'unknown-deployment',
       ],
     }).notNull(),
     /** The job, for the outcomes `job` and `joined`. */
