@@ -1,10 +1,10 @@
-/** `npm run openapi`: writes openapi/openapi.json from the routes; with --check it only says whether it is stale. --exact prints the exact document. */
+/** `npm run openapi`: writes openapi/openapi.json from the routes, and the settings file's schema; with --check it only says whether they are stale. --exact prints the exact document. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { z } from 'zod';
 import { describeApi, describeExactApi } from '../src/api/openapi/document.ts';
 import { createApp } from '../src/app.ts';
-
-const file = join(import.meta.dirname, '../openapi/openapi.json');
+import { SettingsFile } from '../src/planning/settings/definition.ts';
 
 /** The text of openapi/openapi.json, generated from the current routes. */
 export function openapiText(kind: 'portable' | 'exact' = 'portable'): string {
@@ -28,11 +28,20 @@ export function openapiText(kind: 'portable' | 'exact' = 'portable'): string {
   return `${JSON.stringify((kind === 'exact' ? describeExactApi : describeApi)(app), null, 2)}\n`;
 }
 
-if (import.meta.main) {
-  if (process.argv.includes('--exact')) process.stdout.write(openapiText('exact'));
-  else if (!process.argv.includes('--check')) writeFileSync(file, openapiText());
-  else if (readFileSync(file, 'utf8') !== openapiText()) {
-    console.error('openapi/openapi.json is stale: npm run openapi');
-    process.exitCode = 1;
-  }
+function settingsSchemaText(): string {
+  return `${JSON.stringify({ ...z.toJSONSchema(SettingsFile, { target: 'draft-7' }), title: 'Restow settings' }, null, 2)}\n`;
 }
+
+if (import.meta.main && process.argv.includes('--exact')) process.stdout.write(openapiText('exact'));
+else if (import.meta.main)
+  for (const [name, text] of Object.entries({
+    'openapi/openapi.json': openapiText(),
+    'openapi/settings.schema.json': settingsSchemaText(),
+  })) {
+    const file = join(import.meta.dirname, '..', name);
+    if (!process.argv.includes('--check')) writeFileSync(file, text);
+    else if (readFileSync(file, 'utf8') !== text) {
+      console.error(`${name} is stale: npm run openapi`);
+      process.exitCode = 1;
+    }
+  }

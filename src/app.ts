@@ -77,9 +77,9 @@ export function createApp(service: Service): OpenAPIHono<AppEnv> {
   jobReads(app, service);
   jobEnds(app, service);
   jobEvents(app, service);
-  comparisons(app);
+  comparisons(app, service);
   explanations(app, service);
-  checks(app);
+  checks(app, service);
   scores(app, service);
   extenderEndpoints(app, service);
   extender(app, service);

@@ -55,7 +55,7 @@ const LAYERS: Record<string, readonly string[]> = {
   'src/engine': ['src/solver/highs.ts', 'node_modules/highs/build/highs.wasm'],
   'src/store': ['src/model', 'drizzle-orm'],
   'src/store/compression.ts': ['jose', 'pako'],
-  'src/jobs': ['src/model', 'src/solver', 'src/store', '!src/store/schema'],
+  'src/jobs': ['src/model', 'src/input', 'src/planning', 'src/solver', 'src/store', '!src/store/schema'],
   'src/events': ['src/store', '!src/store/schema', 'standardwebhooks'],
   'src/durable': [
     ...['src/jobs', 'src/events', 'src/store', '!src/store/schema', 'src/api/service.ts'],
@@ -65,6 +65,7 @@ const LAYERS: Record<string, readonly string[]> = {
     ['src/api', 'src/app.ts'],
     [
       ...['src', 'examples', 'package.json', 'zod', 'hono', '@hono', 'jose', 'oauth4webapi'],
+      '@remix-run/multipart-parser',
       ...not(['src/app.ts', 'src/worker.ts', 'src/engine', 'src/durable', 'src/store/schema']),
     ],
   ),

@@ -17,7 +17,12 @@ export interface Actor {
 
 /** Runs `answer` once per idempotency key. A repeat reads the created resource from the path that `at` gives. */
 export type Once = (
-  made: { operation: string; at(id: string): string; read(path: string): Response | Promise<Response> },
+  made: {
+    operation: string;
+    at(id: string): string;
+    read(path: string): Response | Promise<Response>;
+    digest?: (() => Promise<string>) | undefined;
+  },
   answer: () => Promise<Response>,
 ) => Promise<Response>;
 

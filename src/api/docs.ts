@@ -33,14 +33,21 @@ const PAGE = `<!doctype html>
 </html>
 `;
 
-/** `validatorUrl: null` keeps Swagger UI from sending the document to an outside validator. */
-const START = `SwaggerUIBundle({
-  url: '/openapi.json',
-  dom_id: '#swagger-ui',
-  deepLinking: true,
-  docExpansion: 'list',
-  defaultModelsExpandDepth: 0,
-  validatorUrl: null,
+/**
+ * `validatorUrl: null` keeps Swagger UI from sending the document to an outside validator. Readers also see the
+ * parameters that the document keeps from generators.
+ */
+const START = `fetch('/openapi.json').then((response) => response.json()).then((spec) => {
+  for (const operation of Object.values(spec.paths).flatMap(Object.values))
+    operation.parameters?.push(...(operation['x-parameters'] ?? []));
+  SwaggerUIBundle({
+    spec,
+    dom_id: '#swagger-ui',
+    deepLinking: true,
+    docExpansion: 'list',
+    defaultModelsExpandDepth: 0,
+    validatorUrl: null,
+  });
 });
 `;
 

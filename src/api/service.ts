@@ -25,6 +25,8 @@ export interface Service {
   eventHosts?: readonly string[];
   /** The largest snapshot that fits the platform's memory. Without it, only the format's limits apply. */
   maxReplicas?: number;
+  /** The size limit of a snapshot or another file beside a dump. Default 8 MiB. */
+  maxBodyBytes?: number;
   /** Bytes of heap for the objects of one Kubernetes dump. */
   maxDumpMemory?: number;
   /**

@@ -5,7 +5,10 @@ import { INPUT_LIMITS, MIB, ReadError, TooLargeError } from './read-error.ts';
 export type Bytes = AsyncIterable<Uint8Array>;
 
 /** The first `length` bytes or more (fewer if the input ends), and the whole input again. */
-export async function peek(input: Bytes, length: number): Promise<[head: Uint8Array, all: Bytes]> {
+export async function peek(
+  input: Bytes,
+  length: number,
+): Promise<[head: Uint8Array<ArrayBuffer>, all: Bytes]> {
   const iterator = input[Symbol.asyncIterator]();
   const chunks: Uint8Array[] = [];
   for (let read = 0; read < length; ) {

@@ -14,7 +14,10 @@ import type { Solver } from './solver.ts';
  * on Node.
  */
 export interface Platform
-  extends Pick<Service, 'assets' | 'fetch' | 'log' | 'wakeJobs' | 'maxReplicas' | 'maxDumpMemory'> {
+  extends Pick<
+    Service,
+    'assets' | 'fetch' | 'log' | 'wakeJobs' | 'maxReplicas' | 'maxDumpMemory' | 'maxBodyBytes'
+  > {
   db: D1Database;
   solver: Solver;
   limiter(key: string): {
@@ -36,6 +39,9 @@ export interface Runtime {
   scheduled(): Promise<void>;
 }
 
+/** Enough for the format's 300,000 replicas, each with a name. A Worker has less memory, and sets its own limit. */
+const MAX_SNAPSHOT_BYTES = 64 * 2 ** 20;
+
 /** Subscriptions woken per call. The next call takes the rest. */
 const MAX_RECEIVERS = 100;
 
@@ -53,6 +59,7 @@ export function createRuntime(platform: Platform, settings: Settings): Runtime {
   }
 
   const app = createApp({
+    maxBodyBytes: MAX_SNAPSHOT_BYTES,
     ...common,
     ...host,
     ...settings,

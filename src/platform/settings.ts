@@ -37,4 +37,8 @@ export function readSettings(variables: object, defaultRetention?: string): Sett
 }
 
 /** What fits an isolate's 128 MB. A solve and its response take about 19 MB plus 400 bytes per replica. */
-export const WORKER_LIMITS = { maxReplicas: 200_000, maxDumpMemory: 56 * 2 ** 20 } as const;
+export const WORKER_LIMITS = {
+  maxReplicas: 200_000,
+  maxDumpMemory: 56 * 2 ** 20,
+  maxBodyBytes: 8 * 2 ** 20,
+} as const;

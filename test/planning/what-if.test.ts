@@ -1,9 +1,10 @@
 import { readFileSync } from 'node:fs';
+import { Context } from 'hono';
 import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { planCommand } from '../../client/commands/plan.ts';
 import { embedded } from '../../client/planner/embedded.ts';
-import { ReportQuery, readReportRequest } from '../../src/api/reports/request.ts';
+import { requestReader } from '../../src/api/requests/reader.ts';
 import { markdownReport } from '../../src/planning/report/markdown.ts';
 import { createReport } from '../../src/planning/report/report.ts';
 import { deployment, list, node, statefulSet } from '../kubernetes/objects.ts';
@@ -46,11 +47,11 @@ async function ask(manifests: object[] | string, options = {}, cluster = CLUSTER
       ? manifests
       : `${manifests.map((one) => `---\n# Source: chart\n${stringify(one)}`).join('')}---\n`,
   );
-  const query = ReportQuery.parse({ addNamespace: 'shop' });
-  const request = await readReportRequest(
-    new Request('http://localhost', { method: 'POST', body: form }),
-    query,
+  const context = new Context(
+    new Request('http://localhost?addNamespace=shop', { method: 'POST', body: form }),
   );
+  const { request: valid, stated } = await requestReader({ strict: 'none' }).read(context, {} as never);
+  const request = { snapshot: valid.snapshot, options: stated };
   return createReport(request, (each) => embedded.plan(each));
 }
 

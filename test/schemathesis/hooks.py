@@ -40,6 +40,9 @@ def map_case(context, case):
             case.headers.pop(condition, None)
         if "Idempotency-Key" in case.headers:
             case.headers["Idempotency-Key"] = str(uuid.uuid4())
+        # No schema says what the text of a setting means. One wrong value in forty would refuse every body.
+        if any(each.name == "maxMoves" for each in context.operation.query):
+            case.query = {name: text for name, text in (case.query or {}).items() if text in ("true", "false")}
         if isinstance(case.body, dict | list):
             # What is not sent stays so: setting it would make it a body that breaks its schema.
             case.body = meaningful(case.body)

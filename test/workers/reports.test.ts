@@ -125,7 +125,7 @@ test('the steps of a large snapshot run as jobs, each once', async () => {
 });
 
 test.each([
-  ['nothing', '', /Take a dump with: kubectl get/],
+  ['nothing', '', /Export the cluster with: kubectl get/],
   ['a table', 'NAME   STATUS   ROLES\na      Ready    <none>\n', /output of kubectl get, as a table/],
   ['broken JSON', '{"items": [\n{"kind": }]}', /^line 2/],
   ['a dump without pods', JSON.stringify(list(sized('a', 'dear'))), /no Pods/],
@@ -140,18 +140,6 @@ test.each([
     422,
     { detail: expect.stringMatching(detail) },
   ]);
-});
-
-test('a dump sent for a plan gets an error that names the right route', async () => {
-  const response = await exports.default.fetch('http://localhost/v1/plans', {
-    method: 'POST',
-    headers: { 'Content-Type': 'application/json' },
-    body: JSON.stringify(dump),
-  });
-  expect(await response.json()).toMatchObject({
-    status: 422,
-    detail: expect.stringContaining('POST /v1/reports'),
-  });
 });
 
 test('a dump that does not fit the memory is refused', async () => {

@@ -49,11 +49,32 @@ test('a snapshot with hundreds of conversion warnings stays valid', () => {
   );
 });
 
-test('an oversized stream with an idempotency key is refused', async () => {
-  const request = largeDump(1_000);
-  const response = await startApp().app.request('/v1/jobs', {
-    ...request,
-    headers: { ...request.headers, 'Idempotency-Key': 'a' },
-  });
-  expect(response.status).toBe(413);
+test('a job with an idempotency key takes a large dump, and refuses one that does not fit', async () => {
+  const post = (key: string, maxDumpMemory: number) => {
+    const request = largeDump(1_000);
+    const headers = { ...request.headers, 'Idempotency-Key': key };
+    return startApp({ maxDumpMemory }).app.request('/v1/jobs', { ...request, headers });
+  };
+  expect([(await post('a', 1e5)).status, (await post('b', 5e7)).status]).toEqual([413, 202]);
+});
+
+test('every route refuses a snapshot above its limit, and does not advise sending a snapshot', async () => {
+  const { app } = startApp({ maxBodyBytes: 200 });
+  for (const path of [
+    'plans',
+    'jobs',
+    'reports',
+    'scores',
+    'checks',
+    'explanations',
+    'deployments/shop/snapshot',
+  ]) {
+    const response = await app.request(`/v1/${path}`, {
+      method: path.includes('/') ? 'PUT' : 'POST',
+      headers: { 'Content-Type': 'application/json' },
+      body: JSON.stringify({ snapshot }),
+    });
+    const advice = expect.stringContaining('counts per node');
+    expect([path, response.status, await response.text()]).toEqual([path, 413, advice]);
+  }
 });

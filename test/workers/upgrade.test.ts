@@ -31,8 +31,11 @@ test('a released database gives the same responses, and its running job finishes
   const withoutOverview = JSON.stringify({
     items: items.map((item: object) => ({ ...item, overview: undefined })),
   });
+  const withoutLinks = async (path: string) => (await get(path)).replaceAll(/,"scoresUrl":"[^"]+"/g, '');
   for (const [path, digest] of Object.entries(released.responses))
-    expect(await sha256(path === '/v1/deployments' ? withoutOverview : await get(path)), path).toBe(digest);
+    expect(await sha256(path === '/v1/deployments' ? withoutOverview : await withoutLinks(path)), path).toBe(
+      digest,
+    );
   expect(await get('/metrics')).toContain('{state="running"} 1\n');
   await endJobs();
   expect(await get('/metrics')).toMatch(/"running"} 0\n.*"succeeded"} 3\n.*restow_database_bytes 10000000/s);

@@ -1,22 +1,23 @@
 import { type Bytes, gunzip, joined } from '../../input/bytes.ts';
 import { ReadError, TooLargeError } from '../../input/read-error.ts';
 import { errorLine } from '../../model/input/error-list.ts';
-import type { InputErrors } from '../../model/input-error.ts';
+import type { InputErrorCode, InputErrors } from '../../model/input-error.ts';
 import { parseJson } from '../../model/json-text.ts';
 import { RequestProblem } from './problem.ts';
 
 /** The size limit of a request body: 8 MiB. */
 export const MAX_BODY_BYTES = 8 * 1024 * 1024;
 
-const SIZE_ADVICE = 'Remove whitespace, give replicas as counts per node, or run "restow plan" locally.';
+export const SIZE_ADVICE =
+  'Remove whitespace, give replicas as counts per node, or run "restow plan" locally.';
 
 /**
  * The bytes of a JSON request body.
  * @throws RequestProblem `unsupported-media-type`, or as `readBytes` does
  */
-export function readBody(request: Request): Promise<Uint8Array<ArrayBuffer>> {
+export function readBody(request: Request, limit?: number): Promise<Uint8Array<ArrayBuffer>> {
   requireJson(request.headers);
-  return readBytes(request);
+  return readBytes(request, limit);
 }
 
 /** Like `readBody`, but a missing body reads as `{}`. */
@@ -169,6 +170,12 @@ export function decodeUtf8(): (bytes: Uint8Array, hasMore?: boolean) => string {
 export function notJson(message: string): RequestProblem {
   const input = { errors: [{ pointer: '', code: 'json-syntax' as const, message }], total: 1 };
   return new RequestProblem('malformed-json', summary(input), { input });
+}
+
+/** The problem of one fault in a request body. */
+export function invalid(message: string, pointer = '', code: InputErrorCode = 'format'): RequestProblem {
+  const input = { errors: [{ pointer, code, message }], total: 1 };
+  return new RequestProblem('invalid-input', summary(input), { input });
 }
 
 function summary({ errors, total }: InputErrors): string {

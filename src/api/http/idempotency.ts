@@ -47,7 +47,7 @@ async function once(
   context: Context<AppEnv>,
   { now, newId }: Service,
   key: string,
-  { operation, at, read }: Parameters<Once>[0],
+  { operation, at, read, digest }: Parameters<Once>[0],
   answer: Parameters<Once>[1],
 ): Promise<Response> {
   if (key === '' || key.length > 255)
@@ -56,7 +56,7 @@ async function once(
   const wanted: Claim = {
     operation,
     keyDigest: await sha256(key),
-    bodyDigest: await sha256(await readBytes(context.req.raw.clone())),
+    bodyDigest: await (digest?.() ?? sha256(await readBytes(context.req.raw.clone()))),
     resource: newId().replaceAll('-', ''),
     holder: context.get('requestId'),
     leaseUntil: now() + LEASE,

@@ -1,6 +1,7 @@
 import { type OpenAPIHono, type RouteConfig, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
 import { issueWords } from '../../model/input/issue-words.ts';
+import { nearestName } from '../../model/values/similar.ts';
 import type { AppEnv, Scope, Variables } from '../context.ts';
 import { holdWithoutTag } from '../http/etags.ts';
 import { IDEMPOTENCY_PROBLEMS, IdempotencyHeader } from '../http/idempotency.ts';
@@ -33,6 +34,8 @@ export interface Operation extends Omit<RouteConfig, 'responses' | 'request'> {
   problems?: readonly ProblemCode[];
   /** The path of the created resource, given its ID without dashes. Setting it enables `Idempotency-Key`. */
   made?: (id: string, context: Context<AppEnv>) => string;
+  /** Identifies the request behind an `Idempotency-Key`. Default: the digest of its body. */
+  digest?: (context: Context<AppEnv>) => Promise<string>;
 }
 
 /** Problems of every operation that asks for a key. */
@@ -44,7 +47,7 @@ const KEY_PROBLEMS = ['unauthorized', 'forbidden', 'rate-limited', 'database-una
  */
 export function operation(
   app: OpenAPIHono<AppEnv>,
-  { scope, ticket, query, problems = [], responses, request, made, ...route }: Operation,
+  { scope, ticket, query, problems = [], responses, request, made, digest, ...route }: Operation,
   handler: (context: Context<AppEnv>) => Response | Promise<Response>,
 ): void {
   const isOurs = route.path.startsWith('/v1/');
@@ -87,7 +90,10 @@ export function operation(
       app.request(new Request(new URL(path, url), { headers: { ...(Authorization && { Authorization }) } }));
     // The same key on another path, such as another deployment's, is a different request.
     const operation = [route.operationId, ...Object.values(context.req.param())].join(' ');
-    return context.get('once')({ operation, at: (id) => made(id, context), read }, answer);
+    return context.get('once')(
+      { operation, at: (id) => made(id, context), read, digest: digest && (() => digest(context)) },
+      answer,
+    );
   });
 }
 
@@ -99,12 +105,15 @@ export function madeId(context: Context<AppEnv>, { newId }: Pick<Service, 'newId
   return context.get('madeId') ?? newId().replaceAll('-', '');
 }
 
-/** Rejects unknown parameters, so that a misplaced option such as `?strategy=ilp` is not silently ignored. */
+/** Rejects unknown parameters, so that a misspelt one is not silently ignored. */
 function refuseParameters(url: string, known: ReadonlySet<string>): void {
   const unknown = [...new URL(url).searchParams.keys()].find((name) => !known.has(name));
   if (unknown === undefined) return;
   const takes = known.size === 0 ? 'no query parameters' : `the query parameters ${[...known].join(', ')}`;
-  const detail = `This operation takes ${takes}, but received "${unknown.slice(0, 100)}".`;
+  const meant = nearestName(unknown, [...known]);
+  const detail = meant
+    ? `Unknown query parameter "${unknown.slice(0, 100)}": did you mean ${meant}?`
+    : `This operation takes ${takes}, but received "${unknown.slice(0, 100)}".`;
   throw new RequestProblem('unknown-parameter', detail);
 }
 

@@ -12,6 +12,7 @@ export function portable(exact: object): Document {
   );
   const document: Document = JSON.parse(text);
   eventStreamsAsText(document);
+  setAsideSettings(document);
   for (const schema of reachable(document)) {
     relaxScalarUnion(schema);
     relaxTuple(schema);
@@ -34,6 +35,26 @@ export function portable(exact: object): Document {
   delete Reserve.anyOf;
   delete document.components.schemas['HealthyShare'];
   return document;
+}
+
+/** The query parameters that reports and uploads had in version 0.2. */
+const RELEASED_SETTINGS = new Set(
+  'catalog restarts allowRecreate rightSize spot arm unpin makeRoom addNamespace reserve options'.split(' '),
+);
+
+/** Java and Go take parameters by position. Forty more would break every call, and a body can hold them all. */
+function setAsideSettings({ paths }: Document): void {
+  for (const operation of operationsOf(paths)) {
+    const { operationId, parameters = [] } = operation;
+    if (!parameters.some(({ name }) => name === 'maxMoves')) continue;
+    const hadQuery = ['createReport', 'putSnapshot'].includes(operationId);
+    const isNew = (each: (typeof parameters)[number]): boolean =>
+      each.in === 'query' && !(hadQuery && RELEASED_SETTINGS.has(each.name));
+    operation.parameters = parameters.filter((each) => !isNew(each));
+    operation['x-parameters'] = parameters.filter(isNew);
+    operation.description +=
+      ' Every setting may also be a query parameter of its name; `x-parameters` lists them.';
+  }
 }
 
 /** Generators reject "string or number", or wrap it in a class. Left untyped, both pass. `x-types` keeps the types. */

@@ -21,7 +21,10 @@ export interface Body {
 
 export interface Operation {
   operationId: string;
-  parameters?: { name: string }[];
+  description?: string;
+  parameters?: { name: string; in?: string }[];
+  /** Parameters that the portable document keeps from generators. */
+  'x-parameters'?: { name: string }[];
   security?: Record<string, string[]>[];
   requestBody?: Body;
   responses: Record<string, Body>;

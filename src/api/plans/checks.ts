@@ -9,6 +9,7 @@ import { Violation } from '../../model/violation.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { example } from '../openapi/examples.ts';
 import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import type { Service } from '../service.ts';
 
 const CheckRequest = z
   .strictObject({ snapshot: Snapshot, options: Options.optional(), plan: PlanClaim })
@@ -64,7 +65,7 @@ const Check = z
   .meta({ id: 'Check' });
 
 /** POST /v1/checks. */
-export function checks(app: OpenAPIHono<AppEnv>): void {
+export function checks(app: OpenAPIHono<AppEnv>, { maxBodyBytes }: Pick<Service, 'maxBodyBytes'> = {}): void {
   operation(
     app,
     {
@@ -81,7 +82,7 @@ export function checks(app: OpenAPIHono<AppEnv>): void {
       problems: BODY_PROBLEMS,
     },
     async (context) => {
-      const body = await readBody(context.req.raw);
+      const body = await readBody(context.req.raw, maxBodyBytes);
       const { snapshot, options, plan } = readInput(body, (value) => readCheck(withEchoedOptions(value)));
       const answer = answerCheck(snapshot, options, plan, await snapshotDigest(snapshot, options));
       return context.json<z.infer<typeof Check>>(answer);

@@ -6,11 +6,15 @@ import { readComparison } from '../../comparisons/read-request.ts';
 import { readBody, readInput } from '../http/body.ts';
 import { example } from '../openapi/examples.ts';
 import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import type { Service } from '../service.ts';
 
 const STAYING = { slots: [] };
 
 /** POST /v1/comparisons. */
-export function comparisons(app: OpenAPIHono<AppEnv>): void {
+export function comparisons(
+  app: OpenAPIHono<AppEnv>,
+  { maxBodyBytes }: Pick<Service, 'maxBodyBytes'> = {},
+): void {
   operation(
     app,
     {
@@ -40,7 +44,7 @@ export function comparisons(app: OpenAPIHono<AppEnv>): void {
       problems: BODY_PROBLEMS,
     },
     async (context) => {
-      const request = readInput(await readBody(context.req.raw), readComparison);
+      const request = readInput(await readBody(context.req.raw, maxBodyBytes), readComparison);
       if (request.kind === 'snapshots')
         return context.json(await compareSnapshots(request.first, request.second));
       const { snapshot, options = {}, first, second, secondOptions } = request;

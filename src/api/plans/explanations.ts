@@ -31,7 +31,7 @@ export function explanations(app: OpenAPIHono<AppEnv>, service: Service): void {
       problems: BODY_PROBLEMS,
     },
     async (context) => {
-      const body = await readBody(context.req.raw);
+      const body = await readBody(context.req.raw, service.maxBodyBytes);
       const { reasons, ...request } = readInput(body, readExplanationRequest);
       requireCapacity(service, request.snapshot);
       const { explanation, rejected } = await whileSolving(context, service, () =>

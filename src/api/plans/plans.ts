@@ -1,47 +1,29 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
 import type { Context } from 'hono';
-import { questionDigest, sha256 } from '../../model/canonical.ts';
-import { Options, resolveOptions } from '../../model/options.ts';
+import { Options } from '../../model/options.ts';
 import { Plan } from '../../model/plan.ts';
-import { readQuestion } from '../../model/read-question.ts';
+import { withScores } from '../../model/score-places.ts';
 import { Snapshot } from '../../model/snapshot.ts';
-import { isRepeatable } from '../../solver/solve.ts';
-import { drawId } from '../../store/draw-id.ts';
-import {
-  planByBody,
-  planById,
-  planByQuestion,
-  type StoredPlan,
-  saveBody,
-  savePlan,
-} from '../../store/plans.ts';
-import type { TenantStore } from '../../store/tenant-store.ts';
+import { planById } from '../../store/plans.ts';
 import { storeOf } from '../auth/access.ts';
-import { readBody, readInput } from '../http/body.ts';
 import { matches } from '../http/etags.ts';
-import { faultOf } from '../http/observe.ts';
 import { RequestProblem } from '../http/problem.ts';
+import { JOB_FIELDS } from '../jobs/format.ts';
 import { EXAMPLE_ID, example } from '../openapi/examples.ts';
-import {
-  type AppEnv,
-  BODY_PROBLEMS,
-  jsonBody,
-  jsonContent,
-  operation,
-  textHeader,
-} from '../openapi/operation.ts';
+import { type AppEnv, BODY_PROBLEMS, jsonContent, operation, textHeader } from '../openapi/operation.ts';
+import { requestBody, WITH_SCORES } from '../requests/format.ts';
+import { requestReader } from '../requests/reader.ts';
 import type { Service } from '../service.ts';
-import { requireCapacity, whileSolving } from './solving.ts';
+import { type Answer, answerByBody, CACHE_HEADER, cachedAnswer, openCache } from './cache.ts';
+import { requireCapacity } from './solving.ts';
 
 /** A snapshot and options. */
 export const PlanRequest = z
-  .strictObject({ snapshot: Snapshot, options: Options.optional() })
-  .meta({ id: 'PlanRequest' });
+  .strictObject({ snapshot: Snapshot, options: Options.optional(), ...WITH_SCORES, ...JOB_FIELDS })
+  .meta({ id: 'PlanRequest', description: 'Only a job takes `name`, `labels` and `timeLimit`.' });
 
-const CACHE_HEADER = textHeader(
-  '`hit`: read from the cache. `miss`: computed and cached. `bypass`: not cached, because the checker rejected a candidate, the engine failed or the plan is too large. `unavailable`: the cache failed.',
-  ['hit', 'miss', 'bypass', 'unavailable'],
-);
+const reader = requestReader({ own: WITH_SCORES, strict: 'all' });
+
 const LOCATION_HEADER = textHeader('URL of the plan, if it was cached.');
 const ETAG_HEADER = textHeader('Digest of the request.');
 
@@ -58,7 +40,8 @@ export function plans(app: OpenAPIHono<AppEnv>, service: Service): void {
       summary: 'Create a plan',
       description:
         'Responds when the plan is ready. Equivalent snapshots and options return identical plans.',
-      request: { body: jsonBody(PlanRequest, { snapshot: example.snapshot }) },
+      query: reader.query,
+      request: { body: requestBody(PlanRequest, { snapshot: example.snapshot }) },
       responses: {
         200: {
           description: 'The plan. It may have no moves.',
@@ -104,40 +87,17 @@ export function plans(app: OpenAPIHono<AppEnv>, service: Service): void {
 }
 
 async function answerQuestion(context: Context<AppEnv>, service: Service): Promise<Response> {
-  const { solverVersion } = service;
-  const body = await readBody(context.req.raw);
   const cache = openCache(context, service);
+  const bodyDigest = await reader.bodyDigest(context, service);
+  const asked = bodyDigest && (await answerByBody(cache, service, bodyDigest));
+  if (asked) return planAnswer(context, asked);
 
-  const bodyDigest = await sha256(body);
-  const asked = await cache.ask((store) => planByBody(store, bodyDigest, solverVersion));
-  if (asked) return storedAnswer(context, asked);
-
-  const { snapshot, options } = readInput(body, readQuestion);
-  requireCapacity(service, snapshot);
-  const digest = await questionDigest(snapshot, resolveOptions(snapshot, options), solverVersion);
-  const known = await cache.ask((store) => planByQuestion(store, digest));
-  if (known) {
-    await cache.ask((store) => saveBody(store, { bodyDigest, solverVersion, questionDigest: digest }));
-    return storedAnswer(context, known);
-  }
-
-  const solution = await whileSolving(context, service, () => service.solve(snapshot, options, digest));
-  const { plan, rejected } = solution;
-  context.set('work', plan.work);
-  context.set('rejected', rejected.length);
-  const json = JSON.stringify(plan);
-  if (!isRepeatable(solution)) return planAnswer(context, json, 'bypass');
-  const row = {
-    id: drawId('pln', service),
-    questionDigest: digest,
-    bodyDigest,
-    solverVersion,
-    createdAt: service.now(),
-    json,
-  };
-  const id = await cache.ask((store) => savePlan(store, row));
-  if (id === null) return planAnswer(context, json, cache.isUp ? 'bypass' : 'unavailable');
-  return planAnswer(context, json, 'miss', id);
+  const { request, own } = await reader.read(context, service);
+  requireCapacity(service, request.snapshot);
+  // The cache holds plans without scores, so a body that asks for them must be read each time.
+  const answer = await cachedAnswer(context, service, request, cache, own.scores ? undefined : bodyDigest);
+  const json = own.scores ? JSON.stringify(withScores(request, JSON.parse(answer.json))) : answer.json;
+  return planAnswer(context, { ...answer, json });
 }
 
 async function answerStored(context: Context<AppEnv>): Promise<Response> {
@@ -150,53 +110,15 @@ async function answerStored(context: Context<AppEnv>): Promise<Response> {
   return new Response(plan.chunks.join(''), { headers: { 'Content-Type': 'application/json', ...headers } });
 }
 
-/** The bytes as they were stored, unparsed. */
-function storedAnswer(context: Context<AppEnv>, { id, chunks }: StoredPlan): Response {
-  return planAnswer(context, chunks.join(''), 'hit', id);
-}
-
-function planAnswer(
-  context: Context<AppEnv>,
-  json: string,
-  cache: NonNullable<AppEnv['Variables']['cache']>,
-  id?: string,
-): Response {
-  context.set('cache', cache);
+function planAnswer(context: Context<AppEnv>, { json, state, id }: Answer): Response {
+  context.set('cache', state);
   const headers = new Headers({
     'Content-Type': 'application/json',
     'Cache-Control': 'no-store',
-    'Restow-Cache': cache,
+    'Restow-Cache': state,
   });
   if (id !== undefined) headers.set('Location', `/v1/plans/${id}`);
   return new Response(json, { headers });
 }
 
 const PLAN_ID = /^pln_[0-9a-f]{32}$/;
-
-/** The plan cache. A database fault disables it, but never fails the request. */
-export interface Cache {
-  /** Whether the database is bound and has had no fault in this request. */
-  readonly isUp: boolean;
-  /** Runs a query. After a database fault it returns null, and skips all later queries of this request. */
-  ask<T>(query: (store: TenantStore) => Promise<T>): Promise<T | null>;
-}
-
-export function openCache(context: Context<AppEnv>, { log }: Pick<Service, 'log'>): Cache {
-  const store = context.get('store');
-  let isUp = store !== undefined;
-  return {
-    get isUp() {
-      return isUp;
-    },
-    async ask(query) {
-      if (!isUp || !store) return null;
-      try {
-        return await query(store);
-      } catch (error) {
-        isUp = false;
-        log({ level: 'warn', request: context.get('requestId'), ...faultOf(error) });
-        return null;
-      }
-    },
-  };
-}

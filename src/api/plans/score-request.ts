@@ -15,7 +15,7 @@ import { replicasOf } from '../../model/replicas/replicas.ts';
 import { refKey, Snapshot, workloadKey } from '../../model/snapshot.ts';
 import { WorkloadRef } from '../../model/values/names.ts';
 
-const others = {
+export const SCORE_FIELDS = {
   plan: PlanClaim.optional().describe(
     'The plan to score. Only its moves are read, and they are not validated against the rules. If omitted, a plan is computed.',
   ),
@@ -27,10 +27,10 @@ const others = {
 };
 
 export const ScoreRequest = z
-  .strictObject({ snapshot: Snapshot, options: Options.optional(), ...others })
+  .strictObject({ snapshot: Snapshot, options: Options.optional(), ...SCORE_FIELDS })
   .meta({ id: 'ScoreRequest', description: 'A plan request and the replicas to score.' });
 
-const checkOthers = structureOf(z.strictObject(others), AMOUNT_RULES);
+const checkOthers = structureOf(z.strictObject(SCORE_FIELDS), AMOUNT_RULES);
 
 /** All errors at once, with pointers into the body. */
 export function readScoreRequest(

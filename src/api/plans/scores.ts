@@ -1,61 +1,47 @@
 import { type OpenAPIHono, z } from '@hono/zod-openapi';
+import type { Context } from 'hono';
+import { PlaceScores } from '../../model/place-scores.ts';
 import { Plan } from '../../model/plan.ts';
-import { MAX_PLACES, type PlaceScores, scorePlaces } from '../../model/score-places.ts';
-import { Amount } from '../../model/values/amounts.ts';
-import { RULES } from '../../model/violation.ts';
-import { readBody, readInput } from '../http/body.ts';
+import type { PlanRequest } from '../../model/read-question.ts';
+import { scorePlaces } from '../../model/score-places.ts';
+import { fromText } from '../../planning/settings/text.ts';
+import { jobText } from '../../store/jobs.ts';
+import { storeOf } from '../auth/access.ts';
+import { findPlan, planParams, storedPlan } from '../deployments/plan-format.ts';
+import { validate } from '../http/body.ts';
+import { RequestProblem } from '../http/problem.ts';
+import { findJob, jobParams } from '../jobs/answer.ts';
 import { example } from '../openapi/examples.ts';
-import { type AppEnv, BODY_PROBLEMS, jsonBody, jsonResponse, operation } from '../openapi/operation.ts';
+import {
+  type AppEnv,
+  BODY_PROBLEMS,
+  jsonContent,
+  jsonResponse,
+  operation,
+  readQuery,
+} from '../openapi/operation.ts';
+import { requestBody } from '../requests/format.ts';
+import { requestReader } from '../requests/reader.ts';
+import { readParameter } from '../requests/settings.ts';
 import type { Service } from '../service.ts';
-import { readScoreRequest, ScoreRequest } from './score-request.ts';
-import { requireCapacity, whileSolving } from './solving.ts';
-
-const ScoredNode = z
-  .strictObject({
-    node: z.string(),
-    score: z
-      .int()
-      .min(1)
-      .max(100)
-      .describe(
-        'Scheduler plugin score: 100 for the planned node, then from 99 (cheapest) to 1 (most expensive).',
-      ),
-    extenderScore: z.int().min(1).max(10).describe('The score on the extender scale.'),
-    extraPerHour: Amount.optional().describe(
-      'Extra hourly cost compared with the planned node. Omitted if a price is unknown. Such nodes are listed last.',
-    ),
-  })
-  .meta({ id: 'ScoredNode' });
-
-const ExcludedNode = z
-  .strictObject({ node: z.string(), rules: z.array(z.enum(RULES)) })
-  .meta({ id: 'ExcludedNode', description: 'An infeasible node and the rules that exclude it.' });
-
-const ReplicaScores = z
-  .strictObject({
-    workload: z.string(),
-    replica: z.string(),
-    from: z.string(),
-    to: z.string().describe('The planned node.'),
-    slot: z.int().optional().describe('The slot in which the replica moves. Omitted if it stays.'),
-    nodes: z.array(ScoredNode).describe('Feasible nodes after the plan, best first.'),
-    excluded: z.array(ExcludedNode).describe('All other nodes, sorted by name.'),
-  })
-  .meta({ id: 'ReplicaScores' });
+import { CACHE_HEADER, cachedAnswer } from './cache.ts';
+import { readScoreRequest, SCORE_FIELDS, ScoreRequest } from './score-request.ts';
+import { requireCapacity } from './solving.ts';
 
 const Scores = z
   .strictObject({
-    replicas: z.array(ReplicaScores).describe('Replicas in move order, followed by those that stay.'),
-    unscored: z
-      .int()
-      .describe(
-        `Number of replicas left unscored. At most ${MAX_PLACES} pairs of replica and node are scored.`,
-      ),
+    ...PlaceScores.shape,
     plan: Plan.optional().describe('The computed plan, if the request had none.'),
   })
   .meta({ id: 'Scores' });
 
-/** POST /v1/scores. */
+const reader = requestReader({ own: SCORE_FIELDS, validate: readScoreRequest, strict: 'all' });
+
+const StoredQuery = z.strictObject({
+  workloads: reader.query.shape['workloads'] as z.ZodOptional<z.ZodString>,
+});
+
+/** POST /v1/scores, and the scores of jobs and deployment plans. */
 export function scores(app: OpenAPIHono<AppEnv>, service: Service): void {
   operation(
     app,
@@ -67,23 +53,79 @@ export function scores(app: OpenAPIHono<AppEnv>, service: Service): void {
       scope: 'plan',
       summary: "Score nodes for a plan's replicas",
       description:
-        'Ranks the feasible nodes for each replica by cost, and lists why the others are excluded.',
-      request: { body: jsonBody(ScoreRequest, { snapshot: example.snapshot, plan: example.moves }) },
-      responses: { 200: jsonResponse('The scores.', Scores, example.scores) },
+        'Ranks the feasible nodes for each replica, and lists why the others are excluded. Without a `plan`, it uses the plan and the cache of `POST /v1/plans`.',
+      query: reader.query,
+      request: { body: requestBody(ScoreRequest, { snapshot: example.snapshot, plan: example.moves }) },
+      responses: {
+        200: {
+          description: 'The scores.',
+          headers: { 'Restow-Cache': CACHE_HEADER },
+          content: jsonContent(Scores, example.scores),
+        },
+      },
       problems: BODY_PROBLEMS,
     },
     async (context) => {
-      const { plan, workloads, ...request } = readInput(await readBody(context.req.raw), readScoreRequest);
-      if (plan) return context.json<PlaceScores>(scorePlaces(request, plan, workloads));
-      const { snapshot, options } = request;
-      requireCapacity(service, snapshot);
-      const solved = await whileSolving(context, service, () => service.solve(snapshot, options));
-      context.set('work', solved.plan.work);
-      context.set('rejected', solved.rejected.length);
-      return context.json<z.infer<typeof Scores>>({
-        ...scorePlaces(request, solved.plan, workloads),
-        plan: solved.plan,
-      });
+      const { plan: given, workloads, ...request } = (await reader.read(context, service)).request;
+      if (given) return context.json<PlaceScores>(scorePlaces(request, given, workloads));
+      requireCapacity(service, request.snapshot);
+      const { json, state } = await cachedAnswer(context, service, request);
+      const plan: Plan = JSON.parse(json);
+      const answer: z.infer<typeof Scores> = { ...scorePlaces(request, plan, workloads), plan };
+      return context.json(answer, 200, { 'Restow-Cache': state });
     },
   );
+  const stored = {
+    method: 'get' as const,
+    tags: ['scores'],
+    scope: 'read' as const,
+    query: StoredQuery,
+    responses: { 200: jsonResponse('The scores.', PlaceScores, example.scores) },
+    problems: ['not-found', 'conflict', 'invalid-input'] as const,
+  };
+  operation(
+    app,
+    {
+      ...stored,
+      path: '/v1/jobs/{id}/scores',
+      operationId: 'getJobScores',
+      summary: "Get the scores for a job's plan",
+      description: 'Scores the best plan so far, and solves nothing.',
+      request: { params: jobParams },
+    },
+    async (context) => {
+      const { id, state } = await findJob(context);
+      const [input, plan] = await Promise.all(
+        (['input', 'plan'] as const).map((kind) => jobText(storeOf(context), id, kind)),
+      );
+      if (!input || !plan) throw new RequestProblem('conflict', `The job ${id} is ${state} and has no plan.`);
+      return answerStored(context, JSON.parse(input), JSON.parse(plan));
+    },
+  );
+  operation(
+    app,
+    {
+      ...stored,
+      path: '/v1/deployments/{name}/plans/{id}/scores',
+      operationId: 'getDeploymentPlanScores',
+      summary: "Get the scores for a deployment's plan",
+      description: 'Uses the snapshot that was planned, and solves nothing.',
+      request: { params: planParams },
+    },
+    async (context) => {
+      const { request, plan } = await storedPlan(context, await findPlan(context));
+      return answerStored(context, request, plan);
+    },
+  );
+}
+
+function answerStored(context: Context<AppEnv>, request: PlanRequest, plan: Plan): Response {
+  const refs = readQuery(context, StoredQuery).workloads;
+  const chosen = refs === undefined ? undefined : { ...request, workloads: workloadsIn(refs) };
+  const workloads = chosen && validate(chosen, readScoreRequest).workloads;
+  return context.json<PlaceScores>(scorePlaces(request, plan, workloads));
+}
+
+function workloadsIn(text: string): unknown {
+  return readParameter('workloads', () => fromText(SCORE_FIELDS.workloads, text));
 }

@@ -7,17 +7,14 @@ import type { Plan } from '../../model/plan.ts';
 import type { PlanRequest } from '../../model/read-question.ts';
 import { totalReplicas } from '../../model/replicas/placement.ts';
 import type { Solve } from '../../planning/solve-request.ts';
-import { isRepeatable } from '../../solver/solve.ts';
-import { drawId } from '../../store/draw-id.ts';
 import { jobById, jobText } from '../../store/jobs.ts';
-import { insertPlan, planByQuestion } from '../../store/plans.ts';
+import { planByQuestion } from '../../store/plans.ts';
 import type { Statement } from '../../store/tenant-store.ts';
 import { storeOf } from '../auth/access.ts';
 import type { AppEnv } from '../context.ts';
 import { RequestProblem } from '../http/problem.ts';
 import { wakeJobs } from '../jobs/jobs.ts';
-import { type Cache, openCache } from '../plans/plans.ts';
-import { whileSolving } from '../plans/solving.ts';
+import { type Cache, openCache, solveOnce } from '../plans/cache.ts';
 import type { Service } from '../service.ts';
 
 /** Up to this size, a plan and its steps fit the CPU time of one request with a wide margin. */
@@ -82,7 +79,12 @@ export class ReportSolver {
     return this.#cache.isUp ? this.#state : 'unavailable';
   }
 
-  readonly solve: Solve = (request) => this.#cachedOr(request, (digest) => this.#solveNow(request, digest));
+  readonly solve: Solve = async ({ snapshot, options }) => {
+    const request = { snapshot, options: withDefaults(snapshot, options) };
+    const { json, state } = await solveOnce(this.#context, this.#service, request, this.#cache);
+    if (state !== 'hit' && this.#state !== 'bypass') this.#state = state === 'miss' ? state : 'bypass';
+    return JSON.parse(json);
+  };
 
   /**
    * Answers the first request with the plan of a job. Long further requests become jobs of their own.
@@ -96,43 +98,19 @@ export class ReportSolver {
         isFirst = false;
         return plan;
       }
-      if (!asJobs && !needsJob(request)) return this.solve(request);
-      return this.#cachedOr(request, (digest) => this.#solveAsJob(request, `${job} ${digest}`));
+      return asJobs || needsJob(request) ? this.#solveAsJob(request, job) : this.solve(request);
     };
   }
 
-  async #cachedOr(
-    { snapshot, options }: PlanRequest,
-    solve: (digest: string) => Promise<Plan>,
-  ): Promise<Plan> {
+  /** @param first the job of the report's plan */
+  async #solveAsJob(request: PlanRequest, first: string): Promise<Plan> {
+    const { snapshot, options } = request;
     const resolved = resolveOptions(snapshot, withDefaults(snapshot, options));
     const digest = await questionDigest(snapshot, resolved, this.#service.solverVersion);
     const known = await this.#cache.ask((store) => planByQuestion(store, digest));
-    return known ? JSON.parse(known.chunks.join('')) : solve(digest);
-  }
-
-  async #solveNow({ snapshot, options }: PlanRequest, digest: string): Promise<Plan> {
-    const [context, service] = [this.#context, this.#service];
-    const solution = await whileSolving(context, service, () =>
-      service.solve(snapshot, withDefaults(snapshot, options), digest),
-    );
-    const { plan, rejected } = solution;
-    context.set('work', (context.get('work') ?? 0) + plan.work);
-    context.set('rejected', (context.get('rejected') ?? 0) + rejected.length);
-    const row = { id: drawId('pln', service), questionDigest: plan.questionDigest, createdAt: service.now() };
-    const saved =
-      isRepeatable(solution) &&
-      (await this.#cache.ask(async (store) => {
-        const statements = insertPlan(store, { ...row, json: JSON.stringify(plan) });
-        return statements && store.db.batch(statements);
-      }));
-    if (this.#state !== 'bypass') this.#state = saved ? 'miss' : 'bypass';
-    return plan;
-  }
-
-  async #solveAsJob(request: PlanRequest, identity: string): Promise<Plan> {
+    if (known) return JSON.parse(known.chunks.join(''));
     const store = storeOf(this.#context);
-    const id = await derivedJobId(identity);
+    const id = await derivedJobId(`${first} ${digest}`);
     const job = await jobById(store, id);
     if (!job) await startJob(this.#context, this.#service, id, request);
     if (!job || job.endedAt === null) throw new Suspended(id);

@@ -1,0 +1,111 @@
+/** The plan cache, through which every synchronous route solves. */
+import type { Context } from 'hono';
+import { questionDigest } from '../../model/canonical.ts';
+import { resolveOptions } from '../../model/options.ts';
+import type { PlanRequest } from '../../model/read-question.ts';
+import { withinLimits } from '../../planning/solve-request.ts';
+import { isRepeatable } from '../../solver/solve.ts';
+import { drawId } from '../../store/draw-id.ts';
+import { planByBody, planByQuestion, saveBody, savePlan } from '../../store/plans.ts';
+import type { TenantStore } from '../../store/tenant-store.ts';
+import { faultOf } from '../http/observe.ts';
+import { type AppEnv, textHeader } from '../openapi/operation.ts';
+import type { Service } from '../service.ts';
+import { whileSolving } from './solving.ts';
+
+export const CACHE_HEADER = textHeader(
+  '`hit`: read from the cache. `miss`: computed and cached. `bypass`: not cached, because the checker rejected a candidate, the engine failed or the plan is too large. `unavailable`: the cache failed.',
+  ['hit', 'miss', 'bypass', 'unavailable'],
+);
+
+export interface Answer {
+  /** The plan, as it is stored. */
+  readonly json: string;
+  readonly state: NonNullable<AppEnv['Variables']['cache']>;
+  /** Undefined unless the plan is in the cache. */
+  readonly id?: string;
+}
+
+/** The plan cache. A database fault disables it, but never fails the request. */
+export interface Cache {
+  /** Whether the database is bound and has had no fault in this request. */
+  readonly isUp: boolean;
+  /** Runs a query. After a database fault it returns null, and skips all later queries of this request. */
+  ask<T>(query: (store: TenantStore) => Promise<T>): Promise<T | null>;
+}
+
+export function openCache(context: Context<AppEnv>, { log }: Pick<Service, 'log'>): Cache {
+  const store = context.get('store');
+  let isUp = store !== undefined;
+  return {
+    get isUp() {
+      return isUp;
+    },
+    async ask(query) {
+      if (!isUp || !store) return null;
+      try {
+        return await query(store);
+      } catch (error) {
+        isUp = false;
+        log({ level: 'warn', request: context.get('requestId'), ...faultOf(error) });
+        return null;
+      }
+    },
+  };
+}
+
+/** The plan for a request body that has been answered before. */
+export async function answerByBody(cache: Cache, service: Service, digest: string): Promise<Answer | null> {
+  const known = await cache.ask((store) => planByBody(store, digest, service.solverVersion));
+  return known && { json: known.chunks.join(''), state: 'hit', id: known.id };
+}
+
+/**
+ * The plan for a valid request, within the limits of the node groups.
+ * @param bodyDigest lets `answerByBody` find this answer
+ */
+export async function cachedAnswer(
+  context: Context<AppEnv>,
+  service: Service,
+  request: PlanRequest,
+  cache = openCache(context, service),
+  bodyDigest?: string,
+): Promise<Answer> {
+  const hasLimits = request.options.openable?.length && request.snapshot.alternatives?.limits?.length;
+  let answer = await solveOnce(context, service, request, cache, hasLimits ? undefined : bodyDigest);
+  const openable = hasLimits && withinLimits(request, JSON.parse(answer.json));
+  if (openable) {
+    const narrowed = { ...request, options: { ...request.options, openable } };
+    answer = await solveOnce(context, service, narrowed, cache);
+  }
+  context.set('cache', answer.state);
+  return answer;
+}
+
+/** The plan for exactly this request, from the cache or else into it. */
+export async function solveOnce(
+  context: Context<AppEnv>,
+  service: Service,
+  { snapshot, options }: PlanRequest,
+  cache: Cache,
+  bodyDigest?: string,
+): Promise<Answer> {
+  const { solverVersion } = service;
+  const digest = await questionDigest(snapshot, resolveOptions(snapshot, options), solverVersion);
+  const keys = { questionDigest: digest, solverVersion };
+  const known = await cache.ask((store) => planByQuestion(store, digest));
+  if (known) {
+    if (bodyDigest) await cache.ask((store) => saveBody(store, { ...keys, bodyDigest }));
+    return { json: known.chunks.join(''), state: 'hit', id: known.id };
+  }
+  const solution = await whileSolving(context, service, () => service.solve(snapshot, options, digest));
+  context.set('work', (context.get('work') ?? 0) + solution.plan.work);
+  context.set('rejected', (context.get('rejected') ?? 0) + solution.rejected.length);
+  const json = JSON.stringify(solution.plan);
+  if (!isRepeatable(solution)) return { json, state: 'bypass' };
+  const row = { ...keys, id: drawId('pln', service), createdAt: service.now(), json };
+  // A plan is stored with a body's digest. Without one, that of its question stands in.
+  const id = await cache.ask((store) => savePlan(store, { ...row, bodyDigest: bodyDigest ?? digest }));
+  if (id === null) return { json, state: cache.isUp ? 'bypass' : 'unavailable' };
+  return { json, state: 'miss', id };
+}

@@ -1,0 +1,204 @@
+/** Reads the body of a request for planning: JSON, any other file as it was saved, or a form. */
+import {
+  ByteBudget,
+  type Bytes,
+  decode,
+  decodeStream,
+  decompressed,
+  isGzip,
+  joined,
+  peek,
+} from '../../input/bytes.ts';
+import { parseDocument } from '../../input/documents.ts';
+import { ReadError, TooLargeError } from '../../input/read-error.ts';
+import { isRecord, type JsonRecord } from '../../input/record.ts';
+import { ObjectSet } from '../../kubernetes/input/object-set.ts';
+import { DUMP_COMMAND } from '../../kubernetes/warnings.ts';
+import { unknownFieldText } from '../../model/input/structure.ts';
+import { isPlanFile, PLAN_FILE_ADVICE } from '../../model/read-question.ts';
+import { holdsSnapshot } from '../../planning/input.ts';
+import { fromText } from '../../planning/settings/text.ts';
+import {
+  inTurns,
+  invalid,
+  MAX_BODY_BYTES,
+  readInput,
+  requireJson,
+  SIZE_ADVICE,
+  streamBytes,
+} from '../http/body.ts';
+import { RequestProblem } from '../http/problem.ts';
+import type { Service } from '../service.ts';
+import { DUMP_ADVICE, MAX_DUMP_BYTES, MAX_DUMP_MEMORY } from '../snapshots/dump-body.ts';
+import { visitForm } from './form.ts';
+import { type Fields, FORM_FILES } from './format.ts';
+
+/** Enough of a body to tell a dump from a snapshot. */
+const HEAD_BYTES = 4_096;
+const DUMP_START = /apiVersion|^\s*\{\s*"(objects|items)"/;
+
+export interface Body {
+  /** The Kubernetes objects, if there are any. */
+  readonly objects: ObjectSet;
+  /** All else, as the fields of a request. */
+  readonly fields: unknown;
+}
+
+/** A body whose start has been read. */
+export class RequestBody {
+  /** All bytes of a JSON document that is no dump. */
+  readonly json: Uint8Array<ArrayBuffer> | undefined;
+  readonly #bytes: Bytes;
+  readonly #headers: Headers;
+  readonly #isDump: boolean;
+  readonly #limit: number;
+  readonly #objects: ObjectSet;
+  readonly #streamed = new ByteBudget(MAX_DUMP_BYTES);
+
+  private constructor(
+    headers: Headers,
+    { maxBodyBytes = MAX_BODY_BYTES, maxDumpMemory = MAX_DUMP_MEMORY }: Service,
+    [head, bytes]: [Uint8Array<ArrayBuffer>, Bytes],
+    kind: 'json' | 'dump' | 'other',
+  ) {
+    this.json = kind === 'json' && head.length <= maxBodyBytes ? head : undefined;
+    this.#bytes = bytes;
+    this.#headers = headers;
+    this.#isDump = kind !== 'json';
+    this.#limit = maxBodyBytes;
+    this.#objects = new ObjectSet(maxDumpMemory);
+  }
+
+  /** @throws RequestProblem */
+  static async open(request: Request, service: Service): Promise<RequestBody> {
+    const { headers } = request;
+    const [head, bytes] = await peek(streamBytes(request, MAX_DUMP_BYTES, DUMP_ADVICE), HEAD_BYTES);
+    const text = new TextDecoder().decode(head.subarray(0, HEAD_BYTES)).replaceAll('\0', '');
+    // Clients send YAML and gzip under JSON's type, and JSON under any other.
+    const isJson = isDeclaredJson(headers)
+      ? !isGzip(head) && !/^(nodes|snapshot):/m.test(text)
+      : /^\s*\{\s*"/.test(text) && !head.subarray(0, 16).includes(0);
+    const kind = DUMP_START.test(text) ? 'dump' : isJson && !isForm(headers) ? 'json' : 'other';
+    const length = kind === 'json' ? (service.maxBodyBytes ?? MAX_BODY_BYTES) + 1 : 0;
+    return new RequestBody(headers, service, await peek(bytes, length), kind);
+  }
+
+  /**
+   * @param isStrict whether JSON must have no duplicate key and no number that would be rounded
+   * @param texts the fields that a form may hold as text
+   * @throws RequestProblem
+   */
+  async read(isStrict: boolean, texts: Fields): Promise<Body> {
+    try {
+      return { objects: this.#objects, fields: await this.#fields(isStrict, texts) };
+    } catch (error) {
+      if (error instanceof TooLargeError)
+        throw new RequestProblem(
+          'body-too-large',
+          this.#isDump
+            ? `${error.message}. ${DUMP_ADVICE}`
+            : `The request body exceeds ${this.#limit} bytes. ${SIZE_ADVICE}`,
+        );
+      throw error instanceof ReadError ? invalid(error.message) : error;
+    }
+  }
+
+  #fields(isStrict: boolean, texts: Fields): Promise<unknown> | unknown {
+    if (isForm(this.#headers)) return this.#form(texts);
+    if (!isStrict || !this.json) return this.#file(this.#bytes, 'the dump');
+    if (isDeclaredJson(this.#headers)) requireJson(this.#headers);
+    const { document } = readInput(this.json, (document) => ({ document }));
+    const mayBeDump = Array.isArray(document) ? document.length > 0 : !holdsSnapshot(document);
+    if (mayBeDump && this.#objects.add(document, 'the dump')) return this.#request([]);
+    return isRecord(document) && ('objects' in document || isPlanFile(document))
+      ? this.#request([document])
+      : document;
+  }
+
+  /** Objects go into the set. @returns the documents that are none */
+  #documents(bytes: Bytes, name: string): Promise<unknown[]> {
+    const text = decodeStream(inTurns(this.#streamed.count(decompressed(bytes))));
+    return this.#objects.read(text, name, this.#limit);
+  }
+
+  async #file(bytes: Bytes, name: string): Promise<JsonRecord> {
+    return this.#request(await this.#documents(bytes, name));
+  }
+
+  /** The fields of the request, from the documents of a file that are no Kubernetes objects. */
+  #request([body, ...more]: readonly unknown[]): JsonRecord {
+    const hasObjects = this.#objects.size > 0;
+    if (body === undefined && hasObjects) return {};
+    if (more.length > 0 || hasObjects)
+      throw new ReadError(
+        [body, ...more].some((each) => holdsSnapshot(each) || 'objects' in Object(each))
+          ? 'a snapshot or request cannot be combined with other documents'
+          : 'a document is not a Kubernetes object: it needs "kind" and "metadata"',
+      );
+    if (isRecord(body) && 'objects' in body) {
+      if (!this.#objects.add(body['objects'], 'objects'))
+        throw invalid('expected a List of Kubernetes objects', '/objects');
+      return body;
+    }
+    if (isPlanFile(body)) throw new ReadError(PLAN_FILE_ADVICE);
+    if (!holdsSnapshot(body))
+      throw new ReadError(
+        `found neither Nodes and Pods nor a snapshot. Export the cluster with: ${DUMP_COMMAND}`,
+      );
+    return 'snapshot' in body ? body : { snapshot: body };
+  }
+
+  /** The form of `curl -F dump=@dump.json -F prices=@prices.csv`. */
+  async #form(texts: Fields): Promise<JsonRecord> {
+    const known = [...new Set([...FORM_FILES, ...Object.keys(texts)])];
+    const fields: JsonRecord = {};
+    const manifests: string[] = [];
+    const budgets = new Map(known.map((name) => [name, new ByteBudget(this.#limit)]));
+    await visitForm(this.#headers.get('Content-Type') ?? '', this.#bytes, async (name, bytes) => {
+      const budget = budgets.get(name);
+      const text = async (): Promise<string> =>
+        decode(joined(await Array.fromAsync(budget?.count(decompressed(bytes)) ?? [])));
+      try {
+        if (!budget) throw new ReadError(unknownFieldText(name, known, {}));
+        if (name === 'dump') Object.assign(fields, await this.#file(bytes, name));
+        else if (name === 'usage') await this.#usage(bytes);
+        else if (name === 'add') manifests.push(await text());
+        else fields[name] = partValue(name, await text(), texts, fields[name]);
+      } catch (error) {
+        if (error instanceof ReadError) error.message = `the part "${name.slice(0, 100)}": ${error.message}`;
+        throw error;
+      }
+    });
+    if (this.#objects.size === 0 && !('snapshot' in fields))
+      throw new ReadError('the form has no part "dump"');
+    return { ...fields, ...(manifests.length > 0 && { add: manifests }) };
+  }
+
+  async #usage(bytes: Bytes): Promise<void> {
+    const others = await this.#documents(bytes, 'usage').catch((error) => {
+      if (error instanceof ReadError) error.message += `. ${USAGE_FORMS}`;
+      throw error;
+    });
+    if (others.length > 0) throw new ReadError(`found no usage. ${USAGE_FORMS}`);
+  }
+}
+
+const USAGE_FORMS =
+  'It takes the table of `kubectl top pods -A --containers`, PodMetrics or VerticalPodAutoscalers as JSON or YAML, or the output of `krr simple -q -f json`';
+
+/** @param before the field's value from an earlier part */
+function partValue(name: string, text: string, texts: Fields, before: unknown): unknown {
+  if (name === 'catalog' && /^(true|false)$/.test(text)) return text === 'true';
+  if (name === 'prices' || name === 'catalog') return text;
+  if (FORM_FILES.includes(name)) return parseDocument(text);
+  if (before !== undefined) throw new ReadError('given more than once');
+  return name === 'plan' ? parseDocument(text) : fromText(texts[name], text);
+}
+
+function isDeclaredJson(headers: Headers): boolean {
+  return /^\s*application\/json\s*(;|$)/i.test(headers.get('Content-Type') ?? '');
+}
+
+function isForm(headers: Headers): boolean {
+  return /^multipart\/form-data/i.test(headers.get('Content-Type') ?? '');
+}

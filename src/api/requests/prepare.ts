@@ -1,0 +1,131 @@
+/** Turns a request's objects or snapshot, with its settings, into a plan request. */
+import { z } from '@hono/zod-openapi';
+import { ReadError } from '../../input/read-error.ts';
+import type { JsonRecord } from '../../input/record.ts';
+import type { ObjectSet } from '../../kubernetes/input/object-set.ts';
+import { inDocumentOrder } from '../../model/input/document-order.ts';
+import { optionsErrors } from '../../model/input/options-errors.ts';
+import type { Options } from '../../model/options.ts';
+import { type PlanRequest, readQuestion } from '../../model/read-question.ts';
+import { Snapshot } from '../../model/snapshot.ts';
+import { prepareDump } from '../../planning/input.ts';
+import type { Settings } from '../../planning/prepare.ts';
+import { type Permissions, withPermissions } from '../../planning/solve-request.ts';
+import { withTrafficPrices } from '../../planning/traffic-prices.ts';
+import { readManifests } from '../../planning/what-if.ts';
+import { parsePrices } from '../../prices/parse.ts';
+import { invalid, validate } from '../http/body.ts';
+import { fieldsOf } from '../http/fields.ts';
+import { DUMP_FIELDS } from './format.ts';
+
+const readDumpFields = fieldsOf(z.strictObject(DUMP_FIELDS));
+const { latency, calls, paths, bandwidth } = Snapshot.shape;
+const readNetwork = fieldsOf(
+  z.strictObject({ network: z.strictObject({ latency, calls, paths, bandwidth }).optional() }),
+);
+
+/**
+ * @param notices warnings for the snapshot of a dump
+ * @returns a request that is yet to be validated, with any unknown fields of the body
+ * @throws RequestProblem
+ */
+export async function prepareRequest(
+  objects: ObjectSet,
+  { catalog, spot, arm, rightSize, unpin, add, addNamespace, network, ...rest }: JsonRecord,
+  options: Options,
+  notices: readonly string[],
+): Promise<{ request: PlanRequest; permissions: Permissions }> {
+  const isDump = objects.size > 0 || 'objects' in rest;
+  const manifests = await manifestsOf(add, addNamespace, isDump);
+  const opens = catalog ?? (manifests && true);
+  const permissions = { spot, arm, rightSize, unpin, catalog: opens && true } as Permissions;
+  const request = isDump
+    ? fromDump(
+        objects,
+        { ...rest, catalog, ...(unpin !== undefined && { unpin }) },
+        options,
+        manifests,
+        notices,
+      )
+    : fromSnapshot(rest, options, catalog, permissions);
+  if (!(opens || spot || arm || rightSize || unpin || network)) return { request, permissions };
+  // These change the snapshot, which must be valid for that.
+  const { snapshot } = isDump ? request : validate({ snapshot: request.snapshot }, readQuestion);
+  requireWellFormed(options);
+  const measured = validate({ network }, readNetwork).network;
+  const joined = measured ? { ...snapshot, ...measured } : snapshot;
+  const priced = measured?.calls
+    ? withTrafficPrices(validate({ snapshot: joined }, readQuestion).snapshot)
+    : joined;
+  return { request: withPermissions({ ...request, snapshot: priced }, permissions), permissions };
+}
+
+async function manifestsOf(
+  add: unknown,
+  namespace: unknown,
+  isDump: boolean,
+): Promise<Settings['manifests']> {
+  if (namespace !== undefined && add === undefined)
+    throw invalid('expected the name of a namespace, together with "add"', '/addNamespace');
+  if (add === undefined) return undefined;
+  const texts = [add].flat();
+  if (!texts.every((text) => typeof text === 'string'))
+    throw invalid('expected the text of manifests', '/add');
+  if (!isDump) throw invalid('manifests need a dump, not a snapshot', '/add');
+  const read = await Promise.all(texts.map((text) => readManifests([text]))).catch((error) => {
+    throw error instanceof ReadError ? invalid(error.message, '/add') : error;
+  });
+  return { objects: read.flat(), namespace: namespace as string | undefined };
+}
+
+function fromDump(
+  set: ObjectSet,
+  { objects: _, prices, catalog, ...fields }: JsonRecord,
+  options: Options,
+  manifests: Settings['manifests'],
+  given: readonly string[],
+): PlanRequest {
+  requireWellFormed(options);
+  const notices = [...given];
+  const [priced, offered] = Object.entries({ prices, catalog }).map(([name, value]) => {
+    if (value === undefined || (name === 'catalog' && typeof value === 'boolean')) return undefined;
+    const text = typeof value === 'string' ? value : JSON.stringify(value);
+    return atPointer(`/${name}`, () => parsePrices(text, (notice) => notices.push(`${name}: ${notice}`)));
+  });
+  const settings = validate(fields, readDumpFields) as Settings;
+  // As on the command line, a catalog also prices the running nodes unless something else does.
+  const base = priced ?? (settings.nodeTotalHourlyCost ? undefined : offered);
+  const all = { estimatePrices: true, ...base, ...settings, catalog: offered, notices, manifests };
+  const { snapshot } = validate(set, () =>
+    atPointer('', () => prepareDump(set, { ...all, pools: options.pools })),
+  );
+  return { snapshot, options: { ...options, ...(manifests && { makeRoom: true }) } };
+}
+
+/** The answer of `POST /v1/snapshots` and a request for an explanation are accepted whole. */
+function fromSnapshot(
+  { warnings: _, immovable: __, pending: ___, reasons: ____, ...body }: JsonRecord,
+  options: Options,
+  catalog: unknown,
+  { unpin = [] }: Permissions,
+): PlanRequest {
+  if (catalog !== undefined && typeof catalog !== 'boolean')
+    throw invalid('a catalog needs a dump; for a snapshot, set options.openable', '/catalog');
+  if (unpin.some((pin) => pin !== 'empty-dir')) throw invalid('a snapshot has its own pins', '/unpin');
+  const forDump = ['prices', 'emptyDirs', 'offer'].find((name) => name in body);
+  if (forDump) throw invalid('this needs a dump: a snapshot has its own prices and pins', `/${forDump}`);
+  return { ...body, options } as PlanRequest;
+}
+
+function requireWellFormed(options: Options): void {
+  const errors = optionsErrors(options, ['options']);
+  if (errors.total > 0) validate({ options }, (body) => inDocumentOrder(body, '', [errors]));
+}
+
+function atPointer<Result>(pointer: string, read: () => Result): Result {
+  try {
+    return read();
+  } catch (error) {
+    throw error instanceof ReadError ? invalid(error.message, pointer) : error;
+  }
+}

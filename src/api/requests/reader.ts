@@ -1,0 +1,141 @@
+/** The one reader of requests for plans, jobs, scores, reports and deployments. */
+import type { z } from '@hono/zod-openapi';
+import type { Context } from 'hono';
+import { isRecord, type JsonRecord } from '../../input/record.ts';
+import { sha256 } from '../../model/canonical.ts';
+import type { InputErrors } from '../../model/input-error.ts';
+import type { Options } from '../../model/options.ts';
+import { type PlanRequest, readQuestion } from '../../model/read-question.ts';
+import { readSnapshot } from '../../model/read-snapshot.ts';
+import { nearestName } from '../../model/values/similar.ts';
+import { holdsSnapshot } from '../../planning/input.ts';
+import type { Permissions } from '../../planning/solve-request.ts';
+import { invalid, validate } from '../http/body.ts';
+import { type AppEnv, readQuery } from '../openapi/operation.ts';
+import type { Service } from '../service.ts';
+import { RequestBody } from './body.ts';
+import { type Fields, ReportRequest, requestQuery, TEXT_FIELDS } from './format.ts';
+import { prepareRequest } from './prepare.ts';
+import { settingsReader } from './settings.ts';
+
+export interface Route<Own extends Fields, Valid extends PlanRequest> {
+  /** The route's fields beside the planning settings. */
+  readonly own?: Own;
+  /** Validates the request together with those fields. By default they only pass their schemas. */
+  readonly validate?: (request: unknown) => Valid | InputErrors;
+  /**
+   * The JSON that gets the strict parser. Routes that accepted duplicate keys and long numbers in version 0.2 still do.
+   * With `snapshots`, JSON that names no other form counts as a snapshot.
+   */
+  readonly strict: 'all' | 'snapshots' | 'none';
+  /** Whether the cluster is read as it is, without `add` and `rightSize`. */
+  readonly isState?: boolean;
+}
+
+export interface ReadRequest<Own extends Fields = Fields, Valid = PlanRequest> {
+  /** With the snapshot's defaults among its options. */
+  readonly request: Valid;
+  /** The options that the caller stated, with those that follow from the permissions. */
+  readonly stated: Options;
+  readonly permissions: Permissions;
+  /** Whether the body has `options` of its own. */
+  readonly hasOptions: boolean;
+  /** The settings that `isState` left out. */
+  readonly ignored: readonly string[];
+  readonly own: z.infer<z.ZodObject<Own>>;
+}
+
+export interface RequestReader<Own extends Fields, Valid> {
+  readonly query: z.ZodObject;
+  /** @throws RequestProblem */
+  read(context: Context<AppEnv>, service: Service): Promise<ReadRequest<Own, Valid>>;
+  /** The digest of a JSON request's bytes, which needs no parsing. Undefined for any other, and with a query. */
+  bodyDigest(context: Context<AppEnv>, service: Service): Promise<string | undefined>;
+}
+
+export function requestReader<
+  Own extends Fields = Record<never, z.ZodType>,
+  Valid extends PlanRequest = PlanRequest,
+>(route: Route<Own, Valid>): RequestReader<Own, Valid> {
+  const { own: ownFields = {}, strict, isState = false } = route;
+  const { plan: _, ...inQuery } = ownFields as Fields;
+  const texts = { ...TEXT_FIELDS, ...ownFields };
+  const query = requestQuery(inQuery);
+  const combine = settingsReader(texts);
+  const known = Object.keys({ ...ReportRequest.shape, ...ownFields });
+  const open = oncePerRequest((context, service) => RequestBody.open(context.req.raw, service));
+
+  async function read(context: Context<AppEnv>, service: Service): Promise<ReadRequest<Own, Valid>> {
+    const parameters = readQuery(context, query);
+    const body = await open(context, service);
+    const isBare = strict === 'snapshots' && isPlainUpload(context, body);
+    const { objects, fields: document } = await body.read(strict === 'all' || isBare, texts);
+    const isSnapshot =
+      isBare || (holdsSnapshot(document) && !('snapshot' in document || 'objects' in document));
+    // The errors of a bare snapshot point into it.
+    const sent = isSnapshot ? { snapshot: validate(document, readSnapshot).snapshot } : document;
+    if (!isRecord(sent)) return validate(sent, readQuestion) as never;
+    refuseMisspelt(sent, known);
+    const { fields, options, notices } = combine(sent, parameters);
+    const pick = (keep: (name: string) => boolean): JsonRecord =>
+      Object.fromEntries(Object.entries(fields).filter(([name]) => keep(name)));
+    const own = pick((name) => name in ownFields);
+    const ignored = isState ? ['add', 'rightSize'].filter((name) => fields[name]) : [];
+    const dropped = ignored.includes('add') ? [...ignored, 'addNamespace'] : ignored;
+    const settings = pick((name) => !(name in ownFields) && !dropped.includes(name));
+    const prepared = await prepareRequest(objects, settings, options, notices);
+    const request = route.validate
+      ? validate({ ...prepared.request, ...own }, route.validate)
+      : (validate(prepared.request, readQuestion) as Valid);
+    return {
+      request,
+      stated: prepared.request.options,
+      permissions: prepared.permissions,
+      hasOptions: isRecord(sent['options']) && Object.keys(sent['options']).length > 0,
+      ignored,
+      own: own as ReadRequest<Own>['own'],
+    };
+  }
+
+  return {
+    query,
+    read: oncePerRequest(read),
+    async bodyDigest(context, service) {
+      const { json } = await open(context, service);
+      return json && new URL(context.req.url).search === '' ? sha256(json) : undefined;
+    },
+  };
+}
+
+/** A body can be read only once, but both the idempotency key and the handler need it. */
+function oncePerRequest<Result>(
+  read: (context: Context<AppEnv>, service: Service) => Promise<Result>,
+): typeof read {
+  const results = new WeakMap<Context<AppEnv>, Promise<Result>>();
+  return (context, service) => {
+    const result = results.get(context) ?? read(context, service);
+    results.set(context, result);
+    return result;
+  };
+}
+
+/** Whether the request is a bare snapshot under JSON's type, without a query, as the first release took it. */
+function isPlainUpload({ req }: Context<AppEnv>, { json }: RequestBody): boolean {
+  const isJson = /^application\/json/i.test(req.header('Content-Type') ?? '');
+  if (!json || !isJson || new URL(req.url).search !== '') return false;
+  try {
+    const fields = Object.keys(JSON.parse(new TextDecoder().decode(json)));
+    return !['snapshot', 'objects', 'items', 'kind', '0'].some((key) => fields.includes(key));
+  } catch {
+    return true;
+  }
+}
+
+/** Suggests the setting that an unknown field stands for. The readers of snapshots and dumps know only their own. */
+function refuseMisspelt(body: JsonRecord, known: readonly string[]): void {
+  for (const name of Object.keys(body).filter((key) => !known.includes(key))) {
+    const meant = nearestName(name, known);
+    if (meant && !['snapshot', 'options'].includes(meant) && /^[\w-]+$/.test(name))
+      throw invalid(`unknown field (did you mean ${meant}?)`, `/${name}`, 'unknown-field');
+  }
+}

@@ -1,0 +1,113 @@
+/** Combines the settings of a request's body, query and settings file. */
+import { z } from '@hono/zod-openapi';
+import { parseDocument } from '../../input/documents.ts';
+import { ReadError } from '../../input/read-error.ts';
+import { isRecord, type JsonRecord } from '../../input/record.ts';
+import { inDocumentOrder } from '../../model/input/document-order.ts';
+import { ErrorList } from '../../model/input/error-list.ts';
+import type { InputErrors } from '../../model/input-error.ts';
+import type { Options } from '../../model/options.ts';
+import { isSame, overridden, readSettingsFile, splitOptions } from '../../planning/settings/combine.ts';
+import { fromText } from '../../planning/settings/text.ts';
+import { invalid, validate } from '../http/body.ts';
+import { fieldsOf } from '../http/fields.ts';
+import { RequestProblem } from '../http/problem.ts';
+import type { Fields } from './format.ts';
+
+/** The parameters of version 0.2, which override the body. For any other, two different values are an error. */
+const QUERY_WINS = new Set('catalog restarts rightSize spot arm makeRoom addNamespace reserve'.split(' '));
+
+/** A catalog in the body may be a whole file. The others are validated together with the snapshot. */
+const READ_LATER = new Set(['catalog', 'plan', 'workloads']);
+
+export interface Combined {
+  /** The body's fields with those of the query and the file. Only the settings among them are valid. */
+  readonly fields: JsonRecord;
+  /** Valid, unless the body's own `options` are not. */
+  readonly options: Options;
+  /** What the settings file asks for, and a server does not do. */
+  readonly notices: string[];
+}
+
+/** @returns a function that combines a body's fields with the query's texts. It throws RequestProblem. */
+export function settingsReader(texts: Fields): (body: JsonRecord, query: JsonRecord) => Combined {
+  const check = fieldsOf(z.strictObject(texts));
+  return ({ config, options: own = {}, ...body }, { options: json, ...parameters }) => {
+    const named = Object.entries(body).filter(
+      ([name]) => Object.hasOwn(texts, name) && !READ_LATER.has(name),
+    );
+    validate(Object.fromEntries(named), check);
+    if (!isRecord(own)) return { fields: body, options: own as Options, notices: [] };
+    const { allowRecreate: inBody, ...sent } = body;
+    const { allowRecreate = inBody, unpin, ...asked } = valuesOf(parameters, texts, check);
+    const { options, ...fields } = split({ ...sent, options: own });
+    const { options: changes, ...changed } = split(asked);
+    const chosen = json === undefined ? {} : readParameter('options', () => parseDocument(json as string));
+    if (!isRecord(chosen)) throw new RequestProblem('invalid-parameter', 'options: expected a JSON object');
+    const stated: JsonRecord = { ...fields, ...options, ...chosen };
+    for (const [name, value] of Object.entries({ ...changed, ...changes }))
+      if (!QUERY_WINS.has(name) && name in stated && !isSame(stated[name], value))
+        throw new RequestProblem('invalid-parameter', `${name}: given twice, with different values.`);
+    // `?catalog=true` asks for the body's catalog, and does not replace it.
+    if (changed['catalog'] === true && fields['catalog']) changed['catalog'] = fields['catalog'];
+    const all: Options = { ...options, ...chosen, ...changes };
+    // In version 0.2, this permission held if any place gave it.
+    if (allowRecreate !== undefined) all.allowRecreate ||= allowRecreate as boolean;
+    const pins = unpin !== undefined && { unpin: [fields['unpin'] ?? [], unpin].flat() };
+    return withFile(config, { ...fields, ...changed, ...pins }, all);
+  };
+}
+
+function split(settings: JsonRecord): JsonRecord & { options: Options } {
+  return validate(settings, () => {
+    const errors = new ErrorList();
+    const result = splitOptions(settings, errors);
+    return errors.total === 0 ? { result } : inDocumentOrder(settings, '', [errors]);
+  }).result;
+}
+
+function valuesOf(query: JsonRecord, texts: Fields, check: (values: unknown) => object): JsonRecord {
+  const values = Object.fromEntries(
+    Object.entries(query).map(([name, text]) => [
+      name,
+      readParameter(name, () => fromText(texts[name], text as string)),
+    ]),
+  );
+  const { errors } = check(values) as Partial<InputErrors>;
+  if (errors) throw new RequestProblem('invalid-parameter', errors.map(({ message }) => message).join('; '));
+  return values;
+}
+
+/** @throws RequestProblem `invalid-parameter` if the text cannot be read */
+export function readParameter(name: string, read: () => unknown): unknown {
+  try {
+    return read();
+  } catch (error) {
+    if (!(error instanceof ReadError)) throw error;
+    throw new RequestProblem('invalid-parameter', `${name}: ${error.message}`);
+  }
+}
+
+/** Fills in what the request leaves open from its settings file. */
+function withFile(config: unknown, fields: JsonRecord, options: Options): Combined {
+  if (config === undefined) return { fields, options, notices: [] };
+  const { $schema: _, ...file } = validate(config, readConfig);
+  const { prices, network, opencost, prometheus, usage, options: base, ...settings } = file;
+  for (const [name, path] of Object.entries({ prices, catalog: settings.catalog, network }))
+    if (typeof path === 'string' && (fields[name] ?? true) === true)
+      throw invalid(`a server reads no path: send that file as "${name}"`, `/config/${name}`);
+  const notices = Object.entries({ opencost, prometheus }).flatMap(([name, url]) =>
+    url === undefined ? [] : `The setting ${name} is ignored, because a server reads no URL.`,
+  );
+  return { fields: { ...settings, ...fields }, options: overridden(base, options), notices };
+}
+
+function readConfig(config: unknown): ReturnType<typeof readSettingsFile> {
+  try {
+    const read = readSettingsFile(typeof config === 'string' ? parseDocument(config) : config);
+    if (!('errors' in read)) return read;
+    return { ...read, errors: read.errors.map((each) => ({ ...each, pointer: `/config${each.pointer}` })) };
+  } catch (error) {
+    throw error instanceof ReadError ? invalid(error.message, '/config') : error;
+  }
+}
