@@ -72,6 +72,9 @@ export function around({ snapshot, options }: PlanRequest, active: readonly Back
   );
   return {
     snapshot: { ...snapshot, nodes },
-    options: { ...options, exclude: { ...options.exclude, workloads } },
+    options: {
+      ...options,
+      exclude: { ...options.exclude, workloads: [...(options.exclude?.workloads ?? []), ...workloads] },
+    },
   };
 }

@@ -16,9 +16,13 @@ export function blockedNodes(snapshot: Snapshot, budgets: PoolBudgets): Map<stri
 /** The nodes stay, and so do their pods. */
 export function withoutNodes({ snapshot, options }: PlanRequest, nodes: readonly string[]): PlanRequest {
   if (nodes.length === 0) return { snapshot, options };
+  const extended = (list?: { nodes?: string[] | undefined }) => ({
+    ...list,
+    nodes: [...(list?.nodes ?? []), ...nodes],
+  });
   return {
     snapshot,
-    options: { ...options, keep: { nodes: [...nodes] }, exclude: { ...options.exclude, nodes: [...nodes] } },
+    options: { ...options, keep: extended(options.keep), exclude: extended(options.exclude) },
   };
 }
 

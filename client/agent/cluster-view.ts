@@ -18,10 +18,11 @@ export interface ClusterView {
 /** Reads the cluster as `restow plan` does, and applies the agent's policy. */
 export async function viewCluster(
   kube: Kube,
-  { mode, prices, prometheus, usage, policy, terms: runPolicy }: AgentConfig,
+  { mode, prices, prometheus, usage, policy, planning, terms: runPolicy }: AgentConfig,
   warn: (text: string) => void,
 ): Promise<ClusterView> {
-  const state = await prepareLive(kube, { ...(await pricesOf({ prometheus }, warn)), ...prices }, usage);
+  const settings = { ...(await pricesOf({ prometheus }, warn)), ...prices, pools: planning?.options.pools };
+  const state = await prepareLive(kube, settings, usage);
   // In report mode the agent has no permission to look at the gate.
   const impossible =
     mode === 'report' ? await unsupportedIn(kube, state) : await unsupportedHere(kube, state, policy.adopt);

@@ -1,23 +1,26 @@
 import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
-import { parseDuration } from '../../src/kubernetes/pods/duration.ts';
 import { AMOUNT_RULES } from '../../src/model/input/amount-rules.ts';
 import { inDocumentOrder } from '../../src/model/input/document-order.ts';
-import { ErrorList } from '../../src/model/input/error-list.ts';
+import { ErrorList, type FoundError } from '../../src/model/input/error-list.ts';
 import { structureOf } from '../../src/model/input/structure.ts';
 import { Budgets } from '../../src/model/options/budgets.ts';
 import { MinimumSaving } from '../../src/model/options/minimum-saving.ts';
 import { Options } from '../../src/model/options.ts';
 import { PlainName } from '../../src/model/values/names.ts';
+import { briefly, overridden, type Split, splitOptions } from '../../src/planning/settings/combine.ts';
+import { PlanningSettings, USAGE_SOURCES } from '../../src/planning/settings/definition.ts';
+import { parseDays } from '../../src/planning/settings/text.ts';
 import { FILTERING, filters, type RunPolicy } from '../between/run-policy.ts';
 import { parseWindow } from '../between/window.ts';
 import { type GivenPrices, Prices } from '../cluster/prices-file.ts';
 import { pricesFrom, readFile } from '../cluster/source.ts';
-import { parseUsageWindow, USAGE_SOURCES, type UsageSettings } from '../cluster/usage.ts';
+import { parseUsageWindow, type UsageSettings } from '../cluster/usage.ts';
 import { MonitorConfig } from '../network/measure/monitor.ts';
 import { Failure } from '../terminal/failure.ts';
 import { errorText } from '../terminal/input-errors.ts';
 import type { Policy } from './policy.ts';
+import { oneOffConflicts, withinPolicy } from './settings.ts';
 
 const MODES = ['report', 'approve', 'automatic'] as const;
 export type Mode = (typeof MODES)[number];
@@ -27,11 +30,11 @@ const WindowText = z
   .string()
   .refine(
     (text) => typeof parseWindow(text, 'UTC') === 'object',
-    'expected a window such as "Mon-Fri 22:00-05:00 Europe/Berlin"',
+    'not a window such as "Mon-Fri 22:00-05:00 Europe/Berlin"',
   );
 const DurationText = z
   .string()
-  .refine((text) => parseDuration(text) !== undefined, 'expected a duration such as 10m or 1h30m');
+  .refine((text) => parseDays(text) !== undefined, 'not a duration such as 10m, 1h30m or 1d');
 
 export const Config = z.strictObject({
   mode: z.enum(MODES).optional(),
@@ -46,10 +49,7 @@ export const Config = z.strictObject({
       source: z.enum(USAGE_SOURCES).optional(),
       window: z
         .string()
-        .refine(
-          (text) => parseUsageWindow(text) !== undefined,
-          'expected a duration from 5m to 366d, such as 14d',
-        )
+        .refine((text) => parseUsageWindow(text) !== undefined, 'not a duration from 5m to 366d, such as 14d')
         .optional(),
       selector: z.string().optional(),
     })
@@ -57,6 +57,7 @@ export const Config = z.strictObject({
   network: MonitorConfig.optional(),
   emptied: z.enum(['cluster-autoscaler', 'karpenter']).optional(),
   open: z.enum(['karpenter']).optional(),
+  planning: PlanningSettings.optional(),
   policy: z.strictObject({
     namespaces: z.array(z.string().min(1)).meta({ minItems: 1 }),
     restarts: Options.shape.restarts,
@@ -70,11 +71,11 @@ export const Config = z.strictObject({
     soak: DurationText.optional(),
     interval: z
       .string()
-      .refine((text) => (parseDuration(text) ?? 0) >= 1_000, 'expected a duration of at least 1s, such as 5m')
+      .refine((text) => (parseDays(text) ?? 0) >= 1_000, 'not a duration of at least 1s, such as 5m')
       .optional(),
     maxUnreadyNodes: z
       .string()
-      .refine((text) => /^(100|\d\d?)%$/.test(text), 'expected a percentage such as 20%')
+      .refine((text) => /^(100|\d\d?)%$/.test(text), 'not a percentage such as 20%')
       .optional(),
     healthQuery: z.string().min(1).optional(),
     surplusFor: DurationText.optional(),
@@ -95,6 +96,8 @@ export interface Planning {
   readonly cooldown: number;
   /** Whether plans may use new instance types. */
   readonly catalog: boolean;
+  readonly spot?: boolean | undefined;
+  readonly arm?: boolean | undefined;
   readonly options: Options;
 }
 
@@ -117,6 +120,8 @@ export interface AgentConfig {
   readonly planning?: Planning;
   /** The run policy of all the agent's runs. */
   readonly terms: RunPolicy;
+  /** Values that are accepted, but do not do what they seem to. */
+  readonly warnings?: readonly string[];
 }
 
 const SNAPSHOT_SECONDS = 300;
@@ -131,12 +136,21 @@ export const DEFAULT_POLICY = {
 } as const;
 
 /** @throws Failure that names all errors, each with its place */
-export function agentConfig(file: string): AgentConfig {
+function readConfig(file: string): { config: Config; settings: Split<PlanningSettings> } {
   const given = readFile(file);
   const errors = new ErrorList();
   check(given, [], errors);
-  if (errors.total > 0) throw new Failure(errorText(file, inDocumentOrder(given, '', [errors])), 2);
-  const config = given as Config;
+  for (const error of errors.found) error.message = withAdvice(error);
+  const inPlanning = new ErrorList(['planning']);
+  const settings = splitOptions((errors.total === 0 && (given as Config).planning) || {}, inPlanning);
+  if (errors.total + inPlanning.total > 0)
+    throw new Failure(errorText(file, inDocumentOrder(given, '', [errors, inPlanning])), 2);
+  return { config: given as Config, settings };
+}
+
+/** @throws Failure that names all errors, each with its place */
+export function agentConfig(file: string): AgentConfig {
+  const { config, settings } = readConfig(file);
   const {
     service,
     network,
@@ -146,9 +160,14 @@ export function agentConfig(file: string): AgentConfig {
     emptied,
     open,
   } = config;
-  const { mode = service ? 'approve' : 'report', catalog = open !== undefined && mode !== 'approve' } =
-    config;
-  const conflicts = conflictsOf({ ...config, mode, catalog });
+  const { options, catalog: wanted, spot, arm, rightSize: _, ...conversion } = settings;
+  const { mode = service ? 'approve' : 'report' } = config;
+  const { catalog = wanted ?? (open !== undefined && mode !== 'approve') } = config;
+  const opensNodes = catalog || spot || arm || options.openable !== undefined;
+  const conflicts = [
+    ...conflictsOf({ ...config, mode, catalog: opensNodes }),
+    ...oneOffConflicts(config.planning),
+  ];
   if (conflicts.length > 0) throw new Failure(conflicts.map((line) => `${file}: ${line}`).join('\n'), 2);
   const {
     windows,
@@ -157,8 +176,8 @@ export function agentConfig(file: string): AgentConfig {
     surplusFor,
     cooldown,
     minimumSaving,
-    nodesPerSlot,
-    reserve,
+    nodesPerSlot: __,
+    reserve: ___,
     workLimit,
     maxUnreadyNodes,
     healthQuery: query,
@@ -168,13 +187,17 @@ export function agentConfig(file: string): AgentConfig {
     ...config.policy,
   };
   const { window, ...usage } = config.usage ?? {};
-  const milliseconds = (text = '0s') => parseDuration(text) ?? 0;
+  const milliseconds = (text = '0s') => parseDays(text) ?? 0;
+  const warnings = limits.namespaces
+    .filter((name) => name !== '*' && /[*?[]/.test(name))
+    .map((name) => `policy.namespaces: ${name} matches no namespace. List each name, or use * alone for all`);
+  const allowed = withinPolicy(options, optionsOfPolicy(config.policy), (text) => warnings.push(text));
   const listed = pricesFile === undefined ? {} : pricesFrom(resolve(dirname(file), pricesFile));
   return {
     mode,
     service,
     snapshotSeconds,
-    prices: { estimatePrices: true, ...listed, ...(config.prices as GivenPrices) },
+    prices: { estimatePrices: true, ...listed, ...(config.prices as GivenPrices), ...conversion },
     prometheus,
     usage: { ...usage, prometheus, windowMs: window === undefined ? undefined : parseUsageWindow(window) },
     ...(network && { network }),
@@ -186,14 +209,9 @@ export function agentConfig(file: string): AgentConfig {
       surplusFor: milliseconds(surplusFor),
       cooldown: milliseconds(cooldown),
       catalog,
-      options: {
-        minimumSaving: { plan: minimumSaving },
-        workLimit,
-        ...(limits.restarts === 'replicated' && { restarts: limits.restarts }),
-        ...(limits.allowRecreate && { allowRecreate: true }),
-        ...(nodesPerSlot !== undefined && { budgets: { nodesPerSlot } }),
-        ...(reserve !== undefined && { reserve }),
-      },
+      spot,
+      arm,
+      options: overridden({ minimumSaving: { plan: minimumSaving }, workLimit }, allowed),
     },
     terms: {
       ...(windows && { windows }),
@@ -201,7 +219,34 @@ export function agentConfig(file: string): AgentConfig {
       ...(open && { open }),
       ...(emptied && { emptied }),
     },
+    ...(warnings.length > 0 && { warnings }),
   };
+}
+
+/** The options that a policy states, without its defaults. */
+function optionsOfPolicy(policy: Config['policy']): Options {
+  const { minimumSaving: plan, workLimit, restarts, allowRecreate, nodesPerSlot, reserve } = policy;
+  return {
+    ...(plan !== undefined && { minimumSaving: { plan } }),
+    ...(workLimit !== undefined && { workLimit }),
+    restarts,
+    allowRecreate,
+    ...(nodesPerSlot !== undefined && { budgets: { nodesPerSlot } }),
+    ...(reserve !== undefined && { reserve }),
+  };
+}
+
+/** Says where a setting belongs that stands in the wrong part. */
+function withAdvice({ path: [part, name = part], code, message }: FoundError): string {
+  if (code !== 'unknown-field') return message;
+  if (part !== 'planning' && name in PlanningSettings.shape)
+    return message.replace(/unknown field.*/, 'this is a planning setting: put it under "planning"');
+  if (part === 'planning' && name in Config.shape)
+    return message.replace(
+      /unknown field.*/,
+      `put it beside "planning"${name === 'prices' ? ', as pricesFile' : ''}`,
+    );
+  return part === 'planning' ? briefly(message) : message;
 }
 
 function conflictsOf({ mode, service, catalog, open, emptied, usage, prometheus, policy }: Config): string[] {

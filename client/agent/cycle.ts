@@ -28,6 +28,7 @@ import { withCounts, withPeakReserve } from './peaks.ts';
 import { type Figures, figuresOf, publish } from './published.ts';
 import type { Reason } from './reasons.ts';
 import { dueRoom } from './room.ts';
+import { withExistingNames } from './settings.ts';
 import { StatusWriter } from './status.ts';
 
 /** The most plans that one cycle requests. An unchanged cluster requests the same ones again. */
@@ -77,12 +78,13 @@ export class PlanningCycle {
   /** @param at when the cluster was read */
   async run(view: ClusterView, at: number, signal: AbortSignal): Promise<DuePlan | undefined> {
     const { mode = 'approve', policy } = this.#config;
-    const { options, catalog } = this.#planning;
+    const { options, catalog, spot, arm } = this.#planning;
     const { snapshot } = view;
     const history = await this.#ledger.history();
     // A service checks its plans against the uploaded snapshot, so there the deployment's options set the reserve.
     const peaks = mode === 'approve' ? {} : withCounts(history.peaks ?? {}, snapshot, at);
-    const request = withPeakReserve(withPermissions({ snapshot, options }, { catalog }), peaks);
+    const permitted = withPermissions(withExistingNames(snapshot, options), { catalog, spot, arm });
+    const request = withPeakReserve(permitted, peaks);
     const movesToday = await this.#ledger.movedToday();
     const movesPerDay =
       policy.movesPerDay ?? (mode === 'automatic' ? defaultMovesPerDay(snapshot) : undefined);

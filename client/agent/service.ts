@@ -40,16 +40,19 @@ export class Service {
   async requestPlan(own: Options): Promise<string> {
     const stored = (await this.#ask('GET', '/options')) as Options;
     const both = (a: readonly string[] = [], b: readonly string[] = []) => [...new Set([...a, ...b])];
+    const isUndrained = (name: string): boolean => !stored.drain?.nodes.includes(name);
+    const excluded = both(own.exclude?.nodes?.filter(isUndrained), stored.exclude?.nodes);
     const options: Options = {
       ...own,
       ...stored,
       maxMoves: Math.min(own.maxMoves ?? 1_000_000, stored.maxMoves ?? 1_000_000),
       keep: {
-        nodes: both(own.keep?.nodes, stored.keep?.nodes).filter(
-          (name) => !stored.drain?.nodes.includes(name),
-        ),
+        nodes: both(own.keep?.nodes, stored.keep?.nodes).filter(isUndrained),
       },
-      exclude: { ...stored.exclude, workloads: both(own.exclude?.workloads, stored.exclude?.workloads) },
+      exclude: {
+        ...(excluded.length > 0 && { nodes: excluded }),
+        workloads: both(own.exclude?.workloads, stored.exclude?.workloads),
+      },
     };
     return ((await this.#ask('POST', '/plans', { body: { options } })) as Listed).id;
   }

@@ -1,9 +1,10 @@
 /** Reads what pods use: one sample and the VPA's recommendations from the cluster, or a history from Prometheus. */
 import { type JsonRecord, recordsIn } from '../../src/input/record.ts';
 import { resizesNewPods } from '../../src/kubernetes/input/usage-objects.ts';
-import { parseDuration } from '../../src/kubernetes/pods/duration.ts';
 import { ErrorList } from '../../src/model/input/error-list.ts';
 import { isPartialAnswer, readAnswer, type Series } from '../../src/network/prometheus.ts';
+import { USAGE_SOURCES } from '../../src/planning/settings/definition.ts';
+import { parseDays } from '../../src/planning/settings/text.ts';
 import {
   containersQuery,
   type Field,
@@ -16,9 +17,6 @@ import { listOptional } from './add-ons.ts';
 import { ApiError } from './api-error.ts';
 import type { Kube } from './kube.ts';
 import { query, withoutCredentials } from './prometheus.ts';
-
-/** `auto` reads the cluster, and Prometheus if there is one. */
-export const USAGE_SOURCES = ['auto', 'metrics-api', 'prometheus', 'none'] as const;
 
 export interface UsageSettings {
   readonly source?: (typeof USAGE_SOURCES)[number] | undefined;
@@ -72,7 +70,7 @@ async function requiredMetrics(kube: Kube): Promise<JsonRecord[]> {
 
 /** `14d`, or a duration such as `36h`. @returns milliseconds; undefined unless it is from 5 minutes to a year */
 export function parseUsageWindow(text: string): number | undefined {
-  const length = /^\d+d$/.test(text) ? Number.parseInt(text, 10) * DAY_MS : (parseDuration(text) ?? 0);
+  const length = parseDays(text) ?? 0;
   return length >= 300_000 && length <= 366 * DAY_MS ? length : undefined;
 }
 

@@ -49,6 +49,7 @@ ${SWEEPER_HELP}`,
     if (config === undefined) duties.push(keepCleaningUp(kube, cleanup, SWEEP_MS, stopped, say));
     else {
       say(`Mode: ${config.mode}`);
+      for (const text of config.warnings ?? []) say(`Warning: ${text}`);
       if (config.mode === 'automatic' && config.terms.emptied === undefined)
         say(
           'Warning: emptied is not set, so empty nodes stay cordoned and billed until something removes them',

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { Config } from '../../client/agent/config.ts';
 
-const DURATION = /^([0-9.]+(ns|us|µs|ms|s|m|h))+$/;
+const DURATION = /^([0-9.]+(ns|us|µs|ms|s|m|h|d))+$/;
 /** These stand in for refinements, which JSON Schema cannot express. */
 export const PATTERNS: Record<string, RegExp> = {
   soak: DURATION,
@@ -14,8 +14,11 @@ export const PATTERNS: Record<string, RegExp> = {
 };
 
 // The templates replace `namespaces` and `adopt`, whatever their values.
-const { $schema, definitions, ...policy } = z.toJSONSchema(
-  Config.shape.policy.extend({ namespaces: z.any().optional(), adopt: z.any().optional() }),
+const { $schema, definitions, properties } = z.toJSONSchema(
+  z.object({
+    policy: Config.shape.policy.extend({ namespaces: z.any().optional(), adopt: z.any().optional() }),
+    planning: Config.shape.planning,
+  }),
   {
     target: 'draft-7',
     override({ jsonSchema }) {
@@ -24,11 +27,12 @@ const { $schema, definitions, ...policy } = z.toJSONSchema(
     },
   },
 );
+const { policy, planning } = properties as Record<string, z.core.JSONSchema.ObjectSchema>;
 for (const [key, { source }] of Object.entries(PATTERNS))
   Object.assign(policy.properties?.[key] ?? {}, { pattern: source });
 
 const config = {
-  properties: { ...Object.fromEntries(Object.keys(Config.shape).map((key) => [key, {}])), policy },
+  properties: { ...Object.fromEntries(Object.keys(Config.shape).map((key) => [key, {}])), planning, policy },
   additionalProperties: false,
 };
 

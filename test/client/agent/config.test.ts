@@ -53,3 +53,51 @@ test.each([
 ])('%j with the policy %j is refused', (config, policy, said) => {
   expect(() => read(config, policy)).toThrow(said);
 });
+
+test('a duration may be in days, and a pattern of namespaces only warns', () => {
+  const config = read({}, { cooldown: '1d', surplusFor: '1d12h', namespaces: ['team-*', '*'] });
+  expect(config.planning).toMatchObject({ cooldown: 86_400_000, surplusFor: 129_600_000 });
+  expect(config.warnings).toEqual([expect.stringContaining('team-* matches no namespace')]);
+  expect(() => read({}, { cooldown: 'a day' })).toThrow('"a day" is not a duration');
+});
+
+test('planning takes the settings of a tried plan', () => {
+  const exclude = { workloads: ['shop/web'] };
+  const config = read({
+    planning: { exclude, alpha: 0.5, headroom: { cpu: '10%' }, unpin: ['job'], workLimit: 9 },
+  });
+  expect(config.planning?.options).toEqual({
+    exclude,
+    objective: { kind: 'weighted', alpha: 0.5 },
+    headroom: { cpu: '10%' },
+    workLimit: 9,
+    minimumSaving: { plan: '1%' },
+  });
+  expect(config).toMatchObject({ prices: { unpin: ['job'] } });
+  expect(config.warnings).toBeUndefined();
+});
+
+test.each([
+  [{ allowRecreate: true }, {}, {}, 'allowRecreate'],
+  [{ restarts: 'replicated' }, {}, {}, 'restarts'],
+  [{ reserve: 'none' }, { reserve: { rollouts: true } }, { reserve: { rollouts: true } }, 'reserve'],
+  [{ budgets: { nodesPerSlot: 5 } }, { nodesPerSlot: 1 }, { budgets: { nodesPerSlot: 1 } }, 'budgets'],
+  [{ restarts: 'none' }, { restarts: 'replicated' }, {}],
+  [{ allowRecreate: false, restarts: 'replicated' }, { allowRecreate: true }, { restarts: 'replicated' }],
+  [{ allowRecreate: true }, { allowRecreate: true }, { allowRecreate: true }],
+])('planning %j under the policy %j gives %j', (planning, policy, expected, limited?: string) => {
+  const config = read({ planning }, policy);
+  const { minimumSaving: _, workLimit: __, ...options } = config.planning?.options ?? {};
+  expect(options).toEqual(expected);
+  expect(config.warnings).toEqual(limited && [`planning.${limited} is limited by the policy`]);
+});
+
+test.each([
+  [{}, { exclude: {} }, '/policy/exclude: this is a planning setting: put it under "planning"'],
+  [{ planning: { maxMove: 1 } }, {}, '/planning/maxMove: unknown field (did you mean maxMoves?) ['],
+  [{ planning: { prices: 'prices.csv' } }, {}, '/planning/prices: put it beside "planning", as pricesFile'],
+  [{ planning: { drain: { nodes: ['a'] } } }, {}, 'planning.drain is for a single plan'],
+  [{ mode: 'automatic', planning: { spot: true } }, {}, 'catalog needs open: karpenter'],
+])('%j with the policy %j says what to change', (config, policy, message) => {
+  expect(() => read(config, policy)).toThrow(message);
+});

@@ -233,3 +233,11 @@ test.each([
   const metadata = { name: 'd', creationTimestamp: new Date(Date.now() - age).toISOString() };
   expect((await cycle([...SHOP, { ...sick, metadata }], NOW)).text).toContain(`Reason: ${code}`);
 });
+
+test('the planning settings hold beside back-offs, and may name what has left the cluster', async () => {
+  const planned = (planning: object) =>
+    emptied(SHOP, NOW, backOff('workload', 'shop/old'), 'automatic', { planning });
+  expect(await planned({ exclude: { workloads: ['shop/gone'], nodes: ['gone'] } })).toContain('a');
+  for (const planning of [{ exclude: { workloads: ['shop/web'] } }, { keep: { nodes: ['a', 'gone'] } }])
+    expect((await planned(planning)) ?? []).not.toContain('a');
+});

@@ -1,0 +1,58 @@
+/** The planning settings of an agent, within its policy. */
+import type { Options } from '../../src/model/options.ts';
+import type { PlanRequest } from '../../src/model/read-question.ts';
+import { refKey, type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
+import { isSame, overridden } from '../../src/planning/settings/combine.ts';
+import type { PlanningSettings } from '../../src/planning/settings/definition.ts';
+
+/** These ask one question. An agent would ask it in every cycle. */
+const ONE_OFF: Partial<Record<keyof PlanningSettings, string>> = {
+  drain: 'use restow plan --drain',
+  repair: 'use restow plan --repair',
+  target: 'use restow plan --target',
+  rightSize: 'the agent plans with the requests that pods have',
+  makeRoom: 'use policy.makeRoom',
+};
+
+export function oneOffConflicts(settings: PlanningSettings = {}): string[] {
+  return Object.entries(ONE_OFF).flatMap(([name, advice]) =>
+    settings[name as keyof PlanningSettings] ? `planning.${name} is for a single plan: ${advice}` : [],
+  );
+}
+
+/**
+ * The options of the settings, as far as the policy allows them.
+ * @param policy the options that the policy states. They override those of the settings.
+ */
+export function withinPolicy(settings: Options, policy: Options, warn: (text: string) => void): Options {
+  const { allowRecreate: wanted, restarts: asked, ...others } = settings;
+  const { allowRecreate: mayRecreate, restarts: mayRestart, ...limits } = policy;
+  const allowRecreate = mayRecreate && wanted !== false;
+  const restarts = asked === undefined ? mayRestart : mayRecreate || mayRestart === asked ? asked : 'none';
+  const options = {
+    ...overridden(others, limits),
+    ...(restarts !== undefined && restarts !== 'none' && { restarts }),
+    ...(allowRecreate && { allowRecreate }),
+  };
+  const inForce: Options = { allowRecreate: false, restarts: 'none', ...options };
+  for (const [name, value] of Object.entries(settings) as [keyof Options, unknown][])
+    if (!isSame(overridden(inForce, { [name]: value }), inForce))
+      warn(`planning.${name} is limited by the policy`);
+  return options;
+}
+
+/** The request without the names that the cluster no longer has. Nodes and workloads come and go. */
+export function withExistingNames(snapshot: Snapshot, options: Options): PlanRequest {
+  const nodes = new Set(snapshot.nodes.map(({ name }) => name));
+  const workloads = new Set(snapshot.workloads.map(workloadKey));
+  const existing = (names: Pick<NonNullable<Options['exclude']>, 'nodes' | 'workloads'>) => ({
+    ...names,
+    ...(names.nodes && { nodes: names.nodes.filter((name) => nodes.has(name)) }),
+    ...(names.workloads && { workloads: names.workloads.filter((ref) => workloads.has(refKey(ref))) }),
+  });
+  const lists = (['include', 'exclude', 'keep', 'reserve'] as const).flatMap((name) => {
+    const names = options[name];
+    return typeof names === 'object' ? [[name, existing(names)]] : [];
+  });
+  return { snapshot, options: { ...options, ...Object.fromEntries(lists) } };
+}
