@@ -67,6 +67,8 @@ async function go(): Promise<void> {
       Object.assign(schema, { type: 'string', 'x-go-type': 'Decimal' });
   });
   delete document.webhooks;
+  // A first parameter would change the signatures of these methods. `PlanFiles` takes their settings.
+  for (const path of ['/v1/plans', '/v1/scores']) document.paths[path]['post'].parameters = [];
   await withFile(document, (file) => run(generator, ['-config', 'generator.yaml', file], at('go')));
   writeFileSync(
     at('go/retryable.gen.go'),

@@ -1,12 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Document, reachable, type Schema } from '../src/api/openapi/schemas.ts';
+import { type Document, operationsOf, reachable, type Schema } from '../src/api/openapi/schemas.ts';
 
 export const OPENAPI_FILE = join(import.meta.dirname, '../openapi/openapi.json');
 
-/** The published document with the types that it leaves out for weaker generators. */
+/** The published document with the types and parameters that it leaves out for weaker generators. */
 export function sdkDocument(adapt: (schema: Schema) => void = () => undefined): Document {
   const document: Document = JSON.parse(readFileSync(OPENAPI_FILE, 'utf8'));
+  for (const operation of operationsOf(document.paths))
+    operation.parameters = [...(operation.parameters ?? []), ...(operation['x-parameters'] ?? [])];
   for (const schema of reachable(document)) {
     if (schema['x-types']) Object.assign(schema, { type: schema['x-types'], $ref: undefined });
     // These generators ignore unknown fields anyway, and closed types catch misspelled ones.

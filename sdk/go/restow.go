@@ -21,7 +21,7 @@ import (
 type Config struct {
 	// URL defaults to RESTOW_URL, then to http://127.0.0.1:8787.
 	URL string
-	// Key defaults to RESTOW_KEY.
+	// Key defaults to RESTOW_KEY. With none of these four, the command's RESTOW_SERVICE and RESTOW_API_KEY are used.
 	Key string
 	// MaxRetries defaults to 4. A negative value turns retries off.
 	MaxRetries int
@@ -39,10 +39,14 @@ type Restow struct {
 
 // New creates a client.
 func New(config Config) (*Restow, error) {
-	url := cmp.Or(config.URL, os.Getenv("RESTOW_URL"), "http://127.0.0.1:8787")
-	client, err := NewClientWithResponses(url, WithHTTPClient(&transport{
+	url, key := cmp.Or(config.URL, os.Getenv("RESTOW_URL")), cmp.Or(config.Key, os.Getenv("RESTOW_KEY"))
+	// The command's variables count only as a pair, so that no key goes to another server.
+	if service := os.Getenv("RESTOW_SERVICE"); url == "" && key == "" && service != "" {
+		url, key = service, os.Getenv("RESTOW_API_KEY")
+	}
+	client, err := NewClientWithResponses(cmp.Or(url, "http://127.0.0.1:8787"), WithHTTPClient(&transport{
 		client:     cmp.Or(config.HTTPClient, &http.Client{Timeout: 330 * time.Second}),
-		key:        strings.TrimSpace(cmp.Or(config.Key, os.Getenv("RESTOW_KEY"))),
+		key:        strings.TrimSpace(key),
 		maxRetries: cmp.Or(config.MaxRetries, 4),
 	}))
 	if err != nil {
@@ -57,15 +61,30 @@ func (r *Restow) Plan(ctx context.Context, request PlanRequest) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
+	return r.finalPlan(ctx, created, request.Scores != nil && *request.Scores)
+}
+
+// finalPlan waits for a new job, and returns its plan.
+func (r *Restow) finalPlan(ctx context.Context, created *CreateJobResponse, hasScores bool) (*Plan, error) {
 	job := cmp.Or(created.JSON200, created.JSON202)
 	if job == nil {
 		return nil, errNotJSON
 	}
-	if job, err = r.WaitForJob(ctx, job.Id, nil); err != nil {
+	job, err := r.WaitForJob(ctx, job.Id, nil)
+	if err != nil {
 		return nil, err
 	}
 	if job.Plan == nil {
 		return nil, &JobFailedError{job}
+	}
+	if hasScores {
+		scores, err := r.GetJobScoresWithResponse(ctx, job.Id, nil)
+		if err != nil {
+			return nil, err
+		}
+		if job.Plan.Scores = scores.JSON200; job.Plan.Scores == nil {
+			return nil, errNotJSON
+		}
 	}
 	return job.Plan, nil
 }

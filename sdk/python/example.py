@@ -1,8 +1,10 @@
-import json
 import sys
+from pathlib import Path
 
 from restow import Restow
 
-with open(sys.argv[1], "rb") as file, Restow() as restow:
-    cost = restow.plan(json.load(file)).cost
-print(f"{cost.before} -> {cost.after} {cost.currency} per hour")
+dump, prices = (Path(path).read_bytes() for path in sys.argv[1:])
+plan = Restow().plan_files({"dump": dump, "prices": prices}, scores=True)
+print(f"Saves {plan.cost.saved} {plan.cost.currency} per hour")
+for each in plan.scores.replicas if plan.scores else []:
+    print(each.replica, each.nodes[0].node, each.nodes[0].score)

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { Restow } from 'restow-sdk';
 
-const snapshot = JSON.parse(readFileSync(process.argv[2], 'utf8'));
-const { cost } = await new Restow().plan({ snapshot });
-console.log(`${cost.before} -> ${cost.after} ${cost.currency} per hour`);
+const [dump, prices] = process.argv.slice(2).map((path) => readFileSync(path));
+const { cost, scores } = await new Restow().planFiles({ dump, prices }, { scores: true });
+console.log(`Saves ${cost.saved} ${cost.currency} per hour`);
+for (const { replica, nodes } of scores?.replicas ?? []) console.log(replica, nodes[0].node, nodes[0].score);

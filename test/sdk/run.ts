@@ -12,6 +12,7 @@ import { runCases, startProxy } from './harness.ts';
 const root = join(import.meta.dirname, '../..');
 const programs = join(import.meta.dirname, 'programs');
 const snapshot = join(root, 'examples/hand/snapshot.json');
+const FILES = ['dump.json', 'prices.yaml'].map((name) => join(root, 'examples/bill', name));
 const scratch = mkdtempSync(join(tmpdir(), 'restow-sdk-test-'));
 process.once('exit', () => rmSync(scratch, { recursive: true, force: true }));
 
@@ -106,7 +107,13 @@ async function check(language: string, install: Install) {
     };
     const start = ([command, ...args]: string[], RESTOW_URL: string) =>
       run(command, [...args, snapshot], folder, { ...env, RESTOW_URL });
-    assert.equal(await start(example, server.url), '12 -> 2 USD per hour\n');
+    const [command, ...args] = example;
+    const { RESTOW_KEY: RESTOW_API_KEY } = env;
+    const printed = await run(command, [...args, ...FILES], folder, {
+      RESTOW_SERVICE: server.url,
+      RESTOW_API_KEY,
+    });
+    assert.match(printed, /^Saves 0\.\d+ USD per hour\n(\S+ \S+ 100\n)+$/);
     assert.deepEqual(JSON.parse(await start(scenario, `${proxy.url}/`)), {
       after: '2',
       // One of the example and two of the scenario, although each POST arrived three times.

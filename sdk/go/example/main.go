@@ -1,9 +1,8 @@
-// Plans the snapshot in the given file.
+// Plans the dump in the first file with the prices in the second.
 package main
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"log"
 	"os"
@@ -12,13 +11,13 @@ import (
 )
 
 func main() {
-	var request restow.PlanRequest
-	if err := json.Unmarshal(must(os.ReadFile(os.Args[1])), &request.Snapshot); err != nil {
-		log.Fatal(err)
-	}
 	client := must(restow.New(restow.Config{}))
-	cost := must(client.Plan(context.Background(), request)).Cost
-	fmt.Println(cost.Before, "->", cost.After, cost.Currency, "per hour")
+	files := restow.Files{"dump": must(os.ReadFile(os.Args[1])), "prices": must(os.ReadFile(os.Args[2]))}
+	plan := must(client.PlanFiles(context.Background(), files, restow.Settings{"scores": true}))
+	fmt.Println("Saves", plan.Cost.Saved, plan.Cost.Currency, "per hour")
+	for _, each := range plan.Scores.Replicas {
+		fmt.Println(each.Replica, each.Nodes[0].Node, each.Nodes[0].Score)
+	}
 }
 
 func must[T any](value T, err error) T {

@@ -1,4 +1,6 @@
+import json
 import os
+import re
 import time
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, Self, TypeVar, cast
@@ -8,6 +10,7 @@ import httpx
 
 from .errors import JobFailedError, RestowError
 from .generated.api.jobs import get_job, get_job_metadata
+from .generated.api.scores import get_job_scores
 from .generated.client import AuthenticatedClient
 from .generated.models import Job, JobMetadata, Options, PendingReport, Plan, Problem, Report, Snapshot
 from .generated.types import Response, Unset
@@ -19,6 +22,7 @@ T = TypeVar("T")
 class Restow:
     """The Restow API. `url` and `key` default to RESTOW_URL and RESTOW_KEY. Other options go to httpx.
 
+    With none of these four, the command's RESTOW_SERVICE and RESTOW_API_KEY are used.
     A wait keeps polling for `max_outage` seconds while the server is unreachable.
     """
 
@@ -32,8 +36,13 @@ class Restow:
         max_outage: float = 300,
         **httpx_options: Any,
     ) -> None:
-        url = url or os.environ.get("RESTOW_URL") or "http://127.0.0.1:8787"
-        key = (os.environ.get("RESTOW_KEY", "") if key is None else key).strip()
+        env = os.environ
+        url, default_key = url or env.get("RESTOW_URL"), env.get("RESTOW_KEY", "")
+        # The command's variables count only as a pair, so that no key goes to another server.
+        if not (url or key or default_key) and env.get("RESTOW_SERVICE"):
+            url, default_key = env["RESTOW_SERVICE"], env.get("RESTOW_API_KEY", "")
+        url = url or "http://127.0.0.1:8787"
+        key = (default_key if key is None else key).strip()
         # Checked here, because the HTTP library's error would quote the key.
         if not (key.isascii() and key.isprintable()):
             raise ValueError("The API key contains invalid characters.")
@@ -90,19 +99,30 @@ class Restow:
         self, snapshot: Snapshot | Mapping[str, Any], options: Options | Mapping[str, Any] | None = None
     ) -> Plan:
         """Plan as a job and return the final plan."""
-        job = self.wait_for_job(self.create_job(snapshot, options).id)
+        return self._final_plan(self.create_job(snapshot, options).id)
+
+    def plan_files(self, files: Mapping[str, bytes | str], **settings: Any) -> Plan:
+        """Plan files as they were saved: `plan_files({"dump": dump, "prices": prices}, scores=True)`."""
+        response = self._http.post("/v1/jobs", files=dict(files), data=_as_texts(settings))
+        return self._final_plan(response.json()["id"], bool(settings.get("scores")))
+
+    def _final_plan(self, job_id: str, has_scores: bool = False) -> Plan:
+        job = self.wait_for_job(job_id)
         if isinstance(job.plan, Unset):
             raise JobFailedError(job)
+        if has_scores:
+            job.plan.scores = self.call(get_job_scores.sync_detailed, job_id)
         return job.plan
 
     def report(
         self,
         dump: bytes | str | Mapping[str, Any],
         on_progress: Callable[[PendingReport], None] | None = None,
-        **query: bool | str,
+        **query: Any,
     ) -> Report:
         """Report on a dump or snapshot as it was saved, or on a request: `report(data, catalog=True)`."""
         headers = {"Prefer": "respond-async"} if on_progress else {}
+        query = _as_texts(query)
         if isinstance(dump, Mapping):
             response = self._http.post("/v1/reports", json=dict(dump), params=query, headers=headers)
         else:
@@ -153,3 +173,15 @@ class Restow:
 
 def _to_dict(value: Snapshot | Options | Mapping[str, Any]) -> dict[str, Any]:
     return dict(value) if isinstance(value, Mapping) else value.to_dict()
+
+
+def _as_texts(settings: Mapping[str, Any]) -> dict[str, str]:
+    """Settings as query parameters or form fields. `max_moves` and `maxMoves` name the same one."""
+    texts: dict[str, str] = {}
+    for key, value in settings.items():
+        name = re.sub(r"_([a-z])", lambda match: match[1].upper(), key)
+        if name in texts:
+            raise TypeError(f"{name} is given twice.")
+        if value is not None:
+            texts[name] = value if isinstance(value, str) else json.dumps(value, default=_to_dict)
+    return texts

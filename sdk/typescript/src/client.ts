@@ -2,6 +2,7 @@ import { ConnectionError, JobFailedError, RestowError } from './errors.ts';
 import { createClient } from './generated/client/index.ts';
 import { Operations } from './generated/sdk.gen.ts';
 import type {
+  CreateJobData,
   CreateReportData,
   Job,
   JobMetadata,
@@ -10,13 +11,14 @@ import type {
   PlanRequest,
   Report,
   ReportRequest,
+  RequestForm,
 } from './generated/types.gen.ts';
 import { createTransport, sleep, type TransportOptions } from './transport.ts';
 
 export interface RestowOptions extends TransportOptions {
   /** Default: `RESTOW_URL`, then the page's origin in a browser, then http://127.0.0.1:8787. */
   url?: string | undefined;
-  /** Default: `RESTOW_KEY`. */
+  /** Default: `RESTOW_KEY`. With none of these four, the command's `RESTOW_SERVICE` and `RESTOW_API_KEY` are used. */
   key?: string | undefined;
 }
 
@@ -36,12 +38,27 @@ export interface ReportOptions extends Omit<WaitOptions, 'onProgress'> {
   onProgress?: (pending: PendingReport) => void;
 }
 
+type FileContent = string | Uint8Array | Blob;
+
+/** Files as they were saved, gzipped or not. */
+export type Files = { dump: FileContent } & { [Name in Exclude<keyof RequestForm, 'options'>]?: FileContent };
+
+/** Planning settings and a job's fields, by their names in a request. */
+export type Settings = Pick<
+  ReportRequest & Omit<PlanRequest, 'snapshot'>,
+  keyof NonNullable<CreateJobData['query']>
+>;
+
 /** The Restow API, with one method per `operationId`. Failures throw `RestowError` or `ConnectionError`. */
 export class Restow extends Operations {
   constructor({ url, key, ...transport }: RestowOptions = {}) {
     const env = (globalThis as { process?: { env?: Record<string, string | undefined> } }).process?.env ?? {};
-    const baseUrl = url || env['RESTOW_URL'] || globalThis.location?.origin || 'http://127.0.0.1:8787';
-    const token = (key ?? env['RESTOW_KEY'])?.trim();
+    const own = [url || env['RESTOW_URL'], key ?? env['RESTOW_KEY']];
+    // The command's variables count only as a pair, so that no key goes to another server.
+    const isOwn = own.some(Boolean) || !env['RESTOW_SERVICE'];
+    const [server, secret] = isOwn ? own : [env['RESTOW_SERVICE'], key ?? env['RESTOW_API_KEY']];
+    const baseUrl = server || globalThis.location?.origin || 'http://127.0.0.1:8787';
+    const token = secret?.trim();
     // Checked here, because the error of `Headers` would quote the key.
     if (token && !/^[!-~]+$/.test(token)) throw new TypeError('The API key contains invalid characters.');
     // Not the generated `auth` option: that would also put the key into the `ticket` query parameter.
@@ -91,9 +108,31 @@ export class Restow extends Operations {
   /** Plans as a job and returns the final plan. @throws JobFailedError */
   async plan(request: PlanRequest, options: WaitOptions = {}): Promise<Plan> {
     const { data } = await this.createJob({ body: request, signal: options.signal ?? null });
-    const job = await this.waitForJob(data.id, options);
+    return this.#finalPlan(data.id, request.scores, options);
+  }
+
+  /** As `plan`, for files as they were saved: `planFiles({ dump, prices }, { scores: true })`. @throws JobFailedError */
+  async planFiles(files: Files, settings: Settings = {}, options: WaitOptions = {}): Promise<Plan> {
+    const form = new FormData();
+    for (const [name, file] of Object.entries(files))
+      if (file !== undefined) form.append(name, new Blob([file as Blob]));
+    for (const [name, value] of Object.entries(settings))
+      if (value !== undefined) form.append(name, typeof value === 'string' ? value : JSON.stringify(value));
+    const { data } = await this.createJob({
+      body: form as never,
+      bodySerializer: null,
+      headers: { 'Content-Type': null } as never,
+      signal: options.signal ?? null,
+    });
+    return this.#finalPlan(data.id, settings.scores, options);
+  }
+
+  async #finalPlan(id: string, hasScores: boolean | undefined, options: WaitOptions): Promise<Plan> {
+    const job = await this.waitForJob(id, options);
     if (!job.plan) throw new JobFailedError(job);
-    return job.plan;
+    if (!hasScores) return job.plan;
+    const { data: scores } = await this.getJobScores({ path: { id }, signal: options.signal ?? null });
+    return { ...job.plan, scores };
   }
 
   /** Polls until a job has succeeded, stopped or failed, and returns it with its best plan. */
