@@ -8,15 +8,16 @@ import { type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { assumedBy, CLUSTER_FLAGS, CLUSTER_HELP, seen, withPoolLabels } from '../cluster/source.ts';
 import { recheck } from '../execute/plan/recheck.ts';
+import { CONFIG_FLAGS, withConfiguredPrices } from '../input/settings-file.ts';
 import { PLANNER_FLAGS, PLANNER_HELP, plannerFor } from '../planner/planner.ts';
 import { Failure } from '../terminal/failure.ts';
-import { readFlags } from '../terminal/flags.ts';
+import { flagHelp, readFlags } from '../terminal/flags.ts';
 import { formatOf, OUTPUT_FLAGS, OUTPUT_HELP } from '../terminal/format.ts';
 import { warner } from '../terminal/layout.ts';
 import type { Command } from './command.ts';
 import { onePlan, planDocument, warnOfMissingReserve } from './plan-file.ts';
 
-const FLAGS = { ...CLUSTER_FLAGS, ...PLANNER_FLAGS, ...OUTPUT_FLAGS } as const;
+const FLAGS = { ...CONFIG_FLAGS, ...CLUSTER_FLAGS, ...PLANNER_FLAGS, ...OUTPUT_FLAGS } as const;
 
 export const check: Command = {
   summary: 'Check a plan against the current cluster',
@@ -25,12 +26,14 @@ export const check: Command = {
 PLAN is a saved plan, or - for standard input. FILE is a dump or a snapshot; the default is the
 current cluster. The exit code is 1 if the plan breaks a rule or no longer empties its nodes.
 
+${flagHelp(CONFIG_FLAGS)}
 ${CLUSTER_HELP}
 ${PLANNER_HELP}
 ${OUTPUT_HELP}`,
   flags: FLAGS,
   async run(argv, terminal) {
-    const { values, positionals } = readFlags(argv, FLAGS);
+    const { values: flags, positionals } = readFlags(argv, FLAGS);
+    const values = withConfiguredPrices(flags);
     const format = formatOf(values);
     const file = onePlan(positionals.slice(0, 1));
     const document = planDocument(file);
@@ -40,13 +43,13 @@ ${OUTPUT_HELP}`,
       assumedBy(stated),
       warner(terminal),
     );
-    const { snapshot } = withPoolLabels(cluster, stated.options?.pools);
+    const { snapshot } = withPoolLabels(cluster, stated.options?.pools ?? values.configured?.pools);
     const whole = cluster.origin === 'snapshot' ? undefined : Plan.safeParse(document).data;
     if (whole) warnOfMissingReserve(whole, snapshot, warner(terminal));
     const { slots = stated.slots, shortfall } = whole ? recheck(whole, snapshot) : {};
     // As in `apply`, a live pod may have been replaced by another replica. A file is checked with the names as
     // given.
-    const given = withOptions(stated, snapshot, cluster.options);
+    const given = withOptions(stated, snapshot, { ...cluster.options, ...values.configured });
     const plan = claimed(cluster.origin === 'cluster' ? { ...given, slots } : given, snapshot);
     const answer = await plannerFor(values, terminal.env).check({ snapshot, plan });
     if (answer.valid && !shortfall) warnOfOtherBill(document, answer, warner(terminal));
@@ -62,7 +65,7 @@ ${OUTPUT_HELP}`,
   },
 };
 
-/** A plan that states no options is checked under those of the request's file. */
+/** A plan that states no options is checked under those of the request's file and the settings file. */
 function withOptions(plan: PlanClaim, snapshot: Snapshot, inFile: Options = {}): PlanClaim {
   if (plan.options || Object.keys(inFile).length === 0) return plan;
   return { ...plan, options: resolveOptions(snapshot, withDefaults(snapshot, inFile)) };

@@ -10,6 +10,8 @@ export interface Command {
   readonly summary: string;
   /** All that `--help` prints. */
   readonly help: string;
+  /** What `-h` prints, where `help` is long. */
+  readonly shortHelp?: string;
   /** Flags that shells complete. */
   readonly flags: Readonly<Record<string, { readonly type: 'string' | 'boolean'; readonly short?: string }>>;
   /**
@@ -27,7 +29,7 @@ export async function runCommand(
   terminal: Terminal,
 ): Promise<0 | 1 | 2> {
   if (argv.includes('--help') || argv.includes('-h')) {
-    terminal.out(`${command.help}\n`);
+    terminal.out(`${(!argv.includes('--help') && command.shortHelp) || command.help}\n`);
     return 0;
   }
   try {

@@ -9,11 +9,12 @@ import { isLikelyMistake } from '../../src/planning/report/wording.ts';
 import { type Solved, solveWithinLimits } from '../../src/planning/solve-request.ts';
 import { movedUnprotected, protectionWarnings } from '../../src/planning/unprotected.ts';
 import type { Explanation } from '../../src/reasons/explanation.ts';
+import { withConfig } from '../input/settings-file.ts';
 import { embedded, planValid } from '../planner/embedded.ts';
 import { plannerFor } from '../planner/planner.ts';
 import type { Planner } from '../planner/types.ts';
 import { PLAN_FLAGS, type PlanValues, RUN_FLAGS, readPlanFlags, stopRulesOf } from '../planning/arguments.ts';
-import { checkFiles } from '../planning/file-checks.ts';
+import { checkFiles, withDumpAfterCatalog } from '../planning/file-checks.ts';
 import { nextCommands } from '../planning/next-commands.ts';
 import { Search } from '../planning/progress.ts';
 import { ASK_HELP, sayWarnings } from '../planning/question.ts';
@@ -28,7 +29,7 @@ import { reasonsTable } from '../terminal/reasons-table.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { type Command, type Printed, runCommand } from './command.ts';
 
-export const HELP = `kubectl restow plan [FILE...] [options]
+const USAGE = `kubectl restow plan [FILE...] [options]
 
 FILE is a snapshot or a cluster dump: JSON, YAML, a folder, a .tar.gz, or - for standard input.
 Without FILE, Restow reads the current cluster. Ctrl-C prints the best plan so far.
@@ -39,10 +40,23 @@ Examples:
   restow plan --make-room --out plan.json  the fewest moves after which pending pods fit
   restow plan --add app.yaml -o markdown   whether a deployment fits, and what it costs
   restow plan dump.json -o html >r.html    an interactive report as one file
-  restow plan dump.json -o report          the report as JSON, as POST /v1/reports returns it
+  restow plan dump.json -o report          the report as JSON, as POST /v1/reports returns it`;
+
+export const HELP = `${USAGE}
 
 ${flagHelp(RUN_FLAGS)}
 ${ASK_HELP.replace('json or yaml', 'json or yaml for the plan; report, html, markdown or patches')}`;
+
+const COMMON_FLAGS = [
+  ...['config', 'context', 'prices', 'catalog', 'restarts', 'allow-recreate', 'namespace'],
+  ...['exclude-workloads', 'max-moves', 'make-room', 'add', 'out'],
+];
+
+const SHORT_HELP = `${USAGE}
+
+${flagHelp(Object.fromEntries(Object.entries(PLAN_FLAGS).filter(([name]) => COMMON_FLAGS.includes(name))))}
+
+\`restow plan --help\` lists all flags.`;
 
 /** About three seconds. Every node already has a reason when this search starts. */
 const TERMINAL_EXPLAIN_LIMIT = 3_000_000;
@@ -50,6 +64,7 @@ const TERMINAL_EXPLAIN_LIMIT = 3_000_000;
 export const plan: Command = {
   summary: 'Plan moves onto cheaper nodes; changes nothing',
   help: HELP,
+  shortHelp: SHORT_HELP,
   flags: PLAN_FLAGS,
   run: (argv, terminal) => runPlan(argv, terminal),
 };
@@ -59,7 +74,8 @@ async function runPlan(
   terminal: Terminal,
   readText?: (file: string) => string,
 ): Promise<0 | 1> {
-  const values = readPlanFlags(argv);
+  const flags = await withDumpAfterCatalog(readPlanFlags(argv));
+  const values = withConfig(flags);
   const render = reportRenderer(values.output);
   const format = formatOf(render ? {} : values);
   const rules = stopRulesOf(values);
@@ -107,8 +123,7 @@ async function runPlan(
     terminal.out(
       render({ ...(await report()), ...(nodes && relaxations && { reasons: { nodes, relaxations } }) }),
     );
-  } else if (isTable)
-    await printSummary(argv, values, terminal, { first: reportOn(solved), report, explain });
+  } else if (isTable) await printSummary(argv, flags, terminal, { first: reportOn(solved), report, explain });
   else terminal.out(format(values.explain ? await explain() : answer, () => ''));
   if (!isTable) {
     sayMistakes(answer, terminal);
@@ -129,8 +144,10 @@ function explained(
   answer: Plan,
   reasons: Record<string, unknown>,
 ): Promise<Explanation> {
+  // A server may have kept only the new nodes that a node group's limits allow.
+  const { workLimit, openable } = answer.options;
   return planner.explain(
-    { snapshot, options: { ...options, workLimit: answer.options.workLimit }, reasons },
+    { snapshot, options: { ...options, workLimit, ...(openable && { openable }) }, reasons },
     answer,
   );
 }

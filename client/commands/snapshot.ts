@@ -3,6 +3,7 @@ import { keepPseudonyms } from '../anonymous/pseudonyms.ts';
 import { anonymized } from '../anonymous/snapshot.ts';
 import { replicasByNode } from '../cluster/replicas-by-node.ts';
 import { CLUSTER_FLAGS, type ClusterState, seenForPlanning } from '../cluster/source.ts';
+import { CONFIG_FLAGS, withConfiguredPrices } from '../input/settings-file.ts';
 import { PLANNER_FLAGS } from '../planner/planner.ts';
 import { sayWarnings } from '../planning/question.ts';
 import { flagHelp, readFlags, UsageError } from '../terminal/flags.ts';
@@ -10,7 +11,12 @@ import { formatOf, OUTPUT_FLAGS } from '../terminal/format.ts';
 import { textTable } from '../terminal/text-table.ts';
 import type { Command } from './command.ts';
 
-const FLAGS = { ...CLUSTER_FLAGS, ...OUTPUT_FLAGS, anonymize: PLANNER_FLAGS.anonymize } as const;
+const FLAGS = {
+  ...CONFIG_FLAGS,
+  ...CLUSTER_FLAGS,
+  ...OUTPUT_FLAGS,
+  anonymize: PLANNER_FLAGS.anonymize,
+} as const;
 
 export const snapshot: Command = {
   summary: 'Show nodes, prices and pinned workloads',
@@ -25,7 +31,7 @@ ${flagHelp(FLAGS)}`,
     const format = formatOf(values);
     if (values.anonymize && values.output !== 'json' && values.output !== 'yaml')
       throw new UsageError('--anonymize needs --output json or yaml');
-    const cluster = await seenForPlanning({ ...values, files: positionals }, terminal);
+    const cluster = await seenForPlanning({ ...withConfiguredPrices(values), files: positionals }, terminal);
     sayWarnings({ warnings: cluster.snapshot.warnings ?? [] }, terminal);
     const snapshot = values.anonymize
       ? keepPseudonyms((pseudonyms) => anonymized(cluster.snapshot, pseudonyms))

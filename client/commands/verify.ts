@@ -1,13 +1,14 @@
 import { assumedBy, CLUSTER_FLAGS, CLUSTER_HELP, seen } from '../cluster/source.ts';
+import { CONFIG_FLAGS, withConfiguredPrices } from '../input/settings-file.ts';
 import { Failure } from '../terminal/failure.ts';
-import { readFlags } from '../terminal/flags.ts';
+import { flagHelp, readFlags } from '../terminal/flags.ts';
 import { formatOf, OUTPUT_FLAGS, OUTPUT_HELP } from '../terminal/format.ts';
 import { verificationTable } from '../terminal/verification-table.ts';
 import { verify as compare } from '../verify/verify.ts';
 import type { Command } from './command.ts';
 import { onePlan, planFrom } from './plan-file.ts';
 
-const FLAGS = { ...CLUSTER_FLAGS, ...OUTPUT_FLAGS } as const;
+const FLAGS = { ...CONFIG_FLAGS, ...CLUSTER_FLAGS, ...OUTPUT_FLAGS } as const;
 
 export const verify: Command = {
   summary: 'Compare an applied plan with the current nodes and bill',
@@ -16,6 +17,7 @@ export const verify: Command = {
 PLAN is the applied plan; - reads standard input. Pass the prices that it was made with.
 Exit code 1 unless its emptied nodes are gone and the cluster costs no more than promised.
 
+${flagHelp(CONFIG_FLAGS)}
 ${CLUSTER_HELP}
 ${OUTPUT_HELP}`,
   flags: FLAGS,
@@ -23,7 +25,7 @@ ${OUTPUT_HELP}`,
     const { values, positionals } = readFlags(argv, FLAGS);
     const format = formatOf(values);
     const plan = planFrom(onePlan(positionals));
-    const { snapshot } = await seen(values, assumedBy(plan));
+    const { snapshot } = await seen(withConfiguredPrices(values), assumedBy(plan));
     const { currency = 'USD' } = snapshot;
     if (currency !== plan.cost.currency)
       throw new Failure(`the plan is in ${plan.cost.currency}, and the prices are in ${currency}`, 2);

@@ -1,9 +1,11 @@
-import { parseDuration } from '../../src/kubernetes/pods/duration.ts';
+import { parseDays } from '../../src/planning/settings/text.ts';
+import { CONFIG_FLAGS, type Configured } from '../input/settings-file.ts';
 import { type FlagValues, readFlags, switchFlag, UsageError, valueFlag } from '../terminal/flags.ts';
 import { optionsOf, REASONS_FLAGS, reasonsOf } from '../terminal/question-arguments.ts';
 import { ASK_FLAGS } from './question.ts';
 
 export const RUN_FLAGS = {
+  ...CONFIG_FLAGS,
   out: valueFlag('FILE', 'also save the plan as JSON, for `restow apply`'),
   json: switchFlag('same as -o json'),
   catalog: valueFlag(
@@ -26,7 +28,7 @@ export const RUN_FLAGS = {
 } as const;
 
 export const PLAN_FLAGS = { ...ASK_FLAGS, ...RUN_FLAGS, help: { type: 'boolean' } } as const;
-export type PlanValues = FlagValues<typeof PLAN_FLAGS> & { readonly files: string[] };
+export type PlanValues = FlagValues<typeof PLAN_FLAGS> & Configured & { readonly files: string[] };
 
 /** @throws UsageError */
 export function readPlanFlags(argv: readonly string[]): PlanValues {
@@ -55,7 +57,7 @@ export interface StopRules {
 export function stopRulesOf({ gap, 'time-limit': time }: PlanValues): StopRules {
   const rules = {
     ...(gap !== undefined && { gap: gap.endsWith('%') ? Number(gap.slice(0, -1)) / 100 : Number(gap) }),
-    ...(time !== undefined && { milliseconds: parseDuration(time) ?? parseDuration(`${time}s`) ?? 0 }),
+    ...(time !== undefined && { milliseconds: parseDays(time) ?? parseDays(`${time}s`) ?? 0 }),
   };
   if (rules.gap !== undefined && !(rules.gap >= 0 && rules.gap < 1))
     throw new UsageError(`--gap must be a percentage such as 1%, or a fraction such as 0.01, not ${gap}`);

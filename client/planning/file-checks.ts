@@ -1,15 +1,16 @@
 import { statSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { peek } from '../../src/input/bytes.ts';
 import { pricesFrom } from '../cluster/source.ts';
-import { dataFilesIn } from '../input/files.ts';
+import { dataFilesIn, visitFiles } from '../input/files.ts';
 import { Failure } from '../terminal/failure.ts';
 import type { PlanValues } from './arguments.ts';
 
 const stat = (path: string) => statSync(path, { throwIfNoEntry: false, bigint: true });
 
 /** Rejects a wrong --out or --catalog before the cluster is read. */
-export function checkFiles({ out, files, prices, catalog, network, kubeconfig }: PlanValues): void {
-  if (out !== undefined) checkOutput(out, [...files, prices, catalog, network, kubeconfig]);
+export function checkFiles({ out, files, prices, catalog, network, kubeconfig, config }: PlanValues): void {
+  if (out !== undefined) checkOutput(out, [...files, prices, catalog, network, kubeconfig, config]);
   if (!catalog || files.length > 0) return;
   try {
     pricesFrom(catalog, () => undefined);
@@ -17,6 +18,23 @@ export function checkFiles({ out, files, prices, catalog, network, kubeconfig }:
     if (!(error instanceof Error)) throw error;
     throw new Failure(`${error.message}\nIf this is a dump, put it first: restow plan DUMP --catalog`, 2);
   }
+}
+
+/** In `restow plan --catalog dump.json`, the file is the input, and the catalog is the default one. */
+export async function withDumpAfterCatalog(values: PlanValues): Promise<PlanValues> {
+  const { catalog, files, objects } = values;
+  if (!catalog || files.length > 0 || objects !== undefined || !stat(catalog)) return values;
+  return (await holdsCluster(catalog)) ? { ...values, catalog: '', files: [catalog] } : values;
+}
+
+async function holdsCluster(path: string): Promise<boolean> {
+  if (stat(path)?.isDirectory() || /\.(tar|tgz|tar\.gz)$/.test(path)) return true;
+  if (!stat(path)?.isFile()) return false;
+  let start = '';
+  await visitFiles([path], async ({ bytes }) => {
+    start = new TextDecoder().decode((await peek(bytes, 4_096))[0]).replaceAll('\0', '');
+  });
+  return /apiVersion|\b(snapshot|workloads|allocatable)"?\s*:/.test(start);
 }
 
 function checkOutput(out: string, inputs: readonly (string | undefined)[]): void {

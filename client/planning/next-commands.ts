@@ -1,10 +1,10 @@
 import type { Report } from '../../src/planning/report/format.ts';
 import { withoutCredentials } from '../cluster/prometheus.ts';
+import { pricesFileOf } from '../input/settings-file.ts';
 import { labelled, shellCommand } from '../terminal/layout.ts';
 import type { PlanValues } from './arguments.ts';
-import { pricesFileOf } from './request.ts';
 
-/** The report's next command, completed with the arguments of this run. */
+/** The report's next command, completed with the arguments of this run. @param values without the settings file's */
 export function nextCommands(
   argv: readonly string[],
   values: PlanValues,
@@ -24,7 +24,7 @@ export function nextCommands(
     return `${labelled('Next', `${next.message.replace('save the plan and ', '').replace('its moves', "the plan's moves")}.`, width)}\n`;
   if (next.action !== 'apply') return text(next.message, [...again, ...words.slice(2)]);
   const source = { ...values, prices: pricesFileOf(values) };
-  const shared = (['kubeconfig', 'context', 'prices', 'network'] as const).flatMap((flag) =>
+  const shared = (['kubeconfig', 'context', 'config', 'prices', 'network'] as const).flatMap((flag) =>
     source[flag] === undefined ? [] : [`--${flag}`, source[flag]],
   );
   const apply = ['restow', 'apply', values.out ?? 'plan.json', ...shared, ...words.slice(3)];

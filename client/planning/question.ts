@@ -1,6 +1,9 @@
+import type { Options } from '../../src/model/options.ts';
 import type { Snapshot } from '../../src/model/snapshot.ts';
 import type { ReportWarning } from '../../src/planning/report/format.ts';
+import { overridden } from '../../src/planning/settings/combine.ts';
 import { CLUSTER_FLAGS, CLUSTER_HELP, type ClusterState } from '../cluster/source.ts';
+import type { Configured } from '../input/settings-file.ts';
 import { PLANNER_FLAGS, PLANNER_HELP } from '../planner/planner.ts';
 import type { RequestBody } from '../planner/types.ts';
 import { Failure } from '../terminal/failure.ts';
@@ -35,11 +38,16 @@ export const ASK_FLAGS = {
   namespace,
 } as const;
 
-type Values = Parameters<typeof optionsOf>[0] & { readonly namespace?: string | undefined };
+type Values = Parameters<typeof optionsOf>[0] & Configured & { readonly namespace?: string | undefined };
+
+/** The options of the settings file and of the flags. @throws UsageError */
+export function chosenOptions(values: Values): Options {
+  return overridden(values.configured ?? {}, optionsOf(values));
+}
 
 /** @throws UsageError or Failure */
 export function questionOf(values: Values, { snapshot, options: inFile }: ClusterState): RequestBody {
-  const options = { ...inFile, ...optionsOf(values) };
+  const options: Record<string, unknown> = { ...inFile, ...chosenOptions(values) };
   const { namespace } = values;
   if (namespace === undefined) return { snapshot, options };
   if (options['include'] !== undefined) throw new Failure('--namespace conflicts with --include-…', 2);

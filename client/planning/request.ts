@@ -7,14 +7,14 @@ import { withUnsupported } from '../../src/planning/unsupported.ts';
 import { type ClusterState, type ClusterValues, connect, seenForPlanning } from '../cluster/source.ts';
 import { withRemover } from '../execute/nodes/removers.ts';
 import { unsupportedIn } from '../execute/plan/capabilities.ts';
+import { pricesFileOf } from '../input/settings-file.ts';
 import { Failure } from '../terminal/failure.ts';
 import { oneOf, UsageError } from '../terminal/flags.ts';
 import { errorText } from '../terminal/input-errors.ts';
-import { optionsOf } from '../terminal/question-arguments.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { PlanValues } from './arguments.ts';
 import { manifestsOf } from './manifests.ts';
-import { questionOf } from './question.ts';
+import { chosenOptions, questionOf } from './question.ts';
 
 /**
  * The request that the flags of `restow plan` make.
@@ -26,10 +26,14 @@ export async function readRequest(
   terminal: Terminal,
   deferOffers?: CatalogSettings['deferOffers'],
 ): Promise<PlanRequest> {
-  const pools = Options.shape.pools.safeParse(optionsOf(values)['pools']).data;
+  const pools = Options.shape.pools.safeParse(chosenOptions(values).pools).data;
   const manifests = await manifestsOf(values);
   const opensNodes =
-    manifests || values.catalog !== undefined || values.spot || values.arm || 'openable' in optionsOf(values);
+    manifests ||
+    values.catalog !== undefined ||
+    values.spot ||
+    values.arm ||
+    'openable' in chosenOptions(values);
   const source = { ...values, prices: pricesFileOf(values), manifests };
   const cluster = await seenForPlanning(source, terminal, pools, opensNodes ? undefined : deferOffers);
   if (manifests && cluster.origin === 'snapshot')
@@ -54,11 +58,6 @@ export async function readRequest(
     { snapshot, options: options as Options },
     { catalog: (catalog ?? manifests) !== undefined, spot, arm, unpin, rightSize: values['right-size'] },
   );
-}
-
-/** A catalog also prices the running nodes, unless something else does. */
-export function pricesFileOf({ prices, opencost, prometheus, catalog }: PlanValues): string | undefined {
-  return prices ?? ((opencost ?? prometheus) === undefined && catalog ? catalog : undefined);
 }
 
 /** A file may lack the finalizers and provider IDs that show who owns a node. */

@@ -13,7 +13,7 @@ test.each([
   ['would overwrite', [dump, '--out', dump]],
   ['would overwrite', [bundle, '--out', `${bundle}/nested/objects.json`]],
   [`folder ${folder}/none does not exist`, [dump, '--out', `${folder}/none/p.json`]],
-  ['put it first', ['--kubeconfig', `${folder}/none`, '--catalog', dump]],
+  ['put it first', ['--kubeconfig', `${folder}/none`, '--catalog', file('no catalog')]],
 ])('refuses before planning: %s', async (text, args) => {
   expect(await restow('plan', ...args)).toMatchObject({
     code: 2,

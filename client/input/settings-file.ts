@@ -1,0 +1,64 @@
+/** `--config`: a settings file supplies the flags that are not given. */
+import { dirname, isAbsolute, join } from 'node:path';
+import type { Options } from '../../src/model/options.ts';
+import { readSettingsFile } from '../../src/planning/settings/combine.ts';
+import { Failure } from '../terminal/failure.ts';
+import { valueFlag } from '../terminal/flags.ts';
+import { errorText } from '../terminal/input-errors.ts';
+import { flagName } from '../terminal/question-arguments.ts';
+import { readDocument } from './files.ts';
+
+export const CONFIG_FLAGS = {
+  config: valueFlag('FILE', 'prices, catalog, usage and planning settings as YAML; flags override them'),
+} as const;
+
+interface Sources {
+  readonly config?: string | undefined;
+  readonly prices?: string | undefined;
+  /** Empty for the types of `prices`, or the built-in ones. */
+  readonly catalog?: string | undefined;
+  readonly opencost?: string | undefined;
+  readonly prometheus?: string | undefined;
+}
+
+export interface Configured {
+  /** The options of the settings file. */
+  readonly configured?: Options;
+}
+
+/** The flags' values, completed from the file of `--config`. @throws Failure */
+export function withConfig<Values extends Sources>(values: Values): Values & Sources & Configured {
+  const { config: file } = values;
+  if (file === undefined) return values;
+  const read = readSettingsFile(readDocument(file));
+  if ('errors' in read) throw new Failure(errorText(file, read), 2);
+  const { $schema: _, options, prices, catalog, network, usage = {}, unpin, offer, ...others } = read;
+  const path = (name: string | undefined): string | undefined =>
+    name === undefined || isAbsolute(name) ? name : join(dirname(file), name);
+  const flags = {
+    ...Object.fromEntries(Object.entries(others).map(([name, value]) => [flagName(name), value])),
+    prices: path(prices),
+    catalog: typeof catalog === 'string' ? path(catalog) : catalog ? '' : undefined,
+    network: path(network),
+    usage: usage.source,
+    'usage-window': usage.window,
+    'usage-selector': usage.selector,
+    unpin: unpin?.length ? unpin : undefined,
+    offer: offer?.length ? offer.join(',') : undefined,
+  };
+  const defaults = Object.fromEntries(Object.entries(flags).filter(([, value]) => value !== undefined));
+  // A bare --catalog asks for the file's catalog, and does not replace it.
+  const named = values.catalog === '' && { catalog: flags.catalog ?? '' };
+  return { ...defaults, ...values, ...named, configured: options };
+}
+
+/** As `withConfig`, for a command that reads the cluster as `plan` did. @throws Failure */
+export function withConfiguredPrices<Values extends Sources>(values: Values): Values & Configured {
+  const all = withConfig(values);
+  return { ...all, prices: pricesFileOf(all) };
+}
+
+/** A catalog also prices the running nodes, unless something else does. */
+export function pricesFileOf({ prices, opencost, prometheus, catalog }: Sources): string | undefined {
+  return prices ?? ((opencost ?? prometheus) === undefined && catalog ? catalog : undefined);
+}
