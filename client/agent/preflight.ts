@@ -35,8 +35,12 @@ export async function checkedRun(
   }
 }
 
-/** The released form of `checkedRun`. */
-export async function noWay(...args: Parameters<typeof checkedRun>): Promise<string | undefined> {
+/** The released forms of `checkedRun`. */
+export async function preflightFailure(...args: Parameters<typeof checkedRun>): Promise<Failure | undefined> {
   const checked = await checkedRun(...args);
-  return checked instanceof Failure ? checked.message : undefined;
+  return checked instanceof Failure ? checked : undefined;
+}
+
+export async function noWay(...args: Parameters<typeof checkedRun>): Promise<string | undefined> {
+  return (await preflightFailure(...args))?.message;
 }

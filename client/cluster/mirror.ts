@@ -185,7 +185,7 @@ function versionOf({ metadata }: Stored): bigint {
 }
 
 /** The error of a watch's ERROR event. */
-function watchError(status: unknown): ApiError {
+export function watchError(status: unknown): ApiError {
   const {
     code = 0,
     reason = '',

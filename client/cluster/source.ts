@@ -82,6 +82,8 @@ export interface ClusterState extends ClusterSnapshot {
   /** Objects of kinds that are not collected. Only `seen` and `read` set it. */
   readonly addOns?: readonly JsonRecord[];
   readonly origin?: 'cluster' | 'dump' | 'snapshot';
+  /** The context and server of a live cluster. */
+  readonly title?: string;
   /** The options that a snapshot file holds. */
   readonly options?: Options;
   /** @deprecated The prices and settings of the conversion. Only `seen` and `read` set it. */
@@ -215,9 +217,11 @@ async function load(values: ClusterValues, warn: Warn, convert: Convert): Promis
   const title = paths.join(', ');
   const input = paths.length > 0 ? await readClusterFiles(paths, values.readText) : undefined;
   let cluster: ClusterState;
-  if (!input)
-    cluster = { ...(await convert(await connect(values), prices, 'the cluster')), origin: 'cluster' };
-  else if ('objects' in input) cluster = { ...(await convert(input.objects, prices, title)), origin: 'dump' };
+  if (!input) {
+    const kube = await connect(values);
+    cluster = { ...(await convert(kube, prices, 'the cluster')), origin: 'cluster', title: kube.title };
+  } else if ('objects' in input)
+    cluster = { ...(await convert(input.objects, prices, title)), origin: 'dump' };
   else cluster = fromSnapshot(input.document, values, title);
   const { snapshot, collected } = cluster;
   const measured =
@@ -230,7 +234,7 @@ async function load(values: ClusterValues, warn: Warn, convert: Convert): Promis
 }
 
 /** Goes to standard error, so that it accompanies every output format. */
-export function sayCluster({ title }: Kube, terminal: Terminal): void {
+export function sayCluster({ title }: Pick<Kube, 'title'>, terminal: Terminal): void {
   terminal.say(`Cluster: ${title}`);
 }
 

@@ -5,6 +5,7 @@ import { agentConfig } from '../agent/config.ts';
 import { serve } from '../agent/server.ts';
 import { keepSweeping } from '../agent/sweep.ts';
 import { Kube } from '../cluster/kube.ts';
+import { sayCluster } from '../cluster/source.ts';
 import { watchCluster } from '../cluster/watch-cache.ts';
 import { Election } from '../execute/journal/election.ts';
 import { keepReopening } from '../execute/nodes/emptied.ts';
@@ -33,6 +34,7 @@ ${SWEEPER_HELP}`,
     const config = values.config === undefined ? undefined : agentConfig(values.config);
     const kube = new Kube(values);
     const { say } = terminal;
+    sayCluster(kube, terminal);
     const stopped = untilStopped();
     const cleanup = cleanupOf(values);
     const token = terminal.env['RESTOW_EXTENDER_TOKEN'] || undefined;

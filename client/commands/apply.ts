@@ -14,7 +14,7 @@ import { Kube } from '../cluster/kube.ts';
 import { readNetwork } from '../cluster/network.ts';
 import { assumedBy, type ClusterState, pricesFrom, readFile, sayCluster, seen } from '../cluster/source.ts';
 import { oldVersion } from '../doctor/server.ts';
-import { rejectionLines } from '../execute/act/dry-run.ts';
+import { dryRunText, rejectionLines } from '../execute/act/dry-run.ts';
 import { Gatekeeper } from '../execute/act/gatekeeper.ts';
 import { endRun, idleNodes } from '../execute/end-run.ts';
 import { EXECUTION_FLAGS, EXECUTION_HELP, execute } from '../execute/executing.ts';
@@ -23,10 +23,12 @@ import { NAMESPACE } from '../execute/names.ts';
 import { heldNodes } from '../execute/nodes/held-room.ts';
 import { namespaceOf } from '../execute/observe/lookup.ts';
 import { listServices } from '../execute/observe/services.ts';
-import { approvalOf, approve, movesOf } from '../execute/plan/approval.ts';
+import { approvalOf, approve, movesOf, withoutPods } from '../execute/plan/approval.ts';
+import { foreignReason } from '../execute/plan/foreign.ts';
 import { driftLines, type Preflight, preflight } from '../execute/plan/preflight.ts';
 import { runSpecOf } from '../execute/plan/run-spec.ts';
 import { savingText } from '../execute/plan/saving.ts';
+import { CONFIG_FLAGS, withConfiguredPrices } from '../input/settings-file.ts';
 import { type Caution, difference } from '../terminal/difference.ts';
 import { Failure } from '../terminal/failure.ts';
 import { readFlags, UsageError } from '../terminal/flags.ts';
@@ -34,11 +36,12 @@ import { warner } from '../terminal/layout.ts';
 import { wholeNumber } from '../terminal/question-arguments.ts';
 import type { Command } from './command.ts';
 import { requireYes } from './consent.ts';
-import { foreignReason, onePlan, planFrom, warnOfMissingReserve } from './plan-file.ts';
+import { onePlan, planFrom, warnOfMissingReserve } from './plan-file.ts';
 
 const FLAGS = {
   ...EXECUTION_FLAGS,
   ...TERMS_FLAGS,
+  ...CONFIG_FLAGS,
   prices: { type: 'string' },
   network: { type: 'string' },
   'extra-moves': { type: 'string' },
@@ -64,13 +67,21 @@ The plan is repaired as the cluster changes. Exit code 1 when the run pauses or 
   --extra-moves N      moves that repairs may add (a quarter of the plan's, at least 10)
   --strict             refuse or pause instead of repairing the plan
   --prices FILE, --network FILE  the files that the plan was made with
+  --config FILE        the settings file that names them
 ${TERMS_HELP}
 ${EXECUTION_HELP}`,
   flags: FLAGS,
   async run(argv, terminal) {
     // As in kubectl, a bare `--dry-run` means `--dry-run=client`.
     const args = argv.map((arg) => (arg === '--dry-run' ? '--dry-run=client' : arg));
-    const { values, positionals } = readFlags(args, FLAGS);
+    const { values: flags, positionals } = readFlags(args, FLAGS);
+    const configured = withConfiguredPrices(flags);
+    const values = {
+      ...flags,
+      prices: configured.prices,
+      network: configured.network,
+      prometheus: flags['health-query'] === undefined ? flags.prometheus : configured.prometheus,
+    };
     const dryRun = dryRunOf(positionals, values['dry-run']);
     const file = onePlan(positionals);
     const terms = termsOf(values);
@@ -107,7 +118,10 @@ ${EXECUTION_HELP}`,
       ignoresRights: dryRun === 'client' || !isInstalled(collected),
     });
     const runSpec = { ...planned, approval: repaired.approval };
-    const remaining = [...repaired.slots, ...repaired.deferred];
+    const remaining = [
+      ...repaired.slots,
+      ...withoutPods(repaired.deferred, ({ workload }) => repaired.staying.has(workload)),
+    ];
     terminal.out(
       difference(plan, remaining, await cautions(kube, cluster, repaired)) + outlook(runSpec, repaired),
     );
@@ -117,7 +131,7 @@ ${EXECUTION_HELP}`,
     if (dryRun === 'server') {
       await Journal.begin(kube.dryRun(), runSpec, { run: 'dry-run', epoch: 0, slot: 0 });
       if (repaired.rejections.length > 0) return 1;
-      terminal.out("The API server would accept the plan's writes\n");
+      terminal.out(dryRunText([]));
       return 0;
     }
     await requireYes(
@@ -196,7 +210,7 @@ function outlook(runSpec: RunSpec, repaired: Preflight): string {
     );
   if (repaired.drift.length > 0)
     lines.push(
-      Object.keys(approval.ruledOut?.refused ?? {}).length > 0
+      repaired.staying.size > 0
         ? 'The plan was repaired:'
         : 'The cluster has changed since the plan was made:',
       ...driftLines(repaired),

@@ -6,7 +6,14 @@ import { Options, resolveOptions } from '../../src/model/options.ts';
 import { Plan, PlanClaim } from '../../src/model/plan.ts';
 import { type Snapshot, workloadKey } from '../../src/model/snapshot.ts';
 import { counted } from '../../src/model/values/counted.ts';
-import { assumedBy, CLUSTER_FLAGS, CLUSTER_HELP, seen, withPoolLabels } from '../cluster/source.ts';
+import {
+  assumedBy,
+  CLUSTER_FLAGS,
+  CLUSTER_HELP,
+  sayCluster,
+  seen,
+  withPoolLabels,
+} from '../cluster/source.ts';
 import { recheck } from '../execute/plan/recheck.ts';
 import { CONFIG_FLAGS, withConfiguredPrices } from '../input/settings-file.ts';
 import { PLANNER_FLAGS, PLANNER_HELP, plannerFor } from '../planner/planner.ts';
@@ -43,6 +50,7 @@ ${OUTPUT_HELP}`,
       assumedBy(stated),
       warner(terminal),
     );
+    if (cluster.title) sayCluster({ title: cluster.title }, terminal);
     const { snapshot } = withPoolLabels(cluster, stated.options?.pools ?? values.configured?.pools);
     const whole = cluster.origin === 'snapshot' ? undefined : Plan.safeParse(document).data;
     if (whole) warnOfMissingReserve(whole, snapshot, warner(terminal));

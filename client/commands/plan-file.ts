@@ -41,13 +41,6 @@ export function planDocument(file: string): JsonRecord & { slots: unknown[] } {
   return revealed({ ...plan, slots: plan['slots'] });
 }
 
-/** Why a plan must not be applied here. Plans and snapshots without an ID fit any cluster. */
-export function foreignReason({ clusterId }: Plan, snapshot: Snapshot): string | undefined {
-  return clusterId && snapshot.clusterId && clusterId !== snapshot.clusterId
-    ? `the plan is for another cluster: its clusterId is ${clusterId}, and this cluster's is ${snapshot.clusterId}`
-    : undefined;
-}
-
 /** Warns if a plan without a reserve, such as one of an earlier version, takes away room that the cluster has now. */
 export function warnOfMissingReserve(plan: Plan, snapshot: Snapshot, warn: (text: string) => void): void {
   if (plan.options.reserve) return;

@@ -1,4 +1,4 @@
-import { assumedBy, CLUSTER_FLAGS, CLUSTER_HELP, seen } from '../cluster/source.ts';
+import { assumedBy, CLUSTER_FLAGS, CLUSTER_HELP, sayCluster, seen } from '../cluster/source.ts';
 import { CONFIG_FLAGS, withConfiguredPrices } from '../input/settings-file.ts';
 import { Failure } from '../terminal/failure.ts';
 import { flagHelp, readFlags } from '../terminal/flags.ts';
@@ -25,7 +25,8 @@ ${OUTPUT_HELP}`,
     const { values, positionals } = readFlags(argv, FLAGS);
     const format = formatOf(values);
     const plan = planFrom(onePlan(positionals));
-    const { snapshot } = await seen(withConfiguredPrices(values), assumedBy(plan));
+    const { snapshot, title } = await seen(withConfiguredPrices(values), assumedBy(plan));
+    if (title) sayCluster({ title }, terminal);
     const { currency = 'USD' } = snapshot;
     if (currency !== plan.cost.currency)
       throw new Failure(`the plan is in ${plan.cost.currency}, and the prices are in ${currency}`, 2);

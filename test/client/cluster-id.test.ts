@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { validatePlan } from '../../client/agent/validate-plan.ts';
 import { anonymous } from '../../client/anonymous/planner.ts';
-import { foreignReason } from '../../client/commands/plan-file.ts';
+import { foreignReason } from '../../client/execute/plan/foreign.ts';
 import { plan, toSnapshot } from '../../client/library.ts';
 import { embedded } from '../../client/planner/embedded.ts';
 import { ObjectSet } from '../../src/kubernetes/input/object-set.ts';

@@ -70,3 +70,21 @@ test('a problem in the last slot is refused before anything is written', async (
   expect(applied.code).toBe(1);
   expect(writes).toEqual([]);
 });
+
+test('apply names its cluster, refuses a plan for another, and says how to install', async () => {
+  const file = join(dirname(kubeconfig), 'first.json');
+  await restow('plan', '--strategy', 'heuristic', '--max-moves', '5', '--out', file, '-o', 'json');
+  const first = await restow('apply', file, '--yes');
+  expect(first.text).toMatch(/^Cluster: a \(http:[\s\S]*not installed[\s\S]*restow install --user/);
+  writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), clusterId: 'other' }));
+  expect(await restow('apply', file, '--yes')).toEqual({
+    code: 1,
+    text: expect.stringContaining('another cluster'),
+  });
+  const config = join(dirname(kubeconfig), 'restow.yaml');
+  writeFileSync(config, 'network: absent.json\n');
+  expect((await restow('apply', join(dirname(kubeconfig), 'plan.json'), '--config', config)).text).toContain(
+    'absent.json',
+  );
+  expect(writes.filter((write) => !write.includes('dryRun=All'))).toEqual([]);
+});

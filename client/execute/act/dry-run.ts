@@ -10,6 +10,7 @@ import { surgePatch } from '../decide/scale/surge-mark.ts';
 import { Stuck } from '../errors.ts';
 import { listAutoscalers } from '../guard/admission-loss.ts';
 import { successorRefusal } from '../guard/successor.ts';
+import { Journal, type RunSpec } from '../journal/journal.ts';
 import { cordon } from '../nodes/cordon.ts';
 import { setTaint } from '../nodes/steering-taint.ts';
 import { ownersOf, podKey, podsByName } from '../observe/lookup.ts';
@@ -27,6 +28,8 @@ export interface Rejection {
   readonly why: string;
   /** What a run does in its place. Without one, the workload stays. */
   readonly instead?: string;
+  /** @deprecated Always false: a refusal that will pass is no rejection. */
+  readonly isPassing: boolean;
 }
 
 interface Options extends Pick<Capabilities, 'ungated' | 'adopt' | 'services'> {
@@ -95,6 +98,14 @@ export class DryRun {
     };
     await Promise.all(Array.from({ length: AT_ONCE }, work));
     this.rejections.sort((a, b) => (a.what < b.what ? -1 : 1));
+  }
+
+  /** @returns why the run's journal cannot be written */
+  checkJournal(runSpec: RunSpec): Promise<string | undefined> {
+    return this.#refusal([
+      'write the journal',
+      () => Journal.begin(this.#kube, runSpec, { run: RUN, epoch: 0, slot: 0 }),
+    ]);
   }
 
   #groupOf({ mode, replica, from, to }: Move, pod: Pod): Group {
@@ -172,7 +183,8 @@ export class DryRun {
         () => undefined,
         (error: unknown) => {
           const why = this.#causeOf(error);
-          if (why !== undefined) this.rejections.push({ what, why, ...(instead && { instead }) });
+          if (why !== undefined)
+            this.rejections.push({ what, why, isPassing: false, ...(instead && { instead }) });
           return why;
         },
       );
@@ -199,4 +211,23 @@ export function rejectionLines(rejections: readonly Rejection[]): string[] {
   return lines.length > 0
     ? ['The API server would reject these writes:', ...lines.slice(0, MAX_LINES), ...more]
     : [];
+}
+
+export function dryRunText(rejections: readonly Rejection[]): string {
+  return `${rejectionLines(rejections).join('\n') || "The API server would accept the plan's writes"}\n`;
+}
+
+/** The released form of `DryRun`. @param api the API path of admission policies, if pods are to be gated */
+export async function dryRunFirstSlot(
+  kube: Kube,
+  runSpec: RunSpec,
+  _groups: readonly Group[],
+  collected: Collected,
+  api: string | undefined,
+  _mayMakePods?: unknown,
+): Promise<Rejection[]> {
+  const dryRun = new DryRun(kube, collected, { api, ungated: api ? undefined : 'without gates' });
+  await dryRun.checkJournal(runSpec);
+  await dryRun.check(runSpec.slots[0]?.moves ?? []);
+  return dryRun.rejections;
 }

@@ -23,13 +23,15 @@ const IDENTITY = [
 /**
  * Submits the pod that the group's controller would create next, as a dry run. If the original stops first, this is
  * also the last chance to compare the two.
+ * @param running the original, or only its name
  * @returns the API server's refusal, or what the pod loses; undefined when it passes, or the caller may not ask
  */
 export async function successorRefusal(
   kube: Kube,
-  { namespace, controller, way: method }: Pick<Group, 'namespace' | 'controller' | 'way'>,
-  original: Pod,
+  { namespace, controller, way: method = 'scale' }: Pick<Group, 'namespace' | 'controller'> & Partial<Group>,
+  running: Pod | string,
 ): Promise<string | undefined> {
+  const original = typeof running === 'string' ? { metadata: { name: running } } : running;
   const kind = controller.kind === 'StatefulSet' ? 'StatefulSet' : 'ReplicaSet';
   if (!(await isAllowed(kube, { group: '', resource: 'pods', verb: 'create', namespace }))) return undefined;
   const admit = (pod: Pod) => kube.create<Pod>(`/api/v1/namespaces/${namespace}/pods?dryRun=All`, pod);
@@ -44,7 +46,9 @@ export async function successorRefusal(
         ? await admit(pod)
         : ((await admit(named).catch(throwUnless(409))) ??
           (await admit(pod).catch(throwUnless(400, 403, 422))));
-    return admitted && stopsFirst(method) ? confinementLoss(original, admitted) : undefined;
+    return admitted && stopsFirst(method) && running === original
+      ? confinementLoss(original, admitted)
+      : undefined;
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
     if (error.isNamespaceTerminating || INCONCLUSIVE.test(error.message)) return undefined;

@@ -18,6 +18,8 @@ export interface Preflight extends Repaired {
   readonly approval: Approval;
   /** The writes that the API server refuses, and what the run does instead. */
   readonly rejections: readonly Rejection[];
+  /** Why workloads are left out. */
+  readonly staying: ReadonlyMap<string, string>;
 }
 
 interface PreflightOptions {
@@ -73,11 +75,12 @@ export async function preflight(
       );
     const before = dryRun.staying.size;
     await dryRun.check(movesOf(slots));
-    const { ruledOut, rejections, capabilities } = dryRun;
+    const { ruledOut, rejections, staying, capabilities } = dryRun;
     if (dryRun.staying.size === before)
       return {
         ...repaired,
         rejections,
+        staying,
         approval: { ...approvalOf(runSpec), ...(rejections.length > 0 && { ruledOut }) },
       };
     repaired = await repair(repairInputOf(state, runSpec, { slot: 0 }, capabilities));

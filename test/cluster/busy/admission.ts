@@ -7,6 +7,7 @@ import { assertExit, DEFAULT_PODS, type Driver, type Scenario, twoNodes } from '
 const POLICIES = '/apis/admissionregistration.k8s.io/v1/mutatingadmissionpolic';
 const HAS_CONTROLLER =
   'has(object.metadata.ownerReferences) && object.metadata.ownerReferences.exists(o, has(o.controller))';
+const HAS_HASH = '"pod-template-hash" in object.metadata.labels';
 const setMemory = (value: string) =>
   `JSONPatch{op: "add", path: "/spec/containers/0/resources/requests/memory", value: ${value}}`;
 const SIDECAR =
@@ -76,7 +77,7 @@ export const ADMISSION: readonly Scenario[] = [
   {
     name: 'no copy is made that admission would treat differently',
     play: (user) =>
-      withMutation(user, `[${setMemory(`${HAS_CONTROLLER} ? "2Gi" : "1900Mi"`)}]`, async () => {
+      withMutation(user, `[${setMemory(`${HAS_HASH} ? "2Gi" : "1900Mi"`)}]`, async () => {
         const ended = await user.apply(['--adopt']);
         assertExit(
           ended,
