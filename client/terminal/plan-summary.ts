@@ -58,8 +58,6 @@ export function planSummary(report: Report, width: number, isWide: boolean): str
       : `${counted(names.length, 'nodes')}: ${someOf(names, isWide ? Number.POSITIVE_INFINITY : width - 32)}`;
   const unpriced = nodes.filter(({ pricePerHour }) => pricePerHour === undefined).map(({ name }) => name);
   const controlPlane = nodes.filter(({ isControlPlane }) => isControlPlane).length;
-  const idle =
-    plan.returnable.length > 0 ? `, plus the price of ${counted(plan.returnable.length, 'empty nodes')}` : '';
   const requested = statedResources(report)
     .map(({ name, field }) => `${name} ${change(cluster, (side) => side[field])} %`)
     .join(', ');
@@ -73,7 +71,10 @@ export function planSummary(report: Report, width: number, isWide: boolean): str
         'Cluster',
         `${counted(before.nodes, 'nodes')}${controlPlane > 0 ? ` (${controlPlane} control plane)` : ''}, ${counted(before.pods, 'pods')}${requested && `; requested: ${requested}`}`,
       ],
-      [isItemized(plan.bill) ? 'Bill' : 'Cost', costLine(plan, unpriced.length, before.nodes) + idle],
+      [
+        isItemized(plan.bill) ? 'Bill' : 'Cost',
+        costLine(plan, unpriced.length, before.nodes) + idleText(plan),
+      ],
       ['Remove', !plan.options.makeRoom && (list(nodesToRemove) || 'no nodes')],
       ['Add', list((plan.opened ?? []).map(({ node }) => node))],
       ['Groups', groupChangesText(report.groupChanges, isWide)],
@@ -243,4 +244,10 @@ export function planNotes({ plan }: Report, width: number): string {
     ],
     width,
   );
+}
+
+/** A plan of an earlier release leaves the empty nodes out of its figures. */
+function idleText({ returnable, bill }: Report['plan']): string {
+  const price = `the price of ${counted(returnable.length, 'empty nodes')}`;
+  return returnable.length > 0 ? `, ${bill?.whole ? 'including' : 'plus'} ${price}` : '';
 }

@@ -1,5 +1,7 @@
-import { billOf, isItemized } from '../../src/model/bill/statement.ts';
+import { isItemized, wholeBillOf } from '../../src/model/bill/statement.ts';
+import { money } from '../../src/model/decimal.ts';
 import type { Move, Plan, Unreached } from '../../src/model/plan.ts';
+import { savedPercent } from '../../src/model/score.ts';
 import { counted } from '../../src/model/values/counted.ts';
 import { details, hourly, pendingLines, percent } from '../../src/planning/report/wording.ts';
 import { textTable } from './text-table.ts';
@@ -67,13 +69,13 @@ function summary(plan: Plan): string[] {
 /** A percentage is claimed only when every node has a price. */
 export function costLine(plan: Plan, unpriced = 0, nodes = 0): string {
   const { cost, assumptions } = plan;
-  const { savedPercent, ...bill } = billOf(plan);
+  const bill = wholeBillOf(plan);
   const [before, after, saved] = [bill.before, bill.after, bill.saved].map(
     isItemized(plan.bill) ? hourly : String,
   );
   const share =
     unpriced === 0
-      ? ` (${savedPercent} %)`
+      ? ` (${savedPercent(money(bill.before), money(bill.after))} %)`
       : `; ${unpriced} of ${nodes} nodes ${unpriced === 1 ? 'has' : 'have'} no price`;
   return `${before} -> ${after} ${cost.currency} per hour, saves ${saved}${share}${assumptions?.estimatedPrices ? ', estimated' : ''}`;
 }

@@ -10,15 +10,14 @@ import type { Snapshot } from '../model/snapshot.ts';
 import { toProblem } from '../model/to-problem.ts';
 import { NodeBill } from '../solver/bill/node-bill.ts';
 import { TrafficCosts } from '../solver/bill/traffic-costs.ts';
+import { billOfEnd, endStateOf } from '../solver/end-state.ts';
 import type { Score } from '../solver/levels.ts';
-import { spareNodes, withSpareKept } from '../solver/objective.ts';
-import { chargesAfter } from '../solver/plan/bill.ts';
 import { moneyUnits } from '../solver/plan/money.ts';
 import { initialProgress } from '../solver/progress.ts';
 
-/** The exact bill after a schedule, with the spare nodes of its reserve. */
+/** The exact bill after a schedule, with the empty nodes that stay. */
 export function chargesOf({ problem, schedule }: { problem: Problem; schedule: Schedule }): Charges {
-  return chargesAfter(withSpareKept(problem, spareNodes(problem, schedule) ?? []), schedule);
+  return billOfEnd(problem, endStateOf(problem, schedule)).after;
 }
 
 /** The parts of a bill that can make a cheaper set of nodes cost more. */

@@ -5,10 +5,11 @@ import type { PlanRequest } from '../model/read-question.ts';
 import { toProblem } from '../model/to-problem.ts';
 import { pipeline } from '../solver/auto/pipeline.ts';
 import { proverFor } from '../solver/auto/prover.ts';
+import { spareNodes, withNodesKept } from '../solver/end-state.ts';
 import { isFeasible } from '../solver/exact/incumbent.ts';
 import type { Engine } from '../solver/highs.ts';
 import { evaluate, levelsOf, type Score } from '../solver/levels.ts';
-import { scoreOf, spareNodes, withSpareKept } from '../solver/objective.ts';
+import { scoreOf } from '../solver/objective.ts';
 import { levelClaims } from '../solver/plan/level-claims.ts';
 import { fitsNodes } from '../solver/room/fit-nodes.ts';
 import { EMPTY_SCHEDULE } from '../solver/schedule.ts';
@@ -151,7 +152,7 @@ export class WhatIfSolver {
       const node = problem.nodeNames.indexOf(demand.nodes[0]);
       const paid = problem.price[node];
       const withNodeKept = await this.#run(
-        withSpareKept(problem, [node]),
+        withNodesKept(problem, [node]),
         () => false,
         search,
         ESTIMATE_WORK,

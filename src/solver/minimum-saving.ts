@@ -1,13 +1,15 @@
 /** The option `minimumSaving`, which drops a plan that saves too little in total or per move. */
+import { totalOf } from '../model/bill/statement.ts';
 import { formatMoney, money } from '../model/decimal.ts';
 import type { ResolvedOptions } from '../model/options.ts';
 import type { Warning } from '../model/plan.ts';
 import type { Problem } from '../model/problem.ts';
 import { counted } from '../model/values/counted.ts';
+import { billOfEnd, endStateOf } from './end-state.ts';
 import { evaluate, hasPlacementCosts, isProved, levelsOf } from './levels.ts';
-import { scoreOf, spareNodes, withSpareKept } from './objective.ts';
-import { billAfter } from './plan/bill.ts';
+import { scoreOf } from './objective.ts';
 import { billOf, moneyUnits } from './plan/money.ts';
+import { keepsRoom } from './room/keep-room.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import type { Outcome } from './strategy.ts';
 
@@ -24,6 +26,15 @@ export function isWorthwhile(
   return moves === 0 || (amount >= money(plan) && amount >= money(perMove) * BigInt(moves));
 }
 
+/** An empty node that a plan keeps counts in its bill before the plan too, so no bound limits the saving. */
+function mayHoldIdleNode(problem: Problem): boolean {
+  const occupied = new Set(problem.groupNode);
+  return (
+    keepsRoom(problem) &&
+    problem.room.unbilled.some((isNew, n) => !isNew && !problem.kept[n] && !occupied.has(n))
+  );
+}
+
 /**
  * Returns the outcome, or the empty plan if it saves too little. The empty plan is proved optimal if the bound rules
  * out a large enough saving. That needs a bound on the bill alone: the lexicographic objective, or no cost for moves
@@ -35,14 +46,15 @@ export function worthwhile<Found extends Outcome>(
   found: Found,
 ): { outcome: Found; warnings: Warning[] } {
   if (options.minimumSaving === undefined) return { outcome: found, warnings: [] };
-  const billed = withSpareKept(problem, spareNodes(problem, found.schedule) ?? []);
-  const before = billAfter(billed, EMPTY_SCHEDULE);
-  const saved = before - billAfter(billed, found.schedule);
+  const bill = billOfEnd(problem, endStateOf(problem, found.schedule));
+  const before = totalOf(bill.before);
+  const saved = before - totalOf(bill.after);
   const after = evaluate(problem, found.schedule);
   if (isWorthwhile(options.minimumSaving, saved, after.moves)) return { outcome: found, warnings: [] };
   const isPriceBound =
     (problem.objective === 'lexicographic' || (problem.alpha === 0 && !hasPlacementCosts(problem))) &&
-    !problem.reserve?.idle.length;
+    !problem.reserve?.idle.length &&
+    !mayHoldIdleNode(problem);
   const maxSaving = (): bigint => before - moneyUnits(problem, billOf(problem, Math.ceil(found.bounds[0])));
   const nonePays = isPriceBound && !isWorthwhile(options.minimumSaving, maxSaving(), 1);
   const values = levelsOf(problem, scoreOf(problem, EMPTY_SCHEDULE));

@@ -1,11 +1,14 @@
 /**
- * The objective of a schedule under the rules about the final placement, of which the reserve is the only one. Such a
- * rule may need empty nodes to stay, which adds their price. `levels.ts` has the terms that a schedule alone decides.
+ * Compares schedules by their end states, and cuts them down to what the final rules allow. The reserve is the only such
+ * rule. `levels.ts` has the terms that a schedule alone decides.
  */
 import type { Problem, Schedule } from '../model/problem.ts';
+import { type EndState, endStateOf, scoreOfEnd, spareNodes } from './end-state.ts';
 import { better, evaluate, type Score, trivialBounds } from './levels.ts';
 import { hasReserve } from './reserve/scenarios.ts';
-import { lenientVerdictOn, newNodesOf, newSpares, type Verdict, verdictOn } from './reserve/spare.ts';
+import { lenientVerdictOn, newNodesOf, newSpares, type Verdict } from './reserve/spare.ts';
+import { keepsRoom, waitingIn } from './room/keep-room.ts';
+import { Layout, type RoomMove, type RoomProblem } from './room/layout.ts';
 import { EMPTY_SCHEDULE, toSchedule } from './schedule.ts';
 import { savingCurve } from './state/curve.ts';
 import type { StepResult } from './strategy.ts';
@@ -19,15 +22,6 @@ export function hasFinalRules(problem: Problem): boolean {
 /** The relaxation that has the same indices. */
 export function withoutFinalRules(problem: Problem): Problem {
   return { ...problem, reserve: undefined };
-}
-
-function verdictOf(problem: Problem, schedule: Schedule): Verdict {
-  return hasReserve(problem) ? verdictOn(problem, schedule) : NONE_NEEDED;
-}
-
-/** The empty nodes that a schedule needs, sorted. Undefined if it breaks a final rule even so. */
-export function spareNodes(problem: Problem, schedule: Schedule): readonly number[] | undefined {
-  return verdictOf(problem, schedule).spare;
 }
 
 /** For bounds: no set of empty nodes that keeps the final rules costs less. `spareNodes` demands more than the rules do. */
@@ -48,24 +42,66 @@ export function hasFixedFleet(problem: Problem): boolean {
   return hasReserve(problem) && newNodesOf(problem).size === 0;
 }
 
-/** `evaluate` with the price of the spare nodes. The price is infinite if the schedule breaks a final rule. */
+/** `evaluate` with the price of the empty nodes that stay. The price is infinite if the schedule breaks a final rule. */
 export function scoreOf(problem: Problem, schedule: Schedule): Score {
-  const spare = spareNodes(problem, schedule);
-  const score = evaluate(problem, schedule, spare);
-  return spare ? score : { ...score, price: Number.POSITIVE_INFINITY };
+  return scoreOfEnd(problem, endStateOf(problem, schedule));
 }
 
-/** The schedule if it keeps the final rules. Otherwise a part of it that does, which may be empty. */
-export function withinFinalRules(problem: Problem, schedule: Schedule): { schedule: Schedule; work: number } {
-  let { spare, work } = verdictOf(problem, schedule);
-  if (spare) return { schedule, work };
+/**
+ * The score by which the search ranks an end state. A pod that is left waiting counts at the price that it will cost
+ * once it runs, so a plan may spend moves on starting it. It earns nothing that way if it raises the bill.
+ */
+export function rankOf(problem: Problem, end: EndState): Score {
+  const score = scoreOfEnd(problem, end);
+  if (!keepsRoom(problem) || !problem.room.spendsMoves) return score;
+  const staying = endStateOf(problem, EMPTY_SCHEDULE);
+  const { prices } = waitingIn(problem);
+  const all = [...prices].reduce((sum, [{ count }, price]) => sum + count * price, 0);
+  const left = ({ places }: EndState): number =>
+    places.reduce((sum, { pod }) => sum - (prices.get(pod) ?? 0), all);
+  const billed = ({ price, traffic = 0 }: Score): number => price + traffic;
+  const isDearer = billed(score) > billed(scoreOfEnd(problem, staying));
+  return { ...score, price: score.price + Math.max(left(end), isDearer ? left(staying) : 0) };
+}
+
+/** Whether the end state of `a` ranks strictly before that of `b`. */
+export function isPreferred(problem: Problem, a: Schedule, b: Schedule): boolean {
+  return better(problem, rankOf(problem, endStateOf(problem, a)), rankOf(problem, endStateOf(problem, b)));
+}
+
+/** The part of a schedule that keeps the final rules, less the moves that pending pods make needless. It may be empty. */
+export function withinFinalRules(problem: Problem, whole: Schedule): { schedule: Schedule; work: number } {
+  const { schedule, work } = withinReserve(problem, whole);
+  if (!keepsRoom(problem) || endStateOf(problem, schedule).held.length === 0) return { schedule, work };
+  const trimmed = withoutNeedlessMoves(problem, endStateOf(problem, schedule));
+  return {
+    schedule: isPreferred(problem, trimmed.schedule, schedule) ? trimmed.schedule : schedule,
+    work: work + trimmed.work + endStateOf(problem, trimmed.schedule).work,
+  };
+}
+
+/** A node that is held for pending pods stays anyway, so only the replicas in their way need to leave it. */
+function withoutNeedlessMoves(problem: RoomProblem, end: EndState): { schedule: Schedule; work: number } {
+  const layout = Layout.of(problem, end.schedule);
+  const leaving = (layout.changes as RoomMove[]).filter(({ group }) =>
+    end.held.includes(problem.groupNode[group]),
+  );
+  for (const place of end.places) layout.apply(place);
+  for (const move of leaving.reverse()) layout.cancel(move);
+  return { schedule: layout.state.schedule(), work: layout.work };
+}
+
+/** The schedule if it keeps the reserve. Otherwise a part of it that does, which may be empty. */
+export function withinReserve(problem: Problem, schedule: Schedule): { schedule: Schedule; work: number } {
+  let { keepsReserve, work } = endStateOf(problem, schedule);
+  if (keepsReserve) return { schedule, work };
   const { rows, points } = savingCurve(problem, schedule, evaluate(problem, schedule).slots);
   let best = EMPTY_SCHEDULE;
   for (let [low, high] = [1, points.length - 1]; low <= high; ) {
     const middle = (low + high) >> 1;
     const part = toSchedule(rows.slice(0, points[middle].length));
-    work += verdictOf(problem, part).work + rows.length;
-    if (better(problem, scoreOf(problem, part), scoreOf(problem, best))) best = part;
+    work += endStateOf(problem, part).work + rows.length;
+    if (isPreferred(problem, part, best)) best = part;
     if (spareNodes(problem, part)) low = middle + 1;
     else high = middle - 1;
   }
@@ -83,12 +119,4 @@ export function boundsWithFinalRules(
   if (!hasFinalRules(problem) || bounds.length === 1 || (proved && spareNodes(problem, best)?.length === 0))
     return bounds;
   return [bounds[0], ...trivialBounds(problem).slice(1)];
-}
-
-/** The problem in which the spare nodes are paid for throughout, like those that the options keep. */
-export function withSpareKept(problem: Problem, spare: readonly number[]): Problem {
-  if (spare.length === 0) return problem;
-  const [kept, price] = [problem.kept.slice(), problem.price.slice()];
-  for (const node of spare) [kept[node], price[node]] = [1, 0];
-  return { ...problem, kept, price };
 }

@@ -1,8 +1,9 @@
 /** Runs a strategy step by step, until it is done or reaches the work limit. */
 import type { Problem } from '../model/problem.ts';
 import type { Engine } from './highs.ts';
-import { better, evaluate, isProved, levelsOf, trivialBounds } from './levels.ts';
-import { boundsWithFinalRules, scoreOf, withinFinalRules } from './objective.ts';
+import { evaluate, isProved, levelsOf, trivialBounds } from './levels.ts';
+import { boundsWithFinalRules, isPreferred, scoreOf, withinFinalRules, withinReserve } from './objective.ts';
+import { keepsRoom } from './room/keep-room.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import type { Outcome, StepResult, Strategy } from './strategy.ts';
 
@@ -56,22 +57,23 @@ export async function nextStep(
   units = STEP,
 ): Promise<Run> {
   if (Math.min(problem.movableReplicas, problem.maxMoves, problem.maxSlots) === 0)
-    return { ...underReserve(problem, nothingMayMove(problem)), work: 0 };
+    return { ...byEndState(problem, nothingMayMove(problem)), work: 0 };
   const spent = before?.work ?? 0;
   const state = before?.state ?? strategy.start(problem);
   const found = await strategy.step(problem, state, Math.min(units, workLimit - spent), engine, workLimit);
-  const step = strategy.keepsReserve || strategy.breaksRules ? found : underReserve(problem, found, before);
+  const step = strategy.keepsReserve || strategy.breaksRules ? found : byEndState(problem, found, before);
   const engineFailed = before?.engineFailed ?? step.engineFailed;
   return { ...step, work: spent + step.work, ...(engineFailed !== undefined && { engineFailed }) };
 }
 
-/** Cuts the plan of a strategy that ignores the reserve down to a part that keeps it. */
-function underReserve(problem: Problem, step: StepResult, before?: Run): StepResult {
-  if (!problem.reserve) return step;
-  const { schedule: part } = withinFinalRules(problem, step.best);
-  const isWorse =
-    part !== step.best && before && better(problem, scoreOf(problem, before.best), scoreOf(problem, part));
-  const best = isWorse ? before.best : part;
+/** Judges the plan of a strategy that ignores the reserve and pending pods by its end state, and cuts it down. */
+function byEndState(problem: Problem, step: StepResult, before?: Run): StepResult {
+  const holdsNodes = keepsRoom(problem) && !problem.target && !step.missing;
+  if (!problem.reserve && !holdsNodes) return step;
+  const { schedule: part } = (holdsNodes ? withinFinalRules : withinReserve)(problem, step.best);
+  const rival = before?.best ?? (holdsNodes ? EMPTY_SCHEDULE : undefined);
+  const best =
+    rival && (holdsNodes || part !== step.best) && isPreferred(problem, rival, part) ? rival : part;
   const bounds = boundsWithFinalRules(problem, step);
   const proved = isProved(levelsOf(problem, scoreOf(problem, best)), bounds);
   return { ...step, best, bounds, proved };

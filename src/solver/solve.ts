@@ -3,6 +3,7 @@
  * independent checker.
  */
 
+import { totalOf } from '../model/bill/statement.ts';
 import { canonicalSnapshot, questionDigest, questionDigestOf, sha256 } from '../model/canonical.ts';
 import { type CheckResult, prepareCheck } from '../model/check/index.ts';
 import type { Recomputed } from '../model/check/recompute.ts';
@@ -19,14 +20,15 @@ import { deviceWarnings } from '../model/warnings/devices.ts';
 import { stressWarnings } from '../model/warnings/stress.ts';
 import { warningsOf } from '../model/warnings/warnings.ts';
 import { catalogProblem } from './auto/selection/catalog.ts';
+import { billOfEnd, endStateOf, endStateWith, scoreOfEnd } from './end-state.ts';
 import type { Engine } from './highs.ts';
 import { isProved, levelsOf, trivialBounds } from './levels.ts';
 import { worthwhile } from './minimum-saving.ts';
-import { scoreOf, spareNodes, withSpareKept } from './objective.ts';
+import { scoreOf } from './objective.ts';
 import { oneAtATime } from './one-at-a-time.ts';
-import { billAfter, chargesAfter } from './plan/bill.ts';
+import { chargesAfter } from './plan/bill.ts';
 import { levelClaims } from './plan/level-claims.ts';
-import { noSearch, roomProblem, withinDevices, withPlaces } from './room/complete.ts';
+import { completed, noSearch, roomProblem, withPlaces } from './room/complete.ts';
 import { type Ended, type Run, runStrategy } from './run-strategy.ts';
 import { EMPTY_SCHEDULE } from './schedule.ts';
 import { strategyFor } from './strategies.ts';
@@ -140,9 +142,9 @@ function progressOf(problem: Problem, { best, bounds, work }: Run): SolveProgres
   const score = scoreOf(problem, best);
   const [first, second] = levelClaims(problem, score, bounds);
   const { value, gap } = first.name === 'unmet' && first.value === first.bound ? second : first;
-  const billed = withSpareKept(problem, spareNodes(problem, best) ?? []);
+  const { billed, after } = billOfEnd(problem, endStateOf(problem, best));
   const { nodes } = chargesAfter({ ...billed, commitments: undefined, tariff: undefined }, best);
-  return { work, cost: formatMoney(nodes), bill: formatMoney(billAfter(billed, best)), value, gap };
+  return { work, cost: formatMoney(nodes), bill: formatMoney(totalOf(after)), value, gap };
 }
 
 /** A request in the form that strategies read, with the digests for its plan. */
@@ -191,14 +193,14 @@ export function draft({ canonical, resolved, identity, problem }: Prepared, run:
   const { outcome, warnings: savingWarnings } = worthwhile(
     problem,
     resolved,
-    withinDevices(problem, resolved, run),
+    completed(problem, resolved, run),
   );
   const warnings = [
     ...warningsOf(canonical, resolved.ignorePriorityBelow, resolved.communicationPrice !== undefined),
     ...stressWarnings(canonical, resolved),
     ...engineWarning(run),
     ...savingWarnings,
-    ...(resolved.makeRoom ? [] : noPlanWarning(problem, run)),
+    ...(resolved.makeRoom || resolved.keepRoom ? [] : noPlanWarning(problem, run)),
     ...deviceWarnings(canonical),
   ];
   const plan = toPlan(
@@ -267,7 +269,8 @@ function emptyPlan(snapshot: Snapshot, resolved: ResolvedOptions, plan: Plan, re
   const problem = problemOf(canonical, resolved);
   const { strategy, work, snapshotDigest, questionDigest, solverVersion } = plan;
   const bounds = trivialBounds(problem);
-  const proved = isProved(levelsOf(problem, scoreOf(problem, EMPTY_SCHEDULE)), bounds);
+  const score = scoreOfEnd(problem, endStateWith(problem, EMPTY_SCHEDULE, []));
+  const proved = isProved(levelsOf(problem, score), bounds);
   const stoppedBy = proved ? 'proof' : 'strategy-end';
   const outcome: Outcome = {
     strategy,

@@ -12,8 +12,8 @@ import type { Problem, Schedule } from '../model/problem.ts';
 import { movableCountsOf } from '../model/replicas/placement.ts';
 import { savedPercent } from '../model/score.ts';
 import { DEFAULT_CURRENCY, type Snapshot } from '../model/snapshot.ts';
+import { billOfEnd, endStateWith, scoreOfEnd } from './end-state.ts';
 import { evaluate, isProved, levelsOf, type Score, trivialBounds } from './levels.ts';
-import { spareNodes, withSpareKept } from './objective.ts';
 import { type Allocatable, allocatableOf } from './plan/allocatable.ts';
 import { planBill } from './plan/bill.ts';
 import { callsKept, communicationOf } from './plan/calls.ts';
@@ -22,7 +22,7 @@ import { levelClaims } from './plan/level-claims.ts';
 import { moneyText, moneyUnits } from './plan/money.ts';
 import { finalPlacement, openedNodes, returnableNodes } from './plan/placement.ts';
 import { planReserve } from './plan/reserve.ts';
-import { heldNodes, planRoom, roomLevels } from './plan/room.ts';
+import { planRoom, roomLevels } from './plan/room.ts';
 import { savingCurvePoints } from './plan/saving-curve.ts';
 import { replay } from './plan/slots.ts';
 import { undrained, unreached, unrepaired } from './plan/unmet.ts';
@@ -47,12 +47,11 @@ export function toPlan(
 ): Plan {
   const { schedule, placed } = outcome;
   const snapshot = inForce(given, { ...options, openable: problem.openable ?? options.openable });
-  const spare = spareNodes(problem, schedule) ?? [];
-  const held = heldNodes(placed, spare);
-  const bought = held.filter((node) => problem.room?.unbilled[node]);
-  const staying = [...spare, ...held.filter((node) => !bought.includes(node))];
-  const billed = withSpareKept(problem, staying);
-  const score = evaluate(problem, schedule, spare);
+  const end = placed?.end ?? endStateWith(problem, schedule, []);
+  const { spare } = end;
+  const { billed, staying, bought, ...charges } = billOfEnd(problem, end);
+  // A baseline's plan may break the reserve, and is priced all the same.
+  const score = scoreOfEnd(problem, { ...end, keepsReserve: true });
   const allocatable = allocatableOf(problem, snapshot);
   const { slots, before, ...moved } = replay(
     { ...billed, commitments: undefined },
@@ -97,12 +96,7 @@ export function toPlan(
       savedPercent: savedPercent(moneyUnits(problem, before), moneyUnits(problem, after)),
       peak: moneyText(problem, peak),
     },
-    bill: planBill(
-      billed,
-      schedule,
-      returnable.map(({ node }) => node),
-      bought,
-    ),
+    bill: planBill(billed, snapshot, charges, returnable),
     objective: {
       moves: score.moves,
       slots: score.slots,
@@ -123,7 +117,7 @@ export function toPlan(
     placement,
     returnable,
     ...(hasReserve(problem) && { reserve: planReserve(problem, schedule, spare) }),
-    ...(placed && { room: planRoom(placed, held) }),
+    ...(placed && { room: planRoom(placed) }),
     ...(options.openable && { opened: openedNodes(problem, options.openable, schedule, bought) }),
     inherited: inheritedBreaches(problem, allocatable),
     ...(unmet && { unmet }),

@@ -28,6 +28,7 @@ export function listOverviews(store: TenantStore) {
       bill: deploymentSnapshots.bill,
       planSummary: newest('summary'),
       planState: newest('state'),
+      planSnapshot: newest('snapshot'),
       // A plan for a later snapshot supersedes the earlier ones.
       waiting: sql<number>`(SELECT count(*) FROM (${proposed}) AS proposed
         WHERE proposed.snapshot = ${newest('snapshot')} AND ${jsonNumber(sql`proposed.summary`, '.objective.moves')} > 0)`,

@@ -1,8 +1,10 @@
 import type { Commitment } from '../../src/model/bill/format.ts';
+import { canonicalSnapshot } from '../../src/model/canonical.ts';
 import { checkPlan } from '../../src/model/check/index.ts';
 import { resolveOptions } from '../../src/model/options.ts';
 import type { Node, Snapshot } from '../../src/model/snapshot.ts';
 import { toProblem } from '../../src/model/to-problem.ts';
+import { billOfEnd, endStateOf } from '../../src/solver/end-state.ts';
 import { planBill } from '../../src/solver/plan/bill.ts';
 import { EMPTY_SCHEDULE } from '../../src/solver/schedule.ts';
 import { TYPE } from '../generate/bill.ts';
@@ -24,11 +26,9 @@ export function cluster(nodes: Omit<Node, 'name'>[], commitments?: Commitment[])
 export function billNow(snapshot: Snapshot) {
   const options = resolveOptions(snapshot, {});
   const { recomputed } = checkPlan(snapshot, options, { slots: [] });
-  const solved = planBill(
-    toProblem(snapshot, options),
-    EMPTY_SCHEDULE,
-    recomputed.returnable.map(({ node }) => node),
-  );
+  const problem = toProblem(snapshot, options);
+  const charges = billOfEnd(problem, endStateOf(problem, EMPTY_SCHEDULE));
+  const solved = planBill(problem, canonicalSnapshot(snapshot), charges, recomputed.returnable);
   if (JSON.stringify(solved) !== JSON.stringify(recomputed.bill))
     throw new Error(
       `the solver has ${JSON.stringify(solved)}, the checker ${JSON.stringify(recomputed.bill)}`,

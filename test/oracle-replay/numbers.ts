@@ -66,6 +66,8 @@ export function numbersOf(deployed: Deployed): Numbers {
   const end = slots.at(-1)?.after ?? start;
   const before = priceOf(snapshot.nodes, standing(start), kept);
   const after = priceOf(snapshot.nodes, standing(end), kept);
+  const billed = snapshot.nodes.filter((node) => node.billedWhenEmpty !== false).map(({ name }) => name);
+  const today = priceOf(snapshot.nodes, standing(start), [...kept, ...billed]);
   const peaks = slots.map(({ copies }) => priceOf(snapshot.nodes, copies, kept));
   let peak = before;
   for (const price of peaks) if (price > peak) peak = price;
@@ -114,6 +116,7 @@ export function numbersOf(deployed: Deployed): Numbers {
       saved: text(before - after),
       savedPercent: percent(before, before - after),
       nodes: { before: text(before), after: text(after) },
+      whole: { before: text(today), saved: text(today - after) },
     },
     slots: slots.map((slot, i) => ({
       emptied: names.filter(

@@ -77,12 +77,12 @@ describe('the headline', () => {
     (await reportOf(objects, { ...NO_RESERVE, workLimit: 20_000, ...options }, { nodePrices })).headline;
   const web = [node('n1'), deployment('web', ['n1'])];
 
-  test('says that a higher bill is for pending pods', async () => {
+  test('says that pending pods prevent a saving, rather than raise the bill', async () => {
     const openable = [{ name: 'small', count: 1, pricePerHour: 1, allocatable: { cpu: 2, pods: 9 } }];
     expect(
       await headlineOf(list(...web, waiting('llm', asking({ cpu: '4' }))), { openable }, { n1: 5 }),
     ).toBe(
-      'Pay 730 USD a month more to make room for 1 pending pod: 1 → 2 nodes (1 new), 1 move, no downtime',
+      'Nothing to save as it is: no plan was found that saves and keeps room for pending pods, but one with --ignore-pending may save up to 78 %',
     );
   });
 

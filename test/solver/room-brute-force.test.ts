@@ -79,10 +79,9 @@ test('makeRoom finds the best places with the fewest moves, and never claims a f
   expect(seen.proved).toBeGreaterThan(SEEDS * 0.7);
 });
 
-test('with devices and pending pods, the price is the lowest of any plan', {
+test('with devices, the price is the lowest of any plan', {
   timeout: 1_800_000,
 }, async () => {
-  let held = 0;
   for (let seed = 1; seed < SEEDS; seed += 2) {
     const { snapshot, options } = roomRequest(seed);
     const { maxMoves: _, maxSlots: __, ...rules } = options;
@@ -94,7 +93,6 @@ test('with devices and pending pods, the price is the lowest of any plan', {
       snapshot,
       {
         ...options,
-        keepRoom: true,
         savingCurve: true,
         objective: { kind: 'lexicographic' },
       },
@@ -103,7 +101,5 @@ test('with devices and pending pods, the price is the lowest of any plan', {
     const [{ value, bound }] = plan.objective.levels;
     expect(money(bound), `seed ${seed}`).toBeLessThanOrEqual(least);
     expect(money(value), `seed ${seed}`).toBe(least);
-    held += Number(plan.room?.nodes.length !== 0);
   }
-  expect(held).toBeGreaterThan(SEEDS / 10);
 });

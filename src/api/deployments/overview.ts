@@ -1,6 +1,7 @@
 /** The figures of all deployments at a glance. */
 import { z } from '@hono/zod-openapi';
 import type { Best } from '../../jobs/progress.ts';
+import { wholeBillOf } from '../../model/bill/statement.ts';
 import { formatMoney } from '../../model/decimal.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { Amount } from '../../model/values/amounts.ts';
@@ -15,7 +16,7 @@ const FIGURES = {
   monthlyBill: Amount.describe('For all nodes of the latest snapshot that have a price.'),
   unpricedNodes: z.int().describe('Nodes that the bill leaves out.'),
   possibleMonthlySaving: Amount.optional().describe(
-    'What the newest plan saves. Absent without one, and once it has been applied or has failed.',
+    "The saving in the newest plan's report. Absent if that plan is for an earlier snapshot, has been applied or has failed, makes room, or raises the bill.",
   ),
   realizedMonthlySaving: Amount.optional().describe('The fall of the bill since the first claimed plan.'),
   waitingApprovals: z.int().describe('Proposed plans with moves, unless a later snapshot has been planned.'),
@@ -61,19 +62,29 @@ async function addBill(
 }
 
 function overviewOf(row: OverviewRow, { currency, perHour, unpriced }: Bill, now: number): Overview {
-  const isOver = row.planState === 'applied' || row.planState === 'failed';
-  const { cost, bill }: Partial<Best> = isOver ? {} : JSON.parse(row.planSummary ?? '{}');
+  const possible = possibleSaving(row, currency);
   const history: BillHistory | null = JSON.parse(row.bills ?? 'null');
   const realized = history && realizedSaving(history, now).perHour;
   return {
     currency,
     monthlyBill: monthlyAmount(perHour),
     unpricedNodes: unpriced,
-    ...(cost?.currency === currency && { possibleMonthlySaving: monthlyAmount((bill ?? cost).saved) }),
+    ...(possible && { possibleMonthlySaving: monthlyAmount(possible) }),
     ...(realized && { realizedMonthlySaving: monthlyAmount(realized) }),
     waitingApprovals: row.waiting,
     ageSeconds: Math.max(0, Math.floor((now - row.confirmedAt) / 1000)),
   };
+}
+
+/** The hourly saving of the newest plan, if that is a plan for saving which can still be applied. */
+function possibleSaving(row: OverviewRow, currency: string): string | undefined {
+  const isOver = row.planState === 'applied' || row.planState === 'failed';
+  if (isOver || row.planSummary === null || row.planSnapshot !== row.snapshot) return undefined;
+  const best: Best = JSON.parse(row.planSummary);
+  // Only the objective of `makeRoom` ends with the moves.
+  const makesRoom = best.objective.levels.at(-1)?.name === 'moves';
+  const { saved } = wholeBillOf(best);
+  return best.cost.currency !== currency || makesRoom || saved.startsWith('-') ? undefined : saved;
 }
 
 export function totalsOf(all: Iterable<Overview>): z.infer<typeof DeploymentTotal>[] {

@@ -87,6 +87,16 @@ export const Bill = z
     returnable: Amount.optional().describe(
       'With commitments: what the nodes of `returnable` add to `before`, which excludes them.',
     ),
+    whole: z
+      .strictObject({
+        before: Amount.describe('All that is paid today, with every empty node that is billed.'),
+        saved: Amount.describe('That amount less `after`.'),
+      })
+      .meta({
+        id: 'WholeBill',
+        description: 'The figures of reports and totals. Plans of earlier releases lack them.',
+      })
+      .optional(),
   })
   .meta({
     id: 'Bill',

@@ -15,8 +15,12 @@ export function totalOf({ nodes, commitments = 0n, traffic = 0n }: Charges): big
   return nodes + commitments + traffic;
 }
 
-/** The public form of two bills. @param returnable what empty billed nodes add to the first */
-export function formatBill(before: Charges, after: Charges, returnable: bigint): Bill {
+/** The public form of two bills. @param empty what billed nodes that are empty today add to the first: the returnable ones, and all */
+export function formatBill(
+  before: Charges,
+  after: Charges,
+  empty: { returnable: bigint; all: bigint },
+): Bill {
   const [was, is] = [totalOf(before), totalOf(after)];
   const part = (name: keyof Charges): BeforeAndAfter => ({
     before: formatMoney(before[name] ?? 0n),
@@ -31,7 +35,11 @@ export function formatBill(before: Charges, after: Charges, returnable: bigint):
     nodes: part('nodes'),
     ...(isCommitted && { commitments: part('commitments') }),
     ...(before.traffic !== undefined && { traffic: part('traffic') }),
-    ...(isCommitted && { unusedCommitment: part('unusedCommitment'), returnable: formatMoney(returnable) }),
+    ...(isCommitted && {
+      unusedCommitment: part('unusedCommitment'),
+      returnable: formatMoney(empty.returnable),
+    }),
+    whole: { before: formatMoney(was + empty.all), saved: formatMoney(was + empty.all - is) },
   };
 }
 
@@ -41,6 +49,12 @@ type Totals = Pick<Bill, 'before' | 'after' | 'saved' | 'savedPercent'>;
 export function billOf({ bill, cost }: { bill?: Bill | undefined; cost: Totals }): Bill {
   const { before, after, saved, savedPercent: percent } = cost;
   return bill ?? { before, after, saved, savedPercent: percent, nodes: { before, after } };
+}
+
+/** Today's whole bill and the whole saving. A plan of an earlier release states them only without the empty nodes. */
+export function wholeBillOf(plan: Parameters<typeof billOf>[0]): Omit<Totals, 'savedPercent'> {
+  const { before, after, saved, whole } = billOf(plan);
+  return { before, after, saved, ...whole };
 }
 
 /** Whether a bill has more than node prices. */

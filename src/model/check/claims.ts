@@ -8,7 +8,6 @@ import { missingFrom } from './missing.ts';
 /** Fields that are compared directly. */
 const PLAIN = [
   'cost',
-  'bill',
   'downtime',
   'calls',
   'communication',
@@ -30,6 +29,9 @@ export function claims({ plan, options, recomputed, snapshotDigest }: CheckConte
     ...PLAIN.flatMap((field) =>
       plan[field] === undefined ? [] : differences(plan[field], recomputed()[field] ?? [], [field]),
     ),
+    ...(plan.bill === undefined
+      ? []
+      : differences({ whole: recomputed().bill.whole, ...plan.bill }, recomputed().bill, ['bill'])),
     ...(plan.reserve === undefined
       ? []
       : differences(plan.reserve.nodes, recomputed().reserve?.nodes ?? [], ['reserve', 'nodes'])),

@@ -12,6 +12,7 @@ import { contiguous } from './contiguous.ts';
 import { deviceCapacity } from './device-capacity.ts';
 import { disruptionBudget } from './disruption-budget.ts';
 import { drain } from './drain.ts';
+import { emptyNodes, hasEarlierLevels } from './end-state.ts';
 import { excluded } from './excluded.ts';
 import { gpuHeadroom } from './gpu-headroom.ts';
 import { headroom } from './headroom.ts';
@@ -41,9 +42,8 @@ import { recompute } from './recompute.ts';
 import { replay } from './replay.ts';
 import { replicasPerSlot } from './replicas-per-slot.ts';
 import { reserve } from './reserve.ts';
-import { spareNodes } from './reserve-scenarios.ts';
 import { resourceQuota } from './resource-quota.ts';
-import { heldNodes, room, roomLevels } from './room.ts';
+import { room, roomLevels } from './room.ts';
 import { roomDemand } from './room-demand.ts';
 import { savingCurve } from './saving-curve.ts';
 import { slotUsed } from './slot-used.ts';
@@ -164,15 +164,8 @@ function checkOn(
     let numbers: Recomputed | undefined;
     const recomputed = () => {
       if (numbers) return numbers;
-      const held = plan.room && heldNodes(indexed, options, plan, replayed);
-      const plain = recompute(
-        indexed,
-        options,
-        replayed,
-        inherited,
-        spareNodes(indexed, options, plan),
-        held,
-      );
+      const empty = emptyNodes(indexed, options, plan, replayed);
+      const plain = recompute(indexed, options, replayed, inherited, empty, !hasEarlierLevels(plan));
       if (options.makeRoom) plain.objective.levels = roomLevels(context);
       // Lazy, because no rule needs it.
       numbers = isPending

@@ -2,9 +2,8 @@ import { totalOf } from '../bill/statement.ts';
 import { formatMoney, money } from '../decimal.ts';
 import { counted } from '../values/counted.ts';
 import type { Violation } from '../violation.ts';
-import { chargesAfter } from './bill.ts';
 import type { CheckContext } from './context.ts';
-import { spareNodes } from './reserve-scenarios.ts';
+import { emptyNodes, endState } from './end-state.ts';
 
 /**
  * Rule minimum-saving: a plan with moves saves at least the given total, and the given amount per move. Excess in
@@ -19,9 +18,8 @@ export function minimumSaving({
   const { plan = '0', perMove = '0' } = options.minimumSaving ?? {};
   const moves = replay.reduce((sum, { stated }) => sum + stated.length, 0);
   if (options.minimumSaving === undefined || moves === 0) return [];
-  const spare = spareNodes(indexed, options, claim);
-  const [before, after] = [[], replay].map((slots) => totalOf(chargesAfter(indexed, options, slots, spare)));
-  const saved = before - after;
+  const { before, after } = endState(indexed, options, replay, emptyNodes(indexed, options, claim, replay));
+  const saved = totalOf(before) - totalOf(after);
   const least = { plan: money(plan), perMove: money(perMove) * BigInt(moves) };
   return (['plan', 'perMove'] as const).flatMap((subject): Violation[] => {
     const missing = least[subject] - saved;

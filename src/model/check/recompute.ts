@@ -7,6 +7,7 @@ import type { Violation } from '../violation.ts';
 import { chargesAfter } from './bill.ts';
 import { communication, communicationCosts } from './communication.ts';
 import type { Recomputed } from './context.ts';
+import { type EmptyNodes, endState, nodeChargesToday } from './end-state.ts';
 import type { IndexedSnapshot, NodeFacts } from './indexed-snapshot.ts';
 import { downtimeIn } from './max-downtime.ts';
 import { openedNodes } from './opened.ts';
@@ -15,24 +16,23 @@ import { watchPeaks } from './peak-use.ts';
 import { preferenceCosts } from './preferences.ts';
 import { walkPrice } from './price.ts';
 import type { Replay } from './replay.ts';
-import { unbilledNodes } from './room.ts';
 import { unmetDemands } from './unmet.ts';
 import { walkUse } from './use.ts';
 
 export type { Recomputed };
 
-/** @param held nodes that only pending pods use. They are billed after the plan, but the objective counts them as freed. */
+/** @param countsHeld whether the levels include the held nodes, as they did not in earlier releases */
 export function recompute(
   indexed: IndexedSnapshot,
   options: ResolvedOptions,
   replay: Replay,
   inherited: Violation[],
-  reserved: ReadonlySet<string> = new Set(),
-  held?: ReadonlySet<string>,
+  empty: EmptyNodes = { spare: new Set() },
+  countsHeld = true,
 ): Recomputed {
   const { objective, keep } = options;
-  const bought = held?.intersection(unbilledNodes(indexed, options)) ?? new Set<string>();
-  const spare = reserved.union(held?.difference(bought) ?? new Set<string>());
+  const { spare: reserved, held } = empty;
+  const { staying: spare, bought, before: was, after: is } = endState(indexed, options, replay, empty);
   const price = walkPrice(indexed, options, replay, spare);
   const { before } = price;
   const after = indexed.nodes.reduce(
@@ -50,9 +50,7 @@ export function recompute(
   const returnable = indexed.nodes.filter(
     (node, n) => node.hosted === 0 && node.billedWhenEmpty && !kept.has(node.name) && !filled.has(n),
   );
-  const was = chargesAfter(indexed, options, [], spare);
-  const is = chargesAfter(indexed, options, replay, spare.union(bought));
-  const scored = held?.size ? chargesAfter(indexed, options, replay, reserved) : is;
+  const scored = countsHeld ? is : chargesAfter(indexed, options, replay, reserved);
   const withEmpty = (): bigint =>
     chargesAfter(indexed, options, [], spare.union(new Set(returnable.map(({ name }) => name)))).nodes;
   const terms = {
@@ -74,7 +72,10 @@ export function recompute(
       savedPercent: savedPercent(before, after),
       peak: formatMoney(peak),
     },
-    bill: formatBill(was, is, was.commitments === undefined ? 0n : withEmpty() - was.nodes),
+    bill: formatBill(was, is, {
+      returnable: was.commitments === undefined ? 0n : withEmpty() - was.nodes,
+      all: nodeChargesToday(indexed, options) - was.nodes,
+    }),
     slots: price.slots.map((slot, index) => ({
       emptied: slot.emptied,
       cost: formatMoney(slot.after),

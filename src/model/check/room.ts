@@ -1,41 +1,21 @@
 import { formatMoney, money } from '../decimal.ts';
-import type { ResolvedOptions } from '../options.ts';
 import type { RoomPlace } from '../plan/room.ts';
-import type { Level, PlanClaim } from '../plan.ts';
+import type { Level } from '../plan.ts';
 import { isShared } from '../scheduling/volumes.ts';
 import { counted } from '../values/counted.ts';
 import type { Violation } from '../violation.ts';
 import type { CheckContext } from './context.ts';
 import { walkDevices } from './device-capacity.ts';
+import { hasEarlierLevels, nodeChargesToday, unbilledNodes } from './end-state.ts';
 import type { RoomDemand } from './facts.ts';
 import { type IndexedSnapshot, indexSnapshot } from './indexed-snapshot.ts';
-import { type Replay, replay } from './replay.ts';
+import { replay } from './replay.ts';
 import { spareNodes } from './reserve-scenarios.ts';
 import { type Binding, SimulatedScheduler } from './simulated-scheduler.ts';
 import { hostedInTheEnd } from './unmet.ts';
 import { NOWHERE, withPending } from './would-fit.ts';
 
-/** The nodes that only the plan's places use. */
-export function heldNodes(
-  indexed: IndexedSnapshot,
-  options: ResolvedOptions,
-  plan: Pick<PlanClaim, 'slots' | 'reserve' | 'room'>,
-  replayed: Replay,
-): Set<string> {
-  if (!plan.room || !(options.makeRoom || options.keepRoom)) return new Set();
-  const hosted = hostedInTheEnd(indexed, replayed);
-  const empty = plan.room.places.filter(({ node }) => hosted[indexed.findNode(node) ?? -1] === 0);
-  const staying = spareNodes(indexed, options, plan).union(new Set(options.keep?.nodes));
-  return new Set(empty.map(({ node }) => node)).difference(staying);
-}
-
-/** The nodes that cost nothing until a plan uses them. */
-export function unbilledNodes({ nodes }: IndexedSnapshot, { keep }: ResolvedOptions): Set<string> {
-  const unbilled = nodes.filter(({ hosted, billedWhenEmpty }) => hosted === 0 && !billedWhenEmpty);
-  return new Set(unbilled.map(({ name }) => name)).difference(new Set(keep?.nodes));
-}
-
-/** The objective of `makeRoom`: pods without a place, the price of new nodes if there can be any, and moves. */
+/** The objective of `makeRoom`: pods without a place, what new nodes add to the bill if there can be any, and moves. */
 export function roomLevels({
   deployment: indexed,
   options,
@@ -48,9 +28,13 @@ export function roomLevels({
   const moves = replayed.reduce((sum, { stated }) => sum + stated.length, 0);
   const unbilled = unbilledNodes(indexed, options);
   const [hosted, used] = [hostedInTheEnd(indexed, replayed), new Set(places.map(({ node }) => node))];
-  const price = indexed.nodes
-    .filter(({ name }, node) => unbilled.has(name) && (hosted[node] > 0 || used.has(name)))
-    .reduce((sum, node) => sum + (node.price ?? 0n), 0n);
+  const added = indexed.nodes.filter(
+    ({ name }, n) => unbilled.has(name) && (hosted[n] > 0 || used.has(name)),
+  );
+  const price = hasEarlierLevels(plan)
+    ? added.reduce((sum, node) => sum + (node.price ?? 0n), 0n)
+    : nodeChargesToday(indexed, options, new Set(added.map(({ name }) => name))) -
+      nodeChargesToday(indexed, options);
   const { objective } = options;
   const cost: Pick<Level, 'name' | 'value'> =
     objective.kind === 'weighted'

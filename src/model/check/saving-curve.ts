@@ -6,10 +6,10 @@ import { counted } from '../values/counted.ts';
 import type { Violation } from '../violation.ts';
 import { chargesAfter } from './bill.ts';
 import type { CheckContext } from './context.ts';
+import { unbilledNodes } from './end-state.ts';
 import { walkPrice } from './price.ts';
 import { replay } from './replay.ts';
 import { spareNodes } from './reserve-scenarios.ts';
-import { unbilledNodes } from './room.ts';
 
 /**
  * Rule saving-curve: each point of the curve is a valid plan. It consists of the moves of this and all earlier

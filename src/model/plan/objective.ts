@@ -50,7 +50,7 @@ export const Score = z
     levels: z
       .array(Level)
       .describe(
-        'One level for `weighted`. For `lexicographic`: price (the bill), preferences and communication if priced, moves, slots. `drain` and `repair` add `unmet` first; later bounds then hold for plans that leave no more unmet. `makeRoom` has `unmet` (pods without a place), the cost of any new nodes and moves, and `moves`. Otherwise a node in `room.nodes` counts as freed.',
+        'One level for `weighted`. For `lexicographic`: price (the bill), preferences and communication if priced, moves, slots. `drain` and `repair` add `unmet` first; later bounds then hold for plans that leave no more unmet. `makeRoom` has `unmet` (pods without a place), the cost of any new nodes and moves, and `moves`. With `keepRoom`, the price includes `room.nodes`, and the bounds hold for plans that start the same pods.',
       ),
   })
   .meta({ id: 'Score' });

@@ -1,13 +1,15 @@
 import type { PodFilter, Tally } from './reserve-form.ts';
 
 /**
- * The rules that strategies may ignore, because `src/solver/room` completes their plans: places for pending pods,
+ * The rules that strategies may ignore, because their plans are judged by their end states: places for pending pods,
  * devices and GPU headroom. Its resources include those that only pending pods request, so they have indices and units of their own.
  * A *template* is a workload of the problem or, after those, one of `pending`.
  */
 export interface Room {
   /** Whether places for the pending pods are the objective. */
   readonly isGoal: boolean;
+  /** Whether a plan for saving may make moves that only start pending pods. Not if it must reach a minimum saving. */
+  readonly spendsMoves: boolean;
   readonly pending: readonly PendingPods[];
   readonly resources: number;
   readonly resourceNames: readonly string[];

@@ -43,7 +43,7 @@ export function roomOf(
   const unbilled = Uint8Array.from(nodes, ({ name, billedWhenEmpty }, n) =>
     Number(billedWhenEmpty === false && !occupied.has(n) && !kept.has(name)),
   );
-  const allowedFor = allowedNodes(nodes, takingPods(nodes, unbilled, options));
+  const allowedFor = allowedNodes(nodes, takingPods(nodes, options));
   const [gangs, sharesVolume] = [Map.groupBy(demands, ({ gang }) => gang), volumeSharing(snapshot)];
   const pending = demands.map((one, i): PendingPods => {
     const peers = one.gang === undefined ? [one] : (gangs.get(one.gang) ?? []);
@@ -62,6 +62,7 @@ export function roomOf(
   const { gpuHeadroom } = options;
   const room: Room = {
     isGoal: options.makeRoom === true,
+    spendsMoves: options.minimumSaving === undefined,
     pending,
     resources,
     resourceNames,
@@ -95,19 +96,14 @@ export function roomOf(
   return { room };
 }
 
-/** Only `makeRoom` pays for a new node, and none may have an unknown price. */
-function takingPods(
-  nodes: readonly Node[],
-  unbilled: Uint8Array,
-  { drain, makeRoom }: ResolvedOptions,
-): boolean[] {
+/** A node that is billed only in use takes no pod if its price is unknown. */
+function takingPods(nodes: readonly Node[], { drain }: ResolvedOptions): boolean[] {
   const drained = new Set(drain?.nodes);
   return nodes.map(
-    ({ name, unschedulable, ready, billedWhenEmpty, pricePerHour }, n) =>
+    ({ name, unschedulable, ready, billedWhenEmpty, pricePerHour }) =>
       !unschedulable &&
       ready !== false &&
       !drained.has(name) &&
-      (makeRoom || !unbilled[n]) &&
       (billedWhenEmpty !== false || pricePerHour !== undefined),
   );
 }

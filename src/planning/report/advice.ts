@@ -91,8 +91,8 @@ function whyNothing({ plan, warnings, cluster, nodes }: Figures, reasons: readon
     return warnings.some(({ code }) => code === 'partial-dump')
       ? 'the dump lacks pods, so no node is offered for removal'
       : 'every node is protected from removal';
-  const gap = plan.objective.levels.find((level) => Number(level.gap) > LARGE_GAP)?.gap;
-  if (gap) return `the search found no plan, but one may save up to ${percent(gap)}`;
+  const open = unsettled(plan);
+  if (open) return open;
   const [[kind, { length }]] = [...Map.groupBy(free, (reason) => reason.kind)].sort(
     (a, b) => b[1].length - a[1].length,
   );
@@ -113,6 +113,15 @@ function whyNothing({ plan, warnings, cluster, nodes }: Figures, reasons: readon
   if (plan.options.reserve)
     return `the reserve for rollouts and node loss, or a placement rule, keeps ${some}`;
   return `the placement rules and the cost of moves keep ${some}`;
+}
+
+/** What a large gap leaves open. */
+function unsettled({ objective, binding }: Figures['plan']): string | undefined {
+  const gap = objective.levels.find((level) => Number(level.gap) > LARGE_GAP)?.gap;
+  if (!gap) return undefined;
+  return binding.includes('keepRoom')
+    ? `no plan was found that saves and keeps room for pending pods, but one with --ignore-pending may save up to ${percent(gap)}`
+    : `the search found no plan, but one may save up to ${percent(gap)}`;
 }
 
 function requestedShares({ cluster, nodes }: Pick<Report, 'cluster' | 'nodes'>): string {

@@ -48,11 +48,8 @@ export function sumOfPrices(nodes: readonly { pricePerHour?: string | number | u
 }
 
 /** What a plan buys by raising the bill, such as `to drain n1`. Undefined if it has no goal but the bill. */
-export function purposeOf({ room, options }: Plan): string | undefined {
-  const held = new Set(room?.nodes.map(({ node }) => node));
-  const pods = room?.places.filter(({ node }) => held.has(node)).length ?? 0;
+export function purposeOf({ options }: Plan): string | undefined {
   const goals = [
-    pods > 0 && `to make room for ${counted(pods, 'pending pods')}`,
     options.drain && `to drain ${someOf(options.drain.nodes, 60)}`,
     options.repair && 'to repair broken rules',
     options.target && 'to reach the target placement',
@@ -124,6 +121,7 @@ const LIMITS: Readonly<Record<string, string>> = {
   maxMoves: 'the number of moves',
   maxSlots: 'the number of slots',
   maxDowntime: 'the number of restarts',
+  keepRoom: 'room for pending pods',
   gpuHeadroom: 'CPU and memory for idle GPUs',
   pools: 'node group minimums',
   reserve: 'the reserve',

@@ -1,5 +1,6 @@
+import { spareNodes } from '../end-state.ts';
 import { evaluate, hasPlacementCosts, type Score } from '../levels.ts';
-import { scoreOf, spareNodes } from '../objective.ts';
+import { scoreOf } from '../objective.ts';
 import { Rng } from '../rng.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import { Meter, type Task } from '../task.ts';

@@ -1,7 +1,8 @@
 /** The phase `relax`: packs as if there were no final rules, which is faster and tighter, and adds spare nodes for them. */
 import type { Schedule } from '../../model/problem.ts';
+import { spareNodes } from '../end-state.ts';
 import { better, evaluate, levelsOf } from '../levels.ts';
-import { scoreOf, spareNodes, spareWithNewNodes } from '../objective.ts';
+import { scoreOf, spareWithNewNodes } from '../objective.ts';
 import { Rng } from '../rng.ts';
 import type { Task } from '../task.ts';
 import type { Context, StageEnd } from './context.ts';

@@ -1,6 +1,7 @@
 import type { Problem, Schedule } from '../../model/problem.ts';
+import { endStateOf } from '../end-state.ts';
 import { better, evaluate, levelsOf, trivialBounds } from '../levels.ts';
-import { hasFinalRules, scoreOf, withinFinalRules } from '../objective.ts';
+import { hasFinalRules, isPreferred, rankOf, scoreOf, withinFinalRules } from '../objective.ts';
 import { seedOf } from '../rng.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import type { Task } from '../task.ts';
@@ -106,11 +107,11 @@ export function initialAttempts(problem: Problem, isBold = problem.groups > SMAL
 
 /** Makes a schedule the incumbent if it is better. It must keep every rule but the final ones, to which it is cut down. */
 export function* offer(problem: Problem, state: State, schedule: Schedule): Task<void> {
-  const incumbent = scoreOf(problem, state.best);
+  const incumbent = rankOf(problem, endStateOf(problem, state.best));
   if (!better(problem, evaluate(problem, schedule), incumbent)) return;
   const { schedule: allowed, work } = withinFinalRules(problem, schedule);
   yield work;
-  if (better(problem, scoreOf(problem, allowed), incumbent)) state.best = allowed;
+  if (isPreferred(problem, allowed, state.best)) state.best = allowed;
 }
 
 export function raiseBounds(state: State, bounds: readonly number[]): void {

@@ -1,6 +1,7 @@
 import type { Problem } from '../../model/problem.ts';
+import { spareNodes } from '../end-state.ts';
 import { evaluate } from '../levels.ts';
-import { hasFinalRules, hasFixedFleet, spareNodes } from '../objective.ts';
+import { hasFinalRules, hasFixedFleet } from '../objective.ts';
 import { applyRows, initialProgress, priceOf } from '../progress.ts';
 import { rowsOf } from '../schedule.ts';
 import type { Task } from '../task.ts';

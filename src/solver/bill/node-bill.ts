@@ -56,6 +56,17 @@ export class NodeBill {
     this.#count(node, 1);
   }
 
+  /** What a node that is not in use would add to the total. */
+  priceOfAdding(node: number): number {
+    const before = this.total;
+    const shortfall = this.#shortfall;
+    this.open(node);
+    const price = this.total - before;
+    this.close(node);
+    this.#shortfall = shortfall;
+    return price;
+  }
+
   /** Removes a node that was in use. */
   close(node: number): void {
     this.#count(node, -1);

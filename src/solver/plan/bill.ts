@@ -4,6 +4,7 @@ import { type Charges, formatBill, totalOf } from '../../model/bill/statement.ts
 import { hourlyCharge } from '../../model/bill/tariff.ts';
 import { isNearer } from '../../model/problem/traffic-charges.ts';
 import type { Problem, Schedule } from '../../model/problem.ts';
+import type { Node, Snapshot } from '../../model/snapshot.ts';
 import { NodeBill } from '../bill/node-bill.ts';
 import { nearestOf } from '../bill/traffic-costs.ts';
 import { placedBy } from '../communication.ts';
@@ -33,21 +34,22 @@ export function billAfter(problem: Problem, schedule: Schedule): bigint {
   return totalOf(chargesAfter(problem, schedule));
 }
 
-/**
- * @param returnable names of the billed nodes that are empty throughout
- * @param bought empty nodes that are billed only after the plan
- */
+/** @param problem keeps the empty nodes that stay @param snapshot canonical */
 export function planBill(
   problem: Problem,
-  schedule: Schedule,
-  returnable: readonly string[],
-  bought: readonly number[] = [],
+  { nodes }: Snapshot,
+  { before, after }: { before: Charges; after: Charges },
+  returnable: readonly { node: string }[],
 ): Bill {
-  const before = chargesAfter(problem, EMPTY_SCHEDULE);
-  const names = new Set(returnable);
-  const empty = [...problem.nodeNames.keys()].filter((node) => names.has(problem.nodeNames[node]));
-  const extra = problem.commitments ? chargesAfter(problem, EMPTY_SCHEDULE, empty).nodes - before.nodes : 0n;
-  return formatBill(before, chargesAfter(problem, schedule, bought), extra);
+  const nodeCharges = (isPaid: (node: Node) => boolean): bigint => {
+    const paid = [...nodes.keys()].filter((node) => isPaid(nodes[node]));
+    return chargesAfter({ ...problem, tariff: undefined }, EMPTY_SCHEDULE, paid).nodes;
+  };
+  const names = new Set(returnable.map(({ node }) => node));
+  return formatBill(before, after, {
+    returnable: nodeCharges(({ name }) => names.has(name)) - before.nodes,
+    all: nodeCharges(({ billedWhenEmpty }) => billedWhenEmpty !== false) - before.nodes,
+  });
 }
 
 function trafficAfter(problem: Problem, schedule: Schedule): bigint | undefined {

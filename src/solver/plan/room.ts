@@ -5,20 +5,13 @@ import type { Level } from '../../model/plan.ts';
 import type { PendingPods } from '../../model/problem/room-form.ts';
 import { readableUnits } from '../../model/quantity.ts';
 import { gapOf } from '../../model/score.ts';
+import { evaluate } from '../levels.ts';
 import type { Placed } from '../room/complete.ts';
 import { moneyText } from './money.ts';
 
-/** The nodes that only places use, sorted. @param spare the reserve's nodes, which stay anyway */
-export function heldNodes(placed: Placed | undefined, spare: readonly number[]): number[] {
-  if (!placed) return [];
-  const { places, state, problem } = placed.layout;
-  return [...new Set(places.map(({ node }) => node))]
-    .filter((node) => state.hosted[node] === 0 && !problem.kept[node] && !spare.includes(node))
-    .sort((a, b) => a - b);
-}
-
-export function planRoom(placed: Placed, held: readonly number[]): PlanRoom {
-  const { places, problem, room } = placed.layout;
+export function planRoom(placed: Placed): PlanRoom {
+  const { places, held } = placed.end;
+  const { problem, room } = placed.bounds.start;
   const { nodeNames, priced, bill } = problem;
   const byPod = Map.groupBy(places, ({ pod }) => pod);
   const nameOf = ({ name, isSurge }: PendingPods) => ({ workload: name, ...(isSurge && { surge: true }) });
@@ -87,8 +80,9 @@ function reasonOf(
 /** The levels of `makeRoom`. Undefined without it. */
 export function roomLevels(placed: Placed | undefined, { objective }: ResolvedOptions): Level[] | undefined {
   if (!placed?.proof) return undefined;
-  const { layout, proof } = placed;
-  const { problem, room, state, places } = layout;
+  const { end, bounds, proof } = placed;
+  const { problem, room } = bounds.start;
+  const { moves } = evaluate(problem, end.schedule);
   const level = (
     name: Level['name'],
     value: number,
@@ -98,13 +92,13 @@ export function roomLevels(placed: Placed | undefined, { objective }: ResolvedOp
     ...{ name, value: text(value), bound: text(bound) },
     gap: gapOf(BigInt(value), BigInt(bound)),
   });
-  const cost = layout.openedPrice + problem.alpha * state.moves;
+  const cost = proof.price + problem.alpha * moves;
   const costName = objective.kind === 'weighted' ? 'weighted' : 'price';
   return [
-    level('unmet', room.pending.reduce((sum, { count }) => sum + count, 0) - places.length, proof.unmet),
+    level('unmet', room.pending.reduce((sum, { count }) => sum + count, 0) - end.places.length, proof.unmet),
     ...(room.unbilled.includes(1)
       ? [level(costName, cost, proof.cost, (amount) => moneyText(problem, amount))]
       : []),
-    level('moves', state.moves, proof.moves),
+    level('moves', moves, proof.moves),
   ];
 }

@@ -1,6 +1,6 @@
 /** What no plan can do for pending pods. The bounds count capacity and node constraints, and ignore all other rules. */
 import type { PendingPods } from '../../model/problem/room-form.ts';
-import { sum } from '../auto/selection/node-classes.ts';
+import { sum } from '../sum.ts';
 import { leastEvictions, movableSizes } from './eviction.ts';
 import { Layout, type RoomProblem } from './layout.ts';
 
@@ -135,7 +135,7 @@ export class RoomBounds {
       );
       return short > 0 ? Math.floor(short * rate) : 0;
     });
-    return Math.max(0, ...prices);
+    return Math.max(0, Math.max(0, ...prices) - this.start.unusedCover);
   }
 
   /** One amount per pod, the smallest first. */

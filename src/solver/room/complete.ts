@@ -1,17 +1,20 @@
-/** Completes a strategy's outcome with what strategies ignore: devices, and places for pending pods. */
+/** The last steps of a search, for what strategies ignore: devices, and places for pending pods. */
 import { openedName } from '../../model/options/openable.ts';
 import type { ResolvedOptions } from '../../model/options.ts';
-import type { Problem, Schedule } from '../../model/problem.ts';
+import type { Problem } from '../../model/problem.ts';
 import type { Snapshot } from '../../model/snapshot.ts';
 import { toProblem } from '../../model/to-problem.ts';
+import { type EndState, endStateOf, endStateWith } from '../end-state.ts';
 import { isProved, levelsOf, trivialBounds } from '../levels.ts';
-import { scoreOf, spareNodes } from '../objective.ts';
+import { scoreOf } from '../objective.ts';
 import { EMPTY_SCHEDULE } from '../schedule.ts';
 import type { Outcome, Strategy } from '../strategy.ts';
 import { RoomBounds } from './bounds.ts';
 import { fitNodes, fitsNodes } from './fit-nodes.ts';
-import { hasRoom, Layout, type RoomProblem } from './layout.ts';
-import { gangsOf, makeRoom, placeGangs, type RoomProof } from './make-room.ts';
+import { keepsRoom, waitingIn } from './keep-room.ts';
+import { hasRoom } from './layout.ts';
+import { makeRoom, type RoomProof } from './make-room.ts';
+import { bestSmallPlan, proveSmallPlan } from './small-plans.ts';
 
 /** New nodes that `makeRoom` lists, unless there are more pools. */
 const MOST_NEW_NODES = 3000;
@@ -46,25 +49,37 @@ export function roomProblem(snapshot: Snapshot, options: ResolvedOptions): Probl
   };
 }
 
-/** The outcome with a schedule that fits every device. Bounds of the pooled problem hold in the first level only. */
-export function withinDevices<Found extends Outcome>(
+/** The outcome with a schedule that fits every device, and for a tiny problem with pending pods the best of all. */
+export function completed<Found extends Outcome>(
   problem: Problem,
   options: ResolvedOptions,
-  found: Found,
+  given: Found,
 ): Found {
-  if (!hasRoom(problem) || found.breaksRules || fitsNodes(problem, found.schedule)) return found;
-  const isDictated = options.target !== undefined || found.missing !== undefined;
-  const { schedule, bound, work } = fitNodes(problem, found.schedule, isDictated, options.workLimit);
-  const bounds = [Math.max(found.bounds[0], bound), ...trivialBounds(problem).slice(1)];
-  const proved = isProved(levelsOf(problem, scoreOf(problem, schedule)), bounds);
-  const stoppedBy = proved ? 'proof' : found.stoppedBy === 'proof' ? 'strategy-end' : found.stoppedBy;
-  const binding = [...found.binding, ...(options.gpuHeadroom ? ['gpuHeadroom'] : [])];
-  return { ...found, schedule, bounds, proved, stoppedBy, binding, work: found.work + work };
+  if (!hasRoom(problem) || given.breaksRules) return given;
+  const isDictated = options.target !== undefined || given.missing !== undefined;
+  let found = given;
+  if (!fitsNodes(problem, found.schedule)) {
+    const { schedule, bound, work } = fitNodes(problem, found.schedule, isDictated, options.workLimit);
+    // Bounds of the pooled problem hold in the first level only.
+    const bounds = [Math.max(found.bounds[0], bound), ...trivialBounds(problem).slice(1)];
+    const binding = [...found.binding, ...(options.gpuHeadroom ? ['gpuHeadroom'] : [])];
+    found = judged(problem, { ...found, schedule, bounds, binding, work: found.work + work });
+  }
+  if (!keepsRoom(problem) || isDictated || judged(problem, found).proved) return found;
+  const { end, work } = bestSmallPlan(problem, endStateOf(problem, found.schedule));
+  return judged(problem, { ...found, schedule: end.schedule, work: found.work + work });
 }
 
-/** The places after an outcome's schedule. */
+/** The outcome with the status that its bounds give its end state. */
+function judged<Found extends Outcome>(problem: Problem, found: Found): Found {
+  const proved = isProved(levelsOf(problem, scoreOf(problem, found.schedule)), found.bounds);
+  const stoppedBy = proved ? 'proof' : found.stoppedBy === 'proof' ? 'strategy-end' : found.stoppedBy;
+  return { ...found, proved, stoppedBy };
+}
+
+/** The end state of a plan with `keepRoom` or `makeRoom`. */
 export interface Placed {
-  readonly layout: Layout;
+  readonly end: EndState;
   readonly bounds: RoomBounds;
   /** With `makeRoom`. */
   readonly proof?: RoomProof;
@@ -78,16 +93,26 @@ export function withPlaces(
   maySearch = true,
 ): Outcome & { placed?: Placed } {
   if (!hasRoom(problem) || !(options.makeRoom || options.keepRoom) || outcome.breaksRules) return outcome;
-  const bounds = new RoomBounds(problem);
+  const bounds = options.makeRoom ? new RoomBounds(problem) : waitingIn(problem).bounds;
   if (!maySearch) {
-    const proof = { unmet: 0, cost: 0, moves: 0, isExhaustive: false };
-    return { ...outcome, placed: { bounds, layout: bounds.start, ...(options.makeRoom && { proof }) } };
+    const proof = { unmet: 0, cost: 0, moves: 0, price: 0, isExhaustive: false };
+    const end = endStateWith(problem, outcome.schedule, []);
+    return { ...outcome, placed: { bounds, end, ...(options.makeRoom && { proof }) } };
   }
-  if (!options.makeRoom)
-    return { ...outcome, placed: { bounds, layout: keepRoom(problem, bounds, outcome.schedule) } };
-  const { layout, proof } = makeRoom(bounds, options.workLimit);
+  if (!options.makeRoom) {
+    const end = endStateOf(problem, outcome.schedule);
+    const placed = { bounds, end };
+    if (judged(problem, outcome).proved) return { ...judged(problem, outcome), placed };
+    // The later bounds of a strategy are about the plans that are best if no node is held.
+    const relaxed = [outcome.bounds[0], ...trivialBounds(problem).slice(1)];
+    const { bounds: least = relaxed, work } = proveSmallPlan(problem, end);
+    const proof = least[0] < relaxed[0] ? relaxed : least;
+    const found = judged(problem, { ...outcome, bounds: proof, work: outcome.work + work });
+    return { ...found, binding: [...found.binding, ...(found.proved ? [] : ['keepRoom'])], placed };
+  }
+  const { layout, proof, isSpent } = makeRoom(bounds, options.workLimit);
+  const end = endStateWith(problem, layout.state.schedule(), layout.places);
   const { maxMoves, maxSlots, movableReplicas } = problem;
-  const isSpent = layout.work >= options.workLimit;
   const limits = {
     maxMoves: maxMoves < movableReplicas,
     maxSlots: maxSlots < movableReplicas,
@@ -96,25 +121,10 @@ export function withPlaces(
   };
   return {
     ...outcome,
-    schedule: layout.state.schedule(),
+    schedule: end.schedule,
     stoppedBy: isSpent ? 'work-limit' : 'strategy-end',
     binding: Object.entries(limits).flatMap(([option, binds]) => (binds ? option : [])),
     work: layout.work,
-    placed: { layout, bounds, proof },
+    placed: { end, bounds, proof },
   };
-}
-
-/** Pending pods take nodes that stay, then the cheapest that could go, and the reserve's spare nodes last. */
-function keepRoom(problem: RoomProblem, bounds: RoomBounds, schedule: Schedule): Layout {
-  const layout = Layout.of(problem, schedule);
-  const spare = new Set(spareNodes(problem, schedule));
-  const [staying, empty]: number[][] = [[], []];
-  for (const node of problem.nodeNames.keys())
-    (layout.isUsed(node) || problem.kept[node] ? staying : empty).push(node);
-  empty.sort((a, b) => Number(spare.has(a)) - Number(spare.has(b)) || problem.bill[a] - problem.bill[b]);
-  placeGangs(layout, gangsOf(bounds, -1), (pod) => {
-    const fits = (node: number): boolean => layout.place(pod, node);
-    return staying.some(fits) || empty.some((node) => layout.isUsed(node) && fits(node)) || empty.some(fits);
-  });
-  return layout;
 }

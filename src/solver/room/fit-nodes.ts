@@ -1,7 +1,7 @@
 /** Strategies pool a node's devices and ignore GPU headroom. This rebuilds a schedule that breaks those rules. */
 import type { Problem, Schedule } from '../../model/problem.ts';
 import { better, levelsOf } from '../levels.ts';
-import { scoreOf, withinFinalRules } from '../objective.ts';
+import { isPreferred, scoreOf, withinFinalRules, withinReserve } from '../objective.ts';
 import { EMPTY_SCHEDULE, rowsOf } from '../schedule.ts';
 import { enumerate } from './enumerate.ts';
 import { Evictor } from './eviction.ts';
@@ -40,9 +40,9 @@ export function fitNodes(
   let best = EMPTY_SCHEDULE;
   const offer = (): void => {
     const whole = layout.state.schedule();
-    const { schedule, work } = withinFinalRules(problem, whole);
+    const { schedule, work } = (isDictated ? withinReserve : withinFinalRules)(problem, whole);
     layout.evaluations += 40 * (work + problem.groups);
-    const isBetter = isDictated || better(problem, scoreOf(problem, schedule), scoreOf(problem, best));
+    const isBetter = isDictated || isPreferred(problem, schedule, best);
     if (isBetter && (schedule === whole || fitsNodes(problem, schedule))) best = schedule;
   };
   offer();

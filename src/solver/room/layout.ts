@@ -1,5 +1,6 @@
 import type { PendingPods, Room } from '../../model/problem/room-form.ts';
 import { mayArrive, type Problem, type Schedule } from '../../model/problem.ts';
+import { NodeBill } from '../bill/node-bill.ts';
 import { rowsOf } from '../schedule.ts';
 import { ScheduleState } from '../state/schedule-state.ts';
 import { type DeviceEvent, DeviceReplay } from './devices.ts';
@@ -44,12 +45,17 @@ export class Layout {
   readonly groupsOn: number[][];
   /** The unbilled nodes in use. */
   readonly opened = new Set<number>();
+  /** The most node prices that commitments could cover beyond today's, in money units per hour. */
+  readonly unusedCover: number;
   /** Whether a change was refused for a reason that another order of the same changes might avoid. */
   isOrderSensitive = false;
   evaluations = 0;
   /** The moves and places that involve each node. */
   readonly #at: Change[][];
   readonly #filters: PodFilters;
+  /** Of today's nodes and those of `opened`. */
+  readonly #bill: NodeBill;
+  readonly #billToday: number;
   readonly #devices = new Map<number, DeviceReplay>();
 
   constructor(problem: RoomProblem) {
@@ -61,6 +67,10 @@ export class Layout {
     this.groupsOn = problem.nodeNames.map(() => []);
     this.#at = problem.nodeNames.map(() => []);
     this.#filters = new PodFilters(room);
+    const billed = room.unbilled.map((isNew) => 1 - isNew);
+    this.#bill = new NodeBill(problem, billed);
+    this.#billToday = this.#bill.total;
+    this.unusedCover = problem.price.reduce((rest, price, n) => rest - price * billed[n], this.#billToday);
     for (const [group, node] of groupNode.entries()) {
       this.groupsOn[node].push(group);
       this.#filters.add(groupWorkload[group], node, groupCount[group]);
@@ -80,9 +90,19 @@ export class Layout {
     return Math.ceil(this.evaluations / PER_UNIT);
   }
 
-  /** Money units per hour of the unbilled nodes in use. */
+  /** What the unbilled nodes in use add to today's bill, in money units per hour. */
   get openedPrice(): number {
-    return [...this.opened].reduce((sum, node) => sum + this.problem.bill[node], 0);
+    return this.#bill.total - this.#billToday;
+  }
+
+  /** Whether the node is unbilled and not in use yet. */
+  opens(node: number): boolean {
+    return this.room.unbilled[node] === 1 && !this.opened.has(node);
+  }
+
+  /** What using the node would add to `openedPrice`. */
+  priceOfOpening(node: number): number {
+    return this.opens(node) ? this.#bill.priceOfAdding(node) : 0;
   }
 
   /** Whether a replica or a pending pod is on the node in the end. */
@@ -132,12 +152,13 @@ export class Layout {
     return false;
   }
 
-  /** Gives a pending pod a place after all others. */
+  /** Gives a pending pod a place after all others. Only `makeRoom` opens a node for it. */
   place(pod: PendingPods, node: number): boolean {
+    const opens = this.opens(node);
+    if (opens && !this.room.isGoal) return false;
     if (!pod.allowed[node] || !this.hasCapacity(pod.template, node)) return false;
     const refusal = this.#filters.refusal(pod, node, this.opened);
     if (refusal?.kind === 'anti-affinity') return false;
-    const opens = this.room.unbilled[node] === 1 && !this.opened.has(node);
     if (!refusal || pod.isSurge) {
       this.apply({ pod, node });
       if (this.admits(node) && (!(opens || pod.isSurge) || this.#filtersHold())) return true;
@@ -263,7 +284,7 @@ export class Layout {
   }
 
   #shift(change: Change, count: 1 | -1): void {
-    const { resources, demand, release, unbilled } = this.room;
+    const { resources, demand, release } = this.room;
     const add = (template: number, node: number, table: Float64Array, row: number, by: number): void => {
       for (let k = 0; k < resources; k++) this.free[node * resources + k] -= by * table[row * resources + k];
       this.#filters.add(template, node, by);
@@ -285,7 +306,9 @@ export class Layout {
       add(workload, node, demand, workload, count);
       add(workload, source, release, group, -count);
     }
-    if (unbilled[node] && this.isUsed(node)) this.opened.add(node);
-    else this.opened.delete(node);
+    if (this.opens(node) && this.isUsed(node)) {
+      this.opened.add(node);
+      this.#bill.open(node);
+    } else if (!this.isUsed(node) && this.opened.delete(node)) this.#bill.close(node);
   }
 }

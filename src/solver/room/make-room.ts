@@ -1,13 +1,15 @@
 /** The option `makeRoom`: places for as many pending pods as possible, by priority, at the least cost. */
 import type { PendingPods } from '../../model/problem/room-form.ts';
-import { spareNodes } from '../objective.ts';
+import { spareNodes } from '../end-state.ts';
 import { Rng } from '../rng.ts';
 import type { RoomBounds } from './bounds.ts';
 import { enumerate } from './enumerate.ts';
 import { Evictor, leastEvictions } from './eviction.ts';
+import { gangsOf, placeGangs } from './gangs.ts';
+import { greedyPlacer } from './greedy.ts';
 import { type Change, Layout } from './layout.ts';
 
-/** Greedy passes, and the share of the work limit after which no further one starts. */
+/** Passes of the search, and the share of the work limit after which no further one starts. */
 const PASSES = { most: 12, share: 0.08 };
 /** Nodes that are tried for one pod: in all, and after one has succeeded. */
 const TRIED = { most: 200, afterSuccess: 8 };
@@ -18,51 +20,31 @@ export interface RoomProof {
   /** New nodes plus α · moves, in money units. */
   readonly cost: number;
   readonly moves: number;
+  /** What the new nodes of the plan itself add to the bill, in money units. */
+  readonly price: number;
   /** Whether every plan was tried. */
   readonly isExhaustive: boolean;
 }
 
-/** Pods that get places together, one entry per pod. */
-export type Gang = readonly PendingPods[];
-
-/** By falling priority. Every pod outside a gang is a gang of one. @param order compares the sizes within a priority */
-export function gangsOf(bounds: RoomBounds, order: 1 | -1): Gang[] {
-  const podsOf = (pod: PendingPods): PendingPods[] => new Array<PendingPods>(pod.count).fill(pod);
-  const { resourceNames } = bounds.start.room;
-  const sizes = new Map(
-    bounds.placeable.map((pod) => [
-      pod,
-      Math.max(0, ...resourceNames.map((_, k) => bounds.amountOf(pod, k) / (1 + bounds.pooled(k, false)))),
-    ]),
-  );
-  const bySize = (a: PendingPods, b: PendingPods): number => (sizes.get(a) ?? 0) - (sizes.get(b) ?? 0);
-  return [...Map.groupBy(bounds.placeable, ({ gang }) => gang)]
-    .flatMap(([gang, members]) => {
-      const pods = members.toSorted((a, b) => bySize(b, a)).flatMap(podsOf);
-      return gang === undefined ? pods.map((pod) => [pod]) : [pods];
-    })
-    .sort(([a], [b]) => b.priority - a.priority || (a.isSurge ? -1 : order) * bySize(a, b));
-}
-
-/** Places each gang whole or not at all. After one has failed, equal ones are skipped. */
-export function placeGangs(
-  layout: Layout,
-  gangs: readonly Gang[],
-  place: (pod: PendingPods) => boolean,
-): void {
-  const failed = new Set<PendingPods>();
-  for (const gang of gangs) {
-    const mark = layout.changes.length;
-    if (failed.has(gang[0]) || gang.every(place)) continue;
-    layout.rollBack(mark);
-    failed.add(gang[0]);
-  }
-}
-
-export function makeRoom(bounds: RoomBounds, workLimit: number): { layout: Layout; proof: RoomProof } {
+export function makeRoom(
+  bounds: RoomBounds,
+  workLimit: number,
+): { layout: Layout; proof: RoomProof; isSpent: boolean } {
   const search = new RoomSearch(bounds, workLimit);
-  return { proof: search.run(), layout: search.layout };
+  const bound = search.run();
+  return {
+    proof: { ...bound, price: search.layout.openedPrice },
+    layout: search.layout,
+    isSpent: search.isSpent,
+  };
 }
+
+interface Found {
+  changes: Change[];
+  value: number[];
+}
+
+type Bound = Omit<RoomProof, 'price'>;
 
 function isLess(a: readonly number[], b: readonly number[]): boolean {
   const at = a.findIndex((value, level) => value !== b[level]);
@@ -72,13 +54,13 @@ function isLess(a: readonly number[], b: readonly number[]): boolean {
 class RoomSearch {
   readonly layout: Layout;
   readonly #bounds: RoomBounds;
-  readonly #workLimit: number;
+  #workLimit: number;
   /** Falling. */
   readonly #priorities: number[];
   /** The most pods with a place, of each priority and above. */
   readonly #most: number[];
   readonly #random = new Rng(0x9e3779b9);
-  #best: { changes: Change[]; value: number[] };
+  #best: Found;
   /** The pods that the current pass has yet to try. */
   #waiting: PendingPods[] = [];
 
@@ -91,19 +73,25 @@ class RoomSearch {
     this.#best = { changes: [], value: this.#value() };
   }
 
-  run(): RoomProof {
+  get isSpent(): boolean {
+    return this.layout.work >= this.#workLimit;
+  }
+
+  run(): Bound {
     const { layout } = this;
-    let proof: RoomProof | undefined;
-    for (
-      let pass = 0;
-      pass < PASSES.most && (!proof || layout.work < PASSES.share * this.#workLimit);
-      pass++
-    ) {
+    const floor = this.#floor();
+    const [start, share] = [layout.work, PASSES.share * this.#workLimit];
+    this.#workLimit += start;
+    let proof: Bound | undefined;
+    for (let pass = 0; pass < PASSES.most && (!proof || layout.work - start < share); pass++) {
       const gangs = gangsOf(this.#bounds, pass % 2 === 0 ? 1 : -1);
       this.#waiting = gangs.flat().reverse();
       placeGangs(layout, gangs, (pod) => this.#place(pod, pass < 2 ? 0 : 1));
-      for (const change of layout.changes.toReversed()) if ('group' in change) this.#dropIfNeedless(change);
-      if (this.#offer() || !proof) proof = this.#proof();
+      this.#dropNeedlessMoves();
+      const isBetter = this.#offer();
+      // Among equal plans the search's is preferred, since it leaves more room for further pods.
+      if (isLess(floor.value, this.#best.value)) this.#best = floor;
+      if (isBetter || !proof) proof = this.#proof();
       layout.rollBack(0);
       if (this.#isProved(proof)) break;
     }
@@ -111,6 +99,20 @@ class RoomSearch {
     for (const change of this.#best.changes) layout.apply(change);
     const [cost, moves] = this.#best.value.slice(-2);
     return isExhaustive ? { unmet: this.#unmet(), cost, moves, isExhaustive } : this.#proof();
+  }
+
+  /** The better of the greedy passes with the smallest and with the largest pods first. */
+  #floor(): Found {
+    const { layout } = this;
+    let floor = this.#best;
+    for (const order of this.#bounds.placeable.length > 1 ? ([1, -1] as const) : ([1] as const)) {
+      placeGangs(layout, gangsOf(this.#bounds, order), greedyPlacer(layout, this.#bounds));
+      this.#dropNeedlessMoves();
+      const value = this.#value();
+      if (isLess(value, floor.value) && this.#keepsReserve()) floor = { changes: [...layout.changes], value };
+      layout.rollBack(0);
+    }
+    return floor;
   }
 
   /** To minimize in order: minus the pods placed, of each priority and above; the cost; the moves. */
@@ -136,8 +138,10 @@ class RoomSearch {
     return isKept;
   }
 
-  #dropIfNeedless(move: Extract<Change, { group: number }>): void {
-    if (this.layout.cancel(move) && !this.#keepsReserve()) this.layout.apply(move);
+  #dropNeedlessMoves(): void {
+    const { layout } = this;
+    for (const change of layout.changes.toReversed())
+      if ('group' in change && layout.cancel(change) && !this.#keepsReserve()) layout.apply(change);
   }
 
   #placed(): number {
@@ -148,13 +152,14 @@ class RoomSearch {
     return this.layout.room.pending.reduce((sum, { count }) => sum + count, 0) - this.#placed();
   }
 
-  #proof(): RoomProof {
+  #proof(): Bound {
     const { problem, room } = this.layout;
     const { value } = this.#best;
     const [cost, moves] = value.slice(-2);
     const missed = Math.max(0, ...this.#most.map((most, level) => most + value[level]));
-    const cheapest = problem.bill.reduce(
-      (least, price, n) => (room.unbilled[n] ? Math.min(least, price) : least),
+    const { start } = this.#bounds;
+    const cheapest = room.unbilled.reduce(
+      (least, isNew, node) => (isNew ? Math.min(least, start.priceOfOpening(node)) : least),
       Infinity,
     );
     const enough = cheapest <= cost && problem.alpha > 0 ? Math.ceil(cost / problem.alpha) : moves;
@@ -172,14 +177,14 @@ class RoomSearch {
     };
   }
 
-  #isProved({ unmet, cost, moves }: RoomProof): boolean {
+  #isProved({ unmet, cost, moves }: Bound): boolean {
     return unmet === this.#unmet() && !isLess([cost, moves], this.#best.value.slice(-2));
   }
 
   /** Places one pod where that adds least to the cost. @param noise shuffles nodes of similar promise */
   #place(pod: PendingPods, noise: number): boolean {
     const { layout } = this;
-    const { problem, room, state } = layout;
+    const { problem, state } = layout;
     this.#waiting.length = Math.max(0, this.#waiting.lastIndexOf(pod));
     const isBeside = ({ pod: other }: { pod: PendingPods }): boolean => !other.isSurge || other === pod;
     const together = [...layout.places.filter(isBeside).map((place) => place.pod), pod];
@@ -188,27 +193,38 @@ class RoomSearch {
       .filter((node) => pod.allowed[node])
       .map((node) => {
         const least = leastEvictions(layout, pod.template, node);
-        const price = room.unbilled[node] && !layout.opened.has(node) ? this.#priceOfPlace(pod, node) : 0;
+        const [opens, whole] = [layout.opens(node), layout.priceOfOpening(node)];
+        const price = whole > 0 && Number.isFinite(least) ? whole * this.#shareOfNode(pod, node) : 0;
         const tie = least === 0 ? this.#fill(pod, node) - 1 : -this.#fill(pod, node);
-        return { node, least, price, tie: tie + noise * (this.#random.below(1000) / 1000 - 0.5) };
+        return {
+          node,
+          least,
+          opens,
+          whole,
+          price,
+          tie: tie + noise * (this.#random.below(1000) / 1000 - 0.5),
+        };
       })
       .filter(({ least }) => Number.isFinite(least))
       .map((one) => ({ ...one, value: [one.price + problem.alpha * one.least, one.least] }))
-      .sort((a, b) => a.value[0] - b.value[0] || a.least - b.least || a.tie - b.tie);
+      .sort(
+        (a, b) =>
+          a.value[0] - b.value[0] || a.least - b.least || Number(a.opens) - Number(b.opens) || a.tie - b.tie,
+      );
     layout.evaluations += 20 * candidates.length;
     const evictor = new Evictor(layout, (_, node) => this.#harm(pod, node));
     const [mark, moves, paid] = [layout.changes.length, state.moves, layout.openedPrice];
-    let best: { changes: Change[]; value: number[] } | undefined;
+    let best: Found | undefined;
     let tries = TRIED.most;
-    for (const { node, least, price, value: hope } of candidates) {
+    for (const { node, least, whole, price, value: hope } of candidates) {
       if (best && !isLess(hope, best.value)) break;
       const finish = (): boolean => this.#placeWithinReserve(pod, node, moves);
-      const mayMove = tries-- > 0 && layout.work < this.#workLimit;
+      const mayMove = tries-- > 0 && !this.isSpent;
       // Each success is followed by a search for one with fewer moves.
       for (let most = mayMove ? problem.maxMoves - moves : 0; most >= least; ) {
         if (!evictor.clear(node, pod.template, most, finish)) break;
         const added = state.moves - moves;
-        const others = layout.openedPrice - paid - Math.sign(price) * problem.bill[node];
+        const others = layout.openedPrice - paid - whole;
         const value = [price + others + problem.alpha * added, added];
         if (!best || isLess(value, best.value)) best = { changes: layout.changes.slice(mark), value };
         layout.rollBack(mark);
@@ -228,9 +244,9 @@ class RoomSearch {
     return false;
   }
 
-  /** The pod's part of the price of a new node, by its share of what the waiting pods could use there. */
-  #priceOfPlace(pod: PendingPods, node: number): number {
-    const { room, problem } = this.layout;
+  /** The pod's part of what the waiting pods could use on a new node. */
+  #shareOfNode(pod: PendingPods, node: number): number {
+    const { room } = this.layout;
     const left = room.capacity.slice(node * room.resources, (node + 1) * room.resources);
     const sizeOf = (one: PendingPods): number =>
       left.reduce(
@@ -247,7 +263,7 @@ class RoomSearch {
       return true;
     });
     this.layout.evaluations += 10 * sharing.length;
-    return (problem.bill[node] * sizeOf(pod)) / sharing.reduce((size, one) => size + sizeOf(one), 1e-12);
+    return sizeOf(pod) / sharing.reduce((size, one) => size + sizeOf(one), 1e-12);
   }
 
   /** How many such pods the node's free amounts hold, as a fraction. */
@@ -263,8 +279,7 @@ class RoomSearch {
 
   /** Evicted replicas go to the nodes that are furthest from having room for such a pod, and to new nodes last. */
   #harm(pod: PendingPods, node: number): number {
-    const { room, opened, problem } = this.layout;
-    if (room.unbilled[node] && !opened.has(node)) return 1e6 + problem.bill[node];
+    if (this.layout.opens(node)) return 1e6 + this.layout.priceOfOpening(node);
     const fill = pod.allowed[node] ? Math.max(0, this.#fill(pod, node)) : 0;
     return fill / (1 + fill);
   }
@@ -301,7 +316,11 @@ class RoomSearch {
     const { value } = this.#best;
     const isFull = this.#most.every((most, level) => most + value[level] === 0);
     return (
-      isComplete && !unlisted?.some((count, n) => count > 0 && !(isFull && 2 * bill[n] > (value.at(-2) ?? 0)))
+      isComplete &&
+      !unlisted?.some(
+        (count, n) =>
+          count > 0 && !(isFull && 2 * bill[n] - this.#bounds.start.unusedCover > (value.at(-2) ?? 0)),
+      )
     );
   }
 }

@@ -126,7 +126,7 @@ const NOW = { surplusFor: '0s' };
 const emptied = async (...args: Parameters<typeof cycle>) =>
   (await cycle(...args)).due?.plan.slots.flatMap((slot) => slot.emptied);
 
-test('a plan that raises the bill says why', async () => {
+test('a pending pod does not make the agent raise the bill', async () => {
   const objects = [
     nodePool([], { disruption: { budgets: [{ nodes: '100%' }] } }),
     ...Object.entries({ a: 'm6i.xlarge', b: 't3.small' }).map(([name, type]) => {
@@ -142,10 +142,8 @@ test('a plan that raises the bill says why', async () => {
   ];
   const karpenter = { open: 'karpenter', emptied: 'karpenter' };
   const { due, text } = await cycle(objects, NOW, {}, 'automatic', karpenter);
-  expect(text).toMatch(
-    /Running: b can be removed; the bill rises by [\d.]+ USD an hour to make room for 1 pending pod/,
-  );
-  expect(due).toBeDefined();
+  expect(text).not.toContain('the bill rises');
+  expect(Number(due?.plan.bill?.whole?.saved)).toBeGreaterThan(0);
 });
 
 test('a plan that raises the bill for no purpose is not applied', async () => {

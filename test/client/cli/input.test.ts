@@ -265,6 +265,6 @@ test('a snapshot whose only saving is an empty node is told to remove it', async
     workloads: [{ name: 'web', requests: { cpu: '1' }, replicas: { used: 1 } }],
   };
   const { text } = await restow('plan', file(JSON.stringify(snapshot)));
-  expect(text).toContain('plus the price of 1 empty node');
+  expect(text).toContain('2 -> 1 USD per hour, saves 1 (50 %), including the price of 1 empty node');
   expect(text).toContain('save the plan and remove the empty nodes');
 });

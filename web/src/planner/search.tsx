@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { billOf } from '../../../src/model/bill/statement.ts';
+import { billOf, wholeBillOf } from '../../../src/model/bill/statement.ts';
 import { HOURS_PER_MONTH, perMonth } from '../../../src/planning/report/wording.ts';
 import { type Point, StepChart } from '../ui/chart.tsx';
 import { gapOf, number } from '../ui/format.ts';
@@ -44,7 +44,7 @@ export function Search({
           <dl class="stats saving">
             <Stat
               label={`${isEstimated ? 'Estimated saving' : 'Saving'} per month so far`}
-              value={perMonth(billOf(best).saved)}
+              value={perMonth(wholeBillOf(best).saved)}
               unit={best.cost.currency}
             />
             <Stat label="Gap to the best plan" value={gapOf(best)} />

@@ -7,7 +7,7 @@ import {
   type RealizedSaving,
   type Saving,
 } from '../../../sdk/typescript/src/index.ts';
-import { billOf } from '../../../src/model/bill/statement.ts';
+import { wholeBillOf } from '../../../src/model/bill/statement.ts';
 import { HOURS_PER_MONTH, perMonth } from '../../../src/planning/report/wording.ts';
 import { Status } from '../api/problem.tsx';
 import { api } from '../api/session.ts';
@@ -112,7 +112,8 @@ export function DeploymentPage({ name }: { name: string }): JSX.Element {
           </>
         ),
         Alert: ({ id }) => triggers.data?.get(id)?.[0] ?? '–',
-        'Saving per month': ({ best }) => best && `${perMonth(billOf(best).saved)} ${best.cost.currency}`,
+        'Saving per month': ({ best }) =>
+          best && `${perMonth(wholeBillOf(best).saved)} ${best.cost.currency}`,
         Gap: ({ best }) => best && gapOf(best),
         Moves: ({ best }) => best?.objective.moves,
       }}

@@ -1,3 +1,4 @@
+import { sum } from '../../sum.ts';
 import { cluster } from './clustering.ts';
 import { admissionKey, admits, type Fleet } from './fleet.ts';
 
@@ -25,11 +26,7 @@ export interface NodeClasses {
   readonly sizes: readonly (readonly number[])[];
 }
 
-export function sum(values: Iterable<number>): number {
-  let total = 0;
-  for (const value of values) total += value;
-  return total;
-}
+export { sum };
 
 export function nodeClassesOf(fleet: Fleet, isCoarse = false): NodeClasses {
   const { problem, columns, shapes, available } = fleet;

@@ -1,0 +1,60 @@
+/** The floor of `makeRoom`: a pass without backtracking, which the work limit does not stop. */
+import { isGpu } from '../../model/options/gpu-headroom.ts';
+import type { PendingPods } from '../../model/problem/room-form.ts';
+import type { RoomBounds } from './bounds.ts';
+import { leastEvictions } from './eviction.ts';
+import type { Layout } from './layout.ts';
+
+/** Work units after which a pass makes no more moves. Only thousands of different pods that fit nowhere get that far. */
+const MOST_WORK = 60_000_000;
+
+/**
+ * Returns a function that places a pod on today's nodes. Where none has room, it clears the emptiest node that can be
+ * cleared, and moves each replica, the largest first, to the fullest node with room.
+ */
+export function greedyPlacer(layout: Layout, bounds: RoomBounds): (pod: PendingPods) => boolean {
+  const { problem, room, state, free } = layout;
+  const nodes = [...problem.nodeNames.keys()].filter((node) => !room.unbilled[node]);
+  const limit = layout.work + MOST_WORK;
+  const failed = new Map<PendingPods, Set<number>>();
+  return (pod) => {
+    if (nodes.some((node) => layout.place(pod, node))) return true;
+    const k = keyResource(bounds, pod);
+    const idle = (node: number): number => free[node * room.resources + k];
+    const size = (group: number): number => room.release[group * room.resources + k];
+    const toFullest = (group: number): boolean =>
+      nodes
+        .filter((node) => layout.hasCapacity(problem.groupWorkload[group], node) && layout.isUsed(node))
+        .sort((a, b) => idle(a) - idle(b))
+        .some((node) => layout.move(group, node));
+    const tried = failed.get(pod) ?? new Set();
+    failed.set(pod, tried);
+    const clear = (node: number): boolean => {
+      if (layout.work > limit || !Number.isFinite(leastEvictions(layout, pod.template, node))) return false;
+      const mark = layout.changes.length;
+      const isCleared = layout.groupsOn[node]
+        .flatMap((group) => new Array<number>(problem.groupMovable[group] * state.left[group]).fill(group))
+        .sort((a, b) => size(b) - size(a))
+        .some((group) => toFullest(group) && layout.place(pod, node));
+      if (isCleared) return true;
+      layout.rollBack(mark);
+      tried.add(node);
+      return false;
+    };
+    return nodes
+      .filter((node) => pod.allowed[node] && !tried.has(node))
+      .sort((a, b) => idle(b) - idle(a))
+      .some(clear);
+  };
+}
+
+/** GPUs if the pod requests any, or else the resource of which it takes the largest part of what is free. */
+function keyResource(bounds: RoomBounds, pod: PendingPods): number {
+  const { resourceNames, devices } = bounds.start.room;
+  const scarcity = resourceNames.map((name, k) => {
+    const isCard = isGpu(name) || devices.some((cards) => cards?.resources.includes(k));
+    const amount = bounds.amountOf(pod, k);
+    return isCard && amount > 0 ? Infinity : amount / (1 + bounds.pooled(k, false));
+  });
+  return scarcity.indexOf(Math.max(...scarcity));
+}
