@@ -15,7 +15,7 @@ const MOCKING = ['test/solver/exit-check.test.ts'];
 
 /** The slowest tests, most on generated inputs, run as `test:properties`, which keeps `npm test` short. */
 const PROPERTIES = [
-  'test/bill/{random,routes}.test.ts',
+  'test/bill/{one-bill,random,routes}.test.ts',
   'test/model/check/reserve-brute-force.test.ts',
   'test/kubernetes/mutated-dumps.test.ts',
   'test/oracle-replay/{mutated-plans,orders}.test.ts',

@@ -10,6 +10,7 @@ import {
   NOTHING_COMPARED,
   objectives,
 } from '../test/solver/brute-force-compare.ts';
+import { compareEndState, FIRST_END_STATE } from '../test/solver/brute-force-end-state.ts';
 import { compareNetwork, FIRST_NETWORK } from '../test/solver/brute-force-network.ts';
 import { comparePreferring, FIRST_PREFERRING } from '../test/solver/brute-force-preferences.ts';
 import { compareBroken, FIRST_BROKEN } from '../test/solver/brute-force-repair.ts';
@@ -24,6 +25,7 @@ import { onThreads, range } from './on-threads.ts';
  * - Both strategies: 5,000 with all rules mixed; 700 each with topology spread, with weighted preferences, and
  *   with violations to repair; 1,000 with network limits, most with weighted communication; and 1,500 with
  *   traffic prices and commitments.
+ * - `auto` and one other strategy: 2,000 that mix all features, with every choice of spare nodes and places.
  *
  * `-- 70000 2250` runs more with network limits. The last line is `N passed, N failed`, counted in instances.
  */
@@ -42,6 +44,7 @@ const instances =
         ...sample(FIRST_BROKEN, 700),
         ...sample(FIRST_NETWORK, 1000),
         ...sample(FIRST_BILL, 1500),
+        ...sample(FIRST_END_STATE, 2000),
       ]
     : range(first, first + (count ?? 1));
 
@@ -52,6 +55,7 @@ await onThreads(
   fileURLToPath(import.meta.url),
   instances,
   (i): Promise<Comparison> => {
+    if (i >= FIRST_END_STATE) return compareEndState(i, engine);
     if (i >= FIRST_BILL) return compareBill(i, engine);
     if (i >= FIRST_NETWORK) return compareNetwork(i, engine);
     if (i >= FIRST_BROKEN) return compareBroken(i, engine);

@@ -37,6 +37,9 @@ export interface Comparison {
   networked: number;
   /** Requests whose optimum depends on traffic prices or commitments. */
   billed: number;
+  /** Among requests that mix all features: proved plans, and those that hold a node for pending pods. */
+  proved: number;
+  holding: number;
   /** A description of each mismatch. */
   faults: string[];
 }
@@ -54,6 +57,8 @@ export const NOTHING_COMPARED: Comparison = {
   searched: 0,
   networked: 0,
   billed: 0,
+  proved: 0,
+  holding: 0,
   faults: [],
 };
 
@@ -135,6 +140,8 @@ export function add(a: Comparison, b: Comparison): Comparison {
     repaired: a.repaired + b.repaired,
     searched: a.searched + b.searched,
     networked: a.networked + b.networked,
+    proved: a.proved + b.proved,
+    holding: a.holding + b.holding,
     billed: a.billed + b.billed,
     faults: [...a.faults, ...b.faults],
   };

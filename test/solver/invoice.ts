@@ -10,9 +10,13 @@ const computeOf = (node: Node, price = node.pricePerHour) =>
 const familyOf = (type: string) => type.split('.')[0];
 const unitsOf = (type: string) => (type.endsWith('.large') ? 4 : 8 * Number(/\.(\d+)x/.exec(type)?.[1] ?? 1));
 
-/** Knows AWS's type names, and stress as a number or in thousandths. */
-export function invoice(snapshot: Snapshot, placement: Plan['placement']): number {
-  const used = new Set(placement.flatMap(({ nodes }) => Object.keys(nodes)));
+/** Knows AWS's type names, and stress as a number or in thousandths. @param empty further nodes that are paid for */
+export function invoice(
+  snapshot: Snapshot,
+  placement: Plan['placement'],
+  empty: readonly string[] = [],
+): number {
+  const used = new Set([...placement.flatMap(({ nodes }) => Object.keys(nodes)), ...empty]);
   const nodes = snapshot.nodes.filter(({ name }) => used.has(name));
   return nodeCharges(nodes, snapshot.commitments ?? []) + trafficCharges(snapshot, placement);
 }
