@@ -1,2 +1,2 @@
 /** Written by `npm run solver-version`: the package version and a digest of src/model, src/solver and HiGHS. */
-export const SOLVER_VERSION = '0.2.0+1a9423794e82';
+export const SOLVER_VERSION = '0.2.0+3f909c8dd11b';
