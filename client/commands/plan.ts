@@ -7,8 +7,9 @@ import { completeReport, inputWarnings, reportOn } from '../../src/planning/repo
 import { roomOf } from '../../src/planning/report/room.ts';
 import { isLikelyMistake } from '../../src/planning/report/wording.ts';
 import { type Solved, solveWithinLimits } from '../../src/planning/solve-request.ts';
-import { movedUnprotected, protectionWarnings } from '../../src/planning/unprotected.ts';
+import { movedUnprotected, ofMoved, protectionWarnings } from '../../src/planning/unprotected.ts';
 import type { Explanation } from '../../src/reasons/explanation.ts';
+import { connect } from '../cluster/source.ts';
 import { withConfig } from '../input/settings-file.ts';
 import { embedded, planValid } from '../planner/embedded.ts';
 import { plannerFor } from '../planner/planner.ts';
@@ -121,7 +122,10 @@ async function runPlan(
   if (render) {
     const { nodes, relaxations } = values.explain ? await explain() : {};
     terminal.out(
-      render({ ...(await report()), ...(nodes && relaxations && { reasons: { nodes, relaxations } }) }),
+      render({
+        ...(await withCluster(await report(), values)),
+        ...(nodes && relaxations && { reasons: { nodes, relaxations } }),
+      }),
     );
   } else if (isTable) await printSummary(argv, flags, terminal, { first: reportOn(solved), report, explain });
   else terminal.out(format(values.explain ? await explain() : answer, () => ''));
@@ -130,8 +134,28 @@ async function runPlan(
     const unprotected = movedUnprotected(request.snapshot.alternatives?.unprotected, answer);
     sayWarnings({ warnings: protectionWarnings(unprotected) }, terminal, true);
   }
-  sayWarnings({ warnings: inputWarnings(request) }, terminal, isTable && values.output !== 'wide');
+  sayInputWarnings(solved, terminal, isTable && values.output !== 'wide');
   return values.add && roomOf(answer).verdict !== 'fits' ? 1 : 0;
+}
+
+/** A report for readers is passed on without the terminal's output, so it names its live cluster itself. */
+async function withCluster(report: Report, values: PlanValues): Promise<Report> {
+  if (values.output === 'report' || values.files.length > 0 || values.objects !== undefined) return report;
+  const title = (await connect(values)).title.replaceAll(/[`\s]+/g, ' ');
+  return {
+    ...report,
+    facts: [`Cluster: ${values.output === 'markdown' ? `\`${title}\`` : title}.`, ...report.facts],
+  };
+}
+
+function sayInputWarnings({ request, plan: answer }: Solved, terminal: Terminal, isBrief: boolean): void {
+  const all = inputWarnings(request);
+  // If nothing moves, any warning may be the reason.
+  sayWarnings(
+    { warnings: isBrief && answer.slots.length > 0 ? ofMoved(all, answer) : all },
+    terminal,
+    isBrief,
+  );
 }
 
 function sayMistakes({ warnings }: Plan, terminal: Terminal): void {

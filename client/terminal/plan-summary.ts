@@ -27,7 +27,7 @@ import {
   status,
   utilizationColumns,
 } from '../../src/planning/report/wording.ts';
-import { isProtectionWarning } from '../../src/planning/unprotected.ts';
+import { isProtectionWarning, ofMoved } from '../../src/planning/unprotected.ts';
 import { condensed, labelled } from './layout.ts';
 import { costLine, planDetails, savingCurve } from './plan-table.ts';
 import { textTable } from './text-table.ts';
@@ -209,7 +209,7 @@ export function planNotes({ plan }: Report, width: number): string {
     entries.length > 0 &&
     entries[0].message + (entries.length > 1 ? ` (and ${entries.length - 1} more)` : '');
   // These have their own lines.
-  const warnings = plan.warnings.filter(
+  const warnings = (plan.slots.length > 0 ? ofMoved(plan.warnings, plan) : plan.warnings).filter(
     ({ code }) =>
       !['no-price', 'estimated-prices', 'all-pinned', 'conversion'].includes(code) &&
       !isLikelyMistake({ code }),

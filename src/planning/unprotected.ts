@@ -152,14 +152,20 @@ export function movedUnprotected(
   return unprotected.filter(({ workload }) => moved.has(refKey(workload)));
 }
 
-/** Drops the warnings about workloads that a plan leaves alone. A subject may begin with the workload's kind. */
-export function ofMoved<Warning extends { readonly subject: string }>(
+/**
+ * Drops the warnings about workloads that a plan leaves alone, except those that say why. A Rollout's stay too, because
+ * they may concern the reserve.
+ */
+export function ofMoved<Warning extends { readonly code: string; readonly subject: string }>(
   warnings: readonly Warning[],
   { placement = [], slots }: Moves & { readonly placement?: Plan['placement'] },
 ): Warning[] {
   const moved = new Set(slots.flatMap(({ moves }) => moves.map(({ workload }) => ownerKey(workload))));
   const staying = new Set(placement.map(({ workload }) => ownerKey(workload))).difference(moved);
-  return warnings.filter(({ subject }) => !staying.has(ownerKey(subject.replace(/^\w+ /, ''))));
+  return warnings.filter(
+    ({ code, subject }) =>
+      code === 'unsupported' || !staying.has(ownerKey(subject.replace(/^(Deployment|\w+Set|Job) /, ''))),
+  );
 }
 
 /** One warning for each workload and protection. */

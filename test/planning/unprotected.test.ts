@@ -143,3 +143,14 @@ test('proxies get five seconds from when a replacement behind a Service last bec
   await isOverAt(6_000, 'web', { conditions: [] });
   expect(await isOverAt(7_000, 'web')).toBe(false);
 });
+
+const brief = harness(NO_RESERVE);
+
+test('the summary warns only of workloads that move, and -o wide of all', async () => {
+  const spec = { securityContext: { sysctls: [{ name: 'kernel.msgmax', value: '1' }] } };
+  const dump = brief.file(
+    list(big, small, deployment('web', ['big'], { spec }), deployment('db', ['small'], { spec })),
+  );
+  expect((await brief.restow('plan', dump)).err).toMatch(/^(?!.*shop\/db).*shop\/web.*unsafe sysctl/);
+  expect((await brief.restow('plan', dump, '-o', 'wide')).err).toContain('shop/db');
+});

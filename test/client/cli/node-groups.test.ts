@@ -59,6 +59,14 @@ test('a live cluster gets a budget of 10 % of its nodes, and its minimums', asyn
   });
 });
 
+test('a live report names its cluster', async () => {
+  const { out, err } = await restow('plan', '--kubeconfig', kubeconfig, '-o', 'markdown');
+  expect([out, err]).toEqual([
+    expect.stringMatching(/Cluster: `a \(http:/),
+    expect.stringMatching(/^Cluster: a /),
+  ]);
+});
+
 const catalog = file(
   'instanceType,cpu,memory,pricePerHour\nc6i.large,2,4Gi,1\nc5.large,2,4Gi,0.9\nc7g.large,2,4Gi,0.1\nt3.large,2,8Gi,0.5',
 );
