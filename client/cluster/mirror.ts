@@ -12,9 +12,9 @@ const PAUSE_MS = 500;
 const LONGEST_PAUSE_MS = 8_000;
 /** After this many failed watches in a row, lists take their place. */
 const MAX_FAILURES = 3;
-/** The API server sends a bookmark every minute. A watch that is silent for longer may be stuck in a proxy. */
+/** A watch that is silent for this long may be stuck in a proxy. Most API servers send a bookmark every minute. */
 const SILENCE_MS = 150_000;
-/** It also sends one two seconds before a watch ends, so a short watch soon shows how far it has got. */
+/** They also send one two seconds before a watch ends, so a short watch soon shows how far it has got. */
 const CATCH_UP_S = 3;
 const MAX_DELETED = 10_000;
 
@@ -84,15 +84,16 @@ export class Mirror<T extends Stored> {
   async follow(kube: Kube, signal: AbortSignal, warn?: (line: string) => void): Promise<void> {
     for (let failures = 0; !signal.aborted; ) {
       try {
-        await this.watch(kube, signal, () => {
+        const isSilent = await this.watch(kube, signal, () => {
           failures = 0;
         });
+        if (isSilent) await this.relist(kube);
       } catch (error) {
         if (signal.aborted) return;
         this.#failure = error as Error;
         if (++failures === MAX_FAILURES)
           warn?.(`Warning: cannot watch ${this.#path}: ${this.#failure.message}`);
-        // After 410 Gone, the server no longer has the events since our version. A silent watch counts as that.
+        // After 410 Gone, the server no longer has the events since our version.
         if (failures >= MAX_FAILURES || (error instanceof ApiError && error.status === 410))
           await this.relist(kube).catch(() => undefined);
         const pause = Math.min(PAUSE_MS * 2 ** (failures - 1), LONGEST_PAUSE_MS);
@@ -103,16 +104,17 @@ export class Mirror<T extends Stored> {
 
   /**
    * Follows one stream until it ends.
-   * @throws ApiError also when it is silent for too long
+   * @returns whether it was given up for its silence
+   * @throws ApiError
    */
-  async watch(kube: Kube, signal: AbortSignal, onEvent: () => void, seconds?: number): Promise<void> {
+  async watch(kube: Kube, signal: AbortSignal, onEvent: () => void, seconds?: number): Promise<boolean> {
     const silence = new AbortController();
-    const arm = () => setTimeout(() => silence.abort(), seconds ? (seconds + 1) * 1000 : SILENCE_MS);
+    const arm = () => setTimeout(() => silence.abort(), seconds ? (seconds + 2) * 1000 : SILENCE_MS);
     let timer = arm();
     try {
       const either = AbortSignal.any([signal, silence.signal]);
       for await (const event of kube.watch(this.#path, this.#version, either, undefined, seconds)) {
-        if (signal.aborted) return;
+        if (signal.aborted) break;
         clearTimeout(timer);
         timer = arm();
         this.#take(event);
@@ -124,14 +126,15 @@ export class Mirror<T extends Stored> {
     } finally {
       clearTimeout(timer);
     }
-    if (silence.signal.aborted) throw new ApiError(410, 'Silent', 'the watch delivers nothing');
+    return silence.signal.aborted;
   }
 
   /** Whether a new watch proves, by an event or a bookmark, that the cache has reached a version. @throws ApiError */
   async catchUp(kube: Kube, version: bigint, signal: AbortSignal): Promise<boolean> {
     const reached = new AbortController();
     const check = () => BigInt(this.#version) >= version && reached.abort();
-    await this.watch(kube, AbortSignal.any([signal, reached.signal]), check, CATCH_UP_S);
+    if (await this.watch(kube, AbortSignal.any([signal, reached.signal]), check, CATCH_UP_S))
+      throw new ApiError(0, 'NoAnswer', 'the watch does not answer');
     return reached.signal.aborted;
   }
 

@@ -90,7 +90,7 @@ test.each([1, 200])(
     mirror.follow(store.kube, stop.signal);
     store.put(pod('new', 'a'));
     const read = currentObjects(store.kube, 'Pod');
-    await vi.advanceTimersByTimeAsync(5_000);
+    await vi.advanceTimersByTimeAsync(6_000);
     expect((await read).items).toHaveLength(count + 1);
     await vi.advanceTimersByTimeAsync(150_000);
     expect([...mirror.all]).toHaveLength(count + 1);

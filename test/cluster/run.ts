@@ -23,6 +23,7 @@ import { UPGRADE } from './busy/upgrade.ts';
 import { WAITS } from './busy/waits.ts';
 import { Cases } from './cases.ts';
 import { testChurn } from './churn/churn.ts';
+import { testBookmarks } from './facts/bookmarks.ts';
 import { testFacts } from './facts/facts.ts';
 import { testKubeconfigs } from './kubeconfigs.ts';
 import { testBetween } from './runs/between.ts';
@@ -97,7 +98,9 @@ const PARTS = new Map<string, () => Promise<void>>([
 async function facts(): Promise<void> {
   for (const admissionPolicies of isFull ? [true, false] : [true]) {
     const cluster = await startCluster({ admissionPolicies });
-    await testFacts(cases, cluster, admissionPolicies).finally(() => cluster.stop());
+    await testFacts(cases, cluster, admissionPolicies)
+      .then(() => testBookmarks(cases, cluster))
+      .finally(() => cluster.stop());
   }
 }
 
