@@ -2,8 +2,10 @@ import { OpenAPIHono } from '@hono/zod-openapi';
 import { secureHeaders } from 'hono/secure-headers';
 import { access } from './api/auth/access.ts';
 import { auditLog } from './api/auth/audit.ts';
+import { Issuers } from './api/auth/issuers.ts';
 import { keys } from './api/auth/keys.ts';
 import { me } from './api/auth/me.ts';
+import { signIn } from './api/auth/sign-in.ts';
 import { tenant } from './api/auth/tenant.ts';
 import { approvalPolicy } from './api/deployments/approval-policy.ts';
 import { planClaims } from './api/deployments/claims.ts';
@@ -52,9 +54,10 @@ import { webhooks } from './api/webhooks/receive.ts';
 /** Creates the API from its dependencies. It imports neither a runtime nor the solver's WebAssembly. */
 export function createApp(service: Service): OpenAPIHono<AppEnv> {
   const app = new OpenAPIHono<AppEnv>({ strict: false });
+  const issuers = new Issuers(service);
   app.use(observe(service));
   app.use(cors(service.corsOrigins ?? []));
-  app.use(access(service));
+  app.use(access(service, issuers));
   app.use(idempotency(service));
   app.use(
     secureHeaders({
@@ -105,6 +108,7 @@ export function createApp(service: Service): OpenAPIHono<AppEnv> {
   webhookEndpoints(app, service);
   webhookDeliveries(app, service);
   me(app);
+  signIn(app, service, issuers);
   keys(app, service);
   auditLog(app);
   tenant(app);

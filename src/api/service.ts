@@ -4,6 +4,7 @@ import type { PlanRequest } from '../model/read-question.ts';
 import type { Snapshot } from '../model/snapshot.ts';
 import type { Explained } from '../reasons/explain.ts';
 import type { ReasonsRequest } from '../reasons/explanation.ts';
+import type { TrustedIssuer } from './auth/trust.ts';
 
 /** The API's dependencies, so that it runs in workerd, in Node and in tests alike. */
 export interface Service {
@@ -11,6 +12,8 @@ export interface Service {
   db: D1Database | undefined;
   /** Whether requests need a key. With `off`, only local requests are accepted. */
   keys: 'on' | 'off';
+  /** Issuers whose tokens are accepted beside keys. */
+  issuers?: readonly TrustedIssuer[];
   /** Counts a request against the key's rate limit. Without it there is no limit. */
   limit?: (key: string) => Promise<RateLimit>;
   /** Limits a key's concurrent synchronous solves. Without it there is no limit. */
@@ -48,7 +51,7 @@ export interface Service {
   solverVersion: string;
   /** Swagger UI's files, under /swagger-ui/. */
   assets: { fetch(request: Request): Promise<Response> };
-  /** Fetches the signing keys and certificates of alert sources. */
+  /** Fetches the signing keys and certificates of alert sources and issuers. */
   fetch(url: string, init: RequestInit): Promise<Response>;
   /** Takes one line of structured log. */
   log(line: LogLine): void;

@@ -1,3 +1,4 @@
+import { readTrustedIssuers, type TrustedIssuer } from '../api/auth/trust.ts';
 import { parseRetention, type Retention } from '../store/retention.ts';
 
 /** The operator's settings on either platform (`docs/reference/service-settings.md`). */
@@ -9,6 +10,7 @@ export interface Settings {
   /** Hosts that may receive events although they are not public. */
   eventHosts: string[];
   retention: Retention;
+  issuers?: readonly TrustedIssuer[];
 }
 
 /**
@@ -33,6 +35,7 @@ export function readSettings(variables: object, defaultRetention?: string): Sett
     corsOrigins: list('CORS_ORIGINS'),
     eventHosts: list('EVENT_HOSTS').map((host) => host.toLowerCase()),
     retention: parseRetention(text('RETENTION'), defaultRetention),
+    issuers: readTrustedIssuers(Reflect.get(variables, 'TRUSTED_ISSUERS')),
   };
 }
 

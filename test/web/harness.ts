@@ -9,6 +9,7 @@ import type { Locator, Page } from 'playwright-core';
 import { setup } from '../../scripts/assets.ts';
 import { createAdminKey } from '../../server/first-key.ts';
 import { startServer } from '../../server/server.ts';
+import { startIssuer, TRUSTED_ISSUERS } from './issuer.ts';
 
 export type Cases = Record<string, (page: Page) => Promise<void>>;
 
@@ -16,21 +17,25 @@ export const MARKUP = '</script><img src=x onerror=alert(1)><!-- $& [é](x)';
 export const scratch = mkdtempSync(join(tmpdir(), 'restow-web-'));
 
 setup();
-const serve = (KEYS: string) =>
+const serve = (KEYS: string, folder = KEYS, env = {}) =>
   startServer({
     host: '127.0.0.1',
     port: 0,
     threads: 1,
-    data: join(scratch, KEYS),
-    env: { KEYS },
+    data: join(scratch, folder),
+    env: { KEYS, ...env },
     log: () => {},
   });
 export const local = await serve('off');
 export const team = await serve('on');
 export const adminKey = await createAdminKey(join(scratch, 'on'), 'team');
 
+export const company = await serve('on', 'company', { TRUSTED_ISSUERS });
+export const companyKey = await createAdminKey(join(scratch, 'company'), 'team');
+startIssuer(company.url);
+
 export async function cleanUp() {
-  await Promise.all([local.close(), team.close()]);
+  await Promise.all([local.close(), team.close(), company.close()]);
   rmSync(scratch, { recursive: true });
 }
 

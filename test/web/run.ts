@@ -1,14 +1,16 @@
-/** `npm run test:web [-- TEXT]`: drives Chromium against two real servers, one of them with keys. */
+/** `npm run test:web [-- TEXT]`: drives Chromium against real servers: one in local mode, one with keys, and one with sign-in. */
 import assert from 'node:assert/strict';
 import { launch } from './browser.ts';
 import { failures } from './failures.ts';
-import { cleanUp, local, team } from './harness.ts';
+import { cleanUp, company, local, team } from './harness.ts';
+import { issuer } from './issuer.ts';
 import { planning } from './planning.ts';
+import { signIns } from './sign-in.ts';
 import { approvals } from './team.ts';
 
 const browser = await launch();
 const tally = { passed: 0, failed: 0 };
-for (const [name, run] of Object.entries({ ...planning, ...failures, ...approvals })) {
+for (const [name, run] of Object.entries({ ...planning, ...failures, ...approvals, ...signIns })) {
   if (!new RegExp(process.argv[2] ?? '').test(name)) continue;
   const context = await browser.newContext({ reducedMotion: 'reduce' });
   // Only ends a hang.
@@ -22,7 +24,10 @@ for (const [name, run] of Object.entries({ ...planning, ...failures, ...approval
   );
   page.on('request', (request) => {
     const url = request.url();
-    if (url.includes('rsk_') || ![local.url, team.url, 'file:'].some((own) => url.startsWith(own)))
+    if (
+      url.includes('rsk_') ||
+      ![local.url, team.url, company.url, issuer, 'file:'].some((own) => url.startsWith(own))
+    )
       faults.push(`requested ${url}`);
   });
   try {

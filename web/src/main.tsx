@@ -2,6 +2,7 @@ import './no-eval.ts';
 import './styles/index.css';
 import { type JSX, render } from 'preact';
 import { useEffect, useErrorBoundary, useState } from 'preact/hooks';
+import { finishSignIn } from './api/issuer-sign-in.tsx';
 import { Problem } from './api/problem.tsx';
 import { hasKey, signOut, useKeyVersion } from './api/session.ts';
 import { Planner } from './planner/planner.tsx';
@@ -62,4 +63,4 @@ function App(): JSX.Element {
   );
 }
 
-render(<App />, document.getElementById('app') as HTMLElement);
+finishSignIn().finally(() => render(<App />, document.getElementById('app') as HTMLElement));

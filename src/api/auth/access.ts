@@ -6,6 +6,7 @@ import { openStore, type TenantStore } from '../../store/tenant-store.ts';
 import type { Actor, AppEnv, Scope } from '../context.ts';
 import { RequestProblem } from '../http/problem.ts';
 import type { Service } from '../service.ts';
+import { Issuers } from './issuers.ts';
 import { readKey } from './new-key.ts';
 import { requireReach } from './reach.ts';
 
@@ -20,15 +21,16 @@ export const LOCAL: Actor = { id: 'local', tenant: 'local', scopes: ['admin'], e
 const PROXY_HEADERS = ['Forwarded', 'X-Forwarded-For', 'X-Forwarded-Host', 'X-Real-IP', 'Via'];
 
 /** Lets operations authorize the caller. The key is looked up only when an operation asks. */
-export function access(service: Service): MiddlewareHandler<AppEnv> {
+export function access(service: Service, issuers = new Issuers(service)): MiddlewareHandler<AppEnv> {
   return async (context, next) => {
-    context.set('admit', (scope) => admit(context, service, scope));
+    context.set('admit', async (scope) =>
+      admit(context, service, await actorOf(context.req.raw, service, issuers), scope),
+    );
     await next();
   };
 }
 
-async function admit(context: Context<AppEnv>, service: Service, scope: Scope): Promise<void> {
-  const actor = await actorOf(context.req.raw, service);
+async function admit(context: Context<AppEnv>, service: Service, actor: Actor, scope: Scope): Promise<void> {
   const { scopes, tenant, id, deployments } = actor;
   if (scope !== 'read' && !scopes.includes(scope) && !scopes.includes('admin'))
     throw new RequestProblem('forbidden', `This operation requires the scope ${scope}.`);
@@ -45,7 +47,11 @@ async function admit(context: Context<AppEnv>, service: Service, scope: Scope): 
   if (reach) await requireReach(context, storeOf(context));
 }
 
-async function actorOf(request: Request, { db, keys, now, corsOrigins = [] }: Service): Promise<Actor> {
+async function actorOf(
+  request: Request,
+  { db, keys, now, corsOrigins = [] }: Service,
+  issuers: Issuers,
+): Promise<Actor> {
   const header = request.headers.get('Authorization');
   if (keys === 'off') {
     if (!isLoopback(new URL(request.url).hostname))
@@ -59,8 +65,13 @@ async function actorOf(request: Request, { db, keys, now, corsOrigins = [] }: Se
       throw new RequestProblem('forbidden', 'In local mode, the server rejects requests from other sites.');
     return LOCAL;
   }
-  const given = await readKey(header?.replace(/^Bearer +/i, '') ?? '');
-  if (!given) throw unauthorized();
+  const bearer = header?.replace(/^Bearer +/i, '') ?? '';
+  const given = await readKey(bearer);
+  if (!given) {
+    const actor = await issuers.actorOf(bearer);
+    if (actor) return actor;
+    throw unauthorized(bearer.startsWith('eyJ'));
+  }
   if (db === undefined)
     throw new RequestProblem(
       'database-unavailable',
@@ -75,9 +86,10 @@ async function actorOf(request: Request, { db, keys, now, corsOrigins = [] }: Se
 }
 
 /** The same response for every cause, so that it does not reveal which keys exist. */
-function unauthorized(): RequestProblem {
-  const detail =
-    'The API key is missing, unknown, expired or revoked. Send it as Authorization: Bearer rsk_…';
+function unauthorized(isToken = false): RequestProblem {
+  const detail = isToken
+    ? 'The token has expired, or its issuer, audience or signature is not trusted.'
+    : 'The API key is missing, unknown, expired or revoked. Send it as Authorization: Bearer rsk_…';
   return new RequestProblem('unauthorized', detail, { headers: { 'WWW-Authenticate': 'Bearer' } });
 }
 

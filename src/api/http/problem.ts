@@ -26,6 +26,7 @@ export const PROBLEM_CODES = [
   'internal-error',
   'database-unavailable',
   'delivery-postponed',
+  'issuer-unavailable',
 ] as const;
 export type ProblemCode = (typeof PROBLEM_CODES)[number];
 
@@ -67,7 +68,7 @@ export function problemKind(code: ProblemCode): ProblemKind {
         status: 401,
         title: 'Authentication required',
         about:
-          'Send an API key as `Authorization: Bearer rsk_…`. Missing, unknown, expired and revoked keys get the same response.',
+          'Send an API key as `Authorization: Bearer rsk_…`, or the token of a trusted issuer. Missing, unknown, expired and revoked keys get the same response.',
         example:
           'The API key is missing, unknown, expired or revoked. Send it as Authorization: Bearer rsk_…',
       };
@@ -76,7 +77,7 @@ export function problemKind(code: ProblemCode): ProblemKind {
         status: 403,
         title: 'Permission denied',
         about:
-          'The key lacks the required scope. `GET /v1/me` lists its scopes. In local mode, requests from other hosts and sites are denied.',
+          'The key lacks the required scope or deployment. `GET /v1/me` lists its scopes and deployments. A token needs a matching rule. In local mode, requests from other hosts and sites are denied.',
         example: 'This operation requires the scope plan.',
       };
     case 'untrusted-delivery':
@@ -175,6 +176,14 @@ export function problemKind(code: ProblemCode): ProblemKind {
         title: 'The database is unavailable',
         about: 'A database call failed. Writes are atomic. Retry after `Retry-After` seconds.',
         example: 'The database is temporarily unavailable.',
+      };
+    case 'issuer-unavailable':
+      return {
+        status: 503,
+        title: 'The issuer is unavailable',
+        about:
+          "The token's issuer cannot be reached, so the token cannot be verified. Retry after `Retry-After` seconds.",
+        example: 'The issuer company gave no usable answer: fetch failed.',
       };
     case 'delivery-postponed':
       return {

@@ -4,6 +4,7 @@ import { ConnectionError, JobFailedError, RestowError } from '../../../sdk/types
 import { ReadError } from '../../../src/input/read-error.ts';
 import { errorLine } from '../../../src/model/input/error-list.ts';
 import { List } from '../ui/parts.tsx';
+import { IssuerButtons, useIssuers } from './issuer-sign-in.tsx';
 import { hasKey, signIn } from './session.ts';
 import type { Query } from './use-query.ts';
 
@@ -80,23 +81,32 @@ function KeyForm({ onDone }: { onDone?: () => void }): JSX.Element {
   );
 }
 
+function SignIn({ onDone }: { onDone?: () => void }): JSX.Element {
+  const issuers = useIssuers();
+  const [first, again] =
+    issuers.length > 0
+      ? ['Sign in', 'Your session has ended']
+      : ['Enter an API key', 'Your key has expired or was revoked'];
+  return (
+    <div class="card stack sign-in">
+      <div role="alert">
+        <h2>{hasKey() ? again : first}</h2>
+      </div>
+      {issuers.length > 0 && <IssuerButtons issuers={issuers} />}
+      <p class="muted">
+        {issuers.length > 0 ? 'Or ask' : 'Ask'} your administrator for a key, or create the first with{' '}
+        <code>restow first-key</code>. It is kept until you close this tab.
+      </p>
+      <KeyForm onDone={onDone} />
+    </div>
+  );
+}
+
 /** An error, with what to do about it. */
 export function Problem({ error, retry }: { error?: unknown; retry?: () => void }): JSX.Element | null {
   if (!error) return null;
   const response = error instanceof RestowError ? error : undefined;
-  if (response?.status === 401)
-    return (
-      <div class="card stack sign-in">
-        <div role="alert">
-          <h2>{hasKey() ? 'Your key has expired or was revoked' : 'Enter an API key'}</h2>
-        </div>
-        <p class="muted">
-          Ask your administrator for a key, or create the first with <code>restow first-key</code>. It is kept
-          until you close this tab.
-        </p>
-        <KeyForm onDone={retry} />
-      </div>
-    );
+  if (response?.status === 401) return <SignIn onDone={retry} />;
   const [title, action, mayRetry] = adviceFor(error);
   return (
     <div class="card stack problem" role="alert">

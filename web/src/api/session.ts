@@ -5,7 +5,7 @@ const ITEM = 'restow-key';
 const changes = new EventTarget();
 
 /** Browsers can block storage. The key then lasts until the page reloads. */
-function storage(): Storage | undefined {
+export function storage(): Storage | undefined {
   try {
     return sessionStorage;
   } catch {

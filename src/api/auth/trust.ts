@@ -1,0 +1,85 @@
+/** The setting TRUSTED_ISSUERS: whose tokens the service accepts, and what they may do. */
+import { z } from 'zod';
+import { isLoopback } from '../../events/receiver.ts';
+import { PlainName } from '../../model/values/names.ts';
+
+const Text = z.string().min(1);
+const Name = z.string().regex(/^[a-z0-9][a-z0-9-]{0,62}$/, 'expected lowercase letters, digits and dashes');
+
+const Rule = z.strictObject({
+  claims: z
+    .record(z.string(), z.union([Text, z.boolean(), z.array(Text).min(1)]))
+    .refine((claims) => Object.keys(claims).length > 0, 'expected at least one claim'),
+  tenant: Name,
+  scopes: z.array(z.enum(['read', 'plan', 'approve', 'execute', 'admin'])).min(1),
+  deployments: z.array(PlainName).min(1).optional(),
+});
+
+const TrustedIssuer = z
+  .strictObject({
+    name: Name,
+    issuer: Text,
+    audience: Text,
+    jwks: z.object({ keys: z.array(z.looseObject({ kty: z.enum(['RSA', 'EC', 'OKP']) })).min(1) }).optional(),
+    nameClaim: Text.optional(),
+    signIn: z.strictObject({ clientSecret: Text.optional(), scope: Text.optional() }).optional(),
+    rules: z.array(Rule).min(1),
+  })
+  .refine(({ issuer, jwks, signIn }) => (jwks && !signIn) || isSecure(issuer), {
+    path: ['issuer'],
+    error: 'expected an https URL',
+  });
+export type TrustedIssuer = z.infer<typeof TrustedIssuer>;
+
+const TrustedIssuers = z
+  .array(TrustedIssuer)
+  .refine(
+    (all) => new Set(all.map(({ name }) => name)).size === all.length,
+    'two entries have the same name',
+  );
+
+export function isSecure(address: string): boolean {
+  const url = URL.parse(address);
+  return url?.protocol === 'https:' || (url?.protocol === 'http:' && isLoopback(url.hostname));
+}
+
+/**
+ * @param setting JSON, or the parsed value, which Wrangler can pass
+ * @throws RangeError that names the invalid field, but quotes no secret
+ */
+export function readTrustedIssuers(setting: unknown): TrustedIssuer[] {
+  let value = setting ?? [];
+  try {
+    if (typeof value === 'string') value = JSON.parse(value.trim() || '[]');
+  } catch {
+    throw new RangeError('TRUSTED_ISSUERS: expected a JSON array.');
+  }
+  const { data, error } = TrustedIssuers.safeParse(value);
+  if (data) return data;
+  const [{ path, message }] = error.issues;
+  throw new RangeError(`TRUSTED_ISSUERS${z.core.toDotPath(path)}: ${message}.`);
+}
+
+/** The caller that verified claims stand for. Without a matching rule, it has only an ID. */
+export function applyRules(
+  { name, nameClaim, rules }: TrustedIssuer,
+  { email, ...claims }: Record<string, unknown>,
+): { id: string; access?: Omit<z.infer<typeof Rule>, 'claims'> } {
+  // At some issuers, anybody can enter any address.
+  if (String(claims['email_verified']) === 'true') claims['email'] = email;
+  const id = `${name}:${[claims[nameClaim ?? 'email'], claims['sub']].find((each) => each && typeof each === 'string')}`;
+  const rule = rules.find((each) =>
+    Object.entries(each.claims).every(([claim, wanted]) =>
+      [wanted].flat().some((pattern) => [claims[claim]].flat().some((value) => matches(pattern, value))),
+    ),
+  );
+  if (!rule) return { id };
+  const { tenant, scopes, deployments } = rule;
+  return { id, access: { tenant, scopes: [...new Set(['read' as const, ...scopes])], deployments } };
+}
+
+function matches(pattern: string | boolean, value: unknown): boolean {
+  if (typeof pattern === 'string' && pattern.endsWith('*'))
+    return typeof value === 'string' && value.startsWith(pattern.slice(0, -1));
+  return ['string', 'number', 'boolean'].includes(typeof value) && String(value) === String(pattern);
+}
