@@ -38,6 +38,8 @@ agent:
   replicas: 2
   # With a service: a Secret whose `api-key` has the scopes plan and execute.
   existingSecret: restow-service
+  # In place of that key: the audience of a service account token that the service trusts.
+  tokenAudience: ''
   # A Secret whose `headers` has "Name: value" lines for Prometheus, such as Authorization or X-Scope-OrgID.
   prometheusSecret: ''
   # The text of a price file: --set-file agent.prices=prices.csv. Without it, prices are estimated.
@@ -92,8 +94,14 @@ extender:
 
 server:
   enabled: false
+  # A Secret with a PostgreSQL URL. It replaces the volume, and allows several replicas.
+  database:
+    existingSecret: ''
+    key: url
+  # The default is 2 with a database, and 1 without.
+  replicas: null
   extraArgs: []
-  # Settings such as RETENTION, as a container's env list.
+  # Settings such as RETENTION and TRUSTED_ISSUERS, as a container's env list.
   env: []
   storage:
     size: 10Gi

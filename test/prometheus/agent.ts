@@ -49,6 +49,10 @@ export async function checkAgent(promtool: string, folder: string): Promise<[str
   const manifest = readFileSync(join(import.meta.dirname, '../../client/install/alerts.yaml'), 'utf8');
   const { spec } = parse(manifest) as { spec: object };
   writeFileSync(join(folder, 'rules.yaml'), stringify(spec));
+  copyFileSync(
+    join(import.meta.dirname, '../../charts/restow/server-alerts.yaml'),
+    join(folder, 'server.yaml'),
+  );
   copyFileSync(join(import.meta.dirname, 'alerts.yaml'), join(folder, 'alerts.yaml'));
   const told = new Set([...text.matchAll(/^# TYPE (\S+)/gm)].map(([, name]) => name));
   const asked = new Set(

@@ -1,5 +1,5 @@
 # promtool test rules: each alert fires when it should, and not sooner.
-rule_files: [rules.yaml]
+rule_files: [rules.yaml, server.yaml]
 evaluation_interval: 1m
 tests:
   - interval: 1m
@@ -83,3 +83,24 @@ tests:
             exp_annotations:
               summary: The agent has been held back for two hours
               description: "Run `kubectl restow status` for the reason, and what to change."
+  - interval: 1m
+    input_series:
+      - {
+          series: 'kubelet_volume_stats_available_bytes{persistentvolumeclaim="data-restow-server-0"}',
+          values: "20x20 10x20",
+        }
+      - {
+          series: 'kubelet_volume_stats_capacity_bytes{persistentvolumeclaim="data-restow-server-0"}',
+          values: "100x41",
+        }
+      - { series: 'kubelet_volume_stats_available_bytes{persistentvolumeclaim="other"}', values: "1x41" }
+      - { series: 'kubelet_volume_stats_capacity_bytes{persistentvolumeclaim="other"}', values: "100x41" }
+    alert_rule_test:
+      - { eval_time: 25m, alertname: RestowDiskFilling, exp_alerts: [] }
+      - eval_time: 35m
+        alertname: RestowDiskFilling
+        exp_alerts:
+          - exp_labels: { severity: warning }
+            exp_annotations:
+              summary: The Restow server's disk has 10% left
+              description: On a full disk, uploads and approvals fail. Enlarge the claim data-restow-server-0, or shorten RETENTION.

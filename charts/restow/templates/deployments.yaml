@@ -38,7 +38,9 @@ spec:
               valueFrom:
                 secretKeyRef: { name: {{ $.Values.extender.existingSecret | default "restow-extender" | quote }}, key: token }
           {{- if $isAgent }}
-            {{- if include "restow.serviceUrl" $ }}
+            {{- if $values.tokenAudience }}
+            - { name: RESTOW_API_KEY_FILE, value: /var/run/restow/token }
+            {{- else if include "restow.serviceUrl" $ }}
             - name: RESTOW_API_KEY
               valueFrom:
                 secretKeyRef: { name: {{ quote $values.existingSecret }}, key: api-key }
@@ -52,11 +54,17 @@ spec:
           args: [agent, --config, /etc/restow/agent.yaml]
           volumeMounts:
             - { name: config, mountPath: /etc/restow, readOnly: true }
+            {{- if $values.tokenAudience }}
+            - { name: token, mountPath: /var/run/restow, readOnly: true }
+            {{- end }}
             {{- if $values.prometheusSecret }}
             - { name: prometheus, mountPath: /etc/restow-prometheus, readOnly: true }
             {{- end }}
       volumes:
         - { name: config, configMap: { name: restow-agent-config } }
+            {{- with $values.tokenAudience }}
+        - { name: token, projected: { sources: [{ serviceAccountToken: { path: token, audience: {{ quote . }} } }] } }
+            {{- end }}
             {{- with $values.prometheusSecret }}
         - { name: prometheus, secret: { secretName: {{ quote . }}, items: [{ key: headers, path: headers }] } }
             {{- end }}

@@ -1,4 +1,10 @@
 {{- if .Values.server.enabled }}
+{{- $server := .Values.server }}
+{{- $database := ($server.database | default dict).existingSecret }}
+{{- $replicas := ternary (ternary 2 1 (not (empty $database))) (int $server.replicas) (kindIs "invalid" $server.replicas) }}
+{{- if and (gt $replicas 1) (not $database) }}
+{{- fail "server.replicas above 1 needs PostgreSQL: set server.database.existingSecret" }}
+{{- end }}
 apiVersion: v1
 kind: Service
 metadata: { name: restow-server, namespace: {{ .Release.Namespace }} }
@@ -7,12 +13,15 @@ spec:
   ports: [{ name: http, port: 8787, targetPort: http }]
 ---
 apiVersion: apps/v1
-kind: StatefulSet
+kind: {{ if $database }}Deployment{{ else }}StatefulSet{{ end }}
 metadata: { name: restow-server, namespace: {{ .Release.Namespace }} }
 spec:
-  # The server locks its data folder.
-  replicas: 1
+  replicas: {{ $replicas }}
+  {{- if $database }}
+  strategy: { rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } }
+  {{- else }}
   serviceName: restow-server
+  {{- end }}
   selector:
     matchLabels: { app.kubernetes.io/name: restow-server }
   template:
@@ -21,22 +30,57 @@ spec:
     spec:
       automountServiceAccountToken: false
       {{- include "restow.pod" . | nindent 6 }}
+      {{- $env := $server.env | default list }}
+      {{- if $database }}
+      {{- $env = append $env (dict "name" "RESTOW_DATABASE_URL" "valueFrom" (dict "secretKeyRef" (dict "name" $database "key" ($server.database.key | default "url")))) }}
+      # A replica answers its open requests for up to 55 seconds.
+      terminationGracePeriodSeconds: 75
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: { app.kubernetes.io/name: restow-server }
+      {{- end }}
       containers:
         - name: restow
           {{- include "restow.container" . | nindent 10 }}
-          args: {{ concat (list "serve" "--host" "0.0.0.0" "--port" "8787" "--data" "/data") .Values.server.extraArgs | toStrings | toJson }}
-          env: {{ toJson .Values.server.env }}
+          args: {{ concat (list "serve" "--host" "0.0.0.0" "--port" "8787") (ternary (list "--data" "/data") (list) (empty $database)) $server.extraArgs | toStrings | toJson }}
+          env: {{ toJson $env }}
           ports: [{ name: http, containerPort: 8787 }]
-          resources: {{ toJson .Values.server.resources }}
-          volumeMounts: [{ name: data, mountPath: /data }, { name: tmp, mountPath: /tmp }]
+          resources: {{ toJson $server.resources }}
+          volumeMounts: [{{ if not $database }}{ name: data, mountPath: /data }, {{ end }}{ name: tmp, mountPath: /tmp }]
       volumes: [{ name: tmp, emptyDir: {} }]
+{{- if $database }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: { name: restow-server, namespace: {{ .Release.Namespace }} }
+spec:
+  maxUnavailable: 1
+  # While the database is down, no replica is Ready. That must not block a drain.
+  unhealthyPodEvictionPolicy: AlwaysAllow
+  selector:
+    matchLabels: { app.kubernetes.io/name: restow-server }
+{{- else }}
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:
         accessModes: [ReadWriteOnce]
-        {{- with .Values.server.storage.className }}
+        {{- with $server.storage.className }}
         storageClassName: {{ quote . }}
         {{- end }}
         resources:
-          requests: { storage: {{ quote .Values.server.storage.size }} }
+          requests: { storage: {{ quote $server.storage.size }} }
+{{- if .Values.monitoring.enabled }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: restow-server
+  namespace: {{ .Release.Namespace }}
+  labels: {{ toJson .Values.monitoring.labels }}
+spec: {{ .Files.Get "server-alerts.yaml" | fromYaml | toJson }}
+{{- end }}
+{{- end }}
 {{- end }}

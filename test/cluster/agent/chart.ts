@@ -194,6 +194,22 @@ export async function testChart(cases: Cases, version: KubernetesVersion): Promi
       ] as const)
         assert.equal(/permission to create pods in it/.test(await dryRun(values)), expected, values);
     });
+    await check(
+      'with a database, the server has replicas and a budget, and an agent can use its token',
+      async () => {
+        await assert.rejects(dryRun('server.enabled=true,server.replicas=2'), /needs PostgreSQL/);
+        const text = await dryRun(
+          'server.enabled=true,server.database.existingSecret=db,agent.enabled=true,agent.tokenAudience=restow',
+        );
+        assert.match(text, /kind: Deployment\nmetadata: \{ name: restow-server.*\nspec:\n {2}replicas: 2/);
+        assert.match(
+          text,
+          /kind: PodDisruptionBudget.*"RESTOW_DATABASE_URL"|"RESTOW_DATABASE_URL".*kind: PodDisruptionBudget/s,
+        );
+        assert.match(text, /RESTOW_API_KEY_FILE.*serviceAccountToken/s);
+        assert.doesNotMatch(text, /volumeClaimTemplates|key: api-key/);
+      },
+    );
     await check('a mistyped policy is refused, or named if the agent starts with it', async () => {
       for (const typo of ['coolDown=1h', 'cooldown=10min', 'restarts=replicate', 'minimumSaving=much'])
         await assert.rejects(
